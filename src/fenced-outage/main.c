@@ -7,9 +7,9 @@
 #include "outage-server.h"
 #include "outages.h"
 #include "pacemaker.h"
+#include "state-file.h"
 
 #include <corosync/quorum.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -20,14 +20,6 @@
 /* How long after somebody came or went is Pacemaker asked again? A tenth of that time, but within these limits. */
 #define ASK_LEAST_USEC USEC_PER_SEC
 #define ASK_MOST_USEC  (60 * USEC_PER_SEC)
-
-/* A restart of this program has missed nothing if the ring is the same. */
-typedef struct State {
-        uint32_t ring_node, version;
-        Outages outages;
-} State;
-
-enum { STATE_VERSION = 2 };
 
 typedef struct Watch {
         sd_event *event;
@@ -44,24 +36,6 @@ typedef struct Watch {
 static void tell(Watch *w, uint32_t node, const char *what) {
         log_notice("Node %u of the cluster %s. Its guests do not run.", node, what);
         outage_server_tell(&w->server, node);
-}
-
-static void save(const State *s) {
-        _cleanup_close_ int fd = open(STATE_PATH "~", O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-
-        if (fd < 0 || write(fd, s, sizeof(*s)) != sizeof(*s) || rename(STATE_PATH "~", STATE_PATH) < 0)
-                log_warning_errno(errno, "Cannot write " STATE_PATH ": %m");
-}
-
-/* Goes on where the last run has ended, if nobody came or went meanwhile. */
-static void restore(State *s) {
-        _cleanup_close_ int fd = open(STATE_PATH, O_RDONLY | O_CLOEXEC);
-        State old;
-
-        if (fd >= 0 && read(fd, &old, sizeof(old)) == sizeof(old) && old.version == STATE_VERSION &&
-                old.outages.ring == s->outages.ring && old.ring_node == s->ring_node &&
-                old.outages.n <= OUTAGES_MAX)
-                s->outages = old.outages;
 }
 
 /* --- who is off --- */
@@ -86,7 +60,7 @@ static void ask_pacemaker(Watch *w) {
         for (size_t i = 0; i < n; i++)
                 if (outages_hear(&w->state.outages, &list[i], clock_usec(CLOCK_BOOTTIME)))
                         tell(w, list[i].node, "was switched off");
-        save(&w->state);
+        state_save(STATE_PATH, &w->state);
         w->asked_usec = clock_usec(CLOCK_BOOTTIME);
         plan_to_ask(w);
 }
@@ -117,14 +91,14 @@ static void on_members(quorum_handle_t corosync, uint32_t quorate, struct quorum
         w->state.outages.ring = ring.seq;
         w->state.ring_node = ring.nodeid;
         if (w->is_first)
-                restore(&w->state);
+                state_restore(STATE_PATH, &w->state);
         w->is_first = false;
         const Outages before = w->state.outages;
         outages_see(&w->state.outages, members, n, quorate, clock_usec(CLOCK_BOOTTIME));
         for (size_t i = 0; i < before.n; i++)
                 if (!before.list[i].off && outages_is_off(&w->state.outages, before.list[i].node))
                         tell(w, before.list[i].node, "has said goodbye, and left");
-        save(&w->state);
+        state_save(STATE_PATH, &w->state);
         plan_to_ask(w);
 }
 
@@ -192,12 +166,12 @@ static int on_question(const OutageQuestion *q, void *userdata) {
         if (q->goodbye > 0) {
                 if (outages_hear_goodbye(o, q->node, q->goodbye))
                         tell(w, q->node, "has said goodbye, and left");
-                save(&w->state);
+                state_save(STATE_PATH, &w->state);
                 return 0;
         }
         if (q->is_off && !outages_is_off(o, q->node) && outages_believe(o, q->node)) {
                 tell(w, q->node, "is off, says an administrator");
-                save(&w->state);
+                state_save(STATE_PATH, &w->state);
         }
         return (int) judge(w, q->node);
 }

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Keeps the host states across a restart of fenced-outage. The file is a State in the host's own layout. */
+
+#include "outages.h"
+
+typedef struct State {
+        uint32_t ring_node, version;
+        Outages outages;
+} State;
+
+enum { STATE_VERSION = 2 };
+
+/* Replaces the file atomically. Logs a warning on failure. */
+void state_save(const char *path, const State *s);
+
+/* Restores s->outages only if the file is from the corosync ring that *s names: then no membership change was missed. */
+void state_restore(const char *path, State *s);

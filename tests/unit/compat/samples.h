@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The values from which release 0303184 wrote the files in tests/vectors/0303184. */
+
+#include "worker-protocol.h"
+
+#include <sys/socket.h>
+
+#define SAMPLE_KEY       "0123456789abcdef0123456789abcdef"
+#define SAMPLE_UUID(n)   "00000000-0000-4000-8000-00000000000" #n
+#define SAMPLE_CLOCK_SEC 1000
+
+static const Order sample_request = {
+        .id = "request-id-00001",
+        .question = "idempotency-key1",
+        .asked_usec = 999000000,
+        .action = ACTION_REBOOT,
+        .exclusive = 1,
+        .uuid = SAMPLE_UUID(1),
+        .requester = { .transport = "tcp",
+                .source = "192.0.2.1",
+                .family = AF_INET,
+                .address = { 192, 0, 2, 1 },
+                .interface = 5,
+                .cid = 6,
+                .key = "web",
+                .key_file = "web.next",
+                .protocol = "fx2",
+                .uuid = SAMPLE_UUID(2),
+                .name = "web2",
+                .labels = "a b",
+                .port = "vnet1",
+                .likely_uuid = SAMPLE_UUID(3),
+                .filter = "none" },
+};
+
+static const WorkerEvent sample_result = {
+        .result = WORKER_OFF_PROVEN,
+        .power = POWER_OFF,
+        .n_records = 3,
+        .arrives = ARRIVES,
+        .name = "web1",
+        .uuid = SAMPLE_UUID(1),
+        .labels = "a b",
+        .proof = "pidfd",
+        .message = "Größe",
+};
+
+static const WorkerRecord sample_records[] = {
+        { .name = "web1", .uuid = SAMPLE_UUID(1), .state = WORKER_STATE_RUNNING, .transient = 1 },
+        { .name = "a b", .state = WORKER_STATE_LABELS },
+        { .name = "my vm", .uuid = SAMPLE_UUID(2), .state = WORKER_STATE_SHUTOFF },
+};

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The executor reads the state that release 0303184 has left. */
+
+#include "golden.h"
+
+#include "configuration.h"
+#include "identity/replay-file.h"
+#include "order/census.h"
+
+TestSuite(state, .init = scratch_set_up, .fini = scratch_tear_down);
+
+Test(state, packets_in_the_replay_file_stay_refused) {
+        _cleanup_(replay_freep) Replay *r = NULL;
+
+        golden_install("state/replay", "replay");
+        cr_assert_eq(replay_open(scratch_path("run"), scratch_path("replay"), &r), 0);
+        for (uint8_t i = 1; i <= 4; i++) {
+                const uint8_t packet[WIRE_PACKET_SIZE] = { i };
+
+                cr_expect_eq(replay_is_fresh(r, packet), i == 4, "packet %u", i);
+        }
+}
+
+Test(state, the_domain_inventory_is_restored) {
+        _cleanup_(sd_event_unrefp) sd_event *event = NULL;
+        const Backends none = {};
+        Census c = {};
+        Place found;
+
+        golden_install("state/census", "census");
+        cr_assert_geq(sd_event_new(&event), 0);
+        cr_assert_geq(census_begin(&c, event, &none, scratch_path("census")), 0);
+        cr_expect_eq(c.n, 2);
+        cr_assert(census_find(&c, "web1", &found));
+        cr_expect_str_eq(found.domain.uuid, SAMPLE_UUID(1));
+        cr_expect_str_eq(found.domain.labels, "a b");
+        cr_assert(census_find(&c, SAMPLE_UUID(2), &found));
+        cr_expect_str_eq(found.domain.name, "my vm");
+        census_done(&c);
+}
+
+Test(state, the_last_known_good_configuration_loads) {
+        _cleanup_(configuration_done) Configuration c = {};
+        ConfError e = {};
+
+        scratch_mkdir("groups.d");
+        scratch_mkdir("keys");
+        golden_install("state/accepted/fence-virt.conf", "fence-virt.conf");
+        golden_install("state/accepted/groups.d/web.conf", "groups.d/web.conf");
+        golden_install("state/accepted/keys/web.key", "keys/web.key");
+        cr_assert_eq(configuration_load(scratch, NULL, &c, &e), 0, "%s", e.message);
+        cr_expect_str_eq(c.settings->never[0], "db1");
+        cr_expect_eq(policy_n_groups(c.policy), 1);
+        cr_expect(keyring_has(c.keyring, "web"));
+}

@@ -1,0 +1,86 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Workers read the state that the workers and the hook of release 0303184 have left. */
+
+#include "golden.h"
+
+#include "begun.h"
+#include "kills.h"
+#include "refuted.h"
+
+TestSuite(state, .init = scratch_set_up, .fini = scratch_tear_down);
+
+Test(state, an_unfinished_reboot_is_read_from_the_intent_log) {
+        BegunFile f;
+
+        golden_install("state/intent-log", SAMPLE_UUID(1));
+        scratch_write_text(SAMPLE_UUID(1) ".unheard", "");
+        cr_assert_eq(begun_open(scratch, SAMPLE_UUID(1), false, &f), 0);
+        const Begun *b = &f.content;
+        cr_expect(begun_is_unfinished(b, "qemu:///system"));
+        cr_expect(begun_was_asked(b, "qemu:///system", &sample_request));
+        cr_expect_eq(b->phase, BEGUN_START);
+        cr_expect_arr_eq((const char *) &b->order, (const char *) &sample_request, sizeof(sample_request));
+        cr_expect_arr_eq((const char *) &b->result, (const char *) &sample_result, sizeof(sample_result));
+        cr_expect_arr_eq(b->dead_for, sample_request.id, sizeof(b->dead_for));
+        cr_expect(b->run.pid == 4711 && b->run.started_usec == 5000000);
+        cr_expect(b->only_here && b->unheard && !b->started);
+        cr_expect_str_eq(b->labels, "a b");
+        cr_expect_str_eq(b->proof, "pidfd");
+        cr_expect_str_eq(f.xml, "<domain/>");
+        begun_close(&f);
+}
+
+Test(state, a_completed_fence_of_a_remote_backend_is_found) {
+        Kill k;
+
+        golden_install("state/completed-fence", SAMPLE_UUID(1));
+        cr_assert(kill_find(scratch, &sample_request, &k));
+        cr_expect_eq(k.dead_usec, SAMPLE_CLOCK_SEC * USEC_PER_SEC);
+        cr_expect_arr_eq(k.id, sample_request.id, sizeof(k.id));
+        cr_expect_arr_eq(k.question, sample_request.question, sizeof(k.question));
+}
+
+Test(state, migration_markers_keep_their_meaning) {
+        const WhereaboutsPaths p = { .state = GOLDEN_DIR "/state/hook-lib",
+                .run = GOLDEN_DIR "/state/hook-run",
+                .script = "/nonexistent" };
+        uint64_t usec;
+
+        cr_expect_eq(whereabouts_read(&p, SAMPLE_UUID(1), &usec), WHEREABOUTS_LEFT);
+        cr_expect_eq(whereabouts_read(&p, SAMPLE_UUID(2), &usec), WHEREABOUTS_TORN);
+        cr_expect_eq(whereabouts_read(&p, SAMPLE_UUID(3), &usec), WHEREABOUTS_UNKNOWN);
+        cr_expect(whereabouts_has_moved(&p, SAMPLE_UUID(3)));
+        cr_expect_not(whereabouts_has_moved(&p, SAMPLE_UUID(4)));
+}
+
+/* These two markers name inodes, so they cannot be recorded. They are written here in the format of 0303184. */
+Test(state, markers_that_name_inodes_keep_their_format) {
+        static const char *const levels[] = { "hooks/qemu.d/script", "hooks/qemu.d", "hooks" };
+        _cleanup_free_ char *script = strdup(scratch_path(levels[0]));
+        const WhereaboutsPaths p = { .state = scratch, .run = scratch, .script = script };
+        char text[512] = "5000000";
+        struct stat st;
+        uint64_t usec;
+
+        scratch_mkdir(levels[2]);
+        scratch_mkdir(levels[1]);
+        scratch_write_text(levels[0], "");
+        for (size_t i = 0; i < ELEMENTSOF(levels); i++) {
+                cr_assert_eq(stat(scratch_path(levels[i]), &st), 0);
+                (void) snprintf(text + strlen(text), sizeof(text) - strlen(text), " %lx:%lu:%ld.%09ld%s",
+                        st.st_dev, st.st_ino, st.st_ctim.tv_sec, st.st_ctim.tv_nsec, i == 2 ? "\n" : "");
+        }
+        scratch_mkdir("ended");
+        scratch_write_text("ended/" SAMPLE_UUID(1), text);
+        cr_expect_eq(whereabouts_read(&p, SAMPLE_UUID(1), &usec), WHEREABOUTS_ENDED);
+        cr_expect_eq(usec, 5000000);
+
+        golden_install("state/hook-lib/" SAMPLE_UUID(1), SAMPLE_UUID(1));
+        cr_assert_eq(stat(scratch_path(SAMPLE_UUID(1)), &st), 0);
+        (void) snprintf(
+                text, sizeof(text), "%lu %ld.%09ld", st.st_ino, st.st_ctim.tv_sec, st.st_ctim.tv_nsec);
+        scratch_mkdir("refuted");
+        scratch_write_text("refuted/" SAMPLE_UUID(1), text);
+        cr_expect(refuted_is_noted(scratch_path("refuted"), &p, SAMPLE_UUID(1)));
+}
