@@ -13,8 +13,8 @@
 #define QUESTION_USEC_MAX (60 * USEC_PER_SEC)
 /* So long an order may keep the domain busy before the other host says that it may begin. */
 #define PERMIT_USEC (3 * USEC_PER_SEC)
-/* So long the word to begin is good that came with an order. After that, the requester may be gone, and the letter that says so may be lost. */
-#define WORD_USEC USEC_PER_SEC
+/* Lifetime of a grant, from when the forwarding host wrote it. Later the requester may be gone, and the cancellation lost. */
+#define GRANT_USEC USEC_PER_SEC
 
 struct Favour {
         Favours *all;
@@ -23,8 +23,11 @@ struct Favour {
         Inquiry *inquiry;
         Absence *absence;
         Errand *errand;
-        uint64_t word_usec; /* it may begin until then without a question (CLOCK_BOOTTIME) */
-        sd_event_source *permit; /* when it is too late for an answer to that */
+        uint64_t grant_expiry_usec; /* of the grant inside the request (CLOCK_BOOTTIME); 0: none */
+        uint64_t sent_usec,
+                sent_peer_usec; /* when the request was sent: by our clock at the earliest, and by the peer's */
+        uint64_t ready_usec; /* when we asked for a grant */
+        sd_event_source *permit; /* ends the wait for that grant */
         LIST_ENTRY(Favour) entry;
 };
 
@@ -183,20 +186,23 @@ static void on_recalled(Favour *f) {
 }
 
 static int on_late(sd_event_source *s, uint64_t usec, void *userdata) {
+        static const char reason[] = "the grant of the forwarding host expired or did not arrive";
         Favour *f = userdata;
 
-        refuse(f->host, &f->call, WORKER_CANCELLED, "it waited in vain for the word to begin");
-        withdraw(f, "the host that passed it on did not say that it may begin");
+        if (errand_has_begun(f->errand))
+                return 0;
+        refuse(f->host, &f->call, WORKER_CANCELLED, reason);
+        withdraw(f, reason);
         return 0;
 }
 
 static void on_ready(void *userdata) {
         Favour *f = userdata;
 
-        if (order_now() < f->word_usec) {
-                errand_permit(f->errand);
+        errand_permit(f->errand, f->grant_expiry_usec);
+        if (errand_has_begun(f->errand))
                 return;
-        }
+        f->ready_usec = order_now();
         host_write(f->host, LETTER_READY, &f->call, NULL, NULL);
         f->permit = sd_event_source_disable_unref(f->permit);
         if (sd_event_add_time_relative(f->all->errands->event, &f->permit, CLOCK_MONOTONIC, PERMIT_USEC,
@@ -204,7 +210,14 @@ static void on_ready(void *userdata) {
                 log_warning("There is no memory for a timer.");
 }
 
-static int carry_out(Favour *f, Letter *l) {
+/* A grant was written no earlier than we asked for it, and a known time after the request. */
+static void on_grant(const Favour *f, const LetterHead *head) {
+        uint64_t written = f->sent_usec + (head->clock_usec - f->sent_peer_usec);
+
+        errand_permit(f->errand, (written > f->ready_usec ? written : f->ready_usec) + GRANT_USEC);
+}
+
+static int carry_out(Favour *f, const LetterHead *head, Letter *l) {
         Errands *e = f->all->errands;
         PassedOrder p = {};
 
@@ -215,7 +228,9 @@ static int carry_out(Favour *f, Letter *l) {
         if (deadline <= now)
                 return -ETIME;
         p.order.deadline_usec = event_now(e->event) + deadline - now;
-        f->word_usec = p.granted ? p.ticket.written_usec + WORD_USEC : 0;
+        f->sent_usec = p.ticket.written_usec;
+        f->sent_peer_usec = head->clock_usec;
+        f->grant_expiry_usec = p.granted ? f->sent_usec + GRANT_USEC : 0;
         memcpy(p.order.target, p.order.uuid, sizeof(p.order.uuid));
         return errand_new_passed_on(e, &p.order, on_done, on_ready, f, &f->errand);
 }
@@ -232,7 +247,7 @@ static void begin(Favours *all, Host *from, const LetterHead *head, Letter *l) {
         backend_ref(host_backend(from));
         LIST_INSERT_HEAD(&all->list, f, entry);
         all->n++;
-        int r = head->kind == LETTER_ORDER ? carry_out(f, l) : ask_here(f, l);
+        int r = head->kind == LETTER_ORDER ? carry_out(f, head, l) : ask_here(f, l);
         if (r >= 0)
                 return;
         refuse(from, &call, head->kind == LETTER_ORDER ? WORKER_CANCELLED : WORKER_UNREACHABLE,
@@ -253,10 +268,9 @@ static void on_asked(Host *from, const LetterHead *head, Letter *l, void *userda
                 begin(all, from, head, l);
         else if (f && f->absence && head->kind == LETTER_GRANT)
                 absence_go_on(f->absence);
-        else if (f && f->errand && head->kind == LETTER_GRANT) {
-                f->permit = sd_event_source_disable_unref(f->permit);
-                errand_permit(f->errand);
-        } else if (f && head->kind == LETTER_CANCEL)
+        else if (f && f->errand && head->kind == LETTER_GRANT)
+                on_grant(f, head);
+        else if (f && head->kind == LETTER_CANCEL)
                 on_recalled(f);
 }
 

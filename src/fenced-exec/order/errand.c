@@ -135,7 +135,7 @@ static void on_elsewhere(const char *why, void *userdata) {
 
         e->elsewhere = NULL;
         if (!why) {
-                waiter_permit(e->waiter);
+                waiter_permit(e->waiter, UINT64_MAX);
                 return;
         }
         e->waiter = waiter_free(e->waiter);
@@ -468,10 +468,9 @@ void errand_recall(const Errand *e) {
                 waiter_recall(e->waiter);
 }
 
-void errand_permit(Errand *e) {
-        e->ready = NULL;
+void errand_permit(Errand *e, uint64_t expiry_usec) {
         if (e->waiter)
-                waiter_permit(e->waiter);
+                waiter_permit(e->waiter, expiry_usec);
 }
 
 int errands_init(Errands *all, sd_event *event, Audit *audit) {

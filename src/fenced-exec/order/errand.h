@@ -59,7 +59,8 @@ int errand_new(
  * changes before errand_permit(): `ready` says that it waits for that. NULL: it may begin. */
 int errand_new_passed_on(Errands *all, const Order *order, ErrandDone done, OperationReady ready,
         void *userdata, Errand **ret);
-void errand_permit(Errand *e);
+/* See waiter_permit(). */
+void errand_permit(Errand *e, uint64_t expiry_usec);
 
 /* True once the domain may have changed. From then on the order is finished and recorded, also when
  * nobody waits. */

@@ -15,6 +15,7 @@ struct Waiter {
         OperationDone done;
         OperationReady ready; /* NULL: the operation may begin */
         bool told; /* that it could */
+        uint64_t grant_expiry_usec; /* despite `ready`, it may begin until then (CLOCK_BOOTTIME) */
         void *userdata;
         LIST_ENTRY(Waiter) entry;
 };
@@ -136,7 +137,7 @@ static bool is_permitted(const Operation *op) {
         const Waiter *w;
 
         LIST_FOREACH(w, &op->waiters, entry)
-                if (!w->ready)
+                if (!w->ready || order_now() < w->grant_expiry_usec)
                         return true;
         return false;
 }
@@ -390,8 +391,8 @@ void waiter_settle(Waiter *w) {
         try_to_grant(w->operation);
 }
 
-void waiter_permit(Waiter *w) {
-        w->ready = NULL;
+void waiter_permit(Waiter *w, uint64_t expiry_usec) {
+        w->grant_expiry_usec = expiry_usec;
         try_to_grant(w->operation);
 }
 

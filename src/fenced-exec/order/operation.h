@@ -44,7 +44,8 @@ int operation_join(Operations *o, const Order *order, Backend *b, bool labels, O
         OperationDone done, void *userdata, Waiter **ret);
 /* Follows operation_join(). The operation may be waiting for this waiter already. */
 void waiter_settle(Waiter *w);
-void waiter_permit(Waiter *w);
+/* The operation may begin until this time (CLOCK_BOOTTIME). */
+void waiter_permit(Waiter *w, uint64_t expiry_usec);
 
 /* True when operation_join() would join one. */
 bool operation_exists(const Operations *o, const Order *order);

@@ -343,9 +343,12 @@ Test(favour, the_other_host_knows_when_the_guest_asked) {
 
         found(&t);
         order_and_keep(&t, LETTER_ORDER, ACTION_OFF, "web2", &o);
+        t.members[1].deaf = true; /* after a ping, it would drop the older request as a replay */
         loop_until(t.event, loop_now() > begin + USEC_PER_SEC); /* the order takes its time */
+        t.members[1].deaf = false;
         let_go(&t);
         loop_until(t.event, o.done);
+        cr_expect_eq(o.reply, REPLY_SUCCESS);
         cr_expect_eq(ask(&t, ACTION_ON, "web2"), REPLY_SUCCESS);
         const char *field = strstr(t.members[1].record, "FENCE_DURATION_USEC=");
         cr_assert_not_null(field);

@@ -1,0 +1,92 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* A forwarded request begins within one second after the forwarding host has granted it, or not at all. */
+
+#include "town.h"
+
+#include <string.h>
+
+/* Nothing reaches kvm2 meanwhile: after a newer message, it would drop the held one as a replay. */
+static void outlast_grant(Town *t) {
+        uint64_t end = loop_now() + 1100 * USEC_PER_MSEC;
+
+        t->members[1].deaf = true;
+        loop_until(t->event, loop_now() > end);
+        t->members[1].deaf = false;
+}
+
+/* The grant inside the request expires, and kvm2 asks for a new one. Returns with that one held in transit. */
+static void hold_second_grant(Town *t, Outcome *o) {
+        found(t);
+        order_and_keep(t, LETTER_ORDER, ACTION_OFF, "web2", o);
+        outlast_grant(t);
+        go_on(t, LETTER_GRANT);
+        loop_until(t->event, t->n_kept > 0);
+        cr_assert_eq(t->members[1].domains[0].power, POWER_ON);
+}
+
+Test(grant, a_delayed_request_begins_with_a_new_grant) {
+        Outcome o;
+        Town t;
+
+        hold_second_grant(&t, &o);
+        let_go(&t);
+        loop_until(t.event, o.done);
+        cr_expect_eq(o.reply, REPLY_SUCCESS);
+        cr_expect_eq(t.members[1].domains[0].power, POWER_OFF);
+        leave(&t);
+}
+
+Test(grant, expires_in_transit) {
+        Outcome o;
+        Town t;
+
+        hold_second_grant(&t, &o);
+        errand_recall(o.errand); /* the requester disconnects, and the cancellation is lost */
+        outlast_grant(&t);
+        let_go(&t);
+        loop_until(t.event, o.done);
+        cr_expect_eq(o.reply, REPLY_FAILURE);
+        cr_expect_eq(t.members[1].domains[0].power, POWER_ON);
+        expect_record(&t.members[1], "FENCE_RESULT=cancelled\n");
+        leave(&t);
+}
+
+static void on_ready(void *userdata) {
+        ++*(unsigned *) userdata;
+}
+
+static bool on_done(const ErrandResult *result, void *userdata) {
+        on_ready(userdata);
+        return true;
+}
+
+Test(grant, expires_while_the_requester_is_being_fenced) {
+        const Order request = { .question = { 0xff },
+                .asked_usec = order_now(),
+                .deadline_usec = loop_now() + LOOP_LIMIT_USEC,
+                .action = ACTION_OFF,
+                .target = VM("1"),
+                .requester = { .transport = "tcp", .key = "default", .uuid = VM("2") } };
+        unsigned n_callbacks = 0;
+        Errand *forwarded;
+        Outcome o;
+        Town t;
+
+        found(&t);
+        cr_assert_eq(errand_new_passed_on(
+                             &t.members[0].errands, &request, on_done, on_ready, &n_callbacks, &forwarded),
+                0);
+        loop_until(t.event, n_callbacks == 1);
+        order_and_keep(&t, LETTER_ORDER, ACTION_OFF, "web2", &o);
+        errand_permit(forwarded, order_now() + USEC_PER_SEC);
+        outlast_grant(&t);
+        hang_up(&t.members[1]); /* fencing the requester fails */
+        loop_until(t.event, o.done);
+        cr_assert_not(errand_has_begun(forwarded));
+
+        errand_permit(forwarded, UINT64_MAX);
+        loop_until(t.event, n_callbacks == 2);
+        cr_expect_eq(t.members[0].domains[0].power, POWER_OFF, "only the grant was missing");
+        leave(&t);
+}
