@@ -275,7 +275,8 @@ void order_and_keep(Town *t, LetterKind kind, Action action, const char *target,
 Reply ask(Town *t, Action action, const char *target) {
         Outcome o;
 
-        order(t, action, target, LOOP_LIMIT_USEC, &o);
+        /* A request that fails at its deadline must do so well before the wait for it ends. */
+        order(t, action, target, LOOP_LIMIT_USEC * 2 / 3, &o);
         loop_until(t->event, o.done);
         return o.reply;
 }
