@@ -119,7 +119,7 @@ For ten minutes, the guests of kvm3 count as off, unless kvm3 is heard before. S
 them when it boots. If this must work without you, use corosync and Pacemaker for the hosts, see *fenced-cluster*(8).
 
 To remove a host for ever, remove it from _Hosts=_ on every host, and type _systemctl reload fence-virt-exec_ there. Do that only when no guest
-runs there. Until all hosts have the same list, the log says that letters have the wrong seal, and only guests on the same host can be fenced.
+runs there. Until all hosts have the same list, the log says that messages failed authentication, and only guests on the same host can be fenced.
 
 # WHEN THE BROKER DOES NOT ANSWER
 

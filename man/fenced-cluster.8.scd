@@ -21,7 +21,7 @@ and delay letters, so that orders fail. He cannot give orders.
 
 fence-virt-nodes.path watches /etc/corosync/corosync.conf, so that new nodes are asked, too. After you have changed
 /etc/corosync/authkey, run _systemctl restart fence-virt-exec_ on every host. Until then, the log says
-that letters have the wrong seal.
+that messages failed authentication.
 
 On each host, once:
 

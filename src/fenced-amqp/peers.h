@@ -9,9 +9,9 @@ enum { PEERS_MAX = 64, NOTE_SIZE = 16 };
 
 typedef enum NoteKind {
         NOTE_KNOCK = 1, /* I am here. Who else? */
-        NOTE_ANSWER, /* I am here, too */
-        NOTE_GOODBYE,
-        NOTE_LETTER, /* the letter follows */
+        NOTE_ANSWER = 2, /* I am here, too */
+        NOTE_GOODBYE = 3,
+        NOTE_LETTER = 4, /* the letter follows */
         _NOTE_MAX,
 } NoteKind;
 

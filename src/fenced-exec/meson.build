@@ -3,7 +3,7 @@ exec_inc = include_directories('.')
 
 # What the executor decides and says, without event loop and bus: the program links it, and so do its tests.
 libexec_core = static_library('exec-core',
-        'backends/hosts/clocks.c', 'backends/hosts/layout.c', 'backends/hosts/letter.c',
+        'backends/hosts/clocks.c', 'backends/hosts/layout.c', 'backends/hosts/letter.c', 'backends/hosts/negotiation.c',
         'guests/reply.c',
         'identity/keyring.c', 'identity/replay-file.c', 'identity/replay.c', 'identity/session.c',
         'policy/brake.c', 'policy/bucket.c', 'policy/choice.c', 'policy/limits.c', 'policy/policy-file.c', 'policy/policy.c',

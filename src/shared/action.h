@@ -18,9 +18,9 @@ typedef enum Action {
 /* Whether a domain runs. Zero claims nothing, so a cleared struct never says "fenced". */
 typedef enum PowerState {
         POWER_UNKNOWN = 0,
-        POWER_ON,
-        POWER_OFF, /* it runs nowhere */
-        POWER_NOT_HERE, /* it does not run on this host, but may run on another one */
+        POWER_ON = 1,
+        POWER_OFF = 2, /* it runs nowhere */
+        POWER_NOT_HERE = 3, /* it does not run on this host, but may run on another one */
 } PowerState;
 
 /* "off", "reboot", ...; NULL for an unknown value. Static storage. */

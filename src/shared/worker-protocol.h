@@ -11,7 +11,10 @@
  * grant, the executor can cancel the job by killing the worker. After the grant the worker finishes
  * the job, even if the executor is gone, and writes the record in the journal before it answers.
  *
- * A worker exits when its socketpair is closed. The receiver checks every field. */
+ * A worker exits when its socketpair is closed. The receiver checks every field.
+ *
+ * The values of WorkerJobKind, WorkerResult and WorkerArrival are also wire numbers of
+ * docs/peer-protocol.md, and never change. */
 
 #include "action.h"
 #include "base.h"
@@ -32,27 +35,27 @@ typedef enum WorkerJobKind {
         /* Does the hypervisor's manager answer? */
         WORKER_JOB_PING = 1,
         /* Which domain has the name or UUID `target`, and does it run? */
-        WORKER_JOB_RESOLVE,
+        WORKER_JOB_RESOLVE = 2,
         /* Carries out `order`, with proof */
-        WORKER_JOB_ACT,
+        WORKER_JOB_ACT = 3,
         /* Lists all domains, in a constant number of round trips */
-        WORKER_JOB_LIST,
+        WORKER_JOB_LIST = 4,
         /* Which running domain has the pid `subject`, and a channel at the socket path `target`? */
-        WORKER_JOB_IDENTIFY_PROCESS,
+        WORKER_JOB_IDENTIFY_PROCESS = 5,
         /* Which running domain has the vsock CID `subject`? */
-        WORKER_JOB_IDENTIFY_CID,
+        WORKER_JOB_IDENTIFY_CID = 6,
         /* Which running domain is at the host's network interface `target`? If libvirt protects the
          * interface against spoofing, there is a record for each interface that is protected */
-        WORKER_JOB_IDENTIFY_PORT,
+        WORKER_JOB_IDENTIFY_PORT = 7,
         /* Lists the host's interfaces that running domains are at */
-        WORKER_JOB_LIST_PORTS,
+        WORKER_JOB_LIST_PORTS = 8,
         /* Finishes orders of workers that died. FAILED: other workers are still busy with some */
-        WORKER_JOB_FINISH,
+        WORKER_JOB_FINISH = 9,
         /* Like LIST, but only domains that could also run on another host */
-        WORKER_JOB_LIST_MOVABLE,
+        WORKER_JOB_LIST_MOVABLE = 10,
         /* Does the domain with the UUID `target` not run here? READY when it does not. After the grant:
          * NOT_FOUND if it has not run in between either, else FAILED */
-        WORKER_JOB_ABSENCE,
+        WORKER_JOB_ABSENCE = 11,
         _WORKER_JOB_MAX,
 } WorkerJobKind;
 
@@ -94,20 +97,20 @@ typedef enum WorkerEventKind {
 /* Zero claims nothing. */
 typedef enum WorkerResult {
         WORKER_FAILED = 0, /* `message` says why; the domain has probably not changed */
-        WORKER_UNREACHABLE, /* the hypervisor's manager does not answer; nothing was started */
-        WORKER_OK, /* PING, FINISH, the LISTs */
-        WORKER_NOT_FOUND, /* no such domain. IDENTIFY: none that may ask; see `message` */
-        WORKER_AMBIGUOUS, /* RESOLVE: the UUID of one domain is the name of another */
-        WORKER_FOUND, /* RESOLVE, IDENTIFY: name, uuid, power, state are set */
-        WORKER_OFF_PROVEN, /* ACT off, reboot: it ran, was seen to die, and is off */
-        WORKER_ALREADY_OFF, /* ACT off, reboot: it did not run. A reboot did not start it */
-        WORKER_ALREADY_FENCED, /* ACT off, reboot: another order killed that run */
-        WORKER_ON, /* ACT on: it was started */
-        WORKER_ALREADY_ON, /* ACT on: it ran already */
-        WORKER_REBOOTED, /* ACT reboot: seen to die, started again */
-        WORKER_OFF_START_FAILED, /* ACT reboot: seen to die, but did not start; see `message` */
-        WORKER_CANCELLED, /* ACT: it did not begin, and never will; `message` says why */
-        WORKER_UNFINISHED, /* ACT: busy at the deadline, says the executor; a record follows */
+        WORKER_UNREACHABLE = 1, /* the hypervisor's manager does not answer; nothing was started */
+        WORKER_OK = 2, /* PING, FINISH, the LISTs */
+        WORKER_NOT_FOUND = 3, /* no such domain. IDENTIFY: none that may ask; see `message` */
+        WORKER_AMBIGUOUS = 4, /* RESOLVE: the UUID of one domain is the name of another */
+        WORKER_FOUND = 5, /* RESOLVE, IDENTIFY: name, uuid, power, state are set */
+        WORKER_OFF_PROVEN = 6, /* ACT off, reboot: it ran, was seen to die, and is off */
+        WORKER_ALREADY_OFF = 7, /* ACT off, reboot: it did not run. A reboot did not start it */
+        WORKER_ALREADY_FENCED = 8, /* ACT off, reboot: another order killed that run */
+        WORKER_ON = 9, /* ACT on: it was started */
+        WORKER_ALREADY_ON = 10, /* ACT on: it ran already */
+        WORKER_REBOOTED = 11, /* ACT reboot: seen to die, started again */
+        WORKER_OFF_START_FAILED = 12, /* ACT reboot: seen to die, but did not start; see `message` */
+        WORKER_CANCELLED = 13, /* ACT: it did not begin, and never will; `message` says why */
+        WORKER_UNFINISHED = 14, /* ACT: busy at the deadline, says the executor; a record follows */
         _WORKER_RESULT_MAX,
 } WorkerResult;
 
@@ -116,8 +119,8 @@ typedef enum WorkerResult {
  * leave. Then libvirt may have left a copy there. */
 typedef enum WorkerArrival {
         ARRIVES_NOT = 0,
-        ARRIVES,
-        ARRIVED_LONG_AGO, /* ACT: somebody would have noticed */
+        ARRIVES = 1,
+        ARRIVED_LONG_AGO = 2, /* ACT: somebody would have noticed */
         _WORKER_ARRIVAL_MAX,
 } WorkerArrival;
 

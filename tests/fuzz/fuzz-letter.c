@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "backends/hosts/layout.h"
+#include "backends/hosts/negotiation.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())
 
@@ -30,6 +31,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         in.at = 0;
         in.bad = false;
         memcpy(in.bytes, data + 1, in.n);
+        int version = negotiation_accept(&in);
+        check(version == -EPROTONOSUPPORT || (version >= PEER_VERSION_MIN && version <= PEER_VERSION_MAX));
+        in.at = 0;
+        in.bad = false;
         while (!letter_is_read(&in)) {
                 size_t at = in.at;
                 Object o = {};

@@ -58,6 +58,7 @@ shell_tests = {
         'hosts/favour': ['fake-backend.c', 'hosts/town.c'],
         'hosts/goodbye': ['fake-backend.c', 'hosts/town.c'],
         'hosts/grant': ['fake-backend.c', 'hosts/town.c'],
+        'hosts/negotiation': ['fake-backend.c', 'hosts/town.c'],
         'hosts/start': ['fake-backend.c', 'hosts/town.c'],
         'identity/channel': ['bus-fixture.c', 'fake-manager.c'],
         'identity/local': ['bus-fixture.c', 'fake-kernel.c'],

@@ -2,6 +2,7 @@
 
 #include "backends/hosts/hosts.h"
 #include "backends/hosts/layout.h"
+#include "backends/hosts/negotiation.h"
 #include "backends/hosts/words.h"
 #include "log.h"
 
@@ -21,13 +22,26 @@ struct Hosts {
         Host *stranger; /* stands for the nodes that corosync.conf did not have when it was read */
         uint32_t strangers[NODES_MAX]; /* which of them are there */
         size_t n_strangers;
+        /* What was logged about each entry of `list`, so that forged or replayed messages cannot flood the log. Entry n is for all unknown nodes */
+        struct {
+                bool wrong_key, wrong_version;
+                int version;
+        } logged[NODES_MAX + 1];
 };
 
+/* all->n for an unknown node. */
+static size_t index_of(const Hosts *all, uint32_t node) {
+        size_t i = 0;
+
+        while (i < all->n && host_node(all->list[i]) != node)
+                i++;
+        return i;
+}
+
 static Host *find(const Hosts *all, uint32_t node) {
-        for (size_t i = 0; i < all->n; i++)
-                if (host_node(all->list[i]) == node)
-                        return all->list[i];
-        return NULL;
+        size_t i = index_of(all, node);
+
+        return i < all->n ? all->list[i] : NULL;
 }
 
 static void lose(Hosts *all, Host *h) {
@@ -40,6 +54,7 @@ static void say_hello(Hosts *all, uint32_t node) {
         Letter l;
 
         post_begin(all->post, &head, &l);
+        negotiation_offer(&l);
         post_send(all->post, node, &l);
 }
 
@@ -75,9 +90,10 @@ static void on_changed(LinkKind what, uint32_t node, void *userdata) {
         else if (what == LINK_SELF)
                 for (size_t i = 0; i < all->n; i++)
                         host_set_this(all->list[i], all->list[i] == h);
-        else if (what == LINK_GONE)
+        else if (what == LINK_GONE) {
+                host_explain(h, "");
                 lose(all, h);
-        else
+        } else
                 say_hello(all, node);
 }
 
@@ -107,20 +123,57 @@ static void hear_goodbye(const Hosts *all, const Host *h, Letter *l) {
                 outage_tell(all->outage, g.node, g.ring);
 }
 
+/* The sender's node number is not authenticated, so this never changes the state of a connected host. */
+static void on_rejected(uint32_t node, int error, void *userdata) {
+        Hosts *all = userdata;
+        Host *h = find(all, node);
+        size_t i = index_of(all, node);
+        const char *name = h ? host_backend(h)->address : "an unknown host";
+        bool wrong_key = error == -EBADMSG;
+
+        if (h && !host_id(h))
+                host_explain(h, wrong_key ? "its messages fail authentication"
+                                          : "incompatible peer protocol version");
+        if (wrong_key && !TAKE(all->logged[i].wrong_key, true))
+                log_warning(
+                        "Message from %s (node %u) failed authentication, ignoring. All hosts must have the same %s.",
+                        name, node, all->cluster->kind->common);
+        if (!wrong_key && !TAKE(all->logged[i].wrong_version, true))
+                log_warning("Message from %s (node %u) has an incompatible peer protocol version, ignoring. "
+                            "This host supports versions %d to %d. Upgrade fence-virt on the older host.",
+                        name, node, PEER_VERSION_MIN, PEER_VERSION_MAX);
+}
+
+static void on_hello(Hosts *all, Host *h, const LetterHead *head, Letter *l) {
+        uint32_t node = host_node(h);
+        size_t i = index_of(all, node);
+
+        if (is_twin(all, h, &head->from))
+                return;
+        if (all->words)
+                words_forget(all->words, node);
+        int version = negotiation_accept(l);
+        if (version < 0) {
+                on_rejected(node, version, all);
+                return;
+        }
+        if (version > all->logged[i].version) {
+                log_info("Using peer protocol version %d with %s.", version, host_backend(h)->address);
+                all->logged[i].version = version;
+        }
+        host_greet(h, head);
+        all->handler->met(h, all->userdata);
+}
+
 static void on_letter(uint32_t node, const LetterHead *head, Letter *l, void *userdata) {
         Hosts *all = userdata;
         Host *h = find(all, node);
 
         if (!h)
                 return;
-        if (head->kind == LETTER_HELLO) {
-                if (is_twin(all, h, &head->from))
-                        return;
-                if (all->words)
-                        words_forget(all->words, node);
-                host_greet(h, head);
-                all->handler->met(h, all->userdata);
-        } else if (!host_has_written(h, head))
+        if (head->kind == LETTER_HELLO)
+                on_hello(all, h, head, l);
+        else if (!host_has_written(h, head))
                 return;
         else if (head->kind == LETTER_PING)
                 host_write(h, LETTER_PONG, &(HostCall){}, NULL, NULL);
@@ -147,7 +200,9 @@ static int is_here(uint32_t node, void *userdata) {
         return host_id(h) || host_backend(h)->type->can == 0;
 }
 
-static const PostHandler post_handler = { .changed = on_changed, .letter = on_letter };
+static const PostHandler post_handler = {
+        .changed = on_changed, .letter = on_letter, .rejected = on_rejected
+};
 
 Hosts *hosts_free(Hosts *all) {
         if (!all)

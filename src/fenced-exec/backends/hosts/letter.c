@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-/* The first bytes of each letter. Another version has another digit. */
+/* Names the layout of the header. The protocol version is negotiated: see negotiation.h. */
 static const uint8_t magic[8] = "FVHOST1";
 
 static const Field head_fields[] = {
@@ -142,7 +142,32 @@ int letter_open(Letter *l, const AuthKey *key, LetterHead *ret) {
         if (!auth_equal(mac, l->bytes + l->n, sizeof(mac)))
                 return -EBADMSG;
         get_bytes(l, first, sizeof(first));
-        return letter_get(l, &head_layout, ret) && ret->kind > 0 && memcmp(first, magic, sizeof(magic)) == 0
-                       ? 0
-                       : -EBADMSG;
+        if (memcmp(first, magic, sizeof(magic)) != 0)
+                return -EPROTONOSUPPORT;
+        return letter_get(l, &head_layout, ret) && ret->kind > 0 ? 0 : -EOPNOTSUPP;
+}
+
+void letter_put_extension(Letter *l, uint16_t tag, const void *value, uint16_t size) {
+        put_number(l, tag, 2);
+        put_number(l, size, 2);
+        put_bytes(l, value, size);
+}
+
+int letter_get_extension(Letter *l, uint16_t tag, void *ret, size_t size) {
+        size_t start = l->at;
+        bool found = false;
+
+        while (!l->bad && !letter_is_read(l)) {
+                bool wanted = get_number(l, 2) == tag;
+                size_t n = get_number(l, 2);
+
+                if (l->bad || n > l->n - l->at || (wanted && (found || n < size)))
+                        return -EBADMSG;
+                if (wanted)
+                        memcpy(ret, l->bytes + l->at, size);
+                found = found || wanted;
+                l->at += n;
+        }
+        l->at = start;
+        return l->bad ? -EBADMSG : found;
 }

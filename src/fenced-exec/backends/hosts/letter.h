@@ -2,7 +2,7 @@
 #pragma once
 
 /* Letters between the executors of a cluster. A letter has a head, structs (layout.h), and a MAC over all of
- * it. Pure. */
+ * it. Specified in docs/peer-protocol.md. Pure. */
 
 #include "auth.h"
 #include "link-protocol.h"
@@ -15,16 +15,18 @@ typedef struct HostId {
 
 typedef enum LetterKind {
         LETTER_HELLO = 1, /* to whom one has just met */
-        LETTER_PING, /* are you there? PONG */
-        LETTER_PONG,
-        LETTER_QUESTION, /* a Question. The answer is any number of RECORDS, and a RESULT */
-        LETTER_RECORDS, /* WorkerRecords */
-        LETTER_RESULT, /* a WorkerEvent */
-        LETTER_ORDER, /* a PassedOrder. The answer is a RESULT. Before, it is READY, if it was not granted */
-        LETTER_READY, /* nothing changes before the GRANT */
-        LETTER_GRANT,
-        LETTER_CANCEL, /* of what has not begun */
-        LETTER_GOODBYE, /* a Goodbye: no guest runs here any more, and none starts before this host boots again */
+        LETTER_PING = 2, /* are you there? PONG */
+        LETTER_PONG = 3,
+        LETTER_QUESTION = 4, /* a Question. The answer is any number of RECORDS, and a RESULT */
+        LETTER_RECORDS = 5, /* WorkerRecords */
+        LETTER_RESULT = 6, /* a WorkerEvent */
+        LETTER_ORDER =
+                7, /* a PassedOrder. The answer is a RESULT. Before, it is READY, if it was not granted */
+        LETTER_READY = 8, /* nothing changes before the GRANT */
+        LETTER_GRANT = 9,
+        LETTER_CANCEL = 10, /* of what has not begun */
+        LETTER_GOODBYE =
+                11, /* a Goodbye: no guest runs here any more, and none starts before this host boots again */
         _LETTER_MAX,
 } LetterKind;
 
@@ -55,8 +57,15 @@ void letter_put(Letter *l, const Layout *layout, const void *object);
 /* Ends it. -EMSGSIZE: too much was written. */
 int letter_seal(Letter *l, const AuthKey *key);
 
-/* Reads the head of a letter of n bytes. -EBADMSG: nobody with this key has written it. */
+/* Authenticates a message of l->n bytes and reads its header. -EBADMSG: the MAC is wrong. If it is right,
+ * -EPROTONOSUPPORT: unknown magic; -EOPNOTSUPP: unknown message type. */
 int letter_open(Letter *l, const AuthKey *key, LetterHead *ret);
 /* False when the next thing in the letter is no such struct. *ret may have changed then. */
 bool letter_get(Letter *l, const Layout *layout, void *ret);
 bool letter_is_read(const Letter *l);
+
+/* Extension fields follow the body, so call these after the body was written or read. */
+void letter_put_extension(Letter *l, uint16_t tag, const void *value, uint16_t size);
+/* Reads the first `size` bytes of the field with this tag, and skips all others. 1: found; 0: absent;
+ * -EBADMSG: a field is truncated, or this one is too short or repeated. */
+int letter_get_extension(Letter *l, uint16_t tag, void *ret, size_t size);

@@ -46,7 +46,6 @@ struct Post {
         STAILQ_HEAD(, Waiting) waiting;
         size_t n_waiting;
         char trouble[LINK_REASON_SIZE];
-        bool told; /* that letters come from somebody without the key */
 };
 
 uint64_t post_life(const Post *p) {
@@ -102,15 +101,13 @@ static void read_letter(Post *p, uint32_t node, Letter *l) {
         static const HostId everybody = {};
         LetterHead head;
 
-        if (letter_open(l, p->cluster->key, &head) < 0) {
-                if (!p->told)
-                        log_warning(
-                                "A letter from node %u of the cluster has the wrong seal. All hosts must have the "
-                                "same %s, and the same version of fence-virt.",
-                                node, p->cluster->kind->common);
-                p->told = true;
-        } else if (memcmp(&head.to, &p->me, sizeof(p->me)) == 0 ||
-                   (head.kind == LETTER_HELLO && memcmp(&head.to, &everybody, sizeof(everybody)) == 0))
+        int r = letter_open(l, p->cluster->key, &head);
+        if (r == -EOPNOTSUPP)
+                return; /* an optional message of a later version */
+        if (r < 0)
+                p->handler->rejected(node, r, p->userdata);
+        else if (memcmp(&head.to, &p->me, sizeof(p->me)) == 0 ||
+                 (head.kind == LETTER_HELLO && memcmp(&head.to, &everybody, sizeof(everybody)) == 0))
                 p->handler->letter(node, &head, l, p->userdata);
 }
 

@@ -15,6 +15,8 @@ typedef struct PostHandler {
         void (*changed)(LinkKind what, uint32_t node, void *userdata);
         /* Somebody with the key has written this, to us or to everybody */
         void (*letter)(uint32_t node, const LetterHead *head, Letter *l, void *userdata);
+        /* A message was dropped: -EBADMSG or -EPROTONOSUPPORT, as from letter_open() */
+        void (*rejected)(uint32_t node, int error, void *userdata);
 } PostHandler;
 
 /* Connects to fenced-cluster at this path, and again when it ends. Borrows path and cluster. */

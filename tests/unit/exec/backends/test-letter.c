@@ -105,7 +105,7 @@ Test(letter, values_out_of_range_are_refused) {
 
         letter_begin(&l, &(LetterHead){ .kind = _LETTER_MAX });
         cr_assert_eq(letter_seal(&l, key), 0);
-        cr_expect_eq(letter_open(&l, key, &h), -EBADMSG);
+        cr_expect_eq(letter_open(&l, key, &h), -EOPNOTSUPP);
         auth_key_free(key);
 }
 
