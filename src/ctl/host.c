@@ -39,15 +39,15 @@ static int ask(const char *path, const OutageQuestion *q, OutageAnswer *ret) {
 
         if (fd < 0)
                 return fd;
-        if (setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience)) < 0 ||
-                send(fd, q, sizeof(*q), MSG_NOSIGNAL) < 0)
+        if (setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience)) < 0)
                 return -errno;
-        do {
-                ssize_t n = recv(fd, ret, sizeof(*ret), 0);
-                if (n != sizeof(*ret))
-                        return n < 0 ? -errno : -ECONNRESET;
-        } while (ret->number != q->number);
-        return 0;
+        int r = ipc_send(fd, IPC_FRAMED, IPC_OUTAGE_QUESTION, q, sizeof(*q), 0);
+        if (r < 0)
+                return r;
+        do
+                r = ipc_recv(fd, IPC_OUTAGE_ANSWER, ret, sizeof(*ret), 0, NULL);
+        while (r >= 0 && ret->number != q->number);
+        return r;
 }
 
 static int say_without_cluster(const char *name, const OutageAnswer *a) {

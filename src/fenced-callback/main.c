@@ -87,12 +87,16 @@ static void serve(Server *s, int fd) {
         };
         CallbackRequest request;
         CallbackAnswer answer = {};
-        struct iovec iov = { &answer, sizeof(answer) };
-        struct msghdr m = { .msg_iov = &iov, .msg_iovlen = 1, .msg_control = &control };
+        IpcHeader header = ipc_header(IPC_CALLBACK_ANSWER, sizeof(answer));
+        IpcFraming framing;
+        struct iovec parts[] = { { &header, sizeof(header) }, { &answer, sizeof(answer) } };
+        struct msghdr m = { .msg_iov = parts, .msg_iovlen = ELEMENTSOF(parts), .msg_control = &control };
         _cleanup_close_ int called = -1;
 
-        if (recv(fd, &request, sizeof(request), MSG_DONTWAIT | MSG_TRUNC) != sizeof(request))
+        if (ipc_recv(fd, IPC_CALLBACK_REQUEST, &request, sizeof(request), MSG_DONTWAIT, &framing) < 0)
                 return;
+        if (framing == IPC_BARE)
+                parts[0].iov_len = 0;
         answer.error = call(s, &request, &called);
         if (answer.error == 0) {
                 memcpy(CMSG_DATA(&control.h), &called, sizeof(int));

@@ -48,7 +48,7 @@ static ChangeAnswer connect_to(const char *uri, virConnectPtr *c) {
         return *c ? (ChangeAnswer){} : change_libvirt_failed();
 }
 
-static ChangeAnswer carry_out(const ChangeRequest *q, virConnectPtr *c) {
+static ChangeAnswer carry_out(const ChangeRequest *q, IpcFraming framing, virConnectPtr *c) {
         DaemonUri uri = {};
 
         if (q->uuid[0] != '\0')
@@ -58,7 +58,7 @@ static ChangeAnswer carry_out(const ChangeRequest *q, virConnectPtr *c) {
                 return change_refuse(VIR_ERR_INVALID_ARG, "This is not the URI of a daemon on this host");
         if (q->kind == CHANGE_CONNECT)
                 return connect_to(q->uri, c);
-        room_make(&uri, STDIN_FILENO);
+        room_make(&uri, STDIN_FILENO, framing);
         return (ChangeAnswer){};
 }
 
@@ -68,21 +68,22 @@ static void print_nothing(void *userdata, virErrorPtr error) {}
 int main(void) {
         virConnectPtr c = NULL;
         ChangeRequest q;
+        IpcFraming framing;
 
         virSetErrorFunc(NULL, print_nothing);
         if (virInitialize() < 0) {
                 log_error("Cannot set up libvirt");
                 return EXIT_FAILURE;
         }
-        while (recv(STDIN_FILENO, &q, sizeof(q), MSG_TRUNC) == sizeof(q) && is_valid(&q)) {
-                ChangeAnswer a = carry_out(&q, &c);
+        while (ipc_recv(STDIN_FILENO, IPC_CHANGE_REQUEST, &q, sizeof(q), 0, &framing) >= 0 && is_valid(&q)) {
+                ChangeAnswer a = carry_out(&q, framing, &c);
 
                 if (q.uuid[0] != '\0')
                         log_info("Asked to %s domain %s: %s", changes[q.kind], q.uuid,
                                 a.error == 0 ? "done" : a.message);
                 if (a.error != 0 && c && virConnectIsAlive(c) != 1)
                         break; /* the worker then asks a new process, with a new connection */
-                if (send(STDIN_FILENO, &a, sizeof(a), MSG_NOSIGNAL) < 0)
+                if (ipc_send(STDIN_FILENO, framing, IPC_CHANGE_ANSWER, &a, sizeof(a), 0) < 0)
                         break;
         }
         if (c)

@@ -198,7 +198,7 @@ static void put_in_order(Crowd *c) {
         (void) let_in(c->server, c->strangers_max);
 }
 
-void room_make(const DaemonUri *uri, int fd) {
+void room_make(const DaemonUri *uri, int fd, IpcFraming framing) {
         _cleanup_free_ char *admin = admin_uri(uri);
         struct pollfd hang_up = { .fd = fd, .events = POLLIN };
         Crowd c = { .uri = admin };
@@ -208,8 +208,8 @@ void room_make(const DaemonUri *uri, int fd) {
         do {
                 (void) alarm(HANGS_SEC); /* ends this process if libvirt does not answer */
                 if (make_room(&c))
-                        (void) send(
-                                fd, &(ChangeAnswer){}, sizeof(ChangeAnswer), MSG_NOSIGNAL | MSG_DONTWAIT);
+                        (void) ipc_send(fd, framing, IPC_CHANGE_ANSWER, &(ChangeAnswer){},
+                                sizeof(ChangeAnswer), MSG_DONTWAIT);
                 if (c.strangers_max > 0)
                         note_newest(&c);
         } while (poll(&hang_up, 1, LOOK_AGAIN_MS) == 0);

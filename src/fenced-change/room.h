@@ -2,6 +2,7 @@
 #pragma once
 
 #include "daemon-uri.h"
+#include "ipc.h"
 
 /* Makes room whenever the daemon accepts no new connections, until the other end of fd hangs up. */
-void room_make(const DaemonUri *uri, int fd);
+void room_make(const DaemonUri *uri, int fd, IpcFraming framing);

@@ -21,7 +21,9 @@ int callback_take(int fd, int *ret_socket, int *ret_error) {
                 uint8_t space[CMSG_SPACE(sizeof(int))];
         } control;
         CallbackAnswer answer = {};
-        struct iovec iov = { &answer, sizeof(answer) };
+        uint8_t packet[sizeof(IpcHeader) + sizeof(answer)];
+        IpcFraming framing; /* as the executor asked */
+        struct iovec iov = { packet, sizeof(packet) };
         struct msghdr m = { .msg_iov = &iov,
                 .msg_iovlen = 1,
                 .msg_control = &control,
@@ -38,7 +40,10 @@ int callback_take(int fd, int *ret_socket, int *ret_error) {
         received = attached_socket(&m);
         if (n == 0)
                 return -ECONNRESET;
-        if (n != sizeof(answer) || answer.error < 0 || (answer.error == 0) != (received >= 0))
+        int r = ipc_unpack(packet, (size_t) n, IPC_CALLBACK_ANSWER, &answer, sizeof(answer), &framing);
+        if (r < 0)
+                return r;
+        if (answer.error < 0 || (answer.error == 0) != (received >= 0))
                 return -EBADMSG;
         *ret_socket = TAKE(received, -1);
         *ret_error = answer.error;

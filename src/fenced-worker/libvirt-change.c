@@ -16,9 +16,9 @@
 static ChangeAnswer ask(Libvirt *l, const ChangeRequest *q) {
         ChangeAnswer a;
 
-        if (send(l->changer, q, sizeof(*q), MSG_NOSIGNAL) == (ssize_t) sizeof(*q) &&
+        if (ipc_send(l->changer, IPC_FRAMED, IPC_CHANGE_REQUEST, q, sizeof(*q), 0) >= 0 &&
                 loop_wait(l->changer, NULL, UINT64_MAX) > 0 &&
-                recv(l->changer, &a, sizeof(a), MSG_TRUNC) == (ssize_t) sizeof(a)) {
+                ipc_recv(l->changer, IPC_CHANGE_ANSWER, &a, sizeof(a), 0, NULL) >= 0) {
                 a.message[sizeof(a.message) - 1] = '\0';
                 return a;
         }

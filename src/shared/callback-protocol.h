@@ -5,7 +5,7 @@
  * has a SOCK_SEQPACKET connection of its own. The executor sends a CallbackRequest, and hands its
  * end of the connection to the listener. fenced-callback sends a CallbackAnswer there. */
 
-#include "base.h"
+#include "ipc.h"
 
 typedef struct CallbackRequest {
         uint16_t family; /* AF_INET or AF_INET6 */
@@ -19,3 +19,6 @@ typedef struct CallbackAnswer {
          * errno: EPERM for a forbidden address, EBUSY for too many calls, ... */
         int32_t error;
 } CallbackAnswer;
+
+static_assert(sizeof(CallbackRequest) == 24, "see IPC_VERSION");
+static_assert(sizeof(CallbackAnswer) == 4, "see IPC_VERSION");

@@ -5,7 +5,7 @@
  * and does only what is listed here. Each SOCK_SEQPACKET connection has a process of its own, which
  * sends one ChangeAnswer for each ChangeRequest. fenced-change checks every field. */
 
-#include "base.h"
+#include "ipc.h"
 #include "order.h"
 
 typedef enum ChangeKind {
@@ -38,3 +38,6 @@ typedef struct ChangeAnswer {
         int32_t error; /* virErrorNumber; 0: done */
         char message[252]; /* why not */
 } ChangeAnswer;
+
+static_assert(sizeof(ChangeRequest) == 300, "see IPC_VERSION");
+static_assert(sizeof(ChangeAnswer) == 256, "see IPC_VERSION");

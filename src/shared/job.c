@@ -39,9 +39,28 @@ static int receive_all(int fd, void *data, size_t size) {
         return 1;
 }
 
+/* The same for one message. Sets j->framing. */
+static int receive_message(Job *j, IpcType type, void *body, size_t size) {
+        IpcHeader h;
+        size_t have = 0;
+        int r = receive_all(j->fd, &h, sizeof(h));
+
+        if (r <= 0)
+                return r;
+        j->framing = h.magic == IPC_MAGIC ? IPC_FRAMED : IPC_BARE;
+        if (j->framing == IPC_BARE) {
+                memcpy(body, &h, sizeof(h));
+                have = sizeof(h);
+        } else
+                r = ipc_check(&h, type, size);
+        if (r >= 0)
+                r = receive_all(j->fd, (char *) body + have, size - have);
+        return r == 0 ? -EPIPE : r;
+}
+
 int job_read(int fd, Job *ret) {
         Job j = { .fd = fd };
-        int r = receive_all(fd, &j.request, sizeof(j.request));
+        int r = receive_message(&j, IPC_WORKER_JOB, &j.request, sizeof(j.request));
 
         if (r <= 0)
                 return r;
@@ -180,10 +199,10 @@ static int send_all(int fd, const void *data, size_t size) {
 static int ask(Job *j, WorkerEventKind what) {
         WorkerEvent e = { .kind = what, .id = j->request.id };
         WorkerGrant grant;
-        int r = send_all(j->fd, &e, sizeof(e));
+        int r = ipc_send(j->fd, j->framing, IPC_WORKER_EVENT, &e, sizeof(e), 0);
 
         if (r >= 0)
-                r = receive_all(j->fd, &grant, sizeof(grant));
+                r = receive_message(j, IPC_WORKER_GRANT, &grant, sizeof(grant));
         if (r == 0)
                 r = -EPIPE;
         return r < 0 ? r : grant.id == j->request.id && grant.granted == 1;
@@ -224,7 +243,7 @@ void job_record(Job *j) {
 }
 
 int job_answer(Job *j) {
-        int r = send_all(j->fd, &j->result, sizeof(j->result));
+        int r = ipc_send(j->fd, j->framing, IPC_WORKER_EVENT, &j->result, sizeof(j->result), 0);
 
         return r < 0 ? r : send_all(j->fd, j->records, j->result.n_records * sizeof(WorkerRecord));
 }

@@ -8,7 +8,7 @@
  * fenced-cluster says LINK_SELF first, then LINK_HERE for each other node. fenced-amqp does the same. When the executor hangs up, the
  * other hosts hear LINK_GONE. If it misses something, fenced-cluster hangs up, and it has to begin anew. */
 
-#include "base.h"
+#include "ipc.h"
 
 enum { LINK_LETTER_MAX = 60000, LINK_REASON_SIZE = 200 };
 
@@ -21,6 +21,20 @@ typedef enum LinkKind {
 } LinkKind;
 
 typedef struct LinkHeader {
+        IpcHeader ipc;
         uint32_t kind; /* LinkKind */
         uint32_t node; /* corosync's number */
 } LinkHeader;
+
+static_assert(sizeof(LinkHeader) == 16, "see IPC_VERSION");
+
+static inline LinkHeader link_header(LinkKind kind, uint32_t node) {
+        return (LinkHeader){ ipc_header(IPC_LINK, sizeof(LinkHeader) - sizeof(IpcHeader)), kind, node };
+}
+
+/* Checks the header of a packet of n bytes, as ipc_check() does. */
+static inline int link_check(const LinkHeader *h, size_t n) {
+        int r = n < sizeof(h->ipc) ? -EBADMSG : ipc_check(&h->ipc, IPC_LINK, sizeof(*h) - sizeof(h->ipc));
+
+        return r >= 0 && n < sizeof(*h) ? -EBADMSG : r;
+}

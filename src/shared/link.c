@@ -19,7 +19,7 @@ int link_accept(const char *unit) {
 }
 
 int link_tell(int executor, LinkKind kind, uint32_t node, const void *letter, size_t n) {
-        LinkHeader header = { .kind = kind, .node = node };
+        LinkHeader header = link_header(kind, node);
         struct iovec parts[] = { { &header, sizeof(header) }, { (void *) letter, n } };
         const struct msghdr m = { .msg_iov = parts, .msg_iovlen = ELEMENTSOF(parts) };
 
@@ -34,7 +34,10 @@ ssize_t link_read(int executor, LinkPacket *ret) {
         ssize_t n = recvmsg(executor, &m, 0);
         if (n <= 0)
                 return n < 0 ? -errno : 0;
-        if (n <= (ssize_t) sizeof(ret->header) || m.msg_flags & MSG_TRUNC || ret->header.kind != LINK_LETTER)
+        int r = link_check(&ret->header, (size_t) n);
+        if (r < 0)
+                return r;
+        if (n == sizeof(ret->header) || m.msg_flags & MSG_TRUNC || ret->header.kind != LINK_LETTER)
                 return -EBADMSG;
         return n - (ssize_t) sizeof(ret->header);
 }

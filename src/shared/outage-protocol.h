@@ -4,7 +4,7 @@
 /* Between the executor and fenced-outage, over SOCK_SEQPACKET: is a host of the cluster certainly off? Each question gets one answer. Later,
  * fenced-outage tells everybody of each host that turns out to be off. */
 
-#include "base.h"
+#include "ipc.h"
 
 typedef struct OutageQuestion {
         uint64_t number; /* not 0. The answer has the same */
@@ -29,3 +29,6 @@ typedef struct OutageAnswer {
         uint32_t node;
         uint32_t kind; /* OutageKind */
 } OutageAnswer;
+
+static_assert(sizeof(OutageQuestion) == 24, "see IPC_VERSION");
+static_assert(sizeof(OutageAnswer) == 16, "see IPC_VERSION");

@@ -14,7 +14,8 @@ static void drop(sd_event_source **client) {
 static void answer(sd_event_source **client, uint64_t number, uint32_t node, OutageKind kind) {
         const OutageAnswer a = { .number = number, .node = node, .kind = kind };
 
-        if (send(sd_event_source_get_io_fd(*client), &a, sizeof(a), MSG_DONTWAIT | MSG_NOSIGNAL) < 0)
+        if (ipc_send(sd_event_source_get_io_fd(*client), IPC_FRAMED, IPC_OUTAGE_ANSWER, &a, sizeof(a),
+                    MSG_DONTWAIT) < 0)
                 drop(client);
 }
 
@@ -38,10 +39,10 @@ static int on_question(sd_event_source *source, int fd, uint32_t events, void *u
 
         while (s->clients[i] != source)
                 i++;
-        ssize_t n = recv(fd, &q, sizeof(q), MSG_DONTWAIT | MSG_TRUNC);
-        if (n < 0 && (errno == EAGAIN || errno == EINTR))
+        int r = ipc_recv(fd, IPC_OUTAGE_QUESTION, &q, sizeof(q), MSG_DONTWAIT, NULL);
+        if (r == -EAGAIN || r == -EINTR)
                 return 0;
-        if (n != sizeof(q) || (q.is_off && !is_root(fd))) {
+        if (r < 0 || (q.is_off && !is_root(fd))) {
                 drop(&s->clients[i]);
                 return 0;
         }

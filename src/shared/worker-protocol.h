@@ -17,7 +17,7 @@
  * docs/peer-protocol.md, and never change. */
 
 #include "action.h"
-#include "base.h"
+#include "ipc.h"
 #include "order.h"
 
 enum {
@@ -155,3 +155,9 @@ typedef struct WorkerRecord {
         uint8_t transient; /* LIST: 1 if libvirt forgets it when it ends */
         uint8_t reserved;
 } WorkerRecord;
+
+static_assert(sizeof(WorkerGrant) == 16, "see IPC_VERSION");
+static_assert(sizeof(WorkerRecord) == 312, "see IPC_VERSION");
+/* i386 pads these less. */
+static_assert(_Alignof(uint64_t) < 8 || sizeof(WorkerJob) == 1536, "see IPC_VERSION");
+static_assert(_Alignof(uint64_t) < 8 || sizeof(WorkerEvent) == 752, "see IPC_VERSION");

@@ -16,8 +16,9 @@ int callback_ask(const char *path, const Requester *guest, uint16_t port, int *r
         _cleanup_close_ int fd = unix_connect(path, SOCK_SEQPACKET | SOCK_NONBLOCK);
         if (fd < 0)
                 return fd;
-        if (send(fd, &request, sizeof(request), MSG_NOSIGNAL) < 0)
-                return -errno;
+        int r = ipc_send(fd, IPC_FRAMED, IPC_CALLBACK_REQUEST, &request, sizeof(request), 0);
+        if (r < 0)
+                return r;
         *ret_fd = TAKE(fd, -1);
         return 0;
 }

@@ -56,7 +56,8 @@ static ChangeRequest request(ChangeKind kind, const char *uuid, const char *uri)
 static int ask(int fd, ChangeRequest q) {
         ChangeAnswer a;
 
-        if (send(fd, &q, sizeof(q), MSG_NOSIGNAL) != sizeof(q) || recv(fd, &a, sizeof(a), 0) != sizeof(a))
+        if (ipc_send(fd, IPC_FRAMED, IPC_CHANGE_REQUEST, &q, sizeof(q), 0) < 0 ||
+                ipc_recv(fd, IPC_CHANGE_ANSWER, &a, sizeof(a), 0, NULL) < 0)
                 return -1;
         return a.error;
 }

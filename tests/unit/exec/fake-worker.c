@@ -63,6 +63,11 @@ static void say(const void *p, size_t size) {
                 exit(0);
 }
 
+static void send_event(const WorkerEvent *e) {
+        if (ipc_send(WORKER_FD, IPC_FRAMED, IPC_WORKER_EVENT, e, sizeof(*e), 0) < 0)
+                exit(0);
+}
+
 static WorkerEvent event_for(const WorkerJob *j, WorkerEventKind kind, WorkerResult result) {
         return (WorkerEvent){ .kind = kind, .result = result, .id = j->id };
 }
@@ -127,15 +132,15 @@ static void resolve(const WorkerJob *j) {
                 (void) snprintf(e.name, sizeof(e.name), "elsewhere");
                 (void) snprintf(e.uuid, sizeof(e.uuid), UUID_BASE "e");
         }
-        say(&e, sizeof(e));
+        send_event(&e);
 }
 
 static bool ask(const WorkerJob *j, WorkerEventKind kind) {
         const WorkerEvent e = event_for(j, kind, WORKER_FAILED);
         WorkerGrant grant;
 
-        say(&e, sizeof(e));
-        if (recv(WORKER_FD, &grant, sizeof(grant), MSG_WAITALL) != (ssize_t) sizeof(grant))
+        send_event(&e);
+        if (ipc_recv(WORKER_FD, IPC_WORKER_GRANT, &grant, sizeof(grant), 0, NULL) < 0)
                 exit(0);
         return grant.id == j->id && grant.granted;
 }
@@ -159,7 +164,7 @@ static void act(const WorkerJob *j) {
         if (j->order.action == ACTION_REBOOT && ask(j, WORKER_EVENT_DEAD))
                 e.result = WORKER_REBOOTED;
         (void) snprintf(e.proof, sizeof(e.proof), "fake");
-        say(&e, sizeof(e));
+        send_event(&e);
 }
 
 static void list(const WorkerJob *j) {
@@ -167,7 +172,7 @@ static void list(const WorkerJob *j) {
 
         for (size_t i = 0; i < ELEMENTSOF(domains); i++)
                 e.n_records += has_labels(j, i) ? 2 : 1;
-        say(&e, sizeof(e));
+        send_event(&e);
         for (size_t i = 0; i < ELEMENTSOF(domains); i++) {
                 WorkerRecord r = { .state = domains[i].power == POWER_ON ? 1 : 5 };
 
@@ -202,7 +207,7 @@ static void identify(const WorkerJob *j) {
                 (void) snprintf(e.uuid, sizeof(e.uuid), UUID_BASE "%c", domains[i].last);
                 set_labels(j, i, e.labels);
         }
-        say(&e, sizeof(e));
+        send_event(&e);
 }
 
 static bool is_down(void) {
@@ -226,7 +231,7 @@ static void identify_port(const WorkerJob *j) {
                 (void) snprintf(e.name, sizeof(e.name), "vm%u", i);
                 (void) snprintf(e.uuid, sizeof(e.uuid), UUID_BASE "%u", i);
         }
-        say(&e, sizeof(e));
+        send_event(&e);
         for (i = 1; i <= e.n_records; i++) {
                 WorkerRecord r = {};
 
@@ -239,7 +244,7 @@ static void list_ports(const WorkerJob *j) {
         WorkerEvent e = event_for(j, WORKER_EVENT_RESULT, WORKER_OK);
 
         e.n_records = 4;
-        say(&e, sizeof(e));
+        send_event(&e);
         for (unsigned i = 1; i <= 4; i++) {
                 WorkerRecord r = { .state = i != 2 };
 
@@ -257,11 +262,11 @@ static void serve(const WorkerJob *j) {
                 hang();
         if (strncmp(uri, "fake:broken", 11) == 0) {
                 e.kind = _WORKER_EVENT_MAX;
-                say(&e, sizeof(e));
+                send_event(&e);
         } else if (is_down()) {
                 e.result = WORKER_UNREACHABLE;
                 (void) snprintf(e.message, sizeof(e.message), "it is down");
-                say(&e, sizeof(e));
+                send_event(&e);
         } else if (j->kind == WORKER_JOB_RESOLVE)
                 resolve(j);
         else if (j->kind == WORKER_JOB_ACT)
@@ -275,7 +280,7 @@ static void serve(const WorkerJob *j) {
         else if (j->kind == WORKER_JOB_LIST_PORTS)
                 list_ports(j);
         else
-                say(&e, sizeof(e));
+                send_event(&e);
 }
 
 int main(int argc, char *argv[]) {
@@ -286,7 +291,7 @@ int main(int argc, char *argv[]) {
                 return 1;
         uri = argv[2] + 6;
         directory = strchr(uri, '/');
-        while (recv(WORKER_FD, &j, sizeof(j), MSG_WAITALL) == (ssize_t) sizeof(j))
+        while (ipc_recv(WORKER_FD, IPC_WORKER_JOB, &j, sizeof(j), 0, NULL) == 0)
                 serve(&j);
         return 0;
 }

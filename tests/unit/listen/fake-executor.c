@@ -76,7 +76,7 @@ static int ask_for_call(const CallbackRequest *request) {
         int fd = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 
         must(connect(fd, (const void *) &sa, sizeof(sa)) == 0, "fenced-callback");
-        must(send(fd, request, sizeof(*request), MSG_NOSIGNAL) == sizeof(*request), "a call");
+        must(ipc_send(fd, IPC_FRAMED, IPC_CALLBACK_REQUEST, request, sizeof(*request), 0) == 0, "a call");
         return fd;
 }
 

@@ -16,6 +16,7 @@ shared_tests = {
         'corosync-conf': [shared_dep],
         'daemon-uri': [shared_dep],
         'guess': [shared_dep],
+        'ipc': [shared_dep],
         'journal': [order_dep],
         'kills': [job_dep],
         'log': [shared_dep],

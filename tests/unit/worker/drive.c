@@ -65,8 +65,12 @@ WorkerEvent drive_send(Drive *d, const WorkerJob *j, bool *ret_started, WorkerRe
         bool started = false;
         WorkerEvent e;
 
-        cr_assert_eq(send(d->fd, j, sizeof(*j), MSG_NOSIGNAL), (ssize_t) sizeof(*j));
+        cr_assert_eq(ipc_send(d->fd, IPC_FRAMED, IPC_WORKER_JOB, j, sizeof(*j), 0), 0);
         for (;;) {
+                IpcHeader h;
+
+                receive(d, &h, sizeof(h));
+                cr_assert_eq(ipc_check(&h, IPC_WORKER_EVENT, sizeof(e)), 0);
                 receive(d, &e, sizeof(e));
                 cr_assert_eq(e.id, j->id);
                 check_text(e.name, sizeof(e.name));
@@ -79,7 +83,7 @@ WorkerEvent drive_send(Drive *d, const WorkerJob *j, bool *ret_started, WorkerRe
                 cr_assert_eq(e.kind, started ? WORKER_EVENT_DEAD : WORKER_EVENT_READY);
                 started = true;
                 const WorkerGrant grant = { .id = e.id, .granted = 1 };
-                cr_assert_eq(send(d->fd, &grant, sizeof(grant), MSG_NOSIGNAL), (ssize_t) sizeof(grant));
+                cr_assert_eq(ipc_send(d->fd, IPC_FRAMED, IPC_WORKER_GRANT, &grant, sizeof(grant), 0), 0);
         }
         if (ret_started)
                 *ret_started = started;

@@ -82,9 +82,11 @@ Test(job, begins_when_it_is_granted_and_only_then) {
 
                 pair(fds);
                 j.fd = fds[0];
-                cr_assert_eq(send(fds[1], &grant, sizeof(grant), 0), (ssize_t) sizeof(grant));
+                cr_assert_eq(ipc_send(fds[1], IPC_FRAMED, IPC_WORKER_GRANT, &grant, sizeof(grant), 0), 0);
                 cr_expect_eq(job_begin(&j) == 0, table[i].begins, "row %zu", i);
                 cr_expect_eq(j.granted, table[i].begins, "row %zu", i);
+                cr_assert_eq(
+                        recv(fds[1], &(IpcHeader){}, sizeof(IpcHeader), MSG_WAITALL), sizeof(IpcHeader));
                 cr_assert_eq(recv(fds[1], &e, sizeof(e), MSG_WAITALL), (ssize_t) sizeof(e));
                 cr_expect_eq(e.kind, WORKER_EVENT_READY);
                 cr_expect_eq(e.id, 77);
@@ -116,6 +118,7 @@ Test(job, answers_with_its_records) {
         cr_assert_not_null(j.records);
         j.records[1].state = 5;
         cr_assert_eq(job_answer(&j), 0);
+        cr_assert_eq(recv(fds[1], &(IpcHeader){}, sizeof(IpcHeader), MSG_WAITALL), sizeof(IpcHeader));
         cr_assert_eq(recv(fds[1], &e, sizeof(e), MSG_WAITALL), (ssize_t) sizeof(e));
         cr_assert_eq(recv(fds[1], records, sizeof(records), MSG_WAITALL), (ssize_t) sizeof(records));
         cr_expect_eq(records[1].state, 5);
@@ -137,4 +140,15 @@ Test(job, ends_at_a_border_and_fails_within) {
         (void) close(fds[1]);
         cr_expect_eq(job_read(fds[0], &j), -EPIPE);
         cr_expect_eq(j.fd, 42, "*ret was touched");
+}
+
+Test(job, of_another_version_is_refused_before_its_body_is_read) {
+        IpcHeader h = ipc_header(IPC_WORKER_JOB, sizeof(WorkerJob));
+        int fds[2];
+        Job j;
+
+        h.version++;
+        pair(fds);
+        cr_assert_eq(send(fds[1], &h, sizeof(h), 0), sizeof(h));
+        cr_expect_eq(job_read(fds[0], &j), -EPROTONOSUPPORT);
 }

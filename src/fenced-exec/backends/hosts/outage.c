@@ -28,10 +28,10 @@ static int on_io(sd_event_source *s, int fd, uint32_t events, void *userdata) {
         Outage *o = userdata;
         OutageAnswer a;
 
-        ssize_t n = recv(fd, &a, sizeof(a), MSG_DONTWAIT | MSG_TRUNC);
-        if (n < 0 && (errno == EAGAIN || errno == EINTR))
+        int r = ipc_recv(fd, IPC_OUTAGE_ANSWER, &a, sizeof(a), MSG_DONTWAIT, NULL);
+        if (r == -EAGAIN || r == -EINTR)
                 return 0;
-        if (n == sizeof(a) && a.kind > 0 && a.kind < _OUTAGE_MAX)
+        if (r >= 0 && a.kind > 0 && a.kind < _OUTAGE_MAX)
                 o->handler(&a, o->userdata);
         else
                 lose(o);
@@ -86,7 +86,7 @@ int outage_new(sd_event *event, const char *path, OutageHandler handler, void *u
 
 static void write_to(const Outage *o, const OutageQuestion *q) {
         if (o->fd >= 0)
-                (void) send(o->fd, q, sizeof(*q), MSG_DONTWAIT | MSG_NOSIGNAL);
+                (void) ipc_send(o->fd, IPC_FRAMED, IPC_OUTAGE_QUESTION, q, sizeof(*q), MSG_DONTWAIT);
 }
 
 void outage_ask(Outage *o, uint64_t number, uint32_t node) {

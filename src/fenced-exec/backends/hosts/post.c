@@ -132,7 +132,7 @@ static int receive(Post *p) {
         ssize_t n = recvmsg(p->fd, &m, MSG_DONTWAIT);
         if (n < 0)
                 return errno == EAGAIN ? 0 : -errno;
-        if (n < (ssize_t) sizeof(packet.header) || m.msg_flags & MSG_TRUNC)
+        if (link_check(&packet.header, (size_t) n) < 0 || m.msg_flags & MSG_TRUNC)
                 return -ECONNRESET; /* or it has ended */
         packet.letter.n = (size_t) n - sizeof(packet.header);
         if (packet.header.kind == LINK_LETTER)
@@ -232,7 +232,7 @@ static int keep(Post *p, const LinkHeader *header, const Letter *l) {
 }
 
 void post_send(Post *p, uint32_t node, Letter *l) {
-        const LinkHeader header = { .kind = LINK_LETTER, .node = node };
+        const LinkHeader header = link_header(LINK_LETTER, node);
 
         int r = letter_seal(l, p->cluster->key);
         if (r < 0)

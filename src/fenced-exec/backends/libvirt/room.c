@@ -15,7 +15,7 @@
 static int on_room(sd_event_source *s, int fd, uint32_t revents, void *userdata) {
         ChangeAnswer a;
 
-        if (recv(fd, &a, sizeof(a), 0) != sizeof(a))
+        if (ipc_recv(fd, IPC_CHANGE_ANSWER, &a, sizeof(a), 0, NULL) < 0)
                 return sd_event_source_set_enabled(s, SD_EVENT_OFF);
         if (a.error == 0)
                 queue_hear(userdata);
@@ -32,9 +32,9 @@ static int ask(Backend *b, sd_event_source **ret) {
         _cleanup_close_ int fd = unix_connect(CHANGE_SOCKET_PATH, SOCK_SEQPACKET | SOCK_NONBLOCK);
         if (fd < 0)
                 return fd;
-        if (send(fd, &q, sizeof(q), MSG_NOSIGNAL) < 0)
-                return -errno;
-        int r = sd_event_add_io(b->event, ret, fd, EPOLLIN, on_room, b);
+        int r = ipc_send(fd, IPC_FRAMED, IPC_CHANGE_REQUEST, &q, sizeof(q), 0);
+        if (r >= 0)
+                r = sd_event_add_io(b->event, ret, fd, EPOLLIN, on_room, b);
         if (r < 0)
                 return r;
         TAKE(fd, -1);

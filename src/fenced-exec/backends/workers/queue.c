@@ -167,7 +167,7 @@ static void answer_worker(const Job *j, bool granted) {
         const WorkerGrant grant = { .id = j->message.id, .granted = granted };
 
         if (j->slot)
-                (void) worker_send(j->slot->worker, &grant, sizeof(grant));
+                (void) worker_send(j->slot->worker, IPC_WORKER_GRANT, &grant, sizeof(grant));
 }
 
 static void queue_grant(Task *t) {
@@ -304,7 +304,7 @@ static bool dispatch_one(Queue *q, Job *j, uint64_t now) {
                 q->heard_usec = now; /* the silence begins with this question */
                 event_arm(q->silence, now + q->connect_timeout_usec / 2);
         }
-        if (worker_send(s->worker, &j->message, sizeof(j->message)) < 0) {
+        if (worker_send(s->worker, IPC_WORKER_JOB, &j->message, sizeof(j->message)) < 0) {
                 if (s->idle_since_usec > 0)
                         j->attempts--; /* the worker died before this job */
                 slot_free(s);

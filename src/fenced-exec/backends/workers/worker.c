@@ -15,11 +15,12 @@ struct Worker {
         sd_event_source *child; /* NULL: the process is not ours */
         const WorkerOwner *owner; /* NULL once abandoned */
         void *userdata;
-        int fd;
-        WorkerEvent event;
+        IpcHeader header;
+        WorkerEvent event; /* is read together with the header */
         WorkerRecord *records; /* of `event`, or NULL */
         uint8_t *next; /* where the next byte that arrives belongs */
         size_t missing; /* bytes of the event, or of its records */
+        int fd;
 };
 
 /* A Worker with a process lives as long as the event source that waits for the process. The event loop owns that
@@ -70,11 +71,17 @@ static void expect(Worker *w, void *next, size_t size) {
         w->missing = size;
 }
 
+static void expect_event(Worker *w) {
+        static_assert(offsetof(Worker, event) == offsetof(Worker, header) + sizeof(IpcHeader), "no padding");
+
+        expect(w, (uint8_t *) w + offsetof(Worker, header), sizeof(w->header) + sizeof(w->event));
+}
+
 static void deliver(Worker *w) {
         _cleanup_free_ WorkerRecord *records = TAKE(w->records, NULL);
         WorkerEvent event = w->event, *e = &event; /* the owner may abandon *w, and read on */
 
-        expect(w, &w->event, sizeof(w->event));
+        expect_event(w);
         terminate(e->name, sizeof(e->name));
         terminate(e->uuid, sizeof(e->uuid));
         terminate(e->labels, sizeof(e->labels));
@@ -100,6 +107,12 @@ static int on_io(sd_event_source *s, int fd, uint32_t revents, void *userdata) {
         }
         w->next += n;
         w->missing -= (size_t) n;
+        /* As soon as the header is there: the event of another version may be shorter. */
+        if (!w->records && w->missing <= sizeof(w->event) &&
+                ipc_check(&w->header, IPC_WORKER_EVENT, sizeof(w->event)) < 0) {
+                worker_lost(w, "the worker uses a different protocol version");
+                return 0;
+        }
         if (w->missing > 0)
                 return 0;
         if (!event_is_valid(&w->event))
@@ -122,7 +135,7 @@ int worker_new(sd_event *event, int fd, pid_t pid, const WorkerOwner *owner, voi
 
         if (w) {
                 *w = (Worker){ .owner = owner, .userdata = userdata, .fd = TAKE(fd, -1) };
-                expect(w, &w->event, sizeof(w->event));
+                expect_event(w);
                 r = sd_event_add_io(event, &w->io, w->fd, EPOLLIN, on_io, w);
         }
         if (r >= 0 && pid > 0)
@@ -145,8 +158,8 @@ int worker_new(sd_event *event, int fd, pid_t pid, const WorkerOwner *owner, voi
 
 /* The buffer of the socket is empty, since a worker has one job at a time. So a short write means
  * that the worker is broken. */
-int worker_send(Worker *w, const void *message, size_t size) {
-        return send(w->fd, message, size, MSG_DONTWAIT | MSG_NOSIGNAL) == (ssize_t) size ? 0 : -EIO;
+int worker_send(Worker *w, IpcType type, const void *message, size_t size) {
+        return ipc_send(w->fd, IPC_FRAMED, type, message, size, MSG_DONTWAIT) < 0 ? -EIO : 0;
 }
 
 void worker_abandon(Worker *w) {

@@ -25,7 +25,7 @@ int worker_new(sd_event *event, int fd, pid_t pid, const WorkerOwner *owner, voi
 
 /* Sends a WorkerJob, or a WorkerGrant when the worker asked for one. -EIO when the worker does not
  * take the message; then the owner will hear `lost`, too. */
-int worker_send(Worker *w, const void *message, size_t size);
+int worker_send(Worker *w, IpcType type, const void *message, size_t size);
 
 /* Closes the socket, and kills the process if it is ours. Then *w is freed when the process has been reaped, or with
  * the event loop. */

@@ -22,8 +22,8 @@ static OutageKind ask(sd_event *e, const Words *w, uint32_t node, bool is_off) {
         OutageAnswer a = {};
 
         cr_assert_geq(fd, 0);
-        cr_assert_eq(send(fd, &q, sizeof(q), 0), sizeof(q));
-        loop_until(e, recv(fd, &a, sizeof(a), 0) == sizeof(a));
+        cr_assert_eq(ipc_send(fd, IPC_FRAMED, IPC_OUTAGE_QUESTION, &q, sizeof(q), 0), 0);
+        loop_until(e, ipc_recv(fd, IPC_OUTAGE_ANSWER, &a, sizeof(a), 0, NULL) == 0);
         close(fd);
         cr_expect_eq(a.number, q.number);
         cr_expect_eq(a.node, node);

@@ -25,7 +25,7 @@ Test(callback, goes_to_who_has_signed_and_the_listener_has_the_answer) {
         cr_assert_str_empty(c.error);
         int fd = accept(f->callbacks, NULL, NULL);
         cr_assert_geq(fd, 0);
-        cr_assert_eq(recv(fd, &r, sizeof(r), 0), sizeof(r));
+        cr_assert_eq(ipc_recv(fd, IPC_CALLBACK_REQUEST, &r, sizeof(r), 0, NULL), 0);
         cr_expect_eq(r.family, AF_INET);
         cr_expect_eq(r.port, 1229);
         cr_expect_eq(r.ifindex, 0, "for link-local addresses only");

@@ -472,10 +472,10 @@ Test(favour, strangers_and_clones_are_not_believed) {
 }
 
 Test(favour, whoever_carries_letters_can_say_why_nobody_can_be_reached) {
-        static const struct {
+        const struct {
                 LinkHeader header;
                 char reason[18];
-        } gone = { { LINK_GONE, 0 }, "the broker is full" };
+        } gone = { link_header(LINK_GONE, 0), "the broker is full" };
         Outcome o = {};
         Town t;
 

@@ -40,7 +40,7 @@ Test(negotiation, picks_the_highest_common_version) {
 
 static void deliver_from_kvm2(const Town *t, Letter *m, const char *key_text) {
         _cleanup_(auth_key_freep) AuthKey *key = NULL;
-        Packet p = { .header = { LINK_LETTER, 2 } };
+        Packet p = { .header = link_header(LINK_LETTER, 2) };
 
         cr_assert_eq(auth_key_new(key_text, strlen(key_text), &key, NULL), 0);
         cr_assert_eq(letter_seal(m, key), 0);

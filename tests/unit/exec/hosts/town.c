@@ -19,7 +19,7 @@ static int capture(const struct iovec *fields, int n, void *userdata) {
 }
 
 static void tell(const Member *m, LinkKind kind, uint32_t node) {
-        const LinkHeader header = { kind, node };
+        const LinkHeader header = link_header(kind, node);
 
         if (m->postman >= 0)
                 cr_assert_eq(send(m->postman, &header, sizeof(header), 0), sizeof(header));
@@ -171,7 +171,7 @@ static int on_question(sd_event_source *s, int fd, uint32_t events, void *userda
         Town *t = userdata;
         OutageQuestion q;
 
-        if (recv(fd, &q, sizeof(q), 0) != sizeof(q))
+        if (ipc_recv(fd, IPC_OUTAGE_QUESTION, &q, sizeof(q), 0, NULL) < 0)
                 return sd_event_source_set_enabled(s, SD_EVENT_OFF);
         if (q.goodbye > 0) {
                 t->goodbye = q;
@@ -179,7 +179,7 @@ static int on_question(sd_event_source *s, int fd, uint32_t events, void *userda
                 return 0;
         }
         const OutageAnswer a = { q.number, q.node, t->outages[q.node] };
-        cr_assert_eq(send(fd, &a, sizeof(a), 0), sizeof(a));
+        cr_assert_eq(ipc_send(fd, IPC_FRAMED, IPC_OUTAGE_ANSWER, &a, sizeof(a), 0), 0);
         t->n_asked++;
         return 0;
 }
@@ -212,7 +212,7 @@ void switch_off(Town *t, uint32_t node) {
 
         t->outages[node] = OUTAGE_OFF;
         for (size_t i = 0; i < t->n_askers; i++)
-                (void) send(t->askers[i], &news, sizeof(news), MSG_NOSIGNAL);
+                (void) ipc_send(t->askers[i], IPC_FRAMED, IPC_OUTAGE_ANSWER, &news, sizeof(news), 0);
 }
 
 const char secret[] = "0123456789abcdef0123456789abcdef";

@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "ipc.h"
+#include "config.h"
+#include "log.h"
+
+#include <string.h>
+#include <sys/socket.h>
+
+enum { PACKET_MAX = 2048 };
+
+IpcHeader ipc_header(IpcType type, size_t size) {
+        return (IpcHeader){ IPC_MAGIC, IPC_VERSION, (uint16_t) type, (uint16_t) size };
+}
+
+int ipc_check(const IpcHeader *h, IpcType type, size_t size) {
+        int version = h->magic == IPC_MAGIC ? h->version : 0;
+
+        if (version != IPC_VERSION)
+                return log_error_errno(EPROTONOSUPPORT,
+                        "Received local protocol version %d instead of %d: programs of two releases are running. "
+                        "Run " LIBEXECDIR "/restart-units to complete the upgrade.",
+                        version, IPC_VERSION);
+        return h->type == type && h->size == size ? 0 : -EBADMSG;
+}
+
+int ipc_send(int fd, IpcFraming framing, IpcType type, const void *body, size_t size, int flags) {
+        IpcHeader h = ipc_header(type, size);
+        struct iovec parts[] = { { &h, framing == IPC_BARE ? 0 : sizeof(h) }, { (void *) body, size } };
+        const struct msghdr m = { .msg_iov = parts, .msg_iovlen = ELEMENTSOF(parts) };
+
+        ssize_t n = TEMP_FAILURE_RETRY(sendmsg(fd, &m, flags | MSG_NOSIGNAL));
+        if (n < 0)
+                return -errno;
+        return (size_t) n == parts[0].iov_len + size ? 0 : -EIO;
+}
+
+int ipc_unpack(const void *packet, size_t n, IpcType type, void *ret, size_t size, IpcFraming *ret_framing) {
+        IpcHeader h = {};
+
+        memcpy(&h, packet, n < sizeof(h) ? n : sizeof(h));
+        bool bare = ret_framing && h.magic != IPC_MAGIC;
+        size_t offset = bare ? 0 : sizeof(h);
+        int r = bare ? 0 : ipc_check(&h, type, size);
+        if (r < 0)
+                return r;
+        if (n != offset + size)
+                return -EBADMSG;
+        memcpy(ret, (const uint8_t *) packet + offset, size);
+        if (ret_framing)
+                *ret_framing = bare ? IPC_BARE : IPC_FRAMED;
+        return 0;
+}
+
+int ipc_recv(int fd, IpcType type, void *ret, size_t size, int flags, IpcFraming *ret_framing) {
+        uint8_t packet[PACKET_MAX];
+
+        assert(sizeof(IpcHeader) + size < sizeof(packet)); /* so a truncated packet has the wrong size */
+        ssize_t n = recv(fd, packet, sizeof(packet), flags);
+        if (n <= 0)
+                return n < 0 ? -errno : -ECONNRESET;
+        return ipc_unpack(packet, (size_t) n, type, ret, size, ret_framing);
+}

@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The header of all messages between the programs of one host (*-protocol.h). During an upgrade, a running program can
+ * meet one of the next release, and must not misread its structs. */
+
+#include "base.h"
+
+#include <assert.h>
+
+/* Increment the version when the layout or the meaning of any message changes. */
+enum { IPC_MAGIC = 0xf5a7, IPC_VERSION = 1 };
+
+typedef enum IpcType {
+        IPC_WORKER_JOB = 1,
+        IPC_WORKER_GRANT = 2,
+        IPC_WORKER_EVENT = 3,
+        IPC_CHANGE_REQUEST = 4,
+        IPC_CHANGE_ANSWER = 5,
+        IPC_CALLBACK_REQUEST = 6,
+        IPC_CALLBACK_ANSWER = 7,
+        IPC_OUTAGE_QUESTION = 8,
+        IPC_OUTAGE_ANSWER = 9,
+        IPC_LINK = 10,
+} IpcType;
+
+typedef struct IpcHeader {
+        uint16_t magic, version;
+        uint16_t type; /* IpcType */
+        uint16_t size; /* of the struct that follows, without the records or the peer message behind it */
+} IpcHeader;
+static_assert(sizeof(IpcHeader) == 8, "the header is the same in all versions");
+
+/* Release 0.1.0 sends the structs of version 1 without a header; none begins with the magic. Its executor keeps starting
+ * workers and helpers until the upgrade restarts it, so these accept bare requests and reply in the same way. */
+typedef enum IpcFraming { IPC_FRAMED = 0, IPC_BARE } IpcFraming;
+static_assert(IPC_VERSION == 1, "bare messages are version 1: convert or refuse them");
+
+IpcHeader ipc_header(IpcType type, size_t size);
+
+/* -EPROTONOSUPPORT, which is logged with the remedy: another version. -EBADMSG: another type or size. */
+int ipc_check(const IpcHeader *h, IpcType type, size_t size);
+
+/* Sends one message. flags: for sendmsg(). -EIO if a stream took only a part. */
+int ipc_send(int fd, IpcFraming framing, IpcType type, const void *body, size_t size, int flags);
+
+/* Extracts the body from a packet of n bytes. ret_framing: NULL to refuse a bare message. */
+int ipc_unpack(const void *packet, size_t n, IpcType type, void *ret, size_t size, IpcFraming *ret_framing);
+
+/* Receives and unpacks a SOCK_SEQPACKET message. flags: for recv(). -ECONNRESET at the end of the connection. */
+int ipc_recv(int fd, IpcType type, void *ret, size_t size, int flags, IpcFraming *ret_framing);

@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include <criterion/criterion.h>
+#include <sys/socket.h>
+
+#include "ipc.h"
+
+Test(ipc, a_message_must_have_the_expected_version_type_and_size) {
+        static const struct {
+                IpcHeader header;
+                unsigned n;
+                int result;
+        } table[] = {
+                { { IPC_MAGIC, IPC_VERSION, IPC_LINK, 4 }, 12, 0 },
+                { { IPC_MAGIC, IPC_VERSION + 1, IPC_LINK, 4 }, 12, -EPROTONOSUPPORT },
+                { { IPC_MAGIC, IPC_VERSION + 1, IPC_LINK, 8 }, 16, -EPROTONOSUPPORT },
+                { { IPC_MAGIC, IPC_VERSION, IPC_WORKER_JOB, 4 }, 12, -EBADMSG },
+                { { IPC_MAGIC, IPC_VERSION, IPC_LINK, 8 }, 12, -EBADMSG },
+                { { IPC_MAGIC, IPC_VERSION, IPC_LINK, 4 }, 11, -EBADMSG },
+                { { IPC_MAGIC, IPC_VERSION, IPC_LINK, 4 }, 13, -EBADMSG },
+                { { IPC_MAGIC, IPC_VERSION, IPC_LINK, 4 }, 4, -EBADMSG },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                const struct {
+                        IpcHeader header;
+                        uint32_t body[2];
+                } packet = { table[i].header, { 7 } };
+                IpcFraming framing;
+                uint32_t body = 0;
+
+                cr_expect_eq(ipc_unpack(&packet, table[i].n, IPC_LINK, &body, sizeof(body), &framing),
+                        table[i].result, "row %zu", i);
+                cr_expect_eq(body, table[i].result == 0 ? 7 : 0, "row %zu", i);
+        }
+}
+
+Test(ipc, a_bare_message_is_accepted_only_on_request) {
+        uint32_t sent = 7, received = 0;
+        IpcFraming framing;
+        int fds[2];
+
+        cr_assert_eq(socketpair(AF_UNIX, SOCK_SEQPACKET, 0, fds), 0);
+        for (int i = 0; i < 2; i++)
+                cr_assert_eq(ipc_send(fds[0], IPC_BARE, IPC_LINK, &sent, sizeof(sent), 0), 0);
+        safe_close(fds[0]);
+        cr_expect_eq(ipc_recv(fds[1], IPC_LINK, &received, sizeof(received), 0, NULL), -EPROTONOSUPPORT);
+        cr_assert_eq(ipc_recv(fds[1], IPC_LINK, &received, sizeof(received), 0, &framing), 0);
+        cr_expect(received == sent && framing == IPC_BARE);
+        cr_expect_eq(ipc_recv(fds[1], IPC_LINK, &received, sizeof(received), 0, NULL), -ECONNRESET);
+}
