@@ -3,8 +3,8 @@ project('fence-virt', 'c',
         version: '0.1.0',
         license: 'LGPL-2.1-or-later',
         meson_version: '>= 1.0.1',
-        default_options: ['c_std=gnu17', 'warning_level=2', 'werror=true', 'buildtype=debugoptimized',
-                          'b_pie=true', 'b_ndebug=false', 'prefix=/usr', 'sysconfdir=/etc', 'localstatedir=/var'])
+        default_options: ['c_std=gnu17', 'warning_level=2', 'buildtype=debugoptimized',
+                          'b_pie=true', 'b_ndebug=false', 'prefix=/usr', 'sysconfdir=/etc', 'localstatedir=/var', 'libexecdir=lib'])
 
 cc = meson.get_compiler('c')
 add_project_arguments('-D_GNU_SOURCE', language: 'c')
@@ -36,7 +36,7 @@ endif
 
 prefix = get_option('prefix')
 sysconfdir = prefix / get_option('sysconfdir')
-libexecdir = prefix / 'lib' / 'fence-virt'
+libexecdir = prefix / get_option('libexecdir') / 'fence-virt'
 sbindir = prefix / get_option('sbindir')
 mandir = prefix / get_option('mandir')
 datadir = prefix / get_option('datadir')
@@ -50,13 +50,24 @@ criterion = dependency('criterion', required: get_option('tests'))
 libsystemd = dependency('libsystemd', version: '>= 252', required: want_host)
 libvirt = dependency('libvirt', version: '>= 9.0', required: want_host)
 libvirt_admin = dependency('libvirt-admin', version: '>= 9.0', required: want_host)
-libcpg = dependency('libcpg', version: '>= 3.1', required: want_host)
-libquorum = dependency('libquorum', version: '>= 3.1', required: want_host)
-librabbitmq = dependency('librabbitmq', version: '>= 0.11', required: want_host)
-libcurl = dependency('libcurl', version: '>= 7.88', required: want_host)
 libxml2 = dependency('libxml-2.0', version: '>= 2.9.14', required: want_host)
 
+corosync_option = get_option('corosync').disable_auto_if(not want_host)
+libcpg = dependency('libcpg', version: '>= 3.1', required: corosync_option)
+libquorum = dependency('libquorum', version: '>= 3.1', required: corosync_option)
+librabbitmq = dependency('librabbitmq', version: '>= 0.11', required: get_option('amqp').disable_auto_if(not want_host))
+libcurl = dependency('libcurl', version: '>= 7.88', required: get_option('ovirt').disable_auto_if(not want_host))
+backends = {
+        'corosync': want_host and libcpg.found() and libquorum.found(),
+        'amqp': want_host and librabbitmq.found(),
+        'ovirt': want_host and libcurl.found(),
+        'delegate': want_host and get_option('delegate').allowed(),
+}
+
 config = configuration_data()
+foreach name, built : backends
+        config.set10('HAVE_' + name.to_upper(), built)
+endforeach
 config.set_quoted('PROJECT_VERSION', meson.project_version())
 config.set_quoted('LIBEXECDIR', libexecdir)
 config.set_quoted('CONFDIR', sysconfdir / 'fence-virt')
@@ -67,14 +78,9 @@ generated_inc = include_directories('.')
 # Every component sees src/shared and itself, nothing else: a sideways include does not compile.
 subdir('src/shared')
 if want_host
-        subdir('src/fenced-amqp')
         subdir('src/fenced-callback')
         subdir('src/fenced-change')
-        subdir('src/fenced-cluster')
-        subdir('src/fenced-delegate')
         subdir('src/fenced-listen')
-        subdir('src/fenced-manager')
-        subdir('src/fenced-outage')
         subdir('src/fenced-exec')
         subdir('src/fenced-worker')
         subdir('src/ctl')
@@ -84,6 +90,19 @@ if want_host
         subdir('data')
         subdir('sysusers.d')
         subdir('tmpfiles.d')
+endif
+if backends['corosync']
+        subdir('src/fenced-cluster')
+        subdir('src/fenced-outage')
+endif
+if backends['amqp']
+        subdir('src/fenced-amqp')
+endif
+if backends['ovirt']
+        subdir('src/fenced-manager')
+endif
+if backends['delegate']
+        subdir('src/fenced-delegate')
 endif
 if want_agent
         subdir('src/agent')
@@ -95,3 +114,4 @@ subdir('tests')
 summary({'host side': want_host, 'guest side': want_agent, 'unit tests': criterion.found(),
          'fuzz targets': get_option('fuzz'), 'sanitizers': get_option('b_sanitize'),
          'programs': libexecdir, 'configuration': sysconfdir / 'fence-virt'}, bool_yn: true)
+summary(backends, section: 'Optional backends', bool_yn: true)

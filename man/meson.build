@@ -33,7 +33,8 @@ scdoc = find_program('scdoc', required: get_option('man'))
 if scdoc.found()
         foreach page, aliases : pages
                 section = page.split('.')[-1]
-                custom_target(page, input: page + '.scd', output: page, command: scdoc, feed: true, capture: true,
+                custom_target(page, input: page + '.scd', output: page, feed: true, capture: true,
+                              command: ['sh', '-c', 'page=$("$0") && printf %s "$page" | sed "s|/usr/lib/fence-virt/|$1/|g"', scdoc, libexecdir],
                               install: true, install_dir: mandir / 'man' + section)
                 foreach alias : aliases
                         install_symlink(alias, pointing_to: '..' / 'man' + section / page,

@@ -5,18 +5,24 @@ unit_args = ['-DVECTORS_DIR="@0@"'.format(vectors_dir)]
 if criterion.found()
         subdir('unit/shared')
         if want_host
-                subdir('unit/amqp')
                 subdir('unit/callback')
                 subdir('unit/change')
                 subdir('unit/compat')
                 subdir('unit/listen')
-                subdir('unit/manager')
                 subdir('unit/exec')
                 subdir('unit/ctl')
                 subdir('unit/hook')
-                subdir('unit/outage')
                 subdir('unit/worker')
+        endif
+        if backends['corosync']
+                subdir('unit/outage')
                 subdir('simulator')
+        endif
+        if backends['amqp']
+                subdir('unit/amqp')
+        endif
+        if backends['ovirt']
+                subdir('unit/manager')
         endif
         if want_agent
                 subdir('unit/agent')

@@ -2,25 +2,44 @@
 systemd = dependency('systemd', version: '>= 252')
 unitdir = systemd.get_variable(pkgconfig: 'systemdsystemunitdir')
 
-unit_paths = configuration_data({'CONFDIR': sysconfdir / 'fence-virt', 'LIBEXECDIR': libexecdir, 'SBINDIR': sbindir})
-foreach unit : ['fence-virt-amqp.service', 'fence-virt-arm.service', 'fence-virt-callback.service', 'fence-virt-change@.service',
-                'fence-virt-cluster.service', 'fence-virt-delegate@.service', 'fence-virt-dial@.service', 'fence-virt-exec.service',
-                'fence-virt-keygen.service', 'fence-virt-listen@.service', 'fence-virt-manager@.service',
-                'fence-virt-outage.service', 'fence-virt-vm@.service']
-        configure_file(input: unit + '.in', output: unit, configuration: unit_paths, install_dir: unitdir)
+# Without the prefix fence-virt-. NAME.in is a template, NAME.d a directory of drop-ins.
+units = ['.service.d', 'arm.path', 'arm.service.in', 'callback.service.d', 'callback.service.in', 'callback.socket', 'change.socket',
+         'change@.service.in', 'dial@.service.in', 'exec.service.in', 'exec.socket', 'keygen.service.in', 'listen@.service.d',
+         'listen@.service.in', 'listen@multicast.service.d', 'listen@multicast.socket', 'listen@serial.service.d', 'listen@serial.socket',
+         'listen@tcp.socket', 'listen@vsock.socket', 'vm@.service.in', 'vm@.socket']
+helper_sockets = ['fence-virt-change.socket']
+if backends['corosync']
+        units += ['cluster.service.d', 'cluster.service.in', 'cluster.socket', 'nodes.path', 'nodes.service', 'outage.service.d',
+                  'outage.service.in', 'outage.socket', 'pacemaker.socket', 'pacemaker@.service', 'pacemaker@.service.d', 'seen.service',
+                  'seen.service.d']
+endif
+if backends['amqp']
+        units += ['amqp.service.d', 'amqp.service.in', 'amqp.socket']
+endif
+if backends['delegate']
+        units += ['delegate.socket', 'delegate@.service.d', 'delegate@.service.in']
+        helper_sockets += 'fence-virt-delegate.socket'
+endif
+if backends['ovirt']
+        units += ['manager.socket', 'manager@.service.d', 'manager@.service.in']
+        helper_sockets += 'fence-virt-manager.socket'
+endif
+
+unit_paths = configuration_data({'CONFDIR': sysconfdir / 'fence-virt', 'LIBEXECDIR': libexecdir, 'SBINDIR': sbindir,
+                                 'HELPER_SOCKETS': ' '.join(helper_sockets)})
+foreach name : units
+        unit = 'fence-virt-' + name
+        if unit.endswith('.in')
+                configure_file(input: unit, output: unit.substring(0, -3), configuration: unit_paths, install_dir: unitdir)
+        elif unit.endswith('.d')
+                install_subdir(unit, install_dir: unitdir)
+        else
+                install_data(unit, install_dir: unitdir)
+        endif
 endforeach
+install_data('fence-virt.target', install_dir: unitdir)
 configure_file(input: 'fence-virt-listen@.socket.d/check.conf.in', output: 'check.conf', configuration: unit_paths,
         install_dir: unitdir / 'fence-virt-listen@.socket.d')
-install_data('fence-virt.target', 'fence-virt-amqp.socket', 'fence-virt-arm.path', 'fence-virt-callback.socket', 'fence-virt-change.socket',
-        'fence-virt-cluster.socket', 'fence-virt-delegate.socket', 'fence-virt-exec.socket', 'fence-virt-listen@multicast.socket',
-        'fence-virt-listen@serial.socket', 'fence-virt-listen@tcp.socket', 'fence-virt-listen@vsock.socket', 'fence-virt-manager.socket', 'fence-virt-outage.socket', 'fence-virt-nodes.path', 'fence-virt-nodes.service', 'fence-virt-pacemaker.socket', 'fence-virt-pacemaker@.service',
-        'fence-virt-seen.service',
-        'fence-virt-vm@.socket', install_dir: unitdir)
-foreach directory : ['fence-virt-.service.d', 'fence-virt-amqp.service.d', 'fence-virt-callback.service.d', 'fence-virt-cluster.service.d', 'fence-virt-delegate@.service.d',
-                     'fence-virt-listen@.service.d', 'fence-virt-listen@multicast.service.d', 'fence-virt-listen@serial.service.d',
-                     'fence-virt-manager@.service.d', 'fence-virt-outage.service.d', 'fence-virt-pacemaker@.service.d', 'fence-virt-seen.service.d']
-        install_subdir(directory, install_dir: unitdir)
-endforeach
 foreach unit : ['fence-virt-dial@.service', 'fence-virt-vm@.service']
         foreach part : ['05-listener.conf', '10-view.conf']
                 install_symlink(part, install_dir: unitdir / unit + '.d', pointing_to: '../fence-virt-listen@.service.d' / part)

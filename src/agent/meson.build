@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # One program under two names. libcrypto.a, if there is one, instead of the shared library: the agent needs three hash
 # functions of it, and loading the library takes longer than all that the agent does.
-libcrypto_static = dependency('libcrypto', static: true, required: false)
+libcrypto_static = dependency('libcrypto', static: true, required: get_option('static-agent'))
 libcrypto_agent = libcrypto_static.found() ? libcrypto_static : libcrypto
 
 # everything but main(): the tests link it as well
@@ -17,6 +17,7 @@ agent_dep = declare_dependency(link_with: libagent, dependencies: [shared_dep, l
 agent_link_args = ['-static-pie']
 if get_option('b_sanitize') != 'none' or not libcrypto_static.found() or not cc.links(
                 'int main(void) { return 0; }', args: agent_link_args, name: 'static programs')
+        assert(not get_option('static-agent').enabled(), 'a static agent needs libc.a and no sanitizers')
         agent_link_args = []
 endif
 fence_virt = executable('fence_virt', 'main.c', dependencies: agent_dep, link_args: agent_link_args, install: true,

@@ -4,9 +4,15 @@
 #include "names.h"
 #include "node-number.h"
 
+#if __has_include(<rabbitmq-c/amqp.h>) /* since 0.12, which deprecates the old names */
+#include <rabbitmq-c/amqp.h>
+#include <rabbitmq-c/framing.h>
+#include <rabbitmq-c/ssl_socket.h>
+#else
 #include <amqp.h>
 #include <amqp_framing.h>
 #include <amqp_ssl_socket.h>
+#endif
 #include <stdio.h>
 #include <string.h>
 

@@ -24,6 +24,19 @@ static void warn_of_missing_keys(const Policy *p, const Keyring *k, const char *
                                 group, key, keyring_names(k, names, sizeof(names)));
 }
 
+/* No fallback: another backend may know fewer hosts, and report a running guest as off. */
+static int check_backend_is_built(const Settings *s, const char *path, ConfError *ret_error) {
+        const char *feature = backend_choice_missing_feature(s->backend);
+
+        if (!feature)
+                return 0;
+        (void) conf_refuse(ret_error, path, 0,
+                "the backend %s is needed because %s, but was not built; install a build with -D%s=enabled",
+                backend_choice_name(s->backend), s->backend_why ? s->backend_why : "Backend= names it",
+                feature);
+        return -ENOPKG;
+}
+
 static int load_rules(const char *directory, Configuration *c, ConfError *ret_error) {
         char conf[4096], dropins[4096], groups[4096];
 
@@ -34,6 +47,8 @@ static int load_rules(const char *directory, Configuration *c, ConfError *ret_er
         if (r < 0)
                 return r;
         r = settings_choose_backend(c->settings, "", conf, ret_error);
+        if (r >= 0)
+                r = check_backend_is_built(c->settings, conf, ret_error);
         return r < 0 ? r
                      : policy_load(groups, c->settings->policy_default, c->settings->never, &c->policy,
                                ret_error);

@@ -17,7 +17,8 @@ typedef struct Configuration {
 
 /* Reads fence-virt.conf, fence-virt.conf.d, groups.d and keys in this directory. credentials: a
  * directory with more keys, or NULL. -EBADMSG: *ret_error says what is wrong and what to do. Warns of
- * groups that name a key that does not exist. */
+ * groups that name a key that does not exist. -ENOPKG, also with *ret_error: the backend was not built.
+ * The accepted configuration must not be used then, because it may select another backend. */
 int configuration_load(
         const char *directory, const char *credentials, Configuration *ret, ConfError *ret_error);
 

@@ -45,7 +45,7 @@ static void say_status(Manager *m) {
 }
 
 static void describe_error(const ConfError *e, int error, char *buffer, size_t size) {
-        if (error != -EBADMSG)
+        if (error != -EBADMSG && error != -ENOPKG)
                 (void) snprintf(buffer, size, "Cannot load the configuration: %s", strerror(-error));
         else if (e->line > 0)
                 (void) snprintf(buffer, size, "%s:%u: %s", e->path, e->line, e->message);
@@ -109,7 +109,7 @@ static int load_first(Manager *m) {
                 return 0;
         }
         memcpy(rejected, m->rejected, sizeof(rejected));
-        bool has_old = load(m, configuration_load_accepted) >= 0;
+        bool has_old = r != -ENOPKG && load(m, configuration_load_accepted) >= 0;
         memcpy(m->rejected, rejected, sizeof(rejected));
         log_error("%s%s", has_old ? "Keeping the old configuration. " : "", m->rejected);
         return has_old ? 0 : r;
@@ -251,7 +251,7 @@ static int check(const char *directory, bool start) {
                 return 0;
         describe_error(&e, r, rejected, sizeof(rejected));
         log_error("%s", rejected);
-        return start && configuration_load_accepted(&old, &e) >= 0 ? 0 : r;
+        return start && r != -ENOPKG && configuration_load_accepted(&old, &e) >= 0 ? 0 : r;
 }
 
 int main(int argc, char *argv[]) {

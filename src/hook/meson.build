@@ -12,7 +12,11 @@ hook_dep = declare_dependency(link_with: libhook, dependencies: [channel_dep, ho
 # In sbin, because AppArmor's profile of libvirtd lets its children execute what is there (PUx), but nothing below
 # /usr/lib/fence-virt, also not through a link.
 executable('fence-virt-hook', 'main.c', dependencies: hook_dep, install: true, install_dir: sbindir)
-install_symlink('fence-virt-hook', install_dir: libexecdir, pointing_to: '../../sbin/fence-virt-hook')
+to_root = []
+foreach component : libexecdir.strip('/').split('/')
+        to_root += '..'
+endforeach
+install_symlink('fence-virt-hook', install_dir: libexecdir, pointing_to: '/'.join(to_root) + sbindir / 'fence-virt-hook')
 configure_file(input: '50-fence-virt.in', output: '50-fence-virt',
         configuration: {'SBINDIR': sbindir, 'ENDED_DIR': '/run/fence-virt-hook/ended', 'GOODBYE': '/run/fence-virt-hook/goodbye'})
 # daemon: sees what a libvirtd that was restarted had left behind

@@ -16,7 +16,7 @@ build() {
                 flock 9
                 if [ ! -e "$dir/build.ninja" ]; then
                         rm -rf "$dir" # a setup that was interrupted
-                        meson setup "$dir" "$@" 9>&-
+                        meson setup "$dir" -Dwerror=true -D{corosync,amqp,ovirt,delegate}=enabled "$@" 9>&-
                 fi
                 ninja -C "$dir" 9>&-
         ) 9>"build-check/$name.lock"

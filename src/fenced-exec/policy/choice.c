@@ -33,6 +33,10 @@ static const struct Clue {
         { BACKEND_OVIRT, "/etc/vdsm/vdsm.id", {}, "an oVirt engine manages this host" },
         { BACKEND_OVIRT, MANAGER_CONF, {}, MANAGER_CONF " exists" },
         { BACKEND_CLUSTER, CLUSTER_SOCKET_PATH, {}, "fence-virt-cluster.socket runs" },
+#if !HAVE_COROSYNC /* the link of an earlier installation: this build has no such unit */
+        { BACKEND_CLUSTER, "/etc/systemd/system/*.wants/fence-virt-cluster.socket", {},
+                "fence-virt-cluster.socket is enabled" },
+#endif
         { BACKEND_AMQP, AMQP_CONF, {}, AMQP_CONF " exists" },
         { BACKEND_DELEGATE, DELEGATE_CONF, {}, DELEGATE_CONF " exists" },
 };
@@ -49,6 +53,18 @@ int backend_choice_parse(const char *value, void *target, const char **reason) {
                 }
         *reason = "say auto, rhevm, ovirt, cluster, amqp, delegate or libvirt";
         return -EINVAL;
+}
+
+const char *backend_choice_missing_feature(BackendChoice c) {
+        static const char *const missing[_BACKEND_CHOICE_MAX] = {
+                [BACKEND_RHEVM] = HAVE_OVIRT ? NULL : "ovirt",
+                [BACKEND_OVIRT] = HAVE_OVIRT ? NULL : "ovirt",
+                [BACKEND_CLUSTER] = HAVE_COROSYNC ? NULL : "corosync",
+                [BACKEND_AMQP] = HAVE_AMQP ? NULL : "amqp",
+                [BACKEND_DELEGATE] = HAVE_DELEGATE ? NULL : "delegate",
+        };
+
+        return missing[c];
 }
 
 bool backend_choice_is_remote(BackendChoice c) {

@@ -32,3 +32,6 @@ BackendChoice backend_choice_find(const char *root, bool only_host, const char *
 
 /* rhevm is only for hosts of RHEV and RHV. */
 bool backend_choice_fits(BackendChoice c, const char *root);
+
+/* The meson feature that this backend needs and this build lacks, or NULL. */
+const char *backend_choice_missing_feature(BackendChoice c);

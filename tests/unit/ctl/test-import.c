@@ -3,6 +3,7 @@
 /* Configurations as they are found on hosts, in tests/import, and what import says about them. After
  * a change that is meant, run this program with WRITE_EXPECTED=1, and look at git diff. */
 
+#include "config.h"
 #include "configurations.h"
 #include "report.h"
 #include "translate.h"
@@ -39,6 +40,20 @@ static void write_expected(const char *name, const char *text) {
         cr_assert_eq(fclose(f), 0);
 }
 
+/* The expected texts name the default --libexecdir, at most once. The caller frees the result. */
+static char *with_libexecdir(const char *text) {
+        static const char usual[] = "/usr/lib/fence-virt";
+        const char *path = strstr(text, usual);
+        char *result;
+
+        if (!path)
+                return strdup(text);
+        cr_assert_gt(
+                asprintf(&result, "%.*s%s%s", (int) (path - text), text, LIBEXECDIR, path + strlen(usual)),
+                0);
+        return result;
+}
+
 static void compare(const char *configuration, void *userdata) {
         _cleanup_free_ char *output = import(configuration);
         char name[NAME_MAX + sizeof(".expected")];
@@ -47,7 +62,7 @@ static void compare(const char *configuration, void *userdata) {
         (void) snprintf(name, sizeof(name), "%s.expected", configuration);
         if (getenv("WRITE_EXPECTED"))
                 write_expected(name, output);
-        _cleanup_free_ char *expected = configuration_text(name, &size);
+        _cleanup_free_ char *text = configuration_text(name, &size), *expected = with_libexecdir(text);
         cr_expect_str_eq(output, expected, "%s", configuration);
 }
 
