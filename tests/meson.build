@@ -2,6 +2,8 @@
 # A test is a row: name of the file test-NAME.c -> what it links. Each Criterion case shows as a TAP subtest.
 vectors_dir = meson.current_source_dir() / 'vectors'
 unit_args = ['-DVECTORS_DIR="@0@"'.format(vectors_dir)]
+# The suite root runs only when it is named: sudo meson test --suite root
+add_test_setup('default', exclude_suites: 'root', timeout_multiplier: 4, is_default: true)
 if criterion.found()
         subdir('unit/shared')
         if want_host
@@ -29,6 +31,6 @@ if criterion.found()
         endif
 endif
 subdir('bench')
-if get_option('fuzz')
+if get_option('fuzz') or criterion.found()
         subdir('fuzz')
 endif

@@ -9,4 +9,4 @@ test('callback-program',
         executable('test-callback-program', 'test-program.c', dependencies: [callback_dep, criterion],
                 c_args: '-DFENCED_CALLBACK="@0@"'.format(fenced_callback.full_path()),
                 link_args: '-Wl,--no-gc-sections'),
-        args: ['--tap'], protocol: 'tap', suite: 'unit', depends: fenced_callback)
+        args: ['--tap'], protocol: 'tap', suite: 'root', depends: fenced_callback)

@@ -2,4 +2,4 @@
 test('change-program',
         executable('test-change-program', 'test-program.c', dependencies: [change_dep, criterion],
                 c_args: '-DFENCED_CHANGE="@0@"'.format(fenced_change.full_path()), link_args: '-Wl,--no-gc-sections'),
-        args: ['--tap'], protocol: 'tap', suite: 'unit', depends: fenced_change)
+        args: ['--tap'], protocol: 'tap', suite: 'root', depends: fenced_change)

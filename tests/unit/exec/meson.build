@@ -80,5 +80,6 @@ foreach path, sources : shell_tests # they mostly wait, so six at a time
                 executable('test-' + name, path.split('/')[0] / 'test-@0@.c'.format(path.split('/')[1]), sources,
                         dependencies: [exec_shell_dep, criterion], c_args: fake_worker_args,
                         include_directories: exec_test_inc, link_args: '-Wl,--no-gc-sections'),
-                args: ['--tap', '--jobs=6'], depends: fake_worker, protocol: 'tap', suite: 'unit', timeout: 120)
+                args: ['--tap', '--jobs=6'], depends: fake_worker, protocol: 'tap', suite: name == 'exec-words' ? 'root' : 'unit',
+                timeout: 120, priority: path.startswith('hosts/') ? 1 : 0)
 endforeach

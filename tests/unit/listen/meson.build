@@ -21,7 +21,7 @@ foreach name, deps : listen_tests
         test('listen-' + name,
                 executable('test-listen-' + name, 'test-' + name + '.c', dependencies: [deps, criterion],
                         link_args: '-Wl,--no-gc-sections'),
-                args: ['--tap'], protocol: 'tap', suite: 'unit', timeout: 120)
+                args: ['--tap'], protocol: 'tap', suite: name == 'confine' ? 'root' : 'unit', timeout: 120)
 endforeach
 
 listener_fixture = static_library('listener-fixture', 'listener-fixture.c', dependencies: [fake_executor_dep, criterion])
@@ -38,5 +38,5 @@ test('listen-program',
                 c_args: ['-DFENCED_LISTEN="@0@"'.format(fenced_listen.full_path()),
                          '-DFENCED_CALLBACK="@0@"'.format(fenced_callback.full_path())],
                 link_args: '-Wl,--no-gc-sections'),
-        args: ['--tap'], protocol: 'tap', suite: 'unit', timeout: 120,
+        args: ['--tap'], protocol: 'tap', suite: 'root', timeout: 120,
         depends: [fenced_listen, fenced_callback])

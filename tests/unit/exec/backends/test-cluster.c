@@ -5,6 +5,14 @@
 
 #include "backends/hosts/cluster.h"
 
+#include <systemd/sd-id128.h>
+
+/* Replaces the function of libsystemd: a build root has no /etc/machine-id. */
+int sd_id128_get_machine_app_specific(sd_id128_t app_id, sd_id128_t *ret) {
+        *ret = app_id;
+        return 0;
+}
+
 Test(cluster, another_node_or_key_is_another_cluster) {
         Cluster a = { .nodes = { 1, { { 1, "kvm1" } } } }, b = a;
 
