@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 project('fence-virt', 'c',
-        version: '0.1.0',
+        version: '0.2.0',
         license: 'LGPL-2.1-or-later',
         meson_version: '>= 1.0.1',
         default_options: ['c_std=gnu17', 'warning_level=2', 'buildtype=debugoptimized',
@@ -73,6 +73,7 @@ config.set_quoted('LIBEXECDIR', libexecdir)
 config.set_quoted('CONFDIR', sysconfdir / 'fence-virt')
 config.set_quoted('LIBVIRT_CONFDIR', libvirt_confdir)
 configure_file(output: 'config.h', configuration: config)
+version_h = vcs_tag(input: 'src/shared/version.h.in', output: 'version.h', command: [find_program('tools/build-id').full_path()], fallback: 'unknown')
 generated_inc = include_directories('.')
 
 # Every component sees src/shared and itself, nothing else: a sideways include does not compile.

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "ask.h"
-#include "config.h"
 #include "discover.h"
 #include "io.h"
 #include "key-file.h"
 #include "log.h"
 #include "options.h"
+#include "version.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -202,7 +202,7 @@ int main(int argc, char *argv[]) {
                 return finish(EXIT_SUCCESS);
         }
         if (o.version) {
-                printf("%s " PROJECT_VERSION "\n", program->name);
+                printf("%s " BUILD_VERSION "\n", program->name);
                 return finish(EXIT_SUCCESS);
         }
         mistakes += options_check(&o);

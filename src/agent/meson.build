@@ -20,6 +20,6 @@ if get_option('b_sanitize') != 'none' or not libcrypto_static.found() or not cc.
         assert(not get_option('static-agent').enabled(), 'a static agent needs libc.a and no sanitizers')
         agent_link_args = []
 endif
-fence_virt = executable('fence_virt', 'main.c', dependencies: agent_dep, link_args: agent_link_args, install: true,
+fence_virt = executable('fence_virt', 'main.c', version_h, dependencies: agent_dep, link_args: agent_link_args, install: true,
         install_dir: sbindir)
 install_symlink('fence_xvm', pointing_to: 'fence_virt', install_dir: sbindir)

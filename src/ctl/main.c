@@ -3,6 +3,7 @@
 #include "log.h"
 #include "names.h"
 #include "verbs.h"
+#include "version.h"
 
 #include <spawn.h>
 #include <stdio.h>
@@ -62,7 +63,7 @@ int main(int argc, char *argv[]) {
                 return EXIT_SUCCESS;
         }
         if (strcmp(verb, "--version") == 0) {
-                (void) puts("fence-virtctl " PROJECT_VERSION);
+                (void) puts("fence-virtctl " BUILD_VERSION);
                 return EXIT_SUCCESS;
         }
         for (size_t i = 0; i < ELEMENTSOF(verbs); i++)

@@ -7,6 +7,6 @@ libctl = static_library('ctl', 'old-cluster.c', 'old-conf.c', 'old-read.c', 'old
         include_directories: ctl_inc, dependencies: [shared_dep, libxml2])
 ctl_dep = declare_dependency(link_with: libctl, include_directories: ctl_inc, dependencies: [shared_dep, libxml2])
 
-fence_virtctl = executable('fence-virtctl', 'main.c', 'history.c', 'host.c', 'import.c', 'install.c', 'status.c',
+fence_virtctl = executable('fence-virtctl', 'main.c', version_h, 'history.c', 'host.c', 'import.c', 'install.c', 'status.c',
         dependencies: [ctl_dep, auth_dep, libsystemd],
         install: true, install_dir: sbindir)

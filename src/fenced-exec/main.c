@@ -7,6 +7,7 @@
 #include "manager.h"
 #include "names.h"
 #include "order/recovery.h"
+#include "version.h"
 
 #include <grp.h>
 #include <malloc.h>
@@ -262,7 +263,7 @@ int main(int argc, char *argv[]) {
         if (argc == 2 && strcmp(argv[1], "--check-start") == 0)
                 return check(NULL, true) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
         if (argc == 2 && strcmp(argv[1], "--version") == 0) {
-                (void) puts("fenced-exec " PROJECT_VERSION);
+                (void) puts("fenced-exec " BUILD_VERSION);
                 return EXIT_SUCCESS;
         }
         (void) fputs("fenced-exec is started by fence-virt-exec.socket. You may use: fenced-exec --check\n",

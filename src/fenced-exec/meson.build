@@ -35,4 +35,4 @@ exec_shell_dep = declare_dependency(link_with: libexec_shell, dependencies: [exe
 configure_file(input: 'accept-configuration.in', output: 'accept-configuration', install: true, install_dir: libexecdir,
         install_mode: 'rwxr-xr-x',
         configuration: {'CONFDIR': sysconfdir / 'fence-virt', 'LIBEXECDIR': libexecdir, 'STATEDIR': '/var/lib/fence-virt'})
-executable('fenced-exec', 'main.c', dependencies: exec_shell_dep, install: true, install_dir: libexecdir)
+executable('fenced-exec', 'main.c', version_h, dependencies: exec_shell_dep, install: true, install_dir: libexecdir)

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 executable('load', 'load.c', 'exchange.c', dependencies: auth_dep)
 if want_agent
-        executable('agent-v1', 'agent-v1.c', '..' / '..' / 'src' / 'agent' / 'main.c', dependencies: agent_dep,
+        executable('agent-v1', 'agent-v1.c', '..' / '..' / 'src' / 'agent' / 'main.c', version_h, dependencies: agent_dep,
                 link_args: ['-Wl,--wrap=question_request', '-Wl,--wrap=client_start', '-Wl,--wrap=auth_is_host_challenge'])
 endif

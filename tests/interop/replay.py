@@ -68,8 +68,9 @@ class Text:
         self.known = {'usage': usage, 'options': options, 'parameters': parameters,
                       'metadata': read(f'metadata-{agent}.xml')}
         self.pattern = re.sub('<(usage|options|parameters|metadata)>', r'(?P<\1>.*)',
-                              re.sub('<(hex|address|version)>', '[0-9a-f.]+',
-                                     re.escape(text).replace('<reset>', r'(?:Connection reset by peer|Broken pipe)')))
+                              re.sub('<(hex|address)>', '[0-9a-f.]+',
+                                     re.escape(text).replace('<version>', r'[0-9.]+\+[0-9a-z.]+')
+                                     .replace('<reset>', r'(?:Connection reset by peer|Broken pipe)')))
 
     def matches(self, actual):
         match = re.fullmatch(self.pattern, actual, re.DOTALL)

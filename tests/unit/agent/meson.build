@@ -27,7 +27,7 @@ agent_args = ['-DEXPECTED_DIR="@0@"'.format(meson.current_source_dir() / 'expect
               '-DAGENT="@0@"'.format(fence_virt.full_path())]
 foreach name, deps : agent_tests
         test('agent-' + name,
-                executable('test-agent-' + name, 'test-' + name + '.c', c_args: agent_args,
+                executable('test-agent-' + name, 'test-' + name + '.c', version_h, c_args: agent_args,
                         dependencies: [deps, criterion], link_args: '-Wl,--no-gc-sections'),
                 args: ['--tap'], protocol: 'tap', suite: 'unit', depends: fence_virt)
 endforeach

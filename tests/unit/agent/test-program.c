@@ -9,8 +9,8 @@
 #include <sys/wait.h>
 
 #include "address.h"
-#include "config.h"
 #include "host.h"
+#include "version.h"
 
 enum { ARGUMENTS_MAX = 16, OUTPUT_MAX = 32768 };
 
@@ -125,8 +125,8 @@ Test(program, prints_what_it_was_asked_for_on_standard_output) {
         } table[] = {
                 { "fence_xvm -h", "", "usage: fence_xvm [args]\n" },
                 { "fence_virt -?", "", "usage: fence_virt [args]\n" },
-                { "fence_xvm -V", "", "fence_xvm " PROJECT_VERSION "\n" },
-                { "fence_virt -V", "", "fence_virt " PROJECT_VERSION "\n" },
+                { "fence_xvm -V", "", "fence_xvm " BUILD_VERSION "\n" },
+                { "fence_virt -V", "", "fence_virt " BUILD_VERSION "\n" },
                 { "fence_xvm -o metadata", "",
                         "<?xml version=\"1.0\" ?>\n<resource-agent name=\"fence_xvm\" " },
                 { "fence_virt -o metadata -H x", "",
