@@ -11,7 +11,12 @@
 # Results
 #   pass NAME, fail NAME WHY...
 #   check NAME CMD...              PASS when CMD succeeds; else FAIL with the last line of its output
-#   check_not NAME CMD...          the other way round
+#   check_not NAME CMD...          PASS when CMD exits with 1, 3 (denied, inactive), 124 (timeout) or 255 (the agent got no answer); not
+#                                  when it is missing, crashes or reports an error with 2. Safety checks use the next two instead
+#   check_fails NAME STATUS REGEX CMD...   CMD exits with STATUS ("1", "1|255"), and a line of its output matches
+#   check_refused NAME HOST REGEX CMD...   the agent CMD exits with 1, and HOST writes an audit record whose reason matches
+#   not CMD...                     succeeds when CMD exits with 1. Unlike `!`, it fails when CMD could not answer
+#   prints_nothing CMD...          succeeds when CMD does, without output
 #   check_equal NAME WANT GOT
 #   check_match NAME REGEX TEXT    a line of TEXT matches
 #   adopt CMD...                   CMD says PASS and FAIL itself: they are passed on and counted; to say nothing is a failure
@@ -49,8 +54,8 @@
 #   domain_put HOST NAME [UUID [DEVICES]]   makes its image, and writes the XML to /run/NAME.xml
 #   domain_define HOST NAME ...    does that and defines it; domain_start HOST NAME ... also starts it
 #   domain_state HOST NAME         as virsh says it: "running", "shut off", ...
-#   qemu_pid HOST NAME             pid of its QEMU as seen in HOST; fails when there is none
-#   qemu_gone HOST PID             succeeds when no such process is there, or only its zombie
+#   qemu_pid HOST NAME             pid of its QEMU as seen in HOST; 1 when there is none, 2 when that is unknown
+#   qemu_gone HOST PID             succeeds when no such process is there, or only its zombie; 1 when it runs, 2 when that is unknown
 #   libvirt_lock HOST              as vdsm does on hosts of oVirt: to change a domain now takes a password. /run/vdsm/auth.conf
 #                                  has it, in libvirt's form. Looking (virsh -r) does not
 #   late_kills HOST MSEC SEED [PROCEDURE...]   libvirtd hears "destroy" up to MSEC late there, as on a busy host; or these procedures
@@ -58,6 +63,7 @@
 #
 # Audit
 #   audit HOST [FIELD=VALUE...]    the records that match, oldest first, one JSON object a line
+#   journal_lacks HOST REGEX       succeeds when its journal can be read, and no field matches
 #   audit_field HOST FIELD [FIELD=VALUE...]   that field of the newest record that matches
 set -uo pipefail
 
@@ -94,13 +100,42 @@ check() {
 }
 
 check_not() {
-        local name=$1 output
-        shift
-        if output=$("$@" 2>&1); then
-                fail "$name" "$* succeeded: $(tail -n 1 <<<"$output")"
+        check_fails "$1" '1|3|124|255' '' "${@:2}"
+}
+
+check_fails() {
+        local name=$1 output rc=0
+        output=$("${@:4}" 2>&1) || rc=$?
+        if [[ "|$2|" = *"|$rc|"* ]]; then
+                check_match "$name" "$3" "$output"
         else
-                pass "$name"
+                fail "$name" "${*:4} ended with $rc instead of $2: $(tail -n 1 <<<"$output")"
         fi
+}
+
+check_refused() {
+        check_fails "$1" 1 "^reason: .*($3)" with_reasons "$2" "${@:4}"
+}
+
+# Runs CMD and prints the reasons that HOST records for it. Not that of the list which the agent requests after a failure.
+with_reasons() { # HOST CMD...
+        local since=$EPOCHREALTIME rc=0
+        "${@:2}" || rc=$?
+        audit "$1" --since "@$since" -o cat --output-fields=FENCE_REASON FENCE_ACTION={off,on,reboot,status} | sed 's/^/reason: /'
+        return $rc
+}
+
+not() {
+        local rc=0
+        "$@" || rc=$?
+        [ $rc = 1 ]
+}
+
+prints_nothing() {
+        local output
+        output=$("$@") || return 2
+        printf %s "$output"
+        [ -z "$output" ]
 }
 
 check_equal() {
@@ -298,13 +333,26 @@ domain_state() {
         host "$1" virsh -q domstate "$2"
 }
 
+# Prints a file of the host. 1: the host says that there is no such file; 2: it gave no answer.
+host_file() { # HOST PATH
+        # shellcheck disable=SC2016
+        host "$1" sh -c 'cat "$0" 2>/dev/null || { [ ! -e "$0" ] && [ -e /proc/1 ] && exit 66; }' "$2" && return
+        return $(($? == 66 ? 1 : 2))
+}
+
 qemu_pid() {
-        local pid
-        pid=$(host "$1" cat "/run/libvirt/qemu/$2.pid" 2>/dev/null) && ! qemu_gone "$1" "$pid" && echo "$pid"
+        local pid rc=0
+        pid=$(host_file "$1" "/run/libvirt/qemu/$2.pid") || return
+        qemu_gone "$1" "$pid" || rc=$?
+        [ $rc = 1 ] || return $((rc == 0 ? 1 : 2))
+        echo "$pid"
 }
 
 qemu_gone() {
-        ! host "$1" grep -qs '^State:[[:space:]]*[^Z[:space:]]' "/proc/$2/status"
+        local status
+        [[ $2 =~ ^[1-9][0-9]*$ ]] || return 2
+        status=$(host_file "$1" "/proc/$2/status") || return $(($? == 1 ? 0 : 2))
+        [[ $status = *$'\nState:\t'[ZX]* ]]
 }
 
 libvirt_lock() {
@@ -333,6 +381,11 @@ audit() {
         shift
         host "$name" journalctl --sync
         host "$name" journalctl -t fence-virt -o json --no-pager "$@"
+}
+
+journal_lacks() {
+        host "$1" journalctl --sync && host "$1" journalctl -o export >"$scratch/journal" && [ -s "$scratch/journal" ] &&
+                not grep -aE "$2" "$scratch/journal"
 }
 
 audit_field() {

@@ -32,7 +32,9 @@ corosync_up() {
 }
 
 has_left() {
-        ! host "$1" corosync-quorumtool -l | grep -qw "$2"
+        local members
+        members=$(host "$1" corosync-quorumtool -l)
+        [[ $members = *"(local)"* ]] && not grep -qw "$2" <<<"$members"
 }
 
 pacemaker_up() {

@@ -32,5 +32,7 @@ engine_known() {
 }
 
 engine_says() {
-        [ "$(tell status "$1")" = "$2" ]
+        local status
+        status=$(tell status "$1") && [ -n "$status" ] || return 2
+        [ "$status" = "$2" ]
 }

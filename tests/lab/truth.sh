@@ -144,5 +144,5 @@ lives() {
 }
 
 dead() {
-        ! lives "$1"
+        not lives "$1"
 }
