@@ -1,0 +1,83 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+# shellcheck shell=bash
+# Upgrades of lab hosts, on top of tests/lib.sh.
+#
+#   release_build COMMIT           builds it once from the git history; sets $release to the build directory
+#   unpack HOST                    installs the files of $BUILD, and restarts nothing
+#   configure HOST                 runs the package's postinst
+#   fences HOST OWNER DOMAIN       a request to HOST kills the domain on OWNER, and another one starts it again
+#   rolling_upgrade                upgrades kvm1 to kvm3, which run web1 to web3 on 0303184
+[ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
+
+release_build() {
+        local tree=$top/build-check/releases/$1
+        release=$tree/build
+        mkdir -p "$tree"
+        (
+                flock 9
+                [ ! -e "$tree/built" ] || exit 0
+                rm -rf "$release"
+                git --git-dir="$top/.git" archive "$1" | tar -x -C "$tree" &&
+                        meson setup "$release" "$tree" -Dtests=disabled -Dman=disabled -Dwerror=false -Doptimization=0 -Ddebug=false &&
+                        ninja -C "$release" && touch "$tree/built"
+        ) 9>"$tree.lock" >&2 || die "cannot build $1; this needs a clone with the whole history"
+}
+
+unpack() {
+        DESTDIR=$(root_of "$1") meson install -C "$BUILD" --no-rebuild --quiet >/dev/null || die "cannot install on $1"
+}
+
+configure() {
+        local pid
+        host "$1" sh -ec 'systemd-sysusers; systemd-tmpfiles --create fence-virt.conf; systemctl try-reload-or-restart dbus' &&
+                host "$1" sh "$top/debian/fence-virt-host.postinst" configure 0.1.0 &&
+                pid=$(host "$1" systemctl show -P MainPID fence-virt-exec.service) &&
+                host "$1" cmp "/proc/$pid/exe" /usr/lib/fence-virt/fenced-exec
+}
+
+agent() { # HOST OPTION...
+        host "$1" fence_virt -T 127.0.0.1 -k /etc/fence-virt/keys/default.key -t 60 "${@:2}"
+}
+
+fences() {
+        local pid
+        pid=$(qemu_pid "$2" "$3") && agent "$1" -o off -n "$3" && qemu_gone "$2" "$pid" && agent "$1" -o on -n "$3" && qemu_pid "$2" "$3"
+}
+
+site_works() { # STEP
+        local from to
+        for from in 1 2 3; do
+                check "$1: kvm$from reaches its peers" wait_until 60 status_is kvm$from ^Ready
+        done
+        for from in 1 2 3; do
+                check_equal "$1: kvm$from lists all guests" "web1 on web2 on web3 on" "$(agent kvm$from -o list | awk '{ print $1, $3 }' | sort | xargs)"
+                check_equal "$1: from answers, not from its inventory" "3 of 3 domains are shown" "$(audit_field kvm$from FENCE_REASON FENCE_ACTION=list)"
+                for to in 1 2 3; do
+                        [ $to = $from ] || check "$1: kvm$from fences on kvm$to" fences kvm$from kvm$to web$to
+                done
+        done
+}
+
+rolling_upgrade() {
+        local n
+        for n in 1 2 3; do
+                printf '%s\n' '[Limits]' FencesPerMinute{Requester,Key,Host}=0 ActionsPerSec=0 | put kvm$n /etc/fence-virt/fence-virt.conf.d/limits.conf
+                host kvm$n systemctl start fence-virt-listen@tcp.socket
+                host kvm$n systemctl reload-or-restart fence-virt-exec.service
+        done
+        site_works "0303184"
+        for n in 1 2 3; do
+                unpack kvm$n
+                host kvm$n pkill -P "$(host kvm$n systemctl show -P MainPID fence-virt-exec.service)" -KILL
+                check "kvm$n unpacked: the old executor fences with new workers" fences kvm$n kvm$n web$n
+                check "kvm$n is upgraded" configure kvm$n
+                site_works "$n upgraded"
+        done
+        for n in 1 2; do
+                check "kvm1 has negotiated version $n with kvm3" host kvm1 journalctl -g "peer protocol version $n with kvm3"
+        done
+        for n in 1 2 3; do
+                check "kvm$n has rejected no message" journal_lacks kvm$n 'wrong seal|failed authentication|incompatible peer'
+                check "kvm$n has no failed unit" prints_nothing host kvm$n systemctl list-units --failed --no-legend 'fence-virt*'
+        done
+}
