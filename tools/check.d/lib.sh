@@ -8,6 +8,7 @@ cd "$top"
 export LAB_TAG=${LAB_TAG:-chk}
 
 # build NAME MESON-OPTION...: builds build-check/NAME, with the compiler of $CC. Two stages may ask for the same one.
+# $targets: a regular expression, to build only some targets.
 build() {
         local name=$1 dir=build-check/$1
         shift
@@ -18,7 +19,8 @@ build() {
                         rm -rf "$dir" # a setup that was interrupted
                         meson setup "$dir" -Dwerror=true -D{corosync,amqp,ovirt,delegate}=enabled "$@" 9>&-
                 fi
-                ninja -C "$dir" 9>&-
+                ninja -C "$dir" build.ninja 9>&-
+                ninja -C "$dir" -t targets all | cut -d : -f 1 | grep -xE "${targets:-all}" | xargs ninja -C "$dir" 9>&-
         ) 9>"build-check/$name.lock"
 }
 
@@ -26,8 +28,13 @@ build_gcc() {
         CC=gcc build gcc -Dtests=enabled
 }
 
+# Without the unit tests, which take most of the time.
+build_programs() {
+        targets='(src|man|tests/bench|tests/simulator)/.*' build_gcc
+}
+
 build_sanitize() {
-        CC=clang build sanitize -Dtests=enabled -Db_sanitize=address,undefined -Db_lundef=false
+        CC=clang build sanitize -Doptimization=0 -Dtests=enabled -Db_sanitize=address,undefined -Db_lundef=false
 }
 
 # meson_test NAME SUITE [OPTION...]: one line for each case, as far as the tests name their cases.
@@ -35,37 +42,47 @@ meson_test() {
         local dir=build-check/$1 rc=0
         shift
         # the machine may be busy: time is for tests that hang
-        meson test -C "$dir" --no-rebuild --print-errorlogs --timeout-multiplier 10 --suite "$@" || rc=$?
-        tools/check.d/results-to-lines "$dir/meson-logs/testlog.json"
+        meson test -C "$dir" --setup default --no-rebuild --print-errorlogs --timeout-multiplier 10 --suite "$@" || rc=$?
+        tools/check.d/results-to-lines "$dir/meson-logs/testlog-default.json"
         return $rc
 }
 
-# run_scripts DIRECTORY: every executable file there is a test; it says PASS NAME or FAIL NAME: WHY, and its exit status
-# tells. One that says nothing has failed. Several may do this at once, and share the work: see TAKEN in tools/check.
-run_scripts() {
-        local script name log rc failed=0
+unit_tests() { # NAME; they mostly wait
+        meson_test "$1" unit --suite root --suite corpus --num-processes 4
+}
+
+# run_script FILE [INTERPRETER]: a script is one test, whose assertions print PASS NAME or FAIL NAME: WHY. It passes if it exits with 0,
+# has passed an assertion and has failed none.
+run_script() {
+        local name=${1#tests/}${VARIANT:+@$VARIANT} log rc=0 start=$SECONDS
+        log=build-check/logs/${name//\//-}.log
         mkdir -p build-check/logs
+        timeout --foreground -k 30 900 "${@:2}" "$1" >"$log" 2>"$log.err" || rc=$?
+        if grep -aq '^FAIL ' "$log"; then
+                echo "FAIL $name: $(grep -ac '^FAIL ' "$log") assertions, first: $(grep -am 1 '^FAIL ' "$log" | cut -c 6-)"
+        elif [ $rc != 0 ] || ! grep -aq '^PASS ' "$log"; then
+                echo "FAIL $name: ended with $rc after $(grep -ac '^PASS ' "$log") assertions: $(tail -n 1 "$log.err")"
+        else
+                echo "PASS $name: $(grep -ac '^PASS ' "$log") assertions in $((SECONDS - start)) s"
+                return 0
+        fi
+        return 1
+}
+
+# run_scripts DIRECTORY: runs every executable file there. Parallel jobs share the work: see TAKEN in tools/check. To run the scripts a
+# second time, give that run a name in VARIANT.
+run_scripts() {
+        local script failed=0
         for script in "$1"/*; do
-                name=$(basename "$1")/$(basename "$script")
-                if [ ! -f "$script" ] || [ ! -x "$script" ]; then
-                        if [ -f "$script" ] && head -n 1 "$script" | grep -q '^#!'; then
-                                echo "FAIL $name: a script that is not executable"
-                                failed=1
-                        fi
-                        continue
+                [ -f "$script" ] || continue
+                [ -z "${TAKEN:-}" ] || mkdir "$TAKEN/${script//\//-}${VARIANT:-}" 2>/dev/null || continue
+                if [ -x "$script" ]; then
+                        tools/lab down-all --force # what a script that was killed has left
+                        run_script "$script" || failed=1
+                elif [ "$(head -c 2 "$script")" = '#!' ]; then
+                        echo "FAIL $script: a script that is not executable"
+                        failed=1
                 fi
-                [ -z "${TAKEN:-}" ] || mkdir "$TAKEN/${name//\//-}" 2>/dev/null || continue
-                log=build-check/logs/${name//\//-}.log
-                rc=0
-                tools/lab down-all --force # what a script that was killed has left
-                timeout --foreground -k 30 900 "$script" >"$log" 2>"$log.err" || rc=$?
-                sed -nE "s|^(PASS\|FAIL) |&$name: |p" "$log"
-                if ! grep -qE '^(PASS|FAIL) ' "$log"; then
-                        echo "FAIL $name: tested nothing, and ended with $rc: $(tail -n 1 "$log.err")"
-                elif [ $rc != 0 ] && ! grep -q '^FAIL ' "$log"; then
-                        echo "FAIL $name: ended with $rc: $(tail -n 1 "$log.err")"
-                fi
-                [ $rc = 0 ] || failed=1
         done
         return $failed
 }

@@ -22,5 +22,6 @@ foreach name, sources : worker_tests
                                  '-DHEADLESS_PROGRAM="@0@"'.format(worker_headless.full_path())],
                         dependencies: [worker_dep, criterion], include_directories: unit_inc,
                         link_args: '-Wl,--no-gc-sections'),
-                depends: [fenced_worker, worker_headless], args: ['--tap'], protocol: 'tap', suite: name == 'storage' ? 'root' : 'unit')
+                depends: [fenced_worker, worker_headless], args: ['--tap'], protocol: 'tap', suite: name == 'storage' ? 'root' : 'unit',
+                priority: name == 'worker' ? 1 : 0)
 endforeach
