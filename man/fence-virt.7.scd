@@ -49,7 +49,8 @@ fence_virt  channel    fence-virt-listen@serial.socket    -> fenced-listen   (ca
 "timed out" are failures. See *WHAT FENCED MEANS*.
 
 *Never a late fence.* If the agent gives up before the work starts, the host cancels the request. A
-libvirtd that comes back does not carry out yesterday's request.
+libvirtd that comes back does not carry out yesterday's request. A request that was forwarded to another host can
+still start there within one second.
 
 *Work that has started is finished and recorded*, even if the executor is restarted, upgraded or killed meanwhile.
 

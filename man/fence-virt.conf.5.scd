@@ -151,6 +151,9 @@ with *systemctl edit fence-virt-listen@tcp.socket*.
 	If the chosen one does not answer, or you have not written how to reach it, requests fail. No other one takes its place:
 	another one might say "off" of a guest that runs. If the choice is wrong, write the right one here.
 
+	All backends but _libvirt_ are optional at build time. If the chosen one was not built, *fence-virtctl check* names the
+	missing build option, a reload is refused, and the executor does not start, not even with the last valid configuration.
+
 	For _ovirt_ and _rhevm_, write a user of the manager to /etc/fence-virt/manager.conf, see *fenced-manager*(8). Members
 	of groups are then guests of the manager, on whatever host they run. libvirt on this host still says which guest asks over
 	a channel, over vsock, or from a port of a bridge. To see why the manager does not answer, type:

@@ -50,6 +50,15 @@ the executor is stopped, restarted or killed. systemd then logs a "left-over pro
 dies as well, the next worker finishes the work, with the help of _/run/fence-virt-exec/orders_. The guest hears a
 failure, and may ask again.
 
+# UPGRADES
+
+_/usr/lib/fence-virt/restart-units_ completes an upgrade. The package runs it; after an installation from source, run it as root.
+It reloads systemd, and restarts the running services and those sockets whose [Socket] section has changed since its last run,
+as recorded in _/var/lib/fence-virt-sockets_. It does not compare drop-ins. The other sockets stay open, so their requests wait.
+
+A log message about a _local protocol version_ means that programs of two releases are running on this host: run _restart-units_.
+One about an _incompatible peer protocol version_ means that the releases of two hosts are too far apart: upgrade the older one.
+
 # REPLAYS
 
 The executor remembers the last 65536 packets with a valid key (by their SHA-256), and accepts none of them twice. The
