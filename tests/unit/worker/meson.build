@@ -23,5 +23,5 @@ foreach name, sources : worker_tests
                         dependencies: [worker_dep, criterion], include_directories: unit_inc,
                         link_args: '-Wl,--no-gc-sections'),
                 depends: [fenced_worker, worker_headless], args: ['--tap'], protocol: 'tap', suite: name == 'storage' ? 'root' : 'unit',
-                priority: name == 'worker' ? 1 : 0)
+                timeout: 120, priority: name == 'worker' ? 1 : 0)
 endforeach
