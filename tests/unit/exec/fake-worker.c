@@ -291,7 +291,11 @@ int main(int argc, char *argv[]) {
                 return 1;
         uri = argv[2] + 6;
         directory = strchr(uri, '/');
-        while (ipc_recv(WORKER_FD, IPC_WORKER_JOB, &j, sizeof(j), 0, NULL) == 0)
+        for (bool warm = false; ipc_recv(WORKER_FD, IPC_WORKER_JOB, &j, sizeof(j), 0, NULL) == 0;
+                warm = true) {
+                if (warm && strcmp(j.target, "stop-if-warm") == 0)
+                        (void) raise(SIGSTOP);
                 serve(&j);
+        }
         return 0;
 }

@@ -272,11 +272,18 @@ static int slot_new(Queue *q, Slot **ret) {
 }
 
 /* Finds an idle worker, or starts one. 0 and NULL when all workers are busy; a ping still gets a
- * new worker then. */
+ * new worker then. A job whose worker was lost gets a new one in place of an idle one: the idle
+ * ones may have stopped, too, without our knowing yet. */
 static int find_slot(Queue *q, const Job *j, Slot **ret) {
         LIST_FOREACH(*ret, &q->slots, entry)
                 if (!(*ret)->job)
-                        return 0;
+                        break;
+        if (*ret && j->attempts == 0)
+                return 0;
+        if (*ret) {
+                slot_free(TAKE(*ret, NULL));
+                return slot_new(q, ret);
+        }
         return q->n_slots >= q->workers_max && j != q->ping ? 0 : slot_new(q, ret);
 }
 

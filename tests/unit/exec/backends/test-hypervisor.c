@@ -90,6 +90,18 @@ Test(hypervisor, a_lost_worker_costs_its_job_one_more_try) {
         }
 }
 
+Test(hypervisor, a_job_survives_when_all_idle_workers_have_stopped_unnoticed) {
+        _cleanup_(backend_unrefp) Backend *h = start("fake:good", 2);
+        Outcome first, second;
+
+        ask(h, WORKER_JOB_RESOLVE, "vm1", LOOP_LIMIT_USEC, &first);
+        ask(h, WORKER_JOB_RESOLVE, "vm1", LOOP_LIMIT_USEC, &second);
+        loop_until(event, first.n && second.n);
+        ask(h, WORKER_JOB_RESOLVE, "stop-if-warm", LOOP_LIMIT_USEC, &first);
+        loop_until(event, first.n);
+        cr_expect_eq(first.event.result, WORKER_NOT_FOUND, "%s", first.event.message);
+}
+
 /* Kills all workers, and waits until they are dead. */
 static void kill_children(void) {
         char path[64], pids[256] = "", *p = pids;
