@@ -219,7 +219,8 @@ Test(worker, reads_labels_when_they_are_wanted) {
         cr_assert_eq(drive_stop(&d), 0);
 }
 
-Test(worker, refuses_to_list_more_than_the_executor_takes) {
+/* Under AddressSanitizer, libvirt needs minutes of processor time to parse this many domains. */
+Test(worker, refuses_to_list_more_than_the_executor_takes, .timeout = 900) {
         char path[] = "/tmp/worker-domains-XXXXXX", uri[64];
         FILE *f = fdopen(mkstemp(path), "w");
         Drive d;
