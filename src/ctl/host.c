@@ -3,10 +3,10 @@
 /* fence-virtctl host NAME off: the administrator has made sure that another host has no power. */
 
 #include "corosync-conf.h"
+#include "host-state-protocol.h"
 #include "log.h"
 #include "names.h"
 #include "node-number.h"
-#include "outage-protocol.h"
 #include "unix-connect.h"
 #include "verbs.h"
 
@@ -33,7 +33,7 @@ static uint32_t find_node(const char *name) {
 }
 
 /* fenced-outage may first tell us what it tells everybody. */
-static int ask(const char *path, const OutageQuestion *q, OutageAnswer *ret) {
+static int ask(const char *path, const HostStateQuery *q, HostStateReply *ret) {
         static const struct timeval patience = { .tv_sec = 20 };
         _cleanup_close_ int fd = unix_connect(path, SOCK_SEQPACKET);
 
@@ -41,33 +41,33 @@ static int ask(const char *path, const OutageQuestion *q, OutageAnswer *ret) {
                 return fd;
         if (setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience)) < 0)
                 return -errno;
-        int r = ipc_send(fd, IPC_FRAMED, IPC_OUTAGE_QUESTION, q, sizeof(*q), 0);
+        int r = ipc_send(fd, IPC_FRAMED, IPC_HOST_STATE_QUESTION, q, sizeof(*q), 0);
         if (r < 0)
                 return r;
         do
-                r = ipc_recv(fd, IPC_OUTAGE_ANSWER, ret, sizeof(*ret), 0, NULL);
+                r = ipc_recv(fd, IPC_HOST_STATE_ANSWER, ret, sizeof(*ret), 0, NULL);
         while (r >= 0 && ret->number != q->number);
         return r;
 }
 
-static int say_without_cluster(const char *name, const OutageAnswer *a) {
-        if (a->kind == OUTAGE_OFF)
+static int say_without_cluster(const char *name, const HostStateReply *a) {
+        if (a->kind == HOST_STATE_DOWN)
                 printf("Leave %s without power for ten minutes. Until then, its guests count as off from here. Type the same on the other "
                        "hosts.\n",
                         name);
-        else if (a->kind == OUTAGE_HERE)
+        else if (a->kind == HOST_STATE_UP)
                 log_error(
                         "Nothing was done: %s is connected to the broker, so it runs. If it has just lost its power, try again in half a "
                         "minute.",
                         name);
         else
                 log_error("[Amqp] Hosts= has no host \"%s\".", name);
-        return a->kind == OUTAGE_OFF ? EXIT_SUCCESS : EXIT_FAILURE;
+        return a->kind == HOST_STATE_DOWN ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
 int verb_host(int argc, char *argv[]) {
-        OutageQuestion q = { .number = 1, .is_off = 1 };
-        OutageAnswer a = {};
+        HostStateQuery q = { .number = 1, .is_off = 1 };
+        HostStateReply a = {};
 
         if (argc != 3 || strcmp(argv[2], "off") != 0)
                 return usage();
@@ -84,9 +84,9 @@ int verb_host(int argc, char *argv[]) {
                 log_error_errno(r, "Cannot ask fence-virt-outage.service: %m");
                 return EXIT_FAILURE;
         }
-        if (a.kind != OUTAGE_OFF) {
+        if (a.kind != HOST_STATE_DOWN) {
                 log_error("Nothing was done: %s.",
-                        a.kind == OUTAGE_HERE
+                        a.kind == HOST_STATE_UP
                                 ? "this host is in the cluster, so it runs"
                                 : "we have lost the majority of the cluster, and it may run there");
                 return EXIT_FAILURE;

@@ -18,7 +18,7 @@
 
 #define EXCHANGE "fence-virt"
 #define ALL      "all"
-/* A letter is worthless later, and a host that hangs must not fill the broker. */
+/* A message is worthless later, and a host that hangs must not fill the broker. */
 #define EXPIRATION_MSEC "30000"
 /* A broker that works says within a millisecond that it has a message. */
 #define SILENCE_USEC (4 * USEC_PER_SEC)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Carries letters between the executors of a site (link-protocol.h), through a broker of AMQP. It has no key, and does not understand letters.
+/* Carries messages between the executors of a site (link-protocol.h), through a broker of AMQP. It has no key, and does not understand messages.
  *
  * One run serves one executor. When the broker is lost, the executor hears that all hosts are gone, and this process connects again. */
 
@@ -29,7 +29,7 @@ typedef struct Carrier {
         Broker *broker;
         bool settled; /* the broker has taken a message */
         uint32_t self;
-        uint64_t life; /* see Note */
+        uint64_t incarnation; /* see Note */
         Peers peers;
         unsigned pause_msec;
         uint64_t taken_usec; /* since then another connection has our name; 0: no */
@@ -38,8 +38,8 @@ typedef struct Carrier {
 } Carrier;
 
 /* 0, or a negative errno: the executor has missed something, so it has to begin anew. */
-static int tell(const Carrier *c, LinkKind kind, uint32_t node, const void *letter, size_t n) {
-        int r = link_tell(c->executor, kind, node, letter, n);
+static int tell(const Carrier *c, LinkKind kind, uint32_t node, const void *message, size_t n) {
+        int r = link_tell(c->executor, kind, node, message, n);
 
         return r < 0 ? log_error_errno(r, "The executor does not listen: %m") : 0;
 }
@@ -47,52 +47,53 @@ static int tell(const Carrier *c, LinkKind kind, uint32_t node, const void *lett
 /* --- the broker --- */
 
 /* node: 0 for all. A connection that is lost is noticed when something is read. */
-static void send_note(const Carrier *c, uint32_t node, NoteKind kind, const void *letter, size_t n) {
-        const Note note = { .kind = kind, .node = c->self, .life = c->life };
-        uint8_t message[NOTE_SIZE + LINK_LETTER_MAX];
+static void send_frame(const Carrier *c, uint32_t node, FrameType kind, const void *message, size_t n) {
+        const FrameHeader note = { .kind = kind, .node = c->self, .incarnation = c->incarnation };
+        uint8_t frame[FRAME_HEADER_SIZE + LINK_MESSAGE_MAX];
 
-        note_write(&note, message);
+        frame_header_write(&note, frame);
         if (n > 0)
-                memcpy(message + NOTE_SIZE, letter, n);
-        (void) broker_send(c->broker, node, message, NOTE_SIZE + n);
+                memcpy(frame + FRAME_HEADER_SIZE, message, n);
+        (void) broker_send(c->broker, node, frame, FRAME_HEADER_SIZE + n);
 }
 
-static int knock(Carrier *c) {
-        if (getrandom(&c->life, sizeof(c->life), 0) != sizeof(c->life))
+static int send_hello(Carrier *c) {
+        if (getrandom(&c->incarnation, sizeof(c->incarnation), 0) != sizeof(c->incarnation))
                 return log_error_errno(errno, "Cannot get random bytes: %m");
-        send_note(c, 0, NOTE_KNOCK, NULL, 0);
+        send_frame(c, 0, FRAME_HELLO, NULL, 0);
         return 0;
 }
 
-static int meet(Carrier *c, const Note *n) {
-        return peers_meet(&c->peers, n->node, n->life) ? tell(c, LINK_HERE, n->node, NULL, 0) : 0;
+static int meet(Carrier *c, const FrameHeader *n) {
+        return peers_meet(&c->peers, n->node, n->incarnation) ? tell(c, LINK_JOINED, n->node, NULL, 0) : 0;
 }
 
 static int lose(Carrier *c, uint32_t node) {
-        return peers_lose(&c->peers, node) ? tell(c, LINK_GONE, node, NULL, 0) : 0;
+        return peers_lose(&c->peers, node) ? tell(c, LINK_LEFT, node, NULL, 0) : 0;
 }
 
 static int read_note(Carrier *c, const uint8_t *bytes, size_t size) {
-        Note n;
+        FrameHeader n;
         int r;
 
-        if (note_read(bytes, size, &n) < 0 || n.node == c->self)
+        if (frame_header_read(bytes, size, &n) < 0 || n.node == c->self)
                 return 0;
         switch (n.kind) {
-        case NOTE_KNOCK:
+        case FRAME_HELLO:
                 r = meet(c, &n);
-                send_note(c, n.node, NOTE_ANSWER, NULL, 0);
+                send_frame(c, n.node, FRAME_HELLO_REPLY, NULL, 0);
                 return r;
-        case NOTE_ANSWER:
+        case FRAME_HELLO_REPLY:
                 return meet(c, &n);
-        case NOTE_GOODBYE:
-                return peers_know(&c->peers, n.node, n.life) ? lose(c, n.node) : 0;
-        case NOTE_LETTER:
-                if (!peers_know(&c->peers, n.node, n.life)) /* we took it for gone */
-                        return knock(c);
-                return size - NOTE_SIZE > LINK_LETTER_MAX
+        case FRAME_LEAVE:
+                return peers_know(&c->peers, n.node, n.incarnation) ? lose(c, n.node) : 0;
+        case FRAME_MESSAGE:
+                if (!peers_know(&c->peers, n.node, n.incarnation)) /* we took it for gone */
+                        return send_hello(c);
+                return size - FRAME_HEADER_SIZE > LINK_MESSAGE_MAX
                                ? 0
-                               : tell(c, LINK_LETTER, n.node, bytes + NOTE_SIZE, size - NOTE_SIZE);
+                               : tell(c, LINK_MESSAGE, n.node, bytes + FRAME_HEADER_SIZE,
+                                         size - FRAME_HEADER_SIZE);
         default:
                 return 0;
         }
@@ -106,7 +107,7 @@ static int say_that_nobody_is_here(Carrier *c, const char *why) {
                 log_warning("Guests on other hosts cannot be fenced: %s.", why);
         (void) snprintf(c->why, sizeof(c->why), "%s", why);
         c->peers.n = 0;
-        return tell(c, LINK_GONE, 0, why, strlen(why));
+        return tell(c, LINK_LEFT, 0, why, strlen(why));
 }
 
 /* A broker that is full lets us in, but takes nothing. */
@@ -171,7 +172,7 @@ static int connect_broker(Carrier *c) {
         plan_next(c);
         c->settled = false;
         if (r >= 0)
-                return knock(c);
+                return send_hello(c);
         return r == -EADDRINUSE ? say_taken(c) : say_that_nobody_is_here(c, why);
 }
 
@@ -186,14 +187,14 @@ static int pause_now(const Carrier *c) {
 
 /* --- the executor --- */
 
-/* 0: the executor has hung up. Without a broker, its letters have no receiver. */
+/* 0: the executor has hung up. Without a broker, its messages have no receiver. */
 static int listen_to_executor(Carrier *c) {
         ssize_t n = link_read(c->executor, &c->packet);
 
         if (n <= 0)
                 return n == -EINTR ? 1 : (int) n;
         if (c->broker)
-                send_note(c, c->packet.header.node, NOTE_LETTER, c->packet.letter, (size_t) n);
+                send_frame(c, c->packet.header.node, FRAME_MESSAGE, c->packet.message, (size_t) n);
         return 1;
 }
 
@@ -238,7 +239,7 @@ static int run(Carrier *c) {
         if (r >= 0)
                 r = carry(c);
         if (c->broker && r == 0)
-                send_note(c, 0, NOTE_GOODBYE, NULL, 0);
+                send_frame(c, 0, FRAME_LEAVE, NULL, 0);
         c->broker = broker_free(c->broker);
         account_done(&c->account);
         return r;

@@ -20,20 +20,20 @@ static uint64_t get(const uint8_t *p, size_t size) {
         return value;
 }
 
-void note_write(const Note *n, uint8_t ret[static NOTE_SIZE]) {
+void frame_header_write(const FrameHeader *n, uint8_t ret[static FRAME_HEADER_SIZE]) {
         memcpy(ret, magic, sizeof(magic));
         ret[3] = (uint8_t) n->kind;
         put(ret + 4, n->node, 4);
-        put(ret + 8, n->life, 8);
+        put(ret + 8, n->incarnation, 8);
 }
 
-int note_read(const uint8_t *bytes, size_t size, Note *ret) {
-        if (size < NOTE_SIZE || memcmp(bytes, magic, sizeof(magic)) != 0 || bytes[3] == 0 ||
-                bytes[3] >= _NOTE_MAX)
+int frame_header_read(const uint8_t *bytes, size_t size, FrameHeader *ret) {
+        if (size < FRAME_HEADER_SIZE || memcmp(bytes, magic, sizeof(magic)) != 0 || bytes[3] == 0 ||
+                bytes[3] >= _FRAME_TYPE_MAX)
                 return -EBADMSG;
-        const Note n = {
-                .kind = (NoteKind) bytes[3], .node = (uint32_t) get(bytes + 4, 4), .life = get(bytes + 8, 8)
-        };
+        const FrameHeader n = { .kind = (FrameType) bytes[3],
+                .node = (uint32_t) get(bytes + 4, 4),
+                .incarnation = get(bytes + 8, 8) };
         if (n.node == 0)
                 return -EBADMSG;
         *ret = n;
@@ -48,20 +48,20 @@ static size_t find(const Peers *p, uint32_t node) {
         return i;
 }
 
-bool peers_know(const Peers *p, uint32_t node, uint64_t life) {
+bool peers_know(const Peers *p, uint32_t node, uint64_t incarnation) {
         size_t i = find(p, node);
 
-        return i < p->n && p->list[i].life == life;
+        return i < p->n && p->list[i].incarnation == incarnation;
 }
 
-bool peers_meet(Peers *p, uint32_t node, uint64_t life) {
+bool peers_meet(Peers *p, uint32_t node, uint64_t incarnation) {
         size_t i = find(p, node);
 
-        if (i == PEERS_MAX || peers_know(p, node, life))
+        if (i == PEERS_MAX || peers_know(p, node, incarnation))
                 return false;
         p->n += i == p->n;
         p->list[i].node = node;
-        p->list[i].life = life;
+        p->list[i].incarnation = incarnation;
         return true;
 }
 

@@ -5,37 +5,37 @@
 
 #include "base.h"
 
-enum { PEERS_MAX = 64, NOTE_SIZE = 16 };
+enum { PEERS_MAX = 64, FRAME_HEADER_SIZE = 16 };
 
-typedef enum NoteKind {
-        NOTE_KNOCK = 1, /* I am here. Who else? */
-        NOTE_ANSWER = 2, /* I am here, too */
-        NOTE_GOODBYE = 3,
-        NOTE_LETTER = 4, /* the letter follows */
-        _NOTE_MAX,
-} NoteKind;
+typedef enum FrameType {
+        FRAME_HELLO = 1, /* I am here. Who else? */
+        FRAME_HELLO_REPLY = 2, /* I am here, too */
+        FRAME_LEAVE = 3,
+        FRAME_MESSAGE = 4, /* the message follows */
+        _FRAME_TYPE_MAX,
+} FrameType;
 
 /* What each message begins with. */
-typedef struct Note {
-        NoteKind kind;
+typedef struct FrameHeader {
+        FrameType kind;
         uint32_t node; /* the sender */
-        uint64_t life; /* random. With another one, the sender has lost whom it knew */
-} Note;
+        uint64_t incarnation; /* random. With another one, the sender has lost whom it knew */
+} FrameHeader;
 
-void note_write(const Note *n, uint8_t ret[static NOTE_SIZE]);
+void frame_header_write(const FrameHeader *n, uint8_t ret[static FRAME_HEADER_SIZE]);
 /* -EBADMSG: these bytes are no note. */
-int note_read(const uint8_t *bytes, size_t size, Note *ret);
+int frame_header_read(const uint8_t *bytes, size_t size, FrameHeader *ret);
 
 typedef struct Peers {
         size_t n;
         struct {
                 uint32_t node;
-                uint64_t life;
+                uint64_t incarnation;
         } list[PEERS_MAX];
 } Peers;
 
 /* Returns true if this host was not there, or has begun a new life. False, too, if there are too many. */
-bool peers_meet(Peers *p, uint32_t node, uint64_t life);
-bool peers_know(const Peers *p, uint32_t node, uint64_t life);
+bool peers_meet(Peers *p, uint32_t node, uint64_t incarnation);
+bool peers_know(const Peers *p, uint32_t node, uint64_t incarnation);
 /* Returns true if the host was there. */
 bool peers_lose(Peers *p, uint32_t node);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Carries letters between the executors of a cluster (link-protocol.h), through corosync. It has no key, and does not understand letters.
+/* Carries messages between the executors of a cluster (link-protocol.h), through corosync. It has no key, and does not understand messages.
  *
  * One run serves one executor. When that hangs up, this process ends, and corosync tells the other hosts. */
 
@@ -19,12 +19,12 @@ typedef struct Carrier {
         cpg_handle_t corosync;
         uint32_t self;
         LinkPacket packet; /* from the executor */
-        size_t n_letter; /* not sent yet; 0: none */
+        size_t n_message; /* not sent yet; 0: none */
         bool failed; /* the executor has missed something */
 } Carrier;
 
-static void tell(Carrier *c, LinkKind kind, uint32_t node, const void *letter, size_t n) {
-        c->failed = c->failed || link_tell(c->executor, kind, node, letter, n) < 0;
+static void tell(Carrier *c, LinkKind kind, uint32_t node, const void *message, size_t n) {
+        c->failed = c->failed || link_tell(c->executor, kind, node, message, n) < 0;
 }
 
 static Carrier *carrier_of(cpg_handle_t corosync) {
@@ -34,17 +34,17 @@ static Carrier *carrier_of(cpg_handle_t corosync) {
         return c;
 }
 
-/* In corosync, a letter has the number of its receiver in front. */
+/* In corosync, a message has the number of its receiver in front. */
 static void on_deliver(cpg_handle_t corosync, const struct cpg_name *group, uint32_t node, uint32_t pid,
         void *message, size_t size) {
         Carrier *c = carrier_of(corosync);
         uint32_t to;
 
-        if (size <= sizeof(to) || size > sizeof(to) + LINK_LETTER_MAX)
+        if (size <= sizeof(to) || size > sizeof(to) + LINK_MESSAGE_MAX)
                 return;
         memcpy(&to, message, sizeof(to));
         if (le32toh(to) == c->self)
-                tell(c, LINK_LETTER, node, (char *) message + sizeof(to), size - sizeof(to));
+                tell(c, LINK_MESSAGE, node, (char *) message + sizeof(to), size - sizeof(to));
 }
 
 static bool has_node(const struct cpg_address *list, size_t n, uint32_t node) {
@@ -63,14 +63,14 @@ static void on_change(cpg_handle_t corosync, const struct cpg_name *group, const
 
         for (size_t i = 0; i < n_left; i++)
                 if (!has_node(members, n_members, left[i].nodeid))
-                        tell(c, LINK_GONE, left[i].nodeid, NULL, 0);
+                        tell(c, LINK_LEFT, left[i].nodeid, NULL, 0);
         if (is_first) {
                 joined = members;
                 n_joined = n_members;
         }
         for (size_t i = 0; i < n_joined; i++)
                 if (joined[i].nodeid != c->self)
-                        tell(c, LINK_HERE, joined[i].nodeid, NULL, 0);
+                        tell(c, LINK_JOINED, joined[i].nodeid, NULL, 0);
 }
 
 /* 0: the executor has hung up meanwhile. */
@@ -110,23 +110,23 @@ static int join(Carrier *c) {
 }
 
 /* 0: the executor has hung up. */
-static int read_letter(Carrier *c) {
+static int read_message(Carrier *c) {
         ssize_t n = link_read(c->executor, &c->packet);
 
         if (n <= 0)
                 return n == -EINTR ? 1 : (int) n;
-        c->n_letter = (size_t) n;
+        c->n_message = (size_t) n;
         return 1;
 }
 
-static int send_letter(Carrier *c) {
+static int send_message(Carrier *c) {
         uint32_t to = htole32(c->packet.header.node);
-        const struct iovec parts[] = { { &to, sizeof(to) }, { c->packet.letter, c->n_letter } };
+        const struct iovec parts[] = { { &to, sizeof(to) }, { c->packet.message, c->n_message } };
 
         cs_error_t e = cpg_mcast_joined(c->corosync, CPG_TYPE_AGREED, parts, ELEMENTSOF(parts));
         if (e == CS_ERR_TRY_AGAIN) /* its queue is full */
                 return 0;
-        c->n_letter = 0;
+        c->n_message = 0;
         return e == CS_OK ? 0 : log_error_errno(EPROTO, "corosync does not take a letter (%d)", (int) e);
 }
 
@@ -136,19 +136,19 @@ static int carry(Carrier *c) {
         if (cpg_fd_get(c->corosync, &fds[0].fd) != CS_OK)
                 return log_error_errno(EPROTO, "Cannot listen to corosync");
         for (;;) {
-                fds[1].events = c->n_letter > 0 ? 0 : POLLIN;
-                if (poll(fds, ELEMENTSOF(fds), c->n_letter > 0 ? FULL_MS : -1) < 0 && errno != EINTR)
+                fds[1].events = c->n_message > 0 ? 0 : POLLIN;
+                if (poll(fds, ELEMENTSOF(fds), c->n_message > 0 ? FULL_MS : -1) < 0 && errno != EINTR)
                         return log_error_errno(errno, "Cannot wait: %m");
                 if (fds[0].revents && cpg_dispatch(c->corosync, CS_DISPATCH_ALL) != CS_OK)
                         return log_error_errno(EPROTO, "corosync has ended");
                 if (c->failed)
                         return log_error_errno(ENOBUFS, "The executor does not listen");
                 if (fds[1].revents) {
-                        int r = c->n_letter == 0 ? read_letter(c) : 0; /* it has hung up */
+                        int r = c->n_message == 0 ? read_message(c) : 0; /* it has hung up */
                         if (r <= 0)
                                 return r;
                 }
-                int r = c->n_letter > 0 ? send_letter(c) : 0;
+                int r = c->n_message > 0 ? send_message(c) : 0;
                 if (r < 0)
                         return r;
         }
@@ -164,7 +164,7 @@ static int run(Carrier *c) {
         if (r <= 0)
                 return r;
         r = carry(c);
-        /* Waits until corosync has read all letters. When a process has ended, corosync reads no more of it. */
+        /* Waits until corosync has read all messages. When a process has ended, corosync reads no more of it. */
         if (r == 0)
                 (void) cpg_finalize(c->corosync);
         return r;

@@ -5,8 +5,8 @@
  * not there does not exist, and only what is written there is ever told to an agent. */
 
 #include "conf.h"
+#include "fence-request.h"
 #include "names.h"
-#include "order.h"
 
 #define AGENTS_DIR "/usr/sbin/"
 

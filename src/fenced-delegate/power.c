@@ -67,7 +67,7 @@ static bool start_again(void *state, Job *j) {
 
 /* One order for a machine at a time, also if the executor of the other one is gone. An order that waits here in vain
  * is not granted any more. */
-static int lock(const Order *o) {
+static int lock(const FenceRequest *o) {
         char path[128];
 
         (void) snprintf(path, sizeof(path), KILLS_DIR "/%s.lock", o->uuid);
@@ -79,12 +79,12 @@ static int lock(const Order *o) {
 
 static void act(Delegate *d, Job *j, const Machine *m) {
         uint64_t deadline = j->request.deadline_usec; /* job_begin() changes it */
-        bool on = j->request.order.action == ACTION_ON;
+        bool on = j->request.request.action == ACTION_ON;
         Deed x = { .delegate = d, .machine = m };
 
         if (!on && kill_answers(KILLS_DIR, j, PROOF))
                 return;
-        bool known = TAKE(d->seen, NULL) == m && !on && d->seen_usec > j->request.order.asked_usec;
+        bool known = TAKE(d->seen, NULL) == m && !on && d->seen_usec > j->request.request.asked_usec;
         PowerState power = known ? d->seen_power : agent_look(d, j, m, false, half_time(j));
         if (power == (on ? POWER_ON : POWER_OFF)) {
                 job_claim(j, on ? WORKER_ALREADY_ON : WORKER_ALREADY_OFF, PROOF);
@@ -101,8 +101,8 @@ static void act(Delegate *d, Job *j, const Machine *m) {
 }
 
 void delegate_act(Delegate *d, Job *j) {
-        const Machine *m = map_find(d->map, j->request.order.uuid);
-        _cleanup_close_ int turn = lock(&j->request.order);
+        const Machine *m = map_find(d->map, j->request.request.uuid);
+        _cleanup_close_ int turn = lock(&j->request.request);
 
         if (turn < 0) {
                 errno = -turn;

@@ -3,8 +3,8 @@
 
 /* The files of /etc/fence-virt, as a whole: all are valid, or none counts. */
 
-#include "backends/hosts/cluster.h"
 #include "identity/keyring.h"
+#include "peers/cluster.h"
 #include "policy/policy.h"
 #include "policy/settings.h"
 

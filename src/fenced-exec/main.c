@@ -6,7 +6,7 @@
 #include "management/bus-manager.h"
 #include "manager.h"
 #include "names.h"
-#include "order/recovery.h"
+#include "request/recovery.h"
 #include "version.h"
 
 #include <grp.h>
@@ -176,7 +176,7 @@ static int set_up_event(sd_event **ret) {
 static int run(void) {
         const ManagerPaths paths = { LIBEXECDIR "/fenced-worker", REPLAY_RUN_PATH, REPLAY_STATE_PATH,
                 CALLBACK_SOCKET_PATH, { CLUSTER_SOCKET_PATH, OUTAGE_SOCKET_PATH, false },
-                { AMQP_SOCKET_PATH, WORDS_SOCKET_PATH, true }, CENSUS_PATH, MANAGER_SOCKET_PATH,
+                { AMQP_SOCKET_PATH, WORDS_SOCKET_PATH, true }, INVENTORY_PATH, MANAGER_SOCKET_PATH,
                 DELEGATE_SOCKET_PATH };
         _cleanup_(sd_event_unrefp) sd_event *event = NULL;
         _cleanup_(manager_freep) Manager *m = NULL;
@@ -203,9 +203,9 @@ static int run(void) {
         }
         r = bus_server_new(&m->guests, fd, listeners ? listeners->gr_gid : getegid(), &server);
         if (r >= 0)
-                r = bus_manager_new(&m->errands, &management);
+                r = bus_manager_new(&m->dispatcher, &management);
         if (r >= 0)
-                r = recovery_new(&m->errands, &recovery);
+                r = recovery_new(&m->dispatcher, &recovery);
         if (r >= 0)
                 r = sd_event_add_signal(event, NULL, SIGHUP, on_reload, m);
         if (r >= 0)
@@ -221,7 +221,7 @@ static int run(void) {
         if (r < 0)
                 return log_error_errno(r, "Event loop failed: %m");
         (void) sd_notify(false, "STOPPING=1");
-        manager_say_goodbye(m);
+        manager_announce_shutdown(m);
         r = replay_save(m->guests.replay, REPLAY_STATE_PATH);
         if (r < 0)
                 log_warning_errno(r, "Cannot write %s: %m. After a reboot, old requests could be replayed.",

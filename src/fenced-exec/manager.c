@@ -22,18 +22,18 @@ int manager_new(
                 return -ENOMEM;
         m->event = sd_event_ref(event);
         m->paths = *paths;
-        m->disks.errands = &m->errands;
-        m->members.errands = &m->errands;
-        m->guests.errands = &m->errands;
-        m->favours.errands = &m->errands;
-        LIST_INIT(&m->favours.list);
-        m->guests.identities.errands = &m->errands;
-        m->guests.identities.ports.errands = &m->errands;
+        m->disks.dispatcher = &m->dispatcher;
+        m->members.dispatcher = &m->dispatcher;
+        m->guests.dispatcher = &m->dispatcher;
+        m->inbound_requests.dispatcher = &m->dispatcher;
+        LIST_INIT(&m->inbound_requests.list);
+        m->guests.identities.dispatcher = &m->dispatcher;
+        m->guests.identities.ports.dispatcher = &m->dispatcher;
         m->guests.callback = paths->callback;
         LIST_INIT(&m->guests.conversations);
         int r = audit_new(sink, sink_userdata, &audit);
         if (r >= 0)
-                r = errands_init(&m->errands, event, audit);
+                r = dispatcher_init(&m->dispatcher, event, audit);
         if (r >= 0)
                 r = replay_open(paths->replay_run, paths->replay_state, &m->guests.replay);
         if (r >= 0)
@@ -55,8 +55,8 @@ Manager *manager_free(Manager *m) {
         for (size_t i = 0; i < ELEMENTSOF(m->watches); i++)
                 sd_event_source_disable_unref(m->watches[i]);
         sd_event_source_disable_unref(m->accepting);
-        favours_done(&m->favours);
-        errands_done(&m->errands);
+        inbound_requests_done(&m->inbound_requests);
+        dispatcher_done(&m->dispatcher);
         hosts_free(m->hosts);
         keyring_unref(m->guests.keyring);
         replay_free(m->guests.replay);
@@ -85,16 +85,18 @@ static int load_hosts(Manager *m, BackendChoice backend, Cluster **cluster) {
 
         if (m->hosts && *cluster && hosts_are(m->hosts, *cluster))
                 return 0;
-        int r = *cluster ? hosts_new(m->event, paths, *cluster, &favours_handler, &m->favours, &hosts) : 0;
+        int r = *cluster ? hosts_new(m->event, paths, *cluster, &inbound_requests_handler,
+                                   &m->inbound_requests, &hosts)
+                         : 0;
         if (r < 0)
                 return r;
         if (hosts)
                 log_info("Guests can also fence guests on the other hosts in %s.", (*cluster)->kind->nodes);
         *cluster = NULL;
-        favours_done(&m->favours);
+        inbound_requests_done(&m->inbound_requests);
         hosts_free(m->hosts);
         m->hosts = hosts;
-        m->favours.life = hosts ? hosts_life(hosts) : 0;
+        m->inbound_requests.incarnation = hosts ? hosts_incarnation(hosts) : 0;
         return 0;
 }
 
@@ -113,29 +115,30 @@ static int load_backends(Manager *m, Configuration *c) {
 
         int r = load_remote(m, c->settings, &remote);
         if (r >= 0)
-                r = libvirt_load(&m->errands.here, m->event, m->paths.worker, c->settings);
+                r = libvirt_load(&m->dispatcher.here, m->event, m->paths.worker, c->settings);
         if (r >= 0)
                 r = load_hosts(m, c->settings->backend, &c->cluster);
         if (r < 0)
                 return r;
-        for (size_t i = 0; !remote && i < m->errands.here.n; i++)
-                list[n++] = backend_ref(m->errands.here.list[i]);
+        for (size_t i = 0; !remote && i < m->dispatcher.here.n; i++)
+                list[n++] = backend_ref(m->dispatcher.here.list[i]);
         for (size_t i = 0; m->hosts && i < hosts_count(m->hosts); i++)
                 list[n++] = backend_ref(host_backend(hosts_get(m->hosts, i)));
         if (remote)
                 list[n++] = TAKE(remote, NULL);
         if (m->hosts)
                 hosts_configure(m->hosts, c->settings->connect_timeout_usec);
-        backends_replace(&m->errands.backends, list, n);
+        backends_replace(&m->dispatcher.backends, list, n);
         if (!m->hosts)
-                census_done(&m->errands.census);
-        else if (!m->errands.census.timer)
-                return census_begin(&m->errands.census, m->event, &m->errands.backends, m->paths.census);
+                inventory_done(&m->dispatcher.inventory);
+        else if (!m->dispatcher.inventory.timer)
+                return inventory_begin(
+                        &m->dispatcher.inventory, m->event, &m->dispatcher.backends, m->paths.inventory);
         return 0;
 }
 
 int manager_configure(Manager *m, Configuration *c) {
-        Rules *rules = &m->errands.rules;
+        Rules *rules = &m->dispatcher.rules;
         const char *before = rules->settings ? rules->settings->backend_why : NULL,
                    *why = c->settings->backend_why;
         int r = load_backends(m, c);
@@ -147,7 +150,7 @@ int manager_configure(Manager *m, Configuration *c) {
                         why);
         const Configuration old = { rules->settings, rules->policy, m->guests.keyring, c->cluster };
         *rules = (Rules){ .settings = c->settings, .policy = c->policy };
-        m->errands.census.labels = policy_uses_labels(c->policy);
+        m->dispatcher.inventory.labels = policy_uses_labels(c->policy);
         m->guests.keyring = c->keyring;
         *c = old;
         say_what_v1_costs(rules->settings, m->guests.keyring);
@@ -164,7 +167,7 @@ static int on_change(sd_event_source *s, const struct inotify_event *event, void
 
         if (end && end != name && (strcmp(end, ".conf") == 0 || strcmp(end, ".key") == 0) &&
                 strcmp(name, "channels.conf") != 0)
-                m->errands.rules.outdated = true;
+                m->dispatcher.rules.outdated = true;
         return 0;
 }
 
@@ -182,15 +185,15 @@ void manager_watch(Manager *m, const char *directory) {
         }
 }
 
-void manager_say_goodbye(const Manager *m) {
-        const Backends *here = &m->errands.here;
+void manager_announce_shutdown(const Manager *m) {
+        const Backends *here = &m->dispatcher.here;
         DaemonUri u;
 
         for (size_t i = 0; i < here->n; i++)
                 if (!daemon_uri_parse(here->list[i]->address, &u) || strcmp(u.driver, "qemu") != 0)
                         return;
         if (m->hosts)
-                hosts_say_goodbye(m->hosts, GOODBYE_PATH);
+                hosts_announce_shutdown(m->hosts, GOODBYE_PATH);
 }
 
 /* Returns false when all answer that are not off. */
@@ -224,14 +227,14 @@ static void say_who_is_off(const Backends *all, char *buffer, size_t size) {
 }
 
 void manager_status(const Manager *m, char *buffer, size_t size) {
-        const Rules *rules = &m->errands.rules;
+        const Rules *rules = &m->dispatcher.rules;
         size_t n_keys = keyring_size(m->guests.keyring), n_groups = policy_n_groups(rules->policy);
         const char *why = rules->settings->backend_why;
         char backend[160], off[160];
 
         (void) snprintf(backend, sizeof(backend), "Backend: %s%s%s",
                 backend_choice_name(rules->settings->backend), why ? ", because " : "", why ? why : "");
-        say_who_is_off(&m->errands.backends, off, sizeof(off));
+        say_who_is_off(&m->dispatcher.backends, off, sizeof(off));
         if (m->rejected[0])
                 (void) snprintf(buffer, size, "Old configuration in force: %s", m->rejected);
         else if (rules->outdated)
@@ -240,9 +243,9 @@ void manager_status(const Manager *m, char *buffer, size_t size) {
         else if (n_keys == 0)
                 (void) snprintf(buffer, size,
                         "No key: nobody who asks over a network can be believed. See fence-virt-keys(5).");
-        else if (find_trouble(&m->errands.backends, buffer, size) ||
+        else if (find_trouble(&m->dispatcher.backends, buffer, size) ||
                  (rules->settings->backend != BACKEND_DELEGATE && /* where there often is no libvirt */
-                         find_trouble(&m->errands.here, buffer, size))) {
+                         find_trouble(&m->dispatcher.here, buffer, size))) {
                 size_t n = strlen(buffer);
 
                 /* nobody may have asked for this one */
@@ -253,7 +256,7 @@ void manager_status(const Manager *m, char *buffer, size_t size) {
                         buffer, size, "No group: nobody may fence anything. See fence-virt-groups(5).");
         else
                 (void) snprintf(buffer, size, "Ready. Keys: %zu, groups: %zu, hypervisors: %zu. %s.%s%s%s",
-                        n_keys, n_groups, m->errands.here.n, backend, off,
+                        n_keys, n_groups, m->dispatcher.here.n, backend, off,
                         m->disks.movable[0]
                                 ? " Off cannot be confirmed (OnlyHost=) after a guest powered itself off: "
                                 : "",

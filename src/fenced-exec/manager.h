@@ -6,16 +6,16 @@
 
 #include "configuration.h"
 #include "guests/conversation.h"
-#include "hosts/favour.h"
 #include "management/disk-survey.h"
 #include "management/member-survey.h"
+#include "peers/inbound.h"
 
 typedef struct ManagerPaths {
         const char *worker;
         const char *replay_run, *replay_state; /* replay-file.h */
         const char *callback; /* the socket of fenced-callback */
         HostsPaths cluster, amqp;
-        const char *census; /* census.h */
+        const char *inventory; /* inventory.h */
         const char *manager; /* the socket of fenced-manager */
         const char *delegate; /* the socket of fenced-delegate */
 } ManagerPaths;
@@ -25,10 +25,10 @@ enum { MANAGER_WATCHES = 4 }; /* the directories of a configuration */
 typedef struct Manager {
         sd_event *event;
         ManagerPaths paths; /* borrowed */
-        Errands errands;
+        Dispatcher dispatcher;
         Guests guests;
         Hosts *hosts; /* NULL unless Backend=cluster or amqp */
-        Favours favours;
+        InboundRequests inbound_requests;
         DiskSurvey disks;
         MemberSurvey members;
         sd_event_source *watches[MANAGER_WATCHES];
@@ -53,7 +53,7 @@ void manager_watch(Manager *m, const char *directory);
 
 /* The executor ends. If no guest runs here any more, nor will before the next boot (GOODBYE_PATH), the other hosts hear it.
  * The file speaks of QEMU on this host only. Then only manager_free() may follow. */
-void manager_say_goodbye(const Manager *m);
+void manager_announce_shutdown(const Manager *m);
 
 /* For STATUS=, which operators read. */
 void manager_status(const Manager *m, char *buffer, size_t size);

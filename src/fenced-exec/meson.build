@@ -3,7 +3,7 @@ exec_inc = include_directories('.')
 
 # What the executor decides and says, without event loop and bus: the program links it, and so do its tests.
 libexec_core = static_library('exec-core',
-        'backends/hosts/clocks.c', 'backends/hosts/layout.c', 'backends/hosts/letter.c', 'backends/hosts/negotiation.c',
+        'peers/clocks.c', 'peers/layout.c', 'peers/message.c', 'peers/negotiation.c',
         'guests/reply.c',
         'identity/keyring.c', 'identity/replay-file.c', 'identity/replay.c', 'identity/session.c',
         'policy/brake.c', 'policy/bucket.c', 'policy/choice.c', 'policy/limits.c', 'policy/policy-file.c', 'policy/policy.c',
@@ -14,21 +14,21 @@ exec_core_dep = declare_dependency(link_with: libexec_core, include_directories:
 # What runs: the bus, the backends and the way of an order. A library too, so that tests drive it over a socketpair.
 libexec_shell = static_library('exec-shell',
         'configuration.c', 'manager.c',
-        'backends/absence.c', 'backends/backend.c', 'backends/backends.c', 'backends/inquiry.c', 'backends/memory.c', 'backends/resolve.c',
-        'backends/hosts/cluster.c', 'backends/hosts/host.c', 'backends/hosts/hosts.c',
-        'backends/hosts/outage.c', 'backends/hosts/post.c', 'backends/hosts/words.c',
+        'backends/absence.c', 'backends/backend.c', 'backends/backends.c', 'backends/query.c', 'backends/location-cache.c', 'backends/resolve.c',
+        'peers/cluster.c', 'peers/host.c', 'peers/hosts.c',
+        'peers/host-state-client.c', 'peers/peer-link.c', 'peers/confirmations.c',
         'backends/libvirt/hypervisor.c', 'backends/libvirt/libvirt.c', 'backends/libvirt/room.c',
         'backends/manager/delegate.c', 'backends/manager/ovirt.c',
         'backends/workers/queue.c', 'backends/workers/service.c', 'backends/workers/worker.c',
         'guests/bus-gate.c', 'guests/bus-header.c', 'guests/bus-peer.c', 'guests/bus-process.c', 'guests/bus-server.c',
         'guests/bus-session.c', 'guests/callback.c', 'guests/conversation.c', 'guests/heard.c', 'guests/turn.c',
-        'hosts/favour.c',
+        'peers/inbound.c',
         'identity/identify.c', 'identity/neighbour-message.c', 'identity/neighbour.c', 'identity/origin.c',
         'identity/peer-process.c', 'identity/port-survey.c', 'identity/ports.c',
         'management/authorize.c', 'management/bus-manager.c', 'management/disk-survey.c', 'management/explain.c',
         'management/member-survey.c', 'management/members.c',
-        'order/answer.c', 'order/census.c', 'order/copies.c', 'order/errand.c', 'order/listing.c', 'order/operation.c',
-        'order/recent.c', 'order/recovery.c', 'order/ruling.c',
+        'request/reply.c', 'request/inventory.c', 'request/duplicates.c', 'request/context.c', 'request/listing.c', 'request/operation.c',
+        'request/reply-cache.c', 'request/recovery.c', 'request/authorization.c',
         include_directories: exec_inc, dependencies: [exec_core_dep, outage_server_dep, libsystemd])
 exec_shell_dep = declare_dependency(link_with: libexec_shell, dependencies: [exec_core_dep, outage_server_dep, libsystemd])
 

@@ -31,7 +31,7 @@ static int call(Engine *e, Job *j, const char *path, const char *const *headers,
         };
 
         (void) snprintf(url, sizeof(url), "%s%s", e->account.url, path);
-        e->asked_usec = order_now();
+        e->asked_usec = fence_request_now();
         int r = http_call(e->http, &c, &e->answer);
         if (r == -ECANCELED) {
                 /* This process ends now. The engine ends the session by itself */
@@ -101,7 +101,7 @@ static int log_in(Engine *e, Job *j) {
 int engine_call(Engine *e, Job *j, const char *path, const char *body) {
         char correlation[64], id[AUDIT_ID_SIZE], whole[URL_SIZE];
 
-        audit_id_text(j->request.order.id, id);
+        audit_id_text(j->request.request.id, id);
         (void) snprintf(correlation, sizeof(correlation), "Correlation-Id: %s", id);
         for (bool again = false;; again = true) {
                 int r = e->login->token.text[0] || e->is_old ? 0 : log_in(e, j);

@@ -57,7 +57,7 @@ static void manager_run(void *state, Job *j) {
         else if (e->trouble.path[0])
                 job_refuse(j, &e->trouble);
         else {
-                e->login = account_login(&e->account, j->request.order.group);
+                e->login = account_login(&e->account, j->request.request.group);
                 steps[j->request.kind](e, j);
         }
 }

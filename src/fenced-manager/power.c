@@ -37,12 +37,12 @@ typedef enum Taken {
 /* Gives the engine an order. Its answer proves nothing; see carry_out(). Without <async>false</async>
  * it comes as soon as the order was accepted. */
 static Taken give(Engine *e, Job *j, const char *verb) {
-        const Requester *q = &j->request.order.requester;
+        const Requester *q = &j->request.request.requester;
         xmlChar *who = xmlEncodeSpecialChars(NULL, (const xmlChar *) (q->name[0] ? q->name : q->source));
         char path[64], body[1024], why[REPLY_TEXT_SIZE];
         int r;
 
-        (void) snprintf(path, sizeof(path), "/vms/%s/%s", j->request.order.uuid, verb);
+        (void) snprintf(path, sizeof(path), "/vms/%s/%s", j->request.request.uuid, verb);
         (void) snprintf(body, sizeof(body), "<action><reason>fence-virt, asked by %s</reason></action>",
                 who ? (const char *) who : "");
         xmlFree(who);
@@ -78,7 +78,7 @@ static bool carry_out(Engine *e, Job *j, const char *verb, VmState wanted, uint6
                                 taken = answer;
                         memcpy(why, j->result.message, sizeof(why));
                 }
-                r = engine_look(e, j, j->request.order.uuid, &vm);
+                r = engine_look(e, j, j->request.request.uuid, &vm);
                 if (r > 0 && vm_state(&vm) == wanted)
                         return true;
                 if (r == 0)
@@ -106,12 +106,12 @@ static bool start_again(void *state, Job *j) {
 
 /* False with the answer set. */
 static bool look(Engine *e, Job *j, Vm *ret) {
-        int r = engine_look(e, j, j->request.order.uuid, ret);
+        int r = engine_look(e, j, j->request.request.uuid, ret);
 
         if (r == 0) {
                 j->result.result = WORKER_NOT_FOUND;
                 job_say(j, "The engine shows no machine %s; that is no proof that it does not run",
-                        j->request.order.uuid);
+                        j->request.request.uuid);
         }
         if (r > 0)
                 engine_describe(j, ret);
@@ -125,7 +125,7 @@ static bool is_meant(const Engine *e, Job *j, const Vm *vm) {
                 return false;
         }
         if (vm_power(vm) == POWER_OFF ||
-                !vm_began_after(vm, e->answer.date, e->asked_usec, j->request.order.asked_usec))
+                !vm_began_after(vm, e->answer.date, e->asked_usec, j->request.request.asked_usec))
                 return true;
         /* not "fenced": it may have gone on from saved memory */
         job_say(j, "It was started after this order was given, and is spared. Fence it again if you must");
@@ -139,7 +139,7 @@ static void switch_off(Engine *e, Job *j, Vm *vm) {
         if (!is_meant(e, j, vm) || job_begin(j) < 0)
                 return;
         /* the executor may have let us wait */
-        if (order_now() > e->asked_usec + OLD_USEC && (!look(e, j, vm) || !is_meant(e, j, vm)))
+        if (fence_request_now() > e->asked_usec + OLD_USEC && (!look(e, j, vm) || !is_meant(e, j, vm)))
                 return;
         bool ran = vm_power(vm) != POWER_OFF;
         if (carry_out(e, j, "stop", VM_DOWN, deadline))
@@ -166,7 +166,7 @@ static void switch_on(Engine *e, Job *j, const Vm *vm) {
 }
 
 void engine_act(Engine *e, Job *j) {
-        const Order *o = &j->request.order;
+        const FenceRequest *o = &j->request.request;
         Vm vm;
 
         if (o->action != ACTION_ON && kill_answers(KILLS_DIR, j, PROOF))

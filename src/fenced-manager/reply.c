@@ -52,9 +52,9 @@ PowerState vm_power(const Vm *vm) {
 
 /* The engine's clock may differ from ours, so only the age of the run is used. The engine writes whole
  * seconds, and may have written the date a second ago. */
-bool vm_began_after(const Vm *vm, int64_t date, uint64_t call_usec, uint64_t order_usec) {
+bool vm_began_after(const Vm *vm, int64_t date, uint64_t call_usec, uint64_t fence_request_usec) {
         return vm->started > 0 && date >= vm->started &&
-               call_usec > order_usec + ((uint64_t) (date - vm->started) + 2) * USEC_PER_SEC;
+               call_usec > fence_request_usec + ((uint64_t) (date - vm->started) + 2) * USEC_PER_SEC;
 }
 
 static bool is(const xmlNode *n, const char *name) {

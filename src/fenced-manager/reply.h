@@ -5,7 +5,7 @@
 
 #include "action.h"
 #include "base.h"
-#include "order.h"
+#include "fence-request.h"
 
 enum { REPLY_TEXT_SIZE = 160 };
 
@@ -31,9 +31,9 @@ typedef enum VmState {
 VmState vm_state(const Vm *vm);
 PowerState vm_power(const Vm *vm);
 
-/* Did this run of the machine begin after order_usec (CLOCK_BOOTTIME)? False when in doubt. The
+/* Did this run of the machine begin after fence_request_usec (CLOCK_BOOTTIME)? False when in doubt. The
  * engine said so to a call that began at call_usec, when its clock showed `date`. */
-bool vm_began_after(const Vm *vm, int64_t date, uint64_t call_usec, uint64_t order_usec);
+bool vm_began_after(const Vm *vm, int64_t date, uint64_t call_usec, uint64_t fence_request_usec);
 
 /* Reads a <vm>, or the <vms> of a list. *ret: free() it. -EBADMSG if this is something else. */
 int reply_vms(const char *xml, size_t size, Vm **ret, size_t *ret_n);

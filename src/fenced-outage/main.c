@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Knows which hosts of the cluster are off (outage-protocol.h). corosync tells who is there, and Pacemaker whom it has fenced. It runs as long as
+/* Knows which hosts of the cluster are off (host-state-protocol.h). corosync tells who is there, and Pacemaker whom it has fenced. It runs as long as
  * this host is up: what it has not seen, it cannot vouch for. */
 
+#include "fence-history.h"
+#include "host-state-server.h"
 #include "log.h"
-#include "outage-server.h"
-#include "outages.h"
 #include "pacemaker.h"
 #include "state-file.h"
 
@@ -30,27 +30,27 @@ typedef struct Watch {
         int pacemaker; /* see pacemaker_ask() */
         uint64_t asked_usec; /* the last time */
         const char *trouble; /* why Pacemaker's answer was useless; NULL: it was not */
-        OutageServer server;
+        HostStateServer server;
 } Watch;
 
 static void tell(Watch *w, uint32_t node, const char *what) {
         log_notice("Node %u of the cluster %s. Its guests do not run.", node, what);
-        outage_server_tell(&w->server, node);
+        host_state_server_tell(&w->server, node);
 }
 
 /* --- who is off --- */
 
 static void plan_to_ask(Watch *w) {
-        uint64_t pause = (clock_usec(CLOCK_BOOTTIME) - w->state.outages.changed_usec) / 10;
+        uint64_t pause = (clock_usec(CLOCK_BOOTTIME) - w->state.history.changed_usec) / 10;
 
         pause = pause < ASK_LEAST_USEC ? ASK_LEAST_USEC : pause > ASK_MOST_USEC ? ASK_MOST_USEC : pause;
         (void) sd_event_source_set_time_relative(w->ask, pause);
         (void) sd_event_source_set_enabled(
-                w->ask, outages_wants_to_hear(&w->state.outages) ? SD_EVENT_ONESHOT : SD_EVENT_OFF);
+                w->ask, history_wants_to_hear(&w->state.history) ? SD_EVENT_ONESHOT : SD_EVENT_OFF);
 }
 
 static void ask_pacemaker(Watch *w) {
-        Fencing list[OUTAGES_MAX];
+        Fencing list[HISTORY_NODES_MAX];
         const char *trouble;
 
         size_t n = pacemaker_ask(&w->pacemaker, list, ELEMENTSOF(list), &trouble);
@@ -58,7 +58,7 @@ static void ask_pacemaker(Watch *w) {
                 log_notice("When a host is lost, nobody can tell whether it is off: %s.", trouble);
         w->trouble = trouble;
         for (size_t i = 0; i < n; i++)
-                if (outages_hear(&w->state.outages, &list[i], clock_usec(CLOCK_BOOTTIME)))
+                if (history_hear(&w->state.history, &list[i], clock_usec(CLOCK_BOOTTIME)))
                         tell(w, list[i].node, "was switched off");
         state_save(STATE_PATH, &w->state);
         w->asked_usec = clock_usec(CLOCK_BOOTTIME);
@@ -79,7 +79,7 @@ static void on_joined(quorum_handle_t corosync, struct quorum_ring_id ring, uint
         const void *context = NULL;
 
         (void) quorum_context_get(corosync, &context);
-        outages_meet(&((Watch *) context)->state.outages, joined, n_joined);
+        history_meet(&((Watch *) context)->state.history, joined, n_joined);
 }
 
 static void on_members(quorum_handle_t corosync, uint32_t quorate, struct quorum_ring_id ring, uint32_t n,
@@ -88,15 +88,15 @@ static void on_members(quorum_handle_t corosync, uint32_t quorate, struct quorum
 
         (void) quorum_context_get(corosync, &context);
         Watch *w = (Watch *) context;
-        w->state.outages.ring = ring.seq;
+        w->state.history.ring = ring.seq;
         w->state.ring_node = ring.nodeid;
         if (w->is_first)
                 state_restore(STATE_PATH, &w->state);
         w->is_first = false;
-        const Outages before = w->state.outages;
-        outages_see(&w->state.outages, members, n, quorate, clock_usec(CLOCK_BOOTTIME));
+        const FenceHistory before = w->state.history;
+        history_see(&w->state.history, members, n, quorate, clock_usec(CLOCK_BOOTTIME));
         for (size_t i = 0; i < before.n; i++)
-                if (!before.list[i].off && outages_is_off(&w->state.outages, before.list[i].node))
+                if (!before.list[i].off && history_is_off(&w->state.history, before.list[i].node))
                         tell(w, before.list[i].node, "has said goodbye, and left");
         state_save(STATE_PATH, &w->state);
         plan_to_ask(w);
@@ -140,36 +140,36 @@ static int connect_corosync(Watch *w) {
 
 /* --- who asks --- */
 
-static OutageKind judge(Watch *w, uint32_t node) {
-        const Outages *o = &w->state.outages;
+static HostStateKind judge(Watch *w, uint32_t node) {
+        const FenceHistory *o = &w->state.history;
 
-        if (outages_is_off(o, node))
-                return OUTAGE_OFF;
-        if (outages_is_member(o, node))
-                return OUTAGE_HERE;
+        if (history_is_off(o, node))
+                return HOST_STATE_DOWN;
+        if (history_is_member(o, node))
+                return HOST_STATE_UP;
         if (!o->quorate)
-                return OUTAGE_MINORITY;
+                return HOST_STATE_NO_QUORUM;
         if (clock_usec(CLOCK_BOOTTIME) > w->asked_usec + ASK_LEAST_USEC)
                 ask_pacemaker(w);
-        return outages_is_off(o, node)                      ? OUTAGE_OFF
-               : w->trouble || !outages_is_pending(o, node) ? OUTAGE_UNKNOWN
-                                                            : OUTAGE_PENDING;
+        return history_is_off(o, node)                      ? HOST_STATE_DOWN
+               : w->trouble || !history_is_pending(o, node) ? HOST_STATE_UNKNOWN
+                                                            : HOST_STATE_PENDING;
 }
 
-static int on_question(const OutageQuestion *q, void *userdata) {
+static int on_question(const HostStateQuery *q, void *userdata) {
         Watch *w = userdata;
-        Outages *o = &w->state.outages;
+        FenceHistory *o = &w->state.history;
 
         int r = look(w);
         if (r < 0)
                 return r;
         if (q->goodbye > 0) {
-                if (outages_hear_goodbye(o, q->node, q->goodbye))
+                if (history_hear_goodbye(o, q->node, q->goodbye))
                         tell(w, q->node, "has said goodbye, and left");
                 state_save(STATE_PATH, &w->state);
                 return 0;
         }
-        if (q->is_off && !outages_is_off(o, q->node) && outages_believe(o, q->node)) {
+        if (q->is_off && !history_is_off(o, q->node) && history_believe(o, q->node)) {
                 tell(w, q->node, "is off, says an administrator");
                 state_save(STATE_PATH, &w->state);
         }
@@ -189,9 +189,9 @@ static int run(Watch *w) {
         if (sd_listen_fds(true) != 1)
                 return log_error_errno(ENOTCONN, "No socket was passed. Start fence-virt-outage.socket");
         r = connect_corosync(w);
-        w->server = (OutageServer){ .event = w->event, .asked = on_question, .userdata = w };
+        w->server = (HostStateServer){ .event = w->event, .asked = on_question, .userdata = w };
         if (r >= 0)
-                r = outage_server_listen(&w->server, SD_LISTEN_FDS_START);
+                r = host_state_server_listen(&w->server, SD_LISTEN_FDS_START);
         return r < 0 ? r : sd_event_loop(w->event);
 }
 

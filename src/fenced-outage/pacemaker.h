@@ -3,7 +3,7 @@
 
 /* Pacemaker fences hosts, and keeps a history of that. */
 
-#include "outages.h"
+#include "fence-history.h"
 
 /* Reads the XML of crm_mon. Returns how many hosts it speaks of, or 0 and why nothing can be concluded from it: *ret_why. Pure. */
 size_t pacemaker_parse(

@@ -21,7 +21,7 @@ void state_restore(const char *path, State *s) {
         State old;
 
         if (fd >= 0 && read(fd, &old, sizeof(old)) == sizeof(old) && old.version == STATE_VERSION &&
-                old.outages.ring == s->outages.ring && old.ring_node == s->ring_node &&
-                old.outages.n <= OUTAGES_MAX)
-                s->outages = old.outages;
+                old.history.ring == s->history.ring && old.ring_node == s->ring_node &&
+                old.history.n <= HISTORY_NODES_MAX)
+                s->history = old.history;
 }

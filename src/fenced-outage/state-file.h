@@ -3,11 +3,11 @@
 
 /* Keeps the host states across a restart of fenced-outage. The file is a State in the host's own layout. */
 
-#include "outages.h"
+#include "fence-history.h"
 
 typedef struct State {
         uint32_t ring_node, version;
-        Outages outages;
+        FenceHistory history;
 } State;
 
 enum { STATE_VERSION = 2 };

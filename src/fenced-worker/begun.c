@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "begun.h"
-#include "claim.h"
 #include "log.h"
 #include "names.h"
+#include "start-lock.h"
 #include "wire.h"
 
 #include <dirent.h>
@@ -23,7 +23,7 @@ DEFINE_CLEANUP(DIR *, closedir)
 
 /* The file may have been cut, or written by another version. Checks that every text in it ends. */
 static bool is_sound(const Begun *b, ssize_t size) {
-        const Order *o = &b->order;
+        const FenceRequest *o = &b->request;
 
         return size == sizeof(*b) && memcmp(b->version, VERSION, sizeof(VERSION)) == 0 &&
                b->phase <= BEGUN_ENDED && o->action < _ACTION_MAX && memchr(b->uri, '\0', sizeof(b->uri)) &&
@@ -66,10 +66,10 @@ static void sweep(const char *directory) {
                         continue;
                 read_content(dirfd(dir), e->d_name, fd, &b);
                 if ((b.phase == BEGUN_ENDED || b.phase == BEGUN_NOTHING) &&
-                        !claim_is_in_force(dirfd(dir), e->d_name) &&
-                        b.dead_usec + BEGUN_ANSWER_USEC < order_now()) {
+                        !start_lock_is_held(dirfd(dir), e->d_name) &&
+                        b.dead_usec + BEGUN_ANSWER_USEC < fence_request_now()) {
                         remove_note(dirfd(dir), e->d_name, ORDERS_UNHEARD);
-                        remove_note(dirfd(dir), e->d_name, CLAIM_SUFFIX);
+                        remove_note(dirfd(dir), e->d_name, START_LOCK_SUFFIX);
                         (void) unlinkat(dirfd(dir), e->d_name, 0);
                 }
         }
@@ -149,11 +149,11 @@ static int write_note(const BegunFile *f, const char *suffix) {
 }
 
 int begun_claim(const BegunFile *f) {
-        return write_note(f, CLAIM_SUFFIX);
+        return write_note(f, START_LOCK_SUFFIX);
 }
 
 void begun_drop_claim(const BegunFile *f) {
-        remove_note(f->dir, f->uuid, CLAIM_SUFFIX);
+        remove_note(f->dir, f->uuid, START_LOCK_SUFFIX);
 }
 
 void begun_save(BegunFile *f) {
@@ -201,15 +201,15 @@ static void note_unheard(BegunFile *f) {
 }
 
 void begun_remember_death(
-        BegunFile *f, const char *uri, const Order *order, const char *proof, BegunPhase left) {
+        BegunFile *f, const char *uri, const FenceRequest *request, const char *proof, BegunPhase left) {
         Begun *b = &f->content;
 
         b->phase = left;
-        b->dead_usec = order_now();
-        b->order = *order;
+        b->dead_usec = fence_request_now();
+        b->request = *request;
         b->started = false;
-        memcpy(b->dead_for, order->id, sizeof(b->dead_for));
-        memcpy(b->dead_question, order->question, sizeof(b->dead_question));
+        memcpy(b->dead_for, request->id, sizeof(b->dead_for));
+        memcpy(b->dead_question, request->question, sizeof(b->dead_question));
         (void) snprintf(b->uri, sizeof(b->uri), "%s", uri);
         (void) snprintf(b->proof, sizeof(b->proof), "%s", proof);
         note_unheard(f);
@@ -217,12 +217,12 @@ void begun_remember_death(
 }
 
 static bool died_within(const Begun *b, const char *uri, uint64_t usec) {
-        return b->dead_usec > 0 && b->dead_usec + usec >= order_now() && strcmp(b->uri, uri) == 0;
+        return b->dead_usec > 0 && b->dead_usec + usec >= fence_request_now() && strcmp(b->uri, uri) == 0;
 }
 
-bool begun_was_asked(const Begun *b, const char *uri, const Order *order) {
+bool begun_was_asked(const Begun *b, const char *uri, const FenceRequest *request) {
         return died_within(b, uri, BEGUN_ANSWER_USEC) &&
-               memcmp(b->dead_question, order->question, sizeof(b->dead_question)) == 0;
+               memcmp(b->dead_question, request->question, sizeof(b->dead_question)) == 0;
 }
 
 bool begun_was_killed(const Begun *b, const char *uri) {
@@ -249,8 +249,8 @@ bool begun_find_killed(const char *directory, const char *uri, const char *targe
                         continue;
                 read_content(dirfd(dir), e->d_name, fd, &b);
                 if (!(begun_was_killed(&b, uri) || begun_is_unfinished(&b, uri)) ||
-                        (found && b.order.asked_usec <= ret->order.asked_usec) ||
-                        (!wire_is_uuid(target) && strcmp(b.order.name, target) != 0))
+                        (found && b.request.asked_usec <= ret->request.asked_usec) ||
+                        (!wire_is_uuid(target) && strcmp(b.request.name, target) != 0))
                         continue;
                 found = true;
                 *ret = b;

@@ -28,7 +28,7 @@ typedef struct Begun {
         char version[16];
         char uri[256]; /* of the hypervisor */
         uint32_t phase; /* BegunPhase */
-        Order order;
+        FenceRequest request;
         ProofRun run;
         char labels[WORKER_LABELS_SIZE];
         char proof[32];
@@ -59,7 +59,7 @@ void begun_close(BegunFile *f);
 /* Calls `each` with every UUID that has a file. True when all calls returned true. */
 bool begun_each(const char *directory, bool (*each)(const char *uuid, void *userdata), void *userdata);
 
-/* See claim.h. Negative errno: there is no claim. */
+/* See start-lock.h. Negative errno: there is no claim. */
 int begun_claim(const BegunFile *f);
 void begun_drop_claim(const BegunFile *f);
 
@@ -73,7 +73,7 @@ void begun_forget_xml(BegunFile *f);
 
 /* Notes that this order ended a run of the domain. `left`: what remains to be done for it. */
 void begun_remember_death(
-        BegunFile *f, const char *uri, const Order *order, const char *proof, BegunPhase left);
+        BegunFile *f, const char *uri, const FenceRequest *request, const char *proof, BegunPhase left);
 
 /* True when a worker began an order for a domain of this connection and has not finished it. That
  * worker is still busy, or has died. */
@@ -81,7 +81,7 @@ bool begun_is_unfinished(const Begun *b, const char *uri);
 
 /* True when a run of the domain was killed for the same question as this order. The agent asks
  * again when it missed the answer, for example because the executor was restarted. */
-bool begun_was_asked(const Begun *b, const char *uri, const Order *order);
+bool begun_was_asked(const Begun *b, const char *uri, const FenceRequest *request);
 
 /* True when the answer to the last kill can be given again: the kill is recent, we have not started
  * the domain since, and nobody else can have started it. Others can only if another host can run

@@ -114,7 +114,7 @@ static int look_twice(Libvirt *l, Job *j) {
 
 /* While we have the file of the domain, no order of ours can start it. */
 static int look_at_processes(Libvirt *l, Job *j) {
-        bool claims = j->request.flags & WORKER_JOB_CLAIM;
+        bool claims = j->request.flags & WORKER_JOB_LOCK_START;
         _cleanup_close_ int watch = watch_pid_files();
         BegunFile f;
 

@@ -63,7 +63,8 @@ static bool corosync_runs(void) {
 static bool ended_here_lately(const Job *j, Whereabouts w, uint64_t when_usec) {
         uint64_t within = j->request.ended_here_usec;
 
-        return w == WHEREABOUTS_ENDED && within > 0 && when_usec + within >= order_now() && !corosync_runs();
+        return w == WHEREABOUTS_ENDED && within > 0 && when_usec + within >= fence_request_now() &&
+               !corosync_runs();
 }
 
 Whereabouts libvirt_whereabouts(const Libvirt *l, const char *uuid, uint64_t *ret_usec) {

@@ -78,7 +78,7 @@ static int find_again(Kill *k) {
                         libvirt_disconnect(k->l);
                 if (libvirt_connect(k->l, j) >= 0)
                         r = libvirt_lookup(
-                                k->l, j, virDomainLookupByUUIDString, j->request.order.uuid, &k->d);
+                                k->l, j, virDomainLookupByUUIDString, j->request.request.uuid, &k->d);
                 if (r >= 0) {
                         if (k->d)
                                 libvirt_watch(k->l, k->d, &k->watch);
@@ -113,7 +113,7 @@ static int destroy(Kill *k) {
         /* All its memory was sent, but nobody heard from the other host, where it may run, too. */
         if (k->watch.state == VIR_DOMAIN_RUNNING && k->watch.reason == VIR_DOMAIN_RUNNING_MIGRATION_CANCELED)
                 k->torn = true;
-        ChangeAnswer a = libvirt_change(k->l, j->request.order.uuid, k->kind);
+        ChangeAnswer a = libvirt_change(k->l, j->request.request.uuid, k->kind);
 
         if (a.error != 0) {
                 (void) job_fail(j, "Cannot destroy it: %s", a.message);
@@ -149,7 +149,7 @@ static int see_it_off(Kill *k, int reason) {
         if (!has_exited(k, j->request.deadline_usec))
                 return still_exists(k);
         /* a restarted libvirtd has forgotten that the domain left */
-        if (whereabouts_read(&whereabouts_paths, j->request.order.uuid, &when) == WHEREABOUTS_LEFT &&
+        if (whereabouts_read(&whereabouts_paths, j->request.request.uuid, &when) == WHEREABOUTS_LEFT &&
                 !k->torn)
                 k->watch.left = true;
         return conclude(k, "pidfd");
@@ -208,7 +208,7 @@ static int drop_memory(Kill *k) {
         if (has > 0 && libvirt_begin(k->l, k->j) < 0)
                 return -EIO;
         if (has > 0)
-                a = libvirt_change(k->l, k->j->request.order.uuid, CHANGE_FORGET);
+                a = libvirt_change(k->l, k->j->request.request.uuid, CHANGE_FORGET);
         if (has > 0 && a.error == 0)
                 return 1;
         (void) job_fail(k->j,
@@ -223,7 +223,7 @@ static void note(Kill *k) {
         Begun *b = &k->f->content;
 
         b->phase = BEGUN_KILL;
-        b->order = k->j->request.order;
+        b->request = k->j->request.request;
         b->run = k->run;
         (void) snprintf(b->uri, sizeof(b->uri), "%s", k->l->uri);
         (void) snprintf(b->labels, sizeof(b->labels), "%s", k->j->result.labels);
@@ -279,7 +279,7 @@ static int see_whether_it_was_off(Kill *k) {
         if (found != PROOF_NONE)
                 return libvirt_say_found(k->j, found, pid);
         if (waited)
-                begun_remember_death(k->f, k->l->uri, &k->j->request.order, "pidfd", BEGUN_NOTHING);
+                begun_remember_death(k->f, k->l->uri, &k->j->request.request, "pidfd", BEGUN_NOTHING);
         else if (k->j->result.power == POWER_OFF)
                 libvirt_look_elsewhere(k->l, k->j, k->d, false, &k->f->content);
         if (k->j->result.power != POWER_OFF) {
@@ -295,7 +295,7 @@ static int see_whether_it_was_off(Kill *k) {
 static bool began_later(const Kill *k) {
         ProofDomain p = libvirt_proof_domain(k->j);
 
-        return k->run.started_usec > k->j->request.order.asked_usec + 20 * USEC_PER_MSEC &&
+        return k->run.started_usec > k->j->request.request.asked_usec + 20 * USEC_PER_MSEC &&
                proof_is_fresh(&p, k->run.pid);
 }
 
@@ -312,7 +312,7 @@ static void keep_definition(Kill *k) {
                 return;
         k->f->content.only_here =
                 k->j->request.flags & WORKER_JOB_ONLY_HOST || !libvirt_is_movable(k->l, k->d);
-        if (k->j->request.order.action != ACTION_REBOOT)
+        if (k->j->request.request.action != ACTION_REBOOT)
                 return;
         if (k->l->guarded) {
                 k->kind = CHANGE_KILL_FOR_REBOOT;
@@ -344,10 +344,10 @@ static int answer_for_run_before(Kill *k) {
 /* Continues the kill of a worker that died. The process may still exist. */
 static int resume(Kill *k) {
         const Begun *b = &k->f->content;
-        ProofDomain p = { PROOF_PROC_DIR, PROOF_PIDS_DIR, b->order.name, b->order.uuid };
+        ProofDomain p = { PROOF_PROC_DIR, PROOF_PIDS_DIR, b->request.name, b->request.uuid };
         ProofRun now = {};
 
-        if (b->order.action == ACTION_REBOOT && k->d && tells_definition(k))
+        if (b->request.action == ACTION_REBOOT && k->d && tells_definition(k))
                 k->kind = CHANGE_KILL_FOR_REBOOT;
         k->arrived = true; /* or not; nobody can tell any more */
         k->run = b->run;
@@ -371,7 +371,8 @@ static int off(Kill *k) {
                 return r;
         if (r == REST_OFF)
                 return see_whether_it_was_off(k);
-        k->torn = whereabouts_read(&whereabouts_paths, k->j->request.order.uuid, &when) == WHEREABOUTS_TORN;
+        k->torn =
+                whereabouts_read(&whereabouts_paths, k->j->request.request.uuid, &when) == WHEREABOUTS_TORN;
         if (name_process(k) < 0)
                 return OFF_ANSWERED;
         if (k->l->death == DEATH_PIDFD && began_later(k))
@@ -399,13 +400,13 @@ int libvirt_off(Libvirt *l, Job *j, virDomainPtr d, BegunFile *f) {
                 libvirt_watch(l, d, &k.watch);
         r = off(&k);
         if (r == OFF_DEAD && (k.arrived || k.torn))
-                j->result.arrives = !k.torn && k.run.started_usec + NOTICED_USEC < order_now()
+                j->result.arrives = !k.torn && k.run.started_usec + NOTICED_USEC < fence_request_now()
                                             ? ARRIVED_LONG_AGO
                                             : ARRIVES;
         else
                 j->result.arrives = ARRIVES_NOT;
         if (r == OFF_DEAD && !k.torn)
-                refuted_note(REFUTED_DIR, &whereabouts_paths, j->request.order.uuid);
+                refuted_note(REFUTED_DIR, &whereabouts_paths, j->request.request.uuid);
         if (r == OFF_DEAD)
                 r = leave_no_memory(&k, r);
         if (r == OFF_DEAD && k.torn)

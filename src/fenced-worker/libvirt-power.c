@@ -42,7 +42,7 @@ static bool runs(virDomainPtr d) {
 /* libvirt says that the domain runs. Does it have a QEMU that stays alive? If libvirtd died right
  * before it started one, there will never be any. */
 static bool survives(const Libvirt *l, Job *j, virDomainPtr d) {
-        ProofDomain p = { PROOF_PROC_DIR, PROOF_PIDS_DIR, virDomainGetName(d), j->request.order.uuid };
+        ProofDomain p = { PROOF_PROC_DIR, PROOF_PIDS_DIR, virDomainGetName(d), j->request.request.uuid };
         pid_t pid;
 
         if (l->death != DEATH_PIDFD)
@@ -78,8 +78,8 @@ static ChangeAnswer start_once(Libvirt *l, const char *uuid, const char *xml) {
 /* An earlier start may have succeeded unnoticed, but the domain does not run here now. Can it have
  * run since, and moved to another host? */
 static bool may_have_moved(const Libvirt *l, Job *j, const Begun *b, virDomainPtr d) {
-        uint64_t when, since = b->dead_usec > b->order.asked_usec ? b->dead_usec : b->order.asked_usec;
-        Whereabouts w = libvirt_whereabouts(l, b->order.uuid, &when);
+        uint64_t when, since = b->dead_usec > b->request.asked_usec ? b->dead_usec : b->request.asked_usec;
+        Whereabouts w = libvirt_whereabouts(l, b->request.uuid, &when);
         bool left = w == WHEREABOUTS_LEFT || w == WHEREABOUTS_TORN;
 
         if (!left && (j->request.flags & WORKER_JOB_ONLY_HOST || (w == WHEREABOUTS_ENDED && when <= since) ||
@@ -93,7 +93,7 @@ static bool may_have_moved(const Libvirt *l, Job *j, const Begun *b, virDomainPt
  * started. -ENOTCONN: libvirtd is gone, and may come back. -EAGAIN: the domain has no QEMU, or its
  * QEMU ended. -ESTALE: must not be started again. For 0 and -ESTALE the message is set. */
 static int try_to_start(Libvirt *l, Job *j, const BegunFile *f, bool in_doubt) {
-        const char *uuid = j->request.order.uuid;
+        const char *uuid = j->request.request.uuid;
         _cleanup_domain_ virDomainPtr d = NULL;
         ChangeAnswer a = {};
 
@@ -117,7 +117,7 @@ static int try_to_start(Libvirt *l, Job *j, const BegunFile *f, bool in_doubt) {
 }
 
 static bool is_late(const Job *j) {
-        return order_now() >= j->request.order.asked_usec + START_USEC;
+        return fence_request_now() >= j->request.request.asked_usec + START_USEC;
 }
 
 /* Starts the domain, and waits for a libvirtd that is being restarted. False: the message says why.
@@ -154,7 +154,7 @@ static bool may_start_late(Libvirt *l, Job *j) {
 
         job_say(j, "it took so long that somebody may have started it on another host");
         if (libvirt_connect(l, j) < 0 ||
-                libvirt_lookup(l, j, virDomainLookupByUUIDString, j->request.order.uuid, &d) <= 0 ||
+                libvirt_lookup(l, j, virDomainLookupByUUIDString, j->request.request.uuid, &d) <= 0 ||
                 libvirt_describe(l, j, d, NULL) < 0)
                 return false;
         if (j->result.power == POWER_OFF)
@@ -163,10 +163,10 @@ static bool may_start_late(Libvirt *l, Job *j) {
 }
 
 static void let_libvirt_hear(const Libvirt *l, const Begun *b) {
-        uint64_t now = order_now(), heard = b->dead_usec + HEARD_USEC;
+        uint64_t now = fence_request_now(), heard = b->dead_usec + HEARD_USEC;
 
         if (l->death == DEATH_PIDFD && l->version < VERSION_SPARES_THE_NEXT &&
-                b->dead_usec > b->order.asked_usec + STUCK_USEC && now < heard)
+                b->dead_usec > b->request.asked_usec + STUCK_USEC && now < heard)
                 (void) loop_wait(-1, NULL, loop_now() + heard - now);
 }
 
@@ -186,12 +186,12 @@ static int start_again(Libvirt *l, Job *j, BegunFile *f, bool in_doubt) {
 }
 
 static int after_death(Libvirt *l, Job *j, BegunFile *f) {
-        bool reboot = j->request.order.action == ACTION_REBOOT, in_doubt = f->content.phase == BEGUN_START;
+        bool reboot = j->request.request.action == ACTION_REBOOT, in_doubt = f->content.phase == BEGUN_START;
         int r;
 
         if (!in_doubt)
                 begun_remember_death(
-                        f, l->uri, &j->request.order, j->result.proof, reboot ? BEGUN_START : BEGUN_KILL);
+                        f, l->uri, &j->request.request, j->result.proof, reboot ? BEGUN_START : BEGUN_KILL);
         if (!reboot)
                 return claim(j, WORKER_OFF_PROVEN);
         if (!job_may_start_again(j)) {
@@ -218,13 +218,13 @@ static int switch_off(Libvirt *l, Job *j, virDomainPtr d, BegunFile *f) {
         const Begun *b = &f->content;
         int r;
 
-        if ((b->dead_usec > j->request.order.asked_usec && strcmp(b->uri, l->uri) == 0) ||
-                begun_was_asked(b, l->uri, &j->request.order) || (!d && begun_was_killed(b, l->uri)))
+        if ((b->dead_usec > j->request.request.asked_usec && strcmp(b->uri, l->uri) == 0) ||
+                begun_was_asked(b, l->uri, &j->request.request) || (!d && begun_was_killed(b, l->uri)))
                 return answer_for_other(j, b);
         if (!d) {
                 j->result.result = WORKER_NOT_FOUND;
                 job_say(j, "No domain has the UUID %s; that is no proof that it does not run",
-                        j->request.order.uuid);
+                        j->request.request.uuid);
                 return 0;
         }
         r = libvirt_off(l, j, d, f);
@@ -248,7 +248,7 @@ static int switch_on(Libvirt *l, Job *j, virDomainPtr d, BegunFile *f) {
         if (j->result.power == POWER_OFF)
                 libvirt_look_elsewhere(l, j, d, true, NULL);
         if (j->result.power != POWER_OFF &&
-                !(j->result.power == POWER_NOT_HERE && j->request.order.exclusive)) {
+                !(j->result.power == POWER_NOT_HERE && j->request.request.exclusive)) {
                 j->result.result = WORKER_FAILED; /* the message is set */
                 return 0;
         }
@@ -262,7 +262,7 @@ static int switch_on(Libvirt *l, Job *j, virDomainPtr d, BegunFile *f) {
         }
         if (libvirt_begin(l, j) < 0)
                 return 0;
-        b->order = j->request.order;
+        b->request = j->request.request;
         (void) snprintf(b->uri, sizeof(b->uri), "%s", l->uri);
         save_phase(f, BEGUN_START);
         if (!start(l, j, f, false))
@@ -280,7 +280,8 @@ static void end(Job *j, BegunFile *f) {
 }
 
 static bool is_mine(const Job *j, const Begun *b) {
-        return b->phase == BEGUN_ENDED && memcmp(b->order.id, j->request.order.id, sizeof(b->order.id)) == 0;
+        return b->phase == BEGUN_ENDED &&
+               memcmp(b->request.id, j->request.request.id, sizeof(b->request.id)) == 0;
 }
 
 /* Finishes an order whose worker died. It was granted, so nobody needs to be asked. -ENOTCONN: not
@@ -291,18 +292,18 @@ static int finish(Libvirt *l, const Job *j, BegunFile *f) {
         Job old = { .request = j->request, .fd = -1, .audit = j->audit, .granted = true };
         int r;
 
-        old.request.order = b->order;
+        old.request.request = b->request;
         old.request.deadline_usec = loop_now() + JOB_FINISH_USEC;
         old.result = (WorkerEvent){ .kind = WORKER_EVENT_RESULT, .id = j->request.id };
-        (void) snprintf(old.result.name, sizeof(old.result.name), "%s", b->order.name);
-        (void) snprintf(old.result.uuid, sizeof(old.result.uuid), "%s", b->order.uuid);
-        if (b->phase == BEGUN_START && b->order.action == ACTION_ON) {
+        (void) snprintf(old.result.name, sizeof(old.result.name), "%s", b->request.name);
+        (void) snprintf(old.result.uuid, sizeof(old.result.uuid), "%s", b->request.uuid);
+        if (b->phase == BEGUN_START && b->request.action == ACTION_ON) {
                 if (start(l, &old, f, true))
                         (void) claim(&old, WORKER_ON);
         } else if (b->phase == BEGUN_START)
                 (void) after_death(l, &old, f);
         else {
-                r = libvirt_lookup(l, &old, virDomainLookupByUUIDString, b->order.uuid, &d);
+                r = libvirt_lookup(l, &old, virDomainLookupByUUIDString, b->request.uuid, &d);
                 if (r >= 0)
                         r = libvirt_off(l, &old, d, f);
                 if (r == -ENOTCONN)
@@ -341,16 +342,16 @@ int libvirt_finish(Libvirt *l, Job *j) {
 
 static int act(Libvirt *l, Job *j, BegunFile *f) {
         _cleanup_domain_ virDomainPtr d = NULL;
-        int r = libvirt_lookup(l, j, virDomainLookupByUUIDString, j->request.order.uuid, &d);
+        int r = libvirt_lookup(l, j, virDomainLookupByUUIDString, j->request.request.uuid, &d);
 
         if (r < 0)
                 return r;
-        if (j->request.order.action != ACTION_ON)
+        if (j->request.request.action != ACTION_ON)
                 return switch_off(l, j, d, f);
         if (d)
                 return switch_on(l, j, d, f);
         j->result.result = WORKER_NOT_FOUND;
-        job_say(j, "No domain has the UUID %s", j->request.order.uuid);
+        job_say(j, "No domain has the UUID %s", j->request.request.uuid);
         return 0;
 }
 
@@ -358,7 +359,7 @@ int libvirt_act(Libvirt *l, Job *j) {
         BegunFile f;
         int r = 0;
 
-        if (begun_open(ORDERS_DIR, j->request.order.uuid, true, &f) < 0)
+        if (begun_open(ORDERS_DIR, j->request.request.uuid, true, &f) < 0)
                 return job_fail(j, "Cannot wait for the worker that has this domain: %s", strerror(errno));
         if (begun_is_unfinished(&f.content, l->uri))
                 r = finish(l, j, &f);

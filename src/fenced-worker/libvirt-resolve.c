@@ -47,8 +47,8 @@ static int find_killed(const Libvirt *l, Job *j) {
         j->result.result = WORKER_FOUND;
         j->result.power = !dead ? POWER_UNKNOWN : b.only_here ? POWER_OFF : POWER_NOT_HERE;
         j->result.state = dead ? VIR_DOMAIN_SHUTOFF : VIR_DOMAIN_NOSTATE;
-        memcpy(j->result.name, b.order.name, sizeof(j->result.name));
-        memcpy(j->result.uuid, b.order.uuid, sizeof(j->result.uuid));
+        memcpy(j->result.name, b.request.name, sizeof(j->result.name));
+        memcpy(j->result.uuid, b.request.uuid, sizeof(j->result.uuid));
         memcpy(j->result.labels, b.labels, sizeof(j->result.labels));
         j->result.arrives = has_copies(l, j);
         return 0;

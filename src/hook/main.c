@@ -23,7 +23,7 @@
 #define AGAIN_PATH "/run/fence-virt/arm-again"
 
 enum {
-        EXIT_CLAIMED = 3, /* 50-fence-virt knows it */
+        EXIT_START_REFUSED = 3, /* 50-fence-virt knows it */
         /* We delay the start of a domain by less than 2 s, even on a busy host. With a socket of
          * its own, "prepare" and "started" share this time. Else "started" has all of it. */
         PREPARE_MSEC = 1200,
@@ -182,5 +182,5 @@ int main(int argc, char *argv[]) {
                 return daemon_hook() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
         phase = find_phase(argv[2], argv[3]);
         int r = phase ? hook(argv[1], phase) : 0;
-        return r == -EALREADY ? EXIT_CLAIMED : r < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+        return r == -EALREADY ? EXIT_START_REFUSED : r < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
 }

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "witness.h"
-#include "claim.h"
 #include "domain-files.h"
 #include "evidence.h"
 #include "log.h"
 #include "names.h"
+#include "start-lock.h"
 #include "whereabouts.h"
 
 #include <fcntl.h>
@@ -62,7 +62,7 @@ static int report(const char *name, int r) {
 int witness_prepare(const char *name, const char *uuid) {
         _cleanup_close_ int orders = open(ORDERS_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
-        if (orders >= 0 && claim_is_in_force(orders, uuid))
+        if (orders >= 0 && start_lock_is_held(orders, uuid))
                 return log_error_errno(EALREADY,
                         "Domain %s is not started: another host is starting it for a request", name);
         return report(name, whereabouts_forget(&whereabouts_paths, uuid, FACT_ENDED));

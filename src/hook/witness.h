@@ -7,7 +7,7 @@
 #include "base.h"
 
 /* For the calls of the hook. Until the call returns, libvirt does not touch the domain. witness_prepare(): -EALREADY when another host is
- * starting the domain (claim.h). */
+ * starting the domain (start-lock.h). */
 int witness_prepare(const char *name, const char *uuid);
 int witness_started(const char *name, const char *uuid);
 int witness_stopped(const char *name, const char *uuid);

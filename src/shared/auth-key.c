@@ -19,7 +19,7 @@ static void derive(AuthKey *k) {
                 { "fx2 guest\x01", k->guest_key },
                 { "fx2 result\x01", k->result_key },
                 { "fx2 packet\x01", k->packet_key },
-                { "hosts letter\x01", k->letter_key },
+                { "hosts letter\x01", k->message_key },
         };
         uint8_t prk[64];
 

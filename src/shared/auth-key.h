@@ -11,7 +11,7 @@ struct AuthKey {
         bool fx2_only;
         size_t size;
         /* derived from the bytes */
-        uint8_t tag_key[64], host_key[64], guest_key[64], result_key[64], packet_key[64], letter_key[64];
+        uint8_t tag_key[64], host_key[64], guest_key[64], result_key[64], packet_key[64], message_key[64];
         uint8_t bytes[AUTH_KEY_MAX];
 };
 

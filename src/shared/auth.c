@@ -169,7 +169,7 @@ void auth_hmac_sha512(
 }
 
 void auth_seal(const AuthKey *k, const void *data, size_t size, uint8_t ret[static 64]) {
-        auth_hmac_sha512(k->letter_key, sizeof(k->letter_key), data, size, ret);
+        auth_hmac_sha512(k->message_key, sizeof(k->message_key), data, size, ret);
 }
 
 void auth_host_challenge(

@@ -5,8 +5,8 @@
  * and does only what is listed here. Each SOCK_SEQPACKET connection has a process of its own, which
  * sends one ChangeAnswer for each ChangeRequest. fenced-change checks every field. */
 
+#include "fence-request.h"
 #include "ipc.h"
-#include "order.h"
 
 typedef enum ChangeKind {
         /* Connects to the libvirt daemon at `uri`. Must come before any change of a domain */

@@ -19,8 +19,8 @@ typedef enum IpcType {
         IPC_CHANGE_ANSWER = 5,
         IPC_CALLBACK_REQUEST = 6,
         IPC_CALLBACK_ANSWER = 7,
-        IPC_OUTAGE_QUESTION = 8,
-        IPC_OUTAGE_ANSWER = 9,
+        IPC_HOST_STATE_QUESTION = 8,
+        IPC_HOST_STATE_ANSWER = 9,
         IPC_LINK = 10,
 } IpcType;
 

@@ -128,7 +128,7 @@ static bool requester_is_valid(const Requester *r) {
                IS_TEXT(r->port) && IS_TEXT(r->likely_uuid) && IS_TEXT(r->filter);
 }
 
-static bool order_is_valid(const Order *o) {
+static bool fence_request_is_valid(const FenceRequest *o) {
         return o->action < _ACTION_MAX && action_changes_power((Action) o->action) && IS_TEXT(o->uuid) &&
                wire_is_uuid(o->uuid) && IS_TEXT(o->target) && IS_TEXT(o->name) && IS_TEXT(o->backend) &&
                IS_TEXT(o->group) && requester_is_valid(&o->requester);
@@ -165,7 +165,7 @@ bool job_check(Job *j) {
 
         if (r->kind < WORKER_JOB_PING || r->kind >= _WORKER_JOB_MAX)
                 (void) job_fail(j, "Malformed job: unknown kind %u", r->kind);
-        else if (r->kind == WORKER_JOB_ACT ? !order_is_valid(&r->order) : r->order.action != 0)
+        else if (r->kind == WORKER_JOB_ACT ? !fence_request_is_valid(&r->request) : r->request.action != 0)
                 (void) job_fail(j, "Malformed job: the order does not fit kind %u", r->kind);
         else if (r->subject != 0 && r->kind != WORKER_JOB_IDENTIFY_PROCESS &&
                  r->kind != WORKER_JOB_IDENTIFY_CID)
@@ -238,7 +238,7 @@ bool job_may_start_again(Job *j) {
 void job_record(Job *j) {
         if (!j->granted)
                 return;
-        outcome_record(j->audit, &j->request.order, &j->result);
+        outcome_record(j->audit, &j->request.request, &j->result);
         j->result.recorded = 1;
 }
 

@@ -7,41 +7,41 @@
 #include <stdio.h>
 #include <string.h>
 
-static int open_kill(const char *directory, const Order *order, int flags) {
+static int open_kill(const char *directory, const FenceRequest *request, int flags) {
         char path[256];
 
-        (void) snprintf(path, sizeof(path), "%s/%s", directory, order->uuid);
+        (void) snprintf(path, sizeof(path), "%s/%s", directory, request->uuid);
         return open(path, flags | O_CLOEXEC | O_NOFOLLOW, 0600);
 }
 
-void kill_note(const char *directory, const Order *order) {
-        _cleanup_close_ int fd = open_kill(directory, order, O_WRONLY | O_CREAT);
-        Kill k = { .dead_usec = order_now() };
+void kill_note(const char *directory, const FenceRequest *request) {
+        _cleanup_close_ int fd = open_kill(directory, request, O_WRONLY | O_CREAT);
+        Kill k = { .dead_usec = fence_request_now() };
 
-        memcpy(k.id, order->id, sizeof(k.id));
-        memcpy(k.question, order->question, sizeof(k.question));
+        memcpy(k.id, request->id, sizeof(k.id));
+        memcpy(k.question, request->question, sizeof(k.question));
         if (fd < 0 || pwrite(fd, &k, sizeof(k), 0) != sizeof(k))
                 log_warning("Cannot write to %s. If the request for %s is repeated, it is fenced twice",
-                        directory, order->uuid);
+                        directory, request->uuid);
 }
 
-bool kill_find(const char *directory, const Order *order, Kill *ret) {
-        _cleanup_close_ int fd = open_kill(directory, order, O_RDONLY);
+bool kill_find(const char *directory, const FenceRequest *request, Kill *ret) {
+        _cleanup_close_ int fd = open_kill(directory, request, O_RDONLY);
         Kill k;
 
         if (fd < 0 || pread(fd, &k, sizeof(k), 0) != sizeof(k))
                 return false;
         *ret = k;
-        return k.dead_usec > order->asked_usec ||
-               (memcmp(k.question, order->question, sizeof(k.question)) == 0 &&
-                       k.dead_usec + KILL_ANSWER_USEC >= order_now());
+        return k.dead_usec > request->asked_usec ||
+               (memcmp(k.question, request->question, sizeof(k.question)) == 0 &&
+                       k.dead_usec + KILL_ANSWER_USEC >= fence_request_now());
 }
 
 bool kill_answers(const char *directory, Job *j, const char *proof) {
         char id[AUDIT_ID_SIZE];
         Kill k;
 
-        if (!kill_find(directory, &j->request.order, &k))
+        if (!kill_find(directory, &j->request.request, &k))
                 return false;
         audit_id_text(k.id, id);
         job_claim(j, WORKER_ALREADY_FENCED, proof);
@@ -53,9 +53,9 @@ void kill_finish(const char *directory, Job *j, bool ran, const char *proof,
         bool (*start)(void *state, Job *j), void *state) {
         char why[WORKER_MESSAGE_SIZE];
 
-        kill_note(directory, &j->request.order);
+        kill_note(directory, &j->request.request);
         job_claim(j, ran ? WORKER_OFF_PROVEN : WORKER_ALREADY_OFF, proof);
-        if (!ran || j->request.order.action != ACTION_REBOOT)
+        if (!ran || j->request.request.action != ACTION_REBOOT)
                 return;
         if (!job_may_start_again(j)) {
                 job_say(j, "It stays off, since somebody else wants it off");

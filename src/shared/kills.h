@@ -18,10 +18,10 @@ typedef struct Kill {
 } Kill;
 
 /* The machine of this order is down. */
-void kill_note(const char *directory, const Order *order);
+void kill_note(const char *directory, const FenceRequest *request);
 
 /* Has the run that this order means been killed already? */
-bool kill_find(const char *directory, const Order *order, Kill *ret);
+bool kill_find(const char *directory, const FenceRequest *request, Kill *ret);
 
 /* The same for a job. On true its answer is set. proof: of the death. */
 bool kill_answers(const char *directory, Job *j, const char *proof);

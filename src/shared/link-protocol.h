@@ -1,22 +1,22 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Between the executor and fenced-cluster, which knows the other hosts of the cluster and carries letters
- * to their executors. The executor connects. Each SOCK_SEQPACKET message is a LinkHeader, with LINK_LETTER
- * and the letter behind it.
+/* Between the executor and fenced-cluster, which knows the other hosts of the cluster and carries messages
+ * to their executors. The executor connects. Each SOCK_SEQPACKET message is a LinkHeader, with LINK_MESSAGE
+ * and the message behind it.
  *
- * fenced-cluster says LINK_SELF first, then LINK_HERE for each other node. fenced-amqp does the same. When the executor hangs up, the
- * other hosts hear LINK_GONE. If it misses something, fenced-cluster hangs up, and it has to begin anew. */
+ * fenced-cluster says LINK_SELF first, then LINK_JOINED for each other node. fenced-amqp does the same. When the executor hangs up, the
+ * other hosts hear LINK_LEFT. If it misses something, fenced-cluster hangs up, and it has to begin anew. */
 
 #include "ipc.h"
 
-enum { LINK_LETTER_MAX = 60000, LINK_REASON_SIZE = 200 };
+enum { LINK_MESSAGE_MAX = 60000, LINK_REASON_SIZE = 200 };
 
 typedef enum LinkKind {
         LINK_SELF = 1, /* `node` is this host */
-        LINK_HERE, /* the executor of this node can be reached */
-        LINK_GONE, /* `node` 0: nobody can be reached; the reason may follow, as a text */
-        LINK_LETTER, /* to or from this node */
+        LINK_JOINED, /* the executor of this node can be reached */
+        LINK_LEFT, /* `node` 0: nobody can be reached; the reason may follow, as a text */
+        LINK_MESSAGE, /* to or from this node */
         _LINK_MAX,
 } LinkKind;
 

@@ -18,9 +18,9 @@ int link_accept(const char *unit) {
         return TAKE(fd, -1);
 }
 
-int link_tell(int executor, LinkKind kind, uint32_t node, const void *letter, size_t n) {
+int link_tell(int executor, LinkKind kind, uint32_t node, const void *message, size_t n) {
         LinkHeader header = link_header(kind, node);
-        struct iovec parts[] = { { &header, sizeof(header) }, { (void *) letter, n } };
+        struct iovec parts[] = { { &header, sizeof(header) }, { (void *) message, n } };
         const struct msghdr m = { .msg_iov = parts, .msg_iovlen = ELEMENTSOF(parts) };
 
         return sendmsg(executor, &m, MSG_NOSIGNAL) < 0 ? -errno : 0;
@@ -28,7 +28,7 @@ int link_tell(int executor, LinkKind kind, uint32_t node, const void *letter, si
 
 ssize_t link_read(int executor, LinkPacket *ret) {
         struct iovec parts[] = { { &ret->header, sizeof(ret->header) },
-                { ret->letter, sizeof(ret->letter) } };
+                { ret->message, sizeof(ret->message) } };
         struct msghdr m = { .msg_iov = parts, .msg_iovlen = ELEMENTSOF(parts) };
 
         ssize_t n = recvmsg(executor, &m, 0);
@@ -37,7 +37,7 @@ ssize_t link_read(int executor, LinkPacket *ret) {
         int r = link_check(&ret->header, (size_t) n);
         if (r < 0)
                 return r;
-        if (n == sizeof(ret->header) || m.msg_flags & MSG_TRUNC || ret->header.kind != LINK_LETTER)
+        if (n == sizeof(ret->header) || m.msg_flags & MSG_TRUNC || ret->header.kind != LINK_MESSAGE)
                 return -EBADMSG;
         return n - (ssize_t) sizeof(ret->header);
 }

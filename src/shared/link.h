@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The side of link-protocol.h that carries letters. */
+/* The side of link-protocol.h that carries messages. */
 
 #include "link-protocol.h"
 
 typedef struct LinkPacket {
         LinkHeader header;
-        uint8_t letter[LINK_LETTER_MAX];
+        uint8_t message[LINK_MESSAGE_MAX];
 } LinkPacket;
 
 /* Accepts the executor at the socket that systemd has passed. It may take two seconds to read what it is told. Returns a descriptor, or a
@@ -15,7 +15,7 @@ typedef struct LinkPacket {
 int link_accept(const char *unit);
 
 /* Negative errno: the executor has missed something. */
-int link_tell(int executor, LinkKind kind, uint32_t node, const void *letter, size_t n);
+int link_tell(int executor, LinkKind kind, uint32_t node, const void *message, size_t n);
 
-/* The size of the letter; 0: the executor has hung up. -EINTR, -EAGAIN: try again. */
+/* The size of the message; 0: the executor has hung up. -EINTR, -EAGAIN: try again. */
 ssize_t link_read(int executor, LinkPacket *ret);

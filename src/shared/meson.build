@@ -2,13 +2,13 @@
 shared_inc = include_directories('.')
 
 # Two libraries: the listener links the first only, and so has no way to compute a MAC.
-libshared = static_library('shared', 'action.c', 'claim.c', 'conf.c', 'conf-file.c', 'conf-value.c', 'corosync-conf.c', 'daemon-uri.c', 'guess.c', 'ipc.c', 'log.c', 'node-number.c', 'rtnetlink.c',
+libshared = static_library('shared', 'action.c', 'start-lock.c', 'conf.c', 'conf-file.c', 'conf-value.c', 'corosync-conf.c', 'daemon-uri.c', 'guess.c', 'ipc.c', 'log.c', 'node-number.c', 'rtnetlink.c',
         'secret.c', 'unix-connect.c', 'whereabouts.c', 'wire.c', 'wire-text.c', 'write-all.c',
         include_directories: [shared_inc, generated_inc])
 shared_dep = declare_dependency(link_with: libshared, include_directories: [shared_inc, generated_inc])
 
 # Orders and their records in the journal, for who gives them and who carries them out.
-liborder = static_library('order', 'audit.c', 'journal.c', 'order.c', 'outcome.c',
+liborder = static_library('order', 'audit.c', 'journal.c', 'fence-request.c', 'outcome.c',
         include_directories: [shared_inc, generated_inc])
 order_dep = declare_dependency(link_with: liborder, dependencies: shared_dep)
 
@@ -30,7 +30,7 @@ endif
 
 # For who knows which hosts are off.
 if want_host
-        liboutageserver = static_library('outage-server', 'outage-server.c', include_directories: [shared_inc, generated_inc],
+        liboutageserver = static_library('outage-server', 'host-state-server.c', include_directories: [shared_inc, generated_inc],
                 dependencies: libsystemd)
         outage_server_dep = declare_dependency(link_with: liboutageserver, dependencies: [shared_dep, libsystemd])
 endif

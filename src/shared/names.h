@@ -11,7 +11,7 @@
 #define CHANGE_SOCKET_PATH   "/run/fence-virt/change.sock" /* change-protocol.h */
 #define DELEGATE_SOCKET_PATH "/run/fence-virt/delegate.sock" /* worker-protocol.h */
 #define MANAGER_SOCKET_PATH  "/run/fence-virt/manager.sock" /* worker-protocol.h */
-#define OUTAGE_SOCKET_PATH   "/run/fence-virt/outage.sock" /* outage-protocol.h */
+#define OUTAGE_SOCKET_PATH   "/run/fence-virt/outage.sock" /* host-state-protocol.h */
 #define EXEC_SOCKET_DIR      "/run/fence-virt"
 #define EXEC_SOCKET_NAME     "exec.sock"
 #define EXEC_SOCKET_PATH     EXEC_SOCKET_DIR "/" EXEC_SOCKET_NAME
@@ -20,9 +20,9 @@
 #define STATUS_NOT_READY     "Not ready: " /* begins its STATUS= when it cannot start */
 #define PACEMAKER_SOCKET_PATH \
         "/run/fence-virt/pacemaker.sock" /* fence-virt-pacemaker@.service writes to it */
-#define CENSUS_PATH "/run/fence-virt-exec/census"
+#define INVENTORY_PATH "/run/fence-virt-exec/census"
 #define WORDS_SOCKET_PATH \
-        "/run/fence-virt-exec/outage.sock" /* outage-protocol.h, for hosts without corosync */
+        "/run/fence-virt-exec/outage.sock" /* host-state-protocol.h, for hosts without corosync */
 #define REPLAY_RUN_PATH   "/run/fence-virt-exec/replay" /* the executor's RuntimeDirectory= */
 #define ORDERS_DIR        "/run/fence-virt-exec/orders" /* fenced-worker/begun.h */
 #define ORDERS_UNHEARD    ".unheard" /* suffix there: nobody has heard yet of this kill */

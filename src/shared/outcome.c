@@ -45,8 +45,8 @@ Outcome outcome_of_status(PowerState power) {
         }
 }
 
-void outcome_record(Audit *a, const Order *order, const WorkerEvent *result) {
-        Outcome o = outcome_of_operation((Action) order->action, (WorkerResult) result->result);
+void outcome_record(Audit *a, const FenceRequest *request, const WorkerEvent *result) {
+        Outcome o = outcome_of_operation((Action) request->action, (WorkerResult) result->result);
 
-        order_audit(a, order, o.kind, "allow", result->message, o.result, result->proof);
+        fence_request_audit(a, request, o.kind, "allow", result->message, o.result, result->proof);
 }

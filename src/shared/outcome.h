@@ -23,4 +23,4 @@ Outcome outcome_of_operation(Action action, WorkerResult result);
 Outcome outcome_of_status(PowerState power);
 
 /* Writes the record of an order that was allowed. */
-void outcome_record(Audit *a, const Order *order, const WorkerEvent *result);
+void outcome_record(Audit *a, const FenceRequest *request, const WorkerEvent *result);

@@ -17,8 +17,8 @@
  * docs/peer-protocol.md, and never change. */
 
 #include "action.h"
+#include "fence-request.h"
 #include "ipc.h"
-#include "order.h"
 
 enum {
         WORKER_NAME_SIZE = ORDER_NAME_SIZE, /* libvirt names are longer than the wire's 63 bytes */
@@ -62,9 +62,9 @@ typedef enum WorkerJobKind {
 typedef enum WorkerJobFlags {
         WORKER_JOB_LABELS = 1 << 0, /* RESOLVE, LIST, IDENTIFY: labels, too; one call for each */
         WORKER_JOB_ONLY_HOST = 1 << 1, /* OnlyHost=yes: no other host runs these domains */
-        WORKER_JOB_CLAIM =
+        WORKER_JOB_LOCK_START =
                 1 << 2, /* ABSENCE: another host is about to start it, so nobody may start it here */
-        _WORKER_JOB_FLAGS_ALL = WORKER_JOB_LABELS | WORKER_JOB_ONLY_HOST | WORKER_JOB_CLAIM,
+        _WORKER_JOB_FLAGS_ALL = WORKER_JOB_LABELS | WORKER_JOB_ONLY_HOST | WORKER_JOB_LOCK_START,
 } WorkerJobFlags;
 
 typedef struct WorkerJob {
@@ -77,7 +77,7 @@ typedef struct WorkerJob {
         char target[WORKER_NAME_SIZE];
         /* IDENTIFY_PORT, IDENTIFY_CID: the UUID of the domain to try first, or "" */
         char domain[WORKER_UUID_SIZE];
-        Order order; /* ACT */
+        FenceRequest request; /* ACT */
 } WorkerJob;
 
 typedef struct WorkerGrant {

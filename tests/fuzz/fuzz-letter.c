@@ -5,24 +5,24 @@
 
 #include <string.h>
 
-#include "backends/hosts/layout.h"
-#include "backends/hosts/negotiation.h"
+#include "peers/layout.h"
+#include "peers/negotiation.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 typedef union Object {
-        Question question;
-        PassedOrder order;
+        PeerQuery question;
+        ForwardedRequest request;
         WorkerEvent event;
         WorkerRecord record;
 } Object;
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
-        static const Layout *const layouts[] = { &question_layout, &passed_order_layout, &event_layout,
+        static const Layout *const layouts[] = { &query_layout, &forwarded_request_layout, &event_layout,
                 &record_layout };
-        static Letter in, out;
+        static PeerMessage in, out;
 
         if (size == 0 || size > sizeof(in.bytes))
                 return 0;
@@ -35,16 +35,16 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         check(version == -EPROTONOSUPPORT || (version >= PEER_VERSION_MIN && version <= PEER_VERSION_MAX));
         in.at = 0;
         in.bad = false;
-        while (!letter_is_read(&in)) {
+        while (!message_is_read(&in)) {
                 size_t at = in.at;
                 Object o = {};
 
-                if (!letter_get(&in, layout, &o))
+                if (!message_get(&in, layout, &o))
                         return 0;
                 check(in.at > at && in.at <= in.n);
                 out.n = 0;
                 out.bad = false;
-                letter_put(&out, layout, &o);
+                message_put(&out, layout, &o);
                 check(out.n == in.at - at && memcmp(out.bytes, in.bytes + at, out.n) == 0);
         }
         return 0;

@@ -11,12 +11,12 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
-        uint8_t bytes[NOTE_SIZE];
-        Note n;
+        uint8_t bytes[FRAME_HEADER_SIZE];
+        FrameHeader n;
 
-        if (note_read(data, size, &n) < 0)
+        if (frame_header_read(data, size, &n) < 0)
                 return 0;
-        note_write(&n, bytes);
+        frame_header_write(&n, bytes);
         check(memcmp(bytes, data, sizeof(bytes)) == 0);
         return 0;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Carries requests out as errand.c does, with what really decides: resolve.c, absence.c, clocks.c and outages.c. Checks each answer. */
+/* Carries requests out as context.c does, with what really decides: resolve.c, absence.c, clocks.c and fence-history.c. Checks each answer. */
 
 #include "backends/absence.h"
 #include "backends/resolve.h"
@@ -18,13 +18,13 @@ struct Case {
         World *world;
         uint64_t number; /* 0: free */
         Host *host;
-        uint64_t life;
+        uint64_t incarnation;
         Domain *domain;
         bool kills;
         uint64_t asked, deadline; /* true time */
         uint64_t round, sent;
         unsigned n_twice; /* it was found in two places so often */
-        Sighting sightings[WORLD_HOSTS_MAX];
+        Lookup lookups[WORLD_HOSTS_MAX];
         Absence *absence;
 };
 
@@ -41,14 +41,14 @@ typedef struct Question {
 
 typedef struct Answer {
         Reference about;
-        Sighting sighting;
+        Lookup lookup;
         uint64_t when; /* by the clock of the host that answers */
 } Answer;
 
 typedef struct KillOrder {
         Reference about;
         Domain *domain;
-        Ticket ticket;
+        Lease lease;
         uint64_t asked_usec; /* by the clock of the host that gets it */
         uint64_t asked, deadline; /* true time, to check it */
 } KillOrder;
@@ -66,7 +66,7 @@ typedef struct Result {
 } Result;
 
 typedef struct Kill {
-        KillOrder order;
+        KillOrder request;
         Host *from, *host;
         uint64_t boot;
         bool dies;
@@ -98,7 +98,8 @@ void requests_end(World *w) {
 }
 
 static bool is_lost(World *w, Case *r) {
-        if (r->host->powered && r->host->life == r->life && events_now(w->events) <= r->deadline)
+        if (r->host->powered && r->host->incarnation == r->incarnation &&
+                events_now(w->events) <= r->deadline)
                 return false;
         end(w, r, events_now(w->events) > r->deadline ? COUNT_GIVEN_UP : COUNT_LOST);
         return true;
@@ -106,9 +107,9 @@ static bool is_lost(World *w, Case *r) {
 
 /* What the worker of a host says. Here it always knows that a domain has moved with its disks. In truth, there are
  * exceptions: see fence-virt-hook(8). */
-static Sighting look(const Domain *d, const Host *h) {
+static Lookup look(const Domain *d, const Host *h) {
         const Copy *c = find_copy((Domain *) d, h->number);
-        Sighting a = { .kind = SIGHTING_FOUND, .power = POWER_ON };
+        Lookup a = { .kind = LOOKUP_FOUND, .power = POWER_ON };
 
         (void) snprintf(a.uuid, sizeof(a.uuid), "%u", d->number);
         if (c && c->state != COPY_SAVED)
@@ -119,7 +120,7 @@ static Sighting look(const Domain *d, const Host *h) {
         } else if (c || d->home == h->number)
                 a.power = POWER_NOT_HERE;
         else
-                a.kind = SIGHTING_NOT_FOUND;
+                a.kind = LOOKUP_NOT_FOUND;
         return a;
 }
 
@@ -148,32 +149,32 @@ static void on_patience_over(void *userdata, void *data) {
 }
 
 static void take_answer(World *w, Case *r, const Host *from, const Answer *a) {
-        Sighting *s = &r->sightings[from->number];
+        Lookup *s = &r->lookups[from->number];
 
-        if (s->kind != SIGHTING_PENDING)
+        if (s->kind != LOOKUP_PENDING)
                 return;
         if (r->host->boots[from->number] != from->boot) /* host_lose() forgets them */
                 r->host->clocks[from->number] = (Clocks){};
         r->host->boots[from->number] = from->boot;
         clocks_compare(&r->host->clocks[from->number], r->sent, a->when, a->when, local_clock(w, r->host));
-        *s = a->sighting;
+        *s = a->lookup;
         s->other_host = from != r->host;
         for (unsigned i = 0; i < w->n_hosts; i++)
-                if (r->sightings[i].kind == SIGHTING_PENDING)
+                if (r->lookups[i].kind == LOOKUP_PENDING)
                         return;
         end_round(w, r);
 }
 
-static void on_answer(World *w, Host *from, Host *to, const void *letter) {
-        const Answer *a = letter;
+static void on_answer(World *w, Host *from, Host *to, const void *message) {
+        const Answer *a = message;
         Case *r = find(&a->about);
 
         if (r && !is_lost(w, r))
                 take_answer(w, r, from, a);
 }
 
-static void on_question(World *w, Host *from, Host *to, const void *letter) {
-        const Question *q = letter;
+static void on_question(World *w, Host *from, Host *to, const void *message) {
+        const Question *q = message;
         const Answer a = { q->about, look(&w->domains[q->domain], to), local_clock(w, to) };
 
         post(w, to, from, on_answer, &a, sizeof(a));
@@ -185,8 +186,8 @@ static void ask_all(World *w, Case *r) {
         r->sent = local_clock(w, r->host);
         come_back(w, r, PATIENCE, on_patience_over);
         for (unsigned i = 0; i < w->n_hosts; i++) {
-                r->sightings[i] = (Sighting){ .other_host = &w->hosts[i] != r->host };
-                if (r->sightings[i].other_host)
+                r->lookups[i] = (Lookup){ .other_host = &w->hosts[i] != r->host };
+                if (r->lookups[i].other_host)
                         post(w, r->host, &w->hosts[i], on_question, &q, sizeof(q));
         }
         const Answer own = { q.about, look(r->domain, r->host), r->sent };
@@ -224,8 +225,8 @@ static void on_absence(const char *why, void *userdata) {
                 return;
         }
         for (unsigned i = 0; i < w->n_hosts; i++)
-                if (outages_is_off(&r->host->outages, i + 1)) {
-                        w->counts[COUNT_OFF_WITH_OUTAGE]++;
+                if (history_is_off(&r->host->history, i + 1)) {
+                        w->counts[COUNT_OFF_WITH_HOST_STATE]++;
                         break;
                 }
         answer_off(w, r, COUNT_OFF_BY_ABSENCE);
@@ -241,8 +242,8 @@ static void prove_absence(World *w, Case *r) {
 
 /* --- a kill --- */
 
-static void on_result(World *w, Host *from, Host *to, const void *letter) {
-        const Result *result = letter;
+static void on_result(World *w, Host *from, Host *to, const void *message) {
+        const Result *result = message;
         Case *r = find(&result->about);
 
         if (!r || is_lost(w, r))
@@ -256,7 +257,7 @@ static void on_result(World *w, Host *from, Host *to, const void *letter) {
 }
 
 static void report_kill(World *w, const Kill *k, Killed killed) {
-        const Result result = { k->order.about, killed };
+        const Result result = { k->request.about, killed };
 
         if (k->from == k->host)
                 on_result(w, k->host, k->from, &result);
@@ -264,33 +265,35 @@ static void report_kill(World *w, const Kill *k, Killed killed) {
                 post(w, k->host, k->from, on_result, &result, sizeof(result));
 }
 
-/* The clocks of two hosts are compared as well as letters are fast. */
+/* The clocks of two hosts are compared as well as messages are fast. */
 static void check_kill(World *w, const Kill *k, const Copy *c) {
-        if (c->born_usec > k->order.asked + PATIENCE && !c->arrived)
-                blame(w, k->order.domain, k->order.asked, "a run was killed that began after the request");
-        if (events_now(w->events) > k->order.deadline)
-                blame(w, k->order.domain, k->order.asked, "a kill began after the deadline of its request");
+        if (c->born_usec > k->request.asked + PATIENCE && !c->arrived)
+                blame(w, k->request.domain, k->request.asked,
+                        "a run was killed that began after the request");
+        if (events_now(w->events) > k->request.deadline)
+                blame(w, k->request.domain, k->request.asked,
+                        "a kill began after the deadline of its request");
 }
 
 static void begin_kill(World *w, const Kill *k, Copy *c) {
-        Copy *other = c->migration ? find_end(k->order.domain, c->migration, COPY_WAITS) : NULL;
+        Copy *other = c->migration ? find_end(k->request.domain, c->migration, COPY_WAITS) : NULL;
 
         check_kill(w, k, c);
-        tell(w, k->order.domain, k->host, "is killed");
+        tell(w, k->request.domain, k->host, "is killed");
         if (other)
-                change_copy(w, k->order.domain, other, COPY_NONE);
+                change_copy(w, k->request.domain, other, COPY_NONE);
         c->migration = 0;
         c->dying = true;
 }
 
 /* It does not run here. */
 static Killed see_it_off(World *w, const Kill *k, Copy *saved) {
-        const Sighting here = look(k->order.domain, k->host);
+        const Lookup here = look(k->request.domain, k->host);
 
         if (here.power != POWER_OFF || here.arrives)
                 return KILLED_NOTHING;
         if (saved)
-                change_copy(w, k->order.domain, saved, COPY_NONE);
+                change_copy(w, k->request.domain, saved, COPY_NONE);
         return KILLED_RUN;
 }
 
@@ -298,19 +301,19 @@ static Killed see_it_off(World *w, const Kill *k, Copy *saved) {
 static void work(void *userdata, void *data) {
         Kill *k = data, *next;
         World *w = userdata;
-        Copy *c = find_copy(k->order.domain, k->host->number);
+        Copy *c = find_copy(k->request.domain, k->host->number);
 
         if (!k->host->powered || k->host->boot != k->boot)
                 return;
         if (k->dies) {
                 Killed killed = c->single ? KILLED_RUN : KILLED_COPY;
 
-                change_copy(w, k->order.domain, c, COPY_NONE);
+                change_copy(w, k->request.domain, c, COPY_NONE);
                 report_kill(w, k, killed);
                 return;
         }
-        bool later = c && !c->arrived && c->born_usec + (uint64_t) k->host->offset > k->order.asked_usec,
-             late = ticket_deadline(&k->order.ticket, k->host->life) < local_clock(w, k->host);
+        bool later = c && !c->arrived && c->born_usec + (uint64_t) k->host->offset > k->request.asked_usec,
+             late = lease_deadline(&k->request.lease, k->host->incarnation) < local_clock(w, k->host);
         if (!c || c->state == COPY_SAVED || later || late) {
                 report_kill(w, k, later ? KILLED_SPARED : late ? KILLED_NOTHING : see_it_off(w, k, c));
                 return;
@@ -325,18 +328,18 @@ static void work(void *userdata, void *data) {
                 w->events, next->dies ? between(w->events, 5 * MSEC, 300 * MSEC) : 20 * MSEC, work, w, next);
 }
 
-static void on_order(World *w, Host *from, Host *to, const void *letter) {
-        Kill k = { .order = *(const KillOrder *) letter, .from = from, .host = to, .boot = to->boot };
+static void on_order(World *w, Host *from, Host *to, const void *message) {
+        Kill k = { .request = *(const KillOrder *) message, .from = from, .host = to, .boot = to->boot };
 
         work(w, &k);
 }
 
-static void order_kill(World *w, Case *r, Host *to) {
+static void fence_request_kill(World *w, Case *r, Host *to) {
         const Clocks *c = &r->host->clocks[to->number];
         uint64_t now = local_clock(w, r->host);
         const KillOrder o = { .about = { r, r->number, r->round },
                 .domain = r->domain,
-                .ticket = { to->life, clocks_earliest(c, now), r->deadline - events_now(w->events) },
+                .lease = { to->incarnation, clocks_earliest(c, now), r->deadline - events_now(w->events) },
                 .asked_usec = clocks_latest(c, r->asked + (uint64_t) r->host->offset),
                 .asked = r->asked,
                 .deadline = r->deadline };
@@ -354,19 +357,18 @@ static void act(World *w, Case *r, size_t at) {
         if (!r->kills)
                 end(w, r, COUNT_ON);
         else
-                order_kill(w, r, &w->hosts[at]);
+                fence_request_kill(w, r, &w->hosts[at]);
 }
 
 static void end_round(World *w, Case *r) {
         size_t at = 0;
 
         for (unsigned i = 0; i < w->n_hosts; i++)
-                if (r->sightings[i].kind == SIGHTING_PENDING)
-                        r->sightings[i].kind = outages_is_off(&r->host->outages, i + 1)
-                                                       ? SIGHTING_NOT_FOUND
-                                                       : SIGHTING_UNREACHABLE;
+                if (r->lookups[i].kind == LOOKUP_PENDING)
+                        r->lookups[i].kind = history_is_off(&r->host->history, i + 1) ? LOOKUP_NOT_FOUND
+                                                                                      : LOOKUP_UNREACHABLE;
         r->round++;
-        switch (resolve_decide(r->sightings, w->n_hosts, &at)) {
+        switch (resolve_decide(r->lookups, w->n_hosts, &at)) {
         case RESOLVE_TWICE:
                 if (++r->n_twice > TWICE_MAX)
                         act(w, r, at);
@@ -374,9 +376,9 @@ static void end_round(World *w, Case *r) {
                         come_back(w, r, 200 * MSEC, on_wait_over);
                 break;
         case RESOLVE_FOUND:
-                if (r->sightings[at].power == POWER_ON || (resolve_is_off(&r->sightings[at]) && r->kills))
+                if (r->lookups[at].power == POWER_ON || (resolve_is_off(&r->lookups[at]) && r->kills))
                         act(w, r, at);
-                else if (resolve_is_off(&r->sightings[at]))
+                else if (resolve_is_off(&r->lookups[at]))
                         answer_off(w, r, COUNT_OFF_BY_DISKS);
                 else
                         prove_absence(w, r);
@@ -405,7 +407,7 @@ void ask(World *w) {
                 *r = (Case){ .world = w,
                         .number = ++w->number,
                         .host = h,
-                        .life = h->life,
+                        .incarnation = h->incarnation,
                         .domain = &w->domains[chance(w->events, hot)],
                         .kills = percent(w->events, 40),
                         .asked = events_now(w->events) };

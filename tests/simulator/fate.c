@@ -11,11 +11,11 @@ typedef struct Moment {
         uint64_t boot;
 } Moment;
 
-typedef struct Goodbye {
+typedef struct ShutdownNotice {
         Moment to;
         uint32_t node;
         uint64_t ring;
-} Goodbye;
+} ShutdownNotice;
 
 /* What corosync tells a host. */
 typedef struct Ring {
@@ -81,8 +81,8 @@ static void on_ring(void *userdata, void *data) {
         if (!h->powered || h->boot != r->when.boot)
                 return;
         bool quorate = has_quorum(w, h, r->n);
-        h->outages.ring = r->number;
-        outages_see(&h->outages, r->members, r->n, quorate, local_clock(w, h));
+        h->history.ring = r->number;
+        history_see(&h->history, r->members, r->n, quorate, local_clock(w, h));
         if (quorate && !h->seen) {
                 h->seen = true;
                 add(w, between(w->events, LIBVIRT_STARTS, SEC), on_libvirt, h);
@@ -111,7 +111,7 @@ static void change_ring(World *w, const Host *orderly) {
 }
 
 static void start_executor(World *w, Host *h) {
-        h->life++;
+        h->incarnation++;
         memset(h->clocks, 0, sizeof(h->clocks));
 }
 
@@ -121,7 +121,7 @@ void host_boot(World *w, Host *h) {
         h->ready = h->seen = h->apart = false;
         h->boot++;
         h->offset = (int64_t) between(w->events, 1000 * SEC, 2000 * SEC);
-        h->outages = (Outages){};
+        h->history = (FenceHistory){};
         memset(h->begun, 0, w->n_domains * sizeof(*h->begun));
         start_executor(w, h);
         change_ring(w, NULL);
@@ -204,7 +204,7 @@ void fence_hosts(World *w) {
 void ask_pacemaker(World *w) {
         Host *h = &w->hosts[chance(w->events, w->n_hosts)];
 
-        if (!h->powered || !w->fences[h->number].is_member || !outages_wants_to_hear(&h->outages))
+        if (!h->powered || !w->fences[h->number].is_member || !history_wants_to_hear(&h->history))
                 return;
         for (unsigned i = 0; i < w->n_hosts; i++) {
                 const Fence *f = &w->fences[i];
@@ -213,16 +213,16 @@ void ask_pacemaker(World *w) {
                 news.node = i + 1;
                 news.off = !f->is_member && !f->unclean;
                 news.ago_usec = events_now(w->events) - (uint64_t) news.last_sec * SEC;
-                if (outages_hear(&h->outages, &news, local_clock(w, h)))
+                if (history_hear(&h->history, &news, local_clock(w, h)))
                         tell(w, NULL, h, "learns that another host is off");
         }
 }
 
 static void on_goodbye(void *userdata, void *data) {
-        const Goodbye *g = data;
+        const ShutdownNotice *g = data;
         Host *h = g->to.host;
 
-        if (h->powered && h->boot == g->to.boot && outages_hear_goodbye(&h->outages, g->node, g->ring))
+        if (h->powered && h->boot == g->to.boot && history_hear_goodbye(&h->history, g->node, g->ring))
                 tell(userdata, NULL, h, "hears that another host is off");
 }
 
@@ -236,8 +236,8 @@ static void shut_down(World *w, Host *h) {
 
                 if (to == h || !is_in_ring(h, to))
                         continue;
-                Goodbye *g = fresh(sizeof(*g));
-                *g = (Goodbye){ { to, to->boot }, h->number + 1, w->ring };
+                ShutdownNotice *g = fresh(sizeof(*g));
+                *g = (ShutdownNotice){ { to, to->boot }, h->number + 1, w->ring };
                 events_add(w->events, between(w->events, 0, percent(w->events, 70) ? SEC : 60 * SEC),
                         on_goodbye, w, g);
         }

@@ -23,14 +23,14 @@ struct Look {
         Domain *domain;
         uint64_t deadline; /* true time */
         bool answered, off; /* the first time; by who knows which hosts are off */
-        uint64_t boot, life, n_begun; /* of the host that has looked, and watches */
+        uint64_t boot, incarnation, n_begun; /* of the host that has looked, and watches */
 };
 
-typedef struct LookLetter {
+typedef struct LookMessage {
         Look *look;
         uint64_t number;
         bool second, absent;
-} LookLetter;
+} LookMessage;
 
 Look *looks_new(void) {
         return fresh(LOOKS_MAX * sizeof(Look));
@@ -46,8 +46,8 @@ static void end(Look *l, WorkerResult result) {
         backend_unref(b);
 }
 
-static void on_answer(World *w, Host *from, Host *to, const void *letter) {
-        const LookLetter *a = letter;
+static void on_answer(World *w, Host *from, Host *to, const void *message) {
+        const LookMessage *a = message;
         Look *l = a->look;
 
         if (l->number != a->number || (l->answered && !a->second))
@@ -62,17 +62,18 @@ static void on_answer(World *w, Host *from, Host *to, const void *letter) {
 }
 
 /* The host looks, and watches from then on. When its executor starts again, it has forgotten that. */
-static void on_look(World *w, Host *from, Host *to, const void *letter) {
-        LookLetter a = *(const LookLetter *) letter;
+static void on_look(World *w, Host *from, Host *to, const void *message) {
+        LookMessage a = *(const LookMessage *) message;
         Look *l = a.look;
 
-        if (l->number != a.number || (a.second && (l->boot != to->boot || l->life != to->life)))
+        if (l->number != a.number ||
+                (a.second && (l->boot != to->boot || l->incarnation != to->incarnation)))
                 return;
         uint64_t n_begun = to->begun[l->domain->number].n;
         a.absent = !find_copy(l->domain, to->number) && (!a.second || l->n_begun == n_begun);
         if (!a.second) {
                 l->boot = to->boot;
-                l->life = to->life;
+                l->incarnation = to->incarnation;
                 l->n_begun = n_begun;
         }
         post(w, to, from, on_answer, &a, sizeof(a));
@@ -80,8 +81,8 @@ static void on_look(World *w, Host *from, Host *to, const void *letter) {
 
 static void on_silence(void *userdata, void *data);
 
-static void come_back(World *w, const LookLetter *a) {
-        LookLetter *copy = fresh(sizeof(*copy));
+static void come_back(World *w, const LookMessage *a) {
+        LookMessage *copy = fresh(sizeof(*copy));
 
         *copy = *a;
         events_add(w->events, SILENT_USEC, on_silence, w, copy);
@@ -89,7 +90,7 @@ static void come_back(World *w, const LookLetter *a) {
 
 static void ask_host(Look *l, bool second) {
         const Route *r = (const Route *) l->task.backend;
-        const LookLetter a = { .look = l, .number = l->number, .second = second };
+        const LookMessage a = { .look = l, .number = l->number, .second = second };
 
         if (!l->off)
                 post(r->world, r->from, r->to, on_look, &a, sizeof(a));
@@ -98,14 +99,14 @@ static void ask_host(Look *l, bool second) {
 
 /* Is it off? Else it may still answer. */
 static void on_silence(void *userdata, void *data) {
-        const LookLetter *a = data;
+        const LookMessage *a = data;
         World *w = userdata;
         Look *l = a->look;
 
         if (l->number != a->number || (l->answered && !a->second))
                 return;
         const Route *r = (const Route *) l->task.backend;
-        bool off = outages_is_off(&r->from->outages, r->to->number + 1);
+        bool off = history_is_off(&r->from->history, r->to->number + 1);
         if (events_now(w->events) > l->deadline || (a->second && l->off != off))
                 end(l, WORKER_UNREACHABLE);
         else if (a->second && off)

@@ -102,7 +102,7 @@ int main(int argc, char *argv[]) {
                       ", by its disks %" PRIu64 ", by absence %" PRIu64 ", while a host was off %" PRIu64
                       "), spared %" PRIu64 ", given up %" PRIu64 ", lost %" PRIu64 "\n",
                 counts[COUNT_REQUESTS], counts[COUNT_ON], counts[COUNT_OFF], counts[COUNT_OFF_AFTER_KILL],
-                counts[COUNT_OFF_BY_DISKS], counts[COUNT_OFF_BY_ABSENCE], counts[COUNT_OFF_WITH_OUTAGE],
+                counts[COUNT_OFF_BY_DISKS], counts[COUNT_OFF_BY_ABSENCE], counts[COUNT_OFF_WITH_HOST_STATE],
                 counts[COUNT_SPARED], counts[COUNT_GIVEN_UP], counts[COUNT_LOST]);
         (void) printf("PASS the simulator: nothing was false in %" PRIu64 " events\n", done);
         return EXIT_SUCCESS;

@@ -7,16 +7,16 @@
 typedef struct Envelope {
         Host *from, *to;
         PostHandler handler;
-        uint8_t letter[];
+        uint8_t message[];
 } Envelope;
 
-/* A letter that is under way arrives even if its sender has died since. */
+/* A message that is under way arrives even if its sender has died since. */
 static void on_arrival(void *userdata, void *data) {
         const Envelope *e = data;
         World *w = userdata;
 
         if (e->to->powered && (e->from == e->to || is_in_ring(e->from, e->to)))
-                e->handler(w, e->from, e->to, e->letter);
+                e->handler(w, e->from, e->to, e->message);
 }
 
 static uint64_t delay(const World *w) {
@@ -25,14 +25,14 @@ static uint64_t delay(const World *w) {
         return between(w->events, 0, percent(w->events, 10) ? 10 * SEC : 300 * MSEC);
 }
 
-void post(World *w, Host *from, Host *to, PostHandler handler, const void *letter, size_t size) {
+void post(World *w, Host *from, Host *to, PostHandler handler, const void *message, size_t size) {
         unsigned n = w->calm ? 1 : percent(w->events, 1) ? 0 : percent(w->events, 2) ? 2 : 1;
 
         while (n-- > 0) {
                 Envelope *e = fresh(sizeof(*e) + size);
 
                 *e = (Envelope){ .from = from, .to = to, .handler = handler };
-                memcpy(e->letter, letter, size);
+                memcpy(e->message, message, size);
                 events_add(w->events, delay(w), on_arrival, w, e);
         }
 }

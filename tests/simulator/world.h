@@ -5,9 +5,9 @@
  * the answers are judged by. */
 
 #include "backends/backends.h"
-#include "backends/hosts/clocks.h"
 #include "events.h"
-#include "outages.h"
+#include "fence-history.h"
+#include "peers/clocks.h"
 
 enum {
         WORLD_HOSTS_MAX = 16,
@@ -60,10 +60,10 @@ typedef struct Host {
 
         /* its executor, and what belongs to that */
         int64_t offset; /* of its clock */
-        uint64_t life; /* counts its starts */
+        uint64_t incarnation; /* counts its starts */
         Clocks clocks[WORLD_HOSTS_MAX]; /* of the others */
         uint64_t boots[WORLD_HOSTS_MAX]; /* in which they were compared */
-        Outages outages;
+        FenceHistory history;
         Backends backends; /* one for each host */
 } Host;
 
@@ -80,7 +80,7 @@ typedef enum Count {
         COUNT_OFF_AFTER_KILL,
         COUNT_OFF_BY_DISKS, /* nobody else has them */
         COUNT_OFF_BY_ABSENCE,
-        COUNT_OFF_WITH_OUTAGE, /* of those, although a host was off */
+        COUNT_OFF_WITH_HOST_STATE, /* of those, although a host was off */
         COUNT_SPARED,
         COUNT_GIVEN_UP,
         COUNT_LOST, /* the executor that was asked has ended */
@@ -132,9 +132,9 @@ void do_something(World *w);
 void start_afresh(World *w, Domain *d, Host *h);
 void lose_copies(World *w, const Host *h);
 
-/* post.c: letters between hosts. They are late, lost and doubled. */
-typedef void (*PostHandler)(World *w, Host *from, Host *to, const void *letter);
-void post(World *w, Host *from, Host *to, PostHandler handler, const void *letter, size_t size);
+/* post.c: messages between hosts. They are late, lost and doubled. */
+typedef void (*PostHandler)(World *w, Host *from, Host *to, const void *message);
+void post(World *w, Host *from, Host *to, PostHandler handler, const void *message, size_t size);
 
 /* fate.c: what becomes of hosts. */
 void host_boot(World *w, Host *h);

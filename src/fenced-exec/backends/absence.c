@@ -211,7 +211,7 @@ int absence_new(Backends *all, const char (*uuids)[WORKER_UUID_SIZE], size_t n, 
         return make(&like, uuids, ret);
 }
 
-int absence_new_claim(Backends *all, const Backend *there, const char *uuid, uint64_t deadline_usec,
+int absence_new_locked(Backends *all, const Backend *there, const char *uuid, uint64_t deadline_usec,
         AbsenceReady ready, AbsenceDone done, void *userdata, Absence **ret) {
         const Absence like = { .all = all,
                 .claims = true,

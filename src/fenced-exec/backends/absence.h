@@ -26,7 +26,7 @@ void absence_go_on(Absence *a);
 
 /* The same for one domain that is to be started: nobody else can do that where it is absent, for some seconds. there: the backend that will
  * start it, and is not asked; NULL: another host. */
-int absence_new_claim(Backends *all, const Backend *there, const char *uuid, uint64_t deadline_usec,
+int absence_new_locked(Backends *all, const Backend *there, const char *uuid, uint64_t deadline_usec,
         AbsenceReady ready, AbsenceDone done, void *userdata, Absence **ret);
 
 /* Does not call back. Takes NULL, returns NULL. */

@@ -21,7 +21,7 @@ typedef struct TaskRequest {
         WorkerJobKind kind;
         /* CLOCK_MONOTONIC. A task that was not granted by then fails */
         uint64_t deadline_usec;
-        const Order *order; /* ACT */
+        const FenceRequest *request; /* ACT */
         const char *target; /* RESOLVE, IDENTIFY; NULL for none */
         uint64_t subject; /* IDENTIFY */
         const char *domain; /* IDENTIFY: the UUID that it was the last time; NULL for none */

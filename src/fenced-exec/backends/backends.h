@@ -4,14 +4,14 @@
 /* All backends that are configured, and where domains were found the last time. */
 
 #include "backends/backend.h"
-#include "backends/memory.h"
+#include "backends/location-cache.h"
 
 enum { BACKENDS_MAX = 49 }; /* 16 URIs, 32 hosts, and one that stands for new ones */
 
 typedef struct Backends {
         Backend *list[BACKENDS_MAX];
         size_t n;
-        Memory memory;
+        LocationCache memory;
         unsigned n_absences; /* proofs under way, see absence.h */
         struct Absence *waiting; /* the next one */
 } Backends;

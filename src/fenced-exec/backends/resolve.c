@@ -14,36 +14,36 @@ typedef struct Tally {
         bool ambiguous;
 } Tally;
 
-static bool same_domain(const Sighting *a, const Sighting *b) {
+static bool same_domain(const Lookup *a, const Lookup *b) {
         return strcasecmp(a->uuid, b->uuid) == 0;
 }
 
 /* POWER_UNKNOWN counts as running. */
-static bool may_run(const Sighting *a) {
+static bool may_run(const Lookup *a) {
         return a->power == POWER_ON || a->power == POWER_UNKNOWN;
 }
 
 /* Where is it most of all? To kill a domain where it runs stops its migration, so the host where it arrives
  * comes second. "Off" is certain; POWER_NOT_HERE may run on a host that nobody asked. */
-static int rank(const Sighting *a) {
+static int rank(const Lookup *a) {
         return may_run(a) ? 3 - a->arrives : a->power == POWER_NOT_HERE;
 }
 
 /* A migration can copy local disks, too. Then each host where the domain was can run it. */
-bool resolve_is_off(const Sighting *a) {
+bool resolve_is_off(const Lookup *a) {
         return a->power == POWER_OFF && !a->arrives;
 }
 
 /* The hosts of a cluster may all know a domain that only one of them can run. Its word is certain, unless any
  * host has seen the domain move. The host that it left last comes first, and does not start it. */
-static int rank_off(const Sighting *a) {
+static int rank_off(const Lookup *a) {
         if (a->arrives)
                 return a->power == POWER_NOT_HERE ? 3 : 2;
         return a->power == POWER_OFF;
 }
 
 /* If several hosts can run the domain, it belongs where it ran. */
-static bool is_better(const Sighting *a, const Sighting *best) {
+static bool is_better(const Lookup *a, const Lookup *best) {
         if (a->power == POWER_NOT_HERE && best->power == POWER_NOT_HERE && a->was_here != best->was_here)
                 return a->was_here;
         if ((a->other_host || best->other_host) && !may_run(a) && !may_run(best))
@@ -51,8 +51,8 @@ static bool is_better(const Sighting *a, const Sighting *best) {
         return rank(a) > rank(best);
 }
 
-static void count_found(Tally *t, const Sighting *sightings, size_t i) {
-        const Sighting *a = &sightings[i], *best = &sightings[t->best];
+static void count_found(Tally *t, const Lookup *lookups, size_t i) {
+        const Lookup *a = &lookups[i], *best = &lookups[t->best];
 
         t->running += may_run(a) && !a->arrives;
         t->arriving += may_run(a) && a->arrives;
@@ -61,34 +61,34 @@ static void count_found(Tally *t, const Sighting *sightings, size_t i) {
         t->found++;
 }
 
-static void count_missing(Tally *t, const Sighting *a) {
+static void count_missing(Tally *t, const Lookup *a) {
         if (a->other_host)
                 t->missing_hosts++;
         else
                 t->missing++;
 }
 
-static Tally count(const Sighting *sightings, size_t n) {
+static Tally count(const Lookup *lookups, size_t n) {
         Tally t = {};
 
         for (size_t i = 0; i < n; i++)
-                switch (sightings[i].kind) {
-                case SIGHTING_PENDING:
-                        if (sightings[i].silent)
-                                count_missing(&t, &sightings[i]);
+                switch (lookups[i].kind) {
+                case LOOKUP_PENDING:
+                        if (lookups[i].silent)
+                                count_missing(&t, &lookups[i]);
                         else
                                 t.pending++;
                         break;
-                case SIGHTING_UNREACHABLE:
-                        count_missing(&t, &sightings[i]);
+                case LOOKUP_UNREACHABLE:
+                        count_missing(&t, &lookups[i]);
                         break;
-                case SIGHTING_NOT_FOUND:
+                case LOOKUP_NOT_FOUND:
                         break;
-                case SIGHTING_AMBIGUOUS:
+                case LOOKUP_AMBIGUOUS:
                         t.ambiguous = true;
                         break;
-                case SIGHTING_FOUND:
-                        count_found(&t, sightings, i);
+                case LOOKUP_FOUND:
+                        count_found(&t, lookups, i);
                         break;
                 }
         return t;
@@ -96,21 +96,21 @@ static Tally count(const Sighting *sightings, size_t n) {
 
 /* Each host of a cluster may have a domain of this name with a UUID of its own. Then the one that runs is
  * meant. If none runs, all must be off. */
-static bool is_ambiguous(const Sighting *sightings, size_t n, const Sighting *best) {
+static bool is_ambiguous(const Lookup *lookups, size_t n, const Lookup *best) {
         for (size_t i = 0; i < n; i++) {
-                const Sighting *a = &sightings[i];
+                const Lookup *a = &lookups[i];
 
-                if (a->kind == SIGHTING_FOUND && !same_domain(best, a) &&
+                if (a->kind == LOOKUP_FOUND && !same_domain(best, a) &&
                         (may_run(a) || (!a->other_host && !best->other_host)))
                         return true;
         }
         return false;
 }
 
-ResolveOutcome resolve_decide(const Sighting *sightings, size_t n, size_t *ret_index) {
-        Tally t = count(sightings, n);
+ResolveOutcome resolve_decide(const Lookup *lookups, size_t n, size_t *ret_index) {
+        Tally t = count(lookups, n);
 
-        if (t.ambiguous || (t.found > 1 && is_ambiguous(sightings, n, &sightings[t.best])))
+        if (t.ambiguous || (t.found > 1 && is_ambiguous(lookups, n, &lookups[t.best])))
                 return RESOLVE_AMBIGUOUS;
         if (t.running > 1 || (t.running == 0 && t.arriving > 1)) {
                 *ret_index = t.best;
@@ -119,13 +119,13 @@ ResolveOutcome resolve_decide(const Sighting *sightings, size_t n, size_t *ret_i
 
         /* It runs where it was found the last time, when everybody had answered: nobody else needs
          * to be waited for. */
-        bool settled = t.found == 1 && sightings[t.best].remembered && sightings[t.best].power == POWER_ON &&
-                       !sightings[t.best].arrives;
+        bool settled = t.found == 1 && lookups[t.best].remembered && lookups[t.best].power == POWER_ON &&
+                       !lookups[t.best].arrives;
 
         if (t.pending > 0 && !settled)
                 return RESOLVE_WAIT;
-        bool runs = t.found > 0 && may_run(&sightings[t.best]),
-             is_off = t.found > 0 && resolve_is_off(&sightings[t.best]);
+        bool runs = t.found > 0 && may_run(&lookups[t.best]),
+             is_off = t.found > 0 && resolve_is_off(&lookups[t.best]);
         if (!runs && (t.missing > 0 || (t.missing_hosts > 0 && !is_off)))
                 return RESOLVE_UNREACHABLE;
         if (t.found == 0)
@@ -135,8 +135,8 @@ ResolveOutcome resolve_decide(const Sighting *sightings, size_t n, size_t *ret_i
         return RESOLVE_FOUND;
 }
 
-bool resolve_is_certain(const Sighting *sightings, size_t n) {
-        Tally t = count(sightings, n);
+bool resolve_is_certain(const Lookup *lookups, size_t n) {
+        Tally t = count(lookups, n);
 
         return t.pending == 0 && t.missing == 0 && t.missing_hosts == 0;
 }

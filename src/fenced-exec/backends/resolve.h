@@ -8,16 +8,16 @@
 #include "base.h"
 #include "worker-protocol.h"
 
-typedef enum SightingKind {
-        SIGHTING_PENDING = 0,
-        SIGHTING_UNREACHABLE, /* no answer, or an error */
-        SIGHTING_NOT_FOUND,
-        SIGHTING_AMBIGUOUS, /* the text is the UUID of one domain and the name of another */
-        SIGHTING_FOUND,
-} SightingKind;
+typedef enum LookupKind {
+        LOOKUP_PENDING = 0,
+        LOOKUP_UNREACHABLE, /* no answer, or an error */
+        LOOKUP_NOT_FOUND,
+        LOOKUP_AMBIGUOUS, /* the text is the UUID of one domain and the name of another */
+        LOOKUP_FOUND,
+} LookupKind;
 
-typedef struct Sighting {
-        SightingKind kind;
+typedef struct Lookup {
+        LookupKind kind;
         bool silent; /* pending, and its backend has stopped answering at all */
         bool other_host; /* the answer is that of another host */
         bool was_here; /* the last time that every backend answered */
@@ -27,7 +27,7 @@ typedef struct Sighting {
         char name[WORKER_NAME_SIZE];
         char uuid[WORKER_UUID_SIZE];
         char labels[WORKER_LABELS_SIZE];
-} Sighting;
+} Lookup;
 
 typedef enum ResolveOutcome {
         RESOLVE_WAIT = 0,
@@ -41,13 +41,13 @@ typedef enum ResolveOutcome {
 /* *ret_index: with FOUND and TWICE. When several backends know the domain, that is where it runs. A
  * domain that is off here may run at a backend that has not answered: that is
  * RESOLVE_UNREACHABLE. But other hosts need not answer if resolve_is_off(). */
-ResolveOutcome resolve_decide(const Sighting *sightings, size_t n, size_t *ret_index);
+ResolveOutcome resolve_decide(const Lookup *lookups, size_t n, size_t *ret_index);
 
 /* Is it off, and can no other host run it? */
-bool resolve_is_off(const Sighting *a);
+bool resolve_is_off(const Lookup *a);
 
 /* True when every backend has answered, so that the place may be remembered. */
-bool resolve_is_certain(const Sighting *sightings, size_t n);
+bool resolve_is_certain(const Lookup *lookups, size_t n);
 
 /* One sentence for the record. Static storage. */
 const char *resolve_outcome_reason(ResolveOutcome o);

@@ -34,7 +34,7 @@ void bus_complain(Complaints *c, uint64_t now_usec, pid_t pid, const char *reaso
 }
 
 void bus_peer_drop_now(BusPeer *p, const char *reason) {
-        bus_complain(p->complaints, event_now(p->guests->errands->event), p->pid, reason);
+        bus_complain(p->complaints, event_now(p->guests->dispatcher->event), p->pid, reason);
         bus_peer_free(p);
 }
 
@@ -46,7 +46,7 @@ static int on_later(sd_event_source *source, void *userdata) {
 }
 
 void bus_peer_drop(BusPeer *p, const char *reason) {
-        if (!p->later && sd_event_add_defer(p->guests->errands->event, &p->later, on_later, p) >= 0)
+        if (!p->later && sd_event_add_defer(p->guests->dispatcher->event, &p->later, on_later, p) >= 0)
                 p->drop_reason = reason;
 }
 

@@ -52,7 +52,7 @@ static int on_disconnected(sd_bus_message *m, void *userdata, sd_bus_error *erro
 
 /* may_connect() has checked the peer, so the peer need not authenticate here. Consumes fd. */
 static int start_bus(BusPeer *p, int fd) {
-        sd_event *event = p->guests->errands->event;
+        sd_event *event = p->guests->dispatcher->event;
         sd_id128_t id;
         int from_gate = -1;
 
@@ -106,7 +106,7 @@ static void serve(BusServer *s, int fd, pid_t pid) {
 
         if (!process) {
                 if (p)
-                        bus_complain(&s->complaints, event_now(s->guests->errands->event), pid,
+                        bus_complain(&s->complaints, event_now(s->guests->dispatcher->event), pid,
                                 "it has too many connections, or there are too many listeners");
                 free(p);
                 safe_close(fd);
@@ -149,7 +149,7 @@ int bus_server_new(Guests *guests, int fd, gid_t listen_gid, BusServer **ret) {
         *s = (BusServer){ .guests = guests, .fd = fd, .listen_gid = listen_gid };
         int r = fcntl(fd, F_SETFL, O_NONBLOCK) < 0 ? -errno : 0;
         if (r >= 0)
-                r = sd_event_add_io(guests->errands->event, &s->accept, fd, EPOLLIN, on_accept, s);
+                r = sd_event_add_io(guests->dispatcher->event, &s->accept, fd, EPOLLIN, on_accept, s);
         if (r >= 0)
                 r = sd_event_source_set_exit_on_failure(s->accept, true);
         if (r < 0) {

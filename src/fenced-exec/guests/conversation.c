@@ -15,7 +15,7 @@
 _Static_assert((int) _FORM_MAX <= (int) LIMITS_CLASSES_MAX, "each form of request is a class of its own");
 
 static uint64_t now_of(const Conversation *c) {
-        return event_now(c->guests->errands->event);
+        return event_now(c->guests->dispatcher->event);
 }
 
 /* A call that still waits is refused. */
@@ -34,7 +34,7 @@ Conversation *conversation_free(Conversation *c) {
         leave_listener(c);
         LIST_REMOVE(c, entry);
         c->guests->n--;
-        errand_free(c->errand);
+        request_free(c->context);
         turn_done(&c->turn);
         identify_done(&c->identify);
         sd_event_source_disable_unref(c->expiry);
@@ -49,7 +49,7 @@ Conversation *conversation_free(Conversation *c) {
 
 static void record(
         Conversation *c, AuditKind kind, const char *decision, const char *reason, const char *result) {
-        order_audit(c->guests->errands->audit, &c->order, kind, decision, reason, result, NULL);
+        fence_request_audit(c->guests->dispatcher->audit, &c->request, kind, decision, reason, result, NULL);
 }
 
 void conversation_refuse(Conversation *c, const char *reason) {
@@ -63,10 +63,12 @@ static int refuse(Conversation *c, const char *reason) {
 }
 
 void conversation_report(Guests *all, const Origin *origin, const char *reason) {
-        Order o = { .asked_usec = order_now(), .action = _ACTION_MAX, .requester = origin->requester };
+        FenceRequest o = {
+                .asked_usec = fence_request_now(), .action = _ACTION_MAX, .requester = origin->requester
+        };
 
         if (random_bytes(o.id, sizeof(o.id)) >= 0)
-                order_audit(all->errands->audit, &o, AUDIT_REFUSED, "refuse", reason, NULL, NULL);
+                fence_request_audit(all->dispatcher->audit, &o, AUDIT_REFUSED, "refuse", reason, NULL, NULL);
 }
 
 static int on_expired(sd_event_source *s, uint64_t usec, void *userdata) {
@@ -81,7 +83,7 @@ static const char *answer_open(Conversation *c) {
         _cleanup_close_ int call = -1;
 
         if (c->form == FORM_MULTICAST &&
-                callback_ask(c->guests->callback, &c->order.requester, c->session.request.port, &call) < 0)
+                callback_ask(c->guests->callback, &c->request.requester, c->session.request.port, &call) < 0)
                 return "the guest cannot be called back: restart fence-virt-callback.socket";
         c->phase = c->keyless ? PHASE_PROVED : PHASE_OPENED;
         (void) (call < 0 ? sd_bus_reply_method_return(c->call, "t", c->id)
@@ -102,7 +104,7 @@ static void on_turn(void *userdata) {
  * tells two agents apart. */
 static void make_question(Conversation *c) {
         const Request *q = &c->session.request;
-        const Requester *who = &c->order.requester;
+        const Requester *who = &c->request.requester;
         bool by_domain = c->form == FORM_FRAME || c->form == FORM_VSOCK;
         char text[sizeof(who->key) + sizeof(who->uuid) + sizeof(q->target) + 32];
         uint8_t digest[32];
@@ -113,7 +115,7 @@ static void make_question(Conversation *c) {
         n = snprintf(text, sizeof(text), "%u\n%x\n%s\n%s\n%s", (unsigned) q->action, seqno, who->key,
                 by_domain ? who->uuid : "", q->target);
         auth_sha256(text, (size_t) n, digest);
-        memcpy(c->order.question, digest, sizeof(c->order.question));
+        memcpy(c->request.question, digest, sizeof(c->request.question));
 }
 
 static const char *act(Conversation *c);
@@ -129,7 +131,7 @@ static void on_identified(const char *reason, void *userdata) {
 }
 
 static int conversation_new(Guests *all, Origin *origin, Conversation **ret) {
-        const Rules *rules = &all->errands->rules;
+        const Rules *rules = &all->dispatcher->rules;
 
         if (all->n >= CONVERSATIONS_MAX)
                 return -EBUSY;
@@ -141,28 +143,28 @@ static int conversation_new(Guests *all, Origin *origin, Conversation **ret) {
         c->form = origin->form;
         c->keyring = keyring_ref(all->keyring);
         c->policy = policy_ref(rules->policy);
-        c->order = (Order){ .asked_usec = order_now(), .requester = origin->requester };
+        c->request = (FenceRequest){ .asked_usec = fence_request_now(), .requester = origin->requester };
         c->identify = (Identify){ .all = &all->identities,
                 .form = c->form,
                 .process = origin->process,
-                .requester = &c->order.requester,
+                .requester = &c->request.requester,
                 .done = on_identified,
                 .userdata = c };
         origin->process.pidfd = -1;
-        c->turn = (Turn){ .errands = all->errands,
-                .order = &c->order,
+        c->turn = (Turn){ .dispatcher = all->dispatcher,
+                .request = &c->request,
                 .policy = c->policy,
                 .done = on_turn,
                 .userdata = c,
-                .began_usec = event_now(all->errands->event) };
+                .began_usec = event_now(all->dispatcher->event) };
         LIST_INSERT_HEAD(&all->conversations, c, entry);
         all->n++;
 
-        int r = random_bytes(c->order.id, sizeof(c->order.id));
+        int r = random_bytes(c->request.id, sizeof(c->request.id));
         if (r >= 0)
                 r = random_bytes(&c->id, sizeof(c->id));
         if (r >= 0)
-                r = sd_event_add_time(all->errands->event, &c->expiry, CLOCK_MONOTONIC,
+                r = sd_event_add_time(all->dispatcher->event, &c->expiry, CLOCK_MONOTONIC,
                         c->turn.began_usec + CONVERSATION_USEC, USEC_PER_SEC, on_expired, c);
         if (r < 0) {
                 conversation_free(c);
@@ -174,9 +176,9 @@ static int conversation_new(Guests *all, Origin *origin, Conversation **ret) {
 
 /* Is this a request, and who signed it? What can be read is kept for the record. */
 static bool decode(Conversation *c, const uint8_t *bytes, const char **ret_reason) {
-        const Settings *s = c->guests->errands->rules.settings;
+        const Settings *s = c->guests->dispatcher->rules.settings;
         Session *x = &c->session;
-        Requester *who = &c->order.requester;
+        Requester *who = &c->request.requester;
         WireKind kind = c->form == FORM_MULTICAST ? WIRE_MULTICAST : WIRE_STREAM;
         HashType challenge_hash = kind == WIRE_MULTICAST ? s->multicast_challenge : HASH_SHA256;
         bool valid;
@@ -191,8 +193,8 @@ static bool decode(Conversation *c, const uint8_t *bytes, const char **ret_reaso
                 valid = wire_decode_serial(bytes, &x->request) >= 0;
         else
                 valid = wire_decode_packet(bytes, WIRE_UNSIGNED, &x->request) >= 0;
-        c->order.action = x->request.action;
-        memcpy(c->order.target, x->request.target, sizeof(c->order.target));
+        c->request.action = x->request.action;
+        memcpy(c->request.target, x->request.target, sizeof(c->request.target));
         if (valid && !c->keyless) {
                 memcpy(who->key, x->key->name, sizeof(who->key));
                 memcpy(who->key_file, x->key->file, sizeof(x->key->file));
@@ -207,7 +209,7 @@ static bool calls_back_elsewhere(const Conversation *c) {
         Requester named = {};
 
         return requester_from_address(q->address, q->family == AF_INET ? 4 : 16, &named) < 0 ||
-               !requester_same_address(&named, &c->order.requester);
+               !requester_same_address(&named, &c->request.requester);
 }
 
 /* A guest repeats its multicast request every two seconds, and sends it from each of its addresses.
@@ -215,12 +217,13 @@ static bool calls_back_elsewhere(const Conversation *c) {
 static bool is_duplicate(const Conversation *c) {
         const Conversation *o;
 
-        if (operation_is_awaited(c->guests->errands->operations, &c->order))
+        if (operation_is_awaited(c->guests->dispatcher->operations, &c->request))
                 return true;
         LIST_FOREACH(o, &c->guests->conversations, entry)
-                if (o != c && memcmp(o->order.question, c->order.question, sizeof(o->order.question)) == 0 &&
+                if (o != c &&
+                        memcmp(o->request.question, c->request.question, sizeof(o->request.question)) == 0 &&
                         (o->phase == PHASE_ASKED ||
-                                requester_same_address(&o->order.requester, &c->order.requester)))
+                                requester_same_address(&o->request.requester, &c->request.requester)))
                         return true;
         return false;
 }
@@ -238,7 +241,7 @@ int conversation_open(Guests *all, Origin *origin, const uint8_t *bytes, Convers
                 return refuse(c, "the packet asks for a call-back to another address than it came from");
         if (!c->keyless && !replay_is_fresh(all->replay, bytes))
                 return refuse(c, "this very packet was seen before: a replay");
-        reason = limits_admit(all->limits, &all->errands->rules.settings->limits, &c->order.requester,
+        reason = limits_admit(all->limits, &all->dispatcher->rules.settings->limits, &c->request.requester,
                 c->form, c->session.request.action, now_of(c), &c->hold);
         if (reason)
                 return refuse(c, reason);
@@ -252,7 +255,7 @@ int conversation_open(Guests *all, Origin *origin, const uint8_t *bytes, Convers
 
 static bool may_be_heard_by_others(const Conversation *c) {
         return c->form == FORM_MULTICAST && !identify_is_local_only(&c->guests->identities, c->form) &&
-               !c->guests->errands->rules.settings->only_host;
+               !c->guests->dispatcher->rules.settings->only_host;
 }
 
 static bool has_turn(const Conversation *c) {
@@ -262,11 +265,12 @@ static bool has_turn(const Conversation *c) {
 /* Another host may know the group of this guest. The guest believes whoever answers first. */
 static bool leaves_monitor_to_others(const Conversation *c) {
         return c->session.request.action == ACTION_MONITOR && may_be_heard_by_others(c) &&
-               policy_check_requester(c->policy, &c->order.requester, ACTION_MONITOR, NULL) != VERDICT_ALLOW;
+               policy_check_requester(c->policy, &c->request.requester, ACTION_MONITOR, NULL) !=
+                       VERDICT_ALLOW;
 }
 
 const char *conversation_identify(Conversation *c, sd_bus_message *call) {
-        uint64_t deadline = now_of(c) + c->guests->errands->rules.settings->operation_timeout_usec;
+        uint64_t deadline = now_of(c) + c->guests->dispatcher->rules.settings->operation_timeout_usec;
         const char *reason = NULL;
 
         c->call = sd_bus_message_ref(call);
@@ -320,22 +324,22 @@ static const char *doubt(Conversation *c) {
 }
 
 const char *conversation_commit(Conversation *c, int fd, sd_bus_message *call) {
-        const Errands *e = c->guests->errands;
+        const Dispatcher *e = c->guests->dispatcher;
         const char *reason;
 
         c->phase = PHASE_ASKED;
         c->call = sd_bus_message_ref(call);
         c->fd = fd;
         c->expiry = sd_event_source_disable_unref(c->expiry);
-        c->order.deadline_usec = now_of(c) + e->rules.settings->operation_timeout_usec;
+        c->request.deadline_usec = now_of(c) + e->rules.settings->operation_timeout_usec;
         reason = doubt(c);
         if (reason)
                 return reason;
         if (sd_event_add_io(e->event, &c->hangup, fd, EPOLLRDHUP, on_hangup, c) < 0)
                 return "its connection cannot be watched";
         switch (identify_late(&c->identify,
-                policy_uses_labels(c->policy) || policy_uses_labels(e->rules.policy), c->order.deadline_usec,
-                &reason)) {
+                policy_uses_labels(c->policy) || policy_uses_labels(e->rules.policy),
+                c->request.deadline_usec, &reason)) {
         case KNOWN:
                 return act(c);
         case KNOWN_LATER:
@@ -376,32 +380,33 @@ static void await_hearing(Conversation *c, const char *uuid) {
         if (c->form == FORM_FRAME)
                 heard_note(ORDERS_DIR, uuid);
         else
-                heard_await(c->guests->errands->event, ORDERS_DIR, uuid, TAKE(c->fd, -1));
+                heard_await(c->guests->dispatcher->event, ORDERS_DIR, uuid, TAKE(c->fd, -1));
 }
 
 /* If no answer can be made, the connection ends, which the guest takes for a failure. */
-static bool on_answer(const ErrandResult *result, void *userdata) {
+static bool on_answer(const RequestResult *result, void *userdata) {
         Conversation *c = userdata;
         ReplyFraming framing = c->form == FORM_FRAME ? REPLY_SERIAL : REPLY_STREAM;
         bool changes = action_changes_power(c->session.request.action);
         _cleanup_free_ uint8_t *bytes = NULL;
         size_t size = 0;
 
-        c->errand = NULL;
+        c->context = NULL;
         int r = result->reply == REPLY_LIST
                         ? reply_list(framing, result->records, result->n_records, &bytes, &size)
                         : reply_status(framing, result->reply, &bytes, &size);
         bool delivered = r >= 0 && deliver(c, bytes, size);
-        if (delivered && changes && result->reply == REPLY_SUCCESS && result->order->uuid[0])
-                await_hearing(c, result->order->uuid);
+        if (delivered && changes && result->reply == REPLY_SUCCESS && result->request->uuid[0])
+                await_hearing(c, result->request->uuid);
         if (c->form == FORM_MULTICAST && !changes && result->reply != REPLY_DENIED)
-                recent_add(&c->guests->errands->recent, result->order, result->reply, delivered, now_of(c));
+                reply_cache_add(&c->guests->dispatcher->recent, result->request, result->reply, delivered,
+                        now_of(c));
         conversation_free(c);
         return delivered;
 }
 
 static const char *act(Conversation *c) {
-        return errand_new(c->guests->errands, &c->order, c->policy, on_answer, c, &c->errand) < 0
+        return request_new(c->guests->dispatcher, &c->request, c->policy, on_answer, c, &c->context) < 0
                        ? "there is no memory for another order"
                        : NULL;
 }
@@ -410,7 +415,7 @@ static const char *act(Conversation *c) {
 
 /* The guest asked more than once, and has its answer already. */
 static bool was_answered(const Conversation *c) {
-        const RecentEntry *e = recent_find(&c->guests->errands->recent, &c->order, now_of(c));
+        const RecentEntry *e = reply_cache_find(&c->guests->dispatcher->recent, &c->request, now_of(c));
 
         return c->form == FORM_MULTICAST && c->phase == PHASE_OPENED && e && e->delivered;
 }
@@ -425,8 +430,8 @@ void conversation_abort(Conversation *c, const char *reason) {
         };
 
         c->hangup = sd_event_source_disable_unref(c->hangup);
-        if (c->errand && errand_has_begun(c->errand)) {
-                errand_recall(c->errand);
+        if (c->context && request_has_begun(c->context)) {
+                request_revoke(c->context);
                 c->phase = PHASE_UNHEARD;
                 leave_listener(c);
                 return;
@@ -437,8 +442,8 @@ void conversation_abort(Conversation *c, const char *reason) {
                         "or it is gone";
         else if (!c->keyless && before[c->session.state])
                 reason = before[c->session.state];
-        if (c->errand)
-                c->errand = errand_cancel(c->errand, reason);
+        if (c->context)
+                c->context = request_cancel(c->context, reason);
         else if (!was_answered(c))
                 record(c, AUDIT_CANCELLED, NULL, reason, "cancelled");
         conversation_free(c);

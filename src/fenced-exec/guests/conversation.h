@@ -4,7 +4,7 @@
 /* One guest's request, from the packet to the answer.
  *
  * First the conversation finds out who asks. Over tcp and multicast a key proves it, on serial
- * channels the kernel and the backends do, over vsock either or both. Then an errand carries out
+ * channels the kernel and the backends do, over vsock either or both. Then a request carries out
  * the order, and its result is the answer.
  *
  * A guest that hangs up before the domain may have changed has cancelled its request. After that
@@ -25,7 +25,7 @@ typedef struct Conversation Conversation;
 
 /* What all conversations share. */
 typedef struct Guests {
-        Errands *errands;
+        Dispatcher *dispatcher;
         Identities identities;
         Keyring *keyring; /* in force */
         Replay *replay;
@@ -48,7 +48,7 @@ struct Conversation {
         Guests *guests;
         uint64_t id;
         Phase phase;
-        Order order;
+        FenceRequest request;
         LIST_ENTRY(Conversation) entry;
 
         /* who asks, and may they? Known at Commit */
@@ -62,7 +62,7 @@ struct Conversation {
         LimitHold hold;
         sd_event_source *expiry;
 
-        Errand *errand; /* from Commit on */
+        RequestContext *context; /* from Commit on */
 
         /* the listener and the guest */
         sd_bus_message *call; /* Open or Commit, while it waits for an answer */

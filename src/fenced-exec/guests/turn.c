@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "guests/turn.h"
-#include "backends/inquiry.h"
-#include "order/ruling.h"
+#include "backends/query.h"
+#include "request/authorization.h"
 
 #define KNOWN_USEC   USEC_PER_SEC
 #define UNKNOWN_USEC (2 * USEC_PER_SEC)
 
 void turn_done(Turn *t) {
-        t->inquiry = inquiry_free(t->inquiry);
+        t->query = query_free(t->query);
         t->timer = sd_event_source_disable_unref(t->timer);
 }
 
@@ -20,13 +20,13 @@ static int on_turn(sd_event_source *s, uint64_t usec, void *userdata) {
         return 0;
 }
 
-static void on_resolved(const InquiryResult *result, void *userdata) {
+static void on_resolved(const QueryResult *result, void *userdata) {
         Turn *t = userdata;
-        const Order *o = t->order;
+        const FenceRequest *o = t->request;
         const Finding found = finding_of(result, o->target, &t->where->memory);
         Reason why;
 
-        t->inquiry = NULL;
+        t->query = NULL;
         if (result->outcome != RESOLVE_FOUND ||
                 rule(t->policy, &o->requester, (Action) o->action, &found, &why) != VERDICT_ALLOW)
                 return;
@@ -36,18 +36,18 @@ static void on_resolved(const InquiryResult *result, void *userdata) {
 
 int turn_await(Turn *t) {
         const TaskRequest request = { .kind = WORKER_JOB_RESOLVE,
-                .target = t->order->target,
+                .target = t->request->target,
                 .labels = policy_uses_labels(t->policy),
                 .deadline_usec = t->began_usec + UNKNOWN_USEC };
 
         /* only the host of the guest answers, and it can reach the domains of the others */
-        const Settings *s = t->errands->rules.settings;
-        bool asks = backends_ask_hosts(&t->errands->backends),
+        const Settings *s = t->dispatcher->rules.settings;
+        bool asks = backends_ask_hosts(&t->dispatcher->backends),
              is_alone = (asks || backend_choice_is_remote(s->backend)) && s->multicast_local_only;
 
-        t->where = asks ? &t->errands->here : &t->errands->backends;
+        t->where = asks ? &t->dispatcher->here : &t->dispatcher->backends;
         t->yields = !is_alone;
-        int r = sd_event_add_time(t->errands->event, &t->timer, CLOCK_MONOTONIC,
+        int r = sd_event_add_time(t->dispatcher->event, &t->timer, CLOCK_MONOTONIC,
                 is_alone ? t->began_usec : request.deadline_usec, 1, on_turn, t);
-        return r < 0 || is_alone ? r : inquiry_new(t->where, &request, false, on_resolved, t, &t->inquiry);
+        return r < 0 || is_alone ? r : query_new(t->where, &request, false, on_resolved, t, &t->query);
 }

@@ -6,19 +6,19 @@
  * knows the domain waits one second, all others wait two. A host that would deny the request
  * behaves like one that does not know the domain. */
 
-#include "order/errand.h"
+#include "request/context.h"
 
 typedef void (*TurnDone)(void *userdata);
 
 typedef struct Turn {
-        Errands *errands;
-        const Order *order;
+        Dispatcher *dispatcher;
+        const FenceRequest *request;
         const Policy *policy;
         const Backends *where; /* it is looked for */
         TurnDone done;
         void *userdata;
         sd_event_source *timer;
-        struct Inquiry *inquiry;
+        struct Query *query;
         uint64_t began_usec;
         bool yields; /* to a host where the target runs */
 } Turn;

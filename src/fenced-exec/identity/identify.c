@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "identity/identify.h"
-#include "backends/inquiry.h"
+#include "backends/query.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -14,27 +14,27 @@ void identities_done(Identities *all) {
 }
 
 void identify_done(Identify *i) {
-        i->inquiry = inquiry_free(i->inquiry);
+        i->query = query_free(i->query);
         i->process.pidfd = safe_close(i->process.pidfd);
 }
 
 bool identify_is_local_only(const Identities *all, Form form) {
-        const Settings *s = all->errands->rules.settings;
+        const Settings *s = all->dispatcher->rules.settings;
 
         return (form == FORM_MULTICAST && s->multicast_local_only) ||
                (form == FORM_STREAM && s->tcp_local_only);
 }
 
-static Known ask(Identify *i, const TaskRequest *request, InquiryDone done, const char **ret_reason) {
+static Known ask(Identify *i, const TaskRequest *request, QueryDone done, const char **ret_reason) {
         *ret_reason = busy;
-        return inquiry_new(&i->all->errands->here, request, true, done, i, &i->inquiry) < 0 ? KNOWN_NOT
-                                                                                            : KNOWN_LATER;
+        return query_new(&i->all->dispatcher->here, request, true, done, i, &i->query) < 0 ? KNOWN_NOT
+                                                                                           : KNOWN_LATER;
 }
 
 /* When no hypervisor can say which domain asks, the requester hears at once that the order has failed.
  * Anybody else who is not known is refused, and hears nothing. A multicast request may be another
  * host's guest's, which has to hear that host: so a domain must have been seen at its port before. */
-static const char *doubt_requester(Identify *i, const InquiryResult *result, const char *reason) {
+static const char *doubt_requester(Identify *i, const QueryResult *result, const char *reason) {
         if (result->outcome != RESOLVE_UNREACHABLE ||
                 (i->form == FORM_MULTICAST && !ports_find(&i->all->ports.ports, i->port.name)))
                 return reason;
@@ -44,14 +44,14 @@ static const char *doubt_requester(Identify *i, const InquiryResult *result, con
 
 /* --- channels and vsock --- */
 
-static void on_domain(const InquiryResult *result, void *userdata) {
+static void on_domain(const QueryResult *result, void *userdata) {
         Identify *i = userdata;
         Requester *r = i->requester;
-        const Sighting *d = result->domain;
+        const Lookup *d = result->domain;
         const char *trouble = result->trouble[0] ? result->trouble : "no running domain of ours asks here";
         bool found = result->outcome == RESOLVE_FOUND && d->power == POWER_ON;
 
-        i->inquiry = NULL;
+        i->query = NULL;
         if (found) {
                 requester_set_domain(r, d->name, d->uuid, d->labels);
                 if (i->form == FORM_VSOCK)
@@ -69,7 +69,7 @@ static NeighbourOutcome look(const Identify *i, const Requester *peer, Neighbour
 }
 
 static bool is_clean(const char *name, void *userdata) {
-        const InquiryResult *result = userdata;
+        const QueryResult *result = userdata;
 
         for (size_t k = 0; k < result->n_records; k++)
                 if (strcmp(result->records[k].port, name) == 0)
@@ -79,20 +79,20 @@ static bool is_clean(const char *name, void *userdata) {
 
 /* Is it certain that the domain at this port asks? Any domain on the bridge that can fake addresses
  * could have sent the request with this domain's address. NULL if none of them can. */
-static const char *doubt(const Identify *i, InquiryResult *result) {
+static const char *doubt(const Identify *i, QueryResult *result) {
         if (!is_clean(i->port.name, result))
                 return "none";
         bool all_clean = neighbour_knows_all_ports(&i->all->kernel, i->port.bridge, is_clean, result);
         return all_clean ? NULL : "partial";
 }
 
-static void on_port(const InquiryResult *result, void *userdata) {
+static void on_port(const QueryResult *result, void *userdata) {
         Identify *i = userdata;
         Requester *r = i->requester;
-        const Sighting *d = result->domain;
-        InquiryResult copy = *result;
+        const Lookup *d = result->domain;
+        QueryResult copy = *result;
 
-        i->inquiry = NULL;
+        i->query = NULL;
         if (result->outcome != RESOLVE_FOUND || d->power != POWER_ON) {
                 const char *reason =
                         result->trouble[0] ? result->trouble : resolve_outcome_reason(result->outcome);

@@ -13,14 +13,14 @@
  * When a guest asks by multicast, the kernel may not know the guest's MAC address before the host
  * has called back. Then the domain is found at Commit. */
 
-#include "backends/inquiry.h"
+#include "backends/query.h"
 #include "identity/neighbour.h"
 #include "identity/origin.h"
 #include "identity/port-survey.h"
 
 /* Shared by all requests. */
 typedef struct Identities {
-        Errands *errands;
+        Dispatcher *dispatcher;
         NeighbourKernel kernel; /* if it is missing, LocalGuestsOnly= refuses everybody */
         PortSurvey ports;
         Ports cids; /* by "cid:N" */
@@ -41,7 +41,7 @@ typedef struct Identify {
 
         bool local_only; /* LocalGuestsOnly= was on at Open */
         Neighbour port; /* zero if not known yet */
-        Inquiry *inquiry;
+        Query *query;
         IdentifyDone done;
         void *userdata;
 } Identify;

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "identity/port-survey.h"
-#include "backends/inquiry.h"
+#include "backends/query.h"
 #include "log.h"
 #include "names.h"
-#include "order/listing.h"
+#include "request/listing.h"
 
 #include <string.h>
 
@@ -14,11 +14,11 @@ static bool may_lie(const WorkerRecord *record, const char *labels, void *userda
         return record->state == 0;
 }
 
-static void on_listed(const InquiryResult *result, void *userdata) {
+static void on_listed(const QueryResult *result, void *userdata) {
         PortSurvey *s = userdata;
         char names[NAMES_SHOWN];
 
-        s->inquiry = NULL;
+        s->query = NULL;
         if (result->n_answered == 0)
                 return;
         ports_replace(&s->ports, result->records, result->n_records);
@@ -34,12 +34,12 @@ static void on_listed(const InquiryResult *result, void *userdata) {
 
 /* Nobody waits for the answer, so a failure needs no second try. */
 static void ask(PortSurvey *s) {
-        Errands *e = s->errands;
+        Dispatcher *e = s->dispatcher;
         const TaskRequest request = { .kind = WORKER_JOB_LIST_PORTS,
                 .deadline_usec = event_now(e->event) + e->rules.settings->operation_timeout_usec };
 
-        if (!s->inquiry)
-                (void) inquiry_new(&e->here, &request, false, on_listed, s, &s->inquiry);
+        if (!s->query)
+                (void) query_new(&e->here, &request, false, on_listed, s, &s->query);
 }
 
 void port_survey_learn(PortSurvey *s, const char *port, const char *uuid) {
@@ -59,15 +59,15 @@ void port_survey_in_use(PortSurvey *s) {
 /* LocalGuestsOnly= is off by default for tcp: if it is on, tcp is in use. It is on by default for
  * multicast, which is in use only if there is a socket for calling guests back. */
 void port_survey_loaded(PortSurvey *s) {
-        const Settings *now = s->errands->rules.settings;
+        const Settings *now = s->dispatcher->rules.settings;
 
-        s->inquiry = inquiry_free(s->inquiry);
+        s->query = query_free(s->query);
         s->asked = s->said = false;
         if (now->tcp_local_only || (now->multicast_local_only && access(CALLBACK_SOCKET_PATH, F_OK) == 0))
                 port_survey_in_use(s);
 }
 
 void port_survey_done(PortSurvey *s) {
-        inquiry_free(s->inquiry);
+        query_free(s->query);
         ports_done(&s->ports);
 }

@@ -6,12 +6,12 @@
  * another. */
 
 #include "identity/ports.h"
-#include "order/errand.h"
+#include "request/context.h"
 
 typedef struct PortSurvey {
-        Errands *errands;
+        Dispatcher *dispatcher;
         Ports ports;
-        struct Inquiry *inquiry;
+        struct Query *query;
         bool asked, said; /* since settings were loaded */
 } PortSurvey;
 

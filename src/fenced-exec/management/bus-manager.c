@@ -12,7 +12,7 @@
 enum { PRIORITY = SD_EVENT_PRIORITY_NORMAL + 10 };
 
 struct BusManager {
-        Errands *errands;
+        Dispatcher *dispatcher;
         Explains explains;
         sd_bus *bus; /* NULL between two attempts */
         sd_event_source *retry;
@@ -36,7 +36,7 @@ static void drop(BusManager *b) {
 }
 
 static void try_later(BusManager *b) {
-        uint64_t now = event_now(b->errands->event);
+        uint64_t now = event_now(b->dispatcher->event);
 
         drop(b);
         (void) sd_event_source_set_time(b->retry, now + b->pause_usec);
@@ -88,7 +88,7 @@ static int connect_bus(BusManager *b) {
                 r = sd_bus_start(b->bus);
         if (r >= 0)
                 r = sd_bus_request_name_async(b->bus, NULL, MANAGER_NAME, 0, on_name, b);
-        return r < 0 ? r : sd_bus_attach_event(b->bus, b->errands->event, PRIORITY);
+        return r < 0 ? r : sd_bus_attach_event(b->bus, b->dispatcher->event, PRIORITY);
 }
 
 static int on_retry(sd_event_source *s, uint64_t usec, void *userdata) {
@@ -99,12 +99,15 @@ static int on_retry(sd_event_source *s, uint64_t usec, void *userdata) {
         return 0;
 }
 
-int bus_manager_new(Errands *errands, BusManager **ret) {
+int bus_manager_new(Dispatcher *dispatcher, BusManager **ret) {
         _cleanup_(bus_manager_freep) BusManager *b = calloc(1, sizeof(*b));
         if (!b)
                 return -ENOMEM;
-        *b = (BusManager){ .errands = errands, .explains.errands = errands, .pause_usec = PAUSE_MIN_USEC };
-        int r = sd_event_add_time(errands->event, &b->retry, CLOCK_MONOTONIC, 0, USEC_PER_SEC, on_retry, b);
+        *b = (BusManager){
+                .dispatcher = dispatcher, .explains.dispatcher = dispatcher, .pause_usec = PAUSE_MIN_USEC
+        };
+        int r = sd_event_add_time(
+                dispatcher->event, &b->retry, CLOCK_MONOTONIC, 0, USEC_PER_SEC, on_retry, b);
         if (r < 0)
                 return r;
         *ret = TAKE(b, NULL);

@@ -4,11 +4,11 @@
 /* The management interface, org.fencevirt1.Manager on the system bus (names.h). Fencing neither
  * needs the system bus nor waits for it. The interface appears as soon as the bus does. */
 
-#include "order/errand.h"
+#include "request/context.h"
 
 typedef struct BusManager BusManager;
 
 /* Succeeds without a bus, too. -ENOMEM. */
-int bus_manager_new(Errands *errands, BusManager **ret);
+int bus_manager_new(Dispatcher *dispatcher, BusManager **ret);
 BusManager *bus_manager_free(BusManager *b);
 DEFINE_CLEANUP(BusManager *, bus_manager_free)

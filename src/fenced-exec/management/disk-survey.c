@@ -1,21 +1,21 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "management/disk-survey.h"
-#include "backends/inquiry.h"
+#include "backends/query.h"
 #include "log.h"
-#include "order/listing.h"
+#include "request/listing.h"
 
 static bool is_member(const WorkerRecord *record, const char *labels, void *userdata) {
         const DiskSurvey *s = userdata;
 
         return policy_has_member(
-                s->errands->rules.policy, &(PolicyDomain){ record->name, record->uuid, labels });
+                s->dispatcher->rules.policy, &(PolicyDomain){ record->name, record->uuid, labels });
 }
 
-static void on_listed(const InquiryResult *result, void *userdata) {
+static void on_listed(const QueryResult *result, void *userdata) {
         DiskSurvey *s = userdata;
 
-        s->inquiry = NULL;
+        s->query = NULL;
         list_names(result->records, result->n_records, is_member, s, s->movable, sizeof(s->movable));
         if (s->movable[0])
                 log_notice(
@@ -25,11 +25,11 @@ static void on_listed(const InquiryResult *result, void *userdata) {
 }
 
 void disk_survey_done(DiskSurvey *s) {
-        s->inquiry = inquiry_free(s->inquiry);
+        s->query = query_free(s->query);
 }
 
 void disk_survey_loaded(DiskSurvey *s) {
-        const Errands *e = s->errands;
+        const Dispatcher *e = s->dispatcher;
         const Settings *now = e->rules.settings;
         const TaskRequest request = { .kind = WORKER_JOB_LIST_MOVABLE,
                 .labels = policy_uses_labels(e->rules.policy),
@@ -39,5 +39,5 @@ void disk_survey_loaded(DiskSurvey *s) {
         s->movable[0] = '\0';
         if (!backends_ask_hosts(&e->backends) && !now->only_host && now->ended_here_usec == 0 &&
                 (policy_n_groups(e->rules.policy) > 0 || now->policy_default == POLICY_DEFAULT_ALLOW))
-                (void) inquiry_new(&e->backends, &request, false, on_listed, s, &s->inquiry);
+                (void) query_new(&e->backends, &request, false, on_listed, s, &s->query);
 }

@@ -5,11 +5,11 @@
  * of that guest, unless OnlyHost= or EndedHereSec= is set. The log and STATUS= tell operators which
  * members of groups are affected, before it matters. */
 
-#include "order/errand.h"
+#include "request/context.h"
 
 typedef struct DiskSurvey {
-        Errands *errands;
-        struct Inquiry *inquiry;
+        Dispatcher *dispatcher;
+        struct Query *query;
         char movable[256]; /* the names of these guests; "" for none */
 } DiskSurvey;
 

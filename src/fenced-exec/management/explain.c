@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "management/explain.h"
-#include "backends/inquiry.h"
+#include "backends/query.h"
 #include "management/authorize.h"
 #include "management/members.h"
 #include "names.h"
-#include "order/ruling.h"
 #include "policy/requester.h"
+#include "request/authorization.h"
 
 #include <stdio.h>
 
@@ -19,8 +19,8 @@ typedef struct Explain {
         sd_event_source *deadline;
         Authorization *authorization;
         const char *wanted; /* the domain to look up, or "" for all, as soon as no other call asks */
-        InquiryDone done;
-        Inquiry *inquiry;
+        QueryDone done;
+        Query *query;
         bool lists_members; /* otherwise it explains what follows */
         Requester requester;
         Action action;
@@ -32,7 +32,7 @@ static void explain_free(Explain *e) {
         LIST_REMOVE(e, entry);
         e->all->n--;
         authorization_free(e->authorization);
-        inquiry_free(e->inquiry);
+        query_free(e->query);
         sd_event_source_disable_unref(e->deadline);
         sd_bus_message_unref(e->call);
         free(e);
@@ -53,7 +53,7 @@ static void fail(Explain *e, const char *name, const char *message) {
         look_next(x);
 }
 
-static void reply(Explain *e, Verdict v, const char *group, const char *reason, const Sighting *domain) {
+static void reply(Explain *e, Verdict v, const char *group, const char *reason, const Lookup *domain) {
         Explains *x = e->all;
 
         (void) sd_bus_reply_method_return(e->call, "bssss", v == VERDICT_ALLOW, group, reason,
@@ -63,11 +63,11 @@ static void reply(Explain *e, Verdict v, const char *group, const char *reason, 
 }
 
 static void look_next(Explains *x) {
-        const Errands *all = x->errands;
+        const Dispatcher *all = x->dispatcher;
         Explain *e, *oldest = NULL;
 
         LIST_FOREACH(e, &x->list, entry) {
-                if (e->inquiry)
+                if (e->query)
                         return;
                 if (e->wanted)
                         oldest = e;
@@ -82,31 +82,31 @@ static void look_next(Explains *x) {
         /* another host that is down must not hide the domains of this one */
         bool all_hosts = backends_ask_hosts(&all->backends);
         const Backends *where = all_hosts && !*wanted ? &all->here : &all->backends;
-        if (inquiry_new(where, &request, false, oldest->done, oldest, &oldest->inquiry) < 0)
+        if (query_new(where, &request, false, oldest->done, oldest, &oldest->query) < 0)
                 fail(oldest, BUS_ERROR_BUSY,
                         "Too many requests are waiting for the hypervisors. Try again later.");
 }
 
 /* `target` must live as long as e. */
-static void look_up(Explain *e, const char *target, InquiryDone done) {
+static void look_up(Explain *e, const char *target, QueryDone done) {
         e->wanted = target;
         e->done = done;
         look_next(e->all);
 }
 
-static void on_resolved(const InquiryResult *result, void *userdata) {
+static void on_resolved(const QueryResult *result, void *userdata) {
         Explain *e = userdata;
-        const Errands *all = e->all->errands;
+        const Dispatcher *all = e->all->dispatcher;
         const Finding found = finding_of(result, e->target, &all->backends.memory);
-        char trouble[INQUIRY_SENTENCE_SIZE];
+        char trouble[QUERY_SENTENCE_SIZE];
         Reason why = {};
 
-        e->inquiry = NULL;
+        e->query = NULL;
         Verdict v = rule(all->rules.policy, &e->requester, e->action, &found, &why);
         if (v != VERDICT_ALLOW || result->outcome == RESOLVE_FOUND)
                 reply(e, v, why.group, why.text, result->domain);
         else {
-                inquiry_say(result, trouble);
+                query_say(result, trouble);
                 reply(e, v, why.group, trouble, NULL);
         }
 }
@@ -114,7 +114,7 @@ static void on_resolved(const InquiryResult *result, void *userdata) {
 static void decide(Explain *e) {
         Reason why = {};
 
-        Verdict v = policy_check_requester(e->all->errands->rules.policy, &e->requester, e->action, &why);
+        Verdict v = policy_check_requester(e->all->dispatcher->rules.policy, &e->requester, e->action, &why);
         if (v != VERDICT_ALLOW || !e->target[0])
                 reply(e, v, why.group, why.text, NULL);
         else
@@ -122,11 +122,11 @@ static void decide(Explain *e) {
 }
 
 /* Groups may know the requester's domain by its name or by its labels, not only by its UUID. */
-static void on_requester(const InquiryResult *result, void *userdata) {
+static void on_requester(const QueryResult *result, void *userdata) {
         Explain *e = userdata;
-        const Sighting *a = result->outcome == RESOLVE_FOUND ? result->domain : NULL;
+        const Lookup *a = result->outcome == RESOLVE_FOUND ? result->domain : NULL;
 
-        e->inquiry = NULL;
+        e->query = NULL;
         if (a)
                 requester_set_domain(&e->requester, a->name, a->uuid, a->labels);
         if (a && e->requester.family == AF_UNSPEC && e->requester.name[0]) /* as on a channel */
@@ -134,16 +134,16 @@ static void on_requester(const InquiryResult *result, void *userdata) {
         decide(e);
 }
 
-static void on_listed(const InquiryResult *result, void *userdata) {
+static void on_listed(const QueryResult *result, void *userdata) {
         Explain *e = userdata;
         Explains *x = e->all;
 
-        e->inquiry = NULL;
+        e->query = NULL;
         if (result->n_answered < result->n_asked) {
                 fail(e, BUS_ERROR_UNREACHED, result->trouble);
                 return;
         }
-        (void) members_reply(e->call, x->errands->rules.policy, result->records, result->n_records);
+        (void) members_reply(e->call, x->dispatcher->rules.policy, result->records, result->n_records);
         explain_free(e);
         look_next(x);
 }
@@ -209,7 +209,7 @@ static int begin(sd_bus_message *call, Explains *x, bool lists_members, sd_bus_e
         e->call = sd_bus_message_ref(call);
         LIST_INSERT_HEAD(&x->list, e, entry);
         x->n++;
-        r = sd_event_add_time_relative(x->errands->event, &e->deadline, CLOCK_MONOTONIC, EXPLAIN_USEC,
+        r = sd_event_add_time_relative(x->dispatcher->event, &e->deadline, CLOCK_MONOTONIC, EXPLAIN_USEC,
                 USEC_PER_SEC, on_deadline, e);
         if (r >= 0)
                 r = authorization_new(

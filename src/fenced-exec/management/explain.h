@@ -5,7 +5,7 @@
  * who is in which group? The answers come from the policy in force and from the hypervisors. Nothing is
  * changed, remembered or audited. */
 
-#include "order/errand.h"
+#include "request/context.h"
 
 #include <sys/queue.h>
 #include <systemd/sd-bus.h>
@@ -14,7 +14,7 @@ enum { EXPLAINS_MAX = 16 }; /* calls at once; see also AUTHORIZATIONS_MAX */
 
 /* The calls that are not answered yet. */
 typedef struct Explains {
-        Errands *errands; /* set by the owner; all else begins as zero */
+        Dispatcher *dispatcher; /* set by the owner; all else begins as zero */
         LIST_HEAD(, Explain) list; /* the newest first */
         size_t n, n_waiting; /* n_waiting: for polkit */
 } Explains;

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "management/member-survey.h"
-#include "backends/inquiry.h"
+#include "backends/query.h"
 #include "guess.h"
 #include "log.h"
-#include "order/listing.h"
+#include "request/listing.h"
 
 enum { WARNINGS_MAX = 16 };
 
@@ -17,17 +17,17 @@ static void warn(const char *group, const char *member, const WorkerRecord *doma
                 g.name[0] ? " Did you mean " : "", g.name, g.name[0] ? "?" : "");
 }
 
-static void on_listed(const InquiryResult *result, void *userdata) {
+static void on_listed(const QueryResult *result, void *userdata) {
         MemberSurvey *s = userdata;
         const char *name, *group;
         unsigned n_warnings = 0;
 
-        s->inquiry = NULL;
+        s->query = NULL;
         if (result->n_answered < result->n_asked)
                 return;
         _cleanup_free_ const char **names = list_sort_names(result->records, result->n_records);
         for (size_t i = 0; names && n_warnings < WARNINGS_MAX &&
-                           policy_next_member(s->errands->rules.policy, &i, &name, &group);)
+                           policy_next_member(s->dispatcher->rules.policy, &i, &name, &group);)
                 if (!list_has_name(names, result->n_records, name)) {
                         warn(group, name, result->records, result->n_records);
                         n_warnings++;
@@ -35,15 +35,15 @@ static void on_listed(const InquiryResult *result, void *userdata) {
 }
 
 void member_survey_done(MemberSurvey *s) {
-        s->inquiry = inquiry_free(s->inquiry);
+        s->query = query_free(s->query);
 }
 
 void member_survey_loaded(MemberSurvey *s) {
-        const Errands *e = s->errands;
+        const Dispatcher *e = s->dispatcher;
         const TaskRequest request = { .kind = WORKER_JOB_LIST,
                 .deadline_usec = event_now(e->event) + e->rules.settings->operation_timeout_usec };
 
         member_survey_done(s);
         if (policy_n_groups(e->rules.policy) > 0)
-                (void) inquiry_new(&e->backends, &request, false, on_listed, s, &s->inquiry);
+                (void) query_new(&e->backends, &request, false, on_listed, s, &s->query);
 }

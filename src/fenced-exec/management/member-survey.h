@@ -4,11 +4,11 @@
 /* Nobody can fence a guest whose name is misspelt in its group. The log says which names of members no
  * domain has. */
 
-#include "order/errand.h"
+#include "request/context.h"
 
 typedef struct MemberSurvey {
-        Errands *errands;
-        struct Inquiry *inquiry;
+        Dispatcher *dispatcher;
+        struct Query *query;
 } MemberSurvey;
 
 /* Call this after each load of the policy. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "management/members.h"
-#include "order/listing.h"
+#include "request/listing.h"
 
 static int add_domains(sd_bus_message *m, const Policy *p, const WorkerRecord *records, size_t n) {
         int r = 0;

@@ -8,5 +8,5 @@
 
 #include <systemd/sd-bus.h>
 
-/* records: all domains of this host, as an inquiry returns them. */
+/* records: all domains of this host, as a query returns them. */
 int members_reply(sd_bus_message *call, const Policy *p, const WorkerRecord *records, size_t n);

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Fills in a Requester (order.h): who asks. Each function changes only the fields that it names. */
+/* Fills in a Requester (fence-request.h): who asks. Each function changes only the fields that it names. */
 
-#include "order.h"
+#include "fence-request.h"
 
 #include <sys/socket.h>
 

@@ -7,39 +7,42 @@
 #include "peers.h"
 
 Test(peers, a_note_is_read_as_it_was_written) {
-        const Note n = { .kind = NOTE_ANSWER, .node = 0x89abcdef, .life = 0x0123456789abcdef };
-        uint8_t bytes[NOTE_SIZE];
-        Note read = {};
+        const FrameHeader n = {
+                .kind = FRAME_HELLO_REPLY, .node = 0x89abcdef, .incarnation = 0x0123456789abcdef
+        };
+        uint8_t bytes[FRAME_HEADER_SIZE];
+        FrameHeader read = {};
 
-        note_write(&n, bytes);
-        cr_assert_eq(note_read(bytes, sizeof(bytes), &read), 0);
+        frame_header_write(&n, bytes);
+        cr_assert_eq(frame_header_read(bytes, sizeof(bytes), &read), 0);
         cr_expect_eq(read.kind, n.kind);
         cr_expect_eq(read.node, n.node);
-        cr_expect_eq(read.life, n.life);
+        cr_expect_eq(read.incarnation, n.incarnation);
 }
 
 Test(peers, whatever_is_no_note_is_refused) {
-        const Note n = { .kind = NOTE_LETTER, .node = 1, .life = 2 }, nobody = { .kind = NOTE_KNOCK };
-        uint8_t bytes[NOTE_SIZE];
-        Note read = { .node = 77 };
+        const FrameHeader n = { .kind = FRAME_MESSAGE, .node = 1, .incarnation = 2 },
+                          nobody = { .kind = FRAME_HELLO };
+        uint8_t bytes[FRAME_HEADER_SIZE];
+        FrameHeader read = { .node = 77 };
 
-        note_write(&n, bytes);
-        cr_expect_eq(note_read(bytes, sizeof(bytes) - 1, &read), -EBADMSG, "too short");
+        frame_header_write(&n, bytes);
+        cr_expect_eq(frame_header_read(bytes, sizeof(bytes) - 1, &read), -EBADMSG, "too short");
         for (size_t i = 0; i < 3; i++) {
                 bytes[i] ^= 1;
-                cr_expect_eq(note_read(bytes, sizeof(bytes), &read), -EBADMSG, "another version");
+                cr_expect_eq(frame_header_read(bytes, sizeof(bytes), &read), -EBADMSG, "another version");
                 bytes[i] ^= 1;
         }
         bytes[3] = 0;
-        cr_expect_eq(note_read(bytes, sizeof(bytes), &read), -EBADMSG);
-        bytes[3] = _NOTE_MAX;
-        cr_expect_eq(note_read(bytes, sizeof(bytes), &read), -EBADMSG);
-        note_write(&nobody, bytes);
-        cr_expect_eq(note_read(bytes, sizeof(bytes), &read), -EBADMSG, "of nobody");
+        cr_expect_eq(frame_header_read(bytes, sizeof(bytes), &read), -EBADMSG);
+        bytes[3] = _FRAME_TYPE_MAX;
+        cr_expect_eq(frame_header_read(bytes, sizeof(bytes), &read), -EBADMSG);
+        frame_header_write(&nobody, bytes);
+        cr_expect_eq(frame_header_read(bytes, sizeof(bytes), &read), -EBADMSG, "of nobody");
         cr_expect_eq(read.node, 77, "nothing was read");
 }
 
-Test(peers, who_has_begun_a_new_life_is_met_again) {
+Test(peers, who_has_begun_a_new_incarnation_is_met_again) {
         Peers p = {};
 
         cr_expect(peers_meet(&p, 1, 10));

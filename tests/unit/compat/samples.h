@@ -11,7 +11,7 @@
 #define SAMPLE_UUID(n)   "00000000-0000-4000-8000-00000000000" #n
 #define SAMPLE_CLOCK_SEC 1000
 
-static const Order sample_request = {
+static const FenceRequest sample_request = {
         .id = "request-id-00001",
         .question = "idempotency-key1",
         .asked_usec = 999000000,

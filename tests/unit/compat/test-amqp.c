@@ -6,19 +6,19 @@
 #include "peers.h"
 
 Test(amqp, frame_headers_are_those_of_0303184) {
-        static const NoteKind kinds[] = { NOTE_KNOCK, NOTE_ANSWER, NOTE_GOODBYE, NOTE_LETTER };
-        uint8_t frames[ELEMENTSOF(kinds)][NOTE_SIZE];
+        static const FrameType kinds[] = { FRAME_HELLO, FRAME_HELLO_REPLY, FRAME_LEAVE, FRAME_MESSAGE };
+        uint8_t frames[ELEMENTSOF(kinds)][FRAME_HEADER_SIZE];
 
         for (size_t i = 0; i < ELEMENTSOF(kinds); i++) {
-                const Note sent = {
-                        .kind = kinds[i], .node = node_number("kvm1"), .life = 0x1112131415161718
+                const FrameHeader sent = {
+                        .kind = kinds[i], .node = node_number("kvm1"), .incarnation = 0x1112131415161718
                 };
-                Note decoded;
+                FrameHeader decoded;
 
-                note_write(&sent, frames[i]);
-                cr_assert_eq(note_read(frames[i], NOTE_SIZE, &decoded), 0);
-                cr_expect(
-                        decoded.kind == sent.kind && decoded.node == sent.node && decoded.life == sent.life);
+                frame_header_write(&sent, frames[i]);
+                cr_assert_eq(frame_header_read(frames[i], FRAME_HEADER_SIZE, &decoded), 0);
+                cr_expect(decoded.kind == sent.kind && decoded.node == sent.node &&
+                          decoded.incarnation == sent.incarnation);
         }
         golden_expect("peer/amqp-frames", frames, sizeof(frames));
 }

@@ -6,7 +6,7 @@
 
 #include "configuration.h"
 #include "identity/replay-file.h"
-#include "order/census.h"
+#include "request/inventory.h"
 
 TestSuite(state, .init = scratch_set_up, .fini = scratch_tear_down);
 
@@ -25,19 +25,19 @@ Test(state, packets_in_the_replay_file_stay_refused) {
 Test(state, the_domain_inventory_is_restored) {
         _cleanup_(sd_event_unrefp) sd_event *event = NULL;
         const Backends none = {};
-        Census c = {};
+        Inventory c = {};
         Place found;
 
         golden_install("state/census", "census");
         cr_assert_geq(sd_event_new(&event), 0);
-        cr_assert_geq(census_begin(&c, event, &none, scratch_path("census")), 0);
+        cr_assert_geq(inventory_begin(&c, event, &none, scratch_path("census")), 0);
         cr_expect_eq(c.n, 2);
-        cr_assert(census_find(&c, "web1", &found));
+        cr_assert(inventory_find(&c, "web1", &found));
         cr_expect_str_eq(found.domain.uuid, SAMPLE_UUID(1));
         cr_expect_str_eq(found.domain.labels, "a b");
-        cr_assert(census_find(&c, SAMPLE_UUID(2), &found));
+        cr_assert(inventory_find(&c, SAMPLE_UUID(2), &found));
         cr_expect_str_eq(found.domain.name, "my vm");
-        census_done(&c);
+        inventory_done(&c);
 }
 
 Test(state, the_last_known_good_configuration_loads) {

@@ -4,68 +4,68 @@
 
 #include "golden.h"
 
-#include "backends/hosts/layout.h"
+#include "peers/layout.h"
 
 /* objects: n structs of `size` bytes each. */
-static void round_trip(const char *name, LetterKind kind, const Layout *layout, const void *objects,
+static void round_trip(const char *name, MessageType kind, const Layout *layout, const void *objects,
         size_t size, size_t n) {
-        const LetterHead head = { .kind = kind,
+        const MessageHeader head = { .kind = kind,
                 .from = { "sending-host-001" },
-                .to = kind == LETTER_HELLO ? (HostId){} : (HostId){ "receiving-host-2" },
+                .to = kind == MESSAGE_HELLO ? (HostId){} : (HostId){ "receiving-host-2" },
                 .boot = 0x0102030405060708,
-                .life = 0x1112131415161718,
+                .incarnation = 0x1112131415161718,
                 .clock_usec = 0x2122232425262728,
                 .number = 0x3132333435363738,
                 .arrived_usec = 0x4142434445464748 };
-        LetterHead decoded_head;
+        MessageHeader decoded_head;
         AuthKey *key;
-        Letter m, again;
+        PeerMessage m, again;
 
         cr_assert_eq(auth_key_new(SAMPLE_KEY, strlen(SAMPLE_KEY), &key, NULL), 0);
-        letter_begin(&m, &head);
+        message_begin(&m, &head);
         for (size_t i = 0; i < n; i++)
-                letter_put(&m, layout, (const char *) objects + i * size);
-        cr_assert_eq(letter_seal(&m, key), 0);
+                message_put(&m, layout, (const char *) objects + i * size);
+        cr_assert_eq(message_sign(&m, key), 0);
         golden_expect(name, m.bytes, m.n);
 
         /* The encoder is right, so the decoder is right if its output encodes to the same bytes. */
-        cr_assert_eq(letter_open(&m, key, &decoded_head), 0, "%s", name);
-        letter_begin(&again, &decoded_head);
+        cr_assert_eq(message_open(&m, key, &decoded_head), 0, "%s", name);
+        message_begin(&again, &decoded_head);
         for (size_t i = 0; i < n; i++) {
                 _cleanup_free_ void *decoded = calloc(1, size);
 
-                cr_assert(letter_get(&m, layout, decoded), "%s", name);
-                letter_put(&again, layout, decoded);
+                cr_assert(message_get(&m, layout, decoded), "%s", name);
+                message_put(&again, layout, decoded);
         }
-        cr_assert_eq(letter_seal(&again, key), 0);
+        cr_assert_eq(message_sign(&again, key), 0);
         golden_expect(name, again.bytes, again.n);
         auth_key_free(key);
 }
 
 Test(peer, messages_without_a_body) {
-        round_trip("peer/hello", LETTER_HELLO, NULL, NULL, 0, 0);
-        round_trip("peer/ping", LETTER_PING, NULL, NULL, 0, 0);
-        round_trip("peer/pong", LETTER_PONG, NULL, NULL, 0, 0);
-        round_trip("peer/ready", LETTER_READY, NULL, NULL, 0, 0);
-        round_trip("peer/grant", LETTER_GRANT, NULL, NULL, 0, 0);
-        round_trip("peer/cancel", LETTER_CANCEL, NULL, NULL, 0, 0);
+        round_trip("peer/hello", MESSAGE_HELLO, NULL, NULL, 0, 0);
+        round_trip("peer/ping", MESSAGE_PING, NULL, NULL, 0, 0);
+        round_trip("peer/pong", MESSAGE_PONG, NULL, NULL, 0, 0);
+        round_trip("peer/ready", MESSAGE_READY, NULL, NULL, 0, 0);
+        round_trip("peer/grant", MESSAGE_GRANT, NULL, NULL, 0, 0);
+        round_trip("peer/cancel", MESSAGE_CANCEL, NULL, NULL, 0, 0);
 }
 
 Test(peer, messages_with_a_body) {
-        const Question query = {
+        const PeerQuery query = {
                 .kind = WORKER_JOB_ABSENCE, .claims = 1, .left_usec = 5000000, .target = SAMPLE_UUID(1)
         };
-        const PassedOrder request = { .ticket = { .life = 7, .written_usec = 8, .left_usec = 9 },
+        const ForwardedRequest request = { .lease = { .incarnation = 7, .written_usec = 8, .left_usec = 9 },
                 .granted = 1,
-                .order = sample_request };
-        const Goodbye notice = { .node = 2, .ring = 0x1234 };
+                .request = sample_request };
+        const ShutdownNotice notice = { .node = 2, .ring = 0x1234 };
 
-        round_trip("peer/query", LETTER_QUESTION, &question_layout, &query, sizeof(query), 1);
-        round_trip("peer/request", LETTER_ORDER, &passed_order_layout, &request, sizeof(request), 1);
-        round_trip("peer/result", LETTER_RESULT, &event_layout, &sample_result, sizeof(sample_result), 1);
-        round_trip("peer/records", LETTER_RECORDS, &record_layout, sample_records, sizeof(*sample_records),
+        round_trip("peer/query", MESSAGE_QUERY, &query_layout, &query, sizeof(query), 1);
+        round_trip("peer/request", MESSAGE_REQUEST, &forwarded_request_layout, &request, sizeof(request), 1);
+        round_trip("peer/result", MESSAGE_RESULT, &event_layout, &sample_result, sizeof(sample_result), 1);
+        round_trip("peer/records", MESSAGE_RECORDS, &record_layout, sample_records, sizeof(*sample_records),
                 ELEMENTSOF(sample_records));
-        round_trip("peer/shutdown", LETTER_GOODBYE, &goodbye_layout, &notice, sizeof(notice), 1);
+        round_trip("peer/shutdown", MESSAGE_SHUTDOWN, &shutdown_layout, &notice, sizeof(notice), 1);
 }
 
 Test(peer, enumerations_keep_their_wire_numbers) {

@@ -265,13 +265,13 @@ Conversation *newest(const Fixture *f) {
 bool newest_operates(const Fixture *f) {
         const Conversation *c = newest(f);
 
-        return c && c->errand && operation_is_awaited(f->manager->errands.operations, &c->order);
+        return c && c->context && operation_is_awaited(f->manager->dispatcher.operations, &c->request);
 }
 
 bool newest_has_begun(const Fixture *f) {
         const Conversation *c = newest(f);
 
-        return c && c->errand && errand_has_begun(c->errand);
+        return c && c->context && request_has_begun(c->context);
 }
 
 unsigned n_acts(const Fixture *f) {

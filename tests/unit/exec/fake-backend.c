@@ -16,7 +16,7 @@ typedef struct FakeTask {
         sd_event_source *later, *deadline; /* of ABSENCE */
         WorkerJobKind kind;
         char target[ORDER_NAME_SIZE];
-        Order order;
+        FenceRequest request;
         unsigned n_begun; /* when the domain was looked at first */
 } FakeTask;
 
@@ -53,9 +53,9 @@ static void task_free(FakeTask *t) {
 static WorkerResult change(FakeTask *t, FakeDomain *d) {
         bool was_on = d->power == POWER_ON;
 
-        if (t->order.action == ACTION_ON && d->power == POWER_NOT_HERE && !t->order.exclusive)
+        if (t->request.action == ACTION_ON && d->power == POWER_NOT_HERE && !t->request.exclusive)
                 return WORKER_FAILED;
-        if (t->order.action == ACTION_ON) {
+        if (t->request.action == ACTION_ON) {
                 d->power = POWER_ON;
                 d->n_begun += !was_on;
                 return was_on ? WORKER_ALREADY_ON : WORKER_ON;
@@ -66,7 +66,7 @@ static WorkerResult change(FakeTask *t, FakeDomain *d) {
                 return WORKER_FAILED;
         }
         d->power = POWER_OFF;
-        if (t->order.action == ACTION_OFF || !was_on)
+        if (t->request.action == ACTION_OFF || !was_on)
                 return was_on ? WORKER_OFF_PROVEN : WORKER_ALREADY_OFF;
         if (!t->task.handler->again(&t->task, t->task.userdata))
                 return WORKER_OFF_PROVEN;
@@ -141,10 +141,10 @@ static int fake_submit(Backend *b, const TaskRequest *request, Task **ret) {
         FakeTask *t = calloc(1, sizeof(*t));
 
         t->kind = request->kind;
-        if (request->order)
-                t->order = *request->order;
+        if (request->request)
+                t->request = *request->request;
         (void) snprintf(t->target, sizeof(t->target), "%s",
-                request->order    ? request->order->uuid
+                request->request  ? request->request->uuid
                 : request->target ? request->target
                                   : "");
         cr_assert_geq(sd_event_add_defer(b->event, &t->later, on_later, t), 0);

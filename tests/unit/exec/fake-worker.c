@@ -100,7 +100,7 @@ static bool note(const char *name, const WorkerJob *j) {
         before = access(path, F_OK) >= 0;
         FILE *f = fopen(path, "ae");
         if (f) {
-                (void) fprintf(f, "%s %s\n", action_to_string((Action) j->order.action), j->order.uuid);
+                (void) fprintf(f, "%s %s\n", action_to_string((Action) j->request.action), j->request.uuid);
                 (void) fclose(f);
         }
         return before;
@@ -147,8 +147,8 @@ static bool ask(const WorkerJob *j, WorkerEventKind kind) {
 
 static void act(const WorkerJob *j) {
         WorkerEvent e = event_for(
-                j, WORKER_EVENT_RESULT, j->order.action == ACTION_ON ? WORKER_ON : WORKER_OFF_PROVEN);
-        char last = j->order.uuid[35];
+                j, WORKER_EVENT_RESULT, j->request.action == ACTION_ON ? WORKER_ON : WORKER_OFF_PROVEN);
+        char last = j->request.uuid[35];
 
         if (last == '8')
                 wait_for_go();
@@ -161,7 +161,7 @@ static void act(const WorkerJob *j) {
         if (last == '7' && !note("died", j))
                 (void) raise(SIGKILL);
         (void) note("acts", j);
-        if (j->order.action == ACTION_REBOOT && ask(j, WORKER_EVENT_DEAD))
+        if (j->request.action == ACTION_REBOOT && ask(j, WORKER_EVENT_DEAD))
                 e.result = WORKER_REBOOTED;
         (void) snprintf(e.proof, sizeof(e.proof), "fake");
         send_event(&e);

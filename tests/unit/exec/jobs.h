@@ -39,15 +39,15 @@ static const TaskHandler handler = { .done = on_done, .silent = on_silent, .read
 
 /* target: for ACT a UUID, else a name */
 static inline void ask(Backend *h, WorkerJobKind kind, const char *target, uint64_t usec, Outcome *o) {
-        Order order = { .action = ACTION_OFF };
+        FenceRequest request = { .action = ACTION_OFF };
         bool acts = kind == WORKER_JOB_ACT;
         TaskRequest r = { .kind = kind,
                 .target = acts ? NULL : target,
-                .order = acts ? &order : NULL,
+                .request = acts ? &request : NULL,
                 .deadline_usec = loop_now() + usec };
 
         *o = (Outcome){};
         if (acts)
-                (void) snprintf(order.uuid, sizeof(order.uuid), "%s", target);
+                (void) snprintf(request.uuid, sizeof(request.uuid), "%s", target);
         cr_assert_eq(task_new(h, &r, &handler, o, &o->job), 0);
 }

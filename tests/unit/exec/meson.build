@@ -6,8 +6,8 @@ policy_table = custom_target('policy-table.h', output: 'policy-table.h',
 
 # What decides and says: without event loop and bus.
 exec_tests = {
-        'backends/clocks': [exec_core_dep],
-        'backends/letter': [exec_core_dep],
+        'peers/clocks': [exec_core_dep],
+        'peers/message': [exec_core_dep],
         'guests/reply': [exec_core_dep, vectors_dep],
         'identity/keyring': [exec_core_dep, vectors_dep],
         'identity/replay': [exec_core_dep],
@@ -37,12 +37,12 @@ endforeach
 fake_worker = executable('fake-worker', 'fake-worker.c', dependencies: order_dep)
 fake_worker_args = ['-DFAKE_WORKER="@0@"'.format(fake_worker.full_path())]
 shell_tests = {
-        'backends/cluster': [],
+        'peers/cluster': [],
         'backends/absence': ['fake-backend.c'],
         'backends/hypervisor': [],
         'backends/ovirt': ['fake-manager.c'],
         'backends/resolve': [],
-        'backends/words': [],
+        'peers/confirmations': [],
         'guests/bus': ['bus-fixture.c'],
         'guests/bus-fx2': ['bus-fixture.c'],
         'guests/bus-gate': [],
@@ -54,24 +54,24 @@ shell_tests = {
         'guests/phases': ['bus-fixture.c'],
         'guests/trust': ['bus-fixture.c'],
         'guests/turn': ['bus-fixture.c'],
-        'hosts/answers': ['fake-backend.c', 'hosts/town.c'],
-        'hosts/favour': ['fake-backend.c', 'hosts/town.c'],
-        'hosts/goodbye': ['fake-backend.c', 'hosts/town.c'],
-        'hosts/grant': ['fake-backend.c', 'hosts/town.c'],
-        'hosts/negotiation': ['fake-backend.c', 'hosts/town.c'],
-        'hosts/start': ['fake-backend.c', 'hosts/town.c'],
+        'peers/answers': ['fake-backend.c', 'peers/cluster-fixture.c'],
+        'peers/inbound': ['fake-backend.c', 'peers/cluster-fixture.c'],
+        'peers/shutdown': ['fake-backend.c', 'peers/cluster-fixture.c'],
+        'peers/grant': ['fake-backend.c', 'peers/cluster-fixture.c'],
+        'peers/negotiation': ['fake-backend.c', 'peers/cluster-fixture.c'],
+        'peers/start': ['fake-backend.c', 'peers/cluster-fixture.c'],
         'identity/channel': ['bus-fixture.c', 'fake-manager.c'],
         'identity/local': ['bus-fixture.c', 'fake-kernel.c'],
         'identity/neighbour': ['fake-kernel.c'],
         'identity/peer-process': [],
         'identity/ports': [],
         'management/bus-manager': ['bus-fixture.c'],
-        'order/census': ['fake-backend.c'],
-        'order/errand': ['fake-backend.c'],
-        'order/listing': [],
-        'order/operation': [],
-        'order/recent': [],
-        'order/ruling': [],
+        'request/inventory': ['fake-backend.c'],
+        'request/context': ['fake-backend.c'],
+        'request/listing': [],
+        'request/operation': [],
+        'request/reply-cache': [],
+        'request/authorization': [],
         'policy/policy-table': [policy_table],
 }
 foreach path, sources : shell_tests # they mostly wait, so six at a time
@@ -80,6 +80,6 @@ foreach path, sources : shell_tests # they mostly wait, so six at a time
                 executable('test-' + name, path.split('/')[0] / 'test-@0@.c'.format(path.split('/')[1]), sources,
                         dependencies: [exec_shell_dep, criterion], c_args: fake_worker_args,
                         include_directories: exec_test_inc, link_args: '-Wl,--no-gc-sections'),
-                args: ['--tap', '--jobs=6'], depends: fake_worker, protocol: 'tap', suite: name == 'exec-words' ? 'root' : 'unit',
-                timeout: 120, priority: path.startswith('hosts/') ? 1 : 0)
+                args: ['--tap', '--jobs=6'], depends: fake_worker, protocol: 'tap', suite: name == 'exec-confirmations' ? 'root' : 'unit',
+                timeout: 120, priority: path.startswith('peers/') ? 1 : 0)
 endforeach

@@ -152,7 +152,7 @@ Test(reply, knows_a_run_that_began_after_the_order) {
         static const struct {
                 const char *start_time;
                 int64_t date;
-                uint64_t order_sec; /* the call began at 1000 */
+                uint64_t fence_request_sec; /* the call began at 1000 */
                 bool is;
         } rows[] = {
                 { "2018-01-21T11:38:59.513+02:00", 1516527549, 987, true }, /* ten seconds old */
@@ -172,7 +172,7 @@ Test(reply, knows_a_run_that_began_after_the_order) {
                 (void) snprintf(xml, sizeof(xml), VM("<start_time>%s</start_time>"), rows[i].start_time);
                 Vm vm = read_one(xml);
                 cr_expect_eq(vm_began_after(&vm, rows[i].date, 1000 * USEC_PER_SEC,
-                                     rows[i].order_sec * USEC_PER_SEC),
+                                     rows[i].fence_request_sec * USEC_PER_SEC),
                         rows[i].is, "%zu", i);
         }
 }

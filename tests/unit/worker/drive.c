@@ -42,11 +42,11 @@ WorkerJob drive_job(WorkerJobKind kind, Action action, const char *target) {
         WorkerJob j = { .kind = (uint32_t) kind, .id = ++id, .flags = WORKER_JOB_ONLY_HOST };
 
         j.deadline_usec = loop_now() + 60 * USEC_PER_SEC;
-        j.order.action = (uint32_t) action;
+        j.request.action = (uint32_t) action;
         if (kind == WORKER_JOB_ACT) {
-                j.order.asked_usec = order_now();
-                memcpy(j.order.question, &id, sizeof(id));
-                (void) snprintf(j.order.uuid, sizeof(j.order.uuid), "%s", target);
+                j.request.asked_usec = fence_request_now();
+                memcpy(j.request.question, &id, sizeof(id));
+                (void) snprintf(j.request.uuid, sizeof(j.request.uuid), "%s", target);
         } else
                 (void) snprintf(j.target, sizeof(j.target), "%s", target);
         return j;

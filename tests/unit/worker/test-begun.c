@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "begun.h"
-#include "claim.h"
 #include "names.h"
+#include "start-lock.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -26,8 +26,8 @@ static BegunFile open_file(const char *uuid) {
         return f;
 }
 
-static Order order(const char *uuid, const char *name) {
-        Order o = { .id = { 7 }, .action = ACTION_OFF };
+static FenceRequest request(const char *uuid, const char *name) {
+        FenceRequest o = { .id = { 7 }, .action = ACTION_OFF };
 
         (void) snprintf(o.uuid, sizeof(o.uuid), "%s", uuid);
         (void) snprintf(o.name, sizeof(o.name), "%s", name);
@@ -36,7 +36,7 @@ static Order order(const char *uuid, const char *name) {
 
 static void die(const char *uuid, const char *name) {
         BegunFile f = open_file(uuid);
-        const Order o = order(uuid, name);
+        const FenceRequest o = request(uuid, name);
 
         begun_remember_death(&f, URI, &o, "pidfd", BEGUN_ENDED);
         begun_close(&f);
@@ -47,7 +47,7 @@ Test(begun, remembers_how_far_an_order_got) {
 
         cr_expect_eq(f.content.phase, BEGUN_NOTHING);
         f.content.phase = BEGUN_KILL;
-        f.content.order = order(WEB1, "web1");
+        f.content.request = request(WEB1, "web1");
         f.content.run = (ProofRun){ 42, 4242 };
         begun_save(&f);
         begun_keep_xml(&f, strdup("<domain/>"));
@@ -56,7 +56,7 @@ Test(begun, remembers_how_far_an_order_got) {
         f = open_file(WEB1);
         cr_expect_eq(f.content.phase, BEGUN_KILL);
         cr_expect_eq(f.content.run.pid, 42);
-        cr_expect_str_eq(f.content.order.name, "web1");
+        cr_expect_str_eq(f.content.request.name, "web1");
         cr_expect_str_eq(f.xml, "<domain/>");
         begun_forget_xml(&f);
         begun_close(&f);
@@ -86,7 +86,7 @@ Test(begun, finds_a_domain_that_was_killed_by_name_and_uuid) {
 
         die(WEB1, "web1");
         cr_expect(begun_find_killed(scratch_path("orders"), URI, "web1", &b));
-        cr_expect_str_eq(b.order.uuid, WEB1);
+        cr_expect_str_eq(b.request.uuid, WEB1);
         cr_expect(begun_find_killed(scratch_path("orders"), URI, WEB1, &b));
         cr_expect_not(begun_find_killed(scratch_path("orders"), URI, "web2", &b));
         cr_expect_not(begun_find_killed(scratch_path("orders"), URI, WEB2, &b));
@@ -112,14 +112,15 @@ Test(begun, finds_a_domain_that_was_killed_by_name_and_uuid) {
         die(WEB1, "web1");
         f = open_file(WEB1);
         f.content.only_here = false;
-        f.content.dead_usec = order_now() - BEGUN_UNHEARD_USEC;
+        f.content.dead_usec = fence_request_now() - BEGUN_UNHEARD_USEC;
         begun_save(&f);
         cr_expect_not(begun_find_killed(scratch_path("orders"), URI, "web1", &b),
                 "too long ago: it may have been started on another host");
         f.content.only_here = true;
         begun_save(&f);
         cr_expect(begun_find_killed(scratch_path("orders"), URI, "web1", &b), "but not this one");
-        f.content.dead_usec = order_now() > BEGUN_ANSWER_USEC ? order_now() - BEGUN_ANSWER_USEC : 0;
+        f.content.dead_usec =
+                fence_request_now() > BEGUN_ANSWER_USEC ? fence_request_now() - BEGUN_ANSWER_USEC : 0;
         begun_save(&f);
         begun_close(&f);
         cr_expect_not(begun_find_killed(scratch_path("orders"), URI, "web1", &b), "too long ago for all");
@@ -144,7 +145,7 @@ Test(begun, finds_a_domain_that_is_being_killed) {
 }
 
 Test(begun, knows_a_question_again_whatever_became_of_the_domain) {
-        Order asked = order(WEB1, "web1"), other = asked;
+        FenceRequest asked = request(WEB1, "web1"), other = asked;
         BegunFile f = open_file(WEB1);
 
         memset(asked.question, 1, sizeof(asked.question));
@@ -153,7 +154,8 @@ Test(begun, knows_a_question_again_whatever_became_of_the_domain) {
         cr_expect(begun_was_asked(&f.content, URI, &asked));
         cr_expect_not(begun_was_asked(&f.content, "lxc:///", &asked));
         cr_expect_not(begun_was_asked(&f.content, URI, &other));
-        f.content.dead_usec = order_now() > BEGUN_ANSWER_USEC ? order_now() - BEGUN_ANSWER_USEC - 1 : 0;
+        f.content.dead_usec =
+                fence_request_now() > BEGUN_ANSWER_USEC ? fence_request_now() - BEGUN_ANSWER_USEC - 1 : 0;
         cr_expect_not(begun_was_asked(&f.content, URI, &asked), "too long ago");
         begun_close(&f);
 }
@@ -211,20 +213,20 @@ Test(begun, a_claim_lasts_for_some_seconds) {
         BegunFile f = open_file(WEB1);
 
         dir = open(scratch_path("orders"), O_RDONLY | O_DIRECTORY);
-        cr_expect_not(claim_is_in_force(dir, WEB1));
+        cr_expect_not(start_lock_is_held(dir, WEB1));
         cr_expect_eq(begun_claim(&f), 0);
         begun_close(&f);
         f = open_file(WEB2); /* removes what nobody needs any more */
         begun_close(&f);
-        cr_expect(claim_is_in_force(dir, WEB1));
-        cr_expect_not(claim_is_in_force(dir, WEB2));
-        grow_old(scratch_path("orders/" WEB1 CLAIM_SUFFIX), CLAIM_USEC / USEC_PER_SEC);
-        cr_expect_not(claim_is_in_force(dir, WEB1));
+        cr_expect(start_lock_is_held(dir, WEB1));
+        cr_expect_not(start_lock_is_held(dir, WEB2));
+        grow_old(scratch_path("orders/" WEB1 START_LOCK_SUFFIX), START_LOCK_USEC / USEC_PER_SEC);
+        cr_expect_not(start_lock_is_held(dir, WEB1));
         f = open_file(WEB1);
         cr_expect_eq(begun_claim(&f), 0, "a new one");
-        cr_expect(claim_is_in_force(dir, WEB1));
+        cr_expect(start_lock_is_held(dir, WEB1));
         begun_drop_claim(&f);
-        cr_expect_not(claim_is_in_force(dir, WEB1));
+        cr_expect_not(start_lock_is_held(dir, WEB1));
         begun_close(&f);
 }
 

@@ -387,11 +387,11 @@ static int queue_submit(Backend *b, const TaskRequest *request, Task **ret) {
                 .subject = request->subject,
                 .flags = (request->labels ? WORKER_JOB_LABELS : 0) |
                          (q->only_host ? WORKER_JOB_ONLY_HOST : 0) |
-                         (request->claims ? WORKER_JOB_CLAIM : 0),
+                         (request->claims ? WORKER_JOB_LOCK_START : 0),
                 .ended_here_usec = q->ended_here_usec,
         };
-        if (request->order)
-                j->message.order = *request->order;
+        if (request->request)
+                j->message.request = *request->request;
         (void) snprintf(j->message.target, sizeof(j->message.target), "%s", target);
         if (request->domain)
                 (void) snprintf(j->message.domain, sizeof(j->message.domain), "%s", request->domain);

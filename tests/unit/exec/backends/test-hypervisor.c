@@ -6,8 +6,8 @@
 #include <string.h>
 #include <sys/wait.h>
 
-#include "backends/inquiry.h"
 #include "backends/libvirt/hypervisor.h"
+#include "backends/query.h"
 #include "jobs.h"
 
 #define VM1 "00000000-0000-4000-8000-000000000001"
@@ -23,7 +23,7 @@ static void tear_down(void) {
 }
 
 TestSuite(hypervisor, .init = set_up, .fini = tear_down);
-TestSuite(inquiry, .init = set_up, .fini = tear_down);
+TestSuite(query, .init = set_up, .fini = tear_down);
 
 static Backend *start_patient(const char *uri, unsigned workers, uint64_t connect_timeout_usec) {
         const Settings s = { .workers_max = workers, .connect_timeout_usec = connect_timeout_usec };
@@ -195,12 +195,12 @@ Test(hypervisor, a_queue_has_an_end) {
 
 typedef struct Found {
         unsigned n;
-        InquiryResult result;
-        Sighting domain;
+        QueryResult result;
+        Lookup domain;
         char trouble[256];
 } Found;
 
-static void on_inquired(const InquiryResult *result, void *userdata) {
+static void on_queried(const QueryResult *result, void *userdata) {
         Found *f = userdata;
 
         f->n++;
@@ -211,131 +211,131 @@ static void on_inquired(const InquiryResult *result, void *userdata) {
 }
 
 /* remembered: where the target was last seen, or NULL. */
-static Found inquire(
+static Found start_query(
         Backend **list, size_t n, WorkerJobKind kind, const char *target, const Place *remembered) {
         Backends all = { .n = n };
-        Inquiry *q = NULL;
+        Query *q = NULL;
         Found f = {};
 
         memcpy(all.list, list, n * sizeof(*list));
         if (remembered)
-                memory_store(&all.memory, target, remembered->backend, &remembered->domain);
+                location_cache_store(&all.memory, target, remembered->backend, &remembered->domain);
         TaskRequest r = { .kind = kind, .target = target, .deadline_usec = loop_now() + LOOP_LIMIT_USEC };
-        cr_assert_eq(inquiry_new(&all, &r, false, on_inquired, &f, &q), 0);
+        cr_assert_eq(query_new(&all, &r, false, on_queried, &f, &q), 0);
         loop_until(event, f.n);
-        memory_clear(&all.memory);
+        location_cache_clear(&all.memory);
         return f;
 }
 
-Test(inquiry, finds_a_domain_wherever_it_is) {
+Test(query, finds_a_domain_wherever_it_is) {
         _cleanup_(backend_unrefp) Backend *good = start("fake:good", 2);
         _cleanup_(backend_unrefp) Backend *other = start("fake:other", 2);
         Backend *both[] = { good, other };
 
-        Found f = inquire(both, 2, WORKER_JOB_RESOLVE, "vm1", NULL);
+        Found f = start_query(both, 2, WORKER_JOB_RESOLVE, "vm1", NULL);
         cr_expect_eq(f.result.outcome, RESOLVE_FOUND);
         cr_expect_eq(f.result.backend, good);
         cr_expect(f.result.certain);
         cr_expect_str_eq(f.domain.uuid, VM1);
-        f = inquire(both, 2, WORKER_JOB_RESOLVE, "elsewhere", NULL);
+        f = start_query(both, 2, WORKER_JOB_RESOLVE, "elsewhere", NULL);
         cr_expect_eq(f.result.backend, other);
-        f = inquire(both, 2, WORKER_JOB_RESOLVE, "nowhere", NULL);
+        f = start_query(both, 2, WORKER_JOB_RESOLVE, "nowhere", NULL);
         cr_expect_eq(f.result.outcome, RESOLVE_NOT_FOUND);
 }
 
-Test(inquiry, one_that_is_down_hides_nothing_and_claims_nothing) {
+Test(query, one_that_is_down_hides_nothing_and_claims_nothing) {
         _cleanup_(backend_unrefp) Backend *good = start("fake:good", 2);
         _cleanup_(backend_unrefp) Backend *down = start("fake:down", 2);
         Backend *both[] = { down, good };
 
-        Found f = inquire(both, 2, WORKER_JOB_RESOLVE, "vm1", NULL);
+        Found f = start_query(both, 2, WORKER_JOB_RESOLVE, "vm1", NULL);
         cr_expect_eq(f.result.outcome, RESOLVE_FOUND);
         cr_expect_not(f.result.certain);
-        f = inquire(both, 2, WORKER_JOB_RESOLVE, "vm5", NULL);
+        f = start_query(both, 2, WORKER_JOB_RESOLVE, "vm5", NULL);
         cr_expect_eq(f.result.outcome, RESOLVE_UNREACHABLE);
         cr_expect_not_null(strstr(f.trouble, "it is down"));
-        f = inquire(both, 2, WORKER_JOB_PING, NULL, NULL);
+        f = start_query(both, 2, WORKER_JOB_PING, NULL, NULL);
         cr_expect_eq(f.result.n_answered < f.result.n_asked, true);
-        f = inquire(both, 2, WORKER_JOB_LIST, NULL, NULL);
+        f = start_query(both, 2, WORKER_JOB_LIST, NULL, NULL);
         cr_expect_eq(f.result.n_records, 8);
         cr_expect_eq(f.result.n_answered, 1);
         cr_expect_str_eq(down->trouble, "it is down");
 }
 
-Test(inquiry, does_not_wait_for_one_that_is_silent_when_it_need_not) {
+Test(query, does_not_wait_for_one_that_is_silent_when_it_need_not) {
         _cleanup_(backend_unrefp) Backend *good = start("fake:good", 2);
         _cleanup_(backend_unrefp) Backend *silent = start("fake:silent", 2);
         Backend *both[] = { silent, good };
         const Place place = { .backend = good, .domain.uuid = VM1 };
 
-        Found f = inquire(both, 2, WORKER_JOB_RESOLVE, "vm1", &place);
+        Found f = start_query(both, 2, WORKER_JOB_RESOLVE, "vm1", &place);
         cr_expect_eq(f.result.outcome, RESOLVE_FOUND);
-        f = inquire(both, 2, WORKER_JOB_RESOLVE, "vm1", NULL);
+        f = start_query(both, 2, WORKER_JOB_RESOLVE, "vm1", NULL);
         cr_expect_eq(f.result.outcome, RESOLVE_FOUND);
-        f = inquire(both, 2, WORKER_JOB_LIST, NULL, NULL);
+        f = start_query(both, 2, WORKER_JOB_LIST, NULL, NULL);
         cr_expect_eq(f.result.n_answered, 1);
 }
 
-Test(inquiry, waits_for_the_others_when_another_domain_bears_the_name_now) {
+Test(query, waits_for_the_others_when_another_domain_bears_the_name_now) {
         _cleanup_(backend_unrefp) Backend *good = start("fake:good", 2);
         _cleanup_(backend_unrefp) Backend *silent = start("fake:silent", 2);
         Backend *both[] = { silent, good };
         const Place place = { .backend = good, .domain.uuid = "00000000-0000-4000-8000-000000000002" };
 
-        Found f = inquire(both, 2, WORKER_JOB_RESOLVE, "vm1", &place);
+        Found f = start_query(both, 2, WORKER_JOB_RESOLVE, "vm1", &place);
         cr_expect_eq(f.result.outcome, RESOLVE_FOUND);
         cr_expect(silent->silent, "it was given the time to answer");
 }
 
-Test(inquiry, waits_a_moment_for_who_could_make_a_name_ambiguous) {
+Test(query, waits_a_moment_for_who_could_make_a_name_ambiguous) {
         _cleanup_(backend_unrefp) Backend *good = start_patient("fake:good", 2, LOOP_LIMIT_USEC);
         _cleanup_(backend_unrefp) Backend *silent = start_patient("fake:silent", 2, LOOP_LIMIT_USEC);
         Backend *both[] = { silent, good };
         const Place place = { .backend = good, .domain.uuid = VM1 };
 
         uint64_t begin = loop_now();
-        Found f = inquire(both, 2, WORKER_JOB_RESOLVE, "vm1", &place);
+        Found f = start_query(both, 2, WORKER_JOB_RESOLVE, "vm1", &place);
         cr_expect_eq(f.result.outcome, RESOLVE_FOUND);
-        cr_expect_geq(loop_now() - begin, INQUIRY_GRACE_USEC);
+        cr_expect_geq(loop_now() - begin, QUERY_GRACE_USEC);
         cr_expect_not(silent->silent, "it was found before anybody could know");
 }
 
-Test(inquiry, ends_at_once_when_everybody_is_silent_already) {
+Test(query, ends_at_once_when_everybody_is_silent_already) {
         _cleanup_(backend_unrefp) Backend *silent = start("fake:silent", 3);
         Backend *list[] = { silent };
 
-        Found f = inquire(list, 1, WORKER_JOB_RESOLVE, "vm1", NULL);
+        Found f = start_query(list, 1, WORKER_JOB_RESOLVE, "vm1", NULL);
         cr_expect_eq(f.result.outcome, RESOLVE_UNREACHABLE);
         cr_expect(silent->silent);
         uint64_t begin = loop_now();
-        f = inquire(list, 1, WORKER_JOB_RESOLVE, "vm1", NULL);
+        f = start_query(list, 1, WORKER_JOB_RESOLVE, "vm1", NULL);
         cr_expect_eq(f.result.outcome, RESOLVE_UNREACHABLE);
         cr_expect_lt(loop_now() - begin, LOOP_LIMIT_USEC / 2, "long before its deadline");
 }
 
-Test(inquiry, waits_for_one_that_is_silent_when_an_order_depends_on_it) {
+Test(query, waits_for_one_that_is_silent_when_an_order_depends_on_it) {
         _cleanup_(backend_unrefp) Backend *good = start("fake:good", 2);
         _cleanup_(backend_unrefp) Backend *silent = start("fake:silent", 3);
         const Backends both = { .list = { silent, good }, .n = 2 };
         const uint64_t deadline = loop_now() + 2 * USEC_PER_SEC;
         TaskRequest r = { .kind = WORKER_JOB_RESOLVE, .target = "nowhere", .deadline_usec = deadline };
-        Inquiry *q = NULL;
+        Query *q = NULL;
         Found f = {};
 
-        cr_assert_eq(inquiry_new(&both, &r, true, on_inquired, &f, &q), 0);
+        cr_assert_eq(query_new(&both, &r, true, on_queried, &f, &q), 0);
         loop_until(event, f.n);
         cr_expect_eq(f.result.outcome, RESOLVE_UNREACHABLE);
         cr_expect_geq(loop_now(), deadline, "it may be back");
 
         r.deadline_usec = loop_now() + LOOP_LIMIT_USEC;
-        cr_assert_eq(inquiry_new(&both, &r, true, on_inquired, &f, &q), 0);
+        cr_assert_eq(query_new(&both, &r, true, on_queried, &f, &q), 0);
         loop_until(event, f.n == 2);
         cr_expect_eq(f.result.outcome, RESOLVE_UNREACHABLE);
         cr_expect_lt(loop_now(), r.deadline_usec, "but not for ever");
 
         r.target = "vm1";
         r.deadline_usec += LOOP_LIMIT_USEC;
-        cr_assert_eq(inquiry_new(&both, &r, true, on_inquired, &f, &q), 0);
+        cr_assert_eq(query_new(&both, &r, true, on_queried, &f, &q), 0);
         loop_until(event, f.n == 3);
         cr_expect_eq(f.result.outcome, RESOLVE_FOUND, "which does not depend on it");
 }

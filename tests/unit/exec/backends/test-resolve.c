@@ -14,8 +14,8 @@
  * where it was the last time, 'X' another host that is unreachable, 'h' domain A does not run here, but may run on a host that nobody asked. On another host of the cluster: 'O' domain A is off, 'Z' domain A
  * may run elsewhere, 'H' domain B may run elsewhere, 'K' domain B runs,
  * 'L' domain A has left, 'D' domain A is off, but was on another host before */
-static Sighting answer_of(char c) {
-        Sighting a = {};
+static Lookup answer_of(char c) {
+        Lookup a = {};
 
         switch (c) {
         case '.':
@@ -25,19 +25,19 @@ static Sighting answer_of(char c) {
                 break;
         case 'X':
                 a.other_host = true;
-                a.kind = SIGHTING_UNREACHABLE;
+                a.kind = LOOKUP_UNREACHABLE;
                 break;
         case 'x':
-                a.kind = SIGHTING_UNREACHABLE;
+                a.kind = LOOKUP_UNREACHABLE;
                 break;
         case 'n':
-                a.kind = SIGHTING_NOT_FOUND;
+                a.kind = LOOKUP_NOT_FOUND;
                 break;
         case '?':
-                a.kind = SIGHTING_AMBIGUOUS;
+                a.kind = LOOKUP_AMBIGUOUS;
                 break;
         default:
-                a.kind = SIGHTING_FOUND;
+                a.kind = LOOKUP_FOUND;
                 a.other_host = strchr("HKOZLD", c);
                 a.power = strchr("obOD", c)   ? POWER_OFF
                           : c == 'u'          ? POWER_UNKNOWN
@@ -51,7 +51,7 @@ static Sighting answer_of(char c) {
 }
 
 static const struct {
-        const char *sightings;
+        const char *lookups;
         ResolveOutcome outcome;
         size_t index; /* RESOLVE_FOUND, _TWICE */
         bool certain;
@@ -132,34 +132,34 @@ static const struct {
         { "MB.", RESOLVE_AMBIGUOUS, 0, false },
 };
 
-Test(resolve, every_combination_of_sightings_has_its_outcome) {
+Test(resolve, every_combination_of_lookups_has_its_outcome) {
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
-                Sighting sightings[4];
-                size_t n = strlen(table[i].sightings), index = 77;
+                Lookup lookups[4];
+                size_t n = strlen(table[i].lookups), index = 77;
 
                 for (size_t k = 0; k < n; k++)
-                        sightings[k] = answer_of(table[i].sightings[k]);
-                ResolveOutcome o = resolve_decide(sightings, n, &index);
-                cr_expect_eq(o, table[i].outcome, "%s: %s", table[i].sightings, resolve_outcome_reason(o));
+                        lookups[k] = answer_of(table[i].lookups[k]);
+                ResolveOutcome o = resolve_decide(lookups, n, &index);
+                cr_expect_eq(o, table[i].outcome, "%s: %s", table[i].lookups, resolve_outcome_reason(o));
                 cr_expect_eq(index, o == RESOLVE_FOUND || o == RESOLVE_TWICE ? table[i].index : 77,
-                        "%s: index %zu", table[i].sightings, index);
-                cr_expect_eq(resolve_is_certain(sightings, n), table[i].certain, "%s", table[i].sightings);
+                        "%s: index %zu", table[i].lookups, index);
+                cr_expect_eq(resolve_is_certain(lookups, n), table[i].certain, "%s", table[i].lookups);
         }
 }
 
 /* Exhaustive over three hypervisors: off is only ever claimed when nobody could be running it. */
 Test(resolve, a_domain_is_never_off_while_one_does_not_answer) {
-        static const char letters[] = ".sxn?RouBbMh";
+        static const char messages[] = ".sxn?RouBbMh";
 
-        for (const char *a = letters; *a; a++)
-                for (const char *b = letters; *b; b++)
-                        for (const char *c = letters; *c; c++) {
-                                Sighting sightings[] = { answer_of(*a), answer_of(*b), answer_of(*c) };
+        for (const char *a = messages; *a; a++)
+                for (const char *b = messages; *b; b++)
+                        for (const char *c = messages; *c; c++) {
+                                Lookup lookups[] = { answer_of(*a), answer_of(*b), answer_of(*c) };
                                 char text[] = { *a, *b, *c, 0 };
                                 size_t index = 0;
 
-                                if (resolve_decide(sightings, 3, &index) != RESOLVE_FOUND ||
-                                        sightings[index].power != POWER_OFF)
+                                if (resolve_decide(lookups, 3, &index) != RESOLVE_FOUND ||
+                                        lookups[index].power != POWER_OFF)
                                         continue;
                                 cr_expect_null(strpbrk(text, ".sx?RuBMh"), "%s", text);
                         }

@@ -277,7 +277,7 @@ Test(bus, who_forgot_to_reload_is_told_so) {
         cr_expect_not(audited(f, advice));
         manager_watch(f->manager, f->directory);
         write_file(f->groups, "web.conf", "[Group]\nMembers=vm1 vm3\nSources=key:web\n", 0600);
-        loop_until(f->event, f->manager->errands.rules.outdated);
+        loop_until(f->event, f->manager->dispatcher.rules.outdated);
         cr_expect_eq(request(f, ACTION_STATUS, "vm3"), REPLY_DENIED);
         cr_expect(audited(f, advice));
         manager_watch(f->manager, f->directory);

@@ -171,16 +171,16 @@ Test(trust, a_domain_of_that_name_made_anew_is_another_one) {
 
         set_policy(f, "", "[Group]\nMembers=" VM("1") "\nSources=key:web\n");
         cr_expect_eq(request(f, ACTION_STATUS, "vm1"), REPLY_SUCCESS);
-        place = memory_find(&f->manager->errands.backends.memory, "vm1");
+        place = location_cache_find(&f->manager->dispatcher.backends.memory, "vm1");
         cr_assert_not_null(place);
         cr_expect_str_eq(place->domain.uuid, VM("1"));
 
         /* what a name meant once allows nothing once it is known to mean another */
-        Sighting other = place->domain;
+        Lookup other = place->domain;
         memcpy(other.uuid, VM("3"), sizeof(other.uuid));
         set_policy(f, "", "[Group]\nMembers=" VM("3") "\nSources=key:web\n");
-        memory_store(
-                &f->manager->errands.backends.memory, "vm1", f->manager->errands.backends.list[0], &other);
+        location_cache_store(&f->manager->dispatcher.backends.memory, "vm1",
+                f->manager->dispatcher.backends.list[0], &other);
         cr_expect_eq(request(f, ACTION_OFF, "vm1"), REPLY_DENIED);
         cr_expect_eq(n_acts(f), 0);
         fixture_end(f);
@@ -188,18 +188,16 @@ Test(trust, a_domain_of_that_name_made_anew_is_another_one) {
 
 Test(trust, what_is_ambiguous_or_gone_is_remembered_no_longer) {
         Fixture *f = fixture();
-        const Sighting a = {
-                .kind = SIGHTING_FOUND, .name = "ambiguous", .uuid = VM("1"), .power = POWER_ON
-        };
+        const Lookup a = { .kind = LOOKUP_FOUND, .name = "ambiguous", .uuid = VM("1"), .power = POWER_ON };
 
-        memory_store(
-                &f->manager->errands.backends.memory, "ambiguous", f->manager->errands.backends.list[0], &a);
-        memory_store(
-                &f->manager->errands.backends.memory, "nosuch", f->manager->errands.backends.list[0], &a);
+        location_cache_store(&f->manager->dispatcher.backends.memory, "ambiguous",
+                f->manager->dispatcher.backends.list[0], &a);
+        location_cache_store(&f->manager->dispatcher.backends.memory, "nosuch",
+                f->manager->dispatcher.backends.list[0], &a);
         cr_expect_eq(request(f, ACTION_OFF, "ambiguous"), REPLY_FAILURE);
         cr_expect_eq(request(f, ACTION_OFF, "nosuch"), REPLY_DENIED);
-        cr_expect_null(memory_find(&f->manager->errands.backends.memory, "ambiguous"));
-        cr_expect_null(memory_find(&f->manager->errands.backends.memory, "nosuch"));
+        cr_expect_null(location_cache_find(&f->manager->dispatcher.backends.memory, "ambiguous"));
+        cr_expect_null(location_cache_find(&f->manager->dispatcher.backends.memory, "nosuch"));
         fixture_end(f);
 }
 
@@ -241,7 +239,7 @@ Test(trust, the_time_of_a_refusal_does_not_tell_whether_the_target_exists) {
                 uint64_t begin = loop_now();
 
                 cr_expect_eq(request(f, ACTION_STATUS, targets[i]), REPLY_DENIED);
-                cr_expect_geq(loop_now() - begin, ERRAND_GRID_USEC, "%s", targets[i]);
+                cr_expect_geq(loop_now() - begin, REQUEST_GRID_USEC, "%s", targets[i]);
         }
         fixture_end(f);
 }

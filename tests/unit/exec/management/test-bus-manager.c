@@ -37,7 +37,7 @@ static System set_up(void) {
         (void) snprintf(s.path, sizeof(s.path), "%s/system", s.f->directory);
         (void) snprintf(s.address, sizeof(s.address), "unix:path=%s", s.path);
         cr_assert_eq(setenv("DBUS_SYSTEM_BUS_ADDRESS", s.address, true), 0);
-        cr_assert_eq(bus_manager_new(&s.f->manager->errands, &s.manager), 0);
+        cr_assert_eq(bus_manager_new(&s.f->manager->dispatcher, &s.manager), 0);
         return s;
 }
 
@@ -148,7 +148,7 @@ Test(bus_manager, explains_what_would_become_of_a_request) {
         }
         cr_expect_eq(n_acts(s.f), 0);
         cr_expect_eq(s.f->n_audit, 0);
-        cr_expect_null(memory_find(&s.f->manager->errands.backends.memory, "vm1"));
+        cr_expect_null(location_cache_find(&s.f->manager->dispatcher.backends.memory, "vm1"));
         tear_down(&s);
 }
 

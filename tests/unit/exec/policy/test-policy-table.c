@@ -9,10 +9,10 @@
 #include <string.h>
 #include <strings.h>
 
-#include "order/ruling.h"
 #include "policy-table.h"
 #include "policy/policy-data.h"
 #include "policy/requester.h"
+#include "request/authorization.h"
 #include "wire.h"
 
 static Policy *table_policy(void) {
@@ -31,16 +31,16 @@ static Policy *table_policy(void) {
         return p;
 }
 
-static void copy_domain(size_t i, Sighting *ret) {
-        *ret = (Sighting){ .kind = SIGHTING_FOUND, .power = POWER_OFF };
+static void copy_domain(size_t i, Lookup *ret) {
+        *ret = (Lookup){ .kind = LOOKUP_FOUND, .power = POWER_OFF };
         (void) snprintf(ret->name, sizeof(ret->name), "%s", table_domains[i].name);
         (void) snprintf(ret->uuid, sizeof(ret->uuid), "%s", table_domains[i].uuid);
         (void) snprintf(ret->labels, sizeof(ret->labels), "%s", table_domains[i].labels);
 }
 
 /* As fenced-worker/libvirt-resolve.c does. */
-static Sighting answer_of(unsigned uri, const char *text) {
-        Sighting a = { .kind = SIGHTING_NOT_FOUND };
+static Lookup answer_of(unsigned uri, const char *text) {
+        Lookup a = { .kind = LOOKUP_NOT_FOUND };
         bool named = false;
 
         for (size_t i = 0; i < ELEMENTSOF(table_domains); i++)
@@ -53,13 +53,13 @@ static Sighting answer_of(unsigned uri, const char *text) {
                 if (!wire_is_uuid(text))
                         copy_domain(i, &a);
         }
-        if (wire_is_uuid(text) && named && a.kind == SIGHTING_FOUND)
-                a = (Sighting){ .kind = SIGHTING_AMBIGUOUS };
+        if (wire_is_uuid(text) && named && a.kind == LOOKUP_FOUND)
+                a = (Lookup){ .kind = LOOKUP_AMBIGUOUS };
         return a;
 }
 
-static Finding look_up(const char *text, Sighting answers[static TABLE_URIS]) {
-        Finding f = { .text = text, .sightings = answers, .n_sightings = TABLE_URIS };
+static Finding look_up(const char *text, Lookup answers[static TABLE_URIS]) {
+        Finding f = { .text = text, .lookups = answers, .n_lookups = TABLE_URIS };
         size_t index = 0;
 
         for (unsigned uri = 0; uri < TABLE_URIS; uri++)
@@ -72,7 +72,7 @@ static Finding look_up(const char *text, Sighting answers[static TABLE_URIS]) {
 
 static Requester requester_of(const char *words) {
         const char *reason = NULL;
-        Sighting answers[TABLE_URIS];
+        Lookup answers[TABLE_URIS];
         Requester who;
 
         cr_assert_eq(requester_parse(words, &who, &reason), 0, "%s: %s", words, reason);
@@ -87,7 +87,7 @@ static Requester requester_of(const char *words) {
 }
 
 static void check_row(const Policy *p, size_t row) {
-        Sighting answers[TABLE_URIS];
+        Lookup answers[TABLE_URIS];
         Reason why = {}, untouched = {};
         Finding found = {};
         Action action;

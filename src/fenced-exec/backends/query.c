@@ -1,0 +1,301 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "backends/query.h"
+#include "wire.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+typedef struct Part {
+        Query *query;
+        Backend *backend;
+        Task *task; /* NULL once it was answered */
+} Part;
+
+struct Query {
+        WorkerJobKind kind;
+        QueryDone done;
+        void *userdata;
+        sd_event *event;
+        size_t n, n_answered;
+        Part parts[BACKENDS_MAX];
+        Lookup lookups[BACKENDS_MAX];
+        char remembered[WORKER_UUID_SIZE]; /* the domain found the last time, or "" */
+        bool patient;
+        bool by_uuid; /* the target is a UUID */
+        bool is_partial; /* not every backend was asked */
+        bool asks_hosts; /* these are all waited for: a domain can move between them, and has run twice */
+        sd_event_source *timer, *patience;
+        WorkerRecord *records;
+        size_t n_records;
+        char trouble[WORKER_MESSAGE_SIZE];
+        bool is_lost; /* the trouble is that a backend does not answer. Nothing is more important */
+};
+
+Query *query_free(Query *q) {
+        if (!q)
+                return NULL;
+        for (size_t i = 0; i < q->n; i++) {
+                task_cancel(q->parts[i].task);
+                backend_unref(q->parts[i].backend);
+        }
+        sd_event_source_disable_unref(q->timer);
+        sd_event_source_disable_unref(q->patience);
+        free(q->records);
+        free(q);
+        return NULL;
+}
+
+static void finish(Query *q, QueryResult *result) {
+        result->n_asked = q->n;
+        result->lookups = q->lookups;
+        result->n_answered = q->n_answered;
+        result->records = q->records;
+        result->n_records = q->n_records;
+        result->trouble = q->trouble;
+        q->done(result, q->userdata);
+        query_free(q);
+}
+
+void query_say(const QueryResult *result, char ret[static QUERY_SENTENCE_SIZE]) {
+        bool is_trouble = result->outcome == RESOLVE_UNREACHABLE && result->trouble[0];
+
+        (void) snprintf(ret, QUERY_SENTENCE_SIZE, "%s%s%s", is_trouble ? result->trouble : "",
+                is_trouble ? "; " : "", resolve_outcome_reason(result->outcome));
+}
+
+static void check(Query *q);
+
+static int on_patience(sd_event_source *source, uint64_t usec, void *userdata) {
+        check(userdata);
+        return 0;
+}
+
+/* May a silent backend be back soon? */
+static bool waits_for_silent(Query *q) {
+        uint64_t until = 0;
+
+        for (size_t i = 0; q->patient && i < q->n; i++)
+                if (q->lookups[i].kind == LOOKUP_PENDING && q->parts[i].backend->back_usec > until)
+                        until = q->parts[i].backend->back_usec;
+        q->patience = sd_event_source_disable_unref(q->patience);
+        return until > event_now(q->event) && sd_event_add_time(q->event, &q->patience, CLOCK_MONOTONIC,
+                                                      until, USEC_PER_MSEC, on_patience, q) >= 0;
+}
+
+static void say_silent(Query *q, const Backend *b) {
+        bool is_known = b->trouble[0];
+
+        (void) snprintf(q->trouble, sizeof(q->trouble), "%.120s%s %.120s", b->address, is_known ? ":" : "",
+                is_known ? b->trouble : "does not answer");
+}
+
+/* It was silent before it was asked. */
+static void say_who_is_silent(Query *q) {
+        for (size_t i = 0; i < q->n && !q->is_lost; i++)
+                if (q->lookups[i].kind == LOOKUP_PENDING && q->lookups[i].silent) {
+                        q->is_lost = true;
+                        say_silent(q, q->parts[i].backend);
+                }
+}
+
+static void check_resolve(Query *q) {
+        size_t index = 0;
+        QueryResult result = { .outcome = resolve_decide(q->lookups, q->n, &index) };
+
+        if (result.outcome == RESOLVE_WAIT || (result.outcome == RESOLVE_UNREACHABLE && waits_for_silent(q)))
+                return;
+        if (result.outcome == RESOLVE_UNREACHABLE)
+                say_who_is_silent(q);
+        if (result.outcome == RESOLVE_FOUND || result.outcome == RESOLVE_TWICE) {
+                result.backend = q->parts[index].backend;
+                result.domain = &q->lookups[index];
+                result.certain = result.outcome == RESOLVE_FOUND && !q->is_partial &&
+                                 resolve_is_certain(q->lookups, q->n);
+        }
+        finish(q, &result);
+}
+
+/* A list does not wait for silent backends once another one has answered: it claims nothing about
+ * domains that it does not name. A ping succeeds only when every backend answers, so it ends with
+ * the first that does not. */
+static void check_others(Query *q) {
+        size_t n_pending = 0, n_bad = 0;
+
+        for (size_t i = 0; i < q->n; i++) {
+                const Lookup *s = &q->lookups[i];
+
+                if (s->kind == LOOKUP_PENDING &&
+                        !(s->silent && q->kind != WORKER_JOB_PING && q->n_answered > 0))
+                        n_pending++;
+                if (s->kind == LOOKUP_UNREACHABLE)
+                        n_bad++;
+        }
+        if (n_pending == 0 || (q->kind == WORKER_JOB_PING && n_bad > 0))
+                finish(q, &(QueryResult){});
+}
+
+static bool finds_one(const Query *q) {
+        return q->kind != WORKER_JOB_PING && q->kind != WORKER_JOB_LIST &&
+               q->kind != WORKER_JOB_LIST_PORTS && q->kind != WORKER_JOB_LIST_MOVABLE;
+}
+
+static void check(Query *q) {
+        if (finds_one(q))
+                check_resolve(q);
+        else
+                check_others(q);
+}
+
+static int on_timer(sd_event_source *source, uint64_t usec, void *userdata) {
+        Query *q = userdata;
+
+        for (size_t i = 0; i < q->n; i++)
+                q->lookups[i].remembered =
+                        !q->asks_hosts && q->lookups[i].was_here && q->lookups[i].kind == LOOKUP_FOUND;
+        check(q);
+        return 0;
+}
+
+static int check_after(Query *q, uint64_t usec) {
+        return q->timer ? 0
+                        : sd_event_add_time_relative(
+                                  q->event, &q->timer, CLOCK_MONOTONIC, usec, USEC_PER_MSEC, on_timer, q);
+}
+
+/* Is the domain where it was the last time? Another domain of that name does not count. */
+static void recognise(Query *q, Lookup *s) {
+        s->was_here = s->was_here && strcasecmp(s->uuid, q->remembered) == 0;
+        if (!s->was_here || q->asks_hosts)
+                return;
+        if (q->by_uuid)
+                s->remembered = true;
+        else
+                (void) check_after(q, QUERY_GRACE_USEC); /* if that fails, the others are waited for */
+}
+
+static int keep_records(Query *q, const WorkerRecord *records, size_t n) {
+        WorkerRecord *p = realloc(q->records, (q->n_records + n) * sizeof(*p));
+
+        if (!p)
+                return -ENOMEM;
+        memcpy(p + q->n_records, records, n * sizeof(*p));
+        q->records = p;
+        q->n_records += n;
+        return 0;
+}
+
+static LookupKind kind_of(Query *q, const WorkerEvent *e, const WorkerRecord *records) {
+        switch (e->result) {
+        case WORKER_OK:
+        case WORKER_FOUND:
+                if (finds_one(q) != (e->result == WORKER_FOUND))
+                        return LOOKUP_UNREACHABLE; /* no answer to this question */
+                if (e->n_records > 0 && keep_records(q, records, e->n_records) < 0)
+                        return LOOKUP_UNREACHABLE;
+                return LOOKUP_FOUND;
+        case WORKER_NOT_FOUND:
+                return LOOKUP_NOT_FOUND;
+        case WORKER_AMBIGUOUS:
+                return LOOKUP_AMBIGUOUS;
+        default:
+                return LOOKUP_UNREACHABLE;
+        }
+}
+
+static void on_done(Task *t, const WorkerEvent *event, const WorkerRecord *records, void *userdata) {
+        Part *part = userdata;
+        Query *q = part->query;
+        Lookup *s = &q->lookups[part - q->parts];
+
+        part->task = NULL;
+        s->kind = kind_of(q, event, records);
+        q->is_lost = q->is_lost || s->kind == LOOKUP_UNREACHABLE;
+        if (s->kind == LOOKUP_UNREACHABLE)
+                (void) snprintf(q->trouble, sizeof(q->trouble), "%.120s: %.120s", part->backend->address,
+                        event->message[0] ? event->message : "no answer");
+        else {
+                q->n_answered++;
+                if (s->kind != LOOKUP_AMBIGUOUS && event->message[0] && !q->is_lost)
+                        (void) snprintf(q->trouble, sizeof(q->trouble), "%s", event->message);
+        }
+        if (s->kind == LOOKUP_FOUND) {
+                s->power = (PowerState) event->power;
+                s->arrives = event->arrives;
+                memcpy(s->name, event->name, sizeof(s->name));
+                memcpy(s->uuid, event->uuid, sizeof(s->uuid));
+                memcpy(s->labels, event->labels, sizeof(s->labels));
+                recognise(q, s);
+        }
+        check(q);
+}
+
+static void on_silent(Task *t, void *userdata) {
+        Part *part = userdata;
+        Query *q = part->query;
+
+        q->lookups[part - q->parts].silent = true;
+        q->is_lost = true;
+        say_silent(q, part->backend);
+        check(q);
+}
+
+/* only: NULL for all. */
+static int make(const Backends *all, const Backend *only, const TaskRequest *request, bool patient,
+        QueryDone done, void *userdata, Query **ret) {
+        static const TaskHandler handler = { .done = on_done, .silent = on_silent };
+        const Place *place = request->kind == WORKER_JOB_RESOLVE
+                                     ? location_cache_find(&all->memory, request->target)
+                                     : NULL;
+        _cleanup_(query_freep) Query *q = calloc(1, sizeof(*q));
+        bool all_silent = true;
+        int r = -EOPNOTSUPP;
+
+        if (!q)
+                return -ENOMEM;
+        q->kind = request->kind;
+        q->patient = patient;
+        q->is_partial = only;
+        q->done = done;
+        q->userdata = userdata;
+        q->by_uuid = request->target && wire_is_uuid(request->target);
+        q->asks_hosts = backends_ask_hosts(all);
+        if (place)
+                memcpy(q->remembered, place->domain.uuid, sizeof(q->remembered));
+        for (size_t i = 0; i < all->n; i++) {
+                Backend *b = all->list[i];
+                Part *part = &q->parts[q->n];
+
+                if (!(b->type->can & 1U << request->kind) || (only && b != only))
+                        continue;
+                *part = (Part){ .query = q, .backend = backend_ref(b) };
+                q->event = b->event;
+                q->lookups[q->n++] = (Lookup){ .silent = b->silent,
+                        .other_host = b->type->decides_again,
+                        .was_here = place && b == place->backend };
+                all_silent = all_silent && b->silent;
+                r = task_new(b, request, &handler, part, &part->task);
+                if (r < 0)
+                        return r;
+        }
+        /* nobody will answer, so nobody need wait */
+        if (r >= 0 && all_silent && finds_one(q))
+                r = check_after(q, 0);
+        if (r < 0)
+                return r;
+        *ret = TAKE(q, NULL);
+        return 0;
+}
+
+int query_new(const Backends *all, const TaskRequest *request, bool patient, QueryDone done, void *userdata,
+        Query **ret) {
+        return make(all, NULL, request, patient, done, userdata, ret);
+}
+
+int query_new_there(
+        const Backends *all, const TaskRequest *request, QueryDone done, void *userdata, Query **ret) {
+        const Place *place = location_cache_find(&all->memory, request->target);
+
+        return place ? make(all, place->backend, request, false, done, userdata, ret) : -ENOENT;
+}

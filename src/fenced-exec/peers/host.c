@@ -1,0 +1,550 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "peers/host.h"
+#include "peers/clocks.h"
+#include "peers/layout.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <sys/queue.h>
+
+/* An executor answers a ping at once, however long its hypervisors take. */
+#define SILENCE_USEC USEC_PER_SEC
+/* So long corosync may take to notice that a host has died. */
+#define NOTICED_USEC (15 * USEC_PER_SEC)
+/* How long a restart of an executor, or of corosync's ring, may take. */
+#define RETURN_USEC (5 * USEC_PER_SEC)
+/* fenced-outage answers within this time. */
+#define JUDGED_USEC (7 * USEC_PER_SEC)
+/* The host has begun, and its time is over. If nothing is heard for so long, nothing will be. */
+#define LATE_USEC (60 * USEC_PER_SEC)
+
+enum {
+        RECORDS_PER_MESSAGE = 128, /* with the longest names, they fit */
+        RECORDS_STEP = 256, /* room for so many is made at once */
+};
+
+/* The host was asked something, or has an order. */
+typedef struct HostTask {
+        Task task;
+        bool is_order;
+        bool is_ready; /* waits to be granted */
+        bool told_silent;
+        uint64_t number;
+        uint64_t sent_usec; /* CLOCK_BOOTTIME; 0: it waits for the host */
+        uint64_t deadline_usec; /* CLOCK_MONOTONIC */
+        sd_event_source *timer;
+        PeerQuery question; /* unless it is an order */
+        WorkerRecord *records;
+        uint32_t n_records;
+        LIST_ENTRY(HostTask) entry;
+} HostTask;
+
+struct Host {
+        Backend backend;
+        PeerLink *link;
+        HostStateClient *host_state; /* NULL: nobody knows whether it is off */
+        uint32_t node;
+        uint64_t connect_timeout_usec;
+        LIST_HEAD(, HostTask) tasks;
+        sd_event_source *watch; /* looks for signs of life while there are tasks */
+        bool pinged; /* and nothing was heard since */
+        uint64_t return_usec; /* it may need until then to come back by itself */
+
+        bool here; /* the rest is known */
+        HostId id;
+        uint64_t boot, incarnation, last_usec; /* from the head of its last message */
+        Clocks clocks; /* its clock, and ours */
+};
+
+Backend *host_backend(Host *h) {
+        return &h->backend;
+}
+
+uint32_t host_node(const Host *h) {
+        return h->node;
+}
+
+const HostId *host_id(const Host *h) {
+        return h->here ? &h->id : NULL;
+}
+
+void host_configure(Host *h, uint64_t connect_timeout_usec) {
+        h->connect_timeout_usec = connect_timeout_usec < SILENCE_USEC ? connect_timeout_usec : SILENCE_USEC;
+}
+
+static MessageHeader head_of(const Host *h, MessageType kind, const HostCall *call) {
+        return (MessageHeader){
+                .kind = kind, .to = h->id, .number = call->number, .arrived_usec = call->arrived_usec
+        };
+}
+
+void host_write(Host *h, MessageType kind, const HostCall *call, const Layout *layout, const void *object) {
+        const MessageHeader head = head_of(h, kind, call);
+        PeerMessage l;
+
+        if (!h->link || !h->here)
+                return;
+        peer_link_begin(h->link, &head, &l);
+        if (layout)
+                message_put(&l, layout, object);
+        peer_link_send(h->link, h->node, &l);
+}
+
+void host_write_list(Host *h, const HostCall *call, const WorkerRecord *records, size_t n) {
+        const MessageHeader head = head_of(h, MESSAGE_RECORDS, call);
+        PeerMessage l;
+
+        for (size_t i = 0; i < n && h->link && h->here;) {
+                peer_link_begin(h->link, &head, &l);
+                for (size_t end = i + RECORDS_PER_MESSAGE; i < n && i < end; i++)
+                        message_put(&l, &record_layout, &records[i]);
+                peer_link_send(h->link, h->node, &l);
+        }
+}
+
+/* --- what the host is asked --- */
+
+static void task_free(HostTask *t) {
+        Backend *b = t->task.backend;
+
+        LIST_REMOVE(t, entry);
+        sd_event_source_disable_unref(t->timer);
+        free(t->records);
+        free(t);
+        backend_unref(b);
+}
+
+static void finish(HostTask *t, const WorkerEvent *event) {
+        const TaskHandler *handler = TAKE(t->task.handler, NULL);
+
+        if (handler)
+                handler->done(&t->task, event, t->records, t->task.userdata);
+        task_free(t);
+}
+
+/* What becomes of a task when the host says nothing more. */
+static void give_up(HostTask *t, const char *why) {
+        bool told = t->is_order && t->task.granted && t->sent_usec > 0;
+        WorkerEvent e = { .kind = WORKER_EVENT_RESULT,
+                .result = !t->is_order ? WORKER_UNREACHABLE
+                          : told       ? WORKER_FAILED
+                                       : WORKER_CANCELLED };
+
+        (void) snprintf(e.message, sizeof(e.message), "%.100s%s%s%s",
+                t->is_order ? t->task.backend->address : "", t->is_order ? " " : "", why,
+                told ? " after it was told to begin; its own journal tells what became of this" : "");
+        finish(t, &e);
+}
+
+static bool can_be_granted(const HostTask *t) {
+        return t->is_order || t->question.kind == WORKER_JOB_ABSENCE;
+}
+
+static void write_word(const HostTask *t, MessageType kind) {
+        const HostCall call = { .number = t->number };
+
+        host_write((Host *) t->task.backend, kind, &call, NULL, NULL);
+}
+
+/* What was granted is finished and recorded there. */
+static void withdraw(const HostTask *t) {
+        if (can_be_granted(t) && !t->task.granted)
+                write_word(t, MESSAGE_CANCEL);
+}
+
+static int on_timer(sd_event_source *s, uint64_t usec, void *userdata) {
+        HostTask *t = userdata;
+        const char *trouble = t->task.backend->trouble;
+
+        withdraw(t);
+        give_up(t, t->sent_usec > 0 ? "did not answer in time" : trouble[0] ? trouble : "cannot be reached");
+        return 0;
+}
+
+/* A handler may end any task, so the search starts again after each call. */
+static void fall_silent(Host *h, uint64_t patience_usec) {
+        HostTask *t;
+
+        if (!h->backend.silent)
+                h->backend.silent_usec = fence_request_now();
+        h->backend.silent = true;
+        h->return_usec = h->backend.back_usec = event_now(h->backend.event) + patience_usec;
+        do {
+                LIST_FOREACH(t, &h->tasks, entry)
+                        if (!t->told_silent)
+                                break;
+                if (!t)
+                        return;
+                t->told_silent = true;
+                if (t->task.handler->silent)
+                        t->task.handler->silent(&t->task, t->task.userdata);
+        } while (t);
+}
+
+static int on_watch(sd_event_source *s, uint64_t usec, void *userdata) {
+        Host *h = userdata;
+
+        if (!h->here || LIST_EMPTY(&h->tasks))
+                return 0;
+        if (h->pinged && !h->backend.silent)
+                fall_silent(h, NOTICED_USEC);
+        host_write(h, MESSAGE_PING, &(HostCall){}, NULL, NULL);
+        h->pinged = true;
+        event_arm(h->watch, event_now(h->backend.event) + h->connect_timeout_usec / 2);
+        return 0;
+}
+
+static void watch(Host *h) {
+        int enabled = SD_EVENT_OFF;
+
+        if (sd_event_source_get_enabled(h->watch, &enabled) >= 0 && enabled == SD_EVENT_OFF) {
+                h->pinged = false;
+                event_arm(h->watch, event_now(h->backend.event) + h->connect_timeout_usec / 2);
+        }
+}
+
+/* Not by the clock of the event loop: that stands still while a busy host gets no further. */
+static uint64_t time_left(uint64_t deadline_usec) {
+        uint64_t now = clock_usec(CLOCK_MONOTONIC);
+
+        return deadline_usec > now ? deadline_usec - now : 0;
+}
+
+static void send_question(Host *h, HostTask *t) {
+        const HostCall call = { .number = t->number };
+
+        t->sent_usec = fence_request_now();
+        t->question.left_usec = time_left(t->deadline_usec);
+        host_write(h, MESSAGE_QUERY, &call, &query_layout, &t->question);
+        event_arm(t->timer, t->deadline_usec);
+}
+
+/* The deadline is never too late there. The time of the request is never too early: else a run that was
+ * there already would be taken for a later one, and spared. */
+static void send_order(Host *h, HostTask *t, const TaskRequest *request) {
+        const HostCall call = { .number = t->number };
+        ForwardedRequest p = { .granted = request->granted, .request = *request->request };
+
+        t->sent_usec = fence_request_now();
+        p.lease = (Lease){ h->incarnation, clocks_earliest(&h->clocks, t->sent_usec),
+                time_left(t->deadline_usec) };
+        p.request.asked_usec = clocks_latest(&h->clocks, request->request->asked_usec);
+        host_write(h, MESSAGE_REQUEST, &call, &forwarded_request_layout, &p);
+        event_arm(t->timer, t->deadline_usec + (request->granted ? LATE_USEC : 0));
+}
+
+static void wait_for_host(const Host *h, const HostTask *t) {
+        uint64_t back = h->backend.back_usec;
+
+        event_arm(t->timer, back < t->deadline_usec ? back : t->deadline_usec);
+}
+
+/* A host that is off has no domains. */
+static void ask_whether_off(Host *h, const HostTask *t) {
+        uint64_t soon = event_now(h->backend.event) + JUDGED_USEC;
+
+        if (!h->host_state || t->is_order || t->question.claims)
+                return;
+        host_state_ask(h->host_state, t->number, h->node);
+        if (t->question.kind != WORKER_JOB_LIST && h->backend.back_usec < soon)
+                h->backend.back_usec = soon;
+}
+
+/* A question waits for a host that may come back. An order does not: what is known of the host is old. */
+static int host_submit(Backend *b, const TaskRequest *request, Task **ret) {
+        Host *h = (Host *) b;
+        HostTask *t = calloc(1, sizeof(*t));
+
+        if (!t)
+                return -ENOMEM;
+        *t = (HostTask){ .is_order = request->kind == WORKER_JOB_ACT,
+                .told_silent = b->silent,
+                .deadline_usec = request->deadline_usec,
+                .question = {
+                        .kind = request->kind, .labels = request->labels, .claims = request->claims } };
+        if (request->target)
+                (void) snprintf(t->question.target, sizeof(t->question.target), "%s", request->target);
+        int r = random_bytes(&t->number, sizeof(t->number));
+        if (!h->here && r >= 0)
+                ask_whether_off(h, t);
+        uint64_t patience = t->is_order ? 0 : b->back_usec;
+        if (r >= 0)
+                r = sd_event_add_time(b->event, &t->timer, CLOCK_MONOTONIC,
+                        patience < t->deadline_usec ? patience : t->deadline_usec, USEC_PER_MSEC, on_timer,
+                        t);
+        if (r < 0) {
+                free(t);
+                return r;
+        }
+        LIST_INSERT_HEAD(&h->tasks, t, entry);
+        if (h->here && !t->is_order)
+                send_question(h, t);
+        else if (h->here && h->clocks.compared_usec > 0)
+                send_order(h, t, request);
+        watch(h);
+        *ret = &t->task;
+        return 0;
+}
+
+static void host_grant(Task *task) {
+        HostTask *t = (HostTask *) task;
+        Host *h = (Host *) task->backend;
+
+        if (t->is_order)
+                event_arm(t->timer, t->deadline_usec + LATE_USEC);
+        if (h->here)
+                write_word(t, MESSAGE_GRANT);
+        else
+                ask_whether_off(h, t); /* still? */
+}
+
+/* It is dropped there, unless it has begun. */
+static void host_let_wait(Task *t) {
+        write_word((const HostTask *) t, MESSAGE_CANCEL);
+}
+
+static void host_cancel(Task *task) {
+        withdraw((HostTask *) task);
+        task_free((HostTask *) task);
+}
+
+static void host_free(Backend *b) {
+        sd_event_source_disable_unref(((Host *) b)->watch);
+        free(b);
+}
+
+static const BackendType other = { .name = "host",
+        .decides_again = true,
+        .can = 1U << WORKER_JOB_LIST | 1U << WORKER_JOB_RESOLVE | 1U << WORKER_JOB_ACT |
+               1U << WORKER_JOB_ABSENCE,
+        .submit = host_submit,
+        .grant = host_grant,
+        .let_wait = host_let_wait,
+        .cancel = host_cancel,
+        .free = host_free };
+
+/* --- what the host says --- */
+
+static bool add_record(HostTask *t, PeerMessage *l) {
+        if (t->n_records % RECORDS_STEP == 0) {
+                WorkerRecord *p = reallocarray(t->records, t->n_records + RECORDS_STEP, sizeof(*p));
+
+                if (!p)
+                        return false;
+                t->records = p;
+        }
+        t->records[t->n_records] = (WorkerRecord){};
+        return message_get(l, &record_layout, &t->records[t->n_records]) &&
+               ++t->n_records <= WORKER_RECORDS_MAX;
+}
+
+static void take_records(HostTask *t, PeerMessage *l) {
+        while (!message_is_read(l))
+                if (!add_record(t, l)) {
+                        give_up(t, "sent a list that cannot be read");
+                        return;
+                }
+}
+
+static size_t count_running(const HostTask *t) {
+        size_t n = 0;
+
+        for (size_t i = 0; i < t->n_records; i++)
+                n += t->records[i].state == WORKER_STATE_RUNNING;
+        return n;
+}
+
+static void take_result(HostTask *t, PeerMessage *l) {
+        WorkerEvent e = { .kind = WORKER_EVENT_RESULT }, said;
+
+        if (!message_get(l, &event_layout, &e) || e.n_records != t->n_records) {
+                give_up(t, "sent an answer that cannot be read");
+                return;
+        }
+        if (t->question.kind == WORKER_JOB_LIST && e.result == WORKER_OK)
+                t->task.backend->n_running = count_running(t);
+        said = e;
+        if (t->is_order)
+                (void) snprintf(e.message, sizeof(e.message), "on %.100s%s%.140s", t->task.backend->address,
+                        said.message[0] ? ": " : "", said.message);
+        finish(t, &e);
+}
+
+bool host_has_written(Host *h, const MessageHeader *head) {
+        if (!h->here || h->incarnation != head->incarnation ||
+                memcmp(&h->id, &head->from, sizeof(h->id)) != 0 || head->clock_usec <= h->last_usec)
+                return false;
+        h->last_usec = head->clock_usec;
+        h->pinged = false;
+        h->backend.silent = false;
+        return true;
+}
+
+static void become_ready(HostTask *t) {
+        if (!can_be_granted(t) || t->is_ready)
+                return;
+        t->is_ready = true;
+        t->task.handler->ready(&t->task, t->task.userdata);
+}
+
+static HostTask *find_task(const Host *h, uint64_t number) {
+        HostTask *t;
+
+        LIST_FOREACH(t, &h->tasks, entry)
+                if (t->number == number)
+                        break;
+        return t;
+}
+
+bool host_hear(Host *h, const MessageHeader *head, PeerMessage *l) {
+        HostTask *t = find_task(h, head->number);
+
+        if (!t)
+                return false;
+        if (head->arrived_usec > 0 && t->sent_usec > 0)
+                clocks_compare(
+                        &h->clocks, t->sent_usec, head->arrived_usec, head->clock_usec, fence_request_now());
+        if (head->kind == MESSAGE_RECORDS)
+                take_records(t, l);
+        else if (head->kind == MESSAGE_RESULT)
+                take_result(t, l);
+        else if (head->kind == MESSAGE_READY)
+                become_ready(t);
+        return true;
+}
+
+/* --- whether it is there --- */
+
+void host_greet(Host *h, const MessageHeader *head) {
+        HostTask *t;
+
+        if (head->boot == h->boot && head->clock_usec <= h->last_usec)
+                return;
+        host_lose(h); /* if it was there before, it has started again */
+        h->here = true;
+        h->id = head->from;
+        h->boot = head->boot;
+        h->incarnation = head->incarnation;
+        h->last_usec = head->clock_usec;
+        h->backend.silent = h->backend.off = false;
+        h->backend.trouble[0] = '\0';
+        LIST_FOREACH(t, &h->tasks, entry)
+                send_question(h, t);
+        watch(h);
+}
+
+/* What the host has answered already is over. */
+static void end_half_done(Host *h) {
+        HostTask *t;
+
+        do {
+                LIST_FOREACH(t, &h->tasks, entry)
+                        if (t->is_order || t->is_ready)
+                                break;
+                if (t)
+                        give_up(t, "cannot be reached any more");
+        } while (t);
+}
+
+void host_lose(Host *h) {
+        HostTask *t;
+
+        h->here = false;
+        h->clocks = (Clocks){};
+        end_half_done(h);
+        fall_silent(h, RETURN_USEC);
+        LIST_FOREACH(t, &h->tasks, entry) {
+                t->sent_usec = 0;
+                ask_whether_off(h, t);
+                wait_for_host(h, t);
+        }
+}
+
+void host_explain(Host *h, const char *trouble) {
+        if (h->backend.type == &other)
+                (void) snprintf(h->backend.trouble, sizeof(h->backend.trouble), "%s", trouble);
+}
+
+static void hear_that_it_is_off(HostTask *t) {
+        if (t->question.kind == WORKER_JOB_ABSENCE && !t->task.granted)
+                become_ready(t);
+        else
+                finish(t, &(WorkerEvent){ .kind = WORKER_EVENT_RESULT, .result = WORKER_NOT_FOUND });
+}
+
+void host_judge(Host *h, const HostStateReply *answer) {
+        HostTask *t = find_task(h, answer->number);
+
+        if (h->here)
+                return;
+        h->backend.off = answer->kind == HOST_STATE_DOWN;
+        if (answer->number == 0)
+                LIST_FOREACH(t, &h->tasks, entry)
+                        ask_whether_off(h, t);
+        else if (t && t->question.kind == WORKER_JOB_LIST)
+                return; /* a list waits for no silent host */
+        else if (t && answer->kind == HOST_STATE_DOWN)
+                hear_that_it_is_off(t);
+        else if (t && t->task.granted)
+                give_up(t, "may run again");
+        else {
+                h->backend.back_usec = answer->kind == HOST_STATE_PENDING ? UINT64_MAX : h->return_usec;
+                if (t)
+                        wait_for_host(h, t);
+        }
+}
+
+void host_lose_link(Host *h) {
+        HostTask *t;
+
+        h->link = NULL;
+        h->host_state = NULL;
+        host_lose(h);
+        h->backend.back_usec = 0;
+        while ((t = LIST_FIRST(&h->tasks)))
+                give_up(t, "cannot be reached any more");
+}
+
+void host_set_this(Host *h, bool is_this) {
+        static const BackendType this = { .name = "host", .free = host_free };
+        HostTask *t;
+
+        if (!is_this == (h->backend.type == &other))
+                return;
+        host_lose(h);
+        h->backend.type = is_this ? &this : &other;
+        h->backend.silent = !is_this;
+        h->backend.trouble[0] = '\0';
+        while (is_this && (t = LIST_FIRST(&h->tasks))) /* others have been asked for this host */
+                finish(t, &(WorkerEvent){ .kind = WORKER_EVENT_RESULT,
+                                  .result = t->question.kind == WORKER_JOB_LIST ? WORKER_OK
+                                                                                : WORKER_NOT_FOUND });
+}
+
+int host_new(sd_event *event, PeerLink *link, HostStateClient *host_state, uint32_t node, const char *name,
+        Host **ret) {
+        Host *h = calloc(1, sizeof(*h));
+        if (!h)
+                return -ENOMEM;
+        int r = backend_init(&h->backend, &other, event, name);
+        _cleanup_(backend_unrefp) Backend *b = &h->backend;
+
+        LIST_INIT(&h->tasks);
+        if (r >= 0)
+                r = sd_event_add_time(
+                        event, &h->watch, CLOCK_MONOTONIC, UINT64_MAX, USEC_PER_MSEC, on_watch, h);
+        if (r >= 0)
+                r = sd_event_source_set_enabled(h->watch, SD_EVENT_OFF);
+        if (r < 0)
+                return r;
+        h->link = link;
+        h->host_state = host_state;
+        h->node = node;
+        h->backend.silent = true; /* until it says hello */
+        h->backend.silent_usec = fence_request_now();
+        h->return_usec = h->backend.back_usec = event_now(event) + (link ? RETURN_USEC : 0);
+        *ret = h;
+        b = NULL;
+        return 0;
+}

@@ -1,0 +1,300 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "peers/inbound.h"
+#include "backends/absence.h"
+#include "backends/query.h"
+#include "log.h"
+#include "peers/layout.h"
+
+#include <stdio.h>
+#include <string.h>
+
+/* Longer than any guest waits. */
+#define QUESTION_USEC_MAX (60 * USEC_PER_SEC)
+/* So long an order may keep the domain busy before the other host says that it may begin. */
+#define PERMIT_USEC (3 * USEC_PER_SEC)
+/* Lifetime of a grant, from when the forwarding host wrote it. Later the requester may be gone, and the cancellation lost. */
+#define GRANT_USEC USEC_PER_SEC
+
+struct InboundRequest {
+        InboundRequests *all;
+        Host *host;
+        HostCall call;
+        Query *query;
+        Absence *absence;
+        RequestContext *context;
+        uint64_t grant_expiry_usec; /* of the grant inside the request (CLOCK_BOOTTIME); 0: none */
+        uint64_t sent_usec,
+                sent_peer_usec; /* when the request was sent: by our clock at the earliest, and by the peer's */
+        uint64_t ready_usec; /* when we asked for a grant */
+        sd_event_source *permit; /* ends the wait for that grant */
+        LIST_ENTRY(InboundRequest) entry;
+};
+
+static void inbound_free(InboundRequest *f) {
+        LIST_REMOVE(f, entry);
+        f->all->n--;
+        query_free(f->query);
+        absence_free(f->absence);
+        request_free(f->context);
+        sd_event_source_disable_unref(f->permit);
+        backend_unref(host_backend(f->host));
+        free(f);
+}
+
+static void answer(Host *h, const HostCall *call, const WorkerEvent *e) {
+        host_write(h, MESSAGE_RESULT, call, &event_layout, e);
+}
+
+static void refuse(Host *h, const HostCall *call, WorkerResult result, const char *why) {
+        WorkerEvent e = { .result = result };
+
+        (void) snprintf(e.message, sizeof(e.message), "%s", why);
+        answer(h, call, &e);
+}
+
+static void on_resolved(const QueryResult *result, void *userdata) {
+        static const WorkerResult results[] = { [RESOLVE_NOT_FOUND] = WORKER_NOT_FOUND,
+                [RESOLVE_AMBIGUOUS] = WORKER_AMBIGUOUS,
+                [RESOLVE_TWICE] = WORKER_AMBIGUOUS,
+                [RESOLVE_FOUND] = WORKER_FOUND,
+                [RESOLVE_UNREACHABLE] = WORKER_UNREACHABLE };
+        WorkerEvent e = { .result = results[result->outcome] };
+        char why[QUERY_SENTENCE_SIZE];
+        InboundRequest *f = userdata;
+
+        f->query = NULL;
+        if (result->domain) {
+                e.power = result->domain->power;
+                e.arrives = result->domain->arrives;
+                memcpy(e.name, result->domain->name, sizeof(e.name));
+                memcpy(e.uuid, result->domain->uuid, sizeof(e.uuid));
+                memcpy(e.labels, result->domain->labels, sizeof(e.labels));
+                (void) snprintf(e.message, sizeof(e.message), "%s", result->trouble);
+        } else if (result->outcome == RESOLVE_UNREACHABLE) {
+                query_say(result, why);
+                (void) snprintf(e.message, sizeof(e.message), "%.255s", why);
+        }
+        answer(f->host, &f->call, &e);
+        inbound_free(f);
+}
+
+static void on_listed(const QueryResult *result, void *userdata) {
+        InboundRequest *f = userdata;
+
+        f->query = NULL;
+        if (result->n_answered < result->n_asked)
+                refuse(f->host, &f->call, WORKER_UNREACHABLE, result->trouble);
+        else {
+                host_write_list(f->host, &f->call, result->records, result->n_records);
+                answer(f->host, &f->call,
+                        &(WorkerEvent){ .result = WORKER_OK, .n_records = (uint32_t) result->n_records });
+        }
+        inbound_free(f);
+}
+
+static void on_absence_ready(void *userdata) {
+        const InboundRequest *f = userdata;
+
+        host_write(f->host, MESSAGE_READY, &f->call, NULL, NULL);
+}
+
+static void on_absence(const char *why, void *userdata) {
+        InboundRequest *f = userdata;
+
+        f->absence = NULL;
+        refuse(f->host, &f->call, why ? WORKER_FAILED : WORKER_NOT_FOUND, why ? why : "");
+        inbound_free(f);
+}
+
+static int look_here(InboundRequest *f, const TaskRequest *request) {
+        Backends *here = &f->all->dispatcher->here;
+        char uuid[1][WORKER_UUID_SIZE];
+
+        if (!wire_is_uuid(request->target))
+                return -EBADMSG;
+        if (request->claims)
+                return absence_new_locked(here, NULL, request->target, request->deadline_usec,
+                        on_absence_ready, on_absence, f, &f->absence);
+        memcpy(uuid[0], request->target, sizeof(uuid[0]));
+        return absence_new(
+                here, uuid, 1, request->deadline_usec, on_absence_ready, on_absence, f, &f->absence);
+}
+
+static int ask_here(InboundRequest *f, PeerMessage *l) {
+        const Dispatcher *e = f->all->dispatcher;
+        uint64_t now = event_now(e->event);
+        PeerQuery q;
+
+        if (!message_get(l, &query_layout, &q))
+                return -EBADMSG;
+        const TaskRequest request = { .kind = (WorkerJobKind) q.kind,
+                .target = q.kind == WORKER_JOB_LIST ? NULL : q.target,
+                .labels = q.labels,
+                .claims = q.claims,
+                .deadline_usec = now + (q.left_usec < QUESTION_USEC_MAX ? q.left_usec : QUESTION_USEC_MAX) };
+        switch (q.kind) {
+        case WORKER_JOB_RESOLVE:
+                return query_new(&e->here, &request, false, on_resolved, f, &f->query);
+        case WORKER_JOB_LIST:
+                return query_new(&e->here, &request, false, on_listed, f, &f->query);
+        case WORKER_JOB_ABSENCE:
+                return look_here(f, &request);
+        default:
+                return -EBADMSG;
+        }
+}
+
+/* When the request ended without an operation: the same order was carried out a moment ago, or is refused. */
+static WorkerEvent event_of(const RequestResult *result) {
+        WorkerEvent e = {};
+
+        if (result->event)
+                return *result->event;
+        if (result->reply == REPLY_SUCCESS)
+                e.result = result->request->action == ACTION_ON ? WORKER_ALREADY_ON : WORKER_ALREADY_FENCED;
+        (void) snprintf(e.message, sizeof(e.message), "%s",
+                result->reason                  ? result->reason
+                : result->reply == REPLY_DENIED ? "the groups of this host do not allow it"
+                                                : "it was refused; the journal there says why");
+        return e;
+}
+
+static bool on_done(const RequestResult *result, void *userdata) {
+        const WorkerEvent e = event_of(result);
+        InboundRequest *f = userdata;
+
+        f->context = NULL;
+        answer(f->host, &f->call, &e);
+        inbound_free(f);
+        return true;
+}
+
+static void withdraw(InboundRequest *f, const char *reason) {
+        if (f->context && !request_has_begun(f->context))
+                f->context = request_cancel(f->context, reason);
+        inbound_free(f);
+}
+
+/* The other host waits for the end of what has begun. */
+static void on_recalled(InboundRequest *f) {
+        if (f->context && request_has_begun(f->context))
+                return;
+        if (f->context)
+                refuse(f->host, &f->call, WORKER_CANCELLED, "it was withdrawn before it was begun");
+        withdraw(f, "the host that passed it on has withdrawn it");
+}
+
+static int on_late(sd_event_source *s, uint64_t usec, void *userdata) {
+        static const char reason[] = "the grant of the forwarding host expired or did not arrive";
+        InboundRequest *f = userdata;
+
+        if (request_has_begun(f->context))
+                return 0;
+        refuse(f->host, &f->call, WORKER_CANCELLED, reason);
+        withdraw(f, reason);
+        return 0;
+}
+
+static void on_ready(void *userdata) {
+        InboundRequest *f = userdata;
+
+        request_grant(f->context, f->grant_expiry_usec);
+        if (request_has_begun(f->context))
+                return;
+        f->ready_usec = fence_request_now();
+        host_write(f->host, MESSAGE_READY, &f->call, NULL, NULL);
+        f->permit = sd_event_source_disable_unref(f->permit);
+        if (sd_event_add_time_relative(f->all->dispatcher->event, &f->permit, CLOCK_MONOTONIC, PERMIT_USEC,
+                    USEC_PER_MSEC, on_late, f) < 0)
+                log_warning("There is no memory for a timer.");
+}
+
+/* A grant was written no earlier than we asked for it, and a known time after the request. */
+static void on_grant(const InboundRequest *f, const MessageHeader *head) {
+        uint64_t written = f->sent_usec + (head->clock_usec - f->sent_peer_usec);
+
+        request_grant(f->context, (written > f->ready_usec ? written : f->ready_usec) + GRANT_USEC);
+}
+
+static int carry_out(InboundRequest *f, const MessageHeader *head, PeerMessage *l) {
+        Dispatcher *e = f->all->dispatcher;
+        ForwardedRequest p = {};
+
+        if (!message_get(l, &forwarded_request_layout, &p) ||
+                !action_changes_power((Action) p.request.action) || !wire_is_uuid(p.request.uuid))
+                return -EBADMSG;
+        uint64_t now = fence_request_now(), deadline = lease_deadline(&p.lease, f->all->incarnation);
+        if (deadline <= now)
+                return -ETIME;
+        p.request.deadline_usec = event_now(e->event) + deadline - now;
+        f->sent_usec = p.lease.written_usec;
+        f->sent_peer_usec = head->clock_usec;
+        f->grant_expiry_usec = p.granted ? f->sent_usec + GRANT_USEC : 0;
+        memcpy(p.request.target, p.request.uuid, sizeof(p.request.uuid));
+        return request_new_forwarded(e, &p.request, on_done, on_ready, f, &f->context);
+}
+
+static void begin(InboundRequests *all, Host *from, const MessageHeader *head, PeerMessage *l) {
+        const HostCall call = { head->number, fence_request_now() };
+        InboundRequest *f = all->n < INBOUND_REQUESTS_MAX ? calloc(1, sizeof(*f)) : NULL;
+
+        if (!f) {
+                refuse(from, &call, WORKER_UNREACHABLE, "it is busy with other requests");
+                return;
+        }
+        *f = (InboundRequest){ .all = all, .host = from, .call = call };
+        backend_ref(host_backend(from));
+        LIST_INSERT_HEAD(&all->list, f, entry);
+        all->n++;
+        int r = head->kind == MESSAGE_REQUEST ? carry_out(f, head, l) : ask_here(f, l);
+        if (r >= 0)
+                return;
+        refuse(from, &call, head->kind == MESSAGE_REQUEST ? WORKER_CANCELLED : WORKER_UNREACHABLE,
+                r == -ETIME     ? "the order came too late"
+                : r == -EBADMSG ? "the letter makes no sense"
+                                : "it is busy with other requests");
+        inbound_free(f);
+}
+
+static void on_asked(Host *from, const MessageHeader *head, PeerMessage *l, void *userdata) {
+        InboundRequests *all = userdata;
+        InboundRequest *f;
+
+        LIST_FOREACH(f, &all->list, entry)
+                if (f->host == from && f->call.number == head->number)
+                        break;
+        if (!f && (head->kind == MESSAGE_QUERY || head->kind == MESSAGE_REQUEST))
+                begin(all, from, head, l);
+        else if (f && f->absence && head->kind == MESSAGE_GRANT)
+                absence_go_on(f->absence);
+        else if (f && f->context && head->kind == MESSAGE_GRANT)
+                on_grant(f, head);
+        else if (f && head->kind == MESSAGE_CANCEL)
+                on_recalled(f);
+}
+
+/* To withdraw one can end others, so the search starts again. */
+static void on_lost(Host *h, void *userdata) {
+        InboundRequests *all = userdata;
+        InboundRequest *f;
+
+        do {
+                LIST_FOREACH(f, &all->list, entry)
+                        if (f->host == h)
+                                break;
+                if (f)
+                        withdraw(f, "the host that passed it on cannot be reached any more");
+        } while (f);
+}
+
+static void on_met(Host *h, void *userdata) {
+        inventory_refresh_soon(&((InboundRequests *) userdata)->dispatcher->inventory);
+}
+
+const HostsHandler inbound_requests_handler = { .asked = on_asked, .met = on_met, .lost = on_lost };
+
+void inbound_requests_done(InboundRequests *all) {
+        while (!LIST_EMPTY(&all->list))
+                inbound_free(LIST_FIRST(&all->list));
+}

@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* What is in messages, field by field. Numbers are little-endian, and texts have their length in front. */
+
+#include "fence-request.h"
+#include "peers/clocks.h"
+#include "peers/message.h"
+#include "worker-protocol.h"
+
+typedef enum FieldKind { FIELD_NUMBER, FIELD_BYTES, FIELD_TEXT } FieldKind;
+
+typedef struct Field {
+        FieldKind kind;
+        size_t offset, size;
+        uint64_t max; /* of a number */
+} Field;
+
+struct Layout {
+        const Field *fields;
+        size_t n;
+};
+
+#define FIELD_OF(type, member) offsetof(type, member), sizeof(((type *) 0)->member)
+#define NUMBER(type, member, max) \
+        { FIELD_NUMBER, FIELD_OF(type, member), max }
+#define BYTES(type, member) \
+        { FIELD_BYTES, FIELD_OF(type, member), 0 }
+#define TEXT(type, member) \
+        { FIELD_TEXT, FIELD_OF(type, member), 0 }
+#define LAYOUT(fields) \
+        { fields, ELEMENTSOF(fields) }
+
+typedef struct PeerQuery {
+        uint32_t kind; /* WorkerJobKind: RESOLVE, LIST */
+        uint32_t labels, claims;
+        uint64_t left_usec; /* how long the asker waits */
+        char target[WORKER_NAME_SIZE];
+} PeerQuery;
+
+typedef struct ForwardedRequest {
+        Lease lease;
+        uint32_t granted; /* it may begin without another word */
+        /* order.deadline_usec means nothing here. order.asked_usec is by the clock of the receiver */
+        FenceRequest request;
+} ForwardedRequest;
+
+typedef struct ShutdownNotice {
+        uint32_t node; /* corosync's number of the host that says so */
+        uint64_t ring; /* of corosync, in which it was true. In a later ring the host may be back */
+} ShutdownNotice;
+
+extern const Layout shutdown_layout, query_layout, forwarded_request_layout, event_layout, record_layout;

@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Version negotiation of the peer protocol (docs/peer-protocol.md). Pure. */
+
+#include "peers/message.h"
+
+enum { PEER_VERSION_MIN = 1, PEER_VERSION_MAX = 2, PEER_TAG_VERSIONS = 1 };
+
+/* Adds the range of versions that this host supports to a HELLO. */
+void negotiation_offer(PeerMessage *hello);
+
+/* Returns the highest version that both the sender of this HELLO and this host support, or -EPROTONOSUPPORT. */
+int negotiation_accept(PeerMessage *hello);

@@ -1,0 +1,258 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "peers/peer-link.h"
+#include "log.h"
+#include "unix-connect.h"
+
+#include <poll.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/queue.h>
+#include <sys/socket.h>
+#include <sys/uio.h>
+
+/* How long after fenced-cluster has ended it is called again. */
+#define AGAIN_USEC USEC_PER_SEC
+
+enum {
+        WAITING_MAX = 256, /* messages that fenced-cluster has not taken yet */
+        MESSAGES_PER_WAKEUP = 64,
+        CLOSE_MSEC = 1000, /* so long fenced-cluster may take for one step */
+};
+
+typedef struct Packet {
+        LinkHeader header;
+        PeerMessage message;
+} Packet;
+
+typedef struct Waiting {
+        STAILQ_ENTRY(Waiting) entry;
+        LinkHeader header;
+        size_t n;
+        uint8_t bytes[];
+} Waiting;
+
+struct PeerLink {
+        sd_event *event;
+        const char *path;
+        const Cluster *cluster;
+        const PeerLinkHandler *handler;
+        void *userdata;
+        HostId me;
+        uint64_t boot, incarnation;
+        uint64_t last_usec; /* the clock in the last message */
+        int fd; /* -1: not connected */
+        sd_event_source *io, *again;
+        STAILQ_HEAD(, Waiting) waiting;
+        size_t n_waiting;
+        char trouble[LINK_REASON_SIZE];
+};
+
+uint64_t peer_link_incarnation(const PeerLink *p) {
+        return p->incarnation;
+}
+
+const char *peer_link_trouble(const PeerLink *p) {
+        return p->trouble;
+}
+
+static void hang_up(PeerLink *p) {
+        Waiting *w;
+
+        while ((w = STAILQ_FIRST(&p->waiting))) {
+                STAILQ_REMOVE_HEAD(&p->waiting, entry);
+                free(w);
+        }
+        p->n_waiting = 0;
+        p->io = sd_event_source_disable_unref(p->io);
+        p->fd = safe_close(p->fd);
+}
+
+static void lose(PeerLink *p) {
+        hang_up(p);
+        (void) sd_event_source_set_time_relative(p->again, AGAIN_USEC);
+        (void) sd_event_source_set_enabled(p->again, SD_EVENT_ONESHOT);
+        p->trouble[0] = '\0';
+        p->handler->changed(LINK_LEFT, 0, p->userdata);
+}
+
+/* Returns what sendmsg() does. */
+static ssize_t send_now(const PeerLink *p, const LinkHeader *header, const void *bytes, size_t n) {
+        struct iovec parts[] = { { (void *) header, sizeof(*header) }, { (void *) bytes, n } };
+        const struct msghdr m = { .msg_iov = parts, .msg_iovlen = ELEMENTSOF(parts) };
+
+        return sendmsg(p->fd, &m, MSG_DONTWAIT | MSG_NOSIGNAL);
+}
+
+static int send_waiting(PeerLink *p) {
+        Waiting *w;
+
+        while ((w = STAILQ_FIRST(&p->waiting))) {
+                if (send_now(p, &w->header, w->bytes, w->n) < 0)
+                        return errno == EAGAIN ? 0 : -errno;
+                STAILQ_REMOVE_HEAD(&p->waiting, entry);
+                free(w);
+                p->n_waiting--;
+        }
+        return sd_event_source_set_io_events(p->io, EPOLLIN);
+}
+
+static void read_message(PeerLink *p, uint32_t node, PeerMessage *l) {
+        static const HostId everybody = {};
+        MessageHeader head;
+
+        int r = message_open(l, p->cluster->key, &head);
+        if (r == -EOPNOTSUPP)
+                return; /* an optional message of a later version */
+        if (r < 0)
+                p->handler->rejected(node, r, p->userdata);
+        else if (memcmp(&head.to, &p->me, sizeof(p->me)) == 0 ||
+                 (head.kind == MESSAGE_HELLO && memcmp(&head.to, &everybody, sizeof(everybody)) == 0))
+                p->handler->message(node, &head, l, p->userdata);
+}
+
+static void hear_who_is_there(PeerLink *p, const LinkHeader *header, const PeerMessage *reason) {
+        bool is_all = header->kind == LINK_LEFT && header->node == 0;
+
+        if (header->kind == 0 || header->kind >= LINK_MESSAGE || (header->node == 0 && !is_all))
+                return;
+        (void) snprintf(p->trouble, sizeof(p->trouble), "%.*s", is_all ? (int) reason->n : 0,
+                (const char *) reason->bytes);
+        p->handler->changed((LinkKind) header->kind, header->node, p->userdata);
+}
+
+/* Returns 0 when there is nothing more. */
+static int receive(PeerLink *p) {
+        Packet packet;
+
+        struct iovec parts[] = { { &packet.header, sizeof(packet.header) },
+                { packet.message.bytes, sizeof(packet.message.bytes) } };
+        struct msghdr m = { .msg_iov = parts, .msg_iovlen = ELEMENTSOF(parts) };
+
+        ssize_t n = recvmsg(p->fd, &m, MSG_DONTWAIT);
+        if (n < 0)
+                return errno == EAGAIN ? 0 : -errno;
+        if (link_check(&packet.header, (size_t) n) < 0 || m.msg_flags & MSG_TRUNC)
+                return -ECONNRESET; /* or it has ended */
+        packet.message.n = (size_t) n - sizeof(packet.header);
+        if (packet.header.kind == LINK_MESSAGE)
+                read_message(p, packet.header.node, &packet.message);
+        else
+                hear_who_is_there(p, &packet.header, &packet.message);
+        return 1;
+}
+
+static int on_io(sd_event_source *s, int fd, uint32_t events, void *userdata) {
+        PeerLink *p = userdata;
+        int r = events & EPOLLOUT ? send_waiting(p) : 0;
+
+        for (unsigned i = 0; r >= 0 && i < MESSAGES_PER_WAKEUP; i++) {
+                r = receive(p);
+                if (r == 0)
+                        return 0;
+        }
+        if (r < 0)
+                lose(p);
+        return 0;
+}
+
+static int call(PeerLink *p) {
+        p->fd = unix_connect(p->path, SOCK_SEQPACKET | SOCK_NONBLOCK);
+        if (p->fd < 0)
+                return p->fd;
+        return sd_event_add_io(p->event, &p->io, p->fd, EPOLLIN, on_io, p);
+}
+
+static int on_again(sd_event_source *s, uint64_t usec, void *userdata) {
+        PeerLink *p = userdata;
+
+        if (call(p) < 0)
+                lose(p);
+        return 0;
+}
+
+PeerLink *peer_link_free(PeerLink *p) {
+        if (!p)
+                return NULL;
+        hang_up(p);
+        sd_event_source_disable_unref(p->again);
+        sd_event_unref(p->event);
+        free(p);
+        return NULL;
+}
+
+int peer_link_new(sd_event *event, const char *path, const Cluster *cluster, const PeerLinkHandler *handler,
+        void *userdata, PeerLink **ret) {
+        _cleanup_(peer_link_freep) PeerLink *p = calloc(1, sizeof(*p));
+
+        if (!p)
+                return -ENOMEM;
+        *p = (PeerLink){ .event = sd_event_ref(event),
+                .path = path,
+                .cluster = cluster,
+                .handler = handler,
+                .userdata = userdata,
+                .me = cluster->me,
+                .boot = cluster->boot,
+                .fd = -1 };
+        STAILQ_INIT(&p->waiting);
+        int r = random_bytes(&p->incarnation, sizeof(p->incarnation));
+        if (r >= 0)
+                r = sd_event_add_time_relative(
+                        event, &p->again, CLOCK_MONOTONIC, 0, USEC_PER_MSEC, on_again, p);
+        if (r < 0)
+                return r;
+        *ret = TAKE(p, NULL);
+        return 0;
+}
+
+void peer_link_begin(PeerLink *p, const MessageHeader *head, PeerMessage *ret) {
+        uint64_t now = clock_usec(CLOCK_BOOTTIME);
+        MessageHeader h = *head;
+
+        p->last_usec = now > p->last_usec ? now : p->last_usec + 1;
+        h.from = p->me;
+        h.boot = p->boot;
+        h.incarnation = p->incarnation;
+        h.clock_usec = p->last_usec;
+        message_begin(ret, &h);
+}
+
+static int keep(PeerLink *p, const LinkHeader *header, const PeerMessage *l) {
+        Waiting *w = p->n_waiting < WAITING_MAX ? malloc(sizeof(*w) + l->n) : NULL;
+
+        if (!w)
+                return -ENOBUFS;
+        w->header = *header;
+        w->n = l->n;
+        memcpy(w->bytes, l->bytes, l->n);
+        STAILQ_INSERT_TAIL(&p->waiting, w, entry);
+        p->n_waiting++;
+        return sd_event_source_set_io_events(p->io, EPOLLIN | EPOLLOUT);
+}
+
+void peer_link_send(PeerLink *p, uint32_t node, PeerMessage *l) {
+        const LinkHeader header = link_header(LINK_MESSAGE, node);
+
+        int r = message_sign(l, p->cluster->key);
+        if (r < 0)
+                log_error_errno(r, "Cannot write to node %u of the cluster: %m", node);
+        if (r < 0 || p->fd < 0)
+                return;
+        if (p->n_waiting > 0 || send_now(p, &header, l->bytes, l->n) < 0)
+                r = p->n_waiting > 0 || errno == EAGAIN ? keep(p, &header, l) : -errno;
+        if (r < 0)
+                (void) shutdown(p->fd, SHUT_RDWR); /* the event loop will find that it has ended */
+}
+
+/* fenced-cluster reads to the end, gives everything to corosync, and hangs up. */
+void peer_link_close(PeerLink *p) {
+        struct pollfd link = { .fd = p->fd, .events = POLLIN };
+        char byte;
+
+        if (p->fd < 0)
+                return;
+        (void) shutdown(p->fd, SHUT_WR);
+        while (poll(&link, 1, CLOSE_MSEC) > 0 && recv(p->fd, &byte, sizeof(byte), MSG_DONTWAIT) > 0)
+                ;
+}

@@ -1,0 +1,128 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "request/listing.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+static int compare_records(const void *a, const void *b) {
+        const Record *x = a, *y = b;
+        int r = strcasecmp(x->name, y->name);
+
+        if (r == 0)
+                r = strcmp(x->name, y->name);
+        return r != 0 ? r : strcmp(x->uuid, y->uuid);
+}
+
+static void cut_name(const char *name, char ret[static WIRE_TARGET_MAX + 1]) {
+        size_t size = strlen(name), n = 0;
+
+        while (n < size) {
+                size_t k = wire_utf8_length((const uint8_t *) name + n, size - n);
+
+                if (n + (k > 0 ? k : 1) > WIRE_TARGET_MAX)
+                        break;
+                n += k > 0 ? k : 1;
+        }
+        memcpy(ret, name, n);
+        ret[n] = 0;
+}
+
+size_t list_count(const WorkerRecord *records, size_t n) {
+        size_t k = 0;
+
+        for (size_t i = 0; i < n; i++)
+                k += records[i].state != WORKER_STATE_LABELS;
+        return k;
+}
+
+const char *list_labels_of(const WorkerRecord *records, size_t n, size_t i) {
+        return i + 1 < n && records[i + 1].state == WORKER_STATE_LABELS ? records[i + 1].name : "";
+}
+
+/* A domain may be known to several hosts. It runs on one of them. */
+static size_t merge(Record *list, size_t n) {
+        size_t k = 0;
+
+        for (size_t i = 0; i < n; i++)
+                if (k == 0 || compare_records(&list[k - 1], &list[i]) != 0)
+                        list[k++] = list[i];
+                else if (list[i].state == WORKER_STATE_RUNNING)
+                        list[k - 1].state = WORKER_STATE_RUNNING;
+        return k;
+}
+
+int list_build(const WorkerRecord *records, size_t n, const Policy *opened, const Policy *policy,
+        const Requester *requester, Record **ret, size_t *ret_n) {
+        size_t k = 0;
+
+        *ret = NULL;
+        *ret_n = 0;
+        if (n == 0)
+                return 0;
+        PolicyScope then, now;
+        Record *list = calloc(n, sizeof(*list));
+        if (!list)
+                return -ENOMEM;
+        policy_scope(opened, requester, ACTION_LIST, &then);
+        policy_scope(policy, requester, ACTION_LIST, &now);
+        for (size_t i = 0; i < n; i++) {
+                const WorkerRecord *w = &records[i];
+
+                const PolicyDomain d = { w->name, w->uuid, list_labels_of(records, n, i) };
+
+                if (!w->name[0] || w->state == WORKER_STATE_LABELS ||
+                        policy_scope_check(&now, &d) != VERDICT_ALLOW ||
+                        (opened != policy && policy_scope_check(&then, &d) != VERDICT_ALLOW))
+                        continue;
+                cut_name(w->name, list[k].name);
+                (void) snprintf(list[k].uuid, sizeof(list[k].uuid), "%s", w->uuid);
+                list[k].state = w->state;
+                k++;
+        }
+        qsort(list, k, sizeof(*list), compare_records);
+        *ret = list;
+        *ret_n = merge(list, k);
+        return 0;
+}
+
+void list_names(const WorkerRecord *records, size_t n,
+        bool (*wanted)(const WorkerRecord *record, const char *labels, void *userdata), void *userdata,
+        char *ret, size_t size) {
+        const char *last = "";
+        size_t used = 0;
+
+        ret[0] = '\0';
+        for (size_t i = 0; i < n; i++) {
+                const char *name = records[i].name;
+
+                if (records[i].state == WORKER_STATE_LABELS || strcmp(name, last) == 0 ||
+                        !wanted(&records[i], list_labels_of(records, n, i), userdata))
+                        continue;
+                last = name;
+                if (used + strlen(name) + sizeof(", and others") > size) {
+                        (void) snprintf(ret + used, size - used, "%sothers", used > 0 ? " and " : "");
+                        return;
+                }
+                used += (size_t) snprintf(ret + used, size - used, "%s%s", used > 0 ? ", " : "", name);
+        }
+}
+
+static int compare_names(const void *a, const void *b) {
+        return strcmp(*(const char *const *) a, *(const char *const *) b);
+}
+
+const char **list_sort_names(const WorkerRecord *records, size_t n) {
+        const char **names = calloc(n + 1, sizeof(*names));
+
+        for (size_t i = 0; names && i < n; i++)
+                names[i] = records[i].state == WORKER_STATE_LABELS ? "" : records[i].name;
+        if (names)
+                qsort(names, n, sizeof(*names), compare_names);
+        return names;
+}
+
+bool list_has_name(const char *const *names, size_t n, const char *name) {
+        return bsearch(&name, names, n, sizeof(*names), compare_names);
+}

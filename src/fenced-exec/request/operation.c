@@ -1,0 +1,431 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "request/operation.h"
+#include "outcome.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+#include <sys/queue.h>
+
+typedef struct Operation Operation;
+
+struct Waiter {
+        Operation *operation;
+        OperationDone done;
+        OperationReady ready; /* NULL: the operation may begin */
+        bool told; /* that it could */
+        uint64_t grant_expiry_usec; /* despite `ready`, it may begin until then (CLOCK_BOOTTIME) */
+        void *userdata;
+        LIST_ENTRY(Waiter) entry;
+};
+
+struct Operation {
+        Operations *all;
+        Backend *backend;
+        FenceRequest request;
+        bool labels;
+        Task *task; /* NULL: waits for another operation on the same domain */
+        bool asks; /* waits to be granted */
+        bool recalled; /* nobody wants it any more, and another host was told */
+        sd_event_source *deadline;
+        LIST_HEAD(, Waiter) waiters;
+        TAILQ_ENTRY(Operation) entry;
+};
+
+struct Operations {
+        Audit *audit;
+        OperationWantedOff wanted_off;
+        OperationDied died;
+        void *userdata;
+        TAILQ_HEAD(, Operation) list; /* in order of arrival, all domains */
+        size_t n;
+};
+
+int operations_new(
+        Audit *audit, OperationWantedOff wanted_off, OperationDied died, void *userdata, Operations **ret) {
+        Operations *o = calloc(1, sizeof(*o));
+
+        if (!o)
+                return -ENOMEM;
+        o->audit = audit;
+        o->wanted_off = wanted_off;
+        o->died = died;
+        o->userdata = userdata;
+        TAILQ_INIT(&o->list);
+        *ret = o;
+        return 0;
+}
+
+static void operation_free(Operation *op) {
+        TAILQ_REMOVE(&op->all->list, op, entry);
+        op->all->n--;
+        task_cancel(op->task);
+        sd_event_source_disable_unref(op->deadline);
+        backend_unref(op->backend);
+        free(op);
+}
+
+Operations *operations_free(Operations *o) {
+        Operation *op;
+
+        if (!o)
+                return NULL;
+        while ((op = TAILQ_FIRST(&o->list))) {
+                Waiter *w;
+
+                while ((w = LIST_FIRST(&op->waiters))) {
+                        LIST_REMOVE(w, entry);
+                        free(w);
+                }
+                operation_free(op);
+        }
+        free(o);
+        return NULL;
+}
+
+static bool is_granted(const Operation *op) {
+        return op->task && op->task->granted;
+}
+
+static bool is_for(const Operation *op, const char *uuid) {
+        return strcasecmp(op->request.uuid, uuid) == 0;
+}
+
+/* Another host has a queue of its own. */
+static bool is_queued_for(const Operation *op, const char *uuid) {
+        return is_for(op, uuid) && !op->backend->type->decides_again;
+}
+
+static bool is_from(const Operation *op, const char *uuid) {
+        return strcasecmp(requester_uuid(&op->request.requester), uuid) == 0;
+}
+
+static bool kills(const Operation *op) {
+        return op->request.action == ACTION_OFF || op->request.action == ACTION_REBOOT;
+}
+
+/* Two domains on different hosts fence each other, and both hosts have told the other one to begin. Then the
+ * domain with the lower UUID lives. */
+static bool goes_first(const Operation *op, const Operation *other) {
+        return other->backend->type->decides_again && is_from(other, op->request.uuid) &&
+               strcasecmp(requester_uuid(&op->request.requester),
+                       requester_uuid(&other->request.requester)) < 0;
+}
+
+/* Is the domain that asks being killed? */
+static bool is_being_fenced(const Operation *op) {
+        const Operation *other;
+
+        TAILQ_FOREACH(other, &op->all->list, entry)
+                if (other != op && is_granted(other) && kills(other) && is_from(op, other->request.uuid) &&
+                        !goes_first(op, other))
+                        return true;
+        return false;
+}
+
+static void answer(Operation *op, const WorkerEvent *result) {
+        Waiter *w;
+
+        while ((w = LIST_FIRST(&op->waiters))) {
+                LIST_REMOVE(w, entry);
+                w->done(result, w->userdata);
+                free(w);
+        }
+}
+
+static bool is_permitted(const Operation *op) {
+        const Waiter *w;
+
+        LIST_FOREACH(w, &op->waiters, entry)
+                if (!w->ready || fence_request_now() < w->grant_expiry_usec)
+                        return true;
+        return false;
+}
+
+/* Begins the operation if everybody agrees. */
+static void try_to_grant(Operation *op) {
+        Waiter *w;
+
+        if (!op->asks || is_being_fenced(op))
+                return;
+        if (op->recalled) {
+                op->asks = false;
+                task_let_wait(op->task);
+                return;
+        }
+        if (is_permitted(op)) {
+                op->asks = false;
+                task_grant(op->task);
+                return;
+        }
+        LIST_FOREACH(w, &op->waiters, entry)
+                if (op->asks && !w->told) {
+                        w->told = true;
+                        w->ready(w->userdata);
+                }
+}
+
+static void on_ready(Task *j, void *userdata) {
+        Operation *op = userdata;
+
+        op->asks = true;
+        try_to_grant(op);
+}
+
+/* Not when another order wants the domain off. */
+static bool on_again(Task *j, void *userdata) {
+        const Operation *op = userdata, *other;
+
+        TAILQ_FOREACH(other, &op->all->list, entry)
+                if (other != op && is_for(other, op->request.uuid) && other->request.action == ACTION_OFF)
+                        return false;
+        return !op->all->wanted_off(&op->request, op->all->userdata);
+}
+
+static void operation_end(Operation *op, const WorkerEvent *result);
+
+static void fail(Operation *op, WorkerResult result, const char *why) {
+        WorkerEvent e = { .kind = WORKER_EVENT_RESULT, .result = result };
+
+        (void) snprintf(e.message, sizeof(e.message), "%s", why);
+        operation_end(op, &e);
+}
+
+static bool is_death(const WorkerEvent *result) {
+        return result->result == WORKER_OFF_PROVEN || result->result == WORKER_REBOOTED ||
+               result->result == WORKER_OFF_START_FAILED;
+}
+
+static Operation *find_request_of(const Operations *o, const char *uuid) {
+        Operation *op;
+
+        TAILQ_FOREACH(op, &o->list, entry)
+                if (is_from(op, uuid) && !is_granted(op))
+                        return op;
+        return NULL;
+}
+
+/* Another host was told to begin, but may not have begun. Then it drops the order, and says so. */
+static void recall(Operation *op) {
+        if (!op->backend->type->decides_again || !is_granted(op))
+                return;
+        op->recalled = true;
+        task_let_wait(op->task);
+}
+
+/* The domain has died, and its own orders with it. */
+static void drop_requests_of(Operations *o, const char *uuid) {
+        Operation *op;
+
+        TAILQ_FOREACH(op, &o->list, entry)
+                if (is_from(op, uuid))
+                        recall(op);
+        while ((op = find_request_of(o, uuid)))
+                fail(op, WORKER_CANCELLED, "The domain that asked was fenced itself before this was begun");
+        o->died(uuid, o->userdata);
+}
+
+/* Their requesters are alive after all: the kill failed. */
+static void grant_others(Operations *o) {
+        Operation *op;
+
+        TAILQ_FOREACH(op, &o->list, entry)
+                try_to_grant(op);
+}
+
+static void run_next(Operations *o, const char *uuid);
+
+static void operation_end(Operation *op, const WorkerEvent *result) {
+        Operations *o = op->all;
+        bool died = kills(op) && is_death(result);
+        char uuid[ORDER_UUID_SIZE];
+
+        memcpy(uuid, op->request.uuid, sizeof(uuid));
+        if (LIST_EMPTY(&op->waiters) && !result->recorded)
+                outcome_record(o->audit, &op->request, result);
+        answer(op, result);
+        operation_free(op);
+        if (died)
+                drop_requests_of(o, uuid);
+        grant_others(o);
+        run_next(o, uuid);
+}
+
+static void on_done(Task *t, const WorkerEvent *result, const WorkerRecord *records, void *userdata) {
+        Operation *op = userdata;
+
+        op->task = NULL;
+        operation_end(op, result);
+}
+
+static int run(Operation *op) {
+        static const TaskHandler handler = { .done = on_done, .ready = on_ready, .again = on_again };
+        const TaskRequest request = { .kind = WORKER_JOB_ACT,
+                .request = &op->request,
+                .granted = op->backend->type->decides_again && is_permitted(op) && !is_being_fenced(op),
+                .labels = op->labels,
+                .deadline_usec = op->request.deadline_usec };
+
+        return task_new(op->backend, &request, &handler, op, &op->task);
+}
+
+/* Begins the oldest operation of this domain, unless another one is at work. */
+static void run_next(Operations *o, const char *uuid) {
+        Operation *op;
+
+        TAILQ_FOREACH(op, &o->list, entry)
+                if (is_queued_for(op, uuid))
+                        break;
+        if (op && !op->task && run(op) < 0)
+                fail(op, WORKER_FAILED, "too many jobs are waiting");
+}
+
+/* What was granted goes on. Whoever does it writes the record when it ends. */
+static void answer_late(Operation *op) {
+        WorkerEvent late = { .kind = WORKER_EVENT_RESULT, .result = WORKER_UNFINISHED };
+        bool elsewhere = op->backend->type->decides_again;
+
+        (void) snprintf(late.message, sizeof(late.message),
+                "%.100s did not %s in time. Another record will tell how it ended",
+                elsewhere ? op->backend->address : "It has begun, but", elsewhere ? "answer" : "end");
+        task_let_wait(op->task);
+        answer(op, &late);
+}
+
+static int on_deadline(sd_event_source *s, uint64_t usec, void *userdata) {
+        Operation *op = userdata;
+
+        if (!op->task)
+                fail(op, WORKER_FAILED, "the deadline passed while something else was done to this domain");
+        else if (is_granted(op))
+                answer_late(op);
+        /* else the task has the same deadline, and tells more */
+        return 0;
+}
+
+static bool asks_the_same(const Operation *op, const FenceRequest *request) {
+        return memcmp(op->request.question, request->question, sizeof(request->question)) == 0;
+}
+
+static Operation *find(const Operations *o, const FenceRequest *request) {
+        Operation *op;
+
+        TAILQ_FOREACH(op, &o->list, entry)
+                if (asks_the_same(op, request) && is_for(op, request->uuid))
+                        return op;
+        return NULL;
+}
+
+static bool domain_is_busy(const Operations *o, const char *uuid) {
+        const Operation *op;
+
+        TAILQ_FOREACH(op, &o->list, entry)
+                if (is_queued_for(op, uuid))
+                        return true;
+        return false;
+}
+
+static void join(Operation *op, Waiter *w) {
+        w->operation = op;
+        op->recalled = false;
+        LIST_INSERT_HEAD(&op->waiters, w, entry);
+}
+
+static int begin(Operations *o, const FenceRequest *request, Backend *b, bool labels, Waiter *w) {
+        if (o->n >= OPERATIONS_MAX)
+                return -EBUSY;
+        Operation *op = calloc(1, sizeof(*op));
+        if (!op)
+                return -ENOMEM;
+        op->all = o;
+        op->backend = backend_ref(b);
+        op->request = *request;
+        op->labels = labels;
+        LIST_INIT(&op->waiters);
+        join(op, w);
+
+        bool busy = domain_is_busy(o, request->uuid);
+        TAILQ_INSERT_TAIL(&o->list, op, entry);
+        o->n++;
+        int r = sd_event_add_time(b->event, &op->deadline, CLOCK_MONOTONIC, request->deadline_usec,
+                10 * USEC_PER_MSEC, on_deadline, op);
+        if (r >= 0 && (!busy || b->type->decides_again))
+                r = run(op);
+        if (r < 0)
+                operation_free(op);
+        return r;
+}
+
+int operation_join(Operations *o, const FenceRequest *request, Backend *b, bool labels, OperationReady ready,
+        OperationDone done, void *userdata, Waiter **ret) {
+        Waiter *w = calloc(1, sizeof(*w));
+        if (!w)
+                return -ENOMEM;
+        *w = (Waiter){ .done = done, .ready = ready, .userdata = userdata };
+        Operation *op = find(o, request);
+        int r = op ? 0 : begin(o, request, b, labels, w);
+        if (r < 0) {
+                free(w);
+                return r;
+        }
+        if (op)
+                join(op, w);
+        *ret = w;
+        return 0;
+}
+
+bool operation_exists(const Operations *o, const FenceRequest *request) {
+        return find(o, request);
+}
+
+bool operation_is_awaited(const Operations *o, const FenceRequest *request) {
+        const Operation *op;
+
+        TAILQ_FOREACH(op, &o->list, entry)
+                if (asks_the_same(op, request) && !LIST_EMPTY(&op->waiters))
+                        return true;
+        return false;
+}
+
+void waiter_settle(Waiter *w) {
+        try_to_grant(w->operation);
+}
+
+void waiter_grant(Waiter *w, uint64_t expiry_usec) {
+        w->grant_expiry_usec = expiry_usec;
+        try_to_grant(w->operation);
+}
+
+const Backend *waiter_backend(const Waiter *w) {
+        return w->operation->backend;
+}
+
+bool waiter_started(const Waiter *w) {
+        return is_granted(w->operation);
+}
+
+void waiter_revoke(const Waiter *w) {
+        if (!LIST_NEXT(w, entry) && LIST_FIRST(&w->operation->waiters) == w)
+                recall(w->operation);
+}
+
+Waiter *waiter_free(Waiter *w) {
+        if (!w)
+                return NULL;
+        Operation *op = w->operation;
+        LIST_REMOVE(w, entry);
+        free(w);
+
+        /* nobody waits, and nothing has happened: nothing may happen later */
+        if (LIST_EMPTY(&op->waiters) && !is_granted(op)) {
+                Operations *o = op->all;
+                char uuid[ORDER_UUID_SIZE];
+
+                memcpy(uuid, op->request.uuid, sizeof(uuid));
+                operation_free(op);
+                run_next(o, uuid);
+        } else
+                try_to_grant(op);
+        return NULL;
+}

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "request/reply-cache.h"
+
+#include <string.h>
+
+void reply_cache_add(
+        ReplyCache *r, const FenceRequest *request, Reply reply, bool delivered, uint64_t now_usec) {
+        RecentEntry *e = &r->entries[r->next];
+
+        *e = (RecentEntry){ .usec = now_usec, .delivered = delivered, .reply = reply };
+        memcpy(e->question, request->question, sizeof(e->question));
+        r->next = (r->next + 1) % RECENT_MAX;
+}
+
+/* From the newest to the first that is too old. */
+const RecentEntry *reply_cache_find(const ReplyCache *r, const FenceRequest *request, uint64_t now_usec) {
+        for (size_t i = 1; i <= RECENT_MAX; i++) {
+                const RecentEntry *e = &r->entries[(r->next + RECENT_MAX - i) % RECENT_MAX];
+
+                if (e->usec == 0 || e->usec + RECENT_USEC < now_usec)
+                        return NULL;
+                if (memcmp(e->question, request->question, sizeof(e->question)) == 0)
+                        return e;
+        }
+        return NULL;
+}

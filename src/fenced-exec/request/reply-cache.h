@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The answers of the last ten seconds. A guest that asks the same question again gets the same
+ * answer. Refusals and denials are not kept: otherwise a stranger could spoil the request of
+ * another. Pure. */
+
+#include "fence-request.h"
+
+enum { RECENT_MAX = 1024 };
+
+#define RECENT_USEC (10 * USEC_PER_SEC)
+
+typedef struct RecentEntry {
+        uint8_t question[16]; /* of the order */
+        uint64_t usec; /* when it was answered, CLOCK_MONOTONIC; 0: no entry */
+        bool delivered; /* the requester was still there */
+        Reply reply;
+} RecentEntry;
+
+typedef struct ReplyCache {
+        RecentEntry entries[RECENT_MAX];
+        size_t next;
+} ReplyCache;
+
+void reply_cache_add(
+        ReplyCache *r, const FenceRequest *request, Reply reply, bool delivered, uint64_t now_usec);
+
+/* NULL when there is no entry that is young enough. Valid until the next reply_cache_add(). */
+const RecentEntry *reply_cache_find(const ReplyCache *r, const FenceRequest *request, uint64_t now_usec);

@@ -1,0 +1,123 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "request/reply.h"
+#include "request/listing.h"
+
+#include <stdio.h>
+
+RequestContext *request_free(RequestContext *e) {
+        if (!e)
+                return NULL;
+        LIST_REMOVE(e, entry);
+        query_free(e->query);
+        duplicates_free(e->copies);
+        waiter_free(e->waiter);
+        absence_free(e->elsewhere);
+        sd_event_source_disable_unref(e->later);
+        sd_event_source_disable_unref(e->moving);
+        policy_unref(e->then);
+        free(e);
+        return NULL;
+}
+
+void request_record(const RequestContext *e, AuditKind kind, const char *decision, const char *reason,
+        const char *result, const char *proof) {
+        fence_request_audit(e->all->audit, &e->request, kind, decision, reason, result, proof);
+}
+
+void request_record_denial(const RequestContext *e, const char *reason) {
+        char text[sizeof((Reason){}.text) + 128];
+
+        (void) snprintf(text, sizeof(text), "%s%s", reason,
+                e->all->rules.outdated
+                        ? ". But the files have changed since they were loaded; run systemctl "
+                          "reload fence-virt-exec"
+                        : "");
+        request_record(e, AUDIT_DENIED, "deny", text, "denied", NULL);
+}
+
+RequestContext *request_cancel(RequestContext *e, const char *reason) {
+        if (!e->later)
+                request_record(e, AUDIT_CANCELLED, NULL, reason, "cancelled", NULL);
+        return request_free(e);
+}
+
+/* An answer is kept only when the order changed a domain. Any other answer is stale at once. */
+void request_answer_with(RequestContext *e, RequestResult *result) {
+        result->request = &e->request;
+        bool delivered = e->done(result, e->userdata);
+
+        if (e->allowed && action_changes_power((Action) e->request.action))
+                reply_cache_add(
+                        &e->all->recent, &e->request, result->reply, delivered, event_now(e->all->event));
+        request_free(e);
+}
+
+void request_answer(RequestContext *e, Reply reply) {
+        request_answer_with(e, &(RequestResult){ .reply = reply });
+}
+
+static int on_later(sd_event_source *s, uint64_t usec, void *userdata) {
+        RequestContext *e = userdata;
+
+        request_answer(e, e->reply);
+        return 0;
+}
+
+int request_answer_at(RequestContext *e, Reply reply, uint64_t usec) {
+        e->reply = reply;
+        return sd_event_add_time(e->all->event, &e->later, CLOCK_MONOTONIC, usec, 1, on_later, e);
+}
+
+void request_fail(RequestContext *e, const char *reason, const char *result) {
+        request_record(e, AUDIT_FAILED, "allow", reason, result, NULL);
+        request_answer_with(e, &(RequestResult){ .reply = REPLY_FAILURE, .reason = reason });
+}
+
+void request_deny_in_time(RequestContext *e, const char *reason) {
+        uint64_t passed = event_now(e->all->event) - e->began_usec;
+
+        request_record_denial(e, reason);
+        if (request_answer_at(e, REPLY_DENIED,
+                    e->began_usec + (passed / REQUEST_GRID_USEC + 1) * REQUEST_GRID_USEC) < 0)
+                request_answer(e, REPLY_DENIED);
+}
+
+void request_on_pinged(const QueryResult *result, void *userdata) {
+        RequestContext *e = userdata;
+
+        e->query = NULL;
+        if (result->n_answered < result->n_asked) {
+                request_fail(e, result->trouble, "unreachable");
+                return;
+        }
+        request_record(e, AUDIT_DONE, "allow", "every hypervisor answers", "ok", NULL);
+        request_answer(e, REPLY_SUCCESS);
+}
+
+void request_on_listed(const QueryResult *result, void *userdata) {
+        RequestContext *e = userdata;
+        QueryResult list = *result;
+        _cleanup_free_ WorkerRecord *completed = NULL;
+        _cleanup_free_ Record *records = NULL;
+        char reason[320];
+        size_t n = 0;
+
+        e->query = NULL;
+        if (result->n_answered == 0) {
+                request_fail(e, result->trouble, "unreachable");
+                return;
+        }
+        inventory_add(&e->all->inventory, result);
+        completed = inventory_complete(&e->all->inventory, &list);
+        if (list_build(list.records, list.n_records, e->then, e->all->rules.policy, &e->request.requester,
+                    &records, &n) < 0) {
+                request_fail(e, "the list could not be made", "failed");
+                return;
+        }
+        (void) snprintf(reason, sizeof(reason), "%zu of %zu domains are shown%s%s", n,
+                list_count(result->records, result->n_records), result->trouble[0] ? "; incomplete: " : "",
+                result->trouble);
+        request_record(e, AUDIT_DONE, "allow", reason, "listed", NULL);
+        request_answer_with(e, &(RequestResult){ .reply = REPLY_LIST, .records = records, .n_records = n });
+}

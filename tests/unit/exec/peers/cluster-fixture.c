@@ -1,0 +1,288 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "cluster-fixture.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+
+static int capture(const struct iovec *fields, int n, void *userdata) {
+        Member *m = userdata;
+        size_t used = 0;
+
+        for (int i = 0; i < n; i++)
+                used += (size_t) snprintf(m->record + used, sizeof(m->record) - used, "%.*s\n",
+                        (int) fields[i].iov_len, (const char *) fields[i].iov_base);
+        m->n_records++;
+        return 0;
+}
+
+static void tell(const Member *m, LinkKind kind, uint32_t node) {
+        const LinkHeader header = link_header(kind, node);
+
+        if (m->relay >= 0)
+                cr_assert_eq(send(m->relay, &header, sizeof(header), 0), sizeof(header));
+}
+
+static void deliver(ClusterFixture *t, Packet *p, size_t n) {
+        uint32_t from = p->header.node >> 16, to = p->header.node & 0xffff;
+
+        p->header.node = from;
+        if (t->members[to - 1].relay >= 0 && !t->members[to - 1].deaf)
+                cr_assert_eq(send(t->members[to - 1].relay, p, n, 0), (ssize_t) n);
+}
+
+/* Delivers what was kept, and keeps messages of the next kind. */
+void go_on(ClusterFixture *t, MessageType next) {
+        size_t n = TAKE(t->n_kept, 0);
+
+        t->kept_kind = next;
+        for (size_t i = 0; i < n; i++)
+                deliver(t, &t->kept[i], t->kept_sizes[i]);
+}
+
+void let_go(ClusterFixture *t) {
+        go_on(t, 0);
+}
+
+void hang_up(Member *m) {
+        m->reading = sd_event_source_disable_unref(m->reading);
+        m->relay = safe_close(m->relay);
+        for (size_t i = 0; i < HOSTS; i++)
+                tell(&m->fixture->members[i], LINK_LEFT, m->node);
+}
+
+static int on_message(sd_event_source *s, int fd, uint32_t events, void *userdata) {
+        Member *m = userdata;
+        ClusterFixture *t = m->fixture;
+        static Packet p;
+
+        ssize_t n = recv(fd, &p, sizeof(p), 0);
+        if (n <= 0) {
+                hang_up(m);
+                return 0;
+        }
+        p.header.node |= m->node << 16;
+        if (t->kept_kind && p.message[KIND_OFFSET] == t->kept_kind) {
+                cr_assert_lt(t->n_kept, ELEMENTSOF(t->kept));
+                t->kept[t->n_kept] = p;
+                t->kept_sizes[t->n_kept++] = (size_t) n;
+        } else
+                deliver(t, &p, (size_t) n);
+        return 0;
+}
+
+static int on_accept(sd_event_source *s, int fd, uint32_t events, void *userdata) {
+        Member *m = userdata;
+
+        m->relay = accept4(fd, NULL, NULL, SOCK_CLOEXEC);
+        cr_assert_geq(m->relay, 0);
+        cr_assert_geq(sd_event_add_io(m->fixture->event, &m->reading, m->relay, EPOLLIN, on_message, m), 0);
+        tell(m, LINK_SELF, m->node);
+        for (size_t i = 0; i < HOSTS; i++) {
+                Member *other = &m->fixture->members[i];
+
+                if (other == m || other->relay < 0)
+                        continue;
+                tell(m, LINK_JOINED, other->node);
+                tell(other, LINK_JOINED, m->node);
+        }
+        return 0;
+}
+
+static Cluster *cluster_new(uint8_t machine, const char *key) {
+        Cluster *c = calloc(1, sizeof(*c));
+
+        c->kind = &cluster_corosync;
+        c->me.bytes[0] = machine;
+        cr_assert_eq(auth_key_new(key, strlen(key), &c->key, NULL), 0);
+        for (uint32_t id = 1; id <= HOSTS; id++) {
+                c->nodes.list[c->nodes.n].id = id;
+                (void) snprintf(c->nodes.list[c->nodes.n++].name, sizeof(c->nodes.list->name), "kvm%u", id);
+        }
+        return c;
+}
+
+/* id: of the machine. */
+void move_in(ClusterFixture *t, uint32_t node, uint8_t id, const char *key, PolicyDefault policy) {
+        static const char *const names[] = { "web1", "web2", "web3" }, *const uuids[] = { VM("1"), VM("2"),
+                VM("3") };
+        Member *m = &t->members[node - 1];
+        struct sockaddr_un sa = { .sun_family = AF_UNIX };
+        Backend *list[BACKENDS_MAX];
+        ConfError e = {};
+        Audit *audit;
+
+        *m = (Member){ .fixture = t,
+                .node = node,
+                .relay = -1,
+                .domains = { { names[node - 1], uuids[node - 1], POWER_ON },
+                        { "spare", VM("9"), POWER_NOT_HERE } } };
+        (void) snprintf(m->path, sizeof(m->path), "%s/%u", t->directory, node);
+        (void) snprintf(sa.sun_path, sizeof(sa.sun_path), "%s", m->path);
+        m->paths = (HostsPaths){ m->path, t->host_state_path };
+        m->listening = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
+        cr_assert_eq(bind(m->listening, (const void *) &sa, sizeof(sa)), 0);
+        cr_assert_eq(listen(m->listening, 1), 0);
+        cr_assert_geq(sd_event_add_io(t->event, &m->accepting, m->listening, EPOLLIN, on_accept, m), 0);
+
+        cr_assert_eq(audit_new(capture, m, &audit), 0);
+        cr_assert_eq(dispatcher_init(&m->dispatcher, t->event, audit), 0);
+        cr_assert_eq(settings_load("/nonexistent", "/nonexistent", &m->dispatcher.rules.settings, &e), 0);
+        cr_assert_eq(policy_load("/nonexistent", policy, NULL, &m->dispatcher.rules.policy, &e), 0);
+        m->inbound_requests.dispatcher = &m->dispatcher;
+        LIST_INIT(&m->inbound_requests.list);
+        cr_assert_eq(hosts_new(t->event, &m->paths, cluster_new(id, key), &inbound_requests_handler,
+                             &m->inbound_requests, &m->hosts),
+                0);
+        hosts_configure(m->hosts, USEC_PER_SEC);
+        m->inbound_requests.incarnation = hosts_incarnation(m->hosts);
+
+        list[0] = fake_backend_new(t->event, m->domains);
+        Backend *here = backend_ref(list[0]);
+        for (size_t i = 0; i < HOSTS; i++)
+                list[1 + i] = backend_ref(host_backend(hosts_get(m->hosts, i)));
+        backends_replace(&m->dispatcher.here, &here, 1);
+        backends_replace(&m->dispatcher.backends, list, 1 + HOSTS);
+        cr_assert_geq(inventory_begin(&m->dispatcher.inventory, t->event, &m->dispatcher.backends,
+                              "/nonexistent/census"),
+                0);
+}
+
+void move_out(Member *m) {
+        inbound_requests_done(&m->inbound_requests);
+        dispatcher_done(&m->dispatcher);
+        hosts_free(m->hosts);
+        hang_up(m);
+        sd_event_source_disable_unref(m->accepting);
+        safe_close(m->listening);
+        unlink(m->path);
+}
+
+size_t n_known(const Member *m) {
+        size_t n = 0;
+
+        for (size_t i = 0; i < HOSTS; i++)
+                n += host_id(hosts_get(m->hosts, i)) != NULL;
+        return n;
+}
+
+static int on_question(sd_event_source *s, int fd, uint32_t events, void *userdata) {
+        ClusterFixture *t = userdata;
+        HostStateQuery q;
+
+        if (ipc_recv(fd, IPC_HOST_STATE_QUESTION, &q, sizeof(q), 0, NULL) < 0)
+                return sd_event_source_set_enabled(s, SD_EVENT_OFF);
+        if (q.goodbye > 0) {
+                t->goodbye = q;
+                t->n_goodbyes++;
+                return 0;
+        }
+        const HostStateReply a = { q.number, q.node, t->host_states[q.node] };
+        cr_assert_eq(ipc_send(fd, IPC_FRAMED, IPC_HOST_STATE_ANSWER, &a, sizeof(a), 0), 0);
+        t->n_asked++;
+        return 0;
+}
+
+static int on_asker(sd_event_source *s, int fd, uint32_t events, void *userdata) {
+        ClusterFixture *t = userdata;
+        int asker = accept4(fd, NULL, NULL, SOCK_CLOEXEC);
+
+        cr_assert_geq(asker, 0);
+        cr_assert_lt(t->n_askers, ELEMENTSOF(t->askers));
+        t->askers[t->n_askers++] = asker;
+        return sd_event_add_io(t->event, NULL, asker, EPOLLIN, on_question, userdata);
+}
+
+static void open_host_state(ClusterFixture *t) {
+        struct sockaddr_un sa = { .sun_family = AF_UNIX };
+
+        (void) snprintf(t->host_state_path, sizeof(t->host_state_path), "%s/outage", t->directory);
+        (void) snprintf(sa.sun_path, sizeof(sa.sun_path), "%s", t->host_state_path);
+        t->host_state = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
+        cr_assert_eq(bind(t->host_state, (const void *) &sa, sizeof(sa)), 0);
+        cr_assert_eq(listen(t->host_state, HOSTS), 0);
+        cr_assert_geq(sd_event_add_io(t->event, NULL, t->host_state, EPOLLIN, on_asker, t), 0);
+        for (size_t i = 0; i < ELEMENTSOF(t->host_states); i++)
+                t->host_states[i] = HOST_STATE_UNKNOWN;
+}
+
+void switch_off(ClusterFixture *t, uint32_t node) {
+        const HostStateReply news = { 0, node, HOST_STATE_DOWN };
+
+        t->host_states[node] = HOST_STATE_DOWN;
+        for (size_t i = 0; i < t->n_askers; i++)
+                (void) ipc_send(t->askers[i], IPC_FRAMED, IPC_HOST_STATE_ANSWER, &news, sizeof(news), 0);
+}
+
+const char secret[] = "0123456789abcdef0123456789abcdef";
+
+void found(ClusterFixture *t) {
+        *t = (ClusterFixture){ .event = loop_new(), .directory = "/tmp/test-favour-XXXXXX" };
+        cr_assert_not_null(mkdtemp(t->directory));
+        open_host_state(t);
+        for (uint32_t node = 1; node <= HOSTS; node++)
+                move_in(t, node, (uint8_t) node, secret,
+                        node == 3 ? POLICY_DEFAULT_DENY : POLICY_DEFAULT_ALLOW);
+        for (size_t i = 0; i < HOSTS; i++)
+                loop_until(t->event, n_known(&t->members[i]) == HOSTS - 1);
+}
+
+void leave(ClusterFixture *t) {
+        for (size_t i = 0; i < HOSTS; i++)
+                move_out(&t->members[i]);
+        unlink(t->host_state_path);
+        rmdir(t->directory);
+        sd_event_unref(t->event);
+}
+
+static bool on_done(const RequestResult *result, void *userdata) {
+        Outcome *o = userdata;
+
+        *o = (Outcome){ .done = true, .reply = result->reply, .n_records = result->n_records };
+        return true;
+}
+
+/* from: the member that is asked, by the guest that runs there. */
+void request_at(
+        ClusterFixture *t, size_t from, Action action, const char *target, uint64_t usec, Outcome *o) {
+        static uint8_t last;
+        uint8_t number = ++last;
+        Dispatcher *e = &t->members[from].dispatcher;
+        FenceRequest request = { .id = { 0xab, number },
+                .question = { number },
+                .asked_usec = fence_request_now(),
+                .deadline_usec = loop_now() + usec,
+                .action = action,
+                .requester = { .transport = "tcp", .source = "10.0.0.1", .key = "default" } };
+
+        *o = (Outcome){};
+        (void) snprintf(request.requester.uuid, sizeof(request.requester.uuid), "%s",
+                t->members[from].domains[0].uuid);
+        (void) snprintf(request.target, sizeof(request.target), "%s", target);
+        cr_assert_eq(request_new(e, &request, e->rules.policy, on_done, o, &o->context), 0);
+}
+
+void request(ClusterFixture *t, Action action, const char *target, uint64_t usec, Outcome *o) {
+        request_at(t, 0, action, target, usec, o);
+}
+
+void request_and_keep(ClusterFixture *t, MessageType kind, Action action, const char *target, Outcome *o) {
+        t->kept_kind = kind;
+        request(t, action, target, LOOP_LIMIT_USEC, o);
+        loop_until(t->event, t->n_kept > 0);
+}
+
+Reply ask(ClusterFixture *t, Action action, const char *target) {
+        Outcome o;
+
+        /* A request that fails at its deadline must do so well before the wait for it ends. */
+        request(t, action, target, LOOP_LIMIT_USEC * 2 / 3, &o);
+        loop_until(t->event, o.done);
+        return o.reply;
+}
+
+void expect_record(const Member *m, const char *field) {
+        cr_expect_not_null(strstr(m->record, field), "kvm%u: no %s in %s", m->node, field, m->record);
+}

@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Three hosts in one process, each with a domain, a postman who can keep messages back, and somebody who knows which hosts are off. */
+
+#include "fake-backend.h"
+#include "host-state-protocol.h"
+#include "loop.h"
+#include "peers/inbound.h"
+#include "peers/message.h"
+
+#define VM(last) "00000000-0000-4000-8000-00000000000" last
+
+enum { HOSTS = 3, KIND_OFFSET = 8 /* in a message */ };
+
+typedef struct ClusterFixture ClusterFixture;
+
+typedef struct Member {
+        ClusterFixture *fixture;
+        uint32_t node;
+        Dispatcher dispatcher;
+        InboundRequests inbound_requests;
+        Hosts *hosts;
+        FakeDomain domains[4]; /* the last one is the end */
+        char record[2048]; /* the last one */
+        unsigned n_records;
+
+        char path[64];
+        HostsPaths paths;
+        int listening, relay; /* the postman's end; -1: not connected */
+        bool deaf; /* what is for it gets lost */
+        sd_event_source *accepting, *reading;
+} Member;
+
+typedef struct Packet {
+        LinkHeader header;
+        uint8_t message[LINK_MESSAGE_MAX];
+} Packet;
+
+struct ClusterFixture {
+        sd_event *event;
+        char directory[32];
+        Member members[HOSTS];
+        int host_state; /* somebody listens, who knows which hosts are off */
+        char host_state_path[64];
+        HostStateKind host_states[HOSTS + 1]; /* by node */
+        int askers[16];
+        size_t n_askers, n_asked;
+        HostStateQuery goodbye; /* the last one that was told there */
+        size_t n_goodbyes;
+        MessageType kept_kind; /* the postman keeps messages of this kind */
+        Packet kept[2];
+        size_t kept_sizes[2], n_kept;
+};
+
+typedef struct Outcome {
+        bool done;
+        Reply reply;
+        size_t n_records;
+        RequestContext *context;
+} Outcome;
+
+extern const char secret[]; /* of the cluster */
+
+void go_on(ClusterFixture *t, MessageType next);
+void let_go(ClusterFixture *t);
+void hang_up(Member *m);
+void move_in(ClusterFixture *t, uint32_t node, uint8_t id, const char *key, PolicyDefault policy);
+void move_out(Member *m);
+size_t n_known(const Member *m);
+void switch_off(ClusterFixture *t, uint32_t node);
+void found(ClusterFixture *t);
+void leave(ClusterFixture *t);
+void request_at(
+        ClusterFixture *t, size_t from, Action action, const char *target, uint64_t usec, Outcome *o);
+void request(ClusterFixture *t, Action action, const char *target, uint64_t usec, Outcome *o);
+/* Returns when the postman has kept a message of this kind. */
+void request_and_keep(ClusterFixture *t, MessageType kind, Action action, const char *target, Outcome *o);
+Reply ask(ClusterFixture *t, Action action, const char *target);
+void expect_record(const Member *m, const char *field);

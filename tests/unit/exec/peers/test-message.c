@@ -1,0 +1,128 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include <criterion/criterion.h>
+#include <string.h>
+
+#include "peers/layout.h"
+
+static const char secret[] = "0123456789abcdef0123456789abcdef",
+                  other_secret[] = "fedcba9876543210fedcba9876543210";
+
+static AuthKey *key_new(const char *bytes) {
+        AuthKey *k = NULL;
+
+        cr_assert_eq(auth_key_new(bytes, strlen(bytes), &k, NULL), 0);
+        return k;
+}
+
+static const MessageHeader head = { .kind = MESSAGE_REQUEST,
+        .from = { { 1, 2, 3 } },
+        .to = { { 4, 5, 6 } },
+        .incarnation = 0x1122334455667788,
+        .clock_usec = 99,
+        .number = UINT64_MAX };
+
+static ForwardedRequest some_order(void) {
+        return (ForwardedRequest){ .lease = { 7, 8, 9 },
+                .granted = 1,
+                .request = { .id = { 1 },
+                        .question = { 2 },
+                        .asked_usec = 3,
+                        .action = ACTION_REBOOT,
+                        .uuid = "00000000-0000-4000-8000-000000000001",
+                        .requester = { .transport = "tcp",
+                                .source = "10.0.0.1",
+                                .family = 2,
+                                .address = { 10, 0, 0, 1 },
+                                .interface = 5,
+                                .cid = 6,
+                                .key = "default",
+                                .key_file = "default.next",
+                                .protocol = "v1",
+                                .uuid = "00000000-0000-4000-8000-000000000002",
+                                .name = "web2",
+                                .labels = "a b",
+                                .port = "vnet1",
+                                .likely_uuid = "00000000-0000-4000-8000-000000000003",
+                                .filter = "none" } } };
+}
+
+static void write_order(PeerMessage *l, const AuthKey *key) {
+        const ForwardedRequest p = some_order();
+
+        message_begin(l, &head);
+        message_put(l, &forwarded_request_layout, &p);
+        cr_assert_eq(message_sign(l, key), 0);
+}
+
+Test(message, brings_all_that_was_put_in) {
+        const ForwardedRequest sent = some_order();
+        ForwardedRequest came = {};
+        MessageHeader h = {};
+        PeerMessage l;
+        AuthKey *key = key_new(secret);
+
+        write_order(&l, key);
+        cr_assert_eq(message_open(&l, key, &h), 0);
+        cr_expect_eq(memcmp(&h, &head, sizeof(h)), 0);
+        cr_assert(message_get(&l, &forwarded_request_layout, &came));
+        cr_expect_eq(memcmp(&came, &sent, sizeof(came)), 0);
+        cr_expect(message_is_read(&l));
+        cr_expect_not(message_get(&l, &record_layout, &(WorkerRecord){}), "there is nothing more");
+        auth_key_free(key);
+}
+
+Test(message, no_bit_can_be_changed_and_no_byte_left_out) {
+        AuthKey *key = key_new(secret), *other = key_new(other_secret);
+        MessageHeader h;
+        PeerMessage l, copy;
+
+        write_order(&l, key);
+        for (size_t i = 0; i < l.n; i++) {
+                copy = l;
+                copy.bytes[i] ^= (uint8_t) (1 << i % 8);
+                cr_expect_eq(message_open(&copy, key, &h), -EBADMSG, "byte %zu", i);
+                copy = l;
+                copy.n = i;
+                cr_expect_eq(message_open(&copy, key, &h), -EBADMSG, "%zu bytes", i);
+        }
+        cr_expect_eq(message_open(&l, other, &h), -EBADMSG, "another key");
+        auth_key_free(key);
+        auth_key_free(other);
+}
+
+Test(message, values_out_of_range_are_refused) {
+        AuthKey *key = key_new(secret);
+        WorkerEvent e = { .result = _WORKER_RESULT_MAX };
+        MessageHeader h;
+        PeerMessage l;
+
+        message_begin(&l, &head);
+        message_put(&l, &event_layout, &e);
+        cr_assert_eq(message_sign(&l, key), 0);
+        cr_assert_eq(message_open(&l, key, &h), 0);
+        cr_expect_not(message_get(&l, &event_layout, &e));
+
+        message_begin(&l, &(MessageHeader){ .kind = _MESSAGE_TYPE_MAX });
+        cr_assert_eq(message_sign(&l, key), 0);
+        cr_expect_eq(message_open(&l, key, &h), -EOPNOTSUPP);
+        auth_key_free(key);
+}
+
+Test(message, too_much_does_not_fit) {
+        AuthKey *key = key_new(secret);
+        WorkerRecord r = { .state = 1 };
+        PeerMessage l;
+
+        memset(r.name, 'x', sizeof(r.name) - 1);
+        memset(r.uuid, 'x', sizeof(r.uuid) - 1);
+        message_begin(&l, &head);
+        for (unsigned i = 0; i < 128; i++)
+                message_put(&l, &record_layout, &r);
+        cr_expect_eq(message_sign(&l, key), 0, "one part of a list");
+        message_begin(&l, &head);
+        for (unsigned i = 0; i < 256; i++)
+                message_put(&l, &record_layout, &r);
+        cr_expect_eq(message_sign(&l, key), -EMSGSIZE);
+        auth_key_free(key);
+}

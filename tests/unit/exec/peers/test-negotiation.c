@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "cluster-fixture.h"
+
+#include "peers/negotiation.h"
+
+#include <string.h>
+#include <sys/socket.h>
+
+Test(negotiation, picks_the_highest_common_version) {
+        static const struct {
+                const char *name;
+                size_t size;
+                uint8_t fields[16];
+                int version;
+        } table[] = {
+                { "release 0303184", 0, {}, 1 },
+                { "this release", 6, { 1, 0, 2, 0, 1, 2 }, 2 },
+                { "a later release", 6, { 1, 0, 2, 0, 2, 200 }, PEER_VERSION_MAX },
+                { "unknown fields", 15, { 9, 9, 1, 0, 7, 1, 0, 2, 0, 1, 2, 8, 8, 0, 0 }, 2 },
+                { "a longer field", 7, { 1, 0, 3, 0, 1, 2, 7 }, 2 },
+                { "too new", 6, { 1, 0, 2, 0, 199, 200 }, -EPROTONOSUPPORT },
+                { "version 0", 6, { 1, 0, 2, 0, 0, 0 }, -EPROTONOSUPPORT },
+                { "an empty range", 6, { 1, 0, 2, 0, 2, 1 }, -EPROTONOSUPPORT },
+                { "a short field", 5, { 1, 0, 1, 0, 1 }, -EPROTONOSUPPORT },
+                { "a truncated field", 5, { 9, 0, 2, 0, 1 }, -EPROTONOSUPPORT },
+                { "a repeated field", 12, { 1, 0, 2, 0, 1, 2, 1, 0, 2, 0, 1, 2 }, -EPROTONOSUPPORT },
+        };
+        PeerMessage m = {};
+
+        negotiation_offer(&m);
+        cr_assert_eq(m.n, table[1].size);
+        cr_expect_arr_eq(m.bytes, table[1].fields, m.n);
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                m = (PeerMessage){ .n = table[i].size };
+                memcpy(m.bytes, table[i].fields, m.n);
+                cr_expect_eq(negotiation_accept(&m), table[i].version, "%s", table[i].name);
+        }
+}
+
+static void deliver_from_kvm2(const ClusterFixture *t, PeerMessage *m, const char *key_text) {
+        _cleanup_(auth_key_freep) AuthKey *key = NULL;
+        Packet p = { .header = link_header(LINK_MESSAGE, 2) };
+
+        cr_assert_eq(auth_key_new(key_text, strlen(key_text), &key, NULL), 0);
+        cr_assert_eq(message_sign(m, key), 0);
+        memcpy(p.message, m->bytes, m->n);
+        cr_assert_gt(send(t->members[0].relay, &p, sizeof(p.header) + m->n, 0), 0);
+}
+
+Test(negotiation, a_wrong_version_and_a_wrong_key_are_told_apart) {
+        const MessageHeader hello = {
+                .kind = MESSAGE_HELLO, .from = { { 2 } }, .boot = 77, .clock_usec = 1
+        };
+        PeerMessage m;
+        ClusterFixture t;
+
+        found(&t);
+        move_out(&t.members[1]);
+        loop_until(t.event, n_known(&t.members[0]) == 1);
+        const char *cause = host_backend(hosts_get(t.members[0].hosts, 1))->trouble;
+
+        message_begin(&m, &hello);
+        message_put_extension(&m, PEER_TAG_VERSIONS, (uint8_t[]){ 199, 200 }, 2);
+        deliver_from_kvm2(&t, &m, secret);
+        loop_until(t.event, strstr(cause, "protocol version"));
+
+        message_begin(&m, &hello);
+        deliver_from_kvm2(&t, &m, "a different key of sufficient length");
+        loop_until(t.event, strstr(cause, "authentication"));
+
+        message_begin(&m, &hello);
+        memcpy(m.bytes, "FVHOST9", 8);
+        deliver_from_kvm2(&t, &m, secret);
+        loop_until(t.event, strstr(cause, "protocol version"));
+        cr_expect_eq(n_known(&t.members[0]), 1);
+
+        message_begin(&m, &hello); /* as 0303184 sends it */
+        deliver_from_kvm2(&t, &m, secret);
+        loop_until(t.event, n_known(&t.members[0]) == 2);
+        cr_expect_str_empty(cause);
+        move_in(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
+        leave(&t);
+}

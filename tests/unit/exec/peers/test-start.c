@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* A guest that any host can run is started on one of them, and never on two. */
+
+#include "cluster-fixture.h"
+
+/* Each host has it, and it runs on none. */
+static void share(ClusterFixture *t) {
+        found(t);
+        t->members[2].domains[2] = (FakeDomain){ "spare", VM("9"), POWER_NOT_HERE };
+}
+
+static unsigned n_running(const ClusterFixture *t) {
+        unsigned n = 0;
+
+        for (size_t i = 0; i < HOSTS; i++)
+                for (const FakeDomain *d = t->members[i].domains; d->name; d++)
+                        n += d->power == POWER_ON && strcmp(d->name, "spare") == 0;
+        return n;
+}
+
+Test(start, a_guest_that_runs_nowhere_is_started_once) {
+        ClusterFixture t;
+
+        share(&t);
+        cr_expect_eq(ask(&t, ACTION_ON, "spare"), REPLY_SUCCESS);
+        cr_expect_eq(n_running(&t), 1);
+        cr_expect_eq(ask(&t, ACTION_ON, "spare"), REPLY_SUCCESS);
+        cr_expect_eq(n_running(&t), 1);
+        cr_expect_eq(ask(&t, ACTION_OFF, "spare"), REPLY_SUCCESS);
+        cr_expect_eq(n_running(&t), 0);
+        leave(&t);
+}
+
+Test(start, it_starts_where_it_was_killed) {
+        ClusterFixture t;
+
+        share(&t);
+        t.members[1].domains[1].power = POWER_ON;
+        cr_expect_eq(ask(&t, ACTION_OFF, "spare"), REPLY_SUCCESS);
+        for (size_t i = 0; i < HOSTS; i++)
+                for (FakeDomain *d = t.members[i].domains; d->name; d++)
+                        if (d->power == POWER_OFF)
+                                d->power = POWER_NOT_HERE;
+        cr_expect_eq(ask(&t, ACTION_STATUS, "spare"), REPLY_OFF);
+        cr_expect_eq(ask(&t, ACTION_ON, "spare"), REPLY_SUCCESS);
+        cr_expect_eq(t.members[1].domains[1].power, POWER_ON, "%s", t.members[0].record);
+        leave(&t);
+}
+
+Test(start, two_hosts_that_are_asked_at_once_start_it_once) {
+        Outcome a, b;
+        ClusterFixture t;
+
+        share(&t);
+        for (unsigned i = 0; i < 20; i++) {
+                request_at(&t, i % 2, ACTION_ON, "spare", LOOP_LIMIT_USEC, &a);
+                for (unsigned k = 0; k < i; k++)
+                        cr_assert_geq(sd_event_run(t.event, 0), 0);
+                request_at(&t, (i + 1) % 2, ACTION_ON, "spare", LOOP_LIMIT_USEC, &b);
+                while (!a.done || !b.done) {
+                        cr_assert_leq(n_running(&t), 1, "round %u", i);
+                        cr_assert_geq(sd_event_run(t.event, USEC_PER_SEC), 0);
+                }
+                cr_expect_eq(a.reply, REPLY_SUCCESS, "round %u", i);
+                cr_expect_eq(b.reply, REPLY_SUCCESS, "round %u", i);
+                cr_expect_eq(n_running(&t), 1, "round %u", i);
+                cr_expect_eq(ask(&t, ACTION_OFF, "spare"), REPLY_SUCCESS);
+        }
+        leave(&t);
+}
+
+/* Somebody else starts it after the first host has looked. */
+Test(start, nobody_starts_what_begins_to_run_meanwhile) {
+        Outcome o;
+        ClusterFixture t;
+
+        share(&t);
+        request_and_keep(&t, MESSAGE_READY, ACTION_ON, "spare", &o);
+        for (size_t i = 1; i < HOSTS; i++)
+                if (t.members[i].domains[1].holder) {
+                        t.members[i].domains[1].power = POWER_ON;
+                        break;
+                }
+        let_go(&t);
+        while (!o.done) {
+                cr_assert_eq(n_running(&t), 1);
+                cr_assert_geq(sd_event_run(t.event, USEC_PER_SEC), 0);
+        }
+        cr_expect_eq(o.reply, REPLY_SUCCESS, "it runs");
+        leave(&t);
+}
+
+/* It may start the guest by itself when it boots. */
+Test(start, a_host_that_is_off_must_be_back_first) {
+        ClusterFixture t;
+
+        share(&t);
+        move_out(&t.members[2]);
+        loop_until(t.event, n_known(&t.members[0]) == 1);
+        switch_off(&t, 3);
+        cr_expect_eq(ask(&t, ACTION_STATUS, "spare"), REPLY_OFF);
+        cr_expect_eq(ask(&t, ACTION_ON, "spare"), REPLY_FAILURE);
+        cr_expect_eq(n_running(&t), 0);
+        expect_record(&t.members[0], "kvm3");
+        move_in(&t, 3, 3, secret, POLICY_DEFAULT_ALLOW);
+        loop_until(t.event, n_known(&t.members[0]) == 2);
+        cr_expect_eq(ask(&t, ACTION_ON, "spare"), REPLY_SUCCESS);
+        leave(&t);
+}

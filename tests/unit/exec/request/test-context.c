@@ -1,0 +1,135 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* An order needs neither a guest nor a bus, and no particular backend: another host or an operator can make one. */
+
+#include <stdio.h>
+#include <string.h>
+
+#include "backends/query.h"
+#include "fake-backend.h"
+#include "loop.h"
+#include "request/context.h"
+
+#define VM(last) "00000000-0000-4000-8000-00000000000" last
+
+typedef struct Scene {
+        sd_event *event;
+        Dispatcher dispatcher;
+        FakeDomain here[3], there[2];
+        char record[2048]; /* the last one, a line for each field */
+        unsigned n_records;
+} Scene;
+
+static int capture(const struct iovec *fields, int n, void *userdata) {
+        Scene *s = userdata;
+        size_t used = 0;
+
+        for (int i = 0; i < n; i++)
+                used += (size_t) snprintf(s->record + used, sizeof(s->record) - used, "%.*s\n",
+                        (int) fields[i].iov_len, (const char *) fields[i].iov_base);
+        s->n_records++;
+        return 0;
+}
+
+static void set_up(Scene *s) {
+        ConfError e = {};
+        Audit *audit;
+
+        *s = (Scene){ .event = loop_new(),
+                .here = { { "web1", VM("1"), POWER_ON }, { "web2", VM("2"), POWER_OFF } },
+                .there = { { "db1", VM("3"), POWER_ON } } };
+        Backend *both[] = { fake_backend_new(s->event, s->here), fake_backend_new(s->event, s->there) };
+        cr_assert_eq(audit_new(capture, s, &audit), 0);
+        cr_assert_eq(dispatcher_init(&s->dispatcher, s->event, audit), 0);
+        backends_replace(&s->dispatcher.backends, both, ELEMENTSOF(both));
+        cr_assert_eq(settings_load("/nonexistent", "/nonexistent", &s->dispatcher.rules.settings, &e), 0);
+        cr_assert_eq(
+                policy_load("/nonexistent", POLICY_DEFAULT_ALLOW, NULL, &s->dispatcher.rules.policy, &e), 0);
+}
+
+static void tear_down(Scene *s) {
+        dispatcher_done(&s->dispatcher);
+        sd_event_unref(s->event);
+}
+
+typedef struct Outcome {
+        bool done;
+        Reply reply;
+        size_t n_records;
+        char uuid[ORDER_UUID_SIZE];
+} Outcome;
+
+static bool on_done(const RequestResult *result, void *userdata) {
+        Outcome *o = userdata;
+
+        *o = (Outcome){ .done = true, .reply = result->reply, .n_records = result->n_records };
+        memcpy(o->uuid, result->request->uuid, sizeof(o->uuid));
+        return true;
+}
+
+static Outcome carry_out(Scene *s, Action action, const char *target) {
+        static uint8_t number;
+        FenceRequest request = { .question = { ++number },
+                .asked_usec = fence_request_now(),
+                .deadline_usec = loop_now() + LOOP_LIMIT_USEC,
+                .action = action,
+                .requester = { .transport = "operator", .source = "root", .key = "operator" } };
+        Outcome o = {};
+        RequestContext *e;
+
+        (void) snprintf(request.target, sizeof(request.target), "%s", target);
+        cr_assert_eq(request_new(&s->dispatcher, &request, s->dispatcher.rules.policy, on_done, &o, &e), 0);
+        cr_assert_not(o.done, "never before it returns");
+        loop_until(s->event, o.done);
+        return o;
+}
+
+Test(context, carries_out_what_anybody_orders_with_any_backend) {
+        static const struct {
+                Action action;
+                const char *target, *uuid;
+                Reply reply;
+                const char *result;
+        } rows[] = {
+                { ACTION_MONITOR, "", "", REPLY_SUCCESS, "ok" },
+                { ACTION_LIST, "", "", REPLY_LIST, "listed" },
+                { ACTION_STATUS, "web1", VM("1"), REPLY_SUCCESS, "status-on" },
+                { ACTION_STATUS, "web2", VM("2"), REPLY_OFF, "status-off" },
+                { ACTION_OFF, "web1", VM("1"), REPLY_SUCCESS, "off-proven" },
+                { ACTION_STATUS, "web1", VM("1"), REPLY_OFF, "status-off" },
+                { ACTION_OFF, "web1", VM("1"), REPLY_SUCCESS, "already-off" },
+                { ACTION_ON, "web1", VM("1"), REPLY_SUCCESS, "on" },
+                { ACTION_REBOOT, VM("3"), VM("3"), REPLY_SUCCESS, "rebooted" },
+                { ACTION_OFF, "nosuch", "", REPLY_FAILURE, "not-found" },
+        };
+        Scene s;
+
+        set_up(&s);
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                Outcome o = carry_out(&s, rows[i].action, rows[i].target);
+                char result[64];
+
+                (void) snprintf(result, sizeof(result), "FENCE_RESULT=%s\n", rows[i].result);
+                cr_expect_eq(o.reply, rows[i].reply, "row %zu", i);
+                cr_expect_str_eq(o.uuid, rows[i].uuid, "row %zu", i);
+                cr_expect_eq(o.n_records, rows[i].reply == REPLY_LIST ? 3 : 0, "row %zu", i);
+                cr_expect_eq(s.n_records, i + 1, "one record for each order");
+                cr_expect_not_null(strstr(s.record, result), "row %zu: %s", i, s.record);
+                cr_expect_not_null(strstr(s.record, "FENCE_BACKEND=fake\n"), "row %zu", i);
+        }
+        cr_expect_eq(s.here[0].power, POWER_ON);
+        cr_expect_eq(s.there[0].power, POWER_ON);
+        tear_down(&s);
+}
+
+static void on_nothing(const QueryResult *result, void *userdata) {}
+
+Test(context, no_backend_is_asked_what_it_cannot_answer) {
+        const TaskRequest request = { .kind = WORKER_JOB_IDENTIFY_CID, .subject = 3 };
+        Query *q;
+        Scene s;
+
+        set_up(&s);
+        cr_expect_eq(query_new(&s.dispatcher.backends, &request, false, on_nothing, NULL, &q), -EOPNOTSUPP);
+        tear_down(&s);
+}

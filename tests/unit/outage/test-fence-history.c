@@ -1,0 +1,207 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include <criterion/criterion.h>
+
+#include "fence-history.h"
+
+#define SEC USEC_PER_SEC
+
+static const uint32_t all[] = { 1, 2, 3 };
+
+/* Host 3 is among us, and was fenced so often before. */
+static FenceHistory together(uint32_t n_before) {
+        FenceHistory o = {};
+
+        history_see(&o, all, 3, true, 100 * SEC);
+        for (uint32_t node = 1; node <= 3; node++)
+                cr_assert_not(history_hear(
+                        &o, &(Fencing){ .node = node, .n = n_before, .last_sec = n_before }, 101 * SEC));
+        return o;
+}
+
+static bool hears(FenceHistory *o, Fencing f, uint64_t now_sec) {
+        f.node = 3;
+        return history_hear(o, &f, now_sec * SEC);
+}
+
+Test(history, a_host_that_is_fenced_after_it_has_left_is_off_until_it_is_back) {
+        FenceHistory o = together(0);
+
+        history_see(&o, all, 2, true, 200 * SEC);
+        cr_expect(history_wants_to_hear(&o));
+        cr_expect_not(hears(&o, (Fencing){}, 201), "nobody fences it");
+        cr_expect_not(hears(&o, (Fencing){ .pending = true }, 202), "it is being fenced");
+        cr_expect_not(hears(&o, (Fencing){ .n = 1, .last_sec = 1000 }, 203), "it may run all the same");
+        cr_expect_not(history_is_off(&o, 3));
+        cr_expect(hears(&o, (Fencing){ .off = true, .n = 1, .last_sec = 1000 }, 204));
+        cr_expect(history_is_off(&o, 3));
+        cr_expect_not(history_wants_to_hear(&o));
+
+        history_see(&o, all, 3, true, 300 * SEC);
+        cr_expect_not(history_is_off(&o, 3));
+        cr_expect(history_is_member(&o, 3));
+}
+
+Test(history, an_old_fencing_says_nothing) {
+        FenceHistory o = together(2);
+
+        history_see(&o, all, 2, true, 200 * SEC);
+        cr_expect_not(hears(&o, (Fencing){ .off = true, .n = 2, .last_sec = 2 }, 201));
+        cr_expect(
+                hears(&o, (Fencing){ .off = true, .n = 3, .last_sec = 2 }, 202), "one more within a second");
+}
+
+Test(history, a_fencing_that_is_reported_after_the_host_is_back_says_nothing) {
+        FenceHistory o = together(0);
+
+        history_see(&o, all, 2, true, 200 * SEC);
+        cr_expect_not(hears(&o, (Fencing){ .pending = true }, 201));
+        history_see(&o, all, 3, true, 210 * SEC);
+        cr_expect_not(hears(&o, (Fencing){ .pending = true }, 211));
+        history_see(&o, all, 2, true, 220 * SEC);
+        cr_expect_not(hears(&o, (Fencing){ .off = true, .n = 1, .last_sec = 1000 }, 221));
+        cr_expect_not(hears(&o, (Fencing){ .off = true, .n = 1, .last_sec = 1000 }, 222));
+        cr_expect(hears(&o, (Fencing){ .off = true, .n = 2, .last_sec = 1010 }, 230), "the next one does");
+}
+
+Test(history, who_stays_long_after_a_fencing_was_not_switched_off) {
+        FenceHistory o = together(0);
+        const Fencing f = { .off = true, .n = 1, .last_sec = 1000, .ago_usec = 40 * SEC };
+
+        history_see(&o, all, 2, true, 200 * SEC);
+        cr_expect_not(hears(&o, f, 201));
+        o = together(0);
+        history_see(&o, all, 2, true, 200 * SEC);
+        cr_expect(hears(&o, f, 215), "it may take a while before corosync notices");
+}
+
+Test(history, without_the_majority_nobody_is_off) {
+        const Fencing f = { .off = true, .n = 1, .last_sec = 1000 };
+        FenceHistory o = together(0);
+
+        history_see(&o, all, 1, false, 200 * SEC);
+        cr_expect_not(hears(&o, f, 201));
+        cr_expect_not(history_wants_to_hear(&o));
+        history_see(&o, all, 2, true, 210 * SEC);
+        cr_expect_not(hears(&o, f, 211), "it may have been back, and left again");
+        history_see(&o, all, 1, true, 220 * SEC);
+        cr_expect(hears(&o, (Fencing){ .off = true, .n = 2, .last_sec = 1010 }, 221));
+        history_see(&o, all, 1, false, 230 * SEC);
+        cr_expect_not(history_is_off(&o, 3));
+}
+
+Test(history, a_host_that_was_never_seen_can_be_off) {
+        FenceHistory o = {};
+
+        history_see(&o, all, 2, true, 100 * SEC);
+        cr_expect_not(
+                hears(&o, (Fencing){ .off = true, .n = 1, .last_sec = 10 }, 101), "who knows since when");
+        cr_expect(hears(&o, (Fencing){ .off = true, .n = 2, .last_sec = 20 }, 110));
+}
+
+Test(history, an_administrator_is_believed_if_nobody_knows_better) {
+        FenceHistory o = together(0);
+
+        cr_expect_not(history_believe(&o, 3), "we see it");
+        history_see(&o, all, 1, false, 200 * SEC);
+        cr_expect_not(history_believe(&o, 3), "others may see it");
+        history_see(&o, all, 2, true, 210 * SEC);
+        cr_expect(history_believe(&o, 3));
+        cr_expect(history_is_off(&o, 3));
+        history_see(&o, all, 3, true, 220 * SEC);
+        cr_expect_not(history_is_off(&o, 3));
+}
+
+/* Host 3 was there in this ring, and has left in the next one. */
+static FenceHistory apart(uint64_t ring) {
+        FenceHistory o = { .ring = ring };
+
+        history_see(&o, all, 3, true, 100 * SEC);
+        o.ring++;
+        history_see(&o, all, 2, true, 200 * SEC);
+        return o;
+}
+
+Test(history, a_host_that_has_said_goodbye_is_off_when_it_has_left) {
+        FenceHistory o = { .ring = 10 };
+
+        history_see(&o, all, 3, true, 100 * SEC);
+        cr_expect_not(history_hear_goodbye(&o, 3, 10));
+        cr_expect_not(history_is_off(&o, 3), "it is still here");
+        o.ring = 11; /* somebody else comes or goes */
+        history_see(&o, all, 3, true, 110 * SEC);
+        o.ring = 12;
+        history_see(&o, all, 2, true, 120 * SEC);
+        cr_expect(history_is_off(&o, 3));
+        cr_expect_not(history_hear_goodbye(&o, 3, 10), "that is no news");
+        cr_expect_not(history_is_off(&o, 2));
+        o.ring = 13;
+        history_see(&o, all, 3, true, 130 * SEC);
+        cr_expect_not(history_is_off(&o, 3));
+        o.ring = 14;
+        history_see(&o, all, 2, true, 140 * SEC);
+        cr_expect_not(history_is_off(&o, 3), "this time it said nothing");
+}
+
+Test(history, a_goodbye_can_arrive_when_the_host_has_left) {
+        FenceHistory o = apart(10);
+
+        cr_expect_not(history_is_off(&o, 3), "only its corosync may have ended");
+        cr_expect(history_hear_goodbye(&o, 3, 10));
+        cr_expect(history_is_off(&o, 3));
+}
+
+Test(history, a_goodbye_that_arrives_when_the_host_is_back_says_nothing) {
+        FenceHistory o = apart(10);
+
+        o.ring = 12;
+        history_see(&o, all, 3, true, 210 * SEC);
+        cr_expect_not(history_hear_goodbye(&o, 3, 10));
+        o.ring = 13;
+        history_see(&o, all, 2, true, 220 * SEC);
+        cr_expect_not(history_is_off(&o, 3));
+        cr_expect_not(history_hear_goodbye(&o, 3, 10));
+}
+
+Test(history, a_host_can_be_back_before_it_was_missed) {
+        FenceHistory o = { .ring = 10 };
+
+        history_see(&o, all, 3, true, 100 * SEC);
+        (void) history_hear_goodbye(&o, 3, 10);
+        history_meet(&o, &all[2], 1);
+        o.ring = 11;
+        history_see(&o, all, 3, true, 110 * SEC);
+        cr_expect(history_is_member(&o, 3));
+        o.ring = 12;
+        history_see(&o, all, 2, true, 120 * SEC);
+        cr_expect_not(history_is_off(&o, 3));
+}
+
+Test(history, without_the_majority_a_goodbye_says_nothing) {
+        FenceHistory o = { .ring = 10 };
+
+        history_see(&o, all, 3, true, 100 * SEC);
+        (void) history_hear_goodbye(&o, 3, 10);
+        o.ring = 11;
+        history_see(&o, all, 1, false, 110 * SEC);
+        cr_expect_not(history_is_off(&o, 3));
+        o.ring = 20;
+        history_see(&o, all, 2, true, 120 * SEC);
+        cr_expect_not(history_is_off(&o, 3), "the others may have seen it again");
+        cr_expect_not(history_hear_goodbye(&o, 3, 10));
+        cr_expect_not(history_hear_goodbye(&o, 4, 10), "nobody has ever seen it");
+}
+
+Test(history, there_is_room_for_so_many_hosts) {
+        uint32_t many[HISTORY_NODES_MAX + 1];
+        FenceHistory o = {};
+
+        for (uint32_t i = 0; i < ELEMENTSOF(many); i++)
+                many[i] = i + 1;
+        history_see(&o, many, ELEMENTSOF(many), true, SEC);
+        cr_expect_eq(o.n, HISTORY_NODES_MAX);
+        cr_expect(history_is_member(&o, HISTORY_NODES_MAX));
+        cr_expect_not(history_is_off(&o, HISTORY_NODES_MAX + 1));
+        cr_expect_not(
+                history_hear(&o, &(Fencing){ .node = HISTORY_NODES_MAX + 1, .off = true, .n = 1 }, SEC));
+}
