@@ -208,6 +208,14 @@ static ProofFound look_at(const ProofDomain *d, int proc, pid_t pid) {
         return PROOF_CANNOT_TELL;
 }
 
+/* Finds a QEMU that libvirt has lost, even if the name has a new UUID by now. 0: none. */
+static pid_t find_by_pid_file(const ProofDomain *d) {
+        pid_t pid = 0;
+        _cleanup_close_ int fd = d->name[0] ? open_pid_file(d, &pid) : -1;
+
+        return fd >= 0 && proof_holds_lock(fd, pid) ? pid : 0;
+}
+
 ProofFound proof_find(const ProofDomain *d, pid_t *ret_pid) {
         _cleanup_(closedirp) DIR *dir = opendir(d->proc);
         const struct dirent *e;
@@ -238,6 +246,10 @@ ProofFound proof_find(const ProofDomain *d, pid_t *ret_pid) {
                         found = it;
                         whose = pid;
                 }
+        }
+        if (found == PROOF_NONE) {
+                whose = find_by_pid_file(d);
+                found = whose > 0 ? PROOF_PROCESS : PROOF_NONE;
         }
         if (found != PROOF_NONE)
                 *ret_pid = whose;
