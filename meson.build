@@ -96,6 +96,9 @@ if backends['corosync']
         subdir('src/fenced-cluster')
         subdir('src/fenced-outage')
 endif
+if backends['corosync'] or backends['amqp']
+        subdir('src/fenced-gate')
+endif
 if backends['amqp']
         subdir('src/fenced-amqp')
 endif

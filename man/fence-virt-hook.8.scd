@@ -30,12 +30,12 @@ see *WHERE DOMAINS WENT*. And it has systemd start and stop the units for domain
 
 It does so only while _fence-virt-listen@serial.socket_ is active.
 
-The hook cannot harm a domain. It always exits with 0, prints nothing, does not call libvirt, and delays a start by at
+The hook never stops a running domain. It does not call libvirt, and delays a start by at
 most 2 seconds, even if systemd does not answer. Units that it could not start in this time are started by
 _fence-virt-arm.service_ as soon as systemd answers again. The hook speaks to systemd directly, not through dbus-daemon.
 
-There is one exception. When you shut down a host of a cluster, the other hosts take its guests for off. If you then cancel the
-shutdown, the hook lets no domain start before the next boot. See *fenced-outage*(8).
+With several hosts, the hook refuses to start a fenceable domain while the start gate is closed, see *fenced-gate*(8), and for ten seconds
+after another host has taken the start lock for an _on_ or _reboot_ request.
 
 # WHERE DOMAINS WENT
 

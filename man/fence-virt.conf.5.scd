@@ -169,15 +169,17 @@ journalctl -u 'fence-virt-manager@*'
 	For _cluster_, enable fence-virt-cluster.socket on every host, see *fenced-cluster*(8), and write the same groups. For _amqp_, see
 	*fenced-amqp*(8).
 
-	With _cluster_ and _amqp_, a domain that runs on no host is off when every host has said so. When a host does not answer, its domains
-	may run, so _list_ still says _on_ for them. With _cluster_, they are off when Pacemaker has cut the power of that host, see
-	*fenced-outage*(8). Exception: if only one host can reach a disk of the domain, the answer of that host is enough.
+	With _cluster_ and _amqp_, a domain that runs on no host is off when every host has said so or is down; see *fence-virtctl*(8). The
+	domains of an unresponsive host may be running, so _list_ still says _on_ for them. If only one host can reach a disk of the domain, its
+	answer is enough, provided that no other host was last known to have that name or UUID. If an unresponsive host was last seen running
+	the domain, killing an instance elsewhere is not enough.
 
 	A domain that no host knows any more, since somebody has undefined or renamed it, is not off: it may run under another name. Transient
 	domains are off when they have ended.
 
 	_on_ starts a domain that runs on no host where it ran last, as far as this host knows. Each of the others must say that it
-	does not run there. A host that is off cannot say that, and may start the domain when it boots: then _on_ fails.
+	does not run there. If one of them is down and the domain has shared disks, _on_ fails. _reboot_ takes the same start lock on the hosts
+	that are not down; if one does not answer, the domain stays off, and the result is _off-start-failed_.
 
 	If several hosts have a domain of the same name, but with another UUID, the one that runs is meant. If two of them run,
 	the request fails. _UnknownIsOff=_ has no effect. _OnlyHost=yes_ is refused with _cluster_ and _amqp_, and _auto_
@@ -200,6 +202,17 @@ journalctl -u 'fence-virt-manager@*'
 *Hosts=*
 	For _Backend=amqp_: the names of all hosts on which guests may run, this one included, separated by blanks. The same on every host. Up to 32.
 	May be given several times; an empty value resets the list. See *fenced-amqp*(8).
+
+# [Cluster]
+
+Both settings take lists separated by spaces, and may be repeated. Use the same values on all hosts.
+
+*PowerAgents=*
+	Fence agents that cut the power of a host, in addition to those in *fenced-outage*(8), as in the _type_ of the stonith resource. At most
+	1022 bytes. Default: none.
+
+*VotingOnly=*
+	Nodes that never run guests, by name, address or node ID. They are not asked, and need neither libvirt nor fence-virt. Default: none.
 
 # [Limits]
 

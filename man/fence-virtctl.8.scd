@@ -8,7 +8,7 @@ fence-virtctl - see whether fencing is ready, check its configuration, take over
 
 *fence-virtctl* [status]++
 *fence-virtctl* check++
-*fence-virtctl* host _NAME_ off++
+*fence-virtctl* host [_NAME_ off|unknown|forget]++
 *fence-virtctl* import _FILE_ [--apply] [--root=_DIR_]++
 *fence-virtctl* --help++
 *fence-virtctl* --version
@@ -37,13 +37,25 @@ fence-virtctl - see whether fencing is ready, check its configuration, take over
 	Read all files in _/etc/fence-virt_, as _systemctl reload fence-virt-exec_ will do. A mistake is printed with file,
 	line and reason.
 
-*host* _NAME_ off
-	Confirm that a host of the cluster has no power. From then on, its guests count as off for this host, until that
-	host is back in the cluster. Type the same on the other hosts. *If the host runs all the same, its guests can be started a
-	second time, and their data is destroyed.* See *fenced-outage*(8).
+*host*
+	List the other hosts as _up_, _unresponsive_, _down_ or _maintenance_, and show this host's start gate; see *fenced-gate*(8).
 
-	If the hosts have no cluster, but a broker, the guests of that host count as off for ten minutes, or until the host is heard. Leave it
-	without power for that time. See *fenced-amqp*(8).
+	In the next three commands, _NAME_ is a node name, an address or a node ID. Type them on one host: the connected hosts learn the
+	change, and the output names those that did not.
+
+*host* _NAME_ off
+	Confirm that a host has no power. Its guests count as off until it rejoins. *If the host is in fact running, its guests can be started a
+	second time, and their data is destroyed.* A host that reboots learns the confirmation again from its peers, or needs it repeated.
+
+	The confirmation expires after ten minutes, and says so, if that host has no start gate, or if there are three or more hosts and this
+	one is not connected to a majority of them. Keep the host powered off for that time.
+
+*host* _NAME_ unknown
+	Withdraw "down", whether it came from a confirmation, from Pacemaker or from maintenance.
+
+*host* _NAME_ forget
+	Drop a host that is no longer configured, and treat its guests as off for good. This is needed only if it had domains and was not down
+	when it was removed.
 
 *import* _FILE_
 	Translate the configuration of an old host. Print the new files as a diff, and every line of _FILE_ that has no
@@ -99,7 +111,7 @@ Everybody keeps the rights from before, and gets no others. Two exceptions:
 
 # EXIT STATUS
 
-0 if all is well. 1 if the host cannot fence now, if there is a mistake in the configuration, or if something stands in
+0 if all is well. 1 if the host cannot fence now (with several hosts: unless the status is _Ready_), if there is a mistake in the configuration, or if something stands in
 the way of the import. 2 if the command line is wrong.
 
 # EXAMPLES

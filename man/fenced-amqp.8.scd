@@ -106,20 +106,20 @@ _Name=_
 
 # WHEN A HOST DOES NOT ANSWER
 
-A guest that runs on no host is off when every host in _Hosts=_ has said so. The broker does not know whether a silent host is dead, and
-nobody here switches hosts off. So if a host does not answer, its guests may run, and to fence them fails until the host is back.
-
-If you know that the host is dead, make sure that it has no power, and gets none for ten minutes. Then type this on the hosts whose guests ask:
+A guest that runs on no host is off when every host has said so or is down. A host that shuts down cleanly tells the others. If one dies, the
+broker cannot know whether its guests are still running, so fencing them fails. Make sure that the host has no power, then type on one host:
 
 ```
 fence-virtctl host kvm3 off
 ```
 
-For ten minutes, the guests of kvm3 count as off, unless kvm3 is heard before. Start them elsewhere within this time, and do not let kvm3 start
-them when it boots. If this must work without you, use corosync and Pacemaker for the hosts, see *fenced-cluster*(8).
+See *fence-virtctl*(8). If this must work unattended, use corosync and Pacemaker for the hosts; see *fenced-cluster*(8).
 
-To remove a host for ever, remove it from _Hosts=_ on every host, and type _systemctl reload fence-virt-exec_ there. Do that only when no guest
-runs there. Until all hosts have the same list, the log says that messages failed authentication, and only guests on the same host can be fenced.
+After a boot, a host holds back its fenceable guests until it has reached the others through the broker; see *fenced-gate*(8). So do not run
+the broker in a fenceable guest.
+
+To remove a host, shut it down, remove it from _Hosts=_ on every host, and type _systemctl reload fence-virt-exec_ there. Until all hosts have the
+same list, the log says that messages failed authentication, and only guests on the same host can be fenced.
 
 # WHEN THE BROKER DOES NOT ANSWER
 

@@ -2,7 +2,7 @@ fenced-cluster(8)
 
 # NAME
 
-fenced-cluster - carry letters to the other hosts of a cluster
+fenced-cluster - corosync transport between the hosts of a cluster
 
 # SYNOPSIS
 
@@ -11,17 +11,15 @@ _/usr/lib/fence-virt/fenced-cluster_
 
 # DESCRIPTION
 
-Guests can fence guests that run on other hosts, see _Backend=_ in *fence-virt.conf*(5). The executors of all
-hosts, *fenced-exec*(8), then ask each other where a guest runs, and send the order to the host that has it. fenced-cluster
-carries these letters through *corosync*(8).
+Guests can fence guests on other hosts; see _Backend=_ in *fence-virt.conf*(5). The executors of all hosts, *fenced-exec*(8), ask each other
+where a guest is running, and forward the request to that host. fenced-cluster carries these messages through *corosync*(8).
 
-Each letter has a seal that only hosts with the same /etc/corosync/authkey can make. pcs makes that file; else use
-*corosync-keygen*(8), and copy it to every host. fenced-cluster cannot read it. Whoever takes over fenced-cluster can drop
-and delay letters, so that orders fail. He cannot give orders.
+Messages are authenticated with /etc/corosync/authkey or, if that does not exist, with the _keyfile:_ or _key:_ of corosync.conf. pcs creates
+the key; otherwise use *corosync-keygen*(8), and copy it to every host. After changing it, run _systemctl restart fence-virt-exec_ on every
+host. fenced-cluster cannot read the key: if it is compromised, it can drop and delay messages, but cannot forge them.
 
-fence-virt-nodes.path watches /etc/corosync/corosync.conf, so that new nodes are asked, too. After you have changed
-/etc/corosync/authkey, run _systemctl restart fence-virt-exec_ on every host. Until then, the log says
-that messages failed authentication.
+The set of hosts consists of the nodes in corosync.conf, the members of the cluster, and every host seen before, up to 32.
+fence-virt-nodes.path notices changes of the file. A node needs a _nodeid:_, unless its _ring0_addr:_ is an IPv4 address.
 
 On each host, once:
 
@@ -34,4 +32,4 @@ corosync does not run.
 
 # SEE ALSO
 
-*fence-virt*(7), *fence-virt.conf*(5), *fenced-exec*(8), *fenced-outage*(8), *corosync.conf*(5)
+*fence-virt*(7), *fence-virt.conf*(5), *fenced-exec*(8), *fenced-gate*(8), *fenced-outage*(8), *corosync.conf*(5)

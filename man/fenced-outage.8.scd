@@ -2,80 +2,59 @@ fenced-outage(8)
 
 # NAME
 
-fenced-outage - know which hosts of a cluster are off
+fenced-outage - report which hosts Pacemaker has powered off
 
 # SYNOPSIS
 
 fence-virt-outage.socket++
-fence-virt-seen.service++
 _/usr/lib/fence-virt/fenced-outage_
 
 # DESCRIPTION
 
-When guests fence guests on other hosts (_Backend=_ in *fence-virt.conf*(5)), a guest is off when every host of the cluster
-says that it does not run there. But a host that has died says nothing. And a host that cannot be reached says nothing
-either, while its guests run on. fenced-outage tells the two apart: it watches which hosts are in the cluster, and asks
-Pacemaker which hosts it has fenced.
+A dead host and a partitioned one both fail to answer, but the guests of the second are still running. fenced-outage follows corosync's
+membership and Pacemaker's fence history, and tells the executor when a host was powered off after it was last a member. The guests of that
+host then count as off until it rejoins. A request that arrives earlier waits for Pacemaker. fence-virt-cluster.socket starts the service.
 
-Once Pacemaker has fenced a host, its guests count as off, until the host is back in the cluster. A guest that asks to fence
-one of them hears "fenced". If it asks before that, the request waits for Pacemaker.
+This needs quorum, and a start gate on the fenced host; see *fenced-gate*(8). Otherwise, and without Pacemaker, confirm a lost host with
+*fence-virtctl host* _NAME_ *off*. *stonith_admin --confirm* counts as a fence, whatever devices exist.
 
-# WHAT THE HOSTS NEED
+# WHICH FENCES COUNT
 
-- corosync, started when the host boots: _systemctl enable corosync_
-- the same _/etc/corosync/authkey_. If it is missing, run *corosync-keygen*(8) on one host, and copy the file to the others.
-- Pacemaker, started when the host boots, with a fence device that cuts the power of a host. *fence_scsi*, *fence_mpath* and
-  other agents that only cut a host off from its disks or its network are not enough: its guests run on.
-- guests that are shut down with their host. With _ON_SHUTDOWN=suspend_ in /etc/default/libvirt-guests, libvirt saves their
-  memory. They would wake up as they were when the host boots, although they were "off" meanwhile. Set _ON_SHUTDOWN=shutdown_.
+Pacemaker does not record which device fenced a node. So a fence counts only if every way to fence that node cuts its power:
 
-fence-virt-outage.socket needs no care: fence-virt-cluster.socket starts it.
+- If the node has fencing levels in the CIB, each level must include a power agent. Other devices in the same level, such as
+  *fence_heuristics_ping*, do no harm.
+- Otherwise every device must use a power agent, including disabled ones, unless its _pcmk_host_list_ or _pcmk_host_map_ leaves the node out.
+  No device may be registered outside the CIB. Watchdog fencing without a device counts.
 
-# WHEN A HOST IS SHUT DOWN
+A device does not count if it sets _network_fencing_ or _missing_as_off_, or maps off or reboot to another action. Each fence is judged once,
+against the configuration at the time when it is first seen. The devices are also checked every minute, and *fence-virtctl* warns if a
+fence would not count.
 
-When you shut down or reboot a host, its guests end, and the host tells that to the other hosts. From then on, its guests count as
-off, until the host is back in the cluster. This works without Pacemaker, too.
-
-After that, no guest starts on the host before it has booted again, even if you cancel the shutdown.
-
-The host says nothing if it is not certain that its guests are off. _journalctl -u fence-virt-outage_ on that host then tells why:
-
-- A guest still runs when libvirtd has ended.
-- The memory of a guest is saved. The guest would wake up as it was when the host boots.
-- fence-virt-seen.service is not enabled. See *AFTER A BOOT*.
-- The host has lost the majority of its cluster.
-
-A host never says it if _URI=_ in *fence-virt.conf*(5) names anything but QEMU on the host itself.
-
-# WITHOUT PACEMAKER
-
-If a host dies, nobody knows that it is off, and to fence one of its guests fails. Make sure that the host has no power. Then
-type this on each of the other hosts, with the name of the host in /etc/corosync/corosync.conf:
+These are power agents, with the prefix "fence\_":
 
 ```
-fence-virtctl host kvm3 off
+alom amt amt_ws apc apc_snmp bladecenter cdu cisco_ucs cyberpower_ssh
+drac drac5 eaton_snmp eaton_ssh emerson eps hds_cb hpblade ibmblade ibmz
+idrac ilo ilo2 ilo3 ilo3_ssh ilo4 ilo4_ssh ilo5 ilo5_ssh ilo_moonshot
+ilo_mp ilo_ssh imm intelmodular ipdu ipmilan ipmilanplus ironic lindypdu
+netio powerman raritan raritan_px3 redfish rsa rsb tripplite_snmp wti
+sbd watchdog aliyun aws azure_arm gce ibm_powervs ibm_vpc kubevirt ldom
+lpar openstack pve rhevm vbox virsh virt vmware vmware_rest vmware_soap
+xenapi xvm zvmip
 ```
 
-*If the host runs all the same, its guests can be started a second time, and their data is destroyed.*
-
-With Pacemaker, you need this command when Pacemaker could not fence the host, for example because its fence device has no power
-either. _stonith_admin --confirm kvm3_ on one host does the same for all hosts.
-
-You also need it after you have booted one of the other hosts: that host has not seen how kvm3 was fenced or shut down. And a
-host that has lost the majority of its cluster forgets who is off.
-
-# AFTER A BOOT
-
-A host that boots may be quicker to start its guests than the other hosts are to see it. They would say that these guests are off. So
-libvirt does not start before the host is connected to the majority of its cluster. Until then, *virsh*(1) hangs. To start the guests
-without the cluster, make sure that they run on no other host, and type:
+And from cluster-glue:
 
 ```
-systemctl stop fence-virt-seen
+apcmaster apcmastersnmp baytech bladehpi cyclades drac3 ibmhmc ipmilan
+wti_mpc wti_nps external/drac5 external/ibmrsa external/ipmi
+external/rackpdu external/riloe external/sbd external/libvirt
+external/vcenter
 ```
 
-_systemctl enable fence-virt-cluster.socket_ also enables fence-virt-seen.service, which does this.
+Add others with _PowerAgents=_ in *fence-virt.conf*(5). Never add one that only cuts a host off from its storage or its network.
 
 # SEE ALSO
 
-*fence-virt*(7), *fence-virtctl*(8), *fenced-cluster*(8), *fence-virt.conf*(5), *stonith_admin*(8)
+*fence-virt*(7), *fence-virtctl*(8), *fenced-cluster*(8), *fenced-gate*(8), *stonith_admin*(8)

@@ -10,8 +10,13 @@ units = ['.service.d', 'arm.path', 'arm.service.in', 'callback.service.d', 'call
 helper_sockets = ['fence-virt-change.socket']
 if backends['corosync']
         units += ['cluster.service.d', 'cluster.service.in', 'cluster.socket', 'nodes.path', 'nodes.service', 'outage.service.d',
-                  'outage.service.in', 'outage.socket', 'pacemaker.socket', 'pacemaker@.service', 'pacemaker@.service.d', 'seen.service',
-                  'seen.service.d']
+                  'outage.service.in', 'outage.socket', 'pacemaker.socket', 'pacemaker@.service', 'pacemaker@.service.d']
+endif
+if backends['corosync'] or backends['amqp']
+        units += ['gate.path', 'gate.service.d', 'gate.service.in', 'leave.service.in', 'seen.service.in']
+        foreach unit : ['fence-virt-leave.service', 'fence-virt-seen.service']
+                install_symlink('10-gate.conf', install_dir: unitdir / unit + '.d', pointing_to: '../fence-virt-gate.service.d/10-gate.conf')
+        endforeach
 endif
 if backends['amqp']
         units += ['amqp.service.d', 'amqp.service.in', 'amqp.socket']
@@ -37,6 +42,7 @@ foreach name : units
                 install_data(unit, install_dir: unitdir)
         endif
 endforeach
+install_data('90-fence-virt.preset', install_dir: unitdir + '-preset')
 install_data('fence-virt.target', install_dir: unitdir)
 configure_file(input: 'fence-virt-listen@.socket.d/check.conf.in', output: 'check.conf', configuration: unit_paths,
         install_dir: unitdir / 'fence-virt-listen@.socket.d')

@@ -37,7 +37,7 @@ static int verb_check(int argc, char *argv[]) {
 static const Verb verbs[] = {
         { "status", "", "Show what is ready, who may fence whom, and when that was last done", verb_status },
         { "check", "", "Check the configuration in " CONFDIR, verb_check },
-        { "host", "NAME off", "Confirm that a host of the cluster has no power, so its guests are off",
+        { "host", "[NAME VERB]", "List the other hosts, or mark one: off (no power), unknown, forget",
                 verb_host },
         { "import", "FILE [--apply]", "Take over the configuration of fence_virtd or fence_xvmd",
                 verb_import },

@@ -45,7 +45,7 @@ static char *state_of(sd_bus *bus, const char *unit) {
         return unit_property(bus, unit, "org.freedesktop.systemd1.Unit", "ActiveState");
 }
 
-static bool show_executor(sd_bus *bus) {
+static bool show_executor(sd_bus *bus, bool *ret_degraded) {
         _cleanup_free_ char *state = state_of(bus, EXECUTOR_UNIT),
                             *text = unit_property(
                                     bus, EXECUTOR_UNIT, "org.freedesktop.systemd1.Service", "StatusText");
@@ -58,6 +58,7 @@ static bool show_executor(sd_bus *bus) {
                 printf(STATUS_NOT_READY EXECUTOR_UNIT
                         " is %s. To see why, type: systemctl status " EXECUTOR_UNIT "\n",
                         state ? state : "unknown");
+        *ret_degraded = has_peer_socket() && (!text || strncmp(text, "Ready", strlen("Ready")) != 0);
         return ready;
 }
 
@@ -191,6 +192,6 @@ int verb_status(int argc, char *argv[]) {
                 log_error_errno(r, "The system bus does not answer: %m");
                 return EXIT_FAILURE;
         }
-        bool ready = show_executor(bus), heard = show_listeners(bus);
-        return ready && show_members(bus) >= 0 && heard ? EXIT_SUCCESS : EXIT_FAILURE;
+        bool degraded, ready = show_executor(bus, &degraded), heard = show_listeners(bus);
+        return ready && show_members(bus) >= 0 && heard && !degraded ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -63,6 +63,13 @@ static int load_cluster(const char *credentials, Configuration *c, ConfError *re
                        : 0;
 }
 
+static void warn_of_unknown_nodes(const Configuration *c) {
+        for (char **name = c->settings->voting_only; c->cluster && name && *name; name++)
+                if (nodes_find(&c->cluster->nodes, *name) == 0)
+                        log_warning(
+                                "VotingOnly= names %s, which is not in %s.", *name, c->cluster->kind->nodes);
+}
+
 int configuration_load(
         const char *directory, const char *credentials, Configuration *ret, ConfError *ret_error) {
         _cleanup_(configuration_done) Configuration c = {};
@@ -77,6 +84,7 @@ int configuration_load(
         if (r < 0)
                 return r;
         warn_of_missing_keys(c.policy, c.keyring, credentials);
+        warn_of_unknown_nodes(&c);
         *ret = TAKE(c, (Configuration){});
         return 0;
 }
@@ -106,8 +114,12 @@ int configuration_load_accepted(Configuration *ret, ConfError *ret_error) {
         if (r >= 0)
                 r = keyring_mend(CONFDIR "/keys", getenv("CREDENTIALS_DIRECTORY"), ACCEPTED_DIR "/keys",
                         check_legacy_key(&(ConfError){}) < 0, &c.keyring, ret_error);
-        if (r >= 0 && load_cluster(getenv("CREDENTIALS_DIRECTORY"), &c, &(ConfError){}) < 0)
-                c.cluster = cluster_unknown();
+        if (r >= 0 && load_cluster(getenv("CREDENTIALS_DIRECTORY"), &c, &(ConfError){}) < 0) {
+                c.cluster = cluster_without_nodes(
+                        c.settings->backend == BACKEND_AMQP ? &cluster_amqp : &cluster_corosync,
+                        getenv("CREDENTIALS_DIRECTORY"));
+                r = c.cluster ? 0 : -ENOMEM;
+        }
         if (r < 0)
                 return r;
         warn_of_missing_keys(c.policy, c.keyring, getenv("CREDENTIALS_DIRECTORY"));

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "gate.h"
 #include "guests/bus-server.h"
 #include "identity/replay-file.h"
 #include "log.h"
 #include "management/bus-manager.h"
 #include "manager.h"
 #include "names.h"
+#include "peers/cluster-key.h"
 #include "request/recovery.h"
 #include "version.h"
 
@@ -121,9 +123,10 @@ static int on_reload(sd_event_source *s, const struct signalfd_siginfo *si, void
 
         (void) sd_notify(false, "RELOADING=1");
         manager_watch(m, CONFDIR);
-        if (load(m, configuration_load_current) < 0)
+        if (load(m, configuration_load_current) < 0) {
                 log_error("Keeping the old configuration. %s", m->rejected);
-        else {
+                manager_reload_nodes(m);
+        } else {
                 log_info("Configuration reloaded.");
                 accept_configuration(m);
         }
@@ -175,9 +178,12 @@ static int set_up_event(sd_event **ret) {
 
 static int run(void) {
         const ManagerPaths paths = { LIBEXECDIR "/fenced-worker", REPLAY_RUN_PATH, REPLAY_STATE_PATH,
-                CALLBACK_SOCKET_PATH, { CLUSTER_SOCKET_PATH, OUTAGE_SOCKET_PATH, false },
-                { AMQP_SOCKET_PATH, WORDS_SOCKET_PATH, true }, INVENTORY_PATH, MANAGER_SOCKET_PATH,
-                DELEGATE_SOCKET_PATH };
+                CALLBACK_SOCKET_PATH,
+                { CLUSTER_SOCKET_PATH, OUTAGE_SOCKET_PATH, CLUSTER_ENABLED_PATH, HOOK_SCRIPT_PATH, STATE_DIR,
+                        EXEC_RUN_DIR, GATE_DIR },
+                { AMQP_SOCKET_PATH, NULL, AMQP_ENABLED_PATH, HOOK_SCRIPT_PATH, STATE_DIR, EXEC_RUN_DIR,
+                        GATE_DIR },
+                MANAGER_SOCKET_PATH, DELEGATE_SOCKET_PATH };
         _cleanup_(sd_event_unrefp) sd_event *event = NULL;
         _cleanup_(manager_freep) Manager *m = NULL;
         _cleanup_(bus_server_freep) BusServer *server = NULL;
@@ -221,7 +227,7 @@ static int run(void) {
         if (r < 0)
                 return log_error_errno(r, "Event loop failed: %m");
         (void) sd_notify(false, "STOPPING=1");
-        manager_announce_shutdown(m);
+
         r = replay_save(m->guests.replay, REPLAY_STATE_PATH);
         if (r < 0)
                 log_warning_errno(r, "Cannot write %s: %m. After a reboot, old requests could be replayed.",
@@ -242,12 +248,18 @@ static int become_executor(void) {
 static int check(const char *directory, bool start) {
         _cleanup_(configuration_done) Configuration c = {}, old = {};
         char rejected[600];
-        ConfError e = {};
+        ConfError e = {}, key_error = {};
+        /* Only root can read the original. */
+        bool lacks_key = geteuid() == 0 && !start && cluster_key_check(&key_error) < 0;
 
         if (geteuid() == 0 && become_executor() < 0)
                 return -EPERM;
         int r = directory ? configuration_load(directory, getenv("CREDENTIALS_DIRECTORY"), &c, &e)
                           : configuration_load_current(&c, &e);
+        if (r >= 0 && lacks_key && c.settings->backend == BACKEND_CLUSTER) {
+                e = key_error;
+                r = -EBADMSG;
+        }
         if (r >= 0)
                 return 0;
         describe_error(&e, r, rejected, sizeof(rejected));
@@ -262,6 +274,8 @@ int main(int argc, char *argv[]) {
                 return check(argv[2], false) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
         if (argc == 2 && strcmp(argv[1], "--check-start") == 0)
                 return check(NULL, true) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+        if (argc == 2 && strcmp(argv[1], "--copy-cluster-key") == 0)
+                return cluster_key_copy() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
         if (argc == 2 && strcmp(argv[1], "--version") == 0) {
                 (void) puts("fenced-exec " BUILD_VERSION);
                 return EXIT_SUCCESS;

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "manager.h"
+#include "backends/libvirt/events.h"
 #include "backends/libvirt/libvirt.h"
 #include "backends/manager/delegate.h"
 #include "backends/manager/ovirt.h"
-#include "daemon-uri.h"
 #include "identity/replay-file.h"
 #include "log.h"
 #include "names.h"
@@ -25,8 +25,7 @@ int manager_new(
         m->disks.dispatcher = &m->dispatcher;
         m->members.dispatcher = &m->dispatcher;
         m->guests.dispatcher = &m->dispatcher;
-        m->inbound_requests.dispatcher = &m->dispatcher;
-        LIST_INIT(&m->inbound_requests.list);
+
         m->guests.identities.dispatcher = &m->dispatcher;
         m->guests.identities.ports.dispatcher = &m->dispatcher;
         m->guests.callback = paths->callback;
@@ -55,9 +54,9 @@ Manager *manager_free(Manager *m) {
         for (size_t i = 0; i < ELEMENTSOF(m->watches); i++)
                 sd_event_source_disable_unref(m->watches[i]);
         sd_event_source_disable_unref(m->accepting);
-        inbound_requests_done(&m->inbound_requests);
-        dispatcher_done(&m->dispatcher);
+        domain_events_free(m->events);
         hosts_free(m->hosts);
+        dispatcher_done(&m->dispatcher);
         keyring_unref(m->guests.keyring);
         replay_free(m->guests.replay);
         limits_free(m->guests.limits);
@@ -78,26 +77,23 @@ static void say_what_v1_costs(const Settings *s, const Keyring *k) {
                         n == 1 ? "Key" : "Keys", files);
 }
 
-/* Keeps the hosts if the cluster is the same: orders may be on their way. */
+/* Keeps the peers if transport and key are the same: requests may be in progress. */
 static int load_hosts(Manager *m, BackendChoice backend, Cluster **cluster) {
         const HostsPaths *paths = backend == BACKEND_AMQP ? &m->paths.amqp : &m->paths.cluster;
-        Hosts *hosts = NULL;
 
-        if (m->hosts && *cluster && hosts_are(m->hosts, *cluster))
+        if (m->hosts && *cluster && hosts_set_nodes(m->hosts, *cluster))
                 return 0;
-        int r = *cluster ? hosts_new(m->event, paths, *cluster, &inbound_requests_handler,
-                                   &m->inbound_requests, &hosts)
-                         : 0;
-        if (r < 0)
-                return r;
-        if (hosts)
-                log_info("Guests can also fence guests on the other hosts in %s.", (*cluster)->kind->nodes);
-        *cluster = NULL;
-        inbound_requests_done(&m->inbound_requests);
-        hosts_free(m->hosts);
-        m->hosts = hosts;
-        m->inbound_requests.incarnation = hosts ? hosts_incarnation(hosts) : 0;
-        return 0;
+        if (!*cluster)
+                hosts_remove_gate(m->hosts, paths);
+        m->events = domain_events_free(m->events);
+        m->hosts = hosts_free(m->hosts);
+        if (!*cluster)
+                return 0;
+        log_info("Guests can also fence guests on the other hosts in %s.", (*cluster)->kind->nodes);
+        int r = hosts_new(&m->dispatcher, paths, TAKE(*cluster, NULL), &m->hosts);
+        if (r < 0) /* the old peers are gone, so start again */
+                (void) sd_event_exit(m->event, r);
+        return r;
 }
 
 /* *ret is untouched if this host, or others like it, carry out orders. */
@@ -118,23 +114,21 @@ static int load_backends(Manager *m, Configuration *c) {
                 r = libvirt_load(&m->dispatcher.here, m->event, m->paths.worker, c->settings);
         if (r >= 0)
                 r = load_hosts(m, c->settings->backend, &c->cluster);
-        if (r < 0)
+        if (r < 0 || m->hosts) /* hosts_configure() sets the backends */
                 return r;
         for (size_t i = 0; !remote && i < m->dispatcher.here.n; i++)
                 list[n++] = backend_ref(m->dispatcher.here.list[i]);
-        for (size_t i = 0; m->hosts && i < hosts_count(m->hosts); i++)
-                list[n++] = backend_ref(host_backend(hosts_get(m->hosts, i)));
+
         if (remote)
                 list[n++] = TAKE(remote, NULL);
-        if (m->hosts)
-                hosts_configure(m->hosts, c->settings->connect_timeout_usec);
+
         backends_replace(&m->dispatcher.backends, list, n);
-        if (!m->hosts)
-                inventory_done(&m->dispatcher.inventory);
-        else if (!m->dispatcher.inventory.timer)
-                return inventory_begin(
-                        &m->dispatcher.inventory, m->event, &m->dispatcher.backends, m->paths.inventory);
+
         return 0;
+}
+
+static void on_domain_event(const WorkerRecord *record, void *userdata) {
+        hosts_domain_changed(((Manager *) userdata)->hosts, record);
 }
 
 int manager_configure(Manager *m, Configuration *c) {
@@ -150,9 +144,16 @@ int manager_configure(Manager *m, Configuration *c) {
                         why);
         const Configuration old = { rules->settings, rules->policy, m->guests.keyring, c->cluster };
         *rules = (Rules){ .settings = c->settings, .policy = c->policy };
-        m->dispatcher.inventory.labels = policy_uses_labels(c->policy);
+
         m->guests.keyring = c->keyring;
         *c = old;
+        m->events = domain_events_free(m->events);
+        for (size_t i = 0; m->hosts && i < m->dispatcher.here.n; i++)
+                if (domain_events_add(
+                            &m->events, m->dispatcher.here.list[i], m->paths.worker, on_domain_event, m) < 0)
+                        return sd_event_exit(m->event, -ENOMEM);
+        if (m->hosts)
+                hosts_configure(m->hosts);
         say_what_v1_costs(rules->settings, m->guests.keyring);
         port_survey_loaded(&m->guests.identities.ports);
         disk_survey_loaded(&m->disks);
@@ -185,28 +186,29 @@ void manager_watch(Manager *m, const char *directory) {
         }
 }
 
-void manager_announce_shutdown(const Manager *m) {
-        const Backends *here = &m->dispatcher.here;
-        DaemonUri u;
+void manager_reload_nodes(Manager *m) {
+        _cleanup_(cluster_freep) Cluster *c = NULL;
 
-        for (size_t i = 0; i < here->n; i++)
-                if (!daemon_uri_parse(here->list[i]->address, &u) || strcmp(u.driver, "qemu") != 0)
-                        return;
-        if (m->hosts)
-                hosts_announce_shutdown(m->hosts, GOODBYE_PATH);
+        if (m->hosts &&
+                cluster_load(COROSYNC_CONF, getenv("CREDENTIALS_DIRECTORY"), &c, &(ConfError){}) >= 0 &&
+                hosts_set_nodes(m->hosts, c))
+                hosts_configure(m->hosts);
 }
 
 /* Returns false when all answer that are not off. */
-static bool find_trouble(const Backends *all, char *buffer, size_t size) {
+static bool find_trouble(const Manager *m, const Backends *all, char *buffer, size_t size) {
         for (size_t i = 0; i < all->n; i++) {
                 const Backend *b = all->list[i];
                 const char *trouble = b->trouble[0] ? b->trouble : "does not answer";
 
                 if (b->silent && b->off)
                         continue;
-                if (b->silent && b->n_running > 0)
+                size_t n_running = b->silent && b->node != 0 ? inventory_count(&m->dispatcher.inventory,
+                                                                       b->node, NULL, DOMAIN_RUNNING)
+                                                             : 0;
+                if (n_running > 0)
                         (void) snprintf(buffer, size, "%s: %s. Guests that may still run there: %zu",
-                                b->address, trouble, b->n_running);
+                                b->address, trouble, n_running);
                 else if (b->silent || b->trouble[0])
                         (void) snprintf(buffer, size, "%s: %s", b->address, trouble);
                 else
@@ -230,6 +232,7 @@ void manager_status(const Manager *m, char *buffer, size_t size) {
         const Rules *rules = &m->dispatcher.rules;
         size_t n_keys = keyring_size(m->guests.keyring), n_groups = policy_n_groups(rules->policy);
         const char *why = rules->settings->backend_why;
+        const char *warning = m->hosts ? hosts_warning(m->hosts) : "";
         char backend[160], off[160];
 
         (void) snprintf(backend, sizeof(backend), "Backend: %s%s%s",
@@ -243,9 +246,11 @@ void manager_status(const Manager *m, char *buffer, size_t size) {
         else if (n_keys == 0)
                 (void) snprintf(buffer, size,
                         "No key: nobody who asks over a network can be believed. See fence-virt-keys(5).");
-        else if (find_trouble(&m->dispatcher.backends, buffer, size) ||
+        else if (m->hosts && *hosts_gate_reason(m->hosts))
+                (void) snprintf(buffer, size, "The start gate is closed: %s", hosts_gate_reason(m->hosts));
+        else if (find_trouble(m, &m->dispatcher.backends, buffer, size) ||
                  (rules->settings->backend != BACKEND_DELEGATE && /* where there often is no libvirt */
-                         find_trouble(&m->dispatcher.here, buffer, size))) {
+                         find_trouble(m, &m->dispatcher.here, buffer, size))) {
                 size_t n = strlen(buffer);
 
                 /* nobody may have asked for this one */
@@ -255,8 +260,10 @@ void manager_status(const Manager *m, char *buffer, size_t size) {
                 (void) snprintf(
                         buffer, size, "No group: nobody may fence anything. See fence-virt-groups(5).");
         else
-                (void) snprintf(buffer, size, "Ready. Keys: %zu, groups: %zu, hypervisors: %zu. %s.%s%s%s",
-                        n_keys, n_groups, m->dispatcher.here.n, backend, off,
+                (void) snprintf(buffer, size,
+                        "Ready. Keys: %zu, groups: %zu, hypervisors: %zu. %s.%s%s%s%s%s%s", n_keys, n_groups,
+                        m->dispatcher.here.n, backend, *warning ? " Warning: " : "", warning,
+                        *warning ? "." : "", off,
                         m->disks.movable[0]
                                 ? " Off cannot be confirmed (OnlyHost=) after a guest powered itself off: "
                                 : "",

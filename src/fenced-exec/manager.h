@@ -8,14 +8,14 @@
 #include "guests/conversation.h"
 #include "management/disk-survey.h"
 #include "management/member-survey.h"
-#include "peers/inbound.h"
+#include "peers/hosts.h"
 
 typedef struct ManagerPaths {
         const char *worker;
         const char *replay_run, *replay_state; /* replay-file.h */
         const char *callback; /* the socket of fenced-callback */
         HostsPaths cluster, amqp;
-        const char *inventory; /* inventory.h */
+
         const char *manager; /* the socket of fenced-manager */
         const char *delegate; /* the socket of fenced-delegate */
 } ManagerPaths;
@@ -28,14 +28,14 @@ typedef struct Manager {
         Dispatcher dispatcher;
         Guests guests;
         Hosts *hosts; /* NULL unless Backend=cluster or amqp */
-        InboundRequests inbound_requests;
+        struct DomainEvents *events; /* the same */
         DiskSurvey disks;
         MemberSurvey members;
         sd_event_source *watches[MANAGER_WATCHES];
         sd_event_source *accepting; /* the process that copies the configuration */
         bool accepts_again; /* the configuration has changed meanwhile */
         char rejected[600]; /* why the configuration in the files is not in force, or "" */
-        char status[700]; /* what systemd was told last */
+        char status[1000]; /* what systemd was told last */
 } Manager;
 
 /* Borrows the paths. Nothing is loaded yet. */
@@ -51,9 +51,8 @@ int manager_configure(Manager *m, Configuration *c);
 /* Notices from now on when files of this configuration change. Call it before they are read. */
 void manager_watch(Manager *m, const char *directory);
 
-/* The executor ends. If no guest runs here any more, nor will before the next boot (GOODBYE_PATH), the other hosts hear it.
- * The file speaks of QEMU on this host only. Then only manager_free() may follow. */
-void manager_announce_shutdown(const Manager *m);
+/* Reads corosync.conf again although the rest of the configuration was rejected. */
+void manager_reload_nodes(Manager *m);
 
 /* For STATUS=, which operators read. */
 void manager_status(const Manager *m, char *buffer, size_t size);

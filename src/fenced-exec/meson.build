@@ -15,9 +15,11 @@ exec_core_dep = declare_dependency(link_with: libexec_core, include_directories:
 libexec_shell = static_library('exec-shell',
         'configuration.c', 'manager.c',
         'backends/absence.c', 'backends/backend.c', 'backends/backends.c', 'backends/query.c', 'backends/location-cache.c', 'backends/resolve.c',
-        'peers/cluster.c', 'peers/host.c', 'peers/hosts.c',
-        'peers/host-state-client.c', 'peers/peer-link.c', 'peers/confirmations.c',
-        'backends/libvirt/hypervisor.c', 'backends/libvirt/libvirt.c', 'backends/libvirt/room.c',
+        'peers/cluster-key.c', 'peers/cluster.c', 'peers/host-states-file.c', 'peers/host-states.c', 'peers/host-write.c', 'peers/host.c',
+        'peers/hosts-command.c',
+        'peers/hosts-gate.c', 'peers/hosts-input.c', 'peers/hosts-store.c', 'peers/hosts-update.c', 'peers/hosts.c', 'peers/inventory-file.c',
+        'peers/inventory-sync.c', 'peers/outage-client.c', 'peers/peer-link.c',
+        'backends/libvirt/events.c', 'backends/libvirt/hypervisor.c', 'backends/libvirt/libvirt.c', 'backends/libvirt/room.c',
         'backends/manager/delegate.c', 'backends/manager/ovirt.c',
         'backends/workers/queue.c', 'backends/workers/service.c', 'backends/workers/worker.c',
         'guests/bus-gate.c', 'guests/bus-header.c', 'guests/bus-peer.c', 'guests/bus-process.c', 'guests/bus-server.c',
@@ -27,10 +29,10 @@ libexec_shell = static_library('exec-shell',
         'identity/peer-process.c', 'identity/port-survey.c', 'identity/ports.c',
         'management/authorize.c', 'management/bus-manager.c', 'management/disk-survey.c', 'management/explain.c',
         'management/member-survey.c', 'management/members.c',
-        'request/reply.c', 'request/inventory.c', 'request/duplicates.c', 'request/context.c', 'request/listing.c', 'request/operation.c',
-        'request/reply-cache.c', 'request/recovery.c', 'request/authorization.c',
-        include_directories: exec_inc, dependencies: [exec_core_dep, outage_server_dep, libsystemd])
-exec_shell_dep = declare_dependency(link_with: libexec_shell, dependencies: [exec_core_dep, outage_server_dep, libsystemd])
+        'request/reply.c', 'request/inventory.c', 'request/decision.c', 'request/context.c', 'request/listing.c', 'request/operation.c',
+        'request/reply-cache.c', 'request/recovery.c', 'request/restart-lock.c', 'request/authorization.c',
+        include_directories: exec_inc, dependencies: [exec_core_dep, ipc_server_dep, libsystemd])
+exec_shell_dep = declare_dependency(link_with: libexec_shell, dependencies: [exec_core_dep, ipc_server_dep, libsystemd])
 
 configure_file(input: 'accept-configuration.in', output: 'accept-configuration', install: true, install_dir: libexecdir,
         install_mode: 'rwxr-xr-x',

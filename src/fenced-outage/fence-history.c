@@ -62,7 +62,17 @@ bool history_hear(FenceHistory *o, const Fencing *f, uint64_t now_usec) {
         if (!h || !o->quorate || h->off)
                 return false;
         if (!h->settled && !f->pending) {
+                /* Start-up fencing can complete before the first poll. If this node requested it and no node has joined or left
+ * since, the target cannot have been back. Pacemaker's times are whole seconds. */
+                bool is_new = !h->is_member && h->left_usec == 0 && f->requested_here &&
+                              now_usec + USEC_PER_SEC >= o->changed_usec + f->ago_usec;
+
                 h->settled = true;
+                h->n_old = f->n - is_new;
+                h->old_sec = f->last_sec;
+        }
+        /* An event is judged once: a later change of the devices does not turn it into a power cut. */
+        if (h->settled && f->objection[0] && !f->manual) {
                 h->n_old = f->n;
                 h->old_sec = f->last_sec;
         }
@@ -71,14 +81,6 @@ bool history_hear(FenceHistory *o, const Fencing *f, uint64_t now_usec) {
                  now_usec + NOTICED_USEC >= h->left_usec + f->ago_usec;
         h->left_in_peace = f->off && !f->pending;
         return h->off;
-}
-
-bool history_believe(FenceHistory *o, uint32_t node) {
-        NodeHistory *h = get(o, node);
-
-        if (h && o->quorate && !h->is_member)
-                h->off = true;
-        return h && h->off;
 }
 
 bool history_hear_goodbye(FenceHistory *o, uint32_t node, uint64_t ring) {

@@ -8,7 +8,7 @@
  * A host that shuts down can say goodbye: no guest runs there any more, and none starts before the next boot. Then it is off as soon as it has left.
  * That is late news, too, if it was said before the host came for the last time. Pure. */
 
-#include "base.h"
+#include "outage-protocol.h"
 
 enum { HISTORY_NODES_MAX = 64 };
 
@@ -20,6 +20,9 @@ typedef struct Fencing {
         uint32_t n; /* so often it was fenced */
         int64_t last_sec; /* the last time. By the clock of the one who says so */
         uint64_t ago_usec; /* the same */
+        bool manual; /* the last one was stonith_admin --confirm */
+        bool requested_here; /* the last one, by this node */
+        char objection[OBJECTION_SIZE]; /* see power-agents.h */
 } Fencing;
 
 typedef struct NodeHistory {
@@ -48,10 +51,6 @@ void history_see(FenceHistory *o, const uint32_t *members, size_t n, bool quorat
 
 /* Returns true if this proves that the host is off. */
 bool history_hear(FenceHistory *o, const Fencing *f, uint64_t now_usec);
-
-/* An administrator says that the host is off. Returns whether he is believed: not if we see it, nor without the
- * majority. */
-bool history_believe(FenceHistory *o, uint32_t node);
 
 /* This host has said goodbye in that ring. Returns true if it is off now: it may still be a member. */
 bool history_hear_goodbye(FenceHistory *o, uint32_t node, uint64_t ring);

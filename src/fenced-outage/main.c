@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Knows which hosts of the cluster are off (host-state-protocol.h). corosync tells who is there, and Pacemaker whom it has fenced. It runs as long as
- * this host is up: what it has not seen, it cannot vouch for. */
+/* Reports corosync's membership to the executor, and which nodes Pacemaker has powered off (outage-protocol.h). It runs all the time,
+ * because a fence counts only if no membership change was missed. */
 
 #include "fence-history.h"
-#include "host-state-server.h"
+#include "ipc-server.h"
 #include "log.h"
 #include "pacemaker.h"
 #include "state-file.h"
@@ -30,12 +30,42 @@ typedef struct Watch {
         int pacemaker; /* see pacemaker_ask() */
         uint64_t asked_usec; /* the last time */
         const char *trouble; /* why Pacemaker's answer was useless; NULL: it was not */
-        HostStateServer server;
+        Fencing nodes[HISTORY_NODES_MAX]; /* of the last poll */
+        size_t n_nodes;
+        OutageQuery site; /* the last query */
+        OutageReply reported;
+        IpcServer server;
 } Watch;
 
-static void tell(Watch *w, uint32_t node, const char *what) {
-        log_notice("Node %u of the cluster %s. Its guests do not run.", node, what);
-        host_state_server_tell(&w->server, node);
+static void make_reply(const Watch *w, uint64_t serial, OutageReply *ret) {
+        const FenceHistory *history = &w->state.history;
+
+        static_assert(ELEMENTSOF(history->list) == ELEMENTSOF(ret->nodes), "one entry for each node");
+        *ret = (OutageReply){ serial, history->ring, history->quorate, (uint32_t) history->n };
+        for (size_t i = 0; i < history->n; i++) {
+                uint32_t node = history->list[i].node;
+
+                ret->nodes[i].node = node;
+                if (history_is_member(history, node))
+                        ret->nodes[i].kind = OUTAGE_MEMBER;
+                else if (history_is_off(history, node))
+                        ret->nodes[i].kind = OUTAGE_FENCED;
+                else if (history_is_pending(history, node) && !w->trouble)
+                        ret->nodes[i].kind = OUTAGE_PENDING;
+                for (size_t k = 0; k < w->n_nodes; k++)
+                        if (w->nodes[k].node == node)
+                                memcpy(ret->nodes[i].objection, w->nodes[k].objection, OBJECTION_SIZE);
+        }
+}
+
+static void notify(Watch *w) {
+        OutageReply reply;
+
+        make_reply(w, 0, &reply);
+        if (memcmp(&reply, &w->reported, sizeof(reply)) == 0)
+                return;
+        w->reported = reply;
+        ipc_server_broadcast(&w->server, IPC_OUTAGE_REPLY, &reply, sizeof(reply));
 }
 
 /* --- who is off --- */
@@ -44,25 +74,30 @@ static void plan_to_ask(Watch *w) {
         uint64_t pause = (clock_usec(CLOCK_BOOTTIME) - w->state.history.changed_usec) / 10;
 
         pause = pause < ASK_LEAST_USEC ? ASK_LEAST_USEC : pause > ASK_MOST_USEC ? ASK_MOST_USEC : pause;
-        (void) sd_event_source_set_time_relative(w->ask, pause);
-        (void) sd_event_source_set_enabled(
-                w->ask, history_wants_to_hear(&w->state.history) ? SD_EVENT_ONESHOT : SD_EVENT_OFF);
+        /* While all is well, the devices are still checked, to warn in time. */
+        (void) sd_event_source_set_time_relative(
+                w->ask, history_wants_to_hear(&w->state.history) ? pause : ASK_MOST_USEC);
+        (void) sd_event_source_set_enabled(w->ask, SD_EVENT_ONESHOT);
 }
 
 static void ask_pacemaker(Watch *w) {
-        Fencing list[HISTORY_NODES_MAX];
         const char *trouble;
 
-        size_t n = pacemaker_ask(&w->pacemaker, list, ELEMENTSOF(list), &trouble);
+        /* No event is judged before the executor has named the site's power agents. */
+        if (w->site.serial == 0 || !w->state.history.quorate)
+                return;
+        w->n_nodes = pacemaker_ask(&w->pacemaker, &w->site, w->nodes, ELEMENTSOF(w->nodes), &trouble);
         if (trouble && trouble != w->trouble)
-                log_notice("When a host is lost, nobody can tell whether it is off: %s.", trouble);
+                log_notice("A lost host must be confirmed manually: %s.", trouble);
         w->trouble = trouble;
-        for (size_t i = 0; i < n; i++)
-                if (history_hear(&w->state.history, &list[i], clock_usec(CLOCK_BOOTTIME)))
-                        tell(w, list[i].node, "was switched off");
+        for (size_t i = 0; i < w->n_nodes; i++)
+                if (history_hear(&w->state.history, &w->nodes[i], clock_usec(CLOCK_BOOTTIME)))
+                        log_notice(
+                                "Node %u of the cluster was switched off by Pacemaker.", w->nodes[i].node);
         state_save(STATE_PATH, &w->state);
         w->asked_usec = clock_usec(CLOCK_BOOTTIME);
         plan_to_ask(w);
+        notify(w);
 }
 
 static int on_ask(sd_event_source *s, uint64_t usec, void *userdata) {
@@ -93,13 +128,12 @@ static void on_members(quorum_handle_t corosync, uint32_t quorate, struct quorum
         if (w->is_first)
                 state_restore(STATE_PATH, &w->state);
         w->is_first = false;
-        const FenceHistory before = w->state.history;
+
         history_see(&w->state.history, members, n, quorate, clock_usec(CLOCK_BOOTTIME));
-        for (size_t i = 0; i < before.n; i++)
-                if (!before.list[i].off && history_is_off(&w->state.history, before.list[i].node))
-                        tell(w, before.list[i].node, "has said goodbye, and left");
+
         state_save(STATE_PATH, &w->state);
         plan_to_ask(w);
+        notify(w);
 }
 
 /* Hears everything that corosync has to say at this moment. When corosync ends, so do we. */
@@ -140,40 +174,32 @@ static int connect_corosync(Watch *w) {
 
 /* --- who asks --- */
 
-static HostStateKind judge(Watch *w, uint32_t node) {
-        const FenceHistory *o = &w->state.history;
-
-        if (history_is_off(o, node))
-                return HOST_STATE_DOWN;
-        if (history_is_member(o, node))
-                return HOST_STATE_UP;
-        if (!o->quorate)
-                return HOST_STATE_NO_QUORUM;
-        if (clock_usec(CLOCK_BOOTTIME) > w->asked_usec + ASK_LEAST_USEC)
-                ask_pacemaker(w);
-        return history_is_off(o, node)                      ? HOST_STATE_DOWN
-               : w->trouble || !history_is_pending(o, node) ? HOST_STATE_UNKNOWN
-                                                            : HOST_STATE_PENDING;
-}
-
-static int on_question(const HostStateQuery *q, void *userdata) {
+static int on_query(int fd, void *userdata) {
         Watch *w = userdata;
-        FenceHistory *o = &w->state.history;
+        OutageReply reply;
+        OutageQuery q;
+        int r = ipc_recv(fd, IPC_OUTAGE_QUERY, &q, sizeof(q), MSG_DONTWAIT, NULL);
 
-        int r = look(w);
         if (r < 0)
                 return r;
-        if (q->goodbye > 0) {
-                if (history_hear_goodbye(o, q->node, q->goodbye))
-                        tell(w, q->node, "has said goodbye, and left");
+        q.power_agents[sizeof(q.power_agents) - 1] = '\0';
+        bool due = w->site.serial == 0 || strcmp(q.power_agents, w->site.power_agents) != 0 ||
+                   (q.urgent && clock_usec(CLOCK_BOOTTIME) > w->asked_usec + ASK_LEAST_USEC);
+        w->site = q;
+        r = look(w);
+        if (r < 0)
+                return r;
+        if (q.shutdown_ring > 0) {
+                (void) history_hear_goodbye(&w->state.history, q.shutdown_node, q.shutdown_ring);
                 state_save(STATE_PATH, &w->state);
-                return 0;
         }
-        if (q->is_off && !history_is_off(o, q->node) && history_believe(o, q->node)) {
-                tell(w, q->node, "is off, says an administrator");
-                state_save(STATE_PATH, &w->state);
+        /* After the reply, because Pacemaker may be slow. */
+        if (due) {
+                (void) sd_event_source_set_time(w->ask, 0);
+                (void) sd_event_source_set_enabled(w->ask, SD_EVENT_ONESHOT);
         }
-        return (int) judge(w, q->node);
+        make_reply(w, q.serial, &reply);
+        return ipc_send(fd, IPC_FRAMED, IPC_OUTAGE_REPLY, &reply, sizeof(reply), MSG_DONTWAIT);
 }
 
 static int run(Watch *w) {
@@ -189,9 +215,9 @@ static int run(Watch *w) {
         if (sd_listen_fds(true) != 1)
                 return log_error_errno(ENOTCONN, "No socket was passed. Start fence-virt-outage.socket");
         r = connect_corosync(w);
-        w->server = (HostStateServer){ .event = w->event, .asked = on_question, .userdata = w };
+        w->server = (IpcServer){ on_query, w };
         if (r >= 0)
-                r = host_state_server_listen(&w->server, SD_LISTEN_FDS_START);
+                r = ipc_server_start(&w->server, w->event, SD_LISTEN_FDS_START);
         return r < 0 ? r : sd_event_loop(w->event);
 }
 

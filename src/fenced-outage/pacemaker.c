@@ -2,57 +2,26 @@
 
 #include "pacemaker.h"
 #include "names.h"
+#include "power-agents.h"
 #include "unix-connect.h"
 
-#include <libxml/parser.h>
-#include <libxml/xpath.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <time.h>
 
-DEFINE_CLEANUP(xmlDocPtr, xmlFreeDoc)
-DEFINE_CLEANUP(xmlXPathContextPtr, xmlXPathFreeContext)
-DEFINE_CLEANUP(xmlXPathObjectPtr, xmlXPathFreeObject)
-DEFINE_CLEANUP(xmlChar *, xmlFree)
-
 /* Pacemaker may hang. */
 static const struct timeval patience = { .tv_sec = 6 };
 
-enum { OUTPUT_MAX = 4 * 1024 * 1024 };
+enum { OUTPUT_MAX = 16 * 1024 * 1024 };
 
-/* These cut a host off from its disks or its network. Its guests run on. */
-static const char *const no_power[] = { "fence_brocade", "fence_cisco_mds", "fence_dummy",
-        "fence_heuristics_ping", "fence_ifmib", "fence_mcdata", "fence_mpath", "fence_sanbox2", "fence_scsi",
-        "fence_vixel" };
-
-static xmlXPathObjectPtr find(xmlXPathContextPtr context, const char *xpath) {
-        return xmlXPathEvalExpression((const xmlChar *) xpath, context);
-}
-
-static int count(xmlXPathObjectPtr found) {
-        return found && found->nodesetval ? found->nodesetval->nodeNr : 0;
-}
-
-static bool has(xmlXPathContextPtr context, const char *xpath) {
-        _cleanup_(xmlXPathFreeObjectp) xmlXPathObjectPtr found = find(context, xpath);
-
-        return count(found) > 0;
-}
-
-static const char *why_useless(xmlXPathContextPtr context) {
-        char xpath[128];
-
-        if (!has(context, "//summary/current_dc[@with_quorum='true']"))
+static const char *why_useless(xmlNodePtr status, const FenceDevices *devices) {
+        if (!xml_first(status, "summary", "") || !xml_first(devices->configuration, "resources", ""))
+                return "Pacemaker does not answer";
+        if (!xml_first(status, "summary/current_dc[@with_quorum='true']", ""))
                 return "Pacemaker has no quorum";
-        if (has(context, "//summary/cluster_options[@stonith-enabled='false']"))
+        if (xml_first(status, "summary/cluster_options[@stonith-enabled='false']", ""))
                 return "Pacemaker does not fence hosts here (stonith-enabled=false)";
-        for (size_t i = 0; i < ELEMENTSOF(no_power); i++) {
-                (void) snprintf(
-                        xpath, sizeof(xpath), "//resource[@resource_agent='stonith:%s']", no_power[i]);
-                if (has(context, xpath))
-                        return "Pacemaker may have cut a host off from its disks only, and its guests may run";
-        }
         return NULL;
 }
 
@@ -66,55 +35,54 @@ static int64_t parse_time(const char *text) {
         return end && strcmp(end, "Z") == 0 ? timegm(&tm) : 0;
 }
 
-static bool is(xmlNodePtr node, const char *name, const char *value) {
-        _cleanup_(xmlFreep) xmlChar *v = xmlGetProp(node, (const xmlChar *) name);
+/* Only these two actions cut power. "on" is unfencing. */
+static void take_event(xmlNodePtr event, const char *local_name, Fencing *f) {
+        int64_t when = parse_time(xml_get(event, "completed"));
+        bool manual = xml_is(event, "delegate", "a human");
 
-        return v && strcmp((char *) v, value) == 0;
-}
-
-/* Only these two cut the power. "on" gives a host its disks back. */
-static void take_event(xmlNodePtr event, Fencing *f) {
-        _cleanup_(xmlFreep) xmlChar *completed = xmlGetProp(event, (const xmlChar *) "completed");
-        int64_t when = completed ? parse_time((char *) completed) : 0;
-
-        if (!is(event, "action", "off") && !is(event, "action", "reboot"))
+        if (!xml_is(event, "action", "off") && !xml_is(event, "action", "reboot"))
                 return;
-        f->pending = f->pending || is(event, "status", "pending");
-        if (!is(event, "status", "success") || when == 0)
+        f->pending = f->pending || xml_is(event, "status", "pending");
+        if (!xml_is(event, "status", "success") || when == 0)
                 return;
         f->n++;
-        if (when > f->last_sec)
-                f->last_sec = when;
+        if (when < f->last_sec)
+                return;
+        f->manual = manual || (when == f->last_sec && f->manual);
+        f->requested_here = *local_name && xml_is(event, "origin", local_name);
+        f->last_sec = when;
 }
 
-size_t pacemaker_parse(
-        const char *xml, size_t size, int64_t now_sec, Fencing *ret, size_t max, const char **ret_why) {
-        _cleanup_(xmlFreeDocp) xmlDocPtr doc = xmlReadMemory(xml, (int) size, "crm_mon.xml", NULL,
-                XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
-        _cleanup_(xmlXPathFreeContextp) xmlXPathContextPtr context = doc ? xmlXPathNewContext(doc) : NULL;
-        _cleanup_(xmlXPathFreeObjectp) xmlXPathObjectPtr nodes = NULL, events = NULL;
+size_t pacemaker_parse(const PacemakerOutput *output, const OutageQuery *site, int64_t now_sec, Fencing *ret,
+        size_t max, const char **ret_why) {
+        _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml_parse(output->status),
+                                         configuration = xml_parse(output->configuration),
+                                         registered = xml_parse(output->registered);
+        const FenceDevices devices = { xmlDocGetRootElement(configuration), xmlDocGetRootElement(registered),
+                site->power_agents };
+        xmlNodePtr status = xmlDocGetRootElement(doc), node;
+        char local_id[16];
         size_t n = 0;
 
-        *ret_why = context ? why_useless(context) : "Pacemaker does not answer";
+        *ret_why = why_useless(status, &devices);
         if (*ret_why)
                 return 0;
-        nodes = find(context, "/pacemaker-result/nodes/node[@type='member']");
-        events = find(context, "/pacemaker-result/fence_history/fence_event");
-        for (int i = 0; i < count(nodes) && n < max; i++) {
-                xmlNodePtr node = nodes->nodesetval->nodeTab[i];
-                _cleanup_(xmlFreep) xmlChar *name = xmlGetProp(node, (const xmlChar *) "name");
-                _cleanup_(xmlFreep) xmlChar *id = xmlGetProp(node, (const xmlChar *) "id");
-                Fencing f = { .off = is(node, "online", "false") && is(node, "unclean", "false") };
+        (void) snprintf(local_id, sizeof(local_id), "%u", site->local_node);
+        const char *local_name = xml_get(xml_first(status, "nodes/node[@id=$id]", local_id), "name");
+        _cleanup_nodes_ xmlXPathObjectPtr nodes =
+                xml_select(status, "nodes/node[@type='member' and @name and @id]", "");
+        while (n < max && (node = xml_item(nodes, (int) n))) {
+                _cleanup_nodes_ xmlXPathObjectPtr events =
+                        xml_select(status, "fence_history/fence_event[@target=$id]", xml_get(node, "name"));
+                Fencing *f = &ret[n++];
 
-                if (!name || !id)
-                        continue;
-                f.node = (uint32_t) strtoul((char *) id, NULL, 10);
-                for (int k = 0; k < count(events); k++)
-                        if (is(events->nodesetval->nodeTab[k], "target", (char *) name))
-                                take_event(events->nodesetval->nodeTab[k], &f);
-                if (f.last_sec < now_sec)
-                        f.ago_usec = (uint64_t) (now_sec - f.last_sec) * USEC_PER_SEC;
-                ret[n++] = f;
+                *f = (Fencing){ .node = (uint32_t) strtoul(xml_get(node, "id"), NULL, 10),
+                        .off = xml_is(node, "online", "false") && xml_is(node, "unclean", "false") };
+                for (int i = 0; xml_item(events, i); i++)
+                        take_event(xml_item(events, i), local_name, f);
+                if (f->last_sec < now_sec)
+                        f->ago_usec = (uint64_t) (now_sec - f->last_sec) * USEC_PER_SEC;
+                power_agents_check(&devices, xml_get(node, "name"), f->objection);
         }
         return n;
 }
@@ -127,32 +95,31 @@ static int call(void) {
         return TAKE(fd, -1);
 }
 
-/* Returns how much it said, up to the zero byte; 0: there is no answer. */
-static size_t ask(int fd, char *buffer, size_t size) {
-        size_t n = 0;
+/* Reads three texts, each with its NUL. */
+static bool ask(int fd, char *buffer, size_t size, PacemakerOutput *ret) {
+        const char *starts[4] = { buffer };
+        size_t n = 0, n_texts = 0;
         ssize_t r;
 
         if (send(fd, "\n", 1, MSG_NOSIGNAL) < 0)
-                return 0;
-        while (n < size && (r = read(fd, buffer + n, size - n)) > 0) {
-                n += (size_t) r;
-                if (buffer[n - 1] == '\0')
-                        return n - 1;
-        }
-        return 0;
+                return false;
+        while (n_texts < 3 && n < size && (r = read(fd, buffer + n, size - n)) > 0)
+                for (size_t end = n + (size_t) r; n < end && n_texts < 3;)
+                        if (buffer[n++] == '\0')
+                                starts[++n_texts] = buffer + n;
+        *ret = (PacemakerOutput){ starts[0], starts[1], starts[2] };
+        return n_texts == 3;
 }
 
-size_t pacemaker_ask(int *fd, Fencing *ret, size_t max, const char **ret_why) {
-        _cleanup_free_ char *xml = malloc(OUTPUT_MAX);
-        size_t n = 0;
+size_t pacemaker_ask(int *fd, const OutageQuery *site, Fencing *ret, size_t max, const char **ret_why) {
+        _cleanup_free_ char *buffer = malloc(OUTPUT_MAX);
+        PacemakerOutput output;
 
         *ret_why = "Pacemaker cannot be asked";
         if (*fd < 0)
                 *fd = call();
-        if (*fd >= 0 && xml)
-                n = ask(*fd, xml, OUTPUT_MAX);
-        if (n > 0)
-                return pacemaker_parse(xml, n, time(NULL), ret, max, ret_why);
+        if (*fd >= 0 && buffer && ask(*fd, buffer, OUTPUT_MAX, &output))
+                return pacemaker_parse(&output, site, time(NULL), ret, max, ret_why);
         *fd = safe_close(*fd);
         return 0;
 }

@@ -5,9 +5,13 @@
 
 #include "fence-history.h"
 
-/* Reads the XML of crm_mon. Returns how many hosts it speaks of, or 0 and why nothing can be concluded from it: *ret_why. Pure. */
-size_t pacemaker_parse(
-        const char *xml, size_t size, int64_t now_sec, Fencing *ret, size_t max, const char **ret_why);
+typedef struct PacemakerOutput {
+        const char *status, *configuration, *registered; /* XML of crm_mon, cibadmin and stonith_admin */
+} PacemakerOutput;
 
-/* Asks Pacemaker, by fence-virt-pacemaker@.service. *fd: a connection to that, or -1. */
-size_t pacemaker_ask(int *fd, Fencing *ret, size_t max, const char **ret_why);
+/* Returns the number of nodes, or 0 and why nothing can be concluded: *ret_why. No I/O. */
+size_t pacemaker_parse(const PacemakerOutput *output, const OutageQuery *site, int64_t now_sec, Fencing *ret,
+        size_t max, const char **ret_why);
+
+/* Asks Pacemaker through fence-virt-pacemaker@.service. *fd: a connection to that, or -1. */
+size_t pacemaker_ask(int *fd, const OutageQuery *site, Fencing *ret, size_t max, const char **ret_why);

@@ -81,5 +81,6 @@ const Backend backend_libvirt = {
         .open = backend_open,
         .run = backend_run,
         .rest = backend_rest,
+        .report_events = libvirt_report_events,
         .close = backend_close,
 };

@@ -14,22 +14,9 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 
-/* Changes whenever Begun does. Files of other versions are ignored. */
-#define VERSION "fence-virt 6"
-
 enum { XML_MAX = 4 * 1024 * 1024, NOTE_SIZE = WORKER_UUID_SIZE + sizeof(ORDERS_UNHEARD) };
 
 DEFINE_CLEANUP(DIR *, closedir)
-
-/* The file may have been cut, or written by another version. Checks that every text in it ends. */
-static bool is_sound(const Begun *b, ssize_t size) {
-        const FenceRequest *o = &b->request;
-
-        return size == sizeof(*b) && memcmp(b->version, VERSION, sizeof(VERSION)) == 0 &&
-               b->phase <= BEGUN_ENDED && o->action < _ACTION_MAX && memchr(b->uri, '\0', sizeof(b->uri)) &&
-               memchr(o->uuid, '\0', sizeof(o->uuid)) && memchr(o->name, '\0', sizeof(o->name)) &&
-               memchr(b->labels, '\0', sizeof(b->labels)) && memchr(b->proof, '\0', sizeof(b->proof));
-}
 
 /* The file beside that of the domain, with this suffix. */
 static void name_note(const char *uuid, const char *suffix, char ret[static NOTE_SIZE]) {
@@ -45,9 +32,8 @@ static void remove_note(int dir, const char *uuid, const char *suffix) {
 
 static void read_content(int dir, const char *uuid, int fd, Begun *ret) {
         char unheard[NOTE_SIZE];
-        Begun b = {};
 
-        *ret = is_sound(&b, pread(fd, &b, sizeof(b), 0)) ? b : (Begun){};
+        intent_log_read(fd, ret);
         name_note(uuid, ORDERS_UNHEARD, unheard);
         ret->unheard = faccessat(dir, unheard, F_OK, 0) >= 0;
 }
@@ -159,7 +145,7 @@ void begun_drop_claim(const BegunFile *f) {
 void begun_save(BegunFile *f) {
         Begun b = f->content;
 
-        memcpy(b.version, VERSION, sizeof(VERSION));
+        memcpy(b.version, INTENT_LOG_VERSION, sizeof(INTENT_LOG_VERSION));
         if (f->fd >= 0 && pwrite(f->fd, &b, sizeof(b), 0) != (ssize_t) sizeof(b))
                 log_warning("Cannot remember the order for %s: if this process dies, nobody finishes it.",
                         f->uuid);

@@ -17,32 +17,6 @@
  * just started there has not joined its cluster again by then, so who asks still means the run that was killed. */
 #define BEGUN_UNHEARD_USEC (30 * USEC_PER_SEC)
 
-typedef enum BegunPhase {
-        BEGUN_NOTHING = 0, /* no order yet */
-        BEGUN_KILL, /* `run` is being killed */
-        BEGUN_START, /* the domain is being started */
-        BEGUN_ENDED, /* the record is written */
-} BegunPhase;
-
-typedef struct Begun {
-        char version[16];
-        char uri[256]; /* of the hypervisor */
-        uint32_t phase; /* BegunPhase */
-        FenceRequest request;
-        ProofRun run;
-        char labels[WORKER_LABELS_SIZE];
-        char proof[32];
-        /* CLOCK_BOOTTIME: when the last death by an order was proven; 0: never */
-        uint64_t dead_usec;
-        uint8_t dead_for[16]; /* the id of that order */
-        uint8_t dead_question[16]; /* and its question */
-        bool started; /* by an order, since that death */
-        bool only_here; /* no other host can run the domain */
-        /* nobody heard the answer: a file, which the executor removes when somebody did */
-        bool unheard;
-        WorkerEvent result; /* BEGUN_ENDED */
-} Begun;
-
 typedef struct BegunFile {
         int dir, fd; /* -1: there is no directory */
         char uuid[WORKER_UUID_SIZE];

@@ -4,15 +4,13 @@
 /* Reads the XML that libvirt writes about a live domain. Pure. */
 
 #include "base.h"
+#include "names.h"
 #include "worker-protocol.h"
 
 /* The domain's current vsock context identifier; 0 for none. */
 uint32_t domain_xml_cid(const char *xml);
 
-/* Our element in the domain's metadata: <fence:labels xmlns:fence="...">web db</fence:labels>. */
-#define METADATA_URI "https://fence-virt.org/xmlns/libvirt/1"
-
-/* The labels in such an element, separated by single blanks. virDomainGetMetadata() returns the
+/* The labels in <fence:labels xmlns:fence="METADATA_URI">web db</fence:labels>, separated by single blanks. virDomainGetMetadata() returns the
  * element with or without its namespace. A label has 1 to 63 printable bytes, and all labels
  * together must fit. Otherwise the result is "": one bad label invalidates the others, so that
  * nobody wonders about half of them. */

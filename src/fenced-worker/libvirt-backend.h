@@ -181,3 +181,8 @@ int libvirt_find(
 /* libvirt-port.c */
 int libvirt_identify_port(Libvirt *l, Job *j);
 int libvirt_list_ports(Libvirt *l, Job *j);
+
+/* libvirt-events.c */
+
+/* Returns when the connection to libvirt or to the executor is closed. state: a Libvirt. */
+int libvirt_report_events(void *state);

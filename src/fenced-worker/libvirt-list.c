@@ -42,28 +42,47 @@ static bool describe(virDomainPtr d, WorkerRecord *ret) {
         return true;
 }
 
-/* records: sorted, and each has room for n_each of them. If this fails, all count as persistent. */
-static void mark_transient(const Libvirt *l, WorkerRecord *records, size_t n, size_t n_each) {
-        virDomainPtr *listed = NULL;
-        int n_listed = virConnectListAllDomains(l->connection, &listed, VIR_CONNECT_LIST_DOMAINS_TRANSIENT);
+typedef struct DomainList {
+        virDomainPtr *domains;
+        int n; /* negative if the call failed */
+} DomainList;
 
-        for (int i = 0; i < n_listed; i++) {
+static void domain_list_done(DomainList *list) {
+        for (int i = 0; i < list->n; i++)
+                (void) virDomainFree(list->domains[i]);
+        free(list->domains);
+}
+
+static DomainList list_transient(const Libvirt *l) {
+        DomainList list = {};
+
+        list.n = virConnectListAllDomains(l->connection, &list.domains, VIR_CONNECT_LIST_DOMAINS_TRANSIENT);
+        return list;
+}
+
+/* records: sorted, and each has room for n_each of them. */
+static void mark_transient(const DomainList *transient, WorkerRecord *records, size_t n, size_t n_each) {
+
+        for (int i = 0; i < transient->n; i++) {
                 WorkerRecord key = {}, *r = NULL;
 
-                if (n > 0 && describe(listed[i], &key))
+                if (n > 0 && describe(transient->domains[i], &key))
                         r = bsearch(&key, records, n, n_each * sizeof(*records), compare);
                 if (r && strcmp(r->uuid, key.uuid) == 0)
                         r->transient = 1;
-                (void) virDomainFree(listed[i]);
         }
-        free(listed);
 }
 
-/* Without labels, two round trips get everything: name, UUID and, for an active domain, an id. An
+/* Without labels, a few round trips get everything: name, UUID and, for an active domain, an id. An
  * active domain counts as running, whatever its state: "off" must not be said of it. */
 static int list(Libvirt *l, Job *j, bool (*wanted)(const Libvirt *l, virDomainPtr d)) {
         /* one for the domain, and one for its labels, which must stay behind it */
         size_t n_each = j->request.flags & WORKER_JOB_LABELS ? 2 : 1, n_used = 0;
+        /* Before and after, or the inventory would take a transient domain that stops meanwhile for an undefined one. */
+        _cleanup_(domain_list_done) DomainList before = j->request.flags & WORKER_JOB_HAS_PEERS
+                                                                ? list_transient(l)
+                                                                : (DomainList){},
+                                               after = {};
         int n = virConnectListAllDomains(l->connection, &l->listed, 0);
         WorkerRecord *records;
 
@@ -85,7 +104,9 @@ static int list(Libvirt *l, Job *j, bool (*wanted)(const Libvirt *l, virDomainPt
                         n_used += n_each;
                 }
         qsort(records, n_used / n_each, n_each * sizeof(*records), compare);
-        mark_transient(l, records, n_used / n_each, n_each);
+        after = list_transient(l);
+        mark_transient(&before, records, n_used / n_each, n_each);
+        mark_transient(&after, records, n_used / n_each, n_each);
         for (size_t i = 0; i < n_used; i++)
                 if (records[i].name[0]) /* a domain without labels needs no record for them */
                         records[j->result.n_records++] = records[i];

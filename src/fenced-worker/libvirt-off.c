@@ -271,7 +271,8 @@ static int leave_no_memory(Kill *k, int off) {
 static int see_whether_it_was_off(Kill *k) {
         ProofDomain p = libvirt_proof_domain(k->j);
         ProofFound found = PROOF_NONE;
-        bool waited = false;
+        bool waited = false,
+             discards = k->j->request.request.action == ACTION_OFF && k->j->request.request.exclusive;
         pid_t pid = 0;
 
         if (k->j->result.power == POWER_OFF && k->l->death == DEATH_PIDFD)
@@ -280,7 +281,7 @@ static int see_whether_it_was_off(Kill *k) {
                 return libvirt_say_found(k->j, found, pid);
         if (waited)
                 begun_remember_death(k->f, k->l->uri, &k->j->request.request, "pidfd", BEGUN_NOTHING);
-        else if (k->j->result.power == POWER_OFF)
+        else if (k->j->result.power == POWER_OFF && !discards)
                 libvirt_look_elsewhere(k->l, k->j, k->d, false, &k->f->content);
         if (k->j->result.power != POWER_OFF) {
                 k->j->result.result = WORKER_FAILED; /* the message is set */
@@ -380,6 +381,7 @@ static int off(Kill *k) {
         k->arrived = k->l->death == DEATH_PIDFD && !proof_is_fresh(&p, k->run.pid);
         if (libvirt_begin(k->l, k->j) < 0)
                 return OFF_ANSWERED;
+        note(k); /* at once: after a restart, the executor must see that this domain is being fenced */
         keep_definition(k);
         note(k);
         return kill_it(k);

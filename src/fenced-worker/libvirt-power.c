@@ -3,6 +3,7 @@
 #include "libvirt-backend.h"
 #include "loop.h"
 #include "names.h"
+#include "start-lock.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -104,6 +105,10 @@ static int try_to_start(Libvirt *l, Job *j, const BegunFile *f, bool in_doubt) {
         d = virDomainLookupByUUIDString(l->connection, uuid);
         if ((!d || !runs(d)) && in_doubt && may_have_moved(l, j, &f->content, d))
                 return -ESTALE;
+        if ((!d || !runs(d)) && j->lock_expiry_usec > 0 && fence_request_now() >= j->lock_expiry_usec) {
+                job_say(j, "the start lock on the other hosts has expired");
+                return -ESTALE;
+        }
         if (!d || !runs(d))
                 a = start_once(l, uuid, f->xml);
         if (!d)
@@ -185,6 +190,18 @@ static int start_again(Libvirt *l, Job *j, BegunFile *f, bool in_doubt) {
         return 0;
 }
 
+/* Could another host start the domain, too? */
+static bool needs_start_lock(const Libvirt *l, const Job *j, const Begun *b) {
+        const FenceRequest *request = &j->request.request;
+
+        if (!(j->request.flags & WORKER_JOB_HAS_PEERS))
+                return false;
+        if (request->exclusive || !l->connection || whereabouts_has_moved(&whereabouts_paths, request->uuid))
+                return true;
+        _cleanup_domain_ virDomainPtr d = virDomainLookupByUUIDString(l->connection, request->uuid);
+        return d ? libvirt_is_movable(l, d) : !b->only_here;
+}
+
 static int after_death(Libvirt *l, Job *j, BegunFile *f) {
         bool reboot = j->request.request.action == ACTION_REBOOT, in_doubt = f->content.phase == BEGUN_START;
         int r;
@@ -194,7 +211,14 @@ static int after_death(Libvirt *l, Job *j, BegunFile *f) {
                         f, l->uri, &j->request.request, j->result.proof, reboot ? BEGUN_START : BEGUN_KILL);
         if (!reboot)
                 return claim(j, WORKER_OFF_PROVEN);
-        if (!job_may_start_again(j)) {
+        bool needs_lock = needs_start_lock(l, j, &f->content);
+        j->lock_expiry_usec = needs_lock ? fence_request_now() + START_LOCK_USEC : 0;
+        Restart restart = job_ask_restart(j, needs_lock);
+        if (restart == RESTART_UNLOCKED) {
+                r = claim(j, WORKER_OFF_START_FAILED);
+                job_say(j,
+                        "It has died, and was not started again: not every host granted the start lock. Use \"on\" or virsh start");
+        } else if (restart == RESTART_UNWANTED) {
                 r = claim(j, WORKER_OFF_PROVEN);
                 job_say(j, "It stays off, since somebody else wants it off");
         } else
@@ -260,6 +284,7 @@ static int switch_on(Libvirt *l, Job *j, virDomainPtr d, BegunFile *f) {
                 if (found != PROOF_NONE)
                         return libvirt_say_found(j, found, pid);
         }
+        j->lock_expiry_usec = j->request.request.exclusive ? fence_request_now() + START_LOCK_USEC : 0;
         if (libvirt_begin(l, j) < 0)
                 return 0;
         b->request = j->request.request;
@@ -292,6 +317,11 @@ static int finish(Libvirt *l, const Job *j, BegunFile *f) {
         Job old = { .request = j->request, .fd = -1, .audit = j->audit, .granted = true };
         int r;
 
+        /* The executor is still waiting for this very request, and can take its start lock. */
+        if (j->request.flags & WORKER_JOB_HAS_PEERS && j->request.kind == WORKER_JOB_ACT &&
+                memcmp(b->request.id, j->request.request.id, sizeof(b->request.id)) == 0)
+                old.fd = j->fd;
+        old.lock_expiry_usec = b->request.exclusive ? b->request.asked_usec + START_LOCK_USEC : 0;
         old.request.request = b->request;
         old.request.deadline_usec = loop_now() + JOB_FINISH_USEC;
         old.result = (WorkerEvent){ .kind = WORKER_EVENT_RESULT, .id = j->request.id };

@@ -87,6 +87,9 @@ int libvirt_resolve(Libvirt *l, Job *j) {
                 return r;
         j->result.arrives = j->result.power == POWER_NOT_HERE || libvirt_arrives(j, d, reason);
         doubt_off(l, j);
+        if (j->result.power == POWER_OFF && j->request.flags & WORKER_JOB_HAS_PEERS &&
+                virDomainHasManagedSaveImage(d, 0) > 0)
+                memcpy(j->result.proof, WORKER_SAVED, sizeof(WORKER_SAVED));
         if (j->result.power == POWER_OFF)
                 libvirt_look_elsewhere(l, j, d, false, NULL);
         if (has_copies(l, j))

@@ -14,10 +14,12 @@
 
 static const char *arg_backend;
 static const char *arg_uri;
+static bool arg_events;
 
 static int parse_argv(int argc, char *argv[]) {
         static const struct option options[] = {
                 { "backend", required_argument, NULL, 'b' },
+                { "events", no_argument, NULL, 'e' },
                 { "uri", required_argument, NULL, 'u' },
                 {},
         };
@@ -27,6 +29,9 @@ static int parse_argv(int argc, char *argv[]) {
                 switch (c) {
                 case 'b':
                         arg_backend = optarg;
+                        break;
+                case 'e':
+                        arg_events = true;
                         break;
                 case 'u':
                         arg_uri = optarg;
@@ -91,7 +96,8 @@ int main(int argc, char *argv[]) {
                 (void) log_error_errno(r, "Cannot set up %s for %s: %m", arg_backend, arg_uri);
                 return EXIT_FAILURE;
         }
-        r = serve(b, state, audit, die_with_parent);
+        r = arg_events && b->report_events ? b->report_events(state)
+                                           : serve(b, state, audit, die_with_parent);
         b->close(state);
         return r < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
 }

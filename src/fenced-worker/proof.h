@@ -4,7 +4,7 @@
 /* Is a QEMU process of this host dead? The kernel tells. libvirt's word is not enough: 9.0 reports
  * a successful destroy while the process is stuck in the kernel and may still write to the disk. */
 
-#include "base.h"
+#include "intent-log.h"
 
 #include <sys/types.h>
 
@@ -32,13 +32,6 @@ typedef struct ProofDomain {
  * negative errno: could not find out. */
 int proof_open(const ProofDomain *d, pid_t *ret_pid);
 
-/* One run of a domain, identified by its QEMU process. The start time tells it from a later process
- * with the same pid. Zero for none. */
-typedef struct ProofRun {
-        int32_t pid;
-        uint64_t started_usec; /* CLOCK_BOOTTIME */
-} ProofRun;
-
 /* The run that this process is. 0, or negative errno if it does not exist. */
 int proof_run(const ProofDomain *d, pid_t pid, ProofRun *ret);
 
@@ -57,7 +50,7 @@ typedef enum ProofFound {
         PROOF_ENDING,
 } ProofFound;
 
-/* Searches all processes for "-uuid UUID". *ret_pid is untouched if no process has it. */
+/* Searches all processes for "-uuid UUID", and for the lock on the pid file of this name. *ret_pid is untouched if no process has it. */
 ProofFound proof_find(const ProofDomain *d, pid_t *ret_pid);
 
 /* Searches, and waits for the end of each process that it finds, until it finds no more or the

@@ -7,17 +7,21 @@
 #include <stdio.h>
 #include <string.h>
 
-int arm_read(const ChannelsConf *conf, const char *name, int fd, Channels *ret) {
-        _cleanup_free_ char *xml = NULL;
+int arm_parse(const ChannelsConf *conf, const char *name, const char *xml, size_t size, Channels *ret) {
         const char *reason = NULL;
-        size_t size = 0;
-        int r = domain_file_read(fd, &xml, &size);
-
-        if (r >= 0)
-                r = channels_parse(xml, size, conf->bind_directories, ret, &reason);
+        int r = channels_parse(xml, size, conf->bind_directories, ret, &reason);
         if (r == -EBADMSG)
                 return log_error_errno(r, "Domain %s: invalid XML: %s", name, reason);
         return r < 0 ? log_error_errno(r, "Domain %s: cannot read its XML: %m", name) : 0;
+}
+
+int arm_read(const ChannelsConf *conf, const char *name, int fd, Channels *ret) {
+        _cleanup_free_ char *xml = NULL;
+        size_t size = 0;
+        int r = domain_file_read(fd, &xml, &size);
+
+        return r < 0 ? log_error_errno(r, "Domain %s: cannot read its XML: %m", name)
+                     : arm_parse(conf, name, xml, size, ret);
 }
 
 static int start_or_stop(Systemd *s, const char *unit, bool wait, ArmFlags what) {

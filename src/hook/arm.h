@@ -16,6 +16,7 @@ typedef enum ArmFlags {
 } ArmFlags;
 
 int arm_read(const ChannelsConf *conf, const char *name, int fd, Channels *ret);
+int arm_parse(const ChannelsConf *conf, const char *name, const char *xml, size_t size, Channels *ret);
 
 /* Tries every unit, also after a failure. Returns the first error. */
 int arm_channels(Systemd *s, const char *name, const Channels *c, ArmFlags what);

@@ -7,8 +7,10 @@
 
 #include "arm.h"
 #include "domain-files.h"
+#include "gate.h"
 #include "log.h"
 #include "names.h"
+#include "start-gate.h"
 #include "witness.h"
 
 #include <fcntl.h>
@@ -23,7 +25,8 @@
 #define AGAIN_PATH "/run/fence-virt/arm-again"
 
 enum {
-        EXIT_START_REFUSED = 3, /* 50-fence-virt knows it */
+        EXIT_START_REFUSED = 3, /* 50-fence-virt knows these two */
+        EXIT_GATE_CLOSED = 4,
         /* We delay the start of a domain by less than 2 s, even on a busy host. With a socket of
          * its own, "prepare" and "started" share this time. Else "started" has all of it. */
         PREPARE_MSEC = 1200,
@@ -41,6 +44,7 @@ typedef struct Phase {
 } Phase;
 
 static const Phase phases[] = {
+        { "migrate", "begin", witness_migrate, 0, ALONE_MSEC, ALONE_MSEC },
         { "prepare", "begin", witness_prepare, ARM_SOCKETS, PREPARE_MSEC, 0 },
         { "started", "begin", witness_started, ARM_SOCKETS | ARM_DIALS, STARTED_MSEC, ALONE_MSEC },
         { "reconnect", "begin", NULL, ARM_SOCKETS | ARM_DIALS, ALONE_MSEC, ALONE_MSEC },
@@ -127,14 +131,22 @@ static bool concerns(const Phase *phase, const Channels *c) {
 
 static int hook(const char *name, const Phase *phase) {
         _cleanup_(channels_conf_done) ChannelsConf conf = {};
-        uint64_t start = now_usec(), deadline;
+        _cleanup_free_ char *fenceable = gate_load(), *xml = NULL;
         Channels c = {};
+        size_t size = 0;
         int r;
+
+        /* Before the time limit, whose expiry lets the domain start. */
+        if (fenceable && domain_file_read(STDIN_FILENO, &xml, &size) >= 0 &&
+                !start_gate_admits(fenceable, name, phase->operation, xml, size))
+                return -ESHUTDOWN;
+
+        uint64_t start = now_usec(), deadline;
 
         limit_time(start + (phase->msec + GRACE_MSEC) * USEC_PER_MSEC, on_alarm_too_early);
         send_output_to_journal();
         load_conf(&conf);
-        r = arm_read(&conf, name, STDIN_FILENO, &c);
+        r = xml ? arm_parse(&conf, name, xml, size, &c) : arm_read(&conf, name, STDIN_FILENO, &c);
         if (r < 0)
                 return r;
         r = phase->witness ? phase->witness(name, c.uuid) : 0;
@@ -178,9 +190,12 @@ int main(int argc, char *argv[]) {
         if (geteuid() != 0)
                 return EXIT_SUCCESS; /* a user's own libvirtd, whose domains we do not serve */
         (void) umask(0022); /* workers read our notes */
+        start_gate_mark_active();
         if (strcmp(argv[2], "start") == 0 && strcmp(argv[3], "-") == 0)
                 return daemon_hook() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
         phase = find_phase(argv[2], argv[3]);
         int r = phase ? hook(argv[1], phase) : 0;
+        if (r == -ESHUTDOWN)
+                return EXIT_GATE_CLOSED;
         return r == -EALREADY ? EXIT_START_REFUSED : r < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
 }

@@ -5,9 +5,9 @@ hook_inc = include_directories('.')
 libhook_core = static_library('hook-core', 'evidence.c', include_directories: hook_inc, dependencies: [shared_dep, libxml2])
 hook_core_dep = declare_dependency(link_with: libhook_core, include_directories: hook_inc,
         dependencies: [shared_dep, libxml2])
-libhook = static_library('hook', 'arm.c', 'domain-files.c', 'systemd.c', 'witness.c', 'witness-daemon.c',
-        dependencies: [channel_dep, hook_core_dep, libsystemd])
-hook_dep = declare_dependency(link_with: libhook, dependencies: [channel_dep, hook_core_dep, libsystemd])
+libhook = static_library('hook', 'arm.c', 'start-gate.c', 'witness.c', 'witness-daemon.c',
+        dependencies: [channel_dep, gate_dep, hook_core_dep, libsystemd])
+hook_dep = declare_dependency(link_with: libhook, dependencies: [channel_dep, gate_dep, hook_core_dep, libsystemd])
 
 # In sbin, because AppArmor's profile of libvirtd lets its children execute what is there (PUx), but nothing below
 # /usr/lib/fence-virt, also not through a link.
@@ -18,7 +18,7 @@ foreach component : libexecdir.strip('/').split('/')
 endforeach
 install_symlink('fence-virt-hook', install_dir: libexecdir, pointing_to: '/'.join(to_root) + sbindir / 'fence-virt-hook')
 configure_file(input: '50-fence-virt.in', output: '50-fence-virt',
-        configuration: {'SBINDIR': sbindir, 'ENDED_DIR': '/run/fence-virt-hook/ended', 'GOODBYE': '/run/fence-virt-hook/goodbye'})
+        configuration: {'SBINDIR': sbindir, 'ENDED_DIR': '/run/fence-virt-hook/ended'})
 # daemon: sees what a libvirtd that was restarted had left behind
 foreach driver : ['daemon', 'qemu']
         install_data(meson.current_build_dir() / '50-fence-virt', install_mode: 'rwxr-xr-x',

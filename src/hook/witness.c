@@ -68,6 +68,16 @@ int witness_prepare(const char *name, const char *uuid) {
         return report(name, whereabouts_forget(&whereabouts_paths, uuid, FACT_ENDED));
 }
 
+int witness_migrate(const char *name, const char *uuid) {
+        _cleanup_close_ int orders = open(ORDERS_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC | O_NOFOLLOW);
+        char lock[64];
+
+        (void) snprintf(lock, sizeof(lock), "%.36s" START_LOCK_SUFFIX, uuid);
+        if (orders >= 0)
+                (void) unlinkat(orders, lock, 0);
+        return 0;
+}
+
 int witness_started(const char *name, const char *uuid) {
         Status s;
         int r = read_status(name, &s);

@@ -18,3 +18,6 @@ int witness_daemon_start(void);
 
 /* log_has_open_migration() for the domain's log. */
 bool witness_open_migration(const char *name);
+
+/* An incoming migration. The domain is running, so its start lock has served its purpose and is released. */
+int witness_migrate(const char *name, const char *uuid);

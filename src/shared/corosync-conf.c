@@ -2,96 +2,166 @@
 
 #include "corosync-conf.h"
 
+#include <arpa/inet.h>
+#include <ctype.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <stdio.h>
 #include <string.h>
 
 enum { CONF_SIZE_MAX = 1 << 18, DEPTH_MAX = 8 };
 
-/* Where in the file we are. */
-typedef struct Place {
-        char sections[DEPTH_MAX][32];
-        size_t depth;
-        Node node;
-} Place;
+/* corosync also takes the byte 0xa0 for white space. */
+#define SPACE        " \t\r\xa0"
+#define NODE_SECTION "nodelist.node."
 
-static bool is_in_node(const Place *p) {
-        return p->depth == 2 && strcmp(p->sections[0], "nodelist") == 0 &&
-               strcmp(p->sections[1], "node") == 0;
+typedef struct Parser {
+        char path[COROSYNC_LINE_SIZE]; /* the open sections, each followed by a dot */
+        size_t starts[DEPTH_MAX], depth;
+        Node node;
+        Nodes *nodes;
+        CorosyncKey *key;
+        bool derived[NODES_MAX], clear_high_bit;
+} Parser;
+
+uint32_t node_id_parse(const char *text) {
+        char *end;
+
+        errno = 0;
+        long long id = strtoll(text + (strncmp(text, "node ", 5) == 0 ? 5 : 0), &end, 10);
+        return errno != 0 || *end || id < 0 || id > UINT32_MAX ? 0 : (uint32_t) id;
 }
 
-static char *strip(char *s) {
+uint32_t nodes_find(const Nodes *all, const char *text) {
+        for (size_t i = 0; i < all->n; i++)
+                if (strncmp(all->list[i].name, text, NODE_NAME_SIZE - 1) == 0)
+                        return all->list[i].id;
+        for (size_t i = 0; *text && i < all->n; i++)
+                for (size_t k = 0; k < NODE_LINKS_MAX; k++)
+                        if (strcasecmp(all->list[i].addresses[k], text) == 0 ||
+                                all->list[i].id == node_id_parse(text))
+                                return all->list[i].id;
+        return 0;
+}
+
+bool node_name_is_plain(const char *name) {
+        for (const char *p = name; *p; p++)
+                if (!isalnum((unsigned char) *p) && (p == name || !strchr("-._:", *p)))
+                        return false;
+        return true;
+}
+
+static char *strip(char *s, const char *trailing) {
         char *end = s + strlen(s);
 
-        while (end > s && strchr(" \t\r", end[-1]))
+        while (end > s && strchr(trailing, end[-1]))
                 end--;
         *end = '\0';
-        return s + strspn(s, " \t");
+        return s + strspn(s, SPACE);
 }
 
-static const char *end_node(Nodes *all, const Node *n) {
+static const char *end_node(Parser *p) {
+        Node *n = &p->node;
+        Nodes *all = p->nodes;
+        struct in_addr address;
+
+        if (all->n == ELEMENTSOF(all->list))
+                return "there are more than 32 nodes";
+        /* With the udp and udpu transports, the node ID defaults to the IPv4 address. */
+        p->derived[all->n] = n->id == 0 && inet_pton(AF_INET, n->addresses[0], &address) > 0;
+        if (p->derived[all->n])
+                n->id = ntohl(address.s_addr);
         if (n->id == 0)
                 return "this node has no nodeid; give it one";
         for (size_t i = 0; i < all->n; i++)
                 if (all->list[i].id == n->id)
                         return "another node has the same nodeid";
-        if (all->n == ELEMENTSOF(all->list))
-                return "there are more than 32 nodes";
-        all->list[all->n] = *n;
+        for (size_t i = 0; i < NODE_LINKS_MAX && !n->name[0]; i++)
+                memcpy(n->name, n->addresses[i], sizeof(n->name));
         if (!n->name[0])
-                (void) snprintf(all->list[all->n].name, sizeof(n->name), "node %u", n->id);
-        all->n++;
+                (void) snprintf(n->name, sizeof(n->name), "node %u", n->id);
+        all->list[all->n++] = TAKE(*n, (Node){});
         return NULL;
 }
 
-static const char *read_value(Place *p, const char *key, const char *value) {
-        char *end;
-
-        if (!is_in_node(p))
-                return NULL;
+static const char *read_node_value(Node *n, const char *key, const char *value) {
         if (strcmp(key, "name") == 0)
-                (void) snprintf(p->node.name, sizeof(p->node.name), "%s", value);
+                (void) snprintf(n->name, sizeof(n->name), "%s", value);
+        else if (fnmatch("ring[0-7]_addr", key, 0) == 0)
+                (void) snprintf(n->addresses[key[4] - '0'], sizeof(*n->addresses), "%s", value);
         else if (strcmp(key, "nodeid") == 0) {
-                errno = 0;
-                unsigned long id = strtoul(value, &end, 10);
-                if (errno || *end || id == 0 || id > UINT32_MAX)
+                n->id = node_id_parse(value);
+                if (n->id == 0)
                         return "a nodeid is a number above 0";
-                p->node.id = (uint32_t) id;
         }
         return NULL;
 }
 
-static const char *read_line(Place *p, Nodes *all, char *line) {
+static const char *read_value(Parser *p, const char *key, const char *value) {
+        char path[2 * COROSYNC_LINE_SIZE];
+
+        if (strcmp(p->path, NODE_SECTION) == 0)
+                return read_node_value(&p->node, key, value);
+        (void) snprintf(path, sizeof(path), "%s%s", p->path, key);
+        /* Never skip what corosync may take for a node. */
+        if (fnmatch("nodelist.*nodeid", path, 0) == 0 || fnmatch("nodelist.*ring[0-7]_addr", path, 0) == 0)
+                return "this key is outside of a node section; write each node as node { ... }";
+        if (strcmp(path, "totem.clear_node_high_bit") == 0)
+                p->clear_high_bit = strcmp(value, "yes") == 0;
+        else if (p->key && strcmp(path, "totem.keyfile") == 0)
+                (void) snprintf(p->key->file, sizeof(p->key->file), "%s", value);
+        else if (p->key && strcmp(path, "totem.key") == 0)
+                (void) snprintf(p->key->text, sizeof(p->key->text), "%s", value);
+        return NULL;
+}
+
+static const char *read_line(Parser *p, char *line) {
         char *colon = strchr(line, ':');
-        size_t n = strlen(line);
+        size_t n = strlen(line), used = strlen(p->path);
 
         if (n == 0 || *line == '#')
                 return NULL;
         if (strcmp(line, "}") == 0) {
-                const char *why = is_in_node(p) ? end_node(all, &p->node) : NULL;
+                const char *why = strcmp(p->path, NODE_SECTION) == 0 ? end_node(p) : NULL;
 
                 if (p->depth == 0)
                         return "this } closes nothing";
-                p->depth--;
+                p->path[p->starts[--p->depth]] = '\0';
                 return why;
         }
         if (line[n - 1] == '{') {
-                if (p->depth == DEPTH_MAX)
+                if (p->depth == DEPTH_MAX || used + n >= sizeof(p->path))
                         return "there are too many { within each other";
-                line[n - 1] = '\0';
-                (void) snprintf(p->sections[p->depth++], sizeof(*p->sections), "%s", strip(line));
-                p->node = (Node){};
+                p->starts[p->depth++] = used;
+                (void) snprintf(p->path + used, sizeof(p->path) - used, "%s.", strip(line, SPACE ":{"));
                 return NULL;
         }
+        if (strchr(line, '{'))
+                return "text follows the {; move it to the next line";
         if (!colon)
                 return "this line has no colon";
         *colon = '\0';
-        return read_value(p, strip(line), strip(colon + 1));
+        return read_value(p, strip(line, SPACE), strip(colon + 1, SPACE));
 }
 
-const char *nodes_parse(const char *text, Nodes *ret, unsigned *ret_line) {
-        char line[1024];
-        Place p = {};
+static const char *clear_high_bits(const Parser *p) {
+        Node *list = p->nodes->list;
+
+        for (size_t i = 0; p->clear_high_bit && i < p->nodes->n; i++) {
+                if (p->derived[i])
+                        list[i].id &= INT32_MAX;
+                for (size_t k = 0; k <= i; k++)
+                        if (list[i].id == (k < i ? list[k].id : 0)) {
+                                p->nodes->n = i;
+                                return "clear_node_high_bit leaves a node without a nodeid of its own; give it one";
+                        }
+        }
+        return NULL;
+}
+
+const char *nodes_parse(const char *text, Nodes *ret, CorosyncKey *ret_key, unsigned *ret_line) {
+        char line[COROSYNC_LINE_SIZE];
+        Parser p = { .nodes = ret, .key = ret_key };
 
         for (*ret_line = 1; *text; ++*ret_line) {
                 size_t n = strcspn(text, "\n");
@@ -100,12 +170,12 @@ const char *nodes_parse(const char *text, Nodes *ret, unsigned *ret_line) {
                         return "this line is too long";
                 memcpy(line, text, n);
                 line[n] = '\0';
-                const char *why = read_line(&p, ret, strip(line));
+                const char *why = read_line(&p, strip(line, SPACE));
                 if (why)
                         return why;
                 text += n + (text[n] == '\n');
         }
-        return p.depth > 0 ? "a } is missing at the end" : NULL;
+        return p.depth > 0 ? "a } is missing at the end" : clear_high_bits(&p);
 }
 
 static int read_text(const char *path, char **ret) {
@@ -126,7 +196,7 @@ static int read_text(const char *path, char **ret) {
         return 0;
 }
 
-int nodes_read(const char *path, Nodes *ret, ConfError *ret_error) {
+int nodes_read(const char *path, Nodes *ret, CorosyncKey *ret_key, ConfError *ret_error) {
         _cleanup_free_ char *text = NULL;
         unsigned line;
 
@@ -136,6 +206,6 @@ int nodes_read(const char *path, Nodes *ret, ConfError *ret_error) {
                 return conf_refuse(
                         ret_error, path, 0, "Backend=cluster needs this file, and it cannot be read: %m");
         }
-        const char *why = nodes_parse(text, ret, &line);
+        const char *why = nodes_parse(text, ret, ret_key, &line);
         return why ? conf_refuse(ret_error, path, line, "%s", why) : 0;
 }

@@ -7,20 +7,33 @@
 
 #define COROSYNC_CONF "/etc/corosync/corosync.conf"
 
+enum { NODES_MAX = 32, NODE_NAME_SIZE = 64, NODE_LINKS_MAX = 8, COROSYNC_LINE_SIZE = 1024 };
+
 typedef struct Node {
         uint32_t id;
-        char name[64];
+        char name[NODE_NAME_SIZE]; /* without name:, its first address */
+        char addresses[NODE_LINKS_MAX][NODE_NAME_SIZE];
 } Node;
-
-enum { NODES_MAX = 32 };
 
 typedef struct Nodes {
         size_t n;
         Node list[NODES_MAX];
 } Nodes;
 
-/* Needs zeroed memory. -EBADMSG: *ret_error says what to do. */
-int nodes_read(const char *path, Nodes *ret, ConfError *ret_error);
+/* keyfile: and key: of the totem section, or "". */
+typedef struct CorosyncKey {
+        char file[COROSYNC_LINE_SIZE], text[COROSYNC_LINE_SIZE];
+} CorosyncKey;
+
+/* Needs zeroed memory. ret_key may be NULL. -EBADMSG: *ret_error says what to do. */
+int nodes_read(const char *path, Nodes *ret, CorosyncKey *ret_key, ConfError *ret_error);
 
 /* The same for the text of the file. Returns NULL, or why it cannot be used; *ret_line: the line. Pure. */
-const char *nodes_parse(const char *text, Nodes *ret, unsigned *ret_line);
+const char *nodes_parse(const char *text, Nodes *ret, CorosyncKey *ret_key, unsigned *ret_line);
+
+/* Returns the ID of the node with this name, address or ID, or 0. */
+uint32_t nodes_find(const Nodes *all, const char *text);
+/* Accepts "2" and "node 2". 0 for anything else. */
+uint32_t node_id_parse(const char *text);
+/* Can it appear in a shell command without quotes? */
+bool node_name_is_plain(const char *name);

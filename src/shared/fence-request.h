@@ -47,7 +47,9 @@ typedef struct FenceRequest {
         uint64_t asked_usec; /* CLOCK_BOOTTIME, like /proc/PID/stat */
         uint64_t deadline_usec; /* CLOCK_MONOTONIC; 0: the requester is not proven yet */
         uint32_t action; /* Action */
-        /* on: it may have run on other hosts. Whoever lets the order begin has proof that it runs on none of them */
+        /* on: it may have run on other hosts. Whoever lets the order begin has proof that it runs on none of them.
+ * off: remove a managed save image although other hosts could run the domain; the caller proves that none does.
+ * reboot: the inventory lists the domain on another host */
         uint32_t exclusive;
         char target[WIRE_TARGET_MAX + 1]; /* as the requester wrote it */
 

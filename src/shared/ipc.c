@@ -7,7 +7,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-enum { PACKET_MAX = 2048 };
+enum { PACKET_MAX = 17 * 1024 };
 
 IpcHeader ipc_header(IpcType type, size_t size) {
         return (IpcHeader){ IPC_MAGIC, IPC_VERSION, (uint16_t) type, (uint16_t) size };

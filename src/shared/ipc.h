@@ -19,9 +19,11 @@ typedef enum IpcType {
         IPC_CHANGE_ANSWER = 5,
         IPC_CALLBACK_REQUEST = 6,
         IPC_CALLBACK_ANSWER = 7,
-        IPC_HOST_STATE_QUESTION = 8,
-        IPC_HOST_STATE_ANSWER = 9,
         IPC_LINK = 10,
+        IPC_OUTAGE_QUERY = 11,
+        IPC_OUTAGE_REPLY = 12,
+        IPC_HOST_COMMAND = 13,
+        IPC_HOST_REPLY = 14,
 } IpcType;
 
 typedef struct IpcHeader {

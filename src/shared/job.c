@@ -196,8 +196,9 @@ static int send_all(int fd, const void *data, size_t size) {
 }
 
 /* The executor's answer, 0 or 1. Negative errno when the executor is gone. */
-static int ask(Job *j, WorkerEventKind what) {
-        WorkerEvent e = { .kind = what, .id = j->request.id };
+/* Returns `granted` of the reply. */
+static int exchange(Job *j, WorkerEventKind what, PowerState power) {
+        WorkerEvent e = { .kind = what, .id = j->request.id, .power = power };
         WorkerGrant grant;
         int r = ipc_send(j->fd, j->framing, IPC_WORKER_EVENT, &e, sizeof(e), 0);
 
@@ -205,7 +206,15 @@ static int ask(Job *j, WorkerEventKind what) {
                 r = receive_message(j, IPC_WORKER_GRANT, &grant, sizeof(grant));
         if (r == 0)
                 r = -EPIPE;
-        return r < 0 ? r : grant.id == j->request.id && grant.granted == 1;
+        return r < 0                                                            ? r
+               : grant.id == j->request.id && grant.granted <= RESTART_UNLOCKED ? (int) grant.granted
+                                                                                : 0;
+}
+
+static int ask(Job *j, WorkerEventKind what) {
+        int r = exchange(j, what, POWER_UNKNOWN);
+
+        return r < 0 ? r : r == 1;
 }
 
 int job_begin(Job *j) {
@@ -231,8 +240,14 @@ bool job_wait_for_others(Job *j) {
         return ask(j, WORKER_EVENT_READY) > 0 || (job_fail(j, "The executor is gone"), false);
 }
 
+Restart job_ask_restart(Job *j, bool needs_lock) {
+        int r = j->fd < 0 ? -EPIPE : exchange(j, WORKER_EVENT_DEAD, needs_lock ? POWER_NOT_HERE : POWER_OFF);
+
+        return r >= 0 ? (Restart) r : needs_lock ? RESTART_UNLOCKED : RESTART_YES;
+}
+
 bool job_may_start_again(Job *j) {
-        return j->fd < 0 || ask(j, WORKER_EVENT_DEAD) != 0;
+        return job_ask_restart(j, false) == RESTART_YES;
 }
 
 void job_record(Job *j) {

@@ -20,6 +20,7 @@ typedef struct Job {
         WorkerRecord *records; /* owned; result.n_records of them */
         int fd; /* not owned; -1: there is no executor to ask, and everything is granted */
         Audit *audit; /* not owned */
+        uint64_t lock_expiry_usec; /* of the start lock (CLOCK_BOOTTIME); 0: none is needed */
         bool granted; /* the domain may have been changed */
 } Job;
 
@@ -47,6 +48,8 @@ bool job_wait_for_others(Job *j);
 
 /* May a domain that was killed for a reboot be started again? Yes when the executor is gone. */
 bool job_may_start_again(Job *j);
+/* The same for a domain that may need the start lock, which only the executor can take. */
+Restart job_ask_restart(Job *j, bool needs_lock);
 
 /* Writes the audit record of an order that was granted. */
 void job_record(Job *j);

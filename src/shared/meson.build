@@ -2,13 +2,13 @@
 shared_inc = include_directories('.')
 
 # Two libraries: the listener links the first only, and so has no way to compute a MAC.
-libshared = static_library('shared', 'action.c', 'start-lock.c', 'conf.c', 'conf-file.c', 'conf-value.c', 'corosync-conf.c', 'daemon-uri.c', 'guess.c', 'ipc.c', 'log.c', 'node-number.c', 'rtnetlink.c',
-        'secret.c', 'unix-connect.c', 'whereabouts.c', 'wire.c', 'wire-text.c', 'write-all.c',
+libshared = static_library('shared', 'action.c', 'start-lock.c', 'conf.c', 'conf-file.c', 'conf-value.c', 'corosync-conf.c', 'daemon-uri.c', 'guess.c', 'host-command.c', 'ipc.c', 'log.c', 'node-number.c', 'rtnetlink.c',
+        'secret.c', 'text-file.c', 'unix-connect.c', 'whereabouts.c', 'wire.c', 'wire-text.c', 'write-all.c',
         include_directories: [shared_inc, generated_inc])
 shared_dep = declare_dependency(link_with: libshared, include_directories: [shared_inc, generated_inc])
 
 # Orders and their records in the journal, for who gives them and who carries them out.
-liborder = static_library('order', 'audit.c', 'journal.c', 'fence-request.c', 'outcome.c',
+liborder = static_library('order', 'audit.c', 'journal.c', 'fence-request.c', 'intent-log.c', 'outcome.c',
         include_directories: [shared_inc, generated_inc])
 order_dep = declare_dependency(link_with: liborder, dependencies: shared_dep)
 
@@ -28,11 +28,10 @@ if want_host
         link_dep = declare_dependency(link_with: liblink, dependencies: [shared_dep, libsystemd])
 endif
 
-# For who knows which hosts are off.
 if want_host
-        liboutageserver = static_library('outage-server', 'host-state-server.c', include_directories: [shared_inc, generated_inc],
+        libipcserver = static_library('ipc-server', 'ipc-server.c', include_directories: [shared_inc, generated_inc],
                 dependencies: libsystemd)
-        outage_server_dep = declare_dependency(link_with: liboutageserver, dependencies: [shared_dep, libsystemd])
+        ipc_server_dep = declare_dependency(link_with: libipcserver, dependencies: [shared_dep, libsystemd])
 endif
 
 libauth = static_library('auth', 'auth.c', 'auth-fx2.c', 'auth-key.c',
@@ -44,4 +43,10 @@ if want_host
         libchannel = static_library('channel', 'channel.c', 'channel-xml.c', 'channels-conf.c', 'unit-name.c',
                 include_directories: [shared_inc, generated_inc], dependencies: libxml2)
         channel_dep = declare_dependency(link_with: libchannel, dependencies: [shared_dep, libxml2])
+endif
+
+# For the hook and fenced-gate.
+if want_host
+        libgate = static_library('gate', 'domain-files.c', 'gate.c', 'systemd.c', dependencies: [shared_dep, libsystemd, libxml2])
+        gate_dep = declare_dependency(link_with: libgate, dependencies: [shared_dep, libsystemd, libxml2])
 endif

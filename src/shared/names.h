@@ -11,7 +11,7 @@
 #define CHANGE_SOCKET_PATH   "/run/fence-virt/change.sock" /* change-protocol.h */
 #define DELEGATE_SOCKET_PATH "/run/fence-virt/delegate.sock" /* worker-protocol.h */
 #define MANAGER_SOCKET_PATH  "/run/fence-virt/manager.sock" /* worker-protocol.h */
-#define OUTAGE_SOCKET_PATH   "/run/fence-virt/outage.sock" /* host-state-protocol.h */
+#define OUTAGE_SOCKET_PATH   "/run/fence-virt/outage.sock" /* outage-protocol.h */
 #define EXEC_SOCKET_DIR      "/run/fence-virt"
 #define EXEC_SOCKET_NAME     "exec.sock"
 #define EXEC_SOCKET_PATH     EXEC_SOCKET_DIR "/" EXEC_SOCKET_NAME
@@ -20,29 +20,31 @@
 #define STATUS_NOT_READY     "Not ready: " /* begins its STATUS= when it cannot start */
 #define PACEMAKER_SOCKET_PATH \
         "/run/fence-virt/pacemaker.sock" /* fence-virt-pacemaker@.service writes to it */
-#define INVENTORY_PATH "/run/fence-virt-exec/census"
-#define WORDS_SOCKET_PATH \
-        "/run/fence-virt-exec/outage.sock" /* host-state-protocol.h, for hosts without corosync */
-#define REPLAY_RUN_PATH   "/run/fence-virt-exec/replay" /* the executor's RuntimeDirectory= */
-#define ORDERS_DIR        "/run/fence-virt-exec/orders" /* fenced-worker/begun.h */
-#define ORDERS_UNHEARD    ".unheard" /* suffix there: nobody has heard yet of this kill */
-#define REFUTED_DIR       STATE_DIR "/refuted" /* fenced-worker/refuted.h */
-#define REPLAY_STATE_PATH STATE_DIR "/replay"
-#define ACCEPTED_DIR      STATE_DIR "/accepted" /* a copy of CONFDIR, made when it was valid last */
-#define CHANNELS_PATH     CONFDIR "/channels.conf" /* the hook's */
-#define AMQP_CONF         CONFDIR "/amqp.conf" /* fenced-amqp's; has a password */
-#define AMQP_KEY          CONFDIR "/keys/amqp.key" /* of letters between hosts */
-#define AMQP_CERTIFICATE  CONFDIR "/amqp.pem" /* the same: a certificate and its key */
-#define DELEGATE_CONF     CONFDIR "/delegate.conf" /* fenced-delegate's; has passwords */
-#define MANAGER_CONF      CONFDIR "/manager.conf" /* fenced-manager's; has a password */
-#define LEGACY_KEY_PATH   "/etc/cluster/fence_xvm.key"
+#define EXEC_RUN_DIR         "/run/fence-virt-exec"
+#define HOSTS_SOCKET_NAME    "hosts.sock" /* in EXEC_RUN_DIR: host-command.h */
+#define ENABLED_DIR          "/etc/systemd/system/sockets.target.wants"
+#define AMQP_ENABLED_PATH    ENABLED_DIR "/fence-virt-amqp.socket"
+#define CLUSTER_ENABLED_PATH ENABLED_DIR "/fence-virt-cluster.socket"
+#define REPLAY_RUN_PATH      "/run/fence-virt-exec/replay" /* the executor's RuntimeDirectory= */
+#define ORDERS_DIR           "/run/fence-virt-exec/orders" /* fenced-worker/begun.h */
+#define ORDERS_UNHEARD       ".unheard" /* suffix there: nobody has heard yet of this kill */
+#define REFUTED_DIR          STATE_DIR "/refuted" /* fenced-worker/refuted.h */
+#define REPLAY_STATE_PATH    STATE_DIR "/replay"
+#define ACCEPTED_DIR         STATE_DIR "/accepted" /* a copy of CONFDIR, made when it was valid last */
+#define CHANNELS_PATH        CONFDIR "/channels.conf" /* the hook's */
+#define AMQP_CONF            CONFDIR "/amqp.conf" /* fenced-amqp's; has a password */
+#define AMQP_KEY             CONFDIR "/keys/amqp.key" /* of letters between hosts */
+#define AMQP_CERTIFICATE     CONFDIR "/amqp.pem" /* the same: a certificate and its key */
+#define DELEGATE_CONF        CONFDIR "/delegate.conf" /* fenced-delegate's; has passwords */
+#define MANAGER_CONF         CONFDIR "/manager.conf" /* fenced-manager's; has a password */
+#define LEGACY_KEY_PATH      "/etc/cluster/fence_xvm.key"
 
 /* What libvirt's hook has seen (whereabouts.h). Not in STATE_DIR, where fence-virt could plant
  * links for root to follow. */
 #define WHEREABOUTS_STATE_DIR "/var/lib/fence-virt-hook"
 #define WHEREABOUTS_RUN_DIR   "/run/fence-virt-hook"
-/* No guest runs on this host, nor starts before the next boot. src/fenced-outage/goodbye.in writes it. */
-#define GOODBYE_PATH     WHEREABOUTS_RUN_DIR "/goodbye"
+/* Namespace of our element in a domain's metadata. */
+#define METADATA_URI     "https://fence-virt.org/xmlns/libvirt/1"
 #define HOOK_SCRIPT_PATH LIBVIRT_CONFDIR "/hooks/qemu.d/50-fence-virt"
 
 #define EXEC_USER     "fence-virt"

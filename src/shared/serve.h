@@ -22,6 +22,8 @@ typedef struct Backend {
         void (*rest)(void *state);
 
         void (*close)(void *state);
+        /* Reports lifecycle events instead of serving jobs. May be NULL. */
+        int (*report_events)(void *state);
 } Backend;
 
 /* Does jobs from WORKER_FD until the executor hangs up. After a job that was granted, `rejoin` binds

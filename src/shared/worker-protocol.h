@@ -64,7 +64,9 @@ typedef enum WorkerJobFlags {
         WORKER_JOB_ONLY_HOST = 1 << 1, /* OnlyHost=yes: no other host runs these domains */
         WORKER_JOB_LOCK_START =
                 1 << 2, /* ABSENCE: another host is about to start it, so nobody may start it here */
-        _WORKER_JOB_FLAGS_ALL = WORKER_JOB_LABELS | WORKER_JOB_ONLY_HOST | WORKER_JOB_LOCK_START,
+        WORKER_JOB_HAS_PEERS = 1 << 3, /* a reboot needs the start lock of the other hosts */
+        _WORKER_JOB_FLAGS_ALL =
+                WORKER_JOB_HAS_PEERS | WORKER_JOB_LABELS | WORKER_JOB_ONLY_HOST | WORKER_JOB_LOCK_START,
 } WorkerJobFlags;
 
 typedef struct WorkerJob {
@@ -80,16 +82,26 @@ typedef struct WorkerJob {
         FenceRequest request; /* ACT */
 } WorkerJob;
 
+/* Whether a reboot starts the domain again. */
+typedef enum Restart {
+        RESTART_UNWANTED = 0, /* another request wants it off */
+        RESTART_YES = 1,
+        RESTART_UNLOCKED = 2, /* the start lock was not obtained */
+} Restart;
+
+/* In `proof` of RESOLVE: the domain is not running, but has a managed save image. */
+#define WORKER_SAVED "managed-save"
+
 typedef struct WorkerGrant {
         uint64_t id; /* of the job */
-        uint32_t granted; /* READY: 1. DEAD: 1 to start the domain again, else 0 */
+        uint32_t granted; /* READY: 1. DEAD: a Restart */
         uint32_t reserved;
 } WorkerGrant;
 
 typedef enum WorkerEventKind {
         WORKER_EVENT_READY =
                 1, /* ACT: may I change the domain now? ABSENCE: does it run nowhere else either? */
-        WORKER_EVENT_DEAD, /* ACT reboot: the domain is dead. May I start it again? */
+        WORKER_EVENT_DEAD, /* ACT reboot: the domain is dead. May I start it again? POWER_OFF if no other host has its disks */
         WORKER_EVENT_RESULT,
         _WORKER_EVENT_MAX,
 } WorkerEventKind;
@@ -153,7 +165,7 @@ typedef struct WorkerRecord {
         char port[WORKER_PORT_SIZE]; /* LIST_PORTS, and alone with IDENTIFY_PORT */
         uint8_t state; /* LIST: virDomainState. LIST_PORTS: 1 if protected against spoofing */
         uint8_t transient; /* LIST: 1 if libvirt forgets it when it ends */
-        uint8_t reserved;
+        uint8_t ungated; /* between hosts: 1 if the start gate does not hold it */
 } WorkerRecord;
 
 static_assert(sizeof(WorkerGrant) == 16, "see IPC_VERSION");

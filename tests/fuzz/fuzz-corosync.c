@@ -21,7 +21,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
                 memcpy(text, data, size);
         for (const char *p = text; *p; p++)
                 lines += *p == '\n';
-        const char *why = nodes_parse(text, &c, &line);
+        const char *why = nodes_parse(text, &c, NULL, &line);
         check(line >= 1 && line <= lines + 1);
         check(!why || wire_is_printable((const uint8_t *) why, strlen(why)));
         check(c.n <= ELEMENTSOF(c.list));

@@ -31,6 +31,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         in.at = 0;
         in.bad = false;
         memcpy(in.bytes, data + 1, in.n);
+        HostReport report = {};
+        check(!message_get_report(&in, &report) || report.n <= NODES_MAX);
+        in.at = 0;
+        in.bad = false;
         int version = negotiation_accept(&in);
         check(version == -EPROTONOSUPPORT || (version >= PEER_VERSION_MIN && version <= PEER_VERSION_MAX));
         in.at = 0;

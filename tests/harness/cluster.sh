@@ -3,11 +3,13 @@
 # Clusters of hosts, on top of tests/lib.sh.
 #
 #   corosync_up HOST...            they become a cluster of corosync, with a common key. With corosync_realtime=no, corosync takes its turn
-#                                  at the processors like everybody else [yes]
+#                                  at the processors like everybody else [yes]. corosync_quorum: one more line for that section
 #   has_left HOST NODE             HOST no longer sees the node in its cluster
 #   pacemaker_up HOST...           they become a cluster, with our agent where Pacemaker looks for it
 #   power_switch_up HOST...        Pacemaker there can cut their power, as long as the file $scratch/power exists. If there is
 #                                  something in that file, it only says that it has done so
+#   power_device_up HOST...        the same device, for a caller that serves /run/power-request itself
+#   null_device_up HOST...         a device that reports success and does nothing
 #   device_is HOST ID STATE        the fence device is so, as HOST sees it: "Started", "Stopped"...
 [ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 
@@ -17,7 +19,8 @@ corosync_conf() { # HOST...
         for node in "$@"; do
                 printf '%s\n' 'node {' "name: $node" "nodeid: $((++id))" "ring0_addr: $(address "$node")" '}'
         done
-        printf '%s\n' '}' 'system {' "sched_rr: ${corosync_realtime:-yes}" '}' 'quorum {' 'provider: corosync_votequorum' "two_node: $(($# == 2))" '}'
+        printf '%s\n' '}' 'system {' "sched_rr: ${corosync_realtime:-yes}" '}' 'quorum {' 'provider: corosync_votequorum' "two_node: $(($# == 2))" \
+                ${corosync_quorum:+"$corosync_quorum"} '}'
 }
 
 corosync_up() {
@@ -52,16 +55,35 @@ pacemaker_up() {
 
 # The agent leaves a request, and the switch, which is outside of all hosts, does it.
 power_switch_up() {
+        power_switch "$@" &
+        at_exit kill $!
+        power_device_up "$@"
+}
+
+null_device_up() {
+        host "$1" cibadmin -C -o resources -X "<primitive id='placeholder' class='stonith' type='null'>
+                <instance_attributes id='null-a'><nvpair id='null-h' name='hostlist' value='$*'/></instance_attributes></primitive>"
+        wait_until 60 host "$1" sh -c 'crm_mon -1 | grep -E "null\):\s+Started"' || die "the null device does not start"
+}
+
+power_device_up() {
         local node
         for node in "$@"; do
                 put "$node" /usr/sbin/fence_power <"$top/tests/harness/fence_power"
                 host "$node" chmod 0755 /usr/sbin/fence_power
+                put "$node" /etc/power-switch </dev/null
+                allow_power_agent "$node"
         done
         host "$1" cibadmin -C -o resources -X "<primitive id='power' class='stonith' type='fence_power'>
                 <instance_attributes id='power-a'><nvpair id='power-h' name='pcmk_host_list' value='$*'/></instance_attributes></primitive>"
-        power_switch "$@" &
-        at_exit kill $!
         wait_until 60 power_works "$1" || die "the power switch does not start"
+}
+
+# Release 0.1.0 does not know the setting, and allows the agent anyway.
+allow_power_agent() { # HOST
+        host "$1" test -e /lib/systemd/system/fence-virt-gate.path || return 0
+        printf '[Cluster]\nPowerAgents=fence_power\n' | put "$1" /etc/fence-virt/fence-virt.conf.d/power.conf
+        host "$1" systemctl try-reload-or-restart fence-virt-exec.service
 }
 
 power_works() {

@@ -44,6 +44,7 @@ static void on_finished(void *userdata, void *data) {
 
                 if (percent(w->events, lost ? 50 : 4) && !w->calm) {
                         tell(w, d, from, "goes on here, although it runs at its destination, too");
+                        d->was_duplicated = true;
                         go_on(w, d, source);
                         go_on(w, d, target);
                 } else if (lost || (percent(w->events, 4) && !w->calm)) {
@@ -93,7 +94,10 @@ static void on_copied(void *userdata, void *data) {
         change_copy(w, d, source, COPY_SENT);
         change_copy(w, d, target, COPY_COMPLETE);
         if (d->disks) /* they were copied, too */
+        {
                 d->disks |= 1U << target->host;
+                d->has_migrated = true;
+        }
         later(w, percent(w->events, 50) ? MSEC : 50 * MSEC, on_finished, d, m->number);
 }
 
@@ -107,6 +111,9 @@ static void migrate(World *w, Domain *d, Copy *c) {
         for (size_t i = 0; i < COPIES_MAX; i++)
                 if (d->copies[i].state && d->copies[i].host == to->number)
                         return;
+        /* A real start and migration take longer than the start lock does. */
+        if (w->hosts[c->host].begun[d->number].starter)
+                return;
         if (!to->ready || !reaches(&w->hosts[c->host], to))
                 return;
         Copy *target = begin_copy(w, d, to, COPY_WAITS, c->born_usec, false);
@@ -117,9 +124,34 @@ static void migrate(World *w, Domain *d, Copy *c) {
         later(w, percent(w->events, 50) ? 2 * MSEC : 300 * MSEC, on_copied, d, c->migration);
 }
 
+bool has_process(Domain *d, unsigned host) {
+        const Copy *c = find_copy(d, host);
+
+        return c && c->state != COPY_SAVED;
+}
+
+bool may_start(const World *w, const Domain *d, const Host *h) {
+        return h->ready && h->begun[d->number].locked_until <= events_now(w->events);
+}
+
+/* The product assumes that no guest is copied to a host while that host is cut off. */
+static void copy_disks(World *w, Domain *d, Host *to) {
+        for (unsigned i = 0; i < w->n_hosts; i++) {
+                const HostState *s = peer_of(&w->hosts[i], to);
+
+                if (w->hosts[i].begun[d->number].starter ||
+                        (s && !(s->connected && is_in_ring(&w->hosts[i], to))))
+                        return;
+        }
+        tell(w, d, to, "gets a copy of its disks");
+        d->disks |= 1U << to->number;
+        peers_send_event(w, d, to);
+}
+
 void start_afresh(World *w, Domain *d, Host *h) {
         tell(w, d, h, "is started");
         d->home = h->number;
+        d->was_duplicated = false;
         (void) begin_copy(w, d, h, COPY_RUNS, events_now(w->events), true);
 }
 
@@ -129,6 +161,8 @@ static void restore(World *w, Domain *d, Copy *c) {
         uint64_t born = c->born_usec;
 
         tell(w, d, h, "is restored");
+        if (born < d->fenced_usec)
+                blame(w, d, d->fenced_usec, "a fenced guest was restored");
         change_copy(w, d, c, COPY_NONE);
         (void) begin_copy(w, d, h, COPY_RUNS, born, single);
 }
@@ -138,11 +172,11 @@ static void change(World *w, Domain *d, Copy *c) {
 
         if (c->dying || c->migration)
                 return;
-        if (c->state == COPY_SAVED && w->hosts[c->host].ready)
+        if (c->state == COPY_SAVED && may_start(w, d, &w->hosts[c->host]))
                 restore(w, d, c);
         else if (c->state != COPY_RUNS)
                 return;
-        else if (dice > 2)
+        else if (dice > 2 && (!d->disks || d->number % 2))
                 migrate(w, d, c);
         else {
                 tell(w, d, &w->hosts[c->host], dice > 0 ? "is shut down" : "is saved");
@@ -164,13 +198,17 @@ void do_something(World *w) {
                         copies[n++] = &d->copies[i];
         if (n > 0)
                 change(w, d, copies[chance(w->events, n)]);
-        else if (h->ready && (!d->disks || d->disks & 1U << h->number))
+        else if (h->ready && d->disks && !(d->disks & 1U << h->number) && percent(w->events, 5))
+                copy_disks(w, d, h);
+        else if (may_start(w, d, h) && (!d->disks || d->disks & 1U << h->number))
                 start_afresh(w, d, h);
 }
 
 void lose_copies(World *w, const Host *h) {
         for (unsigned i = 0; i < w->n_domains; i++)
                 for (size_t j = 0; j < COPIES_MAX; j++)
-                        if (w->domains[i].copies[j].state && w->domains[i].copies[j].host == h->number)
+                        if (w->domains[i].copies[j].state >
+                                        (h->has_gate && !w->old_peers ? COPY_SAVED : COPY_NONE) &&
+                                w->domains[i].copies[j].host == h->number)
                                 change_copy(w, &w->domains[i], &w->domains[i].copies[j], COPY_NONE);
 }

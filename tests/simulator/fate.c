@@ -4,8 +4,6 @@
 
 #include <string.h>
 
-#define LIBVIRT_STARTS (100 * MSEC) /* at least so long after its host was seen, a guest starts */
-
 typedef struct Moment {
         Host *host;
         uint64_t boot;
@@ -48,7 +46,8 @@ static size_t find_members(const World *w, const Host *h, uint32_t *ret) {
 
 /* Of two hosts, each must have seen the other since it has booted (two_node, wait_for_all). */
 static bool has_quorum(const World *w, const Host *h, size_t n_members) {
-        return n_members > w->n_hosts / 2 || (w->n_hosts == 2 && n_members == 1 && h->seen);
+        return n_members > w->n_hosts / 2 ||
+               (w->n_hosts == 2 && n_members == 1 && (h->seen || !w->wait_for_all));
 }
 
 static void start_its_domains(World *w, Host *h) {
@@ -58,19 +57,23 @@ static void start_its_domains(World *w, Host *h) {
 
                 for (size_t j = 0; j < COPIES_MAX; j++)
                         exists = exists || d->copies[j].state;
-                if (d->home == h->number && !exists && percent(w->events, 70))
+                if (d->home == h->number && !exists && may_start(w, d, h) && percent(w->events, 70))
                         start_afresh(w, d, h);
         }
+}
+
+void open_gate(World *w, Host *h) {
+        tell(w, NULL, h, "starts its guests");
+        h->ready = h->states.gate_open = true;
+        w->admitted_usec = events_now(w->events);
+        start_its_domains(w, h);
 }
 
 static void on_libvirt(void *userdata, void *data) {
         const Moment *m = data;
 
-        if (!m->host->powered || m->host->boot != m->boot || m->host->ready)
-                return;
-        tell(userdata, NULL, m->host, "starts its guests");
-        m->host->ready = true;
-        start_its_domains(userdata, m->host);
+        if (m->host->powered && m->host->boot == m->boot)
+                open_gate(userdata, m->host);
 }
 
 static void on_ring(void *userdata, void *data) {
@@ -83,10 +86,26 @@ static void on_ring(void *userdata, void *data) {
         bool quorate = has_quorum(w, h, r->n);
         h->history.ring = r->number;
         history_see(&h->history, r->members, r->n, quorate, local_clock(w, h));
-        if (quorate && !h->seen) {
-                h->seen = true;
-                add(w, between(w->events, LIBVIRT_STARTS, SEC), on_libvirt, h);
+        if (w->old_peers && quorate && !h->seen)
+                add(w, between(w->events, 100 * MSEC, SEC), on_libvirt, h);
+        h->seen = h->seen || quorate;
+        for (unsigned i = 0; i < w->n_hosts; i++) {
+                HostState *s = peer_of(h, &w->hosts[i]);
+                bool member = history_is_member(&h->history, i + 1);
+
+                if (!s)
+                        continue;
+                host_states_set_membership(s, member ? MEMBERSHIP_PRESENT : MEMBERSHIP_ABSENT);
+                if (!member)
+                        host_states_disconnect(s);
+                else if (!s->connected && is_in_ring(h, &w->hosts[i])) {
+                        host_states_connect(s);
+                        h->last_report[i] = w->number;
+                        peers_list(w, h, &w->hosts[i]);
+                        peers_send_report(w, h, &w->hosts[i], false);
+                }
         }
+        peers_update(w, h);
 }
 
 /* Somebody came or went. Pacemaker fences who left without a word. Each host hears of every change, in order. */
@@ -116,6 +135,8 @@ static void start_executor(World *w, Host *h) {
 }
 
 void host_boot(World *w, Host *h) {
+        if (!h->configured)
+                return;
         tell(w, NULL, h, "boots");
         h->powered = true;
         h->ready = h->seen = h->apart = false;
@@ -124,13 +145,22 @@ void host_boot(World *w, Host *h) {
         h->history = (FenceHistory){};
         memset(h->begun, 0, w->n_domains * sizeof(*h->begun));
         start_executor(w, h);
+        host_states_begin_epoch(&h->states, h->boot);
+        host_states_declare(&h->states, h->has_gate ? GATE_HOOK : GATE_NONE);
+        for (size_t i = 0; i < h->states.n; i++) {
+                host_states_disconnect(&h->states.peers[i]);
+                host_states_set_membership(&h->states.peers[i], MEMBERSHIP_UNKNOWN);
+        }
+        peers_update(w, h);
         change_ring(w, NULL);
 }
 
 static void on_boot(void *userdata, void *data) {
         const Moment *m = data;
 
-        if (!m->host->powered && m->host->boot == m->boot)
+        if (events_now(((World *) userdata)->events) < m->host->off_until)
+                add(userdata, SEC, on_boot, m->host);
+        else if (!m->host->powered && m->host->boot == m->boot)
                 host_boot(userdata, m->host);
 }
 
@@ -148,19 +178,19 @@ static void cut_power(World *w, Host *h, const Host *orderly) {
 static void on_return(void *userdata, void *data) {
         const Moment *m = data;
 
-        if (m->host->boot != m->boot || !m->host->apart)
+        if (m->host->boot != m->boot || !m->host->apart || !m->host->configured)
                 return;
         tell(userdata, NULL, m->host, "is back in the cluster");
         m->host->apart = false;
         change_ring(userdata, NULL);
 }
 
-static void leave_cluster(World *w, Host *h, const char *why) {
+void leave_cluster(World *w, Host *h, const char *why) {
         if (!h->powered || h->apart)
                 return;
         tell(w, NULL, h, why);
         h->apart = true;
-        add(w, between(w->events, SEC, 60 * SEC), on_return, h);
+        add(w, between(w->events, SEC, percent(w->events, 20) ? 60 * SEC : 5 * SEC), on_return, h);
         change_ring(w, h);
 }
 
@@ -182,7 +212,8 @@ static void on_cut(void *userdata, void *data) {
         const Moment *m = data;
         World *w = userdata;
 
-        cut_power(w, m->host, NULL);
+        if (m->host->has_power_agent)
+                cut_power(w, m->host, NULL);
         add(w, percent(w->events, 70) ? between(w->events, 0, 300 * MSEC) : between(w->events, 0, 60 * SEC),
                 on_fenced, m->host);
 }
@@ -192,8 +223,8 @@ void fence_hosts(World *w) {
         Host *h = &w->hosts[chance(w->events, w->n_hosts)];
         Fence *f = &w->fences[h->number];
 
-        if (!w->fences[judge->number].is_member || f->is_member || !f->unclean || f->news.pending ||
-                is_in_ring(judge, h))
+        if (!w->has_pacemaker || !w->fences[judge->number].is_member || f->is_member || !f->unclean ||
+                f->news.pending || is_in_ring(judge, h))
                 return;
         tell(w, NULL, h, "is being fenced");
         f->news.pending = true;
@@ -211,11 +242,13 @@ void ask_pacemaker(World *w) {
                 Fencing news = f->news;
 
                 news.node = i + 1;
+                news.objection[0] = w->hosts[i].has_power_agent ? 0 : '!';
                 news.off = !f->is_member && !f->unclean;
                 news.ago_usec = events_now(w->events) - (uint64_t) news.last_sec * SEC;
                 if (history_hear(&h->history, &news, local_clock(w, h)))
                         tell(w, NULL, h, "learns that another host is off");
         }
+        peers_update(w, h);
 }
 
 static void on_goodbye(void *userdata, void *data) {
@@ -229,7 +262,7 @@ static void on_goodbye(void *userdata, void *data) {
 /* All others hear it, perhaps so late that the host is back. */
 static void shut_down(World *w, Host *h) {
         uint32_t members[WORLD_HOSTS_MAX];
-        bool speaks = h->powered && has_quorum(w, h, find_members(w, h, members));
+        bool speaks = h->powered && h->has_gate && has_quorum(w, h, find_members(w, h, members));
 
         for (unsigned i = 0; speaks && i < w->n_hosts; i++) {
                 Host *to = &w->hosts[i];
@@ -244,9 +277,25 @@ static void shut_down(World *w, Host *h) {
         cut_power(w, h, h);
 }
 
+/* Its guests are shut down, and corosync is stopped. */
+static void maintain(World *w, Host *h) {
+        if (!h->powered || !h->has_gate || h->apart || w->old_peers)
+                return;
+        lose_copies(w, h);
+        h->ready = false;
+        host_states_enter_maintenance(&h->states);
+        for (unsigned i = 0; i < w->n_hosts; i++)
+                peers_send_report(w, h, &w->hosts[i], percent(w->events, 80));
+        leave_cluster(w, h, "enters maintenance");
+        host_states_begin_epoch(&h->states, h->boot);
+        h->history = (FenceHistory){};
+}
+
 static void split(World *w) {
+        uint64_t only = chance(w->events, 2 * w->n_hosts); /* half of the time, one host is isolated */
+
         for (unsigned i = 0; i < w->n_hosts; i++) {
-                w->hosts[i].part = percent(w->events, 30);
+                w->hosts[i].part = only < w->n_hosts ? i == only : percent(w->events, 30);
                 if (w->hosts[i].part)
                         tell(w, NULL, &w->hosts[i], "is cut off from the others");
         }
@@ -263,7 +312,7 @@ static void heal(World *w) {
 void strike_hosts(World *w) {
         Host *h = &w->hosts[chance(w->events, w->n_hosts)];
 
-        switch (chance(w->events, 9)) {
+        switch (chance(w->events, 10)) {
         case 0:
                 cut_power(w, h, NULL);
                 break;
@@ -272,6 +321,9 @@ void strike_hosts(World *w) {
                 break;
         case 2:
                 leave_cluster(w, h, "leaves the cluster, and its guests run on");
+                break;
+        case 9:
+                maintain(w, h);
                 break;
         case 3:
                 split(w);

@@ -2,6 +2,7 @@
 
 /* Each host asks each of them whether it does not run a domain: as a backend, for absence.c. */
 
+#include "start-lock.h"
 #include "world.h"
 
 #include <stdio.h>
@@ -22,6 +23,7 @@ struct Look {
         uint64_t number; /* 0: free */
         Domain *domain;
         uint64_t deadline; /* true time */
+        bool locks, needs_reply;
         bool answered, off; /* the first time; by who knows which hosts are off */
         uint64_t boot, incarnation, n_begun; /* of the host that has looked, and watches */
 };
@@ -52,6 +54,8 @@ static void on_answer(World *w, Host *from, Host *to, const void *message) {
 
         if (l->number != a->number || (l->answered && !a->second))
                 return;
+        if (!a->second) /* READY carries a report */
+                peers_send_report(w, from, to, true);
         l->answered = true;
         if (!a->absent)
                 end(l, WORKER_FAILED);
@@ -69,8 +73,11 @@ static void on_look(World *w, Host *from, Host *to, const void *message) {
         if (l->number != a.number ||
                 (a.second && (l->boot != to->boot || l->incarnation != to->incarnation)))
                 return;
-        uint64_t n_begun = to->begun[l->domain->number].n;
-        a.absent = !find_copy(l->domain, to->number) && (!a.second || l->n_begun == n_begun);
+        Begun *b = &to->begun[l->domain->number];
+        uint64_t n_begun = b->n;
+        a.absent = !b->starter && !find_copy(l->domain, to->number) && (!a.second || l->n_begun == n_begun);
+        if (a.absent && l->locks)
+                b->locked_until = events_now(w->events) + START_LOCK_USEC;
         if (!a.second) {
                 l->boot = to->boot;
                 l->incarnation = to->incarnation;
@@ -106,12 +113,14 @@ static void on_silence(void *userdata, void *data) {
         if (l->number != a->number || (l->answered && !a->second))
                 return;
         const Route *r = (const Route *) l->task.backend;
-        bool off = history_is_off(&r->from->history, r->to->number + 1);
+        bool off = !l->needs_reply && is_down(w, r->from, r->to);
         if (events_now(w->events) > l->deadline || (a->second && l->off != off))
                 end(l, WORKER_UNREACHABLE);
-        else if (a->second && off)
+        else if (a->second && off) {
+                if (peer_of(r->from, r->to))
+                        host_states_record_off(peer_of(r->from, r->to), l->domain->uuid);
                 end(l, WORKER_NOT_FOUND);
-        else if (off) {
+        } else if (off) {
                 l->answered = l->off = true;
                 l->task.handler->ready(&l->task, l->task.userdata);
         } else
@@ -127,6 +136,8 @@ static int look_submit(Backend *b, const TaskRequest *request, Task **ret) {
         if (l->number)
                 return -EBUSY;
         *l = (Look){ .task.backend = b,
+                .locks = request->claims,
+                .needs_reply = request->needs_reply,
                 .number = ++r->world->number,
                 .domain = &r->world->domains[strtoul(request->target, NULL, 10)],
                 .deadline = events_now(r->world->events) + request->deadline_usec };

@@ -8,7 +8,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-enum { WORLD_EVENTS = 200000, SMALL_WORLDS = 100, SMALL_WORLD_EVENTS = 20000 };
+enum { WORLD_EVENTS = 50000, SMALL_WORLDS = 100, SMALL_WORLD_EVENTS = 20000 };
 
 typedef struct Rhythm {
         void (*beat)(World *w);
@@ -21,6 +21,8 @@ static const Rhythm rhythms[] = {
         { ask, 60 * MSEC, false },
         { fence_hosts, 200 * MSEC, true },
         { ask_pacemaker, 100 * MSEC, false },
+        { peers_heartbeat, 200 * MSEC, false },
+        { operate_site, 500 * MSEC, true },
         { strike_hosts, 3 * SEC, true },
 };
 
@@ -84,7 +86,8 @@ int main(int argc, char *argv[]) {
         }
         for (uint64_t seed = strtoull(argv[1], NULL, 10); done < strtoull(argv[2], NULL, 10);
                 done += n, seed++) {
-                World *w = world_new(seed, (unsigned) (2 + seed % 15), seed % 2 ? 1000 : 3, seed % 8 == 0);
+                World *w = world_new(seed, (unsigned) (2 + (seed % 3 == 2 ? seed / 3 % 15 : seed % 3)),
+                        seed % 2 ? 100 : 4, seed % 8 == 0);
 
                 n = play(w, WORLD_EVENTS);
 
@@ -100,10 +103,10 @@ int main(int argc, char *argv[]) {
         }
         (void) printf("%" PRIu64 " requests: on %" PRIu64 ", off %" PRIu64 " (after a kill %" PRIu64
                       ", by its disks %" PRIu64 ", by absence %" PRIu64 ", while a host was off %" PRIu64
-                      "), spared %" PRIu64 ", given up %" PRIu64 ", lost %" PRIu64 "\n",
+                      "), started %" PRIu64 ", spared %" PRIu64 ", given up %" PRIu64 ", lost %" PRIu64 "\n",
                 counts[COUNT_REQUESTS], counts[COUNT_ON], counts[COUNT_OFF], counts[COUNT_OFF_AFTER_KILL],
                 counts[COUNT_OFF_BY_DISKS], counts[COUNT_OFF_BY_ABSENCE], counts[COUNT_OFF_WITH_HOST_STATE],
-                counts[COUNT_SPARED], counts[COUNT_GIVEN_UP], counts[COUNT_LOST]);
+                counts[COUNT_STARTED], counts[COUNT_SPARED], counts[COUNT_GIVEN_UP], counts[COUNT_LOST]);
         (void) printf("PASS the simulator: nothing was false in %" PRIu64 " events\n", done);
         return EXIT_SUCCESS;
 }

@@ -31,15 +31,28 @@ World *world_new(uint64_t seed, unsigned n_hosts, unsigned n_domains, bool calm)
                 .requests = requests_new(),
                 .looks = looks_new(),
                 .calm = calm };
+        w->old_peers = percent(w->events, 25);
+        w->wait_for_all = w->old_peers || percent(w->events, 50);
+        w->has_pacemaker = percent(w->events, 70);
         for (unsigned i = 0; i < n_domains; i++) {
-                unsigned home = (unsigned) chance(w->events, n_hosts);
+                unsigned home = (unsigned) chance(w->events, n_hosts > 2 ? n_hosts - 1 : n_hosts);
 
                 w->domains[i] = (Domain){
                         .number = i, .home = home, .disks = percent(w->events, 30) ? 1U << home : 0
                 };
+                (void) snprintf(w->domains[i].uuid, sizeof(w->domains[i].uuid), "%u", i);
         }
-        for (unsigned i = 0; i < n_hosts; i++)
-                w->hosts[i] = (Host){ .number = i, .begun = fresh(n_domains * sizeof(Begun)) };
+        for (unsigned i = 0; i < n_hosts; i++) {
+                Host *h = &w->hosts[i];
+
+                *h = (Host){
+                        .number = i, .begun = fresh(n_domains * sizeof(Begun)), .states.own.node = i + 1
+                };
+                h->joined = h->configured =
+                        w->old_peers || i < 2 || i + 1 < n_hosts || percent(w->events, 70);
+                h->has_gate = w->old_peers || percent(w->events, 90);
+                h->has_power_agent = percent(w->events, 60);
+        }
         for (unsigned i = 0; i < n_hosts; i++)
                 backends_open(w, &w->hosts[i]);
         for (unsigned i = 0; i < n_hosts; i++)
@@ -53,6 +66,7 @@ World *world_free(World *w) {
         for (unsigned i = 0; i < w->n_hosts; i++) {
                 backends_close(&w->hosts[i]);
                 free(w->hosts[i].begun);
+                inventory_done(&w->hosts[i].inventory);
         }
         free(w->domains);
         free(w->trace);
@@ -109,6 +123,7 @@ static bool is_alive(const Copy *c) {
 }
 
 void change_copy(World *w, Domain *d, Copy *c, CopyState state) {
+        const Host *h = &w->hosts[c->host];
         bool lives = false;
 
         c->state = state;
@@ -119,15 +134,15 @@ void change_copy(World *w, Domain *d, Copy *c, CopyState state) {
         if (lives && !d->lives)
                 d->lives_since = events_now(w->events);
         d->lives = lives;
+        peers_send_event(w, d, h);
 }
 
 Copy *begin_copy(World *w, Domain *d, Host *h, CopyState state, uint64_t born_usec, bool single) {
-        uint64_t now = events_now(w->events);
         Begun *b = &h->begun[d->number];
 
         for (size_t i = 0; i < COPIES_MAX; i++)
                 if (!d->copies[i].state) {
-                        *b = (Begun){ b->n + 1, now, born_usec == now ? now : b->fresh_usec };
+                        b->n++;
                         d->copies[i] = (Copy){ .host = h->number,
                                 .born_usec = born_usec,
                                 .arrived = state == COPY_WAITS,

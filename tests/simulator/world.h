@@ -8,6 +8,8 @@
 #include "events.h"
 #include "fence-history.h"
 #include "peers/clocks.h"
+#include "peers/host-states.h"
+#include "request/inventory.h"
 
 enum {
         WORLD_HOSTS_MAX = 16,
@@ -36,16 +38,21 @@ typedef struct Copy {
 
 typedef struct Domain {
         unsigned number;
+        char uuid[WORKER_UUID_SIZE];
         unsigned home; /* that host starts it when it boots */
         unsigned disks; /* one bit for each host that has them; 0: all reach them */
         Copy copies[COPIES_MAX];
-        bool lives;
+        bool lives, has_migrated;
+        bool was_duplicated; /* by a failed migration, since it was last started */
         uint64_t lives_since;
+        uint64_t fenced_usec; /* no memory from before this time may run again */
 } Domain;
 
 /* What libvirt's hook has counted since the host booted. */
 typedef struct Begun {
-        uint64_t n, last_usec, fresh_usec;
+        uint64_t n;
+        uint64_t locked_until; /* the start lock */
+        const void *starter; /* the request that is about to start it here */
 } Begun;
 
 typedef struct Host {
@@ -56,7 +63,10 @@ typedef struct Host {
         uint64_t boot; /* counts them */
         Begun *begun; /* of each domain */
         bool seen; /* by the majority, since it has booted */
-        bool ready; /* libvirt runs, so it starts guests */
+        bool ready; /* its start gate is open */
+        bool joined, configured; /* it has been, and is, in the node list */
+        bool has_gate, has_power_agent;
+        uint64_t off_until; /* the operator has promised this */
 
         /* its executor, and what belongs to that */
         int64_t offset; /* of its clock */
@@ -64,6 +74,9 @@ typedef struct Host {
         Clocks clocks[WORLD_HOSTS_MAX]; /* of the others */
         uint64_t boots[WORLD_HOSTS_MAX]; /* in which they were compared */
         FenceHistory history;
+        HostStates states;
+        Inventory inventory;
+        uint64_t last_report[WORLD_HOSTS_MAX];
         Backends backends; /* one for each host */
 } Host;
 
@@ -81,6 +94,7 @@ typedef enum Count {
         COUNT_OFF_BY_DISKS, /* nobody else has them */
         COUNT_OFF_BY_ABSENCE,
         COUNT_OFF_WITH_HOST_STATE, /* of those, although a host was off */
+        COUNT_STARTED,
         COUNT_SPARED,
         COUNT_GIVEN_UP,
         COUNT_LOST, /* the executor that was asked has ended */
@@ -100,6 +114,9 @@ typedef struct World {
         uint64_t number; /* the last one that a migration or a request got */
         uint64_t ring; /* corosync's number of it */
         bool calm; /* no accidents */
+        uint64_t admitted_usec; /* when a start gate opened last */
+        bool wait_for_all, has_pacemaker;
+        bool old_peers; /* each host sees the others as release 0.1.0: no reports, and libvirt waits for quorum */
         Trace *trace;
         Case *requests;
         Look *looks;
@@ -129,6 +146,8 @@ void change_copy(World *w, Domain *d, Copy *c, CopyState state);
 
 /* deeds.c: what administrators and accidents do to domains. */
 void do_something(World *w);
+bool may_start(const World *w, const Domain *d, const Host *h);
+bool has_process(Domain *d, unsigned host);
 void start_afresh(World *w, Domain *d, Host *h);
 void lose_copies(World *w, const Host *h);
 
@@ -139,6 +158,8 @@ void post(World *w, Host *from, Host *to, PostHandler handler, const void *messa
 /* fate.c: what becomes of hosts. */
 void host_boot(World *w, Host *h);
 void strike_hosts(World *w);
+void open_gate(World *w, Host *h);
+void leave_cluster(World *w, Host *h, const char *why);
 void fence_hosts(World *w);
 void ask_pacemaker(World *w);
 bool is_in_ring(const Host *a, const Host *b);
@@ -148,7 +169,18 @@ Look *looks_new(void);
 void backends_open(World *w, Host *h);
 void backends_close(Host *h);
 
-/* asker.c: requests, carried out with what is tested. */
+/* peers.c: runs host-states.c and inventory.c for each host, and acts as its operator. */
+HostState *peer_of(const Host *h, const Host *peer); /* NULL: not in its set of hosts */
+bool is_down(const World *w, const Host *h, const Host *peer);
+void peers_update(World *w, Host *h);
+void peers_list(World *w, Host *h, const Host *peer);
+void peers_send_report(World *w, Host *from, Host *to, bool at_once);
+void peers_send_event(World *w, const Domain *d, const Host *h);
+void peers_heartbeat(World *w);
+void operate_site(World *w);
+
+/* requests.c: executes the steps of decision.c, and checks the replies. */
 void ask(World *w);
+void blame(World *w, const Domain *d, uint64_t since, const char *wrong);
 Case *requests_new(void);
 void requests_end(World *w);

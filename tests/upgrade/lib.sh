@@ -73,7 +73,7 @@ rolling_upgrade() {
                 check "kvm$n is upgraded" configure kvm$n
                 site_works "$n upgraded"
         done
-        for n in 1 2; do
+        for n in 1 3; do
                 check "kvm1 has negotiated version $n with kvm3" host kvm1 journalctl -g "peer protocol version $n with kvm3"
         done
         for n in 1 2 3; do

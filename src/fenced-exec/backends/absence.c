@@ -17,6 +17,7 @@ struct Absence {
         Absence *next; /* that waits */
         sd_event_source *late; /* it has waited too long; NULL: it is under way */
         uint64_t deadline_usec;
+        bool needs_reply;
         bool claims; /* it is to be started, */
         const Backend *there; /* and here */
         AbsenceReady ready;
@@ -112,7 +113,8 @@ static int look(Absence *a) {
         const TaskRequest request = { .kind = WORKER_JOB_ABSENCE,
                 .target = a->uuids[a->n_uuids - 1],
                 .deadline_usec = a->deadline_usec,
-                .claims = a->claims };
+                .claims = a->claims,
+                .needs_reply = a->needs_reply };
         int r = 0;
 
         a->n_ready = a->n_done = 0;
@@ -141,7 +143,13 @@ static void on_done(Task *t, const WorkerEvent *event, const WorkerRecord *recor
 
         l->task = NULL;
         if (l->ready && a->n_ready < a->n && event_now(l->backend->event) >= a->deadline_usec) {
-                (void) snprintf(why, sizeof(why), "%.120s does not answer", find_last(a)->backend->address);
+                (void) snprintf(why, sizeof(why), "%.120s does not answer. %s",
+                        find_last(a)->backend->address, find_last(a)->backend->remedy);
+                finish(a, why);
+        } else if (a->needs_reply && l->backend->off) {
+                (void) snprintf(why, sizeof(why),
+                        "%.120s is down, and may start the domain when it returns. To start it regardless, use virsh start",
+                        l->backend->address);
                 finish(a, why);
         } else if (event->result != WORKER_NOT_FOUND || !t->granted) {
                 (void) snprintf(why, sizeof(why), "%.120s: %s", l->backend->address,
@@ -211,10 +219,11 @@ int absence_new(Backends *all, const char (*uuids)[WORKER_UUID_SIZE], size_t n, 
         return make(&like, uuids, ret);
 }
 
-int absence_new_locked(Backends *all, const Backend *there, const char *uuid, uint64_t deadline_usec,
-        AbsenceReady ready, AbsenceDone done, void *userdata, Absence **ret) {
+int absence_new_locked(Backends *all, const Backend *there, const char *uuid, bool needs_reply,
+        uint64_t deadline_usec, AbsenceReady ready, AbsenceDone done, void *userdata, Absence **ret) {
         const Absence like = { .all = all,
                 .claims = true,
+                .needs_reply = needs_reply,
                 .there = there,
                 .ready = ready,
                 .n_uuids = 1,

@@ -46,6 +46,10 @@ void task_grant(Task *t) {
         t->backend->type->grant(t);
 }
 
+void task_restart(Task *t, Restart restart) {
+        t->backend->type->restart(t, restart);
+}
+
 void task_let_wait(Task *t) {
         t->backend->type->let_wait(t);
 }

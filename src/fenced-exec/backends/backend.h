@@ -27,9 +27,9 @@ typedef struct TaskRequest {
         const char *domain; /* IDENTIFY: the UUID that it was the last time; NULL for none */
         bool granted; /* ACT by another host: it may begin at once */
         bool labels;
-        /* ABSENCE: the domain is about to be started somewhere else. Nobody may start it here meanwhile. A host that is off cannot promise
-         * that: it may start the domain when it boots */
+        /* ABSENCE: the domain is about to be started somewhere else. Nobody may start it here meanwhile */
         bool claims;
+        bool needs_reply; /* ABSENCE: it is not enough that the host is down */
 } TaskRequest;
 
 typedef struct TaskHandler {
@@ -39,8 +39,8 @@ typedef struct TaskHandler {
         void (*silent)(Task *t, void *userdata);
         /* ACT: the task waits for task_grant(). */
         void (*ready)(Task *t, void *userdata);
-        /* ACT reboot: the domain is dead. Shall it run again? */
-        bool (*again)(Task *t, void *userdata);
+        /* ACT reboot: the domain is dead. The task waits for task_restart(). power: see WORKER_EVENT_DEAD */
+        void (*dead)(Task *t, PowerState power, void *userdata);
 } TaskHandler;
 
 typedef struct BackendType {
@@ -49,6 +49,7 @@ typedef struct BackendType {
         bool decides_again; /* it is another host: what it was told may still wait there */
         int (*submit)(Backend *b, const TaskRequest *request, Task **ret);
         void (*grant)(Task *t);
+        void (*restart)(Task *t, Restart restart);
         void (*let_wait)(Task *t);
         void (*cancel)(Task *t);
         void (*free)(Backend *b);
@@ -61,9 +62,9 @@ struct Backend {
         sd_event *event;
         char *address; /* for messages */
         bool silent; /* it has tasks, but does not answer */
-        uint64_t silent_usec; /* since then, by CLOCK_BOOTTIME. Other hosts only */
+        uint32_t node; /* of another host, else 0 */
         uint64_t back_usec; /* when a silent one should be back after a restart */
-        size_t n_running; /* domains that it had when it was asked last. Other hosts only */
+        char remedy[200]; /* what to do when it does not answer. Other hosts only */
         bool off; /* it was certainly off when that was asked last. Other hosts only */
         char trouble[WORKER_MESSAGE_SIZE]; /* why the last task failed to reach it, or "" */
 };
@@ -89,6 +90,7 @@ int task_new(Backend *b, const TaskRequest *request, const TaskHandler *handler,
 
 /* The task may change the domain now. */
 void task_grant(Task *t);
+void task_restart(Task *t, Restart restart);
 
 /* Nobody waits for the task any more. It goes on without keeping others waiting. Another host drops it, if it has not begun. */
 void task_let_wait(Task *t);

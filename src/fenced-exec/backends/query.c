@@ -22,7 +22,7 @@ struct Query {
         Part parts[BACKENDS_MAX];
         Lookup lookups[BACKENDS_MAX];
         char remembered[WORKER_UUID_SIZE]; /* the domain found the last time, or "" */
-        bool patient;
+        bool patient, waits_for_all;
         bool by_uuid; /* the target is a UUID */
         bool is_partial; /* not every backend was asked */
         bool asks_hosts; /* these are all waited for: a domain can move between them, and has run twice */
@@ -48,6 +48,11 @@ Query *query_free(Query *q) {
 }
 
 static void finish(Query *q, QueryResult *result) {
+        Backend *backends[BACKENDS_MAX];
+
+        for (size_t i = 0; i < q->n; i++)
+                backends[i] = q->parts[i].backend;
+        result->backends = backends;
         result->n_asked = q->n;
         result->lookups = q->lookups;
         result->n_answered = q->n_answered;
@@ -103,10 +108,13 @@ static void say_who_is_silent(Query *q) {
 static void check_resolve(Query *q) {
         size_t index = 0;
         QueryResult result = { .outcome = resolve_decide(q->lookups, q->n, &index) };
+        bool runs = q->lookups[index].power == POWER_ON;
 
-        if (result.outcome == RESOLVE_WAIT || (result.outcome == RESOLVE_UNREACHABLE && waits_for_silent(q)))
+        if (result.outcome == RESOLVE_WAIT ||
+                ((result.outcome == RESOLVE_UNREACHABLE || (q->waits_for_all && !runs)) &&
+                        waits_for_silent(q)))
                 return;
-        if (result.outcome == RESOLVE_UNREACHABLE)
+        if (result.outcome == RESOLVE_UNREACHABLE || q->waits_for_all)
                 say_who_is_silent(q);
         if (result.outcome == RESOLVE_FOUND || result.outcome == RESOLVE_TWICE) {
                 result.backend = q->parts[index].backend;
@@ -223,6 +231,7 @@ static void on_done(Task *t, const WorkerEvent *event, const WorkerRecord *recor
         if (s->kind == LOOKUP_FOUND) {
                 s->power = (PowerState) event->power;
                 s->arrives = event->arrives;
+                s->saved = strcmp(event->proof, WORKER_SAVED) == 0;
                 memcpy(s->name, event->name, sizeof(s->name));
                 memcpy(s->uuid, event->uuid, sizeof(s->uuid));
                 memcpy(s->labels, event->labels, sizeof(s->labels));
@@ -271,9 +280,12 @@ static int make(const Backends *all, const Backend *only, const TaskRequest *req
                         continue;
                 *part = (Part){ .query = q, .backend = backend_ref(b) };
                 q->event = b->event;
-                q->lookups[q->n++] = (Lookup){ .silent = b->silent,
+                q->lookups[q->n++] = (Lookup){
+                        .silent = b->silent && !(b->off && finds_one(q)), /* "down" answers at once */
+                        .node = b->node,
                         .other_host = b->type->decides_again,
-                        .was_here = place && b == place->backend };
+                        .was_here = place && b == place->backend
+                };
                 all_silent = all_silent && b->silent;
                 r = task_new(b, request, &handler, part, &part->task);
                 if (r < 0)
@@ -291,6 +303,10 @@ static int make(const Backends *all, const Backend *only, const TaskRequest *req
 int query_new(const Backends *all, const TaskRequest *request, bool patient, QueryDone done, void *userdata,
         Query **ret) {
         return make(all, NULL, request, patient, done, userdata, ret);
+}
+
+void query_wait_for_all(Query *q) {
+        q->waits_for_all = true;
 }
 
 int query_new_there(

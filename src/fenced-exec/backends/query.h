@@ -18,6 +18,7 @@ typedef struct QueryResult {
         Backend *backend; /* RESOLVE_FOUND, _TWICE: where */
         const Lookup *domain; /* the same: what */
         const Lookup *lookups; /* one for each backend that was asked */
+        Backend *const *backends; /* in the same order */
         bool certain; /* every backend answered */
         const WorkerRecord *records; /* LIST, IDENTIFY_PORT */
         size_t n_records;
@@ -45,6 +46,9 @@ int query_new(const Backends *all, const TaskRequest *request, bool patient, Que
  * certain. -ENOENT: nobody knows where that was. */
 int query_new_there(
         const Backends *all, const TaskRequest *request, QueryDone done, void *userdata, Query **ret);
+
+/* Makes a patient query wait for every silent backend that may return, whether or not the answer depends on it. */
+void query_wait_for_all(Query *q);
 
 /* Does not call back. Takes NULL, returns NULL. */
 Query *query_free(Query *q);

@@ -44,7 +44,11 @@ static int rank_off(const Lookup *a) {
 
 /* If several hosts can run the domain, it belongs where it ran. */
 static bool is_better(const Lookup *a, const Lookup *best) {
-        if (a->power == POWER_NOT_HERE && best->power == POWER_NOT_HERE && a->was_here != best->was_here)
+        if (!may_run(a) && !may_run(best) && a->saved != best->saved && !same_domain(a, best))
+                return a->saved;
+        if (((a->power == POWER_NOT_HERE && best->power == POWER_NOT_HERE) ||
+                    (resolve_is_off(a) && resolve_is_off(best))) &&
+                a->was_here != best->was_here)
                 return a->was_here;
         if ((a->other_host || best->other_host) && !may_run(a) && !may_run(best))
                 return rank_off(a) > rank_off(best);

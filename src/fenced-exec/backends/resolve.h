@@ -16,8 +16,14 @@ typedef enum LookupKind {
         LOOKUP_FOUND,
 } LookupKind;
 
+/* What the inventory says about the domain on the host of a backend. */
+typedef enum Listed { LISTED_NOT = 0, LISTED_UNKNOWN, LISTED_DEFINED, LISTED_RUNNING } Listed;
+
 typedef struct Lookup {
         LookupKind kind;
+        uint32_t node; /* see Backend */
+        Listed listed;
+        bool saved; /* it has a managed save image there */
         bool silent; /* pending, and its backend has stopped answering at all */
         bool other_host; /* the answer is that of another host */
         bool was_here; /* the last time that every backend answered */
@@ -28,6 +34,10 @@ typedef struct Lookup {
         char uuid[WORKER_UUID_SIZE];
         char labels[WORKER_LABELS_SIZE];
 } Lookup;
+
+static inline bool lookup_is_missing(const Lookup *l) {
+        return l->kind == LOOKUP_PENDING || l->kind == LOOKUP_UNREACHABLE;
+}
 
 typedef enum ResolveOutcome {
         RESOLVE_WAIT = 0,

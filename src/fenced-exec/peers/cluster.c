@@ -3,31 +3,15 @@
 #include "peers/cluster.h"
 #include "names.h"
 #include "node-number.h"
+#include "peers/cluster-key.h"
 
-#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/stat.h>
+
 #include <systemd/sd-id128.h>
 
 const ClusterKind cluster_corosync = { .nodes = COROSYNC_CONF, .common = COROSYNC_KEY };
 const ClusterKind cluster_amqp = { .nodes = "[Amqp] Hosts=", .common = AMQP_KEY ", the same [Amqp] Hosts=" };
-
-static int load_key(const char *directory, AuthKey **ret, ConfError *ret_error) {
-        unsigned warnings;
-        char path[4096], bytes[4];
-
-        (void) snprintf(path, sizeof(path), "%s/" COROSYNC_CREDENTIAL, directory);
-        _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
-        if (fd < 0 || (pread(fd, bytes, sizeof(bytes), 0) == sizeof(bytes) && memcmp(bytes, "none", 4) == 0))
-                return conf_refuse(ret_error, COROSYNC_KEY, 0,
-                        "Backend=cluster needs this key; make it with corosync-keygen, copy it to every host, and "
-                        "restart fence-virt-exec.service");
-        int r = auth_key_load_fd(fd, S_IWGRP | S_IXGRP | S_IRWXO, ret, &warnings);
-        return r >= 0 || r == -ENOMEM
-                       ? r
-                       : conf_refuse(ret_error, COROSYNC_KEY, 0, "%s", auth_key_error_hint(r));
-}
 
 /* Everybody may know this, but not the machine id itself (machine-id(5)). */
 static int identify(Cluster *c, ConfError *ret_error) {
@@ -53,16 +37,17 @@ int cluster_load(const char *path, const char *credentials, Cluster **ret, ConfE
 
         if (!c)
                 return -ENOMEM;
-        int r = nodes_read(path, &c->nodes, ret_error);
+        int r = nodes_read(path, &c->nodes, NULL, ret_error);
         if (r < 0)
                 return r;
-        if (c->nodes.n < 2)
+        /* A cluster may shrink to one node. A new one with one node is the example file of the distribution. */
+        if (c->nodes.n < (access(STATE_DIR "/hosts", F_OK) == 0 ? 1 : 2))
                 return conf_refuse(
                         ret_error, path, 0, "Backend=cluster needs a nodelist with several nodes");
         c->kind = &cluster_corosync;
         r = identify(c, ret_error);
         if (r >= 0 && credentials)
-                r = load_key(credentials, &c->key, ret_error);
+                r = cluster_key_load(credentials, &c->key, ret_error);
         if (r < 0)
                 return r;
         *ret = TAKE(c, NULL);
@@ -129,24 +114,20 @@ int cluster_load_amqp(char *const *names, const AuthKey *key, Cluster **ret, Con
         return 0;
 }
 
-Cluster *cluster_unknown(void) {
+Cluster *cluster_without_nodes(const ClusterKind *kind, const char *credentials) {
         Cluster *c = calloc(1, sizeof(*c));
+        ConfError ignored;
 
-        if (c)
-                *c = (Cluster){ .kind = &cluster_corosync,
-                        .nodes = { .n = 1, .list = { { .name = "the cluster" } } } };
+        if (!c)
+                return NULL;
+        c->kind = kind;
+        if (identify(c, &ignored) >= 0 && kind == &cluster_corosync && credentials)
+                (void) cluster_key_load(credentials, &c->key, &ignored);
         return c;
 }
 
-bool cluster_equal(const Cluster *a, const Cluster *b) {
-        if (a->kind != b->kind || a->nodes.n != b->nodes.n || !a->key != !b->key ||
-                (a->key && !auth_key_equal(a->key, b->key)))
-                return false;
-        for (size_t i = 0; i < a->nodes.n; i++)
-                if (a->nodes.list[i].id != b->nodes.list[i].id ||
-                        strcmp(a->nodes.list[i].name, b->nodes.list[i].name) != 0)
-                        return false;
-        return true;
+bool cluster_has_same_link(const Cluster *a, const Cluster *b) {
+        return a->kind == b->kind && !a->key == !b->key && (!a->key || auth_key_equal(a->key, b->key));
 }
 
 Cluster *cluster_free(Cluster *c) {

@@ -7,10 +7,6 @@
 #include "corosync-conf.h"
 #include "peers/message.h"
 
-#define COROSYNC_KEY "/etc/corosync/authkey"
-/* The name of the credential with that key. "none" stands for no key. */
-#define COROSYNC_CREDENTIAL "corosync.authkey"
-
 /* For messages. */
 typedef struct ClusterKind {
         const char *nodes; /* where the hosts are named */
@@ -36,7 +32,8 @@ int cluster_load_amqp(char *const *names, const AuthKey *key, Cluster **ret, Con
 Cluster *cluster_free(Cluster *c);
 DEFINE_CLEANUP(Cluster *, cluster_free)
 
-/* One node that never answers, so that nobody is taken for off. NULL: no memory. */
-Cluster *cluster_unknown(void);
+/* For an invalid node list: only the stored and the live hosts count. NULL: no memory. */
+Cluster *cluster_without_nodes(const ClusterKind *kind, const char *credentials);
 
-bool cluster_equal(const Cluster *a, const Cluster *b);
+/* Are transport and key the same? */
+bool cluster_has_same_link(const Cluster *a, const Cluster *b);

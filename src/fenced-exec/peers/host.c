@@ -1,12 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "peers/host.h"
-#include "peers/clocks.h"
-#include "peers/layout.h"
+#include "peers/host-private.h"
 
 #include <stdio.h>
 #include <string.h>
-#include <sys/queue.h>
 
 /* An executor answers a ping at once, however long its hypervisors take. */
 #define SILENCE_USEC USEC_PER_SEC
@@ -14,13 +11,12 @@
 #define NOTICED_USEC (15 * USEC_PER_SEC)
 /* How long a restart of an executor, or of corosync's ring, may take. */
 #define RETURN_USEC (5 * USEC_PER_SEC)
-/* fenced-outage answers within this time. */
-#define JUDGED_USEC (7 * USEC_PER_SEC)
+
 /* The host has begun, and its time is over. If nothing is heard for so long, nothing will be. */
 #define LATE_USEC (60 * USEC_PER_SEC)
 
 enum {
-        RECORDS_PER_MESSAGE = 128, /* with the longest names, they fit */
+
         RECORDS_STEP = 256, /* room for so many is made at once */
 };
 
@@ -30,6 +26,7 @@ typedef struct HostTask {
         bool is_order;
         bool is_ready; /* waits to be granted */
         bool told_silent;
+        bool needs_reply; /* see TaskRequest */
         uint64_t number;
         uint64_t sent_usec; /* CLOCK_BOOTTIME; 0: it waits for the host */
         uint64_t deadline_usec; /* CLOCK_MONOTONIC */
@@ -40,67 +37,32 @@ typedef struct HostTask {
         LIST_ENTRY(HostTask) entry;
 } HostTask;
 
-struct Host {
-        Backend backend;
-        PeerLink *link;
-        HostStateClient *host_state; /* NULL: nobody knows whether it is off */
-        uint32_t node;
-        uint64_t connect_timeout_usec;
-        LIST_HEAD(, HostTask) tasks;
-        sd_event_source *watch; /* looks for signs of life while there are tasks */
-        bool pinged; /* and nothing was heard since */
-        uint64_t return_usec; /* it may need until then to come back by itself */
-
-        bool here; /* the rest is known */
-        HostId id;
-        uint64_t boot, incarnation, last_usec; /* from the head of its last message */
-        Clocks clocks; /* its clock, and ours */
-};
-
 Backend *host_backend(Host *h) {
         return &h->backend;
 }
 
 uint32_t host_node(const Host *h) {
-        return h->node;
+        return h->backend.node;
 }
 
 const HostId *host_id(const Host *h) {
         return h->here ? &h->id : NULL;
 }
 
-void host_configure(Host *h, uint64_t connect_timeout_usec) {
+int host_version(const Host *h) {
+        return h->version;
+}
+
+int64_t host_clock_offset(const Host *h) {
+        return h->offset_usec;
+}
+
+void host_configure(Host *h, const char *name, uint64_t connect_timeout_usec) {
+        char *copy = strdup(name);
+
+        if (copy)
+                free(TAKE(h->backend.address, copy));
         h->connect_timeout_usec = connect_timeout_usec < SILENCE_USEC ? connect_timeout_usec : SILENCE_USEC;
-}
-
-static MessageHeader head_of(const Host *h, MessageType kind, const HostCall *call) {
-        return (MessageHeader){
-                .kind = kind, .to = h->id, .number = call->number, .arrived_usec = call->arrived_usec
-        };
-}
-
-void host_write(Host *h, MessageType kind, const HostCall *call, const Layout *layout, const void *object) {
-        const MessageHeader head = head_of(h, kind, call);
-        PeerMessage l;
-
-        if (!h->link || !h->here)
-                return;
-        peer_link_begin(h->link, &head, &l);
-        if (layout)
-                message_put(&l, layout, object);
-        peer_link_send(h->link, h->node, &l);
-}
-
-void host_write_list(Host *h, const HostCall *call, const WorkerRecord *records, size_t n) {
-        const MessageHeader head = head_of(h, MESSAGE_RECORDS, call);
-        PeerMessage l;
-
-        for (size_t i = 0; i < n && h->link && h->here;) {
-                peer_link_begin(h->link, &head, &l);
-                for (size_t end = i + RECORDS_PER_MESSAGE; i < n && i < end; i++)
-                        message_put(&l, &record_layout, &records[i]);
-                peer_link_send(h->link, h->node, &l);
-        }
 }
 
 /* --- what the host is asked --- */
@@ -166,8 +128,6 @@ static int on_timer(sd_event_source *s, uint64_t usec, void *userdata) {
 static void fall_silent(Host *h, uint64_t patience_usec) {
         HostTask *t;
 
-        if (!h->backend.silent)
-                h->backend.silent_usec = fence_request_now();
         h->backend.silent = true;
         h->return_usec = h->backend.back_usec = event_now(h->backend.event) + patience_usec;
         do {
@@ -234,21 +194,23 @@ static void send_order(Host *h, HostTask *t, const TaskRequest *request) {
         event_arm(t->timer, t->deadline_usec + (request->granted ? LATE_USEC : 0));
 }
 
-static void wait_for_host(const Host *h, const HostTask *t) {
-        uint64_t back = h->backend.back_usec;
-
-        event_arm(t->timer, back < t->deadline_usec ? back : t->deadline_usec);
+/* A host that is down has no running domains. */
+static bool is_answered_by_down(const HostTask *t) {
+        return !t->is_order && !t->needs_reply && t->question.kind != WORKER_JOB_LIST;
 }
 
-/* A host that is off has no domains. */
-static void ask_whether_off(Host *h, const HostTask *t) {
-        uint64_t soon = event_now(h->backend.event) + JUDGED_USEC;
+static uint64_t wait_limit(const Host *h, const HostTask *t) {
+        return h->backend.off && is_answered_by_down(t) ? UINT64_MAX : h->backend.back_usec;
+}
 
-        if (!h->host_state || t->is_order || t->question.claims)
-                return;
-        host_state_ask(h->host_state, t->number, h->node);
-        if (t->question.kind != WORKER_JOB_LIST && h->backend.back_usec < soon)
-                h->backend.back_usec = soon;
+static void wait_for_host(const Host *h, const HostTask *t) {
+        uint64_t limit = wait_limit(h, t);
+
+        event_arm(t->timer, limit < t->deadline_usec ? limit : t->deadline_usec);
+}
+
+static void check_down(const Host *h) {
+        (void) sd_event_source_set_enabled(h->answer_down, SD_EVENT_ONESHOT);
 }
 
 /* A question waits for a host that may come back. An order does not: what is known of the host is old. */
@@ -260,15 +222,16 @@ static int host_submit(Backend *b, const TaskRequest *request, Task **ret) {
                 return -ENOMEM;
         *t = (HostTask){ .is_order = request->kind == WORKER_JOB_ACT,
                 .told_silent = b->silent,
+                .needs_reply = request->needs_reply,
                 .deadline_usec = request->deadline_usec,
                 .question = {
                         .kind = request->kind, .labels = request->labels, .claims = request->claims } };
         if (request->target)
                 (void) snprintf(t->question.target, sizeof(t->question.target), "%s", request->target);
         int r = random_bytes(&t->number, sizeof(t->number));
-        if (!h->here && r >= 0)
-                ask_whether_off(h, t);
-        uint64_t patience = t->is_order ? 0 : b->back_usec;
+        if (!h->here && h->owner && !b->off && request->kind == WORKER_JOB_RESOLVE)
+                h->owner->needed(h->userdata);
+        uint64_t patience = t->is_order ? 0 : wait_limit(h, t);
         if (r >= 0)
                 r = sd_event_add_time(b->event, &t->timer, CLOCK_MONOTONIC,
                         patience < t->deadline_usec ? patience : t->deadline_usec, USEC_PER_MSEC, on_timer,
@@ -282,6 +245,8 @@ static int host_submit(Backend *b, const TaskRequest *request, Task **ret) {
                 send_question(h, t);
         else if (h->here && h->clocks.compared_usec > 0)
                 send_order(h, t, request);
+        else if (b->off)
+                check_down(h);
         watch(h);
         *ret = &t->task;
         return 0;
@@ -296,7 +261,7 @@ static void host_grant(Task *task) {
         if (h->here)
                 write_word(t, MESSAGE_GRANT);
         else
-                ask_whether_off(h, t); /* still? */
+                check_down(h);
 }
 
 /* It is dropped there, unless it has begun. */
@@ -311,6 +276,7 @@ static void host_cancel(Task *task) {
 
 static void host_free(Backend *b) {
         sd_event_source_disable_unref(((Host *) b)->watch);
+        sd_event_source_disable_unref(((Host *) b)->answer_down);
         free(b);
 }
 
@@ -335,7 +301,7 @@ static bool add_record(HostTask *t, PeerMessage *l) {
                 t->records = p;
         }
         t->records[t->n_records] = (WorkerRecord){};
-        return message_get(l, &record_layout, &t->records[t->n_records]) &&
+        return message_get(l, record_layout_of((Host *) t->task.backend), &t->records[t->n_records]) &&
                ++t->n_records <= WORKER_RECORDS_MAX;
 }
 
@@ -347,14 +313,6 @@ static void take_records(HostTask *t, PeerMessage *l) {
                 }
 }
 
-static size_t count_running(const HostTask *t) {
-        size_t n = 0;
-
-        for (size_t i = 0; i < t->n_records; i++)
-                n += t->records[i].state == WORKER_STATE_RUNNING;
-        return n;
-}
-
 static void take_result(HostTask *t, PeerMessage *l) {
         WorkerEvent e = { .kind = WORKER_EVENT_RESULT }, said;
 
@@ -362,8 +320,8 @@ static void take_result(HostTask *t, PeerMessage *l) {
                 give_up(t, "sent an answer that cannot be read");
                 return;
         }
-        if (t->question.kind == WORKER_JOB_LIST && e.result == WORKER_OK)
-                t->task.backend->n_running = count_running(t);
+        if (t->question.kind == WORKER_JOB_LIST)
+                host_explain((Host *) t->task.backend, e.result == WORKER_OK ? "" : e.message);
         said = e;
         if (t->is_order)
                 (void) snprintf(e.message, sizeof(e.message), "on %.100s%s%.140s", t->task.backend->address,
@@ -377,6 +335,7 @@ bool host_has_written(Host *h, const MessageHeader *head) {
                 return false;
         h->last_usec = head->clock_usec;
         h->pinged = false;
+        h->offset_usec = (int64_t) (head->clock_usec - fence_request_now());
         h->backend.silent = false;
         return true;
 }
@@ -416,14 +375,16 @@ bool host_hear(Host *h, const MessageHeader *head, PeerMessage *l) {
 
 /* --- whether it is there --- */
 
-void host_greet(Host *h, const MessageHeader *head) {
+bool host_greet(Host *h, const MessageHeader *head, int version) {
         HostTask *t;
 
         if (head->boot == h->boot && head->clock_usec <= h->last_usec)
-                return;
+                return false;
         host_lose(h); /* if it was there before, it has started again */
         h->here = true;
         h->id = head->from;
+        h->version = version;
+        h->offset_usec = (int64_t) (head->clock_usec - fence_request_now());
         h->boot = head->boot;
         h->incarnation = head->incarnation;
         h->last_usec = head->clock_usec;
@@ -432,6 +393,7 @@ void host_greet(Host *h, const MessageHeader *head) {
         LIST_FOREACH(t, &h->tasks, entry)
                 send_question(h, t);
         watch(h);
+        return true;
 }
 
 /* What the host has answered already is over. */
@@ -455,8 +417,7 @@ void host_lose(Host *h) {
         end_half_done(h);
         fall_silent(h, RETURN_USEC);
         LIST_FOREACH(t, &h->tasks, entry) {
-                t->sent_usec = 0;
-                ask_whether_off(h, t);
+                t->sent_usec = t->n_records = 0;
                 wait_for_host(h, t);
         }
 }
@@ -466,40 +427,62 @@ void host_explain(Host *h, const char *trouble) {
                 (void) snprintf(h->backend.trouble, sizeof(h->backend.trouble), "%s", trouble);
 }
 
-static void hear_that_it_is_off(HostTask *t) {
-        if (t->question.kind == WORKER_JOB_ABSENCE && !t->task.granted)
+static void answer_down(Host *h, HostTask *t) {
+        bool absence = t->question.kind == WORKER_JOB_ABSENCE;
+
+        if (!h->owner->is_down(h->userdata))
+                give_up(t, "may run again");
+        else if (absence && !t->task.granted)
                 become_ready(t);
-        else
+        else if (absence && !h->owner->record_off(t->question.target, h->userdata)) {
+                char why[WORKER_MESSAGE_SIZE];
+
+                (void) snprintf(why, sizeof(why),
+                        "its start gate does not hold this domain, which its groups lack. %.180s",
+                        h->backend.remedy);
+                give_up(t, why);
+        } else
                 finish(t, &(WorkerEvent){ .kind = WORKER_EVENT_RESULT, .result = WORKER_NOT_FOUND });
 }
 
-void host_judge(Host *h, const HostStateReply *answer) {
-        HostTask *t = find_task(h, answer->number);
+/* One task at a time, because a handler may end any other. */
+static int on_answer_down(sd_event_source *s, void *userdata) {
+        Host *h = userdata;
+        HostTask *t;
+
+        LIST_FOREACH(t, &h->tasks, entry)
+                if (h->owner && !h->here && is_answered_by_down(t) &&
+                        (t->is_ready ? t->task.granted : h->backend.off)) {
+                        check_down(h);
+                        answer_down(h, t);
+                        break;
+                }
+        return 0;
+}
+
+void host_set_state(Host *h, bool down, bool fencing_pending) {
+        HostTask *t;
 
         if (h->here)
                 return;
-        h->backend.off = answer->kind == HOST_STATE_DOWN;
-        if (answer->number == 0)
-                LIST_FOREACH(t, &h->tasks, entry)
-                        ask_whether_off(h, t);
-        else if (t && t->question.kind == WORKER_JOB_LIST)
-                return; /* a list waits for no silent host */
-        else if (t && answer->kind == HOST_STATE_DOWN)
-                hear_that_it_is_off(t);
-        else if (t && t->task.granted)
-                give_up(t, "may run again");
-        else {
-                h->backend.back_usec = answer->kind == HOST_STATE_PENDING ? UINT64_MAX : h->return_usec;
-                if (t)
+        h->backend.off = down;
+        h->backend.back_usec = fencing_pending && !down ? UINT64_MAX : h->return_usec;
+        LIST_FOREACH(t, &h->tasks, entry)
+                if (!t->is_order)
                         wait_for_host(h, t);
-        }
+        check_down(h);
+}
+
+void host_disown(Host *h) {
+        h->link = NULL;
+        h->owner = NULL;
+        h->backend.off = false;
 }
 
 void host_lose_link(Host *h) {
         HostTask *t;
 
-        h->link = NULL;
-        h->host_state = NULL;
+        host_disown(h);
         host_lose(h);
         h->backend.back_usec = 0;
         while ((t = LIST_FIRST(&h->tasks)))
@@ -507,7 +490,7 @@ void host_lose_link(Host *h) {
 }
 
 void host_set_this(Host *h, bool is_this) {
-        static const BackendType this = { .name = "host", .free = host_free };
+        static const BackendType this = { .name = "host", .decides_again = true, .free = host_free };
         HostTask *t;
 
         if (!is_this == (h->backend.type == &other))
@@ -522,8 +505,8 @@ void host_set_this(Host *h, bool is_this) {
                                                                                 : WORKER_NOT_FOUND });
 }
 
-int host_new(sd_event *event, PeerLink *link, HostStateClient *host_state, uint32_t node, const char *name,
-        Host **ret) {
+int host_new(sd_event *event, PeerLink *link, const HostOwner *owner, void *userdata, uint32_t node,
+        const char *name, Host **ret) {
         Host *h = calloc(1, sizeof(*h));
         if (!h)
                 return -ENOMEM;
@@ -536,13 +519,16 @@ int host_new(sd_event *event, PeerLink *link, HostStateClient *host_state, uint3
                         event, &h->watch, CLOCK_MONOTONIC, UINT64_MAX, USEC_PER_MSEC, on_watch, h);
         if (r >= 0)
                 r = sd_event_source_set_enabled(h->watch, SD_EVENT_OFF);
+        if (r >= 0)
+                r = sd_event_add_defer(event, &h->answer_down, on_answer_down, h);
         if (r < 0)
                 return r;
         h->link = link;
-        h->host_state = host_state;
-        h->node = node;
+        h->owner = owner;
+        h->userdata = userdata;
+        h->backend.node = node;
         h->backend.silent = true; /* until it says hello */
-        h->backend.silent_usec = fence_request_now();
+
         h->return_usec = h->backend.back_usec = event_now(event) + (link ? RETURN_USEC : 0);
         *ret = h;
         b = NULL;

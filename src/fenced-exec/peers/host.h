@@ -5,34 +5,45 @@
  * run there. It decides again by its own policy, and proves what it says. */
 
 #include "backends/backend.h"
-#include "peers/host-state-client.h"
+#include "peers/host-states.h"
 #include "peers/peer-link.h"
 
 typedef struct Host Host;
 
-/* node: corosync's number. post, outage: NULL if nobody can be believed, else borrowed until
- * host_lose_link(). */
-int host_new(sd_event *event, PeerLink *link, HostStateClient *host_state, uint32_t node, const char *name,
-        Host **ret);
+typedef struct HostOwner {
+        bool (*is_down)(void *userdata);
+        /* A query is waiting for the host, which is neither connected nor down. */
+        void (*needed)(void *userdata);
+        /* The host is down, and this domain is about to be reported off. False if "down" does not cover it. */
+        bool (*record_off)(const char *uuid, void *userdata);
+        void (*make_report)(HostReport *ret, void *userdata);
+} HostOwner;
+
+/* link and owner may be NULL, and are borrowed until host_disown(). */
+int host_new(sd_event *event, PeerLink *link, const HostOwner *owner, void *userdata, uint32_t node,
+        const char *name, Host **ret);
+void host_disown(Host *h);
 
 Backend *host_backend(Host *h);
 uint32_t host_node(const Host *h);
+int host_version(const Host *h); /* of the peer protocol; 0 before the first HELLO */
+int64_t host_clock_offset(const Host *h); /* its clock minus ours, at least */
 const HostId *host_id(const Host *h); /* NULL: it is not there */
 
 /* Without any sign of life for so long, or for a second, the host is silent. */
-void host_configure(Host *h, uint64_t connect_timeout_usec);
+void host_configure(Host *h, const char *name, uint64_t connect_timeout_usec);
 
 /* Is it this host? Then it is not asked. */
 void host_set_this(Host *h, bool is_this);
 
-/* Its executor says hello, and is asked what waits for it. Does nothing when the message is an old one. */
-void host_greet(Host *h, const MessageHeader *head);
+/* Its executor says hello, and is asked what waits for it. Returns false when the message is an old one. */
+bool host_greet(Host *h, const MessageHeader *head, int version);
 /* Its executor cannot be reached any more. It may come back, so questions wait for a while. */
 void host_lose(Host *h);
 /* Why it cannot be reached; "": that is not known. */
 void host_explain(Host *h, const char *trouble);
-/* fenced-outage says this of the host. */
-void host_judge(Host *h, const HostStateReply *answer);
+/* fencing_pending: queries wait until their deadline for the host to be fenced. */
+void host_set_state(Host *h, bool down, bool fencing_pending);
 /* It never comes back. */
 void host_lose_link(Host *h);
 
@@ -49,4 +60,7 @@ typedef struct HostCall {
 
 /* layout: NULL for a message that says nothing more. */
 void host_write(Host *h, MessageType kind, const HostCall *call, const Layout *layout, const void *object);
+void host_write_report(Host *h, MessageType kind, const HostCall *call, const HostReport *report);
+/* READY includes our report, so that the transport cannot deliver the one and drop the other. */
+void host_write_ready(Host *h, const HostCall *call);
 void host_write_list(Host *h, const HostCall *call, const WorkerRecord *records, size_t n);

@@ -1,286 +1,203 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "peers/hosts.h"
-#include "log.h"
-#include "peers/confirmations.h"
+#include "peers/hosts-private.h"
+
+#include "gate.h"
 #include "peers/layout.h"
 #include "peers/negotiation.h"
 
-#include <inttypes.h>
+#include <libgen.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/inotify.h>
 
-struct Hosts {
-        PeerLink *link;
-        HostStateClient *host_state;
-        Confirmations *words; /* NULL: there is a fenced-outage */
-        Cluster *cluster;
-        const HostsHandler *handler;
-        void *userdata;
-        Host *list[NODES_MAX];
-        size_t n;
-        Host *stranger; /* stands for the nodes that corosync.conf did not have when it was read */
-        uint32_t strangers[NODES_MAX]; /* which of them are there */
-        size_t n_strangers;
-        /* What was logged about each entry of `list`, so that forged or replayed messages cannot flood the log. Entry n is for all unknown nodes */
-        struct {
-                bool wrong_key, wrong_version;
-                int version;
-        } logged[NODES_MAX + 1];
-};
-
-/* all->n for an unknown node. */
-static size_t index_of(const Hosts *all, uint32_t node) {
-        size_t i = 0;
-
-        while (i < all->n && host_node(all->list[i]) != node)
-                i++;
-        return i;
+static int on_update(sd_event_source *s, void *userdata) {
+        hosts_update(userdata);
+        return 0;
 }
 
-static Host *find(const Hosts *all, uint32_t node) {
-        size_t i = index_of(all, node);
-
-        return i < all->n ? all->list[i] : NULL;
-}
-
-static void lose(Hosts *all, Host *h) {
-        host_lose(h);
-        all->handler->lost(h, all->userdata);
-}
-
-static void say_hello(Hosts *all, uint32_t node) {
-        const MessageHeader head = { .kind = MESSAGE_HELLO };
-        PeerMessage l;
-
-        peer_link_begin(all->link, &head, &l);
-        negotiation_offer(&l);
-        peer_link_send(all->link, node, &l);
-}
-
-/* Its guests are not found before somebody reloads. So nobody can be off as long as it is there. */
-static void meet_stranger(Hosts *all, uint32_t node, bool is_here) {
-        size_t i = 0;
-
-        while (i < all->n_strangers && all->strangers[i] != node)
-                i++;
-        if (is_here && i == all->n_strangers && i < NODES_MAX) {
-                log_warning(
-                        "Node %u of the cluster was not in %s when that was read. Run: systemctl reload fence-virt-exec",
-                        node, all->cluster->kind->nodes);
-                all->strangers[all->n_strangers++] = node;
-        } else if (!is_here && i < all->n_strangers)
-                all->strangers[i] = all->strangers[--all->n_strangers];
-        host_set_this(all->stranger, all->n_strangers == 0);
-}
-
-static void on_changed(LinkKind what, uint32_t node, void *userdata) {
+static int on_tick(sd_event_source *s, uint64_t usec, void *userdata) {
         Hosts *all = userdata;
-        Host *h = find(all, node);
 
-        if (what == LINK_LEFT && node == 0) {
-                all->n_strangers = 0; /* who is there is told again */
-                for (size_t i = 0; i < all->n; i++) {
-                        if (host_id(all->list[i]))
-                                lose(all, all->list[i]);
-                        host_explain(all->list[i], peer_link_trouble(all->link));
-                }
-        } else if (!h)
-                meet_stranger(all, node, what != LINK_LEFT);
-        else if (what == LINK_SELF)
-                for (size_t i = 0; i < all->n; i++)
-                        host_set_this(all->list[i], all->list[i] == h);
-        else if (what == LINK_LEFT) {
-                host_explain(h, "");
-                lose(all, h);
-        } else
-                say_hello(all, node);
+        if (!all->states.gate_open)
+                outage_client_poll(&all->outage);
+        all->report_due = true;
+        hosts_update(all);
+        return 0;
 }
 
-/* Hosts that were cloned with their machine id cannot be told apart. */
-static bool is_twin(const Hosts *all, const Host *h, const HostId *id) {
-        const Host *other = NULL;
-
-        for (size_t i = 0; i < all->n; i++) {
-                const HostId *known = host_id(all->list[i]);
-
-                if (known && all->list[i] != h && memcmp(known, id, sizeof(*id)) == 0)
-                        other = all->list[i];
-        }
-        if (!other && memcmp(&all->cluster->me, id, sizeof(*id)) != 0)
-                return false;
-        log_error("Node %u of the cluster has the machine id of %s. Remove /etc/machine-id there, run "
-                  "systemd-machine-id-setup, and reboot it.",
-                host_node(h), other ? "another node" : "this host");
-        return true;
+static int on_file(sd_event_source *s, const struct inotify_event *event, void *userdata) {
+        hosts_changed(userdata);
+        return 0;
 }
 
-/* fenced-cluster could say that the message is another host's. So that is under seal. */
-static void hear_goodbye(const Hosts *all, const Host *h, PeerMessage *l) {
-        ShutdownNotice g;
-
-        if (message_get(l, &shutdown_layout, &g) && g.node == host_node(h))
-                host_state_tell(all->host_state, g.node, g.ring);
+/* If a directory cannot be watched, the next heartbeat notices the change. */
+static void watch_parent(
+        Hosts *all, Path file, uint32_t mask, sd_event_inotify_handler_t handler, sd_event_source **source) {
+        *source = sd_event_source_disable_unref(*source);
+        (void) sd_event_add_inotify(all->dispatcher->event, source, dirname(file.text), mask, handler, all);
 }
 
-/* The sender's node number is not authenticated, so this never changes the state of a connected host. */
-static void on_rejected(uint32_t node, int error, void *userdata) {
+/* systemctl creates the directory of the link when it enables the first socket. */
+static int on_unit_directory(sd_event_source *s, const struct inotify_event *event, void *userdata) {
         Hosts *all = userdata;
-        Host *h = find(all, node);
-        size_t i = index_of(all, node);
-        const char *name = h ? host_backend(h)->address : "an unknown host";
-        bool wrong_key = error == -EBADMSG;
 
-        if (h && !host_id(h))
-                host_explain(h, wrong_key ? "its messages fail authentication"
-                                          : "incompatible peer protocol version");
-        if (wrong_key && !TAKE(all->logged[i].wrong_key, true))
-                log_warning(
-                        "Message from %s (node %u) failed authentication, ignoring. All hosts must have the same %s.",
-                        name, node, all->cluster->kind->common);
-        if (!wrong_key && !TAKE(all->logged[i].wrong_version, true))
-                log_warning("Message from %s (node %u) has an incompatible peer protocol version, ignoring. "
-                            "This host supports versions %d to %d. Upgrade fence-virt on the older host.",
-                        name, node, PEER_VERSION_MIN, PEER_VERSION_MAX);
+        watch_parent(all, path_join(all->paths->enabled, ""), IN_CREATE | IN_DELETE | IN_MOVE, on_file,
+                &all->watches[0]);
+        return on_file(s, event, userdata);
 }
 
-static void on_hello(Hosts *all, Host *h, const MessageHeader *head, PeerMessage *l) {
-        uint32_t node = host_node(h);
-        size_t i = index_of(all, node);
+static void watch_gate(Hosts *all) {
+        Path link = path_join(all->paths->enabled, "");
 
-        if (is_twin(all, h, &head->from))
-                return;
-        if (all->words)
-                confirmations_forget(all->words, node);
-        int version = negotiation_accept(l);
-        if (version < 0) {
-                on_rejected(node, version, all);
-                return;
-        }
-        if (version > all->logged[i].version) {
-                log_info("Using peer protocol version %d with %s.", version, host_backend(h)->address);
-                all->logged[i].version = version;
-        }
-        host_greet(h, head);
-        all->handler->met(h, all->userdata);
+        watch_parent(all, path_join(dirname(link.text), ""), IN_CREATE, on_unit_directory, &all->watches[1]);
+        watch_parent(
+                all, path_join(all->paths->gate_dir, GATE_OPEN), IN_MOVED_TO, on_file, &all->watches[2]);
+        watch_parent(all, path_join(all->paths->hook, ""), IN_ATTRIB | IN_CREATE | IN_DELETE | IN_MOVE,
+                on_file, &all->watches[3]);
+        (void) on_unit_directory(NULL, NULL, all);
 }
 
-static void on_message(uint32_t node, const MessageHeader *head, PeerMessage *l, void *userdata) {
-        Hosts *all = userdata;
-        Host *h = find(all, node);
-
-        if (!h)
-                return;
-        if (head->kind == MESSAGE_HELLO)
-                on_hello(all, h, head, l);
-        else if (!host_has_written(h, head))
-                return;
-        else if (head->kind == MESSAGE_PING)
-                host_write(h, MESSAGE_PONG, &(HostCall){}, NULL, NULL);
-        else if (head->kind == MESSAGE_SHUTDOWN)
-                hear_goodbye(all, h, l);
-        else if (!host_hear(h, head, l))
-                all->handler->asked(h, head, l, all->userdata);
-}
-
-static void on_host_state(const HostStateReply *answer, void *userdata) {
-        Host *h = find(userdata, answer->node);
-
-        if (h)
-                host_judge(h, answer);
-}
-
-/* One that has just died may still count as here. To write to it shows that nobody is there. */
-static int is_here(uint32_t node, void *userdata) {
-        Host *h = find(userdata, node);
-
-        if (!h)
-                return -ENOENT;
-        host_write(h, MESSAGE_PING, &(HostCall){}, NULL, NULL);
-        return host_id(h) || host_backend(h)->type->can == 0;
-}
-
-static const PeerLinkHandler peer_link_handler = {
-        .changed = on_changed, .message = on_message, .rejected = on_rejected
-};
-
-Hosts *hosts_free(Hosts *all) {
-        if (!all)
-                return NULL;
-        for (size_t i = 0; i < all->n; i++) {
-                host_lose_link(all->list[i]);
-                backend_unref(host_backend(all->list[i]));
-        }
-        if (all->stranger)
-                backend_unref(host_backend(all->stranger));
-        peer_link_free(all->link);
-        host_state_free(all->host_state);
-        confirmations_free(all->words);
-        cluster_free(all->cluster);
-        free(all);
-        return NULL;
-}
-
-int hosts_new(sd_event *event, const HostsPaths *paths, Cluster *cluster, const HostsHandler *handler,
-        void *userdata, Hosts **ret) {
+int hosts_new(Dispatcher *dispatcher, const HostsPaths *paths, Cluster *cluster, Hosts **ret) {
         _cleanup_(hosts_freep) Hosts *all = calloc(1, sizeof(*all));
+        sd_event *event = dispatcher->event;
 
-        if (!all)
+        if (!all) {
+                cluster_free(cluster);
                 return -ENOMEM;
-        all->handler = handler;
-        all->userdata = userdata;
-        int r = cluster->key
-                        ? peer_link_new(event, paths->link, cluster, &peer_link_handler, all, &all->link)
-                        : 0;
-        if (r >= 0 && cluster->key && paths->alone)
-                r = confirmations_new(event, paths->host_state, is_here, all, &all->words);
-        if (r >= 0 && cluster->key)
-                r = host_state_new(event, paths->host_state, on_host_state, all, &all->host_state);
-        for (size_t i = 0; r >= 0 && i < cluster->nodes.n; i++) {
-                r = host_new(event, all->link, all->host_state, cluster->nodes.list[i].id,
-                        cluster->nodes.list[i].name, &all->list[i]);
-                all->n += r >= 0;
         }
+        all->dispatcher = all->inbound.dispatcher = dispatcher;
+        all->paths = paths;
+        all->cluster = cluster;
+        all->started_usec = event_now(event);
+        all->outage = (OutageClient){ paths->outage, hosts_on_outage, all };
+
+        int r = sd_event_add_defer(event, &all->update, on_update, all);
+        all->inventory = (InventorySync){ dispatcher, NULL, all->update };
         if (r >= 0)
-                r = host_new(event, NULL, NULL, 0, "a new node of the cluster", &all->stranger);
+                r = sd_event_add_time(
+                        event, &all->tick, CLOCK_MONOTONIC, UINT64_MAX, 10 * USEC_PER_MSEC, on_tick, all);
+        if (r >= 0)
+                r = inventory_sync_init(&all->inventory);
+        if (r >= 0)
+                r = hosts_restore(all);
+        if (r >= 0)
+                r = hosts_listen(all);
+        if (r >= 0)
+                r = host_new(event, NULL, NULL, NULL, 0, "an unlisted node of the cluster", &all->unlisted);
+        if (r >= 0 && cluster->key)
+                r = peer_link_new(event, paths->link, cluster, &hosts_link_handler, all, &all->link);
+        if (r >= 0 && paths->outage)
+                r = outage_client_start(&all->outage, event);
         if (r < 0)
                 return r;
-        host_set_this(all->stranger, true);
-        all->cluster = cluster;
+
+        Backend *unlisted = host_backend(all->unlisted);
+        (void) snprintf(unlisted->remedy, sizeof(unlisted->remedy),
+                "Correct %s, and run: systemctl reload fence-virt-exec", cluster->kind->nodes);
+        all->generation = all->inbound.incarnation = all->link ? peer_link_incarnation(all->link) : 0;
+        watch_gate(all);
         *ret = TAKE(all, NULL);
         return 0;
 }
 
-void hosts_announce_shutdown(const Hosts *all, const char *path) {
-        FILE *f = fopen(path, "re");
-        ShutdownNotice g;
+Hosts *hosts_free(Hosts *all) {
+        if (!all)
+                return NULL;
+        if (all->saved)
+                hosts_save(all);
+        hosts_save_inventory(all);
+        inbound_requests_done(&all->inbound);
+        all->states.n = 0;
+        hosts_remove_peers(all);
+        if (all->unlisted)
+                backend_unref(host_backend(all->unlisted));
+        inventory_sync_done(&all->inventory);
+        inventory_done(&all->dispatcher->inventory);
+        peer_link_free(all->link);
+        outage_client_done(&all->outage);
+        ipc_server_done(&all->commands);
+        sd_event_source_disable_unref(all->update);
+        sd_event_source_disable_unref(all->tick);
+        sd_event_source_disable_unref(all->inventory_timer);
+        sd_event_source_disable_unref(all->post);
+        for (size_t i = 0; i < ELEMENTSOF(all->watches); i++)
+                sd_event_source_disable_unref(all->watches[i]);
+        cluster_free(all->cluster);
+        free(all->saved);
+        free(all);
+        return NULL;
+}
 
-        if (f && all->link && fscanf(f, "%" SCNu32 " %" SCNx64, &g.node, &g.ring) == 2) {
-                for (size_t i = 0; i < all->n; i++)
-                        host_write(all->list[i], MESSAGE_SHUTDOWN, &(HostCall){}, &shutdown_layout, &g);
+bool hosts_set_nodes(Hosts *all, const Cluster *c) {
+        if (!cluster_has_same_link(all->cluster, c))
+                return false;
+        all->cluster->nodes = c->nodes;
+        return true;
+}
+
+void hosts_configure(Hosts *all) {
+        char *agents = all->outage.query.power_agents;
+        size_t n = 0, before = all->n;
+
+        agents[0] = '\0';
+        for (char **name = all->dispatcher->rules.settings->power_agents;
+                name && *name && n < POWER_AGENTS_SIZE; name++)
+                n += (size_t) snprintf(agents + n, POWER_AGENTS_SIZE - n, "%s\n", *name);
+        hosts_apply_nodes(all);
+        /* The transport reports a node only once, so it has to start again if an ignored node now counts. */
+        if (all->has_ignored && all->n > before) {
+                all->has_ignored = false;
+                peer_link_reset(all->link);
+        }
+        hosts_gate_configure(all);
+        /* The policy decides which domains are gated, and whether labels are listed. */
+        hosts_domain_changed(all, NULL);
+        for (size_t i = 0; i < all->n; i++)
+                if (host_id(all->peers[i]->host))
+                        inventory_sync_request(&all->peers[i]->inventory, 0);
+        hosts_update(all);
+}
+
+void hosts_remove_gate(Hosts *all, const HostsPaths *paths) {
+        if (all && all->link) {
+                all->can_gate = false;
+                hosts_update(all);
                 peer_link_close(all->link);
         }
-        if (f)
-                (void) fclose(f);
+        hosts_gate_remove(paths);
 }
 
-bool hosts_are(const Hosts *all, const Cluster *c) {
-        return cluster_equal(all->cluster, c);
-}
+void hosts_domain_changed(Hosts *all, const WorkerRecord *record) {
+        const Policy *policy = all->dispatcher->rules.policy;
 
-uint64_t hosts_incarnation(const Hosts *all) {
-        return all->link ? peer_link_incarnation(all->link) : 0;
-}
-
-void hosts_configure(Hosts *all, uint64_t connect_timeout_usec) {
+        all->generation++;
+        inventory_sync_request(&all->inventory, record ? INVENTORY_DELAY_USEC : 0);
+        if (!record) {
+                all->report_due = true;
+                hosts_changed(all);
+                return;
+        }
+        /* An event has no labels. The list that follows has. */
+        WorkerRecord event = *record;
+        event.ungated = !policy_uses_labels(policy) &&
+                        !policy_is_fenceable(policy, &(PolicyDomain){ record->name, record->uuid, "" });
+        inventory_event(&all->dispatcher->inventory, INVENTORY_LOCAL, record);
         for (size_t i = 0; i < all->n; i++)
-                host_configure(all->list[i], connect_timeout_usec);
+                if (host_version(all->peers[i]->host) >= PEER_VERSION_STATES)
+                        host_write(all->peers[i]->host, MESSAGE_DOMAIN, &(HostCall){ all->generation },
+                                &gated_record_layout, &event);
 }
 
-size_t hosts_count(const Hosts *all) {
-        return all->n + 1;
+const char *hosts_gate_reason(const Hosts *all) {
+        return all->gate_reason;
 }
 
-Host *hosts_get(const Hosts *all, size_t i) {
-        return i < all->n ? all->list[i] : all->stranger;
+const char *hosts_warning(const Hosts *all) {
+        if (all->save_failed)
+                return "the host states cannot be written to disk; see journalctl -u fence-virt-exec";
+        for (size_t i = 0; i < all->n; i++)
+                if (all->peers[i]->warning[0])
+                        return all->peers[i]->warning;
+        return "";
 }

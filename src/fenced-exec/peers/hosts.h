@@ -1,44 +1,39 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* All other hosts of the cluster. */
+/* The peers of this host: their states, their inventory, and a backend for each. */
 
 #include "peers/cluster.h"
 #include "peers/host.h"
+#include "request/context.h"
 
 typedef struct Hosts Hosts;
 
-typedef struct HostsHandler {
-        /* This host wants something: a QUESTION, an ORDER, and what follows an ORDER */
-        void (*asked)(Host *from, const MessageHeader *head, PeerMessage *l, void *userdata);
-        /* This host can be asked now */
-        void (*met)(Host *h, void *userdata);
-        /* This host cannot be reached any more */
-        void (*lost)(Host *h, void *userdata);
-} HostsHandler;
-
 typedef struct HostsPaths {
-        const char *link; /* the socket of fenced-cluster, or of fenced-amqp */
-        const char *host_state; /* of fenced-outage */
-        bool alone; /* there is no fenced-outage. This executor serves its socket: confirmations.h */
+        const char *link; /* the socket of fenced-cluster or fenced-amqp */
+        const char *outage; /* that of fenced-outage; NULL with AMQP */
+        const char *enabled; /* exists if the socket unit of the link is enabled */
+        const char *hook; /* the hook script */
+        const char *state_dir, *run_dir, *gate_dir;
 } HostsPaths;
 
-/* Borrows the paths. Takes the cluster over, if it succeeds. Calls nobody before it returns. */
-int hosts_new(sd_event *event, const HostsPaths *paths, Cluster *cluster, const HostsHandler *handler,
-        void *userdata, Hosts **ret);
-/* Whoever still has a reference to a host finds that it cannot be reached. */
-Hosts *hosts_free(Hosts *h);
+/* Borrows the dispatcher and the paths. Takes over the cluster, also if it fails. hosts_configure() must follow. */
+int hosts_new(Dispatcher *dispatcher, const HostsPaths *paths, Cluster *cluster, Hosts **ret);
+/* Remaining references to a peer's backend find it unreachable. */
+Hosts *hosts_free(Hosts *all);
 DEFINE_CLEANUP(Hosts *, hosts_free)
 
-/* Tells all hosts what is in this file (Goodbye), if it exists. Only hosts_free() may follow. */
-void hosts_announce_shutdown(const Hosts *h, const char *path);
+/* Adopts the node list of this cluster. False if it has a different transport or key, which needs a new Hosts. */
+bool hosts_set_nodes(Hosts *all, const Cluster *c);
+/* Applies the node list and the dispatcher's rules, and sets the dispatcher's backends. */
+void hosts_configure(Hosts *all);
 
-/* Is this the same cluster? */
-bool hosts_are(const Hosts *h, const Cluster *c);
-uint64_t hosts_incarnation(const Hosts *h); /* of this host's executor: see MessageHeader */
-void hosts_configure(Hosts *h, uint64_t connect_timeout_usec);
+/* This host stops using peers. Tells them that it has no start gate any more (all may be NULL), and removes the gate. */
+void hosts_remove_gate(Hosts *all, const HostsPaths *paths);
 
-/* Each node of the configuration. One of them is this host; once that is known, it is not asked. The last one
- * stands for nodes that are not in the configuration. */
-size_t hosts_count(const Hosts *h);
-Host *hosts_get(const Hosts *h, size_t i);
+/* A lifecycle event of a local domain, as for inventory_event(). NULL: events may have been missed. */
+void hosts_domain_changed(Hosts *all, const WorkerRecord *record);
+
+/* For the status line: why the start gate is closed, and what would prevent recovery from a host failure. "" for nothing. */
+const char *hosts_gate_reason(const Hosts *all);
+const char *hosts_warning(const Hosts *all);

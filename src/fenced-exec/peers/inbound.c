@@ -5,6 +5,7 @@
 #include "backends/query.h"
 #include "log.h"
 #include "peers/layout.h"
+#include "request/listing.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -67,6 +68,8 @@ static void on_resolved(const QueryResult *result, void *userdata) {
         if (result->domain) {
                 e.power = result->domain->power;
                 e.arrives = result->domain->arrives;
+                if (result->domain->saved)
+                        memcpy(e.proof, WORKER_SAVED, sizeof(WORKER_SAVED));
                 memcpy(e.name, result->domain->name, sizeof(e.name));
                 memcpy(e.uuid, result->domain->uuid, sizeof(e.uuid));
                 memcpy(e.labels, result->domain->labels, sizeof(e.labels));
@@ -79,24 +82,37 @@ static void on_resolved(const QueryResult *result, void *userdata) {
         inbound_free(f);
 }
 
+static void send_list(InboundRequest *f, const WorkerRecord *listed, size_t n) {
+        _cleanup_free_ WorkerRecord *records = calloc(n + 1, sizeof(*records));
+
+        if (!records) {
+                refuse(f->host, &f->call, WORKER_UNREACHABLE, "out of memory");
+                return;
+        }
+        for (size_t i = 0; i < n; i++) {
+                records[i] = listed[i];
+                records[i].ungated = !policy_is_fenceable(f->all->dispatcher->rules.policy,
+                        &(PolicyDomain){ listed[i].name, listed[i].uuid, list_labels_of(listed, n, i) });
+        }
+        host_write_list(f->host, &f->call, records, n);
+        answer(f->host, &f->call, &(WorkerEvent){ .result = WORKER_OK, .n_records = (uint32_t) n });
+}
+
 static void on_listed(const QueryResult *result, void *userdata) {
         InboundRequest *f = userdata;
 
         f->query = NULL;
         if (result->n_answered < result->n_asked)
                 refuse(f->host, &f->call, WORKER_UNREACHABLE, result->trouble);
-        else {
-                host_write_list(f->host, &f->call, result->records, result->n_records);
-                answer(f->host, &f->call,
-                        &(WorkerEvent){ .result = WORKER_OK, .n_records = (uint32_t) result->n_records });
-        }
+        else
+                send_list(f, result->records, result->n_records);
         inbound_free(f);
 }
 
 static void on_absence_ready(void *userdata) {
         const InboundRequest *f = userdata;
 
-        host_write(f->host, MESSAGE_READY, &f->call, NULL, NULL);
+        host_write_ready(f->host, &f->call);
 }
 
 static void on_absence(const char *why, void *userdata) {
@@ -114,7 +130,7 @@ static int look_here(InboundRequest *f, const TaskRequest *request) {
         if (!wire_is_uuid(request->target))
                 return -EBADMSG;
         if (request->claims)
-                return absence_new_locked(here, NULL, request->target, request->deadline_usec,
+                return absence_new_locked(here, NULL, request->target, false, request->deadline_usec,
                         on_absence_ready, on_absence, f, &f->absence);
         memcpy(uuid[0], request->target, sizeof(uuid[0]));
         return absence_new(
@@ -130,7 +146,7 @@ static int ask_here(InboundRequest *f, PeerMessage *l) {
                 return -EBADMSG;
         const TaskRequest request = { .kind = (WorkerJobKind) q.kind,
                 .target = q.kind == WORKER_JOB_LIST ? NULL : q.target,
-                .labels = q.labels,
+                .labels = q.labels || (q.kind == WORKER_JOB_LIST && policy_uses_labels(e->rules.policy)),
                 .claims = q.claims,
                 .deadline_usec = now + (q.left_usec < QUESTION_USEC_MAX ? q.left_usec : QUESTION_USEC_MAX) };
         switch (q.kind) {
@@ -203,7 +219,7 @@ static void on_ready(void *userdata) {
         if (request_has_begun(f->context))
                 return;
         f->ready_usec = fence_request_now();
-        host_write(f->host, MESSAGE_READY, &f->call, NULL, NULL);
+        host_write_ready(f->host, &f->call);
         f->permit = sd_event_source_disable_unref(f->permit);
         if (sd_event_add_time_relative(f->all->dispatcher->event, &f->permit, CLOCK_MONOTONIC, PERMIT_USEC,
                     USEC_PER_MSEC, on_late, f) < 0)
@@ -257,8 +273,7 @@ static void begin(InboundRequests *all, Host *from, const MessageHeader *head, P
         inbound_free(f);
 }
 
-static void on_asked(Host *from, const MessageHeader *head, PeerMessage *l, void *userdata) {
-        InboundRequests *all = userdata;
+void inbound_requests_receive(InboundRequests *all, Host *from, const MessageHeader *head, PeerMessage *l) {
         InboundRequest *f;
 
         LIST_FOREACH(f, &all->list, entry)
@@ -275,8 +290,7 @@ static void on_asked(Host *from, const MessageHeader *head, PeerMessage *l, void
 }
 
 /* To withdraw one can end others, so the search starts again. */
-static void on_lost(Host *h, void *userdata) {
-        InboundRequests *all = userdata;
+void inbound_requests_drop(InboundRequests *all, const Host *h) {
         InboundRequest *f;
 
         do {
@@ -287,12 +301,6 @@ static void on_lost(Host *h, void *userdata) {
                         withdraw(f, "the host that passed it on cannot be reached any more");
         } while (f);
 }
-
-static void on_met(Host *h, void *userdata) {
-        inventory_refresh_soon(&((InboundRequests *) userdata)->dispatcher->inventory);
-}
-
-const HostsHandler inbound_requests_handler = { .asked = on_asked, .met = on_met, .lost = on_lost };
 
 void inbound_requests_done(InboundRequests *all) {
         while (!LIST_EMPTY(&all->list))

@@ -4,7 +4,7 @@
 /* An inbound request is what another host wants of this one: a question about its domains, or an order for one of
  * them. The other host has proven who asks. This one decides again, by its own policy. */
 
-#include "peers/hosts.h"
+#include "peers/host.h"
 #include "request/context.h"
 
 #include <sys/queue.h>
@@ -20,8 +20,10 @@ typedef struct InboundRequests {
         size_t n;
 } InboundRequests;
 
-/* Its userdata are the Favours. */
-extern const HostsHandler inbound_requests_handler;
+/* A QUERY or REQUEST, or a message that follows one. */
+void inbound_requests_receive(InboundRequests *all, Host *from, const MessageHeader *head, PeerMessage *l);
+/* The host has become unreachable. */
+void inbound_requests_drop(InboundRequests *all, const Host *h);
 
 /* What has begun is finished and recorded all the same. */
 void inbound_requests_done(InboundRequests *all);

@@ -64,5 +64,47 @@ static const Field record_fields[] = {
         TEXT(WorkerRecord, uuid),
         NUMBER(WorkerRecord, state, UINT8_MAX),
         NUMBER(WorkerRecord, transient, 1),
+        NUMBER(WorkerRecord, ungated, 1),
 };
-const Layout record_layout = LAYOUT(record_fields);
+const Layout gated_record_layout = LAYOUT(record_fields);
+const Layout record_layout = { record_fields, ELEMENTSOF(record_fields) - 1 };
+
+static const Field report_fields[] = {
+        NUMBER(HostReport, gate_open, 1),
+        NUMBER(HostReport, wants_reply, 1),
+        NUMBER(HostReport, generation, UINT64_MAX),
+        NUMBER(HostReport, n, NODES_MAX),
+        NUMBER(HostReport, fenced.n, FENCED_MAX + 1),
+};
+static const Field host_fields[] = {
+        NUMBER(HostRecord, node, UINT32_MAX),
+        NUMBER(HostRecord, gate, GATE_HOOK),
+        NUMBER(HostRecord, epoch, INT64_MAX),
+        NUMBER(HostRecord, boot, UINT64_MAX),
+        NUMBER(HostRecord, version, INT32_MAX),
+        NUMBER(HostRecord, evidence, EVIDENCE_FORGOTTEN),
+        NUMBER(HostRecord, lasting, 1),
+        NUMBER(HostRecord, until_usec, INT64_MAX / 2),
+};
+static const Field hash_fields[] = { { FIELD_NUMBER, 0, sizeof(uint32_t), UINT32_MAX } };
+static const Layout report_layout = LAYOUT(report_fields), host_layout = LAYOUT(host_fields),
+                    hash_layout = LAYOUT(hash_fields);
+
+void message_put_report(PeerMessage *m, const HostReport *report) {
+        message_put(m, &report_layout, report);
+        message_put(m, &host_layout, &report->own);
+        for (size_t i = 0; i < report->n; i++)
+                message_put(m, &host_layout, &report->peers[i]);
+        for (size_t i = 0; i < report->fenced.n && i < FENCED_MAX; i++)
+                message_put(m, &hash_layout, &report->fenced.hashes[i]);
+}
+
+bool message_get_report(PeerMessage *m, HostReport *ret) {
+        bool valid = message_get(m, &report_layout, ret) && message_get(m, &host_layout, &ret->own);
+
+        for (size_t i = 0; valid && i < ret->n; i++)
+                valid = message_get(m, &host_layout, &ret->peers[i]);
+        for (size_t i = 0; valid && i < ret->fenced.n && i < FENCED_MAX; i++)
+                valid = message_get(m, &hash_layout, &ret->fenced.hashes[i]);
+        return valid;
+}

@@ -5,6 +5,7 @@
 
 #include "fence-request.h"
 #include "peers/clocks.h"
+#include "peers/host-states.h"
 #include "peers/message.h"
 #include "worker-protocol.h"
 
@@ -51,3 +52,8 @@ typedef struct ShutdownNotice {
 } ShutdownNotice;
 
 extern const Layout shutdown_layout, query_layout, forwarded_request_layout, event_layout, record_layout;
+/* Replaces record_layout from version 3 on. */
+extern const Layout gated_record_layout;
+
+void message_put_report(PeerMessage *m, const HostReport *report);
+bool message_get_report(PeerMessage *m, HostReport *ret);

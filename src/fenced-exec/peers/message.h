@@ -27,6 +27,8 @@ typedef enum MessageType {
         MESSAGE_CANCEL = 10, /* of what has not begun */
         MESSAGE_SHUTDOWN =
                 11, /* a Goodbye: no guest runs here any more, and none starts before this host boots again */
+        MESSAGE_STATE = 12, /* a HostReport */
+        MESSAGE_DOMAIN = 13, /* a WorkerRecord: a lifecycle event */
         _MESSAGE_TYPE_MAX,
 } MessageType;
 

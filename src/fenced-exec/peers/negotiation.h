@@ -5,7 +5,7 @@
 
 #include "peers/message.h"
 
-enum { PEER_VERSION_MIN = 1, PEER_VERSION_MAX = 2, PEER_TAG_VERSIONS = 1 };
+enum { PEER_VERSION_MIN = 1, PEER_VERSION_STATES = 3, PEER_VERSION_MAX = 3, PEER_TAG_VERSIONS = 1 };
 
 /* Adds the range of versions that this host supports to a HELLO. */
 void negotiation_offer(PeerMessage *hello);

@@ -256,3 +256,8 @@ void peer_link_close(PeerLink *p) {
         while (poll(&link, 1, CLOSE_MSEC) > 0 && recv(p->fd, &byte, sizeof(byte), MSG_DONTWAIT) > 0)
                 ;
 }
+
+void peer_link_reset(const PeerLink *p) {
+        if (p->fd >= 0)
+                (void) shutdown(p->fd, SHUT_RDWR);
+}

@@ -38,3 +38,5 @@ void peer_link_begin(PeerLink *p, const MessageHeader *head, PeerMessage *ret);
 void peer_link_send(PeerLink *p, uint32_t node, PeerMessage *l);
 /* Waits until corosync has taken all messages. Nothing can be sent any more. */
 void peer_link_close(PeerLink *p);
+/* Reconnects to the transport, so that all peers leave and join again. */
+void peer_link_reset(const PeerLink *p);

@@ -33,10 +33,9 @@ static const struct Clue {
         { BACKEND_OVIRT, "/etc/vdsm/vdsm.id", {}, "an oVirt engine manages this host" },
         { BACKEND_OVIRT, MANAGER_CONF, {}, MANAGER_CONF " exists" },
         { BACKEND_CLUSTER, CLUSTER_SOCKET_PATH, {}, "fence-virt-cluster.socket runs" },
-#if !HAVE_COROSYNC /* the link of an earlier installation: this build has no such unit */
+        /* A stopped socket does not turn a cluster into a single host. */
         { BACKEND_CLUSTER, "/etc/systemd/system/*.wants/fence-virt-cluster.socket", {},
                 "fence-virt-cluster.socket is enabled" },
-#endif
         { BACKEND_AMQP, AMQP_CONF, {}, AMQP_CONF " exists" },
         { BACKEND_DELEGATE, DELEGATE_CONF, {}, DELEGATE_CONF " exists" },
 };

@@ -18,6 +18,8 @@
 #include "conf.h"
 #include "policy/requester.h"
 
+#include <stdio.h>
+
 enum { POLICY_GROUPS_MAX = 4096, POLICY_ENTRIES_MAX = 65536 };
 
 typedef struct Policy Policy;
@@ -92,6 +94,11 @@ bool policy_next_group(const Policy *p, const PolicyGroupSet *groups, size_t *i,
 
 /* Does any group, or Default=allow, let somebody act on this domain? */
 bool policy_has_member(const Policy *p, const PolicyDomain *domain);
+
+/* Could any requester be allowed to switch this domain off, or to reboot it? */
+bool policy_is_fenceable(const Policy *p, const PolicyDomain *domain);
+/* Prints the same rule for the hook: GATE_FENCEABLE in gate.h. */
+void policy_print_fenceable(const Policy *p, FILE *f);
 
 /* What policy_check() finds out about a requester, kept for asking about many domains. Valid as
  * long as the policy. */

@@ -2,6 +2,7 @@
 
 #include "policy/settings.h"
 #include "names.h"
+#include "outage-protocol.h"
 
 #include <string.h>
 
@@ -43,6 +44,15 @@ static int parse_never(const char *value, void *target, const char **reason) {
         for (size_t i = 0; r >= 0 && words && words[i]; i++)
                 r = policy_check_member_word(words[i], reason);
         return r < 0 ? r : conf_parse_words(value, target, reason);
+}
+
+static int parse_power_agents(const char *value, void *target, const char **reason) {
+        int r = conf_parse_words(value, target, reason);
+        size_t size = 0;
+
+        for (char **name = *(char ***) target; r >= 0 && name && *name; name++)
+                size += strlen(*name) + 1;
+        return size < POWER_AGENTS_SIZE ? r : refuse(reason, "the list is longer than 1022 bytes");
 }
 
 static int parse_hash(const char *value, void *target, const char **reason) {
@@ -129,6 +139,8 @@ static int parse_fences(const char *value, void *target, const char **reason) {
 
 static const ConfItem items[] = {
         { "Amqp", "Hosts", conf_parse_words, offsetof(Settings, amqp_hosts), CONF_REPEATABLE },
+        { "Cluster", "PowerAgents", parse_power_agents, offsetof(Settings, power_agents), CONF_REPEATABLE },
+        { "Cluster", "VotingOnly", conf_parse_words, offsetof(Settings, voting_only), CONF_REPEATABLE },
         { "Libvirt", "URI", parse_uri, offsetof(Settings, uris), CONF_REPEATABLE },
         { "Libvirt", "OnlyHost", conf_parse_bool, offsetof(Settings, only_host) },
         { "Libvirt", "EndedHereSec", parse_ended_here, offsetof(Settings, ended_here_usec) },
@@ -224,6 +236,8 @@ Settings *settings_free(Settings *s) {
         if (s) {
                 s->uris = strv_free(s->uris);
                 s->never = strv_free(s->never);
+                s->power_agents = strv_free(s->power_agents);
+                s->voting_only = strv_free(s->voting_only);
                 s->amqp_hosts = strv_free(s->amqp_hosts);
         }
         free(s);

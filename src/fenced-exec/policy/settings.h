@@ -20,6 +20,8 @@ typedef struct Settings {
 
         char **amqp_hosts; /* [Amqp] Hosts=; NULL for none */
 
+        char **power_agents; /* [Cluster] PowerAgents= */
+        char **voting_only; /* [Cluster] VotingOnly= */
         PolicyDefault policy_default; /* [Policy] Default= */
         char **never; /* [Policy] Never=; NULL for none */
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "names.h"
 #include "outcome.h"
 #include "request/authorization.h"
 #include "request/reply.h"
@@ -8,11 +9,12 @@
 #include <string.h>
 #include <strings.h>
 
-/* A domain that migrates is looked for again, for so long. */
-#define MOVING_USEC     (10 * USEC_PER_SEC)
-#define LOOK_AGAIN_USEC (200 * USEC_PER_MSEC)
+/* All hosts must answer at once, and have done so a moment ago. */
+#define ABSENCE_USEC (3 * USEC_PER_SEC)
 /* The host that is to start a domain does not wait longer (PERMIT_USEC). */
 #define ELSEWHERE_USEC (2 * USEC_PER_SEC)
+
+enum { NAMESAKES_MAX = 16 };
 
 static const char too_many[] = "too many requests are waiting for the hypervisors";
 
@@ -25,104 +27,100 @@ bool request_has_begun(const RequestContext *e) {
 }
 
 static int ask(RequestContext *e);
+static void execute(RequestContext *e, Step step, const char *why);
 
-static int on_look_again(sd_event_source *s, uint64_t usec, void *userdata) {
+static uint64_t now_usec(const RequestContext *e) {
+        return event_now(e->all->event);
+}
+
+static uint64_t deadline_within(const RequestContext *e, uint64_t usec) {
+        return now_usec(e) + usec < e->request.deadline_usec ? now_usec(e) + usec : e->request.deadline_usec;
+}
+
+static int on_retry(sd_event_source *s, uint64_t usec, void *userdata) {
         RequestContext *e = userdata;
 
-        e->moving = sd_event_source_disable_unref(e->moving);
-        if (ask(e) < 0)
-                request_fail(e, too_many, "failed");
+        e->retry = sd_event_source_disable_unref(e->retry);
+        execute(e, STEP_LOCATE, NULL);
         return 0;
 }
 
-/* It moves between backends. Returns false when that takes too long. */
-static bool look_again(RequestContext *e) {
-        uint64_t next = event_now(e->all->event) + LOOK_AGAIN_USEC;
+/* Executes the steps that need no lookup result. why: for STEP_FAIL_BLOCKED. */
+static void execute(RequestContext *e, Step step, const char *why) {
+        int r = 0;
 
-        if (e->request.exclusive) /* two hosts that want to start it must not get in each other's way again */
-                next += e->request.id[1] * USEC_PER_MSEC;
-        if (e->again_usec == 0)
-                e->again_usec = next;
-        return e->where->n > 1 && next < e->again_usec + MOVING_USEC && next < e->request.deadline_usec &&
-               sd_event_add_time(e->all->event, &e->moving, CLOCK_MONOTONIC, next, 1, on_look_again, e) >= 0;
+        e->request.action = e->decision.action;
+        if (step == STEP_LOCATE || step == STEP_VERIFY)
+                r = ask(e);
+        else if (step == STEP_RETRY)
+                r = sd_event_add_time(
+                        e->all->event, &e->retry, CLOCK_MONOTONIC, e->decision.retry_usec, 1, on_retry, e);
+        else if (step == STEP_REPLY_OFF)
+                request_answer_off(e);
+        else
+                request_fail(e, why ? why : "it cannot be proven that the domain runs nowhere", "failed");
+        if (r < 0)
+                request_fail(e, too_many, "failed");
 }
 
-/* It was not there any more, or left in the last moment. */
-static bool has_moved(const RequestContext *e, const WorkerEvent *result) {
-        return e->ran && (result->result == WORKER_NOT_FOUND ||
-                                 (result->result == WORKER_FAILED && result->power == POWER_NOT_HERE));
-}
-
-/* There is no copy of the domain left, or never was. */
-static void answer_end(RequestContext *e) {
-        static const WorkerEvent off = { .result = WORKER_ALREADY_OFF,
-                .power = POWER_OFF,
-                .proof = "absence",
-                .message = "It runs on no host of the cluster" };
-        const WorkerEvent *event = e->killed.result ? &e->killed : &off;
-
-        if (e->request.action == ACTION_STATUS) {
-                request_record(e, AUDIT_DONE, "allow", off.message, "status-off", off.proof);
-                request_answer(e, REPLY_OFF);
-                return;
-        }
-        if (event == &off)
-                outcome_record(e->all->audit, &e->request, event);
-        request_answer_with(e, &(RequestResult){ .reply = REPLY_SUCCESS, .event = event });
-}
-
-static void on_resolved(const QueryResult *result, void *userdata);
-
-static void on_copies(const char *why, const QueryResult *found, void *userdata) {
+static void on_proof(const char *why, void *userdata) {
         RequestContext *e = userdata;
 
-        e->copies = NULL;
-        if (found)
-                on_resolved(found, e);
-        else if (!why)
-                answer_end(e);
-        else if (!look_again(e))
-                request_fail(e, why, "failed");
+        e->absence = NULL;
+        execute(e, why ? decision_blocked(&e->decision, now_usec(e)) : decision_proven(&e->decision), why);
 }
 
-/* It was not found running, but may run on any host. Returns false when there is no other host. */
-static bool disprove(RequestContext *e, const QueryResult *seen) {
-        if (e->request.action == ACTION_ON || !backends_ask_hosts(e->where))
-                return false;
-        if (duplicates_disprove(e->where, &e->all->inventory, &e->request, seen, on_copies, e, &e->copies) <
-                        0 &&
-                !look_again(e))
-                request_fail(e, "it cannot be proven that the domain runs nowhere", "failed");
-        return true;
+static size_t add_uuid(char (*uuids)[ORDER_UUID_SIZE], size_t n, const char *uuid) {
+        for (size_t i = 0; i < n; i++)
+                if (strcasecmp(uuids[i], uuid) == 0)
+                        return n;
+        memcpy(uuids[n], uuid, sizeof(*uuids));
+        return n + 1;
 }
 
-/* After a migration that broke off there may be a second copy. Both must die. */
-static bool look_for_copy(RequestContext *e, const WorkerEvent *result) {
-        bool died = result->result == WORKER_OFF_PROVEN || result->arrives;
+static Namesakes find_namesakes(const RequestContext *e) {
+        char uuids[NAMESAKES_MAX][ORDER_UUID_SIZE];
+        size_t n = inventory_uuids(&e->all->inventory, e->request.target, uuids, NAMESAKES_MAX);
+        Namesakes found = n < NAMESAKES_MAX ? NAMESAKES_NONE : NAMESAKES_LISTED;
 
-        if (!died || (!result->arrives && !e->twice) || e->request.action != ACTION_OFF ||
-                duplicates_find(e->where, &e->all->inventory, &e->request, wants_labels(e),
-                        result->result == WORKER_OFF_PROVEN && !e->twice,
-                        result->arrives != ARRIVED_LONG_AGO, on_copies, e, &e->copies) < 0)
-                return false;
-        e->killed = *result;
-        e->killed.result = WORKER_OFF_PROVEN;
-        return true;
+        for (size_t i = 0; i < n && found != NAMESAKES_LISTED; i++)
+                if (strcasecmp(uuids[i], e->request.uuid) != 0)
+                        found = inventory_is_present(&e->all->inventory, uuids[i]) ? NAMESAKES_LISTED
+                                                                                   : NAMESAKES_GONE;
+        return found;
+}
+
+/* Covers every domain that has or had this name: it may have been renamed, or defined again. */
+static void prove(RequestContext *e, const QueryResult *seen) {
+        char uuids[1 + BACKENDS_MAX + NAMESAKES_MAX][ORDER_UUID_SIZE];
+        size_t n_known = inventory_uuids(&e->all->inventory, e->request.target, uuids, NAMESAKES_MAX),
+               n = add_uuid(uuids, n_known, e->request.uuid);
+
+        for (size_t i = 0; i < seen->n_asked; i++)
+                if (seen->lookups[i].kind == LOOKUP_FOUND)
+                        n = add_uuid(uuids, n, seen->lookups[i].uuid);
+        if (n_known == NAMESAKES_MAX || absence_new(e->where, uuids, n, deadline_within(e, ABSENCE_USEC),
+                                                NULL, on_proof, e, &e->absence) < 0)
+                execute(e, decision_blocked(&e->decision, now_usec(e)), NULL);
 }
 
 static void on_operated(const WorkerEvent *result, void *userdata) {
         RequestContext *e = userdata;
+        Step step = decision_operated(&e->decision, result, now_usec(e));
 
         e->waiter = NULL;
-        e->elsewhere = absence_free(e->elsewhere);
-        if (has_moved(e, result) && look_again(e))
-                return;
-        if (!result->recorded) /* by the worker */
+        e->absence = absence_free(e->absence);
+        if (!result->recorded && (step == STEP_VERIFY || step == STEP_REPLY_RESULT))
                 outcome_record(e->all->audit, &e->request, result);
-        if (look_for_copy(e, result))
-                return;
-        Outcome o = outcome_of_operation((Action) e->request.action, (WorkerResult) result->result);
-        request_answer_with(e, &(RequestResult){ .reply = o.reply, .event = result });
+        if (step == STEP_VERIFY) {
+                e->killed = *result;
+                e->killed.result = WORKER_OFF_PROVEN;
+        }
+        if (step == STEP_REPLY_RESULT) {
+                Outcome o = outcome_of_operation((Action) e->request.action, (WorkerResult) result->result);
+                request_answer_with(e, &(RequestResult){ .reply = o.reply, .event = result });
+        } else
+                execute(e, step, NULL);
 }
 
 static void on_ready(void *userdata) {
@@ -131,26 +129,26 @@ static void on_ready(void *userdata) {
         e->ready(e->userdata);
 }
 
-static void on_elsewhere(const char *why, void *userdata) {
+static void on_locked(const char *why, void *userdata) {
         RequestContext *e = userdata;
 
-        e->elsewhere = NULL;
+        e->absence = NULL;
         if (!why) {
                 waiter_grant(e->waiter, UINT64_MAX);
                 return;
         }
         e->waiter = waiter_free(e->waiter);
-        if (!look_again(e))
-                request_fail(e, why, "failed");
+        execute(e, decision_blocked(&e->decision, now_usec(e)), why);
 }
 
-/* One backend could start it, and waits. Without memory it waits in vain. */
+/* One backend is ready to start the domain. If the lock cannot be requested, the operation times out. */
 static void on_startable(void *userdata) {
         RequestContext *e = userdata;
-        uint64_t end = event_now(e->all->event) + ELSEWHERE_USEC, deadline = e->request.deadline_usec;
 
-        (void) absence_new_locked(e->where, waiter_backend(e->waiter), e->request.uuid,
-                end < deadline ? end : deadline, NULL, on_elsewhere, e, &e->elsewhere);
+        if (absence_new_locked(e->where, waiter_backend(e->waiter), e->request.uuid,
+                    e->decision.lock == START_LOCK_ALL_HOSTS, deadline_within(e, ELSEWHERE_USEC), NULL,
+                    on_locked, e, &e->absence) == -EOPNOTSUPP)
+                waiter_grant(e->waiter, UINT64_MAX);
 }
 
 /* The brake on fence storms. The answer is a failure, not "denied": the requester may ask again. */
@@ -185,9 +183,15 @@ static void operate(RequestContext *e, Backend *b) {
         }
         if (is_held_back(e))
                 return;
-        OperationReady ready = e->ready                                               ? on_ready
-                               : e->request.exclusive && backends_ask_hosts(e->where) ? on_startable
-                                                                                      : NULL;
+        /* A forwarded off or on keeps what the forwarding host has decided. */
+        if (e->request.action == ACTION_REBOOT)
+                e->request.exclusive = !b->type->decides_again && inventory_is_on_peer(&e->all->inventory,
+                                                                          e->request.name, e->request.uuid);
+        else if (e->decision.has_peers)
+                e->request.exclusive = e->decision.discards || e->decision.lock != START_LOCK_NONE;
+        OperationReady ready = e->ready                              ? on_ready
+                               : e->decision.lock != START_LOCK_NONE ? on_startable
+                                                                     : NULL;
         if (operation_join(e->all->operations, &e->request, b, wants_labels(e), ready, on_operated, e,
                     &e->waiter) < 0)
                 request_fail(e, "too many operations are under way", "failed");
@@ -256,52 +260,6 @@ static void on_died(const char *uuid, void *userdata) {
         } while (e);
 }
 
-static void on_found(RequestContext *e, const QueryResult *result, const Reason *why) {
-        e->allowed = true;
-        e->ran = result->domain->power == POWER_ON;
-        memcpy(e->request.group, why->group, sizeof(e->request.group));
-        if ((result->domain->power == POWER_NOT_HERE || result->domain->power == POWER_OFF) &&
-                (!resolve_is_off(result->domain) || duplicates_has_twins(&e->all->inventory, &e->request)) &&
-                disprove(e, result))
-                return;
-        if (e->request.action == ACTION_ON && backends_ask_hosts(e->where))
-                e->request.exclusive = !e->ran && !resolve_is_off(result->domain);
-        if (e->request.action != ACTION_STATUS) {
-                operate(e, result->backend);
-                return;
-        }
-        Outcome o = outcome_of_status(result->domain->power);
-        request_record(
-                e, o.kind, "allow", o.kind == AUDIT_FAILED ? result->trouble : why->text, o.result, NULL);
-        request_answer(e, o.reply);
-}
-
-static void on_not_found(RequestContext *e, const QueryResult *result, const Place *known) {
-        const char *reason = resolve_outcome_reason(RESOLVE_NOT_FOUND);
-
-        if (known) {
-                memcpy(e->request.name, known->domain.name, sizeof(e->request.name));
-                memcpy(e->request.uuid, known->domain.uuid, sizeof(e->request.uuid));
-                if (inventory_is_undefined(
-                            &e->all->inventory, &known->domain)) /* it may run as another domain */
-                        reason = "no host has this domain any more: somebody has undefined or renamed it";
-                else if (disprove(e, result))
-                        return;
-        }
-        /* another host may have it a moment later, or may not be known yet */
-        if (e->request.action == ACTION_STATUS && e->all->rules.settings->status_unknown_is_off &&
-                !backends_ask_hosts(e->where)) {
-                request_record(
-                        e, AUDIT_DONE, "allow", "no such domain; UnknownIsOff=yes", "status-off", NULL);
-                request_answer(e, REPLY_OFF);
-                return;
-        }
-        const WorkerEvent event = { .result = WORKER_NOT_FOUND };
-        request_record(e, AUDIT_FAILED, "allow", reason, "not-found", NULL);
-        request_answer_with(
-                e, &(RequestResult){ .reply = REPLY_FAILURE, .reason = reason, .event = &event });
-}
-
 static void remember(RequestContext *e, const QueryResult *result) {
         LocationCache *m = &e->where->memory;
 
@@ -313,15 +271,41 @@ static void remember(RequestContext *e, const QueryResult *result) {
         memcpy(e->request.name, result->domain->name, sizeof(e->request.name));
         memcpy(e->request.uuid, result->domain->uuid, sizeof(e->request.uuid));
         (void) snprintf(e->request.backend, sizeof(e->request.backend), "%s", result->backend->type->name);
-        if (result->outcome == RESOLVE_FOUND)
-                inventory_note(&e->all->inventory, result->domain);
+        for (size_t i = 0; i < result->n_asked; i++)
+                if (result->lookups[i].kind == LOOKUP_FOUND)
+                        inventory_note(&e->all->inventory, &result->lookups[i], e->inventory_serial);
         if (result->certain)
                 location_cache_store(m, e->request.target, result->backend, result->domain);
 }
 
+static Step decide(RequestContext *e, const QueryResult *result, const Place *known) {
+        const Inventory *inventory = &e->all->inventory;
+        Lookup lookups[BACKENDS_MAX];
+        Located l = { result->outcome, lookups, result->n_asked,
+                result->domain ? (size_t) (result->domain - result->lookups) : 0 };
+
+        if (result->outcome == RESOLVE_NOT_FOUND && known) {
+                memcpy(e->request.name, known->domain.name, sizeof(e->request.name));
+                memcpy(e->request.uuid, known->domain.uuid, sizeof(e->request.uuid));
+                l.known = !inventory_is_undefined(
+                        inventory, &known->domain); /* else it may run as another domain */
+        }
+        memcpy(lookups, result->lookups, l.n * sizeof(*lookups));
+        if (e->decision.has_peers &&
+                !(e->request.action == ACTION_STATUS && lookups[l.index].power == POWER_ON)) {
+                inventory_annotate(inventory, e->request.name[0] ? e->request.name : e->request.target,
+                        e->request.uuid[0] ? e->request.uuid : e->request.target, lookups, l.n);
+                l.namesakes = find_namesakes(e);
+        }
+        Step step = decision_located(&e->decision, &l, now_usec(e));
+        e->request.action = e->decision.action;
+        return step;
+}
+
 static void on_resolved(const QueryResult *result, void *userdata) {
         RequestContext *e = userdata;
-        char reason[QUERY_SENTENCE_SIZE];
+        /* Nothing more is done or revealed unless another instance was found. */
+        bool authorized = e->decision.step == STEP_VERIFY && !result->domain;
         Reason why = {};
         Place known;
 
@@ -331,30 +315,38 @@ static void on_resolved(const QueryResult *result, void *userdata) {
         if (!found.domain && !found.remembered &&
                 inventory_find(&e->all->inventory, e->request.target, &known))
                 found.remembered = &known;
-        if (judge(e, &found, &why) != VERDICT_ALLOW) {
+        if (!authorized && judge(e, &found, &why) != VERDICT_ALLOW) {
                 request_deny_in_time(e, why.text);
                 return;
         }
-        switch (result->outcome) {
-        case RESOLVE_FOUND:
-                on_found(e, result, &why);
+        if (result->domain) {
+                e->allowed = true;
+                memcpy(e->request.group, why.group, sizeof(e->request.group));
+        }
+
+        Step step = decide(e, result, authorized ? NULL : found.remembered);
+        switch (step) {
+        case STEP_OPERATE:
+
+                operate(e, result->backends[e->decision.index]);
                 break;
-        case RESOLVE_NOT_FOUND:
-                on_not_found(e, result, found.remembered);
+        case STEP_PROVE:
+                prove(e, result);
+                break;
+        case STEP_REPLY_STATUS:
+                request_answer_status(e, result, why.text);
+                break;
+        case STEP_FAIL_NOT_FOUND:
+                request_answer_not_found(e, found.remembered);
+                break;
+        case STEP_FAIL_UNREACHABLE:
+                request_fail_unreachable(e, result);
+                break;
+        case STEP_FAIL_AMBIGUOUS:
+                request_fail(e, resolve_outcome_reason(result->outcome), "ambiguous");
                 break;
         default:
-                e->twice = e->twice || result->outcome == RESOLVE_TWICE;
-                if (result->outcome == RESOLVE_TWICE && look_again(e))
-                        return;
-                if (result->outcome == RESOLVE_TWICE && e->request.action == ACTION_REBOOT)
-                        e->request.action = ACTION_OFF; /* who would say which of them is to run again? */
-                if (result->outcome == RESOLVE_TWICE && e->request.action == ACTION_OFF) {
-                        on_found(e, result, &why);
-                        return;
-                }
-                query_say(result, reason);
-                request_fail(
-                        e, reason, result->outcome == RESOLVE_UNREACHABLE ? "unreachable" : "ambiguous");
+                execute(e, step, NULL);
         }
 }
 
@@ -367,7 +359,7 @@ static void on_there(const QueryResult *result, void *userdata) {
         e->query = NULL;
         if (runs)
                 remember(e, result);
-        if (runs && !duplicates_has_twins(&e->all->inventory, &e->request))
+        if (runs && find_namesakes(e) == NAMESAKES_NONE)
                 on_resolved(result, e);
         else if (ask(e) < 0)
                 request_fail(e, too_many, "failed");
@@ -379,7 +371,9 @@ static TaskRequest question_of(const RequestContext *e) {
         return (TaskRequest){ .kind = pings   ? WORKER_JOB_PING
                                       : lists ? WORKER_JOB_LIST
                                               : WORKER_JOB_RESOLVE,
-                .target = pings || lists ? NULL : e->request.target,
+                .target = pings || lists                    ? NULL
+                          : e->decision.step == STEP_VERIFY ? e->request.uuid
+                                                            : e->request.target,
                 .labels = !pings && wants_labels(e),
                 .deadline_usec = e->request.deadline_usec };
 }
@@ -387,6 +381,7 @@ static TaskRequest question_of(const RequestContext *e) {
 static int ask_first(RequestContext *e) {
         const TaskRequest request = question_of(e);
 
+        e->inventory_serial = e->all->inventory.serial;
         return e->request.action == ACTION_STATUS && backends_ask_hosts(e->where)
                        ? query_new_there(e->where, &request, on_there, e, &e->query)
                        : -ENOENT;
@@ -396,11 +391,16 @@ static int ask(RequestContext *e) {
         const TaskRequest request = question_of(e);
 
         (void) snprintf(e->request.backend, sizeof(e->request.backend), "%s", e->where->list[0]->type->name);
-        return query_new(e->where, &request, action_has_target((Action) e->request.action),
+        e->inventory_serial = e->all->inventory.serial;
+        int r = query_new(e->where, &request,
+                action_has_target((Action) e->request.action) && e->decision.wait != WAIT_FOR_NONE,
                 request.kind == WORKER_JOB_PING   ? request_on_pinged
                 : request.kind == WORKER_JOB_LIST ? request_on_listed
                                                   : on_resolved,
                 e, &e->query);
+        if (r >= 0 && e->decision.wait == WAIT_FOR_ALL)
+                query_wait_for_all(e->query);
+        return r;
 }
 
 static int begin(RequestContext *e) {
@@ -437,6 +437,11 @@ static int make(const RequestContext *like, RequestContext **ret) {
         *e = *like;
         policy_ref(e->then);
         e->began_usec = event_now(e->all->event);
+        e->decision = (Decision){ .action = (Action) e->request.action,
+                .has_peers = backends_ask_hosts(e->where),
+                .may_move = e->where->n > 1,
+                .deadline_usec = e->request.deadline_usec,
+                .jitter_usec = e->request.id[1] * USEC_PER_MSEC };
         LIST_INSERT_HEAD(&e->all->list, e, entry);
         int r = begin(e);
         if (r < 0)
@@ -484,7 +489,8 @@ int dispatcher_init(Dispatcher *all, sd_event *event, Audit *audit) {
         all->event = event;
         all->audit = audit;
         LIST_INIT(&all->list);
-        int r = operations_new(audit, is_wanted_off, on_died, all, &all->operations);
+        int r = operations_new(
+                audit, &all->backends, ORDERS_DIR, is_wanted_off, on_died, all, &all->operations);
         return r < 0 ? r : brake_new(&all->brake);
 }
 

@@ -1,208 +1,256 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "request/inventory.h"
-#include "request/listing.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
 
-#define AGAIN_USEC (15 * USEC_PER_SEC)
-#define SOON_USEC  (500 * USEC_PER_MSEC)
-/* The file must know when a domain was seen, or a restart would forget it. */
-#define SAVE_USEC (3600 * USEC_PER_SEC)
-/* So long a domain is remembered that nobody has any more. */
-#define FORGET_USEC (24 * 3600 * USEC_PER_SEC)
+enum { EXPIRY_SEC = 24 * 3600, ENTRIES_MAX = 16 * WORKER_DOMAINS_MAX };
 
-struct KnownDomain {
-        char uuid[WORKER_UUID_SIZE];
-        uint64_t seen_usec;
-        bool transient;
-        bool had; /* some host had it when all answered last */
-        bool ran; /* the same, but for hosts that are off; and it has not been seen to run since */
-        char *name, *labels;
-};
+static uint64_t now_sec(void) {
+        return clock_usec(CLOCK_REALTIME) / USEC_PER_SEC;
+}
 
-static void forget(KnownDomain *d) {
+static void entry_done(KnownDomain *d) {
         free(d->name);
         free(d->labels);
 }
 
-/* A domain that was renamed is there twice. */
-static int compare_domains(const void *a, const void *b) {
-        const KnownDomain *x = a, *y = b;
-        int r = strcasecmp(x->uuid, y->uuid);
-
-        return r != 0 ? r : strcmp(x->name, y->name);
+void inventory_done(Inventory *c) {
+        for (size_t i = 0; i < c->n; i++)
+                entry_done(&c->list[i]);
+        free(c->list);
+        *c = (Inventory){};
 }
 
-static int compare(const void *a, const void *b) {
-        const KnownDomain *x = a, *y = b;
-        int r = compare_domains(a, b);
-
-        return r != 0 ? r : (x->seen_usec < y->seen_usec) - (x->seen_usec > y->seen_usec);
+bool inventory_is_complete(const Inventory *c, uint32_t node) {
+        for (size_t i = 0; i < c->n_complete; i++)
+                if (c->complete[i] == node)
+                        return true;
+        return false;
 }
 
-static void see_again(KnownDomain *known, const KnownDomain *d) {
-        known->had |= d->had;
-        known->ran |= d->ran;
+void inventory_set_complete(Inventory *c, uint32_t node, bool complete) {
+        if (inventory_is_complete(c, node) == complete)
+                return;
+        c->changed = true;
+        if (complete && c->n_complete < ELEMENTSOF(c->complete))
+                c->complete[c->n_complete++] = node;
+        for (size_t i = 0; !complete && i < c->n_complete; i++)
+                if (c->complete[i] == node)
+                        c->complete[i] = c->complete[--c->n_complete];
 }
 
-/* Keeps what was seen last of each domain. */
-static size_t merge(KnownDomain *list, size_t n, uint64_t now) {
-        size_t k = 0;
+static int compare(const KnownDomain *a, const KnownDomain *b) {
+        int r = strcasecmp(a->uuid, b->uuid);
 
-        if (n > 1)
-                qsort(list, n, sizeof(*list), compare);
-        for (size_t i = 0; i < n; i++) {
-                bool again = k > 0 && compare_domains(&list[k - 1], &list[i]) == 0;
+        if (r == 0)
+                r = strcmp(a->name, b->name);
+        return r != 0 ? r : (a->node > b->node) - (a->node < b->node);
+}
 
-                if (again)
-                        see_again(&list[k - 1], &list[i]);
-                if (again || list[i].seen_usec + FORGET_USEC < now || k == WORKER_DOMAINS_MAX)
-                        forget(&list[i]);
+static size_t lower_bound(const Inventory *c, const KnownDomain *key) {
+        size_t low = 0, high = c->n;
+
+        while (low < high) {
+                size_t middle = low + (high - low) / 2;
+
+                if (compare(&c->list[middle], key) < 0)
+                        low = middle + 1;
                 else
-                        list[k++] = list[i];
+                        high = middle;
         }
-        return k;
+        return low;
 }
 
-/* Borrows the texts. */
-static KnownDomain make(const char *uuid, const char *name, const char *labels, bool runs) {
-        KnownDomain d = { .seen_usec = fence_request_now(),
-                .had = true,
-                .ran = runs,
+static KnownDomain *find(const Inventory *c, const KnownDomain *key) {
+        size_t i = lower_bound(c, key);
+
+        return i < c->n && compare(&c->list[i], key) == 0 ? &c->list[i] : NULL;
+}
+
+static KnownDomain *insert(Inventory *c, const KnownDomain *d) {
+        size_t i = lower_bound(c, d);
+        _cleanup_free_ char *name = strdup(d->name), *labels = strdup(d->labels);
+        KnownDomain *list =
+                name && labels && c->n < ENTRIES_MAX ? reallocarray(c->list, c->n + 1, sizeof(*list)) : NULL;
+
+        if (!list)
+                return NULL;
+        c->list = list;
+        memmove(list + i + 1, list + i, (c->n++ - i) * sizeof(*list));
+        list[i] = *d;
+        list[i].name = TAKE(name, NULL);
+        list[i].labels = TAKE(labels, NULL);
+        c->changed = true;
+        return &list[i];
+}
+
+static void set_flags(Inventory *c, KnownDomain *d, uint32_t flags) {
+        if ((d->flags ^ flags) & DOMAIN_PRESENT)
+                d->seen_sec = now_sec();
+        c->changed = c->changed || d->flags != flags;
+        d->flags = flags;
+}
+
+int inventory_put(Inventory *c, const KnownDomain *d) {
+        KnownDomain *known = find(c, d) ?: insert(c, d);
+
+        if (!known) {
+                inventory_set_complete(c, d->node, false);
+                return -ENOMEM;
+        }
+        char *labels = strcmp(known->labels, d->labels) != 0 ? strdup(d->labels) : NULL;
+        if (labels) {
+                free(TAKE(known->labels, labels));
+                c->changed = true;
+        }
+        set_flags(c, known, d->flags);
+        known->serial = d->serial;
+        return 0;
+}
+
+/* Borrows the strings. */
+static KnownDomain entry(
+        uint32_t node, const char *uuid, const char *name, const char *labels, uint64_t serial) {
+        KnownDomain d = { .node = node,
+                .flags = DOMAIN_PRESENT,
+                .seen_sec = now_sec(),
+                .serial = serial,
                 .name = (char *) name,
                 .labels = (char *) labels };
 
-        memcpy(d.uuid, uuid, sizeof(d.uuid));
+        (void) snprintf(d.uuid, sizeof(d.uuid), "%s", uuid);
         return d;
 }
 
-static KnownDomain *find(const Inventory *c, size_t n_sorted, const KnownDomain *like) {
-        return n_sorted > 0 ? bsearch(like, c->list, n_sorted, sizeof(*like), compare_domains) : NULL;
+static uint32_t flags_of(const WorkerRecord *r) {
+        return DOMAIN_PRESENT | (r->state == WORKER_STATE_RUNNING ? DOMAIN_RUNNING : 0) |
+               (r->transient ? DOMAIN_TRANSIENT : 0) | (r->ungated ? DOMAIN_UNGATED : 0);
 }
 
-static bool is_known(const Inventory *c, size_t n_sorted, const KnownDomain *d) {
-        KnownDomain *known = find(c, n_sorted, d);
+void inventory_replace(Inventory *c, uint32_t node, const WorkerRecord *records, size_t n, uint64_t serial) {
+        uint64_t now = now_sec(), listed = ++c->serial;
+        size_t kept = 0;
 
-        if (!known || strcmp(known->labels, d->labels) != 0 || known->transient != d->transient)
-                return false;
-        known->seen_usec = d->seen_usec;
-        see_again(known, d);
-        return true;
-}
+        inventory_set_complete(c, node, true);
+        for (size_t i = 0; i < n; i++) {
+                if (records[i].state == WORKER_STATE_LABELS)
+                        continue;
+                bool has_labels = i + 1 < n && records[i + 1].state == WORKER_STATE_LABELS;
+                KnownDomain d = entry(node, records[i].uuid, records[i].name,
+                        has_labels ? records[i + 1].name : "", listed);
+                const KnownDomain *known = find(c, &d);
 
-static void append(Inventory *c, const KnownDomain *like) {
-        KnownDomain d = *like, *list = reallocarray(c->list, c->n + 1, sizeof(*list));
-
-        if (!list)
-                return;
-        c->list = list;
-        d.name = strdup(like->name);
-        d.labels = strdup(like->labels);
-        if (d.name && d.labels)
-                list[c->n++] = d;
-        else
-                forget(&d);
-}
-
-/* A restart of the executor must not forget the guests of a host that is off. Without the file, it does. */
-static void save(Inventory *c) {
-        char draft[4096];
-
-        c->saved_usec = fence_request_now();
-        (void) snprintf(draft, sizeof(draft), "%s~", c->path);
-        FILE *f = fopen(draft, "we");
-        if (!f)
-                return;
-        for (size_t i = 0; i < c->n; i++)
-                (void) fprintf(f, "%s %" PRIu64 " %d\t%s\t%s\n", c->list[i].uuid, c->list[i].seen_usec,
-                        c->list[i].transient, c->list[i].labels, c->list[i].name);
-        if (fclose(f) == 0)
-                (void) rename(draft, c->path);
-}
-
-static void restore(Inventory *c) {
-        FILE *f = fopen(c->path, "re");
-        char line[1024], *labels, *name, *end;
-
-        while (f && fgets(line, sizeof(line), f)) {
-                KnownDomain d;
-
-                labels = strchr(line, '\t');
-                name = labels ? strchr(labels + 1, '\t') : NULL;
-                end = name ? strchr(name, '\n') : NULL;
-                if (!end || line[sizeof(d.uuid) - 1] != ' ')
-                        break;
-                *labels = *name = *end = '\0';
-                d = (KnownDomain){ .seen_usec = strtoull(line + sizeof(d.uuid), &end, 10),
-                        .transient = strcmp(end, " 1") == 0,
-                        .had = true,
-                        .ran = true, /* perhaps */
-                        .name = name + 1,
-                        .labels = labels + 1 };
-                memcpy(d.uuid, line, sizeof(d.uuid) - 1);
-                append(c, &d);
+                d.flags = flags_of(&records[i]);
+                if (known && known->serial > serial)
+                        d.flags = (d.flags & ~DOMAIN_RUNNING) | (known->flags & DOMAIN_RUNNING);
+                (void) inventory_put(c, &d);
         }
-        if (f)
-                (void) fclose(f);
-        c->n = merge(c->list, c->n, fence_request_now());
+        for (size_t i = 0; i < c->n; i++) {
+                KnownDomain *d = &c->list[i];
+
+                if (d->node == node && d->serial <= serial)
+                        set_flags(c, d, d->flags & DOMAIN_TRANSIENT);
+                if (!(d->flags & DOMAIN_PRESENT) && d->seen_sec + EXPIRY_SEC < now)
+                        entry_done(d);
+                else
+                        c->list[kept++] = *d;
+        }
+        c->n = kept;
 }
 
-static void see(Inventory *c, size_t n_sorted, const KnownDomain *d) {
-        if (!is_known(c, n_sorted, d))
-                append(c, d);
+void inventory_event(Inventory *c, uint32_t node, const WorkerRecord *record) {
+        KnownDomain d = entry(node, record->uuid, record->name, "", ++c->serial);
+        const KnownDomain *known = find(c, &d);
+        bool present = known && known->flags & DOMAIN_PRESENT;
+
+        d.flags = flags_of(record);
+        if (known)
+                d.labels = known->labels;
+        if (present)
+                d.flags |= known->flags &
+                           (DOMAIN_UNGATED | (record->state == 0 ? DOMAIN_RUNNING : DOMAIN_TRANSIENT));
+        else if (record->state != 0) /* it was started without being defined */
+                d.flags |= DOMAIN_TRANSIENT;
+        (void) inventory_put(c, &d);
 }
 
-static void settle(Inventory *c, size_t n_sorted) {
-        if (c->n == n_sorted && fence_request_now() < c->saved_usec + SAVE_USEC)
+void inventory_note(Inventory *c, const Lookup *domain, uint64_t serial) {
+        if (!c->where)
                 return;
-        c->n = merge(c->list, c->n, fence_request_now());
-        save(c);
+        KnownDomain d = entry(domain->node, domain->uuid, domain->name, domain->labels, ++c->serial);
+        const KnownDomain *known = find(c, &d);
+        bool runs = domain->power == POWER_ON;
+
+        /* A worker still reports a transient domain for a while after killing it. */
+        if (known && (known->serial > serial || (!runs && !(known->flags & DOMAIN_PRESENT))))
+                return;
+        d.flags |= (known ? known->flags & ~DOMAIN_RUNNING : 0) | (runs ? DOMAIN_RUNNING : 0);
+        if (!known || known->flags != d.flags)
+                (void) inventory_put(c, &d);
 }
 
-static size_t count_off(const Backends *all) {
+void inventory_clear(Inventory *c, uint32_t node, DomainFlags flags) {
+        for (size_t i = 0; i < c->n; i++)
+                if (c->list[i].node == node)
+                        set_flags(c, &c->list[i], c->list[i].flags & ~flags);
+}
+
+size_t inventory_count(const Inventory *c, uint32_t node, const char *uuid, DomainFlags flags) {
         size_t n = 0;
 
-        for (size_t i = 0; i < all->n; i++)
-                n += all->list[i]->silent && all->list[i]->off;
+        for (size_t i = 0; i < c->n; i++)
+                n += c->list[i].node == node && (c->list[i].flags & flags) == flags &&
+                     (!uuid || strcasecmp(c->list[i].uuid, uuid) == 0);
         return n;
 }
 
-/* It runs on a host that answers. */
-static void find_again(Inventory *c, const WorkerRecord *record) {
-        const KnownDomain like = make(record->uuid, record->name, "", false);
-        KnownDomain *d = find(c, c->n, &like);
-
-        if (d)
-                d->ran = false;
+bool inventory_is_present(const Inventory *c, const char *uuid) {
+        for (size_t i = 0; i < c->n; i++)
+                if (c->list[i].flags & DOMAIN_PRESENT && strcasecmp(c->list[i].uuid, uuid) == 0)
+                        return true;
+        return false;
 }
 
-void inventory_add(Inventory *c, const QueryResult *list) {
-        const WorkerRecord *records = list->records;
-        size_t before = c->n, n = list->n_records, n_silent = list->n_asked - list->n_answered;
+static bool matches(const KnownDomain *d, const char *name, const char *uuid) {
+        return strcmp(d->name, name) == 0 || strcasecmp(d->uuid, uuid) == 0;
+}
 
-        if (!c->timer)
-                return;
-        bool may_run = n_silent > count_off(c->where); /* on a host that has not answered */
+void inventory_annotate(const Inventory *c, const char *name, const char *uuid, Lookup *lookups, size_t n) {
+        for (size_t k = 0; k < n; k++)
+                lookups[k].listed = lookups[k].other_host && lookup_is_missing(&lookups[k]) &&
+                                                    (lookups[k].node == INVENTORY_LOCAL ||
+                                                            !inventory_is_complete(c, lookups[k].node))
+                                            ? LISTED_UNKNOWN
+                                            : LISTED_NOT;
         for (size_t i = 0; i < c->n; i++) {
-                c->list[i].had &= n_silent > 0;
-                c->list[i].ran &= may_run;
-        }
-        for (size_t i = 0; i < n; i++)
-                if (records[i].state != WORKER_STATE_LABELS) {
-                        KnownDomain d = make(records[i].uuid, records[i].name, list_labels_of(records, n, i),
-                                records[i].state == WORKER_STATE_RUNNING);
+                const KnownDomain *d = &c->list[i];
 
-                        d.transient = records[i].transient;
-                        see(c, before, &d);
-                }
-        settle(c, before);
-        for (size_t i = 0; i < n && n_silent > 0; i++)
-                if (records[i].state == WORKER_STATE_RUNNING)
-                        find_again(c, &records[i]);
+                if (!(d->flags & DOMAIN_PRESENT) || !matches(d, name, uuid))
+                        continue;
+                for (size_t k = 0; k < n; k++)
+                        if (lookups[k].node == d->node &&
+                                lookups[k].other_host == (d->node != INVENTORY_LOCAL) &&
+                                lookups[k].listed != LISTED_RUNNING)
+                                lookups[k].listed =
+                                        d->flags & DOMAIN_RUNNING ? LISTED_RUNNING : LISTED_DEFINED;
+        }
+}
+
+bool inventory_is_on_peer(const Inventory *c, const char *name, const char *uuid) {
+        Lookup peers[BACKENDS_MAX];
+        size_t n = 0;
+
+        for (size_t i = 0; c->where && i < c->where->n; i++)
+                if (c->where->list[i]->type->decides_again && c->where->list[i]->type->can != 0)
+                        peers[n++] = (Lookup){ .other_host = true, .node = c->where->list[i]->node };
+        inventory_annotate(c, name, uuid, peers, n);
+        for (size_t i = 0; i < n; i++)
+                if (peers[i].listed != LISTED_NOT)
+                        return true;
+        return false;
 }
 
 static void write_record(WorkerRecord *ret, const char *uuid, const char *name, uint8_t state) {
@@ -211,10 +259,19 @@ static void write_record(WorkerRecord *ret, const char *uuid, const char *name, 
         ret->state = state;
 }
 
+static bool is_omitted(const QueryResult *list, const KnownDomain *d) {
+        for (size_t i = 0; i < list->n_asked; i++)
+                if (list->lookups[i].node == d->node && !lookup_is_missing(&list->lookups[i]))
+                        return false;
+        return d->flags & DOMAIN_PRESENT;
+}
+
 WorkerRecord *inventory_complete(const Inventory *c, QueryResult *list) {
-        if (!c->timer || list->n_answered == list->n_asked)
-                return NULL;
-        WorkerRecord *records = calloc(list->n_records + 2 * c->n + 1, sizeof(*records));
+        size_t n = 0;
+
+        for (size_t i = 0; i < c->n; i++)
+                n += is_omitted(list, &c->list[i]);
+        WorkerRecord *records = n > 0 ? calloc(list->n_records + 2 * n, sizeof(*records)) : NULL;
         if (!records)
                 return NULL;
         if (list->n_records > 0)
@@ -222,81 +279,29 @@ WorkerRecord *inventory_complete(const Inventory *c, QueryResult *list) {
         for (size_t i = 0; i < c->n; i++) {
                 const KnownDomain *d = &c->list[i];
 
-                if (d->had)
-                        write_record(&records[list->n_records++], d->uuid, d->name,
-                                d->ran ? WORKER_STATE_RUNNING : WORKER_STATE_SHUTOFF);
-                if (d->had && d->labels[0])
+                if (!is_omitted(list, d))
+                        continue;
+                write_record(&records[list->n_records++], d->uuid, d->name,
+                        d->flags & DOMAIN_RUNNING ? WORKER_STATE_RUNNING : WORKER_STATE_SHUTOFF);
+                if (d->labels[0])
                         write_record(&records[list->n_records++], "", d->labels, WORKER_STATE_LABELS);
         }
         list->records = records;
         return records;
 }
 
-void inventory_note(Inventory *c, const Lookup *domain) {
-        KnownDomain d = make(domain->uuid, domain->name, domain->labels, false);
-        size_t before = c->n;
-
-        if (!c->timer)
-                return;
-        const KnownDomain *known = find(c, before, &d);
-        if (known)
-                d.transient = known->transient;
-        else
-                inventory_refresh_soon(c); /* a list says whether it is transient, and whether it runs */
-        see(c, before, &d);
-        settle(c, before);
-}
-
-static void on_listed(const QueryResult *result, void *userdata) {
-        Inventory *c = userdata;
-
-        c->query = NULL;
-        inventory_add(c, result);
-}
-
-static int on_timer(sd_event_source *s, uint64_t usec, void *userdata) {
-        Inventory *c = userdata;
-        uint64_t next = event_now(sd_event_source_get_event(s)) + AGAIN_USEC;
-        const TaskRequest request = { .kind = WORKER_JOB_LIST, .labels = c->labels, .deadline_usec = next };
-
-        c->query = query_free(c->query);
-        (void) query_new(c->where, &request, false, on_listed, c, &c->query);
-        event_arm(s, next);
-        return 0;
-}
-
-int inventory_begin(Inventory *c, sd_event *event, const Backends *where, const char *path) {
-        c->where = where;
-        c->path = path;
-        restore(c);
-        return sd_event_add_time_relative(
-                event, &c->timer, CLOCK_MONOTONIC, SOON_USEC, USEC_PER_SEC, on_timer, c);
-}
-
-void inventory_refresh_soon(Inventory *c) {
-        if (c->timer)
-                (void) sd_event_source_set_time_relative(c->timer, SOON_USEC);
-}
-
-void inventory_done(Inventory *c) {
-        query_free(c->query);
-        sd_event_source_disable_unref(c->timer);
-        for (size_t i = 0; i < c->n; i++)
-                forget(&c->list[i]);
-        free(c->list);
-        *c = (Inventory){};
+static bool is_newer(const KnownDomain *a, const KnownDomain *b) {
+        if ((a->flags ^ b->flags) & DOMAIN_PRESENT)
+                return a->flags & DOMAIN_PRESENT;
+        return a->seen_sec != b->seen_sec ? a->seen_sec > b->seen_sec : a->serial > b->serial;
 }
 
 bool inventory_find(const Inventory *c, const char *text, Place *ret) {
         const KnownDomain *found = NULL;
 
-        for (size_t i = 0; i < c->n; i++) {
-                const KnownDomain *d = &c->list[i];
-
-                if ((strcasecmp(d->uuid, text) == 0 || strcmp(d->name, text) == 0) &&
-                        (!found || d->seen_usec > found->seen_usec))
-                        found = d;
-        }
+        for (size_t i = 0; i < c->n; i++)
+                if (matches(&c->list[i], text, text) && (!found || is_newer(&c->list[i], found)))
+                        found = &c->list[i];
         if (!found)
                 return false;
         *ret = (Place){ .domain = { .kind = LOOKUP_FOUND, .power = POWER_NOT_HERE } };
@@ -307,23 +312,35 @@ bool inventory_find(const Inventory *c, const char *text, Place *ret) {
         return true;
 }
 
-bool inventory_is_undefined(const Inventory *c, const Lookup *domain) {
-        const KnownDomain like = make(domain->uuid, domain->name, domain->labels, false),
-                          *d = find(c, c->n, &like);
-
-        if (!d || d->transient)
-                return false;
+static bool is_responsive(const Inventory *c, uint32_t node) {
         for (size_t i = 0; i < c->where->n; i++)
-                if (c->where->list[i]->silent && d->seen_usec <= c->where->list[i]->silent_usec)
+                if (c->where->list[i]->node == node)
+                        return !c->where->list[i]->silent;
+        return false;
+}
+
+bool inventory_is_undefined(const Inventory *c, const Lookup *domain) {
+        const KnownDomain *last = NULL;
+
+        for (size_t i = 0; i < c->n; i++) {
+                const KnownDomain *d = &c->list[i];
+
+                if (strcasecmp(d->uuid, domain->uuid) != 0 || strcmp(d->name, domain->name) != 0)
+                        continue;
+                if (d->flags & DOMAIN_PRESENT && !is_responsive(c, d->node))
                         return false;
-        return true;
+                if (!last || is_newer(d, last))
+                        last = d;
+        }
+        return last && !(last->flags & DOMAIN_TRANSIENT);
 }
 
 size_t inventory_uuids(const Inventory *c, const char *name, char (*ret)[WORKER_UUID_SIZE], size_t max) {
         size_t n = 0;
 
         for (size_t i = 0; i < c->n && n < max; i++)
-                if (strcmp(c->list[i].name, name) == 0)
+                if (strcmp(c->list[i].name, name) == 0 &&
+                        (n == 0 || strcasecmp(ret[n - 1], c->list[i].uuid) != 0))
                         memcpy(ret[n++], c->list[i].uuid, sizeof(*ret));
         return n;
 }

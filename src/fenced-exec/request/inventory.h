@@ -1,45 +1,68 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Which domains the hosts of the cluster have had, under which names. Nobody can ask a host that is off, and
- * a transient domain is forgotten when it ends. Without an inventory, nobody would know which domain a request
- * is about. It proves nothing. */
+/* Which host was last known to define or run which domain. The inventory never proves "off": it names the hosts that must answer or be
+ * down, and the UUIDs behind a name whose host is down or whose transient domain has stopped. No I/O; peers/inventory-sync.c keeps it current. */
 
 #include "backends/query.h"
 
-typedef struct KnownDomain KnownDomain;
+/* Node IDs of this host, and of the entries that release 0.1.0 stored without a host. */
+#define INVENTORY_LOCAL 0U
+#define INVENTORY_ANY   UINT32_MAX
+
+/* These values are stored. */
+typedef enum DomainFlags {
+        DOMAIN_PRESENT = 1 << 0, /* without it, the entry only records the name, and expires after a day */
+        DOMAIN_RUNNING = 1 << 1,
+        DOMAIN_TRANSIENT = 1 << 2,
+        DOMAIN_UNGATED = 1 << 3, /* the host's start gate does not hold it */
+} DomainFlags;
+
+typedef struct KnownDomain {
+        char uuid[WORKER_UUID_SIZE];
+        uint32_t node, flags;
+        uint64_t seen_sec; /* when it appeared or disappeared (CLOCK_REALTIME) */
+        uint64_t serial; /* of the last update */
+        char *name, *labels;
+} KnownDomain;
 
 typedef struct Inventory {
-        const Backends *where;
-        const char *path;
-        uint64_t saved_usec;
-        bool labels; /* wanted, too */
-        Query *query;
-        sd_event_source *timer; /* NULL without other hosts: then nobody needs to know */
-        KnownDomain *list; /* by UUID and name */
+        const Backends *where; /* NULL without peers: nothing is recorded then */
+        KnownDomain *list; /* sorted by UUID, name and node */
         size_t n;
+        uint32_t complete[BACKENDS_MAX]; /* the nodes that have sent a whole list */
+        size_t n_complete;
+        uint64_t serial;
+        bool changed; /* since it was saved */
 } Inventory;
 
-/* Begins to ask, again and again. Needs zeroed memory. path: a file that stays until the host boots. Borrowed. */
-int inventory_begin(Inventory *c, sd_event *event, const Backends *where, const char *path);
 void inventory_done(Inventory *c);
-/* There is somebody new to ask. */
-void inventory_refresh_soon(Inventory *c);
 
-/* These were seen just now. list: an answer to LIST. */
-void inventory_add(Inventory *c, const QueryResult *list);
-void inventory_note(Inventory *c, const Lookup *domain);
+/* Adds or updates an entry; copies the strings. If that fails, the node's list no longer counts as complete. */
+int inventory_put(Inventory *c, const KnownDomain *d);
+/* A whole list of one node. serial: c->serial when it was requested; later updates take precedence. */
+void inventory_replace(Inventory *c, uint32_t node, const WorkerRecord *records, size_t n, uint64_t serial);
+/* A lifecycle event. A state of 0 means that the definition was added or removed. */
+void inventory_event(Inventory *c, uint32_t node, const WorkerRecord *record);
+/* The result of a lookup that began at this serial. */
+void inventory_note(Inventory *c, const Lookup *domain, uint64_t serial);
+/* Removes these flags from the node's entries. */
+void inventory_clear(Inventory *c, uint32_t node, DomainFlags flags);
 
-/* If hosts have not answered, puts behind the records what all hosts had when they answered last. A domain that ran then counts as running,
- * unless these hosts are off. The caller frees the result, which the list borrows. NULL: nothing was added. */
+void inventory_set_complete(Inventory *c, uint32_t node, bool complete);
+bool inventory_is_complete(const Inventory *c, uint32_t node);
+/* Counts the node's entries with all these flags. uuid: NULL for any. */
+size_t inventory_count(const Inventory *c, uint32_t node, const char *uuid, DomainFlags flags);
+/* Sets `listed` in each lookup, for the domains with this name or this UUID. */
+void inventory_annotate(const Inventory *c, const char *name, const char *uuid, Lookup *lookups, size_t n);
+bool inventory_is_present(const Inventory *c, const char *uuid);
+bool inventory_is_on_peer(const Inventory *c, const char *name, const char *uuid);
+
+/* Appends the domains of the hosts that are missing from an answer to LIST. The caller frees the result, which the list borrows. */
 WorkerRecord *inventory_complete(const Inventory *c, QueryResult *list);
-
-/* The domain that had this name or UUID last. False if there is none. */
+/* The domain that had this name or UUID last. */
 bool inventory_find(const Inventory *c, const char *text, Place *ret);
-
-/* No host has this domain any more. Did an administrator undefine it? False if it may have ended as a transient
- * one, or may be on a host that is off. */
+/* For a domain that no host reports: false if it was transient, or belongs to a host that is unresponsive or was removed. */
 bool inventory_is_undefined(const Inventory *c, const Lookup *domain);
-
-/* Finds the UUIDs of all domains that have had this name. Returns how many, max at most. */
+/* Finds up to `max` UUIDs that have had this name. */
 size_t inventory_uuids(const Inventory *c, const char *name, char (*ret)[WORKER_UUID_SIZE], size_t max);

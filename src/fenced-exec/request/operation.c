@@ -1,12 +1,17 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "request/operation.h"
+#include "intent-log.h"
 #include "outcome.h"
+#include "request/decision.h"
+#include "request/restart-lock.h"
 
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
 #include <sys/queue.h>
+
+#define INTENT_LOG_POLL_USEC (100 * USEC_PER_MSEC)
 
 typedef struct Operation Operation;
 
@@ -28,13 +33,16 @@ struct Operation {
         Task *task; /* NULL: waits for another operation on the same domain */
         bool asks; /* waits to be granted */
         bool recalled; /* nobody wants it any more, and another host was told */
-        sd_event_source *deadline;
+        sd_event_source *deadline, *poll;
+        RestartLock restart;
         LIST_HEAD(, Waiter) waiters;
         TAILQ_ENTRY(Operation) entry;
 };
 
 struct Operations {
         Audit *audit;
+        Backends *where;
+        const char *intent_log;
         OperationWantedOff wanted_off;
         OperationDied died;
         void *userdata;
@@ -42,13 +50,15 @@ struct Operations {
         size_t n;
 };
 
-int operations_new(
-        Audit *audit, OperationWantedOff wanted_off, OperationDied died, void *userdata, Operations **ret) {
+int operations_new(Audit *audit, Backends *where, const char *intent_log, OperationWantedOff wanted_off,
+        OperationDied died, void *userdata, Operations **ret) {
         Operations *o = calloc(1, sizeof(*o));
 
         if (!o)
                 return -ENOMEM;
         o->audit = audit;
+        o->where = where;
+        o->intent_log = intent_log;
         o->wanted_off = wanted_off;
         o->died = died;
         o->userdata = userdata;
@@ -61,6 +71,8 @@ static void operation_free(Operation *op) {
         TAILQ_REMOVE(&op->all->list, op, entry);
         op->all->n--;
         task_cancel(op->task);
+        restart_lock_cancel(&op->restart);
+        sd_event_source_disable_unref(op->poll);
         sd_event_source_disable_unref(op->deadline);
         backend_unref(op->backend);
         free(op);
@@ -121,7 +133,11 @@ static bool is_being_fenced(const Operation *op) {
                 if (other != op && is_granted(other) && kills(other) && is_from(op, other->request.uuid) &&
                         !goes_first(op, other))
                         return true;
-        return false;
+        /* A worker of an earlier executor does not report to this one. */
+        if (intent_log_requester_state(op->all->intent_log, &op->request) == REQUESTER_ALIVE)
+                return false;
+        event_arm(op->poll, event_now(op->backend->event) + INTENT_LOG_POLL_USEC);
+        return true;
 }
 
 static void answer(Operation *op, const WorkerEvent *result) {
@@ -173,14 +189,33 @@ static void on_ready(Task *j, void *userdata) {
         try_to_grant(op);
 }
 
-/* Not when another order wants the domain off. */
-static bool on_again(Task *j, void *userdata) {
-        const Operation *op = userdata, *other;
+static bool is_wanted_off(const Operation *op) {
+        const Operation *other;
 
         TAILQ_FOREACH(other, &op->all->list, entry)
                 if (other != op && is_for(other, op->request.uuid) && other->request.action == ACTION_OFF)
-                        return false;
-        return !op->all->wanted_off(&op->request, op->all->userdata);
+                        return true;
+        return op->all->wanted_off(&op->request, op->all->userdata);
+}
+
+static void restart(bool locked, void *userdata) {
+        const Operation *op = userdata;
+
+        task_restart(op->task, is_wanted_off(op) ? RESTART_UNWANTED
+                               : locked          ? RESTART_YES
+                                                 : RESTART_UNLOCKED);
+}
+
+static void on_dead(Task *t, PowerState power, void *userdata) {
+        Operation *op = userdata;
+
+        restart_lock_cancel(&op->restart); /* of a worker that was lost */
+        op->restart = (RestartLock){ op->all->where, op->backend, op->request.uuid, restart, op };
+        if (!backends_ask_hosts(op->all->where) ||
+                decision_restart_lock(power, op->request.exclusive) == START_LOCK_NONE || is_wanted_off(op))
+                restart(true, op);
+        else if (restart_lock_start(&op->restart) < 0)
+                restart(false, op);
 }
 
 static void operation_end(Operation *op, const WorkerEvent *result);
@@ -190,6 +225,19 @@ static void fail(Operation *op, WorkerResult result, const char *why) {
 
         (void) snprintf(e.message, sizeof(e.message), "%s", why);
         operation_end(op, &e);
+}
+
+static const char requester_fenced[] = "The domain that asked was fenced itself before this was begun";
+
+static int on_poll(sd_event_source *s, uint64_t usec, void *userdata) {
+        Operation *op = userdata;
+
+        if (!is_granted(op) &&
+                intent_log_requester_state(op->all->intent_log, &op->request) == REQUESTER_FENCED)
+                fail(op, WORKER_CANCELLED, requester_fenced);
+        else
+                try_to_grant(op);
+        return 0;
 }
 
 static bool is_death(const WorkerEvent *result) {
@@ -222,7 +270,7 @@ static void drop_requests_of(Operations *o, const char *uuid) {
                 if (is_from(op, uuid))
                         recall(op);
         while ((op = find_request_of(o, uuid)))
-                fail(op, WORKER_CANCELLED, "The domain that asked was fenced itself before this was begun");
+                fail(op, WORKER_CANCELLED, requester_fenced);
         o->died(uuid, o->userdata);
 }
 
@@ -260,7 +308,7 @@ static void on_done(Task *t, const WorkerEvent *result, const WorkerRecord *reco
 }
 
 static int run(Operation *op) {
-        static const TaskHandler handler = { .done = on_done, .ready = on_ready, .again = on_again };
+        static const TaskHandler handler = { .done = on_done, .ready = on_ready, .dead = on_dead };
         const TaskRequest request = { .kind = WORKER_JOB_ACT,
                 .request = &op->request,
                 .granted = op->backend->type->decides_again && is_permitted(op) && !is_being_fenced(op),
@@ -350,6 +398,9 @@ static int begin(Operations *o, const FenceRequest *request, Backend *b, bool la
         o->n++;
         int r = sd_event_add_time(b->event, &op->deadline, CLOCK_MONOTONIC, request->deadline_usec,
                 10 * USEC_PER_MSEC, on_deadline, op);
+        if (r >= 0)
+                r = sd_event_add_time(
+                        b->event, &op->poll, CLOCK_MONOTONIC, UINT64_MAX, USEC_PER_MSEC, on_poll, op);
         if (r >= 0 && (!busy || b->type->decides_again))
                 r = run(op);
         if (r < 0)

@@ -1,20 +1,22 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "request/reply.h"
+#include "outcome.h"
 #include "request/listing.h"
 
 #include <stdio.h>
+#include <string.h>
 
 RequestContext *request_free(RequestContext *e) {
         if (!e)
                 return NULL;
         LIST_REMOVE(e, entry);
         query_free(e->query);
-        duplicates_free(e->copies);
+
         waiter_free(e->waiter);
-        absence_free(e->elsewhere);
+        absence_free(e->absence);
         sd_event_source_disable_unref(e->later);
-        sd_event_source_disable_unref(e->moving);
+        sd_event_source_disable_unref(e->retry);
         policy_unref(e->then);
         free(e);
         return NULL;
@@ -74,6 +76,70 @@ void request_fail(RequestContext *e, const char *reason, const char *result) {
         request_answer_with(e, &(RequestResult){ .reply = REPLY_FAILURE, .reason = reason });
 }
 
+/* There is no copy of the domain left, or never was. */
+void request_answer_off(RequestContext *e) {
+        static const WorkerEvent off = { .result = WORKER_ALREADY_OFF,
+                .power = POWER_OFF,
+                .proof = "absence",
+                .message = "It runs on no host of the cluster" };
+        const WorkerEvent *event = e->killed.result ? &e->killed : &off;
+
+        if (e->request.action == ACTION_STATUS) {
+                request_record(e, AUDIT_DONE, "allow", off.message, "status-off", off.proof);
+                request_answer(e, REPLY_OFF);
+                return;
+        }
+        if (event == &off)
+                outcome_record(e->all->audit, &e->request, event);
+        request_answer_with(e, &(RequestResult){ .reply = REPLY_SUCCESS, .event = event });
+}
+
+void request_answer_status(RequestContext *e, const QueryResult *result, const char *allowed_by) {
+        Outcome o = outcome_of_status(result->lookups[e->decision.index].power);
+
+        request_record(
+                e, o.kind, "allow", o.kind == AUDIT_FAILED ? result->trouble : allowed_by, o.result, NULL);
+        request_answer(e, o.reply);
+}
+
+void request_answer_not_found(RequestContext *e, const Place *known) {
+        static const WorkerEvent event = { .result = WORKER_NOT_FOUND };
+        const char *reason =
+                known && inventory_is_undefined(&e->all->inventory, &known->domain)
+                        ? "no host has this domain any more: somebody has undefined or renamed it"
+                        : resolve_outcome_reason(RESOLVE_NOT_FOUND);
+
+        /* With peers, another host may have it a moment later. */
+        if (e->request.action == ACTION_STATUS && e->all->rules.settings->status_unknown_is_off &&
+                !e->decision.has_peers) {
+                request_record(
+                        e, AUDIT_DONE, "allow", "no such domain; UnknownIsOff=yes", "status-off", NULL);
+                request_answer(e, REPLY_OFF);
+                return;
+        }
+        request_record(e, AUDIT_FAILED, "allow", reason, "not-found", NULL);
+        request_answer_with(
+                e, &(RequestResult){ .reply = REPLY_FAILURE, .reason = reason, .event = &event });
+}
+
+void request_fail_unreachable(RequestContext *e, const QueryResult *result) {
+        const Backend *b = result->backends[e->decision.index];
+        QueryResult named = { .outcome = RESOLVE_UNREACHABLE, .trouble = result->trouble };
+        char trouble[WORKER_MESSAGE_SIZE], sentence[QUERY_SENTENCE_SIZE], reason[2 * QUERY_SENTENCE_SIZE];
+
+        /* The query reports the last failure, which may be that of another host. */
+        if (b->remedy[0] && strncmp(named.trouble, b->address, strlen(b->address)) != 0) {
+                (void) snprintf(trouble, sizeof(trouble), "%.120s: %.120s", b->address,
+                        b->trouble[0] ? b->trouble : "does not answer");
+                named.trouble = trouble;
+        }
+        query_say(&named, sentence);
+        (void) snprintf(reason, sizeof(reason), "%s%s%s%s",
+                e->decision.killed ? "It was killed, but another copy may run: " : "", sentence,
+                b->remedy[0] ? ". " : "", b->remedy);
+        request_fail(e, reason, e->decision.killed ? "failed" : "unreachable");
+}
+
 void request_deny_in_time(RequestContext *e, const char *reason) {
         uint64_t passed = event_now(e->all->event) - e->began_usec;
 
@@ -108,7 +174,7 @@ void request_on_listed(const QueryResult *result, void *userdata) {
                 request_fail(e, result->trouble, "unreachable");
                 return;
         }
-        inventory_add(&e->all->inventory, result);
+
         completed = inventory_complete(&e->all->inventory, &list);
         if (list_build(list.records, list.n_records, e->then, e->all->rules.policy, &e->request.requester,
                     &records, &n) < 0) {

@@ -6,7 +6,7 @@
 #include "backends/absence.h"
 #include "backends/query.h"
 #include "request/context.h"
-#include "request/duplicates.h"
+#include "request/decision.h"
 
 struct RequestContext {
         Dispatcher *all;
@@ -17,16 +17,16 @@ struct RequestContext {
         OperationReady ready; /* NULL: the domain may be changed */
         void *userdata;
         uint64_t began_usec; /* CLOCK_MONOTONIC */
-        uint64_t again_usec; /* when it was looked for again for the first time; 0: never */
+        Decision decision;
+        uint64_t inventory_serial; /* when the lookup began */
         Query *query;
-        Duplicates *copies;
+
         Waiter *waiter;
-        Absence *elsewhere; /* it is to be started, if it runs nowhere else */
+        Absence *absence; /* the proof, or the start lock */
         sd_event_source *later; /* the record is written, and `reply` goes out later */
-        sd_event_source *moving; /* when it is looked for again */
+        sd_event_source *retry;
         Reply reply;
-        bool ran; /* it was found running */
-        bool twice; /* on two hosts at once */
+
         WorkerEvent killed; /* what was said when a copy of it died */
         bool allowed; /* a repeated question gets the same answer */
         LIST_ENTRY(RequestContext) entry;
@@ -43,6 +43,11 @@ void request_answer(RequestContext *e, Reply reply);
 void request_answer_with(RequestContext *e, RequestResult *result);
 /* Leaves a record, too. */
 void request_fail(RequestContext *e, const char *reason, const char *result);
+
+void request_answer_off(RequestContext *e);
+void request_answer_status(RequestContext *e, const QueryResult *result, const char *allowed_by);
+void request_answer_not_found(RequestContext *e, const Place *known);
+void request_fail_unreachable(RequestContext *e, const QueryResult *result);
 
 /* The request goes on until then. usec: CLOCK_MONOTONIC. Negative errno: there will be no answer. */
 int request_answer_at(RequestContext *e, Reply reply, uint64_t usec);

@@ -6,7 +6,7 @@
 
 #include "configuration.h"
 #include "identity/replay-file.h"
-#include "request/inventory.h"
+#include "peers/inventory-file.h"
 
 TestSuite(state, .init = scratch_set_up, .fini = scratch_tear_down);
 
@@ -23,14 +23,13 @@ Test(state, packets_in_the_replay_file_stay_refused) {
 }
 
 Test(state, the_domain_inventory_is_restored) {
-        _cleanup_(sd_event_unrefp) sd_event *event = NULL;
-        const Backends none = {};
+
         Inventory c = {};
         Place found;
 
         golden_install("state/census", "census");
-        cr_assert_geq(sd_event_new(&event), 0);
-        cr_assert_geq(inventory_begin(&c, event, &none, scratch_path("census")), 0);
+
+        cr_assert_geq(inventory_load(&c, scratch_path("census")), 0);
         cr_expect_eq(c.n, 2);
         cr_assert(inventory_find(&c, "web1", &found));
         cr_expect_str_eq(found.domain.uuid, SAMPLE_UUID(1));

@@ -17,6 +17,7 @@ typedef struct FakeTask {
         WorkerJobKind kind;
         char target[ORDER_NAME_SIZE];
         FenceRequest request;
+        WorkerResult rebooted; /* once the executor has decided */
         unsigned n_begun; /* when the domain was looked at first */
 } FakeTask;
 
@@ -53,6 +54,9 @@ static void task_free(FakeTask *t) {
 static WorkerResult change(FakeTask *t, FakeDomain *d) {
         bool was_on = d->power == POWER_ON;
 
+        if (t->rebooted)
+                return t->rebooted;
+
         if (t->request.action == ACTION_ON && d->power == POWER_NOT_HERE && !t->request.exclusive)
                 return WORKER_FAILED;
         if (t->request.action == ACTION_ON) {
@@ -68,10 +72,7 @@ static WorkerResult change(FakeTask *t, FakeDomain *d) {
         d->power = POWER_OFF;
         if (t->request.action == ACTION_OFF || !was_on)
                 return was_on ? WORKER_OFF_PROVEN : WORKER_ALREADY_OFF;
-        if (!t->task.handler->again(&t->task, t->task.userdata))
-                return WORKER_OFF_PROVEN;
-        d->power = POWER_ON;
-        return WORKER_REBOOTED;
+        return WORKER_UNFINISHED; /* until fake_restart() */
 }
 
 /* Returns true when that is all for now. */
@@ -93,7 +94,9 @@ static int on_later(sd_event_source *s, void *userdata) {
         WorkerEvent e = { .kind = WORKER_EVENT_RESULT, .result = WORKER_OK };
         WorkerRecord records[16] = {};
 
-        if (t->kind == WORKER_JOB_ACT && !t->task.granted) {
+        const FakeDomain *target = find(b, t->target);
+        bool already_on = t->request.action == ACTION_ON && target && target->power == POWER_ON;
+        if (t->kind == WORKER_JOB_ACT && !t->task.granted && !already_on) {
                 if (!hold(t)) { /* it waits, and everybody else goes first */
                         cr_assert_geq(sd_event_source_set_priority(s, SD_EVENT_PRIORITY_IDLE), 0);
                         return sd_event_source_set_enabled(s, SD_EVENT_ONESHOT);
@@ -117,6 +120,10 @@ static int on_later(sd_event_source *s, void *userdata) {
                 FakeDomain *d = find(b, t->target);
 
                 e.result = !d ? WORKER_NOT_FOUND : t->kind == WORKER_JOB_ACT ? change(t, d) : WORKER_FOUND;
+                if (e.result == WORKER_UNFINISHED && t->task.handler) {
+                        t->task.handler->dead(&t->task, POWER_OFF, t->task.userdata);
+                        return 0;
+                }
                 e.power = d ? d->power : POWER_UNKNOWN;
                 e.arrives = d && d->arrived && (t->kind == WORKER_JOB_ACT || d->power == POWER_OFF);
                 (void) snprintf(e.name, sizeof(e.name), "%s", d ? d->name : "");
@@ -160,6 +167,17 @@ static void fake_grant(Task *t) {
         cr_assert_geq(sd_event_source_set_enabled(((FakeTask *) t)->later, SD_EVENT_ONESHOT), 0);
 }
 
+static void fake_restart(Task *task, Restart restart) {
+        FakeTask *t = (FakeTask *) task;
+
+        t->rebooted = restart == RESTART_YES        ? WORKER_REBOOTED
+                      : restart == RESTART_UNLOCKED ? WORKER_OFF_START_FAILED
+                                                    : WORKER_OFF_PROVEN;
+        if (restart == RESTART_YES)
+                find(task->backend, t->target)->power = POWER_ON;
+        fake_grant(task);
+}
+
 static void fake_let_wait(Task *t) {}
 
 static void fake_cancel(Task *t) {
@@ -177,6 +195,7 @@ Backend *fake_backend_new(sd_event *event, FakeDomain *domains) {
                        1U << WORKER_JOB_ACT | 1U << WORKER_JOB_ABSENCE,
                 .submit = fake_submit,
                 .grant = fake_grant,
+                .restart = fake_restart,
                 .let_wait = fake_let_wait,
                 .cancel = fake_cancel,
                 .free = fake_free };

@@ -42,7 +42,8 @@ shell_tests = {
         'backends/hypervisor': [],
         'backends/ovirt': ['fake-manager.c'],
         'backends/resolve': [],
-        'peers/confirmations': [],
+        'peers/host-states': [],
+        'peers/host-states-file': [],
         'guests/bus': ['bus-fixture.c'],
         'guests/bus-fx2': ['bus-fixture.c'],
         'guests/bus-gate': [],
@@ -66,8 +67,9 @@ shell_tests = {
         'identity/peer-process': [],
         'identity/ports': [],
         'management/bus-manager': ['bus-fixture.c'],
-        'request/inventory': ['fake-backend.c'],
+        'request/inventory': [],
         'request/context': ['fake-backend.c'],
+        'request/decision': [],
         'request/listing': [],
         'request/operation': [],
         'request/reply-cache': [],
@@ -80,6 +82,6 @@ foreach path, sources : shell_tests # they mostly wait, so six at a time
                 executable('test-' + name, path.split('/')[0] / 'test-@0@.c'.format(path.split('/')[1]), sources,
                         dependencies: [exec_shell_dep, criterion], c_args: fake_worker_args,
                         include_directories: exec_test_inc, link_args: '-Wl,--no-gc-sections'),
-                args: ['--tap', '--jobs=6'], depends: fake_worker, protocol: 'tap', suite: name == 'exec-confirmations' ? 'root' : 'unit',
+                args: ['--tap', name == 'exec-answers' ? '--jobs=16' : '--jobs=6'], depends: fake_worker, protocol: 'tap', suite: 'unit',
                 timeout: 120, priority: path.startswith('peers/') ? 1 : 0)
 endforeach

@@ -99,17 +99,35 @@ Test(history, a_host_that_was_never_seen_can_be_off) {
         cr_expect(hears(&o, (Fencing){ .off = true, .n = 2, .last_sec = 20 }, 110));
 }
 
-Test(history, an_administrator_is_believed_if_nobody_knows_better) {
+Test(history, an_event_is_judged_once) {
         FenceHistory o = together(0);
 
-        cr_expect_not(history_believe(&o, 3), "we see it");
-        history_see(&o, all, 1, false, 200 * SEC);
-        cr_expect_not(history_believe(&o, 3), "others may see it");
-        history_see(&o, all, 2, true, 210 * SEC);
-        cr_expect(history_believe(&o, 3));
-        cr_expect(history_is_off(&o, 3));
-        history_see(&o, all, 3, true, 220 * SEC);
-        cr_expect_not(history_is_off(&o, 3));
+        history_see(&o, all, 2, true, 200 * SEC);
+        cr_expect_not(
+                hears(&o, (Fencing){ .off = true, .n = 1, .last_sec = 1000, .objection = "null" }, 201));
+        cr_expect_not(hears(&o, (Fencing){ .off = true, .n = 1, .last_sec = 1000 }, 202),
+                "the device was deleted");
+        cr_expect(hears(&o,
+                (Fencing){ .off = true, .n = 2, .last_sec = 1005, .manual = true, .objection = "null" },
+                205));
+        (void) hears(&o, (Fencing){ .objection = "null" }, 206);
+        cr_expect(history_is_off(&o, 3), "although the history was cleaned up");
+}
+
+Test(history, startup_fencing_by_this_node_counts_at_the_first_poll) {
+        for (uint64_t ago = 5; ago <= 15; ago += 10) {
+                FenceHistory o = {};
+
+                history_see(&o, all, 2, true, 100 * SEC);
+                cr_expect_eq(hears(&o,
+                                     (Fencing){ .off = true,
+                                             .n = 1,
+                                             .last_sec = 10,
+                                             .ago_usec = ago * SEC,
+                                             .requested_here = true },
+                                     110),
+                        ago < 10);
+        }
 }
 
 /* Host 3 was there in this ring, and has left in the next one. */

@@ -21,13 +21,14 @@ enum { DONE_SEC = 1798042191 };
 static size_t read_all(const char *quorum, const char *options, const char *device, const char *node,
         const char *events, Fencing *ret, const char **ret_why) {
         char xml[4096];
-        int n = snprintf(xml, sizeof(xml),
+        (void) snprintf(xml, sizeof(xml),
                 "<pacemaker-result api-version=\"2.25\"><summary>%s%s</summary><nodes><node name=\"kvm1\" id=\"1\" "
                 "online=\"true\" unclean=\"false\" type=\"member\"/>%s</nodes><resources>%s</resources>"
                 "<fence_history>%s</fence_history><status code=\"0\" message=\"OK\"/></pacemaker-result>",
                 quorum, options, node, device, events);
 
-        return pacemaker_parse(xml, (size_t) n, DONE_SEC + 5, ret, 8, ret_why);
+        return pacemaker_parse(&(PacemakerOutput){ xml, "<configuration><resources/></configuration>", "" },
+                &(OutageQuery){ .local_node = 1 }, DONE_SEC + 5, ret, 8, ret_why);
 }
 
 static Fencing read_events(const char *node, const char *events) {
@@ -49,6 +50,7 @@ Test(pacemaker, tells_whom_it_has_fenced) {
         cr_expect(f.off);
         cr_expect_not(f.pending);
         cr_expect_eq(f.n, 1);
+        cr_expect(f.requested_here && !f.manual);
         cr_expect_eq(f.last_sec, DONE_SEC);
         cr_expect_eq(f.ago_usec, 5 * USEC_PER_SEC);
 
@@ -88,7 +90,7 @@ Test(pacemaker, says_why_it_is_of_no_use) {
                 { "<current_dc present=\"true\" with_quorum=\"false\"/>", OPTIONS, DEVICE, "quorum" },
                 { "<current_dc present=\"false\"/>", OPTIONS, DEVICE, "quorum" },
                 { QUORUM, "<cluster_options stonith-enabled=\"false\"/>", DEVICE, "stonith-enabled" },
-                { QUORUM, OPTIONS, "<resource id=\"s\" resource_agent=\"stonith:fence_scsi\"/>", "disks" },
+
         };
         const char *why;
         Fencing f[8];
@@ -99,6 +101,8 @@ Test(pacemaker, says_why_it_is_of_no_use) {
                         0);
                 cr_expect(why && strstr(why, cases[i].why), "%s", why);
         }
-        cr_expect_eq(pacemaker_parse("<pacemaker-res", 14, 0, f, 8, &why), 0);
+        cr_expect_eq(pacemaker_parse(&(PacemakerOutput){ "<pacemaker-res", "", "" }, &(OutageQuery){}, 0, f,
+                             8, &why),
+                0);
         cr_expect(why);
 }

@@ -17,12 +17,12 @@ Test(corosync_conf, reads_the_nodes_of_corosync) {
         Nodes c = {};
         unsigned line;
 
-        cr_assert_null(nodes_parse(text, &c, &line));
+        cr_assert_null(nodes_parse(text, &c, NULL, &line));
         cr_assert_eq(c.n, 2);
         cr_expect_eq(c.list[0].id, 1);
         cr_expect_str_eq(c.list[0].name, "kvm1");
         cr_expect_eq(c.list[1].id, 3);
-        cr_expect_str_eq(c.list[1].name, "node 3");
+        cr_expect_str_eq(c.list[1].name, "kvm3");
 }
 
 Test(corosync_conf, says_where_a_mistake_is) {
@@ -35,6 +35,8 @@ Test(corosync_conf, says_where_a_mistake_is) {
                 { "nodelist {\n node {\n nodeid: 1\n }\n node {\n nodeid: 1\n }\n}\n",
                         "another node has the same nodeid", 7 },
                 { "nodelist {\n node {\n nodeid: 1\n }\n", "a } is missing at the end", 5 },
+                { "nodelist {\n host {\n nodeid: 1\n }\n}\n",
+                        "this key is outside of a node section; write each node as node { ... }", 3 },
                 { "}\n", "this } closes nothing", 1 },
                 { "totem {\n version\n}\n", "this line has no colon", 2 },
                 { "a{\na{\na{\na{\na{\na{\na{\na{\na{\n", "there are too many { within each other", 9 },
@@ -43,10 +45,28 @@ Test(corosync_conf, says_where_a_mistake_is) {
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
                 Nodes c = {};
                 unsigned line = 0;
-                const char *why = nodes_parse(rows[i].text, &c, &line);
+                const char *why = nodes_parse(rows[i].text, &c, NULL, &line);
 
                 cr_assert_not_null(why, "row %zu", i);
                 cr_expect_str_eq(why, rows[i].why, "row %zu", i);
                 cr_expect_eq(line, rows[i].line, "row %zu: line %u", i, line);
         }
+}
+
+Test(corosync_conf, accepts_the_forms_that_corosync_accepts) {
+        static const char text[] =
+                "nodelist : {\n"
+                "\xa0node: {\n name : kvm1\n nodeid: +01\n extra {\n}\n ring1_addr: fd00::1\n}\n"
+                " node {\n ring0_addr: 192.0.2.2\n}\n}\n"
+                "totem {\n keyfile: /etc/my key\n clear_node_high_bit: yes\n}\n";
+        CorosyncKey key = {};
+        Nodes c = {};
+        unsigned line;
+
+        cr_assert_null(nodes_parse(text, &c, &key, &line));
+        cr_expect_str_eq(key.file, "/etc/my key");
+        cr_expect(nodes_find(&c, "kvm1") == 1 && nodes_find(&c, "fd00::1") == 1 &&
+                  nodes_find(&c, "1") == 1 && nodes_find(&c, "node 1") == 1);
+        cr_expect_eq(nodes_find(&c, "192.0.2.2"), 0x40000202);
+        cr_expect(nodes_find(&c, "") == 0 && nodes_find(&c, "kvm") == 0 && nodes_find(&c, "2") == 0);
 }

@@ -7,3 +7,6 @@
 
 /* Borrows the path. Call queue_configure() before the first job. */
 int hypervisor_new(sd_event *event, const char *worker_path, const char *uri, Backend **ret);
+
+/* Starts a worker process. events: see events.h. */
+int hypervisor_spawn(const char *path, const char *uri, bool events, int *ret_fd, pid_t *ret_pid);

@@ -23,7 +23,7 @@ typedef struct Job {
         WorkerJob message;
         uint64_t given_usec; /* when the worker got the job */
         bool late; /* takes long: neither the job nor its worker counts for the limits */
-        bool told_silent;
+        bool told_silent, awaits_restart;
         unsigned attempts;
         TAILQ_ENTRY(Job) entry; /* of `waiting` or `active` */
 } Job;
@@ -46,7 +46,7 @@ struct Queue {
         const char *path;
         unsigned workers_max;
         uint64_t connect_timeout_usec, ended_here_usec;
-        bool only_host;
+        bool only_host, has_peers;
 
         JobList waiting, active;
         size_t n_jobs;
@@ -163,7 +163,7 @@ static void job_bereave(Job *j, const char *why) {
 }
 
 /* When sending fails, the worker is lost, and on_worker_lost() will be called. */
-static void answer_worker(const Job *j, bool granted) {
+static void answer_worker(const Job *j, uint32_t granted) {
         const WorkerGrant grant = { .id = j->message.id, .granted = granted };
 
         if (j->slot)
@@ -190,11 +190,19 @@ static void queue_let_wait(Task *t) {
         wake(q);
 }
 
-static void on_question(Job *j, WorkerEventKind kind) {
+static void queue_restart(Task *t, Restart restart) {
+        if (TAKE(((Job *) t)->awaits_restart, false))
+                answer_worker((Job *) t, restart);
+}
+
+static void on_question(Job *j, const WorkerEvent *event) {
         Task *t = &j->task;
 
-        if (kind == WORKER_EVENT_DEAD)
-                answer_worker(j, !t->handler || t->handler->again(t, t->userdata));
+        j->awaits_restart = event->kind == WORKER_EVENT_DEAD;
+        if (j->awaits_restart && t->handler)
+                t->handler->dead(t, (PowerState) event->power, t->userdata);
+        else if (j->awaits_restart)
+                queue_restart(t, queue_of(j)->has_peers ? RESTART_UNLOCKED : RESTART_YES);
         else if (t->granted)
                 answer_worker(j, true); /* an earlier worker had the grant, and died */
         else
@@ -222,7 +230,7 @@ static void on_worker_event(
         }
         queue_hear(&q->backend);
         if (event->kind != WORKER_EVENT_RESULT) {
-                on_question(j, (WorkerEventKind) event->kind);
+                on_question(j, event);
                 return;
         }
         s->idle_since_usec = q->heard_usec;
@@ -302,7 +310,7 @@ static bool dispatch_one(Queue *q, Job *j, uint64_t now) {
         TAILQ_INSERT_TAIL(&q->active, j, entry);
         j->slot = s;
         s->job = j;
-        j->late = false;
+        j->late = j->awaits_restart = false;
         j->given_usec = now;
         j->attempts++;
         if (job_acts(j))
@@ -387,6 +395,7 @@ static int queue_submit(Backend *b, const TaskRequest *request, Task **ret) {
                 .subject = request->subject,
                 .flags = (request->labels ? WORKER_JOB_LABELS : 0) |
                          (q->only_host ? WORKER_JOB_ONLY_HOST : 0) |
+                         (q->has_peers ? WORKER_JOB_HAS_PEERS : 0) |
                          (request->claims ? WORKER_JOB_LOCK_START : 0),
                 .ended_here_usec = q->ended_here_usec,
         };
@@ -512,6 +521,7 @@ int queue_new(sd_event *event, const QueueKind *kind, const char *path, const ch
                 .can = kind->can,
                 .submit = queue_submit,
                 .grant = queue_grant,
+                .restart = queue_restart,
                 .let_wait = queue_let_wait,
                 .cancel = queue_cancel,
                 .free = queue_free };
@@ -543,5 +553,6 @@ void queue_configure(Backend *b, const Settings *s) {
         q->workers_max = s->workers_max;
         q->connect_timeout_usec = s->connect_timeout_usec;
         q->only_host = s->only_host;
+        q->has_peers = backend_choice_asks_hosts(s->backend);
         q->ended_here_usec = s->ended_here_usec;
 }

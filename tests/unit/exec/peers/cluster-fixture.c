@@ -2,10 +2,17 @@
 
 #include "cluster-fixture.h"
 
+#include <ftw.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/un.h>
+
+/* Replaces the function of libc. All hosts share one thread here, so a slow disk would make each look unresponsive. */
+int fsync(int fd) {
+        return 0;
+}
 
 static int capture(const struct iovec *fields, int n, void *userdata) {
         Member *m = userdata;
@@ -30,7 +37,8 @@ static void deliver(ClusterFixture *t, Packet *p, size_t n) {
 
         p->header.node = from;
         if (t->members[to - 1].relay >= 0 && !t->members[to - 1].deaf)
-                cr_assert_eq(send(t->members[to - 1].relay, p, n, 0), (ssize_t) n);
+                cr_assert(
+                        send(t->members[to - 1].relay, p, n, MSG_NOSIGNAL) == (ssize_t) n || errno == EPIPE);
 }
 
 /* Delivers what was kept, and keeps messages of the next kind. */
@@ -110,7 +118,7 @@ void move_in(ClusterFixture *t, uint32_t node, uint8_t id, const char *key, Poli
                 VM("3") };
         Member *m = &t->members[node - 1];
         struct sockaddr_un sa = { .sun_family = AF_UNIX };
-        Backend *list[BACKENDS_MAX];
+
         ConfError e = {};
         Audit *audit;
 
@@ -121,7 +129,10 @@ void move_in(ClusterFixture *t, uint32_t node, uint8_t id, const char *key, Poli
                         { "spare", VM("9"), POWER_NOT_HERE } } };
         (void) snprintf(m->path, sizeof(m->path), "%s/%u", t->directory, node);
         (void) snprintf(sa.sun_path, sizeof(sa.sun_path), "%s", m->path);
-        m->paths = (HostsPaths){ m->path, t->host_state_path };
+        (void) snprintf(m->directory, sizeof(m->directory), "%s/state%u", t->directory, node);
+        (void) mkdir(m->directory, 0700);
+        m->paths = (HostsPaths){ m->path, t->host_state_path, m->directory, m->directory, m->directory,
+                m->directory, m->directory };
         m->listening = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
         cr_assert_eq(bind(m->listening, (const void *) &sa, sizeof(sa)), 0);
         cr_assert_eq(listen(m->listening, 1), 0);
@@ -131,29 +142,16 @@ void move_in(ClusterFixture *t, uint32_t node, uint8_t id, const char *key, Poli
         cr_assert_eq(dispatcher_init(&m->dispatcher, t->event, audit), 0);
         cr_assert_eq(settings_load("/nonexistent", "/nonexistent", &m->dispatcher.rules.settings, &e), 0);
         cr_assert_eq(policy_load("/nonexistent", policy, NULL, &m->dispatcher.rules.policy, &e), 0);
-        m->inbound_requests.dispatcher = &m->dispatcher;
-        LIST_INIT(&m->inbound_requests.list);
-        cr_assert_eq(hosts_new(t->event, &m->paths, cluster_new(id, key), &inbound_requests_handler,
-                             &m->inbound_requests, &m->hosts),
-                0);
-        hosts_configure(m->hosts, USEC_PER_SEC);
-        m->inbound_requests.incarnation = hosts_incarnation(m->hosts);
-
-        list[0] = fake_backend_new(t->event, m->domains);
-        Backend *here = backend_ref(list[0]);
-        for (size_t i = 0; i < HOSTS; i++)
-                list[1 + i] = backend_ref(host_backend(hosts_get(m->hosts, i)));
+        Backend *here = fake_backend_new(t->event, m->domains);
         backends_replace(&m->dispatcher.here, &here, 1);
-        backends_replace(&m->dispatcher.backends, list, 1 + HOSTS);
-        cr_assert_geq(inventory_begin(&m->dispatcher.inventory, t->event, &m->dispatcher.backends,
-                              "/nonexistent/census"),
-                0);
+        t->host_states[node] = OUTAGE_ABSENT;
+        cr_assert_eq(hosts_new(&m->dispatcher, &m->paths, cluster_new(id, key), &m->hosts), 0);
+        hosts_configure(m->hosts);
 }
 
 void move_out(Member *m) {
-        inbound_requests_done(&m->inbound_requests);
+        m->hosts = hosts_free(m->hosts);
         dispatcher_done(&m->dispatcher);
-        hosts_free(m->hosts);
         hang_up(m);
         sd_event_source_disable_unref(m->accepting);
         safe_close(m->listening);
@@ -163,25 +161,26 @@ void move_out(Member *m) {
 size_t n_known(const Member *m) {
         size_t n = 0;
 
-        for (size_t i = 0; i < HOSTS; i++)
-                n += host_id(hosts_get(m->hosts, i)) != NULL;
+        for (size_t i = 0; i < m->hosts->n; i++)
+                n += host_id(m->hosts->peers[i]->host) != NULL;
         return n;
 }
 
 static int on_question(sd_event_source *s, int fd, uint32_t events, void *userdata) {
         ClusterFixture *t = userdata;
-        HostStateQuery q;
+        OutageQuery q;
 
-        if (ipc_recv(fd, IPC_HOST_STATE_QUESTION, &q, sizeof(q), 0, NULL) < 0)
+        if (ipc_recv(fd, IPC_OUTAGE_QUERY, &q, sizeof(q), 0, NULL) < 0)
                 return sd_event_source_set_enabled(s, SD_EVENT_OFF);
-        if (q.goodbye > 0) {
+        if (q.shutdown_ring > 0) {
                 t->goodbye = q;
                 t->n_goodbyes++;
-                return 0;
         }
-        const HostStateReply a = { q.number, q.node, t->host_states[q.node] };
-        cr_assert_eq(ipc_send(fd, IPC_FRAMED, IPC_HOST_STATE_ANSWER, &a, sizeof(a), 0), 0);
-        t->n_asked++;
+        OutageReply reply = { .serial = q.serial, .ring = 1, .quorate = 1, .n = HOSTS };
+        for (uint32_t node = 1; node <= HOSTS; node++)
+                reply.nodes[node - 1] = (OutageNode){ node, t->host_states[node] };
+        (void) ipc_send(fd, IPC_FRAMED, IPC_OUTAGE_REPLY, &reply, sizeof(reply), 0);
+        t->n_asked += q.urgent;
         return 0;
 }
 
@@ -204,16 +203,43 @@ static void open_host_state(ClusterFixture *t) {
         cr_assert_eq(bind(t->host_state, (const void *) &sa, sizeof(sa)), 0);
         cr_assert_eq(listen(t->host_state, HOSTS), 0);
         cr_assert_geq(sd_event_add_io(t->event, NULL, t->host_state, EPOLLIN, on_asker, t), 0);
-        for (size_t i = 0; i < ELEMENTSOF(t->host_states); i++)
-                t->host_states[i] = HOST_STATE_UNKNOWN;
+}
+
+static bool is_settled(const Hosts *all) {
+        for (size_t i = 0; all && i < all->n; i++) {
+                const Peer *p = all->peers[i];
+
+                if (host_id(p->host) && (!peer_state(p)->synced || p->inventory.stale || p->inventory.query))
+                        return false;
+        }
+        return !all || !(all->inventory.stale || all->inventory.query);
+}
+
+void settle(ClusterFixture *t) {
+        loop_until(t->event, sd_event_run(t->event, 0) == 0 && is_settled(t->members[0].hosts) &&
+                                     is_settled(t->members[1].hosts) && is_settled(t->members[2].hosts));
+}
+
+void allow_all(Member *m) {
+        Rules *rules = &m->dispatcher.rules;
+
+        rules->policy = policy_unref(rules->policy);
+        cr_assert_eq(
+                policy_load("/nonexistent", POLICY_DEFAULT_ALLOW, NULL, &rules->policy, &(ConfError){}), 0);
+        hosts_configure(m->hosts);
+        settle(m->fixture);
+}
+
+void set_outage(ClusterFixture *t, uint32_t node, OutageKind kind) {
+        t->host_states[node] = kind;
+        for (size_t i = 0; i < t->n_askers; i++)
+                (void) ipc_send(t->askers[i], IPC_FRAMED, IPC_OUTAGE_REPLY, &(OutageReply){},
+                        sizeof(OutageReply), 0);
+        settle(t);
 }
 
 void switch_off(ClusterFixture *t, uint32_t node) {
-        const HostStateReply news = { 0, node, HOST_STATE_DOWN };
-
-        t->host_states[node] = HOST_STATE_DOWN;
-        for (size_t i = 0; i < t->n_askers; i++)
-                (void) ipc_send(t->askers[i], IPC_FRAMED, IPC_HOST_STATE_ANSWER, &news, sizeof(news), 0);
+        set_outage(t, node, OUTAGE_FENCED);
 }
 
 const char secret[] = "0123456789abcdef0123456789abcdef";
@@ -227,13 +253,18 @@ void found(ClusterFixture *t) {
                         node == 3 ? POLICY_DEFAULT_DENY : POLICY_DEFAULT_ALLOW);
         for (size_t i = 0; i < HOSTS; i++)
                 loop_until(t->event, n_known(&t->members[i]) == HOSTS - 1);
+        settle(t);
+}
+
+static int remove_file(const char *path, const struct stat *st, int type, struct FTW *ftw) {
+        return remove(path);
 }
 
 void leave(ClusterFixture *t) {
         for (size_t i = 0; i < HOSTS; i++)
-                move_out(&t->members[i]);
-        unlink(t->host_state_path);
-        rmdir(t->directory);
+                if (t->members[i].hosts)
+                        move_out(&t->members[i]);
+        cr_expect_eq(nftw(t->directory, remove_file, 4, FTW_DEPTH | FTW_PHYS), 0);
         sd_event_unref(t->event);
 }
 

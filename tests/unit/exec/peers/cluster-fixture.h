@@ -4,9 +4,9 @@
 /* Three hosts in one process, each with a domain, a postman who can keep messages back, and somebody who knows which hosts are off. */
 
 #include "fake-backend.h"
-#include "host-state-protocol.h"
+
 #include "loop.h"
-#include "peers/inbound.h"
+#include "peers/hosts-private.h"
 #include "peers/message.h"
 
 #define VM(last) "00000000-0000-4000-8000-00000000000" last
@@ -19,13 +19,13 @@ typedef struct Member {
         ClusterFixture *fixture;
         uint32_t node;
         Dispatcher dispatcher;
-        InboundRequests inbound_requests;
+
         Hosts *hosts;
         FakeDomain domains[4]; /* the last one is the end */
         char record[2048]; /* the last one */
         unsigned n_records;
 
-        char path[64];
+        char path[64], directory[64];
         HostsPaths paths;
         int listening, relay; /* the postman's end; -1: not connected */
         bool deaf; /* what is for it gets lost */
@@ -43,10 +43,10 @@ struct ClusterFixture {
         Member members[HOSTS];
         int host_state; /* somebody listens, who knows which hosts are off */
         char host_state_path[64];
-        HostStateKind host_states[HOSTS + 1]; /* by node */
+        OutageKind host_states[HOSTS + 1]; /* by node */
         int askers[16];
-        size_t n_askers, n_asked;
-        HostStateQuery goodbye; /* the last one that was told there */
+        size_t n_askers, n_asked; /* urgent queries */
+        OutageQuery goodbye; /* the last one that was told there */
         size_t n_goodbyes;
         MessageType kept_kind; /* the postman keeps messages of this kind */
         Packet kept[2];
@@ -68,7 +68,13 @@ void hang_up(Member *m);
 void move_in(ClusterFixture *t, uint32_t node, uint8_t id, const char *key, PolicyDefault policy);
 void move_out(Member *m);
 size_t n_known(const Member *m);
+/* What fenced-outage reports from now on. */
+void set_outage(ClusterFixture *t, uint32_t node, OutageKind kind);
 void switch_off(ClusterFixture *t, uint32_t node);
+/* Runs until all hosts have exchanged their states and domain lists. */
+void settle(ClusterFixture *t);
+/* Makes this host allow every request. */
+void allow_all(Member *m);
 void found(ClusterFixture *t);
 void leave(ClusterFixture *t);
 void request_at(

@@ -4,14 +4,19 @@
 
 #include "cluster-fixture.h"
 
+#include <criterion/parameterized.h>
+
 static const Action actions[] = { ACTION_OFF, ACTION_REBOOT, ACTION_ON, ACTION_STATUS };
+
+typedef enum SecondHost { UP, LOST, FENCED } SecondHost;
 
 typedef struct Situation {
         const char *name;
         FakeDomain here, there, third; /* on each of the hosts; all zero: not known there */
-        HostStateKind second_host; /* 0: it is there. Else it has died, and this is what is known of it */
+        SecondHost second_host;
         Reply replies[ELEMENTSOF(actions)];
         bool was_transient;
+        bool had_left; /* the second host reported that it no longer has the guest */
 } Situation;
 
 #define YES REPLY_SUCCESS
@@ -37,21 +42,23 @@ static const Situation situations[] = {
         { "the same, and all know it", DEFINED, RUNS, DEFINED, 0, { YES, YES, YES, YES } },
         { "it runs nowhere", DEFINED, DEFINED, {}, 0, { YES, YES, YES, OFF } },
         { "it runs nowhere, and only one host could run it", {}, FIXED, {}, 0, { YES, YES, YES, OFF } },
-        { "the same, and another host has died", {}, {}, FIXED, HOST_STATE_UNKNOWN, { YES, YES, YES, OFF } },
+        { "the same, and another host has died", {}, {}, FIXED, LOST, { YES, YES, YES, OFF },
+                .had_left = true },
+        { "the same, but that host had a copy", {}, {}, FIXED, LOST, { NO, NO, NO, NO } },
+        { "the same, and that host was fenced", {}, {}, FIXED, FENCED, { YES, YES, YES, OFF } },
         { "it runs nowhere, and has moved with its disks", {}, {}, MOVED, 0, { YES, YES, YES, OFF } },
-        { "the same, and another host has died", {}, {}, MOVED, HOST_STATE_UNKNOWN, { NO, NO, NO, NO } },
+        { "the same, and another host has died", {}, {}, MOVED, LOST, { NO, NO, NO, NO }, .had_left = true },
         { "it was transient, and nobody has it any more", {}, {}, {}, 0, { YES, YES, NO, OFF }, true },
         { "somebody has undefined it, and may have renamed it before", {}, {}, {}, 0, { NO, NO, NO, NO } },
-        { "it runs on the third host, and the second one has died", {}, {}, RUNS, HOST_STATE_UNKNOWN,
-                { YES, YES, YES, YES } },
-        { "it may run on a host that has died", DEFINED, {}, {}, HOST_STATE_UNKNOWN, { NO, NO, NO, NO } },
-        { "nobody else knows it, and its host has died", {}, {}, {}, HOST_STATE_UNKNOWN,
-                { NO, NO, NO, NO } },
-        { "its host was fenced", DEFINED, {}, {}, HOST_STATE_DOWN, { YES, YES, NO, OFF } },
-        { "nobody else knows it, and its host was fenced", {}, {}, {}, HOST_STATE_DOWN,
-                { YES, YES, NO, OFF } },
+        { "it runs on the third host, and the second one has died", {}, {}, RUNS, LOST,
+                { YES, YES, YES, YES }, .had_left = true },
+        { "the same, but it was last seen running there, too", {}, {}, RUNS, LOST, { NO, NO, YES, YES } },
+        { "it may run on a host that has died", DEFINED, {}, {}, LOST, { NO, NO, NO, NO } },
+        { "nobody else knows it, and its host has died", {}, {}, {}, LOST, { NO, NO, NO, NO } },
+        { "its host was fenced", DEFINED, {}, {}, FENCED, { YES, YES, NO, OFF } },
+        { "nobody else knows it, and its host was fenced", {}, {}, {}, FENCED, { YES, YES, NO, OFF } },
         { "another domain of that name is off", OTHER, RUNS, {}, 0, { YES, YES, YES, YES } },
-        { "another domain of that name is off, and its host has died", OTHER, {}, {}, HOST_STATE_UNKNOWN,
+        { "another domain of that name is off, and its host has died", OTHER, {}, {}, LOST,
                 { NO, NO, NO, NO } },
 };
 
@@ -60,20 +67,23 @@ static void set_up(ClusterFixture *t, const Situation *s) {
         Member *m = t->members;
 
         m[1].domains[0].transient = s->was_transient;
-        cr_assert_eq(ask(t, ACTION_LIST, ""), REPLY_LIST);
+        hosts_domain_changed(m[1].hosts, NULL);
+        allow_all(&m[2]);
         cr_assert_eq(ask(t, ACTION_STATUS, "web2"), REPLY_SUCCESS);
+        if (s->had_left) {
+                m[1].domains[0] = (FakeDomain){ "nobody", VM("8"), POWER_OFF };
+                hosts_domain_changed(m[1].hosts, NULL);
+                settle(t);
+        }
         if (s->second_host) {
                 move_out(&m[1]);
                 loop_until(t->event, n_known(&m[0]) == 1);
-                t->host_states[2] = s->second_host;
+                if (s->second_host == FENCED)
+                        switch_off(t, 2);
         } else
                 m[1].domains[0] = s->there.name ? s->there : (FakeDomain){ "nobody", VM("8"), POWER_OFF };
         m[0].domains[2] = s->here;
         m[2].domains[2] = s->third;
-        m[2].dispatcher.rules.policy = policy_unref(m[2].dispatcher.rules.policy);
-        cr_assert_eq(policy_load("/nonexistent", POLICY_DEFAULT_ALLOW, NULL, &m[2].dispatcher.rules.policy,
-                             &(ConfError){}),
-                0);
 }
 
 static void check(const Situation *s, size_t i) {
@@ -89,22 +99,15 @@ static void check(const Situation *s, size_t i) {
         leave(&t);
 }
 
-Test(answers, off) {
-        for (size_t i = 0; i < ELEMENTSOF(situations); i++)
-                check(&situations[i], 0);
+/* One test for each cell, so that their waits for a lost host overlap. */
+ParameterizedTestParameters(answers, table) {
+        static size_t cells[ELEMENTSOF(situations) * ELEMENTSOF(actions)];
+
+        for (size_t i = 0; i < ELEMENTSOF(cells); i++)
+                cells[i] = i;
+        return cr_make_param_array(size_t, cells, ELEMENTSOF(cells));
 }
 
-Test(answers, reboot) {
-        for (size_t i = 0; i < ELEMENTSOF(situations); i++)
-                check(&situations[i], 1);
-}
-
-Test(answers, on) {
-        for (size_t i = 0; i < ELEMENTSOF(situations); i++)
-                check(&situations[i], 2);
-}
-
-Test(answers, status) {
-        for (size_t i = 0; i < ELEMENTSOF(situations); i++)
-                check(&situations[i], 3);
+ParameterizedTest(size_t *cell, answers, table) {
+        check(&situations[*cell / ELEMENTSOF(actions)], *cell % ELEMENTSOF(actions));
 }

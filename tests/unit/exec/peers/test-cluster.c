@@ -13,18 +13,18 @@ int sd_id128_get_machine_app_specific(sd_id128_t app_id, sd_id128_t *ret) {
         return 0;
 }
 
-Test(cluster, another_node_or_key_is_another_cluster) {
+Test(cluster, only_another_key_or_transport_needs_a_new_link) {
         Cluster a = { .nodes = { 1, { { 1, "kvm1" } } } }, b = a;
 
-        cr_expect(cluster_equal(&a, &b));
+        cr_expect(cluster_has_same_link(&a, &b));
         b.nodes.list[0].id = 2;
-        cr_expect_not(cluster_equal(&a, &b));
+        cr_expect(cluster_has_same_link(&a, &b));
         b = a;
-        strcpy(b.nodes.list[0].name, "kvm2");
-        cr_expect_not(cluster_equal(&a, &b));
+        b.kind = &cluster_amqp;
+        cr_expect_not(cluster_has_same_link(&a, &b));
         b = a;
         cr_assert_eq(auth_key_new("0123456789abcdef", 16, &b.key, NULL), 0);
-        cr_expect_not(cluster_equal(&a, &b));
+        cr_expect_not(cluster_has_same_link(&a, &b));
         auth_key_free(b.key);
 }
 
@@ -45,7 +45,7 @@ Test(cluster, hosts_that_do_not_agree_who_they_are_have_different_keys) {
         _cleanup_(cluster_freep) Cluster *a = load(two, key, &e), *b = load(same, key, &e),
                                          *c = load(three, key, &e);
         cr_assert(a && b && c, "%s", e.message);
-        cr_expect(cluster_equal(a, b), "the order does not matter");
+        cr_expect(cluster_has_same_link(a, b), "the order does not matter");
         cr_expect_not(auth_key_equal(a->key, c->key));
         cr_expect_not(auth_key_equal(a->key, key));
 }

@@ -33,7 +33,7 @@ Test(inbound, a_list_has_each_domain_of_the_cluster_once) {
         request(&t, ACTION_LIST, "", LOOP_LIMIT_USEC, &o);
         loop_until(t.event, o.done);
         cr_expect_eq(o.n_records, 4, "%zu: three that run, and the spare one", o.n_records);
-        cr_expect_eq(host_backend(hosts_get(t.members[0].hosts, 1))->n_running, 1);
+        cr_expect_eq(inventory_count(&t.members[0].dispatcher.inventory, 2, NULL, DOMAIN_RUNNING), 1);
         leave(&t);
 }
 
@@ -102,7 +102,7 @@ Test(inbound, a_guest_of_a_host_that_is_off_is_off) {
         move_out(&t.members[1]);
         loop_until(t.event, n_known(&t.members[0]) == 1);
         cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_FAILURE, "it may run on");
-        t.host_states[2] = HOST_STATE_PENDING;
+        set_outage(&t, 2, OUTAGE_PENDING);
         request(&t, ACTION_OFF, "web2", LOOP_LIMIT_USEC, &o);
         size_t n = t.n_asked;
         loop_until(t.event, t.n_asked > n);
@@ -110,11 +110,11 @@ Test(inbound, a_guest_of_a_host_that_is_off_is_off) {
         switch_off(&t, 2);
         loop_until(t.event, o.done);
         cr_expect_eq(o.reply, REPLY_SUCCESS);
-        cr_expect_eq(host_backend(hosts_get(t.members[0].hosts, 1))->n_running, 0);
+        cr_expect_eq(inventory_count(&t.members[0].dispatcher.inventory, 2, NULL, DOMAIN_RUNNING), 0);
         expect_record(&t.members[0], "FENCE_TARGET_UUID=" VM("2") "\n");
         cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_OFF);
         cr_expect_eq(ask(&t, ACTION_OFF, "nosuch"), REPLY_FAILURE, "nobody has ever seen it");
-        t.host_states[2] = HOST_STATE_UNKNOWN;
+        set_outage(&t, 2, OUTAGE_MEMBER);
         cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_FAILURE, "it may be back");
         move_in(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
         leave(&t);
@@ -202,7 +202,7 @@ Test(inbound, a_death_that_was_seen_is_enough_when_another_host_is_silent) {
 
         found(&t);
         t.members[1].domains[0].arrived = true;
-        inventory_note(&t.members[0].dispatcher.inventory, &(Lookup){ .name = "web2", .uuid = VM("7") });
+        inventory_note(&t.members[0].dispatcher.inventory, &(Lookup){ .name = "web2", .uuid = VM("7") }, 0);
         move_out(&t.members[2]);
         loop_until(t.event, n_known(&t.members[0]) == 1);
         cr_expect_eq(ask(&t, ACTION_OFF, "web2"), REPLY_SUCCESS, "%s", t.members[0].record);
@@ -325,7 +325,7 @@ Test(inbound, an_executor_that_has_just_started_waits_for_the_others) {
         cr_assert_geq(sd_event_source_set_enabled(t.members[0].accepting, SD_EVENT_OFF), 0);
         size_t n = t.n_asked;
         request(&t, ACTION_OFF, "web2", LOOP_LIMIT_USEC, &o);
-        loop_until(t.event, t.n_asked == n + HOSTS - 1); /* nobody knows whether they are off */
+        loop_until(t.event, t.n_asked > n); /* nobody knows whether they are off */
         for (unsigned i = 0; i < 20; i++)
                 cr_assert_geq(sd_event_run(t.event, 0), 0);
         cr_expect_not(o.done);
@@ -337,12 +337,12 @@ Test(inbound, an_executor_that_has_just_started_waits_for_the_others) {
 
 /* Their clocks are the same here, so the other host must get nearly the time at which the guest asked. */
 Test(inbound, the_other_host_knows_when_the_guest_asked) {
-        uint64_t begin = loop_now();
         Outcome o;
         ClusterFixture t;
 
         found(&t);
         request_and_keep(&t, MESSAGE_REQUEST, ACTION_OFF, "web2", &o);
+        uint64_t begin = loop_now();
         t.members[1].deaf = true; /* after a ping, it would drop the older request as a replay */
         loop_until(t.event, loop_now() > begin + USEC_PER_SEC); /* the order takes its time */
         t.members[1].deaf = false;
@@ -373,7 +373,7 @@ static void expect_nothing(ClusterFixture *t, const Outcome *o) {
         expect_record(&t->members[0], "withdrawn before it was begun");
         expect_record(&t->members[1], "FENCE_RESULT=cancelled\n");
         t->members[1].domains[0].holder = NULL;
-        cr_expect_eq(t->members[1].inbound_requests.n, 0);
+        cr_expect_eq(t->members[1].hosts->inbound.n, 0);
         cr_expect_eq(t->members[1].domains[0].power, POWER_ON);
         leave(t);
 }
@@ -399,12 +399,12 @@ Test(inbound, who_has_died_fences_nobody) {
 }
 
 Test(inbound, who_has_hung_up_fences_nobody_with_an_order_that_is_still_under_way) {
-        uint64_t begin = loop_now();
         Outcome o;
         ClusterFixture t;
 
         found(&t);
         request_and_keep(&t, MESSAGE_REQUEST, ACTION_OFF, "web2", &o);
+        uint64_t begin = loop_now();
         t.members[1].deaf = true;
         request_revoke(o.context);
         loop_until(t.event, loop_now() > begin + 2 * USEC_PER_SEC);

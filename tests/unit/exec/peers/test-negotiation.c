@@ -15,7 +15,7 @@ Test(negotiation, picks_the_highest_common_version) {
                 int version;
         } table[] = {
                 { "release 0303184", 0, {}, 1 },
-                { "this release", 6, { 1, 0, 2, 0, 1, 2 }, 2 },
+                { "this release", 6, { 1, 0, 2, 0, 1, 3 }, 3 },
                 { "a later release", 6, { 1, 0, 2, 0, 2, 200 }, PEER_VERSION_MAX },
                 { "unknown fields", 15, { 9, 9, 1, 0, 7, 1, 0, 2, 0, 1, 2, 8, 8, 0, 0 }, 2 },
                 { "a longer field", 7, { 1, 0, 3, 0, 1, 2, 7 }, 2 },
@@ -58,7 +58,7 @@ Test(negotiation, a_wrong_version_and_a_wrong_key_are_told_apart) {
         found(&t);
         move_out(&t.members[1]);
         loop_until(t.event, n_known(&t.members[0]) == 1);
-        const char *cause = host_backend(hosts_get(t.members[0].hosts, 1))->trouble;
+        const char *cause = host_backend(hosts_find(t.members[0].hosts, 2)->host)->trouble;
 
         message_begin(&m, &hello);
         message_put_extension(&m, PEER_TAG_VERSIONS, (uint8_t[]){ 199, 200 }, 2);

@@ -2,58 +2,62 @@
 
 #include "cluster-fixture.h"
 
-#include <stdio.h>
-#include <sys/socket.h>
+#include "peers/layout.h"
 
-/* This member ends. Its file says that this node has no guests. */
-static void say_goodbye(ClusterFixture *t, size_t from, const char *text) {
-        Member *m = &t->members[from];
-        char path[64];
+#include <fcntl.h>
+#include <string.h>
+#include <sys/file.h>
 
-        (void) snprintf(path, sizeof(path), "%s/goodbye", t->directory);
-        FILE *f = fopen(path, "we");
-        cr_assert_not_null(f);
-        (void) fputs(text, f);
-        (void) fclose(f);
-        (void) shutdown(m->relay, SHUT_WR); /* he will have gone when he has read everything */
-        hosts_announce_shutdown(m->hosts, path);
-        (void) unlink(path);
-        loop_until(t->event, m->relay < 0);
+/* As release 0.1.0 does. */
+static void send_shutdown(ClusterFixture *t, uint32_t node) {
+        host_write(hosts_find(t->members[1].hosts, 1)->host, MESSAGE_SHUTDOWN, &(HostCall){},
+                &shutdown_layout, &(ShutdownNotice){ node, 0x1f });
+        settle(t);
 }
 
-Test(goodbye, all_hosts_hear_it) {
+Test(shutdown, an_older_host_speaks_for_itself_only) {
         ClusterFixture t;
 
         found(&t);
-        say_goodbye(&t, 1, "2 1f\n");
-        loop_until(t.event, t.n_goodbyes == HOSTS - 1);
-        cr_expect_eq(t.goodbye.node, 2);
-        cr_expect_eq(t.goodbye.goodbye, 0x1f);
-        cr_expect_eq(t.goodbye.is_off, 0);
+        send_shutdown(&t, 3);
+        cr_expect_eq(t.n_goodbyes, 0);
+        send_shutdown(&t, 2);
+        cr_expect_eq(t.n_goodbyes, 1);
+        cr_expect_eq(t.goodbye.shutdown_node, 2);
+        cr_expect_eq(t.goodbye.shutdown_ring, 0x1f);
         leave(&t);
 }
 
-Test(goodbye, a_host_speaks_for_itself_only) {
-        ClusterFixture t;
-
-        found(&t);
-        say_goodbye(&t, 1, "3 1f\n");
-        loop_until(t.event, n_known(&t.members[0]) == 1 && n_known(&t.members[2]) == 1);
-        say_goodbye(&t, 2, "3 1f\n");
-        loop_until(t.event, t.n_goodbyes > 0);
-        cr_expect_eq(t.n_goodbyes, 1, "only the first host is left to hear it");
-        leave(&t);
-}
-
-/* The host shuts down, but guests are left. Or the executor is merely started again. */
-Test(goodbye, without_a_number_nothing_is_said) {
+Test(shutdown, all_hosts_learn_of_maintenance_and_keep_it_across_a_restart) {
         ClusterFixture t;
 
         found(&t);
         Member *m = &t.members[1];
-        hosts_announce_shutdown(m->hosts, "/nonexistent");
-        hosts_announce_shutdown(m->hosts, "/dev/null");
-        cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_SUCCESS, "it was not cut off");
-        cr_expect_eq(t.n_goodbyes, 0);
+        _cleanup_close_ int lock = open(m->directory, O_RDONLY | O_CLOEXEC);
+        cr_assert_eq(flock(lock, LOCK_EX), 0);
+        cr_assert_null(hosts_gate_close(m->hosts));
+        hosts_update(m->hosts);
+        cr_expect(strstr(hosts_gate_reason(m->hosts), "maintenance"));
+        settle(&t);
+        move_out(m);
+        for (uint32_t node = 1; node <= 3; node += 2)
+                move_out(&t.members[node - 1]);
+        for (uint32_t node = 1; node <= 3; node += 2)
+                move_in(&t, node, (uint8_t) node, secret, POLICY_DEFAULT_ALLOW);
+        for (size_t i = 0; i < 3; i += 2)
+                loop_until(t.event, host_backend(hosts_find(t.members[i].hosts, 2)->host)->off);
+        cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_OFF, "%s", t.members[0].record);
+        leave(&t);
+}
+
+Test(shutdown, maintenance_is_refused_once_domains_can_start_again) {
+        ClusterFixture t;
+
+        found(&t);
+        Hosts *hosts = t.members[1].hosts;
+        cr_expect_str_eq(hosts_gate_close(hosts), "the command arrived too late");
+        hosts_update(hosts);
+        cr_expect(hosts->states.gate_open);
+        cr_expect_eq(hosts->states.own.evidence, EVIDENCE_NONE);
         leave(&t);
 }

@@ -96,6 +96,7 @@ Test(start, a_host_that_is_off_must_be_back_first) {
         ClusterFixture t;
 
         share(&t);
+        allow_all(&t.members[2]);
         move_out(&t.members[2]);
         loop_until(t.event, n_known(&t.members[0]) == 1);
         switch_off(&t, 3);
@@ -106,5 +107,62 @@ Test(start, a_host_that_is_off_must_be_back_first) {
         move_in(&t, 3, 3, secret, POLICY_DEFAULT_ALLOW);
         loop_until(t.event, n_known(&t.members[0]) == 2);
         cr_expect_eq(ask(&t, ACTION_ON, "spare"), REPLY_SUCCESS);
+        leave(&t);
+}
+
+Test(start, a_reboot_does_not_start_what_another_host_has_started_meanwhile) {
+        ClusterFixture t;
+        Outcome o;
+
+        share(&t);
+        t.members[0].domains[1].power = POWER_ON;
+        request_and_keep(&t, MESSAGE_GRANT, ACTION_REBOOT, "spare", &o);
+        cr_expect_eq(n_running(&t), 0, "the start waits for the lock");
+        t.members[1].domains[1].power = POWER_ON;
+        let_go(&t);
+        loop_until(t.event, o.done);
+        cr_expect_eq(o.reply, REPLY_SUCCESS);
+        cr_expect_eq(n_running(&t), 1);
+        expect_record(&t.members[0], "FENCE_RESULT=off-start-failed\n");
+        leave(&t);
+}
+
+Test(start, down_does_not_cover_a_domain_that_the_gate_of_that_host_lets_start) {
+        ClusterFixture t;
+
+        found(&t); /* the groups of kvm3 are empty */
+        move_out(&t.members[2]);
+        switch_off(&t, 3);
+        cr_expect_eq(ask(&t, ACTION_OFF, "web3"), REPLY_FAILURE);
+        expect_record(&t.members[0], "its start gate does not hold this domain");
+        expect_record(&t.members[0], "fence-virtctl host kvm3 off");
+        leave(&t);
+}
+
+Test(start, a_copy_that_runs_here_under_another_name_vetoes_local_disks) {
+        ClusterFixture t;
+
+        found(&t);
+        t.members[1].domains[0].power = POWER_OFF;
+        t.members[0].domains[2] = (FakeDomain){ "renamed", VM("2"), POWER_ON };
+        hosts_domain_changed(t.members[0].hosts, NULL);
+        settle(&t);
+        cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_FAILURE);
+        leave(&t);
+}
+
+Test(start, a_domain_that_was_defined_again_does_not_depend_on_an_unrelated_host) {
+        ClusterFixture t;
+
+        found(&t);
+        move_out(&t.members[2]);
+        t.members[0].domains[0] = (FakeDomain){ "web1", VM("7"), POWER_OFF };
+        hosts_domain_changed(t.members[0].hosts, NULL);
+        settle(&t);
+        cr_expect_eq(ask(&t, ACTION_STATUS, "web1"), REPLY_OFF);
+        t.members[0].domains[2] = (FakeDomain){ "renamed", VM("1"), POWER_ON };
+        hosts_domain_changed(t.members[0].hosts, NULL);
+        settle(&t);
+        cr_expect_eq(ask(&t, ACTION_STATUS, "web1"), REPLY_FAILURE, "unless the old one still exists");
         leave(&t);
 }

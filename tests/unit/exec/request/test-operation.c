@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 
 #include "backends/libvirt/hypervisor.h"
+#include "intent-log.h"
 #include "loop.h"
 #include "request/operation.h"
 
@@ -55,7 +56,10 @@ static void fixture_start(Fixture *f) {
         cr_assert_eq(hypervisor_new(f->event, FAKE_WORKER, uri, &f->hypervisor), 0);
         queue_configure(f->hypervisor, &settings);
         cr_assert_eq(audit_new(count_record, &f->n_records, &f->audit), 0);
-        cr_assert_eq(operations_new(f->audit, is_wanted_off, on_died, f, &f->operations), 0);
+        static Backends no_peers;
+        cr_assert_eq(
+                operations_new(f->audit, &no_peers, f->directory, is_wanted_off, on_died, f, &f->operations),
+                0);
 }
 
 static void fixture_end(Fixture *f) {
@@ -284,4 +288,33 @@ Test(operation, a_domain_that_one_wants_rebooted_and_another_off_stays_off) {
         loop_until(f.event, reboot.n);
         cr_expect_eq(reboot.result.result, WORKER_OFF_PROVEN);
         fixture_end(&f);
+}
+
+/* As the worker of an earlier executor does. */
+static void write_intent(const Fixture *f, BegunPhase phase, uint64_t dead_usec) {
+        const Begun b = { .version = INTENT_LOG_VERSION, .phase = phase, .dead_usec = dead_usec };
+        char path[128];
+
+        (void) snprintf(path, sizeof(path), "%s/" VM1, f->directory);
+        _cleanup_close_ int fd = open(path, O_CREAT | O_WRONLY | O_CLOEXEC, 0600);
+        cr_assert_eq(write(fd, &b, sizeof(b)), sizeof(b));
+}
+
+Test(operation, a_requester_that_an_earlier_executor_is_fencing_waits_for_the_result) {
+        for (uint64_t dead_usec = 0; dead_usec <= 1; dead_usec++) {
+                Fixture f;
+                Asker a, other;
+
+                fixture_start(&f);
+                write_intent(&f, BEGUN_KILL, 0);
+                request(&f, 1, VM1, ACTION_OFF, VM2, LOOP_LIMIT_USEC, &a);
+                ask(&f, 2, VM3, &other);
+                loop_until(f.event, other.n > 0);
+                cr_expect_eq(a.n, 0);
+                write_intent(&f, BEGUN_ENDED, dead_usec);
+                loop_until(f.event, a.n > 0);
+                cr_expect_eq(a.result.result == WORKER_CANCELLED, dead_usec > 0);
+                cr_expect_eq(n_acts(&f), 2 - dead_usec);
+                fixture_end(&f);
+        }
 }

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Shared by host.c and host-write.c. */
+
+#include "peers/host.h"
+#include "peers/layout.h"
+#include "peers/negotiation.h"
+
+#include <sys/queue.h>
+
+struct Host {
+        Backend backend;
+        PeerLink *link;
+        const HostOwner *owner;
+        void *userdata;
+        sd_event_source *answer_down; /* answers the tasks of a host that is down */
+
+        uint64_t connect_timeout_usec;
+        LIST_HEAD(, HostTask) tasks;
+        sd_event_source *watch; /* looks for signs of life while there are tasks */
+        bool pinged; /* and nothing was heard since */
+        uint64_t return_usec; /* it may need until then to come back by itself */
+
+        bool here; /* the rest is known */
+        HostId id;
+        uint64_t boot, incarnation, last_usec; /* from the head of its last message */
+        int version;
+        int64_t offset_usec;
+        Clocks clocks; /* its clock, and ours */
+};
+
+static inline const Layout *record_layout_of(const Host *h) {
+        return h->version >= PEER_VERSION_STATES ? &gated_record_layout : &record_layout;
+}

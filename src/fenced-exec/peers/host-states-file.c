@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "peers/host-states-file.h"
+
+#include "text-file.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#define HEADER  "fence-virt hosts 1"
+#define TRAILER "end\n"
+
+static void format_host(FILE *f, const HostState *h) {
+        const HostRecord *r = &h->record;
+        const uint64_t numbers[] = { r->node, r->gate, r->epoch, r->boot, r->version, r->evidence,
+                r->lasting, r->until_usec, h->seen, h->fence_used, h->fenced_epoch, h->fenced.n };
+
+        for (size_t i = 0; i < ELEMENTSOF(numbers); i++)
+                (void) fprintf(f, "%" PRIu64 " ", numbers[i]);
+        for (size_t i = 0; i < h->fenced.n && i < FENCED_MAX; i++)
+                (void) fprintf(f, "%u ", h->fenced.hashes[i]);
+        (void) fprintf(f, "%s\n", h->name);
+}
+
+int host_states_format(const HostStates *s, char **ret) {
+        size_t size;
+        FILE *f = open_memstream(ret, &size);
+
+        if (!f)
+                return -ENOMEM;
+        (void) fputs(HEADER "\n", f);
+        format_host(f, &(HostState){ .record = s->own, .name = "-" });
+        for (size_t i = 0; i < s->n; i++)
+                format_host(f, &s->peers[i]);
+        (void) fputs(TRAILER, f);
+        return text_stream_close(f);
+}
+
+static bool parse_host(char *line, HostState *ret) {
+        static const uint64_t limits[] = { UINT32_MAX, GATE_HOOK, INT64_MAX, UINT64_MAX, INT32_MAX,
+                EVIDENCE_FORGOTTEN, 1, INT64_MAX / 2, 1, 1, INT64_MAX, FENCED_MAX + 1 };
+        uint64_t v[ELEMENTSOF(limits)], hash;
+
+        for (size_t i = 0; i < ELEMENTSOF(v); i++)
+                if (!line || !text_take_number(&line, limits[i], &v[i]))
+                        return false;
+        *ret = (HostState){ .record = { v[0], v[1], v[2], v[3], v[4], v[5], v[6], v[7] },
+                .seen = v[8],
+                .fence_used = v[9],
+                .fenced_epoch = v[10],
+                .fenced.n = v[11] };
+        for (size_t i = 0; i < ret->fenced.n && i < FENCED_MAX; i++) {
+                if (!text_take_number(&line, UINT32_MAX, &hash))
+                        return false;
+                ret->fenced.hashes[i] = (uint32_t) hash;
+        }
+        return *line && (size_t) snprintf(ret->name, sizeof(ret->name), "%s", line) < sizeof(ret->name);
+}
+
+int host_states_parse(char *text, HostStates *ret) {
+        HostStates s = {};
+        HostState h;
+
+        if (strcmp(strsep(&text, "\n"), HEADER) != 0 || !parse_host(strsep(&text, "\n"), &h))
+                return -EBADMSG;
+        s.own = h.record;
+        while (!text || strcmp(text, TRAILER) != 0) {
+                if (!parse_host(strsep(&text, "\n"), &h) || host_states_find(&s, h.record.node) ||
+                        !host_states_add(&s, h.record.node))
+                        return -EBADMSG;
+                s.peers[s.n - 1] = h;
+        }
+        *ret = s;
+        return 0;
+}

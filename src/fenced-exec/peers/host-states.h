@@ -1,0 +1,119 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The set of hosts, which of them are down, and whether this host's start gate may open. No I/O: the simulator runs this code, and
+ * tests/model/hosts.pml models it. docs/host-states.md explains why the rules are safe. Times are CLOCK_BOOTTIME. */
+
+#include "corosync-conf.h"
+
+/* Lifetime of a confirmation that cannot rely on a start gate. */
+#define CONFIRMATION_USEC (600 * USEC_PER_SEC)
+
+enum { FENCED_MAX = 64 };
+
+/* The values of these two enumerations are wire numbers. */
+typedef enum GateKind {
+        GATE_UNKNOWN = 0, /* the host has never reported */
+        GATE_NONE = 1,
+        GATE_QUORUM = 2, /* release 0.1.0 with corosync: its guests are assumed to wait for quorum */
+        GATE_HOOK = 3,
+} GateKind;
+
+typedef enum Evidence {
+        EVIDENCE_NONE = 0,
+        EVIDENCE_FENCED = 1,
+        EVIDENCE_MAINTENANCE = 2,
+        EVIDENCE_CONFIRMED = 3,
+        EVIDENCE_FORGOTTEN = 4, /* not down: to be removed from the set */
+} Evidence;
+
+/* What hosts tell each other about one host. The higher (epoch, version) wins. */
+typedef struct HostRecord {
+        uint32_t node;
+        uint32_t gate; /* GateKind */
+        uint64_t epoch; /* the host increments it when it boots or changes its declaration */
+        uint64_t boot;
+        uint32_t version; /* incremented by the peer that changes the evidence */
+        uint32_t evidence; /* Evidence */
+        uint32_t lasting; /* valid until the next epoch, because the host has a start gate */
+        uint64_t until_usec; /* the operator keeps the host powered off until then; 0: no such promise */
+} HostRecord;
+
+/* Hashes of the UUIDs that were reported off while a host was down. n > FENCED_MAX stands for all domains. */
+typedef struct FencedSet {
+        uint32_t n, hashes[FENCED_MAX];
+} FencedSet;
+
+typedef struct HostReport {
+        uint32_t gate_open, wants_reply, n;
+        uint64_t generation; /* of the sender's domain list */
+        HostRecord own, peers[NODES_MAX];
+        FencedSet fenced; /* while the receiver was down */
+} HostReport;
+
+typedef enum Membership { MEMBERSHIP_UNKNOWN = 0, MEMBERSHIP_PRESENT, MEMBERSHIP_ABSENT } Membership;
+
+typedef struct HostState {
+        HostRecord record;
+        char name[NODE_NAME_SIZE];
+        bool configured;
+        bool seen; /* ever, by this host or a peer */
+        Membership membership; /* in corosync */
+        bool connected; /* its executor has sent HELLO */
+        bool synced; /* and a report that acknowledges our epoch */
+        bool acked; /* it has done so since our gate closed */
+        bool fence_used; /* Pacemaker's current verdict was applied, so a withdrawal stays in force */
+        FencedSet fenced;
+        uint64_t fenced_epoch;
+} HostState;
+
+typedef struct HostStates {
+        HostRecord own; /* node is 0 until the transport tells it */
+        bool gate_open;
+        bool quorate; /* according to corosync; matters only for peers with GATE_QUORUM */
+        FencedSet fenced; /* what the peers reported off while this host was down */
+        size_t n;
+        HostState peers[NODES_MAX];
+} HostStates;
+
+HostState *host_states_find(const HostStates *s, uint32_t node);
+/* Finds or adds a peer. NULL for this host, and when the set is full. */
+HostState *host_states_add(HostStates *s, uint32_t node);
+/* Invalidates pointers to peers. */
+void host_states_remove(HostStates *s, HostState *h);
+/* has_guests: the inventory lists fenceable domains there, or has no list. */
+bool host_states_may_remove(const HostStates *s, const HostState *h, bool has_guests, uint64_t now_usec);
+
+/* After a boot or maintenance. Drops all evidence: the peers may have treated this host as down, and opened their gates without it. */
+void host_states_begin_epoch(HostStates *s, uint64_t boot);
+void host_states_declare(HostStates *s, GateKind gate);
+/* The gate must be closed, and no fenceable domain running. */
+void host_states_enter_maintenance(HostStates *s);
+
+void host_states_set_quorate(HostStates *s, bool quorate);
+void host_states_connect(HostState *h);
+void host_states_disconnect(HostState *h);
+void host_states_set_membership(HostState *h, Membership membership);
+/* offset_usec: the receiver's clock minus ours, at least. */
+void host_states_report(const HostStates *s, const HostState *to, int64_t offset_usec, HostReport *ret);
+void host_states_receive(HostStates *s, HostState *from, const HostReport *report, uint64_t now_usec);
+
+/* Applies Pacemaker's verdict, which must be newer than the peer's epoch. */
+void host_states_set_fenced(HostStates *s, HostState *h, bool fenced);
+/* -EBUSY: the peer is evidently running. */
+int host_states_confirm(HostStates *s, HostState *h, uint64_t now_usec);
+int host_states_forget(HostState *h);
+void host_states_withdraw(HostState *h);
+/* Call this before a domain is reported off because the peer is down. */
+void host_states_record_off(HostState *h, const char *uuid);
+
+bool host_states_is_down(const HostStates *s, const HostState *h, uint64_t now_usec);
+
+typedef enum Admission {
+        ADMISSION_NONE = 0, /* the gate stays closed */
+        ADMISSION_MAJORITY, /* acknowledged by a majority; the others are unresponsive */
+        ADMISSION_REST_DOWN, /* acknowledged by all peers that are not down */
+        ADMISSION_ALL, /* acknowledged by all peers. Only then is s->fenced complete */
+} Admission;
+
+Admission host_states_admission(const HostStates *s, uint64_t now_usec);

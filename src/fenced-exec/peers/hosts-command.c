@@ -1,0 +1,279 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Serves host-command.h. */
+
+#include "gate.h"
+#include "host-command.h"
+#include "log.h"
+#include "peers/hosts-private.h"
+#include "peers/layout.h"
+#include "peers/negotiation.h"
+#include "text-file.h"
+
+#include <stdarg.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+
+/* Until then, a running peer may not have been noticed. */
+#define STARTUP_USEC (3 * USEC_PER_SEC)
+
+static _printf_(3, 4) int say(FILE *f, int error, const char *format, ...) {
+        va_list ap;
+
+        va_start(ap, format);
+        (void) vfprintf(f, format, ap);
+        va_end(ap);
+        return error;
+}
+
+static void print_expiry(FILE *f, const HostRecord *r) {
+        time_t when = time(NULL) + (time_t) ((r->until_usec - fence_request_now()) / USEC_PER_SEC);
+        char text[64] = "";
+        struct tm tm;
+
+        if (localtime_r(&when, &tm))
+                (void) strftime(text, sizeof(text), "%H:%M:%S %Z", &tm);
+        (void) fputs(text, f);
+}
+
+static void print_peer(FILE *f, int width, const Peer *p) {
+        const HostState *s = peer_state(p);
+        const Backend *b = host_backend(p->host);
+        const char *state = !b->silent                                   ? "up"
+                            : !b->off                                    ? "unresponsive"
+                            : s->record.evidence == EVIDENCE_MAINTENANCE ? "maintenance"
+                                                                         : "down";
+        const char *detail = b->off          ? evidence_to_string((Evidence) s->record.evidence)
+                             : b->silent     ? b->remedy
+                             : b->trouble[0] ? b->trouble
+                                             : "-";
+
+        (void) fprintf(f, "%-*s  %-10u  %-12s  %s", width, s->name, s->record.node, state, detail);
+        if (b->off && !s->record.lasting) {
+                (void) fputs(", expires at ", f);
+                print_expiry(f, &s->record);
+        }
+        (void) fputc('\n', f);
+}
+
+static int list(const Hosts *all, FILE *f) {
+        size_t width = strlen("HOST");
+
+        for (size_t i = 0; i < all->states.n; i++)
+                if (strlen(all->states.peers[i].name) > width)
+                        width = strlen(all->states.peers[i].name);
+        (void) fprintf(f, "%-*s  %-10s  %-12s  DETAIL\n", (int) width, "HOST", "NODE ID", "STATE");
+        for (size_t i = 0; i < all->n; i++)
+                print_peer(f, (int) width, all->peers[i]);
+        if (all->states.own.gate != GATE_HOOK)
+                (void) fputs("\nThis host has no start gate; see fenced-gate(8).", f);
+        else
+                (void) fprintf(f, "\nThe start gate of this host is %s%s",
+                        all->states.gate_open ? "open." : "closed: ", all->gate_reason);
+        for (size_t i = 0; i < all->n; i++)
+                if (all->peers[i]->warning[0])
+                        (void) fprintf(f, "\nWarning: %s.", all->peers[i]->warning);
+        return 0;
+}
+
+static int refuse_running(const Peer *p, FILE *f) {
+        /* The broker notices a dead host when a message cannot be delivered. */
+        host_write(p->host, MESSAGE_PING, &(HostCall){}, NULL, NULL);
+        return say(f, EBUSY,
+                "Nothing was done: %s is %s, so it is running. If it has just lost power, try again in half a minute.",
+                peer_state(p)->name, p->all->paths->outage ? "in the cluster" : "connected to the broker");
+}
+
+/* Does the peer have a domain that can be fenced from here, but that its gate does not hold? */
+static bool has_ungated_member(const Peer *p) {
+        const Dispatcher *d = p->all->dispatcher;
+
+        for (size_t i = 0; i < d->inventory.n; i++) {
+                const KnownDomain *k = &d->inventory.list[i];
+
+                if (k->node == host_node(p->host) && k->flags & DOMAIN_UNGATED &&
+                        policy_has_member(d->rules.policy, &(PolicyDomain){ k->name, k->uuid, k->labels }))
+                        return true;
+        }
+        return false;
+}
+
+static int confirm(Peer *p, FILE *f) {
+        HostState *s = peer_state(p);
+
+        if (host_states_confirm(&p->all->states, s, fence_request_now()) < 0)
+                return refuse_running(p, f);
+        if (has_ungated_member(p))
+                s->record.until_usec = fence_request_now() + CONFIRMATION_USEC;
+        if (s->record.until_usec == 0)
+                (void) fprintf(f, "The guests of %s now count as off, until it rejoins.", s->name);
+        else if (s->record.lasting) {
+                (void) fprintf(f,
+                        "The guests of %s now count as off, until it rejoins. Keep it powered off for ten minutes: for the group members that its start gate does not hold, this confirmation expires at ",
+                        s->name);
+                print_expiry(f, &s->record);
+        } else {
+                (void) fprintf(f,
+                        "The guests of %s now count as off. Keep it powered off for ten minutes: this confirmation expires at ",
+                        s->name);
+                print_expiry(f, &s->record);
+                (void) fprintf(f, ", because %s.",
+                        s->record.gate < GATE_QUORUM
+                                ? "that host has declared no start gate"
+
+                                : "this host is not connected to a majority of the hosts");
+        }
+        return 0;
+}
+
+static int forget(Peer *p, FILE *f) {
+        HostState *s = peer_state(p);
+
+        if (s->configured)
+                return say(f, EEXIST, "Cannot forget %s: remove it from %s first.", s->name,
+                        p->all->cluster->kind->nodes);
+        if (host_states_forget(s) < 0)
+                return refuse_running(p, f);
+        return say(f, 0, "Forgot %s. Its guests count as off from now on.", s->name);
+}
+
+static int withdraw(Peer *p, FILE *f) {
+        HostState *s = peer_state(p);
+
+        host_states_withdraw(s);
+        s->fence_used = true; /* also a verdict of Pacemaker that could not be applied yet */
+        return say(f, 0, "%s does not count as down any more.", s->name);
+}
+
+static Peer *find_by_name(const Hosts *all, const char *name) {
+        uint32_t node = nodes_find(&all->cluster->nodes, name);
+
+        for (size_t i = 0; node == 0 && i < all->states.n; i++)
+                if (strcmp(all->states.peers[i].name, name) == 0 ||
+                        all->states.peers[i].record.node == node_id_parse(name))
+                        node = all->states.peers[i].record.node;
+        return hosts_find(all, node);
+}
+
+static int change(Hosts *all, const HostCommand *c, FILE *f) {
+        Peer *p = find_by_name(all, c->name);
+
+        if (all->ring == 0 && event_now(all->dispatcher->event) < all->started_usec + STARTUP_USEC)
+                return say(f, EAGAIN, "The executor is still starting. Try again.");
+        if (!p && nodes_find(&all->cluster->nodes, c->name) != 0)
+                return say(f, EINVAL, "Nothing was done: %s is this host, or a voting-only node.", c->name);
+        if (!p)
+                return say(f, ENOENT, "%s has no host \"%s\". To list the hosts, run: fence-virtctl host",
+                        all->cluster->kind->nodes, c->name);
+        int error = c->verb == HOST_OFF      ? confirm(p, f)
+                    : c->verb == HOST_FORGET ? forget(p, f)
+                                             : withdraw(p, f);
+
+        for (size_t i = 0; error == 0 && i < all->n; i++) {
+                const Peer *other = all->peers[i];
+                const Backend *b = host_backend(other->host);
+
+                if (other != p && !b->off && (b->silent || host_version(other->host) < PEER_VERSION_STATES))
+                        (void) fprintf(f, "\n%s was not told. If it is running, run the same command there.",
+                                b->address);
+        }
+        return error;
+}
+
+/* An older release takes SHUTDOWN to cover all domains until the next boot. */
+static void notify_older_peers(const Hosts *all) {
+        const ShutdownNotice notice = { all->states.own.node, all->ring };
+
+        for (size_t i = 0; i < all->n; i++) {
+                Host *h = all->peers[i]->host;
+
+                if (host_id(h) && host_version(h) < PEER_VERSION_STATES &&
+                        text_file_write(path_join(all->paths->gate_dir, GATE_FINAL).text, "", false) >= 0)
+                        host_write(h, MESSAGE_SHUTDOWN, &(HostCall){}, &shutdown_layout, &notice);
+        }
+}
+
+static int leave(Hosts *all, uint32_t flags, FILE *f) {
+        bool connected = false;
+
+        for (size_t i = 0; i < all->states.n; i++)
+                connected = connected || all->states.peers[i].connected;
+        if (!all->paths->outage && !(flags & LEAVE_SHUTDOWN))
+                return say(f, EINVAL, "the AMQP backend does not depend on corosync");
+        const char *why = connected ? hosts_gate_close(all) : "no other host is connected";
+        if (why)
+                return say(f, EINVAL, "%s", why);
+        if (flags == (LEAVE_SHUTDOWN | LEAVE_EMPTY) && all->ring > 0)
+                notify_older_peers(all);
+        return 0;
+}
+
+static int check_settled(const Hosts *all) {
+        for (size_t i = 0; i < all->states.n; i++)
+                if (all->states.peers[i].connected && !all->states.peers[i].synced)
+                        return EAGAIN;
+        return all->admitted_usec > 0 ? EAGAIN : 0;
+}
+
+/* Returns the errno for the reply. */
+static int execute(Hosts *all, const HostCommand *c, FILE *f) {
+        switch (c->verb) {
+        case HOST_LIST:
+                return list(all, f);
+        case HOST_OFF:
+        case HOST_UNKNOWN:
+        case HOST_FORGET:
+                return change(all, c, f);
+        case HOST_LEAVE:
+                return leave(all, c->flags, f);
+        case HOST_SETTLED:
+                return check_settled(all);
+        default:
+                return say(f, EOPNOTSUPP,
+                        "Unknown command. Restart " EXECUTOR_UNIT " to complete the upgrade.");
+        }
+}
+
+static int on_command(int fd, void *userdata) {
+        Hosts *all = userdata;
+        struct ucred peer = {};
+        HostReply reply = {};
+        HostCommand c;
+        int r = ipc_recv(fd, IPC_HOST_COMMAND, &c, sizeof(c), MSG_DONTWAIT, NULL);
+
+        if (r < 0)
+                return r;
+        if (getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &(socklen_t){ sizeof(peer) }) < 0 ||
+                peer.uid != 0)
+                return -EPERM;
+        /* The client has timed out, and told the operator that the command failed. */
+        if (recv(fd, &(char){ 0 }, 1, MSG_DONTWAIT | MSG_PEEK) == 0)
+                return -ECONNRESET;
+        c.name[sizeof(c.name) - 1] = '\0';
+        FILE *f = fmemopen(reply.text, sizeof(reply.text) - 1, "w");
+        if (!f)
+                return -ENOMEM;
+        hosts_update(all);
+        reply.error = (uint32_t) execute(all, &c, f);
+        (void) fclose(f);
+        hosts_update(all);
+        return ipc_send(fd, IPC_FRAMED, IPC_HOST_REPLY, &reply, sizeof(reply), MSG_DONTWAIT);
+}
+
+int hosts_listen(Hosts *all) {
+        _cleanup_close_ int fd = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+        struct sockaddr_un sa = { .sun_family = AF_UNIX };
+
+        if (fd < 0)
+                return -errno;
+        (void) snprintf(sa.sun_path, sizeof(sa.sun_path), "%s/" HOSTS_SOCKET_NAME, all->paths->run_dir);
+        (void) unlink(sa.sun_path);
+        if (bind(fd, (const void *) &sa, sizeof(sa)) < 0 || listen(fd, IPC_CLIENTS_MAX) < 0)
+                return -errno;
+        all->commands = (IpcServer){ on_command, all };
+        int r = ipc_server_start(&all->commands, all->dispatcher->event, fd);
+        if (r >= 0)
+                fd = -1;
+        return r;
+}

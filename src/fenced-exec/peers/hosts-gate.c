@@ -1,0 +1,190 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The executor's part of the start gate (gate.h). */
+
+#include "daemon-uri.h"
+#include "gate.h"
+#include "log.h"
+#include "peers/hosts-private.h"
+#include "text-file.h"
+
+#include <fcntl.h>
+#include <string.h>
+#include <sys/file.h>
+
+/* Once the gate may open, it waits this long for the remaining peers and for their domain lists. */
+#define SETTLE_USEC (3 * USEC_PER_SEC)
+/* If the host is still connected after this time, the stop was cancelled. */
+#define MAINTENANCE_USEC (60 * USEC_PER_SEC)
+
+static bool has_file(const char *directory, const char *name) {
+        return access(path_join(directory, name).text, F_OK) == 0;
+}
+
+static int write_file(const HostsPaths *paths, const char *name, const char *text) {
+        int r = text_file_write(path_join(paths->gate_dir, name).text, text, false);
+
+        return r < 0 ? log_error_errno(r,
+                               "Failed to write %s/%s: %m. Run: systemd-tmpfiles --create fence-virt.conf",
+                               paths->gate_dir, name)
+                     : 0;
+}
+
+/* Domains could start at any time, so there is nothing to wait for. The permit starts those that were held earlier. */
+static int open_if_unenforced(const HostsPaths *paths) {
+        if (has_file(paths->gate_dir, GATE_OPEN) ||
+                (access(paths->enabled, F_OK) == 0 && has_file(paths->state_dir, GATE_FENCEABLE)))
+                return 0;
+        int r = write_file(paths, GATE_OPEN, "");
+        return r < 0 ? r : write_file(paths, GATE_PERMIT, "");
+}
+
+void hosts_gate_remove(const HostsPaths *paths) {
+        if (paths->state_dir && unlink(path_join(paths->state_dir, GATE_FENCEABLE).text) >= 0)
+                (void) open_if_unenforced(paths);
+}
+
+static int write_fenceable(const Hosts *all) {
+        const Path path = path_join(all->paths->state_dir, GATE_FENCEABLE);
+        _cleanup_free_ char *text = NULL, *old = NULL;
+        size_t size;
+        FILE *f = open_memstream(&text, &size);
+
+        if (!f)
+                return -ENOMEM;
+        policy_print_fenceable(all->dispatcher->rules.policy, f);
+        int r = text_stream_close(f);
+        if (r >= 0 && (text_file_read(path.text, &old) < 0 || strcmp(old, text) != 0))
+                r = text_file_write(path.text, text, true);
+        return r < 0 ? log_error_errno(r,
+                               "Failed to write %s: %m. The other hosts will not rely on this host's start gate.",
+                               path.text)
+                     : 0;
+}
+
+void hosts_gate_configure(Hosts *all) {
+        DaemonUri u;
+
+        all->can_gate = open_if_unenforced(all->paths) >= 0 && write_fenceable(all) >= 0;
+        /* The hook sees only the local QEMU driver. */
+        for (char **uri = all->dispatcher->rules.settings->uris; *uri; uri++)
+                if (!daemon_uri_parse(*uri, &u) || strcmp(u.driver, "qemu") != 0)
+                        all->can_gate = false;
+}
+
+static int write_permit(const Hosts *all, Admission admission) {
+        const Inventory *c = &all->dispatcher->inventory;
+        const FencedSet *fenced = &all->states.fenced;
+        _cleanup_free_ char *text = NULL;
+        size_t size;
+        FILE *f = open_memstream(&text, &size);
+
+        if (!f)
+                return -ENOMEM;
+        if (admission != ADMISSION_ALL || fenced->n > FENCED_MAX)
+                (void) fputs("fenced all\n", f);
+        else
+                for (size_t i = 0; i < fenced->n; i++)
+                        (void) fprintf(f, "fenced %u\n", fenced->hashes[i]);
+        for (size_t i = 0; i < c->n; i++)
+                if (c->list[i].flags & DOMAIN_RUNNING && host_states_find(&all->states, c->list[i].node))
+                        (void) fprintf(f, "running %s\n", c->list[i].uuid);
+        int r = text_stream_close(f);
+        return r < 0 ? r : write_file(all->paths, GATE_PERMIT, text);
+}
+
+static bool is_settled(Hosts *all, Admission admission) {
+        uint64_t now = event_now(all->dispatcher->event);
+        bool complete = admission != ADMISSION_MAJORITY;
+
+        if (all->admitted_usec == 0)
+                all->admitted_usec = now;
+        for (size_t i = 0; i < all->n; i++)
+                if (all->peers[i]->inventory.query || all->peers[i]->inventory.stale)
+                        complete = false;
+        return complete || now >= all->admitted_usec + SETTLE_USEC;
+}
+
+static void explain(Hosts *all, bool final) {
+        char reason[sizeof(all->gate_reason)];
+        const Backend *missing = NULL;
+
+        for (size_t i = 0; i < all->n && !missing; i++)
+                if (!peer_state(all->peers[i])->acked && !host_backend(all->peers[i]->host)->off)
+                        missing = host_backend(all->peers[i]->host);
+        if (final)
+                (void) snprintf(reason, sizeof(reason), "this host has announced its shutdown; reboot it");
+        else if (all->states.own.evidence == EVIDENCE_MAINTENANCE)
+                (void) snprintf(
+                        reason, sizeof(reason), "this host is in maintenance until it rejoins the cluster");
+        else if (all->admitted_usec > 0)
+                (void) snprintf(reason, sizeof(reason), "waiting for fence-virt-gate.service to open it");
+        else if (!missing || !all->link || all->cluster->nodes.n == 0)
+                (void) snprintf(reason, sizeof(reason),
+                        "the cluster configuration is missing or invalid. If this host has left the cluster, run: systemctl disable --now %s",
+                        basename(all->paths->enabled));
+        else
+                (void) snprintf(reason, sizeof(reason),
+                        "waiting for %s, which may still treat this host as down; quorum alone is not enough. %s",
+                        missing->address, missing->remedy);
+        if (strcmp(reason, all->gate_reason) == 0)
+                return;
+        memcpy(all->gate_reason, reason, sizeof(reason));
+        log_notice("The start gate is closed: %s", reason);
+        (void) write_file(all->paths, GATE_REASON, reason);
+}
+
+void hosts_gate_update(Hosts *all) {
+        const HostsPaths *paths = all->paths;
+        HostStates *s = &all->states;
+
+        if (all->can_gate && open_if_unenforced(paths) < 0)
+                all->can_gate = false;
+        host_states_declare(
+                s, all->can_gate && access(paths->enabled, F_OK) == 0 && access(paths->hook, X_OK) == 0
+                           ? GATE_HOOK
+                           : GATE_NONE);
+        bool is_open = has_file(paths->gate_dir, GATE_OPEN) || !has_file(paths->state_dir, GATE_FENCEABLE),
+             final = has_file(paths->gate_dir, GATE_FINAL);
+        if (s->own.evidence == EVIDENCE_MAINTENANCE &&
+                (is_open || event_now(all->dispatcher->event) >= all->resume_usec))
+                host_states_begin_epoch(s, s->own.boot);
+        if (TAKE(s->gate_open, is_open) != is_open)
+                all->report_due = true;
+
+        Admission admission = is_open || final || host_backend(all->unlisted)->silent
+                                      ? ADMISSION_NONE
+                                      : host_states_admission(s, fence_request_now());
+        if (admission == ADMISSION_NONE) {
+                all->admitted_usec = 0;
+                all->gate_permitted = false;
+                if (!is_open)
+                        (void) unlink(path_join(paths->gate_dir, GATE_PERMIT).text);
+        } else if (!all->gate_permitted && is_settled(all, admission))
+                all->gate_permitted = write_permit(all, admission) >= 0;
+        if (is_open)
+                all->gate_reason[0] = '\0';
+        else
+                explain(all, final);
+}
+
+const char *hosts_gate_close(Hosts *all) {
+        _cleanup_close_ int dir = open(all->paths->gate_dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+        if (dir < 0 || all->states.own.gate != GATE_HOOK)
+                return "this host has no start gate";
+        (void) unlinkat(dir, GATE_PERMIT, 0);
+        all->gate_permitted = false;
+        bool was_open = unlinkat(dir, GATE_OPEN, 0) >= 0;
+        if (!was_open && errno != ENOENT)
+                return "the start gate cannot be closed";
+        /* If fenced-gate has released its lock, a domain may have started since it looked. */
+        if (flock(dir, LOCK_SH | LOCK_NB) >= 0) {
+                if (was_open)
+                        (void) write_file(all->paths, GATE_OPEN, "");
+                return "the command arrived too late";
+        }
+        host_states_enter_maintenance(&all->states);
+        all->resume_usec = event_now(all->dispatcher->event) + MAINTENANCE_USEC;
+        return NULL;
+}

@@ -1,0 +1,120 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Shared by hosts*.c, which connect host-states.c to the peers, the disk, the start gate and the operator. */
+
+#include "ipc-server.h"
+#include "peers/host-states.h"
+#include "peers/hosts.h"
+#include "peers/inbound.h"
+#include "peers/inventory-sync.h"
+#include "peers/outage-client.h"
+
+#include <limits.h>
+
+typedef struct Logged {
+        bool wrong_key, wrong_version;
+        int version;
+} Logged;
+
+typedef struct Peer {
+        Hosts *all;
+        Host *host;
+        InventorySync inventory;
+        uint64_t generation; /* of its domain list */
+        bool has_replied; /* since its HELLO, which is therefore not a replay */
+        bool fencing_pending;
+        char objection[OBJECTION_SIZE]; /* see OutageNode */
+        char warning[400];
+        Logged logged; /* so that forged or replayed messages cannot flood the log */
+} Peer;
+
+struct Hosts {
+        Dispatcher *dispatcher;
+        const HostsPaths *paths;
+        Cluster *cluster;
+        PeerLink *link;
+        OutageClient outage;
+        IpcServer commands;
+        InboundRequests inbound;
+        InventorySync inventory;
+        uint64_t generation; /* of our domain list */
+        uint64_t started_usec; /* CLOCK_MONOTONIC, like the times below */
+        uint64_t ring; /* corosync's; 0: unknown */
+
+        HostStates states;
+        Peer *peers[NODES_MAX];
+        size_t n;
+        /* A backend that never answers, while the set of hosts is known to be incomplete */
+        Host *unlisted;
+        bool overflow;
+        bool has_ignored; /* the executor of a voting-only node has joined */
+        uint32_t unlisted_nodes[NODES_MAX]; /* at the broker, which is not trusted to add hosts for good */
+        size_t n_unlisted;
+        Logged unlisted_logged;
+
+        sd_event_source *update, *tick, *inventory_timer, *post, *watches[4];
+        char *saved; /* the states as last written */
+        bool upgraded; /* from release 0.1.0, in this boot */
+        bool save_failed, report_due;
+        uint64_t heartbeat_usec, inventory_saved_usec;
+
+        bool can_gate, gate_permitted;
+        uint64_t admitted_usec, resume_usec;
+        char gate_reason[500];
+};
+
+static inline HostState *peer_state(const Peer *p) {
+        return host_states_find(&p->all->states, host_node(p->host));
+}
+
+/* Schedules hosts_update(). */
+static inline void hosts_changed(const Hosts *all) {
+        (void) sd_event_source_set_enabled(all->update, SD_EVENT_ONESHOT);
+}
+
+/* hosts-store.c */
+
+typedef struct Path {
+        char text[PATH_MAX];
+} Path;
+
+Path path_join(const char *directory, const char *name);
+/* Loads states and inventory, and saves the inventory whenever it changes. */
+int hosts_restore(Hosts *all);
+/* Writes the states if they have changed. This precedes every report, so that no acknowledgement is forgotten. */
+void hosts_save(Hosts *all);
+void hosts_save_inventory(Hosts *all);
+
+/* hosts-gate.c */
+
+void hosts_gate_configure(Hosts *all);
+void hosts_gate_remove(const HostsPaths *paths);
+void hosts_gate_update(Hosts *all);
+/* Closes the gate and enters maintenance. Returns NULL, or why that is not possible. */
+const char *hosts_gate_close(Hosts *all);
+
+/* hosts-update.c */
+
+Peer *hosts_find(const Hosts *all, uint32_t node);
+bool hosts_is_voting_only(const Hosts *all, uint32_t node);
+/* Adds a node that is configured, or a member of corosync. NULL for this host and for voting-only nodes. */
+HostState *hosts_add(Hosts *all, uint32_t node);
+void hosts_send_report(Peer *p, bool wants_reply);
+const char *evidence_to_string(Evidence evidence);
+/* Frees the peers that are no longer in the set of hosts. */
+void hosts_remove_peers(Hosts *all);
+/* Makes the peers and the dispatcher's backends match the set of hosts. */
+void hosts_rebuild(Hosts *all);
+/* Applies all consequences of changed states. */
+void hosts_update(Hosts *all);
+
+/* hosts-command.c */
+
+int hosts_listen(Hosts *all);
+
+/* hosts-input.c */
+
+extern const PeerLinkHandler hosts_link_handler;
+void hosts_on_outage(const OutageReply *reply, void *userdata);
+void hosts_apply_nodes(Hosts *all);

@@ -1,0 +1,284 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Derives everything else from the host states: backends, reports to the peers, and the start gate. */
+
+#include "log.h"
+#include "peers/hosts-private.h"
+#include "peers/layout.h"
+#include "peers/negotiation.h"
+
+#include <stdio.h>
+#include <string.h>
+
+/* Repairs lost reports and events. Its size does not depend on the number of domains. */
+#define HEARTBEAT_USEC (15 * USEC_PER_SEC)
+#define RETRY_USEC     USEC_PER_SEC
+
+Peer *hosts_find(const Hosts *all, uint32_t node) {
+        for (size_t i = 0; i < all->n; i++)
+                if (host_node(all->peers[i]->host) == node)
+                        return all->peers[i];
+        return NULL;
+}
+
+bool hosts_is_voting_only(const Hosts *all, uint32_t node) {
+        for (char **name = all->dispatcher->rules.settings->voting_only; name && *name; name++)
+                if (nodes_find(&all->cluster->nodes, *name) == node)
+                        return true;
+        return false;
+}
+
+HostState *hosts_add(Hosts *all, uint32_t node) {
+        if (node == 0 || node == all->states.own.node || hosts_is_voting_only(all, node))
+                return NULL;
+        HostState *s = host_states_add(&all->states, node);
+        all->overflow = all->overflow || !s;
+        return s;
+}
+
+static void make_report(HostReport *ret, void *userdata) {
+        Peer *p = userdata;
+
+        hosts_save(p->all);
+        host_states_report(&p->all->states, peer_state(p), host_clock_offset(p->host), ret);
+        ret->generation = p->all->generation;
+}
+
+void hosts_send_report(Peer *p, bool wants_reply) {
+        HostReport report;
+
+        if (!host_id(p->host) || host_version(p->host) < PEER_VERSION_STATES)
+                return;
+        make_report(&report, p);
+        report.wants_reply = wants_reply;
+        host_write_report(p->host, MESSAGE_STATE, &(HostCall){}, &report);
+}
+
+static bool is_down(void *userdata) {
+        Peer *p = userdata;
+
+        return host_states_is_down(&p->all->states, peer_state(p), fence_request_now());
+}
+
+static void on_needed(void *userdata) {
+        outage_client_poll(&((Peer *) userdata)->all->outage);
+}
+
+static bool record_off(const char *uuid, void *userdata) {
+        Peer *p = userdata;
+        HostState *s = peer_state(p);
+
+        if (fence_request_now() >= s->record.until_usec &&
+                inventory_count(&p->all->dispatcher->inventory, s->record.node, uuid, DOMAIN_UNGATED) > 0)
+                return false;
+        host_states_record_off(s, uuid);
+        hosts_save(p->all);
+        return true;
+}
+
+static void peer_free(Peer *p) {
+        inventory_sync_done(&p->inventory);
+        if (p->host) {
+                host_lose_link(p->host);
+                inbound_requests_drop(&p->all->inbound, p->host);
+                backend_unref(host_backend(p->host));
+        }
+        free(p);
+}
+
+static int add_peer(Hosts *all, const HostState *s) {
+        static const HostOwner owner = {
+                .is_down = is_down, .needed = on_needed, .record_off = record_off, .make_report = make_report
+        };
+        Peer *p = calloc(1, sizeof(*p));
+
+        if (!p)
+                return -ENOMEM;
+        p->all = all;
+        int r = host_new(all->dispatcher->event, all->link, &owner, p, s->record.node, s->name, &p->host);
+        if (r >= 0) {
+                p->inventory = (InventorySync){ all->dispatcher, host_backend(p->host), all->update };
+                r = inventory_sync_init(&p->inventory);
+        }
+        if (r < 0)
+                peer_free(p);
+        else
+                all->peers[all->n++] = p;
+        return r;
+}
+
+void hosts_remove_peers(Hosts *all) {
+        /* First for all of them, because ending one peer's tasks can start tasks on the next. */
+        for (size_t i = 0; i < all->n; i++)
+                if (!peer_state(all->peers[i]))
+                        host_disown(all->peers[i]->host);
+        for (size_t i = all->n; i-- > 0;) {
+                Peer *p = all->peers[i];
+
+                if (peer_state(p))
+                        continue;
+                all->peers[i] = all->peers[--all->n];
+                if (host_node(p->host) == all->states.own.node)
+                        host_set_this(p->host, true);
+                peer_free(p);
+        }
+}
+
+void hosts_rebuild(Hosts *all) {
+        Dispatcher *d = all->dispatcher;
+        Backend *list[BACKENDS_MAX];
+        size_t n = 0;
+
+        hosts_remove_peers(all);
+        for (size_t i = 0; i < all->states.n; i++)
+                if (!hosts_find(all, all->states.peers[i].record.node) &&
+                        add_peer(all, &all->states.peers[i]) < 0)
+                        all->overflow = true;
+        for (size_t i = 0; i < d->here.n; i++)
+                list[n++] = backend_ref(d->here.list[i]);
+        for (size_t i = 0; i < all->n; i++) {
+                host_configure(all->peers[i]->host, peer_state(all->peers[i])->name,
+                        d->rules.settings->connect_timeout_usec);
+                list[n++] = backend_ref(host_backend(all->peers[i]->host));
+        }
+        list[n++] = backend_ref(host_backend(all->unlisted));
+        backends_replace(&d->backends, list, n);
+        host_set_this(all->unlisted,
+                !all->overflow && all->n_unlisted == 0 && (all->n > 0 || all->cluster->nodes.n > 0));
+        hosts_changed(all);
+}
+
+static void prune(Hosts *all) {
+        Inventory *c = &all->dispatcher->inventory;
+        size_t before = all->states.n;
+
+        /* Without a valid node list, no host was removed from it. */
+        for (size_t i = before; all->cluster->nodes.n > 0 && i-- > 0;) {
+                HostState *s = &all->states.peers[i];
+                uint32_t node = s->record.node;
+
+                if (s->configured)
+                        continue;
+                bool has_guests = !inventory_is_complete(c, node) ||
+                                  inventory_count(c, node, NULL, DOMAIN_PRESENT) > 0;
+                if (!host_states_may_remove(&all->states, s, has_guests, fence_request_now()))
+                        continue;
+                log_notice("Removed %s from the set of hosts; its guests count as off.", s->name);
+                inventory_clear(c, node, DOMAIN_RUNNING);
+                inventory_set_complete(c, node, false);
+                host_states_remove(&all->states, s);
+        }
+        if (all->states.n != before)
+                hosts_rebuild(all);
+}
+
+static void set_remedy(const Peer *p, const HostState *s) {
+        Backend *b = host_backend(p->host);
+        char word[NODE_NAME_SIZE];
+
+        if (node_name_is_plain(s->name))
+                memcpy(word, s->name, sizeof(word));
+        else
+                (void) snprintf(word, sizeof(word), "%u", s->record.node);
+        if (!s->connected && s->membership == MEMBERSHIP_PRESENT)
+                (void) snprintf(b->remedy, sizeof(b->remedy),
+                        "Run there: systemctl restart fence-virt-cluster.socket (or, if it only votes, add it to VotingOnly=)");
+        else if (s->connected)
+                (void) snprintf(b->remedy, sizeof(b->remedy),
+                        "If it is up, fence-virtctl there shows the cause. If it is powered off, run: fence-virtctl host %s off",
+                        word);
+        else if (!s->configured)
+                (void) snprintf(b->remedy, sizeof(b->remedy),
+                        "If it will run no guests again, run: fence-virtctl host %s forget", word);
+        else
+                (void) snprintf(b->remedy, sizeof(b->remedy),
+                        "If it is powered off, run: fence-virtctl host %s off", word);
+}
+
+static void set_warning(Peer *p, const HostState *s) {
+        char text[sizeof(p->warning)] = "";
+
+        if (s->record.gate == GATE_QUORUM || (s->connected && host_version(p->host) < PEER_VERSION_STATES))
+                (void) snprintf(text, sizeof(text),
+                        "%s runs an older release, which declares no start gate; upgrade it", s->name);
+        else if (s->record.gate == GATE_NONE)
+                (void) snprintf(text, sizeof(text),
+                        "%s has no start gate, so only a manual confirmation can mark it down; enable %s there and see fenced-gate(8)",
+                        s->name, basename(p->all->paths->enabled));
+        else if (p->objection[0])
+                (void) snprintf(text, sizeof(text),
+                        "fencing %s does not prove a power cut: %s; see PowerAgents= in fence-virt.conf(5)",
+                        s->name, p->objection);
+        if (text[0] && strcmp(text, p->warning) != 0)
+                log_warning("Warning: %s.", text);
+        memcpy(p->warning, text, sizeof(text));
+}
+
+const char *evidence_to_string(Evidence evidence) {
+        return evidence == EVIDENCE_FENCED        ? "fenced by Pacemaker"
+               : evidence == EVIDENCE_MAINTENANCE ? "left with no fenceable domain running"
+                                                  : "confirmed by an operator";
+}
+
+static void update_peer(Peer *p) {
+        Inventory *c = &p->all->dispatcher->inventory;
+        const HostState *s = peer_state(p);
+        const Backend *b = host_backend(p->host);
+        bool down = is_down(p);
+
+        if (down && !b->off) {
+                log_notice("Host %s is down (%s); treating its guests as off.", s->name,
+                        evidence_to_string((Evidence) s->record.evidence));
+                inventory_clear(c, b->node, DOMAIN_RUNNING);
+        } else if (!down && b->off)
+                log_notice("Host %s no longer counts as down.", s->name);
+        set_remedy(p, s);
+        set_warning(p, s);
+        host_set_state(
+                p->host, down, p->fencing_pending && !p->objection[0] && s->record.gate >= GATE_QUORUM);
+}
+
+/* The entries of release 0.1.0 name no host, so they depend on all peers. */
+static void retire_old_inventory(const Hosts *all) {
+        Inventory *c = &all->dispatcher->inventory;
+        DomainFlags flags = DOMAIN_PRESENT | DOMAIN_RUNNING;
+
+        for (size_t i = 0; i < all->n; i++)
+                if (!inventory_is_complete(c, host_node(all->peers[i]->host)))
+                        flags &= host_backend(all->peers[i]->host)->off ? DOMAIN_RUNNING : 0;
+        inventory_clear(c, INVENTORY_ANY, flags);
+}
+
+void hosts_update(Hosts *all) {
+        uint64_t now = event_now(all->dispatcher->event);
+        bool waiting = false;
+
+        /* An older release withdraws "down" when it sees this host, so any reply is an acknowledgement. */
+        for (size_t i = 0; i < all->n; i++)
+                if (all->peers[i]->has_replied && host_version(all->peers[i]->host) < PEER_VERSION_STATES)
+                        peer_state(all->peers[i])->synced = peer_state(all->peers[i])->acked = true;
+        for (size_t i = 0; i < all->n; i++)
+                update_peer(all->peers[i]);
+        retire_old_inventory(all);
+        hosts_gate_update(all);
+        if (now >= all->heartbeat_usec) {
+                all->heartbeat_usec = now + HEARTBEAT_USEC;
+                all->report_due = true;
+                if (all->save_failed)
+                        free(TAKE(all->saved, NULL));
+        }
+        hosts_save(all);
+
+        bool report_due = TAKE(all->report_due, false);
+        for (size_t i = 0; i < all->n; i++) {
+                const HostState *s = peer_state(all->peers[i]);
+
+                if (report_due)
+                        hosts_send_report(all->peers[i], !s->synced);
+                waiting = waiting || (s->connected && !s->synced);
+        }
+        prune(all); /* after the reports, which pass "forgotten" on */
+        /* On a fixed grid, so that frequent updates cannot postpone the tick. */
+        event_arm(all->tick, waiting || !all->states.gate_open ? (now / RETRY_USEC + 1) * RETRY_USEC
+                                                               : all->heartbeat_usec);
+}

@@ -1,0 +1,86 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "peers/inventory-file.h"
+
+#include "text-file.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#define HEADER  "fence-virt inventory 1"
+#define TRAILER "complete "
+
+int inventory_save(const Inventory *c, const char *path) {
+        _cleanup_free_ char *text = NULL;
+        size_t size;
+        FILE *f = open_memstream(&text, &size);
+
+        if (!f)
+                return -ENOMEM;
+        (void) fputs(HEADER "\n", f);
+        for (size_t i = 0; i < c->n; i++) {
+                const KnownDomain *d = &c->list[i];
+
+                (void) fprintf(f, "%s %" PRIu64 " %u %u\t%s\t%s\n", d->uuid, d->seen_sec, d->flags, d->node,
+                        d->labels, d->name);
+        }
+        (void) fputs(TRAILER, f);
+        for (size_t i = 0; i < c->n_complete; i++)
+                (void) fprintf(f, "%u ", c->complete[i]);
+        (void) fputc('\n', f);
+        int r = text_stream_close(f);
+        return r < 0 ? r : text_file_write(path, text, false);
+}
+
+static int load_entry(Inventory *c, char *line, bool versioned) {
+        char *uuid = strsep(&line, " "), *numbers = strsep(&line, "\t"), *labels = strsep(&line, "\t");
+        uint64_t seen, flags, node = INVENTORY_ANY;
+
+        if (!line || !wire_is_uuid(uuid) || !text_take_number(&numbers, INT64_MAX, &seen) ||
+                !text_take_number(&numbers, UINT8_MAX, &flags) ||
+                (versioned && !text_take_number(&numbers, UINT32_MAX, &node)) || *numbers)
+                return -EBADMSG;
+        if (!versioned) {
+                seen = 0;
+                flags = DOMAIN_PRESENT | DOMAIN_RUNNING | (flags ? DOMAIN_TRANSIENT : 0);
+        }
+        KnownDomain d = { .node = (uint32_t) node,
+                .flags = (uint32_t) flags,
+                .seen_sec = seen,
+                .name = line,
+                .labels = labels };
+        memcpy(d.uuid, uuid, sizeof(d.uuid));
+        return inventory_put(c, &d);
+}
+
+static int load_trailer(Inventory *c, char *nodes) {
+        uint64_t node;
+
+        while (*nodes) {
+                if (!text_take_number(&nodes, UINT32_MAX, &node)) {
+                        c->n_complete = 0;
+                        return -EBADMSG;
+                }
+                inventory_set_complete(c, (uint32_t) node, true);
+        }
+        return 0;
+}
+
+int inventory_load(Inventory *c, const char *path) {
+        _cleanup_free_ char *text = NULL;
+        int r = text_file_read(path, &text);
+
+        if (r < 0)
+                return r;
+        bool versioned = strncmp(text, HEADER "\n", sizeof(HEADER)) == 0;
+        for (char *rest = text + (versioned ? sizeof(HEADER) : 0); r >= 0;) {
+                char *line = strsep(&rest, "\n");
+
+                if (!rest)
+                        return versioned || *line ? -EBADMSG : 0;
+                if (versioned && strncmp(line, TRAILER, strlen(TRAILER)) == 0)
+                        return *rest ? -EBADMSG : load_trailer(c, line + strlen(TRAILER));
+                r = load_entry(c, line, versioned);
+        }
+        return r;
+}

@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The inventory on disk. docs/host-states.md has the format. */
+
+#include "request/inventory.h"
+
+int inventory_save(const Inventory *c, const char *path);
+
+/* Also reads the file of release 0.1.0. -EBADMSG: the file is damaged; the entries before the damage are loaded, and no list counts as
+ * complete. */
+int inventory_load(Inventory *c, const char *path);

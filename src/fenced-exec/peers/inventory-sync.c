@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "peers/inventory-sync.h"
+
+#define POLL_USEC (15 * USEC_PER_SEC)
+
+void inventory_sync_request(InventorySync *s, uint64_t delay_usec) {
+        if (!TAKE(s->stale, true) && !s->query)
+                event_arm(s->timer, event_now(s->dispatcher->event) + delay_usec);
+}
+
+void inventory_sync_cancel(InventorySync *s) {
+        s->query = query_free(s->query);
+        s->stale = false;
+        (void) sd_event_source_set_enabled(s->timer, SD_EVENT_OFF);
+}
+
+static void finish(InventorySync *s, bool listed) {
+        uint64_t now = event_now(s->dispatcher->event);
+
+        s->retry_usec = listed ? 0 : s->retry_usec + (s->retry_usec < POLL_USEC ? USEC_PER_SEC : 0);
+        if (s->stale || !listed || s->polls)
+                event_arm(s->timer, now + (s->stale        ? INVENTORY_DELAY_USEC
+                                                  : listed ? POLL_USEC
+                                                           : s->retry_usec));
+        (void) sd_event_source_set_enabled(s->notify, SD_EVENT_ONESHOT);
+}
+
+static void on_listed(const QueryResult *result, void *userdata) {
+        InventorySync *s = userdata;
+        bool listed = result->n_answered == result->n_asked;
+
+        s->query = NULL;
+        if (listed)
+                inventory_replace(&s->dispatcher->inventory, s->peer ? s->peer->node : INVENTORY_LOCAL,
+                        result->records, result->n_records, s->serial);
+        finish(s, listed);
+}
+
+static int on_timer(sd_event_source *source, uint64_t usec, void *userdata) {
+        InventorySync *s = userdata;
+        const Dispatcher *d = s->dispatcher;
+        const Backends peer = { .list = { s->peer }, .n = 1 };
+        const TaskRequest list = { .kind = WORKER_JOB_LIST,
+                .labels = policy_uses_labels(d->rules.policy),
+                .deadline_usec = event_now(d->event) + POLL_USEC };
+
+        s->stale = false;
+        s->serial = d->inventory.serial;
+        if (query_new(s->peer ? &peer : &d->here, &list, false, on_listed, s, &s->query) < 0)
+                finish(s, false);
+        return 0;
+}
+
+int inventory_sync_init(InventorySync *s) {
+        return sd_event_add_time(
+                s->dispatcher->event, &s->timer, CLOCK_MONOTONIC, UINT64_MAX, USEC_PER_MSEC, on_timer, s);
+}
+
+void inventory_sync_done(InventorySync *s) {
+        s->query = query_free(s->query);
+        s->timer = sd_event_source_disable_unref(s->timer);
+}

@@ -1,0 +1,178 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "request/decision.h"
+
+#include <strings.h>
+
+/* A migrating domain is looked up again at this interval, for this long. */
+#define RETRY_USEC       (200 * USEC_PER_MSEC)
+#define RETRY_TOTAL_USEC (10 * USEC_PER_SEC)
+
+static Step enter(Decision *d, Step step) {
+        d->step = step;
+        return step;
+}
+
+static bool can_retry(Decision *d, uint64_t now_usec) {
+        /* The jitter separates two hosts that compete for the start lock. */
+        d->retry_usec = now_usec + RETRY_USEC + (d->lock != START_LOCK_NONE ? d->jitter_usec : 0);
+        if (d->first_retry_usec == 0)
+                d->first_retry_usec = d->retry_usec;
+        if (d->wait == WAIT_FOR_NONE)
+                d->wait = WAIT_IF_NEEDED;
+        return d->may_move && d->retry_usec < d->first_retry_usec + RETRY_TOTAL_USEC &&
+               d->retry_usec < d->deadline_usec;
+}
+
+/* Returns the first backend without an answer that is listed at least like this, or l->n. */
+static size_t find_missing(const Located *l, Listed at_least) {
+        for (size_t i = 0; i < l->n; i++)
+                if (lookup_is_missing(&l->lookups[i]) && l->lookups[i].listed >= at_least)
+                        return i;
+        return l->n;
+}
+
+/* Local disks prove "off" only if no other host has a copy of the domain, under any name. */
+static bool is_off_by_disks(const Located *l) {
+        const Lookup *owner = &l->lookups[l->index];
+
+        for (const Lookup *other = l->lookups; other < l->lookups + l->n; other++)
+                if (other != owner && (other->other_host || owner->other_host) &&
+                        (other->kind == LOOKUP_FOUND || other->listed != LISTED_NOT))
+                        return false;
+        /* A namesake that no host lists any more is still looked for, but does not make an unrelated host necessary. */
+        return resolve_is_off(owner) &&
+               (l->namesakes == NAMESAKES_NONE ||
+                       (l->namesakes == NAMESAKES_GONE && find_missing(l, LISTED_NOT) < l->n));
+}
+
+static Step fail_unreachable(Decision *d, const Located *l) {
+        d->index = l->n;
+        for (int listed = LISTED_RUNNING; listed >= LISTED_NOT && d->index == l->n; listed--)
+                d->index = find_missing(l, (Listed) listed);
+        return enter(d, STEP_FAIL_UNREACHABLE);
+}
+
+static Step operate(Decision *d, size_t index) {
+        d->index = index;
+        return enter(d, d->action == ACTION_STATUS ? STEP_REPLY_STATUS : STEP_OPERATE);
+}
+
+static void require_proof(Decision *d) {
+        d->needs_proof = true;
+        if (d->action == ACTION_REBOOT)
+                d->action = ACTION_OFF;
+}
+
+/* No backend that answered runs the domain, and any host could. */
+static Step on_not_running(Decision *d, const Located *l) {
+        if (find_missing(l, LISTED_NOT) < l->n) {
+                if (d->wait == WAIT_FOR_ALL)
+                        return fail_unreachable(d, l);
+                d->wait = WAIT_FOR_ALL;
+                return enter(d, STEP_LOCATE);
+        }
+        if (d->action == ACTION_ON) {
+                d->lock =
+                        resolve_is_off(&l->lookups[l->index]) ? START_LOCK_LIVE_HOSTS : START_LOCK_ALL_HOSTS;
+                return operate(d, l->index);
+        }
+        for (size_t i = 0; i < l->n && d->action != ACTION_STATUS; i++)
+                if (l->lookups[i].saved && strcasecmp(l->lookups[i].uuid, l->lookups[l->index].uuid) == 0) {
+                        require_proof(d);
+                        d->discards = true;
+                        return operate(d, i);
+                }
+        return enter(d, STEP_PROVE);
+}
+
+static Step on_found(Decision *d, const Located *l) {
+        PowerState power = l->lookups[l->index].power;
+
+        if (!d->has_peers)
+                return operate(d, l->index);
+        if (power == POWER_OFF || power == POWER_NOT_HERE)
+                return is_off_by_disks(l) && !d->needs_proof ? operate(d, l->index) : on_not_running(d, l);
+        if (find_missing(l, LISTED_RUNNING) < l->n)
+                require_proof(d);
+        /* It may stop, and be started on another host, before the operation begins. */
+        if (d->action == ACTION_ON)
+                d->lock = START_LOCK_LIVE_HOSTS;
+        return operate(d, l->index);
+}
+
+/* Two running instances are usually the two ends of a migration. */
+static Step on_duplicate(Decision *d, const Located *l, uint64_t now_usec) {
+        d->needs_proof = true;
+        if (can_retry(d, now_usec))
+                return enter(d, STEP_RETRY);
+        require_proof(d);
+        return d->action == ACTION_OFF ? operate(d, l->index) : enter(d, STEP_FAIL_AMBIGUOUS);
+}
+
+/* At the deadline, Pacemaker is still fencing the missing host. */
+static bool termination_suffices(const Decision *d, const Located *l, uint64_t now_usec) {
+        return !d->needs_proof && find_missing(l, LISTED_NOT) < l->n &&
+               find_missing(l, LISTED_RUNNING) == l->n && now_usec < d->deadline_usec;
+}
+
+Step decision_located(Decision *d, const Located *l, uint64_t now_usec) {
+        d->was_running = (l->outcome == RESOLVE_FOUND || l->outcome == RESOLVE_TWICE) &&
+                         l->lookups[l->index].power == POWER_ON;
+        d->lock = START_LOCK_NONE;
+        d->discards = false;
+        if (d->step == STEP_VERIFY && !d->was_running && l->outcome != RESOLVE_TWICE)
+                return termination_suffices(d, l, now_usec) ? enter(d, STEP_REPLY_OFF)
+                                                            : on_not_running(d, l);
+
+        switch (l->outcome) {
+        case RESOLVE_FOUND:
+                return on_found(d, l);
+        case RESOLVE_TWICE:
+                return on_duplicate(d, l, now_usec);
+        case RESOLVE_NOT_FOUND:
+                return enter(d, d->has_peers && l->known && d->action != ACTION_ON ? STEP_PROVE
+                                                                                   : STEP_FAIL_NOT_FOUND);
+        case RESOLVE_UNREACHABLE:
+                return fail_unreachable(d, l);
+        default:
+                return enter(d, STEP_FAIL_AMBIGUOUS);
+        }
+}
+
+Step decision_operated(Decision *d, const WorkerEvent *result, uint64_t now_usec) {
+        WorkerResult r = (WorkerResult) result->result;
+        bool moved = r == WORKER_NOT_FOUND || (r == WORKER_FAILED && result->power == POWER_NOT_HERE),
+             terminated = r == WORKER_OFF_PROVEN || r == WORKER_OFF_START_FAILED,
+             was_off = r == WORKER_ALREADY_OFF || r == WORKER_ALREADY_FENCED;
+
+        if (d->was_running && moved && can_retry(d, now_usec))
+                return enter(d, STEP_RETRY);
+        if (!d->has_peers || d->action == ACTION_ON || r == WORKER_REBOOTED)
+                return enter(d, STEP_REPLY_RESULT);
+        if (was_off && d->needs_proof)
+                return decision_blocked(d, now_usec);
+        if (!result->arrives && !(terminated && d->needs_proof))
+                return enter(d, STEP_REPLY_RESULT);
+
+        /* A failed migration can leave a second instance. */
+        d->killed = true;
+        d->action = ACTION_OFF;
+        d->needs_proof = d->needs_proof || !terminated;
+        d->wait = d->needs_proof                        ? WAIT_FOR_ALL
+                  : result->arrives == ARRIVED_LONG_AGO ? WAIT_FOR_NONE
+                                                        : WAIT_IF_NEEDED;
+        return enter(d, STEP_VERIFY);
+}
+
+Step decision_proven(Decision *d) {
+        return enter(d, STEP_REPLY_OFF);
+}
+
+Step decision_blocked(Decision *d, uint64_t now_usec) {
+        return enter(d, can_retry(d, now_usec) ? STEP_RETRY : STEP_FAIL_BLOCKED);
+}
+
+StartLock decision_restart_lock(PowerState power, bool listed_elsewhere) {
+        return power == POWER_OFF && !listed_elsewhere ? START_LOCK_NONE : START_LOCK_LIVE_HOSTS;
+}

@@ -1,0 +1,165 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "domain-files.h"
+#include "host-command.h"
+#include "log.h"
+#include "text-file.h"
+#include "verbs.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <glob.h>
+#include <poll.h>
+#include <string.h>
+#include <sys/file.h>
+
+/* For QEMU processes to exit after their managers have stopped. */
+#define EXIT_USEC (5 * USEC_PER_SEC)
+enum { POLL_MSEC = 250, REPLY_SEC = 3 };
+
+DEFINE_CLEANUP(DIR *, closedir)
+
+typedef struct Scan {
+        const char *fenceable;
+        FILE *unrelated; /* collects the UUIDs of the active domains that cannot be fenced */
+        bool any_qemu;
+        char obstacle[300];
+} Scan;
+
+static bool exists(const char *pattern) {
+        glob_t found;
+        int r = glob(pattern, GLOB_NOSORT, NULL, &found);
+
+        if (r == 0)
+                globfree(&found);
+        return r != GLOB_NOMATCH;
+}
+
+static int collect_unrelated(const char *name, int fd, void *userdata) {
+        const Scan *s = userdata;
+        _cleanup_free_ char *xml = NULL;
+        size_t size = 0;
+        int r = domain_file_read(fd, &xml, &size);
+
+        if (r < 0)
+                return r;
+        const GateDomain d = gate_match(s->fenceable, name, xml, size);
+        if (!d.fenceable && d.uuid[0])
+                (void) fprintf(s->unrelated, "%s\n", d.uuid);
+        return 0;
+}
+
+static FILE *open_process_file(const char *pid, const char *name) {
+        char path[300];
+
+        (void) snprintf(path, sizeof(path), "/proc/%s/%s", pid, name);
+        return fopen(path, "re");
+}
+
+/* libvirt passes "-uuid UUID". A QEMU that is exiting has no arguments any more, but still its name. */
+static bool may_be_fenceable(Scan *s, const char *pid, const char *unrelated) {
+        _cleanup_(fclosep) FILE *comm = open_process_file(pid, "comm"),
+                                *arguments = comm ? open_process_file(pid, "cmdline") : NULL;
+        _cleanup_free_ char *word = NULL;
+        bool has_arguments = false, is_uuid = false;
+        size_t size = 0;
+
+        if (!arguments)
+                return errno != ENOENT && errno != ESRCH;
+        while (getdelim(&word, &size, '\0', arguments) > 0) {
+                if (is_uuid) {
+                        s->any_qemu = true;
+                        return !text_has_line(unrelated, "", word);
+                }
+                has_arguments = true;
+                is_uuid = strcmp(word, "-uuid") == 0;
+        }
+        return !has_arguments && getline(&word, &size, comm) > 0 &&
+               (strncmp(word, "qemu", 4) == 0 || strcmp(word, "kvm\n") == 0);
+}
+
+/* Does not ask libvirt, which may have stopped, or lost a QEMU process. */
+static bool is_evacuated(Scan *s) {
+        _cleanup_(closedirp) DIR *proc = opendir("/proc");
+        _cleanup_free_ char *unrelated = NULL;
+        const struct dirent *e;
+        size_t size;
+
+        (void) snprintf(
+                s->obstacle, sizeof(s->obstacle), "a domain in " GATE_STARTING_DIR " is being started");
+        if (exists(GATE_STARTING_DIR "/*"))
+                return false;
+        (void) snprintf(s->obstacle, sizeof(s->obstacle), "the processes cannot be listed");
+        s->any_qemu = false;
+        s->unrelated = open_memstream(&unrelated, &size);
+        if (!s->unrelated)
+                return false;
+        (void) domain_files_each(LIBVIRT_STATUS_DIR, collect_unrelated, s);
+        if (text_stream_close(s->unrelated) < 0 || !proc || access("/proc/1/cmdline", R_OK) < 0)
+                return false;
+        while ((e = readdir(proc)))
+                if (e->d_name[0] >= '1' && e->d_name[0] <= '9' &&
+                        may_be_fenceable(s, e->d_name, unrelated)) {
+                        (void) snprintf(s->obstacle, sizeof(s->obstacle), "process %s is a fenceable domain",
+                                e->d_name);
+                        return false;
+                }
+        return true;
+}
+
+/* Unit ordering cannot replace this wait: at boot, it would make libvirt wait for corosync. */
+static bool wait_until_evacuated(Scan *s, Systemd *systemd, bool shutdown) {
+        static const char *const managers[] = { "pacemaker.service", "libvirt-guests.service",
+                "libvirtd.service", "virtqemud.service" };
+        uint64_t deadline = shutdown ? now_usec() + EXIT_USEC : 0;
+
+        while (!is_evacuated(s)) {
+                for (size_t i = 0; i < ELEMENTSOF(managers); i++)
+                        if (systemd_has_job(systemd, managers[i], "stop") > 0)
+                                deadline = now_usec() + EXIT_USEC;
+                if (now_usec() >= deadline)
+                        return false;
+                (void) poll(NULL, 0, POLL_MSEC);
+        }
+        return true;
+}
+
+static int refuse(const char *why) {
+        log_notice(
+                "Not announcing maintenance: %s. Once this host is powered off, run on another host: fence-virtctl host NAME off",
+                why);
+        return 0;
+}
+
+int gate_leave(const char *fenceable, Systemd *systemd) {
+        bool shutdown = systemd_has_job(systemd, "shutdown.target", "start") > 0;
+        Scan s = { .fenceable = fenceable };
+        HostReply reply;
+
+        if (!shutdown && systemd_has_job(systemd, "corosync.service", "stop") <= 0)
+                return 0;
+        if (!fenceable)
+                return refuse("this host has no start gate");
+        if (access(GATE_HOOK_ACTIVE, F_OK) < 0 && access(LIBVIRT_STATUS_DIR "/driver.pid", F_OK) == 0)
+                return refuse("libvirt has not loaded the hook; reload libvirtd");
+        if (!wait_until_evacuated(&s, systemd, shutdown))
+                return refuse(s.obstacle);
+
+        _cleanup_close_ int lock = open(GATE_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        if (lock < 0 || flock(lock, LOCK_EX) < 0)
+                return log_error_errno(errno, "Failed to lock " GATE_DIR ": %m");
+        if (!is_evacuated(&s))
+                return refuse(s.obstacle);
+        const HostCommand leave = { HOST_LEAVE,
+                (shutdown ? LEAVE_SHUTDOWN : 0) |
+                        (s.any_qemu || exists(LIBVIRT_SAVE_DIR "/*.save") ? 0 : LEAVE_EMPTY) };
+        if (host_command(&leave, REPLY_SEC, &reply) < 0)
+                return refuse(EXECUTOR_UNIT " does not reply");
+        if (reply.error != 0)
+                return refuse(reply.text);
+        if (host_command(&(HostCommand){ HOST_SETTLED }, REPLY_SEC, &reply) < 0 || reply.error != 0)
+                log_warning("Announced maintenance, but not every connected host has acknowledged it.");
+        else
+                log_notice("Announced maintenance. The start gate stays closed until this host rejoins.");
+        return 0;
+}

@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+executable('fenced-gate', 'leave.c', 'main.c', 'open.c', dependencies: [change_dep, gate_dep], install: true, install_dir: libexecdir)

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+#include "gate.h"
+#include "systemd.h"
+
+#define LIBVIRT_SAVE_DIR "/var/lib/libvirt/qemu/save"
+
+/* In these functions, fenceable is the result of gate_load(). They log their errors. */
+
+/* Sets aside the managed save images of fenced domains, opens the gate, and starts the autostart domains that it held. override: without
+ * the executor's permit. */
+int gate_open(const char *fenceable, bool override);
+
+/* If corosync or the host is being stopped and no fenceable domain is running, has the executor announce maintenance. */
+int gate_leave(const char *fenceable, Systemd *systemd);

@@ -1,0 +1,221 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "power-agents.h"
+
+#include "text-file.h"
+
+#include <regex.h>
+#include <string.h>
+#include <strings.h>
+
+/* fenced-outage(8) lists these, too. */
+static const char *const power_agents[] = {
+        /* Management controllers and power distribution units */
+        "fence_alom", "fence_amt", "fence_amt_ws", "fence_apc", "fence_apc_snmp", "fence_bladecenter",
+        "fence_cdu", "fence_cisco_ucs", "fence_cyberpower_ssh", "fence_drac", "fence_drac5",
+        "fence_eaton_snmp", "fence_eaton_ssh", "fence_emerson", "fence_eps", "fence_hds_cb", "fence_hpblade",
+        "fence_ibmblade", "fence_ibmz", "fence_idrac", "fence_ilo", "fence_ilo2", "fence_ilo3",
+        "fence_ilo3_ssh", "fence_ilo4", "fence_ilo4_ssh", "fence_ilo5", "fence_ilo5_ssh",
+        "fence_ilo_moonshot", "fence_ilo_mp", "fence_ilo_ssh", "fence_imm", "fence_intelmodular",
+        "fence_ipdu", "fence_ipmilan", "fence_ipmilanplus", "fence_ironic", "fence_lindypdu", "fence_netio",
+        "fence_powerman", "fence_raritan", "fence_raritan_px3", "fence_redfish", "fence_rsa", "fence_rsb",
+        "fence_tripplite_snmp", "fence_wti",
+        /* The same in cluster-glue */
+        "apcmaster", "apcmastersnmp", "baytech", "bladehpi", "cyclades", "drac3", "ibmhmc", "ipmilan",
+        "wti_mpc", "wti_nps", "external/drac5", "external/ibmrsa", "external/ipmi", "external/rackpdu",
+        "external/riloe",
+        /* Watchdogs */
+        "external/sbd", "fence_sbd", "fence_watchdog",
+        /* For hosts that are virtual machines themselves */
+        "fence_aliyun", "fence_aws", "fence_azure_arm", "fence_gce", "fence_ibm_powervs", "fence_ibm_vpc",
+        "fence_kubevirt", "fence_ldom", "fence_lpar", "fence_openstack", "fence_pve", "fence_rhevm",
+        "fence_vbox", "fence_virsh", "fence_virt", "fence_vmware", "fence_vmware_rest", "fence_vmware_soap",
+        "fence_xenapi", "fence_xvm", "fence_zvmip", "external/libvirt", "external/vcenter"
+};
+
+typedef struct Device {
+        const char *agent;
+        const char *bad_option; /* which makes it succeed without a power cut */
+        bool has_list, lists_node, ignores_list;
+} Device;
+
+static bool is_one_of(const char *word, const char *const *list) {
+        while (*list && strcasecmp(word, *list) != 0)
+                list++;
+        return *list;
+}
+
+#define ONE_OF(word, ...) is_one_of(word, (const char *const[]){ __VA_ARGS__, NULL })
+
+static bool is_allowed(const FenceDevices *d, const char *agent) {
+        for (size_t i = 0; i < ELEMENTSOF(power_agents); i++)
+                if (strcmp(agent, power_agents[i]) == 0)
+                        return true;
+        return text_has_line(d->site_agents, "", agent);
+}
+
+/* Also matches the plugs of a host map, which errs on the safe side. */
+static bool mentions(const char *list, const char *node) {
+        while (*list) {
+                size_t n = strcspn(list, " \t\n,;:=");
+
+                if (n == strlen(node) && strncasecmp(list, node, n) == 0)
+                        return true;
+                list += n + (list[n] != '\0');
+        }
+        return false;
+}
+
+static xmlNodePtr dereference(xmlNodePtr element) {
+        const char *id = xml_get(element, "id-ref");
+
+        return *id ? xml_first(element, "//*[@id=$id]", id) : element;
+}
+
+static void read_option(
+        Device *device, const char *name, const char *value, const char *node, bool conditional) {
+        if (ONE_OF(name, "pcmk_host_list", "pcmk_host_map") && *value) {
+                device->has_list = device->has_list || !conditional;
+                device->lists_node = device->lists_node || mentions(value, node);
+        } else if (ONE_OF(name, "pcmk_host_check") && !ONE_OF(value, "static-list"))
+                device->ignores_list = true;
+        else if ((ONE_OF(name, "action", "pcmk_off_action", "pcmk_reboot_action") &&
+                         !ONE_OF(value, "", "off", "reboot", "poweroff", "reset")) ||
+                 (ONE_OF(name, "network_fencing", "network-fencing", "missing_as_off", "missing-as-off") &&
+                         !ONE_OF(value, "0", "false", "no", "off")))
+                device->bad_option = name;
+}
+
+/* Reads all attribute sets, whichever of them Pacemaker would apply. */
+static void read_options(Device *device, xmlNodePtr resource, const char *node) {
+        _cleanup_nodes_ xmlXPathObjectPtr sets =
+                xml_select(resource, "ancestor-or-self::*/instance_attributes", "");
+
+        for (int i = 0; xml_item(sets, i); i++) {
+                xmlNodePtr set = dereference(xml_item(sets, i));
+                _cleanup_nodes_ xmlXPathObjectPtr pairs = xml_select(set, "nvpair", "");
+
+                for (int k = 0; xml_item(pairs, k); k++) {
+                        xmlNodePtr pair = dereference(xml_item(pairs, k));
+                        const char *own_name = xml_get(xml_item(pairs, k), "name");
+
+                        read_option(device, *own_name ? own_name : xml_get(pair, "name"),
+                                xml_get(pair, "value"), node, xml_first(set, "rule", ""));
+                }
+        }
+}
+
+static Device read_device(xmlNodePtr primitive, const char *node) {
+        xmlNodePtr template = xml_first(primitive, "//template[@id=$id]", xml_get(primitive, "template"));
+        Device device = { .agent = xml_get(template ? template : primitive, "type") };
+
+        read_options(&device, template, node);
+        read_options(&device, primitive, node);
+        return device;
+}
+
+static bool cuts_power(const FenceDevices *d, const Device *device) {
+        return *device->agent && is_allowed(d, device->agent) && !device->bad_option;
+}
+
+/* All devices of a level must succeed, so one that cuts power is enough. */
+static bool level_cuts_power(const FenceDevices *d, xmlNodePtr level, const char *node) {
+        _cleanup_free_ char *ids = strdup(xml_get(level, "devices"));
+
+        for (char *rest = ids, *id; (id = strsep(&rest, ","));) {
+                xmlNodePtr primitive = xml_first(level, "//primitive[@id=$id]", id);
+                const Device device = read_device(primitive, node);
+
+                if (cuts_power(d, &device) || (!primitive && strcmp(id, "watchdog") == 0))
+                        return true;
+        }
+        return false;
+}
+
+static bool level_targets(xmlNodePtr level, const char *node) {
+        const char *pattern = xml_get(level, "target-pattern"),
+                   *attribute = xml_get(level, "target-attribute");
+        regex_t regex;
+
+        if (*attribute) {
+                xmlNodePtr host = xml_first(level, "//nodes/node[@uname=$id]", node),
+                           pair = xml_first(host, "instance_attributes/nvpair[@name=$id]", attribute);
+
+                return pair && xml_is(pair, "value", xml_get(level, "target-value"));
+        }
+        if (!*pattern || regcomp(&regex, pattern, REG_EXTENDED | REG_NOSUB) != 0)
+                return strcasecmp(xml_get(level, "target"), node) == 0;
+        bool matches = regexec(&regex, node, 0, NULL, 0) == 0;
+        regfree(&regex);
+        return matches;
+}
+
+/* Returns whether the node has levels. Pacemaker then uses no other device. */
+static bool check_levels(const FenceDevices *d, const char *node, char ret[static OBJECTION_SIZE]) {
+        _cleanup_nodes_ xmlXPathObjectPtr levels =
+                xml_select(d->configuration, "fencing-topology/fencing-level", "");
+        bool any = false;
+        xmlNodePtr level;
+
+        for (int i = 0; (level = xml_item(levels, i)); i++) {
+                if (!level_targets(level, node))
+                        continue;
+                any = true;
+                if (!level_cuts_power(d, level, node))
+                        (void) snprintf(ret, OBJECTION_SIZE, "level %.9s (%.120s) has no known power agent",
+                                xml_get(level, "index"), xml_get(level, "devices"));
+        }
+        return any;
+}
+
+static bool check_devices(const FenceDevices *d, const char *node, char ret[static OBJECTION_SIZE]) {
+        _cleanup_nodes_ xmlXPathObjectPtr primitives = xml_select(d->configuration,
+                "resources//primitive[@class='stonith' or @template=//template[@class='stonith']/@id]", "");
+        bool any = false;
+        xmlNodePtr primitive;
+
+        for (int i = 0; (primitive = xml_item(primitives, i)); i++) {
+                const Device device = read_device(primitive, node);
+
+                if (device.has_list && !device.lists_node && !device.ignores_list)
+                        continue;
+                any = true;
+                if (device.bad_option)
+                        (void) snprintf(ret, OBJECTION_SIZE, "device %.64s sets %.64s",
+                                xml_get(primitive, "id"), device.bad_option);
+                else if (!cuts_power(d, &device))
+                        (void) snprintf(ret, OBJECTION_SIZE,
+                                "device %.64s uses %.64s, which is not a known power agent",
+                                xml_get(primitive, "id"), device.agent);
+        }
+        return any;
+}
+
+/* stonith_admin --register bypasses the CIB. */
+static void check_registered(const FenceDevices *d, char ret[static OBJECTION_SIZE]) {
+        _cleanup_nodes_ xmlXPathObjectPtr ids =
+                xml_select(d->registered, "//item[@name='device']/text()", "");
+
+        for (int i = 0; xml_item(ids, i); i++) {
+                const char *id = (const char *) xml_item(ids, i)->content;
+
+                if (strcmp(id, "watchdog") != 0 && !xml_first(d->configuration, "//primitive[@id=$id]", id))
+                        (void) snprintf(ret, OBJECTION_SIZE, "device %.64s is not in the CIB", id);
+        }
+}
+
+void power_agents_check(const FenceDevices *d, const char *node, char ret[static OBJECTION_SIZE]) {
+        xmlNodePtr watchdog = xml_first(d->configuration,
+                "crm_config//nvpair[@name='stonith-watchdog-timeout' or @name='fencing-watchdog-timeout']",
+                "");
+        bool has_watchdog = strtol(xml_get(watchdog, "value"), NULL, 10) != 0 &&
+                            xml_first(d->configuration,
+                                    "crm_config//nvpair[@name='have-watchdog' and @value='true']", "");
+
+        ret[0] = '\0';
+        if (check_levels(d, node, ret))
+                return;
+        if (!check_devices(d, node, ret) && !has_watchdog)
+                (void) snprintf(ret, OBJECTION_SIZE, "no fence device is configured for it");
+        check_registered(d, ret);
+}

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Pacemaker's history does not name the device that fenced a node. So a fence proves a power cut only if every device or topology level
+ * that could have been used cuts power. No I/O. */
+
+#include "outage-protocol.h"
+#include "xml.h"
+
+typedef struct FenceDevices {
+        xmlNodePtr configuration; /* of the CIB */
+        xmlNodePtr registered; /* the output of stonith_admin --list-registered */
+        const char *site_agents; /* see OutageQuery */
+} FenceDevices;
+
+/* Writes why fencing this node does not prove a power cut, or "". */
+void power_agents_check(const FenceDevices *d, const char *node, char ret[static OBJECTION_SIZE]);

@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* fenced-worker --events: reports libvirt's lifecycle events until the executor exits. Each is a WorkerEvent with name, UUID and state;
+ * one without a UUID means that events may have been missed. */
+
+#include "libvirt-backend.h"
+#include "loop.h"
+
+#include <stdio.h>
+
+#define RECONNECT_USEC (2 * USEC_PER_SEC)
+/* For a driver without events. */
+#define POLL_USEC (15 * USEC_PER_SEC)
+
+static void report(WorkerEvent *e) {
+        e->kind = WORKER_EVENT_RESULT;
+        if (ipc_send(WORKER_FD, IPC_FRAMED, IPC_WORKER_EVENT, e, sizeof(*e), 0) < 0)
+                _exit(EXIT_FAILURE);
+}
+
+/* Makes no call to the daemon, which could block on this domain and delay the events of others. */
+static int on_lifecycle(virConnectPtr c, virDomainPtr d, int event, int detail, void *userdata) {
+        WorkerEvent e = {};
+
+        if (event == VIR_DOMAIN_EVENT_STARTED)
+                e.state = WORKER_STATE_RUNNING;
+        else if (event == VIR_DOMAIN_EVENT_STOPPED)
+                e.state = WORKER_STATE_SHUTOFF;
+        else if (event != VIR_DOMAIN_EVENT_DEFINED && event != VIR_DOMAIN_EVENT_UNDEFINED)
+                return 0;
+        (void) snprintf(e.name, sizeof(e.name), "%s", virDomainGetName(d));
+        (void) virDomainGetUUIDString(d, e.uuid);
+        report(&e);
+        return 0;
+}
+
+static void on_metadata(virConnectPtr c, virDomainPtr d, int type, const char *uri, void *userdata) {
+        report(&(WorkerEvent){});
+}
+
+static void on_close(virConnectPtr c, int reason, void *userdata) {
+        *(bool *) userdata = true;
+}
+
+static int subscribe(const Libvirt *l, int id, void (*callback)(void)) {
+        return virConnectDomainEventRegisterAny(
+                l->connection, NULL, id, (virConnectDomainEventGenericCallback) callback, NULL, NULL);
+}
+
+int libvirt_report_events(void *state) {
+        Libvirt *l = state;
+        bool closed = false;
+        Job j = { .fd = -1 };
+        int r = 0;
+
+        while (libvirt_connect(l, &j) < 0)
+                if (loop_wait(WORKER_FD, NULL, loop_now() + RECONNECT_USEC) != 0)
+                        return 0;
+        bool has_events = virConnectRegisterCloseCallback(l->connection, on_close, &closed, NULL) >= 0 &&
+                          subscribe(l, VIR_DOMAIN_EVENT_ID_LIFECYCLE, (void (*)(void)) on_lifecycle) >= 0;
+        (void) subscribe(l, VIR_DOMAIN_EVENT_ID_METADATA_CHANGE, (void (*)(void)) on_metadata);
+        while (r == 0 && !closed && !libvirt_is_lost(l)) {
+                report(&(WorkerEvent){});
+                r = loop_wait(WORKER_FD, &closed, has_events ? UINT64_MAX : loop_now() + POLL_USEC);
+        }
+        (void) virConnectUnregisterCloseCallback(l->connection, on_close);
+        return r < 0 ? r : 0;
+}

@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The hook's part of the start gate (gate.h). */
+
+#include "base.h"
+
+/* Returns false if libvirt must not start the domain; the reason is then on standard error, which libvirt passes to its client. Waits up
+ * to three seconds for the gate to open. Only "prepare" is ever refused. fenceable: from gate_load(). */
+bool start_gate_admits(
+        const char *fenceable, const char *name, const char *operation, const char *xml, size_t size);
+
+/* Records that libvirt calls the hook. It looks for hooks only when it starts or reloads. */
+void start_gate_mark_active(void);

@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "host-command.h"
+
+#include "names.h"
+#include "unix-connect.h"
+
+#include <poll.h>
+#include <sys/socket.h>
+
+enum { RETRY_MSEC = 50 };
+
+static int call(const HostCommand *command, unsigned timeout_sec, HostReply *ret) {
+        _cleanup_close_ int fd =
+                unix_connect(EXEC_RUN_DIR "/" HOSTS_SOCKET_NAME, SOCK_SEQPACKET | SOCK_NONBLOCK);
+        int r = fd < 0 ? fd : ipc_send(fd, IPC_FRAMED, IPC_HOST_COMMAND, command, sizeof(*command), 0);
+
+        if (r < 0)
+                return r;
+        if (poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, (int) timeout_sec * 1000) <= 0)
+                return -ETIMEDOUT;
+        r = ipc_recv(fd, IPC_HOST_REPLY, ret, sizeof(*ret), 0, NULL);
+        ret->text[sizeof(ret->text) - 1] = '\0';
+        return r;
+}
+
+int host_command(const HostCommand *command, unsigned timeout_sec, HostReply *ret) {
+        uint64_t deadline = clock_usec(CLOCK_MONOTONIC) + timeout_sec * USEC_PER_SEC;
+
+        for (;;) {
+                int r = call(command, timeout_sec, ret);
+                bool retry = r == -ENOENT || r == -ECONNREFUSED || (r >= 0 && ret->error == EAGAIN);
+
+                if (!retry || clock_usec(CLOCK_MONOTONIC) >= deadline)
+                        return r;
+                (void) poll(NULL, 0, RETRY_MSEC);
+        }
+}

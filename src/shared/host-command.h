@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Commands of fence-virtctl and fenced-gate to the executor, over SOCK_SEQPACKET. Root only. */
+
+#include "ipc.h"
+
+typedef enum HostVerb {
+        HOST_LIST = 1,
+        HOST_OFF,
+        HOST_UNKNOWN,
+        HOST_FORGET,
+        HOST_LEAVE, /* enter maintenance. The caller holds the lock of gate.h until it has the reply */
+        HOST_SETTLED, /* EAGAIN while a connected peer has not acknowledged our state, or the gate is about to open */
+} HostVerb;
+
+typedef enum LeaveFlags {
+        LEAVE_SHUTDOWN = 1 << 0,
+        LEAVE_EMPTY = 1 << 1, /* no domain at all is running or saved */
+} LeaveFlags;
+
+typedef struct HostCommand {
+        uint32_t verb, flags;
+        char name[256];
+} HostCommand;
+
+typedef struct HostReply {
+        uint32_t error; /* errno, or 0 */
+        char text[16380]; /* for the operator */
+} HostReply;
+
+static_assert(sizeof(HostCommand) == 264, "see IPC_VERSION");
+static_assert(sizeof(HostReply) == 16384, "see IPC_VERSION");
+
+/* Repeats the command until the timeout while the executor is not listening, or replies EAGAIN. Negative errno: there is no reply. */
+int host_command(const HostCommand *command, unsigned timeout_sec, HostReply *ret);

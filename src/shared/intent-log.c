@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "intent-log.h"
+
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+/* The file may have been cut, or written by another version. Checks that every text in it ends. */
+static bool is_valid(const Begun *b, ssize_t size) {
+        const FenceRequest *o = &b->request;
+
+        return size == sizeof(*b) &&
+               memcmp(b->version, INTENT_LOG_VERSION, sizeof(INTENT_LOG_VERSION)) == 0 &&
+               b->phase <= BEGUN_ENDED && o->action < _ACTION_MAX && memchr(b->uri, '\0', sizeof(b->uri)) &&
+               memchr(o->uuid, '\0', sizeof(o->uuid)) && memchr(o->name, '\0', sizeof(o->name)) &&
+               memchr(b->labels, '\0', sizeof(b->labels)) && memchr(b->proof, '\0', sizeof(b->proof));
+}
+
+void intent_log_read(int fd, Begun *ret) {
+        Begun b = {};
+
+        *ret = is_valid(&b, pread(fd, &b, sizeof(b), 0)) ? b : (Begun){};
+}
+
+RequesterState intent_log_requester_state(const char *directory, const FenceRequest *request) {
+        const char *uuid = requester_uuid(&request->requester);
+        char path[PATH_MAX];
+        Begun b;
+
+        if (!wire_is_uuid(uuid) || strcasecmp(uuid, request->uuid) == 0)
+                return REQUESTER_ALIVE;
+        (void) snprintf(path, sizeof(path), "%s/%s", directory, uuid);
+        _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
+        if (fd < 0)
+                return REQUESTER_ALIVE;
+        intent_log_read(fd, &b);
+        return b.dead_usec > request->asked_usec ? REQUESTER_FENCED
+               : b.phase == BEGUN_KILL           ? REQUESTER_BEING_FENCED
+                                                 : REQUESTER_ALIVE;
+}

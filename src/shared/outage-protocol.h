@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Between the executor and fenced-outage, over SOCK_SEQPACKET: corosync's membership, and which nodes Pacemaker has powered off. Each
+ * query gets one reply. When something changes, fenced-outage sends a reply with serial 0, and the executor queries again. */
+
+#include "ipc.h"
+
+enum { OUTAGE_NODES_MAX = 64, POWER_AGENTS_SIZE = 1024, OBJECTION_SIZE = 200 };
+
+typedef struct OutageQuery {
+        uint64_t serial;
+        uint64_t shutdown_ring; /* not 0: shutdown_node has sent SHUTDOWN in this corosync ring */
+        uint32_t shutdown_node;
+        uint32_t local_node;
+        uint64_t urgent; /* 1: a request or the start gate is waiting, so poll Pacemaker now */
+        char power_agents[POWER_AGENTS_SIZE]; /* [Cluster] PowerAgents=, one on each line */
+} OutageQuery;
+
+typedef enum OutageKind {
+        OUTAGE_ABSENT = 0,
+        OUTAGE_MEMBER,
+        OUTAGE_PENDING, /* absent, and Pacemaker is expected to fence it */
+        OUTAGE_FENCED, /* since it was last a member */
+} OutageKind;
+
+typedef struct OutageNode {
+        uint32_t node;
+        uint32_t kind; /* OutageKind */
+        char objection[OBJECTION_SIZE]; /* why its fence devices do not prove a power cut, or "" */
+} OutageNode;
+
+typedef struct OutageReply {
+        uint64_t serial, ring;
+        uint32_t quorate, n;
+        OutageNode nodes[OUTAGE_NODES_MAX];
+} OutageReply;
+
+static_assert(sizeof(OutageQuery) == 1056, "see IPC_VERSION");
+static_assert(sizeof(OutageReply) == 13336, "see IPC_VERSION");

@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "text-file.h"
+
+#include "write-all.h"
+
+#include <fcntl.h>
+#include <libgen.h>
+#include <limits.h>
+#include <string.h>
+#include <sys/stat.h>
+
+enum { TEXT_FILE_MAX = 256 * 1024 * 1024 };
+
+int text_file_read(const char *path, char **ret) {
+        _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY);
+        struct stat st;
+
+        if (fd < 0 || fstat(fd, &st) < 0)
+                return errno > 0 ? -errno : -EIO;
+        if (!S_ISREG(st.st_mode) || st.st_size > TEXT_FILE_MAX)
+                return -EBADMSG;
+        _cleanup_free_ char *text = calloc(1, (size_t) st.st_size + 1);
+        if (!text)
+                return -ENOMEM;
+        if (read(fd, text, (size_t) st.st_size) != st.st_size || strlen(text) != (size_t) st.st_size)
+                return -EBADMSG;
+        *ret = TAKE(text, NULL);
+        return 0;
+}
+
+int text_file_write(const char *path, const char *text, bool durable) {
+        char draft[PATH_MAX];
+
+        (void) snprintf(draft, sizeof(draft), "%s~", path);
+        (void) unlink(draft);
+        _cleanup_close_ int fd = open(draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600), directory = -1;
+        int r = fd < 0 ? -errno : write_all(fd, text, strlen(text));
+        if (r < 0)
+                return r;
+        if ((durable && fsync(fd) < 0) || rename(draft, path) < 0)
+                return -errno;
+        if (!durable)
+                return 0;
+        directory = open(dirname(draft), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        return directory < 0 || fsync(directory) < 0 ? -errno : 0;
+}
+
+int text_stream_close(FILE *f) {
+        bool failed = ferror(f);
+
+        return fclose(f) != 0 || failed ? -ENOMEM : 0;
+}
+
+bool text_has_line(const char *text, const char *prefix, const char *value) {
+        size_t n_prefix = strlen(prefix), n_value = strlen(value);
+
+        while (*text) {
+                size_t n = strcspn(text, "\n");
+
+                if (n == n_prefix + n_value && memcmp(text, prefix, n_prefix) == 0 &&
+                        memcmp(text + n_prefix, value, n_value) == 0)
+                        return true;
+                text += n + (text[n] == '\n');
+        }
+        return false;
+}
+
+bool text_take_number(char **p, uint64_t max, uint64_t *ret) {
+        if (**p < '0' || **p > '9')
+                return false;
+        errno = 0;
+        *ret = strtoull(*p, p, 10);
+        if (errno != 0 || *ret > max || (**p != ' ' && **p != '\0'))
+                return false;
+        *p += **p == ' ';
+        return true;
+}

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Small state files that are read and replaced as a whole. */
+
+#include "base.h"
+
+#include <stdio.h>
+#include <sys/types.h>
+
+DEFINE_CLEANUP(FILE *, fclose)
+
+/* The caller frees *ret. Does not follow a link, since root reads files of the executor. -EBADMSG: not a regular file, larger than
+ * 256 MiB, or with a NUL byte. */
+int text_file_read(const char *path, char **ret);
+
+/* Replaces the file atomically, with mode 0600. durable: it is on disk when this returns. */
+int text_file_write(const char *path, const char *text, bool durable);
+
+/* Closes a stream of open_memstream(). -ENOMEM if it lost any output. */
+int text_stream_close(FILE *f);
+
+/* Does the text have a line that consists of the prefix and the value? */
+bool text_has_line(const char *text, const char *prefix, const char *value);
+
+/* Parses a decimal number and the space after it, and advances *p. */
+bool text_take_number(char **p, uint64_t max, uint64_t *ret);

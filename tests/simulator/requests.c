@@ -1,0 +1,523 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Executes the steps of decision.c against simulated workers, and checks each reply against what really happened. */
+
+#include "backends/absence.h"
+#include "request/decision.h"
+#include "world.h"
+
+#include <stdio.h>
+#include <string.h>
+
+enum { REQUESTS_MAX = 256 };
+
+#define PATIENCE (300 * MSEC) /* for one answer */
+#define ABSENCE  (3 * SEC)
+
+struct Case {
+        World *world;
+        uint64_t number; /* 0: free */
+        Host *host;
+        uint64_t incarnation;
+        Domain *domain;
+        Decision decision;
+        Host *starter; /* it holds the domain, and waits for the start lock */
+        uint64_t starter_boot;
+        bool had_migrated;
+        uint64_t asked, deadline; /* true time */
+        uint64_t round, sent;
+
+        Lookup lookups[WORLD_HOSTS_MAX];
+        Absence *absence;
+};
+
+/* Which request, and which step of it. */
+typedef struct Reference {
+        Case *request;
+        uint64_t number, round;
+} Reference;
+
+typedef struct Question {
+        Reference about;
+        unsigned domain;
+} Question;
+
+typedef struct Answer {
+        Reference about;
+        Lookup lookup;
+        uint64_t when; /* by the clock of the host that answers */
+} Answer;
+
+typedef struct KillOrder {
+        Reference about;
+        Domain *domain;
+        Lease lease;
+        bool discards;
+        uint64_t asked_usec; /* by the clock of the host that gets it */
+        uint64_t asked, deadline; /* true time, to check it */
+} KillOrder;
+
+typedef struct Result {
+        Reference about;
+        WorkerEvent event;
+} Result;
+
+typedef struct Kill {
+        KillOrder request;
+        Host *from, *host;
+        uint64_t boot;
+        bool dies;
+} Kill;
+
+void blame(World *w, const Domain *d, uint64_t since, const char *wrong) {
+        if (w->wrong)
+                return;
+        w->wrong = wrong;
+        w->victim = d;
+        w->since_usec = since;
+}
+
+static Case *find(const Reference *a) {
+        Case *r = a->request;
+
+        return r->number == a->number && r->round == a->round ? r : NULL;
+}
+
+static void release(Case *r) {
+        if (r->starter && r->starter->begun[r->domain->number].starter == r)
+                r->starter->begun[r->domain->number].starter = NULL;
+        r->starter = NULL;
+}
+
+static void end(World *w, Case *r, Count count) {
+        release(r);
+        w->counts[count]++;
+        r->absence = absence_free(r->absence);
+        r->number = 0;
+}
+
+void requests_end(World *w) {
+        for (size_t i = 0; i < REQUESTS_MAX; i++)
+                absence_free(w->requests[i].absence);
+}
+
+static bool is_lost(World *w, Case *r) {
+        if (r->host->powered && r->host->incarnation == r->incarnation &&
+                events_now(w->events) <= r->deadline)
+                return false;
+        end(w, r, events_now(w->events) > r->deadline ? COUNT_GIVEN_UP : COUNT_LOST);
+        return true;
+}
+
+/* What the worker of a host says. Here it always knows that a domain has moved with its disks. In truth, there are
+ * exceptions: see fence-virt-hook(8). */
+static Lookup look(const Domain *d, const Host *h) {
+        const Copy *c = find_copy((Domain *) d, h->number);
+        Lookup a = { .kind = LOOKUP_FOUND, .power = POWER_ON };
+
+        memcpy(a.uuid, d->uuid, sizeof(a.uuid));
+        a.saved = c && c->state == COPY_SAVED;
+        if (c && c->state != COPY_SAVED)
+                a.arrives = c->state == COPY_WAITS || c->state == COPY_COMPLETE;
+        else if (d->disks & 1U << h->number) {
+                a.power = POWER_OFF;
+                a.arrives = d->has_migrated;
+        } else if (c || d->home == h->number)
+                a.power = POWER_NOT_HERE;
+        else
+                a.kind = LOOKUP_NOT_FOUND;
+        return a;
+}
+
+static void ask_all(World *w, Case *r);
+static void end_round(World *w, Case *r);
+static void execute(World *w, Case *r, Step step);
+
+static void on_wait_over(void *userdata, void *data) {
+        Case *r = find(data);
+
+        if (r && !is_lost(userdata, r))
+                ask_all(userdata, r);
+}
+
+static void come_back(World *w, Case *r, uint64_t delay, EventHandler handler) {
+        Reference *about = fresh(sizeof(*about));
+
+        *about = (Reference){ r, r->number, r->round };
+        events_add(w->events, delay, handler, w, about);
+}
+
+static void on_patience_over(void *userdata, void *data) {
+        Case *r = find(data);
+
+        if (r && !is_lost(userdata, r))
+                end_round(userdata, r);
+}
+
+static void take_answer(World *w, Case *r, const Host *from, const Answer *a) {
+        Lookup *s = &r->lookups[from->number];
+
+        if (s->kind != LOOKUP_PENDING)
+                return;
+        if (r->host->boots[from->number] != from->boot) /* host_lose() forgets them */
+                r->host->clocks[from->number] = (Clocks){};
+        r->host->boots[from->number] = from->boot;
+        clocks_compare(&r->host->clocks[from->number], r->sent, a->when, a->when, local_clock(w, r->host));
+        *s = a->lookup;
+        s->other_host = from != r->host;
+        s->node = from->number + 1;
+        for (unsigned i = 0; i < w->n_hosts; i++)
+                if (r->lookups[i].kind == LOOKUP_PENDING)
+                        return;
+        end_round(w, r);
+}
+
+static void on_answer(World *w, Host *from, Host *to, const void *message) {
+        const Answer *a = message;
+        Case *r = find(&a->about);
+
+        if (r && !is_lost(w, r))
+                take_answer(w, r, from, a);
+}
+
+static void on_question(World *w, Host *from, Host *to, const void *message) {
+        const Question *q = message;
+        const Answer a = { q->about, look(&w->domains[q->domain], to), local_clock(w, to) };
+
+        post(w, to, from, on_answer, &a, sizeof(a));
+}
+
+static void ask_all(World *w, Case *r) {
+        const Question q = { { r, r->number, ++r->round }, r->domain->number };
+
+        r->sent = local_clock(w, r->host);
+        come_back(w, r, PATIENCE, on_patience_over);
+        for (unsigned i = 0; i < w->n_hosts; i++) {
+                r->lookups[i] = (Lookup){ .node = i + 1, .other_host = &w->hosts[i] != r->host };
+                if (r->lookups[i].other_host)
+                        post(w, r->host, &w->hosts[i], on_question, &q, sizeof(q));
+        }
+        const Answer own = { q.about, look(r->domain, r->host), r->sent };
+        take_answer(w, r, r->host, &own);
+}
+
+/* --- an answer --- */
+
+static void check_off(World *w, const Case *r) {
+        const Domain *d = r->domain;
+
+        if (d->lives && d->lives_since <= r->asked)
+                blame(w, d, r->asked, "\"off\" was said of a guest that ran all the time");
+        for (size_t i = 0; i < COPIES_MAX && r->decision.action != ACTION_STATUS; i++)
+                if (d->copies[i].born_usec <= r->asked &&
+                        ((d->copies[i].state == COPY_SAVED && w->hosts[d->copies[i].host].ready) ||
+                                (d->lives && d->copies[i].state == COPY_RUNS)))
+                        blame(w, d, r->asked, "\"fenced\" was said, but memory of before is left");
+        if (r->decision.action != ACTION_STATUS && r->asked > d->fenced_usec)
+                r->domain->fenced_usec = r->asked;
+}
+
+/* The product assumes that a second instance of a running guest does not appear on a host while that host is cut off. */
+static bool is_outside_assumptions(const Case *r) {
+        bool any_missing = false;
+
+        for (unsigned i = 0; i < r->world->n_hosts; i++) {
+                if (lookup_is_missing(&r->lookups[i]) && r->lookups[i].listed == LISTED_RUNNING)
+                        return false;
+                any_missing = any_missing || lookup_is_missing(&r->lookups[i]);
+        }
+        return any_missing && r->decision.killed && r->domain->was_duplicated;
+}
+
+static void answer_off(World *w, Case *r, Count how) {
+        if (!is_outside_assumptions(r))
+                check_off(w, r);
+        w->counts[how]++;
+        end(w, r, COUNT_OFF);
+}
+
+static void on_absence(const char *why, void *userdata) {
+        Case *r = userdata;
+        World *w = r->world;
+
+        r->absence = NULL;
+        if (is_lost(w, r))
+                return;
+        if (why) {
+                execute(w, r, decision_blocked(&r->decision, events_now(w->events)));
+                return;
+        }
+        for (unsigned i = 0; i < w->n_hosts; i++)
+                if (w->hosts[i].joined && is_down(w, r->host, &w->hosts[i])) {
+                        w->counts[COUNT_OFF_WITH_HOST_STATE]++;
+                        break;
+                }
+        execute(w, r, decision_proven(&r->decision));
+}
+
+static void prove_absence(World *w, Case *r) {
+        char uuid[1][WORKER_UUID_SIZE] = {};
+
+        (void) snprintf(uuid[0], sizeof(uuid[0]), "%u", r->domain->number);
+        if (absence_new(&r->host->backends, uuid, 1, ABSENCE, NULL, on_absence, r, &r->absence) < 0)
+                on_absence("busy", r);
+}
+
+/* --- a kill --- */
+
+static void finish_operation(World *w, Case *r, const WorkerEvent *event) {
+        Step step = decision_operated(&r->decision, event, events_now(w->events));
+
+        if (step != STEP_REPLY_RESULT)
+                execute(w, r, step);
+        else if (event->result == WORKER_FAILED || event->result == WORKER_CANCELLED)
+                end(w, r,
+                        event->result == WORKER_FAILED && event->power == POWER_ON ? COUNT_SPARED
+                                                                                   : COUNT_GIVEN_UP);
+        else
+                answer_off(w, r,
+                        event->result == WORKER_ALREADY_OFF ? COUNT_OFF_BY_DISKS : COUNT_OFF_AFTER_KILL);
+}
+
+static void on_locked(const char *why, void *userdata) {
+        Case *r = userdata;
+        World *w = r->world;
+        Host *h = r->starter;
+
+        r->absence = NULL;
+        if (is_lost(w, r))
+                return;
+        release(r);
+        bool starts = !why && h->ready && h->boot == r->starter_boot && !find_copy(r->domain, h->number);
+        if (starts) {
+                /* The lock does not bind a host whose gate opens meanwhile; see docs/host-states.md. */
+                if (r->domain->lives && w->admitted_usec < r->asked)
+                        blame(w, r->domain, r->asked, "a second instance was started");
+                if (!r->domain->lives)
+                        start_afresh(w, r->domain, h);
+                w->counts[COUNT_STARTED]++;
+        }
+        if (r->decision.action == ACTION_REBOOT)
+                finish_operation(w, r,
+                        &(WorkerEvent){ .result = starts ? WORKER_REBOOTED : WORKER_OFF_START_FAILED,
+                                .arrives = r->had_migrated });
+        else if (starts)
+                end(w, r, COUNT_ON);
+        else
+                execute(w, r, decision_blocked(&r->decision, events_now(w->events)));
+}
+
+static void start(World *w, Case *r, Host *h, StartLock lock) {
+        Begun *b = &h->begun[r->domain->number];
+        Backends *where = r->decision.action == ACTION_REBOOT ? &h->backends : &r->host->backends;
+
+        r->starter = h;
+        r->starter_boot = h->boot;
+        /* Unlike a real one, a simulated guest can migrate with its disks while the lookup is in progress. */
+        if (b->starter || lock == START_LOCK_NONE) {
+                on_locked(b->starter || r->domain->has_migrated ? "busy" : NULL, r);
+                return;
+        }
+        b->starter = r;
+        if (absence_new_locked(where, where->list[h->number], r->domain->uuid, lock == START_LOCK_ALL_HOSTS,
+                    ABSENCE, NULL, on_locked, r, &r->absence) < 0)
+                on_locked("busy", r);
+}
+
+static void on_result(World *w, Host *from, Host *to, const void *message) {
+        const Result *result = message;
+        Case *r = find(&result->about);
+
+        if (!r || is_lost(w, r))
+                return;
+        r->round++;
+        if (r->decision.action != ACTION_REBOOT || result->event.result != WORKER_OFF_PROVEN) {
+                finish_operation(w, r, &result->event);
+                return;
+        }
+        const Domain *d = r->domain;
+        r->had_migrated = result->event.arrives;
+        start(w, r, from,
+                decision_restart_lock(d->disks && !d->has_migrated ? POWER_OFF : POWER_NOT_HERE,
+                        d->disks & ~(1U << from->number)));
+}
+
+static void report_kill(World *w, const Kill *k, WorkerResult what, PowerState power, bool arrives) {
+        const Result result = { k->request.about, { .result = what, .power = power, .arrives = arrives } };
+
+        if (k->from == k->host)
+                on_result(w, k->host, k->from, &result);
+        else
+                post(w, k->host, k->from, on_result, &result, sizeof(result));
+}
+
+/* The clocks of two hosts are compared as well as messages are fast. */
+static void check_kill(World *w, const Kill *k, const Copy *c) {
+        if (c->born_usec > k->request.asked + PATIENCE && !c->arrived)
+                blame(w, k->request.domain, k->request.asked,
+                        "a run was killed that began after the request");
+        if (events_now(w->events) > k->request.deadline)
+                blame(w, k->request.domain, k->request.asked,
+                        "a kill began after the deadline of its request");
+}
+
+static void begin_kill(World *w, const Kill *k, Copy *c) {
+        Copy *other = c->migration ? find_end(k->request.domain, c->migration, COPY_WAITS) : NULL;
+
+        check_kill(w, k, c);
+        tell(w, k->request.domain, k->host, "is killed");
+        if (other)
+                change_copy(w, k->request.domain, other, COPY_NONE);
+        c->migration = 0;
+        c->dying = true;
+}
+
+static void see_it_off(World *w, const Kill *k, Copy *saved) {
+        const Lookup here = look(k->request.domain, k->host);
+
+        if (!resolve_is_off(&here) && !k->request.discards) {
+                report_kill(w, k, WORKER_FAILED, POWER_NOT_HERE, false);
+                return;
+        }
+        if (saved)
+                change_copy(w, k->request.domain, saved, COPY_NONE);
+        report_kill(w, k, WORKER_ALREADY_OFF, POWER_OFF, false);
+}
+
+/* As fenced-worker: an arriving guest is waited for, and so is one that has sent its memory. */
+static void work(void *userdata, void *data) {
+        Kill *k = data, *next;
+        World *w = userdata;
+        Copy *c = find_copy(k->request.domain, k->host->number);
+
+        if (!k->host->powered || k->host->boot != k->boot)
+                return;
+        if (k->dies) {
+                if (!c || !c->dying) /* shut down for maintenance */
+                        return;
+                bool single = c->single;
+                change_copy(w, k->request.domain, c, COPY_NONE);
+                report_kill(w, k, WORKER_OFF_PROVEN, POWER_OFF, !single);
+                return;
+        }
+        bool later = c && !c->arrived && c->born_usec + (uint64_t) k->host->offset > k->request.asked_usec,
+             late = lease_deadline(&k->request.lease, k->host->incarnation) < local_clock(w, k->host);
+        if (!c || c->state == COPY_SAVED || later || late) {
+                if (later || late)
+                        report_kill(w, k, later ? WORKER_FAILED : WORKER_CANCELLED, POWER_ON, false);
+                else
+                        see_it_off(w, k, c);
+                return;
+        }
+        next = fresh(sizeof(*next));
+        *next = *k;
+        if (!c->dying && c->state == COPY_RUNS) {
+                begin_kill(w, k, c);
+                next->dies = true;
+        }
+        events_add(
+                w->events, next->dies ? between(w->events, 5 * MSEC, 300 * MSEC) : 20 * MSEC, work, w, next);
+}
+
+static void on_order(World *w, Host *from, Host *to, const void *message) {
+        Kill k = { .request = *(const KillOrder *) message, .from = from, .host = to, .boot = to->boot };
+
+        work(w, &k);
+}
+
+static void send_kill(World *w, Case *r, Host *to) {
+        const Clocks *c = &r->host->clocks[to->number];
+        uint64_t now = local_clock(w, r->host);
+        const KillOrder o = { .about = { r, r->number, r->round },
+                .domain = r->domain,
+                .discards = r->decision.discards,
+                .lease = { to->incarnation, clocks_earliest(c, now), r->deadline - events_now(w->events) },
+                .asked_usec = clocks_latest(c, r->asked + (uint64_t) r->host->offset),
+                .asked = r->asked,
+                .deadline = r->deadline };
+
+        come_back(w, r, r->deadline - events_now(w->events) + 1, on_wait_over);
+        if (to == r->host)
+                on_order(w, r->host, to, &o);
+        else
+                post(w, r->host, to, on_order, &o, sizeof(o));
+}
+
+/* --- what is next? --- */
+
+static void execute(World *w, Case *r, Step step) {
+        const Decision *d = &r->decision;
+
+        if (step == STEP_LOCATE || step == STEP_VERIFY)
+                ask_all(w, r);
+        else if (step == STEP_RETRY)
+                come_back(w, r, d->retry_usec - events_now(w->events), on_wait_over);
+        else if (step == STEP_PROVE)
+                prove_absence(w, r);
+        else if (step == STEP_REPLY_OFF)
+                answer_off(w, r, d->killed ? COUNT_OFF_AFTER_KILL : COUNT_OFF_BY_ABSENCE);
+        else if (step != STEP_OPERATE && step != STEP_REPLY_STATUS)
+                end(w, r, COUNT_GIVEN_UP);
+        else if (d->action == ACTION_OFF || d->action == ACTION_REBOOT)
+                send_kill(w, r, &w->hosts[d->index]);
+        else if (r->lookups[d->index].power == POWER_ON)
+                end(w, r, COUNT_ON);
+        else if (d->action == ACTION_ON)
+                start(w, r, &w->hosts[d->index], d->lock);
+        else
+                answer_off(w, r, COUNT_OFF_BY_DISKS);
+}
+
+static void end_round(World *w, Case *r) {
+        Located l = { .lookups = r->lookups, .n = w->n_hosts, .known = true };
+
+        for (unsigned i = 0; i < w->n_hosts; i++)
+                if (r->lookups[i].kind == LOOKUP_PENDING)
+                        r->lookups[i].kind =
+                                is_down(w, r->host, &w->hosts[i]) ? LOOKUP_NOT_FOUND : LOOKUP_UNREACHABLE;
+        r->round++;
+        l.outcome = resolve_decide(r->lookups, l.n, &l.index);
+        inventory_annotate(&r->host->inventory, r->domain->uuid, r->domain->uuid, r->lookups, l.n);
+        execute(w, r, decision_located(&r->decision, &l, events_now(w->events)));
+}
+
+Case *requests_new(void) {
+        return fresh(REQUESTS_MAX * sizeof(Case));
+}
+
+void ask(World *w) {
+        Host *h = &w->hosts[chance(w->events, w->n_hosts)];
+        unsigned hot = percent(w->events, 80) && w->n_domains > 8 ? 8 : w->n_domains;
+
+        for (size_t i = 0; i < REQUESTS_MAX && h->powered; i++) {
+                Case *r = &w->requests[i];
+
+                if (r->number)
+                        continue;
+                *r = (Case){ .world = w,
+                        .number = ++w->number,
+                        .host = h,
+                        .incarnation = h->incarnation,
+                        .domain = &w->domains[chance(w->events, hot)],
+
+                        .asked = events_now(w->events) };
+                r->deadline = r->asked +
+                              between(w->events, 10 * MSEC, percent(w->events, 50) ? 500 * MSEC : 20 * SEC);
+                static const Action actions[] = { ACTION_STATUS, ACTION_STATUS, ACTION_STATUS, ACTION_STATUS,
+                        ACTION_OFF, ACTION_OFF, ACTION_REBOOT, ACTION_ON };
+                r->decision =
+                        (Decision){ .action = actions[chance(w->events,
+                                            ELEMENTSOF(actions) - (r->domain->number % 4 == 3 ? 0 : 2))],
+                                .has_peers = true,
+                                .may_move = true,
+                                .deadline_usec = r->deadline,
+                                .jitter_usec = chance(w->events, 256) * MSEC };
+                w->counts[COUNT_REQUESTS]++;
+                tell(w, r->domain, h,
+                        r->decision.action == ACTION_ON       ? "is asked to start it"
+                        : r->decision.action != ACTION_STATUS ? "is asked to fence it"
+                                                              : "is asked whether it runs");
+                ask_all(w, r);
+                return;
+        }
+}

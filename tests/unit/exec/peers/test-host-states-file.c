@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include <criterion/criterion.h>
+#include <string.h>
+
+#include "peers/host-states-file.h"
+#include "peers/layout.h"
+
+static const char version_1[] = "fence-virt hosts 1\n"
+                                "1 3 7 99 0 0 0 0 0 0 0 0 -\n"
+                                "2 3 5 88 4 3 1 600 1 1 5 2 11 12 node 2\n"
+                                "end\n";
+
+static int parse(size_t size, HostStates *ret) {
+        _cleanup_free_ char *text = strndup(version_1, size);
+
+        return host_states_parse(text, ret);
+}
+
+Test(file, version_1_is_read_and_written) {
+        _cleanup_free_ char *text = NULL;
+        HostStates s;
+
+        cr_assert_eq(parse(sizeof(version_1), &s), 0);
+        cr_expect(s.own.node == 1 && s.own.epoch == 7 && s.n == 1);
+        cr_expect(s.peers[0].record.evidence == EVIDENCE_CONFIRMED && s.peers[0].fenced.hashes[1] == 12);
+        cr_expect_str_eq(s.peers[0].name, "node 2");
+        cr_assert_eq(host_states_format(&s, &text), 0);
+        cr_expect_str_eq(text, version_1);
+}
+
+Test(file, every_truncation_is_refused) {
+        HostStates s;
+
+        for (size_t size = 0; size < strlen(version_1); size++)
+                cr_expect_eq(parse(size, &s), -EBADMSG, "%zu bytes", size);
+}
+
+Test(report, has_the_layout_of_the_specification) {
+        static const uint8_t expected[112] = { [0] = 1,
+                [8] = 9,
+                [16] = 1,
+                [20] = 2,
+                [24] = 1,
+                [28] = 3,
+                [32] = 7,
+                [40] = 99,
+                [68] = 2,
+                [72] = 3,
+                [76] = 5,
+                [84] = 88,
+                [92] = 4,
+                [96] = 3,
+                [100] = 1,
+                [104] = 100 };
+        HostReport report, decoded = {};
+        PeerMessage m = {};
+        HostStates s;
+
+        cr_assert_eq(parse(sizeof(version_1), &s), 0);
+        s.gate_open = true;
+        host_states_report(&s, &s.peers[0], -500, &report);
+        report.generation = 9;
+        message_put_report(&m, &report);
+        cr_assert_eq(m.n, sizeof(expected) + 8);
+        cr_expect_arr_eq(m.bytes, expected, sizeof(expected));
+        cr_expect(message_get_report(&m, &decoded) && decoded.peers[0].until_usec == 100 &&
+                  decoded.fenced.hashes[1] == 12);
+        m.at = 0;
+        m.bytes[16] = NODES_MAX + 1;
+        cr_expect_not(message_get_report(&m, &decoded));
+}

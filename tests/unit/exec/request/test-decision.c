@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include <criterion/criterion.h>
+
+#include "request/decision.h"
+
+static const Lookup running = { .kind = LOOKUP_FOUND, .power = POWER_ON },
+                    local_disks = { .kind = LOOKUP_FOUND, .power = POWER_OFF },
+                    shared = { .kind = LOOKUP_FOUND, .power = POWER_NOT_HERE },
+                    saved = { .kind = LOOKUP_FOUND, .power = POWER_NOT_HERE, .saved = true };
+
+static Lookup silent(Listed listed) {
+        return (Lookup){ .kind = LOOKUP_UNREACHABLE, .listed = listed };
+}
+
+static Decision request(Action action) {
+        return (Decision){
+                .action = action, .has_peers = true, .may_move = true, .deadline_usec = 30 * USEC_PER_SEC
+        };
+}
+
+static Step locate(Decision *d, Lookup here, Lookup there) {
+        there.other_host = true;
+        const Lookup lookups[] = { here, there };
+        Located l = { .lookups = lookups, .n = 2 };
+
+        l.outcome = resolve_decide(lookups, l.n, &l.index);
+        return decision_located(d, &l, 0);
+}
+
+Test(decision, local_disks_suffice_only_if_the_silent_peer_was_listed_without_the_domain) {
+        for (Listed listed = LISTED_NOT; listed <= LISTED_RUNNING; listed++) {
+                Decision d = request(ACTION_STATUS);
+
+                cr_expect_eq(locate(&d, local_disks, silent(listed)),
+                        listed == LISTED_NOT ? STEP_REPLY_STATUS : STEP_LOCATE);
+                if (listed == LISTED_NOT)
+                        continue;
+                cr_expect_eq(d.wait, WAIT_FOR_ALL);
+                cr_expect_eq(locate(&d, local_disks, silent(listed)), STEP_FAIL_UNREACHABLE);
+                cr_expect_eq(d.index, 1);
+        }
+}
+
+Test(decision, a_kill_is_not_enough_if_a_silent_peer_was_running_the_domain) {
+        Decision d = request(ACTION_REBOOT);
+
+        cr_expect_eq(locate(&d, running, silent(LISTED_RUNNING)), STEP_OPERATE);
+        cr_expect_eq(d.action, ACTION_OFF);
+        cr_expect_eq(decision_operated(&d, &(WorkerEvent){ .result = WORKER_OFF_PROVEN }, 0), STEP_VERIFY);
+        cr_expect_eq(locate(&d, local_disks, silent(LISTED_RUNNING)), STEP_FAIL_UNREACHABLE);
+
+        d = request(ACTION_OFF);
+        cr_expect_eq(locate(&d, running, silent(LISTED_DEFINED)), STEP_OPERATE);
+        cr_expect_eq(
+                decision_operated(&d, &(WorkerEvent){ .result = WORKER_OFF_PROVEN }, 0), STEP_REPLY_RESULT);
+}
+
+Test(decision, a_managed_save_image_is_removed_before_the_proof) {
+        Decision d = request(ACTION_OFF);
+
+        cr_expect_eq(locate(&d, shared, saved), STEP_OPERATE);
+        cr_expect(d.discards && d.index == 1);
+        cr_expect_eq(decision_operated(&d, &(WorkerEvent){ .result = WORKER_ALREADY_OFF }, 0), STEP_RETRY);
+        cr_expect_eq(locate(&d, shared, shared), STEP_PROVE);
+
+        d = request(ACTION_OFF);
+        cr_expect_eq(locate(&d, saved, silent(LISTED_NOT)), STEP_FAIL_UNREACHABLE);
+}
+
+Test(decision, a_copied_domain_needs_the_start_lock) {
+        Decision d = request(ACTION_ON);
+
+        cr_expect_eq(locate(&d, local_disks, local_disks), STEP_OPERATE);
+        cr_expect_eq(d.lock, START_LOCK_LIVE_HOSTS);
+        cr_expect_eq(decision_restart_lock(POWER_OFF, true), START_LOCK_LIVE_HOSTS);
+        cr_expect_eq(decision_restart_lock(POWER_OFF, false), START_LOCK_NONE);
+}

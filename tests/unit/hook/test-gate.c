@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include <criterion/criterion.h>
+#include <string.h>
+
+#include "gate.h"
+
+#define UUID "4dea22b3-1d52-d8f3-2516-782e98ab3fa0"
+#define XML                                                                       \
+        "<domain><uuid>" UUID "</uuid><metadata><f:labels xmlns:f='" METADATA_URI \
+        "'> web\n db </f:labels><labels>other</labels></metadata></domain>"
+
+Test(gate, holds_only_fenceable_domains) {
+        static const struct {
+                const char *list, *name, *xml;
+                bool fenceable;
+        } rows[] = {
+                { "", "web1", XML, false },
+                { "all\n", "web1", XML, true },
+                { "member all\nmember web10\n", "web1", XML, false },
+                { "member my vm\n", "my vm", XML, true },
+                { "member " UUID "\n", "web1", "<domstatus>" XML "</domstatus>", true },
+                { "member metadata:db\n", "web1", XML, true },
+                { "member metadata:other\n", "metadata:other", XML, false },
+                { "member web1\nnever metadata:web\n", "web1", XML, false },
+                { "all\nnever web1\n", "web1", XML, false },
+                { "member web1\n", "web1", "<dom", true },
+                { "member web1\n", "dns", "<dom", false },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++)
+                cr_expect_eq(
+                        gate_match(rows[i].list, rows[i].name, rows[i].xml, strlen(rows[i].xml)).fenceable,
+                        rows[i].fenceable, "row %zu", i);
+}

@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include <criterion/criterion.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "power-agents.h"
+
+#define DEVICE(id, agent, options)                                                             \
+        "<primitive id='" id "' class='stonith' type='" agent "'><instance_attributes id='" id \
+        "-a'>" options "</instance_attributes></primitive>"
+#define OPTION(name, value)           "<nvpair name='" name "' value='" value "'/>"
+#define LEVEL(target, index, devices) "<fencing-level " target " index='" index "' devices='" devices "'/>"
+#define IPMI                          DEVICE("ipmi", "fence_ipmilan", "")
+#define PING                          DEVICE("ping", "fence_heuristics_ping", "")
+
+Test(power_agents, every_way_to_fence_the_node_must_cut_power) {
+        static const struct {
+                const char *objection, *resources, *levels, *properties, *registered;
+        } rows[] = {
+                { NULL, IPMI, .registered = "<item name='device'>ipmi</item>" },
+                { NULL, DEVICE("own", "fence_site", "") },
+                { "no fence device", "" },
+                { NULL, "",
+                        .properties =
+                                OPTION("have-watchdog", "true") OPTION("stonith-watchdog-timeout", "10s") },
+                { "uses null", DEVICE("x", "null", "") },
+                { "uses fence_ipmilan2", DEVICE("x", "fence_ipmilan2", "") },
+                { "uses fence_scsi", IPMI "<clone>" DEVICE("x", "fence_scsi", "") "</clone>" },
+                { "uses fence_scsi", IPMI
+                        "<template id='t' class='stonith' type='fence_scsi'/><primitive id='x' template='t'/>" },
+                { "uses fence_heuristics_ping", IPMI PING },
+                { NULL, IPMI DEVICE("x", "null", OPTION("pcmk_host_list", "kvm1,kvm22")) },
+                { "uses null", IPMI DEVICE("x", "null", OPTION("pcmk_host_map", "kvm1:1;KVM2:2")) },
+                { "uses null", IPMI DEVICE("x", "null",
+                                       OPTION("pcmk_host_list", "kvm1") OPTION("pcmk_host_check", "none")) },
+                { "uses null", IPMI DEVICE("x", "null", "<rule/>" OPTION("pcmk_host_list", "kvm1")) },
+                { "sets network-fencing", DEVICE("x", "fence_azure_arm", OPTION("network-fencing", "on")) },
+                { "sets pcmk_reboot_action",
+                        DEVICE("x", "fence_ipmilan", OPTION("pcmk_reboot_action", "diag")) },
+                { NULL, DEVICE("x", "fence_ipmilan",
+                                OPTION("pcmk_reboot_action", "off") OPTION("missing_as_off", "false")) },
+                { "sets missing_as_off", DEVICE("x", "fence_virsh", "<nvpair id-ref='o'/>"),
+                        .properties = "<nvpair id='o' name='missing_as_off' value='1'/>" },
+                { NULL, IPMI PING, LEVEL("target='kvm2'", "1", "ping,ipmi") },
+                { NULL, IPMI PING, LEVEL("target-pattern='^kvm[0-9]'", "1", "ping,ipmi") },
+                { NULL, IPMI PING, LEVEL("target-attribute='rack' target-value='7'", "1", "ping,ipmi") },
+                { "uses fence_heuristics_ping", IPMI PING, LEVEL("target='kvm1'", "1", "ping,ipmi") },
+                { "level 2", IPMI PING,
+                        LEVEL("target='kvm2'", "1", "ipmi") LEVEL("target='kvm2'", "2", "ping") },
+                { "level 1", IPMI, LEVEL("target='kvm2'", "1", "missing") },
+                { "not in the CIB", IPMI, .registered = "<item name='device'>manual</item>" },
+        };
+        char xml[2048], objection[OBJECTION_SIZE];
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                (void) snprintf(xml, sizeof(xml),
+                        "<configuration><crm_config>%s</crm_config><nodes><node uname='kvm2'><instance_attributes>"
+                        "<nvpair name='rack' value='7'/></instance_attributes></node></nodes>"
+                        "<resources>%s</resources><fencing-topology>%s</fencing-topology></configuration>",
+                        rows[i].properties ?: "", rows[i].resources, rows[i].levels ?: "");
+                _cleanup_(xmlFreeDocp) xmlDocPtr cib = xml_parse(xml),
+                                                 registered = xml_parse(rows[i].registered ?: "");
+
+                power_agents_check(&(FenceDevices){ xmlDocGetRootElement(cib),
+                                           xmlDocGetRootElement(registered), "fence_site\n" },
+                        "kvm2", objection);
+                cr_expect(rows[i].objection ? strstr(objection, rows[i].objection) != NULL : !objection[0],
+                        "row %zu: %s", i, objection);
+        }
+}
