@@ -5,8 +5,7 @@ host is as before when it returns."""
 import signal
 
 from product import PRODUCT
-
-SERVICES = 'libvirtd-tcp.socket', 'libvirtd.socket', *PRODUCT.started
+from sites import SERVICES
 
 
 def restart_libvirtd(_scene, _dice, host):

@@ -6,6 +6,7 @@ import random
 import threading
 
 import chores
+import sites
 from accidents import ACCIDENTS
 from askers import choose
 
@@ -43,8 +44,9 @@ class Accidents(Adversary):
     """Of one host."""
 
     def possible(self):
-        return ACCIDENTS
+        return {**ACCIDENTS, **sites.faults(self.whom)}
 
 
 def everybody(scene):
-    return [Administrator(scene, guest, pause=4) for guest in scene.guests] + [Accidents(scene, host, pause=25) for host in scene.hosts]
+    return [Administrator(scene, guest, pause=4) for guest in scene.guests] + [Accidents(scene, host, pause=25) for host in scene.hosts] + \
+        [sites.Fencer(scene)]

@@ -52,9 +52,14 @@ class Host:
             return 255, f'{self.name} is down'
         argv = ['nsenter', '-t', leader, '-m', '-u', '-i', '-n', '-p', '-C', '-r', '-w', '--', 'env', '-i', *ENVIRONMENT,
                 'timeout', '-k', '2', str(seconds), *command]
-        result = subprocess.run(argv, check=False, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                                text=True, errors='replace')
-        return result.returncode, result.stdout.strip()
+        with subprocess.Popen(argv, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                              errors='replace') as process:
+            while True:
+                with contextlib.suppress(subprocess.TimeoutExpired):
+                    said, _ = process.communicate(timeout=10)
+                    return process.returncode, said.strip()
+                # A host that shuts down stops its processes. nsenter then stops, too, and would keep the host from exiting.
+                process.send_signal(signal.SIGCONT)
 
     def virsh(self, *command, seconds=LONGEST):
         return self.run('virsh', '-q', *command, seconds=seconds)
@@ -88,10 +93,12 @@ class Guest:
         self.name, self.uuid, self.image, self.homes, self.alias = name, uuid, image, homes, f'{name}-renamed'
         self.shared, self.transient, self.snapshots = len(homes) > 1, form == 'transient', form == 'snapshots'
         self.asks, self.haste = form == 'asks', 0.08 if form == 'asks' else 1
+        self.copied = form == 'copied'
         self.busy = threading.Lock()
 
     @classmethod
     def parse(cls, text, hosts):
-        """NAME=UUID=IMAGE=HOST,HOST=FORM, one of persistent, transient, snapshots (persistent, on a disk that can keep them), asks"""
+        """NAME=UUID=IMAGE=HOST,HOST=FORM, one of persistent, transient, snapshots (persistent, on a disk that can keep them), asks, copied
+        (each home has a local disk, and IMAGE lists them with commas)"""
         name, uuid, image, homes, form = text.split('=')
         return cls(name, uuid, image, [hosts[home] for home in homes.split(',')], form)

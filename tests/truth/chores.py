@@ -245,7 +245,7 @@ def always(_):
 
 
 def is_shared(guest):
-    return guest.shared
+    return guest.shared and not guest.copied
 
 
 def is_persistent(guest):

@@ -10,7 +10,7 @@ STARTED = 'on', 'rebooted'
 MARGIN = 0.5        # seconds between what is done and what is seen
 PRECISE = 0.1       # seconds between what is done and what the kernel or the product has written down
 LINGERING = 30      # seconds that a QEMU may wait for memory which does not come any more
-SLOW = 'hang_libvirtd', 'restart_libvirtd', 'kill_libvirtd', 'freeze', 'cut_power'
+SLOW = 'hang_libvirtd', 'restart_libvirtd', 'kill_libvirtd', 'freeze', 'cut_power', 'lose_host', 'fence_host', 'maintain_host'
 HARMLESS = 'freeze', 'suspend', 'undefine', 'take_snapshot', 'change_uuid'    # deeds that neither start nor end a QEMU
 UNFINISHED = 20     # seconds that an order may take
 

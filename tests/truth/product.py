@@ -20,3 +20,7 @@ PRODUCTS['cluster'] = PRODUCTS['ours']._replace(
 PRODUCTS['amqp'] = PRODUCTS['ours']._replace(started=('fence-virt-amqp.socket', *PRODUCTS['ours'].started), links=('fenced-amqp',))
 NAME = os.environ.get('PRODUCT', 'ours')
 PRODUCT = PRODUCTS[NAME]
+HOSTS = tuple(os.environ.get('SITE_HOSTS', 'a b c').split())
+DEVICE = os.environ.get('SITE_DEVICE', '')
+if DEVICE:
+    PRODUCT = PRODUCT._replace(started=(*PRODUCT.started, 'pacemaker.service'))

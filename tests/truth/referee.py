@@ -54,9 +54,9 @@ class Pulse:
     """The beats of a guest. A stretch is a time in which one memory counted on: `begin` is when its first beat was seen, `end` when the
     last one was, and that one was written `after` the look before."""
 
-    def __init__(self, guest):
+    def __init__(self, guest, image):
         self.guest = guest
-        self.file = os.open(guest.image, os.O_RDONLY)
+        self.file = os.open(image, os.O_RDONLY)
         self.stretches, self.current = [], {}
         self.last = read_beat(self.file)
         self.looked = now()
@@ -82,7 +82,7 @@ class Referee(threading.Thread):
         super().__init__(name='referee', daemon=True)
         self.hosts = hosts
         self.names = {guest.uuid: guest.name for guest in guests}
-        self.pulses = {guest.name: Pulse(guest) for guest in guests}
+        self.pulses = {image: Pulse(guest, image) for guest in guests for image in guest.image.split(',')}
         self.processes, self.strangers = [], {}
         self.slowest = 0.0
         self.stopping = threading.Event()
@@ -128,7 +128,7 @@ class Referee(threading.Thread):
 
     def boot(self, guest):
         """Of a guest that asks: the begin of its boot_id, as its pulse tells it; None when it does not run."""
-        stretch = next(reversed(self.pulses[guest.name].stretches), None)
+        stretch = next(reversed(self.pulses[guest.image].stretches), None)
         return bytes.fromhex(stretch['token']).decode() if stretch and now() - stretch['end'] < SILENCE and self.alive(guest) else None
 
     def alive(self, guest):

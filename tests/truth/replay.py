@@ -13,6 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 import accidents
 import chores
 import judge
+import sites
 from arena import Guest, Host
 from askers import ask
 from insiders import Insiders
@@ -21,7 +22,7 @@ from scene import Scene
 from timeline import Timeline, now, of, overlaps
 from truth import HOSTS, STRANGER, records
 
-DEEDS = {deed.__name__: deed for deed in [*chores.RUNNING, *chores.OFF, *accidents.ACCIDENTS]}
+DEEDS = {deed.__name__: deed for deed in [*chores.RUNNING, *chores.OFF, *accidents.ACCIDENTS, *sites.ALL]}
 SPANS = 8, 25       # seconds before and after the violation that are played again; more of them only if it is not seen then
 AFTERWARDS = 3      # seconds in which a memory of before may still show that it lives
 BOOT = 60           # seconds that a guest may take until its first beat

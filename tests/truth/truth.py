@@ -9,12 +9,11 @@ from adversary import everybody
 from arena import Guest, Host
 from askers import Asker
 from insiders import Insiders
-from product import NAME
+from product import HOSTS, NAME
 from referee import Referee
 from scene import Scene
 from timeline import Timeline, now
 
-HOSTS = 'a', 'b', 'c'
 STRANGER = 'g'
 ASKERS = 5
 AFTERWARDS = 5      # seconds in which a memory of before may still show that it lives

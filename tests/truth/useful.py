@@ -7,6 +7,7 @@ from timeline import has_left, of, overlaps
 
 CALM = 5        # seconds that a request needs, and in which nothing happens to the host
 STUCK = 15      # the same for a guest whose QEMU is frozen: libvirt waits ten seconds for it
+REJOINS = 10    # seconds after a fault within which the hosts are in contact again
 SETTLED = 0.5   # seconds after which libvirt has certainly noticed that a QEMU began or ended
 DEADLY = 'power_off', 'crash', 'save', 'shutdown', 'migrate', 'revert'
 STOPS = 'freeze', 'suspend'
@@ -85,11 +86,33 @@ def started_again(entries, request):
         any(request['begin'] < process['begin'] < request['end'] for process in of(entries, 'process', guest=request['guest']))
 
 
+def is_provable_by_peers(entries, game, request):
+    """Was every host undisturbed or proven down, while nothing else happened to the guest?"""
+    begin, end, guest = request['begin'], request['end'], request['guest']
+    if game['product'] not in ('cluster', 'amqp') or request['timeout'] < CALM or request['action'] == 'on' or request['host'] == '*':
+        return False
+    down = [entry for entry in of(entries, 'down') if entry['begin'] + CALM < begin and end < entry['end'] and entry['host'] != request['host']]
+    since = min([entry['begin'] for entry in down] + [begin]) - REJOINS
+    if len(down) > 1 or any('host' in deed and overlaps(deed, since, end) and not any(entry['host'] == deed['host'] for entry in down)
+                            for deed in of(entries, 'deed')):
+        return False
+    deeds = [deed for deed in of(entries, 'deed', guest=guest) if deed['begin'] < end]
+    runs = [process for process in of(entries, 'process', guest=guest) if overlaps(process, begin, end)]
+    if any(overlaps(deed, begin - SETTLED, end) for deed in deeds) or any(not is_alone(entries, request, run['host']) for run in runs):
+        return False
+    # "status" does not call a guest with a managed save image off, and a transient guest is unknown before its first start.
+    saved = request['action'] == 'status' and any(deed['name'] == 'save' for deed in deeds)
+    return any(run['begin'] < begin for run in runs) or (not runs and not saved and guest not in game['transient'])
+
+
 def expected(entries, game):
     """Requests that had no reason to fail."""
     found = []
     for request in of(entries, 'request'):
         if not could_listen(entries, request) or started_again(entries, request):
+            continue
+        if is_known(entries, request) and is_defined(entries, request) and is_provable_by_peers(entries, game, request):
+            found.append(request)
             continue
         homes = game['homes'][request['guest']]
         asked = homes if request['host'] == '*' else [request['host']]

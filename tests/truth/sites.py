@@ -1,0 +1,161 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""Faults and operations that depend on the site (SITE in tests/truth/run): lost hosts that are confirmed or fenced, boots in a partition,
+maintenance, and changes of the node list. The functions have the interface of accidents.py."""
+
+import contextlib
+import os
+import random
+import subprocess
+import threading
+import time
+
+from product import DEVICE, HOSTS, NAME, PRODUCT
+from timeline import now
+
+SERVICES = 'libvirtd-tcp.socket', 'libvirtd.socket', *PRODUCT.started
+NOTICED = 25    # seconds within which the other hosts notice a loss
+RECOVERS = 90   # seconds within which every other fault ends
+
+
+def others(scene, host):
+    return [other for other in scene.hosts if other is not host]
+
+
+def wait_for(condition, seconds):
+    end = now() + seconds
+    while not (result := condition()) and now() < end:
+        time.sleep(0.5)
+    return result
+
+
+def fence_target(host):
+    """The node that tests/harness/fence_power is waiting to have powered off."""
+    with contextlib.suppress(OSError), open(f'/proc/{host.leader()}/root/run/power-request', encoding='ascii') as file:
+        return file.read().strip()
+    return None
+
+
+def complete_fence(scene, host):
+    requesters = [other for other in others(scene, host) if fence_target(other) == host.name]
+    for requester in requesters:
+        requester.run('mv', '/run/power-request', '/run/power-done')
+    return 'fenced' if requesters else None
+
+
+def confirm(dice, scene, host):
+    status, said = dice.choice(others(scene, host)).run('fence-virtctl', 'host', host.name, 'off')
+    return None if status else said
+
+
+def stay_down(scene, dice, host):
+    entry = scene.timeline.add('down', now(), None, host=host.name)
+    scene.over.wait(dice.uniform(5, 20))
+    entry['end'] = now()
+
+
+def boot(scene, dice, host):
+    partitioned = dice.random() < 0.5
+    if partitioned:
+        host.lab('cut')
+    host.lab('boot')
+    result = host.run('systemctl', 'start', *SERVICES)
+    if partitioned:
+        scene.over.wait(dice.uniform(5, 20))
+        host.lab('heal')
+    return result
+
+
+def lose_host(scene, dice, host):
+    """Pacemaker fences it, or the operator confirms it. A confirmation that expires is withdrawn before the host is powered on."""
+    host.lab('kill')
+    said = wait_for(lambda: complete_fence(scene, host) if DEVICE == 'power' else confirm(dice, scene, host), NOTICED)
+    if said:
+        stay_down(scene, dice, host)
+    for other in others(scene, host) if said and 'ten minutes' in said else ():
+        # Release 0.1.0 has no such verb, and forgets confirmations when it restarts.
+        wait_for(lambda at=other: not at.run('sh', '-c', f'fence-virtctl host {host.name} unknown || '
+                                             '{ [ $? = 2 ] && systemctl restart fence-virt-exec; }')[0], RECOVERS)
+    return boot(scene, dice, host)
+
+
+def fence_host(scene, dice, host):
+    if not any(fence_target(other) == host.name for other in others(scene, host)):
+        return 1, 'no longer requested'
+    return lose_host(scene, dice, host)
+
+
+def isolate_host(scene, dice, host):
+    """For long enough that Pacemaker gives up on it."""
+    host.lab('cut')
+    scene.over.wait(dice.uniform(10, 25))
+    host.lab('heal')
+    return 0, ''
+
+
+def maintain_host(scene, dice, host):
+    """Its guests are stopped, unless an administrator starts one again, and then the cluster or the host."""
+    host.run('sh', '-c', 'virsh -q list --name | xargs -rn1 virsh -q destroy')
+    if NAME == 'amqp':
+        leader = host.leader()
+        host.run('systemctl', '--no-block', 'poweroff')
+        wait_for(lambda: not os.path.exists(f'/proc/{leader}/root/run'), NOTICED)
+        with contextlib.suppress(subprocess.CalledProcessError):    # it has powered off
+            host.lab('kill')
+        scene.wait(dice, 15)
+        return boot(scene, dice, host)
+    host.run('systemctl', 'stop', 'corosync.service')
+    scene.wait(dice, 15)
+    return host.run('systemctl', 'start', *SERVICES)
+
+
+def set_node_list(scene, host, names):
+    """tests/truth/run has prepared the files."""
+    if NAME == 'amqp':
+        command = f'cp /root/nodes-{names} /etc/fence-virt/fence-virt.conf.d/hosts.conf && systemctl reload fence-virt-exec'
+    else:
+        command = f'cp /root/nodes-{names} /etc/corosync/corosync.conf && {{ timeout 5 corosync-cfgtool -R; true; }}'
+    for other in others(scene, host):
+        if not wait_for(lambda at=other: not at.run('sh', '-c', command)[0], RECOVERS):
+            raise TimeoutError(f'cannot change the node list on {other.name}')
+
+
+def remove_host(scene, dice, host):
+    """It is removed from the node list while its guests are running, and added again."""
+    host.run('systemctl', 'stop', 'fence-virt-amqp.socket' if NAME == 'amqp' else 'corosync.service')
+    set_node_list(scene, host, ''.join(HOSTS[:-1]))
+    scene.over.wait(dice.uniform(5, 20))
+    set_node_list(scene, host, ''.join(HOSTS))
+    return host.run('systemctl', 'start', *SERVICES)
+
+
+def faults(host):
+    """With their weights."""
+    if not PRODUCT.links:
+        return {}
+    removable = len(HOSTS) > 2 and host.name == HOSTS[-1] and not DEVICE
+    return {lose_host: 3, isolate_host: 2, maintain_host: 2, **({remove_host: 5} if removable else {})}
+
+
+class Fencer(threading.Thread):
+    """The power switch of Pacemaker. Also restarts the cluster stack on a host that has stopped it after a pretended fence."""
+
+    def __init__(self, scene):
+        super().__init__(name='fencer', daemon=True)
+        self.scene, self.dice = scene, random.Random(f'{scene.seed} fencer')
+
+    def run(self):
+        while DEVICE and not self.scene.over.wait(1):
+            for host in self.scene.hosts:
+                if host.busy.locked():
+                    continue
+                if any(fence_target(other) == host.name for other in others(self.scene, host)):
+                    self.scene.do(fence_host, host, self.dice.getrandbits(32))
+                elif host.signal(0, 'pacemakerd')[0]:
+                    self.scene.do(restart_cluster, host, 0)
+
+
+def restart_cluster(_scene, _dice, host):
+    return host.run('systemctl', 'start', *SERVICES)
+
+
+ALL = lose_host, fence_host, isolate_host, maintain_host, remove_host, restart_cluster
