@@ -1,0 +1,74 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+# shellcheck shell=bash
+# Sites of hosts named kvm1, kvm2 and kvm3, on top of tests/harness/cluster.sh. Requests go to kvm1.
+. "$(dirname "${BASH_SOURCE[0]}")/../harness/cluster.sh"
+
+corosync_realtime=no
+domain_disk='' # any host could run the guests
+
+uuid() { printf '5b1f0c52-7a44-4d0e-9c11-%012d' "$1"; }
+
+ask() { # ACTION DOMAIN [SECONDS]
+        host kvm1 fence_virt -T 127.0.0.1 -k /etc/fence-virt/keys/default.key -o "$1" -n "$2" -t "${3:-60}"
+}
+
+hosts_up() { # HOST...
+        local h
+        for h; do
+                host_up "$h"
+                libvirt_up "$h"
+                host "$h" systemctl -q enable libvirtd.socket libvirtd 2>/dev/null
+                printf '[Group]\nMembers=web1 web2 web3 web4\nSources=key:default\n' | put "$h" /etc/fence-virt/groups.d/test.conf
+                printf '%s\n' '[Limits]' FencesPerMinute{Requester,Key,Host}=0 | put "$h" /etc/fence-virt/fence-virt.conf
+        done
+        host kvm1 systemctl -q enable --now fence-virt-listen@tcp.socket
+}
+
+# Types the commands of a section of docs/runbook.md. With a regular expression, only the lines that match.
+runbook() { # HEADING [REGEX]
+        local at command h typed=''
+        while read -r at command; do
+                [ "$at" != 'all#' ] || at=${all_hosts:-kvm1 kvm2}
+                for h in ${at%#}; do
+                        host "$h" sh -c "${command/systemctl poweroff/systemctl --no-block poweroff}" </dev/null || return
+                        typed=yes
+                done
+        done < <(sed -n "/^#* $1\$/,/^#/p" "$top/docs/runbook.md" | grep -E '^[a-z0-9]+# ' | grep -E "${2:-.}")
+        [ -n "$typed" ]
+}
+
+all_ready() { # HOST...
+        local h
+        for h; do
+                wait_until 90 status_is "$h" '^Ready.*\(cluster\|amqp\)' || die "$h: $(host "$h" systemctl show -P StatusText fence-virt-exec)"
+        done
+}
+
+connect() { # HOST...
+        all_hosts=$* runbook Set-up >&2 || die "the set-up of the runbook fails"
+        all_ready "$@"
+}
+
+state_is() { # PEER STATE [HOST]
+        host "${3:-kvm1}" fence-virtctl host | grep -E "^$1 +[0-9]+ +$2"
+}
+
+is_listed() { # DOMAIN: in the stored inventory of kvm1
+        host kvm1 grep -q "	$1\$" /var/lib/fence-virt/inventory
+}
+
+has_no_power() { # HOST
+        lab list | grep -q "^$1 .* dead$"
+}
+
+power_cycle() { # HOST
+        lab kill "$1" && lab boot "$1" >&2
+}
+
+started_as() { # HOST DOMAIN REASON
+        [ "$(host "$1" virsh -q domstate --reason "$2")" = "running ($3)" ]
+}
+
+was_fenced() { # NODE
+        host kvm1 crm_mon -1 --output-as=xml --fence-history=3 | grep "fence_event.*target=\"$1\"" | grep 'status="success"'
+}
