@@ -76,15 +76,21 @@ static ChangeAnswer start_once(Libvirt *l, const char *uuid, const char *xml) {
         return d ? (ChangeAnswer){} : change_libvirt_failed();
 }
 
+static bool has_left(const Libvirt *l, const char *uuid) {
+        Whereabouts w = libvirt_whereabouts(l, uuid, &(uint64_t){ 0 });
+
+        return w == WHEREABOUTS_LEFT || w == WHEREABOUTS_TORN;
+}
+
 /* An earlier start may have succeeded unnoticed, but the domain does not run here now. Can it have
  * run since, and moved to another host? */
 static bool may_have_moved(const Libvirt *l, Job *j, const Begun *b, virDomainPtr d) {
         uint64_t when, since = b->dead_usec > b->request.asked_usec ? b->dead_usec : b->request.asked_usec;
         Whereabouts w = libvirt_whereabouts(l, b->request.uuid, &when);
-        bool left = w == WHEREABOUTS_LEFT || w == WHEREABOUTS_TORN;
 
-        if (!left && (j->request.flags & WORKER_JOB_ONLY_HOST || (w == WHEREABOUTS_ENDED && when <= since) ||
-                             (d ? !libvirt_is_movable(l, d) : b->only_here)))
+        if (!has_left(l, b->request.uuid) &&
+                (j->request.flags & WORKER_JOB_ONLY_HOST || (w == WHEREABOUTS_ENDED && when <= since) ||
+                        (d ? !libvirt_is_movable(l, d) : b->only_here)))
                 return false;
         job_say(j, "it may have been started when libvirt was lost, and may run on another host now");
         return true;
@@ -93,7 +99,7 @@ static bool may_have_moved(const Libvirt *l, Job *j, const Begun *b, virDomainPt
 /* Tries once. in_doubt: an earlier try may have succeeded. 1: the domain runs. 0: it cannot be
  * started. -ENOTCONN: libvirtd is gone, and may come back. -EAGAIN: the domain has no QEMU, or its
  * QEMU ended. -ESTALE: must not be started again. For 0 and -ESTALE the message is set. */
-static int try_to_start(Libvirt *l, Job *j, const BegunFile *f, bool in_doubt) {
+static int try_to_start(Libvirt *l, Job *j, const BegunFile *f, bool in_doubt, bool was_started) {
         const char *uuid = j->request.request.uuid;
         _cleanup_domain_ virDomainPtr d = NULL;
         ChangeAnswer a = {};
@@ -103,6 +109,9 @@ static int try_to_start(Libvirt *l, Job *j, const BegunFile *f, bool in_doubt) {
         if (libvirt_connect(l, j) < 0)
                 return -ENOTCONN;
         d = virDomainLookupByUUIDString(l->connection, uuid);
+        /* The QEMU of the last try did not crash: the guest has migrated already. */
+        if (was_started && (!d || !runs(d)) && has_left(l, uuid))
+                return 1;
         if ((!d || !runs(d)) && in_doubt && may_have_moved(l, j, &f->content, d))
                 return -ESTALE;
         if ((!d || !runs(d)) && j->lock_expiry_usec > 0 && fence_request_now() >= j->lock_expiry_usec) {
@@ -129,16 +138,18 @@ static bool is_late(const Job *j) {
  * in_doubt: the worker that was to start the domain died. */
 static bool start(Libvirt *l, Job *j, const BegunFile *f, bool in_doubt) {
         uint64_t patience = loop_now() + PATIENCE_USEC;
+        bool was_started = false;
 
         begun_drop_claim(f); /* another host wanted to start it a moment ago, and could not */
         for (unsigned n_failed = 0;;) {
-                int r = try_to_start(l, j, f, in_doubt);
+                int r = try_to_start(l, j, f, in_doubt, was_started);
 
                 if (r > 0)
                         return true;
                 if (r == -ESTALE)
                         return false;
                 in_doubt = in_doubt || r == -ENOTCONN;
+                was_started = was_started || r == -EAGAIN;
                 /* That thread can also kill a starting QEMU, which looks like a failed start. */
                 if (r == 0 && (l->version >= VERSION_SPARES_THE_NEXT || ++n_failed >= TRIES_MAX))
                         return false;
