@@ -5,8 +5,10 @@
 #include "proof.h"
 #include "wire.h"
 
+#include <stdio.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/stat.h>
 
 /* A guest takes "off" as permission to go on, so libvirt's word is checked. */
 static void doubt_off(Libvirt *l, Job *j) {
@@ -20,6 +22,25 @@ static void doubt_off(Libvirt *l, Job *j) {
                 return;
         j->result.power = found == PROOF_PROCESS ? POWER_ON : POWER_UNKNOWN;
         (void) libvirt_say_found(j, found, pid);
+}
+
+/* If libvirtd dies while it prepares a start or a migration, the domain stays "paused" for ever, without a process. */
+static void doubt_paused(const Libvirt *l, Job *j) {
+        enum { PREPARE_SEC = 3 };
+        const ProofDomain p = libvirt_proof_domain(j);
+        char status[sizeof(PROOF_PIDS_DIR "/.xml") + WORKER_NAME_SIZE];
+        struct stat st;
+        pid_t pid;
+
+        if (j->result.state != VIR_DOMAIN_PAUSED || l->death != DEATH_PIDFD)
+                return;
+        (void) snprintf(status, sizeof(status), PROOF_PIDS_DIR "/%s.xml", j->result.name);
+        if (stat(status, &st) < 0 || time(NULL) < st.st_mtime + PREPARE_SEC ||
+                proof_find(&p, &pid) != PROOF_NONE)
+                return;
+        j->result.power = POWER_UNKNOWN;
+        job_say(j, "libvirt takes it for running, but it has no QEMU. Remove %.150s, and restart libvirtd",
+                status);
 }
 
 /* "Off" means that no other host reaches its disks. But a host where the domain was once may have a copy. */
@@ -87,6 +108,7 @@ int libvirt_resolve(Libvirt *l, Job *j) {
                 return r;
         j->result.arrives = j->result.power == POWER_NOT_HERE || libvirt_arrives(j, d, reason);
         doubt_off(l, j);
+        doubt_paused(l, j);
         if (j->result.power == POWER_OFF && j->request.flags & WORKER_JOB_HAS_PEERS &&
                 virDomainHasManagedSaveImage(d, 0) > 0)
                 memcpy(j->result.proof, WORKER_SAVED, sizeof(WORKER_SAVED));
