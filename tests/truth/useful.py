@@ -10,6 +10,7 @@ STUCK = 15      # the same for a guest whose QEMU is frozen: libvirt waits ten s
 REJOINS = 10    # seconds after a fault within which the hosts are in contact again
 SETTLED = 0.5   # seconds after which libvirt has certainly noticed that a QEMU began or ended
 DEADLY = 'power_off', 'crash', 'save', 'shutdown', 'migrate', 'revert'
+CUTS = 'cut_cable', 'isolate_host', 'lose_host', 'fence_host', 'maintain_host'
 STOPS = 'freeze', 'suspend'
 NAMELESS = 'rename', 'change_uuid', 'undefine'
 
@@ -59,7 +60,7 @@ def is_alone(entries, request, host):
 def could_be_heard(entries, request, host):
     """While a host cannot hear a question by multicast, another one may say that it has no such guest."""
     return request['host'] != '*' or \
-        not any(overlaps(deed, request['begin'], request['end']) for deed in of(entries, 'deed', host=host, name='cut_cable'))
+        not any(overlaps(deed, request['begin'], request['end']) for deed in of(entries, 'deed', host=host) if deed['name'] in CUTS)
 
 
 def is_known(entries, request):
