@@ -60,7 +60,7 @@ If one of these does not hold, a running guest can be reported off, or started t
 - While a host is unreachable, no guest is copied to it, and no second instance of a running guest is started on it.
 - A host that was removed, forgotten or declared voting-only runs no fenceable guest. Hosts are added and removed one at a time.
 - A guest is not started on a returning host just while a request starts it on another: the start lock binds only hosts that are up.
-- libvirt begins a start within the ten seconds of its start lock.
+- libvirt begins a start within the ten seconds of its start lock, and no other host defines the name with a new UUID meanwhile.
 - _/var/lib/fence-virt_ keeps what is written to it. The status warns if the host states cannot be written.
 
 # SEE ALSO

@@ -319,8 +319,8 @@ static void start(World *w, Case *r, Host *h, StartLock lock) {
                 return;
         }
         b->starter = r;
-        if (absence_new_locked(where, where->list[h->number], r->domain->uuid, lock == START_LOCK_ALL_HOSTS,
-                    ABSENCE, NULL, on_locked, r, &r->absence) < 0)
+        if (absence_new_locked(where, where->list[h->number], &r->domain->uuid, 1,
+                    lock == START_LOCK_ALL_HOSTS, ABSENCE, NULL, on_locked, r, &r->absence) < 0)
                 on_locked("busy", r);
 }
 

@@ -219,19 +219,18 @@ int absence_new(Backends *all, const char (*uuids)[WORKER_UUID_SIZE], size_t n, 
         return make(&like, uuids, ret);
 }
 
-int absence_new_locked(Backends *all, const Backend *there, const char *uuid, bool needs_reply,
-        uint64_t deadline_usec, AbsenceReady ready, AbsenceDone done, void *userdata, Absence **ret) {
+int absence_new_locked(Backends *all, const Backend *there, const char (*uuids)[WORKER_UUID_SIZE], size_t n,
+        bool needs_reply, uint64_t deadline_usec, AbsenceReady ready, AbsenceDone done, void *userdata,
+        Absence **ret) {
         const Absence like = { .all = all,
                 .claims = true,
                 .needs_reply = needs_reply,
                 .there = there,
                 .ready = ready,
-                .n_uuids = 1,
+                .n_uuids = n,
                 .deadline_usec = deadline_usec,
                 .done = done,
                 .userdata = userdata };
-        char uuids[1][WORKER_UUID_SIZE];
 
-        memcpy(uuids[0], uuid, sizeof(uuids[0]));
         return make(&like, uuids, ret);
 }

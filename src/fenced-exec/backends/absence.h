@@ -24,10 +24,11 @@ int absence_new(Backends *all, const char (*uuids)[WORKER_UUID_SIZE], size_t n, 
         AbsenceReady ready, AbsenceDone done, void *userdata, Absence **ret);
 void absence_go_on(Absence *a);
 
-/* The same for one domain that is to be started: nobody else can do that where it is absent, for some seconds. there: the backend that will
+/* The same for a domain that is to be started, with the UUIDs that it has on any host: nobody else can do that where it is absent, for some seconds. there: the backend that will
  * start it, and is not asked; NULL: another host. needs_reply: see TaskRequest. -EOPNOTSUPP: there is no other backend. */
-int absence_new_locked(Backends *all, const Backend *there, const char *uuid, bool needs_reply,
-        uint64_t deadline_usec, AbsenceReady ready, AbsenceDone done, void *userdata, Absence **ret);
+int absence_new_locked(Backends *all, const Backend *there, const char (*uuids)[WORKER_UUID_SIZE], size_t n,
+        bool needs_reply, uint64_t deadline_usec, AbsenceReady ready, AbsenceDone done, void *userdata,
+        Absence **ret);
 
 /* Does not call back. Takes NULL, returns NULL. */
 Absence *absence_free(Absence *a);

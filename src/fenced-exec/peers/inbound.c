@@ -129,10 +129,11 @@ static int look_here(InboundRequest *f, const TaskRequest *request) {
 
         if (!wire_is_uuid(request->target))
                 return -EBADMSG;
-        if (request->claims)
-                return absence_new_locked(here, NULL, request->target, false, request->deadline_usec,
-                        on_absence_ready, on_absence, f, &f->absence);
         memcpy(uuid[0], request->target, sizeof(uuid[0]));
+        if (request->claims)
+                return absence_new_locked(here, NULL, uuid, 1, false, request->deadline_usec,
+                        on_absence_ready, on_absence, f, &f->absence);
+
         return absence_new(
                 here, uuid, 1, request->deadline_usec, on_absence_ready, on_absence, f, &f->absence);
 }

@@ -144,8 +144,9 @@ static void on_locked(const char *why, void *userdata) {
 /* One backend is ready to start the domain. If the lock cannot be requested, the operation times out. */
 static void on_startable(void *userdata) {
         RequestContext *e = userdata;
+        const LockSet set = inventory_lock_set(&e->all->inventory, &e->request);
 
-        if (absence_new_locked(e->where, waiter_backend(e->waiter), e->request.uuid,
+        if (absence_new_locked(e->where, waiter_backend(e->waiter), set.uuids, set.n,
                     e->decision.lock == START_LOCK_ALL_HOSTS, deadline_within(e, ELSEWHERE_USEC), NULL,
                     on_locked, e, &e->absence) == -EOPNOTSUPP)
                 waiter_grant(e->waiter, UINT64_MAX);
@@ -489,8 +490,8 @@ int dispatcher_init(Dispatcher *all, sd_event *event, Audit *audit) {
         all->event = event;
         all->audit = audit;
         LIST_INIT(&all->list);
-        int r = operations_new(
-                audit, &all->backends, ORDERS_DIR, is_wanted_off, on_died, all, &all->operations);
+        int r = operations_new(audit, &all->backends, &all->inventory, ORDERS_DIR, is_wanted_off, on_died,
+                all, &all->operations);
         return r < 0 ? r : brake_new(&all->brake);
 }
 

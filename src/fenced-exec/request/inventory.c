@@ -344,3 +344,18 @@ size_t inventory_uuids(const Inventory *c, const char *name, char (*ret)[WORKER_
                         memcpy(ret[n++], c->list[i].uuid, sizeof(*ret));
         return n;
 }
+
+LockSet inventory_lock_set(const Inventory *c, const FenceRequest *request) {
+        LockSet set = { .n = 1 };
+
+        memcpy(set.uuids[0], request->uuid, sizeof(request->uuid));
+        for (size_t i = 0; i < c->n && set.n < ELEMENTSOF(set.uuids); i++) {
+                const KnownDomain *d = &c->list[i];
+
+                if (d->flags & DOMAIN_PRESENT && strcmp(d->name, request->name) == 0 &&
+                        strcasecmp(d->uuid, request->uuid) != 0 &&
+                        strcasecmp(d->uuid, set.uuids[set.n - 1]) != 0)
+                        memcpy(set.uuids[set.n++], d->uuid, sizeof(d->uuid));
+        }
+        return set;
+}

@@ -66,3 +66,11 @@ bool inventory_find(const Inventory *c, const char *text, Place *ret);
 bool inventory_is_undefined(const Inventory *c, const Lookup *domain);
 /* Finds up to `max` UUIDs that have had this name. */
 size_t inventory_uuids(const Inventory *c, const char *name, char (*ret)[WORKER_UUID_SIZE], size_t max);
+
+typedef struct LockSet {
+        char uuids[BACKENDS_MAX][WORKER_UUID_SIZE];
+        size_t n;
+} LockSet;
+
+/* The UUIDs that the start lock must cover: each host may define the name with a UUID of its own. */
+LockSet inventory_lock_set(const Inventory *c, const FenceRequest *request);

@@ -42,6 +42,7 @@ struct Operation {
 struct Operations {
         Audit *audit;
         Backends *where;
+        const Inventory *inventory;
         const char *intent_log;
         OperationWantedOff wanted_off;
         OperationDied died;
@@ -50,14 +51,15 @@ struct Operations {
         size_t n;
 };
 
-int operations_new(Audit *audit, Backends *where, const char *intent_log, OperationWantedOff wanted_off,
-        OperationDied died, void *userdata, Operations **ret) {
+int operations_new(Audit *audit, Backends *where, const Inventory *inventory, const char *intent_log,
+        OperationWantedOff wanted_off, OperationDied died, void *userdata, Operations **ret) {
         Operations *o = calloc(1, sizeof(*o));
 
         if (!o)
                 return -ENOMEM;
         o->audit = audit;
         o->where = where;
+        o->inventory = inventory;
         o->intent_log = intent_log;
         o->wanted_off = wanted_off;
         o->died = died;
@@ -210,7 +212,8 @@ static void on_dead(Task *t, PowerState power, void *userdata) {
         Operation *op = userdata;
 
         restart_lock_cancel(&op->restart); /* of a worker that was lost */
-        op->restart = (RestartLock){ op->all->where, op->backend, op->request.uuid, restart, op };
+        op->restart =
+                (RestartLock){ op->all->where, op->backend, op->all->inventory, &op->request, restart, op };
         if (!backends_ask_hosts(op->all->where) ||
                 decision_restart_lock(power, op->request.exclusive) == START_LOCK_NONE || is_wanted_off(op))
                 restart(true, op);

@@ -11,7 +11,7 @@
  * domain is being killed, and is dropped when it has died. When one requester wants a reboot and
  * another one wants the same domain off, it stays off. */
 
-#include "backends/backends.h"
+#include "request/inventory.h"
 
 enum { OPERATIONS_MAX = 512 };
 
@@ -27,9 +27,9 @@ typedef bool (*OperationWantedOff)(const FenceRequest *o, void *userdata);
 /* The domain has died. What it asked for, and what has no operation yet, is not wanted any more. */
 typedef void (*OperationDied)(const char *uuid, void *userdata);
 
-/* audit: borrowed, for records that no worker could write. where: borrowed, for the start lock of a reboot. intent_log: its directory. */
-int operations_new(Audit *audit, Backends *where, const char *intent_log, OperationWantedOff wanted_off,
-        OperationDied died, void *userdata, Operations **ret);
+/* audit: borrowed, for records that no worker could write. where, inventory: borrowed, for the start lock of a reboot. intent_log: its directory. */
+int operations_new(Audit *audit, Backends *where, const Inventory *inventory, const char *intent_log,
+        OperationWantedOff wanted_off, OperationDied died, void *userdata, Operations **ret);
 /* Cancels what was not granted. Workers finish the rest. */
 Operations *operations_free(Operations *o);
 DEFINE_CLEANUP(Operations *, operations_free)

@@ -23,14 +23,15 @@ static void on_absence(const char *why, void *userdata) {
                 return;
         }
         if (why)
-                log_warning("Failed to take the start lock of domain %s: %s", l->uuid, why);
+                log_warning("Failed to take the start lock of domain %s: %s", l->request->name, why);
         l->done(!why, l->userdata);
 }
 
 static int on_timer(sd_event_source *s, uint64_t usec, void *userdata) {
         RestartLock *l = userdata;
-        int r = absence_new_locked(
-                l->where, l->owner, l->uuid, false, l->deadline_usec, NULL, on_absence, l, &l->absence);
+        const LockSet set = inventory_lock_set(l->inventory, l->request);
+        int r = absence_new_locked(l->where, l->owner, set.uuids, set.n, false, l->deadline_usec, NULL,
+                on_absence, l, &l->absence);
 
         if (r < 0)
                 on_absence(r == -EOPNOTSUPP ? NULL : "too many requests", l);

@@ -4,11 +4,13 @@
 /* Takes the start lock on the other hosts between the two halves of a reboot. */
 
 #include "backends/absence.h"
+#include "request/inventory.h"
 
 typedef struct RestartLock {
         Backends *where;
         const Backend *owner;
-        const char *uuid;
+        const Inventory *inventory;
+        const FenceRequest *request;
         void (*done)(bool locked, void *userdata);
         void *userdata;
 

@@ -57,8 +57,8 @@ static void fixture_start(Fixture *f) {
         queue_configure(f->hypervisor, &settings);
         cr_assert_eq(audit_new(count_record, &f->n_records, &f->audit), 0);
         static Backends no_peers;
-        cr_assert_eq(
-                operations_new(f->audit, &no_peers, f->directory, is_wanted_off, on_died, f, &f->operations),
+        cr_assert_eq(operations_new(f->audit, &no_peers, NULL, f->directory, is_wanted_off, on_died, f,
+                             &f->operations),
                 0);
 }
 
