@@ -49,7 +49,7 @@ class Records:
     """What the audit says of each domain, as it comes."""
 
     def __init__(self):
-        self.results, self.lock = {}, threading.Lock()
+        self.results, self.last_message, self.lock = {}, {}, threading.Lock()
         self.journal = subprocess.Popen(['journalctl', '-f', '-n', 'all', '-t', 'fence-virt', '-o', 'json'], stdout=subprocess.PIPE)
         threading.Thread(target=self.follow, daemon=True).start()
 
@@ -58,6 +58,7 @@ class Records:
             record = json.loads(line)
             with self.lock:
                 self.results.setdefault(record.get('FENCE_TARGET'), []).append(record.get('FENCE_RESULT'))
+                self.last_message[record.get('FENCE_TARGET')] = record.get('MESSAGE')
 
     def kills(self, name):
         with self.lock:
@@ -124,7 +125,7 @@ class Machine:
             if status != 0 and self.is_spared(before):
                 return answered
             if time.monotonic() > answered + BACK:
-                self.lies.append('died without a record')
+                self.lies.append(f'died without a record (last message: {self.records.last_message.get(self.name)})')
                 break
             time.sleep(0.05)
         if self.pid() in (before, None) and not (self.hangs() and self.records.kills(self.name)[-1:] == ['off-start-failed']):
