@@ -8,8 +8,8 @@
 #include "begun.h"
 #include "change.h"
 #include "job.h"
+#include "migration-state.h"
 #include "proof.h"
-#include "whereabouts.h"
 
 /* What proves that a domain of this connection is dead. Zero proves nothing. */
 typedef enum Death {
@@ -94,8 +94,8 @@ int libvirt_resolve(Libvirt *l, Job *j);
  * the domain is off, `result` is WORKER_ALREADY_FENCED. */
 void libvirt_look_elsewhere(Libvirt *l, Job *j, virDomainPtr d, bool to_start, const Begun *begun);
 
-/* As whereabouts_read(), but UNKNOWN without our hook, and without notes known to be wrong. */
-Whereabouts libvirt_whereabouts(const Libvirt *l, const char *uuid, uint64_t *ret_usec);
+/* As migration_state_read(), but UNKNOWN without our hook, and without notes known to be wrong. */
+MigrationState libvirt_migration_state(const Libvirt *l, const char *uuid, uint64_t *ret_usec);
 
 /* Could another host run it, with its disks? */
 bool libvirt_is_movable(const Libvirt *l, virDomainPtr d);

@@ -3,11 +3,11 @@
 /* "Shut off" says nothing about other hosts: the guest may have moved or been started there. */
 
 #include "libvirt-backend.h"
+#include "migration-state.h"
 #include "names.h"
 #include "process.h"
 #include "refuted.h"
 #include "storage.h"
-#include "whereabouts.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -60,30 +60,30 @@ static bool corosync_runs(void) {
         return !dir;
 }
 
-static bool ended_here_lately(const Job *j, Whereabouts w, uint64_t when_usec) {
+static bool ended_here_lately(const Job *j, MigrationState w, uint64_t when_usec) {
         uint64_t within = j->request.ended_here_usec;
 
-        return w == WHEREABOUTS_ENDED && within > 0 && when_usec + within >= fence_request_now() &&
+        return w == MIGRATION_STOPPED_HERE && within > 0 && when_usec + within >= fence_request_now() &&
                !corosync_runs();
 }
 
-Whereabouts libvirt_whereabouts(const Libvirt *l, const char *uuid, uint64_t *ret_usec) {
-        Whereabouts w = WHEREABOUTS_UNKNOWN;
+MigrationState libvirt_migration_state(const Libvirt *l, const char *uuid, uint64_t *ret_usec) {
+        MigrationState w = MIGRATION_UNKNOWN;
 
         *ret_usec = 0;
         if (l->death == DEATH_PIDFD)
-                w = whereabouts_read(&whereabouts_paths, uuid, ret_usec);
-        if (w == WHEREABOUTS_LEFT && refuted_is_noted(REFUTED_DIR, &whereabouts_paths, uuid))
-                w = *ret_usec > 0 ? WHEREABOUTS_ENDED : WHEREABOUTS_UNKNOWN;
+                w = migration_state_read(&marker_paths, uuid, ret_usec);
+        if (w == MIGRATION_OTHER_HOST && refuted_is_noted(REFUTED_DIR, &marker_paths, uuid))
+                w = *ret_usec > 0 ? MIGRATION_STOPPED_HERE : MIGRATION_UNKNOWN;
         return w;
 }
 
 void libvirt_look_elsewhere(Libvirt *l, Job *j, virDomainPtr d, bool to_start, const Begun *begun) {
         char why[STORAGE_WHY_SIZE];
         uint64_t when;
-        Whereabouts w = libvirt_whereabouts(l, j->result.uuid, &when);
+        MigrationState w = libvirt_migration_state(l, j->result.uuid, &when);
 
-        if (w == WHEREABOUTS_LEFT || w == WHEREABOUTS_TORN) {
+        if (w == MIGRATION_OTHER_HOST || w == MIGRATION_SPLIT_BRAIN) {
                 j->result.power = POWER_NOT_HERE;
                 j->result.arrives = ARRIVES;
                 job_say(j,

@@ -2,7 +2,7 @@
 
 #include "libvirt-backend.h"
 #include "loop.h"
-#include "whereabouts.h"
+#include "migration-state.h"
 
 /* Not every step of a migration is an event. */
 #define LOOK_AGAIN_USEC (50 * USEC_PER_MSEC)
@@ -138,7 +138,7 @@ static bool is_frozen(const Job *j, virDomainPtr d, int reason) {
         return reason == VIR_DOMAIN_PAUSED_MIGRATION &&
                (last_operation(d, VIR_DOMAIN_JOB_STATS_COMPLETED | VIR_DOMAIN_JOB_STATS_KEEP_COMPLETED) ==
                                VIR_DOMAIN_JOB_OPERATION_MIGRATION_OUT ||
-                       whereabouts_read(&whereabouts_paths, j->result.uuid, &when) == WHEREABOUTS_TORN);
+                       migration_state_read(&marker_paths, j->result.uuid, &when) == MIGRATION_SPLIT_BRAIN);
 }
 
 /* True when the migration ends, or just ended ("no job"). In post-copy there is no way back. */

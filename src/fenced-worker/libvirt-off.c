@@ -2,9 +2,9 @@
 
 #include "libvirt-backend.h"
 #include "loop.h"
+#include "migration-state.h"
 #include "names.h"
 #include "refuted.h"
-#include "whereabouts.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -149,7 +149,7 @@ static int see_it_off(Kill *k, int reason) {
         if (!has_exited(k, j->request.deadline_usec))
                 return still_exists(k);
         /* a restarted libvirtd has forgotten that the domain left */
-        if (whereabouts_read(&whereabouts_paths, j->request.request.uuid, &when) == WHEREABOUTS_LEFT &&
+        if (migration_state_read(&marker_paths, j->request.request.uuid, &when) == MIGRATION_OTHER_HOST &&
                 !k->torn)
                 k->watch.left = true;
         return conclude(k, "pidfd");
@@ -372,8 +372,8 @@ static int off(Kill *k) {
                 return r;
         if (r == REST_OFF)
                 return see_whether_it_was_off(k);
-        k->torn =
-                whereabouts_read(&whereabouts_paths, k->j->request.request.uuid, &when) == WHEREABOUTS_TORN;
+        k->torn = migration_state_read(&marker_paths, k->j->request.request.uuid, &when) ==
+                  MIGRATION_SPLIT_BRAIN;
         if (name_process(k) < 0)
                 return OFF_ANSWERED;
         if (k->l->death == DEATH_PIDFD && began_later(k))
@@ -408,7 +408,7 @@ int libvirt_off(Libvirt *l, Job *j, virDomainPtr d, BegunFile *f) {
         else
                 j->result.arrives = ARRIVES_NOT;
         if (r == OFF_DEAD && !k.torn)
-                refuted_note(REFUTED_DIR, &whereabouts_paths, j->request.request.uuid);
+                refuted_note(REFUTED_DIR, &marker_paths, j->request.request.uuid);
         if (r == OFF_DEAD)
                 r = leave_no_memory(&k, r);
         if (r == OFF_DEAD && k.torn)

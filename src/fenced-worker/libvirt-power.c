@@ -77,19 +77,19 @@ static ChangeAnswer start_once(Libvirt *l, const char *uuid, const char *xml) {
 }
 
 static bool has_left(const Libvirt *l, const char *uuid) {
-        Whereabouts w = libvirt_whereabouts(l, uuid, &(uint64_t){ 0 });
+        MigrationState w = libvirt_migration_state(l, uuid, &(uint64_t){ 0 });
 
-        return w == WHEREABOUTS_LEFT || w == WHEREABOUTS_TORN;
+        return w == MIGRATION_OTHER_HOST || w == MIGRATION_SPLIT_BRAIN;
 }
 
 /* An earlier start may have succeeded unnoticed, but the domain does not run here now. Can it have
  * run since, and moved to another host? */
 static bool may_have_moved(const Libvirt *l, Job *j, const Begun *b, virDomainPtr d) {
         uint64_t when, since = b->dead_usec > b->request.asked_usec ? b->dead_usec : b->request.asked_usec;
-        Whereabouts w = libvirt_whereabouts(l, b->request.uuid, &when);
+        MigrationState w = libvirt_migration_state(l, b->request.uuid, &when);
 
         if (!has_left(l, b->request.uuid) &&
-                (j->request.flags & WORKER_JOB_ONLY_HOST || (w == WHEREABOUTS_ENDED && when <= since) ||
+                (j->request.flags & WORKER_JOB_ONLY_HOST || (w == MIGRATION_STOPPED_HERE && when <= since) ||
                         (d ? !libvirt_is_movable(l, d) : b->only_here)))
                 return false;
         job_say(j, "it may have been started when libvirt was lost, and may run on another host now");
@@ -207,7 +207,8 @@ static bool needs_start_lock(const Libvirt *l, const Job *j, const Begun *b) {
 
         if (!(j->request.flags & WORKER_JOB_HAS_PEERS))
                 return false;
-        if (request->exclusive || !l->connection || whereabouts_has_moved(&whereabouts_paths, request->uuid))
+        if (request->exclusive || !l->connection ||
+                migration_state_has_migrated(&marker_paths, request->uuid))
                 return true;
         _cleanup_domain_ virDomainPtr d = virDomainLookupByUUIDString(l->connection, request->uuid);
         return d ? libvirt_is_movable(l, d) : !b->only_here;

@@ -47,7 +47,7 @@ static void doubt_paused(const Libvirt *l, Job *j) {
 static bool has_copies(const Libvirt *l, const Job *j) {
         return j->result.power == POWER_OFF && l->death == DEATH_PIDFD &&
                !(j->request.flags & WORKER_JOB_ONLY_HOST) &&
-               whereabouts_has_moved(&whereabouts_paths, j->result.uuid);
+               migration_state_has_migrated(&marker_paths, j->result.uuid);
 }
 
 /* libvirt forgets a transient domain when it dies. A requester who missed the answer, or who asks

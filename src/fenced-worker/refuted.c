@@ -17,11 +17,11 @@ static int open_note(const char *directory, const char *uuid, int flags) {
         return open(path, flags | O_CLOEXEC | O_NOFOLLOW, 0600);
 }
 
-void refuted_note(const char *directory, const WhereaboutsPaths *p, const char *uuid) {
-        char stamp[WHEREABOUTS_STAMP_SIZE];
+void refuted_note(const char *directory, const MarkerPaths *p, const char *uuid) {
+        char stamp[MARKER_STAMP_SIZE];
         size_t n;
 
-        if (whereabouts_stamp(p, uuid, stamp) < 0)
+        if (migration_marker_stamp(p, uuid, stamp) < 0)
                 return;
         (void) mkdir(directory, 0700);
         _cleanup_close_ int fd = open_note(directory, uuid, O_WRONLY | O_CREAT | O_TRUNC);
@@ -33,10 +33,10 @@ void refuted_note(const char *directory, const WhereaboutsPaths *p, const char *
                         directory, uuid);
 }
 
-bool refuted_is_noted(const char *directory, const WhereaboutsPaths *p, const char *uuid) {
-        char stamp[WHEREABOUTS_STAMP_SIZE], noted[WHEREABOUTS_STAMP_SIZE] = "";
+bool refuted_is_noted(const char *directory, const MarkerPaths *p, const char *uuid) {
+        char stamp[MARKER_STAMP_SIZE], noted[MARKER_STAMP_SIZE] = "";
         _cleanup_close_ int fd = open_note(directory, uuid, O_RDONLY);
 
-        return fd >= 0 && read(fd, noted, sizeof(noted) - 1) > 0 && whereabouts_stamp(p, uuid, stamp) == 0 &&
-               strcmp(noted, stamp) == 0;
+        return fd >= 0 && read(fd, noted, sizeof(noted) - 1) > 0 &&
+               migration_marker_stamp(p, uuid, stamp) == 0 && strcmp(noted, stamp) == 0;
 }

@@ -5,9 +5,9 @@
  * it notes that the domain may run elsewhere. A worker that has proof of the death notes here that
  * the hook's note is wrong. Both notes survive a reboot of the host. */
 
-#include "whereabouts.h"
+#include "migration-state.h"
 
-void refuted_note(const char *directory, const WhereaboutsPaths *p, const char *uuid);
+void refuted_note(const char *directory, const MarkerPaths *p, const char *uuid);
 
 /* Is the hook's current note the one that is wrong? */
-bool refuted_is_noted(const char *directory, const WhereaboutsPaths *p, const char *uuid);
+bool refuted_is_noted(const char *directory, const MarkerPaths *p, const char *uuid);

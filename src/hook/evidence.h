@@ -2,7 +2,7 @@
 #pragma once
 
 /* What a domain's status (/run/libvirt/qemu/NAME.xml) and log say about its last run. Pure. libvirt
- * documents neither file: tests/lab/whereabouts checks this against the host's libvirt. */
+ * documents neither file: tests/lab/migration-state checks this against the host's libvirt. */
 
 #include "base.h"
 

@@ -17,7 +17,7 @@
 /* Pacemaker starts a domain as soon as it has fenced the peer, a moment before the gate opens. "virsh list" blocks while a hook waits,
  * so after one wait in vain the next starts are refused at once. */
 #define WAIT_USEC   (3 * USEC_PER_SEC)
-#define WAITED_PATH WHEREABOUTS_RUN_DIR "/waited"
+#define WAITED_PATH HOOK_RUN_DIR "/waited"
 enum { WAIT_INTERVAL_SEC = 10, POLL_MSEC = 50 };
 
 static void touch(const char *path) {

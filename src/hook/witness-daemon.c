@@ -4,8 +4,8 @@
 #include "domain-files.h"
 #include "evidence.h"
 #include "log.h"
+#include "migration-state.h"
 #include "names.h"
-#include "whereabouts.h"
 #include "witness.h"
 
 #include <dirent.h>
@@ -61,10 +61,10 @@ static int look_at_status(const char *name, int fd, void *userdata) {
         if (r < 0)
                 return log_error_errno(r, "Domain %s: cannot read its status: %m", name);
         search->found = true;
-        r = whereabouts_note(&whereabouts_paths, uuid, FACT_TORN, UNSETTLED);
+        r = migration_marker_write(&marker_paths, uuid, MARKER_SPLIT_BRAIN, UNSETTLED);
         if (r >= 0)
-                r = whereabouts_note(&whereabouts_paths, uuid,
-                        FACT_ELSEWHERE | (search->again ? FACT_LASTING : 0), UNSETTLED);
+                r = migration_marker_write(&marker_paths, uuid,
+                        MARKER_OTHER_HOST | (search->again ? MARKER_DURABLE : 0), UNSETTLED);
         if (search->again)
                 log_warning("Domain %s may run on two hosts: " UNSETTLED
                             " If it also runs on the other host, destroy it on one of them",
@@ -79,7 +79,7 @@ static bool is_old(int directory, const char *record) {
                st.st_mtim.tv_sec < time(NULL) - KEEP_SEC;
 }
 
-/* Recent records stay untouched: a touched record is a new one for whereabouts_stamp(). */
+/* Recent records stay untouched: a touched record is a new one for migration_marker_stamp(). */
 static int renew_record(const char *name, int fd, void *userdata) {
         int *directory = userdata;
         _cleanup_free_ char *xml = NULL;
@@ -136,8 +136,8 @@ int witness_daemon_start(void) {
         search.again = true;
         if (search.found)
                 r = domain_files_each(LIBVIRT_STATUS_DIR, look_at_status, &search);
-        k = sweep(WHEREABOUTS_STATE_DIR);
+        k = sweep(HOOK_STATE_DIR);
         if (k >= 0)
-                k = sweep(WHEREABOUTS_STATE_DIR "/moved");
+                k = sweep(HOOK_STATE_DIR "/moved");
         return r < 0 ? r : k;
 }

@@ -4,9 +4,9 @@
 #include "domain-files.h"
 #include "evidence.h"
 #include "log.h"
+#include "migration-state.h"
 #include "names.h"
 #include "start-lock.h"
-#include "whereabouts.h"
 
 #include <fcntl.h>
 #include <limits.h>
@@ -65,7 +65,7 @@ int witness_prepare(const char *name, const char *uuid) {
         if (orders >= 0 && start_lock_is_held(orders, uuid))
                 return log_error_errno(EALREADY,
                         "Domain %s is not started: another host is starting it for a request", name);
-        return report(name, whereabouts_forget(&whereabouts_paths, uuid, FACT_ENDED));
+        return report(name, migration_marker_remove(&marker_paths, uuid, MARKER_STOPPED));
 }
 
 int witness_migrate(const char *name, const char *uuid) {
@@ -85,13 +85,13 @@ int witness_started(const char *name, const char *uuid) {
         if (r < 0)
                 return r;
         if (status_is_started_afresh(&s))
-                return report(
-                        name, whereabouts_forget(&whereabouts_paths, uuid, FACT_ELSEWHERE | FACT_TORN));
+                return report(name, migration_marker_remove(
+                                            &marker_paths, uuid, MARKER_OTHER_HOST | MARKER_SPLIT_BRAIN));
         /* libvirt does not call the hook on arrival. witness_stopped() will see it. */
-        r = whereabouts_note(&whereabouts_paths, uuid, FACT_ELSEWHERE,
+        r = migration_marker_write(&marker_paths, uuid, MARKER_OTHER_HOST,
                 "It came from another host; whether it arrived is not known.");
         if (r >= 0)
-                r = whereabouts_forget(&whereabouts_paths, uuid, FACT_TORN);
+                r = migration_marker_remove(&marker_paths, uuid, MARKER_SPLIT_BRAIN);
         return report(name, r);
 }
 
@@ -103,7 +103,7 @@ static const char *why_elsewhere(const char *name, const char *uuid, End end) {
                 return "It went to another host.";
         if (end == END_BEFORE_ARRIVAL)
                 return "It came from another host, and did not arrive.";
-        if (whereabouts_read(&whereabouts_paths, uuid, &usec) == WHEREABOUTS_TORN)
+        if (migration_state_read(&marker_paths, uuid, &usec) == MIGRATION_SPLIT_BRAIN)
                 return "libvirtd did not run when its migration to another host ended.";
         if (witness_open_migration(name))
                 return "It was killed after a migration to another host had begun, which may have succeeded.";
@@ -117,15 +117,15 @@ int witness_stopped(const char *name, const char *uuid) {
         int r = 0;
 
         if (why) {
-                r = whereabouts_note(&whereabouts_paths, uuid, FACT_ELSEWHERE | FACT_LASTING, why);
+                r = migration_marker_write(&marker_paths, uuid, MARKER_OTHER_HOST | MARKER_DURABLE, why);
                 if (r < 0) /* needs no disk, and is equivalent if the domain does not run here */
-                        (void) whereabouts_note(&whereabouts_paths, uuid, FACT_TORN, why);
+                        (void) migration_marker_write(&marker_paths, uuid, MARKER_SPLIT_BRAIN, why);
         } else if (end != END_BEFORE_START)
-                r = whereabouts_forget(&whereabouts_paths, uuid, FACT_ELSEWHERE);
+                r = migration_marker_remove(&marker_paths, uuid, MARKER_OTHER_HOST);
         if (r >= 0)
-                r = whereabouts_forget(&whereabouts_paths, uuid, FACT_TORN);
+                r = migration_marker_remove(&marker_paths, uuid, MARKER_SPLIT_BRAIN);
         if (r >= 0 && (end == END_HERE || end == END_MIGRATED))
-                r = whereabouts_note(&whereabouts_paths, uuid, FACT_ENDED, NULL);
+                r = migration_marker_write(&marker_paths, uuid, MARKER_STOPPED, NULL);
         if (why && end != END_MIGRATED)
                 log_notice("Domain %s ended here, but may run on another host: %s", name, why);
         return report(name, r);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Notes in whereabouts.h what happens to domains. Failures are logged here. After a failure, the
+/* Notes in migration-state.h what happens to domains. Failures are logged here. After a failure, the
  * earlier notes about ends are unreliable, and 50-fence-virt removes them. */
 
 #include "base.h"

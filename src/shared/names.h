@@ -39,10 +39,10 @@
 #define MANAGER_CONF         CONFDIR "/manager.conf" /* fenced-manager's; has a password */
 #define LEGACY_KEY_PATH      "/etc/cluster/fence_xvm.key"
 
-/* What libvirt's hook has seen (whereabouts.h). Not in STATE_DIR, where fence-virt could plant
+/* What libvirt's hook has seen (migration-state.h). Not in STATE_DIR, where fence-virt could plant
  * links for root to follow. */
-#define WHEREABOUTS_STATE_DIR "/var/lib/fence-virt-hook"
-#define WHEREABOUTS_RUN_DIR   "/run/fence-virt-hook"
+#define HOOK_STATE_DIR "/var/lib/fence-virt-hook"
+#define HOOK_RUN_DIR   "/run/fence-virt-hook"
 /* Namespace of our element in a domain's metadata. */
 #define METADATA_URI     "https://fence-virt.org/xmlns/libvirt/1"
 #define HOOK_SCRIPT_PATH LIBVIRT_CONFDIR "/hooks/qemu.d/50-fence-virt"

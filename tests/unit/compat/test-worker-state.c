@@ -42,23 +42,23 @@ Test(state, a_completed_fence_of_a_remote_backend_is_found) {
 }
 
 Test(state, migration_markers_keep_their_meaning) {
-        const WhereaboutsPaths p = { .state = GOLDEN_DIR "/state/hook-lib",
+        const MarkerPaths p = { .state = GOLDEN_DIR "/state/hook-lib",
                 .run = GOLDEN_DIR "/state/hook-run",
                 .script = "/nonexistent" };
         uint64_t usec;
 
-        cr_expect_eq(whereabouts_read(&p, SAMPLE_UUID(1), &usec), WHEREABOUTS_LEFT);
-        cr_expect_eq(whereabouts_read(&p, SAMPLE_UUID(2), &usec), WHEREABOUTS_TORN);
-        cr_expect_eq(whereabouts_read(&p, SAMPLE_UUID(3), &usec), WHEREABOUTS_UNKNOWN);
-        cr_expect(whereabouts_has_moved(&p, SAMPLE_UUID(3)));
-        cr_expect_not(whereabouts_has_moved(&p, SAMPLE_UUID(4)));
+        cr_expect_eq(migration_state_read(&p, SAMPLE_UUID(1), &usec), MIGRATION_OTHER_HOST);
+        cr_expect_eq(migration_state_read(&p, SAMPLE_UUID(2), &usec), MIGRATION_SPLIT_BRAIN);
+        cr_expect_eq(migration_state_read(&p, SAMPLE_UUID(3), &usec), MIGRATION_UNKNOWN);
+        cr_expect(migration_state_has_migrated(&p, SAMPLE_UUID(3)));
+        cr_expect_not(migration_state_has_migrated(&p, SAMPLE_UUID(4)));
 }
 
 /* These two markers name inodes, so they cannot be recorded. They are written here in the format of 0303184. */
 Test(state, markers_that_name_inodes_keep_their_format) {
         static const char *const levels[] = { "hooks/qemu.d/script", "hooks/qemu.d", "hooks" };
         _cleanup_free_ char *script = strdup(scratch_path(levels[0]));
-        const WhereaboutsPaths p = { .state = scratch, .run = scratch, .script = script };
+        const MarkerPaths p = { .state = scratch, .run = scratch, .script = script };
         char text[512] = "5000000";
         struct stat st;
         uint64_t usec;
@@ -73,7 +73,7 @@ Test(state, markers_that_name_inodes_keep_their_format) {
         }
         scratch_mkdir("ended");
         scratch_write_text("ended/" SAMPLE_UUID(1), text);
-        cr_expect_eq(whereabouts_read(&p, SAMPLE_UUID(1), &usec), WHEREABOUTS_ENDED);
+        cr_expect_eq(migration_state_read(&p, SAMPLE_UUID(1), &usec), MIGRATION_STOPPED_HERE);
         cr_expect_eq(usec, 5000000);
 
         golden_install("state/hook-lib/" SAMPLE_UUID(1), SAMPLE_UUID(1));

@@ -22,7 +22,7 @@ shared_tests = {
         'log': [shared_dep],
         'outcome': [order_dep],
         'rtnetlink': [shared_dep],
-        'whereabouts': [shared_dep],
+        'migration-state': [shared_dep],
         'wire': [shared_dep, vectors_dep],
         'wire-record': [shared_dep, vectors_dep],
         'wire-serial': [shared_dep, vectors_dep],
@@ -45,4 +45,4 @@ foreach name, deps : shared_tests
 endforeach
 
 # for tests/lab
-executable('whereabouts', 'whereabouts.c', dependencies: shared_dep)
+executable('migration-state', 'migration-state.c', dependencies: shared_dep)

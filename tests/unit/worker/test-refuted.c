@@ -11,7 +11,7 @@ TestSuite(refuted, .init = scratch_set_up, .fini = scratch_tear_down, .timeout =
 
 Test(refuted, holds_for_the_note_that_was_there_and_for_no_later_one) {
         char state[64], run[64], directory[64];
-        const WhereaboutsPaths p = { state, run, "/nonexistent" };
+        const MarkerPaths p = { state, run, "/nonexistent" };
 
         (void) snprintf(state, sizeof(state), "%s", scratch_path("state"));
         (void) snprintf(run, sizeof(run), "%s", scratch_path("run"));
@@ -19,23 +19,23 @@ Test(refuted, holds_for_the_note_that_was_there_and_for_no_later_one) {
         refuted_note(directory, &p, WEB1);
         cr_expect_not(refuted_is_noted(directory, &p, WEB1), "there is nothing to refute");
 
-        cr_assert_eq(whereabouts_note(&p, WEB1, FACT_ELSEWHERE, "It left."), 0);
-        cr_assert_eq(whereabouts_note(&p, WEB2, FACT_ELSEWHERE, "It left."), 0);
+        cr_assert_eq(migration_marker_write(&p, WEB1, MARKER_OTHER_HOST, "It left."), 0);
+        cr_assert_eq(migration_marker_write(&p, WEB2, MARKER_OTHER_HOST, "It left."), 0);
         cr_expect_not(refuted_is_noted(directory, &p, WEB1));
         refuted_note(directory, &p, WEB1);
         cr_expect(refuted_is_noted(directory, &p, WEB1));
         cr_expect_not(refuted_is_noted(directory, &p, WEB2));
 
-        cr_assert_eq(whereabouts_forget(&p, WEB1, FACT_ELSEWHERE), 0);
+        cr_assert_eq(migration_marker_remove(&p, WEB1, MARKER_OTHER_HOST), 0);
         cr_expect_not(refuted_is_noted(directory, &p, WEB1));
         /* File times advance in steps. Two notes within one step have the same stamp. */
         uint64_t ticks = 0;
-        char before[WHEREABOUTS_STAMP_SIZE], now[WHEREABOUTS_STAMP_SIZE];
-        cr_assert_eq(whereabouts_note(&p, WEB1, FACT_ELSEWHERE, "It left again."), 0);
-        cr_assert_eq(whereabouts_stamp(&p, WEB1, before), 0);
+        char before[MARKER_STAMP_SIZE], now[MARKER_STAMP_SIZE];
+        cr_assert_eq(migration_marker_write(&p, WEB1, MARKER_OTHER_HOST, "It left again."), 0);
+        cr_assert_eq(migration_marker_stamp(&p, WEB1, before), 0);
         do {
-                cr_assert_eq(whereabouts_note(&p, WEB1, FACT_ELSEWHERE, "It left again."), 0);
-                cr_assert_eq(whereabouts_stamp(&p, WEB1, now), 0);
+                cr_assert_eq(migration_marker_write(&p, WEB1, MARKER_OTHER_HOST, "It left again."), 0);
+                cr_assert_eq(migration_marker_stamp(&p, WEB1, now), 0);
                 cr_assert_lt(++ticks, 10000000);
         } while (strcmp(before, now) == 0);
         cr_expect_not(refuted_is_noted(directory, &p, WEB1));

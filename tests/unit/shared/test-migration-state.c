@@ -10,13 +10,13 @@
 #include <sys/stat.h>
 #include <time.h>
 
-#include "whereabouts.h"
+#include "migration-state.h"
 
 #define UUID "6ee9d9e2-43a5-4e8c-a0f6-f4f9bd2e3a11"
 
 static char directory[] = "/tmp/test-whereabouts-XXXXXX";
 static char state[64], run[64], script[64];
-static const WhereaboutsPaths paths = { .state = state, .run = run, .script = script };
+static const MarkerPaths paths = { .state = state, .run = run, .script = script };
 
 static const char *in_directory(const char *name) {
         static char path[2][256];
@@ -63,58 +63,64 @@ static uint64_t now(void) {
         return (uint64_t) t.tv_sec * USEC_PER_SEC + (uint64_t) t.tv_nsec / 1000;
 }
 
-static void expect(const char *what, Whereabouts want, bool timed) {
+static void expect(const char *what, MigrationState want, bool timed) {
         uint64_t usec = 1;
 
-        cr_expect_eq(whereabouts_read(&paths, UUID, &usec), want, "%s", what);
+        cr_expect_eq(migration_state_read(&paths, UUID, &usec), want, "%s", what);
         cr_expect_eq(usec > 0, timed, "%s", what);
 }
 
 Test(whereabouts, facts_add_up_to_one_answer) {
         static const struct {
-                WhereaboutsFact facts;
-                Whereabouts want;
+                MigrationMarker facts;
+                MigrationState want;
                 bool timed;
         } table[] = {
-                { 0, WHEREABOUTS_UNKNOWN, false },
-                { FACT_ENDED, WHEREABOUTS_ENDED, true },
-                { FACT_ELSEWHERE, WHEREABOUTS_LEFT, false },
-                { FACT_ELSEWHERE | FACT_ENDED, WHEREABOUTS_LEFT, true },
-                { FACT_ELSEWHERE | FACT_TORN, WHEREABOUTS_TORN, false },
-                { FACT_TORN, WHEREABOUTS_TORN, false },
+                { 0, MIGRATION_UNKNOWN, false },
+                { MARKER_STOPPED, MIGRATION_STOPPED_HERE, true },
+                { MARKER_OTHER_HOST, MIGRATION_OTHER_HOST, false },
+                { MARKER_OTHER_HOST | MARKER_STOPPED, MIGRATION_OTHER_HOST, true },
+                { MARKER_OTHER_HOST | MARKER_SPLIT_BRAIN, MIGRATION_SPLIT_BRAIN, false },
+                { MARKER_SPLIT_BRAIN, MIGRATION_SPLIT_BRAIN, false },
         };
-        static const WhereaboutsFact each[] = { FACT_ELSEWHERE, FACT_TORN, FACT_ENDED };
+        static const MigrationMarker each[] = { MARKER_OTHER_HOST, MARKER_SPLIT_BRAIN, MARKER_STOPPED };
         char what[32];
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 for (size_t j = 0; j < ELEMENTSOF(each); j++)
                         if (table[i].facts & each[j])
-                                cr_assert_eq(whereabouts_note(&paths, UUID, each[j], "why"), 0);
+                                cr_assert_eq(migration_marker_write(&paths, UUID, each[j], "why"), 0);
                 (void) snprintf(what, sizeof(what), "row %zu", i);
                 expect(what, table[i].want, table[i].timed);
-                cr_assert_eq(whereabouts_forget(&paths, UUID, FACT_ELSEWHERE | FACT_TORN | FACT_ENDED), 0);
-                expect("forgotten", WHEREABOUTS_UNKNOWN, false);
+                cr_assert_eq(migration_marker_remove(
+                                     &paths, UUID, MARKER_OTHER_HOST | MARKER_SPLIT_BRAIN | MARKER_STOPPED),
+                        0);
+                expect("forgotten", MIGRATION_UNKNOWN, false);
         }
 }
 
 Test(whereabouts, a_domain_that_was_elsewhere_has_moved_for_good) {
-        cr_assert_eq(whereabouts_forget(&paths, UUID, FACT_ELSEWHERE | FACT_TORN | FACT_ENDED), 0);
-        cr_expect_not(whereabouts_has_moved(&paths, UUID));
+        cr_assert_eq(migration_marker_remove(
+                             &paths, UUID, MARKER_OTHER_HOST | MARKER_SPLIT_BRAIN | MARKER_STOPPED),
+                0);
+        cr_expect_not(migration_state_has_migrated(&paths, UUID));
         for (unsigned i = 0; i < 2; i++) {
-                cr_assert_eq(whereabouts_note(&paths, UUID, FACT_ELSEWHERE, "why"), 0);
-                cr_assert_eq(whereabouts_forget(&paths, UUID, FACT_ELSEWHERE), 0);
-                cr_expect(whereabouts_has_moved(&paths, UUID));
-                cr_assert_eq(whereabouts_forget(&paths, UUID, FACT_ELSEWHERE | FACT_TORN | FACT_ENDED), 0);
-                cr_expect(whereabouts_has_moved(&paths, UUID));
-                expect("forgotten", WHEREABOUTS_UNKNOWN, false);
+                cr_assert_eq(migration_marker_write(&paths, UUID, MARKER_OTHER_HOST, "why"), 0);
+                cr_assert_eq(migration_marker_remove(&paths, UUID, MARKER_OTHER_HOST), 0);
+                cr_expect(migration_state_has_migrated(&paths, UUID));
+                cr_assert_eq(migration_marker_remove(
+                                     &paths, UUID, MARKER_OTHER_HOST | MARKER_SPLIT_BRAIN | MARKER_STOPPED),
+                        0);
+                cr_expect(migration_state_has_migrated(&paths, UUID));
+                expect("forgotten", MIGRATION_UNKNOWN, false);
         }
 }
 
 Test(whereabouts, an_end_has_the_time_at_which_it_was_noted) {
         uint64_t before = now(), usec = 0;
 
-        cr_assert_eq(whereabouts_note(&paths, UUID, FACT_ENDED, NULL), 0);
-        cr_assert_eq(whereabouts_read(&paths, UUID, &usec), WHEREABOUTS_ENDED);
+        cr_assert_eq(migration_marker_write(&paths, UUID, MARKER_STOPPED, NULL), 0);
+        cr_assert_eq(migration_state_read(&paths, UUID, &usec), MIGRATION_STOPPED_HERE);
         cr_expect_geq(usec, before);
         cr_expect_leq(usec, now());
 }
@@ -164,15 +170,15 @@ Test(whereabouts, an_end_is_forgotten_when_the_hook_may_have_been_away) {
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
-                cr_assert_eq(whereabouts_note(&paths, UUID, FACT_ENDED, NULL), 0);
-                expect("untouched", WHEREABOUTS_ENDED, true);
+                cr_assert_eq(migration_marker_write(&paths, UUID, MARKER_STOPPED, NULL), 0);
+                expect("untouched", MIGRATION_STOPPED_HERE, true);
                 /* file systems stamp with the time of the last tick */
                 for (uint64_t t = now(); now() < t + 20 * USEC_PER_MSEC;)
                         ;
                 table[i].happens();
-                expect(table[i].what, WHEREABOUTS_UNKNOWN, false);
+                expect(table[i].what, MIGRATION_UNKNOWN, false);
         }
-        cr_expect_eq(whereabouts_note(&paths, UUID, FACT_ENDED, NULL), -ENOENT,
+        cr_expect_eq(migration_marker_write(&paths, UUID, MARKER_STOPPED, NULL), -ENOENT,
                 "without a hook nobody sees an end");
 }
 
@@ -180,7 +186,7 @@ Test(whereabouts, an_end_that_is_not_understood_is_none) {
         char path[256], record[512] = {}, changed[600];
         int fd;
 
-        cr_assert_eq(whereabouts_note(&paths, UUID, FACT_ENDED, NULL), 0);
+        cr_assert_eq(migration_marker_write(&paths, UUID, MARKER_STOPPED, NULL), 0);
         (void) snprintf(path, sizeof(path), "%s/ended/" UUID, run);
         fd = open(path, O_RDONLY | O_CLOEXEC);
         cr_assert_gt(read(fd, record, sizeof(record) - 1), 0);
@@ -189,16 +195,16 @@ Test(whereabouts, an_end_that_is_not_understood_is_none) {
         for (size_t n = 0; n < strlen(record); n++) {
                 (void) snprintf(changed, sizeof(changed), "%.*s", (int) n, record);
                 write_file(path, changed);
-                expect("cut", WHEREABOUTS_UNKNOWN, false);
+                expect("cut", MIGRATION_UNKNOWN, false);
         }
         (void) snprintf(changed, sizeof(changed), "%s\n", record);
         write_file(path, changed);
-        expect("longer", WHEREABOUTS_UNKNOWN, false);
+        expect("longer", MIGRATION_UNKNOWN, false);
         (void) snprintf(changed, sizeof(changed), "9%s", record);
         write_file(path, changed);
-        expect("in the future", WHEREABOUTS_UNKNOWN, false);
+        expect("in the future", MIGRATION_UNKNOWN, false);
         write_file(path, record);
-        expect("as it was", WHEREABOUTS_ENDED, true);
+        expect("as it was", MIGRATION_STOPPED_HERE, true);
 }
 
 Test(whereabouts, what_forbids_holds_when_it_cannot_be_written_or_read) {
@@ -208,15 +214,15 @@ Test(whereabouts, what_forbids_holds_when_it_cannot_be_written_or_read) {
         (void) signal(SIGXFSZ, SIG_IGN);
         cr_assert_eq(getrlimit(RLIMIT_FSIZE, &before), 0);
         cr_assert_eq(setrlimit(RLIMIT_FSIZE, &nothing), 0);
-        cr_expect_eq(whereabouts_note(&paths, UUID, FACT_ELSEWHERE | FACT_LASTING, "why"), 0);
-        cr_expect_lt(whereabouts_note(&paths, UUID, FACT_ENDED, NULL), 0);
+        cr_expect_eq(migration_marker_write(&paths, UUID, MARKER_OTHER_HOST | MARKER_DURABLE, "why"), 0);
+        cr_expect_lt(migration_marker_write(&paths, UUID, MARKER_STOPPED, NULL), 0);
         cr_assert_eq(setrlimit(RLIMIT_FSIZE, &before), 0);
-        expect("nothing can be written", WHEREABOUTS_LEFT, false);
+        expect("nothing can be written", MIGRATION_OTHER_HOST, false);
 
-        cr_assert_eq(whereabouts_forget(&paths, UUID, FACT_ELSEWHERE | FACT_ENDED), 0);
+        cr_assert_eq(migration_marker_remove(&paths, UUID, MARKER_OTHER_HOST | MARKER_STOPPED), 0);
         cr_assert_eq(rename(state, in_directory("away")), 0);
         write_file(state, "no directory");
-        expect("nothing can be read", WHEREABOUTS_LEFT, false);
+        expect("nothing can be read", MIGRATION_OTHER_HOST, false);
 }
 
 Test(whereabouts, everybody_can_read_and_only_the_hook_can_write) {
@@ -224,9 +230,9 @@ Test(whereabouts, everybody_can_read_and_only_the_hook_can_write) {
         static const char *const files[] = { "state/" UUID, "run/torn/" UUID, "run/ended/" UUID };
         struct stat st;
 
-        cr_assert_eq(whereabouts_note(&paths, UUID, FACT_ELSEWHERE | FACT_LASTING, "why"), 0);
-        cr_assert_eq(whereabouts_note(&paths, UUID, FACT_TORN, "why"), 0);
-        cr_assert_eq(whereabouts_note(&paths, UUID, FACT_ENDED, NULL), 0);
+        cr_assert_eq(migration_marker_write(&paths, UUID, MARKER_OTHER_HOST | MARKER_DURABLE, "why"), 0);
+        cr_assert_eq(migration_marker_write(&paths, UUID, MARKER_SPLIT_BRAIN, "why"), 0);
+        cr_assert_eq(migration_marker_write(&paths, UUID, MARKER_STOPPED, NULL), 0);
         for (size_t i = 0; i < ELEMENTSOF(directories); i++) {
                 cr_assert_eq(stat(in_directory(directories[i]), &st), 0, "%s", directories[i]);
                 cr_expect_eq(st.st_mode & 07777, 0755);
@@ -242,9 +248,9 @@ Test(whereabouts, only_uuids_name_files) {
         uint64_t usec = 1;
 
         for (size_t i = 0; i < ELEMENTSOF(names); i++) {
-                cr_expect_eq(whereabouts_note(&paths, names[i], FACT_ELSEWHERE, "why"), -EINVAL);
-                cr_expect_eq(whereabouts_forget(&paths, names[i], FACT_ELSEWHERE), -EINVAL);
-                cr_expect_neq(whereabouts_read(&paths, names[i], &usec), WHEREABOUTS_ENDED);
+                cr_expect_eq(migration_marker_write(&paths, names[i], MARKER_OTHER_HOST, "why"), -EINVAL);
+                cr_expect_eq(migration_marker_remove(&paths, names[i], MARKER_OTHER_HOST), -EINVAL);
+                cr_expect_neq(migration_state_read(&paths, names[i], &usec), MIGRATION_STOPPED_HERE);
                 cr_expect_eq(usec, 0);
         }
 }

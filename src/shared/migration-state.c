@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "whereabouts.h"
+#include "migration-state.h"
 #include "names.h"
 #include "wire.h"
 
@@ -17,24 +17,25 @@ enum {
         HOOK_LEVELS = 3, /* hooks/qemu.d/script */
 };
 
-const WhereaboutsPaths whereabouts_paths = {
-        .state = WHEREABOUTS_STATE_DIR,
-        .run = WHEREABOUTS_RUN_DIR,
+const MarkerPaths marker_paths = {
+        .state = HOOK_STATE_DIR,
+        .run = HOOK_RUN_DIR,
         .script = HOOK_SCRIPT_PATH,
 };
 
 static int make_path(
-        const WhereaboutsPaths *p, const char *uuid, WhereaboutsFact fact, char ret[static PATH_MAX]) {
+        const MarkerPaths *p, const char *uuid, MigrationMarker fact, char ret[static PATH_MAX]) {
         int n;
 
         if (!wire_is_uuid(uuid))
                 return -EINVAL;
-        if (fact & FACT_ELSEWHERE)
+        if (fact & MARKER_OTHER_HOST)
                 n = snprintf(ret, PATH_MAX, "%s/%s", p->state, uuid);
-        else if (fact & FACT_MOVED)
+        else if (fact & MARKER_MIGRATED)
                 n = snprintf(ret, PATH_MAX, "%s/moved/%s", p->state, uuid);
         else
-                n = snprintf(ret, PATH_MAX, "%s/%s/%s", p->run, fact & FACT_TORN ? "torn" : "ended", uuid);
+                n = snprintf(ret, PATH_MAX, "%s/%s/%s", p->run, fact & MARKER_SPLIT_BRAIN ? "torn" : "ended",
+                        uuid);
         return n < PATH_MAX ? 0 : -ENAMETOOLONG;
 }
 
@@ -69,13 +70,13 @@ static int identify_hook(const char *script, char ret[static RECORD_SIZE]) {
 }
 
 /* 0: the end is not known, or the hook has changed since. */
-static uint64_t read_end(const WhereaboutsPaths *p, const char *uuid) {
+static uint64_t read_end(const MarkerPaths *p, const char *uuid) {
         char path[PATH_MAX], record[RECORD_SIZE], want[RECORD_SIZE], hook[RECORD_SIZE];
         _cleanup_close_ int fd = -1;
         uint64_t usec;
         ssize_t n;
 
-        if (make_path(p, uuid, FACT_ENDED, path) < 0)
+        if (make_path(p, uuid, MARKER_STOPPED, path) < 0)
                 return 0;
         fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
         n = fd >= 0 ? read(fd, record, sizeof(record) - 1) : -1;
@@ -90,35 +91,35 @@ static uint64_t read_end(const WhereaboutsPaths *p, const char *uuid) {
 }
 
 /* True if in doubt: these facts only forbid. */
-static bool is_noted(const WhereaboutsPaths *p, const char *uuid, WhereaboutsFact fact) {
+static bool is_noted(const MarkerPaths *p, const char *uuid, MigrationMarker fact) {
         char path[PATH_MAX];
 
         return make_path(p, uuid, fact, path) < 0 || access(path, F_OK) == 0 || errno != ENOENT;
 }
 
-Whereabouts whereabouts_read(const WhereaboutsPaths *p, const char *uuid, uint64_t *ret_usec) {
+MigrationState migration_state_read(const MarkerPaths *p, const char *uuid, uint64_t *ret_usec) {
         *ret_usec = read_end(p, uuid);
-        if (is_noted(p, uuid, FACT_TORN))
-                return WHEREABOUTS_TORN;
-        if (is_noted(p, uuid, FACT_ELSEWHERE))
-                return WHEREABOUTS_LEFT;
-        return *ret_usec > 0 ? WHEREABOUTS_ENDED : WHEREABOUTS_UNKNOWN;
+        if (is_noted(p, uuid, MARKER_SPLIT_BRAIN))
+                return MIGRATION_SPLIT_BRAIN;
+        if (is_noted(p, uuid, MARKER_OTHER_HOST))
+                return MIGRATION_OTHER_HOST;
+        return *ret_usec > 0 ? MIGRATION_STOPPED_HERE : MIGRATION_UNKNOWN;
 }
 
-bool whereabouts_has_moved(const WhereaboutsPaths *p, const char *uuid) {
-        return is_noted(p, uuid, FACT_MOVED);
+bool migration_state_has_migrated(const MarkerPaths *p, const char *uuid) {
+        return is_noted(p, uuid, MARKER_MIGRATED);
 }
 
-int whereabouts_stamp(const WhereaboutsPaths *p, const char *uuid, char ret[static WHEREABOUTS_STAMP_SIZE]) {
+int migration_marker_stamp(const MarkerPaths *p, const char *uuid, char ret[static MARKER_STAMP_SIZE]) {
         char path[PATH_MAX];
         struct stat st;
-        int r = make_path(p, uuid, FACT_ELSEWHERE, path);
+        int r = make_path(p, uuid, MARKER_OTHER_HOST, path);
 
         if (r < 0)
                 return r;
         if (lstat(path, &st) < 0)
                 return -errno;
-        (void) snprintf(ret, WHEREABOUTS_STAMP_SIZE, "%ju %jd.%09ld", (uintmax_t) st.st_ino,
+        (void) snprintf(ret, MARKER_STAMP_SIZE, "%ju %jd.%09ld", (uintmax_t) st.st_ino,
                 (intmax_t) st.st_ctim.tv_sec, st.st_ctim.tv_nsec);
         return 0;
 }
@@ -154,7 +155,7 @@ static int make_lasting(int fd, const char *directory) {
         return fsync(fd) < 0 || dir < 0 || fsync(dir) < 0 ? -errno : 0;
 }
 
-static int note_end(const WhereaboutsPaths *p, const char *path) {
+static int note_end(const MarkerPaths *p, const char *path) {
         char record[RECORD_SIZE], hook[RECORD_SIZE];
         int r = identify_hook(p->script, hook);
 
@@ -169,31 +170,31 @@ static int note_end(const WhereaboutsPaths *p, const char *path) {
         return write(fd, record, (size_t) n) < 0 ? -errno : 0; /* read_end() needs all of it */
 }
 
-int whereabouts_note(const WhereaboutsPaths *p, const char *uuid, WhereaboutsFact fact, const char *text) {
+int migration_marker_write(const MarkerPaths *p, const char *uuid, MigrationMarker fact, const char *text) {
         char path[PATH_MAX];
         int r = make_path(p, uuid, fact, path);
 
         if (r < 0)
                 return r;
-        if (fact & FACT_ENDED)
+        if (fact & MARKER_STOPPED)
                 return note_end(p, path);
         _cleanup_close_ int fd = create(path);
         if (fd < 0)
                 return fd;
         /* The file says it all, even an empty one on a full disk. */
         (void) dprintf(fd, "%s\n", text);
-        return fact & FACT_LASTING ? make_lasting(fd, p->state) : 0;
+        return fact & MARKER_DURABLE ? make_lasting(fd, p->state) : 0;
 }
 
 /* That it was elsewhere is kept in another place, if the disk has room for that. */
-static int forget(const WhereaboutsPaths *p, const char *uuid, WhereaboutsFact fact) {
+static int forget(const MarkerPaths *p, const char *uuid, MigrationMarker fact) {
         char path[PATH_MAX], moved[PATH_MAX];
         int r = make_path(p, uuid, fact, path);
 
         if (r < 0)
                 return r;
-        if (fact == FACT_ELSEWHERE && access(path, F_OK) == 0 &&
-                make_path(p, uuid, FACT_MOVED, moved) >= 0) {
+        if (fact == MARKER_OTHER_HOST && access(path, F_OK) == 0 &&
+                make_path(p, uuid, MARKER_MIGRATED, moved) >= 0) {
                 make_directories(moved);
                 if (rename(path, moved) == 0)
                         return 0;
@@ -201,8 +202,8 @@ static int forget(const WhereaboutsPaths *p, const char *uuid, WhereaboutsFact f
         return unlink(path) < 0 ? -errno : 0;
 }
 
-int whereabouts_forget(const WhereaboutsPaths *p, const char *uuid, WhereaboutsFact facts) {
-        static const WhereaboutsFact each[] = { FACT_ELSEWHERE, FACT_TORN, FACT_ENDED };
+int migration_marker_remove(const MarkerPaths *p, const char *uuid, MigrationMarker facts) {
+        static const MigrationMarker each[] = { MARKER_OTHER_HOST, MARKER_SPLIT_BRAIN, MARKER_STOPPED };
         int r = 0;
 
         for (size_t i = 0; i < ELEMENTSOF(each); i++) {

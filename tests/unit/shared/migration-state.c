@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* What migration_state_read() says of a domain, for scripts: whereabouts UUID. "timed" follows when it
+ * knows when the last run ended. */
+
+#include <stdio.h>
+
+#include "migration-state.h"
+
+int main(int argc, char *argv[]) {
+        static const char *const names[] = {
+                [MIGRATION_UNKNOWN] = "unknown",
+                [MIGRATION_OTHER_HOST] = "left",
+                [MIGRATION_SPLIT_BRAIN] = "torn",
+                [MIGRATION_STOPPED_HERE] = "ended",
+        };
+        uint64_t usec;
+        MigrationState w;
+
+        if (argc != 2)
+                return EXIT_FAILURE;
+        w = migration_state_read(&marker_paths, argv[1], &usec);
+        (void) printf("%s%s\n", names[w], usec > 0 ? " timed" : "");
+        return EXIT_SUCCESS;
+}
