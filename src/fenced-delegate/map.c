@@ -67,10 +67,10 @@ static int parse_only_host(const char *value, void *target, const char **reason)
 }
 
 /* The UUID that `uuidgen --sha1 --namespace @dns --name NAME` makes (RFC 4122, version 5). */
-static void make_uuid(const char *name, char ret[static ORDER_UUID_SIZE]) {
+static void make_uuid(const char *name, char ret[static DOMAIN_UUID_SIZE]) {
         static const uint8_t dns[] = { 0x6b, 0xa7, 0xb8, 0x10, 0x9d, 0xad, 0x11, 0xd1, 0x80, 0xb4, 0x00,
                 0xc0, 0x4f, 0xd4, 0x30, 0xc8 };
-        uint8_t text[sizeof(dns) + ORDER_NAME_SIZE], h[SHA_DIGEST_LENGTH] = {};
+        uint8_t text[sizeof(dns) + DOMAIN_NAME_SIZE], h[SHA_DIGEST_LENGTH] = {};
         size_t n = strlen(name);
 
         memcpy(text, dns, sizeof(dns));
@@ -78,7 +78,7 @@ static void make_uuid(const char *name, char ret[static ORDER_UUID_SIZE]) {
         (void) SHA1(text, sizeof(dns) + n, h);
         h[6] = (h[6] & 0x0f) | 0x50;
         h[8] = (h[8] & 0x3f) | 0x80;
-        (void) snprintf(ret, ORDER_UUID_SIZE,
+        (void) snprintf(ret, DOMAIN_UUID_SIZE,
                 "%02x%02x%02x%02x-%02x%02x-%02x%02x-%02x%02x-%02x%02x%02x%02x%02x%02x", h[0], h[1], h[2],
                 h[3], h[4], h[5], h[6], h[7], h[8], h[9], h[10], h[11], h[12], h[13], h[14], h[15]);
 }

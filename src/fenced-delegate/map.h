@@ -24,8 +24,8 @@ typedef struct Agent {
 } Agent;
 
 typedef struct Machine {
-        char name[ORDER_NAME_SIZE];
-        char uuid[ORDER_UUID_SIZE]; /* in lower case */
+        char name[DOMAIN_NAME_SIZE];
+        char uuid[DOMAIN_UUID_SIZE]; /* in lower case */
         char plug[PLUG_SIZE]; /* what the agent calls it */
         const Agent *agent;
 } Machine;

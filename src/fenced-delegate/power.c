@@ -84,7 +84,7 @@ static void act(Delegate *d, Job *j, const Machine *m) {
 
         if (!on && kill_answers(KILLS_DIR, j, PROOF))
                 return;
-        bool known = TAKE(d->seen, NULL) == m && !on && d->seen_usec > j->request.request.asked_usec;
+        bool known = TAKE(d->seen, NULL) == m && !on && d->seen_usec > j->request.request.received_usec;
         PowerState power = known ? d->seen_power : agent_look(d, j, m, false, half_time(j));
         if (power == (on ? POWER_ON : POWER_OFF)) {
                 job_claim(j, on ? WORKER_ALREADY_ON : WORKER_ALREADY_OFF, PROOF);

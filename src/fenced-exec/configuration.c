@@ -108,12 +108,13 @@ int configuration_load_current(Configuration *ret, ConfError *ret_error) {
 int configuration_load_accepted(Configuration *ret, ConfError *ret_error) {
         _cleanup_(configuration_done) Configuration c = {};
 
-        if (access(ACCEPTED_DIR, F_OK) < 0)
+        if (access(LAST_GOOD_CONF_DIR, F_OK) < 0)
                 return -errno;
-        int r = load_rules(ACCEPTED_DIR, &c, ret_error);
+        int r = load_rules(LAST_GOOD_CONF_DIR, &c, ret_error);
         if (r >= 0)
-                r = keyring_mend(CONFDIR "/keys", getenv("CREDENTIALS_DIRECTORY"), ACCEPTED_DIR "/keys",
-                        check_legacy_key(&(ConfError){}) < 0, &c.keyring, ret_error);
+                r = keyring_mend(CONFDIR "/keys", getenv("CREDENTIALS_DIRECTORY"),
+                        LAST_GOOD_CONF_DIR "/keys", check_legacy_key(&(ConfError){}) < 0, &c.keyring,
+                        ret_error);
         if (r >= 0 && load_cluster(getenv("CREDENTIALS_DIRECTORY"), &c, &(ConfError){}) < 0) {
                 c.cluster = cluster_without_nodes(
                         c.settings->backend == BACKEND_AMQP ? &cluster_amqp : &cluster_corosync,

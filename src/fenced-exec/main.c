@@ -80,7 +80,7 @@ static int on_accepted(sd_event_source *s, const siginfo_t *si, void *userdata) 
                 accept_configuration(m);
         else if (si->si_code != CLD_EXITED || si->si_status != 0)
                 log_warning(
-                        "There is no copy of the configuration in " ACCEPTED_DIR
+                        "There is no copy of the configuration in " LAST_GOOD_CONF_DIR
                         ". If a file has a mistake at the next start, an older configuration counts, or none.");
         return 0;
 }

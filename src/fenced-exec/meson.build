@@ -8,8 +8,8 @@ libexec_core = static_library('exec-core',
         'identity/keyring.c', 'identity/replay-file.c', 'identity/replay.c', 'identity/session.c',
         'policy/brake.c', 'policy/bucket.c', 'policy/choice.c', 'policy/limits.c', 'policy/policy-file.c', 'policy/policy.c',
         'policy/requester.c', 'policy/settings.c',
-        include_directories: exec_inc, dependencies: [auth_dep, order_dep])
-exec_core_dep = declare_dependency(link_with: libexec_core, include_directories: exec_inc, dependencies: [auth_dep, order_dep])
+        include_directories: exec_inc, dependencies: [auth_dep, audit_dep])
+exec_core_dep = declare_dependency(link_with: libexec_core, include_directories: exec_inc, dependencies: [auth_dep, audit_dep])
 
 # What runs: the bus, the backends and the way of an order. A library too, so that tests drive it over a socketpair.
 libexec_shell = static_library('exec-shell',

@@ -31,7 +31,7 @@ static int call(Engine *e, Job *j, const char *path, const char *const *headers,
         };
 
         (void) snprintf(url, sizeof(url), "%s%s", e->account.url, path);
-        e->asked_usec = fence_request_now();
+        e->received_usec = fence_request_now();
         int r = http_call(e->http, &c, &e->answer);
         if (r == -ECANCELED) {
                 /* This process ends now. The engine ends the session by itself */

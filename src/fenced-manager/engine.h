@@ -16,7 +16,7 @@ typedef struct Engine {
         Login *login; /* who asks now: one of the account */
         bool is_old; /* RHEV-M and oVirt 3.x: API 3, which has no tokens */
         HttpAnswer answer; /* to the last call */
-        uint64_t asked_usec; /* when that began: CLOCK_BOOTTIME */
+        uint64_t received_usec; /* when that began: CLOCK_BOOTTIME */
 } Engine;
 
 /* Calls the API: GET, or POST if there is a body. Logs in when necessary, and again when the engine

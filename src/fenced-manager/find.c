@@ -86,7 +86,7 @@ static int each_vm(Engine *e, Job *j, const char *name, int (*take)(Job *j, cons
 
         /* a page is enough for one name. With "sortby", the engine would ignore the name if the user has a filter */
         for (unsigned page = 1; r >= 0 && n >= PAGE_SIZE && (!name || page == 1); page++) {
-                char search[ORDER_NAME_SIZE + 64], escaped[3 * sizeof(search)], path[sizeof(escaped) + 64];
+                char search[DOMAIN_NAME_SIZE + 64], escaped[3 * sizeof(search)], path[sizeof(escaped) + 64];
                 _cleanup_free_ Vm *vms = NULL;
 
                 if (name)

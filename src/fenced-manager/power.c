@@ -125,7 +125,7 @@ static bool is_meant(const Engine *e, Job *j, const Vm *vm) {
                 return false;
         }
         if (vm_power(vm) == POWER_OFF ||
-                !vm_began_after(vm, e->answer.date, e->asked_usec, j->request.request.asked_usec))
+                !vm_began_after(vm, e->answer.date, e->received_usec, j->request.request.received_usec))
                 return true;
         /* not "fenced": it may have gone on from saved memory */
         job_say(j, "It was started after this order was given, and is spared. Fence it again if you must");
@@ -139,7 +139,7 @@ static void switch_off(Engine *e, Job *j, Vm *vm) {
         if (!is_meant(e, j, vm) || job_begin(j) < 0)
                 return;
         /* the executor may have let us wait */
-        if (fence_request_now() > e->asked_usec + OLD_USEC && (!look(e, j, vm) || !is_meant(e, j, vm)))
+        if (fence_request_now() > e->received_usec + OLD_USEC && (!look(e, j, vm) || !is_meant(e, j, vm)))
                 return;
         bool ran = vm_power(vm) != POWER_OFF;
         if (carry_out(e, j, "stop", VM_DOWN, deadline))

@@ -10,8 +10,8 @@
 enum { REPLY_TEXT_SIZE = 160 };
 
 typedef struct Vm {
-        char id[ORDER_UUID_SIZE]; /* in lower case; also the UUID of the domain on its host */
-        char name[ORDER_NAME_SIZE]; /* "" if it is longer than any request */
+        char id[DOMAIN_UUID_SIZE]; /* in lower case; also the UUID of the domain on its host */
+        char name[DOMAIN_NAME_SIZE]; /* "" if it is longer than any request */
         char status[32]; /* the engine's word, or "" */
         int64_t started; /* by the engine's clock, in seconds; 0: it does not say */
 } Vm;

@@ -14,7 +14,7 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 
-enum { XML_MAX = 4 * 1024 * 1024, NOTE_SIZE = WORKER_UUID_SIZE + sizeof(ORDERS_UNHEARD) };
+enum { XML_MAX = 4 * 1024 * 1024, NOTE_SIZE = WORKER_UUID_SIZE + sizeof(UNDELIVERED_SUFFIX) };
 
 DEFINE_CLEANUP(DIR *, closedir)
 
@@ -34,7 +34,7 @@ static void read_content(int dir, const char *uuid, int fd, Begun *ret) {
         char unheard[NOTE_SIZE];
 
         intent_log_read(fd, ret);
-        name_note(uuid, ORDERS_UNHEARD, unheard);
+        name_note(uuid, UNDELIVERED_SUFFIX, unheard);
         ret->unheard = faccessat(dir, unheard, F_OK, 0) >= 0;
 }
 
@@ -54,7 +54,7 @@ static void sweep(const char *directory) {
                 if ((b.phase == BEGUN_ENDED || b.phase == BEGUN_NOTHING) &&
                         !start_lock_is_held(dirfd(dir), e->d_name) &&
                         b.dead_usec + BEGUN_ANSWER_USEC < fence_request_now()) {
-                        remove_note(dirfd(dir), e->d_name, ORDERS_UNHEARD);
+                        remove_note(dirfd(dir), e->d_name, UNDELIVERED_SUFFIX);
                         remove_note(dirfd(dir), e->d_name, START_LOCK_SUFFIX);
                         (void) unlinkat(dirfd(dir), e->d_name, 0);
                 }
@@ -183,7 +183,7 @@ void begun_close(BegunFile *f) {
 
 /* Call this before the death is noted, or an unheard answer could pass for one that was heard. */
 static void note_unheard(BegunFile *f) {
-        f->content.unheard = write_note(f, ORDERS_UNHEARD) >= 0;
+        f->content.unheard = write_note(f, UNDELIVERED_SUFFIX) >= 0;
 }
 
 void begun_remember_death(
@@ -235,7 +235,7 @@ bool begun_find_killed(const char *directory, const char *uri, const char *targe
                         continue;
                 read_content(dirfd(dir), e->d_name, fd, &b);
                 if (!(begun_was_killed(&b, uri) || begun_is_unfinished(&b, uri)) ||
-                        (found && b.request.asked_usec <= ret->request.asked_usec) ||
+                        (found && b.request.received_usec <= ret->request.received_usec) ||
                         (!wire_is_uuid(target) && strcmp(b.request.name, target) != 0))
                         continue;
                 found = true;

@@ -2,7 +2,7 @@
 #pragma once
 
 /* Orders that were begun. Every domain that we changed since the host booted has a file in
- * ORDERS_DIR: the last order, how far it got, and what came of it. The worker that acts holds a
+ * INTENT_LOG_DIR: the last order, how far it got, and what came of it. The worker that acts holds a
  * lock on the file. So the next worker finishes the order of one that died, two workers never
  * change the same domain, and a requester who missed the answer can get it again. Without the
  * directory, orders are carried out all the same, but none of this works. */

@@ -120,7 +120,7 @@ static int look_at_processes(Libvirt *l, Job *j) {
 
         if (watch < 0)
                 return job_fail(j, "Cannot watch " PROOF_PIDS_DIR ": %s", strerror(-watch));
-        int r = begun_open(ORDERS_DIR, j->request.target, false, &f);
+        int r = begun_open(INTENT_LOG_DIR, j->request.target, false, &f);
         if (r < 0 || begun_is_unfinished(&f.content, l->uri))
                 r = job_fail(j, "It is being killed, or started again");
         else if (claims && (r = begun_claim(&f)) < 0)

@@ -296,7 +296,7 @@ static int see_whether_it_was_off(Kill *k) {
 static bool began_later(const Kill *k) {
         ProofDomain p = libvirt_proof_domain(k->j);
 
-        return k->run.started_usec > k->j->request.request.asked_usec + 20 * USEC_PER_MSEC &&
+        return k->run.started_usec > k->j->request.request.received_usec + 20 * USEC_PER_MSEC &&
                proof_is_fresh(&p, k->run.pid);
 }
 

@@ -85,7 +85,8 @@ static bool has_left(const Libvirt *l, const char *uuid) {
 /* An earlier start may have succeeded unnoticed, but the domain does not run here now. Can it have
  * run since, and moved to another host? */
 static bool may_have_moved(const Libvirt *l, Job *j, const Begun *b, virDomainPtr d) {
-        uint64_t when, since = b->dead_usec > b->request.asked_usec ? b->dead_usec : b->request.asked_usec;
+        uint64_t when,
+                since = b->dead_usec > b->request.received_usec ? b->dead_usec : b->request.received_usec;
         MigrationState w = libvirt_migration_state(l, b->request.uuid, &when);
 
         if (!has_left(l, b->request.uuid) &&
@@ -131,7 +132,7 @@ static int try_to_start(Libvirt *l, Job *j, const BegunFile *f, bool in_doubt, b
 }
 
 static bool is_late(const Job *j) {
-        return fence_request_now() >= j->request.request.asked_usec + START_USEC;
+        return fence_request_now() >= j->request.request.received_usec + START_USEC;
 }
 
 /* Starts the domain, and waits for a libvirtd that is being restarted. False: the message says why.
@@ -182,7 +183,7 @@ static void let_libvirt_hear(const Libvirt *l, const Begun *b) {
         uint64_t now = fence_request_now(), heard = b->dead_usec + HEARD_USEC;
 
         if (l->death == DEATH_PIDFD && l->version < VERSION_SPARES_THE_NEXT &&
-                b->dead_usec > b->request.asked_usec + STUCK_USEC && now < heard)
+                b->dead_usec > b->request.received_usec + STUCK_USEC && now < heard)
                 (void) loop_wait(-1, NULL, loop_now() + heard - now);
 }
 
@@ -254,7 +255,7 @@ static int switch_off(Libvirt *l, Job *j, virDomainPtr d, BegunFile *f) {
         const Begun *b = &f->content;
         int r;
 
-        if ((b->dead_usec > j->request.request.asked_usec && strcmp(b->uri, l->uri) == 0) ||
+        if ((b->dead_usec > j->request.request.received_usec && strcmp(b->uri, l->uri) == 0) ||
                 begun_was_asked(b, l->uri, &j->request.request) || (!d && begun_was_killed(b, l->uri)))
                 return answer_for_other(j, b);
         if (!d) {
@@ -333,7 +334,7 @@ static int finish(Libvirt *l, const Job *j, BegunFile *f) {
         if (j->request.flags & WORKER_JOB_HAS_PEERS && j->request.kind == WORKER_JOB_ACT &&
                 memcmp(b->request.id, j->request.request.id, sizeof(b->request.id)) == 0)
                 old.fd = j->fd;
-        old.lock_expiry_usec = b->request.exclusive ? b->request.asked_usec + START_LOCK_USEC : 0;
+        old.lock_expiry_usec = b->request.exclusive ? b->request.received_usec + START_LOCK_USEC : 0;
         old.request.request = b->request;
         old.request.deadline_usec = loop_now() + JOB_FINISH_USEC;
         old.result = (WorkerEvent){ .kind = WORKER_EVENT_RESULT, .id = j->request.id };
@@ -365,7 +366,7 @@ typedef struct Finishing {
 static bool finish_one(const char *uuid, void *userdata) {
         Finishing *x = userdata;
         BegunFile f;
-        bool free = begun_open(ORDERS_DIR, uuid, false, &f) >= 0;
+        bool free = begun_open(INTENT_LOG_DIR, uuid, false, &f) >= 0;
 
         if (free && begun_is_unfinished(&f.content, x->l->uri))
                 free = finish(x->l, x->j, &f) >= 0;
@@ -376,7 +377,7 @@ static bool finish_one(const char *uuid, void *userdata) {
 int libvirt_finish(Libvirt *l, Job *j) {
         Finishing x = { l, j };
 
-        if (!begun_each(ORDERS_DIR, finish_one, &x))
+        if (!begun_each(INTENT_LOG_DIR, finish_one, &x))
                 return job_fail(j, "Another worker is still at it");
         j->result.result = WORKER_OK;
         return 0;
@@ -401,7 +402,7 @@ int libvirt_act(Libvirt *l, Job *j) {
         BegunFile f;
         int r = 0;
 
-        if (begun_open(ORDERS_DIR, j->request.request.uuid, true, &f) < 0)
+        if (begun_open(INTENT_LOG_DIR, j->request.request.uuid, true, &f) < 0)
                 return job_fail(j, "Cannot wait for the worker that has this domain: %s", strerror(errno));
         if (begun_is_unfinished(&f.content, l->uri))
                 r = finish(l, j, &f);

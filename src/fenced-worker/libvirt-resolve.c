@@ -56,7 +56,7 @@ static int find_killed(const Libvirt *l, Job *j) {
         Begun b;
 
         j->result.message[0] = '\0';
-        if (!begun_find_killed(ORDERS_DIR, l->uri, j->request.target, &b)) {
+        if (!begun_find_killed(INTENT_LOG_DIR, l->uri, j->request.target, &b)) {
                 j->result.result = WORKER_NOT_FOUND;
                 return 0;
         }

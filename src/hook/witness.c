@@ -60,7 +60,7 @@ static int report(const char *name, int r) {
 
 /* libvirt takes the domain for active already. So whoever claims it later sees that. */
 int witness_prepare(const char *name, const char *uuid) {
-        _cleanup_close_ int orders = open(ORDERS_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        _cleanup_close_ int orders = open(INTENT_LOG_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
         if (orders >= 0 && start_lock_is_held(orders, uuid))
                 return log_error_errno(EALREADY,
@@ -69,7 +69,7 @@ int witness_prepare(const char *name, const char *uuid) {
 }
 
 int witness_migrate(const char *name, const char *uuid) {
-        _cleanup_close_ int orders = open(ORDERS_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC | O_NOFOLLOW);
+        _cleanup_close_ int orders = open(INTENT_LOG_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC | O_NOFOLLOW);
         char lock[64];
 
         (void) snprintf(lock, sizeof(lock), "%.36s" START_LOCK_SUFFIX, uuid);

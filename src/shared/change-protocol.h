@@ -29,7 +29,7 @@ typedef enum ChangeKind {
 
 typedef struct ChangeRequest {
         uint32_t kind; /* ChangeKind */
-        char uuid[ORDER_UUID_SIZE]; /* of the domain; "" with CONNECT and MAKE_ROOM */
+        char uuid[DOMAIN_UUID_SIZE]; /* of the domain; "" with CONNECT and MAKE_ROOM */
         char uri[256]; /* CONNECT, MAKE_ROOM: see daemon-uri.h; else "" */
         char reserved[3];
 } ChangeRequest;

@@ -31,7 +31,7 @@ void fence_request_audit(Audit *a, const FenceRequest *o, AuditKind kind, const 
                 .backend = o->backend,
                 .proof = proof,
                 .unproven = kind == AUDIT_CANCELLED && o->deadline_usec == 0,
-                .duration_usec = now - o->asked_usec,
+                .duration_usec = now - o->received_usec,
         };
 
         memcpy(r.request_id, o->id, sizeof(r.request_id));

@@ -10,7 +10,7 @@
 #include "base.h"
 #include "wire.h"
 
-enum { ORDER_NAME_SIZE = 256, ORDER_UUID_SIZE = 37, ORDER_LABELS_SIZE = 128 };
+enum { DOMAIN_NAME_SIZE = 256, DOMAIN_UUID_SIZE = 37, DOMAIN_LABELS_SIZE = 128 };
 
 /* The proven requester. A text is "" if it is not known. */
 typedef struct Requester {
@@ -28,23 +28,23 @@ typedef struct Requester {
         char protocol[4];
 
         /* the requester's domain. name: "" if it has more than 63 bytes */
-        char uuid[ORDER_UUID_SIZE];
+        char uuid[DOMAIN_UUID_SIZE];
         char name[64];
-        char labels[ORDER_LABELS_SIZE];
+        char labels[DOMAIN_LABELS_SIZE];
 
         char unknown[160]; /* why nobody can say now which domain asks: the order will fail */
 
         /* for the record only: the port of the bridge, and if spoofing is possible there, the
          * domain at that port and the reason */
         char port[16];
-        char likely_uuid[ORDER_UUID_SIZE];
+        char likely_uuid[DOMAIN_UUID_SIZE];
         char filter[8];
 } Requester;
 
 typedef struct FenceRequest {
         uint8_t id[16]; /* FENCE_REQUEST_ID */
         uint8_t question[16]; /* the same when an agent repeats its request */
-        uint64_t asked_usec; /* CLOCK_BOOTTIME, like /proc/PID/stat */
+        uint64_t received_usec; /* CLOCK_BOOTTIME, like /proc/PID/stat */
         uint64_t deadline_usec; /* CLOCK_MONOTONIC; 0: the requester is not proven yet */
         uint32_t action; /* Action */
         /* on: it may have run on other hosts. Whoever lets the order begin has proof that it runs on none of them.
@@ -54,8 +54,8 @@ typedef struct FenceRequest {
         char target[WIRE_TARGET_MAX + 1]; /* as the requester wrote it */
 
         /* the domain that this means */
-        char uuid[ORDER_UUID_SIZE];
-        char name[ORDER_NAME_SIZE];
+        char uuid[DOMAIN_UUID_SIZE];
+        char name[DOMAIN_NAME_SIZE];
         char backend[16];
         char group[64]; /* that allows it; "": Default=allow */
 

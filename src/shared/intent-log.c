@@ -37,7 +37,7 @@ RequesterState intent_log_requester_state(const char *directory, const FenceRequ
         if (fd < 0)
                 return REQUESTER_ALIVE;
         intent_log_read(fd, &b);
-        return b.dead_usec > request->asked_usec ? REQUESTER_FENCED
-               : b.phase == BEGUN_KILL           ? REQUESTER_BEING_FENCED
-                                                 : REQUESTER_ALIVE;
+        return b.dead_usec > request->received_usec ? REQUESTER_FENCED
+               : b.phase == BEGUN_KILL              ? REQUESTER_BEING_FENCED
+                                                    : REQUESTER_ALIVE;
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The record at the start of each file in ORDERS_DIR. Workers write it (fenced-worker/begun.h); the executor only reads. */
+/* The record at the start of each file in INTENT_LOG_DIR. Workers write it (fenced-worker/begun.h); the executor only reads. */
 
 #include "worker-protocol.h"
 

@@ -32,7 +32,7 @@ bool kill_find(const char *directory, const FenceRequest *request, Kill *ret) {
         if (fd < 0 || pread(fd, &k, sizeof(k), 0) != sizeof(k))
                 return false;
         *ret = k;
-        return k.dead_usec > request->asked_usec ||
+        return k.dead_usec > request->received_usec ||
                (memcmp(k.question, request->question, sizeof(k.question)) == 0 &&
                        k.dead_usec + KILL_ANSWER_USEC >= fence_request_now());
 }

@@ -8,13 +8,13 @@ libshared = static_library('shared', 'action.c', 'start-lock.c', 'conf.c', 'conf
 shared_dep = declare_dependency(link_with: libshared, include_directories: [shared_inc, generated_inc])
 
 # Orders and their records in the journal, for who gives them and who carries them out.
-liborder = static_library('order', 'audit.c', 'journal.c', 'fence-request.c', 'intent-log.c', 'outcome.c',
+libaudit = static_library('audit', 'audit.c', 'journal.c', 'fence-request.c', 'intent-log.c', 'outcome.c',
         include_directories: [shared_inc, generated_inc])
-order_dep = declare_dependency(link_with: liborder, dependencies: shared_dep)
+audit_dep = declare_dependency(link_with: libaudit, dependencies: shared_dep)
 
 # What carries out orders, for the workers of libvirt, of managers and of fence agents.
 libjob = static_library('job', 'job.c', 'job-wait.c', 'kills.c', 'serve.c', 'serve-socket.c', include_directories: [shared_inc, generated_inc])
-job_dep = declare_dependency(link_with: libjob, dependencies: order_dep)
+job_dep = declare_dependency(link_with: libjob, dependencies: audit_dep)
 
 if want_host
         libchange = static_library('change', 'change.c', 'definition.c',

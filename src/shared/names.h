@@ -26,11 +26,11 @@
 #define AMQP_ENABLED_PATH    ENABLED_DIR "/fence-virt-amqp.socket"
 #define CLUSTER_ENABLED_PATH ENABLED_DIR "/fence-virt-cluster.socket"
 #define REPLAY_RUN_PATH      "/run/fence-virt-exec/replay" /* the executor's RuntimeDirectory= */
-#define ORDERS_DIR           "/run/fence-virt-exec/orders" /* fenced-worker/begun.h */
-#define ORDERS_UNHEARD       ".unheard" /* suffix there: nobody has heard yet of this kill */
+#define INTENT_LOG_DIR       "/run/fence-virt-exec/orders" /* fenced-worker/begun.h */
+#define UNDELIVERED_SUFFIX   ".unheard" /* suffix there: nobody has heard yet of this kill */
 #define REFUTED_DIR          STATE_DIR "/refuted" /* fenced-worker/refuted.h */
 #define REPLAY_STATE_PATH    STATE_DIR "/replay"
-#define ACCEPTED_DIR         STATE_DIR "/accepted" /* a copy of CONFDIR, made when it was valid last */
+#define LAST_GOOD_CONF_DIR   STATE_DIR "/accepted" /* a copy of CONFDIR, made when it was valid last */
 #define CHANNELS_PATH        CONFDIR "/channels.conf" /* the hook's */
 #define AMQP_CONF            CONFDIR "/amqp.conf" /* fenced-amqp's; has a password */
 #define AMQP_KEY             CONFDIR "/keys/amqp.key" /* of letters between hosts */

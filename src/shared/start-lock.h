@@ -6,8 +6,8 @@
 
 #include "base.h"
 
-#define START_LOCK_SUFFIX ".claimed" /* of a file beside that of the domain, in ORDERS_DIR */
+#define START_LOCK_SUFFIX ".claimed" /* of a file beside that of the domain, in INTENT_LOG_DIR */
 #define START_LOCK_USEC   (10 * USEC_PER_SEC)
 
-/* dir: a descriptor of ORDERS_DIR. */
+/* dir: a descriptor of INTENT_LOG_DIR. */
 bool start_lock_is_held(int dir, const char *uuid);

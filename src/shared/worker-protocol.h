@@ -21,11 +21,11 @@
 #include "ipc.h"
 
 enum {
-        WORKER_NAME_SIZE = ORDER_NAME_SIZE, /* libvirt names are longer than the wire's 63 bytes */
-        WORKER_UUID_SIZE = ORDER_UUID_SIZE,
+        WORKER_NAME_SIZE = DOMAIN_NAME_SIZE, /* libvirt names are longer than the wire's 63 bytes */
+        WORKER_UUID_SIZE = DOMAIN_UUID_SIZE,
         WORKER_MESSAGE_SIZE = 256,
         WORKER_PORT_SIZE = 16, /* name of a network interface */
-        WORKER_LABELS_SIZE = ORDER_LABELS_SIZE, /* separated by single blanks */
+        WORKER_LABELS_SIZE = DOMAIN_LABELS_SIZE, /* separated by single blanks */
         WORKER_DOMAINS_MAX = 16384, /* in a list */
         WORKER_RECORDS_MAX = 2 * WORKER_DOMAINS_MAX,
         WORKER_FD = 3, /* the worker's end of the socketpair */

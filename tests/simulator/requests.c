@@ -53,7 +53,7 @@ typedef struct KillOrder {
         Domain *domain;
         Lease lease;
         bool discards;
-        uint64_t asked_usec; /* by the clock of the host that gets it */
+        uint64_t received_usec; /* by the clock of the host that gets it */
         uint64_t asked, deadline; /* true time, to check it */
 } KillOrder;
 
@@ -400,7 +400,8 @@ static void work(void *userdata, void *data) {
                 report_kill(w, k, WORKER_OFF_PROVEN, POWER_OFF, !single);
                 return;
         }
-        bool later = c && !c->arrived && c->born_usec + (uint64_t) k->host->offset > k->request.asked_usec,
+        bool later = c && !c->arrived &&
+                     c->born_usec + (uint64_t) k->host->offset > k->request.received_usec,
              late = lease_deadline(&k->request.lease, k->host->incarnation) < local_clock(w, k->host);
         if (!c || c->state == COPY_SAVED || later || late) {
                 if (later || late)
@@ -432,7 +433,7 @@ static void send_kill(World *w, Case *r, Host *to) {
                 .domain = r->domain,
                 .discards = r->decision.discards,
                 .lease = { to->incarnation, clocks_earliest(c, now), r->deadline - events_now(w->events) },
-                .asked_usec = clocks_latest(c, r->asked + (uint64_t) r->host->offset),
+                .received_usec = clocks_latest(c, r->asked + (uint64_t) r->host->offset),
                 .asked = r->asked,
                 .deadline = r->deadline };
 

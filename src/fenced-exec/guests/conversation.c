@@ -64,7 +64,7 @@ static int refuse(Conversation *c, const char *reason) {
 
 void conversation_report(Guests *all, const Origin *origin, const char *reason) {
         FenceRequest o = {
-                .asked_usec = fence_request_now(), .action = _ACTION_MAX, .requester = origin->requester
+                .received_usec = fence_request_now(), .action = _ACTION_MAX, .requester = origin->requester
         };
 
         if (random_bytes(o.id, sizeof(o.id)) >= 0)
@@ -143,7 +143,7 @@ static int conversation_new(Guests *all, Origin *origin, Conversation **ret) {
         c->form = origin->form;
         c->keyring = keyring_ref(all->keyring);
         c->policy = policy_ref(rules->policy);
-        c->request = (FenceRequest){ .asked_usec = fence_request_now(), .requester = origin->requester };
+        c->request = (FenceRequest){ .received_usec = fence_request_now(), .requester = origin->requester };
         c->identify = (Identify){ .all = &all->identities,
                 .form = c->form,
                 .process = origin->process,
@@ -378,9 +378,9 @@ static bool deliver(Conversation *c, const uint8_t *bytes, size_t size) {
 static void await_hearing(Conversation *c, const char *uuid) {
         c->hangup = sd_event_source_disable_unref(c->hangup);
         if (c->form == FORM_FRAME)
-                heard_note(ORDERS_DIR, uuid);
+                heard_note(INTENT_LOG_DIR, uuid);
         else
-                heard_await(c->guests->dispatcher->event, ORDERS_DIR, uuid, TAKE(c->fd, -1));
+                heard_await(c->guests->dispatcher->event, INTENT_LOG_DIR, uuid, TAKE(c->fd, -1));
 }
 
 /* If no answer can be made, the connection ends, which the guest takes for a failure. */

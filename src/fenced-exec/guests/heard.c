@@ -22,7 +22,7 @@ typedef struct Heard {
 void heard_note(const char *directory, const char *uuid) {
         char path[256];
 
-        (void) snprintf(path, sizeof(path), "%s/%s" ORDERS_UNHEARD, directory, uuid);
+        (void) snprintf(path, sizeof(path), "%s/%s" UNDELIVERED_SUFFIX, directory, uuid);
         if (wire_is_uuid(uuid) && unlink(path) < 0 && errno != ENOENT)
                 log_warning_errno(errno, "Cannot remove %s: %m", path);
 }

@@ -189,7 +189,7 @@ static void send_order(Host *h, HostTask *t, const TaskRequest *request) {
         t->sent_usec = fence_request_now();
         p.lease = (Lease){ h->incarnation, clocks_earliest(&h->clocks, t->sent_usec),
                 time_left(t->deadline_usec) };
-        p.request.asked_usec = clocks_latest(&h->clocks, request->request->asked_usec);
+        p.request.received_usec = clocks_latest(&h->clocks, request->request->received_usec);
         host_write(h, MESSAGE_REQUEST, &call, &forwarded_request_layout, &p);
         event_arm(t->timer, t->deadline_usec + (request->granted ? LATE_USEC : 0));
 }

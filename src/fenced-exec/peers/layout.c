@@ -24,7 +24,7 @@ static const Field forwarded_request_fields[] = {
         NUMBER(ForwardedRequest, granted, 1),
         BYTES(ForwardedRequest, request.id),
         BYTES(ForwardedRequest, request.question),
-        NUMBER(ForwardedRequest, request.asked_usec, UINT64_MAX),
+        NUMBER(ForwardedRequest, request.received_usec, UINT64_MAX),
         NUMBER(ForwardedRequest, request.action, _ACTION_MAX - 1),
         NUMBER(ForwardedRequest, request.exclusive, 1),
         TEXT(ForwardedRequest, request.uuid),

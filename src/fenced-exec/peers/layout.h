@@ -42,7 +42,7 @@ typedef struct PeerQuery {
 typedef struct ForwardedRequest {
         Lease lease;
         uint32_t granted; /* it may begin without another word */
-        /* order.deadline_usec means nothing here. order.asked_usec is by the clock of the receiver */
+        /* order.deadline_usec means nothing here. order.received_usec is by the clock of the receiver */
         FenceRequest request;
 } ForwardedRequest;
 

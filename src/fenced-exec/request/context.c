@@ -70,7 +70,7 @@ static void on_proof(const char *why, void *userdata) {
         execute(e, why ? decision_blocked(&e->decision, now_usec(e)) : decision_proven(&e->decision), why);
 }
 
-static size_t add_uuid(char (*uuids)[ORDER_UUID_SIZE], size_t n, const char *uuid) {
+static size_t add_uuid(char (*uuids)[DOMAIN_UUID_SIZE], size_t n, const char *uuid) {
         for (size_t i = 0; i < n; i++)
                 if (strcasecmp(uuids[i], uuid) == 0)
                         return n;
@@ -79,7 +79,7 @@ static size_t add_uuid(char (*uuids)[ORDER_UUID_SIZE], size_t n, const char *uui
 }
 
 static Namesakes find_namesakes(const RequestContext *e) {
-        char uuids[NAMESAKES_MAX][ORDER_UUID_SIZE];
+        char uuids[NAMESAKES_MAX][DOMAIN_UUID_SIZE];
         size_t n = inventory_uuids(&e->all->inventory, e->request.target, uuids, NAMESAKES_MAX);
         Namesakes found = n < NAMESAKES_MAX ? NAMESAKES_NONE : NAMESAKES_LISTED;
 
@@ -92,7 +92,7 @@ static Namesakes find_namesakes(const RequestContext *e) {
 
 /* Covers every domain that has or had this name: it may have been renamed, or defined again. */
 static void prove(RequestContext *e, const QueryResult *seen) {
-        char uuids[1 + BACKENDS_MAX + NAMESAKES_MAX][ORDER_UUID_SIZE];
+        char uuids[1 + BACKENDS_MAX + NAMESAKES_MAX][DOMAIN_UUID_SIZE];
         size_t n_known = inventory_uuids(&e->all->inventory, e->request.target, uuids, NAMESAKES_MAX),
                n = add_uuid(uuids, n_known, e->request.uuid);
 
@@ -490,8 +490,8 @@ int dispatcher_init(Dispatcher *all, sd_event *event, Audit *audit) {
         all->event = event;
         all->audit = audit;
         LIST_INIT(&all->list);
-        int r = operations_new(audit, &all->backends, &all->inventory, ORDERS_DIR, is_wanted_off, on_died,
-                all, &all->operations);
+        int r = operations_new(audit, &all->backends, &all->inventory, INTENT_LOG_DIR, is_wanted_off,
+                on_died, all, &all->operations);
         return r < 0 ? r : brake_new(&all->brake);
 }
 

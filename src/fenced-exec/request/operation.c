@@ -290,7 +290,7 @@ static void run_next(Operations *o, const char *uuid);
 static void operation_end(Operation *op, const WorkerEvent *result) {
         Operations *o = op->all;
         bool died = kills(op) && is_death(result);
-        char uuid[ORDER_UUID_SIZE];
+        char uuid[DOMAIN_UUID_SIZE];
 
         memcpy(uuid, op->request.uuid, sizeof(uuid));
         if (LIST_EMPTY(&op->waiters) && !result->recorded)
@@ -474,7 +474,7 @@ Waiter *waiter_free(Waiter *w) {
         /* nobody waits, and nothing has happened: nothing may happen later */
         if (LIST_EMPTY(&op->waiters) && !is_granted(op)) {
                 Operations *o = op->all;
-                char uuid[ORDER_UUID_SIZE];
+                char uuid[DOMAIN_UUID_SIZE];
 
                 memcpy(uuid, op->request.uuid, sizeof(uuid));
                 operation_free(op);

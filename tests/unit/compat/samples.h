@@ -14,7 +14,7 @@
 static const FenceRequest sample_request = {
         .id = "request-id-00001",
         .question = "idempotency-key1",
-        .asked_usec = 999000000,
+        .received_usec = 999000000,
         .action = ACTION_REBOOT,
         .exclusive = 1,
         .uuid = SAMPLE_UUID(1),

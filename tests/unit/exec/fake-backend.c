@@ -15,7 +15,7 @@ typedef struct FakeTask {
         Task task;
         sd_event_source *later, *deadline; /* of ABSENCE */
         WorkerJobKind kind;
-        char target[ORDER_NAME_SIZE];
+        char target[DOMAIN_NAME_SIZE];
         FenceRequest request;
         WorkerResult rebooted; /* once the executor has decided */
         unsigned n_begun; /* when the domain was looked at first */

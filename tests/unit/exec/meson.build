@@ -34,7 +34,7 @@ foreach path, deps : exec_tests
 endforeach
 
 # What runs is tested against a worker that hangs, dies, stops or lies when it is told to.
-fake_worker = executable('fake-worker', 'fake-worker.c', dependencies: order_dep)
+fake_worker = executable('fake-worker', 'fake-worker.c', dependencies: audit_dep)
 fake_worker_args = ['-DFAKE_WORKER="@0@"'.format(fake_worker.full_path())]
 shell_tests = {
         'peers/cluster': [],

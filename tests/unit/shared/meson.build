@@ -6,7 +6,7 @@ vectors_dep = declare_dependency(sources: vectors_header, include_directories: u
 
 shared_tests = {
         'action': [shared_dep],
-        'audit': [order_dep],
+        'audit': [audit_dep],
         'auth': [auth_dep, vectors_dep],
         'auth-fx2': [auth_dep, vectors_dep],
         'auth-key': [auth_dep],
@@ -17,10 +17,10 @@ shared_tests = {
         'daemon-uri': [shared_dep],
         'guess': [shared_dep],
         'ipc': [shared_dep],
-        'journal': [order_dep],
+        'journal': [audit_dep],
         'kills': [job_dep],
         'log': [shared_dep],
-        'outcome': [order_dep],
+        'outcome': [audit_dep],
         'rtnetlink': [shared_dep],
         'migration-state': [shared_dep],
         'wire': [shared_dep, vectors_dep],

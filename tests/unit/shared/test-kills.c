@@ -8,14 +8,14 @@
 
 TestSuite(kills, .init = scratch_set_up, .fini = scratch_tear_down);
 
-static FenceRequest request(uint8_t question, uint64_t asked_usec) {
+static FenceRequest request(uint8_t question, uint64_t received_usec) {
         return (FenceRequest){
-                .id = { 7 }, .question = { question }, .asked_usec = asked_usec, .uuid = "one"
+                .id = { 7 }, .question = { question }, .received_usec = received_usec, .uuid = "one"
         };
 }
 
 Test(kills, end_the_run_that_an_older_order_means) {
-        FenceRequest first = request(1, fence_request_now()), older = request(2, first.asked_usec - 1),
+        FenceRequest first = request(1, fence_request_now()), older = request(2, first.received_usec - 1),
                      other = older;
         Kill k;
 

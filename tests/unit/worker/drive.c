@@ -44,7 +44,7 @@ WorkerJob drive_job(WorkerJobKind kind, Action action, const char *target) {
         j.deadline_usec = loop_now() + 60 * USEC_PER_SEC;
         j.request.action = (uint32_t) action;
         if (kind == WORKER_JOB_ACT) {
-                j.request.asked_usec = fence_request_now();
+                j.request.received_usec = fence_request_now();
                 memcpy(j.request.question, &id, sizeof(id));
                 (void) snprintf(j.request.uuid, sizeof(j.request.uuid), "%s", target);
         } else

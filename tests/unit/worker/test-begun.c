@@ -100,7 +100,7 @@ Test(begun, finds_a_domain_that_was_killed_by_name_and_uuid) {
         cr_expect_not(begun_find_killed(scratch_path("orders"), URI, "web1", &b), "it was started again");
 
         die(WEB1, "web1");
-        cr_assert_eq(unlink(scratch_path("orders/" WEB1 ORDERS_UNHEARD)), 0);
+        cr_assert_eq(unlink(scratch_path("orders/" WEB1 UNDELIVERED_SUFFIX)), 0);
         cr_expect_not(begun_find_killed(scratch_path("orders"), URI, "web1", &b), "it was heard");
         f = open_file(WEB1);
         f.content.only_here = true;

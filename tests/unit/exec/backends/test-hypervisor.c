@@ -313,7 +313,7 @@ Test(query, ends_at_once_when_everybody_is_silent_already) {
         cr_expect_lt(loop_now() - begin, LOOP_LIMIT_USEC / 2, "long before its deadline");
 }
 
-Test(query, waits_for_one_that_is_silent_when_an_order_depends_on_it) {
+Test(query, waits_for_one_that_is_silent_when_an_audit_depends_on_it) {
         _cleanup_(backend_unrefp) Backend *good = start("fake:good", 2);
         _cleanup_(backend_unrefp) Backend *silent = start("fake:silent", 3);
         const Backends both = { .list = { silent, good }, .n = 2 };

@@ -10,7 +10,7 @@
 #include "scratch.h"
 
 #define WEB1 "00000000-0000-4000-8000-000000000001"
-#define MARK "orders/" WEB1 ORDERS_UNHEARD
+#define MARK "orders/" WEB1 UNDELIVERED_SUFFIX
 
 static sd_event *event;
 

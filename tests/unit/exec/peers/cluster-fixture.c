@@ -283,7 +283,7 @@ void request_at(
         Dispatcher *e = &t->members[from].dispatcher;
         FenceRequest request = { .id = { 0xab, number },
                 .question = { number },
-                .asked_usec = fence_request_now(),
+                .received_usec = fence_request_now(),
                 .deadline_usec = loop_now() + usec,
                 .action = action,
                 .requester = { .transport = "tcp", .source = "10.0.0.1", .key = "default" } };

@@ -27,7 +27,7 @@ static ForwardedRequest some_order(void) {
                 .granted = 1,
                 .request = { .id = { 1 },
                         .question = { 2 },
-                        .asked_usec = 3,
+                        .received_usec = 3,
                         .action = ACTION_REBOOT,
                         .uuid = "00000000-0000-4000-8000-000000000001",
                         .requester = { .transport = "tcp",

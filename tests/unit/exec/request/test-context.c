@@ -56,7 +56,7 @@ typedef struct Outcome {
         bool done;
         Reply reply;
         size_t n_records;
-        char uuid[ORDER_UUID_SIZE];
+        char uuid[DOMAIN_UUID_SIZE];
 } Outcome;
 
 static bool on_done(const RequestResult *result, void *userdata) {
@@ -70,7 +70,7 @@ static bool on_done(const RequestResult *result, void *userdata) {
 static Outcome carry_out(Scene *s, Action action, const char *target) {
         static uint8_t number;
         FenceRequest request = { .question = { ++number },
-                .asked_usec = fence_request_now(),
+                .received_usec = fence_request_now(),
                 .deadline_usec = loop_now() + LOOP_LIMIT_USEC,
                 .action = action,
                 .requester = { .transport = "operator", .source = "root", .key = "operator" } };
