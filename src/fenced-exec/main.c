@@ -201,7 +201,7 @@ static int run(void) {
         if (r < 0)
                 return log_error_errno(r, "Cannot start: %m");
         if (netlink >= 0)
-                m->guests.identities.kernel = (NeighbourKernel){ neighbour_ask_socket, &netlink };
+                m->guests.identities.kernel = (NeighbourKernel){ neighbour_call_socket, &netlink };
         r = load_first(m);
         if (r < 0) {
                 (void) sd_notifyf(false, "STATUS=" STATUS_NOT_READY "%s", m->rejected);

@@ -26,7 +26,7 @@ bool netlink_take(NetlinkSockets *s, int fd) {
 static int read_interface(const struct nlmsghdr *h, Interface *ret) {
         const struct ifinfomsg *info = NLMSG_DATA(h);
         RtnetlinkBytes all;
-        int r = rtnetlink_answer(h, h->nlmsg_len, RTM_NEWLINK, sizeof(*info), &all);
+        int r = rtnetlink_reply(h, h->nlmsg_len, RTM_NEWLINK, sizeof(*info), &all);
 
         if (r < 0)
                 return r;
@@ -62,16 +62,16 @@ static int read_piece(RtnetlinkBytes piece, Interface *table, size_t *n, bool *i
 }
 
 static int list_interfaces(int fd, void *buffer, Interface *table, size_t *n) {
-        RtnetlinkQuestion question;
+        RtnetlinkRequest request;
         bool interrupted = false;
         size_t size;
         int r = 1;
 
         *n = 0;
-        (void) rtnetlink_begin(&question.h, RTM_GETLINK, sizeof(struct ifinfomsg));
-        question.h.nlmsg_flags |= NLM_F_DUMP;
-        for (const struct nlmsghdr *q = &question.h; r > 0; q = NULL) {
-                r = rtnetlink_ask(fd, q, buffer, &size);
+        (void) rtnetlink_begin(&request.h, RTM_GETLINK, sizeof(struct ifinfomsg));
+        request.h.nlmsg_flags |= NLM_F_DUMP;
+        for (const struct nlmsghdr *q = &request.h; r > 0; q = NULL) {
+                r = rtnetlink_call(fd, q, buffer, &size);
                 if (r >= 0)
                         r = read_piece((RtnetlinkBytes){ buffer, size }, table, n, &interrupted);
         }

@@ -195,7 +195,7 @@ void begun_remember_death(
         b->request = *request;
         b->started = false;
         memcpy(b->dead_for, request->id, sizeof(b->dead_for));
-        memcpy(b->dead_question, request->question, sizeof(b->dead_question));
+        memcpy(b->dead_idempotency_key, request->idempotency_key, sizeof(b->dead_idempotency_key));
         (void) snprintf(b->uri, sizeof(b->uri), "%s", uri);
         (void) snprintf(b->proof, sizeof(b->proof), "%s", proof);
         note_unheard(f);
@@ -208,7 +208,8 @@ static bool died_within(const Begun *b, const char *uri, uint64_t usec) {
 
 bool begun_was_asked(const Begun *b, const char *uri, const FenceRequest *request) {
         return died_within(b, uri, BEGUN_ANSWER_USEC) &&
-               memcmp(b->dead_question, request->question, sizeof(b->dead_question)) == 0;
+               memcmp(b->dead_idempotency_key, request->idempotency_key, sizeof(b->dead_idempotency_key)) ==
+                       0;
 }
 
 bool begun_was_killed(const Begun *b, const char *uri) {

@@ -43,7 +43,7 @@ typedef struct Requester {
 
 typedef struct FenceRequest {
         uint8_t id[16]; /* FENCE_REQUEST_ID */
-        uint8_t question[16]; /* the same when an agent repeats its request */
+        uint8_t idempotency_key[16]; /* the same when an agent repeats its request */
         uint64_t received_usec; /* CLOCK_BOOTTIME, like /proc/PID/stat */
         uint64_t deadline_usec; /* CLOCK_MONOTONIC; 0: the requester is not proven yet */
         uint32_t action; /* Action */

@@ -33,7 +33,7 @@ typedef struct Begun {
         /* CLOCK_BOOTTIME: when the last death by an order was proven; 0: never */
         uint64_t dead_usec;
         uint8_t dead_for[16]; /* the id of that order */
-        uint8_t dead_question[16]; /* and its question */
+        uint8_t dead_idempotency_key[16]; /* and its question */
         bool started; /* by an order, since that death */
         bool only_here; /* no other host can run the domain */
         /* nobody heard the answer: a file, which the executor removes when somebody did */

@@ -19,7 +19,7 @@ void kill_note(const char *directory, const FenceRequest *request) {
         Kill k = { .dead_usec = fence_request_now() };
 
         memcpy(k.id, request->id, sizeof(k.id));
-        memcpy(k.question, request->question, sizeof(k.question));
+        memcpy(k.idempotency_key, request->idempotency_key, sizeof(k.idempotency_key));
         if (fd < 0 || pwrite(fd, &k, sizeof(k), 0) != sizeof(k))
                 log_warning("Cannot write to %s. If the request for %s is repeated, it is fenced twice",
                         directory, request->uuid);
@@ -33,7 +33,7 @@ bool kill_find(const char *directory, const FenceRequest *request, Kill *ret) {
                 return false;
         *ret = k;
         return k.dead_usec > request->received_usec ||
-               (memcmp(k.question, request->question, sizeof(k.question)) == 0 &&
+               (memcmp(k.idempotency_key, request->idempotency_key, sizeof(k.idempotency_key)) == 0 &&
                        k.dead_usec + KILL_ANSWER_USEC >= fence_request_now());
 }
 

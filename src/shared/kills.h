@@ -14,7 +14,7 @@
 typedef struct Kill {
         uint64_t dead_usec; /* CLOCK_BOOTTIME, when the machine was seen to be down */
         uint8_t id[16]; /* of the order */
-        uint8_t question[16];
+        uint8_t idempotency_key[16];
 } Kill;
 
 /* The machine of this order is down. */

@@ -38,7 +38,7 @@ void rtnetlink_append(struct nlmsghdr *h, uint16_t type, const void *value, size
         h->nlmsg_len += (uint32_t) RTA_SPACE(size);
 }
 
-void rtnetlink_question_route(RtnetlinkQuestion *q, int family, const uint8_t *address, uint32_t scope) {
+void rtnetlink_request_route(RtnetlinkRequest *q, int family, const uint8_t *address, uint32_t scope) {
         struct rtmsg *m = rtnetlink_begin(&q->h, RTM_GETROUTE, sizeof(*m));
         uint8_t size = family == AF_INET ? 4 : 16;
 
@@ -58,17 +58,17 @@ int rtnetlink_drain(int fd) {
         return errno == EAGAIN ? 0 : -errno;
 }
 
-int rtnetlink_ask(int fd, const struct nlmsghdr *question, void *answer, size_t *ret_size) {
+int rtnetlink_call(int fd, const struct nlmsghdr *request, void *answer, size_t *ret_size) {
         static const NetlinkAddress kernel = { .nl = { .nl_family = AF_NETLINK } };
         NetlinkAddress from = {};
         ssize_t n;
 
         /* A process that died before it read its answer has left that answer in the socket. */
-        int r = question ? rtnetlink_drain(fd) : 0;
+        int r = request ? rtnetlink_drain(fd) : 0;
         if (r < 0)
                 return r;
-        if (question &&
-                sendto(fd, question, question->nlmsg_len, MSG_DONTWAIT, &kernel.sa, sizeof(kernel.nl)) < 0)
+        if (request &&
+                sendto(fd, request, request->nlmsg_len, MSG_DONTWAIT, &kernel.sa, sizeof(kernel.nl)) < 0)
                 return -errno;
         do {
                 socklen_t length = sizeof(from);
@@ -92,7 +92,7 @@ const struct nlmsghdr *rtnetlink_next(RtnetlinkBytes *piece) {
         return h;
 }
 
-int rtnetlink_answer(
+int rtnetlink_reply(
         const void *answer, size_t size, uint16_t type, size_t fixed_size, RtnetlinkBytes *ret_attributes) {
         const struct nlmsghdr *h = answer;
         const struct nlmsgerr *e = NLMSG_DATA(h);
@@ -134,7 +134,7 @@ bool rtnetlink_interface_name(RtnetlinkBytes attributes, char ret[static IFNAMSI
 
 int rtnetlink_route_type(int fd, int family, const uint8_t *address, uint32_t scope, unsigned *ret_type) {
         _cleanup_free_ void *answer = NULL;
-        RtnetlinkQuestion question;
+        RtnetlinkRequest request;
         RtnetlinkBytes attributes;
         size_t size;
 
@@ -143,10 +143,10 @@ int rtnetlink_route_type(int fd, int family, const uint8_t *address, uint32_t sc
         answer = malloc(RTNETLINK_BUFFER_SIZE);
         if (!answer)
                 return -ENOMEM;
-        rtnetlink_question_route(&question, family, address, scope);
-        int r = rtnetlink_ask(fd, &question.h, answer, &size);
+        rtnetlink_request_route(&request, family, address, scope);
+        int r = rtnetlink_call(fd, &request.h, answer, &size);
         if (r >= 0)
-                r = rtnetlink_answer(answer, size, RTM_NEWROUTE, sizeof(struct rtmsg), &attributes);
+                r = rtnetlink_reply(answer, size, RTM_NEWROUTE, sizeof(struct rtmsg), &attributes);
         if (r >= 0)
                 *ret_type = ((const struct rtmsg *) NLMSG_DATA(answer))->rtm_type;
         return r;

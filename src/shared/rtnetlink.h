@@ -13,10 +13,10 @@
 enum { RTNETLINK_BUFFER_SIZE = 32 * 1024 }; /* the kernel's largest piece of an answer */
 
 /* Room for every question that we ask. */
-typedef union RtnetlinkQuestion {
+typedef union RtnetlinkRequest {
         struct nlmsghdr h;
         uint8_t bytes[128];
-} RtnetlinkQuestion;
+} RtnetlinkRequest;
 
 /* Messages, or attributes. They are aligned as the kernel aligns them. */
 typedef struct RtnetlinkBytes {
@@ -35,21 +35,21 @@ void rtnetlink_append(struct nlmsghdr *h, uint16_t type, const void *value, size
 
 /* Asks for the route to an address: 4 bytes for AF_INET, 16 for AF_INET6. scope: the interface of
  * an IPv6 link-local address, else 0. */
-void rtnetlink_question_route(RtnetlinkQuestion *q, int family, const uint8_t *address, uint32_t scope);
+void rtnetlink_request_route(RtnetlinkRequest *q, int family, const uint8_t *address, uint32_t scope);
 
 /* Throws away what the socket has to read. 0 or a negative errno. */
 int rtnetlink_drain(int fd);
 
 /* Sends a question and reads the first piece of its answer, at most RTNETLINK_BUFFER_SIZE bytes.
  * With question NULL: reads the next piece. 0 or a negative errno. */
-int rtnetlink_ask(int fd, const struct nlmsghdr *question, void *answer, size_t *ret_size);
+int rtnetlink_call(int fd, const struct nlmsghdr *request, void *answer, size_t *ret_size);
 
 /* Takes the first message off a piece. NULL: no complete message is left. */
 const struct nlmsghdr *rtnetlink_next(RtnetlinkBytes *piece);
 
 /* The attributes of an answer, which begins with a message of this type. Returns the kernel's error
  * if the kernel answered with one, and -EBADMSG for any other message. */
-int rtnetlink_answer(
+int rtnetlink_reply(
         const void *answer, size_t size, uint16_t type, size_t fixed_size, RtnetlinkBytes *ret_attributes);
 
 /* The value of an attribute, which may consist of attributes. Missing: first is NULL. */
@@ -58,6 +58,6 @@ RtnetlinkBytes rtnetlink_find(RtnetlinkBytes attributes, uint16_t type);
 /* Copies the name from the attributes of an RTM_NEWLINK. False if it is not valid. */
 bool rtnetlink_interface_name(RtnetlinkBytes attributes, char ret[static IFNAMSIZ]);
 
-/* The type of the route to an address (see rtnetlink_question_route()): RTN_LOCAL for an address of
+/* The type of the route to an address (see rtnetlink_request_route()): RTN_LOCAL for an address of
  * this host, RTN_UNICAST for another machine. -ENETUNREACH and the like when there is no route. */
 int rtnetlink_route_type(int fd, int family, const uint8_t *address, uint32_t scope, unsigned *ret_type);

@@ -28,26 +28,26 @@ static bool on_port(const char *name, void *userdata) {
 }
 
 static void check_link(const Answer *a) {
-        LinkAnswer link, before;
+        LinkReply link, before;
 
         memset(&link, 'x', sizeof(link));
         before = link;
-        int r = answer_link(a->bytes, a->size, &link);
+        int r = netlink_parse_link(a->bytes, a->size, &link);
         check(r == 0 ? (check_name(link.name, a), link.bridge || link.vlan == 0)
                      : r < 0 && memcmp(&link, &before, sizeof(link)) == 0);
 }
 
 static void check_others(const Answer *a) {
-        RouteAnswer route = { .interface = 4711 };
-        NeighbourAnswer neighbour = { .mac = { 1, 2, 3, 4, 5, 6 } };
-        FdbAnswer fdb = { .port = 4711 };
+        RouteReply route = { .interface = 4711 };
+        NeighbourReply neighbour = { .mac = { 1, 2, 3, 4, 5, 6 } };
+        FdbReply fdb = { .port = 4711 };
 
-        int r = answer_route(a->bytes, a->size, &route);
+        int r = netlink_parse_route(a->bytes, a->size, &route);
         check(r == 0 || (r < 0 && route.interface == 4711));
-        r = answer_neighbour(a->bytes, a->size, &neighbour);
+        r = netlink_parse_neighbour(a->bytes, a->size, &neighbour);
         check(r == 0 ? !neighbour.usable || memmem(a->bytes, a->size, neighbour.mac, MAC_SIZE)
                      : r < 0 && neighbour.mac[5] == 6);
-        r = answer_fdb(a->bytes, a->size, &fdb);
+        r = netlink_parse_fdb(a->bytes, a->size, &fdb);
         check(r == 0 ? fdb.port > 0 : r < 0 && fdb.port == 4711);
 }
 
@@ -61,7 +61,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
                 memcpy(copy, data, size);
         check_link(&a);
         check_others(&a);
-        check(answer_ports(a.bytes, a.size, 5, on_port, &a) <= 1);
+        check(netlink_parse_ports(a.bytes, a.size, 5, on_port, &a) <= 1);
         free(copy);
         return 0;
 }

@@ -115,7 +115,7 @@ static void make_question(Conversation *c) {
         n = snprintf(text, sizeof(text), "%u\n%x\n%s\n%s\n%s", (unsigned) q->action, seqno, who->key,
                 by_domain ? who->uuid : "", q->target);
         auth_sha256(text, (size_t) n, digest);
-        memcpy(c->request.question, digest, sizeof(c->request.question));
+        memcpy(c->request.idempotency_key, digest, sizeof(c->request.idempotency_key));
 }
 
 static const char *act(Conversation *c);
@@ -221,7 +221,8 @@ static bool is_duplicate(const Conversation *c) {
                 return true;
         LIST_FOREACH(o, &c->guests->conversations, entry)
                 if (o != c &&
-                        memcmp(o->request.question, c->request.question, sizeof(o->request.question)) == 0 &&
+                        memcmp(o->request.idempotency_key, c->request.idempotency_key,
+                                sizeof(o->request.idempotency_key)) == 0 &&
                         (o->phase == PHASE_ASKED ||
                                 requester_same_address(&o->request.requester, &c->request.requester)))
                         return true;

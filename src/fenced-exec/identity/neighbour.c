@@ -9,17 +9,17 @@
 /* One look: the question and the answer in hand. */
 typedef struct Look {
         const NeighbourKernel *kernel;
-        RtnetlinkQuestion question;
+        RtnetlinkRequest request;
         void *answer; /* RTNETLINK_BUFFER_SIZE */
         size_t size;
 } Look;
 
-int neighbour_ask_socket(const struct nlmsghdr *question, void *answer, size_t *ret_size, void *userdata) {
-        return rtnetlink_ask(*(const int *) userdata, question, answer, ret_size);
+int neighbour_call_socket(const struct nlmsghdr *request, void *answer, size_t *ret_size, void *userdata) {
+        return rtnetlink_call(*(const int *) userdata, request, answer, ret_size);
 }
 
 static int ask(Look *l) {
-        return l->kernel->ask(&l->question.h, l->answer, &l->size, l->kernel->userdata);
+        return l->kernel->ask(&l->request.h, l->answer, &l->size, l->kernel->userdata);
 }
 
 static NeighbourOutcome unknown(int error, const char *what) {
@@ -33,13 +33,13 @@ static bool is_link_local(int family, const uint8_t *address) {
 
 static NeighbourOutcome find_interface(
         Look *l, int family, const uint8_t *address, uint32_t interface, uint32_t *ret) {
-        RouteAnswer route;
+        RouteReply route;
 
-        rtnetlink_question_route(
-                &l->question, family, address, is_link_local(family, address) ? interface : 0);
+        rtnetlink_request_route(
+                &l->request, family, address, is_link_local(family, address) ? interface : 0);
         int r = ask(l);
         if (r >= 0)
-                r = answer_route(l->answer, l->size, &route);
+                r = netlink_parse_route(l->answer, l->size, &route);
         if (r == -ENETUNREACH || r == -EHOSTUNREACH || r == -EACCES || r == -EINVAL)
                 return NEIGHBOUR_NO_ROUTE; /* or an unreachable, prohibit or blackhole route */
         if (r < 0)
@@ -56,18 +56,18 @@ static NeighbourOutcome find_interface(
         return NEIGHBOUR_FOUND;
 }
 
-static int find_link(Look *l, uint32_t interface, LinkAnswer *ret) {
-        question_link(&l->question, interface);
+static int find_link(Look *l, uint32_t interface, LinkReply *ret) {
+        netlink_request_link(&l->request, interface);
         int r = ask(l);
-        return r < 0 ? r : answer_link(l->answer, l->size, ret);
+        return r < 0 ? r : netlink_parse_link(l->answer, l->size, ret);
 }
 
 static NeighbourOutcome find_mac(
-        Look *l, int family, const uint8_t *address, uint32_t interface, NeighbourAnswer *ret) {
-        question_neighbour(&l->question, family, address, interface);
+        Look *l, int family, const uint8_t *address, uint32_t interface, NeighbourReply *ret) {
+        netlink_request_neighbour(&l->request, family, address, interface);
         int r = ask(l);
         if (r >= 0)
-                r = answer_neighbour(l->answer, l->size, ret);
+                r = netlink_parse_neighbour(l->answer, l->size, ret);
         if (r == -ENOENT)
                 return NEIGHBOUR_NO_ENTRY;
         if (r < 0)
@@ -75,14 +75,14 @@ static NeighbourOutcome find_mac(
         return ret->usable ? NEIGHBOUR_FOUND : NEIGHBOUR_NO_ENTRY;
 }
 
-static NeighbourOutcome find_port(Look *l, uint32_t bridge, const LinkAnswer *link,
-        const uint8_t mac[static MAC_SIZE], uint32_t *ret) {
-        FdbAnswer fdb;
+static NeighbourOutcome find_port(
+        Look *l, uint32_t bridge, const LinkReply *link, const uint8_t mac[static MAC_SIZE], uint32_t *ret) {
+        FdbReply fdb;
 
-        question_fdb(&l->question, bridge, mac, link->vlan);
+        netlink_request_fdb(&l->request, bridge, mac, link->vlan);
         int r = ask(l);
         if (r >= 0)
-                r = answer_fdb(l->answer, l->size, &fdb);
+                r = netlink_parse_fdb(l->answer, l->size, &fdb);
         if (r == -ENOENT)
                 return NEIGHBOUR_NO_PORT;
         if (r < 0)
@@ -95,8 +95,8 @@ static NeighbourOutcome find_port(Look *l, uint32_t bridge, const LinkAnswer *li
 
 static NeighbourOutcome find(
         Look *l, int family, const uint8_t *address, uint32_t interface, Neighbour *ret) {
-        NeighbourAnswer neighbour = {};
-        LinkAnswer bridge, port;
+        NeighbourReply neighbour = {};
+        LinkReply bridge, port;
         Neighbour n = {};
 
         NeighbourOutcome o = find_interface(l, family, address, interface, &n.bridge);
@@ -136,17 +136,17 @@ NeighbourOutcome neighbour_find(const NeighbourKernel *kernel, int family, const
 bool neighbour_knows_all_ports(const NeighbourKernel *kernel, uint32_t bridge,
         bool (*is_known)(const char *name, void *userdata), void *userdata) {
         _cleanup_free_ void *answer = malloc(RTNETLINK_BUFFER_SIZE);
-        RtnetlinkQuestion question;
+        RtnetlinkRequest request;
         size_t size;
         int r = 1;
 
         if (!answer || !kernel->ask)
                 return false;
-        question_ports(&question, bridge);
-        for (const struct nlmsghdr *q = &question.h; r > 0; q = NULL) {
+        netlink_request_ports(&request, bridge);
+        for (const struct nlmsghdr *q = &request.h; r > 0; q = NULL) {
                 r = kernel->ask(q, answer, &size, kernel->userdata);
                 if (r >= 0)
-                        r = answer_ports(answer, size, bridge, is_known, userdata);
+                        r = netlink_parse_ports(answer, size, bridge, is_known, userdata);
         }
         return r == 0;
 }

@@ -26,14 +26,14 @@ typedef struct Neighbour {
         char name[IFNAMSIZ]; /* of the port */
 } Neighbour;
 
-/* Who answers the questions. `ask` does what rtnetlink_ask() does. */
+/* Who answers the questions. `ask` does what rtnetlink_call() does. */
 typedef struct NeighbourKernel {
-        int (*ask)(const struct nlmsghdr *question, void *answer, size_t *ret_size, void *userdata);
+        int (*ask)(const struct nlmsghdr *request, void *answer, size_t *ret_size, void *userdata);
         void *userdata;
 } NeighbourKernel;
 
 /* Asks the real kernel. userdata: an int, the rtnetlink socket. */
-int neighbour_ask_socket(const struct nlmsghdr *question, void *answer, size_t *ret_size, void *userdata);
+int neighbour_call_socket(const struct nlmsghdr *request, void *answer, size_t *ret_size, void *userdata);
 
 /* family, address: as in Requester. interface: the one that the request came in by, or 0 if that is
  * not known. An IPv6 link-local address needs it. Only NEIGHBOUR_FOUND sets *ret. */

@@ -31,7 +31,7 @@ typedef struct HostTask {
         uint64_t sent_usec; /* CLOCK_BOOTTIME; 0: it waits for the host */
         uint64_t deadline_usec; /* CLOCK_MONOTONIC */
         sd_event_source *timer;
-        PeerQuery question; /* unless it is an order */
+        PeerQuery query; /* unless it is an order */
         WorkerRecord *records;
         uint32_t n_records;
         LIST_ENTRY(HostTask) entry;
@@ -100,7 +100,7 @@ static void give_up(HostTask *t, const char *why) {
 }
 
 static bool can_be_granted(const HostTask *t) {
-        return t->is_order || t->question.kind == WORKER_JOB_ABSENCE;
+        return t->is_order || t->query.kind == WORKER_JOB_ABSENCE;
 }
 
 static void write_word(const HostTask *t, MessageType kind) {
@@ -175,8 +175,8 @@ static void send_question(Host *h, HostTask *t) {
         const HostCall call = { .number = t->number };
 
         t->sent_usec = fence_request_now();
-        t->question.left_usec = time_left(t->deadline_usec);
-        host_write(h, MESSAGE_QUERY, &call, &query_layout, &t->question);
+        t->query.left_usec = time_left(t->deadline_usec);
+        host_write(h, MESSAGE_QUERY, &call, &query_layout, &t->query);
         event_arm(t->timer, t->deadline_usec);
 }
 
@@ -196,7 +196,7 @@ static void send_order(Host *h, HostTask *t, const TaskRequest *request) {
 
 /* A host that is down has no running domains. */
 static bool is_answered_by_down(const HostTask *t) {
-        return !t->is_order && !t->needs_reply && t->question.kind != WORKER_JOB_LIST;
+        return !t->is_order && !t->needs_reply && t->query.kind != WORKER_JOB_LIST;
 }
 
 static uint64_t wait_limit(const Host *h, const HostTask *t) {
@@ -224,10 +224,9 @@ static int host_submit(Backend *b, const TaskRequest *request, Task **ret) {
                 .told_silent = b->silent,
                 .needs_reply = request->needs_reply,
                 .deadline_usec = request->deadline_usec,
-                .question = {
-                        .kind = request->kind, .labels = request->labels, .claims = request->claims } };
+                .query = { .kind = request->kind, .labels = request->labels, .claims = request->claims } };
         if (request->target)
-                (void) snprintf(t->question.target, sizeof(t->question.target), "%s", request->target);
+                (void) snprintf(t->query.target, sizeof(t->query.target), "%s", request->target);
         int r = random_bytes(&t->number, sizeof(t->number));
         if (!h->here && h->owner && !b->off && request->kind == WORKER_JOB_RESOLVE)
                 h->owner->needed(h->userdata);
@@ -320,7 +319,7 @@ static void take_result(HostTask *t, PeerMessage *l) {
                 give_up(t, "sent an answer that cannot be read");
                 return;
         }
-        if (t->question.kind == WORKER_JOB_LIST)
+        if (t->query.kind == WORKER_JOB_LIST)
                 host_explain((Host *) t->task.backend, e.result == WORKER_OK ? "" : e.message);
         said = e;
         if (t->is_order)
@@ -428,13 +427,13 @@ void host_explain(Host *h, const char *trouble) {
 }
 
 static void answer_down(Host *h, HostTask *t) {
-        bool absence = t->question.kind == WORKER_JOB_ABSENCE;
+        bool absence = t->query.kind == WORKER_JOB_ABSENCE;
 
         if (!h->owner->is_down(h->userdata))
                 give_up(t, "may run again");
         else if (absence && !t->task.granted)
                 become_ready(t);
-        else if (absence && !h->owner->record_off(t->question.target, h->userdata)) {
+        else if (absence && !h->owner->record_off(t->query.target, h->userdata)) {
                 char why[WORKER_MESSAGE_SIZE];
 
                 (void) snprintf(why, sizeof(why),
@@ -500,9 +499,9 @@ void host_set_this(Host *h, bool is_this) {
         h->backend.silent = !is_this;
         h->backend.trouble[0] = '\0';
         while (is_this && (t = LIST_FIRST(&h->tasks))) /* others have been asked for this host */
-                finish(t, &(WorkerEvent){ .kind = WORKER_EVENT_RESULT,
-                                  .result = t->question.kind == WORKER_JOB_LIST ? WORKER_OK
-                                                                                : WORKER_NOT_FOUND });
+                finish(t,
+                        &(WorkerEvent){ .kind = WORKER_EVENT_RESULT,
+                                .result = t->query.kind == WORKER_JOB_LIST ? WORKER_OK : WORKER_NOT_FOUND });
 }
 
 int host_new(sd_event *event, PeerLink *link, const HostOwner *owner, void *userdata, uint32_t node,

@@ -23,7 +23,7 @@ static const Field forwarded_request_fields[] = {
         NUMBER(ForwardedRequest, lease.left_usec, UINT64_MAX),
         NUMBER(ForwardedRequest, granted, 1),
         BYTES(ForwardedRequest, request.id),
-        BYTES(ForwardedRequest, request.question),
+        BYTES(ForwardedRequest, request.idempotency_key),
         NUMBER(ForwardedRequest, request.received_usec, UINT64_MAX),
         NUMBER(ForwardedRequest, request.action, _ACTION_MAX - 1),
         NUMBER(ForwardedRequest, request.exclusive, 1),

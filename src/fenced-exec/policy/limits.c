@@ -55,7 +55,7 @@ static LimitRequester *make_room(Limits *l) {
         if (l->n < LIMITS_REQUESTERS_MAX)
                 return &l->requesters[l->n++];
         TAILQ_FOREACH_REVERSE(r, &l->by_use, LimitQueue, by_use)
-                if (r->in_flight[LIMIT_QUESTION] == 0 && r->in_flight[LIMIT_ACTION] == 0) {
+                if (r->in_flight[LIMIT_QUERY] == 0 && r->in_flight[LIMIT_ACTION] == 0) {
                         TAILQ_REMOVE(&l->by_use, r, by_use);
                         LIST_REMOVE(r, chain);
                         return r;
@@ -90,10 +90,10 @@ static LimitRequester *get(Limits *l, const Requester *who, unsigned class) {
 const char *limits_admit(Limits *l, const LimitSettings *s, const Requester *requester, unsigned class,
         Action action, uint64_t now_usec, LimitHold *ret_hold) {
         static const char *const too_often[_LIMIT_KIND_MAX] = {
-                [LIMIT_QUESTION] = "the requester asks more often than QuestionsPerSec= allows",
+                [LIMIT_QUERY] = "the requester asks more often than QuestionsPerSec= allows",
                 [LIMIT_ACTION] = "the requester acts more often than ActionsPerSec= allows",
         };
-        LimitKind kind = action_changes_power(action) ? LIMIT_ACTION : LIMIT_QUESTION;
+        LimitKind kind = action_changes_power(action) ? LIMIT_ACTION : LIMIT_QUERY;
         LimitRequester *r = get(l, requester, class);
 
         if (!r || (s->in_flight > 0 && r->in_flight[kind] >= s->in_flight))

@@ -27,7 +27,7 @@ enum {
 };
 
 typedef enum LimitKind {
-        LIMIT_QUESTION, /* status, list, monitor, null */
+        LIMIT_QUERY, /* status, list, monitor, null */
         LIMIT_ACTION, /* off, on, reboot */
         _LIMIT_KIND_MAX,
 } LimitKind;
@@ -38,11 +38,11 @@ typedef struct LimitSettings {
         unsigned in_flight; /* of one requester and kind; 0: no limit */
 } LimitSettings;
 
-#define LIMIT_SETTINGS_DEFAULT                                                                 \
-        ((LimitSettings){                                                                      \
-                .requester = { [LIMIT_QUESTION] = { 50, 200 }, [LIMIT_ACTION] = { 20, 100 } }, \
-                .listener = { 5000, 10000 },                                                   \
-                .in_flight = 64,                                                               \
+#define LIMIT_SETTINGS_DEFAULT                                                              \
+        ((LimitSettings){                                                                   \
+                .requester = { [LIMIT_QUERY] = { 50, 200 }, [LIMIT_ACTION] = { 20, 100 } }, \
+                .listener = { 5000, 10000 },                                                \
+                .in_flight = 64,                                                            \
         })
 
 typedef struct Limits Limits;

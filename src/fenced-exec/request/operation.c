@@ -356,7 +356,8 @@ static int on_deadline(sd_event_source *s, uint64_t usec, void *userdata) {
 }
 
 static bool asks_the_same(const Operation *op, const FenceRequest *request) {
-        return memcmp(op->request.question, request->question, sizeof(request->question)) == 0;
+        return memcmp(op->request.idempotency_key, request->idempotency_key,
+                       sizeof(request->idempotency_key)) == 0;
 }
 
 static Operation *find(const Operations *o, const FenceRequest *request) {

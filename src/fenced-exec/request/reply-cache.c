@@ -9,7 +9,7 @@ void reply_cache_add(
         RecentEntry *e = &r->entries[r->next];
 
         *e = (RecentEntry){ .usec = now_usec, .delivered = delivered, .reply = reply };
-        memcpy(e->question, request->question, sizeof(e->question));
+        memcpy(e->idempotency_key, request->idempotency_key, sizeof(e->idempotency_key));
         r->next = (r->next + 1) % RECENT_MAX;
 }
 
@@ -20,7 +20,7 @@ const RecentEntry *reply_cache_find(const ReplyCache *r, const FenceRequest *req
 
                 if (e->usec == 0 || e->usec + RECENT_USEC < now_usec)
                         return NULL;
-                if (memcmp(e->question, request->question, sizeof(e->question)) == 0)
+                if (memcmp(e->idempotency_key, request->idempotency_key, sizeof(e->idempotency_key)) == 0)
                         return e;
         }
         return NULL;

@@ -12,7 +12,7 @@ enum { RECENT_MAX = 1024 };
 #define RECENT_USEC (10 * USEC_PER_SEC)
 
 typedef struct RecentEntry {
-        uint8_t question[16]; /* of the order */
+        uint8_t idempotency_key[16]; /* of the order */
         uint64_t usec; /* when it was answered, CLOCK_MONOTONIC; 0: no entry */
         bool delivered; /* the requester was still there */
         Reply reply;

@@ -13,7 +13,7 @@
 
 static const FenceRequest sample_request = {
         .id = "request-id-00001",
-        .question = "idempotency-key1",
+        .idempotency_key = "idempotency-key1",
         .received_usec = 999000000,
         .action = ACTION_REBOOT,
         .exclusive = 1,

@@ -38,7 +38,7 @@ Test(state, a_completed_fence_of_a_remote_backend_is_found) {
         cr_assert(kill_find(scratch, &sample_request, &k));
         cr_expect_eq(k.dead_usec, SAMPLE_CLOCK_SEC * USEC_PER_SEC);
         cr_expect_arr_eq(k.id, sample_request.id, sizeof(k.id));
-        cr_expect_arr_eq(k.question, sample_request.question, sizeof(k.question));
+        cr_expect_arr_eq(k.idempotency_key, sample_request.idempotency_key, sizeof(k.idempotency_key));
 }
 
 Test(state, migration_markers_keep_their_meaning) {

@@ -26,30 +26,30 @@ static void close_nest(const struct nlmsghdr *h, struct rtattr *a) {
 }
 
 /* The first bytes of an attribute of the question. */
-static uint32_t attribute(const struct nlmsghdr *question, size_t fixed, uint16_t type) {
+static uint32_t attribute(const struct nlmsghdr *request, size_t fixed, uint16_t type) {
         uint32_t value = 0;
         RtnetlinkBytes all, found;
 
-        cr_assert_eq(rtnetlink_answer(question, question->nlmsg_len, question->nlmsg_type, fixed, &all), 0);
+        cr_assert_eq(rtnetlink_reply(request, request->nlmsg_len, request->nlmsg_type, fixed, &all), 0);
         found = rtnetlink_find(all, type);
         if (found.first)
                 memcpy(&value, found.first, found.size < sizeof(value) ? found.size : sizeof(value));
         return value;
 }
 
-static void answer_about_route(FakeKernel *k, const struct nlmsghdr *question, struct nlmsghdr *h) {
+static void answer_about_route(FakeKernel *k, const struct nlmsghdr *request, struct nlmsghdr *h) {
         struct rtmsg *m = rtnetlink_begin(h, RTM_NEWROUTE, sizeof(*m));
         uint32_t interface = or_else(k->route_interface, FAKE_BRIDGE);
 
-        k->asked_scope = attribute(question, sizeof(*m), RTA_OIF);
+        k->asked_scope = attribute(request, sizeof(*m), RTA_OIF);
         m->rtm_type = (uint8_t) or_else(k->route_type, RTN_UNICAST);
         rtnetlink_append(h, RTA_OIF, &interface, sizeof(interface));
         if (k->gateway != 0)
                 rtnetlink_append(h, RTA_GATEWAY, &k->gateway, sizeof(k->gateway));
 }
 
-static void answer_about_link(const FakeKernel *k, const struct nlmsghdr *question, struct nlmsghdr *h) {
-        const struct ifinfomsg *q = NLMSG_DATA(question);
+static void answer_about_link(const FakeKernel *k, const struct nlmsghdr *request, struct nlmsghdr *h) {
+        const struct ifinfomsg *q = NLMSG_DATA(request);
         bool is_bridge = q->ifi_index == FAKE_BRIDGE;
         const char *name = is_bridge      ? "virbr0"
                            : k->port_name ? k->port_name
@@ -82,12 +82,12 @@ static void answer_about_neighbour(const FakeKernel *k, struct nlmsghdr *h) {
                 rtnetlink_append(h, NDA_LLADDR, mac, MAC_SIZE - k->mac_missing);
 }
 
-static void answer_about_fdb(FakeKernel *k, const struct nlmsghdr *question, struct nlmsghdr *h) {
+static void answer_about_fdb(FakeKernel *k, const struct nlmsghdr *request, struct nlmsghdr *h) {
         struct ndmsg *m = rtnetlink_begin(h, RTM_NEWNEIGH, sizeof(*m));
 
-        k->asked_vlan = (uint16_t) attribute(question, sizeof(*m), NDA_VLAN);
-        cr_expect_eq(attribute(question, sizeof(*m), NDA_MASTER), FAKE_BRIDGE);
-        cr_expect_eq(attribute(question, sizeof(*m), NDA_LLADDR), 0x01005452U);
+        k->asked_vlan = (uint16_t) attribute(request, sizeof(*m), NDA_VLAN);
+        cr_expect_eq(attribute(request, sizeof(*m), NDA_MASTER), FAKE_BRIDGE);
+        cr_expect_eq(attribute(request, sizeof(*m), NDA_LLADDR), 0x01005452U);
         m->ndm_family = PF_BRIDGE;
         m->ndm_ifindex = (int) or_else(k->fdb_port, FAKE_PORT);
         m->ndm_state = (uint16_t) or_else(k->fdb_state, NUD_REACHABLE);
@@ -114,39 +114,39 @@ static void answer_about_ports(FakeKernel *k, struct nlmsghdr *h) {
 }
 
 /* Returns the error that the kernel answers with instead, or 0. */
-static int answer_one(FakeKernel *k, const struct nlmsghdr *question, struct nlmsghdr *h) {
-        const struct ndmsg *neighbour = NLMSG_DATA(question);
+static int answer_one(FakeKernel *k, const struct nlmsghdr *request, struct nlmsghdr *h) {
+        const struct ndmsg *neighbour = NLMSG_DATA(request);
 
-        switch (question->nlmsg_type) {
+        switch (request->nlmsg_type) {
         case RTM_GETROUTE:
-                answer_about_route(k, question, h);
+                answer_about_route(k, request, h);
                 return k->route_error;
         case RTM_GETLINK:
-                answer_about_link(k, question, h);
+                answer_about_link(k, request, h);
                 return k->link_error;
         case RTM_GETNEIGH:
                 if (neighbour->ndm_family != PF_BRIDGE) {
                         answer_about_neighbour(k, h);
                         return k->neighbour_error;
                 }
-                answer_about_fdb(k, question, h);
+                answer_about_fdb(k, request, h);
                 return k->fdb_error;
         default:
-                cr_assert_fail("no question of ours: %u", question->nlmsg_type);
+                cr_assert_fail("no question of ours: %u", request->nlmsg_type);
                 return 0;
         }
 }
 
-int fake_kernel_ask(const struct nlmsghdr *question, void *answer, size_t *ret_size, void *userdata) {
+int fake_kernel_ask(const struct nlmsghdr *request, void *answer, size_t *ret_size, void *userdata) {
         FakeKernel *k = userdata;
         struct nlmsghdr *h = answer;
         int error = 0;
 
         k->n_asked++;
-        if (question && question->nlmsg_flags & NLM_F_DUMP)
+        if (request && request->nlmsg_flags & NLM_F_DUMP)
                 k->n_pieces = 0;
-        if (question && !(question->nlmsg_flags & NLM_F_DUMP))
-                error = answer_one(k, question, h);
+        if (request && !(request->nlmsg_flags & NLM_F_DUMP))
+                error = answer_one(k, request, h);
         else
                 answer_about_ports(k, h);
         if (error < 0)

@@ -8,10 +8,11 @@
 
 TestSuite(kills, .init = scratch_set_up, .fini = scratch_tear_down);
 
-static FenceRequest request(uint8_t question, uint64_t received_usec) {
-        return (FenceRequest){
-                .id = { 7 }, .question = { question }, .received_usec = received_usec, .uuid = "one"
-        };
+static FenceRequest request(uint8_t idempotency_key, uint64_t received_usec) {
+        return (FenceRequest){ .id = { 7 },
+                .idempotency_key = { idempotency_key },
+                .received_usec = received_usec,
+                .uuid = "one" };
 }
 
 Test(kills, end_the_run_that_an_older_order_means) {

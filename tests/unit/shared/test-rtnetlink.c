@@ -60,7 +60,7 @@ Test(rtnetlink, has_no_route_to_what_is_no_address) {
 
 Test(rtnetlink, does_not_take_what_was_left_for_the_answer) {
         _cleanup_close_ int fd = rtnetlink_socket(NETLINK_ROUTE, 0);
-        RtnetlinkQuestion dump;
+        RtnetlinkRequest dump;
 
         (void) rtnetlink_begin(&dump.h, RTM_GETLINK, sizeof(struct ifinfomsg));
         dump.h.nlmsg_flags |= NLM_F_DUMP;
@@ -71,20 +71,20 @@ Test(rtnetlink, does_not_take_what_was_left_for_the_answer) {
 
 Test(rtnetlink, takes_what_it_can_out_of_bytes_that_end_early) {
         const uint32_t first = 4711, second[] = { 1, 2, 3 };
-        RtnetlinkQuestion q;
+        RtnetlinkRequest q;
         RtnetlinkBytes all;
 
         (void) rtnetlink_begin(&q.h, RTM_NEWLINK, sizeof(struct ifinfomsg));
         rtnetlink_append(&q.h, IFLA_MASTER, &first, sizeof(first));
         rtnetlink_append(&q.h, IFLA_MAP | NLA_F_NESTED, second, 9); /* padded with 3 bytes */
         for (uint32_t size = 0; size <= q.h.nlmsg_len; size++) {
-                RtnetlinkQuestion cut = q;
+                RtnetlinkRequest cut = q;
                 RtnetlinkBytes piece = { cut.bytes, size };
 
                 cr_expect_eq(rtnetlink_next(&piece) != NULL, size == q.h.nlmsg_len, "%u", size);
                 cr_expect_eq(piece.size, size == q.h.nlmsg_len ? 0 : size);
                 cut.h.nlmsg_len = size;
-                if (rtnetlink_answer(&cut, size, RTM_NEWLINK, sizeof(struct ifinfomsg), &all) < 0) {
+                if (rtnetlink_reply(&cut, size, RTM_NEWLINK, sizeof(struct ifinfomsg), &all) < 0) {
                         cr_expect_lt(size, NLMSG_SPACE(sizeof(struct ifinfomsg)));
                         continue;
                 }

@@ -45,7 +45,7 @@ WorkerJob drive_job(WorkerJobKind kind, Action action, const char *target) {
         j.request.action = (uint32_t) action;
         if (kind == WORKER_JOB_ACT) {
                 j.request.received_usec = fence_request_now();
-                memcpy(j.request.question, &id, sizeof(id));
+                memcpy(j.request.idempotency_key, &id, sizeof(id));
                 (void) snprintf(j.request.uuid, sizeof(j.request.uuid), "%s", target);
         } else
                 (void) snprintf(j.target, sizeof(j.target), "%s", target);

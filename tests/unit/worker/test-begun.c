@@ -148,7 +148,7 @@ Test(begun, knows_a_question_again_whatever_became_of_the_domain) {
         FenceRequest asked = request(WEB1, "web1"), other = asked;
         BegunFile f = open_file(WEB1);
 
-        memset(asked.question, 1, sizeof(asked.question));
+        memset(asked.idempotency_key, 1, sizeof(asked.idempotency_key));
         begun_remember_death(&f, URI, &asked, "pidfd", BEGUN_START);
         f.content.started = true;
         cr_expect(begun_was_asked(&f.content, URI, &asked));

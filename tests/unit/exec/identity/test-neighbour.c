@@ -147,7 +147,7 @@ Test(neighbour, every_port_that_is_up_has_to_be_known) {
 /* The real kernel, as far as any machine has the same. */
 Test(neighbour, the_kernel_knows_its_own_addresses) {
         int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
-        NeighbourKernel kernel = { neighbour_ask_socket, &fd };
+        NeighbourKernel kernel = { neighbour_call_socket, &fd };
         const uint8_t loopback[16] = { 127, 0, 0, 1 }, loopback6[16] = { [15] = 1 };
         Neighbour n;
 

@@ -282,7 +282,7 @@ void request_at(
         uint8_t number = ++last;
         Dispatcher *e = &t->members[from].dispatcher;
         FenceRequest request = { .id = { 0xab, number },
-                .question = { number },
+                .idempotency_key = { number },
                 .received_usec = fence_request_now(),
                 .deadline_usec = loop_now() + usec,
                 .action = action,

@@ -62,7 +62,7 @@ static bool on_done(const RequestResult *result, void *userdata) {
 }
 
 Test(grant, expires_while_the_requester_is_being_fenced) {
-        const FenceRequest request = { .question = { 0xff },
+        const FenceRequest request = { .idempotency_key = { 0xff },
                 .received_usec = fence_request_now(),
                 .deadline_usec = loop_now() + LOOP_LIMIT_USEC,
                 .action = ACTION_OFF,

@@ -26,7 +26,7 @@ static ForwardedRequest some_order(void) {
         return (ForwardedRequest){ .lease = { 7, 8, 9 },
                 .granted = 1,
                 .request = { .id = { 1 },
-                        .question = { 2 },
+                        .idempotency_key = { 2 },
                         .received_usec = 3,
                         .action = ACTION_REBOOT,
                         .uuid = "00000000-0000-4000-8000-000000000001",

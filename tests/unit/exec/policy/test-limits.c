@@ -7,7 +7,7 @@
 #include "policy/limits.h"
 
 static const LimitSettings defaults = {
-        .requester = { [LIMIT_QUESTION] = { 50, 200 }, [LIMIT_ACTION] = { 20, 100 } },
+        .requester = { [LIMIT_QUERY] = { 50, 200 }, [LIMIT_ACTION] = { 20, 100 } },
         .listener = { 5000, 10000 },
         .in_flight = 64
 };
@@ -148,7 +148,7 @@ Test(limits, who_was_heard_of_longest_ago_is_forgotten_unless_in_flight) {
         Requester busy = identity("web", 0), first = identity("web", 1), second = identity("web", 2);
         LimitHold hold = {};
 
-        s.requester[LIMIT_QUESTION] = (Rate){ 1, 1 };
+        s.requester[LIMIT_QUERY] = (Rate){ 1, 1 };
         s.listener = (Rate){};
         cr_assert_eq(limits_new(&l), 0);
         cr_expect_null(limits_admit(l, &s, &busy, 0, ACTION_STATUS, START, &hold));

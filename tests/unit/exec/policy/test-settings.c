@@ -50,8 +50,8 @@ static void expect_defaults(const Settings *s) {
         cr_expect_eq(s->operation_timeout_usec, 28 * USEC_PER_SEC);
         cr_expect_eq(s->connect_timeout_usec, 900 * USEC_PER_MSEC);
         cr_expect_eq(s->workers_max, 16);
-        cr_expect_eq(s->limits.requester[LIMIT_QUESTION].per_second, 50);
-        cr_expect_eq(s->limits.requester[LIMIT_QUESTION].burst, 200);
+        cr_expect_eq(s->limits.requester[LIMIT_QUERY].per_second, 50);
+        cr_expect_eq(s->limits.requester[LIMIT_QUERY].burst, 200);
         cr_expect_eq(s->limits.requester[LIMIT_ACTION].per_second, 20);
         cr_expect_eq(s->limits.requester[LIMIT_ACTION].burst, 100);
         cr_expect_eq(s->limits.listener.per_second, 5000);
@@ -110,9 +110,9 @@ Test(settings, every_limit_is_read) {
                 size_t offset;
                 unsigned minimum, maximum;
         } table[] = {
-                { "QuestionsPerSec", offsetof(Settings, limits.requester[LIMIT_QUESTION].per_second), 0,
+                { "QuestionsPerSec", offsetof(Settings, limits.requester[LIMIT_QUERY].per_second), 0,
                         1000000 },
-                { "QuestionsBurst", offsetof(Settings, limits.requester[LIMIT_QUESTION].burst), 1, 1000000 },
+                { "QuestionsBurst", offsetof(Settings, limits.requester[LIMIT_QUERY].burst), 1, 1000000 },
                 { "ActionsPerSec", offsetof(Settings, limits.requester[LIMIT_ACTION].per_second), 0,
                         1000000 },
                 { "ActionsBurst", offsetof(Settings, limits.requester[LIMIT_ACTION].burst), 1, 1000000 },

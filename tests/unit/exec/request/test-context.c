@@ -69,7 +69,7 @@ static bool on_done(const RequestResult *result, void *userdata) {
 
 static Outcome carry_out(Scene *s, Action action, const char *target) {
         static uint8_t number;
-        FenceRequest request = { .question = { ++number },
+        FenceRequest request = { .idempotency_key = { ++number },
                 .received_usec = fence_request_now(),
                 .deadline_usec = loop_now() + LOOP_LIMIT_USEC,
                 .action = action,

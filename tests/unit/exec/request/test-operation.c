@@ -105,9 +105,11 @@ static void on_done(const WorkerEvent *result, void *userdata) {
 }
 
 /* from: the domain that asks, or "". */
-static void request(Fixture *f, uint8_t question, const char *from, Action action, const char *uuid,
+static void request(Fixture *f, uint8_t idempotency_key, const char *from, Action action, const char *uuid,
         uint64_t usec, Asker *a) {
-        FenceRequest o = { .question = { question }, .action = action, .deadline_usec = loop_now() + usec };
+        FenceRequest o = {
+                .idempotency_key = { idempotency_key }, .action = action, .deadline_usec = loop_now() + usec
+        };
 
         (void) snprintf(o.uuid, sizeof(o.uuid), "%s", uuid);
         (void) snprintf(o.requester.uuid, sizeof(o.requester.uuid), "%s", from);
@@ -116,14 +118,14 @@ static void request(Fixture *f, uint8_t question, const char *from, Action actio
                 operation_join(f->operations, &o, f->hypervisor, false, NULL, on_done, a, &a->waiter), 0);
 }
 
-static void ask(Fixture *f, uint8_t question, const char *uuid, Asker *a) {
-        request(f, question, "", ACTION_OFF, uuid, LOOP_LIMIT_USEC, a);
+static void ask(Fixture *f, uint8_t idempotency_key, const char *uuid, Asker *a) {
+        request(f, idempotency_key, "", ACTION_OFF, uuid, LOOP_LIMIT_USEC, a);
 }
 
 Test(operation, a_retransmission_joins_and_hears_the_same) {
         Fixture f;
         Asker a, b;
-        const FenceRequest first = { .question = { 1 } };
+        const FenceRequest first = { .idempotency_key = { 1 } };
 
         fixture_start(&f);
         ask(&f, 1, SLOW, &a);

@@ -7,7 +7,7 @@
 #include "backends/location-cache.h"
 #include "request/reply-cache.h"
 
-static const FenceRequest one = { .question = { 1 } }, other = { .question = { 2 } };
+static const FenceRequest one = { .idempotency_key = { 1 } }, other = { .idempotency_key = { 2 } };
 
 Test(recent, an_answer_is_remembered_for_ten_seconds) {
         ReplyCache *r = calloc(1, sizeof(*r));
