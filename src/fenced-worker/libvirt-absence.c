@@ -116,22 +116,22 @@ static int look_twice(Libvirt *l, Job *j) {
 static int look_at_processes(Libvirt *l, Job *j) {
         bool claims = j->request.flags & WORKER_JOB_LOCK_START;
         _cleanup_close_ int watch = watch_pid_files();
-        BegunFile f;
+        IntentFile f;
 
         if (watch < 0)
                 return job_fail(j, "Cannot watch " PROOF_PIDS_DIR ": %s", strerror(-watch));
-        int r = begun_open(INTENT_LOG_DIR, j->request.target, false, &f);
-        if (r < 0 || begun_is_unfinished(&f.content, l->uri))
+        int r = intent_open(INTENT_LOG_DIR, j->request.target, false, &f);
+        if (r < 0 || intent_is_unfinished(&f.content, l->uri))
                 r = job_fail(j, "It is being killed, or started again");
-        else if (claims && (r = begun_claim(&f)) < 0)
+        else if (claims && (r = intent_take_start_lock(&f)) < 0)
                 r = job_fail(j, "Cannot keep others from starting it here: %s", strerror(-r));
         else
                 r = look_twice(l, j);
         if (r > 0 && has_begun(watch, j->request.target))
                 r = job_fail(j, "It may have been started meanwhile");
         if (r <= 0 && claims)
-                begun_drop_claim(&f);
-        begun_close(&f);
+                intent_drop_start_lock(&f);
+        intent_close(&f);
         return r;
 }
 

@@ -5,8 +5,8 @@
  * returns -ENOTCONN, the connection broke before anything was started, and it may run once more. */
 
 #include "base.h"
-#include "begun.h"
 #include "change.h"
+#include "intent-file.h"
 #include "job.h"
 #include "migration-state.h"
 #include "proof.h"
@@ -92,7 +92,7 @@ int libvirt_resolve(Libvirt *l, Job *j);
  * otherwise to POWER_NOT_HERE with the reason. to_start: starting it here needs stronger evidence.
  * begun: what we last did to it, for an order to switch it off; else NULL. If only that tells that
  * the domain is off, `result` is WORKER_ALREADY_FENCED. */
-void libvirt_look_elsewhere(Libvirt *l, Job *j, virDomainPtr d, bool to_start, const Begun *begun);
+void libvirt_look_elsewhere(Libvirt *l, Job *j, virDomainPtr d, bool to_start, const IntentRecord *intent);
 
 /* As migration_state_read(), but UNKNOWN without our hook, and without notes known to be wrong. */
 MigrationState libvirt_migration_state(const Libvirt *l, const char *uuid, uint64_t *ret_usec);
@@ -150,7 +150,7 @@ typedef enum Off {
 /* Makes sure that the domain is dead, and that libvirt keeps no saved memory to start it from.
  * Continues a kill whose worker died. d: NULL when libvirt no longer knows the domain. Returns an
  * Off, with proof and message in j->result, or a negative value as a step does. */
-int libvirt_off(Libvirt *l, Job *j, virDomainPtr d, BegunFile *f);
+int libvirt_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f);
 
 /* libvirt-power.c */
 int libvirt_act(Libvirt *l, Job *j);

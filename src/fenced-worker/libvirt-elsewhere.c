@@ -78,7 +78,7 @@ MigrationState libvirt_migration_state(const Libvirt *l, const char *uuid, uint6
         return w;
 }
 
-void libvirt_look_elsewhere(Libvirt *l, Job *j, virDomainPtr d, bool to_start, const Begun *begun) {
+void libvirt_look_elsewhere(Libvirt *l, Job *j, virDomainPtr d, bool to_start, const IntentRecord *intent) {
         char why[STORAGE_WHY_SIZE];
         uint64_t when;
         MigrationState w = libvirt_migration_state(l, j->result.uuid, &when);
@@ -91,7 +91,7 @@ void libvirt_look_elsewhere(Libvirt *l, Job *j, virDomainPtr d, bool to_start, c
         } else if (j->request.flags & WORKER_JOB_ONLY_HOST || only_here(l, d, why) ||
                    (!to_start && ended_here_lately(j, w, when)))
                 j->result.power = POWER_OFF;
-        else if (begun && begun_was_killed(begun, l->uri)) {
+        else if (intent && intent_was_killed(intent, l->uri)) {
                 j->result.power = POWER_OFF;
                 j->result.result = WORKER_ALREADY_FENCED;
         } else {

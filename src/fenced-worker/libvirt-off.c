@@ -24,11 +24,11 @@
 typedef struct Kill {
         Libvirt *l;
         Job *j;
-        BegunFile *f;
+        IntentFile *f;
         virDomainPtr d; /* owned */
         Watch watch;
         int pidfd; /* with DEATH_PIDFD; -1: the process was gone before */
-        ProofRun run;
+        DomainInstance run;
         bool arrived; /* from another host, or from a file */
         bool torn; /* a second copy may run on another host */
         ChangeKind kind; /* CHANGE_KILL or CHANGE_KILL_FOR_REBOOT */
@@ -56,7 +56,7 @@ static int name_process(Kill *k) {
         if (k->l->death != DEATH_PIDFD)
                 return 0;
         k->pidfd = proof_open(&p, &pid);
-        r = k->pidfd < 0 ? k->pidfd : proof_run(&p, pid, &k->run);
+        r = k->pidfd < 0 ? k->pidfd : proof_instance(&p, pid, &k->run);
         if (r < 0)
                 (void) job_fail(k->j,
                         "Nothing was done: cannot find its QEMU process by " PROOF_PIDS_DIR ": %s",
@@ -220,14 +220,14 @@ static int drop_memory(Kill *k) {
 
 /* From here on the domain is dying, and the next worker must know. */
 static void note(Kill *k) {
-        Begun *b = &k->f->content;
+        IntentRecord *b = &k->f->content;
 
-        b->phase = BEGUN_KILL;
+        b->phase = INTENT_KILL;
         b->request = k->j->request.request;
         b->run = k->run;
         (void) snprintf(b->uri, sizeof(b->uri), "%s", k->l->uri);
         (void) snprintf(b->labels, sizeof(b->labels), "%s", k->j->result.labels);
-        begun_save(k->f);
+        intent_save(k->f);
 }
 
 /* Does it run without its old memory? Then somebody started it afresh, which is fine. */
@@ -280,7 +280,7 @@ static int see_whether_it_was_off(Kill *k) {
         if (found != PROOF_NONE)
                 return libvirt_say_found(k->j, found, pid);
         if (waited)
-                begun_remember_death(k->f, k->l->uri, &k->j->request.request, "pidfd", BEGUN_NOTHING);
+                intent_record_termination(k->f, k->l->uri, &k->j->request.request, "pidfd", INTENT_NONE);
         else if (k->j->result.power == POWER_OFF && !discards)
                 libvirt_look_elsewhere(k->l, k->j, k->d, false, &k->f->content);
         if (k->j->result.power != POWER_OFF) {
@@ -321,7 +321,7 @@ static void keep_definition(Kill *k) {
         }
         xml = virDomainGetXMLDesc(k->d, VIR_DOMAIN_XML_SECURE | VIR_DOMAIN_XML_MIGRATABLE);
         if (xml)
-                begun_keep_xml(k->f, xml);
+                intent_keep_xml(k->f, xml);
 }
 
 /* The run that was meant has ended, and a later one is spared. If no other host can run the domain,
@@ -344,9 +344,9 @@ static int answer_for_run_before(Kill *k) {
 
 /* Continues the kill of a worker that died. The process may still exist. */
 static int resume(Kill *k) {
-        const Begun *b = &k->f->content;
+        const IntentRecord *b = &k->f->content;
         ProofDomain p = { PROOF_PROC_DIR, PROOF_PIDS_DIR, b->request.name, b->request.uuid };
-        ProofRun now = {};
+        DomainInstance now = {};
 
         if (b->request.action == ACTION_REBOOT && k->d && tells_definition(k))
                 k->kind = CHANGE_KILL_FOR_REBOOT;
@@ -354,7 +354,7 @@ static int resume(Kill *k) {
         k->run = b->run;
         k->pidfd = b->run.pid > 0 ? pidfd_open(b->run.pid, 0) : -1;
         if (k->pidfd >= 0 &&
-                (proof_run(&p, b->run.pid, &now) < 0 || now.started_usec != b->run.started_usec))
+                (proof_instance(&p, b->run.pid, &now) < 0 || now.started_usec != b->run.started_usec))
                 k->pidfd = safe_close(k->pidfd); /* the pid now belongs to another process */
         return kill_it(k);
 }
@@ -364,7 +364,7 @@ static int off(Kill *k) {
         uint64_t when;
         int r;
 
-        if (k->f->content.phase == BEGUN_KILL)
+        if (k->f->content.phase == INTENT_KILL)
                 return resume(k);
         k->f->content.only_here = false; /* keep_definition() sets it */
         r = libvirt_settle(k->l, k->j, k->d, &k->watch, false);
@@ -387,7 +387,7 @@ static int off(Kill *k) {
         return kill_it(k);
 }
 
-int libvirt_off(Libvirt *l, Job *j, virDomainPtr d, BegunFile *f) {
+int libvirt_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
         Kill k = { .l = l, .j = j, .f = f, .d = d, .watch = { .id = -1 }, .pidfd = -1, .kind = CHANGE_KILL };
         int r;
 

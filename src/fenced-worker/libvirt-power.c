@@ -84,7 +84,7 @@ static bool has_left(const Libvirt *l, const char *uuid) {
 
 /* An earlier start may have succeeded unnoticed, but the domain does not run here now. Can it have
  * run since, and moved to another host? */
-static bool may_have_moved(const Libvirt *l, Job *j, const Begun *b, virDomainPtr d) {
+static bool may_have_moved(const Libvirt *l, Job *j, const IntentRecord *b, virDomainPtr d) {
         uint64_t when,
                 since = b->dead_usec > b->request.received_usec ? b->dead_usec : b->request.received_usec;
         MigrationState w = libvirt_migration_state(l, b->request.uuid, &when);
@@ -100,7 +100,7 @@ static bool may_have_moved(const Libvirt *l, Job *j, const Begun *b, virDomainPt
 /* Tries once. in_doubt: an earlier try may have succeeded. 1: the domain runs. 0: it cannot be
  * started. -ENOTCONN: libvirtd is gone, and may come back. -EAGAIN: the domain has no QEMU, or its
  * QEMU ended. -ESTALE: must not be started again. For 0 and -ESTALE the message is set. */
-static int try_to_start(Libvirt *l, Job *j, const BegunFile *f, bool in_doubt, bool was_started) {
+static int try_to_start(Libvirt *l, Job *j, const IntentFile *f, bool in_doubt, bool was_started) {
         const char *uuid = j->request.request.uuid;
         _cleanup_domain_ virDomainPtr d = NULL;
         ChangeAnswer a = {};
@@ -137,11 +137,11 @@ static bool is_late(const Job *j) {
 
 /* Starts the domain, and waits for a libvirtd that is being restarted. False: the message says why.
  * in_doubt: the worker that was to start the domain died. */
-static bool start(Libvirt *l, Job *j, const BegunFile *f, bool in_doubt) {
+static bool start(Libvirt *l, Job *j, const IntentFile *f, bool in_doubt) {
         uint64_t patience = loop_now() + PATIENCE_USEC;
         bool was_started = false;
 
-        begun_drop_claim(f); /* another host wanted to start it a moment ago, and could not */
+        intent_drop_start_lock(f); /* another host wanted to start it a moment ago, and could not */
         for (unsigned n_failed = 0;;) {
                 int r = try_to_start(l, j, f, in_doubt, was_started);
 
@@ -160,9 +160,9 @@ static bool start(Libvirt *l, Job *j, const BegunFile *f, bool in_doubt) {
         }
 }
 
-static void save_phase(BegunFile *f, BegunPhase phase) {
+static void save_phase(IntentFile *f, IntentPhase phase) {
         f->content.phase = phase;
-        begun_save(f);
+        intent_save(f);
 }
 
 /* Can nobody else have started it meanwhile? */
@@ -179,7 +179,7 @@ static bool may_start_late(Libvirt *l, Job *j) {
         return j->result.power == POWER_OFF;
 }
 
-static void let_libvirt_hear(const Libvirt *l, const Begun *b) {
+static void let_libvirt_hear(const Libvirt *l, const IntentRecord *b) {
         uint64_t now = fence_request_now(), heard = b->dead_usec + HEARD_USEC;
 
         if (l->death == DEATH_PIDFD && l->version < VERSION_SPARES_THE_NEXT &&
@@ -188,7 +188,7 @@ static void let_libvirt_hear(const Libvirt *l, const Begun *b) {
 }
 
 /* The last part of a reboot. */
-static int start_again(Libvirt *l, Job *j, BegunFile *f, bool in_doubt) {
+static int start_again(Libvirt *l, Job *j, IntentFile *f, bool in_doubt) {
         char why[WORKER_MESSAGE_SIZE];
 
         let_libvirt_hear(l, &f->content);
@@ -203,7 +203,7 @@ static int start_again(Libvirt *l, Job *j, BegunFile *f, bool in_doubt) {
 }
 
 /* Could another host start the domain, too? */
-static bool needs_start_lock(const Libvirt *l, const Job *j, const Begun *b) {
+static bool needs_start_lock(const Libvirt *l, const Job *j, const IntentRecord *b) {
         const FenceRequest *request = &j->request.request;
 
         if (!(j->request.flags & WORKER_JOB_HAS_PEERS))
@@ -215,13 +215,14 @@ static bool needs_start_lock(const Libvirt *l, const Job *j, const Begun *b) {
         return d ? libvirt_is_movable(l, d) : !b->only_here;
 }
 
-static int after_death(Libvirt *l, Job *j, BegunFile *f) {
-        bool reboot = j->request.request.action == ACTION_REBOOT, in_doubt = f->content.phase == BEGUN_START;
+static int after_death(Libvirt *l, Job *j, IntentFile *f) {
+        bool reboot = j->request.request.action == ACTION_REBOOT,
+             in_doubt = f->content.phase == INTENT_START;
         int r;
 
         if (!in_doubt)
-                begun_remember_death(
-                        f, l->uri, &j->request.request, j->result.proof, reboot ? BEGUN_START : BEGUN_KILL);
+                intent_record_termination(f, l->uri, &j->request.request, j->result.proof,
+                        reboot ? INTENT_START : INTENT_KILL);
         if (!reboot)
                 return claim(j, WORKER_OFF_PROVEN);
         bool needs_lock = needs_start_lock(l, j, &f->content);
@@ -236,12 +237,12 @@ static int after_death(Libvirt *l, Job *j, BegunFile *f) {
                 job_say(j, "It stays off, since somebody else wants it off");
         } else
                 r = start_again(l, j, f, in_doubt);
-        begun_forget_xml(f);
+        intent_remove_xml(f);
         return r;
 }
 
 /* Another order has killed it already: after this one was given, or for the same question. */
-static int answer_for_other(Job *j, const Begun *b) {
+static int answer_for_other(Job *j, const IntentRecord *b) {
         char id[AUDIT_ID_SIZE];
 
         audit_id_text(b->dead_for, id);
@@ -251,12 +252,12 @@ static int answer_for_other(Job *j, const Begun *b) {
         return 0;
 }
 
-static int switch_off(Libvirt *l, Job *j, virDomainPtr d, BegunFile *f) {
-        const Begun *b = &f->content;
+static int switch_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
+        const IntentRecord *b = &f->content;
         int r;
 
         if ((b->dead_usec > j->request.request.received_usec && strcmp(b->uri, l->uri) == 0) ||
-                begun_was_asked(b, l->uri, &j->request.request) || (!d && begun_was_killed(b, l->uri)))
+                intent_is_repeated(b, l->uri, &j->request.request) || (!d && intent_was_killed(b, l->uri)))
                 return answer_for_other(j, b);
         if (!d) {
                 j->result.result = WORKER_NOT_FOUND;
@@ -273,9 +274,9 @@ static int switch_off(Libvirt *l, Job *j, virDomainPtr d, BegunFile *f) {
         return after_death(l, j, f);
 }
 
-static int switch_on(Libvirt *l, Job *j, virDomainPtr d, BegunFile *f) {
+static int switch_on(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
         ProofDomain p = libvirt_proof_domain(j);
-        Begun *b = &f->content;
+        IntentRecord *b = &f->content;
         int r = libvirt_describe(l, j, d, NULL);
 
         if (r < 0)
@@ -302,31 +303,31 @@ static int switch_on(Libvirt *l, Job *j, virDomainPtr d, BegunFile *f) {
                 return 0;
         b->request = j->request.request;
         (void) snprintf(b->uri, sizeof(b->uri), "%s", l->uri);
-        save_phase(f, BEGUN_START);
+        save_phase(f, INTENT_START);
         if (!start(l, j, f, false))
                 return 0;
         b->started = true;
         return claim(j, WORKER_ON);
 }
 
-static void end(Job *j, BegunFile *f) {
+static void end(Job *j, IntentFile *f) {
         if (!j->granted)
                 return;
         job_record(j);
         f->content.result = j->result;
-        save_phase(f, BEGUN_ENDED);
+        save_phase(f, INTENT_COMPLETED);
 }
 
-static bool is_mine(const Job *j, const Begun *b) {
-        return b->phase == BEGUN_ENDED &&
+static bool is_mine(const Job *j, const IntentRecord *b) {
+        return b->phase == INTENT_COMPLETED &&
                memcmp(b->request.id, j->request.request.id, sizeof(b->request.id)) == 0;
 }
 
 /* Finishes an order whose worker died. It was granted, so nobody needs to be asked. -ENOTCONN: not
  * finished, since libvirtd is gone; else 0. */
-static int finish(Libvirt *l, const Job *j, BegunFile *f) {
+static int finish(Libvirt *l, const Job *j, IntentFile *f) {
         _cleanup_domain_ virDomainPtr d = NULL;
-        const Begun *b = &f->content;
+        const IntentRecord *b = &f->content;
         Job old = { .request = j->request, .fd = -1, .audit = j->audit, .granted = true };
         int r;
 
@@ -340,10 +341,10 @@ static int finish(Libvirt *l, const Job *j, BegunFile *f) {
         old.result = (WorkerEvent){ .kind = WORKER_EVENT_RESULT, .id = j->request.id };
         (void) snprintf(old.result.name, sizeof(old.result.name), "%s", b->request.name);
         (void) snprintf(old.result.uuid, sizeof(old.result.uuid), "%s", b->request.uuid);
-        if (b->phase == BEGUN_START && b->request.action == ACTION_ON) {
+        if (b->phase == INTENT_START && b->request.action == ACTION_ON) {
                 if (start(l, &old, f, true))
                         (void) claim(&old, WORKER_ON);
-        } else if (b->phase == BEGUN_START)
+        } else if (b->phase == INTENT_START)
                 (void) after_death(l, &old, f);
         else {
                 r = libvirt_lookup(l, &old, virDomainLookupByUUIDString, b->request.uuid, &d);
@@ -365,25 +366,25 @@ typedef struct Finishing {
 
 static bool finish_one(const char *uuid, void *userdata) {
         Finishing *x = userdata;
-        BegunFile f;
-        bool free = begun_open(INTENT_LOG_DIR, uuid, false, &f) >= 0;
+        IntentFile f;
+        bool free = intent_open(INTENT_LOG_DIR, uuid, false, &f) >= 0;
 
-        if (free && begun_is_unfinished(&f.content, x->l->uri))
+        if (free && intent_is_unfinished(&f.content, x->l->uri))
                 free = finish(x->l, x->j, &f) >= 0;
-        begun_close(&f);
+        intent_close(&f);
         return free;
 }
 
 int libvirt_finish(Libvirt *l, Job *j) {
         Finishing x = { l, j };
 
-        if (!begun_each(INTENT_LOG_DIR, finish_one, &x))
+        if (!intent_each(INTENT_LOG_DIR, finish_one, &x))
                 return job_fail(j, "Another worker is still at it");
         j->result.result = WORKER_OK;
         return 0;
 }
 
-static int act(Libvirt *l, Job *j, BegunFile *f) {
+static int act(Libvirt *l, Job *j, IntentFile *f) {
         _cleanup_domain_ virDomainPtr d = NULL;
         int r = libvirt_lookup(l, j, virDomainLookupByUUIDString, j->request.request.uuid, &d);
 
@@ -399,15 +400,15 @@ static int act(Libvirt *l, Job *j, BegunFile *f) {
 }
 
 int libvirt_act(Libvirt *l, Job *j) {
-        BegunFile f;
+        IntentFile f;
         int r = 0;
 
-        if (begun_open(INTENT_LOG_DIR, j->request.request.uuid, true, &f) < 0)
+        if (intent_open(INTENT_LOG_DIR, j->request.request.uuid, true, &f) < 0)
                 return job_fail(j, "Cannot wait for the worker that has this domain: %s", strerror(errno));
-        if (begun_is_unfinished(&f.content, l->uri))
+        if (intent_is_unfinished(&f.content, l->uri))
                 r = finish(l, j, &f);
         if (r < 0) {
-                begun_close(&f);
+                intent_close(&f);
                 return r;
         }
         if (is_mine(j, &f.content)) {
@@ -417,6 +418,6 @@ int libvirt_act(Libvirt *l, Job *j) {
         } else
                 r = act(l, j, &f);
         end(j, &f);
-        begun_close(&f);
+        intent_close(&f);
         return r;
 }

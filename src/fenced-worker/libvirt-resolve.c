@@ -53,14 +53,14 @@ static bool has_copies(const Libvirt *l, const Job *j) {
 /* libvirt forgets a transient domain when it dies. A requester who missed the answer, or who asks
  * during the reboot, still means that domain. */
 static int find_killed(const Libvirt *l, Job *j) {
-        Begun b;
+        IntentRecord b;
 
         j->result.message[0] = '\0';
-        if (!begun_find_killed(INTENT_LOG_DIR, l->uri, j->request.target, &b)) {
+        if (!intent_find_killed(INTENT_LOG_DIR, l->uri, j->request.target, &b)) {
                 j->result.result = WORKER_NOT_FOUND;
                 return 0;
         }
-        bool dead = begun_was_killed(&b, l->uri);
+        bool dead = intent_was_killed(&b, l->uri);
         if (!dead)
                 job_say(j, "It is being killed, or started again");
         else if (!b.only_here)

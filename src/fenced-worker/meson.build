@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # All but main() is a library, for the unit tests.
 libworker = static_library('worker',
-        'backend-libvirt.c', 'backend.c', 'begun.c', 'disks.c', 'domain-xml.c',
+        'backend-libvirt.c', 'backend.c', 'intent-file.c', 'disks.c', 'domain-xml.c',
         'libvirt-absence.c', 'libvirt-change.c', 'libvirt-connection.c', 'libvirt-elsewhere.c', 'libvirt-events.c', 'libvirt-identify.c', 'libvirt-list.c',
         'libvirt-lookup.c', 'libvirt-motion.c', 'libvirt-off.c', 'libvirt-port.c', 'libvirt-power.c', 'libvirt-resolve.c',
         'loop.c', 'mounts.c', 'places.c', 'process.c', 'proof.c', 'refuted.c', 'search.c', 'storage.c',

@@ -120,7 +120,7 @@ int proof_open(const ProofDomain *d, pid_t *ret_pid) {
         return TAKE(pidfd, -1);
 }
 
-int proof_run(const ProofDomain *d, pid_t pid, ProofRun *ret) {
+int proof_instance(const ProofDomain *d, pid_t pid, DomainInstance *ret) {
         _cleanup_close_ int proc = open(d->proc, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         ProcessStat stat = {};
 
@@ -129,7 +129,7 @@ int proof_run(const ProofDomain *d, pid_t pid, ProofRun *ret) {
         int r = process_stat(proc, pid, &stat);
         if (r < 0)
                 return r;
-        *ret = (ProofRun){ (int32_t) pid, stat.started_usec };
+        *ret = (DomainInstance){ (int32_t) pid, stat.started_usec };
         return 0;
 }
 

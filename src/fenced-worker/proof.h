@@ -33,7 +33,7 @@ typedef struct ProofDomain {
 int proof_open(const ProofDomain *d, pid_t *ret_pid);
 
 /* The run that this process is. 0, or negative errno if it does not exist. */
-int proof_run(const ProofDomain *d, pid_t pid, ProofRun *ret);
+int proof_instance(const ProofDomain *d, pid_t pid, DomainInstance *ret);
 
 /* True if this is a QEMU with the domain's UUID, whose memory comes neither from another host nor
  * from an image. False also while the process has not yet become QEMU. */

@@ -9,26 +9,27 @@
 #include <strings.h>
 
 /* The file may have been cut, or written by another version. Checks that every text in it ends. */
-static bool is_valid(const Begun *b, ssize_t size) {
+static bool is_valid(const IntentRecord *b, ssize_t size) {
         const FenceRequest *o = &b->request;
 
         return size == sizeof(*b) &&
                memcmp(b->version, INTENT_LOG_VERSION, sizeof(INTENT_LOG_VERSION)) == 0 &&
-               b->phase <= BEGUN_ENDED && o->action < _ACTION_MAX && memchr(b->uri, '\0', sizeof(b->uri)) &&
-               memchr(o->uuid, '\0', sizeof(o->uuid)) && memchr(o->name, '\0', sizeof(o->name)) &&
-               memchr(b->labels, '\0', sizeof(b->labels)) && memchr(b->proof, '\0', sizeof(b->proof));
+               b->phase <= INTENT_COMPLETED && o->action < _ACTION_MAX &&
+               memchr(b->uri, '\0', sizeof(b->uri)) && memchr(o->uuid, '\0', sizeof(o->uuid)) &&
+               memchr(o->name, '\0', sizeof(o->name)) && memchr(b->labels, '\0', sizeof(b->labels)) &&
+               memchr(b->proof, '\0', sizeof(b->proof));
 }
 
-void intent_log_read(int fd, Begun *ret) {
-        Begun b = {};
+void intent_log_read(int fd, IntentRecord *ret) {
+        IntentRecord b = {};
 
-        *ret = is_valid(&b, pread(fd, &b, sizeof(b), 0)) ? b : (Begun){};
+        *ret = is_valid(&b, pread(fd, &b, sizeof(b), 0)) ? b : (IntentRecord){};
 }
 
 RequesterState intent_log_requester_state(const char *directory, const FenceRequest *request) {
         const char *uuid = requester_uuid(&request->requester);
         char path[PATH_MAX];
-        Begun b;
+        IntentRecord b;
 
         if (!wire_is_uuid(uuid) || strcasecmp(uuid, request->uuid) == 0)
                 return REQUESTER_ALIVE;
@@ -38,6 +39,6 @@ RequesterState intent_log_requester_state(const char *directory, const FenceRequ
                 return REQUESTER_ALIVE;
         intent_log_read(fd, &b);
         return b.dead_usec > request->received_usec ? REQUESTER_FENCED
-               : b.phase == BEGUN_KILL              ? REQUESTER_BEING_FENCED
+               : b.phase == INTENT_KILL             ? REQUESTER_BEING_FENCED
                                                     : REQUESTER_ALIVE;
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The record at the start of each file in INTENT_LOG_DIR. Workers write it (fenced-worker/begun.h); the executor only reads. */
+/* The record at the start of each file in INTENT_LOG_DIR. Workers write it (fenced-worker/intent-file.h); the executor only reads. */
 
 #include "worker-protocol.h"
 
@@ -10,24 +10,24 @@
 
 /* One run of a domain, identified by its QEMU process. The start time tells it from a later process
  * with the same pid. Zero for none. */
-typedef struct ProofRun {
+typedef struct DomainInstance {
         int32_t pid;
         uint64_t started_usec; /* CLOCK_BOOTTIME */
-} ProofRun;
+} DomainInstance;
 
-typedef enum BegunPhase {
-        BEGUN_NOTHING = 0, /* no order yet */
-        BEGUN_KILL, /* `run` is being killed */
-        BEGUN_START, /* the domain is being started */
-        BEGUN_ENDED, /* the record is written */
-} BegunPhase;
+typedef enum IntentPhase {
+        INTENT_NONE = 0, /* no order yet */
+        INTENT_KILL, /* `run` is being killed */
+        INTENT_START, /* the domain is being started */
+        INTENT_COMPLETED, /* the record is written */
+} IntentPhase;
 
-typedef struct Begun {
+typedef struct IntentRecord {
         char version[16];
         char uri[256]; /* of the hypervisor */
-        uint32_t phase; /* BegunPhase */
+        uint32_t phase; /* IntentPhase */
         FenceRequest request;
-        ProofRun run;
+        DomainInstance run;
         char labels[WORKER_LABELS_SIZE];
         char proof[32];
         /* CLOCK_BOOTTIME: when the last death by an order was proven; 0: never */
@@ -37,12 +37,12 @@ typedef struct Begun {
         bool started; /* by an order, since that death */
         bool only_here; /* no other host can run the domain */
         /* nobody heard the answer: a file, which the executor removes when somebody did */
-        bool unheard;
-        WorkerEvent result; /* BEGUN_ENDED */
-} Begun;
+        bool undelivered;
+        WorkerEvent result; /* INTENT_COMPLETED */
+} IntentRecord;
 
 /* All zero if the file is empty, truncated or of another version. */
-void intent_log_read(int fd, Begun *ret);
+void intent_log_read(int fd, IntentRecord *ret);
 
 typedef enum RequesterState { REQUESTER_ALIVE = 0, REQUESTER_BEING_FENCED, REQUESTER_FENCED } RequesterState;
 

@@ -26,7 +26,7 @@
 #define AMQP_ENABLED_PATH    ENABLED_DIR "/fence-virt-amqp.socket"
 #define CLUSTER_ENABLED_PATH ENABLED_DIR "/fence-virt-cluster.socket"
 #define REPLAY_RUN_PATH      "/run/fence-virt-exec/replay" /* the executor's RuntimeDirectory= */
-#define INTENT_LOG_DIR       "/run/fence-virt-exec/orders" /* fenced-worker/begun.h */
+#define INTENT_LOG_DIR       "/run/fence-virt-exec/orders" /* fenced-worker/intent-file.h */
 #define UNDELIVERED_SUFFIX   ".unheard" /* suffix there: nobody has heard yet of this kill */
 #define REFUTED_DIR          STATE_DIR "/refuted" /* fenced-worker/refuted.h */
 #define REPLAY_STATE_PATH    STATE_DIR "/replay"

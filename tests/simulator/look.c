@@ -73,7 +73,7 @@ static void on_look(World *w, Host *from, Host *to, const void *message) {
         if (l->number != a.number ||
                 (a.second && (l->boot != to->boot || l->incarnation != to->incarnation)))
                 return;
-        Begun *b = &to->begun[l->domain->number];
+        IntentRecord *b = &to->begun[l->domain->number];
         uint64_t n_begun = b->n;
         a.absent = !b->starter && !find_copy(l->domain, to->number) && (!a.second || l->n_begun == n_begun);
         if (a.absent && l->locks)

@@ -308,7 +308,7 @@ static void on_locked(const char *why, void *userdata) {
 }
 
 static void start(World *w, Case *r, Host *h, StartLock lock) {
-        Begun *b = &h->begun[r->domain->number];
+        IntentRecord *b = &h->begun[r->domain->number];
         Backends *where = r->decision.action == ACTION_REBOOT ? &h->backends : &r->host->backends;
 
         r->starter = h;

@@ -45,9 +45,9 @@ World *world_new(uint64_t seed, unsigned n_hosts, unsigned n_domains, bool calm)
         for (unsigned i = 0; i < n_hosts; i++) {
                 Host *h = &w->hosts[i];
 
-                *h = (Host){
-                        .number = i, .begun = fresh(n_domains * sizeof(Begun)), .states.own.node = i + 1
-                };
+                *h = (Host){ .number = i,
+                        .begun = fresh(n_domains * sizeof(IntentRecord)),
+                        .states.own.node = i + 1 };
                 h->joined = h->configured =
                         w->old_peers || i < 2 || i + 1 < n_hosts || percent(w->events, 70);
                 h->has_gate = w->old_peers || percent(w->events, 90);
@@ -138,7 +138,7 @@ void change_copy(World *w, Domain *d, Copy *c, CopyState state) {
 }
 
 Copy *begin_copy(World *w, Domain *d, Host *h, CopyState state, uint64_t born_usec, bool single) {
-        Begun *b = &h->begun[d->number];
+        IntentRecord *b = &h->begun[d->number];
 
         for (size_t i = 0; i < COPIES_MAX; i++)
                 if (!d->copies[i].state) {

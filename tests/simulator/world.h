@@ -49,11 +49,11 @@ typedef struct Domain {
 } Domain;
 
 /* What libvirt's hook has counted since the host booted. */
-typedef struct Begun {
+typedef struct IntentRecord {
         uint64_t n;
         uint64_t locked_until; /* the start lock */
         const void *starter; /* the request that is about to start it here */
-} Begun;
+} IntentRecord;
 
 typedef struct Host {
         unsigned number;
@@ -61,7 +61,7 @@ typedef struct Host {
         unsigned part; /* only hosts of the same part reach each other */
         bool apart; /* its corosync does not run, but its guests do */
         uint64_t boot; /* counts them */
-        Begun *begun; /* of each domain */
+        IntentRecord *begun; /* of each domain */
         bool seen; /* by the majority, since it has booted */
         bool ready; /* its start gate is open */
         bool joined, configured; /* it has been, and is, in the node list */

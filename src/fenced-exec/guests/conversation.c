@@ -431,7 +431,7 @@ void conversation_abort(Conversation *c, const char *reason) {
         };
 
         c->hangup = sd_event_source_disable_unref(c->hangup);
-        if (c->context && request_has_begun(c->context)) {
+        if (c->context && request_has_started(c->context)) {
                 request_revoke(c->context);
                 c->phase = PHASE_UNHEARD;
                 leave_listener(c);

@@ -2,7 +2,7 @@
 #pragma once
 
 /* Finds out whether a guest got the answer that a domain is off. A guest without the answer may ask
- * again and gets the same answer, wherever the disks are (fenced-worker/begun.h). Later questions
+ * again and gets the same answer, wherever the disks are (fenced-worker/intent-file.h). Later questions
  * need a new answer, since another host may have started the domain. */
 
 #include "base.h"

@@ -188,14 +188,14 @@ static bool on_done(const RequestResult *result, void *userdata) {
 }
 
 static void withdraw(InboundRequest *f, const char *reason) {
-        if (f->context && !request_has_begun(f->context))
+        if (f->context && !request_has_started(f->context))
                 f->context = request_cancel(f->context, reason);
         inbound_free(f);
 }
 
 /* The other host waits for the end of what has begun. */
 static void on_recalled(InboundRequest *f) {
-        if (f->context && request_has_begun(f->context))
+        if (f->context && request_has_started(f->context))
                 return;
         if (f->context)
                 refuse(f->host, &f->call, WORKER_CANCELLED, "it was withdrawn before it was begun");
@@ -206,7 +206,7 @@ static int on_late(sd_event_source *s, uint64_t usec, void *userdata) {
         static const char reason[] = "the grant of the forwarding host expired or did not arrive";
         InboundRequest *f = userdata;
 
-        if (request_has_begun(f->context))
+        if (request_has_started(f->context))
                 return 0;
         refuse(f->host, &f->call, WORKER_CANCELLED, reason);
         withdraw(f, reason);
@@ -217,7 +217,7 @@ static void on_ready(void *userdata) {
         InboundRequest *f = userdata;
 
         request_grant(f->context, f->grant_expiry_usec);
-        if (request_has_begun(f->context))
+        if (request_has_started(f->context))
                 return;
         f->ready_usec = fence_request_now();
         host_write_ready(f->host, &f->call);

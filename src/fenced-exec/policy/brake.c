@@ -4,14 +4,14 @@
 
 #include <string.h>
 
-typedef struct Begun {
+typedef struct IntentRecord {
         uint64_t usec;
         char key[sizeof(((Requester *) NULL)->key)];
         char who[sizeof(((Requester *) NULL)->source)];
-} Begun;
+} IntentRecord;
 
 struct Brake {
-        Begun ring[BRAKE_MAX];
+        IntentRecord ring[BRAKE_MAX];
         size_t next, n;
         uint64_t told_usec[_BRAKE_VERDICT_MAX]; /* 0: never */
 };
@@ -39,7 +39,7 @@ static BrakeSettings count(const Brake *b, const Requester *requester, uint64_t 
         BrakeSettings n = {};
 
         for (size_t i = 1; i <= b->n; i++) {
-                const Begun *e = &b->ring[(b->next + BRAKE_MAX - i) % BRAKE_MAX];
+                const IntentRecord *e = &b->ring[(b->next + BRAKE_MAX - i) % BRAKE_MAX];
 
                 if (e->usec + BRAKE_USEC <= now_usec)
                         break;
@@ -65,8 +65,8 @@ BrakeVerdict brake_ask(Brake *b, const BrakeSettings *s, const Requester *reques
         if (is_over(n.host, s->host))
                 return BRAKE_HELD_HOST;
 
-        Begun *e = &b->ring[b->next];
-        *e = (Begun){ .usec = now_usec };
+        IntentRecord *e = &b->ring[b->next];
+        *e = (IntentRecord){ .usec = now_usec };
         memcpy(e->key, requester->key, sizeof(e->key));
         memcpy(e->who, who(requester), strlen(who(requester)));
         b->next = (b->next + 1) % BRAKE_MAX;

@@ -22,7 +22,7 @@ static bool wants_labels(const RequestContext *e) {
         return policy_uses_labels(e->then) || policy_uses_labels(e->all->rules.policy);
 }
 
-bool request_has_begun(const RequestContext *e) {
+bool request_has_started(const RequestContext *e) {
         return e->killed.result != 0 || (e->waiter && waiter_started(e->waiter));
 }
 
@@ -251,7 +251,7 @@ static void on_died(const char *uuid, void *userdata) {
 
         do {
                 LIST_FOREACH(e, &all->list, entry)
-                        if (!request_has_begun(e) && !e->waiter && !e->later &&
+                        if (!request_has_started(e) && !e->waiter && !e->later &&
                                 action_changes_power((Action) e->request.action) &&
                                 strcasecmp(requester_uuid(&e->request.requester), uuid) == 0)
                                 break;

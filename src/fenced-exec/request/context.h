@@ -64,7 +64,7 @@ void request_grant(RequestContext *e, uint64_t expiry_usec);
 
 /* True once the domain may have changed. From then on the order is finished and recorded, also when
  * nobody waits. */
-bool request_has_begun(const RequestContext *e);
+bool request_has_started(const RequestContext *e);
 
 /* The requester is gone, and the order has begun. But another host that was told to begin may still wait. Then it
  * drops the order. */

@@ -271,7 +271,7 @@ bool newest_operates(const Fixture *f) {
 bool newest_has_begun(const Fixture *f) {
         const Conversation *c = newest(f);
 
-        return c && c->context && request_has_begun(c->context);
+        return c && c->context && request_has_started(c->context);
 }
 
 unsigned n_acts(const Fixture *f) {

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 worker_headless = executable('headless', 'headless.c', dependencies: dependency('threads'))
 worker_tests = {
-        'begun': [],
+        'intent-file': [],
         'death': [],
         'domain-xml': [],
         'job': [],

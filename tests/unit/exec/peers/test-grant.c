@@ -83,7 +83,7 @@ Test(grant, expires_while_the_requester_is_being_fenced) {
         outlast_grant(&t);
         hang_up(&t.members[1]); /* fencing the requester fails */
         loop_until(t.event, o.done);
-        cr_assert_not(request_has_begun(forwarded));
+        cr_assert_not(request_has_started(forwarded));
 
         request_grant(forwarded, UINT64_MAX);
         loop_until(t.event, n_callbacks == 2);

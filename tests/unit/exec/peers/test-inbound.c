@@ -364,7 +364,7 @@ static void request_in_vain(ClusterFixture *t, Outcome *o) {
         t->members[1].domains[0].holder = &other;
         request(t, ACTION_OFF, "web2", LOOP_LIMIT_USEC, o);
         loop_until(t->event, !LIST_EMPTY(&t->members[1].dispatcher.list));
-        cr_expect(request_has_begun(o->context));
+        cr_expect(request_has_started(o->context));
 }
 
 static void expect_nothing(ClusterFixture *t, const Outcome *o) {

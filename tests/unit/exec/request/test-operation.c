@@ -293,8 +293,8 @@ Test(operation, a_domain_that_one_wants_rebooted_and_another_off_stays_off) {
 }
 
 /* As the worker of an earlier executor does. */
-static void write_intent(const Fixture *f, BegunPhase phase, uint64_t dead_usec) {
-        const Begun b = { .version = INTENT_LOG_VERSION, .phase = phase, .dead_usec = dead_usec };
+static void write_intent(const Fixture *f, IntentPhase phase, uint64_t dead_usec) {
+        const IntentRecord b = { .version = INTENT_LOG_VERSION, .phase = phase, .dead_usec = dead_usec };
         char path[128];
 
         (void) snprintf(path, sizeof(path), "%s/" VM1, f->directory);
@@ -308,12 +308,12 @@ Test(operation, a_requester_that_an_earlier_executor_is_fencing_waits_for_the_re
                 Asker a, other;
 
                 fixture_start(&f);
-                write_intent(&f, BEGUN_KILL, 0);
+                write_intent(&f, INTENT_KILL, 0);
                 request(&f, 1, VM1, ACTION_OFF, VM2, LOOP_LIMIT_USEC, &a);
                 ask(&f, 2, VM3, &other);
                 loop_until(f.event, other.n > 0);
                 cr_expect_eq(a.n, 0);
-                write_intent(&f, BEGUN_ENDED, dead_usec);
+                write_intent(&f, INTENT_COMPLETED, dead_usec);
                 loop_until(f.event, a.n > 0);
                 cr_expect_eq(a.result.result == WORKER_CANCELLED, dead_usec > 0);
                 cr_expect_eq(n_acts(&f), 2 - dead_usec);

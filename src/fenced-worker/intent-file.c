@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "begun.h"
+#include "intent-file.h"
 #include "log.h"
 #include "names.h"
 #include "start-lock.h"
@@ -30,12 +30,12 @@ static void remove_note(int dir, const char *uuid, const char *suffix) {
         (void) unlinkat(dir, name, 0);
 }
 
-static void read_content(int dir, const char *uuid, int fd, Begun *ret) {
-        char unheard[NOTE_SIZE];
+static void read_content(int dir, const char *uuid, int fd, IntentRecord *ret) {
+        char undelivered[NOTE_SIZE];
 
         intent_log_read(fd, ret);
-        name_note(uuid, UNDELIVERED_SUFFIX, unheard);
-        ret->unheard = faccessat(dir, unheard, F_OK, 0) >= 0;
+        name_note(uuid, UNDELIVERED_SUFFIX, undelivered);
+        ret->undelivered = faccessat(dir, undelivered, F_OK, 0) >= 0;
 }
 
 /* Removes the files of domains that died long ago. Skips a file that another worker has locked. */
@@ -46,14 +46,14 @@ static void sweep(const char *directory) {
         while (dir && (e = readdir(dir))) {
                 _cleanup_close_ int fd =
                         wire_is_uuid(e->d_name) ? openat(dirfd(dir), e->d_name, O_RDWR | O_CLOEXEC) : -1;
-                Begun b;
+                IntentRecord b;
 
                 if (fd < 0 || flock(fd, LOCK_EX | LOCK_NB) < 0)
                         continue;
                 read_content(dirfd(dir), e->d_name, fd, &b);
-                if ((b.phase == BEGUN_ENDED || b.phase == BEGUN_NOTHING) &&
+                if ((b.phase == INTENT_COMPLETED || b.phase == INTENT_NONE) &&
                         !start_lock_is_held(dirfd(dir), e->d_name) &&
-                        b.dead_usec + BEGUN_ANSWER_USEC < fence_request_now()) {
+                        b.dead_usec + INTENT_REPLY_USEC < fence_request_now()) {
                         remove_note(dirfd(dir), e->d_name, UNDELIVERED_SUFFIX);
                         remove_note(dirfd(dir), e->d_name, START_LOCK_SUFFIX);
                         (void) unlinkat(dirfd(dir), e->d_name, 0);
@@ -79,17 +79,17 @@ static char *read_xml(int fd) {
         struct stat st;
         size_t size;
 
-        if (fstat(fd, &st) < 0 || st.st_size <= (off_t) sizeof(Begun) || st.st_size > XML_MAX)
+        if (fstat(fd, &st) < 0 || st.st_size <= (off_t) sizeof(IntentRecord) || st.st_size > XML_MAX)
                 return NULL;
-        size = (size_t) st.st_size - sizeof(Begun);
+        size = (size_t) st.st_size - sizeof(IntentRecord);
         _cleanup_free_ char *xml = calloc(1, size + 1);
-        return xml && pread(fd, xml, size, sizeof(Begun)) == (ssize_t) size ? TAKE(xml, NULL) : NULL;
+        return xml && pread(fd, xml, size, sizeof(IntentRecord)) == (ssize_t) size ? TAKE(xml, NULL) : NULL;
 }
 
-int begun_open(const char *directory, const char *uuid, bool wait, BegunFile *ret) {
+int intent_open(const char *directory, const char *uuid, bool wait, IntentFile *ret) {
         _cleanup_close_ int dir = open_directory(directory), fd = -1;
 
-        *ret = (BegunFile){ .dir = -1, .fd = -1 };
+        *ret = (IntentFile){ .dir = -1, .fd = -1 };
         (void) snprintf(ret->uuid, sizeof(ret->uuid), "%s", uuid);
         if (dir < 0) {
                 log_debug("Cannot remember orders in %s: %s", directory, strerror(-dir));
@@ -114,7 +114,7 @@ int begun_open(const char *directory, const char *uuid, bool wait, BegunFile *re
         return 0;
 }
 
-bool begun_each(const char *directory, bool (*each)(const char *uuid, void *userdata), void *userdata) {
+bool intent_each(const char *directory, bool (*each)(const char *uuid, void *userdata), void *userdata) {
         _cleanup_(closedirp) DIR *dir = opendir(directory);
         const struct dirent *e;
         bool all = true;
@@ -125,7 +125,7 @@ bool begun_each(const char *directory, bool (*each)(const char *uuid, void *user
         return all;
 }
 
-static int write_note(const BegunFile *f, const char *suffix) {
+static int write_note(const IntentFile *f, const char *suffix) {
         char name[NOTE_SIZE];
 
         name_note(f->uuid, suffix, name);
@@ -134,16 +134,16 @@ static int write_note(const BegunFile *f, const char *suffix) {
         return fd < 0 ? -errno : 0;
 }
 
-int begun_claim(const BegunFile *f) {
+int intent_take_start_lock(const IntentFile *f) {
         return write_note(f, START_LOCK_SUFFIX);
 }
 
-void begun_drop_claim(const BegunFile *f) {
+void intent_drop_start_lock(const IntentFile *f) {
         remove_note(f->dir, f->uuid, START_LOCK_SUFFIX);
 }
 
-void begun_save(BegunFile *f) {
-        Begun b = f->content;
+void intent_save(IntentFile *f) {
+        IntentRecord b = f->content;
 
         memcpy(b.version, INTENT_LOG_VERSION, sizeof(INTENT_LOG_VERSION));
         if (f->fd >= 0 && pwrite(f->fd, &b, sizeof(b), 0) != (ssize_t) sizeof(b))
@@ -151,14 +151,14 @@ void begun_save(BegunFile *f) {
                         f->uuid);
 }
 
-static void drop_xml(BegunFile *f) {
+static void drop_xml(IntentFile *f) {
         if (f->xml)
                 explicit_bzero(f->xml, strlen(f->xml));
         free(TAKE(f->xml, NULL));
 }
 
 /* The definition follows the content in the same file. */
-void begun_keep_xml(BegunFile *f, char *xml) {
+void intent_keep_xml(IntentFile *f, char *xml) {
         size_t size = strlen(xml);
 
         drop_xml(f);
@@ -169,26 +169,26 @@ void begun_keep_xml(BegunFile *f, char *xml) {
                         f->uuid);
 }
 
-void begun_forget_xml(BegunFile *f) {
+void intent_remove_xml(IntentFile *f) {
         drop_xml(f);
         if (f->fd >= 0 && ftruncate(f->fd, sizeof(f->content)) < 0)
                 log_warning_errno(errno, "Cannot forget the definition of %s: %m", f->uuid);
 }
 
-void begun_close(BegunFile *f) {
+void intent_close(IntentFile *f) {
         drop_xml(f);
         f->dir = safe_close(f->dir);
         f->fd = safe_close(f->fd);
 }
 
 /* Call this before the death is noted, or an unheard answer could pass for one that was heard. */
-static void note_unheard(BegunFile *f) {
-        f->content.unheard = write_note(f, UNDELIVERED_SUFFIX) >= 0;
+static void note_unheard(IntentFile *f) {
+        f->content.undelivered = write_note(f, UNDELIVERED_SUFFIX) >= 0;
 }
 
-void begun_remember_death(
-        BegunFile *f, const char *uri, const FenceRequest *request, const char *proof, BegunPhase left) {
-        Begun *b = &f->content;
+void intent_record_termination(
+        IntentFile *f, const char *uri, const FenceRequest *request, const char *proof, IntentPhase left) {
+        IntentRecord *b = &f->content;
 
         b->phase = left;
         b->dead_usec = fence_request_now();
@@ -199,35 +199,35 @@ void begun_remember_death(
         (void) snprintf(b->uri, sizeof(b->uri), "%s", uri);
         (void) snprintf(b->proof, sizeof(b->proof), "%s", proof);
         note_unheard(f);
-        begun_save(f);
+        intent_save(f);
 }
 
-static bool died_within(const Begun *b, const char *uri, uint64_t usec) {
+static bool died_within(const IntentRecord *b, const char *uri, uint64_t usec) {
         return b->dead_usec > 0 && b->dead_usec + usec >= fence_request_now() && strcmp(b->uri, uri) == 0;
 }
 
-bool begun_was_asked(const Begun *b, const char *uri, const FenceRequest *request) {
-        return died_within(b, uri, BEGUN_ANSWER_USEC) &&
+bool intent_is_repeated(const IntentRecord *b, const char *uri, const FenceRequest *request) {
+        return died_within(b, uri, INTENT_REPLY_USEC) &&
                memcmp(b->dead_idempotency_key, request->idempotency_key, sizeof(b->dead_idempotency_key)) ==
                        0;
 }
 
-bool begun_was_killed(const Begun *b, const char *uri) {
-        return !b->started && ((b->only_here && died_within(b, uri, BEGUN_ANSWER_USEC)) ||
-                                      (b->unheard && died_within(b, uri, BEGUN_UNHEARD_USEC)));
+bool intent_was_killed(const IntentRecord *b, const char *uri) {
+        return !b->started && ((b->only_here && died_within(b, uri, INTENT_REPLY_USEC)) ||
+                                      (b->undelivered && died_within(b, uri, INTENT_UNDELIVERED_USEC)));
 }
 
-bool begun_is_unfinished(const Begun *b, const char *uri) {
-        return (b->phase == BEGUN_KILL || b->phase == BEGUN_START) && strcmp(b->uri, uri) == 0;
+bool intent_is_unfinished(const IntentRecord *b, const char *uri) {
+        return (b->phase == INTENT_KILL || b->phase == INTENT_START) && strcmp(b->uri, uri) == 0;
 }
 
-bool begun_find_killed(const char *directory, const char *uri, const char *target, Begun *ret) {
+bool intent_find_killed(const char *directory, const char *uri, const char *target, IntentRecord *ret) {
         _cleanup_(closedirp) DIR *dir = opendir(directory);
         const struct dirent *e;
         bool found = false;
 
         while (dir && (e = readdir(dir))) {
-                Begun b;
+                IntentRecord b;
 
                 if (!wire_is_uuid(e->d_name) || (wire_is_uuid(target) && strcasecmp(e->d_name, target) != 0))
                         continue;
@@ -235,7 +235,7 @@ bool begun_find_killed(const char *directory, const char *uri, const char *targe
                 if (fd < 0)
                         continue;
                 read_content(dirfd(dir), e->d_name, fd, &b);
-                if (!(begun_was_killed(&b, uri) || begun_is_unfinished(&b, uri)) ||
+                if (!(intent_was_killed(&b, uri) || intent_is_unfinished(&b, uri)) ||
                         (found && b.request.received_usec <= ret->request.received_usec) ||
                         (!wire_is_uuid(target) && strcmp(b.request.name, target) != 0))
                         continue;

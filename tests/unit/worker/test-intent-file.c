@@ -1,0 +1,243 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "intent-file.h"
+#include "names.h"
+#include "start-lock.h"
+
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+
+#include "scratch.h"
+
+#define WEB1 "00000000-0000-4000-8000-000000000001"
+#define WEB2 "00000000-0000-4000-8000-000000000002"
+#define URI  "qemu:///system"
+
+TestSuite(intent, .init = scratch_set_up, .fini = scratch_tear_down, .timeout = 60);
+
+static IntentFile open_file(const char *uuid) {
+        IntentFile f;
+
+        cr_assert_eq(intent_open(scratch_path("orders"), uuid, true, &f), 0);
+        cr_assert_geq(f.fd, 0);
+        return f;
+}
+
+static FenceRequest request(const char *uuid, const char *name) {
+        FenceRequest o = { .id = { 7 }, .action = ACTION_OFF };
+
+        (void) snprintf(o.uuid, sizeof(o.uuid), "%s", uuid);
+        (void) snprintf(o.name, sizeof(o.name), "%s", name);
+        return o;
+}
+
+static void die(const char *uuid, const char *name) {
+        IntentFile f = open_file(uuid);
+        const FenceRequest o = request(uuid, name);
+
+        intent_record_termination(&f, URI, &o, "pidfd", INTENT_COMPLETED);
+        intent_close(&f);
+}
+
+Test(begun, remembers_how_far_an_order_got) {
+        IntentFile f = open_file(WEB1);
+
+        cr_expect_eq(f.content.phase, INTENT_NONE);
+        f.content.phase = INTENT_KILL;
+        f.content.request = request(WEB1, "web1");
+        f.content.run = (DomainInstance){ 42, 4242 };
+        intent_save(&f);
+        intent_keep_xml(&f, strdup("<domain/>"));
+        intent_close(&f);
+
+        f = open_file(WEB1);
+        cr_expect_eq(f.content.phase, INTENT_KILL);
+        cr_expect_eq(f.content.run.pid, 42);
+        cr_expect_str_eq(f.content.request.name, "web1");
+        cr_expect_str_eq(f.xml, "<domain/>");
+        intent_remove_xml(&f);
+        intent_close(&f);
+
+        f = open_file(WEB1);
+        cr_expect_eq(f.content.phase, INTENT_KILL);
+        cr_expect_null(f.xml);
+        intent_close(&f);
+}
+
+/* A lock belongs to an open file, so one process can compete with itself. */
+Test(begun, lets_one_worker_at_a_time_have_a_domain) {
+        IntentFile f = open_file(WEB1), other;
+
+        cr_expect_lt(intent_open(scratch_path("orders"), WEB1, false, &other), 0);
+        intent_close(&other);
+        cr_expect_eq(intent_open(scratch_path("orders"), WEB2, false, &other), 0);
+        intent_close(&other);
+        intent_close(&f);
+        cr_expect_eq(intent_open(scratch_path("orders"), WEB1, false, &other), 0);
+        intent_close(&other);
+}
+
+Test(begun, finds_a_domain_that_was_killed_by_name_and_uuid) {
+        IntentFile f;
+        IntentRecord b;
+
+        die(WEB1, "web1");
+        cr_expect(intent_find_killed(scratch_path("orders"), URI, "web1", &b));
+        cr_expect_str_eq(b.request.uuid, WEB1);
+        cr_expect(intent_find_killed(scratch_path("orders"), URI, WEB1, &b));
+        cr_expect_not(intent_find_killed(scratch_path("orders"), URI, "web2", &b));
+        cr_expect_not(intent_find_killed(scratch_path("orders"), URI, WEB2, &b));
+        cr_expect_not(
+                intent_find_killed(scratch_path("orders"), "lxc:///", "web1", &b), "another hypervisor");
+
+        f = open_file(WEB1);
+        f.content.started = true;
+        intent_save(&f);
+        intent_close(&f);
+        cr_expect_not(intent_find_killed(scratch_path("orders"), URI, "web1", &b), "it was started again");
+
+        die(WEB1, "web1");
+        cr_assert_eq(unlink(scratch_path("orders/" WEB1 UNDELIVERED_SUFFIX)), 0);
+        cr_expect_not(intent_find_killed(scratch_path("orders"), URI, "web1", &b), "it was heard");
+        f = open_file(WEB1);
+        f.content.only_here = true;
+        intent_save(&f);
+        intent_close(&f);
+        cr_expect(
+                intent_find_killed(scratch_path("orders"), URI, "web1", &b), "but nobody else can start it");
+
+        die(WEB1, "web1");
+        f = open_file(WEB1);
+        f.content.only_here = false;
+        f.content.dead_usec = fence_request_now() - INTENT_UNDELIVERED_USEC;
+        intent_save(&f);
+        cr_expect_not(intent_find_killed(scratch_path("orders"), URI, "web1", &b),
+                "too long ago: it may have been started on another host");
+        f.content.only_here = true;
+        intent_save(&f);
+        cr_expect(intent_find_killed(scratch_path("orders"), URI, "web1", &b), "but not this one");
+        f.content.dead_usec =
+                fence_request_now() > INTENT_REPLY_USEC ? fence_request_now() - INTENT_REPLY_USEC : 0;
+        intent_save(&f);
+        intent_close(&f);
+        cr_expect_not(intent_find_killed(scratch_path("orders"), URI, "web1", &b), "too long ago for all");
+}
+
+Test(begun, finds_a_domain_that_is_being_killed) {
+        IntentFile f;
+        IntentRecord b;
+
+        die(WEB1, "web1");
+        f = open_file(WEB1);
+        f.content.dead_usec = 0;
+        f.content.phase = INTENT_KILL;
+        intent_save(&f);
+        cr_expect(intent_find_killed(scratch_path("orders"), URI, "web1", &b),
+                "others see it while we hold it");
+        cr_expect_not(intent_was_killed(&b, URI));
+        f.content.phase = INTENT_COMPLETED;
+        intent_save(&f);
+        intent_close(&f);
+        cr_expect_not(intent_find_killed(scratch_path("orders"), URI, "web1", &b), "that kill failed");
+}
+
+Test(begun, knows_a_question_again_whatever_became_of_the_domain) {
+        FenceRequest asked = request(WEB1, "web1"), other = asked;
+        IntentFile f = open_file(WEB1);
+
+        memset(asked.idempotency_key, 1, sizeof(asked.idempotency_key));
+        intent_record_termination(&f, URI, &asked, "pidfd", INTENT_START);
+        f.content.started = true;
+        cr_expect(intent_is_repeated(&f.content, URI, &asked));
+        cr_expect_not(intent_is_repeated(&f.content, "lxc:///", &asked));
+        cr_expect_not(intent_is_repeated(&f.content, URI, &other));
+        f.content.dead_usec =
+                fence_request_now() > INTENT_REPLY_USEC ? fence_request_now() - INTENT_REPLY_USEC - 1 : 0;
+        cr_expect_not(intent_is_repeated(&f.content, URI, &asked), "too long ago");
+        intent_close(&f);
+}
+
+Test(begun, believes_no_file_that_is_damaged_or_of_another_version) {
+        static const char *const texts[] = { "", "fence-virt 1", "fence-virt 2", "fence-virt 3",
+                "fence-virt 4" };
+        char bytes[sizeof(IntentRecord)];
+
+        scratch_mkdir("orders");
+        for (size_t i = 0; i < ELEMENTSOF(texts); i++) {
+                memset(bytes, 'x', sizeof(bytes));
+                memcpy(bytes, texts[i], strlen(texts[i]) + 1);
+                scratch_write("orders/" WEB1, bytes, sizeof(bytes) - i, 0600);
+                IntentFile f = open_file(WEB1);
+                cr_expect_eq(f.content.phase, INTENT_NONE, "%s", texts[i]);
+                cr_expect_eq(f.content.dead_usec, 0);
+                intent_close(&f);
+        }
+        scratch_write("orders/" WEB1, bytes, sizeof(bytes), 0600);
+        IntentFile f = open_file(WEB1);
+        cr_expect_eq(f.content.phase, INTENT_NONE, "its texts have no end");
+        intent_close(&f);
+}
+
+static bool count(const char *uuid, void *userdata) {
+        ++*(unsigned *) userdata;
+        return true;
+}
+
+Test(begun, forgets_what_nobody_can_ask_for_any_more) {
+        IntentFile f;
+        unsigned n = 0;
+
+        die(WEB1, "web1"); /* can still be asked for */
+        f = open_file(WEB2); /* has no order */
+        intent_close(&f);
+        f = open_file("00000000-0000-4000-8000-000000000003");
+        intent_close(&f);
+        cr_expect(intent_each(scratch_path("orders"), count, &n));
+        cr_expect_eq(n, 2);
+}
+
+static void grow_old(const char *path, time_t sec) {
+        struct timespec times[2] = {};
+
+        (void) clock_gettime(CLOCK_REALTIME, &times[1]);
+        times[0] = times[1];
+        times[1].tv_sec -= sec;
+        cr_assert_eq(utimensat(AT_FDCWD, path, times, 0), 0);
+}
+
+Test(begun, a_claim_lasts_for_some_seconds) {
+        _cleanup_close_ int dir = -1;
+        IntentFile f = open_file(WEB1);
+
+        dir = open(scratch_path("orders"), O_RDONLY | O_DIRECTORY);
+        cr_expect_not(start_lock_is_held(dir, WEB1));
+        cr_expect_eq(intent_take_start_lock(&f), 0);
+        intent_close(&f);
+        f = open_file(WEB2); /* removes what nobody needs any more */
+        intent_close(&f);
+        cr_expect(start_lock_is_held(dir, WEB1));
+        cr_expect_not(start_lock_is_held(dir, WEB2));
+        grow_old(scratch_path("orders/" WEB1 START_LOCK_SUFFIX), START_LOCK_USEC / USEC_PER_SEC);
+        cr_expect_not(start_lock_is_held(dir, WEB1));
+        f = open_file(WEB1);
+        cr_expect_eq(intent_take_start_lock(&f), 0, "a new one");
+        cr_expect(start_lock_is_held(dir, WEB1));
+        intent_drop_start_lock(&f);
+        cr_expect_not(start_lock_is_held(dir, WEB1));
+        intent_close(&f);
+}
+
+Test(begun, goes_on_without_a_directory) {
+        IntentFile f;
+
+        cr_expect_eq(intent_open(scratch_path("none/orders"), WEB1, true, &f), 0);
+        cr_expect_lt(f.fd, 0);
+        intent_save(&f);
+        cr_expect_lt(intent_take_start_lock(&f), 0);
+        intent_keep_xml(&f, strdup("<domain/>"));
+        cr_expect_str_eq(f.xml, "<domain/>");
+        intent_close(&f);
+}
