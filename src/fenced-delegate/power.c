@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "delegate.h"
-#include "kills.h"
+#include "fence-record.h"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -9,8 +9,8 @@
 #include <string.h>
 #include <sys/file.h>
 
-#define KILLS_DIR "/run/fence-virt-delegate" /* RuntimeDirectory= of the unit */
-#define PROOF     "agent" /* its "status" says off */
+#define FENCE_RECORD_DIR "/run/fence-virt-delegate" /* RuntimeDirectory= of the unit */
+#define PROOF            "agent" /* its "status" says off */
 
 enum { LOOK_AGAIN_MSEC = 500 };
 
@@ -70,7 +70,7 @@ static bool start_again(void *state, Job *j) {
 static int lock(const FenceRequest *o) {
         char path[128];
 
-        (void) snprintf(path, sizeof(path), KILLS_DIR "/%s.lock", o->uuid);
+        (void) snprintf(path, sizeof(path), FENCE_RECORD_DIR "/%s.lock", o->uuid);
         _cleanup_close_ int fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
         if (fd < 0 || TEMP_FAILURE_RETRY(flock(fd, LOCK_EX)) < 0)
                 return -errno;
@@ -82,7 +82,7 @@ static void act(Delegate *d, Job *j, const Machine *m) {
         bool on = j->request.request.action == ACTION_ON;
         Deed x = { .delegate = d, .machine = m };
 
-        if (!on && kill_answers(KILLS_DIR, j, PROOF))
+        if (!on && fence_record_satisfies(FENCE_RECORD_DIR, j, PROOF))
                 return;
         bool known = TAKE(d->seen, NULL) == m && !on && d->seen_usec > j->request.request.received_usec;
         PowerState power = known ? d->seen_power : agent_look(d, j, m, false, half_time(j));
@@ -96,7 +96,7 @@ static void act(Delegate *d, Job *j, const Machine *m) {
         if (on && carry_out(&x, j, "on", POWER_ON, deadline))
                 job_claim(j, WORKER_ON, PROOF);
         else if (!on && carry_out(&x, j, "off", POWER_OFF, deadline))
-                kill_finish(KILLS_DIR, j, true, PROOF, start_again, &x);
+                fence_record_complete(FENCE_RECORD_DIR, j, true, PROOF, start_again, &x);
         job_record(j);
 }
 
@@ -106,7 +106,7 @@ void delegate_act(Delegate *d, Job *j) {
 
         if (turn < 0) {
                 errno = -turn;
-                (void) job_fail(j, "Cannot take turns with other orders in " KILLS_DIR ": %m");
+                (void) job_fail(j, "Cannot take turns with other orders in " FENCE_RECORD_DIR ": %m");
         } else if (m)
                 act(d, j, m);
         else {

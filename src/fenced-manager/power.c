@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "engine.h"
-#include "kills.h"
+#include "fence-record.h"
 
 #include <libxml/entities.h>
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
 
-#define KILLS_DIR "/run/fence-virt-manager" /* RuntimeDirectory= of the unit */
-#define PROOF     "engine" /* it says "down" */
+#define FENCE_RECORD_DIR "/run/fence-virt-manager" /* RuntimeDirectory= of the unit */
+#define PROOF            "engine" /* it says "down" */
 
 enum {
         LOOK_AGAIN_MSEC = 200,
@@ -143,7 +143,7 @@ static void switch_off(Engine *e, Job *j, Vm *vm) {
                 return;
         bool ran = vm_power(vm) != POWER_OFF;
         if (carry_out(e, j, "stop", VM_DOWN, deadline))
-                kill_finish(KILLS_DIR, j, ran, PROOF, start_again, e);
+                fence_record_complete(FENCE_RECORD_DIR, j, ran, PROOF, start_again, e);
 }
 
 static void switch_on(Engine *e, Job *j, const Vm *vm) {
@@ -169,7 +169,7 @@ void engine_act(Engine *e, Job *j) {
         const FenceRequest *o = &j->request.request;
         Vm vm;
 
-        if (o->action != ACTION_ON && kill_answers(KILLS_DIR, j, PROOF))
+        if (o->action != ACTION_ON && fence_record_satisfies(FENCE_RECORD_DIR, j, PROOF))
                 return;
         if (!look(e, j, &vm))
                 return;

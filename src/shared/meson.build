@@ -13,7 +13,7 @@ libaudit = static_library('audit', 'audit.c', 'journal.c', 'fence-request.c', 'i
 audit_dep = declare_dependency(link_with: libaudit, dependencies: shared_dep)
 
 # What carries out orders, for the workers of libvirt, of managers and of fence agents.
-libjob = static_library('job', 'job.c', 'job-wait.c', 'kills.c', 'serve.c', 'serve-socket.c', include_directories: [shared_inc, generated_inc])
+libjob = static_library('job', 'job.c', 'job-wait.c', 'fence-record.c', 'serve.c', 'serve-socket.c', include_directories: [shared_inc, generated_inc])
 job_dep = declare_dependency(link_with: libjob, dependencies: audit_dep)
 
 if want_host

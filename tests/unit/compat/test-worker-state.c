@@ -4,8 +4,8 @@
 
 #include "golden.h"
 
+#include "fence-record.h"
 #include "intent-file.h"
-#include "kills.h"
 #include "refuted.h"
 
 TestSuite(state, .init = scratch_set_up, .fini = scratch_tear_down);
@@ -32,10 +32,10 @@ Test(state, an_unfinished_reboot_is_read_from_the_intent_log) {
 }
 
 Test(state, a_completed_fence_of_a_remote_backend_is_found) {
-        Kill k;
+        FenceRecord k;
 
         golden_install("state/completed-fence", SAMPLE_UUID(1));
-        cr_assert(kill_find(scratch, &sample_request, &k));
+        cr_assert(fence_record_find(scratch, &sample_request, &k));
         cr_expect_eq(k.dead_usec, SAMPLE_CLOCK_SEC * USEC_PER_SEC);
         cr_expect_arr_eq(k.id, sample_request.id, sizeof(k.id));
         cr_expect_arr_eq(k.idempotency_key, sample_request.idempotency_key, sizeof(k.idempotency_key));

@@ -18,7 +18,7 @@ shared_tests = {
         'guess': [shared_dep],
         'ipc': [shared_dep],
         'journal': [audit_dep],
-        'kills': [job_dep],
+        'fence-record': [job_dep],
         'log': [shared_dep],
         'outcome': [audit_dep],
         'rtnetlink': [shared_dep],

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "kills.h"
+#include "fence-record.h"
 #include "log.h"
 
 #include <fcntl.h>
@@ -14,9 +14,9 @@ static int open_kill(const char *directory, const FenceRequest *request, int fla
         return open(path, flags | O_CLOEXEC | O_NOFOLLOW, 0600);
 }
 
-void kill_note(const char *directory, const FenceRequest *request) {
+void fence_record_write(const char *directory, const FenceRequest *request) {
         _cleanup_close_ int fd = open_kill(directory, request, O_WRONLY | O_CREAT);
-        Kill k = { .dead_usec = fence_request_now() };
+        FenceRecord k = { .dead_usec = fence_request_now() };
 
         memcpy(k.id, request->id, sizeof(k.id));
         memcpy(k.idempotency_key, request->idempotency_key, sizeof(k.idempotency_key));
@@ -25,23 +25,23 @@ void kill_note(const char *directory, const FenceRequest *request) {
                         directory, request->uuid);
 }
 
-bool kill_find(const char *directory, const FenceRequest *request, Kill *ret) {
+bool fence_record_find(const char *directory, const FenceRequest *request, FenceRecord *ret) {
         _cleanup_close_ int fd = open_kill(directory, request, O_RDONLY);
-        Kill k;
+        FenceRecord k;
 
         if (fd < 0 || pread(fd, &k, sizeof(k), 0) != sizeof(k))
                 return false;
         *ret = k;
         return k.dead_usec > request->received_usec ||
                (memcmp(k.idempotency_key, request->idempotency_key, sizeof(k.idempotency_key)) == 0 &&
-                       k.dead_usec + KILL_ANSWER_USEC >= fence_request_now());
+                       k.dead_usec + FENCE_RECORD_USEC >= fence_request_now());
 }
 
-bool kill_answers(const char *directory, Job *j, const char *proof) {
+bool fence_record_satisfies(const char *directory, Job *j, const char *proof) {
         char id[AUDIT_ID_SIZE];
-        Kill k;
+        FenceRecord k;
 
-        if (!kill_find(directory, &j->request.request, &k))
+        if (!fence_record_find(directory, &j->request.request, &k))
                 return false;
         audit_id_text(k.id, id);
         job_claim(j, WORKER_ALREADY_FENCED, proof);
@@ -49,11 +49,11 @@ bool kill_answers(const char *directory, Job *j, const char *proof) {
         return true;
 }
 
-void kill_finish(const char *directory, Job *j, bool ran, const char *proof,
+void fence_record_complete(const char *directory, Job *j, bool ran, const char *proof,
         bool (*start)(void *state, Job *j), void *state) {
         char why[WORKER_MESSAGE_SIZE];
 
-        kill_note(directory, &j->request.request);
+        fence_record_write(directory, &j->request.request);
         job_claim(j, ran ? WORKER_OFF_PROVEN : WORKER_ALREADY_OFF, proof);
         if (!ran || j->request.request.action != ACTION_REBOOT)
                 return;

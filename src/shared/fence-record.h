@@ -9,24 +9,24 @@
 #include "job.h"
 
 /* How long the answer can be had again. */
-#define KILL_ANSWER_USEC (120 * USEC_PER_SEC)
+#define FENCE_RECORD_USEC (120 * USEC_PER_SEC)
 
-typedef struct Kill {
+typedef struct FenceRecord {
         uint64_t dead_usec; /* CLOCK_BOOTTIME, when the machine was seen to be down */
         uint8_t id[16]; /* of the order */
         uint8_t idempotency_key[16];
-} Kill;
+} FenceRecord;
 
 /* The machine of this order is down. */
-void kill_note(const char *directory, const FenceRequest *request);
+void fence_record_write(const char *directory, const FenceRequest *request);
 
 /* Has the run that this order means been killed already? */
-bool kill_find(const char *directory, const FenceRequest *request, Kill *ret);
+bool fence_record_find(const char *directory, const FenceRequest *request, FenceRecord *ret);
 
 /* The same for a job. On true its answer is set. proof: of the death. */
-bool kill_answers(const char *directory, Job *j, const char *proof);
+bool fence_record_satisfies(const char *directory, Job *j, const char *proof);
 
 /* The machine is down for this job, which is off or reboot. Notes that and sets the answer. After a
  * reboot, `start` starts the machine again, or sets the message. ran: it was up before. */
-void kill_finish(const char *directory, Job *j, bool ran, const char *proof,
+void fence_record_complete(const char *directory, Job *j, bool ran, const char *proof,
         bool (*start)(void *state, Job *j), void *state);

@@ -3,7 +3,7 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "kills.h"
+#include "fence-record.h"
 #include "scratch.h"
 
 TestSuite(kills, .init = scratch_set_up, .fini = scratch_tear_down);
@@ -18,33 +18,33 @@ static FenceRequest request(uint8_t idempotency_key, uint64_t received_usec) {
 Test(kills, end_the_run_that_an_older_order_means) {
         FenceRequest first = request(1, fence_request_now()), older = request(2, first.received_usec - 1),
                      other = older;
-        Kill k;
+        FenceRecord k;
 
         strcpy(other.uuid, "two");
-        cr_expect_not(kill_find(scratch, &older, &k));
-        kill_note(scratch, &first);
+        cr_expect_not(fence_record_find(scratch, &older, &k));
+        fence_record_write(scratch, &first);
         FenceRequest newer = request(2, fence_request_now() + 1),
                      again = request(1, fence_request_now() + 1);
-        cr_expect(kill_find(scratch, &older, &k));
+        cr_expect(fence_record_find(scratch, &older, &k));
         cr_expect_eq(k.id[0], 7);
-        cr_expect(kill_find(scratch, &again, &k), "the same question");
-        cr_expect_not(kill_find(scratch, &newer, &k));
-        cr_expect_not(kill_find(scratch, &other, &k));
+        cr_expect(fence_record_find(scratch, &again, &k), "the same question");
+        cr_expect_not(fence_record_find(scratch, &newer, &k));
+        cr_expect_not(fence_record_find(scratch, &other, &k));
 }
 
 Test(kills, are_not_believed_when_their_file_was_cut) {
         FenceRequest o = request(1, 0);
-        Kill k;
+        FenceRecord k;
 
-        kill_note(scratch, &o);
+        fence_record_write(scratch, &o);
         cr_assert_eq(truncate(scratch_path("one"), sizeof(k) - 1), 0);
-        cr_expect_not(kill_find(scratch, &o, &k));
+        cr_expect_not(fence_record_find(scratch, &o, &k));
 }
 
 Test(kills, are_forgotten_without_a_directory) {
         FenceRequest o = request(1, 0);
-        Kill k;
+        FenceRecord k;
 
-        kill_note("/nowhere", &o);
-        cr_expect_not(kill_find("/nowhere", &o, &k));
+        fence_record_write("/nowhere", &o);
+        cr_expect_not(fence_record_find("/nowhere", &o, &k));
 }
