@@ -2,7 +2,7 @@
 shared_inc = include_directories('.')
 
 # Two libraries: the listener links the first only, and so has no way to compute a MAC.
-libshared = static_library('shared', 'action.c', 'start-lock.c', 'conf.c', 'conf-file.c', 'conf-value.c', 'corosync-conf.c', 'daemon-uri.c', 'guess.c', 'host-command.c', 'ipc.c', 'log.c', 'node-number.c', 'rtnetlink.c',
+libshared = static_library('shared', 'action.c', 'start-lock.c', 'conf.c', 'conf-file.c', 'conf-value.c', 'corosync-conf.c', 'daemon-uri.c', 'suggestion.c', 'host-command.c', 'ipc.c', 'log.c', 'node-number.c', 'rtnetlink.c',
         'secret.c', 'text-file.c', 'unix-connect.c', 'migration-state.c', 'wire.c', 'wire-text.c', 'write-all.c',
         include_directories: [shared_inc, generated_inc])
 shared_dep = declare_dependency(link_with: libshared, include_directories: [shared_inc, generated_inc])

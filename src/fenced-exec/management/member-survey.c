@@ -2,17 +2,17 @@
 
 #include "management/member-survey.h"
 #include "backends/query.h"
-#include "guess.h"
 #include "log.h"
 #include "request/listing.h"
+#include "suggestion.h"
 
 enum { WARNINGS_MAX = 16 };
 
 static void warn(const char *group, const char *member, const WorkerRecord *domains, size_t n) {
-        Guess g = {};
+        Suggestion g = {};
 
         for (size_t i = 0; i < n; i++)
-                guess_consider(&g, member, domains[i].name);
+                suggestion_consider(&g, member, domains[i].name);
         log_warning("groups.d/%s.conf has the member %s, but no domain has that name.%s%s%s", group, member,
                 g.name[0] ? " Did you mean " : "", g.name, g.name[0] ? "?" : "");
 }

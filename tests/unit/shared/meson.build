@@ -15,7 +15,7 @@ shared_tests = {
         'conf-value': [shared_dep],
         'corosync-conf': [shared_dep],
         'daemon-uri': [shared_dep],
-        'guess': [shared_dep],
+        'suggestion': [shared_dep],
         'ipc': [shared_dep],
         'journal': [audit_dep],
         'fence-record': [job_dep],

@@ -5,12 +5,12 @@
 
 #include "base.h"
 
-enum { GUESS_SIZE = 64 };
+enum { SUGGESTION_SIZE = 64 };
 
-typedef struct Guess {
-        char name[GUESS_SIZE]; /* the closest one, "" if none is close */
+typedef struct Suggestion {
+        char name[SUGGESTION_SIZE]; /* the closest one, "" if none is close */
         unsigned distance; /* letters left out, added, replaced or exchanged with the next one */
-} Guess;
+} Suggestion;
 
 /* Takes the name if it is closer to what was written than the one before. Begin with a zeroed guess. */
-void guess_consider(Guess *g, const char *written, const char *name);
+void suggestion_consider(Suggestion *g, const char *written, const char *name);

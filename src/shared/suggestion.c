@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "guess.h"
+#include "suggestion.h"
 
 #include <string.h>
 
@@ -10,9 +10,9 @@ static unsigned min3(unsigned a, unsigned b, unsigned c) {
         return d < c ? d : c;
 }
 
-/* Both are shorter than GUESS_SIZE. */
+/* Both are shorter than SUGGESTION_SIZE. */
 static unsigned distance(const char *a, size_t n_a, const char *b, size_t n_b) {
-        unsigned rows[3][GUESS_SIZE], *before = rows[0], *last = rows[1], *row = rows[2];
+        unsigned rows[3][SUGGESTION_SIZE], *before = rows[0], *last = rows[1], *row = rows[2];
 
         for (unsigned j = 0; j <= n_b; j++)
                 last[j] = j;
@@ -31,10 +31,10 @@ static unsigned distance(const char *a, size_t n_a, const char *b, size_t n_b) {
         return last[n_b];
 }
 
-void guess_consider(Guess *g, const char *written, const char *name) {
+void suggestion_consider(Suggestion *g, const char *written, const char *name) {
         size_t n_written = strlen(written), n_name = strlen(name);
 
-        if (n_written >= GUESS_SIZE || n_name >= GUESS_SIZE)
+        if (n_written >= SUGGESTION_SIZE || n_name >= SUGGESTION_SIZE)
                 return;
         unsigned d = distance(written, n_written, name, n_name);
         if (d > 1 + n_written / 5 || (g->name[0] && d >= g->distance))

@@ -2,7 +2,7 @@
 
 #include <criterion/criterion.h>
 
-#include "guess.h"
+#include "suggestion.h"
 
 Test(guess, finds_what_was_meant) {
         static const char *const names[] = { "web1", "web2", "db1", "database-server" };
@@ -21,23 +21,23 @@ Test(guess, finds_what_was_meant) {
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
-                Guess g = {};
+                Suggestion g = {};
 
                 for (size_t k = 0; k < ELEMENTSOF(names); k++)
-                        guess_consider(&g, table[i].written, names[k]);
+                        suggestion_consider(&g, table[i].written, names[k]);
                 cr_expect_str_eq(g.name, table[i].meant, "%s", table[i].written);
         }
 }
 
 Test(guess, ignores_what_is_too_long) {
-        char name[GUESS_SIZE + 1] = "";
-        Guess g = {};
+        char name[SUGGESTION_SIZE + 1] = "";
+        Suggestion g = {};
 
-        for (size_t i = 0; i < GUESS_SIZE; i++)
+        for (size_t i = 0; i < SUGGESTION_SIZE; i++)
                 name[i] = 'a';
-        guess_consider(&g, name, name);
+        suggestion_consider(&g, name, name);
         cr_expect_str_eq(g.name, "");
-        name[GUESS_SIZE - 1] = '\0';
-        guess_consider(&g, name, name);
+        name[SUGGESTION_SIZE - 1] = '\0';
+        suggestion_consider(&g, name, name);
         cr_expect_str_eq(g.name, name);
 }
