@@ -39,7 +39,7 @@ typedef struct Carrier {
 
 /* 0, or a negative errno: the executor has missed something, so it has to begin anew. */
 static int tell(const Carrier *c, LinkKind kind, uint32_t node, const void *message, size_t n) {
-        int r = link_tell(c->executor, kind, node, message, n);
+        int r = link_send(c->executor, kind, node, message, n);
 
         return r < 0 ? log_error_errno(r, "The executor does not listen: %m") : 0;
 }

@@ -86,8 +86,8 @@ static void serve(Server *s, int fd) {
                 .h = { .cmsg_len = CMSG_LEN(sizeof(int)), .cmsg_level = SOL_SOCKET, .cmsg_type = SCM_RIGHTS }
         };
         CallbackRequest request;
-        CallbackAnswer answer = {};
-        IpcHeader header = ipc_header(IPC_CALLBACK_ANSWER, sizeof(answer));
+        CallbackReply answer = {};
+        IpcHeader header = ipc_header(IPC_CALLBACK_REPLY, sizeof(answer));
         IpcFraming framing;
         struct iovec parts[] = { { &header, sizeof(header) }, { &answer, sizeof(answer) } };
         struct msghdr m = { .msg_iov = parts, .msg_iovlen = ELEMENTSOF(parts), .msg_control = &control };

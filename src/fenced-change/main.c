@@ -36,7 +36,7 @@ static int know_no_password(virConnectCredentialPtr wanted, unsigned n, void *us
         return -1;
 }
 
-static ChangeAnswer connect_to(const char *uri, virConnectPtr *c) {
+static ChangeReply connect_to(const char *uri, virConnectPtr *c) {
         static int types[] = { VIR_CRED_AUTHNAME, VIR_CRED_PASSPHRASE };
         static virConnectAuth auth = { types, ELEMENTSOF(types), know_no_password, NULL };
 
@@ -45,10 +45,10 @@ static ChangeAnswer connect_to(const char *uri, virConnectPtr *c) {
         (void) alarm(CONNECT_SEC); /* ends this process if libvirt does not answer */
         *c = virConnectOpenAuth(uri, &auth, 0);
         (void) alarm(0);
-        return *c ? (ChangeAnswer){} : change_libvirt_failed();
+        return *c ? (ChangeReply){} : change_libvirt_failed();
 }
 
-static ChangeAnswer carry_out(const ChangeRequest *q, IpcFraming framing, virConnectPtr *c) {
+static ChangeReply carry_out(const ChangeRequest *q, IpcFraming framing, virConnectPtr *c) {
         DaemonUri uri = {};
 
         if (q->uuid[0] != '\0')
@@ -59,7 +59,7 @@ static ChangeAnswer carry_out(const ChangeRequest *q, IpcFraming framing, virCon
         if (q->kind == CHANGE_CONNECT)
                 return connect_to(q->uri, c);
         room_make(&uri, STDIN_FILENO, framing);
-        return (ChangeAnswer){};
+        return (ChangeReply){};
 }
 
 /* By default libvirt prints every error to stderr. Here errors go into the answer. */
@@ -76,14 +76,14 @@ int main(void) {
                 return EXIT_FAILURE;
         }
         while (ipc_recv(STDIN_FILENO, IPC_CHANGE_REQUEST, &q, sizeof(q), 0, &framing) >= 0 && is_valid(&q)) {
-                ChangeAnswer a = carry_out(&q, framing, &c);
+                ChangeReply a = carry_out(&q, framing, &c);
 
                 if (q.uuid[0] != '\0')
                         log_info("Asked to %s domain %s: %s", changes[q.kind], q.uuid,
                                 a.error == 0 ? "done" : a.message);
                 if (a.error != 0 && c && virConnectIsAlive(c) != 1)
                         break; /* the worker then asks a new process, with a new connection */
-                if (ipc_send(STDIN_FILENO, framing, IPC_CHANGE_ANSWER, &a, sizeof(a), 0) < 0)
+                if (ipc_send(STDIN_FILENO, framing, IPC_CHANGE_REPLY, &a, sizeof(a), 0) < 0)
                         break;
         }
         if (c)

@@ -208,8 +208,8 @@ void room_make(const DaemonUri *uri, int fd, IpcFraming framing) {
         do {
                 (void) alarm(HANGS_SEC); /* ends this process if libvirt does not answer */
                 if (make_room(&c))
-                        (void) ipc_send(fd, framing, IPC_CHANGE_ANSWER, &(ChangeAnswer){},
-                                sizeof(ChangeAnswer), MSG_DONTWAIT);
+                        (void) ipc_send(fd, framing, IPC_CHANGE_REPLY, &(ChangeReply){}, sizeof(ChangeReply),
+                                MSG_DONTWAIT);
                 if (c.strangers_max > 0)
                         note_newest(&c);
         } while (poll(&hang_up, 1, LOOK_AGAIN_MS) == 0);

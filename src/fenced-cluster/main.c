@@ -24,7 +24,7 @@ typedef struct Carrier {
 } Carrier;
 
 static void tell(Carrier *c, LinkKind kind, uint32_t node, const void *message, size_t n) {
-        c->failed = c->failed || link_tell(c->executor, kind, node, message, n) < 0;
+        c->failed = c->failed || link_send(c->executor, kind, node, message, n) < 0;
 }
 
 static Carrier *carrier_of(cpg_handle_t corosync) {

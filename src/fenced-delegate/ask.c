@@ -68,17 +68,18 @@ static void explain(Delegate *d, Job *j, const Agent *a, const char *action, int
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++)
                 if (table[i].error == status) {
-                        job_say(j, "%s (%s) %s", a->name, action, table[i].why);
+                        job_set_message(j, "%s (%s) %s", a->name, action, table[i].why);
                         return;
                 }
         if (status < 0) {
                 errno = -status;
-                job_say(j, "%s cannot be started: %m", a->name);
+                job_set_message(j, "%s cannot be started: %m", a->name);
                 return;
         }
         mask_secrets(a, errors);
         const char *reason = find_reason(errors);
-        job_say(j, "%s (%s) ended with %d%s%s", a->name, action, status, *reason ? ": " : "", reason);
+        job_set_message(
+                j, "%s (%s) ended with %d%s%s", a->name, action, status, *reason ? ": " : "", reason);
 }
 
 int agent_ask(Delegate *d, Job *j, const Agent *a, const char *action, const char *plug,
@@ -119,7 +120,7 @@ static bool knows_machines(Delegate *d, Job *j, const Agent *a, uint64_t deadlin
 
         d->in_vain = status == 0 || status == SAYS_OFF;
         if (d->in_vain)
-                job_say(j,
+                job_set_message(j,
                         "%s says \"%s\" about a machine that does not exist, too. So that is no proof. Does the command "
                         "that it uses exist there?",
                         a->name, status == 0 ? "on" : "off");

@@ -45,7 +45,7 @@ static void resolve(Delegate *d, Job *j) {
                 /* a requester who may not know this shall not learn it from the time that it takes */
                 (void) agent_ask(d, j, d->map->agents, "status", NOBODY, half_time(j), NULL);
                 j->result.result = WORKER_NOT_FOUND;
-                job_say(j, "It is not in " DELEGATE_CONF);
+                job_set_message(j, "It is not in " DELEGATE_CONF);
                 return;
         }
         d->seen_usec = fence_request_now();

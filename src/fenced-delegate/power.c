@@ -87,14 +87,14 @@ static void act(Delegate *d, Job *j, const Machine *m) {
         bool known = TAKE(d->seen, NULL) == m && !on && d->seen_usec > j->request.request.received_usec;
         PowerState power = known ? d->seen_power : agent_look(d, j, m, false, half_time(j));
         if (power == (on ? POWER_ON : POWER_OFF)) {
-                job_claim(j, on ? WORKER_ALREADY_ON : WORKER_ALREADY_OFF, PROOF);
+                job_succeed(j, on ? WORKER_ALREADY_ON : WORKER_ALREADY_OFF, PROOF);
                 return;
         }
         x.ran = power == POWER_ON;
         if (d->stuck || job_begin(j) < 0)
                 return;
         if (on && carry_out(&x, j, "on", POWER_ON, deadline))
-                job_claim(j, WORKER_ON, PROOF);
+                job_succeed(j, WORKER_ON, PROOF);
         else if (!on && carry_out(&x, j, "off", POWER_OFF, deadline))
                 fence_record_complete(FENCE_RECORD_DIR, j, true, PROOF, start_again, &x);
         job_record(j);
@@ -111,6 +111,6 @@ void delegate_act(Delegate *d, Job *j) {
                 act(d, j, m);
         else {
                 j->result.result = WORKER_NOT_FOUND;
-                job_say(j, "It is not in " DELEGATE_CONF " any more");
+                job_set_message(j, "It is not in " DELEGATE_CONF " any more");
         }
 }

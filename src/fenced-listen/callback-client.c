@@ -20,7 +20,7 @@ int callback_take(int fd, int *ret_socket, int *ret_error) {
                 struct cmsghdr align;
                 uint8_t space[CMSG_SPACE(sizeof(int))];
         } control;
-        CallbackAnswer answer = {};
+        CallbackReply answer = {};
         uint8_t packet[sizeof(IpcHeader) + sizeof(answer)];
         IpcFraming framing; /* as the executor asked */
         struct iovec iov = { packet, sizeof(packet) };
@@ -40,7 +40,7 @@ int callback_take(int fd, int *ret_socket, int *ret_error) {
         received = attached_socket(&m);
         if (n == 0)
                 return -ECONNRESET;
-        int r = ipc_unpack(packet, (size_t) n, IPC_CALLBACK_ANSWER, &answer, sizeof(answer), &framing);
+        int r = ipc_unpack(packet, (size_t) n, IPC_CALLBACK_REPLY, &answer, sizeof(answer), &framing);
         if (r < 0)
                 return r;
         if (answer.error < 0 || (answer.error == 0) != (received >= 0))

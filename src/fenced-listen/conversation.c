@@ -102,7 +102,7 @@ size_t conversation_size(const Conversation *c) {
         return *c->flow == PHASE_REPLY ? c->reply_size : phases[*c->flow].size;
 }
 
-RefusedByForm conversation_received(Conversation *c, uint64_t now_usec) {
+RefusalReason conversation_received(Conversation *c, uint64_t now_usec) {
         Request r;
 
         if (*c->flow == PHASE_PACKET && c->unsigned_flow && wire_is_unsigned(c->in)) {
@@ -110,7 +110,7 @@ RefusedByForm conversation_received(Conversation *c, uint64_t now_usec) {
                 c->kind = WIRE_UNSIGNED;
         }
         if (*c->flow == PHASE_PACKET && wire_decode_packet(c->in, c->kind, &r) < 0)
-                return REFUSED_FORM;
+                return REFUSED_SYNTAX;
         conversation_advance(c, now_usec);
         return 0;
 }

@@ -70,8 +70,8 @@ uint64_t conversation_deadline(const Conversation *c, const Limits *limits);
 /* How many bytes the guest sends or receives in this phase. */
 size_t conversation_size(const Conversation *c);
 
-/* TURN_READ, TURN_AWAIT: c->in is complete. REFUSED_FORM for a packet that is not canonical. */
-RefusedByForm conversation_received(Conversation *c, uint64_t now_usec);
+/* TURN_READ, TURN_AWAIT: c->in is complete. REFUSED_SYNTAX for a packet that is not canonical. */
+RefusalReason conversation_received(Conversation *c, uint64_t now_usec);
 
 /* TURN_WRITE: the next bytes to send, never 0. */
 const uint8_t *conversation_pending(const Conversation *c, size_t *ret_size);

@@ -73,7 +73,7 @@ int datagram_receive(int fd, Datagram *ret) {
         return 1;
 }
 
-RefusedByForm datagram_check(const Datagram *d, const Address *group, bool served) {
+RefusalReason datagram_check(const Datagram *d, const Address *group, bool served) {
         Request r;
 
         if (!address_equal(&d->destination, group))
@@ -83,7 +83,7 @@ RefusedByForm datagram_check(const Datagram *d, const Address *group, bool serve
         if (d->size != WIRE_PACKET_SIZE)
                 return REFUSED_SIZE;
         if (wire_decode_packet(d->bytes, WIRE_MULTICAST, &r) < 0)
-                return REFUSED_FORM;
+                return REFUSED_SYNTAX;
         if (r.family != d->source.family ||
                 memcmp(r.address, d->source.bytes, address_size(&d->source)) != 0)
                 return REFUSED_CALLBACK_ADDRESS;
@@ -92,7 +92,7 @@ RefusedByForm datagram_check(const Datagram *d, const Address *group, bool serve
         return 0;
 }
 
-RefusedByForm datagram_check_route(unsigned route_type, bool allow_local) {
+RefusalReason datagram_check_route(unsigned route_type, bool allow_local) {
         bool allowed = route_type == RTN_UNICAST || (route_type == RTN_LOCAL && allow_local);
 
         return allowed ? 0 : REFUSED_CALLBACK_ADDRESS;

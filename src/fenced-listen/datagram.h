@@ -23,7 +23,7 @@ int datagram_prepare(int fd);
 int datagram_receive(int fd, Datagram *ret);
 
 /* Pure. 0, or why the datagram is refused. group: the socket's. served: is d->ifindex served? */
-RefusedByForm datagram_check(const Datagram *d, const Address *group, bool served);
+RefusalReason datagram_check(const Datagram *d, const Address *group, bool served);
 
 /* Pure. 0, or why the source is not called. route_type: RTN_* of the source (rtnetlink(7)). */
-RefusedByForm datagram_check_route(unsigned route_type, bool allow_local);
+RefusalReason datagram_check_route(unsigned route_type, bool allow_local);

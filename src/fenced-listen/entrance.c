@@ -95,8 +95,8 @@ static int on_connection(sd_event_source *s, int listen_fd, uint32_t revents, vo
 }
 
 /* 0, or why the source of this datagram is not called back. */
-static RefusedByForm check(Listener *l, const Datagram *d, const Address *group) {
-        RefusedByForm reason = datagram_check(d, group, membership_serves(l->membership, d->ifindex));
+static RefusalReason check(Listener *l, const Datagram *d, const Address *group) {
+        RefusalReason reason = datagram_check(d, group, membership_serves(l->membership, d->ifindex));
         unsigned type;
 
         if (reason != 0)
@@ -109,7 +109,7 @@ static RefusedByForm check(Listener *l, const Datagram *d, const Address *group)
 
 static void serve_datagram(Listener *l, int fd, const Datagram *d, const Address *group) {
         ExecOrigin origin = { l->options.transport->name, &d->source, d->ifindex };
-        RefusedByForm reason;
+        RefusalReason reason;
         ExecCall *call;
 
         if (sources_avoid(&l->sources, &d->source, listener_now(l)))

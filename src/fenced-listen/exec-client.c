@@ -288,7 +288,7 @@ int exec_client_commit(ExecClient *c, const ExecSession *session, int peer_fd, E
         return r < 0 ? r : call_new(c, &method_commit, m, handler, userdata, ret_call);
 }
 
-int exec_client_report(ExecClient *c, RefusedByForm reason, const ExecOrigin *origin, int evidence_fd,
+int exec_client_report(ExecClient *c, RefusalReason reason, const ExecOrigin *origin, int evidence_fd,
         ExecHandler handler, void *userdata, ExecCall **ret_call) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
         int r = c->n_reports < EXEC_REPORTS_MAX ? begin_call(c, "Report", &m) : -EBUSY;

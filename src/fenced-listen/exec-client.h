@@ -70,7 +70,7 @@ int exec_client_commit(ExecClient *c, const ExecSession *session, int peer_fd, E
 void exec_call_cancel(ExecCall *call);
 
 /* Tells the executor why a request was refused. handler may be NULL. */
-int exec_client_report(ExecClient *c, RefusedByForm reason, const ExecOrigin *origin, int evidence_fd,
+int exec_client_report(ExecClient *c, RefusalReason reason, const ExecOrigin *origin, int evidence_fd,
         ExecHandler handler, void *userdata, ExecCall **ret_call);
 
 /* Best effort. */

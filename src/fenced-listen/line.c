@@ -72,7 +72,7 @@ static void report_malformed(Line *l) {
         if (now < l->report_usec)
                 return;
         l->report_usec = now + limits(l)->report_usec;
-        (void) exec_client_report(l->listener->exec, REFUSED_FORM, &origin, l->fd, NULL, NULL, &call);
+        (void) exec_client_report(l->listener->exec, REFUSED_SYNTAX, &origin, l->fd, NULL, NULL, &call);
 }
 
 /* The executor reads the requests (names.h). We only peek, each time from where we stopped

@@ -24,7 +24,7 @@ typedef struct Peer {
         sd_event_source *io, *deadline;
         ExecCall *call; /* unanswered */
         ExecSession session; /* from Open to Commit's answer */
-        RefusedByForm refused; /* for the report */
+        RefusalReason refused; /* for the report */
         size_t drained;
 } Peer;
 

@@ -38,7 +38,7 @@ static int call(Engine *e, Job *j, const char *path, const char *const *headers,
                 secret_cleanse(&e->login->token);
                 (void) job_fail(j, "The executor is gone; nothing was started");
         } else if (r < 0) {
-                job_say(j, "Cannot ask the engine %.64s: %s", e->account.url, http_error(e->http));
+                job_set_message(j, "Cannot ask the engine %.64s: %s", e->account.url, http_error(e->http));
                 j->result.result = j->granted ? WORKER_FAILED : WORKER_UNREACHABLE;
         }
         return r;

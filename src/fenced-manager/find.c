@@ -26,7 +26,7 @@ void engine_describe(Job *j, const Vm *vm) {
         j->result.power = (uint32_t) vm_power(vm);
         j->result.state = state_of(vm);
         if (vm_state(vm) == VM_UNKNOWN)
-                job_say(j,
+                job_set_message(j,
                         "The engine does not know whether it runs (status \"%s\"), because its host does not answer. "
                         "The engine must fence the host, or you confirm there that the host was rebooted",
                         vm->status);
@@ -146,10 +146,10 @@ void engine_resolve(Engine *e, Job *j) {
                 return;
         if (r == 0) {
                 j->result.result = WORKER_NOT_FOUND;
-                job_say(j, "The engine shows no such machine. " NOTHING_SEEN);
+                job_set_message(j, "The engine shows no such machine. " NOTHING_SEEN);
         } else if (is_uuid && named.found && strcmp(named.vm.id, vm.id) != 0) {
                 j->result.result = WORKER_AMBIGUOUS;
-                job_say(j, "%s is the UUID of one machine and the name of another", target);
+                job_set_message(j, "%s is the UUID of one machine and the name of another", target);
         } else {
                 j->result.result = WORKER_FOUND;
                 engine_describe(j, &vm);
@@ -200,5 +200,5 @@ void engine_list(Engine *e, Job *j) {
         j->result.n_records = n;
         j->result.result = WORKER_OK;
         if (n == 0)
-                job_say(j, "The engine shows no machine. " NOTHING_SEEN);
+                job_set_message(j, "The engine shows no machine. " NOTHING_SEEN);
 }

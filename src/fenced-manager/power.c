@@ -110,7 +110,7 @@ static bool look(Engine *e, Job *j, Vm *ret) {
 
         if (r == 0) {
                 j->result.result = WORKER_NOT_FOUND;
-                job_say(j, "The engine shows no machine %s; that is no proof that it does not run",
+                job_set_message(j, "The engine shows no machine %s; that is no proof that it does not run",
                         j->request.request.uuid);
         }
         if (r > 0)
@@ -121,14 +121,15 @@ static bool look(Engine *e, Job *j, Vm *ret) {
 /* Is this a run that the order means? Otherwise the answer is set. */
 static bool is_meant(const Engine *e, Job *j, const Vm *vm) {
         if (vm_state(vm) == VM_DOWN) {
-                job_claim(j, WORKER_ALREADY_OFF, PROOF);
+                job_succeed(j, WORKER_ALREADY_OFF, PROOF);
                 return false;
         }
         if (vm_power(vm) == POWER_OFF ||
                 !vm_began_after(vm, e->answer.date, e->received_usec, j->request.request.received_usec))
                 return true;
         /* not "fenced": it may have gone on from saved memory */
-        job_say(j, "It was started after this order was given, and is spared. Fence it again if you must");
+        job_set_message(
+                j, "It was started after this order was given, and is spared. Fence it again if you must");
         j->result.result = WORKER_CANCELLED;
         return false;
 }
@@ -153,7 +154,7 @@ static void switch_on(Engine *e, Job *j, const Vm *vm) {
         if (state == VM_UNKNOWN)
                 return; /* the message is set */
         if (state == VM_RUNS) {
-                job_claim(j, WORKER_ALREADY_ON, PROOF);
+                job_succeed(j, WORKER_ALREADY_ON, PROOF);
                 return;
         }
         if (job_begin(j) < 0)
@@ -162,7 +163,7 @@ static void switch_on(Engine *e, Job *j, const Vm *vm) {
         if ((state == VM_SLEEPS || state == VM_FALLS_ASLEEP) && !carry_out(e, j, "stop", VM_DOWN, deadline))
                 return;
         if (carry_out(e, j, "start", VM_RUNS, deadline))
-                job_claim(j, WORKER_ON, PROOF);
+                job_succeed(j, WORKER_ON, PROOF);
 }
 
 void engine_act(Engine *e, Job *j) {

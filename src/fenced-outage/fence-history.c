@@ -72,7 +72,7 @@ bool history_hear(FenceHistory *o, const Fencing *f, uint64_t now_usec) {
                 h->old_sec = f->last_sec;
         }
         /* An event is judged once: a later change of the devices does not turn it into a power cut. */
-        if (h->settled && f->objection[0] && !f->manual) {
+        if (h->settled && f->rejection[0] && !f->manual) {
                 h->n_old = f->n;
                 h->old_sec = f->last_sec;
         }

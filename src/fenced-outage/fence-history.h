@@ -22,7 +22,7 @@ typedef struct Fencing {
         uint64_t ago_usec; /* the same */
         bool manual; /* the last one was stonith_admin --confirm */
         bool requested_here; /* the last one, by this node */
-        char objection[OBJECTION_SIZE]; /* see power-agents.h */
+        char rejection[REJECTION_SIZE]; /* see power-agents.h */
 } Fencing;
 
 typedef struct NodeHistory {

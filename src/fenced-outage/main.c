@@ -54,7 +54,7 @@ static void make_reply(const Watch *w, uint64_t serial, OutageReply *ret) {
                         ret->nodes[i].kind = OUTAGE_PENDING;
                 for (size_t k = 0; k < w->n_nodes; k++)
                         if (w->nodes[k].node == node)
-                                memcpy(ret->nodes[i].objection, w->nodes[k].objection, OBJECTION_SIZE);
+                                memcpy(ret->nodes[i].rejection, w->nodes[k].rejection, REJECTION_SIZE);
         }
 }
 

@@ -151,7 +151,7 @@ static bool level_targets(xmlNodePtr level, const char *node) {
 }
 
 /* Returns whether the node has levels. Pacemaker then uses no other device. */
-static bool check_levels(const FenceDevices *d, const char *node, char ret[static OBJECTION_SIZE]) {
+static bool check_levels(const FenceDevices *d, const char *node, char ret[static REJECTION_SIZE]) {
         _cleanup_nodes_ xmlXPathObjectPtr levels =
                 xml_select(d->configuration, "fencing-topology/fencing-level", "");
         bool any = false;
@@ -162,13 +162,13 @@ static bool check_levels(const FenceDevices *d, const char *node, char ret[stati
                         continue;
                 any = true;
                 if (!level_cuts_power(d, level, node))
-                        (void) snprintf(ret, OBJECTION_SIZE, "level %.9s (%.120s) has no known power agent",
+                        (void) snprintf(ret, REJECTION_SIZE, "level %.9s (%.120s) has no known power agent",
                                 xml_get(level, "index"), xml_get(level, "devices"));
         }
         return any;
 }
 
-static bool check_devices(const FenceDevices *d, const char *node, char ret[static OBJECTION_SIZE]) {
+static bool check_devices(const FenceDevices *d, const char *node, char ret[static REJECTION_SIZE]) {
         _cleanup_nodes_ xmlXPathObjectPtr primitives = xml_select(d->configuration,
                 "resources//primitive[@class='stonith' or @template=//template[@class='stonith']/@id]", "");
         bool any = false;
@@ -181,10 +181,10 @@ static bool check_devices(const FenceDevices *d, const char *node, char ret[stat
                         continue;
                 any = true;
                 if (device.bad_option)
-                        (void) snprintf(ret, OBJECTION_SIZE, "device %.64s sets %.64s",
+                        (void) snprintf(ret, REJECTION_SIZE, "device %.64s sets %.64s",
                                 xml_get(primitive, "id"), device.bad_option);
                 else if (!cuts_power(d, &device))
-                        (void) snprintf(ret, OBJECTION_SIZE,
+                        (void) snprintf(ret, REJECTION_SIZE,
                                 "device %.64s uses %.64s, which is not a known power agent",
                                 xml_get(primitive, "id"), device.agent);
         }
@@ -192,7 +192,7 @@ static bool check_devices(const FenceDevices *d, const char *node, char ret[stat
 }
 
 /* stonith_admin --register bypasses the CIB. */
-static void check_registered(const FenceDevices *d, char ret[static OBJECTION_SIZE]) {
+static void check_registered(const FenceDevices *d, char ret[static REJECTION_SIZE]) {
         _cleanup_nodes_ xmlXPathObjectPtr ids =
                 xml_select(d->registered, "//item[@name='device']/text()", "");
 
@@ -200,11 +200,11 @@ static void check_registered(const FenceDevices *d, char ret[static OBJECTION_SI
                 const char *id = (const char *) xml_item(ids, i)->content;
 
                 if (strcmp(id, "watchdog") != 0 && !xml_first(d->configuration, "//primitive[@id=$id]", id))
-                        (void) snprintf(ret, OBJECTION_SIZE, "device %.64s is not in the CIB", id);
+                        (void) snprintf(ret, REJECTION_SIZE, "device %.64s is not in the CIB", id);
         }
 }
 
-void power_agents_check(const FenceDevices *d, const char *node, char ret[static OBJECTION_SIZE]) {
+void power_agents_check(const FenceDevices *d, const char *node, char ret[static REJECTION_SIZE]) {
         xmlNodePtr watchdog = xml_first(d->configuration,
                 "crm_config//nvpair[@name='stonith-watchdog-timeout' or @name='fencing-watchdog-timeout']",
                 "");
@@ -216,6 +216,6 @@ void power_agents_check(const FenceDevices *d, const char *node, char ret[static
         if (check_levels(d, node, ret))
                 return;
         if (!check_devices(d, node, ret) && !has_watchdog)
-                (void) snprintf(ret, OBJECTION_SIZE, "no fence device is configured for it");
+                (void) snprintf(ret, REJECTION_SIZE, "no fence device is configured for it");
         check_registered(d, ret);
 }

@@ -14,4 +14,4 @@ typedef struct FenceDevices {
 } FenceDevices;
 
 /* Writes why fencing this node does not prove a power cut, or "". */
-void power_agents_check(const FenceDevices *d, const char *node, char ret[static OBJECTION_SIZE]);
+void power_agents_check(const FenceDevices *d, const char *node, char ret[static REJECTION_SIZE]);

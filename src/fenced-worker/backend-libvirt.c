@@ -67,7 +67,7 @@ static void backend_run(void *state, Job *j) {
         Libvirt *l = state;
 
         for (int tries = 0; tries < 2; tries++) {
-                job_unsay(j);
+                job_reset(j);
                 if (libvirt_connect(l, j) < 0 || steps[j->request.kind](l, j) != -ENOTCONN)
                         return;
                 backend_rest(l);

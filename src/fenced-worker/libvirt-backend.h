@@ -59,7 +59,7 @@ bool libvirt_wake(Libvirt *l);
 
 /* change_domain(), done by whoever has the right to. Only fenced-change (`guarded`) keeps the
  * definition of a domain that libvirt forgets. */
-ChangeAnswer libvirt_change(Libvirt *l, const char *uuid, ChangeKind kind);
+ChangeReply libvirt_change(Libvirt *l, const char *uuid, ChangeKind kind);
 
 /* libvirt-lookup.c */
 

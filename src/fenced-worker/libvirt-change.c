@@ -13,12 +13,12 @@
 #include <sys/socket.h>
 
 /* Blocks until the change is done, usually 0.2 s for a kill. Meanwhile events are received. */
-static ChangeAnswer ask(Libvirt *l, const ChangeRequest *q) {
-        ChangeAnswer a;
+static ChangeReply ask(Libvirt *l, const ChangeRequest *q) {
+        ChangeReply a;
 
         if (ipc_send(l->changer, IPC_FRAMED, IPC_CHANGE_REQUEST, q, sizeof(*q), 0) >= 0 &&
                 loop_wait(l->changer, NULL, UINT64_MAX) > 0 &&
-                ipc_recv(l->changer, IPC_CHANGE_ANSWER, &a, sizeof(a), 0, NULL) >= 0) {
+                ipc_recv(l->changer, IPC_CHANGE_REPLY, &a, sizeof(a), 0, NULL) >= 0) {
                 a.message[sizeof(a.message) - 1] = '\0';
                 return a;
         }
@@ -26,9 +26,9 @@ static ChangeAnswer ask(Libvirt *l, const ChangeRequest *q) {
         return change_refuse(VIR_ERR_SYSTEM_ERROR, "The connection to libvirt broke");
 }
 
-static ChangeAnswer meet_anew(Libvirt *l) {
+static ChangeReply meet_anew(Libvirt *l) {
         ChangeRequest q = { .kind = CHANGE_CONNECT };
-        ChangeAnswer a;
+        ChangeReply a;
 
         safe_close(l->changer);
         l->changer = unix_connect(CHANGE_SOCKET_PATH, SOCK_SEQPACKET);
@@ -45,18 +45,18 @@ static ChangeAnswer meet_anew(Libvirt *l) {
 }
 
 /* libvirt runs, but does not let root in without a password. */
-static bool is_locked(const ChangeAnswer *a) {
+static bool is_locked(const ChangeReply *a) {
         return a->error == VIR_ERR_AUTH_FAILED || a->error == VIR_ERR_AUTH_CANCELLED ||
                a->error == VIR_ERR_AUTH_UNAVAILABLE;
 }
 
 /* Connects unless connected. If fenced-change has ended meanwhile, the socket is readable. */
-static ChangeAnswer meet(Libvirt *l) {
+static ChangeReply meet(Libvirt *l) {
         uint64_t first_try = loop_now();
-        ChangeAnswer a;
+        ChangeReply a;
 
         if (l->changer >= 0 && loop_wait(l->changer, NULL, 0) == 0)
-                return (ChangeAnswer){};
+                return (ChangeReply){};
         do
                 a = meet_anew(l);
         while (a.error != 0 && !is_locked(&a) && loop_wait_for_restart(first_try));
@@ -64,14 +64,14 @@ static ChangeAnswer meet(Libvirt *l) {
 }
 
 bool libvirt_wake(Libvirt *l) {
-        ChangeAnswer a = meet(l);
+        ChangeReply a = meet(l);
 
         return a.error == 0 || is_locked(&a);
 }
 
-ChangeAnswer libvirt_change(Libvirt *l, const char *uuid, ChangeKind kind) {
+ChangeReply libvirt_change(Libvirt *l, const char *uuid, ChangeKind kind) {
         ChangeRequest q = { .kind = kind };
-        ChangeAnswer a;
+        ChangeReply a;
 
         if (!l->guarded)
                 return change_domain(l->connection, NULL, kind, uuid);
@@ -81,7 +81,7 @@ ChangeAnswer libvirt_change(Libvirt *l, const char *uuid, ChangeKind kind) {
 }
 
 int libvirt_begin(Libvirt *l, Job *j) {
-        ChangeAnswer a = l->guarded ? meet(l) : (ChangeAnswer){};
+        ChangeReply a = l->guarded ? meet(l) : (ChangeReply){};
 
         if (a.error == 0)
                 return job_begin(j);

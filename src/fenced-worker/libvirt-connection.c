@@ -105,7 +105,7 @@ int libvirt_connect(Libvirt *l, Job *j) {
                         return 0;
         while (was_dropped() && loop_wait_for_restart(first_try));
         j->result.result = WORKER_UNREACHABLE;
-        job_say(j, "Cannot connect to %s (%s): %s", l->uri, advice(), libvirt_error());
+        job_set_message(j, "Cannot connect to %s (%s): %s", l->uri, advice(), libvirt_error());
         if (l->connection)
                 (void) virConnectClose(TAKE(l->connection, NULL));
         return -EHOSTUNREACH;

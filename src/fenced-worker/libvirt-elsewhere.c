@@ -86,7 +86,7 @@ void libvirt_look_elsewhere(Libvirt *l, Job *j, virDomainPtr d, bool to_start, c
         if (w == MIGRATION_OTHER_HOST || w == MIGRATION_SPLIT_BRAIN) {
                 j->result.power = POWER_NOT_HERE;
                 j->result.arrives = ARRIVES;
-                job_say(j,
+                job_set_message(j,
                         "It has left for another host, and may run there. If it does not, start it here with virsh");
         } else if (j->request.flags & WORKER_JOB_ONLY_HOST || only_here(l, d, why) ||
                    (!to_start && ended_here_lately(j, w, when)))
@@ -96,7 +96,7 @@ void libvirt_look_elsewhere(Libvirt *l, Job *j, virDomainPtr d, bool to_start, c
                 j->result.result = WORKER_ALREADY_FENCED;
         } else {
                 j->result.power = POWER_NOT_HERE;
-                job_say(j,
+                job_set_message(j,
                         "It does not run here, but may run on another host: %s. If no other host runs it, set OnlyHost=yes "
                         "(fence-virt.conf(5))",
                         why);

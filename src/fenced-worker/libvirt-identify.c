@@ -15,9 +15,9 @@
 DEFINE_CLEANUP(DIR *, closedir)
 
 int libvirt_refuse(Job *j, const char *why) {
-        job_unsay(j);
+        job_reset(j);
         j->result.result = WORKER_NOT_FOUND;
-        job_say(j, "%s", why);
+        job_set_message(j, "%s", why);
         return 0;
 }
 
@@ -78,7 +78,7 @@ static void check_channel(Job *j, const char *xml) {
         }
         (void) libvirt_refuse(j, "the socket is no fence channel of the domain");
         if (r == -EBADMSG)
-                job_say(j, "the socket is no fence channel of the domain, but %s was not read: %s",
+                job_set_message(j, "the socket is no fence channel of the domain, but %s was not read: %s",
                         error.path, error.message);
 }
 

@@ -66,9 +66,9 @@ int libvirt_describe(Libvirt *l, Job *j, virDomainPtr d, int *ret_reason) {
         j->result.state = (uint32_t) state;
         j->result.power = (uint32_t) power_of(d, state, reason);
         if (j->result.power == POWER_UNKNOWN)
-                job_say(j, "libvirt does not know whether it runs");
+                job_set_message(j, "libvirt does not know whether it runs");
         if (j->result.power == POWER_NOT_HERE)
-                job_say(j, "It has left for another host, and may run there");
+                job_set_message(j, "It has left for another host, and may run there");
         if (ret_reason)
                 *ret_reason = reason;
         return 0;

@@ -158,14 +158,15 @@ static int look(Libvirt *l, Job *j, virDomainPtr d, Watch *w, bool may_stop, boo
         if (j->result.power != POWER_ON)
                 return REST_OFF;
         if (j->result.state == VIR_DOMAIN_PAUSED && reason == VIR_DOMAIN_PAUSED_STARTING_UP) {
-                job_say(j, "It is still arriving from another host, or being restored");
+                job_set_message(j, "It is still arriving from another host, or being restored");
                 return starts_afresh(l, j) ? REST_HERE : 0;
         }
         switch (find_motion(j, d)) {
         case MOTION_CHANGED:
                 return 0;
         case MOTION_ARRIVES:
-                job_say(j, "It is still arriving from another host, and runs there until it is here");
+                job_set_message(
+                        j, "It is still arriving from another host, and runs there until it is here");
                 return 0;
         case MOTION_LEAVES:
                 if (!may_stop)
@@ -174,7 +175,7 @@ static int look(Libvirt *l, Job *j, virDomainPtr d, Watch *w, bool may_stop, boo
                         return REST_HERE; /* no memory was sent, and none will be */
                 *stopped = true;
                 if (make_it_stay(l, j, d)) {
-                        job_say(j, "It is leaving for another host, and cannot be stopped");
+                        job_set_message(j, "It is leaving for another host, and cannot be stopped");
                         return 0;
                 }
                 (void) job_fail(j,

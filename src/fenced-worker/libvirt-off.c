@@ -113,7 +113,7 @@ static int destroy(FenceRecord *k) {
         /* All its memory was sent, but nobody heard from the other host, where it may run, too. */
         if (k->watch.state == VIR_DOMAIN_RUNNING && k->watch.reason == VIR_DOMAIN_RUNNING_MIGRATION_CANCELED)
                 k->torn = true;
-        ChangeAnswer a = libvirt_change(k->l, j->request.request.uuid, k->kind);
+        ChangeReply a = libvirt_change(k->l, j->request.request.uuid, k->kind);
 
         if (a.error != 0) {
                 (void) job_fail(j, "Cannot destroy it: %s", a.message);
@@ -199,7 +199,7 @@ static int kill_it(FenceRecord *k) {
 static int drop_memory(FenceRecord *k) {
         int has = k->d ? virDomainHasManagedSaveImage(k->d, 0) : 0,
             code = has < 0 ? libvirt_error_code() : VIR_ERR_OK;
-        ChangeAnswer a = {};
+        ChangeReply a = {};
 
         if (has == 0 || code == VIR_ERR_NO_DOMAIN || code == VIR_ERR_NO_SUPPORT)
                 return 0;
@@ -337,7 +337,7 @@ static int answer_for_run_before(FenceRecord *k) {
         if (r != OFF_BEFORE)
                 return r;
         j->result.result = WORKER_ALREADY_OFF;
-        job_say(j, "It was off, and was started again after this request");
+        job_set_message(j, "It was off, and was started again after this request");
         say_proof(j, "no-process");
         return OFF_ANSWERED;
 }

@@ -55,25 +55,26 @@ static bool survives(const Libvirt *l, Job *j, virDomainPtr d) {
                              loop_wait(pidfd, NULL, loop_now() + SURVIVES_USEC) == 0))
                 return true;
         if (none && runs(d))
-                job_say(j,
+                job_set_message(j,
                         "libvirt takes it for running, but it has no QEMU. Remove " PROOF_PIDS_DIR
                         "/%.99s.xml, and restart libvirtd",
                         p.name);
         else
-                job_say(j, "Its QEMU ended as soon as it was started; see /var/log/libvirt/qemu/%.99s.log",
+                job_set_message(j,
+                        "Its QEMU ended as soon as it was started; see /var/log/libvirt/qemu/%.99s.log",
                         p.name);
         return false;
 }
 
 /* xml: of a domain that libvirt has forgotten; NULL if fenced-change has it, or nobody. */
-static ChangeAnswer start_once(Libvirt *l, const char *uuid, const char *xml) {
+static ChangeReply start_once(Libvirt *l, const char *uuid, const char *xml) {
         _cleanup_domain_ virDomainPtr d = NULL;
-        ChangeAnswer a = libvirt_change(l, uuid, CHANGE_START);
+        ChangeReply a = libvirt_change(l, uuid, CHANGE_START);
 
         if (a.error != VIR_ERR_NO_DOMAIN || !xml)
                 return a;
         d = virDomainCreateXML(l->connection, xml, 0);
-        return d ? (ChangeAnswer){} : change_libvirt_failed();
+        return d ? (ChangeReply){} : change_libvirt_failed();
 }
 
 static bool has_left(const Libvirt *l, const char *uuid) {
@@ -93,7 +94,8 @@ static bool may_have_moved(const Libvirt *l, Job *j, const IntentRecord *b, virD
                 (j->request.flags & WORKER_JOB_ONLY_HOST || (w == MIGRATION_STOPPED_HERE && when <= since) ||
                         (d ? !libvirt_is_movable(l, d) : b->only_here)))
                 return false;
-        job_say(j, "it may have been started when libvirt was lost, and may run on another host now");
+        job_set_message(
+                j, "it may have been started when libvirt was lost, and may run on another host now");
         return true;
 }
 
@@ -103,7 +105,7 @@ static bool may_have_moved(const Libvirt *l, Job *j, const IntentRecord *b, virD
 static int try_to_start(Libvirt *l, Job *j, const IntentFile *f, bool in_doubt, bool was_started) {
         const char *uuid = j->request.request.uuid;
         _cleanup_domain_ virDomainPtr d = NULL;
-        ChangeAnswer a = {};
+        ChangeReply a = {};
 
         if (libvirt_is_lost(l))
                 libvirt_disconnect(l);
@@ -116,7 +118,7 @@ static int try_to_start(Libvirt *l, Job *j, const IntentFile *f, bool in_doubt, 
         if ((!d || !runs(d)) && in_doubt && may_have_moved(l, j, &f->content, d))
                 return -ESTALE;
         if ((!d || !runs(d)) && j->lock_expiry_usec > 0 && fence_request_now() >= j->lock_expiry_usec) {
-                job_say(j, "the start lock on the other hosts has expired");
+                job_set_message(j, "the start lock on the other hosts has expired");
                 return -ESTALE;
         }
         if (!d || !runs(d))
@@ -125,7 +127,7 @@ static int try_to_start(Libvirt *l, Job *j, const IntentFile *f, bool in_doubt, 
                 d = virDomainLookupByUUIDString(l->connection, uuid);
         if (a.error == 0)
                 return d && survives(l, j, d) ? 1 : -EAGAIN;
-        job_say(j, "%s", a.message);
+        job_set_message(j, "%s", a.message);
         if (libvirt_is_lost(l) || (l->guarded && l->changer < 0))
                 return -ENOTCONN;
         return d && runs(d); /* somebody else was faster */
@@ -169,7 +171,7 @@ static void save_phase(IntentFile *f, IntentPhase phase) {
 static bool may_start_late(Libvirt *l, Job *j) {
         _cleanup_domain_ virDomainPtr d = NULL;
 
-        job_say(j, "it took so long that somebody may have started it on another host");
+        job_set_message(j, "it took so long that somebody may have started it on another host");
         if (libvirt_connect(l, j) < 0 ||
                 libvirt_lookup(l, j, virDomainLookupByUUIDString, j->request.request.uuid, &d) <= 0 ||
                 libvirt_describe(l, j, d, NULL) < 0)
@@ -198,7 +200,7 @@ static int start_again(Libvirt *l, Job *j, IntentFile *f, bool in_doubt) {
         }
         memcpy(why, j->result.message, sizeof(why));
         (void) claim(j, WORKER_OFF_START_FAILED);
-        job_say(j, "It has died, and was not started again: %.200s", why);
+        job_set_message(j, "It has died, and was not started again: %.200s", why);
         return 0;
 }
 
@@ -230,11 +232,11 @@ static int after_death(Libvirt *l, Job *j, IntentFile *f) {
         Restart restart = job_ask_restart(j, needs_lock);
         if (restart == RESTART_UNLOCKED) {
                 r = claim(j, WORKER_OFF_START_FAILED);
-                job_say(j,
+                job_set_message(j,
                         "It has died, and was not started again: not every host granted the start lock. Use \"on\" or virsh start");
         } else if (restart == RESTART_UNWANTED) {
                 r = claim(j, WORKER_OFF_PROVEN);
-                job_say(j, "It stays off, since somebody else wants it off");
+                job_set_message(j, "It stays off, since somebody else wants it off");
         } else
                 r = start_again(l, j, f, in_doubt);
         intent_remove_xml(f);
@@ -247,7 +249,7 @@ static int answer_for_other(Job *j, const IntentRecord *b) {
 
         audit_id_text(b->dead_for, id);
         (void) claim(j, WORKER_ALREADY_FENCED);
-        job_say(j, "It was killed for the request %s", id);
+        job_set_message(j, "It was killed for the request %s", id);
         memcpy(j->result.proof, b->proof, sizeof(j->result.proof));
         return 0;
 }
@@ -261,7 +263,7 @@ static int switch_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
                 return answer_for_other(j, b);
         if (!d) {
                 j->result.result = WORKER_NOT_FOUND;
-                job_say(j, "No domain has the UUID %s; that is no proof that it does not run",
+                job_set_message(j, "No domain has the UUID %s; that is no proof that it does not run",
                         j->request.request.uuid);
                 return 0;
         }
@@ -395,7 +397,7 @@ static int act(Libvirt *l, Job *j, IntentFile *f) {
         if (d)
                 return switch_on(l, j, d, f);
         j->result.result = WORKER_NOT_FOUND;
-        job_say(j, "No domain has the UUID %s", j->request.request.uuid);
+        job_set_message(j, "No domain has the UUID %s", j->request.request.uuid);
         return 0;
 }
 

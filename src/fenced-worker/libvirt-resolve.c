@@ -39,7 +39,8 @@ static void doubt_paused(const Libvirt *l, Job *j) {
                 proof_find(&p, &pid) != PROOF_NONE)
                 return;
         j->result.power = POWER_UNKNOWN;
-        job_say(j, "libvirt takes it for running, but it has no QEMU. Remove %.150s, and restart libvirtd",
+        job_set_message(j,
+                "libvirt takes it for running, but it has no QEMU. Remove %.150s, and restart libvirtd",
                 status);
 }
 
@@ -62,9 +63,9 @@ static int find_killed(const Libvirt *l, Job *j) {
         }
         bool dead = intent_was_killed(&b, l->uri);
         if (!dead)
-                job_say(j, "It is being killed, or started again");
+                job_set_message(j, "It is being killed, or started again");
         else if (!b.only_here)
-                job_say(j, "It was killed here, but somebody may have started it on another host");
+                job_set_message(j, "It was killed here, but somebody may have started it on another host");
         j->result.result = WORKER_FOUND;
         j->result.power = !dead ? POWER_UNKNOWN : b.only_here ? POWER_OFF : POWER_NOT_HERE;
         j->result.state = dead ? VIR_DOMAIN_SHUTOFF : VIR_DOMAIN_NOSTATE;
@@ -90,13 +91,14 @@ int libvirt_resolve(Libvirt *l, Job *j) {
                 /* a domain must not get another one's requests by having its UUID as a name */
                 if (!by_uuid) {
                         j->result.result = WORKER_NOT_FOUND;
-                        job_say(j, "No domain has the UUID %s. One has it as its name, but is not meant",
+                        job_set_message(j,
+                                "No domain has the UUID %s. One has it as its name, but is not meant",
                                 target);
                         return 0;
                 }
                 if (strcasecmp(uuid, target) != 0) {
                         j->result.result = WORKER_AMBIGUOUS;
-                        job_say(j, "%s is the UUID of one domain and the name of another", target);
+                        job_set_message(j, "%s is the UUID of one domain and the name of another", target);
                         return 0;
                 }
         }

@@ -168,7 +168,7 @@ void auth_hmac_sha512(
         auth_hmac_end(&c, block, ret);
 }
 
-void auth_seal(const AuthKey *k, const void *data, size_t size, uint8_t ret[static 64]) {
+void auth_peer_mac(const AuthKey *k, const void *data, size_t size, uint8_t ret[static 64]) {
         auth_hmac_sha512(k->message_key, sizeof(k->message_key), data, size, ret);
 }
 

@@ -73,7 +73,7 @@ void auth_host_challenge(
 bool auth_is_host_challenge(const AuthKey *k, const uint8_t challenge[static WIRE_CHALLENGE_SIZE]);
 
 /* The MAC of a letter between hosts. */
-void auth_seal(const AuthKey *k, const void *data, size_t size, uint8_t ret[static 64]);
+void auth_peer_mac(const AuthKey *k, const void *data, size_t size, uint8_t ret[static 64]);
 
 void auth_sha256(const void *data, size_t size, uint8_t ret[static 32]);
 

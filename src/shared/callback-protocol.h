@@ -3,7 +3,7 @@
 
 /* The multicast listener has no network, so fenced-callback connects to guests for it. Each call
  * has a SOCK_SEQPACKET connection of its own. The executor sends a CallbackRequest, and hands its
- * end of the connection to the listener. fenced-callback sends a CallbackAnswer there. */
+ * end of the connection to the listener. fenced-callback sends a CallbackReply there. */
 
 #include "ipc.h"
 
@@ -14,11 +14,11 @@ typedef struct CallbackRequest {
         uint8_t address[16]; /* network order; AF_INET: the first 4 bytes, the rest zero */
 } CallbackRequest;
 
-typedef struct CallbackAnswer {
+typedef struct CallbackReply {
         /* 0: a non-blocking TCP socket is attached (SCM_RIGHTS), perhaps not connected yet. Else an
          * errno: EPERM for a forbidden address, EBUSY for too many calls, ... */
         int32_t error;
-} CallbackAnswer;
+} CallbackReply;
 
 static_assert(sizeof(CallbackRequest) == 24, "see IPC_VERSION");
-static_assert(sizeof(CallbackAnswer) == 4, "see IPC_VERSION");
+static_assert(sizeof(CallbackReply) == 4, "see IPC_VERSION");

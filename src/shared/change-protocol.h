@@ -3,7 +3,7 @@
 
 /* The executor and its workers may only look at domains. fenced-change changes domains for them,
  * and does only what is listed here. Each SOCK_SEQPACKET connection has a process of its own, which
- * sends one ChangeAnswer for each ChangeRequest. fenced-change checks every field. */
+ * sends one ChangeReply for each ChangeRequest. fenced-change checks every field. */
 
 #include "fence-request.h"
 #include "ipc.h"
@@ -34,10 +34,10 @@ typedef struct ChangeRequest {
         char reserved[3];
 } ChangeRequest;
 
-typedef struct ChangeAnswer {
+typedef struct ChangeReply {
         int32_t error; /* virErrorNumber; 0: done */
         char message[252]; /* why not */
-} ChangeAnswer;
+} ChangeReply;
 
 static_assert(sizeof(ChangeRequest) == 300, "see IPC_VERSION");
-static_assert(sizeof(ChangeAnswer) == 256, "see IPC_VERSION");
+static_assert(sizeof(ChangeReply) == 256, "see IPC_VERSION");

@@ -7,8 +7,8 @@
 #include <stdio.h>
 #include <string.h>
 
-ChangeAnswer change_refuse(int error, const char *format, ...) {
-        ChangeAnswer a = { .error = error };
+ChangeReply change_refuse(int error, const char *format, ...) {
+        ChangeReply a = { .error = error };
         va_list ap;
 
         va_start(ap, format);
@@ -17,7 +17,7 @@ ChangeAnswer change_refuse(int error, const char *format, ...) {
         return a;
 }
 
-ChangeAnswer change_libvirt_failed(void) {
+ChangeReply change_libvirt_failed(void) {
         const virError *e = virGetLastError();
 
         return e && e->code != VIR_ERR_OK
@@ -25,8 +25,8 @@ ChangeAnswer change_libvirt_failed(void) {
                        : change_refuse(VIR_ERR_INTERNAL_ERROR, "no reason given");
 }
 
-static ChangeAnswer answer(int r) {
-        return r < 0 ? change_libvirt_failed() : (ChangeAnswer){};
+static ChangeReply answer(int r) {
+        return r < 0 ? change_libvirt_failed() : (ChangeReply){};
 }
 
 /* If this fails, the domain is killed all the same: better it stays off than that it runs. */
@@ -48,7 +48,7 @@ static void keep_definition(virDomainPtr d, const char *directory, const char *u
 }
 
 /* Only a migration may be stopped, not a backup or a dump. */
-static ChangeAnswer stay(virDomainPtr d) {
+static ChangeReply stay(virDomainPtr d) {
         int type = VIR_DOMAIN_JOB_NONE, n = 0, operation = VIR_DOMAIN_JOB_OPERATION_UNKNOWN;
         virTypedParameterPtr parameters = NULL;
 
@@ -63,8 +63,8 @@ static ChangeAnswer stay(virDomainPtr d) {
 
 /* FORCE_BOOT discards saved memory, in which the guest would not know that it was fenced. Drivers
  * without this flag refuse it. Then a normal start will do if no memory is saved. */
-static ChangeAnswer start(virDomainPtr d) {
-        ChangeAnswer a = answer(virDomainCreateWithFlags(d, VIR_DOMAIN_START_FORCE_BOOT));
+static ChangeReply start(virDomainPtr d) {
+        ChangeReply a = answer(virDomainCreateWithFlags(d, VIR_DOMAIN_START_FORCE_BOOT));
 
         if ((a.error != VIR_ERR_INVALID_ARG && a.error != VIR_ERR_NO_SUPPORT) ||
                 virDomainHasManagedSaveImage(d, 0) > 0)
@@ -73,13 +73,13 @@ static ChangeAnswer start(virDomainPtr d) {
 }
 
 /* No saved memory is a success: somebody may just have started the domain from it. */
-static ChangeAnswer forget(virDomainPtr d) {
-        ChangeAnswer a = answer(virDomainManagedSaveRemove(d, 0));
+static ChangeReply forget(virDomainPtr d) {
+        ChangeReply a = answer(virDomainManagedSaveRemove(d, 0));
 
-        return a.error != 0 && virDomainHasManagedSaveImage(d, 0) == 0 ? (ChangeAnswer){} : a;
+        return a.error != 0 && virDomainHasManagedSaveImage(d, 0) == 0 ? (ChangeReply){} : a;
 }
 
-static ChangeAnswer start_forgotten(virConnectPtr c, const char *directory, const char *uuid) {
+static ChangeReply start_forgotten(virConnectPtr c, const char *directory, const char *uuid) {
         _cleanup_free_ char *xml = directory ? definition_find(directory, uuid) : NULL;
         _cleanup_domain_ virDomainPtr d = NULL;
 
@@ -91,11 +91,11 @@ static ChangeAnswer start_forgotten(virConnectPtr c, const char *directory, cons
         return answer(d ? 0 : -1);
 }
 
-ChangeAnswer change_domain(virConnectPtr c, const char *directory, ChangeKind kind, const char *uuid) {
+ChangeReply change_domain(virConnectPtr c, const char *directory, ChangeKind kind, const char *uuid) {
         _cleanup_domain_ virDomainPtr d = virDomainLookupByUUIDString(c, uuid);
 
         if (!d) {
-                ChangeAnswer a = change_libvirt_failed();
+                ChangeReply a = change_libvirt_failed();
                 return kind == CHANGE_START && a.error == VIR_ERR_NO_DOMAIN
                                ? start_forgotten(c, directory, uuid)
                                : a;

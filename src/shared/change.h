@@ -16,11 +16,11 @@ static inline void libvirt_domain_freep(virDomainPtr *d) {
 #define _cleanup_domain_ _cleanup_(libvirt_domain_freep)
 
 /* An answer with an error of ours, or with libvirt's last error. */
-ChangeAnswer change_refuse(int error, const char *format, ...) _printf_(2, 3);
-ChangeAnswer change_libvirt_failed(void);
+ChangeReply change_refuse(int error, const char *format, ...) _printf_(2, 3);
+ChangeReply change_libvirt_failed(void);
 
 /* Does any change of a domain. directory: where definitions are kept; NULL: nowhere. */
-ChangeAnswer change_domain(virConnectPtr c, const char *directory, ChangeKind kind, const char *uuid);
+ChangeReply change_domain(virConnectPtr c, const char *directory, ChangeKind kind, const char *uuid);
 
 /* definition.c keeps definitions of domains that libvirt forgets when they are killed. They contain
  * passwords of displays. Only root may write to the directory: what is in it gets started. */

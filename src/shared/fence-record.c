@@ -44,8 +44,8 @@ bool fence_record_satisfies(const char *directory, Job *j, const char *proof) {
         if (!fence_record_find(directory, &j->request.request, &k))
                 return false;
         audit_id_text(k.id, id);
-        job_claim(j, WORKER_ALREADY_FENCED, proof);
-        job_say(j, "It was killed for the request %s", id);
+        job_succeed(j, WORKER_ALREADY_FENCED, proof);
+        job_set_message(j, "It was killed for the request %s", id);
         return true;
 }
 
@@ -54,18 +54,18 @@ void fence_record_complete(const char *directory, Job *j, bool ran, const char *
         char why[WORKER_MESSAGE_SIZE];
 
         fence_record_write(directory, &j->request.request);
-        job_claim(j, ran ? WORKER_OFF_PROVEN : WORKER_ALREADY_OFF, proof);
+        job_succeed(j, ran ? WORKER_OFF_PROVEN : WORKER_ALREADY_OFF, proof);
         if (!ran || j->request.request.action != ACTION_REBOOT)
                 return;
         if (!job_may_start_again(j)) {
-                job_say(j, "It stays off, since somebody else wants it off");
+                job_set_message(j, "It stays off, since somebody else wants it off");
                 return;
         }
         if (start(state, j)) {
-                job_claim(j, WORKER_REBOOTED, proof);
+                job_succeed(j, WORKER_REBOOTED, proof);
                 return;
         }
         memcpy(why, j->result.message, sizeof(why));
-        job_claim(j, WORKER_OFF_START_FAILED, proof);
-        job_say(j, "It was off, and did not start again: %.200s", why);
+        job_succeed(j, WORKER_OFF_START_FAILED, proof);
+        job_set_message(j, "It was off, and did not start again: %.200s", why);
 }

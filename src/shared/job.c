@@ -14,7 +14,7 @@ static uint64_t now(void) {
         return clock_usec(CLOCK_MONOTONIC);
 }
 
-void job_unsay(Job *j) {
+void job_reset(Job *j) {
         j->result = (WorkerEvent){ .kind = WORKER_EVENT_RESULT, .id = j->request.id };
 }
 
@@ -64,7 +64,7 @@ int job_read(int fd, Job *ret) {
 
         if (r <= 0)
                 return r;
-        job_unsay(&j);
+        job_reset(&j);
         *ret = j;
         return 1;
 }
@@ -78,7 +78,7 @@ _printf_(2, 0) static void say(Job *j, const char *format, va_list ap) {
         wire_make_printable(m, strlen(m));
 }
 
-void job_say(Job *j, const char *format, ...) {
+void job_set_message(Job *j, const char *format, ...) {
         va_list ap;
 
         va_start(ap, format);
@@ -104,7 +104,7 @@ void job_refuse(Job *j, const ConfError *e) {
         j->result.result = WORKER_UNREACHABLE;
 }
 
-void job_claim(Job *j, WorkerResult result, const char *proof) {
+void job_succeed(Job *j, WorkerResult result, const char *proof) {
         bool on = result == WORKER_ON || result == WORKER_ALREADY_ON || result == WORKER_REBOOTED;
 
         j->result.result = (uint32_t) result;
@@ -257,7 +257,7 @@ void job_record(Job *j) {
         j->result.recorded = 1;
 }
 
-int job_answer(Job *j) {
+int job_send_result(Job *j) {
         int r = ipc_send(j->fd, j->framing, IPC_WORKER_EVENT, &j->result, sizeof(j->result), 0);
 
         return r < 0 ? r : send_all(j->fd, j->records, j->result.n_records * sizeof(WorkerRecord));

@@ -33,7 +33,7 @@ int job_wait(int fd);
 int job_read(int fd, Job *ret);
 
 /* Clears the answer. */
-void job_unsay(Job *j);
+void job_reset(Job *j);
 
 /* True if the fields make sense and the deadline has not passed. Otherwise sets the answer. */
 bool job_check(Job *j);
@@ -55,19 +55,19 @@ Restart job_ask_restart(Job *j, bool needs_lock);
 void job_record(Job *j);
 
 /* Sets the message of the answer: one line, printable, cut to size. */
-void job_say(Job *j, const char *format, ...) _printf_(2, 3);
+void job_set_message(Job *j, const char *format, ...) _printf_(2, 3);
 
-/* job_say() and WORKER_FAILED. Always returns 0. */
+/* job_set_message() and WORKER_FAILED. Always returns 0. */
 int job_fail(Job *j, const char *format, ...) _printf_(2, 3);
 
 /* Answers WORKER_UNREACHABLE, so that the executor shows in its status line what is wrong in a file. */
 void job_refuse(Job *j, const ConfError *e);
 
 /* Sets an answer that claims success, without a message. proof: how a death was seen. */
-void job_claim(Job *j, WorkerResult result, const char *proof);
+void job_succeed(Job *j, WorkerResult result, const char *proof);
 
 /* Writes the answer and the records. 0 or negative errno. */
-int job_answer(Job *j);
+int job_send_result(Job *j);
 
 /* Frees what a job owns. */
 void job_done(Job *j);

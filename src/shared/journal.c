@@ -16,7 +16,7 @@ struct Journal {
 };
 
 int journal_new(const char *socket_path, Journal **ret) {
-        static const struct timeval patience = { .tv_usec = JOURNAL_PATIENCE_USEC };
+        static const struct timeval patience = { .tv_usec = JOURNAL_TIMEOUT_USEC };
         static const int buffer = SEND_BUFFER;
         _cleanup_(journal_freep) Journal *j = NULL;
 

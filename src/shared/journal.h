@@ -17,8 +17,8 @@ Journal *journal_free(Journal *j);
 DEFINE_CLEANUP(Journal *, journal_free)
 
 /* Sends one record of 1 to JOURNAL_FIELDS_MAX fields "NAME=value" without line ends, else -EINVAL.
- * -EAGAIN: journald did not read it within JOURNAL_PATIENCE_USEC. From then on this does not wait,
+ * -EAGAIN: journald did not read it within JOURNAL_TIMEOUT_USEC. From then on this does not wait,
  * until journald reads again. Or another errno of sendmsg(2). userdata: the Journal. */
 enum { JOURNAL_FIELDS_MAX = 32 };
-#define JOURNAL_PATIENCE_USEC (100 * USEC_PER_MSEC)
+#define JOURNAL_TIMEOUT_USEC (100 * USEC_PER_MSEC)
 int journal_send(const struct iovec *fields, int n, void *userdata);

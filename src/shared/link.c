@@ -18,7 +18,7 @@ int link_accept(const char *unit) {
         return TAKE(fd, -1);
 }
 
-int link_tell(int executor, LinkKind kind, uint32_t node, const void *message, size_t n) {
+int link_send(int executor, LinkKind kind, uint32_t node, const void *message, size_t n) {
         LinkHeader header = link_header(kind, node);
         struct iovec parts[] = { { &header, sizeof(header) }, { (void *) message, n } };
         const struct msghdr m = { .msg_iov = parts, .msg_iovlen = ELEMENTSOF(parts) };

@@ -15,7 +15,7 @@ typedef struct LinkPacket {
 int link_accept(const char *unit);
 
 /* Negative errno: the executor has missed something. */
-int link_tell(int executor, LinkKind kind, uint32_t node, const void *message, size_t n);
+int link_send(int executor, LinkKind kind, uint32_t node, const void *message, size_t n);
 
 /* The size of the message; 0: the executor has hung up. -EINTR, -EAGAIN: try again. */
 ssize_t link_read(int executor, LinkPacket *ret);

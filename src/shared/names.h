@@ -71,7 +71,7 @@
  *   Abort  (t session) -> ()
  *          The guest hung up. Ignored for an unknown session.
  *   Report (y reason, h evidence, a{sv} origin) -> ()
- *          A RefusedByForm for the audit. Nothing else depends on it.
+ *          A RefusalReason for the audit. Nothing else depends on it.
  *
  * The executor reads the request, and the guest's response to the challenge, from the guest's
  * connection itself: a listener cannot fake them. They must wait there when Open and Commit are
@@ -105,12 +105,12 @@
 
 /* Why a listener refused a request by its form alone. The values cross the bus; bus-session.c in
  * fenced-exec has a sentence for each. */
-typedef enum RefusedByForm {
+typedef enum RefusalReason {
         REFUSED_SIZE = 1, /* not exactly one packet */
-        REFUSED_FORM, /* not canonical, see wire.h */
+        REFUSED_SYNTAX, /* not canonical, see wire.h */
         REFUSED_NOT_TO_GROUP, /* a datagram sent to an address of the host instead of the group */
         REFUSED_INTERFACE, /* a datagram from an interface that is not served */
         REFUSED_CALLBACK_ADDRESS, /* the address to call is not the sender's, or is the host's */
         REFUSED_CALLBACK_PORT, /* a port below 1024 that is not 1229 */
-        _REFUSED_BY_FORM_MAX,
-} RefusedByForm;
+        _REFUSAL_REASON_MAX,
+} RefusalReason;

@@ -6,7 +6,7 @@
 
 #include "ipc.h"
 
-enum { OUTAGE_NODES_MAX = 64, POWER_AGENTS_SIZE = 1024, OBJECTION_SIZE = 200 };
+enum { OUTAGE_NODES_MAX = 64, POWER_AGENTS_SIZE = 1024, REJECTION_SIZE = 200 };
 
 typedef struct OutageQuery {
         uint64_t serial;
@@ -27,7 +27,7 @@ typedef enum OutageKind {
 typedef struct OutageNode {
         uint32_t node;
         uint32_t kind; /* OutageKind */
-        char objection[OBJECTION_SIZE]; /* why its fence devices do not prove a power cut, or "" */
+        char rejection[REJECTION_SIZE]; /* why its fence devices do not prove a power cut, or "" */
 } OutageNode;
 
 typedef struct OutageReply {

@@ -15,7 +15,7 @@ int serve(const Backend *b, void *state, Audit *audit, int (*rejoin)(void)) {
                 j.audit = audit;
                 if (job_check(&j))
                         b->run(state, &j);
-                r = job_answer(&j);
+                r = job_send_result(&j);
                 job_done(&j);
                 b->rest(state);
                 if (r == -EPIPE || (r < 0 && j.granted))

@@ -242,7 +242,7 @@ void ask_pacemaker(World *w) {
                 Fencing news = f->news;
 
                 news.node = i + 1;
-                news.objection[0] = w->hosts[i].has_power_agent ? 0 : '!';
+                news.rejection[0] = w->hosts[i].has_power_agent ? 0 : '!';
                 news.off = !f->is_member && !f->unclean;
                 news.ago_usec = events_now(w->events) - (uint64_t) news.last_sec * SEC;
                 if (history_hear(&h->history, &news, local_clock(w, h)))

@@ -6,9 +6,9 @@
 #include <fcntl.h>
 #include <sys/socket.h>
 
-static const char *const refusal_reasons[_REFUSED_BY_FORM_MAX] = {
+static const char *const refusal_reasons[_REFUSAL_REASON_MAX] = {
         [REFUSED_SIZE] = "not the size of a request",
-        [REFUSED_FORM] = "not a request in the form that agents send",
+        [REFUSED_SYNTAX] = "not a request in the form that agents send",
         [REFUSED_NOT_TO_GROUP] = "sent to an address of this host instead of the multicast group",
         [REFUSED_INTERFACE] = "came in on an interface that is not served",
         [REFUSED_CALLBACK_ADDRESS] = "asks for a call-back to this host, or to another address than its own",
@@ -206,7 +206,7 @@ static int method_report(sd_bus_message *m, void *userdata, sd_bus_error *error)
                 r = read_origin(m, &fd, &origin);
         if (r < 0)
                 return r;
-        if (reason >= _REFUSED_BY_FORM_MAX || !refusal_reasons[reason])
+        if (reason >= _REFUSAL_REASON_MAX || !refusal_reasons[reason])
                 return -EINVAL;
         conversation_report(p->guests, &origin, refusal_reasons[reason]);
         return sd_bus_reply_method_return(m, "");

@@ -357,7 +357,7 @@ static bool deliver(Conversation *c, const uint8_t *bytes, size_t size) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
         uint8_t tag[WIRE_MAC_SIZE];
         struct iovec parts[] = { { (void *) bytes, size }, { tag, sizeof(tag) } };
-        unsigned n_parts = session_seal(&c->session, bytes, size, tag) ? 2 : 1;
+        unsigned n_parts = session_sign_reply(&c->session, bytes, size, tag) ? 2 : 1;
 
         if (!c->call)
                 return false;

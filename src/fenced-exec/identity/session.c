@@ -100,7 +100,7 @@ bool session_commit(
         return true;
 }
 
-bool session_seal(Session *s, const void *body, size_t size, uint8_t ret_tag[static WIRE_MAC_SIZE]) {
+bool session_sign_reply(Session *s, const void *body, size_t size, uint8_t ret_tag[static WIRE_MAC_SIZE]) {
         Fx2Transcript t;
         Fx2Tag tag;
 

@@ -57,4 +57,4 @@ bool session_commit(Session *s, const uint8_t guest_response[static WIRE_MAC_SIZ
 
 /* Makes the tag that proves to an FX2 guest that the result comes from us. Only once for each
  * session: false the second time, before COMMITTED, and in v1, which has no tags. */
-bool session_seal(Session *s, const void *body, size_t size, uint8_t ret_tag[static WIRE_MAC_SIZE]);
+bool session_sign_reply(Session *s, const void *body, size_t size, uint8_t ret_tag[static WIRE_MAC_SIZE]);

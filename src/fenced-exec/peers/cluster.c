@@ -89,7 +89,7 @@ static int make_key(const AuthKey *key, const Nodes *nodes, AuthKey **ret) {
 
         for (size_t i = 0; i < nodes->n; i++)
                 (void) snprintf(names[i], sizeof(names[i]), "%s", nodes->list[i].name);
-        auth_seal(key, names, sizeof(names), secret);
+        auth_peer_mac(key, names, sizeof(names), secret);
         int r = auth_key_new(secret, sizeof(secret), ret, &(unsigned){ 0 });
         explicit_bzero(secret, sizeof(secret));
         return r;

@@ -276,7 +276,7 @@ static void apply_outage(Peer *p, const OutageReply *reply) {
                                                              : MEMBERSHIP_ABSENT;
         host_states_set_membership(s, membership);
         p->fencing_pending = node.kind == OUTAGE_PENDING;
-        (void) snprintf(p->objection, sizeof(p->objection), "%.*s", OBJECTION_SIZE - 1, node.objection);
+        (void) snprintf(p->rejection, sizeof(p->rejection), "%.*s", REJECTION_SIZE - 1, node.rejection);
         if (reply)
                 host_states_set_fenced(&p->all->states, s, node.kind == OUTAGE_FENCED);
 }

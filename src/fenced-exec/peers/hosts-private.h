@@ -24,7 +24,7 @@ typedef struct Peer {
         uint64_t generation; /* of its domain list */
         bool has_replied; /* since its HELLO, which is therefore not a replay */
         bool fencing_pending;
-        char objection[OBJECTION_SIZE]; /* see OutageNode */
+        char rejection[REJECTION_SIZE]; /* see OutageNode */
         char warning[400];
         Logged logged; /* so that forged or replayed messages cannot flood the log */
 } Peer;

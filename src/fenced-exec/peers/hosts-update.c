@@ -205,10 +205,10 @@ static void set_warning(Peer *p, const HostState *s) {
                 (void) snprintf(text, sizeof(text),
                         "%s has no start gate, so only a manual confirmation can mark it down; enable %s there and see fenced-gate(8)",
                         s->name, basename(p->all->paths->enabled));
-        else if (p->objection[0])
+        else if (p->rejection[0])
                 (void) snprintf(text, sizeof(text),
                         "fencing %s does not prove a power cut: %s; see PowerAgents= in fence-virt.conf(5)",
-                        s->name, p->objection);
+                        s->name, p->rejection);
         if (text[0] && strcmp(text, p->warning) != 0)
                 log_warning("Warning: %s.", text);
         memcpy(p->warning, text, sizeof(text));
@@ -235,7 +235,7 @@ static void update_peer(Peer *p) {
         set_remedy(p, s);
         set_warning(p, s);
         host_set_state(
-                p->host, down, p->fencing_pending && !p->objection[0] && s->record.gate >= GATE_QUORUM);
+                p->host, down, p->fencing_pending && !p->rejection[0] && s->record.gate >= GATE_QUORUM);
 }
 
 /* The entries of release 0.1.0 name no host, so they depend on all peers. */

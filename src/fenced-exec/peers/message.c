@@ -125,7 +125,7 @@ void message_begin(PeerMessage *l, const MessageHeader *head) {
 int message_sign(PeerMessage *l, const AuthKey *key) {
         uint8_t mac[MESSAGE_MAC_SIZE];
 
-        auth_seal(key, l->bytes, l->n, mac);
+        auth_peer_mac(key, l->bytes, l->n, mac);
         put_bytes(l, mac, sizeof(mac));
         return l->bad ? -EMSGSIZE : 0;
 }
@@ -138,7 +138,7 @@ int message_open(PeerMessage *l, const AuthKey *key, MessageHeader *ret) {
         if (l->n < sizeof(mac))
                 return -EBADMSG;
         l->n -= sizeof(mac);
-        auth_seal(key, l->bytes, l->n, mac);
+        auth_peer_mac(key, l->bytes, l->n, mac);
         if (!auth_equal(mac, l->bytes + l->n, sizeof(mac)))
                 return -EBADMSG;
         get_bytes(l, first, sizeof(first));

@@ -119,7 +119,7 @@ static int answer(int fd, int *ret_socket) {
                 struct cmsghdr h;
                 uint8_t space[CMSG_SPACE(sizeof(int))];
         } control;
-        CallbackAnswer a = {};
+        CallbackReply a = {};
         struct iovec iov = { &a, sizeof(a) };
         struct msghdr m = {
                 .msg_iov = &iov, .msg_iovlen = 1, .msg_control = &control, .msg_controllen = sizeof(control)

@@ -54,10 +54,10 @@ static ChangeRequest request(ChangeKind kind, const char *uuid, const char *uri)
 
 /* The error of the answer, or -1 without an answer. */
 static int ask(int fd, ChangeRequest q) {
-        ChangeAnswer a;
+        ChangeReply a;
 
         if (ipc_send(fd, IPC_FRAMED, IPC_CHANGE_REQUEST, &q, sizeof(q), 0) < 0 ||
-                ipc_recv(fd, IPC_CHANGE_ANSWER, &a, sizeof(a), 0, NULL) < 0)
+                ipc_recv(fd, IPC_CHANGE_REPLY, &a, sizeof(a), 0, NULL) < 0)
                 return -1;
         return a.error;
 }
@@ -127,7 +127,7 @@ Test(program, a_malformed_request_ends_it) {
         for (size_t size = 1; size < sizeof(ChangeRequest) + 2; size += size < 300 ? 99 : 1) {
                 uint8_t bytes[sizeof(ChangeRequest) + 1] = { CHANGE_KILL };
                 pid_t pid = start(&fd);
-                ChangeAnswer a;
+                ChangeReply a;
 
                 if (size != sizeof(ChangeRequest)) {
                         cr_assert_eq(send(fd, bytes, size, MSG_NOSIGNAL), (ssize_t) size);

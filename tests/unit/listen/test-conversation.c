@@ -27,7 +27,7 @@ static void start(Conversation *c, const char *transport) {
         conversation_init(c, t->flow, t->unsigned_flow, t->kind, START);
 }
 
-static RefusedByForm feed(Conversation *c, const uint8_t *bytes, size_t n) {
+static RefusalReason feed(Conversation *c, const uint8_t *bytes, size_t n) {
         cr_assert_eq(conversation_size(c), n);
         memcpy(c->in, bytes, n);
         return conversation_received(c, START);
@@ -129,12 +129,12 @@ Test(conversation, of_a_packet_without_hash_has_no_challenges_and_is_for_vsock_o
 
         packet[WIRE_MAC_OFFSET] = 1;
         start(&c, "vsock");
-        cr_expect_eq(feed(&c, packet, sizeof(packet)), REFUSED_FORM);
+        cr_expect_eq(feed(&c, packet, sizeof(packet)), REFUSED_SYNTAX);
         conversation_clear(&c);
 
         packet[WIRE_MAC_OFFSET] = 0;
         start(&c, "tcp");
-        cr_expect_eq(feed(&c, packet, sizeof(packet)), REFUSED_FORM);
+        cr_expect_eq(feed(&c, packet, sizeof(packet)), REFUSED_SYNTAX);
         conversation_clear(&c);
 }
 
@@ -156,7 +156,7 @@ Test(conversation, refuses_a_packet_that_is_not_canonical) {
         memcpy(packet, packet_of("exchange-tcp-status #0"), sizeof(packet));
         packet[0] = 0xff;
         start(&c, "tcp");
-        cr_assert_eq(feed(&c, packet, sizeof(packet)), REFUSED_FORM);
+        cr_assert_eq(feed(&c, packet, sizeof(packet)), REFUSED_SYNTAX);
         conversation_refuse(&c, START + 500);
         cr_assert_eq(conversation_turn(&c), TURN_REPORT);
         cr_assert_eq(conversation_deadline(&c, &limits), START + 700);
@@ -164,7 +164,7 @@ Test(conversation, refuses_a_packet_that_is_not_canonical) {
         cr_assert_eq(conversation_turn(&c), TURN_NOBODY);
         conversation_clear(&c);
         start(&c, "tcp");
-        cr_assert_eq(feed(&c, packet_of("exchange-mcast-status #0"), WIRE_PACKET_SIZE), REFUSED_FORM);
+        cr_assert_eq(feed(&c, packet_of("exchange-mcast-status #0"), WIRE_PACKET_SIZE), REFUSED_SYNTAX);
         conversation_clear(&c);
 }
 

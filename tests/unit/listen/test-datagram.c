@@ -101,7 +101,7 @@ Test(datagram, is_refused_when_it_is_not_canonical) {
         Datagram d = made("192.0.2.1", 1229);
 
         d.bytes[67] = 'x';
-        cr_expect_eq(datagram_check(&d, &d.destination, true), REFUSED_FORM);
+        cr_expect_eq(datagram_check(&d, &d.destination, true), REFUSED_SYNTAX);
 }
 
 Test(datagram, is_refused_when_it_names_another_address_than_it_came_from) {
@@ -134,7 +134,7 @@ Test(datagram, of_a_link_local_guest_is_good_whatever_its_interface) {
 Test(datagram, is_refused_for_a_port_of_the_system) {
         static const struct {
                 uint16_t port;
-                RefusedByForm reason;
+                RefusalReason reason;
         } rows[] = { { 1, REFUSED_CALLBACK_PORT }, { 22, REFUSED_CALLBACK_PORT },
                 { 1023, REFUSED_CALLBACK_PORT }, { 1024, 0 }, { 1229, 0 }, { 65535, 0 } };
 

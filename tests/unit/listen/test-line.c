@@ -325,7 +325,7 @@ Test(line, reports_what_is_malformed_but_not_all_of_it) {
                 guest_send(fd, frame, sizeof(frame));
         expect_success(fd, 2);
         expect_events(&f, "cR");
-        fake_executor_expect(&f.executor, '0' + REFUSED_FORM);
+        fake_executor_expect(&f.executor, '0' + REFUSED_SYNTAX);
         expect_events(&f, "OC");
         fake_executor_expect_nothing(&f.executor);
         teardown(&f);

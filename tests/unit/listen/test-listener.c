@@ -76,7 +76,7 @@ Test(listener, does_without_challenges_for_packets_without_hash) {
         guest_send(fd, packet, sizeof(packet));
         guest_expect_end(fd);
         expect_events(&f, "cR");
-        fake_executor_expect(&f.executor, '0' + REFUSED_FORM);
+        fake_executor_expect(&f.executor, '0' + REFUSED_SYNTAX);
         teardown(&f);
 }
 
@@ -130,7 +130,7 @@ Test(listener, reports_what_it_refuses_by_form) {
         guest_expect_end(fd);
         close(fd);
         expect_events(&f, "cR");
-        fake_executor_expect(&f.executor, '0' + REFUSED_FORM);
+        fake_executor_expect(&f.executor, '0' + REFUSED_SYNTAX);
 
         fd = guest_connect(&f.address);
         guest_send(fd, packet, sizeof(packet) - 1);

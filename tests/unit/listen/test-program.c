@@ -260,7 +260,7 @@ Test(program, reports_datagrams_it_does_not_call_back) {
         packet[64] = 0x80;
         send_to_group(fd, false, packet, WIRE_PACKET_SIZE);
         expect_events(&h, "R");
-        fake_executor_expect(&h.executor, '0' + REFUSED_FORM);
+        fake_executor_expect(&h.executor, '0' + REFUSED_SYNTAX);
 
         make_packet("127.0.0.1", PORT, packet);
         send_to_group(fd, false, packet, WIRE_PACKET_SIZE);

@@ -104,13 +104,13 @@ Test(history, an_event_is_judged_once) {
 
         history_see(&o, all, 2, true, 200 * SEC);
         cr_expect_not(
-                hears(&o, (Fencing){ .off = true, .n = 1, .last_sec = 1000, .objection = "null" }, 201));
+                hears(&o, (Fencing){ .off = true, .n = 1, .last_sec = 1000, .rejection = "null" }, 201));
         cr_expect_not(hears(&o, (Fencing){ .off = true, .n = 1, .last_sec = 1000 }, 202),
                 "the device was deleted");
         cr_expect(hears(&o,
-                (Fencing){ .off = true, .n = 2, .last_sec = 1005, .manual = true, .objection = "null" },
+                (Fencing){ .off = true, .n = 2, .last_sec = 1005, .manual = true, .rejection = "null" },
                 205));
-        (void) hears(&o, (Fencing){ .objection = "null" }, 206);
+        (void) hears(&o, (Fencing){ .rejection = "null" }, 206);
         cr_expect(history_is_off(&o, 3), "although the history was cleaned up");
 }
 

@@ -16,7 +16,7 @@
 
 Test(power_agents, every_way_to_fence_the_node_must_cut_power) {
         static const struct {
-                const char *objection, *resources, *levels, *properties, *registered;
+                const char *rejection, *resources, *levels, *properties, *registered;
         } rows[] = {
                 { NULL, IPMI, .registered = "<item name='device'>ipmi</item>" },
                 { NULL, DEVICE("own", "fence_site", "") },
@@ -51,7 +51,7 @@ Test(power_agents, every_way_to_fence_the_node_must_cut_power) {
                 { "level 1", IPMI, LEVEL("target='kvm2'", "1", "missing") },
                 { "not in the CIB", IPMI, .registered = "<item name='device'>manual</item>" },
         };
-        char xml[2048], objection[OBJECTION_SIZE];
+        char xml[2048], rejection[REJECTION_SIZE];
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
                 (void) snprintf(xml, sizeof(xml),
@@ -64,8 +64,8 @@ Test(power_agents, every_way_to_fence_the_node_must_cut_power) {
 
                 power_agents_check(&(FenceDevices){ xmlDocGetRootElement(cib),
                                            xmlDocGetRootElement(registered), "fence_site\n" },
-                        "kvm2", objection);
-                cr_expect(rows[i].objection ? strstr(objection, rows[i].objection) != NULL : !objection[0],
-                        "row %zu: %s", i, objection);
+                        "kvm2", rejection);
+                cr_expect(rows[i].rejection ? strstr(rejection, rows[i].rejection) != NULL : !rejection[0],
+                        "row %zu: %s", i, rejection);
         }
 }

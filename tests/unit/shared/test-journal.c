@@ -98,7 +98,7 @@ Test(journal, a_journald_that_does_not_read_is_waited_for_once_and_not_again_unt
                 r = send_text(j, "MESSAGE=nobody reads");
         waited = now_usec() - before;
         cr_expect_eq(r, -EAGAIN);
-        cr_expect_geq(waited, JOURNAL_PATIENCE_USEC / 2, "%llu", (unsigned long long) waited);
+        cr_expect_geq(waited, JOURNAL_TIMEOUT_USEC / 2, "%llu", (unsigned long long) waited);
 
         /* a thousand times the patience would be over 100 s, more than this test may take */
         for (unsigned i = 0; i < 1000; i++)

@@ -31,14 +31,14 @@ Test(job, says_one_printable_line_that_fits) {
         Job j = {};
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
-                job_say(&j, "%s", table[i].said);
+                job_set_message(&j, "%s", table[i].said);
                 cr_expect_str_eq(j.result.message, table[i].kept);
         }
         /* the field ends within a character */
         for (size_t i = 0; i + 1 < sizeof(longer); i += 2)
                 memcpy(longer + i, "\xc3\xa9", 2);
         longer[sizeof(longer) - 2] = '\0';
-        job_say(&j, "%s", longer);
+        job_set_message(&j, "%s", longer);
         cr_expect_eq(strlen(j.result.message), WORKER_MESSAGE_SIZE - 1);
         cr_expect(wire_is_printable((const uint8_t *) j.result.message, strlen(j.result.message)));
 }
@@ -117,7 +117,7 @@ Test(job, answers_with_its_records) {
         j.records = calloc(2, sizeof(WorkerRecord));
         cr_assert_not_null(j.records);
         j.records[1].state = 5;
-        cr_assert_eq(job_answer(&j), 0);
+        cr_assert_eq(job_send_result(&j), 0);
         cr_assert_eq(recv(fds[1], &(IpcHeader){}, sizeof(IpcHeader), MSG_WAITALL), sizeof(IpcHeader));
         cr_assert_eq(recv(fds[1], &e, sizeof(e), MSG_WAITALL), (ssize_t) sizeof(e));
         cr_assert_eq(recv(fds[1], records, sizeof(records), MSG_WAITALL), (ssize_t) sizeof(records));

@@ -13,9 +13,9 @@
 #include <sys/socket.h>
 
 static int on_room(sd_event_source *s, int fd, uint32_t revents, void *userdata) {
-        ChangeAnswer a;
+        ChangeReply a;
 
-        if (ipc_recv(fd, IPC_CHANGE_ANSWER, &a, sizeof(a), 0, NULL) < 0)
+        if (ipc_recv(fd, IPC_CHANGE_REPLY, &a, sizeof(a), 0, NULL) < 0)
                 return sd_event_source_set_enabled(s, SD_EVENT_OFF);
         if (a.error == 0)
                 queue_hear(userdata);

@@ -292,9 +292,9 @@ Test(bus, a_report_of_a_listener_is_audited_and_nothing_more) {
         Fixture *f = fixture();
         Call c;
 
-        for (int reason = 0; reason <= _REFUSED_BY_FORM_MAX; reason++) {
+        for (int reason = 0; reason <= _REFUSAL_REASON_MAX; reason++) {
                 sd_bus_message *m = new_call(f->bus, "Report");
-                bool valid = reason >= REFUSED_SIZE && reason < _REFUSED_BY_FORM_MAX;
+                bool valid = reason >= REFUSED_SIZE && reason < _REFUSAL_REASON_MAX;
                 size_t before = f->n_audit;
 
                 cr_assert_geq(sd_bus_message_append(

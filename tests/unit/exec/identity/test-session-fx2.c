@@ -105,7 +105,7 @@ Test(session_fx2, carries_a_guest_with_either_kind_of_key_from_packet_to_tag) {
                 advance(&s, SESSION_COMMITTED, &g);
                 cr_expect(s.fx2);
                 cr_expect_str_eq(s.key->name, i == 0 ? "raw" : "only");
-                cr_expect(session_seal(&s, body, sizeof(body), tag));
+                cr_expect(session_sign_reply(&s, body, sizeof(body), tag));
                 fx2_tag_begin(g.key, &g.transcript, &expected);
                 fx2_tag_add(&expected, body, sizeof(body));
                 cr_expect(fx2_tag_verify(&expected, tag));
@@ -155,7 +155,7 @@ Test(session_fx2, says_byte_for_byte_what_the_vectors_say) {
                 cr_expect_arr_eq(response, table[i].host_proof, sizeof(response), "row %zu", i);
                 cr_expect_arr_eq(challenge, v->host_challenge, sizeof(challenge), "row %zu", i);
                 cr_assert(session_commit(&s, table[i].guest_proof, &reason), "%s", reason);
-                cr_assert(session_seal(&s, table[i].body, table[i].body_size, tag));
+                cr_assert(session_sign_reply(&s, table[i].body, table[i].body_size, tag));
                 cr_expect_arr_eq(tag, table[i].tag, sizeof(tag), "row %zu", i);
         }
 }
@@ -309,17 +309,17 @@ Test(session_fx2, a_step_out_of_order_is_refused_and_closes_for_good) {
                         cr_expect_not(prove(&s, g.challenge, &reason));
                         cr_expect_str_eq(reason, "the challenge comes at the wrong time");
                         cr_expect_not(session_commit(&s, g.proof, &reason), "closed for good");
-                        cr_expect_not(session_seal(&s, "", 1, tag));
+                        cr_expect_not(session_sign_reply(&s, "", 1, tag));
                 }
                 if (state != SESSION_PROVED) {
                         advance(&s, state, &g);
                         cr_expect_not(session_commit(&s, g.proof, &reason));
                         cr_expect_str_eq(reason, "the answer comes at the wrong time");
-                        cr_expect_not(session_seal(&s, "", 1, tag));
+                        cr_expect_not(session_sign_reply(&s, "", 1, tag));
                 }
                 if (state != SESSION_COMMITTED) {
                         advance(&s, state, &g);
-                        cr_expect_not(session_seal(&s, "", 1, tag));
+                        cr_expect_not(session_sign_reply(&s, "", 1, tag));
                         cr_expect_eq(s.state, state, "asking for a tag too early does nothing");
                 }
                 cr_expect_eq(tag[0], 0x77);
@@ -333,15 +333,15 @@ Test(session_fx2, one_conversation_has_one_tag_and_one_of_v1_has_none) {
 
         Guest g = new_guest(raw_key, WIRE_FLAG_FX2);
         advance(&s, SESSION_COMMITTED, &g);
-        cr_expect(session_seal(&s, "\001", 1, tag));
-        cr_expect_not(session_seal(&s, "", 1, tag));
+        cr_expect(session_sign_reply(&s, "\001", 1, tag));
+        cr_expect_not(session_sign_reply(&s, "", 1, tag));
 
         g = new_guest(raw_key, 0);
         cr_assert(open_packet(&s, g.packet, &reason));
         cr_assert(prove(&s, v1_challenge, &reason));
         cr_assert_eq(auth_respond(raw_key, HASH_SHA256, s.challenge, answer), 0);
         cr_assert(session_commit(&s, answer, &reason));
-        cr_expect_not(session_seal(&s, "", 1, tag));
+        cr_expect_not(session_sign_reply(&s, "", 1, tag));
         cr_expect_eq(s.state, SESSION_COMMITTED);
 }
 
