@@ -17,8 +17,8 @@ enum { CONNECT_SEC = 60 };
 static const char *const changes[_CHANGE_KIND_MAX] = {
         [CHANGE_KILL] = "kill",
         [CHANGE_KILL_FOR_REBOOT] = "kill for a reboot",
-        [CHANGE_STAY] = "stop the migration of",
-        [CHANGE_FORGET] = "drop the saved memory of",
+        [CHANGE_ABORT_MIGRATION] = "stop the migration of",
+        [CHANGE_REMOVE_MANAGED_SAVE] = "drop the saved memory of",
         [CHANGE_START] = "start",
 };
 

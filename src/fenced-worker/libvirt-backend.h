@@ -105,7 +105,7 @@ bool libvirt_is_movable(const Libvirt *l, virDomainPtr d);
 /* Answers NOT_FOUND if the domain ran here neither before nor after the executor's word, nor in between. */
 int libvirt_absence(Libvirt *l, Job *j);
 
-/* libvirt-motion.c: domains that migrate. */
+/* libvirt-migration.c: domains that migrate. */
 
 /* What happened to a domain since libvirt_watch() or libvirt_forget(). */
 typedef struct Watch {

@@ -6,7 +6,7 @@
 #include "migration-state.h"
 #include "names.h"
 #include "process.h"
-#include "refuted.h"
+#include "stale-marker.h"
 #include "storage.h"
 
 #include <dirent.h>
@@ -73,7 +73,7 @@ MigrationState libvirt_migration_state(const Libvirt *l, const char *uuid, uint6
         *ret_usec = 0;
         if (l->death == DEATH_PIDFD)
                 w = migration_state_read(&marker_paths, uuid, ret_usec);
-        if (w == MIGRATION_OTHER_HOST && refuted_is_noted(REFUTED_DIR, &marker_paths, uuid))
+        if (w == MIGRATION_OTHER_HOST && stale_marker_is_recorded(STALE_MARKER_DIR, &marker_paths, uuid))
                 w = *ret_usec > 0 ? MIGRATION_STOPPED_HERE : MIGRATION_UNKNOWN;
         return w;
 }
@@ -85,7 +85,7 @@ void libvirt_look_elsewhere(Libvirt *l, Job *j, virDomainPtr d, bool to_start, c
 
         if (w == MIGRATION_OTHER_HOST || w == MIGRATION_SPLIT_BRAIN) {
                 j->result.power = POWER_NOT_HERE;
-                j->result.arrives = ARRIVES;
+                j->result.migration = WORKER_MIGRATION_RECENT;
                 job_set_message(j,
                         "It has left for another host, and may run there. If it does not, start it here with virsh");
         } else if (j->request.flags & WORKER_JOB_ONLY_HOST || only_here(l, d, why) ||

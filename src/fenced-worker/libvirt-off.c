@@ -4,7 +4,7 @@
 #include "loop.h"
 #include "migration-state.h"
 #include "names.h"
-#include "refuted.h"
+#include "stale-marker.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -208,7 +208,7 @@ static int drop_memory(FenceRecord *k) {
         if (has > 0 && libvirt_begin(k->l, k->j) < 0)
                 return -EIO;
         if (has > 0)
-                a = libvirt_change(k->l, k->j->request.request.uuid, CHANGE_FORGET);
+                a = libvirt_change(k->l, k->j->request.request.uuid, CHANGE_REMOVE_MANAGED_SAVE);
         if (has > 0 && a.error == 0)
                 return 1;
         (void) job_fail(k->j,
@@ -404,13 +404,13 @@ int libvirt_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
                 libvirt_watch(l, d, &k.watch);
         r = off(&k);
         if (r == OFF_DEAD && (k.arrived || k.torn))
-                j->result.arrives = !k.torn && k.run.started_usec + NOTICED_USEC < fence_request_now()
-                                            ? ARRIVED_LONG_AGO
-                                            : ARRIVES;
+                j->result.migration = !k.torn && k.run.started_usec + NOTICED_USEC < fence_request_now()
+                                              ? WORKER_MIGRATION_OLD
+                                              : WORKER_MIGRATION_RECENT;
         else
-                j->result.arrives = ARRIVES_NOT;
+                j->result.migration = WORKER_MIGRATION_NONE;
         if (r == OFF_DEAD && !k.torn)
-                refuted_note(REFUTED_DIR, &marker_paths, j->request.request.uuid);
+                stale_marker_record(STALE_MARKER_DIR, &marker_paths, j->request.request.uuid);
         if (r == OFF_DEAD)
                 r = leave_no_memory(&k, r);
         if (r == OFF_DEAD && k.torn)

@@ -72,7 +72,7 @@ static int find_killed(const Libvirt *l, Job *j) {
         memcpy(j->result.name, b.request.name, sizeof(j->result.name));
         memcpy(j->result.uuid, b.request.uuid, sizeof(j->result.uuid));
         memcpy(j->result.labels, b.labels, sizeof(j->result.labels));
-        j->result.arrives = has_copies(l, j);
+        j->result.migration = has_copies(l, j);
         return 0;
 }
 
@@ -108,7 +108,7 @@ int libvirt_resolve(Libvirt *l, Job *j) {
                 return find_killed(l, j);
         if (r < 0)
                 return r;
-        j->result.arrives = j->result.power == POWER_NOT_HERE || libvirt_arrives(j, d, reason);
+        j->result.migration = j->result.power == POWER_NOT_HERE || libvirt_arrives(j, d, reason);
         doubt_off(l, j);
         doubt_paused(l, j);
         if (j->result.power == POWER_OFF && j->request.flags & WORKER_JOB_HAS_PEERS &&
@@ -117,7 +117,7 @@ int libvirt_resolve(Libvirt *l, Job *j) {
         if (j->result.power == POWER_OFF)
                 libvirt_look_elsewhere(l, j, d, false, NULL);
         if (has_copies(l, j))
-                j->result.arrives = ARRIVES;
+                j->result.migration = WORKER_MIGRATION_RECENT;
         j->result.result = WORKER_FOUND;
         return 0;
 }

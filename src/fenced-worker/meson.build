@@ -3,8 +3,8 @@
 libworker = static_library('worker',
         'backend-libvirt.c', 'backend.c', 'intent-file.c', 'disks.c', 'domain-xml.c',
         'libvirt-absence.c', 'libvirt-change.c', 'libvirt-connection.c', 'libvirt-elsewhere.c', 'libvirt-events.c', 'libvirt-identify.c', 'libvirt-list.c',
-        'libvirt-lookup.c', 'libvirt-motion.c', 'libvirt-off.c', 'libvirt-port.c', 'libvirt-power.c', 'libvirt-resolve.c',
-        'loop.c', 'mounts.c', 'places.c', 'process.c', 'proof.c', 'refuted.c', 'search.c', 'storage.c',
+        'libvirt-lookup.c', 'libvirt-migration.c', 'libvirt-off.c', 'libvirt-port.c', 'libvirt-power.c', 'libvirt-resolve.c',
+        'loop.c', 'mounts.c', 'places.c', 'process.c', 'proof.c', 'stale-marker.c', 'search.c', 'storage.c',
         dependencies: [change_dep, channel_dep, job_dep, libxml2])
 worker_dep = declare_dependency(link_with: libworker, include_directories: include_directories('.'),
         dependencies: [change_dep, channel_dep, job_dep, libxml2])

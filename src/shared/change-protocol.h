@@ -16,9 +16,9 @@ typedef enum ChangeKind {
         /* The same, but keeps the definition for CHANGE_START if libvirt is about to forget it */
         CHANGE_KILL_FOR_REBOOT,
         /* Stops its migration to another host */
-        CHANGE_STAY,
+        CHANGE_ABORT_MIGRATION,
         /* Deletes its saved memory */
-        CHANGE_FORGET,
+        CHANGE_REMOVE_MANAGED_SAVE,
         /* Starts it without saved memory, if need be from the definition that was kept */
         CHANGE_START,
         /* Strangers may hold all connections that the daemon at `uri` accepts. Keeps one free for

@@ -106,9 +106,9 @@ ChangeReply change_domain(virConnectPtr c, const char *directory, ChangeKind kin
                 return answer(virDomainDestroyFlags(d, 0));
         case CHANGE_KILL:
                 return answer(virDomainDestroyFlags(d, 0));
-        case CHANGE_STAY:
+        case CHANGE_ABORT_MIGRATION:
                 return stay(d);
-        case CHANGE_FORGET:
+        case CHANGE_REMOVE_MANAGED_SAVE:
                 return forget(d);
         case CHANGE_START:
                 return start(d);

@@ -28,7 +28,7 @@
 #define REPLAY_RUN_PATH      "/run/fence-virt-exec/replay" /* the executor's RuntimeDirectory= */
 #define INTENT_LOG_DIR       "/run/fence-virt-exec/orders" /* fenced-worker/intent-file.h */
 #define UNDELIVERED_SUFFIX   ".unheard" /* suffix there: nobody has heard yet of this kill */
-#define REFUTED_DIR          STATE_DIR "/refuted" /* fenced-worker/refuted.h */
+#define STALE_MARKER_DIR     STATE_DIR "/refuted" /* fenced-worker/stale-marker.h */
 #define REPLAY_STATE_PATH    STATE_DIR "/replay"
 #define LAST_GOOD_CONF_DIR   STATE_DIR "/accepted" /* a copy of CONFDIR, made when it was valid last */
 #define CHANNELS_PATH        CONFDIR "/channels.conf" /* the hook's */

@@ -13,7 +13,7 @@
  *
  * A worker exits when its socketpair is closed. The receiver checks every field.
  *
- * The values of WorkerJobKind, WorkerResult and WorkerArrival are also wire numbers of
+ * The values of WorkerJobKind, WorkerResult and WorkerMigration are also wire numbers of
  * docs/peer-protocol.md, and never change. */
 
 #include "action.h"
@@ -52,7 +52,7 @@ typedef enum WorkerJobKind {
         /* Finishes orders of workers that died. FAILED: other workers are still busy with some */
         WORKER_JOB_FINISH = 9,
         /* Like LIST, but only domains that could also run on another host */
-        WORKER_JOB_LIST_MOVABLE = 10,
+        WORKER_JOB_LIST_SHARED = 10,
         /* Does the domain with the UUID `target` not run here? READY when it does not. After the grant:
          * NOT_FOUND if it has not run in between either, else FAILED */
         WORKER_JOB_ABSENCE = 11,
@@ -129,12 +129,12 @@ typedef enum WorkerResult {
 /* RESOLVE: ARRIVES if it may be arriving from another host, and run there; if it does not run here, it has left
  * or was on another host before, and may run there. ACT: it died, but had come from another host, or begun to
  * leave. Then libvirt may have left a copy there. */
-typedef enum WorkerArrival {
-        ARRIVES_NOT = 0,
-        ARRIVES = 1,
-        ARRIVED_LONG_AGO = 2, /* ACT: somebody would have noticed */
-        _WORKER_ARRIVAL_MAX,
-} WorkerArrival;
+typedef enum WorkerMigration {
+        WORKER_MIGRATION_NONE = 0,
+        WORKER_MIGRATION_RECENT = 1,
+        WORKER_MIGRATION_OLD = 2, /* ACT: somebody would have noticed */
+        _WORKER_MIGRATION_MAX,
+} WorkerMigration;
 
 typedef struct WorkerEvent {
         uint32_t kind; /* WorkerEventKind */
@@ -144,7 +144,7 @@ typedef struct WorkerEvent {
         uint32_t state; /* virDomainState */
         uint32_t n_records;
         uint32_t recorded; /* ACT: 1 if the journal has the record */
-        uint32_t arrives; /* WorkerArrival */
+        uint32_t migration; /* WorkerMigration */
         char name[WORKER_NAME_SIZE];
         char uuid[WORKER_UUID_SIZE];
         char labels[WORKER_LABELS_SIZE]; /* with WORKER_JOB_LABELS, else "" */

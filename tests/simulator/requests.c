@@ -118,10 +118,10 @@ static Lookup look(const Domain *d, const Host *h) {
         memcpy(a.uuid, d->uuid, sizeof(a.uuid));
         a.saved = c && c->state == COPY_SAVED;
         if (c && c->state != COPY_SAVED)
-                a.arrives = c->state == COPY_WAITS || c->state == COPY_COMPLETE;
+                a.migration = c->state == COPY_WAITS || c->state == COPY_COMPLETE;
         else if (d->disks & 1U << h->number) {
                 a.power = POWER_OFF;
-                a.arrives = d->has_migrated;
+                a.migration = d->has_migrated;
         } else if (c || d->home == h->number)
                 a.power = POWER_NOT_HERE;
         else
@@ -300,7 +300,7 @@ static void on_locked(const char *why, void *userdata) {
         if (r->decision.action == ACTION_REBOOT)
                 finish_operation(w, r,
                         &(WorkerEvent){ .result = starts ? WORKER_REBOOTED : WORKER_OFF_START_FAILED,
-                                .arrives = r->had_migrated });
+                                .migration = r->had_migrated });
         else if (starts)
                 end(w, r, COUNT_ON);
         else
@@ -336,14 +336,16 @@ static void on_result(World *w, Host *from, Host *to, const void *message) {
                 return;
         }
         const Domain *d = r->domain;
-        r->had_migrated = result->event.arrives;
+        r->had_migrated = result->event.migration;
         start(w, r, from,
                 decision_restart_lock(d->disks && !d->has_migrated ? POWER_OFF : POWER_NOT_HERE,
                         d->disks & ~(1U << from->number)));
 }
 
-static void report_kill(World *w, const FenceRecord *k, WorkerResult what, PowerState power, bool arrives) {
-        const Result result = { k->request.about, { .result = what, .power = power, .arrives = arrives } };
+static void report_kill(
+        World *w, const FenceRecord *k, WorkerResult what, PowerState power, bool migration) {
+        const Result result = { k->request.about,
+                { .result = what, .power = power, .migration = migration } };
 
         if (k->from == k->host)
                 on_result(w, k->host, k->from, &result);

@@ -146,7 +146,7 @@ static void check_others(Query *q) {
 
 static bool finds_one(const Query *q) {
         return q->kind != WORKER_JOB_PING && q->kind != WORKER_JOB_LIST &&
-               q->kind != WORKER_JOB_LIST_PORTS && q->kind != WORKER_JOB_LIST_MOVABLE;
+               q->kind != WORKER_JOB_LIST_PORTS && q->kind != WORKER_JOB_LIST_SHARED;
 }
 
 static void check(Query *q) {
@@ -230,7 +230,7 @@ static void on_done(Task *t, const WorkerEvent *event, const WorkerRecord *recor
         }
         if (s->kind == LOOKUP_FOUND) {
                 s->power = (PowerState) event->power;
-                s->arrives = event->arrives;
+                s->migration = event->migration;
                 s->saved = strcmp(event->proof, WORKER_SAVED) == 0;
                 memcpy(s->name, event->name, sizeof(s->name));
                 memcpy(s->uuid, event->uuid, sizeof(s->uuid));

@@ -26,18 +26,18 @@ static bool may_run(const Lookup *a) {
 /* Where is it most of all? To kill a domain where it runs stops its migration, so the host where it arrives
  * comes second. "Off" is certain; POWER_NOT_HERE may run on a host that nobody asked. */
 static int rank(const Lookup *a) {
-        return may_run(a) ? 3 - a->arrives : a->power == POWER_NOT_HERE;
+        return may_run(a) ? 3 - a->migration : a->power == POWER_NOT_HERE;
 }
 
 /* A migration can copy local disks, too. Then each host where the domain was can run it. */
 bool resolve_is_off(const Lookup *a) {
-        return a->power == POWER_OFF && !a->arrives;
+        return a->power == POWER_OFF && !a->migration;
 }
 
 /* The hosts of a cluster may all know a domain that only one of them can run. Its word is certain, unless any
  * host has seen the domain move. The host that it left last comes first, and does not start it. */
 static int rank_off(const Lookup *a) {
-        if (a->arrives)
+        if (a->migration)
                 return a->power == POWER_NOT_HERE ? 3 : 2;
         return a->power == POWER_OFF;
 }
@@ -58,8 +58,8 @@ static bool is_better(const Lookup *a, const Lookup *best) {
 static void count_found(Tally *t, const Lookup *lookups, size_t i) {
         const Lookup *a = &lookups[i], *best = &lookups[t->best];
 
-        t->running += may_run(a) && !a->arrives;
-        t->arriving += may_run(a) && a->arrives;
+        t->running += may_run(a) && !a->migration;
+        t->arriving += may_run(a) && a->migration;
         if (t->found == 0 || is_better(a, best))
                 t->best = i;
         t->found++;
@@ -124,7 +124,7 @@ ResolveOutcome resolve_decide(const Lookup *lookups, size_t n, size_t *ret_index
         /* It runs where it was found the last time, when everybody had answered: nobody else needs
          * to be waited for. */
         bool settled = t.found == 1 && lookups[t.best].remembered && lookups[t.best].power == POWER_ON &&
-                       !lookups[t.best].arrives;
+                       !lookups[t.best].migration;
 
         if (t.pending > 0 && !settled)
                 return RESOLVE_WAIT;

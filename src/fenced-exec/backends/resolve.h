@@ -29,7 +29,7 @@ typedef struct Lookup {
         bool was_here; /* the last time that every backend answered */
         bool remembered; /* the same, and no other backend needs to be waited for */
         PowerState power;
-        bool arrives; /* it may be arriving from another host, and run there; or, not running, was there before */
+        bool migration; /* it may be arriving from another host, and run there; or, not running, was there before */
         char name[WORKER_NAME_SIZE];
         char uuid[WORKER_UUID_SIZE];
         char labels[WORKER_LABELS_SIZE];

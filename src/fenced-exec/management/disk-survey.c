@@ -31,7 +31,7 @@ void disk_survey_done(DiskSurvey *s) {
 void disk_survey_loaded(DiskSurvey *s) {
         const Dispatcher *e = s->dispatcher;
         const Settings *now = e->rules.settings;
-        const TaskRequest request = { .kind = WORKER_JOB_LIST_MOVABLE,
+        const TaskRequest request = { .kind = WORKER_JOB_LIST_SHARED,
                 .labels = policy_uses_labels(e->rules.policy),
                 .deadline_usec = event_now(e->event) + now->operation_timeout_usec };
 

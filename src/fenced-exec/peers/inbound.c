@@ -67,7 +67,7 @@ static void on_resolved(const QueryResult *result, void *userdata) {
         f->query = NULL;
         if (result->domain) {
                 e.power = result->domain->power;
-                e.arrives = result->domain->arrives;
+                e.migration = result->domain->migration;
                 if (result->domain->saved)
                         memcpy(e.proof, WORKER_SAVED, sizeof(WORKER_SAVED));
                 memcpy(e.name, result->domain->name, sizeof(e.name));

@@ -50,7 +50,7 @@ static const Field event_fields[] = {
         NUMBER(WorkerEvent, result, _WORKER_RESULT_MAX - 1),
         NUMBER(WorkerEvent, power, POWER_NOT_HERE),
         NUMBER(WorkerEvent, n_records, WORKER_RECORDS_MAX),
-        NUMBER(WorkerEvent, arrives, _WORKER_ARRIVAL_MAX - 1),
+        NUMBER(WorkerEvent, migration, _WORKER_MIGRATION_MAX - 1),
         TEXT(WorkerEvent, name),
         TEXT(WorkerEvent, uuid),
         TEXT(WorkerEvent, labels),

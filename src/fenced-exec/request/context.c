@@ -354,7 +354,7 @@ static void on_resolved(const QueryResult *result, void *userdata) {
 /* That it runs is true whatever other hosts would say, unless they know another domain of that name. */
 static void on_there(const QueryResult *result, void *userdata) {
         bool runs = result->outcome == RESOLVE_FOUND && result->domain->power == POWER_ON &&
-                    !result->domain->arrives;
+                    !result->domain->migration;
         RequestContext *e = userdata;
 
         e->query = NULL;

@@ -152,16 +152,16 @@ Step decision_operated(Decision *d, const WorkerEvent *result, uint64_t now_usec
                 return enter(d, STEP_REPLY_RESULT);
         if (was_off && d->needs_proof)
                 return decision_blocked(d, now_usec);
-        if (!result->arrives && !(terminated && d->needs_proof))
+        if (!result->migration && !(terminated && d->needs_proof))
                 return enter(d, STEP_REPLY_RESULT);
 
         /* A failed migration can leave a second instance. */
         d->killed = true;
         d->action = ACTION_OFF;
         d->needs_proof = d->needs_proof || !terminated;
-        d->wait = d->needs_proof                        ? WAIT_FOR_ALL
-                  : result->arrives == ARRIVED_LONG_AGO ? WAIT_FOR_NONE
-                                                        : WAIT_IF_NEEDED;
+        d->wait = d->needs_proof                              ? WAIT_FOR_ALL
+                  : result->migration == WORKER_MIGRATION_OLD ? WAIT_FOR_NONE
+                                                              : WAIT_IF_NEEDED;
         return enter(d, STEP_VERIFY);
 }
 

@@ -6,7 +6,7 @@
 
 #include "fence-record.h"
 #include "intent-file.h"
-#include "refuted.h"
+#include "stale-marker.h"
 
 TestSuite(state, .init = scratch_set_up, .fini = scratch_tear_down);
 
@@ -82,5 +82,5 @@ Test(state, markers_that_name_inodes_keep_their_format) {
                 text, sizeof(text), "%lu %ld.%09ld", st.st_ino, st.st_ctim.tv_sec, st.st_ctim.tv_nsec);
         scratch_mkdir("refuted");
         scratch_write_text("refuted/" SAMPLE_UUID(1), text);
-        cr_expect(refuted_is_noted(scratch_path("refuted"), &p, SAMPLE_UUID(1)));
+        cr_expect(stale_marker_is_recorded(scratch_path("refuted"), &p, SAMPLE_UUID(1)));
 }

@@ -125,7 +125,7 @@ static int on_later(sd_event_source *s, void *userdata) {
                         return 0;
                 }
                 e.power = d ? d->power : POWER_UNKNOWN;
-                e.arrives = d && d->arrived && (t->kind == WORKER_JOB_ACT || d->power == POWER_OFF);
+                e.migration = d && d->arrived && (t->kind == WORKER_JOB_ACT || d->power == POWER_OFF);
                 (void) snprintf(e.name, sizeof(e.name), "%s", d ? d->name : "");
                 (void) snprintf(e.uuid, sizeof(e.uuid), "%s", d ? d->uuid : "");
         }

@@ -82,7 +82,7 @@ Test(change, what_was_killed_for_a_reboot_comes_back_as_it_was) {
 }
 
 Test(change, other_jobs_than_migrations_are_not_stopped) {
-        cr_expect_neq(change(CHANGE_STAY, WEB), 0);
+        cr_expect_neq(change(CHANGE_ABORT_MIGRATION, WEB), 0);
         cr_expect_eq(runs(WEB), 1);
 }
 

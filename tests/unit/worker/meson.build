@@ -8,7 +8,7 @@ worker_tests = {
         'mounts': [],
         'process': [],
         'proof': [],
-        'refuted': [],
+        'stale-marker': [],
         'storage': ['tree.c'],
         'worker': ['drive.c'],
 }

@@ -85,7 +85,7 @@ Test(ovirt, answers_the_four_questions_of_a_backend) {
 
 Test(ovirt, cannot_say_who_asks_on_this_host) {
         static const WorkerJobKind kinds[] = { WORKER_JOB_IDENTIFY_PROCESS, WORKER_JOB_IDENTIFY_CID,
-                WORKER_JOB_IDENTIFY_PORT, WORKER_JOB_LIST_PORTS, WORKER_JOB_FINISH, WORKER_JOB_LIST_MOVABLE,
+                WORKER_JOB_IDENTIFY_PORT, WORKER_JOB_LIST_PORTS, WORKER_JOB_FINISH, WORKER_JOB_LIST_SHARED,
                 WORKER_JOB_ABSENCE };
         Task *t;
         Fixture f;

@@ -44,7 +44,7 @@ static Lookup answer_of(char c) {
                           : strchr("hHZL", c) ? POWER_NOT_HERE
                                               : POWER_ON;
                 a.remembered = c == 'M';
-                a.arrives = strchr("LD", c);
+                a.migration = strchr("LD", c);
                 (void) snprintf(a.uuid, sizeof(a.uuid), "%s", strchr("bBHK", c) ? B : A);
         }
         return a;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "refuted.h"
+#include "stale-marker.h"
 
 #include "scratch.h"
 
@@ -16,18 +16,18 @@ Test(refuted, holds_for_the_note_that_was_there_and_for_no_later_one) {
         (void) snprintf(state, sizeof(state), "%s", scratch_path("state"));
         (void) snprintf(run, sizeof(run), "%s", scratch_path("run"));
         (void) snprintf(directory, sizeof(directory), "%s", scratch_path("refuted"));
-        refuted_note(directory, &p, WEB1);
-        cr_expect_not(refuted_is_noted(directory, &p, WEB1), "there is nothing to refute");
+        stale_marker_record(directory, &p, WEB1);
+        cr_expect_not(stale_marker_is_recorded(directory, &p, WEB1), "there is nothing to refute");
 
         cr_assert_eq(migration_marker_write(&p, WEB1, MARKER_OTHER_HOST, "It left."), 0);
         cr_assert_eq(migration_marker_write(&p, WEB2, MARKER_OTHER_HOST, "It left."), 0);
-        cr_expect_not(refuted_is_noted(directory, &p, WEB1));
-        refuted_note(directory, &p, WEB1);
-        cr_expect(refuted_is_noted(directory, &p, WEB1));
-        cr_expect_not(refuted_is_noted(directory, &p, WEB2));
+        cr_expect_not(stale_marker_is_recorded(directory, &p, WEB1));
+        stale_marker_record(directory, &p, WEB1);
+        cr_expect(stale_marker_is_recorded(directory, &p, WEB1));
+        cr_expect_not(stale_marker_is_recorded(directory, &p, WEB2));
 
         cr_assert_eq(migration_marker_remove(&p, WEB1, MARKER_OTHER_HOST), 0);
-        cr_expect_not(refuted_is_noted(directory, &p, WEB1));
+        cr_expect_not(stale_marker_is_recorded(directory, &p, WEB1));
         /* File times advance in steps. Two notes within one step have the same stamp. */
         uint64_t ticks = 0;
         char before[MARKER_STAMP_SIZE], now[MARKER_STAMP_SIZE];
@@ -38,5 +38,5 @@ Test(refuted, holds_for_the_note_that_was_there_and_for_no_later_one) {
                 cr_assert_eq(migration_marker_stamp(&p, WEB1, now), 0);
                 cr_assert_lt(++ticks, 10000000);
         } while (strcmp(before, now) == 0);
-        cr_expect_not(refuted_is_noted(directory, &p, WEB1));
+        cr_expect_not(stale_marker_is_recorded(directory, &p, WEB1));
 }

@@ -143,7 +143,8 @@ static bool is_frozen(const Job *j, virDomainPtr d, int reason) {
 
 /* True when the migration ends, or just ended ("no job"). In post-copy there is no way back. */
 static bool make_it_stay(Libvirt *l, const Job *j, virDomainPtr d) {
-        return libvirt_change(l, j->result.uuid, CHANGE_STAY).error != VIR_ERR_OPERATION_INVALID ||
+        return libvirt_change(l, j->result.uuid, CHANGE_ABORT_MIGRATION).error !=
+                       VIR_ERR_OPERATION_INVALID ||
                find_motion(j, d) != MOTION_LEAVES;
 }
 

@@ -7,7 +7,7 @@
 
 #include "migration-state.h"
 
-void refuted_note(const char *directory, const MarkerPaths *p, const char *uuid);
+void stale_marker_record(const char *directory, const MarkerPaths *p, const char *uuid);
 
 /* Is the hook's current note the one that is wrong? */
-bool refuted_is_noted(const char *directory, const MarkerPaths *p, const char *uuid);
+bool stale_marker_is_recorded(const char *directory, const MarkerPaths *p, const char *uuid);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "refuted.h"
+#include "stale-marker.h"
 #include "log.h"
 
 #include <fcntl.h>
@@ -17,7 +17,7 @@ static int open_note(const char *directory, const char *uuid, int flags) {
         return open(path, flags | O_CLOEXEC | O_NOFOLLOW, 0600);
 }
 
-void refuted_note(const char *directory, const MarkerPaths *p, const char *uuid) {
+void stale_marker_record(const char *directory, const MarkerPaths *p, const char *uuid) {
         char stamp[MARKER_STAMP_SIZE];
         size_t n;
 
@@ -33,7 +33,7 @@ void refuted_note(const char *directory, const MarkerPaths *p, const char *uuid)
                         directory, uuid);
 }
 
-bool refuted_is_noted(const char *directory, const MarkerPaths *p, const char *uuid) {
+bool stale_marker_is_recorded(const char *directory, const MarkerPaths *p, const char *uuid) {
         char stamp[MARKER_STAMP_SIZE], noted[MARKER_STAMP_SIZE] = "";
         _cleanup_close_ int fd = open_note(directory, uuid, O_RDONLY);
 
