@@ -3,8 +3,8 @@
 /* Changes domains for workers, which may not (change-protocol.h). Serves one connection, stdin. */
 
 #include "change.h"
+#include "client-slots.h"
 #include "log.h"
-#include "room.h"
 #include "wire.h"
 
 #include <string.h>
@@ -23,7 +23,7 @@ static const char *const changes[_CHANGE_KIND_MAX] = {
 };
 
 static bool is_valid(const ChangeRequest *q) {
-        bool has_uri = q->kind == CHANGE_CONNECT || q->kind == CHANGE_MAKE_ROOM;
+        bool has_uri = q->kind == CHANGE_CONNECT || q->kind == CHANGE_FREE_SLOT;
 
         return q->kind > 0 && q->kind < _CHANGE_KIND_MAX && memchr(q->uri, '\0', sizeof(q->uri)) &&
                memchr(q->uuid, '\0', sizeof(q->uuid)) &&
@@ -58,7 +58,7 @@ static ChangeReply carry_out(const ChangeRequest *q, IpcFraming framing, virConn
                 return change_refuse(VIR_ERR_INVALID_ARG, "This is not the URI of a daemon on this host");
         if (q->kind == CHANGE_CONNECT)
                 return connect_to(q->uri, c);
-        room_make(&uri, STDIN_FILENO, framing);
+        client_slots_keep_free(&uri, STDIN_FILENO, framing);
         return (ChangeReply){};
 }
 

@@ -23,7 +23,7 @@ typedef enum ChangeKind {
         CHANGE_START,
         /* Strangers may hold all connections that the daemon at `uri` accepts. Keeps one free for
          * as long as this connection lives. Answers each time after there was none */
-        CHANGE_MAKE_ROOM,
+        CHANGE_FREE_SLOT,
         _CHANGE_KIND_MAX,
 } ChangeKind;
 

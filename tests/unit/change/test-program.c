@@ -73,7 +73,7 @@ Test(program, only_daemons_of_this_host_are_connected_to) {
                 cr_expect_eq(
                         ask(fd, request(CHANGE_CONNECT, "", uris[i])), VIR_ERR_INVALID_ARG, "%s", uris[i]);
         cr_expect_eq(
-                ask(fd, request(CHANGE_MAKE_ROOM, "", "qemu:///system?socket=/tmp/x")), VIR_ERR_INVALID_ARG);
+                ask(fd, request(CHANGE_FREE_SLOT, "", "qemu:///system?socket=/tmp/x")), VIR_ERR_INVALID_ARG);
         cr_expect_eq(ask(fd, request(CHANGE_KILL, UUID, "")), VIR_ERR_INVALID_ARG, "there is no connection");
         cr_expect_eq(end(pid, fd), 0);
 }

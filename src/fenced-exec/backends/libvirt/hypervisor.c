@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "backends/libvirt/hypervisor.h"
-#include "backends/libvirt/room.h"
+#include "backends/libvirt/client-slots.h"
 
 #include <signal.h>
 #include <spawn.h>
@@ -60,7 +60,7 @@ int hypervisor_new(sd_event *event, const char *worker_path, const char *uri, Ba
                 .absent = "no worker process could be started",
                 .silence = "libvirt does not answer",
                 .hire = hire,
-                .make_room = room_ask };
+                .make_room = client_slots_request };
 
         return queue_new(event, &kind, worker_path, uri, ret);
 }

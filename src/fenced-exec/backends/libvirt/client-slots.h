@@ -8,4 +8,4 @@
 
 /* Asks fenced-change for room. When there is room, libvirt itself answers: queue_hear(). *ret stays NULL when the URI
  * means no daemon of this host. */
-void room_ask(Backend *b, sd_event_source **ret);
+void client_slots_request(Backend *b, sd_event_source **ret);

@@ -5,4 +5,4 @@
 #include "ipc.h"
 
 /* Makes room whenever the daemon accepts no new connections, until the other end of fd hangs up. */
-void room_make(const DaemonUri *uri, int fd, IpcFraming framing);
+void client_slots_keep_free(const DaemonUri *uri, int fd, IpcFraming framing);

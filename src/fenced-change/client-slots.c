@@ -5,7 +5,7 @@
  * leave, not even root. Restarting libvirt does not help, because the next ones already wait in the
  * sockets' queues. The administration socket is for root only, and has places of its own. */
 
-#include "room.h"
+#include "client-slots.h"
 
 #include "change-protocol.h"
 #include "log.h"
@@ -198,7 +198,7 @@ static void put_in_order(Crowd *c) {
         (void) let_in(c->server, c->strangers_max);
 }
 
-void room_make(const DaemonUri *uri, int fd, IpcFraming framing) {
+void client_slots_keep_free(const DaemonUri *uri, int fd, IpcFraming framing) {
         _cleanup_free_ char *admin = admin_uri(uri);
         struct pollfd hang_up = { .fd = fd, .events = POLLIN };
         Crowd c = { .uri = admin };

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "backends/libvirt/room.h"
+#include "backends/libvirt/client-slots.h"
 #include "backends/workers/queue.h"
 #include "change-protocol.h"
 #include "daemon-uri.h"
@@ -23,7 +23,7 @@ static int on_room(sd_event_source *s, int fd, uint32_t revents, void *userdata)
 }
 
 static int ask(Backend *b, sd_event_source **ret) {
-        ChangeRequest q = { .kind = CHANGE_MAKE_ROOM };
+        ChangeRequest q = { .kind = CHANGE_FREE_SLOT };
         DaemonUri daemon;
 
         if (!daemon_uri_parse(b->address, &daemon))
@@ -41,7 +41,7 @@ static int ask(Backend *b, sd_event_source **ret) {
         return sd_event_source_set_io_fd_own(*ret, true);
 }
 
-void room_ask(Backend *b, sd_event_source **ret) {
+void client_slots_request(Backend *b, sd_event_source **ret) {
         int r = ask(b, ret);
 
         if (r < 0)
