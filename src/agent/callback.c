@@ -77,14 +77,14 @@ static bool hear(Callbacks *c, Callback *s, const Sent *sent) {
         s->n += (size_t) n;
         if (s->n < sizeof(s->proof))
                 return false;
-        if (client_prove(&s->client, sent, s->proof))
+        if (handshake_prove(&s->client, sent, s->proof))
                 return true;
         drop(c, s, s->client.reason);
         return false;
 }
 
-bool callbacks_wait(
-        Callbacks *c, const Question *q, const Sent *sent, uint64_t until, int *ret_fd, Client *ret_client) {
+bool callbacks_wait(Callbacks *c, const Question *q, const Sent *sent, uint64_t until, int *ret_fd,
+        Handshake *ret_client) {
         /* Look at the clock each time: endless callers must not keep us from sending again. */
         while (now_usec() < until) {
                 struct pollfd fds[1 + CALLBACKS_MAX] = { { .fd = c->listener, .events = POLLIN } };

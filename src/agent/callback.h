@@ -5,15 +5,15 @@
 
 #include "address.h"
 #include "answer.h"
-#include "client.h"
+#include "handshake.h"
 #include "question.h"
 
 enum { CALLBACKS_MAX = 16 };
 
 typedef struct Callback {
         int fd; /* -1: free */
-        Client client;
-        uint8_t proof[CLIENT_PROOF_SIZE];
+        Handshake client;
+        uint8_t proof[HANDSHAKE_PROOF_SIZE];
         size_t n;
 } Callback;
 
@@ -34,5 +34,5 @@ int callbacks_listen(Callbacks *c, int family, uint16_t port);
 /* Accepts and hears callers until `until`. True when a host proved that it has the key, in FX2 over
  * one of the packets sent. Then *ret_fd and *ret_client belong to this host, and all other
  * connections are closed, so that no host waits for us in vain. */
-bool callbacks_wait(
-        Callbacks *c, const Question *q, const Sent *sent, uint64_t until, int *ret_fd, Client *ret_client);
+bool callbacks_wait(Callbacks *c, const Question *q, const Sent *sent, uint64_t until, int *ret_fd,
+        Handshake *ret_client);

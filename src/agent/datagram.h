@@ -5,7 +5,7 @@
 
 #include "address.h"
 #include "answer.h"
-#include "client.h"
+#include "handshake.h"
 #include "question.h"
 
 enum {

@@ -61,7 +61,7 @@ static bool hear_one(
         const Question *q, const Request *request, const Address *group, Sent *sent, Answer *ret) {
         _cleanup_(callbacks_done) Callbacks callbacks;
         _cleanup_close_ int fd = -1;
-        Client client;
+        Handshake client;
         int r;
 
         callbacks_init(&callbacks);

@@ -10,12 +10,12 @@
 /* Long enough for three SYN packets: the kernel repeats them after one second and after three. */
 #define CONNECT_USEC_MAX (4 * USEC_PER_SEC)
 
-int stream_start(const Question *q, Client *ret) {
+int stream_start(const Question *q, Handshake *ret) {
         uint8_t random[WIRE_FX2_RANDOM_SIZE];
         int r = random_bytes(random, sizeof(random));
 
         if (r >= 0)
-                client_start(ret, q->key, q->options->auth, random);
+                handshake_start(ret, q->key, q->options->auth, random);
         return r;
 }
 
@@ -61,7 +61,7 @@ static int read_answer(int fd, uint64_t deadline, Answer *ret) {
         return 0;
 }
 
-void stream_finish(int fd, const Question *q, const Client *c, Answer *ret) {
+void stream_finish(int fd, const Question *q, const Handshake *c, Answer *ret) {
         int r;
 
         log_debug(
@@ -115,10 +115,10 @@ static void fail_unproved(Answer *a, int error) {
 }
 
 void stream_converse(int fd, const Question *q, Answer *ret) {
-        uint8_t hello[WIRE_PACKET_SIZE + WIRE_CHALLENGE_SIZE], proof[CLIENT_PROOF_SIZE];
+        uint8_t hello[WIRE_PACKET_SIZE + WIRE_CHALLENGE_SIZE], proof[HANDSHAKE_PROOF_SIZE];
         int r = make_packet(q, WIRE_STREAM, hello);
         Sent sent = {};
-        Client client;
+        Handshake client;
 
         if (r >= 0)
                 r = stream_start(q, &client);
@@ -135,7 +135,7 @@ void stream_converse(int fd, const Question *q, Answer *ret) {
                 fail_unproved(ret, r);
                 return;
         }
-        if (!client_prove(&client, &sent, proof)) {
+        if (!handshake_prove(&client, &sent, proof)) {
                 answer_fail(ret, VERDICT_FAILED, "Invalid response to challenge: %s", client.reason);
                 return;
         }

@@ -5,7 +5,7 @@
  * same connection that it has the key. */
 
 #include "answer.h"
-#include "client.h"
+#include "handshake.h"
 #include "question.h"
 
 void tcp_ask(const Question *q, Answer *ret);
@@ -16,7 +16,7 @@ void vsock_ask(const Question *q, Answer *ret);
 unsigned vsock_port(const Options *o, bool has_key);
 
 /* Starts a client with new random bytes. */
-int stream_start(const Question *q, Client *ret);
+int stream_start(const Question *q, Handshake *ret);
 
 /* Exchanges packet, challenge, proof and answer over a connected socket. */
 void stream_converse(int fd, const Question *q, Answer *ret);
@@ -25,4 +25,4 @@ void stream_converse(int fd, const Question *q, Answer *ret);
 void stream_converse_unsigned(int fd, const Question *q, Answer *ret);
 
 /* Sends the response to a host that has proved that it has the key, and reads the answer. */
-void stream_finish(int fd, const Question *q, const Client *c, Answer *ret);
+void stream_finish(int fd, const Question *q, const Handshake *c, Answer *ret);

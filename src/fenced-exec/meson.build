@@ -5,7 +5,7 @@ exec_inc = include_directories('.')
 libexec_core = static_library('exec-core',
         'peers/clocks.c', 'peers/layout.c', 'peers/message.c', 'peers/negotiation.c',
         'guests/reply.c',
-        'identity/keyring.c', 'identity/replay-file.c', 'identity/replay.c', 'identity/session.c',
+        'identity/keyring.c', 'identity/replay-file.c', 'identity/replay.c', 'identity/handshake.c',
         'policy/brake.c', 'policy/bucket.c', 'policy/choice.c', 'policy/limits.c', 'policy/policy-file.c', 'policy/policy.c',
         'policy/requester.c', 'policy/settings.c',
         include_directories: exec_inc, dependencies: [auth_dep, audit_dep])

@@ -3,15 +3,15 @@
 /* Our agent as it would be if it had never heard of FX2, against the same host: what tools/bench holds FX2 against. Three
  * functions of it are exchanged by the linker (--wrap, see ld(1)). */
 
-#include "client.h"
+#include "handshake.h"
 #include "transport.h"
 
 int __real_question_request(const Question *q, Request *ret);
 int __wrap_question_request(const Question *q, Request *ret);
-void __real_client_start(
-        Client *c, const AuthKey *key, HashType hash, const uint8_t random[static WIRE_FX2_RANDOM_SIZE]);
-void __wrap_client_start(
-        Client *c, const AuthKey *key, HashType hash, const uint8_t random[static WIRE_FX2_RANDOM_SIZE]);
+void __real_handshake_start(
+        Handshake *c, const AuthKey *key, HashType hash, const uint8_t random[static WIRE_FX2_RANDOM_SIZE]);
+void __wrap_handshake_start(
+        Handshake *c, const AuthKey *key, HashType hash, const uint8_t random[static WIRE_FX2_RANDOM_SIZE]);
 bool __wrap_auth_is_host_challenge(const AuthKey *k, const uint8_t challenge[static WIRE_CHALLENGE_SIZE]);
 
 int __wrap_question_request(const Question *q, Request *ret) {
@@ -22,9 +22,9 @@ int __wrap_question_request(const Question *q, Request *ret) {
         return r;
 }
 
-void __wrap_client_start(
-        Client *c, const AuthKey *key, HashType hash, const uint8_t random[static WIRE_FX2_RANDOM_SIZE]) {
-        __real_client_start(c, key, hash, random);
+void __wrap_handshake_start(
+        Handshake *c, const AuthKey *key, HashType hash, const uint8_t random[static WIRE_FX2_RANDOM_SIZE]) {
+        __real_handshake_start(c, key, hash, random);
         c->challenge[0] ^= 0xff; /* no sentinel, and not what begins a packet either */
 }
 

@@ -3,7 +3,7 @@
 /* What a host sends after authentication, with a tag and without, and what a serial line brings. The first byte is the
  * question. */
 
-#include "client.h"
+#include "handshake.h"
 #include "serial-reader.h"
 
 #include <string.h>
@@ -99,14 +99,14 @@ static void fuzz_serial(Action action, const uint8_t *data, size_t size) {
 }
 
 /* Nobody guesses a proof. */
-static void fuzz_proof(const AuthKey *k, const uint8_t proof[static CLIENT_PROOF_SIZE]) {
+static void fuzz_proof(const AuthKey *k, const uint8_t proof[static HANDSHAKE_PROOF_SIZE]) {
         static const uint8_t random[WIRE_FX2_RANDOM_SIZE] = { 0xff }, packet[WIRE_PACKET_SIZE] = { 1 };
         Sent sent = {};
-        Client c;
+        Handshake c;
 
         sent_add(&sent, packet);
-        client_start(&c, k, HASH_SHA256, random);
-        check(!client_prove(&c, &sent, proof) && c.state == CLIENT_REFUSED && !c.fx2);
+        handshake_start(&c, k, HASH_SHA256, random);
+        check(!handshake_prove(&c, &sent, proof) && c.state == HANDSHAKE_REFUSED && !c.fx2);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
@@ -121,7 +121,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         fuzz_stream(action, data + 1, size - 1);
         fuzz_tagged(k, action, data + 1, size - 1);
         fuzz_serial(action, data + 1, size - 1);
-        if (size == CLIENT_PROOF_SIZE)
+        if (size == HANDSHAKE_PROOF_SIZE)
                 fuzz_proof(k, data);
         auth_key_free(k);
         return 0;

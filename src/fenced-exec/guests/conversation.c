@@ -82,8 +82,8 @@ static int on_expired(sd_event_source *s, uint64_t usec, void *userdata) {
 static const char *answer_open(Conversation *c) {
         _cleanup_close_ int call = -1;
 
-        if (c->form == FORM_MULTICAST &&
-                callback_ask(c->guests->callback, &c->request.requester, c->session.request.port, &call) < 0)
+        if (c->form == FORM_MULTICAST && callback_ask(c->guests->callback, &c->request.requester,
+                                                 c->handshake.request.port, &call) < 0)
                 return "the guest cannot be called back: restart fence-virt-callback.socket";
         c->phase = c->keyless ? PHASE_PROVED : PHASE_OPENED;
         (void) (call < 0 ? sd_bus_reply_method_return(c->call, "t", c->id)
@@ -103,7 +103,7 @@ static void on_turn(void *userdata) {
 /* An agent that asks again uses the same sequence number. Without a key, the requester's domain
  * tells two agents apart. */
 static void make_question(Conversation *c) {
-        const Request *q = &c->session.request;
+        const Request *q = &c->handshake.request;
         const Requester *who = &c->request.requester;
         bool by_domain = c->form == FORM_FRAME || c->form == FORM_VSOCK;
         char text[sizeof(who->key) + sizeof(who->uuid) + sizeof(q->target) + 32];
@@ -177,7 +177,7 @@ static int conversation_new(Guests *all, Origin *origin, Conversation **ret) {
 /* Is this a request, and who signed it? What can be read is kept for the record. */
 static bool decode(Conversation *c, const uint8_t *bytes, const char **ret_reason) {
         const Settings *s = c->guests->dispatcher->rules.settings;
-        Session *x = &c->session;
+        Handshake *x = &c->handshake;
         Requester *who = &c->request.requester;
         WireKind kind = c->form == FORM_MULTICAST ? WIRE_MULTICAST : WIRE_STREAM;
         HashType challenge_hash = kind == WIRE_MULTICAST ? s->multicast_challenge : HASH_SHA256;
@@ -187,7 +187,7 @@ static bool decode(Conversation *c, const uint8_t *bytes, const char **ret_reaso
         c->identify.must = c->keyless;
         *ret_reason = "not a request in the form that agents send";
         if (!c->keyless)
-                valid = session_open(
+                valid = handshake_open(
                         x, kind, bytes, c->keyring, s->minimum_hash, challenge_hash, ret_reason);
         else if (c->form == FORM_FRAME)
                 valid = wire_decode_serial(bytes, &x->request) >= 0;
@@ -205,7 +205,7 @@ static bool decode(Conversation *c, const uint8_t *bytes, const char **ret_reaso
 }
 
 static bool calls_back_elsewhere(const Conversation *c) {
-        const Request *q = &c->session.request;
+        const Request *q = &c->handshake.request;
         Requester named = {};
 
         return requester_from_address(q->address, q->family == AF_INET ? 4 : 16, &named) < 0 ||
@@ -243,7 +243,7 @@ int conversation_open(Guests *all, Origin *origin, const uint8_t *bytes, Convers
         if (!c->keyless && !replay_is_fresh(all->replay, bytes))
                 return refuse(c, "this very packet was seen before: a replay");
         reason = limits_admit(all->limits, &all->dispatcher->rules.settings->limits, &c->request.requester,
-                c->form, c->session.request.action, now_of(c), &c->hold);
+                c->form, c->handshake.request.action, now_of(c), &c->hold);
         if (reason)
                 return refuse(c, reason);
         if (c->form == FORM_MULTICAST && is_duplicate(c)) {
@@ -260,12 +260,12 @@ static bool may_be_heard_by_others(const Conversation *c) {
 }
 
 static bool has_turn(const Conversation *c) {
-        return action_has_target(c->session.request.action) && may_be_heard_by_others(c);
+        return action_has_target(c->handshake.request.action) && may_be_heard_by_others(c);
 }
 
 /* Another host may know the group of this guest. The guest believes whoever answers first. */
 static bool leaves_monitor_to_others(const Conversation *c) {
-        return c->session.request.action == ACTION_MONITOR && may_be_heard_by_others(c) &&
+        return c->handshake.request.action == ACTION_MONITOR && may_be_heard_by_others(c) &&
                policy_check_requester(c->policy, &c->request.requester, ACTION_MONITOR, NULL) !=
                        VERDICT_ALLOW;
 }
@@ -297,8 +297,8 @@ const char *conversation_prove(Conversation *c, const uint8_t guest_challenge[st
         uint8_t random[32];
 
         if (random_bytes(random, sizeof(random)) < 0 ||
-                !session_prove(&c->session, c->keyring, guest_challenge, random, ret_response, ret_challenge,
-                        &reason))
+                !handshake_prove(&c->handshake, c->keyring, guest_challenge, random, ret_response,
+                        ret_challenge, &reason))
                 return reason;
         c->phase = PHASE_PROVED;
         return NULL;
@@ -319,7 +319,7 @@ static const char *doubt(Conversation *c) {
                 return "the guest's connection is not the one that its request came by";
         if (!c->keyless && recv(c->fd, response, sizeof(response), MSG_DONTWAIT) != sizeof(response))
                 return "there is no answer to our challenge on the guest's connection";
-        if (!c->keyless && !session_commit(&c->session, response, &reason))
+        if (!c->keyless && !handshake_commit(&c->handshake, response, &reason))
                 return reason;
         return identify_check_port(&c->identify, c->fd);
 }
@@ -357,7 +357,7 @@ static bool deliver(Conversation *c, const uint8_t *bytes, size_t size) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
         uint8_t tag[WIRE_MAC_SIZE];
         struct iovec parts[] = { { (void *) bytes, size }, { tag, sizeof(tag) } };
-        unsigned n_parts = session_sign_reply(&c->session, bytes, size, tag) ? 2 : 1;
+        unsigned n_parts = handshake_sign_reply(&c->handshake, bytes, size, tag) ? 2 : 1;
 
         if (!c->call)
                 return false;
@@ -388,7 +388,7 @@ static void await_hearing(Conversation *c, const char *uuid) {
 static bool on_answer(const RequestResult *result, void *userdata) {
         Conversation *c = userdata;
         ReplyFraming framing = c->form == FORM_FRAME ? REPLY_SERIAL : REPLY_STREAM;
-        bool changes = action_changes_power(c->session.request.action);
+        bool changes = action_changes_power(c->handshake.request.action);
         _cleanup_free_ uint8_t *bytes = NULL;
         size_t size = 0;
 
@@ -422,11 +422,11 @@ static bool was_answered(const Conversation *c) {
 }
 
 void conversation_abort(Conversation *c, const char *reason) {
-        static const char *const before[_SESSION_STATE_MAX] = {
-                [SESSION_OPENED] =
+        static const char *const before[_HANDSHAKE_STATE_MAX] = {
+                [HANDSHAKE_OPENED] =
                         "the guest was not heard of again (over multicast: it could not be called back, or "
                         "asked too often; is 1229/tcp open there?)",
-                [SESSION_PROVED] =
+                [HANDSHAKE_PROVED] =
                         "the guest did not answer our challenge (another key, or another -C hash?)",
         };
 
@@ -437,12 +437,12 @@ void conversation_abort(Conversation *c, const char *reason) {
                 leave_listener(c);
                 return;
         }
-        if (c->turn.yields && c->session.state == SESSION_OPENED)
+        if (c->turn.yields && c->handshake.state == HANDSHAKE_OPENED)
                 reason =
                         "the domain does not run here, and the guest did not wait: another host has answered it, "
                         "or it is gone";
-        else if (!c->keyless && before[c->session.state])
-                reason = before[c->session.state];
+        else if (!c->keyless && before[c->handshake.state])
+                reason = before[c->handshake.state];
         if (c->context)
                 c->context = request_cancel(c->context, reason);
         else if (!was_answered(c))

@@ -11,9 +11,9 @@
  * the conversation goes on, so that the end is recorded: a guest may well fence itself. */
 
 #include "guests/turn.h"
+#include "identity/handshake.h"
 #include "identity/identify.h"
 #include "identity/replay.h"
-#include "identity/session.h"
 
 #include <systemd/sd-bus.h>
 
@@ -54,7 +54,7 @@ struct Conversation {
         /* who asks, and may they? Known at Commit */
         Form form;
         bool keyless; /* nothing was signed: the requester's own domain must be known */
-        Session session; /* keyless: only its request counts */
+        Handshake handshake; /* keyless: only its request counts */
         Keyring *keyring; /* that the session was opened with */
         Policy *policy; /* that was in force at Open */
         Identify identify;

@@ -120,13 +120,13 @@ static int answer(int fd, const FakeHost *h, const Fx2Transcript *t, uint64_t de
                 fx2_tag_add(&tag, bytes, h->n_answer);
                 fx2_tag_end(&tag, bytes + h->n_answer);
         }
-        r = io_write(fd, bytes, spoil(h, bytes, size, CLIENT_PROOF_SIZE), deadline);
+        r = io_write(fd, bytes, spoil(h, bytes, size, HANDSHAKE_PROOF_SIZE), deadline);
         free(bytes);
         return r;
 }
 
 void fake_host_speak(int fd, const FakeHost *h) {
-        uint8_t packet[WIRE_PACKET_SIZE] = {}, challenge[WIRE_CHALLENGE_SIZE], out[CLIENT_PROOF_SIZE],
+        uint8_t packet[WIRE_PACKET_SIZE] = {}, challenge[WIRE_CHALLENGE_SIZE], out[HANDSHAKE_PROOF_SIZE],
                 response[WIRE_MAC_SIZE];
         uint64_t deadline = now_usec() + 60 * USEC_PER_SEC;
         Fx2Transcript t;

@@ -5,7 +5,7 @@
 
 #include "auth-fx2.h"
 #include "auth.h"
-#include "client.h"
+#include "handshake.h"
 #include "transport.h"
 
 typedef struct FakeHost {

@@ -66,14 +66,14 @@ static int host(const AuthKey *k) {
 
 /* A caller that sends this many bytes and waits. */
 static int stranger(size_t n) {
-        static const uint8_t noise[CLIENT_PROOF_SIZE] = { 7, 7, 7 };
+        static const uint8_t noise[HANDSHAKE_PROOF_SIZE] = { 7, 7, 7 };
         int fd = call();
 
         cr_assert_eq(io_write(fd, noise, n, question.deadline), 0);
         return fd;
 }
 
-static Verdict finish(int fd, const Client *c) {
+static Verdict finish(int fd, const Handshake *c) {
         Answer a;
 
         answer_start(&a, ACTION_OFF);
@@ -84,7 +84,7 @@ static Verdict finish(int fd, const Client *c) {
 Test(callback, hears_a_host) {
         _cleanup_close_ int fd = -1;
         int pid = host(key);
-        Client c;
+        Handshake c;
 
         cr_assert(callbacks_wait(&callbacks, &question, &sent, question.deadline, &fd, &c));
         cr_expect_eq(finish(fd, &c), VERDICT_SUCCESS);
@@ -92,11 +92,11 @@ Test(callback, hears_a_host) {
 }
 
 Test(callback, strangers_do_not_keep_the_host_from_being_heard) {
-        int fds[] = { stranger(0), stranger(1), stranger(CLIENT_PROOF_SIZE - 1),
-                stranger(CLIENT_PROOF_SIZE) };
+        int fds[] = { stranger(0), stranger(1), stranger(HANDSHAKE_PROOF_SIZE - 1),
+                stranger(HANDSHAKE_PROOF_SIZE) };
         int liar = host(other_key), pid = host(key);
         _cleanup_close_ int fd = -1;
-        Client c;
+        Handshake c;
 
         cr_assert(callbacks_wait(&callbacks, &question, &sent, question.deadline, &fd, &c));
         cr_expect_eq(finish(fd, &c), VERDICT_SUCCESS);
@@ -114,7 +114,7 @@ Test(callback, in_fx2_a_host_proves_itself_over_any_packet_that_was_sent) {
                         FAKE_HOST(.key = key, .fx2 = true, .packet = packet, .answer = &yes, .n_answer = 1);
                 _cleanup_close_ int fd = -1;
                 int pid;
-                Client c;
+                Handshake c;
 
                 if (i > 0)
                         listen_again();
@@ -137,7 +137,7 @@ Test(callback, in_fx2_a_host_proves_itself_over_any_packet_that_was_sent) {
 Test(callback, more_strangers_than_can_be_heard_do_not_either) {
         int fds[3 * CALLBACKS_MAX], pid;
         _cleanup_close_ int fd = -1;
-        Client c;
+        Handshake c;
 
         for (size_t i = 0; i < ELEMENTSOF(fds); i++) {
                 fds[i] = stranger(0);
@@ -156,7 +156,7 @@ Test(callback, when_one_is_believed_the_others_are_hung_up_on) {
         int waiting = stranger(0), pid = host(key);
         uint8_t buffer[2 * WIRE_CHALLENGE_SIZE];
         _cleanup_close_ int fd = -1;
-        Client c;
+        Handshake c;
 
         cr_assert(callbacks_wait(&callbacks, &question, &sent, question.deadline, &fd, &c));
         cr_expect_eq(callbacks.listener, -1);
@@ -168,7 +168,7 @@ Test(callback, when_one_is_believed_the_others_are_hung_up_on) {
 
 Test(callback, nobody_is_believed_at_the_deadline) {
         int fd = -1, pid = host(other_key);
-        Client c;
+        Handshake c;
 
         cr_expect_not(
                 callbacks_wait(&callbacks, &question, &sent, now_usec() + 200 * USEC_PER_MSEC, &fd, &c));

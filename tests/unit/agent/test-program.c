@@ -421,7 +421,7 @@ Test(program, prints_nothing_of_an_answer_that_was_forged_or_cut) {
         cr_assert_eq(wire_encode_record(&record, list + 1), 0);
         for (size_t i = 0; i < 2 * ELEMENTSOF(table); i++) {
                 bool cut = i >= ELEMENTSOF(table);
-                size_t row = i % ELEMENTSOF(table), place = CLIENT_PROOF_SIZE + table[row].change;
+                size_t row = i % ELEMENTSOF(table), place = HANDSHAKE_PROOF_SIZE + table[row].change;
                 FakeHost h = FAKE_HOST(.key = k, .fx2 = true, .has_packet = true,
                         .answer = table[row].answer, .n_answer = table[row].n);
                 char words[1024];

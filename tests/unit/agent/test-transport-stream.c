@@ -74,7 +74,7 @@ Test(transport_stream, in_fx2_no_byte_can_be_another_and_none_be_missing) {
         static const uint8_t off = 0;
         _cleanup_(auth_key_freep) AuthKey *raw = fake_key(1), *only = fake_fx2_key(1);
         const AuthKey *const keys[] = { raw, only };
-        enum { SIZE = CLIENT_PROOF_SIZE + 1 + WIRE_MAC_SIZE };
+        enum { SIZE = HANDSHAKE_PROOF_SIZE + 1 + WIRE_MAC_SIZE };
 
         for (size_t i = 0; i < ELEMENTSOF(keys); i++)
                 for (size_t n = 0; n < SIZE; n++) {
@@ -88,7 +88,7 @@ Test(transport_stream, in_fx2_no_byte_can_be_another_and_none_be_missing) {
                         h.flip = SIZE_MAX;
                         h.cut = n;
                         cr_assert_eq(converse(keys[i], ACTION_OFF, &h, &a),
-                                n < CLIENT_PROOF_SIZE ? VERDICT_FAILED : VERDICT_SILENT, "%zu bytes", n);
+                                n < HANDSHAKE_PROOF_SIZE ? VERDICT_FAILED : VERDICT_SILENT, "%zu bytes", n);
                         cr_assert(a.reason[0]);
                 }
 }
@@ -98,7 +98,7 @@ Test(transport_stream, in_fx2_no_byte_can_be_another_and_none_be_missing) {
 Test(transport_stream, believes_no_host_that_hangs_up_early) {
         static const uint8_t off = 0;
         static const size_t cuts[] = { 0, 1, WIRE_MAC_SIZE - 1, WIRE_MAC_SIZE, WIRE_MAC_SIZE + 1,
-                CLIENT_PROOF_SIZE - 1, CLIENT_PROOF_SIZE };
+                HANDSHAKE_PROOF_SIZE - 1, HANDSHAKE_PROOF_SIZE };
         _cleanup_(auth_key_freep) AuthKey *k = fake_key(1);
 
         for (size_t i = 0; i < ELEMENTSOF(cuts); i++) {
@@ -109,7 +109,7 @@ Test(transport_stream, believes_no_host_that_hangs_up_early) {
 
                 h.cut = cut;
                 cr_expect_eq(converse(k, ACTION_OFF, &h, &a),
-                        cut < CLIENT_PROOF_SIZE ? VERDICT_FAILED : VERDICT_SILENT, "%zu bytes: %s", cut,
+                        cut < HANDSHAKE_PROOF_SIZE ? VERDICT_FAILED : VERDICT_SILENT, "%zu bytes: %s", cut,
                         a.reason);
                 cr_expect(a.reason[0]);
         }
@@ -149,14 +149,14 @@ Test(transport_stream, reads_a_long_list_to_its_end) {
                 cr_assert_eq(a.n_records, N);
                 cr_expect_str_eq(a.records[N - 1].name, "vm999");
                 answer_done(&a);
-                h.cut = CLIENT_PROOF_SIZE + SIZE - 1 + fx2 * WIRE_MAC_SIZE;
+                h.cut = HANDSHAKE_PROOF_SIZE + SIZE - 1 + fx2 * WIRE_MAC_SIZE;
                 cr_expect_eq(converse(k, ACTION_LIST, &h, &a), VERDICT_SILENT, "a list without its end");
                 cr_expect(strstr(a.reason, "before its answer was complete"), "%s", a.reason);
                 cr_expect_eq(a.n_records, 0);
                 if (!fx2)
                         continue;
                 h.cut = SIZE_MAX;
-                h.flip = CLIENT_PROOF_SIZE + 1 + 500 * WIRE_RECORD_SIZE;
+                h.flip = HANDSHAKE_PROOF_SIZE + 1 + 500 * WIRE_RECORD_SIZE;
                 cr_expect_eq(converse(k, ACTION_LIST, &h, &a), VERDICT_FAILED, "a name that is another");
                 cr_expect(strstr(a.reason, "forged"), "%s", a.reason);
                 cr_expect_eq(a.n_records, 0);

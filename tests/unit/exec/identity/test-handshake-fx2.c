@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "auth-fx2.h"
-#include "identity/session.h"
+#include "identity/handshake.h"
 #include "log.h"
 #include "scratch.h"
 #include "vectors.h"
@@ -57,36 +57,36 @@ static Guest new_guest(const AuthKey *key, uint8_t flags) {
         return g;
 }
 
-static bool open_packet(Session *s, const uint8_t *packet, const char **ret_reason) {
-        return session_open(s, WIRE_STREAM, packet, ring, HASH_SHA256, HASH_SHA256, ret_reason);
+static bool open_packet(Handshake *s, const uint8_t *packet, const char **ret_reason) {
+        return handshake_open(s, WIRE_STREAM, packet, ring, HASH_SHA256, HASH_SHA256, ret_reason);
 }
 
 /* Brings a session to the state, as a good guest of FX2 does. */
-static void advance(Session *s, SessionState state, Guest *g) {
+static void advance(Handshake *s, HandshakeState state, Guest *g) {
         uint8_t response[WIRE_MAC_SIZE], challenge[WIRE_CHALLENGE_SIZE];
         const char *reason = NULL;
 
-        *s = (Session){};
-        if (state >= SESSION_OPENED)
+        *s = (Handshake){};
+        if (state >= HANDSHAKE_OPENED)
                 cr_assert(open_packet(s, g->packet, &reason), "%s", reason);
-        if (state >= SESSION_PROVED) {
-                cr_assert(session_prove(s, ring, g->challenge, host_random, response, challenge, &reason),
+        if (state >= HANDSHAKE_PROVED) {
+                cr_assert(handshake_prove(s, ring, g->challenge, host_random, response, challenge, &reason),
                         "%s", reason);
                 fx2_transcript(g->packet, g->challenge, challenge, &g->transcript);
                 cr_assert(fx2_verify_host_proof(g->key, &g->transcript, response));
                 fx2_guest_proof(g->key, &g->transcript, g->proof);
         }
-        if (state >= SESSION_COMMITTED)
-                cr_assert(session_commit(s, g->proof, &reason), "%s", reason);
+        if (state >= HANDSHAKE_COMMITTED)
+                cr_assert(handshake_commit(s, g->proof, &reason), "%s", reason);
         cr_assert_eq(s->state, state);
 }
 
-static bool prove(Session *s, const uint8_t *guest_challenge, const char **ret_reason) {
+static bool prove(Handshake *s, const uint8_t *guest_challenge, const char **ret_reason) {
         uint8_t response[WIRE_MAC_SIZE] = { 0x77 }, challenge[WIRE_CHALLENGE_SIZE] = { 0x77 };
-        bool r = session_prove(s, ring, guest_challenge, host_random, response, challenge, ret_reason);
+        bool r = handshake_prove(s, ring, guest_challenge, host_random, response, challenge, ret_reason);
 
         if (!r) {
-                cr_expect_eq(s->state, SESSION_CLOSED);
+                cr_expect_eq(s->state, HANDSHAKE_CLOSED);
                 cr_expect_eq(response[0], 0x77, "nothing was computed");
                 cr_expect_eq(challenge[0], 0x77);
         }
@@ -100,12 +100,12 @@ Test(session_fx2, carries_a_guest_with_either_kind_of_key_from_packet_to_tag) {
                 Guest g = new_guest(keys[i], WIRE_FLAG_FX2);
                 uint8_t body[3] = { 253, 1, 2 }, tag[WIRE_MAC_SIZE];
                 Fx2Tag expected;
-                Session s;
+                Handshake s;
 
-                advance(&s, SESSION_COMMITTED, &g);
+                advance(&s, HANDSHAKE_COMMITTED, &g);
                 cr_expect(s.fx2);
                 cr_expect_str_eq(s.key->name, i == 0 ? "raw" : "only");
-                cr_expect(session_sign_reply(&s, body, sizeof(body), tag));
+                cr_expect(handshake_sign_reply(&s, body, sizeof(body), tag));
                 fx2_tag_begin(g.key, &g.transcript, &expected);
                 fx2_tag_add(&expected, body, sizeof(body));
                 cr_expect(fx2_tag_verify(&expected, tag));
@@ -144,18 +144,18 @@ Test(session_fx2, says_byte_for_byte_what_the_vectors_say) {
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 uint8_t response[WIRE_MAC_SIZE], challenge[WIRE_CHALLENGE_SIZE], tag[WIRE_MAC_SIZE];
                 const char *reason = NULL;
-                Session s;
+                Handshake s;
 
-                cr_assert(session_open(&s, WIRE_STREAM, table[i].packet, table[i].ring, HASH_SHA256,
+                cr_assert(handshake_open(&s, WIRE_STREAM, table[i].packet, table[i].ring, HASH_SHA256,
                                   HASH_SHA256, &reason),
                         "%s", reason);
-                cr_assert(session_prove(&s, table[i].ring, v->guest_challenge, v->host_challenge, response,
+                cr_assert(handshake_prove(&s, table[i].ring, v->guest_challenge, v->host_challenge, response,
                                   challenge, &reason),
                         "%s", reason);
                 cr_expect_arr_eq(response, table[i].host_proof, sizeof(response), "row %zu", i);
                 cr_expect_arr_eq(challenge, v->host_challenge, sizeof(challenge), "row %zu", i);
-                cr_assert(session_commit(&s, table[i].guest_proof, &reason), "%s", reason);
-                cr_assert(session_sign_reply(&s, table[i].body, table[i].body_size, tag));
+                cr_assert(handshake_commit(&s, table[i].guest_proof, &reason), "%s", reason);
+                cr_assert(handshake_sign_reply(&s, table[i].body, table[i].body_size, tag));
                 cr_expect_arr_eq(tag, table[i].tag, sizeof(tag), "row %zu", i);
         }
 }
@@ -168,7 +168,7 @@ Test(session_fx2, a_packet_of_fx2_takes_no_challenge_of_v1) {
                 for (size_t bit = 0; bit <= 64; bit++) {
                         Guest g = new_guest(keys[i], WIRE_FLAG_FX2);
                         const char *reason = NULL;
-                        Session s;
+                        Handshake s;
 
                         cr_assert(open_packet(&s, g.packet, &reason));
                         if (bit == 64) /* behind the sentinel everything is random */
@@ -186,7 +186,7 @@ Test(session_fx2, a_packet_of_fx2_takes_no_challenge_of_v1) {
 Test(session_fx2, a_packet_of_v1_takes_no_challenge_of_fx2) {
         Guest g = new_guest(raw_key, 0);
         const char *reason = NULL;
-        Session s;
+        Handshake s;
 
         cr_assert(open_packet(&s, g.packet, &reason));
         cr_expect_not(prove(&s, g.challenge, &reason));
@@ -206,7 +206,7 @@ Test(session_fx2, no_challenge_of_a_host_is_answered_in_either_protocol) {
                         Guest g = new_guest(raw_key, fx2 ? WIRE_FLAG_FX2 : 0);
                         uint8_t theirs[WIRE_CHALLENGE_SIZE], random[32] = "fx2guest and more";
                         const char *reason = NULL;
-                        Session s;
+                        Handshake s;
 
                         auth_host_challenge(makers[i], random, theirs);
                         cr_assert(open_packet(&s, g.packet, &reason));
@@ -221,7 +221,7 @@ Test(session_fx2, challenges_carry_the_tag_in_both_protocols) {
         for (unsigned fx2 = 0; fx2 < 2; fx2++) {
                 Guest g = new_guest(raw_key, fx2 ? WIRE_FLAG_FX2 : 0);
                 const char *reason = NULL;
-                Session s;
+                Handshake s;
 
                 cr_assert(open_packet(&s, g.packet, &reason));
                 cr_assert(prove(&s, fx2 ? g.challenge : v1_challenge, &reason));
@@ -232,20 +232,20 @@ Test(session_fx2, challenges_carry_the_tag_in_both_protocols) {
 Test(session_fx2, an_answer_of_v1_is_none_and_neither_is_that_of_the_host) {
         uint8_t answer[WIRE_MAC_SIZE];
         const char *reason = NULL;
-        Session s;
+        Handshake s;
 
         Guest g = new_guest(raw_key, WIRE_FLAG_FX2);
         for (HashType h = HASH_SHA1; h < _HASH_MAX; h++) {
-                advance(&s, SESSION_PROVED, &g);
+                advance(&s, HANDSHAKE_PROVED, &g);
                 cr_assert_eq(auth_respond(raw_key, h, s.challenge, answer), 0);
-                cr_expect_not(session_commit(&s, answer, &reason));
+                cr_expect_not(handshake_commit(&s, answer, &reason));
         }
-        advance(&s, SESSION_PROVED, &g);
+        advance(&s, HANDSHAKE_PROVED, &g);
         fx2_host_proof(raw_key, &g.transcript, answer);
-        cr_expect_not(session_commit(&s, answer, &reason), "Rh in the place of Rg");
-        advance(&s, SESSION_PROVED, &g);
+        cr_expect_not(handshake_commit(&s, answer, &reason), "Rh in the place of Rg");
+        advance(&s, HANDSHAKE_PROVED, &g);
         fx2_guest_proof(only_key, &g.transcript, answer);
-        cr_expect_not(session_commit(&s, answer, &reason), "another key of the ring");
+        cr_expect_not(handshake_commit(&s, answer, &reason), "another key of the ring");
         cr_expect_str_eq(reason, "the answer to our challenge is wrong: the guest has another key or hash");
 }
 
@@ -255,7 +255,7 @@ Test(session_fx2, any_bit_that_the_guest_sends_changed_on_the_way_ends_it) {
         for (size_t bit = 0; bit < bits; bit++) {
                 Guest g = new_guest(raw_key, WIRE_FLAG_FX2), sent;
                 const char *reason = NULL;
-                Session s;
+                Handshake s;
 
                 /* g is what arrives. The guest's proof is about what it has sent itself. */
                 sent = g;
@@ -271,8 +271,8 @@ Test(session_fx2, any_bit_that_the_guest_sends_changed_on_the_way_ends_it) {
                 fx2_guest_proof(raw_key, &sent.transcript, proof);
                 if (i >= behind_challenge)
                         proof[i - behind_challenge] ^= flip;
-                cr_expect_not(ok && session_commit(&s, proof, &reason), "bit %zu", bit);
-                cr_expect_eq(s.state, SESSION_CLOSED);
+                cr_expect_not(ok && handshake_commit(&s, proof, &reason), "bit %zu", bit);
+                cr_expect_eq(s.state, HANDSHAKE_CLOSED);
                 cr_expect_not_null(reason);
         }
 }
@@ -285,7 +285,7 @@ Test(session_fx2, a_proof_authorises_its_own_packet_and_no_other) {
         };
         const char *reason = NULL;
         uint8_t proof[WIRE_MAC_SIZE];
-        Session s;
+        Handshake s;
 
         recorded = own;
         cr_assert_eq(wire_encode_packet(&r, WIRE_STREAM, own.packet), 0);
@@ -294,32 +294,32 @@ Test(session_fx2, a_proof_authorises_its_own_packet_and_no_other) {
         cr_assert(prove(&s, own.challenge, &reason));
         fx2_transcript(own.packet, own.challenge, s.challenge, &own.transcript);
         fx2_guest_proof(raw_key, &own.transcript, proof);
-        cr_expect_not(session_commit(&s, proof, &reason));
+        cr_expect_not(handshake_commit(&s, proof, &reason));
 }
 
 Test(session_fx2, a_step_out_of_order_is_refused_and_closes_for_good) {
-        for (SessionState state = SESSION_CLOSED; state < _SESSION_STATE_MAX; state++) {
+        for (HandshakeState state = HANDSHAKE_CLOSED; state < _HANDSHAKE_STATE_MAX; state++) {
                 Guest g = new_guest(only_key, WIRE_FLAG_FX2);
                 uint8_t tag[WIRE_MAC_SIZE] = { 0x77 };
                 const char *reason = NULL;
-                Session s;
+                Handshake s;
 
-                if (state != SESSION_OPENED) {
+                if (state != HANDSHAKE_OPENED) {
                         advance(&s, state, &g);
                         cr_expect_not(prove(&s, g.challenge, &reason));
                         cr_expect_str_eq(reason, "the challenge comes at the wrong time");
-                        cr_expect_not(session_commit(&s, g.proof, &reason), "closed for good");
-                        cr_expect_not(session_sign_reply(&s, "", 1, tag));
+                        cr_expect_not(handshake_commit(&s, g.proof, &reason), "closed for good");
+                        cr_expect_not(handshake_sign_reply(&s, "", 1, tag));
                 }
-                if (state != SESSION_PROVED) {
+                if (state != HANDSHAKE_PROVED) {
                         advance(&s, state, &g);
-                        cr_expect_not(session_commit(&s, g.proof, &reason));
+                        cr_expect_not(handshake_commit(&s, g.proof, &reason));
                         cr_expect_str_eq(reason, "the answer comes at the wrong time");
-                        cr_expect_not(session_sign_reply(&s, "", 1, tag));
+                        cr_expect_not(handshake_sign_reply(&s, "", 1, tag));
                 }
-                if (state != SESSION_COMMITTED) {
+                if (state != HANDSHAKE_COMMITTED) {
                         advance(&s, state, &g);
-                        cr_expect_not(session_sign_reply(&s, "", 1, tag));
+                        cr_expect_not(handshake_sign_reply(&s, "", 1, tag));
                         cr_expect_eq(s.state, state, "asking for a tag too early does nothing");
                 }
                 cr_expect_eq(tag[0], 0x77);
@@ -329,20 +329,20 @@ Test(session_fx2, a_step_out_of_order_is_refused_and_closes_for_good) {
 Test(session_fx2, one_conversation_has_one_tag_and_one_of_v1_has_none) {
         uint8_t tag[WIRE_MAC_SIZE], answer[WIRE_MAC_SIZE];
         const char *reason = NULL;
-        Session s;
+        Handshake s;
 
         Guest g = new_guest(raw_key, WIRE_FLAG_FX2);
-        advance(&s, SESSION_COMMITTED, &g);
-        cr_expect(session_sign_reply(&s, "\001", 1, tag));
-        cr_expect_not(session_sign_reply(&s, "", 1, tag));
+        advance(&s, HANDSHAKE_COMMITTED, &g);
+        cr_expect(handshake_sign_reply(&s, "\001", 1, tag));
+        cr_expect_not(handshake_sign_reply(&s, "", 1, tag));
 
         g = new_guest(raw_key, 0);
         cr_assert(open_packet(&s, g.packet, &reason));
         cr_assert(prove(&s, v1_challenge, &reason));
         cr_assert_eq(auth_respond(raw_key, HASH_SHA256, s.challenge, answer), 0);
-        cr_assert(session_commit(&s, answer, &reason));
-        cr_expect_not(session_sign_reply(&s, "", 1, tag));
-        cr_expect_eq(s.state, SESSION_COMMITTED);
+        cr_assert(handshake_commit(&s, answer, &reason));
+        cr_expect_not(handshake_sign_reply(&s, "", 1, tag));
+        cr_expect_eq(s.state, HANDSHAKE_COMMITTED);
 }
 
 Test(session_fx2, the_minimum_can_be_fx2_with_either_kind_of_key) {
@@ -375,12 +375,12 @@ Test(session_fx2, the_minimum_can_be_fx2_with_either_kind_of_key) {
                         .target = "vm1" };
                 uint8_t packet[WIRE_PACKET_SIZE];
                 const char *reason = NULL;
-                Session s;
+                Handshake s;
 
                 cr_assert_eq(wire_encode_packet(&r, WIRE_STREAM, packet), 0);
                 cr_assert_eq(auth_sign_packet(r.hash == HASH_FX2 ? only_key : raw_key, packet), 0);
-                cr_expect_eq(
-                        session_open(&s, WIRE_STREAM, packet, ring, table[i].minimum, HASH_SHA256, &reason),
+                cr_expect_eq(handshake_open(
+                                     &s, WIRE_STREAM, packet, ring, table[i].minimum, HASH_SHA256, &reason),
                         !table[i].reason, "row %zu: %s", i, reason ? reason : "taken");
                 if (table[i].reason)
                         cr_expect_str_eq(reason, table[i].reason, "row %zu", i);
@@ -392,12 +392,12 @@ Test(session_fx2, the_minimum_can_be_fx2_with_either_kind_of_key) {
 Test(session_fx2, each_kind_of_key_takes_its_own_kind_of_packet_only) {
         _cleanup_(keyring_unrefp) Keyring *raw_ring = ring_of_vectors();
         const char *reason = NULL;
-        Session s;
+        Handshake s;
 
-        cr_expect_not(session_open(
+        cr_expect_not(handshake_open(
                 &s, WIRE_STREAM, vector_fx2.only_packet, raw_ring, HASH_SHA1, HASH_SHA256, &reason));
         cr_expect_str_eq(reason, "no key verifies the packet");
         cr_expect_not(
-                session_open(&s, WIRE_STREAM, vector_fx2.packet, ring, HASH_SHA1, HASH_SHA256, &reason));
+                handshake_open(&s, WIRE_STREAM, vector_fx2.packet, ring, HASH_SHA1, HASH_SHA256, &reason));
         cr_expect_str_eq(reason, "no key verifies the packet");
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "client.h"
+#include "handshake.h"
 
 #include <string.h>
 
@@ -11,32 +11,32 @@ void sent_add(Sent *s, const uint8_t packet[static WIRE_PACKET_SIZE]) {
                 s->n++;
 }
 
-void client_start(
-        Client *c, const AuthKey *key, HashType hash, const uint8_t random[static WIRE_FX2_RANDOM_SIZE]) {
-        *c = (Client){ .state = CLIENT_PROOF, .key = key, .hash = hash };
+void handshake_start(
+        Handshake *c, const AuthKey *key, HashType hash, const uint8_t random[static WIRE_FX2_RANDOM_SIZE]) {
+        *c = (Handshake){ .state = HANDSHAKE_PROOF, .key = key, .hash = hash };
         wire_fx2_challenge(random, c->challenge);
 }
 
-static bool refuse(Client *c, const char *reason) {
-        c->state = CLIENT_REFUSED;
+static bool refuse(Handshake *c, const char *reason) {
+        c->state = HANDSHAKE_REFUSED;
         c->reason = reason;
         return false;
 }
 
-static bool prove_fx2(Client *c, const Sent *sent, const uint8_t proof[static CLIENT_PROOF_SIZE]) {
+static bool prove_fx2(Handshake *c, const Sent *sent, const uint8_t proof[static HANDSHAKE_PROOF_SIZE]) {
         for (size_t i = 0; i < sent->n; i++) {
                 fx2_transcript(sent->packets[i], c->challenge, proof + WIRE_MAC_SIZE, &c->transcript);
                 if (fx2_verify_host_proof(c->key, &c->transcript, proof)) {
                         fx2_guest_proof(c->key, &c->transcript, c->response);
                         c->fx2 = true;
-                        c->state = CLIENT_PROVED;
+                        c->state = HANDSHAKE_PROVED;
                         return true;
                 }
         }
         return false;
 }
 
-static bool prove_v1(Client *c, const uint8_t proof[static CLIENT_PROOF_SIZE]) {
+static bool prove_v1(Handshake *c, const uint8_t proof[static HANDSHAKE_PROOF_SIZE]) {
         const uint8_t *challenge = proof + WIRE_MAC_SIZE;
 
         if (auth_verify_response(c->key, c->hash, c->challenge, proof) < 0)
@@ -48,12 +48,12 @@ static bool prove_v1(Client *c, const uint8_t proof[static CLIENT_PROOF_SIZE]) {
                 return refuse(c, "it asked us to sign a request");
         if (auth_respond(c->key, c->hash, challenge, c->response) < 0)
                 return refuse(c, "its challenge cannot be answered");
-        c->state = CLIENT_PROVED;
+        c->state = HANDSHAKE_PROVED;
         return true;
 }
 
-bool client_prove(Client *c, const Sent *sent, const uint8_t proof[static CLIENT_PROOF_SIZE]) {
-        if (c->state != CLIENT_PROOF)
+bool handshake_prove(Handshake *c, const Sent *sent, const uint8_t proof[static HANDSHAKE_PROOF_SIZE]) {
+        if (c->state != HANDSHAKE_PROOF)
                 return refuse(c, "the host was heard already");
         if (auth_equal(proof + WIRE_MAC_SIZE, c->challenge, sizeof(c->challenge)))
                 return refuse(c, "it sent our own challenge back");

@@ -5,7 +5,7 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "client.h"
+#include "handshake.h"
 #include "host.h"
 #include "vectors.h"
 
@@ -31,20 +31,20 @@ static void tear_down(void) {
 TestSuite(client_fx2, .init = set_up, .fini = tear_down);
 
 static bool prove(
-        Client *c, const AuthKey *k, const FakeHost *h, const Sent *s, const uint8_t *packet, int flip) {
-        uint8_t proof[CLIENT_PROOF_SIZE];
+        Handshake *c, const AuthKey *k, const FakeHost *h, const Sent *s, const uint8_t *packet, int flip) {
+        uint8_t proof[HANDSHAKE_PROOF_SIZE];
 
-        client_start(c, k, HASH_SHA256, random_bytes_);
+        handshake_start(c, k, HASH_SHA256, random_bytes_);
         fake_proof(h, packet, c->challenge, proof);
         if (flip >= 0)
                 proof[flip / 8] ^= (uint8_t) (1U << flip % 8);
-        return client_prove(c, s, proof);
+        return handshake_prove(c, s, proof);
 }
 
-static void expect_refused(const Client *c, const char *reason) {
+static void expect_refused(const Handshake *c, const char *reason) {
         static const uint8_t nothing[WIRE_MAC_SIZE];
 
-        cr_expect_eq(c->state, CLIENT_REFUSED);
+        cr_expect_eq(c->state, HANDSHAKE_REFUSED);
         cr_expect(c->reason && strstr(c->reason, reason), "%s", c->reason);
         cr_expect_arr_eq(c->response, nothing, sizeof(nothing), "an answer was computed");
         cr_expect_not(c->fx2);
@@ -73,17 +73,17 @@ Test(client_fx2, holds_the_conversations_of_the_vectors) {
         cr_assert_eq(auth_key_new(vector_fx2.only_file, strlen(vector_fx2.only_file), &k_only, NULL), 0);
         table[1].key = k_only;
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
-                uint8_t proof[CLIENT_PROOF_SIZE];
+                uint8_t proof[HANDSHAKE_PROOF_SIZE];
                 Sent s = {};
-                Client c;
+                Handshake c;
 
                 sent_add(&s, table[i].packet);
-                client_start(&c, table[i].key, HASH_SHA256, vector_fx2.guest_challenge + 8);
+                handshake_start(&c, table[i].key, HASH_SHA256, vector_fx2.guest_challenge + 8);
                 cr_expect_arr_eq(c.challenge, vector_fx2.guest_challenge, sizeof(c.challenge));
                 memcpy(proof, table[i].host_proof, WIRE_MAC_SIZE);
                 memcpy(proof + WIRE_MAC_SIZE, vector_fx2.host_challenge, WIRE_CHALLENGE_SIZE);
-                cr_expect(client_prove(&c, &s, proof), "%s", c.reason);
-                cr_expect_eq(c.state, CLIENT_PROVED);
+                cr_expect(handshake_prove(&c, &s, proof), "%s", c.reason);
+                cr_expect_eq(c.state, HANDSHAKE_PROVED);
                 cr_expect(c.fx2);
                 cr_expect_arr_eq(c.response, table[i].guest_proof, sizeof(c.response));
                 cr_expect_arr_eq(c.transcript.bytes, table[i].packet, WIRE_PACKET_SIZE);
@@ -106,7 +106,7 @@ Test(client_fx2, takes_what_the_rules_allow_and_nothing_else) {
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 const FakeHost h = FAKE_HOST(.key = table[i].theirs, .fx2 = table[i].fx2);
-                Client c;
+                Handshake c;
 
                 cr_expect_eq(prove(&c, table[i].ours, &h, &sent, sent.packets[0], -1), !table[i].refused,
                         "row %zu", i);
@@ -123,11 +123,11 @@ Test(client_fx2, refuses_every_bit_that_flips_in_proof_and_challenge) {
         for (size_t i = 0; i < ELEMENTSOF(keys); i++) {
                 const FakeHost h = FAKE_HOST(.key = keys[i], .fx2 = true);
 
-                for (int bit = 0; bit < CLIENT_PROOF_SIZE * 8; bit++) {
-                        Client c;
+                for (int bit = 0; bit < HANDSHAKE_PROOF_SIZE * 8; bit++) {
+                        Handshake c;
 
                         cr_assert_not(prove(&c, keys[i], &h, &sent, sent.packets[0], bit), "bit %d", bit);
-                        cr_assert_eq(c.state, CLIENT_REFUSED);
+                        cr_assert_eq(c.state, HANDSHAKE_REFUSED);
                 }
         }
 }
@@ -135,8 +135,8 @@ Test(client_fx2, refuses_every_bit_that_flips_in_proof_and_challenge) {
 /* If a bit of the packet or of our challenge flips, the host has not received what we sent. */
 Test(client_fx2, refuses_a_proof_over_anything_that_it_did_not_say) {
         const FakeHost h = FAKE_HOST(.key = raw, .fx2 = true);
-        uint8_t packet[WIRE_PACKET_SIZE], proof[CLIENT_PROOF_SIZE];
-        Client c;
+        uint8_t packet[WIRE_PACKET_SIZE], proof[HANDSHAKE_PROOF_SIZE];
+        Handshake c;
 
         for (size_t bit = 0; bit < sizeof(packet) * 8; bit++) {
                 memcpy(packet, sent.packets[0], sizeof(packet));
@@ -144,50 +144,50 @@ Test(client_fx2, refuses_a_proof_over_anything_that_it_did_not_say) {
                 cr_assert_not(prove(&c, raw, &h, &sent, packet, -1), "bit %zu", bit);
         }
         for (size_t bit = 0; bit < WIRE_CHALLENGE_SIZE * 8; bit++) {
-                client_start(&c, raw, HASH_SHA256, random_bytes_);
+                handshake_start(&c, raw, HASH_SHA256, random_bytes_);
                 fake_proof(&h, sent.packets[0], c.challenge, proof);
                 c.challenge[bit / 8] ^= (uint8_t) (1U << bit % 8);
-                cr_assert_not(client_prove(&c, &sent, proof), "bit %zu", bit);
+                cr_assert_not(handshake_prove(&c, &sent, proof), "bit %zu", bit);
         }
 }
 
 /* A host that knows FX2 marks its challenges even in v1. If it speaks v1, an attacker has removed
  * our FX2 flag. */
 Test(client_fx2, is_not_talked_down_to_v1_by_who_is_between_two_new_ends) {
-        uint8_t proof[CLIENT_PROOF_SIZE];
-        Client c;
+        uint8_t proof[HANDSHAKE_PROOF_SIZE];
+        Handshake c;
 
-        client_start(&c, raw, HASH_SHA256, random_bytes_);
+        handshake_start(&c, raw, HASH_SHA256, random_bytes_);
         fake_v1_response(raw, HASH_SHA256, c.challenge, proof);
         auth_host_challenge(raw, random_bytes_, proof + WIRE_MAC_SIZE);
-        cr_expect_not(client_prove(&c, &sent, proof));
+        cr_expect_not(handshake_prove(&c, &sent, proof));
         expect_refused(&c, "somebody is in between");
         /* other v1 challenges have random bytes where the mark would be */
-        proof[CLIENT_PROOF_SIZE - 1] ^= 1;
-        client_start(&c, raw, HASH_SHA256, random_bytes_);
-        cr_expect(client_prove(&c, &sent, proof));
+        proof[HANDSHAKE_PROOF_SIZE - 1] ^= 1;
+        handshake_start(&c, raw, HASH_SHA256, random_bytes_);
+        cr_expect(handshake_prove(&c, &sent, proof));
         cr_expect_not(c.fx2);
 }
 
 Test(client_fx2, answers_neither_its_own_challenge_nor_that_of_another_guest) {
         const FakeHost h = FAKE_HOST(.key = raw, .fx2 = true);
         const AuthKey *const keys[] = { raw, only };
-        uint8_t proof[CLIENT_PROOF_SIZE];
+        uint8_t proof[HANDSHAKE_PROOF_SIZE];
         Fx2Transcript t;
-        Client c;
+        Handshake c;
 
         for (size_t i = 0; i < ELEMENTSOF(keys); i++) {
-                client_start(&c, keys[i], HASH_SHA256, random_bytes_);
+                handshake_start(&c, keys[i], HASH_SHA256, random_bytes_);
                 fx2_transcript(sent.packets[0], c.challenge, c.challenge, &t);
                 fx2_host_proof(h.key, &t, proof);
                 memcpy(proof + WIRE_MAC_SIZE, c.challenge, WIRE_CHALLENGE_SIZE);
-                cr_expect_not(client_prove(&c, &sent, proof));
+                cr_expect_not(handshake_prove(&c, &sent, proof));
                 expect_refused(&c, "our own challenge");
         }
-        client_start(&c, raw, HASH_SHA256, random_bytes_);
+        handshake_start(&c, raw, HASH_SHA256, random_bytes_);
         fake_v1_response(raw, HASH_SHA256, c.challenge, proof);
         wire_fx2_challenge((const uint8_t[WIRE_FX2_RANDOM_SIZE]){ 1 }, proof + WIRE_MAC_SIZE);
-        cr_expect_not(client_prove(&c, &sent, proof));
+        cr_expect_not(handshake_prove(&c, &sent, proof));
         expect_refused(&c, "cannot be answered");
 }
 
@@ -210,7 +210,7 @@ Test(client_fx2, finds_the_packet_among_those_that_it_sent) {
                 for (unsigned i = 0; i < n + 2; i++) {
                         uint8_t packet[WIRE_PACKET_SIZE] = { ACTION_OFF, (uint8_t) i, (uint8_t) (i >> 8) };
                         bool is_there = i < n && i + SENT_MAX >= n;
-                        Client c;
+                        Handshake c;
 
                         cr_assert_eq(prove(&c, only, &h, &s, packet, -1), is_there, "%u of %u", i, n);
                         if (is_there)
@@ -221,16 +221,16 @@ Test(client_fx2, finds_the_packet_among_those_that_it_sent) {
 
 Test(client_fx2, a_host_is_heard_once_and_in_this_order_only) {
         const FakeHost h = FAKE_HOST(.key = only, .fx2 = true);
-        uint8_t proof[CLIENT_PROOF_SIZE];
-        Client c = {};
+        uint8_t proof[HANDSHAKE_PROOF_SIZE];
+        Handshake c = {};
 
         fake_proof(&h, sent.packets[0], c.challenge, proof);
-        cr_expect_not(client_prove(&c, &sent, proof), "a cleared client believes somebody");
+        cr_expect_not(handshake_prove(&c, &sent, proof), "a cleared client believes somebody");
         cr_expect(prove(&c, only, &h, &sent, sent.packets[0], -1));
         fake_proof(&h, sent.packets[0], c.challenge, proof);
-        cr_expect_not(client_prove(&c, &sent, proof), "twice");
-        cr_expect_eq(c.state, CLIENT_REFUSED);
+        cr_expect_not(handshake_prove(&c, &sent, proof), "twice");
+        cr_expect_eq(c.state, HANDSHAKE_REFUSED);
         cr_expect_not(prove(&c, only, &h, &sent, sent.packets[0], 0));
         fake_proof(&h, sent.packets[0], c.challenge, proof);
-        cr_expect_not(client_prove(&c, &sent, proof), "a second try");
+        cr_expect_not(handshake_prove(&c, &sent, proof), "a second try");
 }

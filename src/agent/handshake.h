@@ -4,8 +4,8 @@
 /* The guest's side of the mutual authentication (docs/fx2.md). Does no I/O, and uses no clock or
  * random source.
  *
- *   CLIENT_PROOF --the host answers our challenge--> CLIENT_PROVED (then see answer.h)
- *        '--anything else--> CLIENT_REFUSED
+ *   HANDSHAKE_PROOF --the host answers our challenge--> HANDSHAKE_PROVED (then see answer.h)
+ *        '--anything else--> HANDSHAKE_REFUSED
  *
  * We always say that we speak FX2. If the host answers in FX2, its answer must be in FX2 as well.
  * With a raw key, the host may answer in v1. But if its challenge then shows that the host knows
@@ -15,14 +15,14 @@
 #include "auth.h"
 #include "base.h"
 
-typedef enum ClientState {
-        CLIENT_REFUSED = 0,
-        CLIENT_PROOF,
-        CLIENT_PROVED,
-} ClientState;
+typedef enum HandshakeState {
+        HANDSHAKE_REFUSED = 0,
+        HANDSHAKE_PROOF,
+        HANDSHAKE_PROVED,
+} HandshakeState;
 
 enum {
-        CLIENT_PROOF_SIZE = WIRE_MAC_SIZE + WIRE_CHALLENGE_SIZE,
+        HANDSHAKE_PROOF_SIZE = WIRE_MAC_SIZE + WIRE_CHALLENGE_SIZE,
         SENT_MAX = 64,
 };
 
@@ -35,8 +35,8 @@ typedef struct Sent {
 
 void sent_add(Sent *s, const uint8_t packet[static WIRE_PACKET_SIZE]);
 
-typedef struct Client {
-        ClientState state;
+typedef struct Handshake {
+        HandshakeState state;
         bool fx2; /* PROVED: the answer must end with a tag over `transcript` */
         const AuthKey *key;
         HashType hash; /* of the challenges of v1 */
@@ -44,11 +44,11 @@ typedef struct Client {
         uint8_t response[WIRE_MAC_SIZE]; /* to the host's challenge; to be sent once PROVED */
         Fx2Transcript transcript;
         const char *reason; /* why REFUSED; static storage */
-} Client;
+} Handshake;
 
-void client_start(
-        Client *c, const AuthKey *key, HashType hash, const uint8_t random[static WIRE_FX2_RANDOM_SIZE]);
+void handshake_start(
+        Handshake *c, const AuthKey *key, HashType hash, const uint8_t random[static WIRE_FX2_RANDOM_SIZE]);
 
 /* Takes the host's response to our challenge, followed by the host's own challenge. True when the
  * host proved that it has the key, in FX2 over one of the packets. */
-bool client_prove(Client *c, const Sent *sent, const uint8_t proof[static CLIENT_PROOF_SIZE]);
+bool handshake_prove(Handshake *c, const Sent *sent, const uint8_t proof[static HANDSHAKE_PROOF_SIZE]);

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "identity/session.h"
+#include "identity/handshake.h"
 #include "auth-fx2.h"
 
 #include <string.h>
 
 /* Leaves the other fields alone, because the audit needs them. */
-static bool refuse(Session *s, const char **ret_reason, const char *reason) {
-        s->state = SESSION_CLOSED;
+static bool refuse(Handshake *s, const char **ret_reason, const char *reason) {
+        s->state = HANDSHAKE_CLOSED;
         *ret_reason = reason;
         return false;
 }
@@ -20,9 +20,9 @@ static const char *too_weak(const Request *q, bool fx2, HashType minimum) {
         return NULL;
 }
 
-bool session_open(Session *s, WireKind kind, const uint8_t packet[static WIRE_PACKET_SIZE],
+bool handshake_open(Handshake *s, WireKind kind, const uint8_t packet[static WIRE_PACKET_SIZE],
         const Keyring *keys, HashType minimum, HashType challenge_hash, const char **ret_reason) {
-        *s = (Session){ .challenge_hash = challenge_hash };
+        *s = (Handshake){ .challenge_hash = challenge_hash };
         if (wire_decode_packet(packet, kind, &s->request) < 0)
                 return refuse(s, ret_reason, "the packet is not in the form that guests send");
         s->fx2 = s->request.flags & WIRE_FLAG_FX2;
@@ -33,14 +33,14 @@ bool session_open(Session *s, WireKind kind, const uint8_t packet[static WIRE_PA
         if (!s->key)
                 return refuse(s, ret_reason, "no key verifies the packet");
         memcpy(s->packet, packet, sizeof(s->packet));
-        s->state = SESSION_OPENED;
+        s->state = HANDSHAKE_OPENED;
         return true;
 }
 
 /* Why a guest's challenge is refused, or NULL. These are the negotiation rules 1 to 3 and 6 of
  * docs/fx2.md. */
 static const char *bad_challenge(
-        const Session *s, const Keyring *keys, const uint8_t guest_challenge[static WIRE_CHALLENGE_SIZE]) {
+        const Handshake *s, const Keyring *keys, const uint8_t guest_challenge[static WIRE_CHALLENGE_SIZE]) {
         if (keyring_is_host_challenge(keys, guest_challenge))
                 return "the challenge was made by a host with the same key: a reflection";
         if (s->fx2)
@@ -54,14 +54,14 @@ static const char *bad_challenge(
         return NULL;
 }
 
-bool session_prove(Session *s, const Keyring *keys,
+bool handshake_prove(Handshake *s, const Keyring *keys,
         const uint8_t guest_challenge[static WIRE_CHALLENGE_SIZE], const uint8_t random[static 32],
         uint8_t ret_response[static WIRE_MAC_SIZE], uint8_t ret_challenge[static WIRE_CHALLENGE_SIZE],
         const char **ret_reason) {
         uint8_t response[WIRE_MAC_SIZE];
         Fx2Transcript t;
 
-        if (s->state != SESSION_OPENED)
+        if (s->state != HANDSHAKE_OPENED)
                 return refuse(s, ret_reason, "the challenge comes at the wrong time");
         const char *reason = bad_challenge(s, keys, guest_challenge);
         if (reason)
@@ -75,11 +75,11 @@ bool session_prove(Session *s, const Keyring *keys,
                 return refuse(s, ret_reason, "the challenge cannot be answered without a hash");
         memcpy(ret_response, response, sizeof(response));
         memcpy(ret_challenge, s->challenge, sizeof(s->challenge));
-        s->state = SESSION_PROVED;
+        s->state = HANDSHAKE_PROVED;
         return true;
 }
 
-static bool answers_challenge(const Session *s, const uint8_t guest_response[static WIRE_MAC_SIZE]) {
+static bool answers_challenge(const Handshake *s, const uint8_t guest_response[static WIRE_MAC_SIZE]) {
         const AuthKey *key = s->key->auth;
         Fx2Transcript t;
 
@@ -89,24 +89,25 @@ static bool answers_challenge(const Session *s, const uint8_t guest_response[sta
         return fx2_verify_guest_proof(key, &t, guest_response);
 }
 
-bool session_commit(
-        Session *s, const uint8_t guest_response[static WIRE_MAC_SIZE], const char **ret_reason) {
-        if (s->state != SESSION_PROVED)
+bool handshake_commit(
+        Handshake *s, const uint8_t guest_response[static WIRE_MAC_SIZE], const char **ret_reason) {
+        if (s->state != HANDSHAKE_PROVED)
                 return refuse(s, ret_reason, "the answer comes at the wrong time");
         if (!answers_challenge(s, guest_response))
                 return refuse(s, ret_reason,
                         "the answer to our challenge is wrong: the guest has another key or hash");
-        s->state = SESSION_COMMITTED;
+        s->state = HANDSHAKE_COMMITTED;
         return true;
 }
 
-bool session_sign_reply(Session *s, const void *body, size_t size, uint8_t ret_tag[static WIRE_MAC_SIZE]) {
+bool handshake_sign_reply(
+        Handshake *s, const void *body, size_t size, uint8_t ret_tag[static WIRE_MAC_SIZE]) {
         Fx2Transcript t;
         Fx2Tag tag;
 
-        if (s->state != SESSION_COMMITTED || !s->fx2)
+        if (s->state != HANDSHAKE_COMMITTED || !s->fx2)
                 return false;
-        s->state = SESSION_CLOSED;
+        s->state = HANDSHAKE_CLOSED;
         fx2_transcript(s->packet, s->guest_challenge, s->challenge, &t);
         fx2_tag_begin(s->key->auth, &t, &tag);
         fx2_tag_add(&tag, body, size);
