@@ -47,7 +47,7 @@ Manager *manager_free(Manager *m) {
         if (!m)
                 return NULL;
         while (!LIST_EMPTY(&m->guests.conversations))
-                conversation_free(LIST_FIRST(&m->guests.conversations));
+                session_free(LIST_FIRST(&m->guests.conversations));
         identities_done(&m->guests.identities);
         disk_survey_done(&m->disks);
         member_survey_done(&m->members);

@@ -5,7 +5,7 @@
  * part. */
 
 #include "configuration.h"
-#include "guests/conversation.h"
+#include "guests/session.h"
 #include "management/disk-survey.h"
 #include "management/member-survey.h"
 #include "peers/hosts.h"

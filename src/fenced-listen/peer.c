@@ -15,7 +15,7 @@
 typedef struct Peer {
         Seat seat; /* first: a Seat * is a Peer * */
         Listener *listener;
-        Conversation conversation;
+        Session conversation;
         int fd; /* -1 before the call-back */
         bool asking; /* fd leads to fenced-callback, which will answer with the guest's socket */
         bool over; /* the guest has hung up, or its time is up */
@@ -52,7 +52,7 @@ static const uint32_t events[] = {
 };
 
 static Phase phase(const Peer *p) {
-        return conversation_phase(&p->conversation);
+        return session_phase(&p->conversation);
 }
 
 static ExecOrigin origin(const Peer *p) {
@@ -77,7 +77,7 @@ static void peer_end(Seat *seat) {
                 (void) shutdown(p->fd, SHUT_RDWR);
         (void) safe_close(p->fd);
         listener_left(p->listener, seat, p->conversation.reply_size);
-        conversation_clear(&p->conversation);
+        session_clear(&p->conversation);
         free(p);
 }
 
@@ -85,8 +85,8 @@ static void peer_end(Seat *seat) {
 
 /* Peeks until the bytes are complete. In TURN_AWAIT the executor reads them, else we do. */
 static int step_read(Peer *p) {
-        Conversation *c = &p->conversation;
-        int size = (int) conversation_size(c);
+        Session *c = &p->conversation;
+        int size = (int) session_size(c);
         ssize_t n = recv(p->fd, c->in, (size_t) size, MSG_PEEK);
 
         if (n < 0 && errno != EAGAIN)
@@ -99,23 +99,23 @@ static int step_read(Peer *p) {
                 p->refused = REFUSED_SIZE;
         else {
                 p->over = false;
-                if (conversation_turn(c) == TURN_READ)
+                if (session_turn(c) == TURN_READ)
                         (void) recv(p->fd, c->in, (size_t) size, 0);
-                p->refused = conversation_received(c, listener_now(p->listener));
+                p->refused = session_received(c, listener_now(p->listener));
         }
         if (p->refused != 0)
-                conversation_refuse(c, listener_now(p->listener));
+                session_refuse(c, listener_now(p->listener));
         return 1;
 }
 
 static int step_write(Peer *p) {
         size_t size;
-        const uint8_t *bytes = conversation_pending(&p->conversation, &size);
+        const uint8_t *bytes = session_pending(&p->conversation, &size);
         ssize_t n = send(p->fd, bytes, size, MSG_NOSIGNAL);
 
         if (n < 0)
                 return errno == EAGAIN ? 0 : errno == EINTR ? 1 : -errno;
-        conversation_sent(&p->conversation, (size_t) n, listener_now(p->listener));
+        session_sent(&p->conversation, (size_t) n, listener_now(p->listener));
         return 1;
 }
 
@@ -204,7 +204,7 @@ static int step_connect(Peer *p) {
         }
         if (asking)
                 return 0;
-        conversation_advance(&p->conversation, listener_now(p->listener));
+        session_advance(&p->conversation, listener_now(p->listener));
         return 1;
 }
 
@@ -233,7 +233,7 @@ static int step_call(Peer *p) {
 }
 
 static int step(Peer *p) {
-        switch (conversation_turn(&p->conversation)) {
+        switch (session_turn(&p->conversation)) {
         case TURN_READ:
         case TURN_AWAIT:
                 return step_read(p);
@@ -253,8 +253,8 @@ static int step(Peer *p) {
 }
 
 static int wait_for_event(Peer *p) {
-        uint64_t deadline = conversation_deadline(&p->conversation, &p->listener->options.limits);
-        Turn turn = conversation_turn(&p->conversation);
+        uint64_t deadline = session_deadline(&p->conversation, &p->listener->options.limits);
+        Turn turn = session_turn(&p->conversation);
         int r = 0;
 
         p->seat.standing = phase(p) == PHASE_PACKET ? STANDING_SILENT : standings[turn];
@@ -289,19 +289,19 @@ static void on_answer(const ExecAnswer *answer, void *userdata) {
         switch (phase(p)) {
         case PHASE_OPEN:
                 p->session = answer->session;
-                conversation_advance(&p->conversation, now);
+                session_advance(&p->conversation, now);
                 if (phase(p) == PHASE_CONNECT)
                         r = await_socket(p, answer->call_fd);
                 break;
         case PHASE_PROVE:
-                conversation_proved(&p->conversation, answer->response, answer->challenge, now);
+                session_proved(&p->conversation, answer->response, answer->challenge, now);
                 break;
         case PHASE_REPORT:
-                conversation_advance(&p->conversation, now);
+                session_advance(&p->conversation, now);
                 break;
         default:
                 p->session = (ExecSession){};
-                r = conversation_committed(&p->conversation, answer->reply, answer->reply_size, now);
+                r = session_committed(&p->conversation, answer->reply, answer->reply_size, now);
                 if (r >= 0)
                         listener_hold_reply(p->listener, answer->reply_size);
                 break;
@@ -314,7 +314,7 @@ static void on_answer(const ExecAnswer *answer, void *userdata) {
 
 static int on_io(sd_event_source *s, int fd, uint32_t revents, void *userdata) {
         Peer *p = userdata;
-        Turn turn = conversation_turn(&p->conversation);
+        Turn turn = session_turn(&p->conversation);
 
         p->over = revents & (EPOLLRDHUP | EPOLLHUP | EPOLLERR);
         /* While the executor works, the only event is that the guest has hung up. */
@@ -354,7 +354,7 @@ static Peer *peer_new(Listener *l, const Address *address, int udp_fd) {
         p->listener = l;
         p->fd = -1;
         p->udp_fd = udp_fd;
-        conversation_init(&p->conversation, t->flow, t->unsigned_flow, t->kind, listener_now(l));
+        session_init(&p->conversation, t->flow, t->unsigned_flow, t->kind, listener_now(l));
         crowd_enter(&l->crowd, &p->seat);
         if (sd_event_add_time(l->event, &p->deadline, CLOCK_MONOTONIC, 0, DEADLINE_ACCURACY_USEC,
                     on_deadline, p) < 0 ||

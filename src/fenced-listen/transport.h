@@ -3,9 +3,9 @@
 
 /* Everything that differs between transports. */
 
-#include "conversation.h"
 #include "limits.h"
 #include "netlink.h"
+#include "session.h"
 
 typedef struct Transport {
         const char *name; /* of --transport=, ORIGIN_TRANSPORT and the sockets */

@@ -9,10 +9,10 @@ BusPeer *bus_peer_free(BusPeer *p) {
         LIST_REMOVE(p, entry);
         bus_process_close(p->process, p->n);
         while (p->n > 0) {
-                Conversation *c = p->conversations[--p->n];
+                Session *c = p->conversations[--p->n];
 
                 c->gone = NULL; /* a conversation that changes a domain outlives the peer */
-                conversation_abort(c, "the listener is gone");
+                session_abort(c, "the listener is gone");
         }
         bus_process_leave(p->process);
         gate_free(p->gate);

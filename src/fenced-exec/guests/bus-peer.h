@@ -5,7 +5,7 @@
 
 #include "guests/bus-gate.h"
 #include "guests/bus-process.h"
-#include "guests/conversation.h"
+#include "guests/session.h"
 #include "policy/bucket.h"
 
 #include <sys/queue.h>
@@ -26,7 +26,7 @@ typedef struct BusPeer {
         sd_bus *bus; /* reads from the gate, writes to the listener */
         sd_event_source *later; /* bus_peer_drop() was called */
         const char *drop_reason;
-        Conversation *conversations[BUS_CONVERSATIONS_MAX];
+        Session *conversations[BUS_SESSIONS_MAX];
         size_t n;
         LIST_ENTRY(BusPeer) entry;
         BusUnread unread;

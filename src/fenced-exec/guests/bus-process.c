@@ -45,7 +45,7 @@ void bus_process_leave(BusProcess *p) {
 }
 
 bool bus_process_open(BusProcess *p) {
-        if (p->n_conversations >= BUS_CONVERSATIONS_MAX)
+        if (p->n_conversations >= BUS_SESSIONS_MAX)
                 return false;
         p->n_conversations++;
         return true;

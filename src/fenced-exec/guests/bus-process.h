@@ -12,7 +12,7 @@
 enum {
         BUS_PROCESSES_MAX = 1024, /* a domain with a channel can have a listener of its own */
         BUS_CONNECTIONS_MAX = 2, /* of one process: one in use, and one that breaks */
-        BUS_CONVERSATIONS_MAX = 512, /* of one process; a listener serves no more guests */
+        BUS_SESSIONS_MAX = 512, /* of one process; a listener serves no more guests */
         BUS_UNREAD_MAX = 2048, /* unread answers on one connection; more than listeners ask */
         BUS_UNREAD_BYTES_MAX = 64 * 1024 * 1024, /* the same in bytes: lists are large */
 };

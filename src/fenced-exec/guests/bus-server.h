@@ -5,7 +5,7 @@
  * the calls. A listener is dropped when it sends anything else, or does not read. For limits see
  * bus-process.h and bus-gate.h. */
 
-#include "guests/conversation.h"
+#include "guests/session.h"
 
 typedef struct BusServer BusServer;
 

@@ -15,7 +15,7 @@ static const char *const refusal_reasons[_REFUSAL_REASON_MAX] = {
         [REFUSED_CALLBACK_PORT] = "asks for a call-back to a privileged port",
 };
 
-static void on_gone(Conversation *c, void *userdata) {
+static void on_gone(Session *c, void *userdata) {
         BusPeer *p = userdata;
 
         if (c->answer_size > 0) {
@@ -30,13 +30,13 @@ static void on_gone(Conversation *c, void *userdata) {
                 }
 }
 
-static void adopt(BusPeer *p, Conversation *c) {
+static void adopt(BusPeer *p, Session *c) {
         c->gone = on_gone;
         c->gone_userdata = p;
         p->conversations[p->n++] = c;
 }
 
-static Conversation *find(BusPeer *p, uint64_t id) {
+static Session *find(BusPeer *p, uint64_t id) {
         for (size_t i = 0; i < p->n; i++)
                 if (p->conversations[i]->id == id)
                         return p->conversations[i];
@@ -45,8 +45,8 @@ static Conversation *find(BusPeer *p, uint64_t id) {
 
 /* Finds the conversation of a call. If another call comes next there, the listener is dropped: our
  * listeners never do that. An unknown conversation is no reason to drop: it may have timed out. */
-static int find_in(BusPeer *p, uint64_t id, Phase phase, Conversation **ret) {
-        Conversation *c = find(p, id);
+static int find_in(BusPeer *p, uint64_t id, Phase phase, Session **ret) {
+        Session *c = find(p, id);
 
         if (!c)
                 return -ENXIO;
@@ -82,19 +82,19 @@ static int error_reply(int r, sd_bus_error *error) {
 
 static int open_conversation(
         BusPeer *p, sd_bus_message *m, Origin *origin, const uint8_t *bytes, sd_bus_error *error) {
-        Conversation *c;
+        Session *c;
 
         if (!bus_process_open(p->process))
                 return error_reply(-EBUSY, error);
-        int r = conversation_open(p->guests, origin, bytes, &c);
+        int r = session_open(p->guests, origin, bytes, &c);
         if (r < 0) {
                 bus_process_close(p->process, 1);
                 return error_reply(r, error);
         }
         adopt(p, c);
-        const char *reason = conversation_identify(c, m);
+        const char *reason = session_identify(c, m);
         if (reason)
-                conversation_refuse(c, reason);
+                session_refuse(c, reason);
         return 1;
 }
 
@@ -111,7 +111,7 @@ static int method_open(sd_bus_message *m, void *userdata, sd_bus_error *error) {
         if (origin.form == FORM_MULTICAST)
                 return -EINVAL;
         if (recv(fd, bytes, form_size(origin.form), MSG_DONTWAIT) != (ssize_t) form_size(origin.form)) {
-                conversation_report(p->guests, &origin, "there is no request on the guest's connection");
+                session_report(p->guests, &origin, "there is no request on the guest's connection");
                 return error_reply(-EACCES, error);
         }
         return open_conversation(p, m, &origin, bytes, error);
@@ -137,7 +137,7 @@ static int method_open_datagram(sd_bus_message *m, void *userdata, sd_bus_error 
 static int method_prove(sd_bus_message *m, void *userdata, sd_bus_error *error) {
         uint8_t response[WIRE_MAC_SIZE], challenge[WIRE_CHALLENGE_SIZE];
         const void *guest_challenge;
-        Conversation *c;
+        Session *c;
         uint64_t id;
         size_t size;
         int r = sd_bus_message_read(m, "t", &id);
@@ -151,9 +151,9 @@ static int method_prove(sd_bus_message *m, void *userdata, sd_bus_error *error) 
         r = find_in(userdata, id, PHASE_OPENED, &c);
         if (r < 0)
                 return r;
-        const char *reason = conversation_prove(c, guest_challenge, response, challenge);
+        const char *reason = session_prove(c, guest_challenge, response, challenge);
         if (reason) {
-                conversation_refuse(c, reason);
+                session_refuse(c, reason);
                 return error_reply(-EACCES, error);
         }
 
@@ -167,7 +167,7 @@ static int method_prove(sd_bus_message *m, void *userdata, sd_bus_error *error) 
 }
 
 static int method_commit(sd_bus_message *m, void *userdata, sd_bus_error *error) {
-        Conversation *c;
+        Session *c;
         uint64_t id;
         int fd, r = sd_bus_message_read(m, "th", &id, &fd);
 
@@ -178,9 +178,9 @@ static int method_commit(sd_bus_message *m, void *userdata, sd_bus_error *error)
         fd = fcntl(fd, F_DUPFD_CLOEXEC, 3); /* the message owns the original */
         if (fd < 0)
                 return -errno;
-        const char *reason = conversation_commit(c, fd, m);
+        const char *reason = session_commit(c, fd, m);
         if (reason)
-                conversation_refuse(c, reason);
+                session_refuse(c, reason);
         return 1;
 }
 
@@ -190,9 +190,9 @@ static int method_abort(sd_bus_message *m, void *userdata, sd_bus_error *error) 
 
         if (r < 0)
                 return r;
-        Conversation *c = find(userdata, id);
+        Session *c = find(userdata, id);
         if (c)
-                conversation_abort(c, "the guest hung up");
+                session_abort(c, "the guest hung up");
         return sd_bus_reply_method_return(m, "");
 }
 
@@ -208,7 +208,7 @@ static int method_report(sd_bus_message *m, void *userdata, sd_bus_error *error)
                 return r;
         if (reason >= _REFUSAL_REASON_MAX || !refusal_reasons[reason])
                 return -EINVAL;
-        conversation_report(p->guests, &origin, refusal_reasons[reason]);
+        session_report(p->guests, &origin, refusal_reasons[reason]);
         return sd_bus_reply_method_return(m, "");
 }
 

@@ -258,18 +258,18 @@ uint8_t request(Fixture *f, Action action, const char *target) {
         return reply;
 }
 
-Conversation *newest(const Fixture *f) {
+Session *newest(const Fixture *f) {
         return LIST_FIRST(&f->manager->guests.conversations);
 }
 
 bool newest_operates(const Fixture *f) {
-        const Conversation *c = newest(f);
+        const Session *c = newest(f);
 
         return c && c->context && operation_is_awaited(f->manager->dispatcher.operations, &c->request);
 }
 
 bool newest_has_begun(const Fixture *f) {
-        const Conversation *c = newest(f);
+        const Session *c = newest(f);
 
         return c && c->context && request_has_started(c->context);
 }

@@ -87,7 +87,7 @@ void ask(Fixture *f, Action action, const char *target, Call *result);
 uint8_t request(Fixture *f, Action action, const char *target);
 
 /* The newest conversation: its order has come to the backend; its domain may have changed. */
-Conversation *newest(const Fixture *f);
+Session *newest(const Fixture *f);
 bool newest_operates(const Fixture *f);
 bool newest_has_begun(const Fixture *f);
 

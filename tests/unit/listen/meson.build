@@ -5,7 +5,7 @@ fake_executor_dep = declare_dependency(link_with: fake_executor, dependencies: [
 listen_tests = {
         'address': [listen_dep],
         'confine': [listen_dep],
-        'conversation': [listen_dep, vectors_dep],
+        'session': [listen_dep, vectors_dep],
         'crowd': [listen_dep],
         'datagram': [listen_dep, vectors_dep],
         'dial': [fake_executor_dep],

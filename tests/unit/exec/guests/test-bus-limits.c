@@ -152,7 +152,7 @@ Test(bus_limits, one_process_has_so_many_conversations_and_no_more) {
         uint8_t packet[WIRE_PACKET_SIZE];
         Call c;
 
-        for (size_t i = 0; i < BUS_CONVERSATIONS_MAX; i++) {
+        for (size_t i = 0; i < BUS_SESSIONS_MAX; i++) {
                 make_packet(f->key, ACTION_OFF, "vm1", packet);
                 open_packet(f, f->bus, packet, sizeof(packet), f->host, &c);
                 cr_assert_str_empty(c.error, "%zu", i);
@@ -171,6 +171,6 @@ Test(bus_limits, one_process_has_so_many_conversations_and_no_more) {
         open_packet(f, other, packet, sizeof(packet), f->host, &c);
         cr_expect_str_empty(c.error, "one that ends makes room");
         sd_bus_flush_close_unref(other);
-        loop_until(f->event, f->manager->guests.n == BUS_CONVERSATIONS_MAX - 1);
+        loop_until(f->event, f->manager->guests.n == BUS_SESSIONS_MAX - 1);
         fixture_end(f);
 }

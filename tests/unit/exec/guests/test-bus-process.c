@@ -14,7 +14,7 @@ Test(bus_process, one_process_gets_so_much_and_others_as_much) {
                 cr_expect_eq(taken[i], taken[0], "its connections share");
         }
         cr_expect_null(bus_process_join(&all, 7));
-        for (size_t i = 0; i < BUS_CONVERSATIONS_MAX; i++)
+        for (size_t i = 0; i < BUS_SESSIONS_MAX; i++)
                 cr_expect(bus_process_open(taken[0]));
         cr_expect(!bus_process_open(taken[1]));
 
@@ -27,7 +27,7 @@ Test(bus_process, one_process_gets_so_much_and_others_as_much) {
         bus_process_close(taken[0], 1);
         cr_expect(bus_process_open(taken[1]));
         cr_expect(!bus_process_open(taken[1]));
-        bus_process_close(taken[0], BUS_CONVERSATIONS_MAX);
+        bus_process_close(taken[0], BUS_SESSIONS_MAX);
         bus_process_leave(taken[0]);
         taken[0] = bus_process_join(&all, 7);
         cr_expect_eq(taken[0], taken[1]);

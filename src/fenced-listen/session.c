@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "conversation.h"
+#include "session.h"
 
 #include <string.h>
 
@@ -33,9 +33,9 @@ static const struct {
         [PHASE_REPORT] = { TURN_REPORT, UNTIL_DRAIN },
 };
 
-void conversation_init(
-        Conversation *c, const Phase *flow, const Phase *unsigned_flow, WireKind kind, uint64_t now_usec) {
-        *c = (Conversation){
+void session_init(
+        Session *c, const Phase *flow, const Phase *unsigned_flow, WireKind kind, uint64_t now_usec) {
+        *c = (Session){
                 .flow = flow,
                 .unsigned_flow = unsigned_flow,
                 .kind = kind,
@@ -44,18 +44,18 @@ void conversation_init(
         };
 }
 
-void conversation_clear(Conversation *c) {
+void session_clear(Session *c) {
         static const Phase end = PHASE_END;
 
         free(c->reply);
-        *c = (Conversation){ .flow = &end };
+        *c = (Session){ .flow = &end };
 }
 
-Phase conversation_phase(const Conversation *c) {
+Phase session_phase(const Session *c) {
         return *c->flow;
 }
 
-Turn conversation_turn(const Conversation *c) {
+Turn session_turn(const Session *c) {
         return phases[*c->flow].turn;
 }
 
@@ -63,7 +63,7 @@ static uint64_t earlier(uint64_t a, uint64_t b) {
         return a < b ? a : b;
 }
 
-uint64_t conversation_deadline(const Conversation *c, const Limits *limits) {
+uint64_t session_deadline(const Session *c, const Limits *limits) {
         uint64_t talk = c->started_usec + limits->talk_usec;
 
         switch (phases[*c->flow].until) {
@@ -83,14 +83,14 @@ uint64_t conversation_deadline(const Conversation *c, const Limits *limits) {
         return UINT64_MAX;
 }
 
-void conversation_advance(Conversation *c, uint64_t now_usec) {
+void session_advance(Session *c, uint64_t now_usec) {
         if (*c->flow != PHASE_END)
                 c->flow++;
         c->entered_usec = now_usec;
         c->done = 0;
 }
 
-void conversation_refuse(Conversation *c, uint64_t now_usec) {
+void session_refuse(Session *c, uint64_t now_usec) {
         static const Phase flow[] = { PHASE_REPORT, PHASE_END };
 
         c->flow = flow;
@@ -98,11 +98,11 @@ void conversation_refuse(Conversation *c, uint64_t now_usec) {
         c->done = 0;
 }
 
-size_t conversation_size(const Conversation *c) {
+size_t session_size(const Session *c) {
         return *c->flow == PHASE_REPLY ? c->reply_size : phases[*c->flow].size;
 }
 
-RefusalReason conversation_received(Conversation *c, uint64_t now_usec) {
+RefusalReason session_received(Session *c, uint64_t now_usec) {
         Request r;
 
         if (*c->flow == PHASE_PACKET && c->unsigned_flow && wire_is_unsigned(c->in)) {
@@ -111,29 +111,29 @@ RefusalReason conversation_received(Conversation *c, uint64_t now_usec) {
         }
         if (*c->flow == PHASE_PACKET && wire_decode_packet(c->in, c->kind, &r) < 0)
                 return REFUSED_SYNTAX;
-        conversation_advance(c, now_usec);
+        session_advance(c, now_usec);
         return 0;
 }
 
-const uint8_t *conversation_pending(const Conversation *c, size_t *ret_size) {
-        *ret_size = conversation_size(c) - c->done;
+const uint8_t *session_pending(const Session *c, size_t *ret_size) {
+        *ret_size = session_size(c) - c->done;
         return (*c->flow == PHASE_REPLY ? c->reply : c->answer) + c->done;
 }
 
-void conversation_sent(Conversation *c, size_t n, uint64_t now_usec) {
+void session_sent(Session *c, size_t n, uint64_t now_usec) {
         c->done += n;
-        if (c->done == conversation_size(c))
-                conversation_advance(c, now_usec);
+        if (c->done == session_size(c))
+                session_advance(c, now_usec);
 }
 
-void conversation_proved(Conversation *c, const uint8_t response[static WIRE_MAC_SIZE],
+void session_proved(Session *c, const uint8_t response[static WIRE_MAC_SIZE],
         const uint8_t challenge[static WIRE_CHALLENGE_SIZE], uint64_t now_usec) {
         memcpy(c->answer, response, WIRE_MAC_SIZE);
         memcpy(c->answer + WIRE_MAC_SIZE, challenge, WIRE_CHALLENGE_SIZE);
-        conversation_advance(c, now_usec);
+        session_advance(c, now_usec);
 }
 
-int conversation_committed(Conversation *c, const void *reply, size_t size, uint64_t now_usec) {
+int session_committed(Session *c, const void *reply, size_t size, uint64_t now_usec) {
         if (size == 0 || size > REPLY_MAX)
                 return -EMSGSIZE;
         c->reply = malloc(size);
@@ -141,6 +141,6 @@ int conversation_committed(Conversation *c, const void *reply, size_t size, uint
                 return -ENOMEM;
         memcpy(c->reply, reply, size);
         c->reply_size = size;
-        conversation_advance(c, now_usec);
+        session_advance(c, now_usec);
         return 0;
 }

@@ -3,7 +3,7 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "conversation.h"
+#include "session.h"
 #include "transport.h"
 #include "vectors.h"
 
@@ -21,89 +21,89 @@ static const uint8_t *packet_of(const char *name) {
         abort();
 }
 
-static void start(Conversation *c, const char *transport) {
+static void start(Session *c, const char *transport) {
         const Transport *t = transport_find(transport);
 
-        conversation_init(c, t->flow, t->unsigned_flow, t->kind, START);
+        session_init(c, t->flow, t->unsigned_flow, t->kind, START);
 }
 
-static RefusalReason feed(Conversation *c, const uint8_t *bytes, size_t n) {
-        cr_assert_eq(conversation_size(c), n);
+static RefusalReason feed(Session *c, const uint8_t *bytes, size_t n) {
+        cr_assert_eq(session_size(c), n);
         memcpy(c->in, bytes, n);
-        return conversation_received(c, START);
+        return session_received(c, START);
 }
 
-static void expect_written(Conversation *c, const uint8_t *bytes, size_t n, size_t piece, uint64_t now) {
+static void expect_written(Session *c, const uint8_t *bytes, size_t n, size_t piece, uint64_t now) {
         while (n > 0) {
                 size_t size;
-                const uint8_t *pending = conversation_pending(c, &size);
+                const uint8_t *pending = session_pending(c, &size);
 
-                cr_assert_eq(conversation_turn(c), TURN_WRITE);
+                cr_assert_eq(session_turn(c), TURN_WRITE);
                 cr_assert_eq(size, n);
                 size = size < piece ? size : piece;
                 cr_assert_eq(memcmp(pending, bytes, size), 0);
-                conversation_sent(c, size, now);
+                session_sent(c, size, now);
                 bytes += size;
                 n -= size;
         }
 }
 
 /* From the guest's challenge on. */
-static void converse(Conversation *c, size_t piece) {
+static void converse(Session *c, size_t piece) {
         static const uint8_t reply[3] = { 1, 2, 3 };
         const struct VectorHandshake *v = vector_handshakes;
         uint8_t answer[128];
 
         memcpy(answer, v->host_response, 64);
         memcpy(answer + 64, v->host_challenge, 64);
-        cr_assert_eq(conversation_phase(c), PHASE_CHALLENGE);
-        cr_assert_eq(conversation_turn(c), TURN_READ);
+        cr_assert_eq(session_phase(c), PHASE_CHALLENGE);
+        cr_assert_eq(session_turn(c), TURN_READ);
         cr_assert_eq(feed(c, v->guest_challenge, 64), 0);
-        cr_assert_eq(conversation_phase(c), PHASE_PROVE);
+        cr_assert_eq(session_phase(c), PHASE_PROVE);
         cr_assert_eq(memcmp(c->in, v->guest_challenge, 64), 0);
-        conversation_proved(c, v->host_response, v->host_challenge, START);
-        cr_assert_eq(conversation_phase(c), PHASE_ANSWER);
+        session_proved(c, v->host_response, v->host_challenge, START);
+        cr_assert_eq(session_phase(c), PHASE_ANSWER);
         expect_written(c, answer, sizeof(answer), piece, START);
-        cr_assert_eq(conversation_phase(c), PHASE_RESPONSE);
-        cr_assert_eq(conversation_turn(c), TURN_AWAIT);
+        cr_assert_eq(session_phase(c), PHASE_RESPONSE);
+        cr_assert_eq(session_turn(c), TURN_AWAIT);
         cr_assert_eq(feed(c, v->guest_response, 64), 0);
-        cr_assert_eq(conversation_phase(c), PHASE_COMMIT);
-        cr_assert_eq(conversation_committed(c, reply, sizeof(reply), START), 0);
-        cr_assert_eq(conversation_phase(c), PHASE_REPLY);
+        cr_assert_eq(session_phase(c), PHASE_COMMIT);
+        cr_assert_eq(session_committed(c, reply, sizeof(reply), START), 0);
+        cr_assert_eq(session_phase(c), PHASE_REPLY);
         expect_written(c, reply, sizeof(reply), piece, START);
-        cr_assert_eq(conversation_turn(c), TURN_DRAIN);
-        conversation_advance(c, START);
-        cr_assert_eq(conversation_turn(c), TURN_NOBODY);
-        conversation_advance(c, START);
-        cr_assert_eq(conversation_turn(c), TURN_NOBODY);
+        cr_assert_eq(session_turn(c), TURN_DRAIN);
+        session_advance(c, START);
+        cr_assert_eq(session_turn(c), TURN_NOBODY);
+        session_advance(c, START);
+        cr_assert_eq(session_turn(c), TURN_NOBODY);
 }
 
 Test(conversation, takes_its_course_however_its_answers_are_cut) {
         static const size_t pieces[] = { 1, 3, 63, 64, 127, 1000 };
 
         for (size_t i = 0; i < ELEMENTSOF(pieces); i++) {
-                Conversation c;
+                Session c;
 
                 start(&c, "tcp");
-                cr_assert_eq(conversation_turn(&c), TURN_AWAIT);
+                cr_assert_eq(session_turn(&c), TURN_AWAIT);
                 cr_assert_eq(feed(&c, packet_of("exchange-tcp-status #0"), WIRE_PACKET_SIZE), 0);
-                cr_assert_eq(conversation_phase(&c), PHASE_OPEN);
-                conversation_advance(&c, START);
+                cr_assert_eq(session_phase(&c), PHASE_OPEN);
+                session_advance(&c, START);
                 converse(&c, pieces[i]);
-                conversation_clear(&c);
+                session_clear(&c);
         }
 }
 
 Test(conversation, of_a_datagram_is_opened_before_the_guest_is_called) {
-        Conversation c;
+        Session c;
 
         start(&c, "multicast");
-        cr_assert_eq(conversation_phase(&c), PHASE_OPEN);
-        conversation_advance(&c, START);
-        cr_assert_eq(conversation_turn(&c), TURN_CONNECT);
-        conversation_advance(&c, START);
+        cr_assert_eq(session_phase(&c), PHASE_OPEN);
+        session_advance(&c, START);
+        cr_assert_eq(session_turn(&c), TURN_CONNECT);
+        session_advance(&c, START);
         converse(&c, 64);
-        conversation_clear(&c);
+        session_clear(&c);
 }
 
 static void make_unsigned(uint8_t packet[static WIRE_PACKET_SIZE]) {
@@ -114,58 +114,58 @@ static void make_unsigned(uint8_t packet[static WIRE_PACKET_SIZE]) {
 
 Test(conversation, of_a_packet_without_hash_has_no_challenges_and_is_for_vsock_only) {
         uint8_t packet[WIRE_PACKET_SIZE];
-        Conversation c;
+        Session c;
 
         make_unsigned(packet);
         start(&c, "vsock");
         cr_assert_eq(feed(&c, packet, sizeof(packet)), 0);
         cr_expect_eq(c.kind, WIRE_UNSIGNED);
-        cr_expect_eq(conversation_phase(&c), PHASE_OPEN);
-        conversation_advance(&c, START);
-        cr_expect_eq(conversation_phase(&c), PHASE_COMMIT);
-        cr_expect_eq(conversation_committed(&c, "", 1, START), 0);
-        cr_expect_eq(conversation_phase(&c), PHASE_REPLY);
-        conversation_clear(&c);
+        cr_expect_eq(session_phase(&c), PHASE_OPEN);
+        session_advance(&c, START);
+        cr_expect_eq(session_phase(&c), PHASE_COMMIT);
+        cr_expect_eq(session_committed(&c, "", 1, START), 0);
+        cr_expect_eq(session_phase(&c), PHASE_REPLY);
+        session_clear(&c);
 
         packet[WIRE_MAC_OFFSET] = 1;
         start(&c, "vsock");
         cr_expect_eq(feed(&c, packet, sizeof(packet)), REFUSED_SYNTAX);
-        conversation_clear(&c);
+        session_clear(&c);
 
         packet[WIRE_MAC_OFFSET] = 0;
         start(&c, "tcp");
         cr_expect_eq(feed(&c, packet, sizeof(packet)), REFUSED_SYNTAX);
-        conversation_clear(&c);
+        session_clear(&c);
 }
 
 Test(conversation, of_a_signed_packet_is_the_same_over_vsock) {
-        Conversation c;
+        Session c;
 
         start(&c, "vsock");
         cr_assert_eq(feed(&c, packet_of("exchange-vsock-off #0"), WIRE_PACKET_SIZE), 0);
         cr_expect_eq(c.kind, WIRE_STREAM);
-        conversation_advance(&c, START);
+        session_advance(&c, START);
         converse(&c, 64);
-        conversation_clear(&c);
+        session_clear(&c);
 }
 
 Test(conversation, refuses_a_packet_that_is_not_canonical) {
         uint8_t packet[WIRE_PACKET_SIZE];
-        Conversation c;
+        Session c;
 
         memcpy(packet, packet_of("exchange-tcp-status #0"), sizeof(packet));
         packet[0] = 0xff;
         start(&c, "tcp");
         cr_assert_eq(feed(&c, packet, sizeof(packet)), REFUSED_SYNTAX);
-        conversation_refuse(&c, START + 500);
-        cr_assert_eq(conversation_turn(&c), TURN_REPORT);
-        cr_assert_eq(conversation_deadline(&c, &limits), START + 700);
-        conversation_advance(&c, START + 600);
-        cr_assert_eq(conversation_turn(&c), TURN_NOBODY);
-        conversation_clear(&c);
+        session_refuse(&c, START + 500);
+        cr_assert_eq(session_turn(&c), TURN_REPORT);
+        cr_assert_eq(session_deadline(&c, &limits), START + 700);
+        session_advance(&c, START + 600);
+        cr_assert_eq(session_turn(&c), TURN_NOBODY);
+        session_clear(&c);
         start(&c, "tcp");
         cr_assert_eq(feed(&c, packet_of("exchange-mcast-status #0"), WIRE_PACKET_SIZE), REFUSED_SYNTAX);
-        conversation_clear(&c);
+        session_clear(&c);
 }
 
 Test(conversation, has_deadlines_that_nothing_moves) {
@@ -189,25 +189,25 @@ Test(conversation, has_deadlines_that_nothing_moves) {
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
                 const Phase flow[] = { PHASE_END, rows[i].phase, PHASE_END };
-                Conversation c;
+                Session c;
 
-                conversation_init(&c, flow + 1, NULL, WIRE_STREAM, START);
+                session_init(&c, flow + 1, NULL, WIRE_STREAM, START);
                 c.entered_usec = rows[i].entered;
                 c.done = 10;
-                cr_expect_eq(conversation_deadline(&c, &limits), rows[i].deadline, "row %zu", i);
+                cr_expect_eq(session_deadline(&c, &limits), rows[i].deadline, "row %zu", i);
         }
 }
 
 Test(conversation, takes_no_reply_that_is_empty_or_too_long) {
         static const Phase flow[] = { PHASE_COMMIT, PHASE_REPLY, PHASE_END };
         _cleanup_free_ uint8_t *bytes = calloc(1, REPLY_MAX + 1);
-        Conversation c;
+        Session c;
 
-        conversation_init(&c, flow, NULL, WIRE_STREAM, START);
-        cr_expect_eq(conversation_committed(&c, bytes, 0, START), -EMSGSIZE);
-        cr_expect_eq(conversation_committed(&c, bytes, REPLY_MAX + 1, START), -EMSGSIZE);
-        cr_expect_eq(conversation_phase(&c), PHASE_COMMIT);
+        session_init(&c, flow, NULL, WIRE_STREAM, START);
+        cr_expect_eq(session_committed(&c, bytes, 0, START), -EMSGSIZE);
+        cr_expect_eq(session_committed(&c, bytes, REPLY_MAX + 1, START), -EMSGSIZE);
+        cr_expect_eq(session_phase(&c), PHASE_COMMIT);
         cr_expect_null(c.reply);
-        cr_expect_eq(conversation_committed(&c, bytes, REPLY_MAX, START), 0);
-        conversation_clear(&c);
+        cr_expect_eq(session_committed(&c, bytes, REPLY_MAX, START), 0);
+        session_clear(&c);
 }

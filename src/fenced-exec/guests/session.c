@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "guests/conversation.h"
+#include "guests/session.h"
 #include "auth.h"
 #include "guests/callback.h"
 #include "guests/heard.h"
@@ -14,12 +14,12 @@
 
 _Static_assert((int) _FORM_MAX <= (int) LIMITS_CLASSES_MAX, "each form of request is a class of its own");
 
-static uint64_t now_of(const Conversation *c) {
+static uint64_t now_of(const Session *c) {
         return event_now(c->guests->dispatcher->event);
 }
 
 /* A call that still waits is refused. */
-static void leave_listener(Conversation *c) {
+static void leave_listener(Session *c) {
         if (c->call)
                 (void) sd_bus_reply_method_errorf(c->call, BUS_ERROR_REFUSED, "Refused");
         c->call = sd_bus_message_unref(c->call);
@@ -28,7 +28,7 @@ static void leave_listener(Conversation *c) {
         c->gone = NULL;
 }
 
-Conversation *conversation_free(Conversation *c) {
+Session *session_free(Session *c) {
         if (!c)
                 return NULL;
         leave_listener(c);
@@ -48,21 +48,21 @@ Conversation *conversation_free(Conversation *c) {
 }
 
 static void record(
-        Conversation *c, AuditKind kind, const char *decision, const char *reason, const char *result) {
+        Session *c, AuditKind kind, const char *decision, const char *reason, const char *result) {
         fence_request_audit(c->guests->dispatcher->audit, &c->request, kind, decision, reason, result, NULL);
 }
 
-void conversation_refuse(Conversation *c, const char *reason) {
+void session_refuse(Session *c, const char *reason) {
         record(c, AUDIT_REFUSED, "refuse", reason, NULL);
-        conversation_free(c);
+        session_free(c);
 }
 
-static int refuse(Conversation *c, const char *reason) {
-        conversation_refuse(c, reason);
+static int refuse(Session *c, const char *reason) {
+        session_refuse(c, reason);
         return -EACCES;
 }
 
-void conversation_report(Guests *all, const Origin *origin, const char *reason) {
+void session_report(Guests *all, const Origin *origin, const char *reason) {
         FenceRequest o = {
                 .received_usec = fence_request_now(), .action = _ACTION_MAX, .requester = origin->requester
         };
@@ -72,14 +72,14 @@ void conversation_report(Guests *all, const Origin *origin, const char *reason) 
 }
 
 static int on_expired(sd_event_source *s, uint64_t usec, void *userdata) {
-        conversation_abort(userdata, "the conversation took too long");
+        session_abort(userdata, "the conversation took too long");
         return 0;
 }
 
 /* --- Open --- */
 
 /* Answers Open. NULL, or why the conversation is to be refused. */
-static const char *answer_open(Conversation *c) {
+static const char *answer_open(Session *c) {
         _cleanup_close_ int call = -1;
 
         if (c->form == FORM_MULTICAST && callback_ask(c->guests->callback, &c->request.requester,
@@ -93,16 +93,16 @@ static const char *answer_open(Conversation *c) {
 }
 
 static void on_turn(void *userdata) {
-        Conversation *c = userdata;
+        Session *c = userdata;
         const char *reason = answer_open(c);
 
         if (reason)
-                conversation_refuse(c, reason);
+                session_refuse(c, reason);
 }
 
 /* An agent that asks again uses the same sequence number. Without a key, the requester's domain
  * tells two agents apart. */
-static void make_question(Conversation *c) {
+static void make_question(Session *c) {
         const Request *q = &c->handshake.request;
         const Requester *who = &c->request.requester;
         bool by_domain = c->form == FORM_FRAME || c->form == FORM_VSOCK;
@@ -118,24 +118,24 @@ static void make_question(Conversation *c) {
         memcpy(c->request.idempotency_key, digest, sizeof(c->request.idempotency_key));
 }
 
-static const char *act(Conversation *c);
+static const char *act(Session *c);
 
 static void on_identified(const char *reason, void *userdata) {
-        Conversation *c = userdata;
+        Session *c = userdata;
 
         make_question(c);
         if (!reason)
                 reason = c->phase == PHASE_ASKED ? act(c) : answer_open(c);
         if (reason)
-                conversation_refuse(c, reason);
+                session_refuse(c, reason);
 }
 
-static int conversation_new(Guests *all, Origin *origin, Conversation **ret) {
+static int session_new(Guests *all, Origin *origin, Session **ret) {
         const Rules *rules = &all->dispatcher->rules;
 
-        if (all->n >= CONVERSATIONS_MAX)
+        if (all->n >= SESSIONS_MAX)
                 return -EBUSY;
-        Conversation *c = calloc(1, sizeof(*c));
+        Session *c = calloc(1, sizeof(*c));
         if (!c)
                 return -ENOMEM;
         c->guests = all;
@@ -165,9 +165,9 @@ static int conversation_new(Guests *all, Origin *origin, Conversation **ret) {
                 r = random_bytes(&c->id, sizeof(c->id));
         if (r >= 0)
                 r = sd_event_add_time(all->dispatcher->event, &c->expiry, CLOCK_MONOTONIC,
-                        c->turn.began_usec + CONVERSATION_USEC, USEC_PER_SEC, on_expired, c);
+                        c->turn.began_usec + SESSION_USEC, USEC_PER_SEC, on_expired, c);
         if (r < 0) {
-                conversation_free(c);
+                session_free(c);
                 return r;
         }
         *ret = c;
@@ -175,7 +175,7 @@ static int conversation_new(Guests *all, Origin *origin, Conversation **ret) {
 }
 
 /* Is this a request, and who signed it? What can be read is kept for the record. */
-static bool decode(Conversation *c, const uint8_t *bytes, const char **ret_reason) {
+static bool decode(Session *c, const uint8_t *bytes, const char **ret_reason) {
         const Settings *s = c->guests->dispatcher->rules.settings;
         Handshake *x = &c->handshake;
         Requester *who = &c->request.requester;
@@ -204,7 +204,7 @@ static bool decode(Conversation *c, const uint8_t *bytes, const char **ret_reaso
         return valid;
 }
 
-static bool calls_back_elsewhere(const Conversation *c) {
+static bool calls_back_elsewhere(const Session *c) {
         const Request *q = &c->handshake.request;
         Requester named = {};
 
@@ -214,8 +214,8 @@ static bool calls_back_elsewhere(const Conversation *c) {
 
 /* A guest repeats its multicast request every two seconds, and sends it from each of its addresses.
  * Perhaps only one of them can be reached, so each is called back, but once at a time. */
-static bool is_duplicate(const Conversation *c) {
-        const Conversation *o;
+static bool is_duplicate(const Session *c) {
+        const Session *o;
 
         if (operation_is_awaited(c->guests->dispatcher->operations, &c->request))
                 return true;
@@ -229,11 +229,11 @@ static bool is_duplicate(const Conversation *c) {
         return false;
 }
 
-int conversation_open(Guests *all, Origin *origin, const uint8_t *bytes, Conversation **ret) {
+int session_open(Guests *all, Origin *origin, const uint8_t *bytes, Session **ret) {
         const char *reason;
-        Conversation *c;
+        Session *c;
 
-        int r = conversation_new(all, origin, &c);
+        int r = session_new(all, origin, &c);
         if (r < 0)
                 return r;
         if (!decode(c, bytes, &reason))
@@ -247,30 +247,30 @@ int conversation_open(Guests *all, Origin *origin, const uint8_t *bytes, Convers
         if (reason)
                 return refuse(c, reason);
         if (c->form == FORM_MULTICAST && is_duplicate(c)) {
-                conversation_free(c);
+                session_free(c);
                 return -EALREADY;
         }
         *ret = c;
         return 0;
 }
 
-static bool may_be_heard_by_others(const Conversation *c) {
+static bool may_be_heard_by_others(const Session *c) {
         return c->form == FORM_MULTICAST && !identify_is_local_only(&c->guests->identities, c->form) &&
                !c->guests->dispatcher->rules.settings->only_host;
 }
 
-static bool has_turn(const Conversation *c) {
+static bool has_turn(const Session *c) {
         return action_has_target(c->handshake.request.action) && may_be_heard_by_others(c);
 }
 
 /* Another host may know the group of this guest. The guest believes whoever answers first. */
-static bool leaves_monitor_to_others(const Conversation *c) {
+static bool leaves_monitor_to_others(const Session *c) {
         return c->handshake.request.action == ACTION_MONITOR && may_be_heard_by_others(c) &&
                policy_check_requester(c->policy, &c->request.requester, ACTION_MONITOR, NULL) !=
                        VERDICT_ALLOW;
 }
 
-const char *conversation_identify(Conversation *c, sd_bus_message *call) {
+const char *session_identify(Session *c, sd_bus_message *call) {
         uint64_t deadline = now_of(c) + c->guests->dispatcher->rules.settings->operation_timeout_usec;
         const char *reason = NULL;
 
@@ -291,7 +291,7 @@ const char *conversation_identify(Conversation *c, sd_bus_message *call) {
 
 /* --- Prove and Commit --- */
 
-const char *conversation_prove(Conversation *c, const uint8_t guest_challenge[static WIRE_CHALLENGE_SIZE],
+const char *session_prove(Session *c, const uint8_t guest_challenge[static WIRE_CHALLENGE_SIZE],
         uint8_t ret_response[static WIRE_MAC_SIZE], uint8_t ret_challenge[static WIRE_CHALLENGE_SIZE]) {
         const char *reason = "there is no randomness for a challenge";
         uint8_t random[32];
@@ -305,13 +305,13 @@ const char *conversation_prove(Conversation *c, const uint8_t guest_challenge[st
 }
 
 static int on_hangup(sd_event_source *s, int fd, uint32_t revents, void *userdata) {
-        conversation_abort(userdata, "the guest hung up");
+        session_abort(userdata, "the guest hung up");
         return 0;
 }
 
 /* NULL, or why the request is refused. The guest's answer to our challenge is read from its
  * connection. A listener in the hands of strangers could pass on the answer of another guest. */
-static const char *doubt(Conversation *c) {
+static const char *doubt(Session *c) {
         uint8_t response[WIRE_MAC_SIZE];
         const char *reason = NULL;
 
@@ -324,7 +324,7 @@ static const char *doubt(Conversation *c) {
         return identify_check_port(&c->identify, c->fd);
 }
 
-const char *conversation_commit(Conversation *c, int fd, sd_bus_message *call) {
+const char *session_commit(Session *c, int fd, sd_bus_message *call) {
         const Dispatcher *e = c->guests->dispatcher;
         const char *reason;
 
@@ -353,7 +353,7 @@ const char *conversation_commit(Conversation *c, int fd, sd_bus_message *call) {
 /* --- the answer --- */
 
 /* FX2 adds a tag. */
-static bool deliver(Conversation *c, const uint8_t *bytes, size_t size) {
+static bool deliver(Session *c, const uint8_t *bytes, size_t size) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
         uint8_t tag[WIRE_MAC_SIZE];
         struct iovec parts[] = { { (void *) bytes, size }, { tag, sizeof(tag) } };
@@ -376,7 +376,7 @@ static bool deliver(Conversation *c, const uint8_t *bytes, size_t size) {
 }
 
 /* A channel stays open after the answer, so the end of the connection tells nothing there. */
-static void await_hearing(Conversation *c, const char *uuid) {
+static void await_hearing(Session *c, const char *uuid) {
         c->hangup = sd_event_source_disable_unref(c->hangup);
         if (c->form == FORM_FRAME)
                 heard_note(INTENT_LOG_DIR, uuid);
@@ -386,7 +386,7 @@ static void await_hearing(Conversation *c, const char *uuid) {
 
 /* If no answer can be made, the connection ends, which the guest takes for a failure. */
 static bool on_answer(const RequestResult *result, void *userdata) {
-        Conversation *c = userdata;
+        Session *c = userdata;
         ReplyFraming framing = c->form == FORM_FRAME ? REPLY_SERIAL : REPLY_STREAM;
         bool changes = action_changes_power(c->handshake.request.action);
         _cleanup_free_ uint8_t *bytes = NULL;
@@ -402,11 +402,11 @@ static bool on_answer(const RequestResult *result, void *userdata) {
         if (c->form == FORM_MULTICAST && !changes && result->reply != REPLY_DENIED)
                 reply_cache_add(&c->guests->dispatcher->recent, result->request, result->reply, delivered,
                         now_of(c));
-        conversation_free(c);
+        session_free(c);
         return delivered;
 }
 
-static const char *act(Conversation *c) {
+static const char *act(Session *c) {
         return request_new(c->guests->dispatcher, &c->request, c->policy, on_answer, c, &c->context) < 0
                        ? "there is no memory for another order"
                        : NULL;
@@ -415,13 +415,13 @@ static const char *act(Conversation *c) {
 /* --- the end --- */
 
 /* The guest asked more than once, and has its answer already. */
-static bool was_answered(const Conversation *c) {
+static bool was_answered(const Session *c) {
         const RecentEntry *e = reply_cache_find(&c->guests->dispatcher->recent, &c->request, now_of(c));
 
         return c->form == FORM_MULTICAST && c->phase == PHASE_OPENED && e && e->delivered;
 }
 
-void conversation_abort(Conversation *c, const char *reason) {
+void session_abort(Session *c, const char *reason) {
         static const char *const before[_HANDSHAKE_STATE_MAX] = {
                 [HANDSHAKE_OPENED] =
                         "the guest was not heard of again (over multicast: it could not be called back, or "
@@ -447,5 +447,5 @@ void conversation_abort(Conversation *c, const char *reason) {
                 c->context = request_cancel(c->context, reason);
         else if (!was_answered(c))
                 record(c, AUDIT_CANCELLED, NULL, reason, "cancelled");
-        conversation_free(c);
+        session_free(c);
 }

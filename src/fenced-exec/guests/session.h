@@ -17,11 +17,11 @@
 
 #include <systemd/sd-bus.h>
 
-enum { CONVERSATIONS_MAX = 4096 }; /* of all listeners together */
+enum { SESSIONS_MAX = 4096 }; /* of all listeners together */
 
-#define CONVERSATION_USEC (60 * USEC_PER_SEC) /* from Open to Commit, at most */
+#define SESSION_USEC (60 * USEC_PER_SEC) /* from Open to Commit, at most */
 
-typedef struct Conversation Conversation;
+typedef struct Session Session;
 
 /* What all conversations share. */
 typedef struct Guests {
@@ -31,7 +31,7 @@ typedef struct Guests {
         Replay *replay;
         Limits *limits;
         const char *callback; /* the socket of fenced-callback */
-        LIST_HEAD(, Conversation) conversations;
+        LIST_HEAD(, Session) conversations;
         size_t n;
 } Guests;
 
@@ -44,12 +44,12 @@ typedef enum Phase {
         PHASE_UNHEARD, /* none: nobody listens, but the order goes on */
 } Phase;
 
-struct Conversation {
+struct Session {
         Guests *guests;
         uint64_t id;
         Phase phase;
         FenceRequest request;
-        LIST_ENTRY(Conversation) entry;
+        LIST_ENTRY(Session) entry;
 
         /* who asks, and may they? Known at Commit */
         Form form;
@@ -69,35 +69,35 @@ struct Conversation {
         int fd; /* the guest's connection, from Commit on */
         sd_event_source *hangup;
         size_t answer_size; /* sent to the listener */
-        void (*gone)(Conversation *c, void *userdata); /* tells the connection of the listener */
+        void (*gone)(Session *c, void *userdata); /* tells the connection of the listener */
         void *gone_userdata;
 };
 
 /* The checks of Open that need no answer from others. Takes the pidfd out of *origin. -EACCES:
  * refused and recorded. -EALREADY: another conversation has this request. -EBUSY, -ENOMEM. */
-int conversation_open(Guests *all, Origin *origin, const uint8_t *bytes, Conversation **ret);
+int session_open(Guests *all, Origin *origin, const uint8_t *bytes, Session **ret);
 
 /* The steps of a conversation. Each returns NULL, or why the conversation is to be refused. */
 
 /* Finds out who asks, and waits for our turn. Answers `call` (Open) now or later. */
-const char *conversation_identify(Conversation *c, sd_bus_message *call);
+const char *session_identify(Session *c, sd_bus_message *call);
 
 /* PHASE_OPENED */
-const char *conversation_prove(Conversation *c, const uint8_t guest_challenge[static WIRE_CHALLENGE_SIZE],
+const char *session_prove(Session *c, const uint8_t guest_challenge[static WIRE_CHALLENGE_SIZE],
         uint8_t ret_response[static WIRE_MAC_SIZE], uint8_t ret_challenge[static WIRE_CHALLENGE_SIZE]);
 
 /* PHASE_PROVED. Takes the guest's connection, on which its answer to our challenge waits. Answers
  * `call` (Commit) later. */
-const char *conversation_commit(Conversation *c, int fd, sd_bus_message *call);
+const char *session_commit(Session *c, int fd, sd_bus_message *call);
 
 /* Records the refusal and ends the conversation. A waiting call gets BUS_ERROR_REFUSED. */
-void conversation_refuse(Conversation *c, const char *reason);
+void session_refuse(Session *c, const char *reason);
 
 /* The guest or the listener is gone. If nothing has begun, the request is recorded as cancelled. */
-void conversation_abort(Conversation *c, const char *reason);
+void session_abort(Session *c, const char *reason);
 
 /* Records nothing. */
-Conversation *conversation_free(Conversation *c);
+Session *session_free(Session *c);
 
 /* Records that a listener refused a request for its form. */
-void conversation_report(Guests *all, const Origin *origin, const char *reason);
+void session_report(Guests *all, const Origin *origin, const char *reason);

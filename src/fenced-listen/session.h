@@ -45,7 +45,7 @@ typedef enum Turn {
         TURN_REPORT, /* the executor, even when the guest has gone */
 } Turn;
 
-typedef struct Conversation {
+typedef struct Session {
         const Phase *flow, *unsigned_flow;
         WireKind kind;
         uint64_t started_usec, entered_usec; /* start of the conversation and of its phase */
@@ -54,37 +54,37 @@ typedef struct Conversation {
         uint8_t *reply; /* owned */
         size_t reply_size;
         size_t done; /* bytes sent in this phase */
-} Conversation;
+} Session;
 
 /* The flows must outlive *c. unsigned_flow: see Transport. It begins with PHASE_PACKET. */
-void conversation_init(
-        Conversation *c, const Phase *flow, const Phase *unsigned_flow, WireKind kind, uint64_t now_usec);
-void conversation_clear(Conversation *c);
+void session_init(
+        Session *c, const Phase *flow, const Phase *unsigned_flow, WireKind kind, uint64_t now_usec);
+void session_clear(Session *c);
 
-Phase conversation_phase(const Conversation *c);
-Turn conversation_turn(const Conversation *c);
+Phase session_phase(const Session *c);
+Turn session_turn(const Session *c);
 
 /* When this phase must be over. UINT64_MAX while the executor commits. A guest cannot extend it. */
-uint64_t conversation_deadline(const Conversation *c, const Limits *limits);
+uint64_t session_deadline(const Session *c, const Limits *limits);
 
 /* How many bytes the guest sends or receives in this phase. */
-size_t conversation_size(const Conversation *c);
+size_t session_size(const Session *c);
 
 /* TURN_READ, TURN_AWAIT: c->in is complete. REFUSED_SYNTAX for a packet that is not canonical. */
-RefusalReason conversation_received(Conversation *c, uint64_t now_usec);
+RefusalReason session_received(Session *c, uint64_t now_usec);
 
 /* TURN_WRITE: the next bytes to send, never 0. */
-const uint8_t *conversation_pending(const Conversation *c, size_t *ret_size);
-void conversation_sent(Conversation *c, size_t n, uint64_t now_usec);
+const uint8_t *session_pending(const Session *c, size_t *ret_size);
+void session_sent(Session *c, size_t n, uint64_t now_usec);
 
 /* Goes on with PHASE_REPORT, from any phase. */
-void conversation_refuse(Conversation *c, uint64_t now_usec);
+void session_refuse(Session *c, uint64_t now_usec);
 
 /* Ends a phase in which the guest sends and receives nothing. */
-void conversation_advance(Conversation *c, uint64_t now_usec);
+void session_advance(Session *c, uint64_t now_usec);
 
 /* The executor's answers in PHASE_PROVE and PHASE_COMMIT. */
-void conversation_proved(Conversation *c, const uint8_t response[static WIRE_MAC_SIZE],
+void session_proved(Session *c, const uint8_t response[static WIRE_MAC_SIZE],
         const uint8_t challenge[static WIRE_CHALLENGE_SIZE], uint64_t now_usec);
 /* Copies 1..REPLY_MAX bytes; -EMSGSIZE for another size, -ENOMEM. */
-int conversation_committed(Conversation *c, const void *reply, size_t size, uint64_t now_usec);
+int session_committed(Session *c, const void *reply, size_t size, uint64_t now_usec);
