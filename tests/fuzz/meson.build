@@ -3,7 +3,7 @@
 fuzz_targets = {'conf': shared_dep, 'corosync': shared_dep, 'record': shared_dep, 'serial': shared_dep, 'wire': auth_dep}
 if want_host
         fuzz_targets += {
-                'bus-gate': exec_shell_dep,
+                'bus-filter': exec_shell_dep,
                 'domain-xml': channel_dep,
                 'evidence': hook_core_dep,
                 'frame': listen_dep,

@@ -15,7 +15,7 @@ BusPeer *bus_peer_free(BusPeer *p) {
                 session_abort(c, "the listener is gone");
         }
         bus_process_leave(p->process);
-        gate_free(p->gate);
+        bus_filter_free(p->filter);
         sd_event_source_disable_unref(p->later);
         sd_bus_close_unref(p->bus);
         free(p);

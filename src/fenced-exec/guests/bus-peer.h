@@ -3,7 +3,7 @@
 
 /* One listener's connection to the private bus, with its conversations. */
 
-#include "guests/bus-gate.h"
+#include "guests/bus-filter.h"
 #include "guests/bus-process.h"
 #include "guests/session.h"
 #include "policy/bucket.h"
@@ -22,7 +22,7 @@ typedef struct BusPeer {
         Complaints *complaints;
         BusProcess *process;
         pid_t pid;
-        Gate *gate;
+        BusFilter *filter;
         sd_bus *bus; /* reads from the gate, writes to the listener */
         sd_event_source *later; /* bus_peer_drop() was called */
         const char *drop_reason;

@@ -35,7 +35,7 @@ static void on_passed(unsigned n, void *userdata) {
         sd_bus_unref(bus);
 }
 
-static const GateHandler gate_handler = { .passed = on_passed, .refused = on_refused };
+static const BusFilterHandler gate_handler = { .passed = on_passed, .refused = on_refused };
 
 /* A filter: sees every message before the methods do. */
 static int on_message(sd_bus_message *m, void *userdata, sd_bus_error *error) {
@@ -58,7 +58,7 @@ static int start_bus(BusPeer *p, int fd) {
 
         int r = sd_bus_new(&p->bus);
         if (r >= 0)
-                r = gate_new(event, fd, &gate_handler, p, &p->gate, &from_gate);
+                r = bus_filter_new(event, fd, &gate_handler, p, &p->filter, &from_gate);
         if (r >= 0)
                 r = sd_bus_set_fd(p->bus, from_gate, fd); /* owns both from here on */
         if (r < 0) {

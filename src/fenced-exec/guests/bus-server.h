@@ -3,7 +3,7 @@
 
 /* The private bus. Listeners connect to it and speak for the guests on their sockets; names.h has
  * the calls. A listener is dropped when it sends anything else, or does not read. For limits see
- * bus-process.h and bus-gate.h. */
+ * bus-process.h and bus-filter.h. */
 
 #include "guests/session.h"
 

@@ -3,7 +3,7 @@
 #include "guests/session.h"
 #include "auth.h"
 #include "guests/callback.h"
-#include "guests/heard.h"
+#include "guests/reply-delivery.h"
 #include "guests/reply.h"
 #include "log.h"
 #include "names.h"
@@ -35,7 +35,7 @@ Session *session_free(Session *c) {
         LIST_REMOVE(c, entry);
         c->guests->n--;
         request_free(c->context);
-        turn_done(&c->turn);
+        multicast_delay_done(&c->turn);
         identify_done(&c->identify);
         sd_event_source_disable_unref(c->expiry);
         sd_event_source_disable_unref(c->hangup);
@@ -151,7 +151,7 @@ static int session_new(Guests *all, Origin *origin, Session **ret) {
                 .done = on_identified,
                 .userdata = c };
         origin->process.pidfd = -1;
-        c->turn = (Turn){ .dispatcher = all->dispatcher,
+        c->turn = (MulticastDelay){ .dispatcher = all->dispatcher,
                 .request = &c->request,
                 .policy = c->policy,
                 .done = on_turn,
@@ -278,7 +278,9 @@ const char *session_identify(Session *c, sd_bus_message *call) {
         if (leaves_monitor_to_others(c))
                 return "it may fence nobody here; another host may answer";
         if (has_turn(c))
-                return turn_await(&c->turn) < 0 ? "too many requests are waiting for the hypervisors" : NULL;
+                return multicast_delay_start(&c->turn) < 0
+                               ? "too many requests are waiting for the hypervisors"
+                               : NULL;
         switch (identify(&c->identify, policy_uses_labels(c->policy), deadline, &reason)) {
         case KNOWN:
                 return answer_open(c);
@@ -379,9 +381,9 @@ static bool deliver(Session *c, const uint8_t *bytes, size_t size) {
 static void await_hearing(Session *c, const char *uuid) {
         c->hangup = sd_event_source_disable_unref(c->hangup);
         if (c->form == FORM_FRAME)
-                heard_note(INTENT_LOG_DIR, uuid);
+                reply_delivery_record(INTENT_LOG_DIR, uuid);
         else
-                heard_await(c->guests->dispatcher->event, INTENT_LOG_DIR, uuid, TAKE(c->fd, -1));
+                reply_delivery_await(c->guests->dispatcher->event, INTENT_LOG_DIR, uuid, TAKE(c->fd, -1));
 }
 
 /* If no answer can be made, the connection ends, which the guest takes for a failure. */

@@ -10,7 +10,7 @@
  * A guest that hangs up before the domain may have changed has cancelled its request. After that
  * the conversation goes on, so that the end is recorded: a guest may well fence itself. */
 
-#include "guests/turn.h"
+#include "guests/multicast-delay.h"
 #include "identity/handshake.h"
 #include "identity/identify.h"
 #include "identity/replay.h"
@@ -58,7 +58,7 @@ struct Session {
         Keyring *keyring; /* that the session was opened with */
         Policy *policy; /* that was in force at Open */
         Identify identify;
-        Turn turn;
+        MulticastDelay turn;
         LimitHold hold;
         sd_event_source *expiry;
 

@@ -4,7 +4,7 @@
 
 #include "bus-fixture.h"
 
-#include "guests/bus-gate.h"
+#include "guests/bus-filter.h"
 #include "guests/bus-process.h"
 #include "log.h"
 
@@ -126,7 +126,7 @@ Test(bus_limits, a_listener_that_does_what_none_does_is_dropped_and_others_stay)
 
         log_set_max_level(LOG_EMERG);
         for (size_t i = 0; i < ELEMENTSOF(interfaces); i++) {
-                static const uint8_t large[GATE_MESSAGE_MAX];
+                static const uint8_t large[BUS_MESSAGE_MAX];
                 sd_bus *other = connect_bus(f);
                 sd_bus_message *m = NULL;
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "guests/heard.h"
+#include "guests/reply-delivery.h"
 #include "log.h"
 #include "names.h"
 #include "wire.h"
@@ -19,7 +19,7 @@ typedef struct Heard {
         sd_event_source *hangup, *deadline; /* the event loop owns both; `hangup` owns *h */
 } Heard;
 
-void heard_note(const char *directory, const char *uuid) {
+void reply_delivery_record(const char *directory, const char *uuid) {
         char path[256];
 
         (void) snprintf(path, sizeof(path), "%s/%s" UNDELIVERED_SUFFIX, directory, uuid);
@@ -46,7 +46,7 @@ static int on_hangup(sd_event_source *s, int fd, uint32_t revents, void *userdat
         if (ioctl(fd, SIOCOUTQ, &unsent) < 0)
                 unsent = 0; /* vsock, before Linux 6.11 */
         if (!(revents & EPOLLERR) && unsent == 0)
-                heard_note(h->directory, h->uuid);
+                reply_delivery_record(h->directory, h->uuid);
         return end(h);
 }
 
@@ -55,7 +55,7 @@ static void give_to_loop(sd_event_source *s) {
         sd_event_source_unref(s);
 }
 
-void heard_await(sd_event *e, const char *directory, const char *uuid, int fd) {
+void reply_delivery_await(sd_event *e, const char *directory, const char *uuid, int fd) {
         Heard *h = calloc(1, sizeof(*h));
 
         if (!h || sd_event_add_io(e, &h->hangup, fd, EPOLLRDHUP, on_hangup, h) < 0 ||

@@ -13,22 +13,23 @@
 #include <systemd/sd-event.h>
 
 enum {
-        GATE_AUTH_MAX = 512, /* bytes of the authentication */
-        GATE_MESSAGE_MAX = 4096, /* the largest call of a listener is Open, some 400 bytes */
+        BUS_AUTH_MAX = 512, /* bytes of the authentication */
+        BUS_MESSAGE_MAX = 4096, /* the largest call of a listener is Open, some 400 bytes */
 };
 
-typedef struct Gate Gate;
+typedef struct BusFilter BusFilter;
 
 /* Both are called from the event loop, and may free the gate. */
-typedef struct GateHandler {
+typedef struct BusFilterHandler {
         /* n messages have arrived at sd-bus. */
         void (*passed)(unsigned n, void *userdata);
         /* The listener broke the rules. The owner must free the gate. */
         void (*refused)(const char *reason, void *userdata);
-} GateHandler;
+} BusFilterHandler;
 
 /* fd: the accepted connection, non-blocking. The gate duplicates it. *ret_fd is for sd-bus, which
  * reads the end of the stream there when the listener has hung up. */
-int gate_new(sd_event *event, int fd, const GateHandler *handler, void *userdata, Gate **ret, int *ret_fd);
-Gate *gate_free(Gate *g);
-DEFINE_CLEANUP(Gate *, gate_free)
+int bus_filter_new(sd_event *event, int fd, const BusFilterHandler *handler, void *userdata, BusFilter **ret,
+        int *ret_fd);
+BusFilter *bus_filter_free(BusFilter *g);
+DEFINE_CLEANUP(BusFilter *, bus_filter_free)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "guests/bus-gate.h"
+#include "guests/bus-filter.h"
 #include "guests/bus-header.h"
 
 #include <fcntl.h>
@@ -15,19 +15,19 @@ enum {
 
 #define MESSAGE_USEC (10 * USEC_PER_SEC) /* from the first byte of a message to the last */
 
-struct Gate {
+struct BusFilter {
         int outer, inner;
         sd_event_source *from_peer, *to_bus;
         /* The time limit for a message. A message without an end could hold the last copy of the
          * listener's own end of this connection. Then the gate would never see a hang-up. */
         sd_event_source *late;
-        const GateHandler *handler;
+        const BusFilterHandler *handler;
         void *userdata;
         bool authenticated; /* "BEGIN" was seen */
         bool ready; /* the buffer is to be passed on */
         size_t size, sent; /* of the buffer: the whole authentication, later one message */
         int fd; /* that came with the buffer; -1 for none */
-        uint8_t buffer[GATE_MESSAGE_MAX];
+        uint8_t buffer[BUS_MESSAGE_MAX];
 };
 
 typedef enum Step {
@@ -51,7 +51,7 @@ typedef union Control {
 
 /* Receives at most `size` more bytes. That must not reach into the next message: a descriptor
  * belongs to the message with whose bytes it came. */
-static Step receive(Gate *g, size_t size, const char **ret_reason) {
+static Step receive(BusFilter *g, size_t size, const char **ret_reason) {
         Control control = {};
         struct iovec iov = { .iov_base = g->buffer + g->size, .iov_len = size };
         struct msghdr m = { .msg_iov = &iov,
@@ -78,11 +78,11 @@ static Step receive(Gate *g, size_t size, const char **ret_reason) {
 }
 
 /* Receives one part of the authentication, but nothing that follows the authentication. */
-static Step authenticate(Gate *g, const char **ret_reason) {
+static Step authenticate(BusFilter *g, const char **ret_reason) {
         static const char begin[] = { '\r', '\n', 'B', 'E', 'G', 'I', 'N', '\r', '\n' };
         uint8_t *p = g->buffer + g->size;
 
-        ssize_t n = recv(g->outer, p, GATE_AUTH_MAX - g->size, MSG_PEEK | MSG_DONTWAIT);
+        ssize_t n = recv(g->outer, p, BUS_AUTH_MAX - g->size, MSG_PEEK | MSG_DONTWAIT);
         if (n <= 0)
                 return n < 0 && (errno == EAGAIN || errno == EINTR) ? STEP_NOTHING : STEP_END;
         const uint8_t *found = memmem(g->buffer, g->size + (size_t) n, begin, sizeof(begin));
@@ -93,17 +93,17 @@ static Step authenticate(Gate *g, const char **ret_reason) {
         if (g->fd >= 0)
                 return refuse(ret_reason, "a descriptor before the first message");
         g->authenticated = found && g->buffer + g->size == found + sizeof(begin);
-        if (!g->authenticated && g->size == GATE_AUTH_MAX)
+        if (!g->authenticated && g->size == BUS_AUTH_MAX)
                 return refuse(ret_reason, "an authentication without an end");
         return STEP_ON;
 }
 
 /* STEP_ON when the message is whole. */
-static Step read_message(Gate *g, const char **ret_reason) {
+static Step read_message(BusFilter *g, const char **ret_reason) {
         for (;;) {
                 size_t size = g->size < BUS_HEADER_SIZE
                                       ? BUS_HEADER_SIZE
-                                      : bus_header_message_size(g->buffer, GATE_MESSAGE_MAX);
+                                      : bus_header_message_size(g->buffer, BUS_MESSAGE_MAX);
 
                 if (size == 0)
                         return refuse(ret_reason, "a malformed or oversized message");
@@ -117,7 +117,7 @@ static Step read_message(Gate *g, const char **ret_reason) {
         }
 }
 
-static Step forward(Gate *g, const char **ret_reason) {
+static Step forward(BusFilter *g, const char **ret_reason) {
         Control control = { .header = { CMSG_LEN(sizeof(int)), SOL_SOCKET, SCM_RIGHTS } };
         struct iovec iov = { .iov_base = g->buffer + g->sent, .iov_len = g->size - g->sent };
         struct msghdr m = { .msg_iov = &iov, .msg_iovlen = 1 };
@@ -142,13 +142,13 @@ static Step forward(Gate *g, const char **ret_reason) {
         return STEP_ON;
 }
 
-static int set_waiting(Gate *g, bool for_peer, bool for_bus) {
+static int set_waiting(BusFilter *g, bool for_peer, bool for_bus) {
         int r = sd_event_source_set_enabled(g->from_peer, for_peer ? SD_EVENT_ON : SD_EVENT_OFF);
 
         return r < 0 ? r : sd_event_source_set_enabled(g->to_bus, for_bus ? SD_EVENT_ON : SD_EVENT_OFF);
 }
 
-static Step step(Gate *g, const char **ret_reason) {
+static Step step(BusFilter *g, const char **ret_reason) {
         if (!g->ready) {
                 Step s = g->authenticated ? read_message(g, ret_reason) : authenticate(g, ret_reason);
 
@@ -160,7 +160,7 @@ static Step step(Gate *g, const char **ret_reason) {
 }
 
 static int on_late(sd_event_source *source, uint64_t usec, void *userdata) {
-        Gate *g = userdata;
+        BusFilter *g = userdata;
 
         g->handler->refused("a message without an end", g->userdata);
         return 0;
@@ -168,7 +168,7 @@ static int on_late(sd_event_source *source, uint64_t usec, void *userdata) {
 
 /* Sets the deadline of the message in the buffer. The authentication counts as a message. more:
  * messages have passed, so the one in the buffer has only just begun. */
-static int set_late(Gate *g, bool more) {
+static int set_late(BusFilter *g, bool more) {
         bool begun = !g->ready && (!g->authenticated || g->size > 0);
         int r = 0;
 
@@ -178,7 +178,7 @@ static int set_late(Gate *g, bool more) {
 }
 
 static int on_io(sd_event_source *source, int fd, uint32_t revents, void *userdata) {
-        Gate *g = userdata;
+        BusFilter *g = userdata;
         bool authenticated = g->authenticated;
         const char *reason = NULL;
         Step s = STEP_ON;
@@ -200,8 +200,9 @@ static int on_io(sd_event_source *source, int fd, uint32_t revents, void *userda
         return r;
 }
 
-int gate_new(sd_event *event, int fd, const GateHandler *handler, void *userdata, Gate **ret, int *ret_fd) {
-        _cleanup_(gate_freep) Gate *g = calloc(1, sizeof(*g));
+int bus_filter_new(sd_event *event, int fd, const BusFilterHandler *handler, void *userdata, BusFilter **ret,
+        int *ret_fd) {
+        _cleanup_(bus_filter_freep) BusFilter *g = calloc(1, sizeof(*g));
         static const int size = INNER_BUFFER;
         int pair[2];
 
@@ -232,7 +233,7 @@ int gate_new(sd_event *event, int fd, const GateHandler *handler, void *userdata
         return 0;
 }
 
-Gate *gate_free(Gate *g) {
+BusFilter *bus_filter_free(BusFilter *g) {
         if (!g)
                 return NULL;
         sd_event_source_disable_unref(g->from_peer);

@@ -8,21 +8,21 @@
 
 #include "request/context.h"
 
-typedef void (*TurnDone)(void *userdata);
+typedef void (*MulticastDelayDone)(void *userdata);
 
-typedef struct Turn {
+typedef struct MulticastDelay {
         Dispatcher *dispatcher;
         const FenceRequest *request;
         const Policy *policy;
         const Backends *where; /* it is looked for */
-        TurnDone done;
+        MulticastDelayDone done;
         void *userdata;
         sd_event_source *timer;
         struct Query *query;
         uint64_t began_usec;
         bool yields; /* to a host where the target runs */
-} Turn;
+} MulticastDelay;
 
 /* Sets what is not set yet. Calls back later, unless it fails. */
-int turn_await(Turn *t);
-void turn_done(Turn *t);
+int multicast_delay_start(MulticastDelay *t);
+void multicast_delay_done(MulticastDelay *t);

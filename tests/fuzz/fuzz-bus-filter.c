@@ -6,7 +6,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "guests/bus-gate.h"
+#include "guests/bus-filter.h"
 #include "guests/bus-header.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())
@@ -18,26 +18,26 @@ static void on_passed(unsigned n, void *userdata) {
 }
 
 static void on_refused(const char *reason, void *userdata) {
-        Gate **g = userdata;
+        BusFilter **g = userdata;
 
         check(reason);
-        *g = gate_free(*g);
+        *g = bus_filter_free(*g);
 }
 
-static const GateHandler handler = { .passed = on_passed, .refused = on_refused };
+static const BusFilterHandler handler = { .passed = on_passed, .refused = on_refused };
 
 /* How much of it may go on, and whether what follows is to be refused. */
 static size_t allowed(const uint8_t *data, size_t size, bool *ret_refused) {
         static const char begin[] = "\r\nBEGIN\r\n";
-        size_t auth = size < GATE_AUTH_MAX ? size : GATE_AUTH_MAX;
+        size_t auth = size < BUS_AUTH_MAX ? size : BUS_AUTH_MAX;
         const uint8_t *p = memmem(data, auth, begin, strlen(begin));
 
-        *ret_refused = !p && size >= GATE_AUTH_MAX;
+        *ret_refused = !p && size >= BUS_AUTH_MAX;
         if (!p)
                 return auth;
         size_t n = (size_t) (p - data) + strlen(begin);
         while (size - n >= BUS_HEADER_SIZE) {
-                size_t whole = bus_header_message_size(data + n, GATE_MESSAGE_MAX);
+                size_t whole = bus_header_message_size(data + n, BUS_MESSAGE_MAX);
 
                 *ret_refused = whole == 0 || (size - n >= whole && !bus_header_is_call(data + n, whole, 0));
                 if (*ret_refused || size - n < whole)
@@ -65,7 +65,7 @@ static size_t settle(sd_event *event, int bus, uint8_t *out, size_t room) {
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         static uint8_t out[64 * 1024];
         sd_event *event = NULL;
-        Gate *gate = NULL;
+        BusFilter *filter = NULL;
         bool refused = false;
         size_t n = 0;
         int pair[2], bus;
@@ -77,9 +77,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         size--;
         check(sd_event_new(&event) >= 0);
         check(socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, pair) == 0);
-        check(gate_new(event, pair[1], &handler, &gate, &gate, &bus) >= 0);
+        check(bus_filter_new(event, pair[1], &handler, &filter, &filter, &bus) >= 0);
         close(pair[1]);
-        for (size_t fed = 0; fed < size && gate;) {
+        for (size_t fed = 0; fed < size && filter;) {
                 size_t k = size - fed < piece ? size - fed : piece;
 
                 check(send(pair[0], data + fed, k, MSG_NOSIGNAL) == (ssize_t) k);
@@ -88,9 +88,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         }
         size_t most = allowed(data, size, &refused);
         check(n <= most && memcmp(out, data, n) == 0);
-        check(refused == !gate);
+        check(refused == !filter);
         check(refused || n == most);
-        gate_free(gate);
+        bus_filter_free(filter);
         close(pair[0]);
         close(bus);
         sd_event_unref(event);

@@ -6,13 +6,13 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "guests/bus-gate.h"
+#include "guests/bus-filter.h"
 #include "loop.h"
 #include "names.h"
 
 typedef struct Fixture {
         sd_event *event;
-        Gate *gate;
+        BusFilter *filter;
         int listener, bus; /* the ends of the listener and of sd-bus */
         const char *refused;
         unsigned passed;
@@ -23,7 +23,7 @@ static void on_refused(const char *reason, void *userdata) {
         Fixture *f = userdata;
 
         f->refused = reason;
-        f->gate = gate_free(f->gate);
+        f->filter = bus_filter_free(f->filter);
 }
 
 static void on_passed(unsigned n, void *userdata) {
@@ -32,7 +32,7 @@ static void on_passed(unsigned n, void *userdata) {
         f->passed += n;
 }
 
-static const GateHandler handler = { .passed = on_passed, .refused = on_refused };
+static const BusFilterHandler handler = { .passed = on_passed, .refused = on_refused };
 
 static void start(Fixture *f) {
         int pair[2];
@@ -40,12 +40,12 @@ static void start(Fixture *f) {
         f->event = loop_new();
         cr_assert_eq(socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, pair), 0);
         f->listener = pair[0];
-        cr_assert_eq(gate_new(f->event, pair[1], &handler, f, &f->gate, &f->bus), 0);
+        cr_assert_eq(bus_filter_new(f->event, pair[1], &handler, f, &f->filter, &f->bus), 0);
         close(pair[1]);
 }
 
 static void end(Fixture *f) {
-        gate_free(f->gate);
+        bus_filter_free(f->filter);
         f->listener = safe_close(f->listener);
         f->bus = safe_close(f->bus);
         sd_event_unref(f->event);
@@ -243,7 +243,7 @@ Test(bus_gate, what_is_no_call_is_refused_at_its_header) {
                 say(&f, table[i].header, sizeof(table[i].header));
                 run(&f);
                 cr_expect_not_null(f.refused, "%s", table[i].what);
-                cr_expect_null(f.gate);
+                cr_expect_null(f.filter);
                 cr_expect_eq(arrived(&f, got, sizeof(got)), AUTH, "%s", table[i].what);
                 end(&f);
         }
@@ -264,7 +264,7 @@ Test(bus_gate, an_authentication_that_does_not_end_is_refused) {
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 Fixture f = {};
-                uint8_t filler[GATE_AUTH_MAX], got[2 * GATE_AUTH_MAX];
+                uint8_t filler[BUS_AUTH_MAX], got[2 * BUS_AUTH_MAX];
                 size_t size = 1 + strlen(table[i].text);
 
                 start(&f);
@@ -273,11 +273,11 @@ Test(bus_gate, an_authentication_that_does_not_end_is_refused) {
                 run(&f);
                 cr_expect_null(f.refused);
                 memset(filler, 'A', sizeof(filler));
-                say(&f, filler, GATE_AUTH_MAX - size);
+                say(&f, filler, BUS_AUTH_MAX - size);
                 run(&f);
                 cr_expect_not_null(f.refused, "%zu: as a message or as an authentication", i);
                 cr_expect_eq(!!strstr(f.refused, "message"), table[i].begins, "%zu: %s", i, f.refused);
-                cr_expect_leq(arrived(&f, got, sizeof(got)), GATE_AUTH_MAX);
+                cr_expect_leq(arrived(&f, got, sizeof(got)), BUS_AUTH_MAX);
                 end(&f);
         }
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "guests/heard.h"
+#include "guests/reply-delivery.h"
 #include "loop.h"
 #include "names.h"
 
@@ -60,7 +60,7 @@ Test(heard, a_guest_that_read_the_answer_closes_the_connection) {
         int fds[2];
 
         connect_pair(fds);
-        heard_await(event, scratch_path("orders"), WEB1, fds[0]);
+        reply_delivery_await(event, scratch_path("orders"), WEB1, fds[0]);
         cr_assert_eq(write(fds[0], "", 1), 1);
         cr_assert_geq(sd_event_run(event, 0), 0);
         cr_expect(is_unheard(), "not before that");
@@ -74,7 +74,7 @@ Test(heard, a_guest_that_died_with_the_answer_unread_did_not_hear_it) {
         int fds[2];
 
         connect_pair(fds);
-        heard_await(event, scratch_path("orders"), WEB1, fds[0]);
+        reply_delivery_await(event, scratch_path("orders"), WEB1, fds[0]);
         cr_assert_eq(write(fds[0], "", 1), 1);
         close(fds[1]);
         loop_until(event, is_closed(fds[0]));
@@ -85,7 +85,7 @@ Test(heard, what_waits_goes_with_the_event_loop) {
         int fds[2];
 
         connect_pair(fds);
-        heard_await(event, scratch_path("orders"), WEB1, fds[0]);
+        reply_delivery_await(event, scratch_path("orders"), WEB1, fds[0]);
         event = sd_event_unref(event);
         cr_expect(is_closed(fds[0]));
         cr_expect(is_unheard());
@@ -93,8 +93,8 @@ Test(heard, what_waits_goes_with_the_event_loop) {
 }
 
 Test(heard, no_other_file_is_removed) {
-        heard_note(scratch_path("orders"), "../orders/" WEB1);
+        reply_delivery_record(scratch_path("orders"), "../orders/" WEB1);
         cr_expect(is_unheard());
-        heard_note(scratch_path("orders"), WEB1);
+        reply_delivery_record(scratch_path("orders"), WEB1);
         cr_expect_not(is_unheard());
 }

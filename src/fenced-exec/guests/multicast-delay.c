@@ -1,27 +1,27 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "guests/turn.h"
+#include "guests/multicast-delay.h"
 #include "backends/query.h"
 #include "request/authorization.h"
 
 #define KNOWN_USEC   USEC_PER_SEC
 #define UNKNOWN_USEC (2 * USEC_PER_SEC)
 
-void turn_done(Turn *t) {
+void multicast_delay_done(MulticastDelay *t) {
         t->query = query_free(t->query);
         t->timer = sd_event_source_disable_unref(t->timer);
 }
 
 static int on_turn(sd_event_source *s, uint64_t usec, void *userdata) {
-        Turn *t = userdata;
+        MulticastDelay *t = userdata;
 
-        turn_done(t);
+        multicast_delay_done(t);
         t->done(t->userdata);
         return 0;
 }
 
 static void on_resolved(const QueryResult *result, void *userdata) {
-        Turn *t = userdata;
+        MulticastDelay *t = userdata;
         const FenceRequest *o = t->request;
         const Finding found = finding_of(result, o->target, &t->where->memory);
         Reason why;
@@ -34,7 +34,7 @@ static void on_resolved(const QueryResult *result, void *userdata) {
         (void) sd_event_source_set_time(t->timer, t->began_usec + (t->yields ? KNOWN_USEC : 0));
 }
 
-int turn_await(Turn *t) {
+int multicast_delay_start(MulticastDelay *t) {
         const TaskRequest request = { .kind = WORKER_JOB_RESOLVE,
                 .target = t->request->target,
                 .labels = policy_uses_labels(t->policy),

@@ -11,7 +11,7 @@
 
 /* The answer is on its way through fd. The guest closes the connection when it has read the answer.
  * Consumes fd. */
-void heard_await(sd_event *e, const char *directory, const char *uuid, int fd);
+void reply_delivery_await(sd_event *e, const char *directory, const char *uuid, int fd);
 
 /* The guest has the answer. */
-void heard_note(const char *directory, const char *uuid);
+void reply_delivery_record(const char *directory, const char *uuid);
