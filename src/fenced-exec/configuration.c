@@ -26,13 +26,13 @@ static void warn_of_missing_keys(const Policy *p, const Keyring *k, const char *
 
 /* No fallback: another backend may know fewer hosts, and report a running guest as off. */
 static int check_backend_is_built(const Settings *s, const char *path, ConfError *ret_error) {
-        const char *feature = backend_choice_missing_feature(s->backend);
+        const char *feature = backend_kind_missing_feature(s->backend);
 
         if (!feature)
                 return 0;
         (void) conf_refuse(ret_error, path, 0,
                 "the backend %s is needed because %s, but was not built; install a build with -D%s=enabled",
-                backend_choice_name(s->backend), s->backend_why ? s->backend_why : "Backend= names it",
+                backend_kind_name(s->backend), s->backend_why ? s->backend_why : "Backend= names it",
                 feature);
         return -ENOPKG;
 }
@@ -112,7 +112,7 @@ int configuration_load_accepted(Configuration *ret, ConfError *ret_error) {
                 return -errno;
         int r = load_rules(LAST_GOOD_CONF_DIR, &c, ret_error);
         if (r >= 0)
-                r = keyring_mend(CONFDIR "/keys", getenv("CREDENTIALS_DIRECTORY"),
+                r = keyring_load_with_fallback(CONFDIR "/keys", getenv("CREDENTIALS_DIRECTORY"),
                         LAST_GOOD_CONF_DIR "/keys", check_legacy_key(&(ConfError){}) < 0, &c.keyring,
                         ret_error);
         if (r >= 0 && load_cluster(getenv("CREDENTIALS_DIRECTORY"), &c, &(ConfError){}) < 0) {

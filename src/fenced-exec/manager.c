@@ -49,8 +49,8 @@ Manager *manager_free(Manager *m) {
         while (!LIST_EMPTY(&m->guests.conversations))
                 session_free(LIST_FIRST(&m->guests.conversations));
         identities_done(&m->guests.identities);
-        disk_survey_done(&m->disks);
-        member_survey_done(&m->members);
+        storage_check_done(&m->disks);
+        member_check_done(&m->members);
         for (size_t i = 0; i < ELEMENTSOF(m->watches); i++)
                 sd_event_source_disable_unref(m->watches[i]);
         sd_event_source_disable_unref(m->accepting);
@@ -78,7 +78,7 @@ static void say_what_v1_costs(const Settings *s, const Keyring *k) {
 }
 
 /* Keeps the peers if transport and key are the same: requests may be in progress. */
-static int load_hosts(Manager *m, BackendChoice backend, Cluster **cluster) {
+static int load_hosts(Manager *m, BackendKind backend, Cluster **cluster) {
         const HostsPaths *paths = backend == BACKEND_AMQP ? &m->paths.amqp : &m->paths.cluster;
 
         if (m->hosts && *cluster && hosts_set_nodes(m->hosts, *cluster))
@@ -100,7 +100,7 @@ static int load_hosts(Manager *m, BackendChoice backend, Cluster **cluster) {
 static int load_remote(const Manager *m, const Settings *s, Backend **ret) {
         if (s->backend == BACKEND_DELEGATE)
                 return delegate_new(m->event, m->paths.delegate, s, ret);
-        return backend_choice_is_remote(s->backend) ? ovirt_new(m->event, m->paths.manager, s, ret) : 0;
+        return backend_kind_is_remote(s->backend) ? ovirt_new(m->event, m->paths.manager, s, ret) : 0;
 }
 
 /* Who asks on a channel is found through libvirt, whoever carries the order out. */
@@ -140,8 +140,7 @@ int manager_configure(Manager *m, Configuration *c) {
         if (r < 0)
                 return r;
         if (why && why != before)
-                log_info("Backend=auto means %s, because %s.", backend_choice_name(c->settings->backend),
-                        why);
+                log_info("Backend=auto means %s, because %s.", backend_kind_name(c->settings->backend), why);
         const Configuration old = { rules->settings, rules->policy, m->guests.keyring, c->cluster };
         *rules = (Rules){ .settings = c->settings, .policy = c->policy };
 
@@ -155,9 +154,9 @@ int manager_configure(Manager *m, Configuration *c) {
         if (m->hosts)
                 hosts_configure(m->hosts);
         say_what_v1_costs(rules->settings, m->guests.keyring);
-        port_survey_loaded(&m->guests.identities.ports);
-        disk_survey_loaded(&m->disks);
-        member_survey_loaded(&m->members);
+        port_scan_loaded(&m->guests.identities.ports);
+        storage_check_loaded(&m->disks);
+        member_check_loaded(&m->members);
         return 0;
 }
 
@@ -236,7 +235,7 @@ void manager_status(const Manager *m, char *buffer, size_t size) {
         char backend[160], off[160];
 
         (void) snprintf(backend, sizeof(backend), "Backend: %s%s%s",
-                backend_choice_name(rules->settings->backend), why ? ", because " : "", why ? why : "");
+                backend_kind_name(rules->settings->backend), why ? ", because " : "", why ? why : "");
         say_who_is_off(&m->dispatcher.backends, off, sizeof(off));
         if (m->rejected[0])
                 (void) snprintf(buffer, size, "Old configuration in force: %s", m->rejected);
@@ -254,7 +253,7 @@ void manager_status(const Manager *m, char *buffer, size_t size) {
                 size_t n = strlen(buffer);
 
                 /* nobody may have asked for this one */
-                if (backend_choice_is_remote(rules->settings->backend))
+                if (backend_kind_is_remote(rules->settings->backend))
                         (void) snprintf(buffer + n, size - n, " (%s)", backend);
         } else if (n_groups == 0 && rules->settings->policy_default == POLICY_DEFAULT_DENY)
                 (void) snprintf(

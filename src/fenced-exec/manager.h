@@ -6,8 +6,8 @@
 
 #include "configuration.h"
 #include "guests/session.h"
-#include "management/disk-survey.h"
-#include "management/member-survey.h"
+#include "management/member-check.h"
+#include "management/storage-check.h"
 #include "peers/hosts.h"
 
 typedef struct ManagerPaths {
@@ -29,8 +29,8 @@ typedef struct Manager {
         Guests guests;
         Hosts *hosts; /* NULL unless Backend=cluster or amqp */
         struct DomainEvents *events; /* the same */
-        DiskSurvey disks;
-        MemberSurvey members;
+        StorageCheck disks;
+        MemberCheck members;
         sd_event_source *watches[MANAGER_WATCHES];
         sd_event_source *accepting; /* the process that copies the configuration */
         bool accepts_again; /* the configuration has changed meanwhile */

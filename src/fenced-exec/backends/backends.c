@@ -11,7 +11,7 @@ void backends_replace(Backends *all, Backend *const *list, size_t n) {
         location_cache_clear(&all->memory);
 }
 
-bool backends_ask_hosts(const Backends *all) {
+bool backends_have_peers(const Backends *all) {
         for (size_t i = 0; i < all->n; i++)
                 if (all->list[i]->type->decides_again)
                         return true;

@@ -20,4 +20,4 @@ typedef struct Backends {
 void backends_replace(Backends *all, Backend *const *list, size_t n);
 
 /* Are other hosts among them? */
-bool backends_ask_hosts(const Backends *all);
+bool backends_have_peers(const Backends *all);

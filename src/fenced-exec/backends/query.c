@@ -269,7 +269,7 @@ static int make(const Backends *all, const Backend *only, const TaskRequest *req
         q->done = done;
         q->userdata = userdata;
         q->by_uuid = request->target && wire_is_uuid(request->target);
-        q->asks_hosts = backends_ask_hosts(all);
+        q->asks_hosts = backends_have_peers(all);
         if (place)
                 memcpy(q->remembered, place->domain.uuid, sizeof(q->remembered));
         for (size_t i = 0; i < all->n; i++) {

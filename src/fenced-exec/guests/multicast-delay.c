@@ -42,8 +42,8 @@ int multicast_delay_start(MulticastDelay *t) {
 
         /* only the host of the guest answers, and it can reach the domains of the others */
         const Settings *s = t->dispatcher->rules.settings;
-        bool asks = backends_ask_hosts(&t->dispatcher->backends),
-             is_alone = (asks || backend_choice_is_remote(s->backend)) && s->multicast_local_only;
+        bool asks = backends_have_peers(&t->dispatcher->backends),
+             is_alone = (asks || backend_kind_is_remote(s->backend)) && s->multicast_local_only;
 
         t->where = asks ? &t->dispatcher->here : &t->dispatcher->backends;
         t->yields = !is_alone;

@@ -9,8 +9,8 @@
 static const char busy[] = "too many requests are waiting for the hypervisors";
 
 void identities_done(Identities *all) {
-        port_survey_done(&all->ports);
-        ports_done(&all->cids);
+        port_scan_done(&all->ports);
+        port_cache_done(&all->cids);
 }
 
 void identify_done(Identify *i) {
@@ -36,7 +36,7 @@ static Known ask(Identify *i, const TaskRequest *request, QueryDone done, const 
  * host's guest's, which has to hear that host: so a domain must have been seen at its port before. */
 static const char *doubt_requester(Identify *i, const QueryResult *result, const char *reason) {
         if (result->outcome != RESOLVE_UNREACHABLE ||
-                (i->form == FORM_MULTICAST && !ports_find(&i->all->ports.ports, i->port.name)))
+                (i->form == FORM_MULTICAST && !port_cache_find(&i->all->ports.ports, i->port.name)))
                 return reason;
         (void) snprintf(i->requester->unknown, sizeof(i->requester->unknown), "%s", reason);
         return NULL;
@@ -55,7 +55,7 @@ static void on_domain(const QueryResult *result, void *userdata) {
         if (found) {
                 requester_set_domain(r, d->name, d->uuid, d->labels);
                 if (i->form == FORM_VSOCK)
-                        ports_learn(&i->all->cids, r->source, r->uuid);
+                        port_cache_learn(&i->all->cids, r->source, r->uuid);
                 else
                         (void) snprintf(r->source, sizeof(r->source), "%s", r->name[0] ? r->name : r->uuid);
         }
@@ -100,7 +100,7 @@ static void on_port(const QueryResult *result, void *userdata) {
                 return;
         }
         r->unknown[0] = '\0';
-        port_survey_learn(&i->all->ports, i->port.name, d->uuid);
+        port_scan_learn(&i->all->ports, i->port.name, d->uuid);
         const char *filter = doubt(i, &copy);
         if (filter) {
                 (void) snprintf(r->filter, sizeof(r->filter), "%s", filter);
@@ -113,7 +113,7 @@ static void on_port(const QueryResult *result, void *userdata) {
 static Known ask_port(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason) {
         const TaskRequest request = { .kind = WORKER_JOB_IDENTIFY_PORT,
                 .target = i->port.name,
-                .domain = ports_find(&i->all->ports.ports, i->port.name),
+                .domain = port_cache_find(&i->all->ports.ports, i->port.name),
                 .labels = labels,
                 .deadline_usec = deadline_usec };
 
@@ -129,7 +129,7 @@ static Known find_port(Identify *i, bool labels, uint64_t deadline_usec, const c
         Neighbour port = {};
         NeighbourOutcome o = look(i, i->requester, &port);
 
-        port_survey_in_use(&i->all->ports);
+        port_scan_in_use(&i->all->ports);
         if (o == NEIGHBOUR_NO_ENTRY && i->form == FORM_MULTICAST)
                 return KNOWN;
         *ret_reason = neighbour_outcome_reason(o);
@@ -147,7 +147,7 @@ Known identify(Identify *i, bool labels, uint64_t deadline_usec, const char **re
                 .kind = is_frame ? WORKER_JOB_IDENTIFY_PROCESS : WORKER_JOB_IDENTIFY_CID,
                 .target = is_frame ? i->process.path : NULL,
                 .subject = is_frame ? (uint64_t) i->process.pid : i->requester->cid,
-                .domain = is_frame ? NULL : ports_find(&i->all->cids, i->requester->source),
+                .domain = is_frame ? NULL : port_cache_find(&i->all->cids, i->requester->source),
                 .labels = labels,
                 .deadline_usec = deadline_usec,
         };

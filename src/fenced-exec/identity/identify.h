@@ -16,14 +16,14 @@
 #include "backends/query.h"
 #include "identity/neighbour.h"
 #include "identity/origin.h"
-#include "identity/port-survey.h"
+#include "identity/port-scan.h"
 
 /* Shared by all requests. */
 typedef struct Identities {
         Dispatcher *dispatcher;
         NeighbourKernel kernel; /* if it is missing, LocalGuestsOnly= refuses everybody */
-        PortSurvey ports;
-        Ports cids; /* by "cid:N" */
+        PortScan ports;
+        PortCache cids; /* by "cid:N" */
 } Identities;
 
 void identities_done(Identities *all);

@@ -244,7 +244,7 @@ static bool was_credential(const char *old_dir, const KeyringKey *key) {
         return access(path, F_OK) >= 0;
 }
 
-int keyring_mend(const char *keys_dir, const char *credentials_dir, const char *old_dir,
+int keyring_load_with_fallback(const char *keys_dir, const char *credentials_dir, const char *old_dir,
         bool distrusts_legacy, Keyring **ret, ConfError *ret_error) {
         _cleanup_(keyring_unrefp) Keyring *k = calloc(1, sizeof(*k)), *bad = calloc(1, sizeof(*bad)),
                                           *old = NULL, *today = NULL;

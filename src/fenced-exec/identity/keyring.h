@@ -45,7 +45,7 @@ int keyring_load(const char *keys_dir, const char *credentials_dir, Keyring **re
  *
  * NAME.credential in old_dir stands for a key of which there is no copy. distrusts_legacy: the credential
  * fence_xvm.key is bad, because of what its source is. */
-int keyring_mend(const char *keys_dir, const char *credentials_dir, const char *old_dir,
+int keyring_load_with_fallback(const char *keys_dir, const char *credentials_dir, const char *old_dir,
         bool distrusts_legacy, Keyring **ret, ConfError *ret_error);
 
 /* A session keeps the ring with which it was opened, also after a reload. */

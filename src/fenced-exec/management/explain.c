@@ -2,8 +2,8 @@
 
 #include "management/explain.h"
 #include "backends/query.h"
-#include "management/authorize.h"
 #include "management/members.h"
+#include "management/polkit.h"
 #include "names.h"
 #include "policy/requester.h"
 #include "request/authorization.h"
@@ -80,7 +80,7 @@ static void look_next(Explains *x) {
                 .labels = policy_uses_labels(all->rules.policy),
                 .deadline_usec = event_now(all->event) + all->rules.settings->operation_timeout_usec };
         /* another host that is down must not hide the domains of this one */
-        bool all_hosts = backends_ask_hosts(&all->backends);
+        bool all_hosts = backends_have_peers(&all->backends);
         const Backends *where = all_hosts && !*wanted ? &all->here : &all->backends;
         if (query_new(where, &request, false, oldest->done, oldest, &oldest->query) < 0)
                 fail(oldest, BUS_ERROR_BUSY,

@@ -134,7 +134,7 @@ static int parse_in_flight(const char *value, void *target, const char **reason)
 
 static int parse_fences(const char *value, void *target, const char **reason) {
         return parse_unsigned_between(
-                value, 0, BRAKE_MAX, "say a number up to 10000, or 0 for no limit", target, reason);
+                value, 0, FENCE_LIMIT_MAX, "say a number up to 10000, or 0 for no limit", target, reason);
 }
 
 static const ConfItem items[] = {
@@ -151,7 +151,7 @@ static const ConfItem items[] = {
         { "Multicast", "LocalGuestsOnly", conf_parse_bool, offsetof(Settings, multicast_local_only) },
         { "Tcp", "LocalGuestsOnly", conf_parse_bool, offsetof(Settings, tcp_local_only) },
         { "Compatibility", "UnknownIsOff", conf_parse_bool, offsetof(Settings, status_unknown_is_off) },
-        { "Executor", "Backend", backend_choice_parse, offsetof(Settings, backend) },
+        { "Executor", "Backend", backend_kind_parse, offsetof(Settings, backend) },
         { "Executor", "OperationTimeoutSec", parse_operation_timeout,
                 offsetof(Settings, operation_timeout_usec) },
         { "Executor", "ConnectTimeoutSec", parse_connect_timeout, offsetof(Settings, connect_timeout_usec) },
@@ -165,9 +165,9 @@ static const ConfItem items[] = {
         { "Limits", "ListenerPerSec", parse_per_second, offsetof(Settings, limits.listener.per_second) },
         { "Limits", "ListenerBurst", parse_burst, offsetof(Settings, limits.listener.burst) },
         { "Limits", "InFlight", parse_in_flight, offsetof(Settings, limits.in_flight) },
-        { "Limits", "FencesPerMinuteRequester", parse_fences, offsetof(Settings, brake.requester) },
-        { "Limits", "FencesPerMinuteKey", parse_fences, offsetof(Settings, brake.key) },
-        { "Limits", "FencesPerMinuteHost", parse_fences, offsetof(Settings, brake.host) },
+        { "Limits", "FencesPerMinuteRequester", parse_fences, offsetof(Settings, fence_limit.requester) },
+        { "Limits", "FencesPerMinuteKey", parse_fences, offsetof(Settings, fence_limit.key) },
+        { "Limits", "FencesPerMinuteHost", parse_fences, offsetof(Settings, fence_limit.host) },
 };
 
 /* What conf_each_file() carries along. */
@@ -199,7 +199,7 @@ int settings_load(const char *conf_path, const char *dropin_dir, Settings **ret,
                 .connect_timeout_usec = 900 * USEC_PER_MSEC,
                 .workers_max = 16,
                 .limits = LIMIT_SETTINGS_DEFAULT,
-                .brake = BRAKE_SETTINGS_DEFAULT,
+                .fence_limit = FENCE_LIMIT_SETTINGS_DEFAULT,
         };
         int r = conf_parse_file(conf_path, items, ELEMENTSOF(items), s, ret_error);
         if (r < 0 && r != -ENOENT)
@@ -209,7 +209,7 @@ int settings_load(const char *conf_path, const char *dropin_dir, Settings **ret,
                 errno = -r;
                 return conf_refuse(ret_error, dropin_dir, 0, "the directory cannot be read: %m");
         }
-        if (r >= 0 && backend_choice_asks_hosts(s->backend) && s->only_host)
+        if (r >= 0 && backend_kind_has_peers(s->backend) && s->only_host)
                 r = conf_refuse(ret_error, conf_path, 0,
                         "OnlyHost=yes means that no other host runs these guests, so it cannot be with "
                         "Backend=cluster or amqp; remove one of the two");
@@ -223,8 +223,8 @@ int settings_load(const char *conf_path, const char *dropin_dir, Settings **ret,
 
 int settings_choose_backend(Settings *s, const char *root, const char *conf_path, ConfError *ret_error) {
         if (s->backend == BACKEND_AUTO)
-                s->backend = backend_choice_find(root, s->only_host, &s->backend_why);
-        return backend_choice_fits(s->backend, root)
+                s->backend = backend_kind_detect(root, s->only_host, &s->backend_why);
+        return backend_kind_fits(s->backend, root)
                        ? 0
                        : conf_refuse(ret_error, conf_path, 0,
                                  "Backend=rhevm is only for hosts that are RHEV-H or RHVH, and this host is not; write "

@@ -5,14 +5,14 @@
  * defaults. */
 
 #include "conf.h"
-#include "policy/brake.h"
-#include "policy/choice.h"
+#include "policy/backend-detect.h"
+#include "policy/fence-limit.h"
 #include "policy/limits.h"
 #include "policy/policy.h"
 #include "wire.h"
 
 typedef struct Settings {
-        BackendChoice backend; /* [Executor] Backend= */
+        BackendKind backend; /* [Executor] Backend= */
         const char *backend_why; /* why "auto" means this one; NULL if the configuration names it */
         char **uris; /* [Libvirt] URI= */
         bool only_host; /* [Libvirt] OnlyHost= */
@@ -36,7 +36,7 @@ typedef struct Settings {
         unsigned workers_max; /* [Executor] WorkersMax= */
 
         LimitSettings limits; /* [Limits] */
-        BrakeSettings brake; /* [Limits] FencesPerMinute...= */
+        FenceLimitSettings fence_limit; /* [Limits] FencesPerMinute...= */
 } Settings;
 
 /* What is in force. A reload replaces both or neither. */
@@ -50,7 +50,7 @@ typedef struct Rules {
  * them is bad; *ret_error says where and why. */
 int settings_load(const char *conf_path, const char *dropin_dir, Settings **ret, ConfError *ret_error);
 
-/* Backend=auto becomes the backend that this host is set up for; root as in choice.h. -EBADMSG: it cannot have the one that
+/* Backend=auto becomes the backend that this host is set up for; root as in backend-detect.h. -EBADMSG: it cannot have the one that
  * the configuration names. */
 int settings_choose_backend(Settings *s, const char *root, const char *conf_path, ConfError *ret_error);
 

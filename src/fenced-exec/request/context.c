@@ -159,12 +159,12 @@ static bool is_held_back(RequestContext *e) {
 
         if (e->request.action == ACTION_ON || operation_exists(all->operations, &e->request))
                 return false;
-        BrakeVerdict verdict =
-                brake_ask(all->brake, &all->rules.settings->brake, &e->request.requester, now);
-        if (verdict == BRAKE_FREE)
+        FenceLimitVerdict verdict = fence_limit_check(
+                all->fence_limit, &all->rules.settings->fence_limit, &e->request.requester, now);
+        if (verdict == FENCE_LIMIT_OK)
                 return false;
-        const char *reason = brake_reason(verdict);
-        if (brake_is_news(all->brake, verdict, now))
+        const char *reason = fence_limit_reason(verdict);
+        if (fence_limit_should_report(all->fence_limit, verdict, now))
                 request_record(e, AUDIT_STORM, NULL, reason, NULL, NULL);
         request_record(e, AUDIT_DENIED, "deny", reason, "denied", NULL);
         e->allowed = false;
@@ -383,7 +383,7 @@ static int ask_first(RequestContext *e) {
         const TaskRequest request = question_of(e);
 
         e->inventory_serial = e->all->inventory.serial;
-        return e->request.action == ACTION_STATUS && backends_ask_hosts(e->where)
+        return e->request.action == ACTION_STATUS && backends_have_peers(e->where)
                        ? query_new_there(e->where, &request, on_there, e, &e->query)
                        : -ENOENT;
 }
@@ -439,7 +439,7 @@ static int make(const RequestContext *like, RequestContext **ret) {
         policy_ref(e->then);
         e->began_usec = event_now(e->all->event);
         e->decision = (Decision){ .action = (Action) e->request.action,
-                .has_peers = backends_ask_hosts(e->where),
+                .has_peers = backends_have_peers(e->where),
                 .may_move = e->where->n > 1,
                 .deadline_usec = e->request.deadline_usec,
                 .jitter_usec = e->request.id[1] * USEC_PER_MSEC };
@@ -492,7 +492,7 @@ int dispatcher_init(Dispatcher *all, sd_event *event, Audit *audit) {
         LIST_INIT(&all->list);
         int r = operations_new(audit, &all->backends, &all->inventory, INTENT_LOG_DIR, is_wanted_off,
                 on_died, all, &all->operations);
-        return r < 0 ? r : brake_new(&all->brake);
+        return r < 0 ? r : fence_limit_new(&all->fence_limit);
 }
 
 void dispatcher_done(Dispatcher *all) {
@@ -502,6 +502,6 @@ void dispatcher_done(Dispatcher *all) {
         backends_replace(&all->here, NULL, 0);
         settings_free(all->rules.settings);
         policy_unref(all->rules.policy);
-        brake_free(all->brake);
+        fence_limit_free(all->fence_limit);
         audit_free(all->audit);
 }

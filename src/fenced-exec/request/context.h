@@ -27,7 +27,7 @@ typedef struct Dispatcher {
         Inventory inventory; /* without other hosts: none */
         Rules rules;
         Operations *operations;
-        Brake *brake;
+        FenceLimit *fence_limit;
         ReplyCache recent;
         LIST_HEAD(, RequestContext) list;
 } Dispatcher;

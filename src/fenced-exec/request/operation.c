@@ -214,7 +214,7 @@ static void on_dead(Task *t, PowerState power, void *userdata) {
         restart_lock_cancel(&op->restart); /* of a worker that was lost */
         op->restart =
                 (RestartLock){ op->all->where, op->backend, op->all->inventory, &op->request, restart, op };
-        if (!backends_ask_hosts(op->all->where) ||
+        if (!backends_have_peers(op->all->where) ||
                 decision_restart_lock(power, op->request.exclusive) == START_LOCK_NONE || is_wanted_off(op))
                 restart(true, op);
         else if (restart_lock_start(&op->restart) < 0)

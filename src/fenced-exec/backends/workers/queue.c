@@ -553,6 +553,6 @@ void queue_configure(Backend *b, const Settings *s) {
         q->workers_max = s->workers_max;
         q->connect_timeout_usec = s->connect_timeout_usec;
         q->only_host = s->only_host;
-        q->has_peers = backend_choice_asks_hosts(s->backend);
+        q->has_peers = backend_kind_has_peers(s->backend);
         q->ended_here_usec = s->ended_here_usec;
 }

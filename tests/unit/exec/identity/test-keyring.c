@@ -269,8 +269,8 @@ static bool mended_has(const char *name, bool distrusts_legacy, uint8_t number) 
         _cleanup_(keyring_unrefp) Keyring *k = NULL;
         ConfError error = {};
 
-        cr_assert_eq(keyring_mend(scratch_path("keys"), scratch_path("credentials"), scratch_path("old"),
-                             distrusts_legacy, &k, &error),
+        cr_assert_eq(keyring_load_with_fallback(scratch_path("keys"), scratch_path("credentials"),
+                             scratch_path("old"), distrusts_legacy, &k, &error),
                 0, "%s", error.message);
         const KeyringKey *key = find(k, number);
         return key && strcmp(key->name, name) == 0;

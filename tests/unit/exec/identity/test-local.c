@@ -206,7 +206,7 @@ Test(local, a_guest_of_this_host_hears_at_once_that_no_hypervisor_answers) {
         static const char *const record[] = { "FENCE_RESULT=failed\n", "FENCE_SOURCE_PORT=vnet3\n",
                 ": it is down\n" };
         Fixture *f = local_fixture(LOCAL);
-        Ports *seen = &f->manager->guests.identities.ports.ports;
+        PortCache *seen = &f->manager->guests.identities.ports.ports;
         Call c;
 
         write_file(f->directory, "down", "", 0600);
@@ -214,10 +214,10 @@ Test(local, a_guest_of_this_host_hears_at_once_that_no_hypervisor_answers) {
         for (size_t i = 0; i < ELEMENTSOF(record); i++)
                 cr_expect(audited(f, record[i]), "%s", record[i]);
 
-        ports_replace(seen, NULL, 0);
+        port_cache_replace(seen, NULL, 0);
         open_multicast(f, ACTION_OFF, "vm2", FAKE_BRIDGE, &c);
         cr_expect_str_eq(c.error, BUS_ERROR_REFUSED, "it may be another host's guest");
-        ports_learn(seen, "vnet3", "00000000-0000-4000-8000-000000000003");
+        port_cache_learn(seen, "vnet3", "00000000-0000-4000-8000-000000000003");
         open_multicast(f, ACTION_OFF, "vm2", FAKE_BRIDGE, &c);
         cr_assert_str_empty(c.error);
         commit_with(f, c.id, &c);

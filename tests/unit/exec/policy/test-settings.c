@@ -57,9 +57,9 @@ static void expect_defaults(const Settings *s) {
         cr_expect_eq(s->limits.listener.per_second, 5000);
         cr_expect_eq(s->limits.listener.burst, 10000);
         cr_expect_eq(s->limits.in_flight, 64);
-        cr_expect_eq(s->brake.requester, 120);
-        cr_expect_eq(s->brake.key, 300);
-        cr_expect_eq(s->brake.host, 600);
+        cr_expect_eq(s->fence_limit.requester, 120);
+        cr_expect_eq(s->fence_limit.key, 300);
+        cr_expect_eq(s->fence_limit.host, 600);
 }
 
 Test(settings, without_a_file_everything_is_the_default) {
@@ -119,9 +119,9 @@ Test(settings, every_limit_is_read) {
                 { "ListenerPerSec", offsetof(Settings, limits.listener.per_second), 0, 1000000 },
                 { "ListenerBurst", offsetof(Settings, limits.listener.burst), 1, 1000000 },
                 { "InFlight", offsetof(Settings, limits.in_flight), 0, 4096 },
-                { "FencesPerMinuteRequester", offsetof(Settings, brake.requester), 0, 10000 },
-                { "FencesPerMinuteKey", offsetof(Settings, brake.key), 0, 10000 },
-                { "FencesPerMinuteHost", offsetof(Settings, brake.host), 0, 10000 },
+                { "FencesPerMinuteRequester", offsetof(Settings, fence_limit.requester), 0, 10000 },
+                { "FencesPerMinuteKey", offsetof(Settings, fence_limit.key), 0, 10000 },
+                { "FencesPerMinuteHost", offsetof(Settings, fence_limit.host), 0, 10000 },
         };
         char text[128];
 

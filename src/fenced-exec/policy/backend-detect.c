@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "policy/choice.h"
+#include "policy/backend-detect.h"
 #include "names.h"
 
 #include <glob.h>
 #include <stdio.h>
 #include <string.h>
 
-static const char *const names[_BACKEND_CHOICE_MAX] = {
+static const char *const names[_BACKEND_KIND_MAX] = {
         [BACKEND_AUTO] = "auto",
         [BACKEND_RHEVM] = "rhevm",
         [BACKEND_OVIRT] = "ovirt",
@@ -20,7 +20,7 @@ static const char *const names[_BACKEND_CHOICE_MAX] = {
 /* In this order. Where an engine manages the host, it starts guests again that others stop, and has locked libvirt. So its
  * backends come first. What comes later is only set up by an administrator who wants it. */
 static const struct Clue {
-        BackendChoice choice;
+        BackendKind choice;
         const char *path; /* a pattern; this file exists */
         const char *os[2]; /* or os-release has these lines, with or without quotes */
         const char *why;
@@ -40,22 +40,22 @@ static const struct Clue {
         { BACKEND_DELEGATE, DELEGATE_CONF, {}, DELEGATE_CONF " exists" },
 };
 
-const char *backend_choice_name(BackendChoice c) {
+const char *backend_kind_name(BackendKind c) {
         return names[c];
 }
 
-int backend_choice_parse(const char *value, void *target, const char **reason) {
+int backend_kind_parse(const char *value, void *target, const char **reason) {
         for (size_t i = 0; i < ELEMENTSOF(names); i++)
                 if (strcmp(value, names[i]) == 0) {
-                        *(BackendChoice *) target = (BackendChoice) i;
+                        *(BackendKind *) target = (BackendKind) i;
                         return 0;
                 }
         *reason = "say auto, rhevm, ovirt, cluster, amqp, delegate or libvirt";
         return -EINVAL;
 }
 
-const char *backend_choice_missing_feature(BackendChoice c) {
-        static const char *const missing[_BACKEND_CHOICE_MAX] = {
+const char *backend_kind_missing_feature(BackendKind c) {
+        static const char *const missing[_BACKEND_KIND_MAX] = {
                 [BACKEND_RHEVM] = HAVE_OVIRT ? NULL : "ovirt",
                 [BACKEND_OVIRT] = HAVE_OVIRT ? NULL : "ovirt",
                 [BACKEND_CLUSTER] = HAVE_COROSYNC ? NULL : "corosync",
@@ -66,11 +66,11 @@ const char *backend_choice_missing_feature(BackendChoice c) {
         return missing[c];
 }
 
-bool backend_choice_is_remote(BackendChoice c) {
+bool backend_kind_is_remote(BackendKind c) {
         return c == BACKEND_RHEVM || c == BACKEND_OVIRT || c == BACKEND_DELEGATE;
 }
 
-bool backend_choice_asks_hosts(BackendChoice c) {
+bool backend_kind_has_peers(BackendKind c) {
         return c == BACKEND_CLUSTER || c == BACKEND_AMQP;
 }
 
@@ -115,9 +115,9 @@ static bool holds(const struct Clue *c, const char *root) {
         return true;
 }
 
-BackendChoice backend_choice_find(const char *root, bool only_host, const char **ret_why) {
+BackendKind backend_kind_detect(const char *root, bool only_host, const char **ret_why) {
         for (size_t i = 0; i < ELEMENTSOF(clues); i++)
-                if (!(backend_choice_asks_hosts(clues[i].choice) && only_host) && holds(&clues[i], root)) {
+                if (!(backend_kind_has_peers(clues[i].choice) && only_host) && holds(&clues[i], root)) {
                         *ret_why = clues[i].why;
                         return clues[i].choice;
                 }
@@ -125,7 +125,7 @@ BackendChoice backend_choice_find(const char *root, bool only_host, const char *
         return BACKEND_LIBVIRT;
 }
 
-bool backend_choice_fits(BackendChoice c, const char *root) {
+bool backend_kind_fits(BackendKind c, const char *root) {
         for (size_t i = 0; c == BACKEND_RHEVM && i < ELEMENTSOF(clues); i++)
                 if (clues[i].choice == c && holds(&clues[i], root))
                         return true;

@@ -7,12 +7,12 @@
 
 #include "request/context.h"
 
-typedef struct DiskSurvey {
+typedef struct StorageCheck {
         Dispatcher *dispatcher;
         struct Query *query;
         char movable[256]; /* the names of these guests; "" for none */
-} DiskSurvey;
+} StorageCheck;
 
 /* Call this after each load of the settings. */
-void disk_survey_loaded(DiskSurvey *s);
-void disk_survey_done(DiskSurvey *s);
+void storage_check_loaded(StorageCheck *s);
+void storage_check_done(StorageCheck *s);

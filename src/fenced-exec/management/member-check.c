@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "management/member-survey.h"
+#include "management/member-check.h"
 #include "backends/query.h"
 #include "log.h"
 #include "request/listing.h"
@@ -18,7 +18,7 @@ static void warn(const char *group, const char *member, const WorkerRecord *doma
 }
 
 static void on_listed(const QueryResult *result, void *userdata) {
-        MemberSurvey *s = userdata;
+        MemberCheck *s = userdata;
         const char *name, *group;
         unsigned n_warnings = 0;
 
@@ -34,16 +34,16 @@ static void on_listed(const QueryResult *result, void *userdata) {
                 }
 }
 
-void member_survey_done(MemberSurvey *s) {
+void member_check_done(MemberCheck *s) {
         s->query = query_free(s->query);
 }
 
-void member_survey_loaded(MemberSurvey *s) {
+void member_check_loaded(MemberCheck *s) {
         const Dispatcher *e = s->dispatcher;
         const TaskRequest request = { .kind = WORKER_JOB_LIST,
                 .deadline_usec = event_now(e->event) + e->rules.settings->operation_timeout_usec };
 
-        member_survey_done(s);
+        member_check_done(s);
         if (policy_n_groups(e->rules.policy) > 0)
                 (void) query_new(&e->backends, &request, false, on_listed, s, &s->query);
 }

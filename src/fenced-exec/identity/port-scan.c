@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "identity/port-survey.h"
+#include "identity/port-scan.h"
 #include "backends/query.h"
 #include "log.h"
 #include "names.h"
@@ -15,13 +15,13 @@ static bool may_lie(const WorkerRecord *record, const char *labels, void *userda
 }
 
 static void on_listed(const QueryResult *result, void *userdata) {
-        PortSurvey *s = userdata;
+        PortScan *s = userdata;
         char names[NAMES_SHOWN];
 
         s->query = NULL;
         if (result->n_answered == 0)
                 return;
-        ports_replace(&s->ports, result->records, result->n_records);
+        port_cache_replace(&s->ports, result->records, result->n_records);
         list_names(result->records, result->n_records, may_lie, NULL, names, sizeof(names));
         if (names[0] && !s->said)
                 log_notice(
@@ -33,7 +33,7 @@ static void on_listed(const QueryResult *result, void *userdata) {
 }
 
 /* Nobody waits for the answer, so a failure needs no second try. */
-static void ask(PortSurvey *s) {
+static void ask(PortScan *s) {
         Dispatcher *e = s->dispatcher;
         const TaskRequest request = { .kind = WORKER_JOB_LIST_PORTS,
                 .deadline_usec = event_now(e->event) + e->rules.settings->operation_timeout_usec };
@@ -42,15 +42,15 @@ static void ask(PortSurvey *s) {
                 (void) query_new(&e->here, &request, false, on_listed, s, &s->query);
 }
 
-void port_survey_learn(PortSurvey *s, const char *port, const char *uuid) {
-        const char *before = ports_find(&s->ports, port);
+void port_scan_learn(PortScan *s, const char *port, const char *uuid) {
+        const char *before = port_cache_find(&s->ports, port);
 
         if (!before || strcmp(before, uuid) != 0)
                 ask(s);
-        ports_learn(&s->ports, port, uuid);
+        port_cache_learn(&s->ports, port, uuid);
 }
 
-void port_survey_in_use(PortSurvey *s) {
+void port_scan_in_use(PortScan *s) {
         if (!s->asked)
                 ask(s);
         s->asked = true;
@@ -58,16 +58,16 @@ void port_survey_in_use(PortSurvey *s) {
 
 /* LocalGuestsOnly= is off by default for tcp: if it is on, tcp is in use. It is on by default for
  * multicast, which is in use only if there is a socket for calling guests back. */
-void port_survey_loaded(PortSurvey *s) {
+void port_scan_loaded(PortScan *s) {
         const Settings *now = s->dispatcher->rules.settings;
 
         s->query = query_free(s->query);
         s->asked = s->said = false;
         if (now->tcp_local_only || (now->multicast_local_only && access(CALLBACK_SOCKET_PATH, F_OK) == 0))
-                port_survey_in_use(s);
+                port_scan_in_use(s);
 }
 
-void port_survey_done(PortSurvey *s) {
+void port_scan_done(PortScan *s) {
         query_free(s->query);
-        ports_done(&s->ports);
+        port_cache_done(&s->ports);
 }

@@ -6,11 +6,11 @@
 
 #include "request/context.h"
 
-typedef struct MemberSurvey {
+typedef struct MemberCheck {
         Dispatcher *dispatcher;
         struct Query *query;
-} MemberSurvey;
+} MemberCheck;
 
 /* Call this after each load of the policy. */
-void member_survey_loaded(MemberSurvey *s);
-void member_survey_done(MemberSurvey *s);
+void member_check_loaded(MemberCheck *s);
+void member_check_done(MemberCheck *s);

@@ -1,19 +1,19 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "management/disk-survey.h"
+#include "management/storage-check.h"
 #include "backends/query.h"
 #include "log.h"
 #include "request/listing.h"
 
 static bool is_member(const WorkerRecord *record, const char *labels, void *userdata) {
-        const DiskSurvey *s = userdata;
+        const StorageCheck *s = userdata;
 
         return policy_has_member(
                 s->dispatcher->rules.policy, &(PolicyDomain){ record->name, record->uuid, labels });
 }
 
 static void on_listed(const QueryResult *result, void *userdata) {
-        DiskSurvey *s = userdata;
+        StorageCheck *s = userdata;
 
         s->query = NULL;
         list_names(result->records, result->n_records, is_member, s, s->movable, sizeof(s->movable));
@@ -24,20 +24,20 @@ static void on_listed(const QueryResult *result, void *userdata) {
                         s->movable);
 }
 
-void disk_survey_done(DiskSurvey *s) {
+void storage_check_done(StorageCheck *s) {
         s->query = query_free(s->query);
 }
 
-void disk_survey_loaded(DiskSurvey *s) {
+void storage_check_loaded(StorageCheck *s) {
         const Dispatcher *e = s->dispatcher;
         const Settings *now = e->rules.settings;
         const TaskRequest request = { .kind = WORKER_JOB_LIST_SHARED,
                 .labels = policy_uses_labels(e->rules.policy),
                 .deadline_usec = event_now(e->event) + now->operation_timeout_usec };
 
-        disk_survey_done(s);
+        storage_check_done(s);
         s->movable[0] = '\0';
-        if (!backends_ask_hosts(&e->backends) && !now->only_host && now->ended_here_usec == 0 &&
+        if (!backends_have_peers(&e->backends) && !now->only_host && now->ended_here_usec == 0 &&
                 (policy_n_groups(e->rules.policy) > 0 || now->policy_default == POLICY_DEFAULT_ALLOW))
                 (void) query_new(&e->backends, &request, false, on_listed, s, &s->query);
 }

@@ -36,7 +36,7 @@ Test(choice, the_order_of_the_backends) {
         static const struct {
                 const char *os, *files[4];
                 bool only_host;
-                BackendChoice choice;
+                BackendKind choice;
                 const char *why;
         } rows[] = {
                 { RHEL, {}, false, BACKEND_LIBVIRT, "nothing else" },
@@ -71,7 +71,7 @@ Test(choice, the_order_of_the_backends) {
                 make(root, "/etc/os-release", rows[i].os);
                 for (size_t k = 0; k < ELEMENTSOF(rows[i].files) && rows[i].files[k]; k++)
                         make(root, rows[i].files[k], "");
-                cr_expect_eq(backend_choice_find(scratch_path(root), rows[i].only_host, &why),
+                cr_expect_eq(backend_kind_detect(scratch_path(root), rows[i].only_host, &why),
                         rows[i].choice, "%zu", i);
                 cr_expect_not_null(strstr(why, rows[i].why), "%zu: %s", i, why);
         }
@@ -79,7 +79,7 @@ Test(choice, the_order_of_the_backends) {
 
 Test(choice, what_the_configuration_names_counts) {
         static const struct {
-                BackendChoice named;
+                BackendKind named;
                 bool is_rhevh, good;
         } rows[] = {
                 { BACKEND_LIBVIRT, true, true },

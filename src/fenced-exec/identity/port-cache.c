@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "identity/ports.h"
+#include "identity/port-cache.h"
 
 #include <stdio.h>
 #include <string.h>
 
-void ports_done(Ports *p) {
+void port_cache_done(PortCache *p) {
         free(p->entries);
-        *p = (Ports){};
+        *p = (PortCache){};
 }
 
 static void set(Port *port, const char *name, const char *uuid) {
@@ -16,7 +16,7 @@ static void set(Port *port, const char *name, const char *uuid) {
         (void) snprintf(port->uuid, sizeof(port->uuid), "%s", uuid);
 }
 
-void ports_replace(Ports *p, const WorkerRecord *records, size_t n) {
+void port_cache_replace(PortCache *p, const WorkerRecord *records, size_t n) {
         size_t n_taken = n < PORTS_MAX ? n : PORTS_MAX;
         Port *entries = calloc(n_taken + 1, sizeof(*entries));
 
@@ -24,18 +24,18 @@ void ports_replace(Ports *p, const WorkerRecord *records, size_t n) {
                 return;
         for (size_t i = 0; i < n_taken; i++)
                 set(entries + i, records[i].port, records[i].uuid);
-        ports_done(p);
-        *p = (Ports){ entries, n_taken };
+        port_cache_done(p);
+        *p = (PortCache){ entries, n_taken };
 }
 
-static Port *find(const Ports *p, const char *name) {
+static Port *find(const PortCache *p, const char *name) {
         for (size_t i = 0; i < p->n; i++)
                 if (strcmp(p->entries[i].name, name) == 0)
                         return p->entries + i;
         return NULL;
 }
 
-void ports_learn(Ports *p, const char *name, const char *uuid) {
+void port_cache_learn(PortCache *p, const char *name, const char *uuid) {
         Port *port = find(p, name);
 
         if (!port && p->n >= PORTS_MAX) {
@@ -52,7 +52,7 @@ void ports_learn(Ports *p, const char *name, const char *uuid) {
         set(port, name, uuid);
 }
 
-const char *ports_find(const Ports *p, const char *name) {
+const char *port_cache_find(const PortCache *p, const char *name) {
         const Port *port = find(p, name);
 
         return port ? port->uuid : NULL;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "policy/brake.h"
+#include "policy/fence-limit.h"
 
 #include <string.h>
 
@@ -10,14 +10,14 @@ typedef struct IntentRecord {
         char who[sizeof(((Requester *) NULL)->source)];
 } IntentRecord;
 
-struct Brake {
-        IntentRecord ring[BRAKE_MAX];
+struct FenceLimit {
+        IntentRecord ring[FENCE_LIMIT_MAX];
         size_t next, n;
-        uint64_t told_usec[_BRAKE_VERDICT_MAX]; /* 0: never */
+        uint64_t told_usec[_FENCE_LIMIT_VERDICT_MAX]; /* 0: never */
 };
 
-int brake_new(Brake **ret) {
-        Brake *b = calloc(1, sizeof(*b));
+int fence_limit_new(FenceLimit **ret) {
+        FenceLimit *b = calloc(1, sizeof(*b));
 
         if (!b)
                 return -ENOMEM;
@@ -25,7 +25,7 @@ int brake_new(Brake **ret) {
         return 0;
 }
 
-Brake *brake_free(Brake *b) {
+FenceLimit *fence_limit_free(FenceLimit *b) {
         free(b);
         return NULL;
 }
@@ -35,13 +35,13 @@ static const char *who(const Requester *requester) {
 }
 
 /* How often was fenced within the last minute? Begins with the newest. */
-static BrakeSettings count(const Brake *b, const Requester *requester, uint64_t now_usec) {
-        BrakeSettings n = {};
+static FenceLimitSettings count(const FenceLimit *b, const Requester *requester, uint64_t now_usec) {
+        FenceLimitSettings n = {};
 
         for (size_t i = 1; i <= b->n; i++) {
-                const IntentRecord *e = &b->ring[(b->next + BRAKE_MAX - i) % BRAKE_MAX];
+                const IntentRecord *e = &b->ring[(b->next + FENCE_LIMIT_MAX - i) % FENCE_LIMIT_MAX];
 
-                if (e->usec + BRAKE_USEC <= now_usec)
+                if (e->usec + FENCE_LIMIT_USEC <= now_usec)
                         break;
                 bool same_key = strcmp(e->key, requester->key) == 0;
                 n.host++;
@@ -55,42 +55,43 @@ static bool is_over(unsigned n, unsigned limit) {
         return limit > 0 && n >= limit;
 }
 
-BrakeVerdict brake_ask(Brake *b, const BrakeSettings *s, const Requester *requester, uint64_t now_usec) {
-        BrakeSettings n = count(b, requester, now_usec);
+FenceLimitVerdict fence_limit_check(
+        FenceLimit *b, const FenceLimitSettings *s, const Requester *requester, uint64_t now_usec) {
+        FenceLimitSettings n = count(b, requester, now_usec);
 
         if (is_over(n.requester, s->requester))
-                return BRAKE_HELD_REQUESTER;
+                return FENCE_LIMIT_REQUESTER;
         if (is_over(n.key, s->key))
-                return BRAKE_HELD_KEY;
+                return FENCE_LIMIT_KEY;
         if (is_over(n.host, s->host))
-                return BRAKE_HELD_HOST;
+                return FENCE_LIMIT_HOST;
 
         IntentRecord *e = &b->ring[b->next];
         *e = (IntentRecord){ .usec = now_usec };
         memcpy(e->key, requester->key, sizeof(e->key));
         memcpy(e->who, who(requester), strlen(who(requester)));
-        b->next = (b->next + 1) % BRAKE_MAX;
-        if (b->n < BRAKE_MAX)
+        b->next = (b->next + 1) % FENCE_LIMIT_MAX;
+        if (b->n < FENCE_LIMIT_MAX)
                 b->n++;
-        return BRAKE_FREE;
+        return FENCE_LIMIT_OK;
 }
 
-bool brake_is_news(Brake *b, BrakeVerdict verdict, uint64_t now_usec) {
+bool fence_limit_should_report(FenceLimit *b, FenceLimitVerdict verdict, uint64_t now_usec) {
         uint64_t *told = &b->told_usec[verdict];
 
-        if (*told != 0 && *told + BRAKE_USEC > now_usec)
+        if (*told != 0 && *told + FENCE_LIMIT_USEC > now_usec)
                 return false;
         *told = now_usec;
         return true;
 }
 
-const char *brake_reason(BrakeVerdict verdict) {
-        static const char *const reasons[_BRAKE_VERDICT_MAX] = {
-                [BRAKE_HELD_REQUESTER] =
+const char *fence_limit_reason(FenceLimitVerdict verdict) {
+        static const char *const reasons[_FENCE_LIMIT_VERDICT_MAX] = {
+                [FENCE_LIMIT_REQUESTER] =
                         "the requester has fenced as often within a minute as FencesPerMinuteRequester= allows",
-                [BRAKE_HELD_KEY] =
+                [FENCE_LIMIT_KEY] =
                         "holders of this key have fenced as often within a minute as FencesPerMinuteKey= allows",
-                [BRAKE_HELD_HOST] =
+                [FENCE_LIMIT_HOST] =
                         "this host has fenced as often within a minute as FencesPerMinuteHost= allows",
         };
 

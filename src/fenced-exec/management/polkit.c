@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "management/authorize.h"
+#include "management/polkit.h"
 #include "log.h"
 
 struct Authorization {

@@ -16,18 +16,18 @@ typedef struct Port {
 } Port;
 
 /* Zero is empty. */
-typedef struct Ports {
+typedef struct PortCache {
         Port *entries;
         size_t n;
-} Ports;
+} PortCache;
 
-void ports_done(Ports *p);
+void port_cache_done(PortCache *p);
 
 /* Replaces everything by an answer to LIST_PORTS. Changes nothing if there is no memory. */
-void ports_replace(Ports *p, const WorkerRecord *records, size_t n);
+void port_cache_replace(PortCache *p, const WorkerRecord *records, size_t n);
 
 /* Forgets the oldest if there are more than PORTS_MAX. */
-void ports_learn(Ports *p, const char *name, const char *uuid);
+void port_cache_learn(PortCache *p, const char *name, const char *uuid);
 
 /* The UUID of the domain, or NULL. Valid until the next change. */
-const char *ports_find(const Ports *p, const char *name);
+const char *port_cache_find(const PortCache *p, const char *name);
