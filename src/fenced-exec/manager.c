@@ -198,18 +198,19 @@ void manager_reload_nodes(Manager *m) {
 static bool find_trouble(const Manager *m, const Backends *all, char *buffer, size_t size) {
         for (size_t i = 0; i < all->n; i++) {
                 const Backend *b = all->list[i];
-                const char *trouble = b->trouble[0] ? b->trouble : "does not answer";
+                const char *last_error = b->last_error[0] ? b->last_error : "does not answer";
 
-                if (b->silent && b->off)
+                if (b->unresponsive && b->off)
                         continue;
-                size_t n_running = b->silent && b->node != 0 ? inventory_count(&m->dispatcher.inventory,
-                                                                       b->node, NULL, DOMAIN_RUNNING)
-                                                             : 0;
+                size_t n_running =
+                        b->unresponsive && b->node != 0
+                                ? inventory_count(&m->dispatcher.inventory, b->node, NULL, DOMAIN_RUNNING)
+                                : 0;
                 if (n_running > 0)
                         (void) snprintf(buffer, size, "%s: %s. Guests that may still run there: %zu",
-                                b->address, trouble, n_running);
-                else if (b->silent || b->trouble[0])
-                        (void) snprintf(buffer, size, "%s: %s", b->address, trouble);
+                                b->address, last_error, n_running);
+                else if (b->unresponsive || b->last_error[0])
+                        (void) snprintf(buffer, size, "%s: %s", b->address, last_error);
                 else
                         continue;
                 return true;
@@ -222,7 +223,7 @@ static void say_who_is_off(const Backends *all, char *buffer, size_t size) {
 
         buffer[0] = '\0';
         for (size_t i = 0; i < all->n && n < size; i++)
-                if (all->list[i]->silent && all->list[i]->off)
+                if (all->list[i]->unresponsive && all->list[i]->off)
                         n += (size_t) snprintf(buffer + n, size - n, "%s%s", n == 0 ? " Off: " : ", ",
                                 all->list[i]->address);
 }

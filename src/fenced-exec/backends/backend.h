@@ -36,7 +36,7 @@ typedef struct TaskHandler {
         /* Called once. The task and the records are gone when this returns. */
         void (*done)(Task *t, const WorkerEvent *result, const WorkerRecord *records, void *userdata);
         /* The backend does not answer any more, and the task still waits. May be NULL. */
-        void (*silent)(Task *t, void *userdata);
+        void (*unresponsive)(Task *t, void *userdata);
         /* ACT: the task waits for task_grant(). */
         void (*ready)(Task *t, void *userdata);
         /* ACT reboot: the domain is dead. The task waits for task_restart(). power: see WORKER_EVENT_DEAD */
@@ -61,12 +61,12 @@ struct Backend {
         unsigned n_ref;
         sd_event *event;
         char *address; /* for messages */
-        bool silent; /* it has tasks, but does not answer */
+        bool unresponsive; /* it has tasks, but does not answer */
         uint32_t node; /* of another host, else 0 */
         uint64_t back_usec; /* when a silent one should be back after a restart */
         char remedy[200]; /* what to do when it does not answer. Other hosts only */
         bool off; /* it was certainly off when that was asked last. Other hosts only */
-        char trouble[WORKER_MESSAGE_SIZE]; /* why the last task failed to reach it, or "" */
+        char last_error[WORKER_MESSAGE_SIZE]; /* why the last task failed to reach it, or "" */
 };
 
 /* The first member of each backend's task. The backend frees the task when it is over, and drops

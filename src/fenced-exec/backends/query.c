@@ -29,7 +29,7 @@ struct Query {
         sd_event_source *timer, *patience;
         WorkerRecord *records;
         size_t n_records;
-        char trouble[WORKER_MESSAGE_SIZE];
+        char last_error[WORKER_MESSAGE_SIZE];
         bool is_lost; /* the trouble is that a backend does not answer. Nothing is more important */
 };
 
@@ -58,15 +58,15 @@ static void finish(Query *q, QueryResult *result) {
         result->n_answered = q->n_answered;
         result->records = q->records;
         result->n_records = q->n_records;
-        result->trouble = q->trouble;
+        result->last_error = q->last_error;
         q->done(result, q->userdata);
         query_free(q);
 }
 
-void query_say(const QueryResult *result, char ret[static QUERY_SENTENCE_SIZE]) {
-        bool is_trouble = result->outcome == RESOLVE_UNREACHABLE && result->trouble[0];
+void query_describe(const QueryResult *result, char ret[static QUERY_SENTENCE_SIZE]) {
+        bool is_trouble = result->outcome == RESOLVE_UNREACHABLE && result->last_error[0];
 
-        (void) snprintf(ret, QUERY_SENTENCE_SIZE, "%s%s%s", is_trouble ? result->trouble : "",
+        (void) snprintf(ret, QUERY_SENTENCE_SIZE, "%s%s%s", is_trouble ? result->last_error : "",
                 is_trouble ? "; " : "", resolve_outcome_reason(result->outcome));
 }
 
@@ -90,16 +90,16 @@ static bool waits_for_silent(Query *q) {
 }
 
 static void say_silent(Query *q, const Backend *b) {
-        bool is_known = b->trouble[0];
+        bool is_known = b->last_error[0];
 
-        (void) snprintf(q->trouble, sizeof(q->trouble), "%.120s%s %.120s", b->address, is_known ? ":" : "",
-                is_known ? b->trouble : "does not answer");
+        (void) snprintf(q->last_error, sizeof(q->last_error), "%.120s%s %.120s", b->address,
+                is_known ? ":" : "", is_known ? b->last_error : "does not answer");
 }
 
 /* It was silent before it was asked. */
 static void say_who_is_silent(Query *q) {
         for (size_t i = 0; i < q->n && !q->is_lost; i++)
-                if (q->lookups[i].kind == LOOKUP_PENDING && q->lookups[i].silent) {
+                if (q->lookups[i].kind == LOOKUP_PENDING && q->lookups[i].unresponsive) {
                         q->is_lost = true;
                         say_silent(q, q->parts[i].backend);
                 }
@@ -135,7 +135,7 @@ static void check_others(Query *q) {
                 const Lookup *s = &q->lookups[i];
 
                 if (s->kind == LOOKUP_PENDING &&
-                        !(s->silent && q->kind != WORKER_JOB_PING && q->n_answered > 0))
+                        !(s->unresponsive && q->kind != WORKER_JOB_PING && q->n_answered > 0))
                         n_pending++;
                 if (s->kind == LOOKUP_UNREACHABLE)
                         n_bad++;
@@ -221,12 +221,12 @@ static void on_done(Task *t, const WorkerEvent *event, const WorkerRecord *recor
         s->kind = kind_of(q, event, records);
         q->is_lost = q->is_lost || s->kind == LOOKUP_UNREACHABLE;
         if (s->kind == LOOKUP_UNREACHABLE)
-                (void) snprintf(q->trouble, sizeof(q->trouble), "%.120s: %.120s", part->backend->address,
-                        event->message[0] ? event->message : "no answer");
+                (void) snprintf(q->last_error, sizeof(q->last_error), "%.120s: %.120s",
+                        part->backend->address, event->message[0] ? event->message : "no answer");
         else {
                 q->n_answered++;
                 if (s->kind != LOOKUP_AMBIGUOUS && event->message[0] && !q->is_lost)
-                        (void) snprintf(q->trouble, sizeof(q->trouble), "%s", event->message);
+                        (void) snprintf(q->last_error, sizeof(q->last_error), "%s", event->message);
         }
         if (s->kind == LOOKUP_FOUND) {
                 s->power = (PowerState) event->power;
@@ -244,7 +244,7 @@ static void on_silent(Task *t, void *userdata) {
         Part *part = userdata;
         Query *q = part->query;
 
-        q->lookups[part - q->parts].silent = true;
+        q->lookups[part - q->parts].unresponsive = true;
         q->is_lost = true;
         say_silent(q, part->backend);
         check(q);
@@ -253,7 +253,7 @@ static void on_silent(Task *t, void *userdata) {
 /* only: NULL for all. */
 static int make(const Backends *all, const Backend *only, const TaskRequest *request, bool patient,
         QueryDone done, void *userdata, Query **ret) {
-        static const TaskHandler handler = { .done = on_done, .silent = on_silent };
+        static const TaskHandler handler = { .done = on_done, .unresponsive = on_silent };
         const Place *place = request->kind == WORKER_JOB_RESOLVE
                                      ? location_cache_find(&all->memory, request->target)
                                      : NULL;
@@ -280,13 +280,13 @@ static int make(const Backends *all, const Backend *only, const TaskRequest *req
                         continue;
                 *part = (Part){ .query = q, .backend = backend_ref(b) };
                 q->event = b->event;
-                q->lookups[q->n++] = (Lookup){
-                        .silent = b->silent && !(b->off && finds_one(q)), /* "down" answers at once */
-                        .node = b->node,
-                        .other_host = b->type->decides_again,
-                        .was_here = place && b == place->backend
-                };
-                all_silent = all_silent && b->silent;
+                q->lookups[q->n++] =
+                        (Lookup){ .unresponsive = b->unresponsive &&
+                                                  !(b->off && finds_one(q)), /* "down" answers at once */
+                                .node = b->node,
+                                .other_host = b->type->decides_again,
+                                .was_here = place && b == place->backend };
+                all_silent = all_silent && b->unresponsive;
                 r = task_new(b, request, &handler, part, &part->task);
                 if (r < 0)
                         return r;

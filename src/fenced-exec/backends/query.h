@@ -25,13 +25,13 @@ typedef struct QueryResult {
         size_t n_answered, n_asked;
         /* why a backend did not answer, found nothing, or cannot say whether the domain runs; ""
          * for nothing */
-        const char *trouble;
+        const char *last_error;
 } QueryResult;
 
 enum { QUERY_SENTENCE_SIZE = 320 };
 
 /* One sentence for the record: why no domain was found for certain. */
-void query_say(const QueryResult *result, char ret[static QUERY_SENTENCE_SIZE]);
+void query_describe(const QueryResult *result, char ret[static QUERY_SENTENCE_SIZE]);
 
 /* Called once. The query is gone when this returns. */
 typedef void (*QueryDone)(const QueryResult *result, void *userdata);

@@ -78,7 +78,7 @@ static Tally count(const Lookup *lookups, size_t n) {
         for (size_t i = 0; i < n; i++)
                 switch (lookups[i].kind) {
                 case LOOKUP_PENDING:
-                        if (lookups[i].silent)
+                        if (lookups[i].unresponsive)
                                 count_missing(&t, &lookups[i]);
                         else
                                 t.pending++;

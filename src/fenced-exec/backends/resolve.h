@@ -24,7 +24,7 @@ typedef struct Lookup {
         uint32_t node; /* see Backend */
         Listed listed;
         bool saved; /* it has a managed save image there */
-        bool silent; /* pending, and its backend has stopped answering at all */
+        bool unresponsive; /* pending, and its backend has stopped answering at all */
         bool other_host; /* the answer is that of another host */
         bool was_here; /* the last time that every backend answered */
         bool remembered; /* the same, and no other backend needs to be waited for */

@@ -26,11 +26,11 @@ void bus_complain(Complaints *c, uint64_t now_usec, pid_t pid, const char *reaso
         static const Rate rate = { .per_second = 1, .burst = 10 };
 
         if (!bucket_take(&c->bucket, rate, now_usec)) {
-                c->n_silent++;
+                c->n_unresponsive++;
                 return;
         }
         log_warning("Dropping the listener with pid %d: %s (%u earlier warnings were not logged).",
-                (int) pid, reason, TAKE(c->n_silent, 0));
+                (int) pid, reason, TAKE(c->n_unresponsive, 0));
 }
 
 void bus_peer_drop_now(BusPeer *p, const char *reason) {

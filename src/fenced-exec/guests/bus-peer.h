@@ -14,7 +14,7 @@
 /* Limits warnings, so that a listener in the hands of strangers cannot fill the journal. */
 typedef struct Complaints {
         Bucket bucket;
-        unsigned n_silent; /* warnings that were left out */
+        unsigned n_unresponsive; /* warnings that were left out */
 } Complaints;
 
 typedef struct BusPeer {

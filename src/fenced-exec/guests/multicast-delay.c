@@ -23,12 +23,12 @@ static int on_turn(sd_event_source *s, uint64_t usec, void *userdata) {
 static void on_resolved(const QueryResult *result, void *userdata) {
         MulticastDelay *t = userdata;
         const FenceRequest *o = t->request;
-        const Finding found = finding_of(result, o->target, &t->where->memory);
+        const LookupResult found = lookup_result_of(result, o->target, &t->where->memory);
         Reason why;
 
         t->query = NULL;
-        if (result->outcome != RESOLVE_FOUND ||
-                rule(t->policy, &o->requester, (Action) o->action, &found, &why) != VERDICT_ALLOW)
+        if (result->outcome != RESOLVE_FOUND || authorize_target(t->policy, &o->requester,
+                                                        (Action) o->action, &found, &why) != VERDICT_ALLOW)
                 return;
         t->yields = result->domain->power != POWER_ON;
         (void) sd_event_source_set_time(t->timer, t->began_usec + (t->yields ? KNOWN_USEC : 0));

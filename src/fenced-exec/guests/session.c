@@ -402,8 +402,8 @@ static bool on_answer(const RequestResult *result, void *userdata) {
         if (delivered && changes && result->reply == REPLY_SUCCESS && result->request->uuid[0])
                 await_hearing(c, result->request->uuid);
         if (c->form == FORM_MULTICAST && !changes && result->reply != REPLY_DENIED)
-                reply_cache_add(&c->guests->dispatcher->recent, result->request, result->reply, delivered,
-                        now_of(c));
+                reply_cache_add(&c->guests->dispatcher->reply_cache, result->request, result->reply,
+                        delivered, now_of(c));
         session_free(c);
         return delivered;
 }
@@ -418,7 +418,8 @@ static const char *act(Session *c) {
 
 /* The guest asked more than once, and has its answer already. */
 static bool was_answered(const Session *c) {
-        const RecentEntry *e = reply_cache_find(&c->guests->dispatcher->recent, &c->request, now_of(c));
+        const ReplyCacheEntry *e =
+                reply_cache_find(&c->guests->dispatcher->reply_cache, &c->request, now_of(c));
 
         return c->form == FORM_MULTICAST && c->phase == PHASE_OPENED && e && e->delivered;
 }

@@ -48,7 +48,8 @@ static void on_domain(const QueryResult *result, void *userdata) {
         Identify *i = userdata;
         Requester *r = i->requester;
         const Lookup *d = result->domain;
-        const char *trouble = result->trouble[0] ? result->trouble : "no running domain of ours asks here";
+        const char *last_error =
+                result->last_error[0] ? result->last_error : "no running domain of ours asks here";
         bool found = result->outcome == RESOLVE_FOUND && d->power == POWER_ON;
 
         i->query = NULL;
@@ -59,7 +60,7 @@ static void on_domain(const QueryResult *result, void *userdata) {
                 else
                         (void) snprintf(r->source, sizeof(r->source), "%s", r->name[0] ? r->name : r->uuid);
         }
-        i->done(found || !i->must ? NULL : doubt_requester(i, result, trouble), i->userdata);
+        i->done(found || !i->must ? NULL : doubt_requester(i, result, last_error), i->userdata);
 }
 
 /* --- ports of a bridge --- */
@@ -95,7 +96,7 @@ static void on_port(const QueryResult *result, void *userdata) {
         i->query = NULL;
         if (result->outcome != RESOLVE_FOUND || d->power != POWER_ON) {
                 const char *reason =
-                        result->trouble[0] ? result->trouble : resolve_outcome_reason(result->outcome);
+                        result->last_error[0] ? result->last_error : resolve_outcome_reason(result->outcome);
                 i->done(doubt_requester(i, result, reason), i->userdata);
                 return;
         }

@@ -97,17 +97,17 @@ static void look_up(Explain *e, const char *target, QueryDone done) {
 static void on_resolved(const QueryResult *result, void *userdata) {
         Explain *e = userdata;
         const Dispatcher *all = e->all->dispatcher;
-        const Finding found = finding_of(result, e->target, &all->backends.memory);
-        char trouble[QUERY_SENTENCE_SIZE];
+        const LookupResult found = lookup_result_of(result, e->target, &all->backends.memory);
+        char last_error[QUERY_SENTENCE_SIZE];
         Reason why = {};
 
         e->query = NULL;
-        Verdict v = rule(all->rules.policy, &e->requester, e->action, &found, &why);
+        Verdict v = authorize_target(all->rules.policy, &e->requester, e->action, &found, &why);
         if (v != VERDICT_ALLOW || result->outcome == RESOLVE_FOUND)
                 reply(e, v, why.group, why.text, result->domain);
         else {
-                query_say(result, trouble);
-                reply(e, v, why.group, trouble, NULL);
+                query_describe(result, last_error);
+                reply(e, v, why.group, last_error, NULL);
         }
 }
 
@@ -140,7 +140,7 @@ static void on_listed(const QueryResult *result, void *userdata) {
 
         e->query = NULL;
         if (result->n_answered < result->n_asked) {
-                fail(e, BUS_ERROR_UNREACHED, result->trouble);
+                fail(e, BUS_ERROR_UNREACHED, result->last_error);
                 return;
         }
         (void) members_reply(e->call, x->dispatcher->rules.policy, result->records, result->n_records);

@@ -117,10 +117,12 @@ static void withdraw(const HostTask *t) {
 
 static int on_timer(sd_event_source *s, uint64_t usec, void *userdata) {
         HostTask *t = userdata;
-        const char *trouble = t->task.backend->trouble;
+        const char *last_error = t->task.backend->last_error;
 
         withdraw(t);
-        give_up(t, t->sent_usec > 0 ? "did not answer in time" : trouble[0] ? trouble : "cannot be reached");
+        give_up(t, t->sent_usec > 0 ? "did not answer in time"
+                   : last_error[0]  ? last_error
+                                    : "cannot be reached");
         return 0;
 }
 
@@ -128,7 +130,7 @@ static int on_timer(sd_event_source *s, uint64_t usec, void *userdata) {
 static void fall_silent(Host *h, uint64_t patience_usec) {
         HostTask *t;
 
-        h->backend.silent = true;
+        h->backend.unresponsive = true;
         h->return_usec = h->backend.back_usec = event_now(h->backend.event) + patience_usec;
         do {
                 LIST_FOREACH(t, &h->tasks, entry)
@@ -137,8 +139,8 @@ static void fall_silent(Host *h, uint64_t patience_usec) {
                 if (!t)
                         return;
                 t->told_silent = true;
-                if (t->task.handler->silent)
-                        t->task.handler->silent(&t->task, t->task.userdata);
+                if (t->task.handler->unresponsive)
+                        t->task.handler->unresponsive(&t->task, t->task.userdata);
         } while (t);
 }
 
@@ -147,7 +149,7 @@ static int on_watch(sd_event_source *s, uint64_t usec, void *userdata) {
 
         if (!h->here || LIST_EMPTY(&h->tasks))
                 return 0;
-        if (h->pinged && !h->backend.silent)
+        if (h->pinged && !h->backend.unresponsive)
                 fall_silent(h, NOTICED_USEC);
         host_write(h, MESSAGE_PING, &(HostCall){}, NULL, NULL);
         h->pinged = true;
@@ -221,7 +223,7 @@ static int host_submit(Backend *b, const TaskRequest *request, Task **ret) {
         if (!t)
                 return -ENOMEM;
         *t = (HostTask){ .is_order = request->kind == WORKER_JOB_ACT,
-                .told_silent = b->silent,
+                .told_silent = b->unresponsive,
                 .needs_reply = request->needs_reply,
                 .deadline_usec = request->deadline_usec,
                 .query = { .kind = request->kind, .labels = request->labels, .claims = request->claims } };
@@ -335,7 +337,7 @@ bool host_has_written(Host *h, const MessageHeader *head) {
         h->last_usec = head->clock_usec;
         h->pinged = false;
         h->offset_usec = (int64_t) (head->clock_usec - fence_request_now());
-        h->backend.silent = false;
+        h->backend.unresponsive = false;
         return true;
 }
 
@@ -355,7 +357,7 @@ static HostTask *find_task(const Host *h, uint64_t number) {
         return t;
 }
 
-bool host_hear(Host *h, const MessageHeader *head, PeerMessage *l) {
+bool host_receive(Host *h, const MessageHeader *head, PeerMessage *l) {
         HostTask *t = find_task(h, head->number);
 
         if (!t)
@@ -374,7 +376,7 @@ bool host_hear(Host *h, const MessageHeader *head, PeerMessage *l) {
 
 /* --- whether it is there --- */
 
-bool host_greet(Host *h, const MessageHeader *head, int version) {
+bool host_send_hello(Host *h, const MessageHeader *head, int version) {
         HostTask *t;
 
         if (head->boot == h->boot && head->clock_usec <= h->last_usec)
@@ -387,8 +389,8 @@ bool host_greet(Host *h, const MessageHeader *head, int version) {
         h->boot = head->boot;
         h->incarnation = head->incarnation;
         h->last_usec = head->clock_usec;
-        h->backend.silent = h->backend.off = false;
-        h->backend.trouble[0] = '\0';
+        h->backend.unresponsive = h->backend.off = false;
+        h->backend.last_error[0] = '\0';
         LIST_FOREACH(t, &h->tasks, entry)
                 send_question(h, t);
         watch(h);
@@ -421,9 +423,9 @@ void host_lose(Host *h) {
         }
 }
 
-void host_explain(Host *h, const char *trouble) {
+void host_explain(Host *h, const char *last_error) {
         if (h->backend.type == &other)
-                (void) snprintf(h->backend.trouble, sizeof(h->backend.trouble), "%s", trouble);
+                (void) snprintf(h->backend.last_error, sizeof(h->backend.last_error), "%s", last_error);
 }
 
 static void answer_down(Host *h, HostTask *t) {
@@ -496,8 +498,8 @@ void host_set_this(Host *h, bool is_this) {
                 return;
         host_lose(h);
         h->backend.type = is_this ? &this : &other;
-        h->backend.silent = !is_this;
-        h->backend.trouble[0] = '\0';
+        h->backend.unresponsive = !is_this;
+        h->backend.last_error[0] = '\0';
         while (is_this && (t = LIST_FIRST(&h->tasks))) /* others have been asked for this host */
                 finish(t,
                         &(WorkerEvent){ .kind = WORKER_EVENT_RESULT,
@@ -526,7 +528,7 @@ int host_new(sd_event *event, PeerLink *link, const HostOwner *owner, void *user
         h->owner = owner;
         h->userdata = userdata;
         h->backend.node = node;
-        h->backend.silent = true; /* until it says hello */
+        h->backend.unresponsive = true; /* until it says hello */
 
         h->return_usec = h->backend.back_usec = event_now(event) + (link ? RETURN_USEC : 0);
         *ret = h;

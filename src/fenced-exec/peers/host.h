@@ -37,11 +37,11 @@ void host_configure(Host *h, const char *name, uint64_t connect_timeout_usec);
 void host_set_this(Host *h, bool is_this);
 
 /* Its executor says hello, and is asked what waits for it. Returns false when the message is an old one. */
-bool host_greet(Host *h, const MessageHeader *head, int version);
+bool host_send_hello(Host *h, const MessageHeader *head, int version);
 /* Its executor cannot be reached any more. It may come back, so questions wait for a while. */
 void host_lose(Host *h);
 /* Why it cannot be reached; "": that is not known. */
-void host_explain(Host *h, const char *trouble);
+void host_explain(Host *h, const char *last_error);
 /* fencing_pending: queries wait until their deadline for the host to be fenced. */
 void host_set_state(Host *h, bool down, bool fencing_pending);
 /* It never comes back. */
@@ -51,7 +51,7 @@ void host_lose_link(Host *h);
 bool host_has_written(Host *h, const MessageHeader *head);
 /* True if the message belongs to something that the host was asked. Else it is the host that asks, or the
  * message is worthless. */
-bool host_hear(Host *h, const MessageHeader *head, PeerMessage *l);
+bool host_receive(Host *h, const MessageHeader *head, PeerMessage *l);
 
 /* What a message is about. An answer says when the question came. */
 typedef struct HostCall {

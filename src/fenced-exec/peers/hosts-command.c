@@ -40,14 +40,14 @@ static void print_expiry(FILE *f, const HostRecord *r) {
 static void print_peer(FILE *f, int width, const Peer *p) {
         const HostState *s = peer_state(p);
         const Backend *b = host_backend(p->host);
-        const char *state = !b->silent                                   ? "up"
+        const char *state = !b->unresponsive                             ? "up"
                             : !b->off                                    ? "unresponsive"
                             : s->record.evidence == EVIDENCE_MAINTENANCE ? "maintenance"
                                                                          : "down";
-        const char *detail = b->off          ? evidence_to_string((Evidence) s->record.evidence)
-                             : b->silent     ? b->remedy
-                             : b->trouble[0] ? b->trouble
-                                             : "-";
+        const char *detail = b->off             ? evidence_to_string((Evidence) s->record.evidence)
+                             : b->unresponsive  ? b->remedy
+                             : b->last_error[0] ? b->last_error
+                                                : "-";
 
         (void) fprintf(f, "%-*s  %-10u  %-12s  %s", width, s->name, s->record.node, state, detail);
         if (b->off && !s->record.lasting) {
@@ -174,7 +174,8 @@ static int change(Hosts *all, const HostCommand *c, FILE *f) {
                 const Peer *other = all->peers[i];
                 const Backend *b = host_backend(other->host);
 
-                if (other != p && !b->off && (b->silent || host_version(other->host) < PEER_VERSION_STATES))
+                if (other != p && !b->off &&
+                        (b->unresponsive || host_version(other->host) < PEER_VERSION_STATES))
                         (void) fprintf(f, "\n%s was not told. If it is running, run the same command there.",
                                 b->address);
         }

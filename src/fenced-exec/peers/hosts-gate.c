@@ -152,7 +152,7 @@ void hosts_gate_update(Hosts *all) {
         if (TAKE(s->gate_open, is_open) != is_open)
                 all->report_due = true;
 
-        Admission admission = is_open || final || host_backend(all->unlisted)->silent
+        Admission admission = is_open || final || host_backend(all->unlisted)->unresponsive
                                       ? ADMISSION_NONE
                                       : host_states_admission(s, fence_request_now());
         if (admission == ADMISSION_NONE) {

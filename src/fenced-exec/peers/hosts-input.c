@@ -59,7 +59,7 @@ static void lose_all(Hosts *all) {
         for (size_t i = 0; i < all->n; i++) {
                 if (host_id(all->peers[i]->host))
                         lose(all->peers[i]);
-                host_explain(all->peers[i]->host, peer_link_trouble(all->link));
+                host_explain(all->peers[i]->host, peer_link_last_error(all->link));
         }
 }
 
@@ -175,7 +175,7 @@ static void on_hello(Peer *p, const MessageHeader *head, PeerMessage *m) {
                 on_rejected(s->record.node, version, p->all);
                 return;
         }
-        if (!host_greet(p->host, head, version))
+        if (!host_send_hello(p->host, head, version))
                 return;
         if (version > p->logged.version) {
                 log_info("Using peer protocol version %d with %s.", version, s->name);
@@ -226,7 +226,7 @@ static void on_domain(Peer *p, const MessageHeader *head, PeerMessage *m) {
 static void on_call(Peer *p, const MessageHeader *head, PeerMessage *m) {
         if (head->kind == MESSAGE_READY && host_version(p->host) >= PEER_VERSION_STATES && !on_report(p, m))
                 return;
-        if (!host_hear(p->host, head, m))
+        if (!host_receive(p->host, head, m))
                 inbound_requests_receive(&p->all->inbound, p->host, head, m);
         else if (!TAKE(p->has_replied, true))
                 hosts_changed(p->all);

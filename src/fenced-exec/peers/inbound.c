@@ -73,9 +73,9 @@ static void on_resolved(const QueryResult *result, void *userdata) {
                 memcpy(e.name, result->domain->name, sizeof(e.name));
                 memcpy(e.uuid, result->domain->uuid, sizeof(e.uuid));
                 memcpy(e.labels, result->domain->labels, sizeof(e.labels));
-                (void) snprintf(e.message, sizeof(e.message), "%s", result->trouble);
+                (void) snprintf(e.message, sizeof(e.message), "%s", result->last_error);
         } else if (result->outcome == RESOLVE_UNREACHABLE) {
-                query_say(result, why);
+                query_describe(result, why);
                 (void) snprintf(e.message, sizeof(e.message), "%.255s", why);
         }
         answer(f->host, &f->call, &e);
@@ -103,7 +103,7 @@ static void on_listed(const QueryResult *result, void *userdata) {
 
         f->query = NULL;
         if (result->n_answered < result->n_asked)
-                refuse(f->host, &f->call, WORKER_UNREACHABLE, result->trouble);
+                refuse(f->host, &f->call, WORKER_UNREACHABLE, result->last_error);
         else
                 send_list(f, result->records, result->n_records);
         inbound_free(f);

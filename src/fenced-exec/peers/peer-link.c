@@ -45,15 +45,15 @@ struct PeerLink {
         sd_event_source *io, *again;
         STAILQ_HEAD(, Waiting) waiting;
         size_t n_waiting;
-        char trouble[LINK_REASON_SIZE];
+        char last_error[LINK_REASON_SIZE];
 };
 
 uint64_t peer_link_incarnation(const PeerLink *p) {
         return p->incarnation;
 }
 
-const char *peer_link_trouble(const PeerLink *p) {
-        return p->trouble;
+const char *peer_link_last_error(const PeerLink *p) {
+        return p->last_error;
 }
 
 static void hang_up(PeerLink *p) {
@@ -72,7 +72,7 @@ static void lose(PeerLink *p) {
         hang_up(p);
         (void) sd_event_source_set_time_relative(p->again, AGAIN_USEC);
         (void) sd_event_source_set_enabled(p->again, SD_EVENT_ONESHOT);
-        p->trouble[0] = '\0';
+        p->last_error[0] = '\0';
         p->handler->changed(LINK_LEFT, 0, p->userdata);
 }
 
@@ -116,7 +116,7 @@ static void hear_who_is_there(PeerLink *p, const LinkHeader *header, const PeerM
 
         if (header->kind == 0 || header->kind >= LINK_MESSAGE || (header->node == 0 && !is_all))
                 return;
-        (void) snprintf(p->trouble, sizeof(p->trouble), "%.*s", is_all ? (int) reason->n : 0,
+        (void) snprintf(p->last_error, sizeof(p->last_error), "%.*s", is_all ? (int) reason->n : 0,
                 (const char *) reason->bytes);
         p->handler->changed((LinkKind) header->kind, header->node, p->userdata);
 }

@@ -29,7 +29,7 @@ DEFINE_CLEANUP(PeerLink *, peer_link_free)
 uint64_t peer_link_incarnation(const PeerLink *p);
 
 /* Why nobody can be reached; "": somebody can, or the reason is not known. */
-const char *peer_link_trouble(const PeerLink *p);
+const char *peer_link_last_error(const PeerLink *p);
 
 /* Starts a message. The sender is filled in. */
 void peer_link_begin(PeerLink *p, const MessageHeader *head, PeerMessage *ret);

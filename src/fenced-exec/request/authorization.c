@@ -11,13 +11,13 @@ static PolicyDomain domain_of_text(const char *text) {
         return wire_is_uuid(text) ? (PolicyDomain){ "", text, "" } : (PolicyDomain){ text, "", "" };
 }
 
-Finding finding_of(const QueryResult *result, const char *text, const LocationCache *memory) {
-        return (Finding){ text, result->outcome, result->domain, result->lookups, result->n_asked,
+LookupResult lookup_result_of(const QueryResult *result, const char *text, const LocationCache *memory) {
+        return (LookupResult){ text, result->outcome, result->domain, result->lookups, result->n_asked,
                 location_cache_find(memory, text) };
 }
 
-Verdict rule(const Policy *p, const Requester *requester, Action action, const Finding *found,
-        Reason *ret_reason) {
+Verdict authorize_target(const Policy *p, const Requester *requester, Action action,
+        const LookupResult *found, Reason *ret_reason) {
         PolicyDomain d;
 
         if (found->outcome == RESOLVE_FOUND) {

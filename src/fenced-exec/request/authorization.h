@@ -8,22 +8,22 @@
 #include "policy/policy.h"
 
 /* What a lookup of `text` brought. */
-typedef struct Finding {
+typedef struct LookupResult {
         const char *text; /* as the requester wrote it */
         ResolveOutcome outcome;
         const Lookup *domain; /* RESOLVE_FOUND */
         const Lookup *lookups; /* of all backends */
         size_t n_lookups;
         const Place *remembered; /* of the same text; NULL for none */
-} Finding;
+} LookupResult;
 
 /* Borrows from all of them. */
-Finding finding_of(const QueryResult *result, const char *text, const LocationCache *memory);
+LookupResult lookup_result_of(const QueryResult *result, const char *text, const LocationCache *memory);
 
 /* Asks policy about the domain that was found.
  *
  * Without permission for a domain, a requester must not learn whether it exists. So when no domain
  * was found for certain, policy must allow the text itself (as a name or a UUID), the domain that
  * is remembered for it, or one of the lookups. *ret_reason says why, or why not. */
-Verdict rule(const Policy *p, const Requester *requester, Action action, const Finding *found,
-        Reason *ret_reason);
+Verdict authorize_target(const Policy *p, const Requester *requester, Action action,
+        const LookupResult *found, Reason *ret_reason);

@@ -56,7 +56,7 @@ static void execute(RequestContext *e, Step step, const char *why) {
                 r = sd_event_add_time(
                         e->all->event, &e->retry, CLOCK_MONOTONIC, e->decision.retry_usec, 1, on_retry, e);
         else if (step == STEP_REPLY_OFF)
-                request_answer_off(e);
+                request_reply_off(e);
         else
                 request_fail(e, why ? why : "it cannot be proven that the domain runs nowhere", "failed");
         if (r < 0)
@@ -118,7 +118,7 @@ static void on_operated(const WorkerEvent *result, void *userdata) {
         }
         if (step == STEP_REPLY_RESULT) {
                 Outcome o = outcome_of_operation((Action) e->request.action, (WorkerResult) result->result);
-                request_answer_with(e, &(RequestResult){ .reply = o.reply, .event = result });
+                request_reply_with(e, &(RequestResult){ .reply = o.reply, .event = result });
         } else
                 execute(e, step, NULL);
 }
@@ -168,18 +168,19 @@ static bool is_held_back(RequestContext *e) {
                 request_record(e, AUDIT_STORM, NULL, reason, NULL, NULL);
         request_record(e, AUDIT_DENIED, "deny", reason, "denied", NULL);
         e->allowed = false;
-        request_answer(e, REPLY_FAILURE);
+        request_reply(e, REPLY_FAILURE);
         return true;
 }
 
 static void operate(RequestContext *e, Backend *b) {
-        const RecentEntry *recent = reply_cache_find(&e->all->recent, &e->request, event_now(e->all->event));
+        const ReplyCacheEntry *reply_cache =
+                reply_cache_find(&e->all->reply_cache, &e->request, event_now(e->all->event));
 
-        if (recent) {
+        if (reply_cache) {
                 static const char reason[] = "the same request was answered a moment ago";
 
                 request_record(e, AUDIT_DONE, "allow", reason, "repeated", NULL);
-                request_answer_with(e, &(RequestResult){ .reply = recent->reply, .reason = reason });
+                request_reply_with(e, &(RequestResult){ .reply = reply_cache->reply, .reason = reason });
                 return;
         }
         if (is_held_back(e))
@@ -201,14 +202,14 @@ static void operate(RequestContext *e, Backend *b) {
 }
 
 /* The policy when the order was made and the policy in force now must both allow it. */
-static Verdict judge(const RequestContext *e, const Finding *found, Reason *ret_why) {
+static Verdict judge(const RequestContext *e, const LookupResult *found, Reason *ret_why) {
         const Policy *now = e->all->rules.policy;
         Action action = (Action) e->request.action;
-        Verdict v = rule(e->then, &e->request.requester, action, found, ret_why);
+        Verdict v = authorize_target(e->then, &e->request.requester, action, found, ret_why);
 
         return v != VERDICT_ALLOW || now == e->then
                        ? v
-                       : rule(now, &e->request.requester, action, found, ret_why);
+                       : authorize_target(now, &e->request.requester, action, found, ret_why);
 }
 
 /* A backend may not answer questions about a domain while it kills the domain. So an order to
@@ -218,7 +219,7 @@ static bool wants_off(const RequestContext *e, const FenceRequest *o) {
         const char *target = e->request.target;
         const Place *place = location_cache_find(&e->where->memory, target);
         Lookup domain = { .kind = LOOKUP_FOUND };
-        const Finding found = { .text = target, .outcome = RESOLVE_FOUND, .domain = &domain };
+        const LookupResult found = { .text = target, .outcome = RESOLVE_FOUND, .domain = &domain };
         Reason why = {};
 
         if (!e->query || e->request.action != ACTION_OFF ||
@@ -312,7 +313,7 @@ static void on_resolved(const QueryResult *result, void *userdata) {
 
         e->query = NULL;
         remember(e, result); /* before anybody asks whether the requester may know */
-        Finding found = finding_of(result, e->request.target, &e->where->memory);
+        LookupResult found = lookup_result_of(result, e->request.target, &e->where->memory);
         if (!found.domain && !found.remembered &&
                 inventory_find(&e->all->inventory, e->request.target, &known))
                 found.remembered = &known;
@@ -335,10 +336,10 @@ static void on_resolved(const QueryResult *result, void *userdata) {
                 prove(e, result);
                 break;
         case STEP_REPLY_STATUS:
-                request_answer_status(e, result, why.text);
+                request_reply_status(e, result, why.text);
                 break;
         case STEP_FAIL_NOT_FOUND:
-                request_answer_not_found(e, found.remembered);
+                request_reply_not_found(e, found.remembered);
                 break;
         case STEP_FAIL_UNREACHABLE:
                 request_fail_unreachable(e, result);
@@ -412,21 +413,21 @@ static int begin(RequestContext *e) {
         if (who->unknown[0]) {
                 if (action != ACTION_NULL)
                         request_record(e, AUDIT_FAILED, NULL, who->unknown, "failed", NULL);
-                return request_answer_at(e, REPLY_FAILURE, e->began_usec);
+                return request_reply_at(e, REPLY_FAILURE, e->began_usec);
         }
         if (policy_check_requester(e->then, who, action, &why) != VERDICT_ALLOW ||
                 policy_check_requester(e->all->rules.policy, who, action, &why) != VERDICT_ALLOW) {
                 request_record_denial(e, why.text);
-                return request_answer_at(e, REPLY_DENIED, e->began_usec);
+                return request_reply_at(e, REPLY_DENIED, e->began_usec);
         }
         /* fence_virtd answers failure. Agents ask this first, to synchronise a line. No record: it
          * would bury those of decisions. */
         if (action == ACTION_NULL)
-                return request_answer_at(e, REPLY_FAILURE, e->began_usec);
+                return request_reply_at(e, REPLY_FAILURE, e->began_usec);
         if (ask_first(e) >= 0 || ask(e) >= 0)
                 return 0;
         request_record(e, AUDIT_FAILED, "allow", too_many, "failed", NULL);
-        return request_answer_at(e, REPLY_FAILURE, e->began_usec);
+        return request_reply_at(e, REPLY_FAILURE, e->began_usec);
 }
 
 /* Takes over what is in `like`. */

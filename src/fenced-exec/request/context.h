@@ -28,7 +28,7 @@ typedef struct Dispatcher {
         Rules rules;
         Operations *operations;
         FenceLimit *fence_limit;
-        ReplyCache recent;
+        ReplyCache reply_cache;
         LIST_HEAD(, RequestContext) list;
 } Dispatcher;
 

@@ -315,7 +315,7 @@ bool inventory_find(const Inventory *c, const char *text, Place *ret) {
 static bool is_responsive(const Inventory *c, uint32_t node) {
         for (size_t i = 0; i < c->where->n; i++)
                 if (c->where->list[i]->node == node)
-                        return !c->where->list[i]->silent;
+                        return !c->where->list[i]->unresponsive;
         return false;
 }
 

@@ -6,19 +6,20 @@
 
 void reply_cache_add(
         ReplyCache *r, const FenceRequest *request, Reply reply, bool delivered, uint64_t now_usec) {
-        RecentEntry *e = &r->entries[r->next];
+        ReplyCacheEntry *e = &r->entries[r->next];
 
-        *e = (RecentEntry){ .usec = now_usec, .delivered = delivered, .reply = reply };
+        *e = (ReplyCacheEntry){ .usec = now_usec, .delivered = delivered, .reply = reply };
         memcpy(e->idempotency_key, request->idempotency_key, sizeof(e->idempotency_key));
-        r->next = (r->next + 1) % RECENT_MAX;
+        r->next = (r->next + 1) % REPLY_CACHE_MAX;
 }
 
 /* From the newest to the first that is too old. */
-const RecentEntry *reply_cache_find(const ReplyCache *r, const FenceRequest *request, uint64_t now_usec) {
-        for (size_t i = 1; i <= RECENT_MAX; i++) {
-                const RecentEntry *e = &r->entries[(r->next + RECENT_MAX - i) % RECENT_MAX];
+const ReplyCacheEntry *reply_cache_find(
+        const ReplyCache *r, const FenceRequest *request, uint64_t now_usec) {
+        for (size_t i = 1; i <= REPLY_CACHE_MAX; i++) {
+                const ReplyCacheEntry *e = &r->entries[(r->next + REPLY_CACHE_MAX - i) % REPLY_CACHE_MAX];
 
-                if (e->usec == 0 || e->usec + RECENT_USEC < now_usec)
+                if (e->usec == 0 || e->usec + REPLY_CACHE_USEC < now_usec)
                         return NULL;
                 if (memcmp(e->idempotency_key, request->idempotency_key, sizeof(e->idempotency_key)) == 0)
                         return e;

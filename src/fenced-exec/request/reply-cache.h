@@ -7,19 +7,19 @@
 
 #include "fence-request.h"
 
-enum { RECENT_MAX = 1024 };
+enum { REPLY_CACHE_MAX = 1024 };
 
-#define RECENT_USEC (10 * USEC_PER_SEC)
+#define REPLY_CACHE_USEC (10 * USEC_PER_SEC)
 
-typedef struct RecentEntry {
+typedef struct ReplyCacheEntry {
         uint8_t idempotency_key[16]; /* of the order */
         uint64_t usec; /* when it was answered, CLOCK_MONOTONIC; 0: no entry */
         bool delivered; /* the requester was still there */
         Reply reply;
-} RecentEntry;
+} ReplyCacheEntry;
 
 typedef struct ReplyCache {
-        RecentEntry entries[RECENT_MAX];
+        ReplyCacheEntry entries[REPLY_CACHE_MAX];
         size_t next;
 } ReplyCache;
 
@@ -27,4 +27,4 @@ void reply_cache_add(
         ReplyCache *r, const FenceRequest *request, Reply reply, bool delivered, uint64_t now_usec);
 
 /* NULL when there is no entry that is young enough. Valid until the next reply_cache_add(). */
-const RecentEntry *reply_cache_find(const ReplyCache *r, const FenceRequest *request, uint64_t now_usec);
+const ReplyCacheEntry *reply_cache_find(const ReplyCache *r, const FenceRequest *request, uint64_t now_usec);

@@ -45,39 +45,39 @@ RequestContext *request_cancel(RequestContext *e, const char *reason) {
 }
 
 /* An answer is kept only when the order changed a domain. Any other answer is stale at once. */
-void request_answer_with(RequestContext *e, RequestResult *result) {
+void request_reply_with(RequestContext *e, RequestResult *result) {
         result->request = &e->request;
         bool delivered = e->done(result, e->userdata);
 
         if (e->allowed && action_changes_power((Action) e->request.action))
-                reply_cache_add(
-                        &e->all->recent, &e->request, result->reply, delivered, event_now(e->all->event));
+                reply_cache_add(&e->all->reply_cache, &e->request, result->reply, delivered,
+                        event_now(e->all->event));
         request_free(e);
 }
 
-void request_answer(RequestContext *e, Reply reply) {
-        request_answer_with(e, &(RequestResult){ .reply = reply });
+void request_reply(RequestContext *e, Reply reply) {
+        request_reply_with(e, &(RequestResult){ .reply = reply });
 }
 
 static int on_later(sd_event_source *s, uint64_t usec, void *userdata) {
         RequestContext *e = userdata;
 
-        request_answer(e, e->reply);
+        request_reply(e, e->reply);
         return 0;
 }
 
-int request_answer_at(RequestContext *e, Reply reply, uint64_t usec) {
+int request_reply_at(RequestContext *e, Reply reply, uint64_t usec) {
         e->reply = reply;
         return sd_event_add_time(e->all->event, &e->later, CLOCK_MONOTONIC, usec, 1, on_later, e);
 }
 
 void request_fail(RequestContext *e, const char *reason, const char *result) {
         request_record(e, AUDIT_FAILED, "allow", reason, result, NULL);
-        request_answer_with(e, &(RequestResult){ .reply = REPLY_FAILURE, .reason = reason });
+        request_reply_with(e, &(RequestResult){ .reply = REPLY_FAILURE, .reason = reason });
 }
 
 /* There is no copy of the domain left, or never was. */
-void request_answer_off(RequestContext *e) {
+void request_reply_off(RequestContext *e) {
         static const WorkerEvent off = { .result = WORKER_ALREADY_OFF,
                 .power = POWER_OFF,
                 .proof = "absence",
@@ -86,23 +86,23 @@ void request_answer_off(RequestContext *e) {
 
         if (e->request.action == ACTION_STATUS) {
                 request_record(e, AUDIT_DONE, "allow", off.message, "status-off", off.proof);
-                request_answer(e, REPLY_OFF);
+                request_reply(e, REPLY_OFF);
                 return;
         }
         if (event == &off)
                 outcome_record(e->all->audit, &e->request, event);
-        request_answer_with(e, &(RequestResult){ .reply = REPLY_SUCCESS, .event = event });
+        request_reply_with(e, &(RequestResult){ .reply = REPLY_SUCCESS, .event = event });
 }
 
-void request_answer_status(RequestContext *e, const QueryResult *result, const char *allowed_by) {
+void request_reply_status(RequestContext *e, const QueryResult *result, const char *allowed_by) {
         Outcome o = outcome_of_status(result->lookups[e->decision.index].power);
 
-        request_record(
-                e, o.kind, "allow", o.kind == AUDIT_FAILED ? result->trouble : allowed_by, o.result, NULL);
-        request_answer(e, o.reply);
+        request_record(e, o.kind, "allow", o.kind == AUDIT_FAILED ? result->last_error : allowed_by,
+                o.result, NULL);
+        request_reply(e, o.reply);
 }
 
-void request_answer_not_found(RequestContext *e, const Place *known) {
+void request_reply_not_found(RequestContext *e, const Place *known) {
         static const WorkerEvent event = { .result = WORKER_NOT_FOUND };
         const char *reason =
                 known && inventory_is_undefined(&e->all->inventory, &known->domain)
@@ -114,26 +114,25 @@ void request_answer_not_found(RequestContext *e, const Place *known) {
                 !e->decision.has_peers) {
                 request_record(
                         e, AUDIT_DONE, "allow", "no such domain; UnknownIsOff=yes", "status-off", NULL);
-                request_answer(e, REPLY_OFF);
+                request_reply(e, REPLY_OFF);
                 return;
         }
         request_record(e, AUDIT_FAILED, "allow", reason, "not-found", NULL);
-        request_answer_with(
-                e, &(RequestResult){ .reply = REPLY_FAILURE, .reason = reason, .event = &event });
+        request_reply_with(e, &(RequestResult){ .reply = REPLY_FAILURE, .reason = reason, .event = &event });
 }
 
 void request_fail_unreachable(RequestContext *e, const QueryResult *result) {
         const Backend *b = result->backends[e->decision.index];
-        QueryResult named = { .outcome = RESOLVE_UNREACHABLE, .trouble = result->trouble };
-        char trouble[WORKER_MESSAGE_SIZE], sentence[QUERY_SENTENCE_SIZE], reason[2 * QUERY_SENTENCE_SIZE];
+        QueryResult named = { .outcome = RESOLVE_UNREACHABLE, .last_error = result->last_error };
+        char last_error[WORKER_MESSAGE_SIZE], sentence[QUERY_SENTENCE_SIZE], reason[2 * QUERY_SENTENCE_SIZE];
 
         /* The query reports the last failure, which may be that of another host. */
-        if (b->remedy[0] && strncmp(named.trouble, b->address, strlen(b->address)) != 0) {
-                (void) snprintf(trouble, sizeof(trouble), "%.120s: %.120s", b->address,
-                        b->trouble[0] ? b->trouble : "does not answer");
-                named.trouble = trouble;
+        if (b->remedy[0] && strncmp(named.last_error, b->address, strlen(b->address)) != 0) {
+                (void) snprintf(last_error, sizeof(last_error), "%.120s: %.120s", b->address,
+                        b->last_error[0] ? b->last_error : "does not answer");
+                named.last_error = last_error;
         }
-        query_say(&named, sentence);
+        query_describe(&named, sentence);
         (void) snprintf(reason, sizeof(reason), "%s%s%s%s",
                 e->decision.killed ? "It was killed, but another copy may run: " : "", sentence,
                 b->remedy[0] ? ". " : "", b->remedy);
@@ -144,9 +143,9 @@ void request_deny_in_time(RequestContext *e, const char *reason) {
         uint64_t passed = event_now(e->all->event) - e->began_usec;
 
         request_record_denial(e, reason);
-        if (request_answer_at(e, REPLY_DENIED,
+        if (request_reply_at(e, REPLY_DENIED,
                     e->began_usec + (passed / REQUEST_GRID_USEC + 1) * REQUEST_GRID_USEC) < 0)
-                request_answer(e, REPLY_DENIED);
+                request_reply(e, REPLY_DENIED);
 }
 
 void request_on_pinged(const QueryResult *result, void *userdata) {
@@ -154,11 +153,11 @@ void request_on_pinged(const QueryResult *result, void *userdata) {
 
         e->query = NULL;
         if (result->n_answered < result->n_asked) {
-                request_fail(e, result->trouble, "unreachable");
+                request_fail(e, result->last_error, "unreachable");
                 return;
         }
         request_record(e, AUDIT_DONE, "allow", "every hypervisor answers", "ok", NULL);
-        request_answer(e, REPLY_SUCCESS);
+        request_reply(e, REPLY_SUCCESS);
 }
 
 void request_on_listed(const QueryResult *result, void *userdata) {
@@ -171,7 +170,7 @@ void request_on_listed(const QueryResult *result, void *userdata) {
 
         e->query = NULL;
         if (result->n_answered == 0) {
-                request_fail(e, result->trouble, "unreachable");
+                request_fail(e, result->last_error, "unreachable");
                 return;
         }
 
@@ -182,8 +181,8 @@ void request_on_listed(const QueryResult *result, void *userdata) {
                 return;
         }
         (void) snprintf(reason, sizeof(reason), "%zu of %zu domains are shown%s%s", n,
-                list_count(result->records, result->n_records), result->trouble[0] ? "; incomplete: " : "",
-                result->trouble);
+                list_count(result->records, result->n_records),
+                result->last_error[0] ? "; incomplete: " : "", result->last_error);
         request_record(e, AUDIT_DONE, "allow", reason, "listed", NULL);
-        request_answer_with(e, &(RequestResult){ .reply = REPLY_LIST, .records = records, .n_records = n });
+        request_reply_with(e, &(RequestResult){ .reply = REPLY_LIST, .records = records, .n_records = n });
 }

@@ -39,18 +39,18 @@ void request_record(const RequestContext *e, AuditKind kind, const char *decisio
 void request_record_denial(const RequestContext *e, const char *reason);
 
 /* Each of these ends the request, which is gone when they return. */
-void request_answer(RequestContext *e, Reply reply);
-void request_answer_with(RequestContext *e, RequestResult *result);
+void request_reply(RequestContext *e, Reply reply);
+void request_reply_with(RequestContext *e, RequestResult *result);
 /* Leaves a record, too. */
 void request_fail(RequestContext *e, const char *reason, const char *result);
 
-void request_answer_off(RequestContext *e);
-void request_answer_status(RequestContext *e, const QueryResult *result, const char *allowed_by);
-void request_answer_not_found(RequestContext *e, const Place *known);
+void request_reply_off(RequestContext *e);
+void request_reply_status(RequestContext *e, const QueryResult *result, const char *allowed_by);
+void request_reply_not_found(RequestContext *e, const Place *known);
 void request_fail_unreachable(RequestContext *e, const QueryResult *result);
 
 /* The request goes on until then. usec: CLOCK_MONOTONIC. Negative errno: there will be no answer. */
-int request_answer_at(RequestContext *e, Reply reply, uint64_t usec);
+int request_reply_at(RequestContext *e, Reply reply, uint64_t usec);
 /* Leaves a record, and answers on the grid. */
 void request_deny_in_time(RequestContext *e, const char *reason);
 

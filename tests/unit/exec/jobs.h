@@ -9,7 +9,7 @@
 #include "loop.h"
 
 typedef struct Outcome {
-        unsigned n, silent;
+        unsigned n, unresponsive;
         WorkerEvent event;
         WorkerRecord last;
         Task *job;
@@ -28,14 +28,14 @@ static inline void on_done(Task *j, const WorkerEvent *result, const WorkerRecor
 static inline void on_silent(Task *j, void *userdata) {
         Outcome *o = userdata;
 
-        o->silent++;
+        o->unresponsive++;
 }
 
 static inline void on_ready(Task *j, void *userdata) {
         task_grant(j);
 }
 
-static const TaskHandler handler = { .done = on_done, .silent = on_silent, .ready = on_ready };
+static const TaskHandler handler = { .done = on_done, .unresponsive = on_silent, .ready = on_ready };
 
 /* target: for ACT a UUID, else a name */
 static inline void ask(Backend *h, WorkerJobKind kind, const char *target, uint64_t usec, Outcome *o) {

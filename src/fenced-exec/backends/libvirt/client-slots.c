@@ -18,7 +18,7 @@ static int on_room(sd_event_source *s, int fd, uint32_t revents, void *userdata)
         if (ipc_recv(fd, IPC_CHANGE_REPLY, &a, sizeof(a), 0, NULL) < 0)
                 return sd_event_source_set_enabled(s, SD_EVENT_OFF);
         if (a.error == 0)
-                queue_hear(userdata);
+                queue_on_activity(userdata);
         return 0;
 }
 

@@ -6,6 +6,6 @@
 
 #include "backends/backend.h"
 
-/* Asks fenced-change for room. When there is room, libvirt itself answers: queue_hear(). *ret stays NULL when the URI
+/* Asks fenced-change for room. When there is room, libvirt itself answers: queue_on_activity(). *ret stays NULL when the URI
  * means no daemon of this host. */
 void client_slots_request(Backend *b, sd_event_source **ret);

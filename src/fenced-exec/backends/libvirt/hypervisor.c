@@ -50,7 +50,7 @@ int hypervisor_spawn(const char *path, const char *uri, bool events, int *ret_fd
         return r;
 }
 
-static int hire(const char *path, const char *uri, int *ret_fd, pid_t *ret_pid) {
+static int spawn(const char *path, const char *uri, int *ret_fd, pid_t *ret_pid) {
         return hypervisor_spawn(path, uri, false, ret_fd, ret_pid);
 }
 
@@ -59,7 +59,7 @@ int hypervisor_new(sd_event *event, const char *worker_path, const char *uri, Ba
                 .can = UINT32_MAX,
                 .absent = "no worker process could be started",
                 .silence = "libvirt does not answer",
-                .hire = hire,
+                .spawn = spawn,
                 .make_room = client_slots_request };
 
         return queue_new(event, &kind, worker_path, uri, ret);

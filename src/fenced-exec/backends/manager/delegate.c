@@ -12,7 +12,7 @@ int delegate_new(sd_event *event, const char *socket_path, const Settings *s, Ba
                 .can = SERVICE_CAN,
                 .absent = "fence-virt-delegate.socket does not run",
                 .silence = "no fence agent answers",
-                .hire = service_hire };
+                .spawn = service_spawn };
         Settings patient = *s;
         int r = queue_new(event, &kind, socket_path, "Fence agents", ret);
 

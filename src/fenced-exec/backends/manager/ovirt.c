@@ -7,8 +7,8 @@
 int ovirt_new(sd_event *event, const char *socket_path, const Settings *s, Backend **ret) {
         static const char absent[] = "fence-virt-manager.socket does not run",
                           silence[] = "the manager does not answer";
-        static const QueueKind ovirt = { "ovirt", SERVICE_CAN, absent, silence, service_hire, NULL },
-                               rhevm = { "rhevm", SERVICE_CAN, absent, silence, service_hire, NULL };
+        static const QueueKind ovirt = { "ovirt", SERVICE_CAN, absent, silence, service_spawn, NULL },
+                               rhevm = { "rhevm", SERVICE_CAN, absent, silence, service_spawn, NULL };
         bool is_rhevm = s->backend == BACKEND_RHEVM;
         int r = queue_new(
                 event, is_rhevm ? &rhevm : &ovirt, socket_path, is_rhevm ? "RHEV-M" : "oVirt", ret);

@@ -138,7 +138,7 @@ static void job_fail(Job *j, WorkerResult result, const char *why) {
 static void job_fail_for_all(Job *j, const char *why) {
         Backend *b = j->task.backend;
 
-        (void) snprintf(b->trouble, sizeof(b->trouble), "%s", why);
+        (void) snprintf(b->last_error, sizeof(b->last_error), "%s", why);
         job_fail(j, WORKER_FAILED, why);
 }
 
@@ -150,7 +150,7 @@ static unsigned attempts_max(const Job *j) {
 }
 
 /* The worker of a job is gone. Another worker finishes a granted job, even if nobody listens. */
-static void job_bereave(Job *j, const char *why) {
+static void job_worker_lost(Job *j, const char *why) {
         Queue *q = queue_of(j);
 
         job_detach(j);
@@ -209,9 +209,9 @@ static void on_question(Job *j, const WorkerEvent *event) {
                 t->handler->ready(t, t->userdata);
 }
 
-void queue_hear(Backend *b) {
+void queue_on_activity(Backend *b) {
         ((Queue *) b)->heard_usec = event_now(b->event);
-        b->silent = false;
+        b->unresponsive = false;
 }
 
 static void on_worker_event(
@@ -225,10 +225,10 @@ static void on_worker_event(
                         q->backend.address);
                 slot_free(s);
                 if (j)
-                        job_bereave(j, "the worker broke the protocol");
+                        job_worker_lost(j, "the worker broke the protocol");
                 return;
         }
-        queue_hear(&q->backend);
+        queue_on_activity(&q->backend);
         if (event->kind != WORKER_EVENT_RESULT) {
                 on_question(j, event);
                 return;
@@ -239,7 +239,7 @@ static void on_worker_event(
         if (j->late)
                 slot_free(s);
         job_detach(j);
-        (void) snprintf(q->backend.trouble, sizeof(q->backend.trouble), "%s",
+        (void) snprintf(q->backend.last_error, sizeof(q->backend.last_error), "%s",
                 event->result == WORKER_UNREACHABLE ? event->message : "");
         job_finish(j, event, records);
 }
@@ -253,7 +253,7 @@ static void on_worker_lost(Worker *w, const char *why, void *userdata) {
         if (!j)
                 return;
         log_warning("A worker for %s was lost during a job: %s.", q->backend.address, why);
-        job_bereave(j, why);
+        job_worker_lost(j, why);
 }
 
 static const WorkerOwner worker_owner = { .event = on_worker_event, .lost = on_worker_lost };
@@ -266,7 +266,7 @@ static int slot_new(Queue *q, Slot **ret) {
         if (!s)
                 return -ENOMEM;
         s->queue = q;
-        int r = q->kind->hire(q->path, q->backend.address, &fd, &pid);
+        int r = q->kind->spawn(q->path, q->backend.address, &fd, &pid);
         if (r >= 0)
                 r = worker_new(q->backend.event, fd, pid, &worker_owner, s, &s->worker);
         if (r < 0) {
@@ -323,7 +323,7 @@ static bool dispatch_one(Queue *q, Job *j, uint64_t now) {
                 if (s->idle_since_usec > 0)
                         j->attempts--; /* the worker died before this job */
                 slot_free(s);
-                job_bereave(j, "the worker does not take jobs");
+                job_worker_lost(j, "the worker does not take jobs");
         }
         return true;
 }
@@ -369,11 +369,11 @@ static int on_idle(sd_event_source *source, uint64_t usec, void *userdata) {
 static int on_deadline(sd_event_source *source, uint64_t usec, void *userdata) {
         Job *j = userdata;
         const Queue *q = queue_of(j);
-        bool silent = q->backend.silent;
+        bool unresponsive = q->backend.unresponsive;
 
         job_withdraw(j);
-        job_fail(j, silent ? WORKER_UNREACHABLE : WORKER_FAILED,
-                silent ? q->kind->silence : "the deadline passed");
+        job_fail(j, unresponsive ? WORKER_UNREACHABLE : WORKER_FAILED,
+                unresponsive ? q->kind->silence : "the deadline passed");
         return 0;
 }
 
@@ -435,17 +435,17 @@ static void tell_silence(JobList *list) {
 
         do {
                 TAILQ_FOREACH(j, list, entry)
-                        if (j->task.handler && j->task.handler->silent && !j->told_silent)
+                        if (j->task.handler && j->task.handler->unresponsive && !j->told_silent)
                                 break;
                 if (j) {
                         j->told_silent = true;
-                        j->task.handler->silent(&j->task, j->task.userdata);
+                        j->task.handler->unresponsive(&j->task, j->task.userdata);
                 }
         } while (j);
 }
 
 static void become_silent(Queue *q, uint64_t now) {
-        q->backend.silent = true;
+        q->backend.unresponsive = true;
         q->backend.back_usec = now + RESTART_USEC;
         log_warning("%s: %s. Requests for its domains wait until their deadlines.", q->backend.address,
                 q->kind->silence);
@@ -485,14 +485,14 @@ static int on_silence(sd_event_source *source, uint64_t usec, void *userdata) {
 
         make_room(q, now - half);
         if (TAILQ_EMPTY(&q->active)) {
-                q->backend.silent = false; /* unknown: the next job will tell */
+                q->backend.unresponsive = false; /* unknown: the next job will tell */
                 return 0;
         }
         event_arm(q->silence, (quiet < half ? q->heard_usec : now) + half);
         backend_ref(&q->backend);
         if (quiet >= half && !q->ping)
                 ping(q, now);
-        else if (quiet >= q->connect_timeout_usec && !q->backend.silent && q->ping->slot)
+        else if (quiet >= q->connect_timeout_usec && !q->backend.unresponsive && q->ping->slot)
                 become_silent(q, now);
         backend_unref(&q->backend);
         return 0;

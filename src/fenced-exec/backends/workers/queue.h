@@ -23,8 +23,8 @@ typedef struct QueueKind {
         uint32_t can;
         const char *absent, *silence; /* for the record: there is no worker; the backend is silent */
         /* Gets a new worker: its socket, and its pid if the process is a child of ours. Negative errno */
-        int (*hire)(const char *path, const char *address, int *ret_fd, pid_t *ret_pid);
-        /* Workers may wait in vain for a connection of their own. Calls queue_hear() when there is room. *ret is
+        int (*spawn)(const char *path, const char *address, int *ret_fd, pid_t *ret_pid);
+        /* Workers may wait in vain for a connection of their own. Calls queue_on_activity() when there is room. *ret is
          * unreferenced when no worker waits any more. May be NULL */
         void (*make_room)(Backend *b, sd_event_source **ret);
 } QueueKind;
@@ -36,4 +36,4 @@ int queue_new(sd_event *event, const QueueKind *kind, const char *path, const ch
 void queue_configure(Backend *b, const Settings *s);
 
 /* There is a sign of life. */
-void queue_hear(Backend *b);
+void queue_on_activity(Backend *b);

@@ -5,7 +5,7 @@
 
 #include <sys/socket.h>
 
-int service_hire(const char *path, const char *address, int *ret_fd, pid_t *ret_pid) {
+int service_spawn(const char *path, const char *address, int *ret_fd, pid_t *ret_pid) {
         int fd = unix_connect(path, SOCK_STREAM | SOCK_NONBLOCK);
 
         if (fd >= 0)

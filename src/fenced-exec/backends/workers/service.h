@@ -13,4 +13,4 @@ enum {
 };
 
 /* For QueueKind. Does not wait: when systemd does not accept, the backend is silent. */
-int service_hire(const char *path, const char *address, int *ret_fd, pid_t *ret_pid);
+int service_spawn(const char *path, const char *address, int *ret_fd, pid_t *ret_pid);

@@ -151,30 +151,30 @@ Test(hypervisor, a_worker_that_cannot_be_started_fails_the_job_at_once) {
 }
 
 Test(hypervisor, one_that_never_answers_is_silent_and_one_slow_domain_is_not) {
-        _cleanup_(backend_unrefp) Backend *silent = start_patient("fake:silent", 2, 2 * USEC_PER_SEC);
+        _cleanup_(backend_unrefp) Backend *unresponsive = start_patient("fake:silent", 2, 2 * USEC_PER_SEC);
         _cleanup_(backend_unrefp) Backend *slow = start_patient("fake:good", 2, 2 * USEC_PER_SEC);
         Outcome a, b;
 
-        ask(silent, WORKER_JOB_RESOLVE, "vm1", LOOP_LIMIT_USEC, &a);
+        ask(unresponsive, WORKER_JOB_RESOLVE, "vm1", LOOP_LIMIT_USEC, &a);
         ask(slow, WORKER_JOB_RESOLVE, "hang", LOOP_LIMIT_USEC, &b);
-        loop_until(event, a.silent);
-        cr_expect(silent->silent);
+        loop_until(event, a.unresponsive);
+        cr_expect(unresponsive->unresponsive);
         cr_expect_eq(a.n, 0, "it still waits for its deadline");
-        cr_expect_not(slow->silent);
-        cr_expect_eq(b.silent, 0);
+        cr_expect_not(slow->unresponsive);
+        cr_expect_eq(b.unresponsive, 0);
         task_cancel(a.job);
         task_cancel(b.job);
 }
 
 Test(hypervisor, jobs_that_wait_for_a_worker_hear_of_the_silence_too) {
-        _cleanup_(backend_unrefp) Backend *silent = start("fake:silent", 2);
+        _cleanup_(backend_unrefp) Backend *unresponsive = start("fake:silent", 2);
         Outcome outcomes[6];
 
         for (size_t i = 0; i < ELEMENTSOF(outcomes); i++)
-                ask(silent, WORKER_JOB_RESOLVE, "vm1", LOOP_LIMIT_USEC, &outcomes[i]);
+                ask(unresponsive, WORKER_JOB_RESOLVE, "vm1", LOOP_LIMIT_USEC, &outcomes[i]);
         for (size_t i = 0; i < ELEMENTSOF(outcomes); i++) {
-                loop_until(event, outcomes[i].silent);
-                cr_expect_eq(outcomes[i].silent, 1);
+                loop_until(event, outcomes[i].unresponsive);
+                cr_expect_eq(outcomes[i].unresponsive, 1);
                 cr_expect_eq(outcomes[i].n, 0);
         }
         for (size_t i = 0; i < ELEMENTSOF(outcomes); i++)
@@ -197,7 +197,7 @@ typedef struct Found {
         unsigned n;
         QueryResult result;
         Lookup domain;
-        char trouble[256];
+        char last_error[256];
 } Found;
 
 static void on_queried(const QueryResult *result, void *userdata) {
@@ -207,7 +207,7 @@ static void on_queried(const QueryResult *result, void *userdata) {
         f->result = *result;
         if (result->domain)
                 f->domain = *result->domain;
-        strncpy(f->trouble, result->trouble, sizeof(f->trouble) - 1);
+        strncpy(f->last_error, result->last_error, sizeof(f->last_error) - 1);
 }
 
 /* remembered: where the target was last seen, or NULL. */
@@ -253,19 +253,19 @@ Test(query, one_that_is_down_hides_nothing_and_claims_nothing) {
         cr_expect_not(f.result.certain);
         f = start_query(both, 2, WORKER_JOB_RESOLVE, "vm5", NULL);
         cr_expect_eq(f.result.outcome, RESOLVE_UNREACHABLE);
-        cr_expect_not_null(strstr(f.trouble, "it is down"));
+        cr_expect_not_null(strstr(f.last_error, "it is down"));
         f = start_query(both, 2, WORKER_JOB_PING, NULL, NULL);
         cr_expect_eq(f.result.n_answered < f.result.n_asked, true);
         f = start_query(both, 2, WORKER_JOB_LIST, NULL, NULL);
         cr_expect_eq(f.result.n_records, 8);
         cr_expect_eq(f.result.n_answered, 1);
-        cr_expect_str_eq(down->trouble, "it is down");
+        cr_expect_str_eq(down->last_error, "it is down");
 }
 
 Test(query, does_not_wait_for_one_that_is_silent_when_it_need_not) {
         _cleanup_(backend_unrefp) Backend *good = start("fake:good", 2);
-        _cleanup_(backend_unrefp) Backend *silent = start("fake:silent", 2);
-        Backend *both[] = { silent, good };
+        _cleanup_(backend_unrefp) Backend *unresponsive = start("fake:silent", 2);
+        Backend *both[] = { unresponsive, good };
         const Place place = { .backend = good, .domain.uuid = VM1 };
 
         Found f = start_query(both, 2, WORKER_JOB_RESOLVE, "vm1", &place);
@@ -278,35 +278,35 @@ Test(query, does_not_wait_for_one_that_is_silent_when_it_need_not) {
 
 Test(query, waits_for_the_others_when_another_domain_bears_the_name_now) {
         _cleanup_(backend_unrefp) Backend *good = start("fake:good", 2);
-        _cleanup_(backend_unrefp) Backend *silent = start("fake:silent", 2);
-        Backend *both[] = { silent, good };
+        _cleanup_(backend_unrefp) Backend *unresponsive = start("fake:silent", 2);
+        Backend *both[] = { unresponsive, good };
         const Place place = { .backend = good, .domain.uuid = "00000000-0000-4000-8000-000000000002" };
 
         Found f = start_query(both, 2, WORKER_JOB_RESOLVE, "vm1", &place);
         cr_expect_eq(f.result.outcome, RESOLVE_FOUND);
-        cr_expect(silent->silent, "it was given the time to answer");
+        cr_expect(unresponsive->unresponsive, "it was given the time to answer");
 }
 
 Test(query, waits_a_moment_for_who_could_make_a_name_ambiguous) {
         _cleanup_(backend_unrefp) Backend *good = start_patient("fake:good", 2, LOOP_LIMIT_USEC);
-        _cleanup_(backend_unrefp) Backend *silent = start_patient("fake:silent", 2, LOOP_LIMIT_USEC);
-        Backend *both[] = { silent, good };
+        _cleanup_(backend_unrefp) Backend *unresponsive = start_patient("fake:silent", 2, LOOP_LIMIT_USEC);
+        Backend *both[] = { unresponsive, good };
         const Place place = { .backend = good, .domain.uuid = VM1 };
 
         uint64_t begin = loop_now();
         Found f = start_query(both, 2, WORKER_JOB_RESOLVE, "vm1", &place);
         cr_expect_eq(f.result.outcome, RESOLVE_FOUND);
         cr_expect_geq(loop_now() - begin, QUERY_GRACE_USEC);
-        cr_expect_not(silent->silent, "it was found before anybody could know");
+        cr_expect_not(unresponsive->unresponsive, "it was found before anybody could know");
 }
 
 Test(query, ends_at_once_when_everybody_is_silent_already) {
-        _cleanup_(backend_unrefp) Backend *silent = start("fake:silent", 3);
-        Backend *list[] = { silent };
+        _cleanup_(backend_unrefp) Backend *unresponsive = start("fake:silent", 3);
+        Backend *list[] = { unresponsive };
 
         Found f = start_query(list, 1, WORKER_JOB_RESOLVE, "vm1", NULL);
         cr_expect_eq(f.result.outcome, RESOLVE_UNREACHABLE);
-        cr_expect(silent->silent);
+        cr_expect(unresponsive->unresponsive);
         uint64_t begin = loop_now();
         f = start_query(list, 1, WORKER_JOB_RESOLVE, "vm1", NULL);
         cr_expect_eq(f.result.outcome, RESOLVE_UNREACHABLE);
@@ -315,8 +315,8 @@ Test(query, ends_at_once_when_everybody_is_silent_already) {
 
 Test(query, waits_for_one_that_is_silent_when_an_audit_depends_on_it) {
         _cleanup_(backend_unrefp) Backend *good = start("fake:good", 2);
-        _cleanup_(backend_unrefp) Backend *silent = start("fake:silent", 3);
-        const Backends both = { .list = { silent, good }, .n = 2 };
+        _cleanup_(backend_unrefp) Backend *unresponsive = start("fake:silent", 3);
+        const Backends both = { .list = { unresponsive, good }, .n = 2 };
         const uint64_t deadline = loop_now() + 2 * USEC_PER_SEC;
         TaskRequest r = { .kind = WORKER_JOB_RESOLVE, .target = "nowhere", .deadline_usec = deadline };
         Query *q = NULL;

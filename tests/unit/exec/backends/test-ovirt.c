@@ -138,8 +138,8 @@ Test(ovirt, one_that_hangs_is_silent_after_the_connect_time_out) {
 
         start(&f, "silent", 200 * USEC_PER_MSEC);
         ask(f.backend, WORKER_JOB_RESOLVE, "vm1", LOOP_LIMIT_USEC, &o);
-        loop_until(f.event, o.silent);
-        cr_expect(f.backend->silent);
+        loop_until(f.event, o.unresponsive);
+        cr_expect(f.backend->unresponsive);
         cr_expect_eq(o.n, 0, "it still waits for its deadline");
         task_cancel(o.job);
         end(&f);
@@ -153,12 +153,12 @@ Test(ovirt, one_that_is_absent_fails_the_job_at_once_and_says_what_is_missing) {
         ask(f.backend, WORKER_JOB_RESOLVE, "vm1", LOOP_LIMIT_USEC, &o);
         loop_until(f.event, o.n);
         cr_expect_eq(o.event.result, WORKER_FAILED);
-        cr_expect_str_eq(f.backend->trouble, "fence-virt-manager.socket does not run");
+        cr_expect_str_eq(f.backend->last_error, "fence-virt-manager.socket does not run");
         f.manager = fake_manager_new(f.event, f.path, "fake:good");
         ask(f.backend, WORKER_JOB_RESOLVE, "vm1", LOOP_LIMIT_USEC, &o);
         loop_until(f.event, o.n);
         cr_expect_eq(o.event.result, WORKER_FOUND);
-        cr_expect_str_empty(f.backend->trouble);
+        cr_expect_str_empty(f.backend->last_error);
         end(&f);
 }
 
@@ -170,6 +170,6 @@ Test(ovirt, one_that_lies_is_believed_nothing) {
         ask(f.backend, WORKER_JOB_ACT, VM1, LOOP_LIMIT_USEC, &o);
         loop_until(f.event, o.n);
         cr_expect_eq(o.event.result, WORKER_FAILED);
-        cr_expect_str_eq(f.backend->trouble, "the worker sent an invalid event");
+        cr_expect_str_eq(f.backend->last_error, "the worker sent an invalid event");
         end(&f);
 }

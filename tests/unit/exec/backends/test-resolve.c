@@ -21,7 +21,7 @@ static Lookup answer_of(char c) {
         case '.':
                 break;
         case 's':
-                a.silent = true;
+                a.unresponsive = true;
                 break;
         case 'X':
                 a.other_host = true;

@@ -58,7 +58,7 @@ Test(negotiation, a_wrong_version_and_a_wrong_key_are_told_apart) {
         found(&t);
         move_out(&t.members[1]);
         loop_until(t.event, n_known(&t.members[0]) == 1);
-        const char *cause = host_backend(hosts_find(t.members[0].hosts, 2)->host)->trouble;
+        const char *cause = host_backend(hosts_find(t.members[0].hosts, 2)->host)->last_error;
 
         message_begin(&m, &hello);
         message_put_extension(&m, PEER_TAG_VERSIONS, (uint8_t[]){ 199, 200 }, 2);

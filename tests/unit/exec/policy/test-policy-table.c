@@ -58,8 +58,8 @@ static Lookup answer_of(unsigned uri, const char *text) {
         return a;
 }
 
-static Finding look_up(const char *text, Lookup answers[static TABLE_URIS]) {
-        Finding f = { .text = text, .lookups = answers, .n_lookups = TABLE_URIS };
+static LookupResult look_up(const char *text, Lookup answers[static TABLE_URIS]) {
+        LookupResult f = { .text = text, .lookups = answers, .n_lookups = TABLE_URIS };
         size_t index = 0;
 
         for (unsigned uri = 0; uri < TABLE_URIS; uri++)
@@ -78,7 +78,7 @@ static Requester requester_of(const char *words) {
         cr_assert_eq(requester_parse(words, &who, &reason), 0, "%s: %s", words, reason);
         if (!who.uuid[0])
                 return who;
-        Finding f = look_up(who.uuid, answers);
+        LookupResult f = look_up(who.uuid, answers);
         if (f.domain)
                 requester_set_domain(&who, f.domain->name, f.domain->uuid, f.domain->labels);
         if (f.domain && who.family == AF_UNSPEC)
@@ -89,7 +89,7 @@ static Requester requester_of(const char *words) {
 static void check_row(const Policy *p, size_t row) {
         Lookup answers[TABLE_URIS];
         Reason why = {}, untouched = {};
-        Finding found = {};
+        LookupResult found = {};
         Action action;
 
         Requester who = requester_of(table_rows[row].words);
@@ -97,11 +97,11 @@ static void check_row(const Policy *p, size_t row) {
         Verdict v = policy_check_requester(p, &who, action, &why);
         if (v == VERDICT_ALLOW) {
                 found = look_up(table_rows[row].text, answers);
-                v = rule(p, &who, action, &found, &why);
+                v = authorize_target(p, &who, action, &found, &why);
         } else {
                 /* after a lookup, the verdict and the reason must be the same */
-                Finding later = look_up(table_rows[row].text, answers);
-                cr_assert_eq(rule(p, &who, action, &later, &untouched), VERDICT_DENY);
+                LookupResult later = look_up(table_rows[row].text, answers);
+                cr_assert_eq(authorize_target(p, &who, action, &later, &untouched), VERDICT_DENY);
                 cr_assert_str_eq(untouched.text, why.text);
         }
         bool is_found = found.domain != NULL;

@@ -12,7 +12,7 @@
 
 static const Lookup lookups[] = {
         ['n'] = { .kind = LOOKUP_NOT_FOUND },
-        ['s'] = { .silent = true },
+        ['s'] = { .unresponsive = true },
         ['x'] = { .kind = LOOKUP_UNREACHABLE },
         ['?'] = { .kind = LOOKUP_AMBIGUOUS },
         ['A'] = { .kind = LOOKUP_FOUND, .name = "web1", .uuid = UUID_A }, /* a member, by its UUID */
@@ -79,7 +79,7 @@ static Verdict ask(const Policy *p, size_t row, const char *key, Action action, 
         const char *messages = table[row].lookups;
         Lookup list[4] = {};
         Place place = { .domain = lookups[(unsigned char) table[row].remembered] };
-        Finding found = { .text = table[row].text, .outcome = table[row].outcome, .lookups = list };
+        LookupResult found = { .text = table[row].text, .outcome = table[row].outcome, .lookups = list };
         Requester who = {};
 
         for (; messages[found.n_lookups]; found.n_lookups++)
@@ -88,7 +88,7 @@ static Verdict ask(const Policy *p, size_t row, const char *key, Action action, 
                 found.domain = &list[0];
         found.remembered = table[row].remembered ? &place : NULL;
         (void) snprintf(who.key, sizeof(who.key), "%s", key);
-        return rule(p, &who, action, &found, ret_reason);
+        return authorize_target(p, &who, action, &found, ret_reason);
 }
 
 Test(ruling, whoever_may_not_touch_a_domain_is_denied_whatever_became_of_the_lookup) {

@@ -9,7 +9,7 @@ static const Lookup running = { .kind = LOOKUP_FOUND, .power = POWER_ON },
                     shared = { .kind = LOOKUP_FOUND, .power = POWER_NOT_HERE },
                     saved = { .kind = LOOKUP_FOUND, .power = POWER_NOT_HERE, .saved = true };
 
-static Lookup silent(Listed listed) {
+static Lookup unresponsive(Listed listed) {
         return (Lookup){ .kind = LOOKUP_UNREACHABLE, .listed = listed };
 }
 
@@ -32,12 +32,12 @@ Test(decision, local_disks_suffice_only_if_the_silent_peer_was_listed_without_th
         for (Listed listed = LISTED_NOT; listed <= LISTED_RUNNING; listed++) {
                 Decision d = request(ACTION_STATUS);
 
-                cr_expect_eq(locate(&d, local_disks, silent(listed)),
+                cr_expect_eq(locate(&d, local_disks, unresponsive(listed)),
                         listed == LISTED_NOT ? STEP_REPLY_STATUS : STEP_LOCATE);
                 if (listed == LISTED_NOT)
                         continue;
                 cr_expect_eq(d.wait, WAIT_FOR_ALL);
-                cr_expect_eq(locate(&d, local_disks, silent(listed)), STEP_FAIL_UNREACHABLE);
+                cr_expect_eq(locate(&d, local_disks, unresponsive(listed)), STEP_FAIL_UNREACHABLE);
                 cr_expect_eq(d.index, 1);
         }
 }
@@ -45,13 +45,13 @@ Test(decision, local_disks_suffice_only_if_the_silent_peer_was_listed_without_th
 Test(decision, a_kill_is_not_enough_if_a_silent_peer_was_running_the_domain) {
         Decision d = request(ACTION_REBOOT);
 
-        cr_expect_eq(locate(&d, running, silent(LISTED_RUNNING)), STEP_OPERATE);
+        cr_expect_eq(locate(&d, running, unresponsive(LISTED_RUNNING)), STEP_OPERATE);
         cr_expect_eq(d.action, ACTION_OFF);
         cr_expect_eq(decision_operated(&d, &(WorkerEvent){ .result = WORKER_OFF_PROVEN }, 0), STEP_VERIFY);
-        cr_expect_eq(locate(&d, local_disks, silent(LISTED_RUNNING)), STEP_FAIL_UNREACHABLE);
+        cr_expect_eq(locate(&d, local_disks, unresponsive(LISTED_RUNNING)), STEP_FAIL_UNREACHABLE);
 
         d = request(ACTION_OFF);
-        cr_expect_eq(locate(&d, running, silent(LISTED_DEFINED)), STEP_OPERATE);
+        cr_expect_eq(locate(&d, running, unresponsive(LISTED_DEFINED)), STEP_OPERATE);
         cr_expect_eq(
                 decision_operated(&d, &(WorkerEvent){ .result = WORKER_OFF_PROVEN }, 0), STEP_REPLY_RESULT);
 }
@@ -65,7 +65,7 @@ Test(decision, a_managed_save_image_is_removed_before_the_proof) {
         cr_expect_eq(locate(&d, shared, shared), STEP_PROVE);
 
         d = request(ACTION_OFF);
-        cr_expect_eq(locate(&d, saved, silent(LISTED_NOT)), STEP_FAIL_UNREACHABLE);
+        cr_expect_eq(locate(&d, saved, unresponsive(LISTED_NOT)), STEP_FAIL_UNREACHABLE);
 }
 
 Test(decision, a_copied_domain_needs_the_start_lock) {

@@ -79,7 +79,7 @@ Test(inventory, only_entries_that_a_host_no_longer_lists_expire) {
 
 Test(inventory, knows_which_domains_were_undefined) {
         list(4);
-        peer.silent = true;
+        peer.unresponsive = true;
         cr_expect_not(is_undefined("web1"), "its host is down");
         where.n = 0;
         cr_expect_not(is_undefined("web1"), "its host was removed");

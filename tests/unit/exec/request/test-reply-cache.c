@@ -15,11 +15,11 @@ Test(recent, an_answer_is_remembered_for_ten_seconds) {
 
         cr_expect_null(reply_cache_find(r, &one, t));
         reply_cache_add(r, &one, REPLY_FAILURE, true, t);
-        const RecentEntry *e = reply_cache_find(r, &one, t + RECENT_USEC);
+        const ReplyCacheEntry *e = reply_cache_find(r, &one, t + REPLY_CACHE_USEC);
         cr_assert_not_null(e);
         cr_expect_eq(e->reply, REPLY_FAILURE);
         cr_expect(e->delivered);
-        cr_expect_null(reply_cache_find(r, &one, t + RECENT_USEC + 1));
+        cr_expect_null(reply_cache_find(r, &one, t + REPLY_CACHE_USEC + 1));
         free(r);
 }
 
@@ -31,7 +31,7 @@ Test(recent, the_newest_answer_counts_and_the_oldest_is_forgotten) {
         reply_cache_add(r, &one, REPLY_SUCCESS, false, t + 1);
         cr_assert_not_null(reply_cache_find(r, &one, t + 1));
         cr_expect_eq(reply_cache_find(r, &one, t + 1)->reply, REPLY_SUCCESS);
-        for (size_t i = 0; i < RECENT_MAX; i++)
+        for (size_t i = 0; i < REPLY_CACHE_MAX; i++)
                 reply_cache_add(r, &other, REPLY_SUCCESS, true, t + 2);
         cr_expect_null(reply_cache_find(r, &one, t + 2));
         cr_expect_not_null(reply_cache_find(r, &other, t + 2));
