@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "dial.h"
-#include "line.h"
-#include "local.h"
+#include "channel.h"
 #include "log.h"
+#include "unix-socket.h"
 
 #include <string.h>
 #include <sys/stat.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "exec-bus.h"
-#include "local.h"
+#include "unix-socket.h"
 
 #define INTERFACE_LOCAL "org.freedesktop.DBus.Local" /* sd-bus itself */
 

@@ -3,10 +3,10 @@
 
 /* The sockets that systemd passed, and all connections that came in on them. */
 
-#include "crowd.h"
+#include "callback-backoff.h"
+#include "connection-table.h"
 #include "exec-client.h"
-#include "membership.h"
-#include "sources.h"
+#include "multicast-groups.h"
 #include "transport.h"
 
 #include <systemd/sd-event.h>

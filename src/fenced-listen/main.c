@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "confine.h"
+#include "accept.h"
 #include "dial.h"
-#include "entrance.h"
 #include "log.h"
 #include "names.h"
+#include "seccomp-filter.h"
 
 #include <getopt.h>
 #include <sys/resource.h>

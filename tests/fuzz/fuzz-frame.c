@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "frame.h"
+#include "frame-scanner.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())
 

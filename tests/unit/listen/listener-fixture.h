@@ -15,7 +15,7 @@
 #include <sys/socket.h>
 #include <sys/wait.h>
 
-#include "entrance.h"
+#include "accept.h"
 #include "fake-executor.h"
 #include "names.h"
 #include "vectors.h"

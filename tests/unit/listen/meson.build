@@ -4,24 +4,24 @@ fake_executor_dep = declare_dependency(link_with: fake_executor, dependencies: [
 
 listen_tests = {
         'address': [listen_dep],
-        'confine': [listen_dep],
+        'seccomp-filter': [listen_dep],
         'session': [listen_dep, vectors_dep],
-        'crowd': [listen_dep],
+        'connection-table': [listen_dep],
         'datagram': [listen_dep, vectors_dep],
         'dial': [fake_executor_dep],
-        'exchange': [listen_dep],
-        'frame': [listen_dep, vectors_dep],
-        'line': [fake_executor_dep],
-        'membership': [listen_dep],
+        'channel-state': [listen_dep],
+        'frame-scanner': [listen_dep, vectors_dep],
+        'channel': [fake_executor_dep],
+        'multicast-groups': [listen_dep],
         'netlink': [listen_dep],
-        'sources': [listen_dep],
+        'callback-backoff': [listen_dep],
         'transport': [listen_dep],
 }
 foreach name, deps : listen_tests
         test('listen-' + name,
                 executable('test-listen-' + name, 'test-' + name + '.c', dependencies: [deps, criterion],
                         link_args: '-Wl,--no-gc-sections'),
-                args: ['--tap'], protocol: 'tap', suite: name == 'confine' ? 'root' : 'unit', timeout: 120)
+                args: ['--tap'], protocol: 'tap', suite: name == 'seccomp-filter' ? 'root' : 'unit', timeout: 120)
 endforeach
 
 listener_fixture = static_library('listener-fixture', 'listener-fixture.c', dependencies: [fake_executor_dep, criterion])

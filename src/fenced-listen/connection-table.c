@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "crowd.h"
+#include "connection-table.h"
 
 /* The oldest silent seat of this address, if the address has as many as it may have. */
 static Seat *silent_victim(const Crowd *c, const Limits *limits, const Address *address) {

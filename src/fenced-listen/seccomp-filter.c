@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "confine.h"
+#include "seccomp-filter.h"
 #include "base.h"
 
 #include <asm/sockios.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "sources.h"
+#include "callback-backoff.h"
 
 /* The index of this address, or else of the oldest failure. */
 static size_t find(const Sources *s, const Address *address) {

@@ -7,7 +7,7 @@
 #include "base.h"
 
 /* Connects without waiting. *ret does not block. -EAGAIN when the queue of the socket is full. The
- * kernel gets exactly the bytes of the path, which confine.h relies upon. */
+ * kernel gets exactly the bytes of the path, which seccomp-filter.h relies upon. */
 int local_connect(const char *path, int *ret);
 
 /* The process at the other end, as an address: equal for all its connections, or AF_UNSPEC. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "membership.h"
+#include "multicast-groups.h"
 #include "limits.h"
 #include "log.h"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "line.h"
-#include "exchange.h"
-#include "local.h"
+#include "channel.h"
+#include "channel-state.h"
+#include "unix-socket.h"
 
 #include <sys/epoll.h>
 #include <sys/socket.h>

@@ -10,8 +10,8 @@
 #include <sys/stat.h>
 
 #include "address.h"
-#include "confine.h"
-#include "local.h"
+#include "seccomp-filter.h"
+#include "unix-socket.h"
 
 static int listen_at(const char *path) {
         struct sockaddr_un sa = { .sun_family = AF_UNIX };

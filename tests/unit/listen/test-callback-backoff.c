@@ -2,7 +2,7 @@
 
 #include <criterion/criterion.h>
 
-#include "sources.h"
+#include "callback-backoff.h"
 
 enum { NOW = 5000000 };
 

@@ -2,7 +2,7 @@
 
 #include <criterion/criterion.h>
 
-#include "crowd.h"
+#include "connection-table.h"
 
 static const Limits limits = { .peers = 6, .silent_per_address = 2 };
 

@@ -13,7 +13,7 @@
  * begun. */
 
 #include "base.h"
-#include "frame.h"
+#include "frame-scanner.h"
 #include "limits.h"
 
 typedef enum ExchangeState {

@@ -2,7 +2,7 @@
 
 #include <criterion/criterion.h>
 
-#include "membership.h"
+#include "multicast-groups.h"
 
 Test(membership, wants_what_is_up_and_can_do_multicast_and_is_no_port) {
         static const InterfaceFilter all = {}, local = { .local = true },

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "exchange.h"
+#include "channel-state.h"
 
 #include <string.h>
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "peer.h"
+#include "connection.h"
 #include "callback-client.h"
 #include "log.h"
 

@@ -13,7 +13,7 @@
 #include <sys/wait.h>
 #include <time.h>
 
-#include "entrance.h"
+#include "accept.h"
 #include "fake-executor.h"
 #include "names.h"
 #include "vectors.h"

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "entrance.h"
+#include "accept.h"
+#include "channel.h"
+#include "connection.h"
 #include "datagram.h"
-#include "line.h"
-#include "local.h"
 #include "log.h"
-#include "peer.h"
 #include "rtnetlink.h"
+#include "unix-socket.h"
 
 #include <string.h>
 #include <sys/epoll.h>

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "exchange.h"
+#include "channel-state.h"
 
 enum { NOW = 1000000 };
 

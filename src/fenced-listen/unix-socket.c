@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "local.h"
+#include "unix-socket.h"
 
 #include <linux/sockios.h>
 #include <string.h>

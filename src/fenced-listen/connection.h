@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* One guest: a socket, a deadline and a conversation. Only line.c and this read from and write to
+/* One guest: a socket, a deadline and a conversation. Only channel.c and this read from and write to
  * guests. A peer frees itself when it ends. Its failure does not affect other peers. */
 
 #include "datagram.h"

@@ -3,7 +3,7 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "frame.h"
+#include "frame-scanner.h"
 #include "vectors.h"
 
 enum { NOW = 1000000, SECOND = 1000000 };
