@@ -4,9 +4,9 @@
 /* Hears all hosts that call back at the same time, until one of them proves that it has the key. */
 
 #include "address.h"
-#include "answer.h"
 #include "handshake.h"
-#include "question.h"
+#include "reply-parser.h"
+#include "request.h"
 
 enum { CALLBACKS_MAX = 16 };
 

@@ -4,9 +4,9 @@
 /* Sends requests by multicast. */
 
 #include "address.h"
-#include "answer.h"
 #include "handshake.h"
-#include "question.h"
+#include "reply-parser.h"
+#include "request.h"
 
 enum {
         SOURCES_MAX = 64,

@@ -4,7 +4,7 @@
 /* The guest's side of the mutual authentication (docs/fx2.md). Does no I/O, and uses no clock or
  * random source.
  *
- *   HANDSHAKE_PROOF --the host answers our challenge--> HANDSHAKE_PROVED (then see answer.h)
+ *   HANDSHAKE_PROOF --the host answers our challenge--> HANDSHAKE_PROVED (then see reply-parser.h)
  *        '--anything else--> HANDSHAKE_REFUSED
  *
  * We always say that we speak FX2. If the host answers in FX2, its answer must be in FX2 as well.

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "ask.h"
 #include "discover.h"
 #include "io.h"
 #include "key-file.h"
 #include "log.h"
 #include "options.h"
+#include "retry.h"
 #include "version.h"
 
 #include <signal.h>

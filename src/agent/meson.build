@@ -5,8 +5,8 @@ libcrypto_static = dependency('libcrypto', static: true, required: get_option('s
 libcrypto_agent = libcrypto_static.found() ? libcrypto_static : libcrypto
 
 # everything but main(): the tests link it as well
-libagent = static_library('agent', 'address.c', 'answer.c', 'ask.c', 'callback.c', 'handshake.c', 'datagram.c', 'discover.c', 'io.c',
-        'key-file.c', 'last-word.c', 'options.c', 'options-table.c', 'options-value.c', 'question.c', 'serial-device.c', 'serial-line.c', 'serial-reader.c', 'transport.c',
+libagent = static_library('agent', 'address.c', 'reply-parser.c', 'retry.c', 'callback.c', 'handshake.c', 'datagram.c', 'discover.c', 'io.c',
+        'key-file.c', 'cancel-on-exit.c', 'options.c', 'options-table.c', 'options-value.c', 'request.c', 'serial-device.c', 'serial-settings.c', 'serial-reader.c', 'transport.c',
         'transport-multicast.c', 'transport-serial.c', 'transport-stream.c', 'usage.c',
         objects: libauth.extract_all_objects(recursive: false),
         include_directories: [shared_inc, generated_inc])

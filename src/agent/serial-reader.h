@@ -4,7 +4,7 @@
 /* Finds a host's answer in the bytes from a serial line. Anything may precede the magic, and lists
  * have no frame. Does no I/O. */
 
-#include "answer.h"
+#include "reply-parser.h"
 
 typedef struct SerialReader {
         Answer *answer;

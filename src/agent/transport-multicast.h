@@ -4,7 +4,7 @@
 /* The guest listens and sends the request from all its addresses, again and again. Hosts call back.
  * The first host that proves that it has the key gives the answer. */
 
-#include "answer.h"
-#include "question.h"
+#include "reply-parser.h"
+#include "request.h"
 
 void multicast_ask(const Question *q, Answer *ret);

@@ -2,8 +2,8 @@
 
 #include "transport-serial.h"
 #include "address.h"
+#include "cancel-on-exit.h"
 #include "io.h"
-#include "last-word.h"
 #include "log.h"
 #include "serial-device.h"
 #include "serial-reader.h"

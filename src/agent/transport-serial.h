@@ -4,8 +4,8 @@
 /* A serial line: a tty, a virtio port, or a TCP connection that ends at the hypervisor (VM
  * channel). There is no authentication, because the hypervisor decides who is at the other end. */
 
-#include "answer.h"
-#include "question.h"
+#include "reply-parser.h"
+#include "request.h"
 
 void device_ask(const Question *q, Answer *ret);
 void channel_ask(const Question *q, Answer *ret);

@@ -4,9 +4,9 @@
 /* TCP and vsock: the guest connects, and sends the packet and its challenge. The host proves on the
  * same connection that it has the key. */
 
-#include "answer.h"
 #include "handshake.h"
-#include "question.h"
+#include "reply-parser.h"
+#include "request.h"
 
 void tcp_ask(const Question *q, Answer *ret);
 void vsock_ask(const Question *q, Answer *ret);

@@ -3,8 +3,8 @@
 
 /* The ways to talk to a host. */
 
-#include "answer.h"
-#include "question.h"
+#include "reply-parser.h"
+#include "request.h"
 
 /* With a key, requests are signed and hosts are authenticated. */
 typedef enum KeyUse {

@@ -8,20 +8,20 @@ if want_host
                 'evidence': hook_core_dep,
                 'frame': listen_dep,
                 'import': [ctl_dep, exec_core_dep],
-                'letter': exec_core_dep,
+                'peer-message': exec_core_dep,
                 'mounts': worker_dep,
                 'neighbour': exec_shell_dep,
                 'policy': exec_core_dep,
         }
 endif
 if backends['amqp']
-        fuzz_targets += {'note': amqp_dep}
+        fuzz_targets += {'amqp-frame': amqp_dep}
 endif
 if backends['ovirt']
         fuzz_targets += {'ovirt': manager_dep}
 endif
 if want_agent
-        fuzz_targets += {'answer': agent_dep, 'options': agent_dep}
+        fuzz_targets += {'reply': agent_dep, 'options': agent_dep}
 endif
 fuzz_run = find_program('run')
 foreach name, dep : fuzz_targets

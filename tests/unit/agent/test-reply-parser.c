@@ -3,7 +3,7 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "answer.h"
+#include "reply-parser.h"
 #include "vectors.h"
 
 /* Feeds bytes until the answer wants no more. Returns the number of bytes used. */

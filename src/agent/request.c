@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "question.h"
+#include "request.h"
 
 #include <string.h>
 

@@ -3,9 +3,9 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "ask.h"
 #include "host.h"
 #include "io.h"
+#include "retry.h"
 
 /* The host's answers to "off" and to the status question that may follow. */
 static Verdict verdicts[2];

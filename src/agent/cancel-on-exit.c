@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "last-word.h"
+#include "cancel-on-exit.h"
 #include "log.h"
 
 #include <fcntl.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "ask.h"
+#include "retry.h"
 #include "io.h"
 #include "log.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "answer.h"
+#include "reply-parser.h"
 
 #include <stdarg.h>
 #include <stdio.h>
