@@ -5,13 +5,13 @@
  * output for XML. It does not call libvirt, which has locked the domain and waits. The exit status
  * tells 50-fence-virt whether everything was noted. */
 
-#include "arm.h"
+#include "channel-units.h"
 #include "domain-files.h"
 #include "gate.h"
+#include "lifecycle.h"
 #include "log.h"
 #include "names.h"
 #include "start-gate.h"
-#include "witness.h"
 
 #include <fcntl.h>
 #include <signal.h>

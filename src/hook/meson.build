@@ -2,10 +2,10 @@
 hook_inc = include_directories('.')
 
 # What reads foreign bytes is pure, and a library of its own for the fuzzer.
-libhook_core = static_library('hook-core', 'evidence.c', include_directories: hook_inc, dependencies: [shared_dep, libxml2])
+libhook_core = static_library('hook-core', 'domain-status.c', include_directories: hook_inc, dependencies: [shared_dep, libxml2])
 hook_core_dep = declare_dependency(link_with: libhook_core, include_directories: hook_inc,
         dependencies: [shared_dep, libxml2])
-libhook = static_library('hook', 'arm.c', 'start-gate.c', 'witness.c', 'witness-daemon.c',
+libhook = static_library('hook', 'channel-units.c', 'start-gate.c', 'lifecycle.c', 'lifecycle-daemon-start.c',
         dependencies: [channel_dep, gate_dep, hook_core_dep, libsystemd])
 hook_dep = declare_dependency(link_with: libhook, dependencies: [channel_dep, gate_dep, hook_core_dep, libsystemd])
 

@@ -5,7 +5,7 @@ if want_host
         fuzz_targets += {
                 'bus-filter': exec_shell_dep,
                 'domain-xml': channel_dep,
-                'evidence': hook_core_dep,
+                'domain-status': hook_core_dep,
                 'frame': listen_dep,
                 'import': [ctl_dep, exec_core_dep],
                 'peer-message': exec_core_dep,

@@ -2,11 +2,11 @@
 
 #include "channel.h"
 #include "domain-files.h"
-#include "evidence.h"
+#include "domain-status.h"
+#include "lifecycle.h"
 #include "log.h"
 #include "migration-state.h"
 #include "names.h"
-#include "witness.h"
 
 #include <dirent.h>
 #include <fcntl.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "arm.h"
+#include "channel-units.h"
 #include "domain-files.h"
 #include "log.h"
 

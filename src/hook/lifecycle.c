@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "witness.h"
+#include "lifecycle.h"
 #include "domain-files.h"
-#include "evidence.h"
+#include "domain-status.h"
 #include "log.h"
 #include "migration-state.h"
 #include "names.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "evidence.h"
+#include "domain-status.h"
 
 #include <libxml/xmlreader.h>
 #include <limits.h>
