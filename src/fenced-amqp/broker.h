@@ -4,7 +4,7 @@
 /* One connection to a broker of AMQP 0-9-1. Each host has a queue that only this connection can read, and that vanishes with it. Two hosts
  * cannot have the same one. */
 
-#include "account.h"
+#include "settings.h"
 
 typedef struct Broker Broker;
 

@@ -2,7 +2,7 @@
 
 /* Calls guests for the multicast listener (callback-protocol.h), and reads nothing from them. */
 
-#include "check.h"
+#include "address-check.h"
 #include "log.h"
 #include "rtnetlink.h"
 

@@ -24,7 +24,7 @@ extern const Backend backend_delegate;
 /* No platform has a machine of this name. */
 #define NOBODY "fence-virt-asks-for-a-machine-that-does-not-exist"
 
-/* ask.c */
+/* agent-call.c */
 
 /* Runs an agent until it ends, or until this time. Until the job is granted, also until the executor hangs
  * up. plug: "" for none. Returns the exit status: 0 is success, or on; 2 is off. Negative errno when there is

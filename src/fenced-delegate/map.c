@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "map.h"
-#include "objections.h"
+#include "forbidden-options.h"
 #include "wire.h"
 
 #include <ctype.h>

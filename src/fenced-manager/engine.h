@@ -4,10 +4,10 @@
 /* One oVirt engine, asked on behalf of a job. When a function returns a negative errno, the answer
  * of the job is set. */
 
-#include "account.h"
 #include "http.h"
 #include "job.h"
 #include "reply.h"
+#include "settings.h"
 
 typedef struct Engine {
         ConfError trouble; /* why there is no account */
@@ -31,7 +31,7 @@ int engine_refuses(Engine *e, Job *j);
 /* Ends all sessions. */
 void engine_log_out(Engine *e);
 
-/* find.c */
+/* lookup.c */
 
 /* The machine with that UUID. 1, or 0 if the engine shows none: it may exist all the same. */
 int engine_look(Engine *e, Job *j, const char *uuid, Vm *ret);

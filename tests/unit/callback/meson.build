@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-test('callback-check',
-        executable('test-callback-check', 'test-check.c', dependencies: [callback_dep, criterion],
+test('callback-address-check',
+        executable('test-callback-address-check', 'test-address-check.c', dependencies: [callback_dep, criterion],
                 link_args: '-Wl,--no-gc-sections'),
         args: ['--tap'], protocol: 'tap', suite: 'unit')
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-foreach name : ['account', 'http', 'reply']
+foreach name : ['settings', 'http', 'reply']
         test('manager-' + name,
                 executable('test-manager-' + name, 'test-' + name + '.c',
                         c_args: '-DREPLIES_DIR="@0@"'.format(meson.project_source_root() / 'tests/ovirt/replies'),

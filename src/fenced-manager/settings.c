@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "account.h"
+#include "settings.h"
 #include "names.h"
 
 #include <stdio.h>

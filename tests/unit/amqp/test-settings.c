@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "account.h"
 #include "scratch.h"
+#include "settings.h"
 
 TestSuite(account, .init = scratch_set_up, .fini = scratch_tear_down);
 

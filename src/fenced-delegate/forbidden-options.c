@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "objections.h"
+#include "forbidden-options.h"
 
 #include <string.h>
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "delegate.h"
-#include "objections.h"
-#include "run.h"
+#include "forbidden-options.h"
+#include "subprocess.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "check.h"
+#include "address-check.h"
 
 #include <linux/rtnetlink.h>
 #include <string.h>

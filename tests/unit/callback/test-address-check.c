@@ -5,7 +5,7 @@
 #include <linux/rtnetlink.h>
 #include <string.h>
 
-#include "check.h"
+#include "address-check.h"
 
 static CallbackRequest request(const char *text, uint16_t port, uint32_t ifindex) {
         CallbackRequest r = {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "run.h"
+#include "subprocess.h"
 #include "write-all.h"
 
 #include <fcntl.h>

@@ -5,8 +5,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "account.h"
 #include "scratch.h"
+#include "settings.h"
 
 TestSuite(account, .init = scratch_set_up, .fini = scratch_tear_down);
 
