@@ -62,12 +62,12 @@ typedef struct Result {
         WorkerEvent event;
 } Result;
 
-typedef struct FenceRecord {
+typedef struct Kill {
         KillOrder request;
         Host *from, *host;
         uint64_t boot;
         bool dies;
-} FenceRecord;
+} Kill;
 
 void blame(World *w, const Domain *d, uint64_t since, const char *wrong) {
         if (w->wrong)
@@ -342,8 +342,7 @@ static void on_result(World *w, Host *from, Host *to, const void *message) {
                         d->disks & ~(1U << from->number)));
 }
 
-static void report_kill(
-        World *w, const FenceRecord *k, WorkerResult what, PowerState power, bool migration) {
+static void report_kill(World *w, const Kill *k, WorkerResult what, PowerState power, bool migration) {
         const Result result = { k->request.about,
                 { .result = what, .power = power, .migration = migration } };
 
@@ -354,7 +353,7 @@ static void report_kill(
 }
 
 /* The clocks of two hosts are compared as well as messages are fast. */
-static void check_kill(World *w, const FenceRecord *k, const Copy *c) {
+static void check_kill(World *w, const Kill *k, const Copy *c) {
         if (c->born_usec > k->request.asked + PATIENCE && !c->arrived)
                 blame(w, k->request.domain, k->request.asked,
                         "a run was killed that began after the request");
@@ -363,7 +362,7 @@ static void check_kill(World *w, const FenceRecord *k, const Copy *c) {
                         "a kill began after the deadline of its request");
 }
 
-static void begin_kill(World *w, const FenceRecord *k, Copy *c) {
+static void begin_kill(World *w, const Kill *k, Copy *c) {
         Copy *other = c->migration ? find_end(k->request.domain, c->migration, COPY_WAITS) : NULL;
 
         check_kill(w, k, c);
@@ -374,7 +373,7 @@ static void begin_kill(World *w, const FenceRecord *k, Copy *c) {
         c->dying = true;
 }
 
-static void see_it_off(World *w, const FenceRecord *k, Copy *saved) {
+static void see_it_off(World *w, const Kill *k, Copy *saved) {
         const Lookup here = look(k->request.domain, k->host);
 
         if (!resolve_is_off(&here) && !k->request.discards) {
@@ -388,7 +387,7 @@ static void see_it_off(World *w, const FenceRecord *k, Copy *saved) {
 
 /* As fenced-worker: an arriving guest is waited for, and so is one that has sent its memory. */
 static void work(void *userdata, void *data) {
-        FenceRecord *k = data, *next;
+        Kill *k = data, *next;
         World *w = userdata;
         Copy *c = find_copy(k->request.domain, k->host->number);
 
@@ -423,9 +422,7 @@ static void work(void *userdata, void *data) {
 }
 
 static void on_order(World *w, Host *from, Host *to, const void *message) {
-        FenceRecord k = {
-                .request = *(const KillOrder *) message, .from = from, .host = to, .boot = to->boot
-        };
+        Kill k = { .request = *(const KillOrder *) message, .from = from, .host = to, .boot = to->boot };
 
         work(w, &k);
 }
