@@ -73,7 +73,7 @@ config.set_quoted('LIBEXECDIR', libexecdir)
 config.set_quoted('CONFDIR', sysconfdir / 'fence-virt')
 config.set_quoted('LIBVIRT_CONFDIR', libvirt_confdir)
 configure_file(output: 'config.h', configuration: config)
-version_h = vcs_tag(input: 'src/shared/version.h.in', output: 'version.h', command: [find_program('tools/build-id').full_path()], fallback: 'unknown')
+version_h = vcs_tag(input: 'src/shared/basic/version.h.in', output: 'version.h', command: [find_program('tools/build-id').full_path()], fallback: 'unknown')
 generated_inc = include_directories('.')
 
 # Every component sees src/shared and itself, nothing else: a sideways include does not compile.

@@ -9,7 +9,7 @@ libagent = static_library('agent', 'address.c', 'reply-parser.c', 'retry.c', 'ca
         'key-file.c', 'cancel-on-exit.c', 'options.c', 'options-table.c', 'options-value.c', 'request.c', 'serial-device.c', 'serial-settings.c', 'serial-reader.c', 'transport.c',
         'transport-multicast.c', 'transport-serial.c', 'transport-stream.c', 'usage.c',
         objects: libauth.extract_all_objects(recursive: false),
-        include_directories: [shared_inc, generated_inc])
+        include_directories: shared_inc)
 agent_dep = declare_dependency(link_with: libagent, dependencies: [shared_dep, libcrypto_agent],
         include_directories: include_directories('.'))
 

@@ -45,7 +45,7 @@ int verb_host(int argc, char *argv[]) {
                 return EXIT_FAILURE;
         }
         for (char *rest = reply.text, *line; (line = strsep(&rest, "\n"));) {
-                wire_make_printable(line, strlen(line));
+                utf8_make_printable(line, strlen(line));
                 (void) fprintf(reply.error != 0 ? stderr : stdout, "%s\n", line);
         }
         if (reply.error != 0)

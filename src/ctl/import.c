@@ -3,11 +3,11 @@
 /* fence-virtctl import: reads, translates, shows, and with --apply writes. See fence-virtctl(8). */
 
 #include "auth.h"
-#include "install.h"
+#include "import/install-file.h"
+#include "import/report.h"
+#include "import/translate.h"
 #include "log.h"
 #include "names.h"
-#include "report.h"
-#include "translate.h"
 #include "verbs.h"
 
 #include <fcntl.h>

@@ -8,7 +8,7 @@
  * directory, orders are carried out all the same, but none of this works. */
 
 #include "base.h"
-#include "proof.h"
+#include "qemu-process.h"
 #include "worker-protocol.h"
 
 /* How long the answer to a proven kill can be had again. */

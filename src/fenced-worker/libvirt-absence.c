@@ -3,10 +3,10 @@
 /* A domain runs nowhere when it runs on none of its hosts at the same moment. Each host looks before that moment and after it, and has a
  * watch on new QEMU processes in between. */
 
+#include "event-loop.h"
 #include "libvirt-backend.h"
-#include "loop.h"
 #include "names.h"
-#include "process.h"
+#include "procfs.h"
 
 #include <fcntl.h>
 #include <limits.h>

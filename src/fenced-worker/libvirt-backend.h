@@ -9,7 +9,7 @@
 #include "intent-file.h"
 #include "job.h"
 #include "migration-state.h"
-#include "proof.h"
+#include "qemu-process.h"
 
 /* What proves that a domain of this connection is dead. Zero proves nothing. */
 typedef enum Death {
@@ -49,7 +49,7 @@ int libvirt_fail(Libvirt *l, Job *j, const char *what);
 /* What proves death, by driver ("QEMU", ...), canonical URI, and the libvirt at the other end. */
 Death libvirt_death(const char *driver, const char *uri, unsigned long version);
 
-/* libvirt-change.c: every change of a domain goes through here. */
+/* libvirt-change-client.c: every change of a domain goes through here. */
 
 /* Checks that changes are possible, then does job_begin(). */
 int libvirt_begin(Libvirt *l, Job *j);
@@ -77,7 +77,7 @@ int libvirt_describe(Libvirt *l, Job *j, virDomainPtr d, int *ret_reason);
  * The domain then belongs to no group by label, but other rules still apply. */
 void libvirt_labels(const Job *j, virDomainPtr d, char ret[static WORKER_LABELS_SIZE]);
 
-/* The domain of the answer, for proof.h. Valid as long as j. */
+/* The domain of the answer, for qemu-process.h. Valid as long as j. */
 ProofDomain libvirt_proof_domain(const Job *j);
 
 /* Answers WORKER_FAILED: libvirt says that the domain is off, but this was found. Returns 0. */
@@ -86,7 +86,7 @@ int libvirt_say_found(Job *j, ProofFound found, pid_t pid);
 /* libvirt-resolve.c */
 int libvirt_resolve(Libvirt *l, Job *j);
 
-/* libvirt-elsewhere.c */
+/* libvirt-shut-off.c */
 
 /* For a domain that libvirt calls off. Sets `power` to POWER_OFF if the domain runs nowhere,
  * otherwise to POWER_NOT_HERE with the reason. to_start: starting it here needs stronger evidence.

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "daemon-uri.h"
+#include "event-loop.h"
 #include "libvirt-backend.h"
-#include "loop.h"
 
 #include <string.h>
 #include <strings.h>

@@ -3,8 +3,8 @@
 /* fenced-worker --events: reports libvirt's lifecycle events until the executor exits. Each is a WorkerEvent with name, UUID and state;
  * one without a UUID means that events may have been missed. */
 
+#include "event-loop.h"
 #include "libvirt-backend.h"
-#include "loop.h"
 
 #include <stdio.h>
 

@@ -5,7 +5,7 @@
 #include "domain-xml.h"
 #include "libvirt-backend.h"
 #include "names.h"
-#include "process.h"
+#include "procfs.h"
 
 #include <dirent.h>
 #include <fcntl.h>

@@ -2,7 +2,7 @@
 
 #include "domain-xml.h"
 #include "libvirt-backend.h"
-#include "proof.h"
+#include "qemu-process.h"
 
 #include <stdio.h>
 #include <string.h>

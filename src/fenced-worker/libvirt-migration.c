@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "event-loop.h"
 #include "libvirt-backend.h"
-#include "loop.h"
 #include "migration-state.h"
 
 /* Not every step of a migration is an event. */

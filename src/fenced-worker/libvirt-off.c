@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "event-loop.h"
 #include "libvirt-backend.h"
-#include "loop.h"
 #include "migration-state.h"
 #include "names.h"
 #include "stale-marker.h"
@@ -21,7 +21,7 @@
 #define VERSION_WAITS_FOR_COMMANDS 9001000UL
 
 /* A kill under way. */
-typedef struct FenceRecord {
+typedef struct Kill {
         Libvirt *l;
         Job *j;
         IntentFile *f;
@@ -32,23 +32,23 @@ typedef struct FenceRecord {
         bool arrived; /* from another host, or from a file */
         bool torn; /* a second copy may run on another host */
         ChangeKind kind; /* CHANGE_KILL or CHANGE_KILL_FOR_REBOOT */
-} FenceRecord;
+} Kill;
 
 static void say_proof(Job *j, const char *proof) {
         (void) snprintf(j->result.proof, sizeof(j->result.proof), "%s", proof);
 }
 
 /* Waits until the process and all its threads are gone. */
-static bool has_exited(const FenceRecord *k, uint64_t deadline_usec) {
+static bool has_exited(const Kill *k, uint64_t deadline_usec) {
         return k->pidfd < 0 || loop_wait(k->pidfd, NULL, deadline_usec) == 1;
 }
 
-static int still_exists(const FenceRecord *k) {
+static int still_exists(const Kill *k) {
         return job_fail(k->j, "QEMU process %d still exists, whatever libvirt says", (int) k->run.pid);
 }
 
 /* Opens a pidfd on its process, before anything is done to it. */
-static int name_process(FenceRecord *k) {
+static int name_process(Kill *k) {
         ProofDomain p = libvirt_proof_domain(k->j);
         pid_t pid = 0;
         int r;
@@ -65,7 +65,7 @@ static int name_process(FenceRecord *k) {
 }
 
 /* Connects and looks up the domain again, until the deadline. k->d: NULL if it no longer exists. */
-static int find_again(FenceRecord *k) {
+static int find_again(Kill *k) {
         Job *j = k->j;
 
         libvirt_unwatch(k->l, &k->watch);
@@ -91,7 +91,7 @@ static int find_again(FenceRecord *k) {
 }
 
 /* Its process is gone. That is a death only if the domain was not seen to leave. */
-static int conclude(FenceRecord *k, const char *proof) {
+static int conclude(Kill *k, const char *proof) {
         if (k->watch.left) {
                 k->j->result.power = POWER_NOT_HERE;
                 return job_fail(k->j, "It left for another host just before it was killed, and runs there");
@@ -104,7 +104,7 @@ static int conclude(FenceRecord *k, const char *proof) {
  * process is often gone earlier, but only libvirt tells whether it died or left for another host at
  * that moment. VIR_DOMAIN_DESTROY_GRACEFUL would not help: libvirt 9.0 kills after a while all the
  * same, and later versions give up. -EAGAIN: look again. */
-static int destroy(FenceRecord *k) {
+static int destroy(Kill *k) {
         Job *j = k->j;
         /* then it was on no other host before */
         bool starts_afresh =
@@ -138,7 +138,7 @@ static int destroy(FenceRecord *k) {
 }
 
 /* libvirt says that the domain is off. */
-static int see_it_off(FenceRecord *k, int reason) {
+static int see_it_off(Kill *k, int reason) {
         Job *j = k->j;
         uint64_t when;
 
@@ -156,7 +156,7 @@ static int see_it_off(FenceRecord *k, int reason) {
 }
 
 /* One round: brings the domain to rest here, checks that again right before the end, and kills. */
-static int kill_once(FenceRecord *k) {
+static int kill_once(Kill *k) {
         int reason = 0, r;
 
         if (!k->d)
@@ -178,7 +178,7 @@ static int kill_once(FenceRecord *k) {
         return destroy(k);
 }
 
-static int kill_it(FenceRecord *k) {
+static int kill_it(Kill *k) {
         for (;;) {
                 int r = kill_once(k);
 
@@ -196,7 +196,7 @@ static int kill_it(FenceRecord *k) {
 }
 
 /* Drops saved memory that libvirt would start it from. 1: dropped. 0: none. -EIO: answered. */
-static int drop_memory(FenceRecord *k) {
+static int drop_memory(Kill *k) {
         int has = k->d ? virDomainHasManagedSaveImage(k->d, 0) : 0,
             code = has < 0 ? libvirt_error_code() : VIR_ERR_OK;
         ChangeReply a = {};
@@ -219,7 +219,7 @@ static int drop_memory(FenceRecord *k) {
 }
 
 /* From here on the domain is dying, and the next worker must know. */
-static void note(FenceRecord *k) {
+static void note(Kill *k) {
         IntentRecord *b = &k->f->content;
 
         b->phase = INTENT_KILL;
@@ -231,14 +231,14 @@ static void note(FenceRecord *k) {
 }
 
 /* Does it run without its old memory? Then somebody started it afresh, which is fine. */
-static bool has_forgotten(const FenceRecord *k, bool dropped) {
+static bool has_forgotten(const Kill *k, bool dropped) {
         ProofDomain p = libvirt_proof_domain(k->j);
 
         return k->l->death == DEATH_PIDFD ? proof_is_fresh(&p, k->run.pid) : !dropped;
 }
 
 /* The domain is off. Saved memory must not wake it up as it was, nor have done so just now. */
-static int leave_no_memory(FenceRecord *k, int off) {
+static int leave_no_memory(Kill *k, int off) {
         for (;;) {
                 int dropped = drop_memory(k), r;
 
@@ -268,7 +268,7 @@ static int leave_no_memory(FenceRecord *k, int off) {
 
 /* libvirt says that the domain is off, but may have given up on a process that does not die. If we
  * see that process end, this is proof wherever the disks are. */
-static int see_whether_it_was_off(FenceRecord *k) {
+static int see_whether_it_was_off(Kill *k) {
         ProofDomain p = libvirt_proof_domain(k->j);
         ProofFound found = PROOF_NONE;
         bool waited = false,
@@ -293,20 +293,20 @@ static int see_whether_it_was_off(FenceRecord *k) {
 
 /* An order means the run that existed at that time. A restored or migrated domain continues its
  * run. */
-static bool began_later(const FenceRecord *k) {
+static bool began_later(const Kill *k) {
         ProofDomain p = libvirt_proof_domain(k->j);
 
         return k->run.started_usec > k->j->request.request.received_usec + 20 * USEC_PER_MSEC &&
                proof_is_fresh(&p, k->run.pid);
 }
 
-static bool tells_definition(const FenceRecord *k) {
+static bool tells_definition(const Kill *k) {
         return k->l->version < VERSION_WAITS_FOR_COMMANDS || !libvirt_command_hangs(k->d);
 }
 
 /* libvirt forgets the definition of a transient domain when it dies. Without the definition,
  * fencing goes on all the same: a node that runs is worse than one that does not come back. */
-static void keep_definition(FenceRecord *k) {
+static void keep_definition(Kill *k) {
         char *xml;
 
         if (virDomainIsPersistent(k->d) != 0 || !tells_definition(k))
@@ -326,7 +326,7 @@ static void keep_definition(FenceRecord *k) {
 
 /* The run that was meant has ended, and a later one is spared. If no other host can run the domain,
  * the end of the first run proves that the guest was off. */
-static int answer_for_run_before(FenceRecord *k) {
+static int answer_for_run_before(Kill *k) {
         Job *j = k->j;
         int r;
 
@@ -343,7 +343,7 @@ static int answer_for_run_before(FenceRecord *k) {
 }
 
 /* Continues the kill of a worker that died. The process may still exist. */
-static int resume(FenceRecord *k) {
+static int resume(Kill *k) {
         const IntentRecord *b = &k->f->content;
         ProofDomain p = { PROOF_PROC_DIR, PROOF_PIDS_DIR, b->request.name, b->request.uuid };
         DomainInstance now = {};
@@ -359,7 +359,7 @@ static int resume(FenceRecord *k) {
         return kill_it(k);
 }
 
-static int off(FenceRecord *k) {
+static int off(Kill *k) {
         ProofDomain p = libvirt_proof_domain(k->j);
         uint64_t when;
         int r;
@@ -388,9 +388,7 @@ static int off(FenceRecord *k) {
 }
 
 int libvirt_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
-        FenceRecord k = {
-                .l = l, .j = j, .f = f, .d = d, .watch = { .id = -1 }, .pidfd = -1, .kind = CHANGE_KILL
-        };
+        Kill k = { .l = l, .j = j, .f = f, .d = d, .watch = { .id = -1 }, .pidfd = -1, .kind = CHANGE_KILL };
         int r;
 
         if (l->death == DEATH_UNPROVABLE)

@@ -2,7 +2,7 @@
 
 #include "libvirt-backend.h"
 #include "names.h"
-#include "proof.h"
+#include "qemu-process.h"
 #include "wire.h"
 
 #include <stdio.h>

@@ -2,8 +2,8 @@
 
 #include "audit.h"
 #include "backend.h"
+#include "event-loop.h"
 #include "log.h"
-#include "loop.h"
 
 #include <fcntl.h>
 #include <getopt.h>

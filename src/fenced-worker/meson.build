@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # All but main() is a library, for the unit tests.
 libworker = static_library('worker',
-        'backend-libvirt.c', 'backend.c', 'intent-file.c', 'disks.c', 'domain-xml.c',
-        'libvirt-absence.c', 'libvirt-change.c', 'libvirt-connection.c', 'libvirt-elsewhere.c', 'libvirt-events.c', 'libvirt-identify.c', 'libvirt-list.c',
+        'libvirt-dispatch.c', 'backend.c', 'intent-file.c', 'storage/block-devices.c', 'domain-xml.c',
+        'libvirt-absence.c', 'libvirt-change-client.c', 'libvirt-connection.c', 'libvirt-shut-off.c', 'libvirt-events.c', 'libvirt-identify.c', 'libvirt-list.c',
         'libvirt-lookup.c', 'libvirt-migration.c', 'libvirt-off.c', 'libvirt-port.c', 'libvirt-power.c', 'libvirt-resolve.c',
-        'loop.c', 'mounts.c', 'places.c', 'process.c', 'proof.c', 'stale-marker.c', 'search.c', 'storage.c',
+        'event-loop.c', 'storage/mounts.c', 'storage/filesystems.c', 'procfs.c', 'qemu-process.c', 'stale-marker.c', 'storage/search.c', 'storage/storage.c',
         dependencies: [change_dep, channel_dep, job_dep, libxml2])
 worker_dep = declare_dependency(link_with: libworker, include_directories: include_directories('.'),
         dependencies: [change_dep, channel_dep, job_dep, libxml2])

@@ -70,7 +70,7 @@ static void explain(bool autostart) {
         _cleanup_free_ char *reason = NULL;
 
         if (text_file_read(GATE_DIR "/" GATE_REASON, &reason) >= 0)
-                wire_make_printable(reason, strlen(reason));
+                utf8_make_printable(reason, strlen(reason));
         (void) fprintf(stderr, "fence-virt: the start gate is closed: %.500s. %s" GATE_OVERRIDE_HINT "\n",
                 reason ? reason
                        : "waiting for " EXECUTOR_UNIT " to contact the other hosts; see fence-virtctl",

@@ -1,52 +1,37 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-shared_inc = include_directories('.')
+# One folder for each concern; tools/check.d/structure has their layers. Code that needs an external library is a static library of its own,
+# so that a program links only what it uses: without auth_dep, a listener cannot compute a MAC.
+shared_inc = [include_directories('audit', 'basic', 'conf', 'ipc', 'protocol', 'virt', 'worker'), generated_inc]
 
-# Two libraries: the listener links the first only, and so has no way to compute a MAC.
-libshared = static_library('shared', 'action.c', 'start-lock.c', 'conf.c', 'conf-file.c', 'conf-value.c', 'corosync-conf.c', 'daemon-uri.c', 'suggestion.c', 'host-command.c', 'ipc.c', 'log.c', 'node-number.c', 'rtnetlink.c',
-        'secret.c', 'text-file.c', 'unix-connect.c', 'migration-state.c', 'wire.c', 'wire-text.c', 'write-all.c',
-        include_directories: [shared_inc, generated_inc])
-shared_dep = declare_dependency(link_with: libshared, include_directories: [shared_inc, generated_inc])
+shared_dep = declare_dependency(include_directories: shared_inc, link_with: static_library('shared',
+        'basic/log.c', 'basic/rtnetlink.c', 'basic/text-file.c', 'basic/unix-connect.c', 'basic/utf8.c', 'basic/write-all.c',
+        'conf/conf.c', 'conf/conf-file.c', 'conf/conf-value.c', 'conf/corosync-conf.c', 'conf/secret.c', 'conf/suggestion.c',
+        'ipc/host-command.c', 'ipc/ipc.c', 'ipc/node-number.c',
+        'protocol/action.c', 'protocol/wire.c',
+        'virt/daemon-uri.c', 'virt/migration-state.c', 'virt/start-lock.c',
+        include_directories: shared_inc))
 
-# Orders and their records in the journal, for who gives them and who carries them out.
-libaudit = static_library('audit', 'audit.c', 'journal.c', 'fence-request.c', 'intent-log.c', 'outcome.c',
-        include_directories: [shared_inc, generated_inc])
-audit_dep = declare_dependency(link_with: libaudit, dependencies: shared_dep)
-
-# What carries out orders, for the workers of libvirt, of managers and of fence agents.
-libjob = static_library('job', 'job.c', 'job-wait.c', 'fence-record.c', 'serve.c', 'serve-socket.c', include_directories: [shared_inc, generated_inc])
-job_dep = declare_dependency(link_with: libjob, dependencies: audit_dep)
-
-if want_host
-        libchange = static_library('change', 'change.c', 'definition.c',
-                include_directories: [shared_inc, generated_inc], dependencies: libvirt)
-        change_dep = declare_dependency(link_with: libchange, dependencies: [shared_dep, libvirt])
-endif
-
-# For who carries letters between executors.
-if want_host
-        liblink = static_library('link', 'link.c', include_directories: [shared_inc, generated_inc], dependencies: libsystemd)
-        link_dep = declare_dependency(link_with: liblink, dependencies: [shared_dep, libsystemd])
-endif
-
-if want_host
-        libipcserver = static_library('ipc-server', 'ipc-server.c', include_directories: [shared_inc, generated_inc],
-                dependencies: libsystemd)
-        ipc_server_dep = declare_dependency(link_with: libipcserver, dependencies: [shared_dep, libsystemd])
-endif
-
-libauth = static_library('auth', 'auth.c', 'auth-fx2.c', 'auth-key.c',
-        include_directories: [shared_inc, generated_inc], dependencies: libcrypto)
+libauth = static_library('auth', 'protocol/auth.c', 'protocol/auth-fx2.c', 'protocol/auth-key.c', dependencies: [shared_dep, libcrypto])
 auth_dep = declare_dependency(link_with: libauth, dependencies: [shared_dep, libcrypto])
 
-# Which ports of a domain are for fencing, for who serves them and for who is asked by them.
-if want_host
-        libchannel = static_library('channel', 'channel.c', 'channel-xml.c', 'channels-conf.c', 'unit-name.c',
-                include_directories: [shared_inc, generated_inc], dependencies: libxml2)
-        channel_dep = declare_dependency(link_with: libchannel, dependencies: [shared_dep, libxml2])
+audit_dep = declare_dependency(dependencies: shared_dep, link_with: static_library('audit',
+        'audit/audit.c', 'audit/fence-request.c', 'audit/journal.c', 'worker/intent-log.c', 'worker/outcome.c', dependencies: shared_dep))
+
+job_dep = declare_dependency(dependencies: audit_dep, link_with: static_library('job',
+        'worker/fence-record.c', 'worker/job.c', 'worker/job-wait.c', 'worker/serve.c', 'worker/serve-socket.c', dependencies: shared_dep))
+
+if not want_host
+        subdir_done()
 endif
 
-# For the hook and fenced-gate.
-if want_host
-        libgate = static_library('gate', 'domain-files.c', 'gate.c', 'systemd.c', dependencies: [shared_dep, libsystemd, libxml2])
-        gate_dep = declare_dependency(link_with: libgate, dependencies: [shared_dep, libsystemd, libxml2])
-endif
+# NAME_dep -> sources, external libraries
+foreach name, library : {
+        'change': [['virt/change.c', 'virt/definition.c'], libvirt],
+        'channel': [['virt/channel.c', 'virt/channel-xml.c', 'virt/channels-conf.c', 'virt/unit-name.c'], libxml2],
+        'gate': [['virt/domain-files.c', 'virt/gate.c', 'virt/systemd.c'], [libsystemd, libxml2]],
+        'ipc_server': ['ipc/ipc-server.c', libsystemd],
+        'link': ['ipc/link.c', libsystemd],
+}
+        deps = [shared_dep, library[1]]
+        set_variable(name + '_dep', declare_dependency(dependencies: deps, link_with: static_library(name, library[0], dependencies: deps)))
+endforeach

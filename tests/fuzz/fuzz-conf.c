@@ -54,7 +54,7 @@ static void check_error(const ConfError *e, const uint8_t *data, size_t size) {
                 lines += data[i] == '\n';
         check(e->line >= 1 && e->line <= lines);
         check(strcmp(e->path, "fuzz.conf") == 0 && e->message[0]);
-        check(wire_is_printable((const uint8_t *) e->message, strlen(e->message)));
+        check(utf8_is_printable((const uint8_t *) e->message, strlen(e->message)));
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
@@ -78,7 +78,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         check(v.flag == again.flag && v.usec == again.usec && v.number == again.number);
         check(v.number <= 999999999 && v.usec <= 60000000000000000);
         for (char **w = v.words; w && *w; w++)
-                check(**w && wire_is_printable((const uint8_t *) *w, strlen(*w)) && !strpbrk(*w, " \t"));
+                check(**w && utf8_is_printable((const uint8_t *) *w, strlen(*w)) && !strpbrk(*w, " \t"));
         if (v.text && v.text[0])
                 check(!strchr(" \t\r", v.text[0]) && !strchr(" \t\r", v.text[strlen(v.text) - 1]));
         return 0;

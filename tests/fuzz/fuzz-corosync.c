@@ -23,7 +23,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
                 lines += *p == '\n';
         const char *why = nodes_parse(text, &c, NULL, &line);
         check(line >= 1 && line <= lines + 1);
-        check(!why || wire_is_printable((const uint8_t *) why, strlen(why)));
+        check(!why || utf8_is_printable((const uint8_t *) why, strlen(why)));
         check(c.n <= ELEMENTSOF(c.list));
         for (size_t i = 0; i < c.n; i++) {
                 check(c.list[i].id > 0 && c.list[i].name[0]);

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "policy/policy-data.h"
-#include "translate.h"
+#include "import/translate.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())
 
@@ -58,7 +58,7 @@ static void check_plan(const Plan *plan) {
         check(!plan->allows_all || p->n_groups == 0);
         for (size_t i = 0; i < plan->n_notes; i++) {
                 check(plan->notes[i].text[0] && (i == 0 || plan->notes[i - 1].line <= plan->notes[i].line));
-                check(wire_is_printable((const uint8_t *) plan->notes[i].text, strlen(plan->notes[i].text)));
+                check(utf8_is_printable((const uint8_t *) plan->notes[i].text, strlen(plan->notes[i].text)));
         }
 }
 
@@ -74,6 +74,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         if (r == 0)
                 check_plan(&plan);
         else
-                check(e.message[0] && wire_is_printable((const uint8_t *) e.message, strlen(e.message)));
+                check(e.message[0] && utf8_is_printable((const uint8_t *) e.message, strlen(e.message)));
         return 0;
 }

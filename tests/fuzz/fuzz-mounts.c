@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "mounts.h"
+#include "storage/mounts.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())
 

@@ -17,7 +17,7 @@ enum { PAIRS_MAX = 16 }; /* of sources and of members that are tried with each o
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static bool is_printable(const char *text) {
-        return wire_is_printable((const uint8_t *) text, strlen(text));
+        return utf8_is_printable((const uint8_t *) text, strlen(text));
 }
 
 /* Somebody who has what the source asks for, and a key that it does not ask for. */

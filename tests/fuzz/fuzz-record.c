@@ -24,8 +24,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
                 return 0;
         check(memchr(r.name, 0, sizeof(r.name)) && memchr(r.uuid, 0, sizeof(r.uuid)));
         check(r.name[0] || r.uuid[0]);
-        check(wire_is_printable((const uint8_t *) r.name, strlen(r.name)));
-        check(wire_is_printable((const uint8_t *) r.uuid, strlen(r.uuid)));
+        check(utf8_is_printable((const uint8_t *) r.name, strlen(r.name)));
+        check(utf8_is_printable((const uint8_t *) r.uuid, strlen(r.uuid)));
         check(wire_encode_record(&r, back) == 0);
         check(wire_decode_record(back, &again) == 1);
         check(memcmp(&r, &again, sizeof(r)) == 0);

@@ -19,8 +19,8 @@ static void check_answer(const Answer *a) {
         check(a->n_records == 0 || a->action == ACTION_LIST);
         check(a->n_records <= ANSWER_RECORDS_MAX && a->n_records <= a->n_allocated);
         for (size_t i = 0; i < a->n_records; i++)
-                check(wire_is_printable((const uint8_t *) a->records[i].name, strlen(a->records[i].name)) &&
-                        wire_is_printable((const uint8_t *) a->records[i].uuid, strlen(a->records[i].uuid)));
+                check(utf8_is_printable((const uint8_t *) a->records[i].name, strlen(a->records[i].name)) &&
+                        utf8_is_printable((const uint8_t *) a->records[i].uuid, strlen(a->records[i].uuid)));
 }
 
 /* As stream_finish() cuts it up. */

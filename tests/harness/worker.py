@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""What is said to workers, and by them: src/shared/worker-protocol.h, without the header, as release 0.1.0 sends it."""
+"""What is said to workers, and by them: src/shared/ipc/worker-protocol.h, without the header, as release 0.1.0 sends it."""
 
 import os
 import select

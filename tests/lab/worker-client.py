@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Sends jobs to a worker by hand, as the executor would (src/shared/worker-protocol.h), and prints the events.
+"""Sends jobs to a worker by hand, as the executor would (src/shared/ipc/worker-protocol.h), and prints the events.
 
     worker-client.py [--uri URI] [--worker PATH] [--deadline SEC] [--kill] [--labels] JOB...
 

@@ -261,7 +261,7 @@ static _printf_(4, 5) Verdict decide(Verdict v, Reason *ret, const char *group, 
         va_start(ap, format);
         (void) vsnprintf(ret->text, sizeof(ret->text), format, ap);
         va_end(ap);
-        wire_make_printable(ret->text, strlen(ret->text)); /* a name may end within a character */
+        utf8_make_printable(ret->text, strlen(ret->text)); /* a name may end within a character */
         return v;
 }
 

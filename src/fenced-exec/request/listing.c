@@ -19,7 +19,7 @@ static void cut_name(const char *name, char ret[static WIRE_TARGET_MAX + 1]) {
         size_t size = strlen(name), n = 0;
 
         while (n < size) {
-                size_t k = wire_utf8_length((const uint8_t *) name + n, size - n);
+                size_t k = utf8_char_length((const uint8_t *) name + n, size - n);
 
                 if (n + (k > 0 ? k : 1) > WIRE_TARGET_MAX)
                         break;

@@ -5,8 +5,8 @@
 
 #include "config.h"
 #include "configurations.h"
-#include "report.h"
-#include "translate.h"
+#include "import/report.h"
+#include "import/translate.h"
 
 /* The caller frees the text. */
 static char *import(const char *name) {

@@ -7,10 +7,10 @@
 #include <strings.h>
 
 #include "configurations.h"
+#include "import/translate.h"
 #include "policy/policy-data.h"
 #include "policy/settings.h"
 #include "scratch.h"
-#include "translate.h"
 
 #define STRANGER "5ca1ab1e-0000-4000-8000-000000000000"
 

@@ -26,7 +26,7 @@ shared_tests = {
         'wire': [shared_dep, vectors_dep],
         'wire-record': [shared_dep, vectors_dep],
         'wire-serial': [shared_dep, vectors_dep],
-        'wire-text': [shared_dep],
+        'utf8': [shared_dep],
 }
 if want_host
         shared_tests += {

@@ -26,7 +26,7 @@ static int capture(const struct iovec *fields, int n, void *userdata) {
         c->text[0] = '\n';
         for (int i = 0; i < n; i++) {
                 cr_assert_lt(used + fields[i].iov_len + 2, sizeof(c->text));
-                cr_expect(wire_is_printable(fields[i].iov_base, fields[i].iov_len));
+                cr_expect(utf8_is_printable(fields[i].iov_base, fields[i].iov_len));
                 cr_expect_not_null(memchr(fields[i].iov_base, '=', fields[i].iov_len));
                 memcpy(c->text + used, fields[i].iov_base, fields[i].iov_len);
                 used += fields[i].iov_len;

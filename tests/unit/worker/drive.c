@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "drive.h"
+#include "event-loop.h"
 #include "job.h"
-#include "loop.h"
 #include "wire.h"
 
 #include <criterion/criterion.h>
@@ -58,7 +58,7 @@ static void receive(Drive *d, void *buffer, size_t size) {
 
 static void check_text(const char *text, size_t size) {
         cr_assert_not_null(memchr(text, '\0', size));
-        cr_assert(wire_is_printable((const uint8_t *) text, strlen(text)));
+        cr_assert(utf8_is_printable((const uint8_t *) text, strlen(text)));
 }
 
 WorkerEvent drive_send(Drive *d, const WorkerJob *j, bool *ret_started, WorkerRecord **ret_records) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "event-loop.h"
 #include "job.h"
-#include "loop.h"
 #include "wire.h"
 
 #include <criterion/criterion.h>
@@ -40,7 +40,7 @@ Test(job, says_one_printable_line_that_fits) {
         longer[sizeof(longer) - 2] = '\0';
         job_set_message(&j, "%s", longer);
         cr_expect_eq(strlen(j.result.message), WORKER_MESSAGE_SIZE - 1);
-        cr_expect(wire_is_printable((const uint8_t *) j.result.message, strlen(j.result.message)));
+        cr_expect(utf8_is_printable((const uint8_t *) j.result.message, strlen(j.result.message)));
 }
 
 Test(job, does_not_begin_after_the_deadline) {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "mounts.h"
+#include "storage/mounts.h"
 
 #include <criterion/criterion.h>
 #include <stdio.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "storage.h"
+#include "storage/storage.h"
 #include "tree.h"
 
 #include <criterion/criterion.h>

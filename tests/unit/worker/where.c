@@ -3,7 +3,7 @@
 /* For each path in argv, prints what a domain with a disk there is told: "here", or why not. Tests
  * run this program in the executor's sandbox. */
 
-#include "storage.h"
+#include "storage/storage.h"
 
 #include <stdio.h>
 

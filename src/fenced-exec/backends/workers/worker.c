@@ -63,7 +63,7 @@ static bool event_is_valid(const WorkerEvent *e) {
 
 static void terminate(char *s, size_t size) {
         s[size - 1] = 0;
-        wire_make_printable(s, strlen(s));
+        utf8_make_printable(s, strlen(s));
 }
 
 static void expect(Worker *w, void *next, size_t size) {

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "import/legacy-reader.h"
+
+#include <string.h>
+
+/* Is the first word fence_xvmd, perhaps with its directory? */
+static bool is_command(const char *text, size_t size) {
+        static const char name[] = "fence_xvmd";
+        size_t n = 0;
+
+        while (n < size && text[n] && !strchr(" \t\r\n{=", text[n]))
+                n++;
+        return n >= strlen(name) && memcmp(text + n - strlen(name), name, strlen(name)) == 0 &&
+               (n == strlen(name) || text[n - strlen(name) - 1] == '/');
+}
+
+int old_conf_read(const char *path, const char *text, size_t size, OldConf *ret, ConfError *ret_error) {
+        OldReader reader = { .path = path, .error = ret_error };
+        size_t blanks = 0;
+
+        while (blanks < size && text[blanks] && strchr(" \t\r\n", text[blanks]))
+                blanks++;
+        ssize_t r = old_add(&reader, OLD_TOP, piece_of(""), (Piece){}, 1);
+        if (r >= 0)
+                r = blanks < size && text[blanks] == '<'       ? old_cluster_read(&reader, text, size)
+                    : is_command(text + blanks, size - blanks) ? old_xvmd_read(&reader, text, size)
+                                                               : old_virtd_read(&reader, text, size);
+        if (r < 0) {
+                old_conf_done(&reader.conf);
+                return (int) r;
+        }
+        *ret = reader.conf;
+        return 0;
+}

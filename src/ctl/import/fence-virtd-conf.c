@@ -1,0 +1,127 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* fence_virt.conf. What fence_virtd cannot read is an error here, too. */
+
+#include "import/legacy-reader.h"
+
+#include <string.h>
+
+#define BLANKS " \t\r\n"
+
+typedef enum Token {
+        TOKEN_END,
+        TOKEN_WORD,
+        TOKEN_VALUE, /* in quotes */
+        TOKEN_SIGN, /* one of { } = ; */
+} Token;
+
+typedef struct Lexer {
+        OldReader *reader;
+        const char *next, *end;
+        unsigned line;
+        Token token;
+        Piece piece; /* the token; a value without its quotes */
+} Lexer;
+
+static int refuse(const Lexer *l, unsigned line, const char *why) {
+        return conf_refuse(l->reader->error, l->reader->path, line, "%s", why);
+}
+
+static bool is_one_of(char c, const char *set) {
+        return c != '\0' && strchr(set, c);
+}
+
+static bool is(const Lexer *l, char sign) {
+        return l->token == TOKEN_SIGN && *l->piece.text == sign;
+}
+
+/* A comment begins where a word could begin: a#b is a word. */
+static void skip_blanks(Lexer *l) {
+        while (l->next < l->end && (is_one_of(*l->next, BLANKS) || *l->next == '#')) {
+                if (*l->next == '#') {
+                        const char *nl = memchr(l->next, '\n', (size_t) (l->end - l->next));
+
+                        l->next = nl ? nl : l->end;
+                        continue;
+                }
+                l->line += *l->next++ == '\n';
+        }
+}
+
+/* fence_virtd would go on to the next quote, perhaps lines below. */
+static int next_value(Lexer *l) {
+        const char *start = ++l->next;
+
+        while (l->next < l->end && !is_one_of(*l->next, "\"\n"))
+                l->next++;
+        if (l->next == l->end || *l->next == '\n')
+                return refuse(l, l->line, "the value has no quote at its end");
+        l->token = TOKEN_VALUE;
+        l->piece = (Piece){ start, (size_t) (l->next++ - start) };
+        return 0;
+}
+
+static int next_token(Lexer *l) {
+        skip_blanks(l);
+        if (l->next < l->end && *l->next == '"')
+                return next_value(l);
+        const char *start = l->next;
+        if (l->next == l->end)
+                l->token = TOKEN_END;
+        else if (is_one_of(*l->next, "{}=;")) {
+                l->token = TOKEN_SIGN;
+                l->next++;
+        } else
+                l->token = TOKEN_WORD;
+        while (l->token == TOKEN_WORD && l->next < l->end && !is_one_of(*l->next, BLANKS "{}=;\""))
+                l->next++;
+        l->piece = (Piece){ start, (size_t) (l->next - start) };
+        return 0;
+}
+
+/* Reads on from a name to the sign that ends the setting or begins the block. */
+static int read_node(Lexer *l, size_t *parent) {
+        Piece name = l->piece, value = {};
+        unsigned line = l->line;
+
+        int r = next_token(l);
+        if (r >= 0 && is(l, '=')) {
+                r = next_token(l);
+                if (r >= 0 && l->token != TOKEN_VALUE)
+                        return refuse(l, line, "write the value in quotes, as in port = \"1229\";");
+                value = l->piece;
+                if (r >= 0)
+                        r = next_token(l);
+        }
+        if (r < 0)
+                return r;
+        if (!is(l, '{') && !value.text)
+                return refuse(l, line, "a name must be followed by = or {");
+        if (!is(l, '{') && !is(l, ';'))
+                return refuse(l, line, "the setting has no ; at its end");
+        ssize_t i = old_add(l->reader, *parent, name, value, line);
+        if (i < 0)
+                return (int) i;
+        if (is(l, '{')) {
+                l->reader->conf.nodes[i].is_block = true;
+                *parent = (size_t) i;
+        }
+        return 0;
+}
+
+int old_virtd_read(OldReader *reader, const char *text, size_t size) {
+        Lexer l = { .reader = reader, .next = text, .end = text + size, .line = 1 };
+        size_t parent = OLD_TOP;
+        int r = next_token(&l);
+
+        for (; r >= 0 && l.token != TOKEN_END; r = r < 0 ? r : next_token(&l))
+                if (l.token == TOKEN_WORD)
+                        r = read_node(&l, &parent);
+                else if (is(&l, '}') && parent != OLD_TOP)
+                        parent = reader->conf.nodes[parent].parent;
+                else
+                        return refuse(&l, l.line, "a name must stand here");
+        if (r >= 0 && parent != OLD_TOP)
+                return refuse(&l, reader->conf.nodes[parent].line, "the block has no } at its end");
+        return r;
+}

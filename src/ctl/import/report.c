@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "import/report.h"
+
+#include <string.h>
+
+/* Prints each line of n bytes behind a sign. */
+static void print_lines(FILE *f, char sign, const char *text, size_t n) {
+        for (const char *end = text + n; text < end;) {
+                size_t length = strcspn(text, "\n");
+
+                (void) fprintf(f, "%c%.*s\n", sign, (int) length, text);
+                text += length + (text[length] == '\n');
+        }
+}
+
+/* The length of the first lines that both texts have. */
+static size_t common_lines(const char *a, const char *b) {
+        size_t n = 0;
+
+        for (size_t i = 0; a[i] && a[i] == b[i]; i++)
+                if (a[i] == '\n')
+                        n = i + 1;
+        return n;
+}
+
+static void print_file(FILE *f, const PlanFile *file) {
+        const char *there = file->there ? file->there : "";
+        size_t same = common_lines(there, file->text);
+
+        if (file->there && strcmp(there, file->text) == 0) {
+                (void) fprintf(f, "%s is as it should be.\n\n", file->path);
+                return;
+        }
+        (void) fprintf(f, "--- %s\n+++ %s\n", file->there ? file->path : "/dev/null", file->path);
+        print_lines(f, ' ', there, same);
+        print_lines(f, '-', there + same, strlen(there) - same);
+        print_lines(f, '+', file->text + same, strlen(file->text) - same);
+        (void) fputc('\n', f);
+}
+
+void report_plan(FILE *f, const char *file, const Plan *p) {
+        for (size_t i = 0; i < p->n_files; i++)
+                print_file(f, &p->files[i]);
+        if (p->new_key)
+                (void) fprintf(f, "%s becomes a copy of %s.\n\n", p->new_key, p->old_key);
+        if (p->allows_all)
+                (void) fprintf(f,
+                        "%s has no groups. So %s may fence every domain, and that stays so\n"
+                        "(Default=allow). To change it, write groups: see fence-virt-groups(5).\n\n",
+                        file, p->old_key ? "everybody who has the key" : "every guest with a channel");
+        for (size_t i = 0; i < p->n_notes; i++)
+                (void) fprintf(f, "%s:%u: %s\n", file, p->notes[i].line, p->notes[i].text);
+        if (p->n_notes > 0)
+                (void) fputc('\n', f);
+}
+
+void report_next(FILE *f, const Plan *p, bool applied) {
+        if (!applied) {
+                (void) fprintf(f, "Nothing was written. To write these files, add --apply.\n");
+                return;
+        }
+        (void) fprintf(f,
+                "Now type this. If anything fails, fence_virtd goes on:\n"
+                "  fence-virtctl check && systemctl daemon-reload && systemctl restart fence-virt-exec.service &&\n"
+                "  systemctl enable --now fence-virt-listen@%s.socket && systemctl disable fence_virtd ||\n"
+                "  { systemctl disable fence-virt-listen@%s.socket; systemctl start fence_virtd; }\n",
+                p->transport, p->transport);
+}

@@ -1,0 +1,176 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The rights. fence_virtd works like this:
+ *
+ *   - Without groups, everybody who has the key may do everything.
+ *   - With groups, an address may fence what the groups with this ip = have as uuid =. A group without
+ *     ip = gives nobody a right, except over serial ports: there its uuid = may fence each other.
+ */
+
+#include "import/translation.h"
+#include "wire.h"
+
+#include <arpa/inet.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+/* The settings of one group, in the order of the file. */
+typedef struct Group {
+        const OldNode *block;
+        char path[sizeof(GROUPS_DIR) + FILE_NAME_SIZE + 16];
+        bool has_members, has_sources;
+} Group;
+
+static bool is_child(const Translation *t, size_t i, const OldNode *parent, const char *name) {
+        const OldNode *node = &t->old->nodes[i];
+
+        return i != OLD_TOP && &t->old->nodes[node->parent] == parent && strcasecmp(node->name, name) == 0;
+}
+
+static void choose_path(Translation *t, Group *g) {
+        const OldNode *name = translation_find(t, g->block, "name");
+        char base[FILE_NAME_SIZE];
+
+        translation_file_name(name ? name->value : g->block->value ? g->block->value : "group", base);
+        (void) snprintf(g->path, sizeof(g->path), GROUPS_DIR "/%s.conf", base);
+        for (unsigned n = 2; plan_has_file(t->plan, g->path); n++)
+                (void) snprintf(g->path, sizeof(g->path), GROUPS_DIR "/%s-%u.conf", base, n);
+}
+
+static void add_member(Translation *t, Group *g, const OldNode *uuid) {
+        if (strpbrk(uuid->value, " ,\\") || strncmp(uuid->value, "metadata:", strlen("metadata:")) == 0) {
+                plan_note(t->plan, uuid->line,
+                        "%s: \"%s\" cannot stand in Members=; if a domain has this name, write its UUID there",
+                        uuid->name, uuid->value);
+                return;
+        }
+        if (!wire_is_uuid(uuid->value) && !t->warned_of_case) {
+                t->warned_of_case = true;
+                plan_note(t->plan, uuid->line,
+                        "%s: names count exactly as written; fence_virtd ignored upper and lower case. "
+                        "Compare them with: virsh list --all --name",
+                        uuid->name);
+        }
+        plan_write(t->plan, g->path, "%s%s", g->has_members ? " " : "[Group]\nMembers=", uuid->value);
+        g->has_members = true;
+}
+
+/* fence_virtd compares this text with that of the requester's address or CID. */
+static bool find_source(const char *transport, const char *ip, char ret[static INET6_ADDRSTRLEN]) {
+        struct in6_addr address;
+
+        if (strcmp(transport, "vsock") == 0) {
+                unsigned cid = 0;
+
+                if (conf_parse_unsigned(ip, &cid, &(const char *){ NULL }) < 0 || *ip == '0' || cid < 3 ||
+                        cid == UINT32_MAX)
+                        return false;
+                (void) snprintf(ret, INET6_ADDRSTRLEN, "cid:%s", ip);
+                return true;
+        }
+        if (strcmp(transport, "serial") == 0)
+                return false;
+        for (int i = 0; i < 2; i++) {
+                int family = i == 0 ? AF_INET : AF_INET6;
+
+                if (inet_pton(family, ip, &address) != 1 ||
+                        !inet_ntop(family, &address, ret, INET6_ADDRSTRLEN) || strcasecmp(ip, ret) != 0)
+                        continue;
+                /* an IPv4 guest on an IPv6 socket */
+                return family == AF_INET || !IN6_IS_ADDR_V4MAPPED(&address) ||
+                       inet_ntop(AF_INET, &address.s6_addr[12], ret, INET6_ADDRSTRLEN);
+        }
+        return false;
+}
+
+static void add_source(Translation *t, Group *g, const char *source) {
+        plan_write(t->plan, g->path, "%s%s", g->has_sources ? " " : "\nSources=", source);
+        g->has_sources = true;
+}
+
+static void add_ip(Translation *t, Group *g, const OldNode *ip) {
+        char source[INET6_ADDRSTRLEN];
+
+        if (find_source(t->plan->transport, ip->value, source))
+                add_source(t, g, source);
+        else
+                plan_note(t->plan, ip->line,
+                        "%s: nobody can ask as \"%s\" over %s, so this line allows nothing", ip->name,
+                        ip->value, t->plan->transport);
+}
+
+/* Calls `add` for all settings of the group that have this name, and returns their number. */
+static size_t for_each(Translation *t, Group *g, const char *name,
+        void (*add)(Translation *t, Group *g, const OldNode *node)) {
+        size_t n = 0;
+
+        for (size_t i = 0; i < t->old->n; i++)
+                if (is_child(t, i, g->block, name) && !t->old->nodes[i].is_block &&
+                        *t->old->nodes[i].value) {
+                        t->known[i] = true;
+                        n++;
+                        if (add)
+                                add(t, g, &t->old->nodes[i]);
+                }
+        return n;
+}
+
+static void note_missing(Translation *t, const Group *g) {
+        const char *transport = t->plan->transport;
+
+        if (!g->has_members)
+                plan_note(t->plan, g->block->line, "group: it names no domain, and so allows nothing");
+        else if (strcmp(transport, "serial") == 0 || strcmp(transport, "vsock") == 0)
+                plan_note(t->plan, g->block->line,
+                        "group: its domains may now fence each other over %s, however the group names them",
+                        transport);
+        else if (!g->has_sources)
+                plan_note(t->plan, g->block->line,
+                        "group: it has no ip =, so fence_virtd denies every request over %s, and fence-virt does the same. "
+                        "To allow everybody who has the key, add Sources=key:%s to %s",
+                        transport, t->key, g->path);
+}
+
+static int translate_group(Translation *t, const OldNode *block) {
+        Group g = { .block = block };
+
+        if (for_each(t, &g, "uuid", NULL) + for_each(t, &g, "ip", NULL) == 0)
+                return conf_refuse(t->error, t->path, block->line,
+                        "this group is empty, and fence_virtd ignores all groups above an empty one; remove it, and import again");
+        choose_path(t, &g);
+        (void) for_each(t, &g, "uuid", add_member);
+        if (g.has_members) {
+                (void) for_each(t, &g, "ip", add_ip);
+                if (translation_find(t, block, OLD_ANY_KEY)) {
+                        char source[sizeof("key:") + FILE_NAME_SIZE];
+
+                        (void) snprintf(source, sizeof(source), "key:%s", t->key);
+                        add_source(t, &g, source);
+                }
+                plan_write(t->plan, g.path, "\n");
+        }
+        note_missing(t, &g);
+        return 0;
+}
+
+int translate_groups(Translation *t) {
+        const OldNode *groups = translation_find_block(t, old_top(t->old), "groups");
+        size_t n = 0;
+
+        for (size_t i = 0; groups && i < t->old->n; i++)
+                if (is_child(t, i, groups, "group") && t->old->nodes[i].is_block) {
+                        int r = translate_group(t, &t->old->nodes[i]);
+
+                        if (r < 0)
+                                return r;
+                        t->known[i] = true;
+                        n++;
+                }
+        t->plan->allows_all = n == 0;
+        if (n == 0) {
+                translation_section(t, "Policy");
+                plan_write(t->plan, IMPORTED_CONF, "Default=allow\n");
+        }
+        return 0;
+}

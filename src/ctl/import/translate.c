@@ -1,0 +1,146 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "corosync-conf.h"
+#include "import/translation.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+/* Settings that no other function asks for, and why nobody misses them. */
+static const struct {
+        const char *block, *name, *why;
+} dropped[] = {
+        { "fence_virtd", "module_path", "fence-virt has no modules" },
+        { "fence_virtd", "debug", "the journal has a record of every request: journalctl -t fence-virt" },
+        { "fence_virtd", "foreground", "systemd runs fence-virt" },
+        { "fence_virtd", "wait_for_init", "fence-virt waits for libvirt by itself" },
+        { "fence_virtd", "wait_for_backend", "fence-virt waits for libvirt by itself" },
+        { "fence_virtd", "name_mode", "fence-virt knows domains by name and by UUID" },
+        { "fence_virtd", "use_uuid", "fence-virt knows domains by name and by UUID" },
+        { "fence_virtd", "log_facility", "fence-virt writes to the journal" },
+        { "fence_virtd", "log_level", "fence-virt writes to the journal" },
+        { "cpg", "name_mode", "fence-virt knows domains by name and by UUID" },
+        { "checkpoint", "name_mode", "fence-virt knows domains by name and by UUID" },
+        { "serial", "mode", "fence-virt serves serial ports and channels" },
+        { "serial", "uri", "fence-virt serves all domains of the libvirtd on this host" },
+        { "group", "device", "this device names no domain" },
+};
+
+/* Returns false if fence-virt cannot use it. */
+static bool translate_uri(Translation *t, const OldNode *uri) {
+        const char *authority = strstr(uri->value, "://");
+
+        if (authority && authority[3] != '/') {
+                plan_note(t->plan, uri->line,
+                        "%s: fence-virt has no network to reach the libvirtd of another host; install it there, too",
+                        uri->name);
+                return false;
+        }
+        if (strpbrk(uri->value, " \\")) {
+                plan_note(t->plan, uri->line,
+                        "%s: \"%s\" cannot stand in URI=, because of a blank or a backslash", uri->name,
+                        uri->value);
+                return false;
+        }
+        plan_write(t->plan, IMPORTED_CONF, "URI=%s\n", uri->value);
+        if (strstr(uri->value, ":///session"))
+                plan_note(t->plan, uri->line,
+                        "%s: off and reboot fail for domains of a user's own libvirtd, because fence-virt "
+                        "cannot see their processes end",
+                        uri->name);
+        return true;
+}
+
+/* fence_virtd takes uri, uri1, uri2 and so on, up to the first that is missing. */
+static int translate_backend(Translation *t, const OldNode *daemon) {
+        const OldNode *backend = translation_find(t, daemon, "backend"),
+                      *backends = translation_find_block(t, old_top(t->old), "backends"), *block = NULL,
+                      *uri;
+        char name[16] = "uri";
+
+        if (!backend)
+                return conf_refuse(t->error, t->path, daemon->line,
+                        "this block has no backend =, and then fence_virtd does not start");
+        if (strcasecmp(backend->value, "libvirt") != 0) {
+                plan_note(t->plan, backend->line,
+                        "%s: to fence domains of the other hosts in " COROSYNC_CONF
+                        ", too, install fence-virt there, and type on every host: systemctl enable --now "
+                        "fence-virt-cluster.socket",
+                        backend->name);
+                block = translation_find_block(t, backends, backend->value);
+        }
+        if (!block)
+                block = translation_find_block(t, backends, "libvirt");
+        unsigned n_usable = 0, i = 1;
+        for (; (uri = translation_find(t, block, name)); i++) {
+                if (i == 1)
+                        translation_section(t, "Libvirt");
+                n_usable += translate_uri(t, uri);
+                (void) snprintf(name, sizeof(name), "uri%u", i);
+        }
+        /* Without any URI=, the domains of this host would count. */
+        return i == 1 || n_usable > 0
+                       ? 0
+                       : conf_refuse(t->error, t->path, daemon->line,
+                                 "fence-virt can use no uri of this file; install it on the hosts that they name");
+}
+
+static const char *why_dropped(const Translation *t, const OldNode *node) {
+        const OldNode *parent = &t->old->nodes[node->parent];
+
+        for (size_t i = 0; i < ELEMENTSOF(dropped); i++)
+                if (strcasecmp(dropped[i].name, node->name) == 0 &&
+                        strcasecmp(dropped[i].block, parent->name) == 0)
+                        return dropped[i].why;
+        return "fence_virtd did not use it";
+}
+
+/* A block that nobody asked for is dropped as a whole. */
+static void note_dropped(Translation *t) {
+        for (size_t i = 1; i < t->old->n; i++) {
+                const OldNode *node = &t->old->nodes[i], *parent = &t->old->nodes[node->parent];
+
+                if (t->known[i] || !t->known[node->parent])
+                        continue;
+                const OldNode *last = node->is_block ? old_conf_find_block(t->old, parent, node->name)
+                                                     : old_conf_find(t->old, parent, node->name);
+                if (last != node)
+                        plan_note(t->plan, node->line, "%s: line %u counts instead", node->name, last->line);
+                else
+                        plan_note(t->plan, node->line, "%s: %s", node->name, why_dropped(t, node));
+        }
+}
+
+static int translate_all(Translation *t) {
+        const OldNode *daemon = translation_find_block(t, old_top(t->old), "fence_virtd"),
+                      *listener = translation_find(t, daemon, "listener");
+
+        if (!listener)
+                return conf_refuse(t->error, t->path, daemon ? daemon->line : 0,
+                        "there is no fence_virtd { listener = ...; }, and then fence_virtd does not start");
+        int r = translate_backend(t, daemon);
+        if (r >= 0)
+                r = translate_listener(t, listener);
+        if (r >= 0)
+                r = translate_groups(t);
+        return r;
+}
+
+int translate(const char *path, const OldConf *old, Plan *ret, ConfError *ret_error) {
+        _cleanup_free_ bool *known = calloc(old->n, sizeof(bool));
+        _cleanup_(plan_done) Plan plan = {};
+        Translation t = { .path = path, .old = old, .known = known, .plan = &plan, .error = ret_error };
+
+        if (!known)
+                return -ENOMEM;
+        known[OLD_TOP] = true;
+        int r = translate_all(&t);
+        if (r < 0)
+                return r;
+        note_dropped(&t);
+        if (plan.out_of_memory)
+                return -ENOMEM;
+        *ret = TAKE(plan, (Plan){});
+        return 0;
+}

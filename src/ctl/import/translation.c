@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "import/translation.h"
+
+#include <string.h>
+
+static const OldNode *know(Translation *t, const OldNode *node) {
+        if (node)
+                t->known[node - t->old->nodes] = true;
+        return node;
+}
+
+const OldNode *translation_find(Translation *t, const OldNode *parent, const char *name) {
+        const OldNode *node = know(t, old_conf_find(t->old, parent, name));
+
+        if (!node || *node->value)
+                return node;
+        plan_note(t->plan, node->line, "%s: fence_virtd cannot read an empty value; the default counts",
+                node->name);
+        return NULL;
+}
+
+const OldNode *translation_find_block(Translation *t, const OldNode *parent, const char *name) {
+        return know(t, old_conf_find_block(t->old, parent, name));
+}
+
+void translation_section(Translation *t, const char *name) {
+        plan_write(
+                t->plan, IMPORTED_CONF, "%s[%s]\n", plan_has_file(t->plan, IMPORTED_CONF) ? "\n" : "", name);
+}
+
+void translation_file_name(const char *text, char ret[static FILE_NAME_SIZE]) {
+        static const char good[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_";
+        size_t n = 0;
+
+        for (; text[n] && n < FILE_NAME_SIZE - 1; n++)
+                ret[n] = text[n];
+        ret[n] = '\0';
+        for (size_t i = strspn(ret, good); i < n; i += strspn(ret + i, good))
+                ret[i] = '_';
+}

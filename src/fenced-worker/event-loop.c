@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "event-loop.h"
+#include "job.h"
+
+#include <libvirt/libvirt.h>
+#include <limits.h>
+
+uint64_t loop_now(void) {
+        return clock_usec(CLOCK_MONOTONIC);
+}
+
+#define RESTART_USEC USEC_PER_SEC
+
+typedef struct Wait {
+        int readable; /* or negative errno */
+        bool late;
+} Wait;
+
+/* An error alone is not the end of a process. */
+static void on_event(int watch, int fd, int events, void *userdata) {
+        ((Wait *) userdata)->readable = events & ~VIR_EVENT_HANDLE_ERROR ? 1 : -EIO;
+}
+
+static void on_late(int timer, void *userdata) {
+        ((Wait *) userdata)->late = true;
+}
+
+int loop_init(void) {
+        return virEventRegisterDefaultImpl() < 0 ? -EIO : 0;
+}
+
+static int to_msec(uint64_t deadline_usec) {
+        uint64_t now = loop_now(), left = now < deadline_usec ? deadline_usec - now : 0;
+
+        if (deadline_usec == UINT64_MAX)
+                return -1;
+        left = (left + USEC_PER_MSEC - 1) / USEC_PER_MSEC;
+        return left < INT_MAX ? (int) left : INT_MAX;
+}
+
+int loop_wait(int fd, const bool *stop, uint64_t deadline_usec) {
+        Wait w = {};
+        int timer = virEventAddTimeout(to_msec(deadline_usec), on_late, &w, NULL), r = 0;
+        int watch = fd >= 0 ? virEventAddHandle(fd, VIR_EVENT_HANDLE_READABLE | VIR_EVENT_HANDLE_HANGUP,
+                                      on_event, &w, NULL)
+                            : 0;
+
+        if (timer < 0 || watch < 0)
+                r = -EIO;
+        while (r == 0 && !w.readable && !w.late && !(stop && *stop))
+                if (virEventRunDefaultImpl() < 0)
+                        r = -EIO;
+        if (timer >= 0)
+                (void) virEventRemoveTimeout(timer);
+        if (fd >= 0 && watch >= 0)
+                (void) virEventRemoveHandle(watch);
+        return r < 0 ? r : w.readable;
+}
+
+int job_wait(int fd) {
+        return loop_wait(fd, NULL, UINT64_MAX);
+}
+
+bool loop_wait_for_restart(uint64_t first_try_usec) {
+        uint64_t now = loop_now();
+
+        if (now >= first_try_usec + RESTART_USEC)
+                return false;
+        (void) loop_wait(-1, NULL, now + 100 * USEC_PER_MSEC);
+        return true;
+}

@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* "Shut off" says nothing about other hosts: the guest may have moved or been started there. */
+
+#include "libvirt-backend.h"
+#include "migration-state.h"
+#include "names.h"
+#include "procfs.h"
+#include "stale-marker.h"
+#include "storage/storage.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+
+DEFINE_CLEANUP(DIR *, closedir)
+
+/* Paths only mean something if libvirt and we see the same files. */
+static bool is_this_host(const Libvirt *l) {
+        const char *authority = strstr(l->uri, "://");
+
+        return authority && authority[3] == '/';
+}
+
+static char *find_volume(const char *pool, const char *volume, void *userdata) {
+        const Libvirt *l = userdata;
+        virStoragePoolPtr p = virStoragePoolLookupByName(l->connection, pool);
+        virStorageVolPtr v = p ? virStorageVolLookupByName(p, volume) : NULL;
+        char *path = v ? virStorageVolGetPath(v) : NULL;
+
+        if (v)
+                (void) virStorageVolFree(v);
+        if (p)
+                (void) virStoragePoolFree(p);
+        return path;
+}
+
+static bool only_here(const Libvirt *l, virDomainPtr d, char why[static STORAGE_WHY_SIZE]) {
+        const StorageHost host = { .root = "", .find_volume = find_volume, .userdata = (void *) l };
+        bool here = is_this_host(l);
+        _cleanup_free_ char *xml = here ? virDomainGetXMLDesc(d, VIR_DOMAIN_XML_INACTIVE) : NULL;
+
+        (void) snprintf(why, STORAGE_WHY_SIZE, "%s",
+                here ? "libvirt does not tell which disks it has" : "its disks are on another host");
+        return xml && storage_is_only_here(xml, &host, why);
+}
+
+/* With corosync, a cluster of hosts probably moves and starts the guests. */
+static bool corosync_runs(void) {
+        _cleanup_(closedirp) DIR *dir = opendir(PROOF_PROC_DIR);
+        const struct dirent *e;
+        ProcessStat stat;
+
+        while (dir && (e = readdir(dir)))
+                if (e->d_name[0] >= '1' && e->d_name[0] <= '9' &&
+                        process_stat(dirfd(dir), (pid_t) strtol(e->d_name, NULL, 10), &stat) >= 0 &&
+                        strcmp(stat.comm, "corosync") == 0)
+                        return true;
+        return !dir;
+}
+
+static bool ended_here_lately(const Job *j, MigrationState w, uint64_t when_usec) {
+        uint64_t within = j->request.ended_here_usec;
+
+        return w == MIGRATION_STOPPED_HERE && within > 0 && when_usec + within >= fence_request_now() &&
+               !corosync_runs();
+}
+
+MigrationState libvirt_migration_state(const Libvirt *l, const char *uuid, uint64_t *ret_usec) {
+        MigrationState w = MIGRATION_UNKNOWN;
+
+        *ret_usec = 0;
+        if (l->death == DEATH_PIDFD)
+                w = migration_state_read(&marker_paths, uuid, ret_usec);
+        if (w == MIGRATION_OTHER_HOST && stale_marker_is_recorded(STALE_MARKER_DIR, &marker_paths, uuid))
+                w = *ret_usec > 0 ? MIGRATION_STOPPED_HERE : MIGRATION_UNKNOWN;
+        return w;
+}
+
+void libvirt_look_elsewhere(Libvirt *l, Job *j, virDomainPtr d, bool to_start, const IntentRecord *intent) {
+        char why[STORAGE_WHY_SIZE];
+        uint64_t when;
+        MigrationState w = libvirt_migration_state(l, j->result.uuid, &when);
+
+        if (w == MIGRATION_OTHER_HOST || w == MIGRATION_SPLIT_BRAIN) {
+                j->result.power = POWER_NOT_HERE;
+                j->result.migration = WORKER_MIGRATION_RECENT;
+                job_set_message(j,
+                        "It has left for another host, and may run there. If it does not, start it here with virsh");
+        } else if (j->request.flags & WORKER_JOB_ONLY_HOST || only_here(l, d, why) ||
+                   (!to_start && ended_here_lately(j, w, when)))
+                j->result.power = POWER_OFF;
+        else if (intent && intent_was_killed(intent, l->uri)) {
+                j->result.power = POWER_OFF;
+                j->result.result = WORKER_ALREADY_FENCED;
+        } else {
+                j->result.power = POWER_NOT_HERE;
+                job_set_message(j,
+                        "It does not run here, but may run on another host: %s. If no other host runs it, set OnlyHost=yes "
+                        "(fence-virt.conf(5))",
+                        why);
+        }
+}
+
+bool libvirt_is_movable(const Libvirt *l, virDomainPtr d) {
+        char why[STORAGE_WHY_SIZE];
+
+        return !only_here(l, d, why);
+}

@@ -1,0 +1,128 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "procfs.h"
+
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+/* PF_KTHREAD in include/linux/sched.h; proc(5) shows it as "flags" */
+#define PROCESS_KTHREAD 0x00200000U
+
+/* Each argument ends with a NUL, but a read may end anywhere. Only the beginning of an argument is
+ * kept: options and UUIDs are shorter. */
+typedef struct Arguments {
+        char current[64];
+        size_t n;
+        bool after_uuid, carries_uuid, incoming;
+} Arguments;
+
+static void take_argument(Arguments *a, const char *uuid) {
+        a->current[a->n] = '\0';
+        a->carries_uuid = a->carries_uuid || (a->after_uuid && *uuid && strcasecmp(a->current, uuid) == 0);
+        a->after_uuid = strcmp(a->current, "-uuid") == 0;
+        a->incoming = a->incoming || strcmp(a->current, "-incoming") == 0;
+        a->n = 0;
+}
+
+static void take_bytes(Arguments *a, const char *bytes, size_t n, const char *uuid) {
+        for (size_t i = 0; i < n; i++)
+                if (bytes[i] == '\0')
+                        take_argument(a, uuid);
+                else if (a->n < sizeof(a->current) - 1)
+                        a->current[a->n++] = bytes[i];
+}
+
+/* Stops as soon as it has the answer, which saves a quarter of a search of all processes. */
+static int read_arguments(int dir, const char *path, const char *uuid, Arguments *a) {
+        _cleanup_close_ int fd = openat(dir, path, O_RDONLY | O_CLOEXEC);
+        char buffer[4096];
+        bool any = false;
+        ssize_t n;
+
+        if (fd < 0)
+                return -errno;
+        do {
+                n = TEMP_FAILURE_RETRY(read(fd, buffer, sizeof(buffer)));
+                if (n < 0)
+                        return -errno;
+                any = any || n > 0;
+                take_bytes(a, buffer, (size_t) n, uuid);
+        } while (n == (ssize_t) sizeof(buffer) && !(*uuid ? a->carries_uuid : a->incoming));
+        /* the last NUL may be missing if the process has changed its arguments */
+        take_argument(a, uuid);
+        return any ? 0 : -ENODATA;
+}
+
+int process_carries_uuid(int dir, const char *path, const char *uuid) {
+        Arguments a = {};
+        int r = read_arguments(dir, path, uuid, &a);
+
+        return r < 0 ? r : a.carries_uuid;
+}
+
+int process_is_incoming(int dir, const char *path) {
+        Arguments a = {};
+        int r = read_arguments(dir, path, "", &a);
+
+        return r < 0 ? r : a.incoming;
+}
+
+int process_stat(int dir, pid_t pid, ProcessStat *ret) {
+        _cleanup_close_ int fd = -1;
+        char path[32], line[1024];
+        ProcessStat s = {};
+        const char *open_paren;
+        char *close_paren;
+        uint64_t ticks;
+        ssize_t n;
+
+        (void) snprintf(path, sizeof(path), "%d/stat", (int) pid);
+        fd = openat(dir, path, O_RDONLY | O_CLOEXEC);
+        if (fd < 0)
+                return -errno;
+        n = TEMP_FAILURE_RETRY(read(fd, line, sizeof(line) - 1));
+        if (n < 0)
+                return -errno;
+        line[n] = '\0';
+        /* the name may contain parentheses and blanks, so it ends at the last ')' */
+        open_paren = strchr(line, '(');
+        close_paren = strrchr(line, ')');
+        if (!open_paren || !close_paren || close_paren < open_paren)
+                return -EBADMSG;
+        *close_paren = '\0';
+        (void) snprintf(s.comm, sizeof(s.comm), "%s", open_paren + 1);
+        if (sscanf(close_paren + 1,
+                    " %c %*d %*d %*d %*d %*d %u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %ld %*d %" SCNu64,
+                    &s.state, &s.flags, &s.n_threads, &ticks) != 4)
+                return -EBADMSG;
+        s.started_usec = ticks * (USEC_PER_SEC / (uint64_t) sysconf(_SC_CLK_TCK));
+        *ret = s;
+        return 0;
+}
+
+bool process_is_no_process(const ProcessStat *s) {
+        /* a zombie with other threads is alive: only its first thread has ended */
+        return (s->flags & PROCESS_KTHREAD) || ((s->state == 'Z' || s->state == 'X') && s->n_threads <= 1);
+}
+
+bool process_is_qemu(const ProcessStat *s) {
+        return strncmp(s->comm, "qemu", 4) == 0 || strcmp(s->comm, "kvm") == 0;
+}
+
+int process_read_pid(int fd, pid_t *ret) {
+        char text[16];
+        ssize_t n = TEMP_FAILURE_RETRY(pread(fd, text, sizeof(text), 0)), i;
+        long pid = 0;
+
+        if (n < 0)
+                return -errno;
+        for (i = 0; i < n && i < 10 && text[i] >= '0' && text[i] <= '9'; i++)
+                pid = pid * 10 + (text[i] - '0');
+        if (pid <= 0 || pid > INT32_MAX || (i < n && !(i == n - 1 && text[i] == '\n')))
+                return -EBADMSG;
+        *ret = (pid_t) pid;
+        return 0;
+}

@@ -1,0 +1,295 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Which hosts reach a block device? sysfs tells what the device is plugged into. If a device
+ * consists of others, each of them is checked. A device's path looks like
+ * devices/pci0000:00/0000:00:17.0/ata1/host0/target0:0:0/0:0:0:0/block/sda/sda1. */
+
+#include "storage/search.h"
+
+#include <stdio.h>
+#include <string.h>
+
+/* What a device is attached to: a name followed by a number, somewhere on its path. The first row
+ * that fits counts. So rows for disks that other hosts may reach come first. */
+typedef struct Bus {
+        const char *name;
+        const char *kind; /* for messages; NULL: the device is in this host only */
+        bool is_unclear; /* nothing tells whether other hosts reach it */
+} Bus;
+
+static const Bus buses[] = {
+        { "drbd", "DRBD" },
+        { "nbd", "NBD" },
+        { "rbd", "Ceph" },
+        { "session", "iSCSI" },
+        { "rport-", "Fibre Channel" },
+        /* shelves, and disks with two ports, are made for two hosts */
+        { "end_device-", "SAS", true },
+        { "virtio", "virtio", true }, /* this host is a guest, and only its own host knows */
+        { "vhci_hcd.", "USB/IP" },
+        { "ata", NULL },
+        { "mmc", NULL },
+        { "ram", NULL },
+        { "usb", NULL },
+        { "zram", NULL },
+};
+
+static const Bus *find_bus(const char *path) {
+        for (size_t i = 0; i < ELEMENTSOF(buses); i++)
+                for (const char *p = strchr(path, '/'); p; p = strchr(p + 1, '/')) {
+                        size_t n = strlen(buses[i].name);
+
+                        if (strncmp(p + 1, buses[i].name, n) == 0 && p[1 + n] >= '0' && p[1 + n] <= '9')
+                                return &buses[i];
+                }
+        return NULL;
+}
+
+/* Disks that a hypervisor or a cloud gives its guests as SATA, USB or NVMe. */
+static bool is_emulated(const char *model) {
+        static const char *const models[] = { "Amazon Elastic Block", "BHYVE", "MSFT NVMe", "QEMU", "VBOX",
+                "Virtual", "nvme_card" };
+
+        for (size_t i = 0; i < ELEMENTSOF(models); i++)
+                if (strstr(model, models[i]))
+                        return true;
+        return false;
+}
+
+static bool is_controller(const char *name) {
+        return strncmp(name, "nvme", 4) == 0 && name[4] && name[4 + strspn(name + 4, "0123456789")] == '\0';
+}
+
+static bool is_pcie(Search *s, const char *disk, const char *directory, const char *controller) {
+        _cleanup_free_ char *transport = NULL;
+        char kind[24];
+        int r = search_read(s, &transport, "sys/%s/%s/transport", directory, controller);
+
+        if (r < 0)
+                return search_no_unseen(s, r);
+        (void) snprintf(kind, sizeof(kind), "NVMe over %s", transport);
+        return strcmp(transport, "pcie") == 0 || search_no_shared(s, disk, kind);
+}
+
+/* An NVMe disk is below its controller, or beside links to all controllers that lead to it. */
+static bool is_nvme_here(Search *s, char *path) {
+        _cleanup_names_ Names names = {};
+        char *slash = strrchr(path, '/'), *parent;
+        int r, n_controllers = 0;
+
+        *slash = '\0';
+        parent = strrchr(path, '/');
+        if (parent && is_controller(parent + 1))
+                return is_pcie(s, slash + 1, path, ".");
+        r = search_names(s, &names, "sys/%s", path);
+        if (r < 0)
+                return search_no_unseen(s, r);
+        for (int i = 0; i < names.n; i++)
+                if (is_controller(names.list[i]->d_name)) {
+                        n_controllers++;
+                        if (!is_pcie(s, slash + 1, path, names.list[i]->d_name))
+                                return false;
+                }
+        return n_controllers > 0 || search_no_shared(s, slash + 1, NULL);
+}
+
+/* The path does not tell what this disk is attached to. That is so behind most RAID controllers,
+ * which exist for one host and for two. The message names the driver, if there is one. */
+static bool is_unknown(Search *s, const char *path, const char *name) {
+        _cleanup_free_ char *driver = NULL;
+        const char *host = strstr(path, "/host");
+        int r = -ENOENT;
+
+        if (host)
+                r = search_read(s, &driver, "sys/class/scsi_host/%.*s/proc_name",
+                        (int) strcspn(host + 1, "/"), host + 1);
+        return search_unclear(s, name, r == 0 ? driver : NULL);
+}
+
+static bool is_disk_here(Search *s, char *path, const Bus *bus) {
+        const char *name = strrchr(path, '/') + 1;
+        _cleanup_free_ char *model = NULL;
+        int r = search_read(s, &model, "sys/%s/device/model", path);
+
+        if (r < 0 && r != -ENOENT)
+                return search_no_unseen(s, r);
+        if (r == 0 && is_emulated(model))
+                return search_unclear(s, name, "emulated");
+        if (strncmp(name, "nvme", 4) == 0)
+                return is_nvme_here(s, path);
+        return bus || is_unknown(s, path, name);
+}
+
+static bool is_device_here(Search *s, const char *name);
+
+static bool are_all_here(Search *s, const Names *names) {
+        for (int i = 0; i < names->n; i++)
+                if (!is_device_here(s, names->list[i]->d_name))
+                        return false;
+        return true;
+}
+
+/* `path`: of a whole device, below /sys. */
+static bool is_whole_here(Search *s, char *path) {
+        const char *name = strrchr(path, '/') + 1;
+        const Bus *bus = find_bus(path);
+        _cleanup_free_ char *uuid = NULL, *file = NULL;
+        _cleanup_names_ Names parts = {};
+        int r;
+
+        /* Checked before its parts: DRBD sends what is written to them to another host. */
+        if (bus && bus->kind)
+                return bus->is_unclear ? search_unclear(s, name, bus->kind)
+                                       : search_no_shared(s, name, bus->kind);
+        if (search_read(s, &uuid, "sys/%s/dm/uuid", path) == 0 && strstr(uuid, "mpath-"))
+                return search_no_shared(s, name, "multipath");
+        if (strncmp(name, "loop", 4) == 0) {
+                r = search_read(s, &file, "sys/%s/loop/backing_file", path);
+                return r < 0 ? search_no_unseen(s, r) : s->is_path_here(s, file);
+        }
+        if (strncmp(name, "zd", 2) == 0)
+                return search_zfs(s);
+        r = search_names(s, &parts, "sys/%s/slaves", path);
+        if (r < 0 && r != -ENOENT)
+                return search_no_unseen(s, r);
+        return parts.n > 0 ? are_all_here(s, &parts) : is_disk_here(s, path, bus);
+}
+
+/* `name`: the kernel's */
+static bool is_device_here(Search *s, const char *name) {
+        static const char up[] = "../../";
+        _cleanup_free_ char *partition = NULL;
+        char link[PATH_MAX], *path = link + sizeof(up) - 1;
+        bool here;
+        int r;
+
+        if (s->depth >= SEARCH_DEPTH_MAX || s->n_devices++ >= SEARCH_DEVICES_MAX)
+                return search_no(s, "lies on more layers than can be followed");
+        r = search_link(s, link, "sys/class/block/%s", name);
+        if (r < 0)
+                return search_no_unseen(s, r);
+        if (strncmp(link, up, sizeof(up) - 1) != 0 || !strchr(path, '/'))
+                return search_no_unseen(s, -EBADMSG);
+        r = search_read(s, &partition, "sys/%s/partition", path);
+        if (r < 0 && r != -ENOENT)
+                return search_no_unseen(s, r);
+        if (r == 0)
+                *strrchr(path, '/') = '\0'; /* a partition is where its disk is */
+        s->depth++;
+        here = is_whole_here(s, path);
+        s->depth--;
+        return here;
+}
+
+bool search_device_number(Search *s, const char *number) {
+        char link[PATH_MAX];
+        const char *slash;
+        int r;
+
+        r = search_link(s, link, "sys/dev/block/%s", number);
+        if (r < 0)
+                return search_no_unseen(s, r);
+        slash = strrchr(link, '/');
+        return is_device_here(s, slash ? slash + 1 : link);
+}
+
+/* Do udev or device mapper give this device that name in /dev? 1, 0 or negative errno. */
+static int has_name(const Search *s, const char *device, const char *name) {
+        _cleanup_free_ char *mapped = NULL, *number = NULL, *record = NULL;
+        char *rest, *line;
+        int r;
+
+        if (strcmp(device, name) == 0)
+                return 1;
+        if (strncmp(name, "mapper/", 7) == 0 &&
+                search_read(s, &mapped, "sys/class/block/%s/dm/name", device) == 0 &&
+                strcmp(mapped, name + 7) == 0)
+                return 1;
+        r = search_read(s, &number, "sys/class/block/%s/dev", device);
+        if (r == 0)
+                r = search_read(s, &record, "run/udev/data/b%s", number);
+        if (r < 0)
+                return r == -ENOENT ? 0 : r;
+        rest = record;
+        while ((line = strsep(&rest, "\n")))
+                if (strncmp(line, "S:", 2) == 0 && strcmp(line + 2, name) == 0)
+                        return 1;
+        return 0;
+}
+
+bool search_device_name(Search *s, const char *name) {
+        _cleanup_names_ Names all = {};
+        char link[PATH_MAX];
+        int r, n_found = 0;
+
+        if (!strchr(name, '/') && search_link(s, link, "sys/class/block/%s", name) == 0)
+                return is_device_here(s, name);
+        r = search_names(s, &all, "sys/class/block");
+        if (r < 0)
+                return search_no_unseen(s, r);
+        /* If several devices claim a name, only udev knows which one gets it: all must be here. */
+        for (int i = 0; i < all.n; i++) {
+                r = has_name(s, all.list[i]->d_name, name);
+                if (r < 0)
+                        return search_no_unseen(s, r);
+                if (r > 0 && !is_device_here(s, all.list[i]->d_name))
+                        return false;
+                n_found += r;
+        }
+        return n_found > 0 || search_no_unseen(s, -ENOENT);
+}
+
+bool search_btrfs(Search *s, const char *source) {
+        const char *name = strncmp(source, "/dev/", 5) == 0 ? source + 5 : source;
+        _cleanup_names_ Names all = {};
+        bool found = false;
+        int r;
+
+        r = search_names(s, &all, "sys/fs/btrfs");
+        if (r < 0)
+                return search_no_unseen(s, r);
+        for (int i = 0; i < all.n; i++) {
+                _cleanup_names_ Names devices = {};
+
+                r = search_names(s, &devices, "sys/fs/btrfs/%s/devices", all.list[i]->d_name);
+                if (r < 0 && r != -ENOENT && r != -ENOTDIR)
+                        return search_no_unseen(s, r);
+                r = 0;
+                for (int j = 0; j < devices.n && r == 0; j++)
+                        r = has_name(s, devices.list[j]->d_name, name);
+                if (r < 0)
+                        return search_no_unseen(s, r);
+                if (r > 0 && !are_all_here(s, &devices))
+                        return false;
+                found = found || r > 0;
+        }
+        return found || search_no(s, "is on btrfs, whose devices cannot be found");
+}
+
+/* Can a ZFS pool use it? Not counted: a partition (its disk is), and a loop device. */
+static bool can_hold_pool(const Search *s, const char *name) {
+        static const char *const others[] = { "fd", "loop", "sr", "zd" };
+        _cleanup_free_ char *partition = NULL, *size = NULL;
+
+        for (size_t i = 0; i < ELEMENTSOF(others); i++)
+                if (strncmp(name, others[i], strlen(others[i])) == 0)
+                        return false;
+        if (search_read(s, &partition, "sys/class/block/%s/partition", name) == 0)
+                return false;
+        return search_read(s, &size, "sys/class/block/%s/size", name) < 0 || strcmp(size, "0") != 0;
+}
+
+/* Only ZFS's own, privileged tools tell which devices a pool uses. So every disk must be here. */
+bool search_zfs(Search *s) {
+        _cleanup_names_ Names all = {};
+        int r;
+
+        r = search_names(s, &all, "sys/class/block");
+        if (r < 0)
+                return search_no_unseen(s, r);
+        for (int i = 0; i < all.n; i++)
+                if (can_hold_pool(s, all.list[i]->d_name) && !is_device_here(s, all.list[i]->d_name))
+                        return search_no(s, "is on zfs, which may use %.24s, which other hosts may reach",
+                                all.list[i]->d_name);
+        return true;
+}

@@ -1,0 +1,232 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Where does a file lie? For file systems that other hosts may serve, the mount table is enough.
+ * They are never touched: if their server is gone, we would hang. */
+
+#include "storage/search.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+
+enum { LINKS_MAX = 40 }; /* as the kernel's */
+
+static bool on_memory(Search *s, const Mount *m) {
+        return true;
+}
+
+static bool on_device(Search *s, const Mount *m) {
+        return search_device_number(s, m->device);
+}
+
+static bool on_btrfs(Search *s, const Mount *m) {
+        return search_btrfs(s, m->source);
+}
+
+static bool on_zfs(Search *s, const Mount *m) {
+        return search_zfs(s);
+}
+
+/* Writes to an overlay go to its upper layer. The kernel allows no network file system there, but a
+ * shared disk or FUSE. The path of the layer is that of whoever mounted the overlay. If it leads
+ * nowhere, this host is a container, and the overlay counts as local. */
+static bool on_overlay(Search *s, const Mount *m) {
+        static const char option[] = "upperdir=";
+        const char *upper = strstr(m->options, option);
+        _cleanup_free_ char *path = NULL;
+
+        if (!upper)
+                return true;
+        upper += sizeof(option) - 1;
+        path = strndup(upper, strcspn(upper, ","));
+        if (!path)
+                return search_no_unseen(s, -ENOMEM);
+        return search_path(s, path) || s->is_unseen;
+}
+
+/* Two hosts cannot use one of these at the same time without destroying it. Any other file system
+ * may be another host's, or shared. */
+typedef struct Type {
+        const char *name;
+        bool (*is_here)(Search *s, const Mount *m);
+} Type;
+
+static const Type types[] = {
+        { "btrfs", on_btrfs },
+        { "ext2", on_device },
+        { "ext3", on_device },
+        { "ext4", on_device },
+        { "f2fs", on_device },
+        { "jfs", on_device },
+        { "overlay", on_overlay },
+        { "ramfs", on_memory },
+        { "tmpfs", on_memory },
+        { "xfs", on_device },
+        { "zfs", on_zfs },
+};
+
+static const Type *find_type(const Mount *m) {
+        for (size_t i = 0; i < ELEMENTSOF(types); i++)
+                if (strcmp(types[i].name, m->type) == 0)
+                        return &types[i];
+        return NULL;
+}
+
+/* A path that is being followed. `done` has no symbolic links, and is "" for the root. */
+typedef struct Walk {
+        char done[PATH_MAX], rest[PATH_MAX];
+        unsigned n_links;
+        const Mount *mount; /* of `done` */
+        struct stat st;
+} Walk;
+
+static void leave_directory(Walk *w) {
+        char *slash = strrchr(w->done, '/');
+
+        if (slash)
+                *slash = '\0';
+}
+
+/* Moves one name from `rest` to the end of `done`. 1, 0 when `rest` is empty, or -ENAMETOOLONG. */
+static int take_name(Walk *w) {
+        const char *name = w->rest + strspn(w->rest, "/");
+        size_t n = strcspn(name, "/"), used = strlen(w->done);
+
+        if (n == 0)
+                return 0;
+        if (n == 2 && memcmp(name, "..", 2) == 0)
+                leave_directory(w);
+        else if (n != 1 || *name != '.') {
+                if (used + 1 + n >= sizeof(w->done))
+                        return -ENAMETOOLONG;
+                w->done[used] = '/';
+                memcpy(w->done + used + 1, name, n);
+                w->done[used + 1 + n] = '\0';
+        }
+        memmove(w->rest, name + n, strlen(name + n) + 1);
+        return 1;
+}
+
+/* Replaces the link at the end of `done` by its target. */
+static int take_link(const Search *s, Walk *w) {
+        char target[PATH_MAX];
+        size_t n, n_rest = strlen(w->rest);
+        int r;
+
+        if (++w->n_links > LINKS_MAX)
+                return -ELOOP;
+        r = search_link(s, target, "%s", w->done + 1);
+        if (r < 0)
+                return r;
+        n = strlen(target);
+        if (n + n_rest >= sizeof(w->rest))
+                return -ENAMETOOLONG;
+        /* `rest` is empty or begins with a slash */
+        memmove(w->rest + n, w->rest, n_rest + 1);
+        memcpy(w->rest, target, n);
+        if (target[0] == '/')
+                w->done[0] = '\0';
+        else
+                leave_directory(w);
+        return 0;
+}
+
+static int look(const Search *s, Walk *w) {
+        _cleanup_free_ char *path = NULL;
+
+        if (asprintf(&path, "%s%s", s->root, w->done[0] ? w->done : "/") < 0) {
+                path = NULL;
+                return -ENOMEM;
+        }
+        return lstat(path, &w->st) < 0 ? -errno : 0;
+}
+
+/* The sandbox has its own /dev, without disks, so names in /dev are looked up in sysfs. */
+static bool is_device_name(const Walk *w) {
+        return strcmp(w->mount->point, "/dev") == 0 && strncmp(w->done, "/dev/", 5) == 0;
+}
+
+/* 1: *w is where the path leads. 0: `done` and `rest` name a device in /dev. Negative errno. */
+static int follow(const Search *s, Walk *w) {
+        int r;
+
+        for (;;) {
+                w->mount = mounts_find(&s->mounts, w->done[0] ? w->done : "/");
+                if (!w->mount)
+                        return -EBADMSG;
+                if (is_device_name(w))
+                        return 0;
+                if (find_type(w->mount)) {
+                        r = look(s, w);
+                        if (r == 0 && S_ISLNK(w->st.st_mode)) {
+                                r = take_link(s, w);
+                                if (r == 0)
+                                        continue;
+                        }
+                        if (r < 0)
+                                return r;
+                } else if (strncmp(w->rest + strspn(w->rest, "/"), "..", 2) == 0)
+                        /* `done` may be a link, with an unknown parent */
+                        return 1;
+                /* On a file system that is not touched, a name may be a link. It counts as part of
+                 * that file system. A mount point is never a link. */
+                r = take_name(w);
+                if (r <= 0)
+                        return r < 0 ? r : 1;
+        }
+}
+
+static bool is_here(Search *s, const Walk *w) {
+        const Type *type = find_type(w->mount);
+        bool was_mounted = s->is_mounted, here;
+        char number[32];
+
+        if (!type)
+                return search_no_shared(s, w->mount->type, NULL);
+        if (S_ISBLK(w->st.st_mode)) {
+                (void) snprintf(number, sizeof(number), "%u:%u", major(w->st.st_rdev), minor(w->st.st_rdev));
+                /* a device, whatever file system its node is on */
+                return search_device_number(s, number);
+        }
+        if (!S_ISREG(w->st.st_mode) && !S_ISDIR(w->st.st_mode))
+                return search_no(s, "is neither a file nor a disk");
+        s->is_mounted = true;
+        here = type->is_here(s, w->mount);
+        s->is_mounted = was_mounted;
+        return here;
+}
+
+static bool is_named_here(Search *s, const Walk *w) {
+        char name[PATH_MAX];
+
+        if (snprintf(name, sizeof(name), "%s%s", w->done + 5, w->rest) >= (int) sizeof(name))
+                return search_no_unseen(s, -ENAMETOOLONG);
+        return search_device_name(s, name);
+}
+
+bool search_path(Search *s, const char *path) {
+        _cleanup_free_ Walk *w = NULL;
+        bool here;
+        int r;
+
+        if (path[0] != '/')
+                return search_no(s, "has no path on this host, and other hosts may reach it");
+        if (strlen(path) >= sizeof(w->rest))
+                return search_no_unseen(s, -ENAMETOOLONG);
+        if (s->depth >= SEARCH_DEPTH_MAX)
+                return search_no(s, "lies on more layers than can be followed");
+        w = calloc(1, sizeof(*w));
+        if (!w)
+                return search_no_unseen(s, -ENOMEM);
+        memcpy(w->rest, path, strlen(path));
+        s->is_path_here = search_path;
+        r = follow(s, w);
+        if (r < 0)
+                return search_no_unseen(s, r);
+        s->depth++;
+        here = r > 0 ? is_here(s, w) : is_named_here(s, w);
+        s->depth--;
+        s->is_unseen = false;
+        return here;
+}

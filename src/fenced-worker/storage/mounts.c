@@ -1,0 +1,128 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "storage/mounts.h"
+
+#include <limits.h>
+#include <string.h>
+
+static bool parse_id(const char *text, int *ret) {
+        char *end;
+        long n;
+
+        errno = 0;
+        n = strtol(text, &end, 10);
+        if (errno != 0 || end == text || *end || n < 0 || n > INT_MAX)
+                return false;
+        *ret = (int) n;
+        return true;
+}
+
+static bool is_octal(const char *p) {
+        return p[0] >= '0' && p[0] <= '3' && p[1] >= '0' && p[1] <= '7' && p[2] >= '0' && p[2] <= '7';
+}
+
+/* The kernel writes blanks, line feeds and backslashes as \ooo. */
+static char *unescape(char *field) {
+        char *to = field;
+
+        for (const char *from = field; *from;)
+                if (from[0] == '\\' && is_octal(from + 1)) {
+                        *to++ = (char) ((from[1] - '0') << 6 | (from[2] - '0') << 3 | (from[3] - '0'));
+                        from += 4;
+                } else
+                        *to++ = *from++;
+        *to = '\0';
+        return field;
+}
+
+/* 28 1 8:1 / /srv rw,relatime shared:1 - ext4 /dev/sda1 rw: the "-" may come later. */
+static bool parse_line(char *line, Mount *ret) {
+        enum { ID, PARENT, DEVICE, ROOT, POINT, OPTIONS, N_FIXED };
+        char *fixed[N_FIXED], *field, *type, *source;
+
+        for (size_t i = 0; i < N_FIXED; i++) {
+                fixed[i] = strsep(&line, " ");
+                if (!fixed[i])
+                        return false;
+        }
+        do
+                field = strsep(&line, " ");
+        while (field && strcmp(field, "-") != 0);
+        type = strsep(&line, " ");
+        source = strsep(&line, " ");
+        if (!type || !source || !line || !parse_id(fixed[ID], &ret->id) ||
+                !parse_id(fixed[PARENT], &ret->parent))
+                return false;
+        ret->device = fixed[DEVICE];
+        ret->point = unescape(fixed[POINT]);
+        ret->type = unescape(type);
+        ret->source = unescape(source);
+        ret->options = unescape(line);
+        return true;
+}
+
+int mounts_parse(char *text, Mounts *ret) {
+        _cleanup_free_ Mount *list = NULL;
+        char *rest = text, *line;
+        size_t n_lines = 1, n = 0;
+
+        for (const char *p = text; *p; p++)
+                n_lines += *p == '\n';
+        list = calloc(n_lines, sizeof(*list));
+        if (!list)
+                return -ENOMEM;
+        while ((line = strsep(&rest, "\n")))
+                if (*line && !parse_line(line, &list[n++]))
+                        return -EBADMSG;
+        *ret = (Mounts){ .text = text, .list = TAKE(list, NULL), .n = n };
+        return 0;
+}
+
+/* The root is the mount whose parent is not in the table. */
+static const Mount *find_root(const Mounts *m) {
+        for (size_t i = 0; i < m->n; i++) {
+                bool is_child = false;
+
+                if (strcmp(m->list[i].point, "/") != 0)
+                        continue;
+                for (size_t j = 0; j < m->n && !is_child; j++)
+                        is_child = m->list[j].id == m->list[i].parent;
+                if (!is_child)
+                        return &m->list[i];
+        }
+        return NULL;
+}
+
+static const Mount *find_child(const Mounts *m, const Mount *parent, const char *point, size_t n) {
+        for (size_t i = 0; i < m->n; i++) {
+                const Mount *c = &m->list[i];
+
+                if (c->parent == parent->id && c != parent && strncmp(c->point, point, n) == 0 &&
+                        c->point[n] == '\0')
+                        return c;
+        }
+        return NULL;
+}
+
+/* Walks down the path as the kernel does. At each directory, it goes on to what is mounted there on
+ * the current mount. So it never reaches a mount that another one hides. */
+const Mount *mounts_find(const Mounts *m, const char *path) {
+        const Mount *on = find_root(m), *child;
+        size_t depth = 0;
+
+        for (size_t n = 1; on; n++) {
+                if (n == 1 || path[n] == '/' || path[n] == '\0')
+                        /* the limit ends a circle of mounts, which the kernel never writes */
+                        while (depth++ < m->n + strlen(path) && (child = find_child(m, on, path, n)))
+                                on = child;
+                if (path[n] == '\0')
+                        break;
+        }
+        return on;
+}
+
+void mounts_done(Mounts *m) {
+        free(m->text);
+        free(m->list);
+        *m = (Mounts){};
+}

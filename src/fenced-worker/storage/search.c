@@ -1,0 +1,160 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "storage/search.h"
+
+#include <fcntl.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+int search_begin(const char *root, Search *ret) {
+        Search s = { .root = root };
+        _cleanup_free_ char *text = NULL;
+        /* the host's mounts: ours are those of a sandbox, with an empty /home and another /tmp */
+        int r = search_read(&s, &text, "proc/1/mountinfo");
+
+        if (r >= 0)
+                r = mounts_parse(text, &s.mounts);
+        if (r < 0)
+                return r;
+        (void) TAKE(text, NULL);
+        *ret = s;
+        return 0;
+}
+
+void search_end(Search *s) {
+        mounts_done(&s->mounts);
+}
+
+bool search_no(Search *s, const char *format, ...) {
+        va_list ap;
+
+        va_start(ap, format);
+        if (vsnprintf(s->why, sizeof(s->why), format, ap) < 0)
+                s->why[0] = '\0';
+        va_end(ap);
+        s->is_unseen = false;
+        return false;
+}
+
+bool search_no_shared(Search *s, const char *what, const char *kind) {
+        return search_no(s, "is on %.24s%s%.16s%s, which other hosts may reach", what, kind ? " (" : "",
+                kind ? kind : "", kind ? ")" : "");
+}
+
+bool search_unclear(Search *s, const char *what, const char *kind) {
+        return s->is_mounted || search_no_shared(s, what, kind);
+}
+
+bool search_no_unseen(Search *s, int error) {
+        if (error == -ENOENT || error == -ENOTDIR)
+                (void) search_no(s, "does not exist, or is hidden from fence-virt");
+        else
+                (void) search_no(s, "cannot be looked at: %s", strerror(-error));
+        s->is_unseen = true;
+        return false;
+}
+
+_printf_(3, 0) static int host_path(
+        const Search *s, char ret[static PATH_MAX], const char *format, va_list ap) {
+        int n = snprintf(ret, PATH_MAX, "%s/", s->root), k;
+
+        if (n < 0 || n >= PATH_MAX)
+                return -ENAMETOOLONG;
+        k = vsnprintf(ret + n, (size_t) (PATH_MAX - n), format, ap);
+        return k < 0 || k >= PATH_MAX - n ? -ENAMETOOLONG : 0;
+}
+
+static int read_all(int fd, char **ret) {
+        _cleanup_free_ char *text = NULL;
+        size_t n = 0, size = 0;
+
+        for (;;) {
+                ssize_t k;
+
+                if (n + 1 >= size) {
+                        char *larger;
+
+                        size = size > 0 ? 2 * size : 4096;
+                        larger = size <= SEARCH_TEXT_MAX ? realloc(text, size) : NULL;
+                        if (!larger)
+                                return size <= SEARCH_TEXT_MAX ? -ENOMEM : -EFBIG;
+                        text = larger;
+                }
+                k = TEMP_FAILURE_RETRY(read(fd, text + n, size - n - 1));
+                if (k < 0)
+                        return -errno;
+                if (k == 0)
+                        break;
+                n += (size_t) k;
+        }
+        if (n > 0 && text[n - 1] == '\n')
+                n--;
+        text[n] = '\0';
+        *ret = TAKE(text, NULL);
+        return 0;
+}
+
+int search_read(const Search *s, char **ret, const char *format, ...) {
+        _cleanup_close_ int fd = -1;
+        char path[PATH_MAX];
+        va_list ap;
+        int r;
+
+        va_start(ap, format);
+        r = host_path(s, path, format, ap);
+        va_end(ap);
+        if (r < 0)
+                return r;
+        fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+        return fd < 0 ? -errno : read_all(fd, ret);
+}
+
+int search_link(const Search *s, char ret[static PATH_MAX], const char *format, ...) {
+        char path[PATH_MAX];
+        va_list ap;
+        ssize_t n;
+        int r;
+
+        va_start(ap, format);
+        r = host_path(s, path, format, ap);
+        va_end(ap);
+        if (r < 0)
+                return r;
+        n = readlink(path, ret, PATH_MAX);
+        if (n < 0)
+                return -errno;
+        if (n == PATH_MAX)
+                return -ENAMETOOLONG;
+        ret[n] = '\0';
+        return 0;
+}
+
+static int is_name(const struct dirent *e) {
+        return strcmp(e->d_name, ".") != 0 && strcmp(e->d_name, "..") != 0;
+}
+
+int search_names(const Search *s, Names *ret, const char *format, ...) {
+        char path[PATH_MAX];
+        Names names = {};
+        va_list ap;
+        int r;
+
+        va_start(ap, format);
+        r = host_path(s, path, format, ap);
+        va_end(ap);
+        if (r < 0)
+                return r;
+        names.n = scandir(path, &names.list, is_name, alphasort);
+        if (names.n < 0)
+                return -errno;
+        *ret = names;
+        return 0;
+}
+
+void names_done(Names *n) {
+        for (int i = 0; i < n->n; i++)
+                free(n->list[i]);
+        free(n->list);
+        *n = (Names){};
+}

@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Does only this host reach a path or a block device? storage.c asks filesystems.c and block-devices.c, which
+ * ask each other: a loop device lies in a file, and a file system on devices. What cannot be
+ * followed to its end counts as shared. */
+
+#include "base.h"
+#include "storage/mounts.h"
+
+#include <dirent.h>
+#include <limits.h>
+
+enum {
+        SEARCH_WHY_SIZE = 88,
+        SEARCH_DEPTH_MAX = 24, /* files and devices that lie on each other */
+        SEARCH_DEVICES_MAX = 4096, /* looked at for one domain */
+        SEARCH_TEXT_MAX = 4 << 20, /* size of one file of the kernel or of udev */
+};
+
+typedef struct Search {
+        const char *root; /* as in StorageHost */
+        Mounts mounts;
+        /* search_path(), for a device that is a file */
+        bool (*is_path_here)(struct Search *s, const char *path);
+        unsigned depth;
+        unsigned n_devices;
+        /* The search came through a file system that is mounted here, and that no two hosts can use
+         * at once. So only this host uses the disks below, unless they are known to be shared. */
+        bool is_mounted;
+        bool is_unseen; /* the last path does not exist, as far as we can see */
+        /* of the last "no", to follow a disk's name: "is on nfs4, which other hosts may reach" */
+        char why[SEARCH_WHY_SIZE];
+} Search;
+
+/* Reads the mount table. 0 or negative errno. */
+int search_begin(const char *root, Search *ret);
+void search_end(Search *s);
+
+/* Each sets `why` and returns false. */
+bool search_no(Search *s, const char *format, ...) _printf_(2, 3);
+bool search_no_shared(Search *s, const char *what, const char *kind); /* kind: may be NULL */
+bool search_no_unseen(Search *s, int error);
+
+/* Nothing tells whether other hosts reach this device. True if its file system is mounted here. */
+bool search_unclear(Search *s, const char *what, const char *kind);
+
+/* The host's files. Paths have no slash at the beginning. */
+
+/* Reads a whole file. Adds a NUL, and drops the line feed at the end. 0 or negative errno. */
+int search_read(const Search *s, char **ret, const char *format, ...) _printf_(3, 4);
+/* Reads a symbolic link. 0 or negative errno. */
+int search_link(const Search *s, char ret[static PATH_MAX], const char *format, ...) _printf_(3, 4);
+
+typedef struct Names {
+        struct dirent **list;
+        int n;
+} Names;
+
+/* Lists a directory in order, without "." and "..". 0 or negative errno. */
+int search_names(const Search *s, Names *ret, const char *format, ...) _printf_(3, 4);
+void names_done(Names *n);
+
+#define _cleanup_names_ _cleanup_(names_done)
+
+/* filesystems.c */
+
+bool search_path(Search *s, const char *path);
+
+/* block-devices.c */
+
+/* A device by its number, "8:1". */
+bool search_device_number(Search *s, const char *number);
+/* A device by any of its names in /dev: "sda", "mapper/vg-web", "disk/by-id/...". */
+bool search_device_name(Search *s, const char *name);
+/* All devices of a btrfs, given any of them. */
+bool search_btrfs(Search *s, const char *source);
+/* All devices that a ZFS pool may use. */
+bool search_zfs(Search *s);

@@ -1,0 +1,177 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "storage/storage.h"
+#include "storage/search.h"
+#include "wire.h"
+
+#include <libxml/parser.h>
+#include <stdio.h>
+#include <string.h>
+
+DEFINE_CLEANUP(xmlDocPtr, xmlFreeDoc)
+DEFINE_CLEANUP(xmlChar *, xmlFree)
+
+static const xmlNode *find_child(const xmlNode *n, const char *name) {
+        for (const xmlNode *c = n ? n->children : NULL; c; c = c->next)
+                if (c->type == XML_ELEMENT_NODE && strcmp((const char *) c->name, name) == 0)
+                        return c;
+        return NULL;
+}
+
+static xmlChar *get(const xmlNode *n, const char *attribute) {
+        return n ? xmlGetProp(n, (const xmlChar *) attribute) : NULL;
+}
+
+static bool is(const xmlChar *value, const char *text) {
+        return value && strcmp((const char *) value, text) == 0;
+}
+
+typedef struct Domain {
+        const StorageHost *host;
+        Search search;
+        char source[PATH_MAX]; /* looked at last, as an administrator knows it */
+} Domain;
+
+static bool is_path_here(Domain *d, const char *path) {
+        (void) snprintf(d->source, sizeof(d->source), "%s", path);
+        return search_path(&d->search, path);
+}
+
+static bool is_volume_here(Domain *d, const xmlNode *source) {
+        _cleanup_(xmlFreep) xmlChar *pool = get(source, "pool"), *volume = get(source, "volume");
+        _cleanup_free_ char *path = NULL;
+
+        if (!pool || !volume)
+                return search_path(&d->search, "");
+        (void) snprintf(d->source, sizeof(d->source), "%s in pool %s", volume, pool);
+        if (d->host->find_volume)
+                path = d->host->find_volume((const char *) pool, (const char *) volume, d->host->userdata);
+        if (!path)
+                return search_no(&d->search, "cannot be found: libvirt does not say where it is");
+        return search_path(&d->search, path);
+}
+
+/* `owner` is a disk, its data file, or a file system, with a type and a source. Backing files do
+ * not count. The guest only reads them, so another host can use a copy. */
+static bool is_source_here(Domain *d, const xmlNode *owner, const char *default_type) {
+        static const struct {
+                const char *type, *attribute;
+        } paths[] = { { "block", "dev" }, { "dir", "dir" }, { "file", "file" }, { "mount", "dir" } };
+        const xmlNode *source = find_child(owner, "source"), *data = find_child(source, "dataStore");
+        _cleanup_(xmlFreep) xmlChar *given = get(owner, "type"), *protocol = get(source, "protocol"),
+                                    *group = get(source, "fdgroup"), *path = NULL;
+        const char *type = given ? (const char *) given : default_type;
+
+        if (data && !is_source_here(d, data, "file"))
+                return false;
+        d->source[0] = '\0';
+        if (strcmp(type, "volume") == 0)
+                return is_volume_here(d, source);
+        for (size_t i = 0; i < ELEMENTSOF(paths); i++)
+                if (strcmp(type, paths[i].type) == 0) {
+                        path = get(source, paths[i].attribute);
+                        return group ? search_no(&d->search,
+                                               "is opened by another program, so that nobody can tell where it is")
+                                     : is_path_here(d, path ? (const char *) path : "");
+                }
+        return search_no_shared(&d->search, protocol ? (const char *) protocol : type, NULL);
+}
+
+/* A copy of a transient disk is as good: writes to it are lost. Floppy disks do not matter. */
+static bool is_written(const xmlNode *disk) {
+        _cleanup_(xmlFreep) xmlChar *device = get(disk, "device");
+
+        return !is(device, "cdrom") && !is(device, "floppy") && !find_child(disk, "readonly") &&
+               !find_child(disk, "transient");
+}
+
+static bool is_disk_here(Domain *d, const xmlNode *disk) {
+        if (!is_source_here(d, disk, "file"))
+                return false;
+        /* other hosts may reach a disk of this host, and nothing else shows that */
+        if (find_child(disk, "shareable"))
+                return search_no(&d->search, "is shareable, so that other hosts may write to it");
+        return !find_child(disk, "mirror") || search_no(&d->search, "is being copied to another place");
+}
+
+/* "its disk vda (.../web1.qcow2) is on nfs4, which other hosts may reach". A long path loses its
+ * beginning, because the end says more. */
+static void explain(
+        const Domain *d, const xmlNode *device, const char *attribute, char ret[static STORAGE_WHY_SIZE]) {
+        _cleanup_(xmlFreep) xmlChar *name = get(find_child(device, "target"), attribute);
+        const char *source = d->source, *dots = "";
+        size_t n = strlen(source), room;
+        int used;
+
+        used = snprintf(ret, STORAGE_WHY_SIZE, "its %s %.16s () %s", device->name, name ? (char *) name : "",
+                d->search.why);
+        room = used < STORAGE_WHY_SIZE - 1 ? (size_t) (STORAGE_WHY_SIZE - 1 - used) : 0;
+        if (n > room) {
+                dots = "...";
+                source += n - room + strlen(dots);
+                while ((*source & 0xc0) == 0x80) /* not from the middle of a character */
+                        source++;
+        }
+        (void) snprintf(ret, STORAGE_WHY_SIZE, "its %s %.16s%s%s%s%s %s", device->name,
+                name ? (char *) name : "", n > 0 ? " (" : "", dots, source, n > 0 ? ")" : "", d->search.why);
+}
+
+/* Checks disks, directories of the host, and SCSI devices that are passed through. libvirt sees no
+ * disks in other passed-through devices, nor in what a guest reaches over its network. */
+static bool is_device_here(
+        Domain *d, const xmlNode *device, unsigned *n_disks, char ret_why[static STORAGE_WHY_SIZE]) {
+        const char *element = (const char *) device->name;
+        _cleanup_(xmlFreep) xmlChar *type = get(device, "type");
+
+        if (strcmp(element, "disk") == 0 && is_written(device)) {
+                (*n_disks)++;
+                if (is_disk_here(d, device))
+                        return true;
+                explain(d, device, "dev", ret_why);
+        } else if (strcmp(element, "filesystem") == 0 && !find_child(device, "readonly")) {
+                if (is_source_here(d, device, "mount"))
+                        return true;
+                explain(d, device, "dir", ret_why);
+        } else if (strcmp(element, "hostdev") == 0 && (is(type, "scsi") || is(type, "scsi_host")) &&
+                   !find_child(device, "readonly"))
+                (void) snprintf(ret_why, STORAGE_WHY_SIZE,
+                        "it has a SCSI device of the host, which other hosts may reach");
+        else
+                return true;
+        return false;
+}
+
+static bool are_devices_here(Domain *d, const xmlNode *devices, char ret_why[static STORAGE_WHY_SIZE]) {
+        unsigned n_disks = 0;
+
+        for (const xmlNode *n = devices ? devices->children : NULL; n; n = n->next)
+                if (n->type == XML_ELEMENT_NODE && !is_device_here(d, n, &n_disks, ret_why))
+                        return false;
+        if (n_disks == 0)
+                (void) snprintf(ret_why, STORAGE_WHY_SIZE, "it has no disk that it writes to");
+        return n_disks > 0;
+}
+
+bool storage_is_only_here(const char *xml, const StorageHost *host, char ret_why[static STORAGE_WHY_SIZE]) {
+        _cleanup_(xmlFreeDocp) xmlDocPtr doc = xmlReadMemory(xml, (int) strlen(xml), "domain.xml", NULL,
+                XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
+        Domain d = { .host = host };
+        bool here;
+        int r;
+
+        if (!doc) {
+                (void) snprintf(ret_why, STORAGE_WHY_SIZE, "its description is not valid XML");
+                return false;
+        }
+        r = search_begin(host->root, &d.search);
+        if (r < 0) {
+                (void) snprintf(ret_why, STORAGE_WHY_SIZE, "this host's mount table cannot be read: %s",
+                        strerror(-r));
+                return false;
+        }
+        here = are_devices_here(&d, find_child(xmlDocGetRootElement(doc), "devices"), ret_why);
+        search_end(&d.search);
+        if (!here)
+                utf8_make_printable(ret_why, strlen(ret_why));
+        return here;
+}

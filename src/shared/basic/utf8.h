@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Validates UTF-8 text from untrusted sources. */
+
+#include "base.h"
+
+/* The length of the first character of n > 0 bytes, or 0 if they do not begin with valid UTF-8. */
+size_t utf8_char_length(const uint8_t *p, size_t n);
+
+/* True if all n bytes are valid UTF-8 without control characters. */
+bool utf8_is_printable(const uint8_t *p, size_t n);
+
+/* Replaces each byte that is not part of a printable character by '?'. */
+void utf8_make_printable(char *s, size_t n);

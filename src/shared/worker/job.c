@@ -1,0 +1,269 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "job.h"
+#include "outcome.h"
+#include "wire.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+
+static uint64_t now(void) {
+        return clock_usec(CLOCK_MONOTONIC);
+}
+
+void job_reset(Job *j) {
+        j->result = (WorkerEvent){ .kind = WORKER_EVENT_RESULT, .id = j->request.id };
+}
+
+/* 1, or 0 when the executor hung up before the first byte. */
+static int receive_all(int fd, void *data, size_t size) {
+        size_t n = 0;
+
+        while (n < size) {
+                int r = job_wait(fd);
+                ssize_t k = r < 0 ? r : recv(fd, (char *) data + n, size - n, MSG_DONTWAIT);
+
+                if (r < 0)
+                        return r;
+                if (k < 0 && (errno == EINTR || errno == EAGAIN))
+                        continue;
+                if (k < 0)
+                        return -errno;
+                if (k == 0)
+                        return n == 0 ? 0 : -EPIPE;
+                n += (size_t) k;
+        }
+        return 1;
+}
+
+/* The same for one message. Sets j->framing. */
+static int receive_message(Job *j, IpcType type, void *body, size_t size) {
+        IpcHeader h;
+        size_t have = 0;
+        int r = receive_all(j->fd, &h, sizeof(h));
+
+        if (r <= 0)
+                return r;
+        j->framing = h.magic == IPC_MAGIC ? IPC_FRAMED : IPC_BARE;
+        if (j->framing == IPC_BARE) {
+                memcpy(body, &h, sizeof(h));
+                have = sizeof(h);
+        } else
+                r = ipc_check(&h, type, size);
+        if (r >= 0)
+                r = receive_all(j->fd, (char *) body + have, size - have);
+        return r == 0 ? -EPIPE : r;
+}
+
+int job_read(int fd, Job *ret) {
+        Job j = { .fd = fd };
+        int r = receive_message(&j, IPC_WORKER_JOB, &j.request, sizeof(j.request));
+
+        if (r <= 0)
+                return r;
+        job_reset(&j);
+        *ret = j;
+        return 1;
+}
+
+_printf_(2, 0) static void say(Job *j, const char *format, va_list ap) {
+        char *m = j->result.message;
+
+        if (vsnprintf(m, sizeof(j->result.message), format, ap) < 0)
+                m[0] = '\0';
+        /* The field may end within a character, which is then not printable either. */
+        utf8_make_printable(m, strlen(m));
+}
+
+void job_set_message(Job *j, const char *format, ...) {
+        va_list ap;
+
+        va_start(ap, format);
+        say(j, format, ap);
+        va_end(ap);
+}
+
+int job_fail(Job *j, const char *format, ...) {
+        va_list ap;
+
+        j->result.result = WORKER_FAILED;
+        va_start(ap, format);
+        say(j, format, ap);
+        va_end(ap);
+        return 0;
+}
+
+void job_refuse(Job *j, const ConfError *e) {
+        if (e->line > 0)
+                (void) job_fail(j, "%s:%u: %s", e->path, e->line, e->message);
+        else
+                (void) job_fail(j, "%s: %s", e->path, e->message);
+        j->result.result = WORKER_UNREACHABLE;
+}
+
+void job_succeed(Job *j, WorkerResult result, const char *proof) {
+        bool on = result == WORKER_ON || result == WORKER_ALREADY_ON || result == WORKER_REBOOTED;
+
+        j->result.result = (uint32_t) result;
+        j->result.power = on ? POWER_ON : POWER_OFF;
+        j->result.message[0] = '\0';
+        if (result != WORKER_ON && result != WORKER_ALREADY_ON)
+                (void) snprintf(j->result.proof, sizeof(j->result.proof), "%s", proof);
+}
+
+static bool is_text(const char *s, size_t size) {
+        const char *end = memchr(s, '\0', size);
+
+        return end && utf8_is_printable((const uint8_t *) s, (size_t) (end - s));
+}
+
+#define IS_TEXT(field) is_text(field, sizeof(field))
+
+static bool requester_is_valid(const Requester *r) {
+        return IS_TEXT(r->transport) && IS_TEXT(r->source) && IS_TEXT(r->key) && IS_TEXT(r->key_file) &&
+               IS_TEXT(r->protocol) && IS_TEXT(r->uuid) && IS_TEXT(r->name) && IS_TEXT(r->labels) &&
+               IS_TEXT(r->port) && IS_TEXT(r->likely_uuid) && IS_TEXT(r->filter);
+}
+
+static bool fence_request_is_valid(const FenceRequest *o) {
+        return o->action < _ACTION_MAX && action_changes_power((Action) o->action) && IS_TEXT(o->uuid) &&
+               wire_is_uuid(o->uuid) && IS_TEXT(o->target) && IS_TEXT(o->name) && IS_TEXT(o->backend) &&
+               IS_TEXT(o->group) && requester_is_valid(&o->requester);
+}
+
+static bool target_is_valid(const WorkerJob *r) {
+        const char *t = r->target;
+
+        if (!memchr(t, '\0', sizeof(r->target)))
+                return false;
+        switch (r->kind) {
+        case WORKER_JOB_RESOLVE:
+                return t[0] != '\0' && utf8_is_printable((const uint8_t *) t, strlen(t));
+        case WORKER_JOB_ABSENCE:
+                return wire_is_uuid(t);
+        case WORKER_JOB_IDENTIFY_PROCESS:
+                return t[0] == '/' && r->subject > 0 && r->subject <= INT32_MAX;
+        case WORKER_JOB_IDENTIFY_PORT:
+                return t[0] != '\0' && strlen(t) < WORKER_PORT_SIZE;
+        default:
+                return t[0] == '\0';
+        }
+}
+
+static bool domain_is_valid(const WorkerJob *r) {
+        if (r->kind != WORKER_JOB_IDENTIFY_PORT && r->kind != WORKER_JOB_IDENTIFY_CID)
+                return r->domain[0] == '\0';
+        return memchr(r->domain, '\0', sizeof(r->domain)) &&
+               (r->domain[0] == '\0' || wire_is_uuid(r->domain));
+}
+
+bool job_check(Job *j) {
+        const WorkerJob *r = &j->request;
+
+        if (r->kind < WORKER_JOB_PING || r->kind >= _WORKER_JOB_MAX)
+                (void) job_fail(j, "Malformed job: unknown kind %u", r->kind);
+        else if (r->kind == WORKER_JOB_ACT ? !fence_request_is_valid(&r->request) : r->request.action != 0)
+                (void) job_fail(j, "Malformed job: the order does not fit kind %u", r->kind);
+        else if (r->subject != 0 && r->kind != WORKER_JOB_IDENTIFY_PROCESS &&
+                 r->kind != WORKER_JOB_IDENTIFY_CID)
+                (void) job_fail(j, "Malformed job: a subject does not fit kind %u", r->kind);
+        else if (r->flags & ~(uint32_t) _WORKER_JOB_FLAGS_ALL)
+                (void) job_fail(j, "Malformed job: unknown flags %#x", r->flags);
+        else if (!target_is_valid(r) || !domain_is_valid(r))
+                (void) job_fail(j, "Malformed job: the target does not fit kind %u", r->kind);
+        else if (now() >= r->deadline_usec)
+                (void) job_fail(j, "The deadline had passed before the job began; nothing was started");
+        else
+                return true;
+        return false;
+}
+
+static int send_all(int fd, const void *data, size_t size) {
+        const char *p = data;
+
+        while (size > 0) {
+                ssize_t k = TEMP_FAILURE_RETRY(send(fd, p, size, MSG_NOSIGNAL));
+
+                if (k < 0)
+                        return -errno;
+                p += k;
+                size -= (size_t) k;
+        }
+        return 0;
+}
+
+/* The executor's answer, 0 or 1. Negative errno when the executor is gone. */
+/* Returns `granted` of the reply. */
+static int exchange(Job *j, WorkerEventKind what, PowerState power) {
+        WorkerEvent e = { .kind = what, .id = j->request.id, .power = power };
+        WorkerGrant grant;
+        int r = ipc_send(j->fd, j->framing, IPC_WORKER_EVENT, &e, sizeof(e), 0);
+
+        if (r >= 0)
+                r = receive_message(j, IPC_WORKER_GRANT, &grant, sizeof(grant));
+        if (r == 0)
+                r = -EPIPE;
+        return r < 0                                                            ? r
+               : grant.id == j->request.id && grant.granted <= RESTART_UNLOCKED ? (int) grant.granted
+                                                                                : 0;
+}
+
+static int ask(Job *j, WorkerEventKind what) {
+        int r = exchange(j, what, POWER_UNKNOWN);
+
+        return r < 0 ? r : r == 1;
+}
+
+int job_begin(Job *j) {
+        if (j->granted)
+                return 0;
+        if (now() >= j->request.deadline_usec) {
+                (void) job_fail(j, "The deadline passed before anything was started");
+                return -ETIME;
+        }
+        int r = j->fd < 0 ? 1 : ask(j, WORKER_EVENT_READY);
+        if (r <= 0) {
+                (void) job_fail(j, "%s; nothing was started",
+                        r == 0 ? "It was not granted" : "The executor is gone");
+                return r == 0 ? -EPERM : r;
+        }
+        (void) prctl(PR_SET_PDEATHSIG, 0);
+        j->granted = true;
+        j->request.deadline_usec = now() + JOB_FINISH_USEC;
+        return 0;
+}
+
+bool job_wait_for_others(Job *j) {
+        return ask(j, WORKER_EVENT_READY) > 0 || (job_fail(j, "The executor is gone"), false);
+}
+
+Restart job_ask_restart(Job *j, bool needs_lock) {
+        int r = j->fd < 0 ? -EPIPE : exchange(j, WORKER_EVENT_DEAD, needs_lock ? POWER_NOT_HERE : POWER_OFF);
+
+        return r >= 0 ? (Restart) r : needs_lock ? RESTART_UNLOCKED : RESTART_YES;
+}
+
+bool job_may_start_again(Job *j) {
+        return job_ask_restart(j, false) == RESTART_YES;
+}
+
+void job_record(Job *j) {
+        if (!j->granted)
+                return;
+        outcome_record(j->audit, &j->request.request, &j->result);
+        j->result.recorded = 1;
+}
+
+int job_send_result(Job *j) {
+        int r = ipc_send(j->fd, j->framing, IPC_WORKER_EVENT, &j->result, sizeof(j->result), 0);
+
+        return r < 0 ? r : send_all(j->fd, j->records, j->result.n_records * sizeof(WorkerRecord));
+}
+
+void job_done(Job *j) {
+        free(j->records);
+        j->records = NULL;
+}
