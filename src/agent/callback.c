@@ -86,7 +86,7 @@ static bool hear(Callbacks *c, Callback *s, const Sent *sent) {
 bool callbacks_wait(Callbacks *c, const Question *q, const Sent *sent, uint64_t until, int *ret_fd,
         Handshake *ret_client) {
         /* Look at the clock each time: endless callers must not keep us from sending again. */
-        while (now_usec() < until) {
+        while (now_monotonic() < until) {
                 struct pollfd fds[1 + CALLBACKS_MAX] = { { .fd = c->listener, .events = POLLIN } };
 
                 for (size_t i = 0; i < CALLBACKS_MAX; i++)

@@ -32,7 +32,7 @@ static bool take_port(Options *o, uint64_t deadline) {
 
 /* Most machines have a second serial port, but few have a host behind it. So ask. */
 static bool take_device_within(Options *o, uint64_t deadline, uint64_t limit_usec) {
-        uint64_t now = now_usec(), half = (deadline > now ? deadline - now : 0) / 2;
+        uint64_t now = now_monotonic(), half = (deadline > now ? deadline - now : 0) / 2;
         Options probe = *o;
         Question q = { .options = &probe, .action = ACTION_NULL };
 
@@ -63,7 +63,8 @@ static bool is_vsock_guest(void) {
 
 static bool host_accepts(unsigned port, uint64_t deadline) {
         Address host = address_vsock(VSOCK_CID_HOST, port);
-        _cleanup_close_ int fd = address_connect(&host, min_usec(deadline, now_usec() + VSOCK_USEC_MAX));
+        _cleanup_close_ int fd =
+                address_connect(&host, min_usec(deadline, now_monotonic() + VSOCK_USEC_MAX));
 
         return fd >= 0;
 }

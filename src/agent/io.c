@@ -6,17 +6,13 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 
-uint64_t now_usec(void) {
-        return clock_usec(CLOCK_MONOTONIC);
-}
-
 int io_poll(struct pollfd *fds, nfds_t n, uint64_t until) {
         for (;;) {
-                uint64_t now = now_usec();
+                uint64_t now = now_monotonic();
                 uint64_t msec = until > now ? (until - now + USEC_PER_MSEC - 1) / USEC_PER_MSEC : 0;
                 int k = poll(fds, n, msec > INT_MAX ? INT_MAX : (int) msec);
 
-                if (k > 0 || (k == 0 && now_usec() >= until))
+                if (k > 0 || (k == 0 && now_monotonic() >= until))
                         return k;
                 if (k < 0 && errno != EINTR)
                         return -errno;
@@ -24,7 +20,7 @@ int io_poll(struct pollfd *fds, nfds_t n, uint64_t until) {
 }
 
 bool io_pause(uint64_t deadline) {
-        uint64_t now = now_usec();
+        uint64_t now = now_monotonic();
 
         if (now >= deadline)
                 return false;
@@ -65,7 +61,7 @@ int io_write(int fd, const void *data, size_t size, uint64_t deadline) {
 
 ssize_t io_read_some(int fd, void *buffer, size_t size, uint64_t deadline) {
         /* Look at the clock also while data arrives: a serial line may never be silent. */
-        while (now_usec() < deadline) {
+        while (now_monotonic() < deadline) {
                 ssize_t n = read(fd, buffer, size);
                 int r;
 

@@ -8,8 +8,6 @@
 
 #include <poll.h>
 
-uint64_t now_usec(void);
-
 static inline uint64_t min_usec(uint64_t a, uint64_t b) {
         return a < b ? a : b;
 }

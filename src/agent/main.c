@@ -115,7 +115,7 @@ static void say_what_is_missing(const Options *o) {
 static int ask(Options *o) {
         _cleanup_(auth_key_freep) AuthKey *key = NULL;
         _cleanup_(answer_done) Answer answer = {};
-        uint64_t deadline = now_usec() + o->timeout_sec * USEC_PER_SEC, delay_began;
+        uint64_t deadline = now_monotonic() + o->timeout_sec * USEC_PER_SEC, delay_began;
         const Transport *t;
         Question q;
 
@@ -127,7 +127,7 @@ static int ask(Options *o) {
         t = transport_choose(o);
         if (t->key != KEY_UNUSED && (options_check(o) > 0 || key_file_load(o, &key) < 0))
                 return EXIT_FAILURE;
-        delay_began = now_usec();
+        delay_began = now_monotonic();
         /* If both halves of a cluster fence each other, the delay decides who wins. */
         if (action_changes_power(o->action))
                 (void) io_poll(NULL, 0, delay_began + o->delay_sec * USEC_PER_SEC);
@@ -136,7 +136,7 @@ static int ask(Options *o) {
         q = (Question){ .options = o,
                 .key = key,
                 .action = o->action,
-                .deadline = deadline + now_usec() - delay_began };
+                .deadline = deadline + now_monotonic() - delay_began };
         ask_host(t, &q, &answer);
         int status = report(&answer);
         if ((answer.verdict == VERDICT_FAILED || answer.verdict == VERDICT_DENIED) && !answer.reason[0] &&

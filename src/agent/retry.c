@@ -35,7 +35,7 @@ static uint64_t patience(Action action, Loss loss) {
 
 /* Decides after a try that began at `began` and brought no answer. */
 static bool may_ask_again(Tries *t, const Question *q, const Answer *a, uint64_t began) {
-        uint64_t now = now_usec();
+        uint64_t now = now_monotonic();
         bool worked = (a->loss == LOSS_HUNG_UP || a->loss == LOSS_IN_DOUBT) && now >= began + REFUSES_USEC;
 
         if (a->loss == LOSS_NONE || (a->loss == LOSS_IN_DOUBT && q->action == ACTION_REBOOT))
@@ -48,7 +48,7 @@ static bool may_ask_again(Tries *t, const Question *q, const Answer *a, uint64_t
 }
 
 static void wait_for_next(Tries *t, const Question *q, const Answer *a) {
-        uint64_t now = now_usec();
+        uint64_t now = now_monotonic();
 
         if (t->pause == PAUSE_USEC_MAX && !t->said && a->loss == LOSS_UNREACHED) {
                 log_info("%s. Trying again for up to %u s", a->reason,
@@ -67,7 +67,7 @@ static void ask_until_answered(const Transport *t, const Question *q, Answer *re
         uint8_t seqno[4];
 
         for (;;) {
-                uint64_t began = now_usec();
+                uint64_t began = now_monotonic();
 
                 if (fresh)
                         again.seqno = random_bytes(seqno, sizeof(seqno)) < 0 ? NULL : seqno;
@@ -89,7 +89,7 @@ void ask_more(const Transport *t, const Question *q, Action action, Answer *ret)
         Question more = *q;
 
         more.action = action;
-        more.deadline = min_usec(q->deadline, now_usec() + MORE_USEC_MAX);
+        more.deadline = min_usec(q->deadline, now_monotonic() + MORE_USEC_MAX);
         answer_start(ret, action);
         t->ask(&more, ret);
 }

@@ -74,26 +74,26 @@ static bool hear_one(
                 r = datagram_send_all(q, request, group, sent);
                 if (callbacks_wait(&callbacks, q, sent,
                             min_usec(q->deadline,
-                                    now_usec() + q->options->retransmit_tenths * (USEC_PER_SEC / 10)),
+                                    now_monotonic() + q->options->retransmit_tenths * (USEC_PER_SEC / 10)),
                             &fd, &client)) {
                         stream_finish(fd, q, &client, ret);
                         return true;
                 }
-        } while (now_usec() < q->deadline);
+        } while (now_monotonic() < q->deadline);
         fail_unanswered(&callbacks, r, ret);
         return false;
 }
 
 /* After a refused order, the domain may still run on a host that is restarting its services. */
 static bool may_be_elsewhere(const Question *q, const Answer *a, uint64_t began) {
-        uint64_t now = now_usec();
+        uint64_t now = now_monotonic();
 
         return action_changes_power(q->action) && a->state == ANSWER_COMPLETE &&
                a->verdict == VERDICT_FAILED && now >= began + TURN_USEC && now < began + OTHERS_USEC;
 }
 
 void multicast_ask(const Question *q, Answer *ret) {
-        uint64_t began = now_usec();
+        uint64_t began = now_monotonic();
         Answer refused = {};
         Sent sent = {};
         Request request;

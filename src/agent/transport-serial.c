@@ -41,7 +41,7 @@ static int wait_for_host(Line *l, int error) {
         log_debug("Nobody is connected to the other end of the line; waiting");
         while (io_pause(l->deadline)) {
                 struct pollfd p = { .fd = l->fd };
-                int r = io_poll(&p, 1, now_usec());
+                int r = io_poll(&p, 1, now_monotonic());
 
                 if (r < 0)
                         return r;
@@ -61,8 +61,8 @@ static int drain(Line *l) {
         do {
                 do
                         n = io_read_some(l->fd, buffer, sizeof(buffer),
-                                min_usec(l->deadline, now_usec() + QUIET_USEC));
-                while (n > 0 && now_usec() < l->deadline);
+                                min_usec(l->deadline, now_monotonic() + QUIET_USEC));
+                while (n > 0 && now_monotonic() < l->deadline);
                 if (n == -ETIMEDOUT || n > 0)
                         return 0;
                 n = wait_for_host(l, (int) n);
@@ -94,7 +94,7 @@ static void take(const Line *l, SerialReader *reader, uint8_t byte) {
 
 /* Reads the answer. -ETIMEDOUT: it is time to ask again. */
 static int hear(Line *l, SerialReader *reader) {
-        uint64_t until = min_usec(l->deadline, now_usec() + l->retransmit_usec);
+        uint64_t until = min_usec(l->deadline, now_monotonic() + l->retransmit_usec);
 
         while (answer_want(reader->answer) > 0) {
                 uint8_t buffer[512];
@@ -105,7 +105,7 @@ static int hear(Line *l, SerialReader *reader) {
                 for (ssize_t i = 0; i < n; i++)
                         take(l, reader, buffer[i]);
                 if (reader->answer->state != ANSWER_REPLY) /* a list is arriving */
-                        until = min_usec(l->deadline, now_usec() + l->retransmit_usec);
+                        until = min_usec(l->deadline, now_monotonic() + l->retransmit_usec);
         }
         l->heard = true;
         return 0;
@@ -127,7 +127,7 @@ static int exchange(Line *l, const Question *q, Answer *ret) {
                 if (r >= 0)
                         return 0;
                 r = wait_for_host(l, r);
-                if (r < 0 && (r != -ETIMEDOUT || now_usec() >= l->deadline))
+                if (r < 0 && (r != -ETIMEDOUT || now_monotonic() >= l->deadline))
                         return r;
                 if (ret->state != ANSWER_REPLY) { /* half a list: the rest will not come */
                         answer_done(ret);
@@ -192,9 +192,9 @@ typedef struct Withdrawal {
  * answer: it shows that the request has arrived, and would confuse the next agent. */
 static void withdraw(void *userdata) {
         const Withdrawal *w = userdata;
-        Line l = {
-                .fd = w->line->fd, .deadline = now_usec() + w->limit_usec, .retransmit_usec = w->limit_usec
-        };
+        Line l = { .fd = w->line->fd,
+                .deadline = now_monotonic() + w->limit_usec,
+                .retransmit_usec = w->limit_usec };
 
         (void) ask_null(&l, w->question);
 }
@@ -202,7 +202,7 @@ static void withdraw(void *userdata) {
 /* The host does not notice when the agent ends. Without the withdrawal, the host could act long
  * after the agent has reported a failure. */
 static int exchange_or_withdraw(Line *l, const Question *q, Answer *ret) {
-        uint64_t now = now_usec(), left = l->deadline > now ? l->deadline - now : 0;
+        uint64_t now = now_monotonic(), left = l->deadline > now ? l->deadline - now : 0;
         Withdrawal w = { .line = l, .question = q, .limit_usec = min_usec(left / 8, WITHDRAW_USEC_MAX) };
         LastWord last_word;
         int r;
@@ -271,7 +271,7 @@ void channel_ask(const Question *q, Answer *ret) {
         Line l;
 
         if (fd > 0)
-                fd = address_connect(addresses, min_usec(q->deadline, now_usec() + CONNECT_USEC_MAX));
+                fd = address_connect(addresses, min_usec(q->deadline, now_monotonic() + CONNECT_USEC_MAX));
         if (fd < 0) {
                 answer_fail(ret, VERDICT_SILENT, "Failed to connect to %s:%u: %s", o->channel_address,
                         o->port, strerror(-fd));

@@ -147,7 +147,8 @@ static int connect_any(const Address *addresses, int n, uint64_t deadline) {
         int r = -EHOSTUNREACH;
 
         for (int i = 0; i < n; i++) {
-                uint64_t now = now_usec(), left = deadline > now ? (deadline - now) / (uint64_t) (n - i) : 0;
+                uint64_t now = now_monotonic(),
+                         left = deadline > now ? (deadline - now) / (uint64_t) (n - i) : 0;
 
                 r = address_connect(addresses + i, now + min_usec(left, CONNECT_USEC_MAX));
                 if (r >= 0)

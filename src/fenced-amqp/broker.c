@@ -230,7 +230,7 @@ int broker_send(Broker *b, uint32_t node, const void *bytes, size_t n) {
         int r = amqp_basic_publish(b->connection, CHANNEL, text(EXCHANGE), text(key), true, false,
                 &properties, (amqp_bytes_t){ .len = n, .bytes = (void *) bytes });
         if (!waits(b))
-                b->waits_usec = clock_usec(CLOCK_MONOTONIC);
+                b->waits_usec = now_monotonic();
         b->n_sent++;
         return r == AMQP_STATUS_OK ? 0 : -ENOTCONN;
 }
@@ -239,7 +239,7 @@ static void confirm(Broker *b, const amqp_basic_ack_t *ack) {
         /* it may confirm a later one first; then the others follow at once */
         if (ack->delivery_tag > b->n_confirmed && ack->delivery_tag <= b->n_sent)
                 b->n_confirmed = ack->delivery_tag;
-        b->waits_usec = clock_usec(CLOCK_MONOTONIC);
+        b->waits_usec = now_monotonic();
 }
 
 /* The message that follows a method. */
@@ -300,7 +300,7 @@ static int read_news(Broker *b, BrokerNews *ret, char *why) {
         if (r != AMQP_STATUS_TIMEOUT)
                 return say_status(why, "the broker is gone", r);
         *ret = (BrokerNews){ .kind = BROKER_QUIET };
-        return waits(b) && clock_usec(CLOCK_MONOTONIC) > b->waits_usec + SILENCE_USEC
+        return waits(b) && now_monotonic() > b->waits_usec + SILENCE_USEC
                        ? say(why, ETIMEDOUT,
                                  "the broker takes no messages. It hangs, or its memory or disk is full", "",
                                  0)

@@ -151,7 +151,7 @@ static void plan_next(Carrier *c) {
 }
 
 static int say_taken(Carrier *c) {
-        uint64_t now = clock_usec(CLOCK_MONOTONIC);
+        uint64_t now = now_monotonic();
         char why[BROKER_WHY_SIZE];
 
         if (c->taken_usec == 0)

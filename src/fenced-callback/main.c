@@ -51,7 +51,7 @@ static int call(Server *s, const CallbackRequest *r, int *ret_fd) {
         unsigned type;
         int e;
 
-        if (!callback_may_now(&s->paid_usec, clock_usec(CLOCK_MONOTONIC)))
+        if (!callback_may_now(&s->paid_usec, now_monotonic()))
                 return EBUSY;
         if (!callback_may_be(r, s->allow_local))
                 return refuse(r);

@@ -143,7 +143,7 @@ PowerState agent_look(Delegate *d, Job *j, const Machine *m, bool ran, uint64_t 
 }
 
 uint64_t half_time(const Job *j) {
-        uint64_t now = clock_usec(CLOCK_MONOTONIC), end = j->request.deadline_usec;
+        uint64_t now = now_monotonic(), end = j->request.deadline_usec;
 
         return now < end ? now + (end - now) / 2 : end;
 }

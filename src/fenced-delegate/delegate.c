@@ -48,7 +48,7 @@ static void resolve(Delegate *d, Job *j) {
                 job_set_message(j, "It is not in " DELEGATE_CONF);
                 return;
         }
-        d->seen_usec = fence_request_now();
+        d->seen_usec = now_boottime();
         PowerState power = agent_look(d, j, m, false, half_time(j));
         d->seen = power == POWER_UNKNOWN ? NULL : m;
         d->seen_power = power;

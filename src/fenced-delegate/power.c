@@ -25,10 +25,6 @@ typedef struct Deed {
         bool ran; /* an agent has just said so */
 } Deed;
 
-static uint64_t now(void) {
-        return clock_usec(CLOCK_MONOTONIC);
-}
-
 /* Lets the agent do it, again if it fails, but not after the deadline. Only "status" tells what has become of the
  * machine. On false the answer is set. */
 static bool carry_out(const Deed *x, Job *j, const char *verb, PowerState wanted, uint64_t deadline) {
@@ -36,7 +32,7 @@ static bool carry_out(const Deed *x, Job *j, const char *verb, PowerState wanted
         bool done = false;
 
         for (;;) {
-                if (!done && now() < deadline) {
+                if (!done && now_monotonic() < deadline) {
                         done = agent_ask(x->delegate, j, x->machine->agent, verb, x->machine->plug, deadline,
                                        NULL) == 0;
                         if (!done && !why[0])
@@ -47,7 +43,7 @@ static bool carry_out(const Deed *x, Job *j, const char *verb, PowerState wanted
                                                                 deadline + FINISH_USEC);
                 if (power == wanted)
                         return true;
-                if (x->delegate->stuck || x->delegate->in_vain || now() >= deadline) {
+                if (x->delegate->stuck || x->delegate->in_vain || now_monotonic() >= deadline) {
                         if (!done)
                                 (void) job_fail(j, "%s",
                                         why[0] ? why : "The deadline passed before the agent was asked");
@@ -62,7 +58,7 @@ static bool carry_out(const Deed *x, Job *j, const char *verb, PowerState wanted
 }
 
 static bool start_again(void *state, Job *j) {
-        return carry_out(state, j, "on", POWER_ON, now() + START_USEC);
+        return carry_out(state, j, "on", POWER_ON, now_monotonic() + START_USEC);
 }
 
 /* One order for a machine at a time, also if the executor of the other one is gone. An order that waits here in vain

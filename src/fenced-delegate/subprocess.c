@@ -20,13 +20,9 @@
 /* One that dies may leave children, which are to be killed, too. */
 enum { LOOK_AGAIN_MSEC = 20 };
 
-static uint64_t now(void) {
-        return clock_usec(CLOCK_MONOTONIC);
-}
-
 /* At least 0, and 0 only when the time is over. */
 static int msec_until(uint64_t usec) {
-        uint64_t t = now(), left = usec > t ? (usec - t) / USEC_PER_MSEC + 1 : 0;
+        uint64_t t = now_monotonic(), left = usec > t ? (usec - t) / USEC_PER_MSEC + 1 : 0;
 
         return left < INT_MAX ? (int) left : INT_MAX;
 }
@@ -53,7 +49,7 @@ static pid_t kill_children(void) {
 /* Kills all that is left. Only the kernel's word that there is no child ends this: then there is no
  * descendant either. 0 or -EDEADLK. */
 static int kill_all(void) {
-        uint64_t end = now() + DIE_USEC;
+        uint64_t end = now_monotonic() + DIE_USEC;
 
         for (;;) {
                 pid_t child;
@@ -62,7 +58,7 @@ static int kill_all(void) {
                         ;
                 if (child < 0 && errno == ECHILD)
                         return 0;
-                if (now() >= end)
+                if (now_monotonic() >= end)
                         return -EDEADLK;
                 child = kill_children();
                 _cleanup_close_ int pidfd = child > 0 ? pidfd_open(child, 0) : -1;

@@ -111,13 +111,13 @@ static bool is_evacuated(Scan *s) {
 static bool wait_until_evacuated(Scan *s, Systemd *systemd, bool shutdown) {
         static const char *const managers[] = { "pacemaker.service", "libvirt-guests.service",
                 "libvirtd.service", "virtqemud.service" };
-        uint64_t deadline = shutdown ? now_usec() + EXIT_USEC : 0;
+        uint64_t deadline = shutdown ? now_monotonic() + EXIT_USEC : 0;
 
         while (!is_evacuated(s)) {
                 for (size_t i = 0; i < ELEMENTSOF(managers); i++)
                         if (systemd_has_job(systemd, managers[i], "stop") > 0)
-                                deadline = now_usec() + EXIT_USEC;
-                if (now_usec() >= deadline)
+                                deadline = now_monotonic() + EXIT_USEC;
+                if (now_monotonic() >= deadline)
                         return false;
                 (void) poll(NULL, 0, POLL_MSEC);
         }

@@ -41,7 +41,7 @@ static int run(const char *verb) {
         if (strcmp(verb, "override") != 0 && strcmp(verb, "leave") != 0)
                 return log_error_errno(EINVAL,
                         "Usage: fenced-gate announce|open|override|leave (started by systemd; see fenced-gate(8))");
-        int r = systemd_connect(SYSTEMD_SOCKET, now_usec() + TIMEOUT_USEC, &systemd);
+        int r = systemd_connect(SYSTEMD_SOCKET, now_monotonic() + TIMEOUT_USEC, &systemd);
         if (r < 0)
                 return r;
         return strcmp(verb, "leave") == 0 ? gate_leave(fenceable, systemd) : override(fenceable, systemd);

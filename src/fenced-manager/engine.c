@@ -17,7 +17,7 @@
 enum { URL_SIZE = 2048 };
 
 static int call(Engine *e, Job *j, const char *path, const char *const *headers, const char *body) {
-        uint64_t latest = clock_usec(CLOCK_MONOTONIC) + PATIENCE_USEC;
+        uint64_t latest = now_monotonic() + PATIENCE_USEC;
         char url[URL_SIZE];
         HttpCall c = {
                 .url = url,
@@ -31,7 +31,7 @@ static int call(Engine *e, Job *j, const char *path, const char *const *headers,
         };
 
         (void) snprintf(url, sizeof(url), "%s%s", e->account.url, path);
-        e->received_usec = fence_request_now();
+        e->received_usec = now_boottime();
         int r = http_call(e->http, &c, &e->answer);
         if (r == -ECANCELED) {
                 /* This process ends now. The engine ends the session by itself */
@@ -155,7 +155,7 @@ static void log_out(Engine *e, Login *l) {
         HttpCall c = { .url = url,
                 .body = body,
                 .headers = headers,
-                .deadline_usec = clock_usec(CLOCK_MONOTONIC) + LOG_OUT_USEC,
+                .deadline_usec = now_monotonic() + LOG_OUT_USEC,
                 .watch = -1 };
 
         (void) snprintf(url, sizeof(url), "%s/ovirt-engine/services/sso-logout", e->account.url);

@@ -81,8 +81,7 @@ static int transfer(Http *h, const HttpCall *c) {
         struct curl_waitfd watch = { .fd = c->watch, .events = CURL_WAIT_POLLIN };
 
         for (int running = 1;;) {
-                uint64_t now = clock_usec(CLOCK_MONOTONIC),
-                         left = now < c->deadline_usec ? c->deadline_usec - now : 0;
+                uint64_t now = now_monotonic(), left = now < c->deadline_usec ? c->deadline_usec - now : 0;
 
                 if (curl_multi_perform(h->multi, &running) != CURLM_OK)
                         return -EIO;

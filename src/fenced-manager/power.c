@@ -23,10 +23,6 @@ enum {
 /* How long a machine that was killed for a reboot may need to start again. */
 #define START_USEC (60 * USEC_PER_SEC)
 
-static uint64_t now(void) {
-        return clock_usec(CLOCK_MONOTONIC);
-}
-
 typedef enum Taken {
         TAKEN_NEVER = 0, /* the engine refuses for good */
         TAKEN_NOT_YET, /* nothing was done; may be tried again */
@@ -68,7 +64,7 @@ static bool carry_out(Engine *e, Job *j, const char *verb, VmState wanted, uint6
 
         j->request.deadline_usec = deadline + FINISH_USEC;
         for (;;) {
-                bool late = now() >= deadline;
+                bool late = now_monotonic() >= deadline;
                 int r;
 
                 if (!late && taken != TAKEN) {
@@ -86,7 +82,7 @@ static bool carry_out(Engine *e, Job *j, const char *verb, VmState wanted, uint6
                                 j, "The engine does not show the machine any more, which is no proof");
                 if (r == 0 || taken == TAKEN_NEVER)
                         return false;
-                if (now() >= deadline + (taken > TAKEN_NOT_YET ? FINISH_USEC : 0)) {
+                if (now_monotonic() >= deadline + (taken > TAKEN_NOT_YET ? FINISH_USEC : 0)) {
                         if (r > 0 && vm_state(&vm) == VM_UNKNOWN)
                                 engine_describe(j, &vm);
                         else if (taken != TAKEN)
@@ -101,7 +97,7 @@ static bool carry_out(Engine *e, Job *j, const char *verb, VmState wanted, uint6
 }
 
 static bool start_again(void *state, Job *j) {
-        return carry_out(state, j, "start", VM_RUNS, now() + START_USEC);
+        return carry_out(state, j, "start", VM_RUNS, now_monotonic() + START_USEC);
 }
 
 /* False with the answer set. */
@@ -140,7 +136,7 @@ static void switch_off(Engine *e, Job *j, Vm *vm) {
         if (!is_meant(e, j, vm) || job_begin(j) < 0)
                 return;
         /* the executor may have let us wait */
-        if (fence_request_now() > e->received_usec + OLD_USEC && (!look(e, j, vm) || !is_meant(e, j, vm)))
+        if (now_boottime() > e->received_usec + OLD_USEC && (!look(e, j, vm) || !is_meant(e, j, vm)))
                 return;
         bool ran = vm_power(vm) != POWER_OFF;
         if (carry_out(e, j, "stop", VM_DOWN, deadline))

@@ -71,7 +71,7 @@ static void notify(Watch *w) {
 /* --- who is off --- */
 
 static void plan_to_ask(Watch *w) {
-        uint64_t pause = (clock_usec(CLOCK_BOOTTIME) - w->state.history.changed_usec) / 10;
+        uint64_t pause = (now_boottime() - w->state.history.changed_usec) / 10;
 
         pause = pause < ASK_LEAST_USEC ? ASK_LEAST_USEC : pause > ASK_MOST_USEC ? ASK_MOST_USEC : pause;
         /* While all is well, the devices are still checked, to warn in time. */
@@ -91,11 +91,11 @@ static void ask_pacemaker(Watch *w) {
                 log_notice("A lost host must be confirmed manually: %s.", trouble);
         w->trouble = trouble;
         for (size_t i = 0; i < w->n_nodes; i++)
-                if (history_hear(&w->state.history, &w->nodes[i], clock_usec(CLOCK_BOOTTIME)))
+                if (history_hear(&w->state.history, &w->nodes[i], now_boottime()))
                         log_notice(
                                 "Node %u of the cluster was switched off by Pacemaker.", w->nodes[i].node);
         state_save(STATE_PATH, &w->state);
-        w->asked_usec = clock_usec(CLOCK_BOOTTIME);
+        w->asked_usec = now_boottime();
         plan_to_ask(w);
         notify(w);
 }
@@ -129,7 +129,7 @@ static void on_members(quorum_handle_t corosync, uint32_t quorate, struct quorum
                 state_restore(STATE_PATH, &w->state);
         w->is_first = false;
 
-        history_see(&w->state.history, members, n, quorate, clock_usec(CLOCK_BOOTTIME));
+        history_see(&w->state.history, members, n, quorate, now_boottime());
 
         state_save(STATE_PATH, &w->state);
         plan_to_ask(w);
@@ -184,7 +184,7 @@ static int on_query(int fd, void *userdata) {
                 return r;
         q.power_agents[sizeof(q.power_agents) - 1] = '\0';
         bool due = w->site.serial == 0 || strcmp(q.power_agents, w->site.power_agents) != 0 ||
-                   (q.urgent && clock_usec(CLOCK_BOOTTIME) > w->asked_usec + ASK_LEAST_USEC);
+                   (q.urgent && now_boottime() > w->asked_usec + ASK_LEAST_USEC);
         w->site = q;
         r = look(w);
         if (r < 0)

@@ -6,10 +6,6 @@
 #include <libvirt/libvirt.h>
 #include <limits.h>
 
-uint64_t loop_now(void) {
-        return clock_usec(CLOCK_MONOTONIC);
-}
-
 #define RESTART_USEC USEC_PER_SEC
 
 typedef struct Wait {
@@ -31,7 +27,7 @@ int loop_init(void) {
 }
 
 static int to_msec(uint64_t deadline_usec) {
-        uint64_t now = loop_now(), left = now < deadline_usec ? deadline_usec - now : 0;
+        uint64_t now = now_monotonic(), left = now < deadline_usec ? deadline_usec - now : 0;
 
         if (deadline_usec == UINT64_MAX)
                 return -1;
@@ -63,7 +59,7 @@ int job_wait(int fd) {
 }
 
 bool loop_wait_for_restart(uint64_t first_try_usec) {
-        uint64_t now = loop_now();
+        uint64_t now = now_monotonic();
 
         if (now >= first_try_usec + RESTART_USEC)
                 return false;

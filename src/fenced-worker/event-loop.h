@@ -13,9 +13,6 @@ int loop_init(void);
  * and stop NULL. deadline_usec: CLOCK_MONOTONIC; UINT64_MAX for none. Negative errno: it broke. */
 int loop_wait(int fd, const bool *stop, uint64_t deadline_usec);
 
-/* CLOCK_MONOTONIC. */
-uint64_t loop_now(void);
-
 /* A libvirtd that is being restarted drops new connections. Waits a moment for another try. False
  * when the first try was too long ago. */
 bool loop_wait_for_restart(uint64_t first_try_usec);

@@ -53,7 +53,7 @@ static void sweep(const char *directory) {
                 read_content(dirfd(dir), e->d_name, fd, &b);
                 if ((b.phase == INTENT_COMPLETED || b.phase == INTENT_NONE) &&
                         !start_lock_is_held(dirfd(dir), e->d_name) &&
-                        b.dead_usec + INTENT_REPLY_USEC < fence_request_now()) {
+                        b.dead_usec + INTENT_REPLY_USEC < now_boottime()) {
                         remove_note(dirfd(dir), e->d_name, UNDELIVERED_SUFFIX);
                         remove_note(dirfd(dir), e->d_name, START_LOCK_SUFFIX);
                         (void) unlinkat(dirfd(dir), e->d_name, 0);
@@ -191,7 +191,7 @@ void intent_record_termination(
         IntentRecord *b = &f->content;
 
         b->phase = left;
-        b->dead_usec = fence_request_now();
+        b->dead_usec = now_boottime();
         b->request = *request;
         b->started = false;
         memcpy(b->dead_for, request->id, sizeof(b->dead_for));
@@ -203,7 +203,7 @@ void intent_record_termination(
 }
 
 static bool died_within(const IntentRecord *b, const char *uri, uint64_t usec) {
-        return b->dead_usec > 0 && b->dead_usec + usec >= fence_request_now() && strcmp(b->uri, uri) == 0;
+        return b->dead_usec > 0 && b->dead_usec + usec >= now_boottime() && strcmp(b->uri, uri) == 0;
 }
 
 bool intent_is_repeated(const IntentRecord *b, const char *uri, const FenceRequest *request) {

@@ -137,12 +137,12 @@ static int look_at_processes(Libvirt *l, Job *j) {
 
 /* Without a process to look at: nothing comes and goes as fast as this. */
 static int look_at_state(Libvirt *l, Job *j) {
-        uint64_t begin = loop_now();
+        uint64_t begin = now_monotonic();
 
         if (l->death == DEATH_UNPROVABLE)
                 return job_fail(j, "Nobody can prove that a domain of %s does not run", l->uri);
         int r = look_twice(l, j);
-        return r > 0 && loop_now() > begin + FAST_USEC
+        return r > 0 && now_monotonic() > begin + FAST_USEC
                        ? job_fail(j, "It took too long to see that it does not run")
                        : r;
 }

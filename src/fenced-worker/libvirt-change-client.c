@@ -52,7 +52,7 @@ static bool is_locked(const ChangeReply *a) {
 
 /* Connects unless connected. If fenced-change has ended meanwhile, the socket is readable. */
 static ChangeReply meet(Libvirt *l) {
-        uint64_t first_try = loop_now();
+        uint64_t first_try = now_monotonic();
         ChangeReply a;
 
         if (l->changer >= 0 && loop_wait(l->changer, NULL, 0) == 0)

@@ -96,7 +96,7 @@ static bool was_dropped(void) {
 }
 
 int libvirt_connect(Libvirt *l, Job *j) {
-        uint64_t first_try = loop_now();
+        uint64_t first_try = now_monotonic();
 
         if (l->connection)
                 return 0;

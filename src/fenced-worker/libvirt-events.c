@@ -54,14 +54,14 @@ int libvirt_report_events(void *state) {
         int r = 0;
 
         while (libvirt_connect(l, &j) < 0)
-                if (loop_wait(WORKER_FD, NULL, loop_now() + RECONNECT_USEC) != 0)
+                if (loop_wait(WORKER_FD, NULL, now_monotonic() + RECONNECT_USEC) != 0)
                         return 0;
         bool has_events = virConnectRegisterCloseCallback(l->connection, on_close, &closed, NULL) >= 0 &&
                           subscribe(l, VIR_DOMAIN_EVENT_ID_LIFECYCLE, (void (*)(void)) on_lifecycle) >= 0;
         (void) subscribe(l, VIR_DOMAIN_EVENT_ID_METADATA_CHANGE, (void (*)(void)) on_metadata);
         while (r == 0 && !closed && !libvirt_is_lost(l)) {
                 report(&(WorkerEvent){});
-                r = loop_wait(WORKER_FD, &closed, has_events ? UINT64_MAX : loop_now() + POLL_USEC);
+                r = loop_wait(WORKER_FD, &closed, has_events ? UINT64_MAX : now_monotonic() + POLL_USEC);
         }
         (void) virConnectUnregisterCloseCallback(l->connection, on_close);
         return r < 0 ? r : 0;

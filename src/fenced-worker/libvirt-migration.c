@@ -61,7 +61,7 @@ typedef enum Motion {
 
 /* A command that is the only job ("occupied") answers at once: no migration is under way. */
 bool libvirt_command_hangs(virDomainPtr d) {
-        uint64_t end = loop_now() + HANGS_USEC;
+        uint64_t end = now_monotonic() + HANGS_USEC;
 
         for (;;) {
                 virDomainControlInfo c = {};
@@ -70,9 +70,9 @@ bool libvirt_command_hangs(virDomainPtr d) {
                         return false;
                 if (c.state == VIR_DOMAIN_CONTROL_OCCUPIED)
                         return true;
-                if (loop_now() >= end)
+                if (now_monotonic() >= end)
                         return c.state == VIR_DOMAIN_CONTROL_JOB;
-                (void) loop_wait(-1, NULL, loop_now() + LOOK_AGAIN_USEC / 5);
+                (void) loop_wait(-1, NULL, now_monotonic() + LOOK_AGAIN_USEC / 5);
         }
 }
 
@@ -198,7 +198,7 @@ int libvirt_settle(Libvirt *l, Job *j, virDomainPtr d, Watch *w, bool may_stop) 
         bool stopped = false;
 
         for (;;) {
-                uint64_t now = loop_now();
+                uint64_t now = now_monotonic();
                 int r;
 
                 w->news = false;

@@ -84,9 +84,9 @@ static int find_again(Kill *k) {
                                 libvirt_watch(k->l, k->d, &k->watch);
                         return 0;
                 }
-                if (loop_now() >= j->request.deadline_usec)
+                if (now_monotonic() >= j->request.deadline_usec)
                         return -ETIME;
-                (void) loop_wait(-1, NULL, loop_now() + 100 * USEC_PER_MSEC);
+                (void) loop_wait(-1, NULL, now_monotonic() + 100 * USEC_PER_MSEC);
         }
 }
 
@@ -123,14 +123,15 @@ static int destroy(Kill *k) {
                 return -EAGAIN; /* it has ended by itself, or libvirtd has, or it hangs */
         }
         if (k->l->death == DEATH_STATE) {
-                (void) loop_wait(-1, &k->watch.stopped, loop_now() + (k->watch.id >= 0 ? NEWS_USEC : 0));
+                (void) loop_wait(
+                        -1, &k->watch.stopped, now_monotonic() + (k->watch.id >= 0 ? NEWS_USEC : 0));
                 return -EAGAIN; /* the proof is its state, which is asked next */
         }
         if (!has_exited(k, j->request.deadline_usec))
                 return still_exists(k);
         /* Events come in order: when the end is reported, so is everything before it. */
         uint64_t patience = starts_afresh ? NEWS_OF_START_USEC : NEWS_USEC;
-        (void) loop_wait(-1, &k->watch.stopped, loop_now() + (k->watch.id >= 0 ? patience : 0));
+        (void) loop_wait(-1, &k->watch.stopped, now_monotonic() + (k->watch.id >= 0 ? patience : 0));
         if (!k->watch.stopped && k->watch.id >= 0 && !starts_afresh && !libvirt_is_lost(k->l))
                 return job_fail(j,
                         "It is dead, but libvirt does not say whether it had left for another host before");
@@ -185,10 +186,10 @@ static int kill_it(Kill *k) {
                 if (r >= 0)
                         return r;
                 if (r == -EAGAIN)
-                        (void) loop_wait(-1, &k->watch.news, loop_now() + LOOK_AGAIN_USEC);
+                        (void) loop_wait(-1, &k->watch.news, now_monotonic() + LOOK_AGAIN_USEC);
                 else
                         r = find_again(k);
-                if (r == -ETIME || loop_now() >= k->j->request.deadline_usec) {
+                if (r == -ETIME || now_monotonic() >= k->j->request.deadline_usec) {
                         k->j->result.result = WORKER_FAILED; /* the message is set */
                         return OFF_ANSWERED;
                 }
@@ -402,7 +403,7 @@ int libvirt_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
                 libvirt_watch(l, d, &k.watch);
         r = off(&k);
         if (r == OFF_DEAD && (k.arrived || k.torn))
-                j->result.migration = !k.torn && k.run.started_usec + NOTICED_USEC < fence_request_now()
+                j->result.migration = !k.torn && k.run.started_usec + NOTICED_USEC < now_boottime()
                                               ? WORKER_MIGRATION_OLD
                                               : WORKER_MIGRATION_RECENT;
         else

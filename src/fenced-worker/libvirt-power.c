@@ -52,7 +52,7 @@ static bool survives(const Libvirt *l, Job *j, virDomainPtr d) {
         bool none = pidfd == -ENOENT || pidfd == -ESRCH;
 
         if (!none && (pidfd < 0 || l->version >= VERSION_SPARES_THE_NEXT ||
-                             loop_wait(pidfd, NULL, loop_now() + SURVIVES_USEC) == 0))
+                             loop_wait(pidfd, NULL, now_monotonic() + SURVIVES_USEC) == 0))
                 return true;
         if (none && runs(d))
                 job_set_message(j,
@@ -117,7 +117,7 @@ static int try_to_start(Libvirt *l, Job *j, const IntentFile *f, bool in_doubt, 
                 return 1;
         if ((!d || !runs(d)) && in_doubt && may_have_moved(l, j, &f->content, d))
                 return -ESTALE;
-        if ((!d || !runs(d)) && j->lock_expiry_usec > 0 && fence_request_now() >= j->lock_expiry_usec) {
+        if ((!d || !runs(d)) && j->lock_expiry_usec > 0 && now_boottime() >= j->lock_expiry_usec) {
                 job_set_message(j, "the start lock on the other hosts has expired");
                 return -ESTALE;
         }
@@ -134,13 +134,13 @@ static int try_to_start(Libvirt *l, Job *j, const IntentFile *f, bool in_doubt, 
 }
 
 static bool is_late(const Job *j) {
-        return fence_request_now() >= j->request.request.received_usec + START_USEC;
+        return now_boottime() >= j->request.request.received_usec + START_USEC;
 }
 
 /* Starts the domain, and waits for a libvirtd that is being restarted. False: the message says why.
  * in_doubt: the worker that was to start the domain died. */
 static bool start(Libvirt *l, Job *j, const IntentFile *f, bool in_doubt) {
-        uint64_t patience = loop_now() + PATIENCE_USEC;
+        uint64_t patience = now_monotonic() + PATIENCE_USEC;
         bool was_started = false;
 
         intent_drop_start_lock(f); /* another host wanted to start it a moment ago, and could not */
@@ -156,9 +156,9 @@ static bool start(Libvirt *l, Job *j, const IntentFile *f, bool in_doubt) {
                 /* That thread can also kill a starting QEMU, which looks like a failed start. */
                 if (r == 0 && (l->version >= VERSION_SPARES_THE_NEXT || ++n_failed >= TRIES_MAX))
                         return false;
-                if (is_late(j) || (r == -EAGAIN && loop_now() >= patience))
+                if (is_late(j) || (r == -EAGAIN && now_monotonic() >= patience))
                         return false;
-                (void) loop_wait(-1, NULL, loop_now() + TRY_AGAIN_USEC);
+                (void) loop_wait(-1, NULL, now_monotonic() + TRY_AGAIN_USEC);
         }
 }
 
@@ -182,11 +182,11 @@ static bool may_start_late(Libvirt *l, Job *j) {
 }
 
 static void let_libvirt_hear(const Libvirt *l, const IntentRecord *b) {
-        uint64_t now = fence_request_now(), heard = b->dead_usec + HEARD_USEC;
+        uint64_t now = now_boottime(), heard = b->dead_usec + HEARD_USEC;
 
         if (l->death == DEATH_PIDFD && l->version < VERSION_SPARES_THE_NEXT &&
                 b->dead_usec > b->request.received_usec + STUCK_USEC && now < heard)
-                (void) loop_wait(-1, NULL, loop_now() + heard - now);
+                (void) loop_wait(-1, NULL, now_monotonic() + heard - now);
 }
 
 /* The last part of a reboot. */
@@ -228,7 +228,7 @@ static int after_death(Libvirt *l, Job *j, IntentFile *f) {
         if (!reboot)
                 return claim(j, WORKER_OFF_PROVEN);
         bool needs_lock = needs_start_lock(l, j, &f->content);
-        j->lock_expiry_usec = needs_lock ? fence_request_now() + START_LOCK_USEC : 0;
+        j->lock_expiry_usec = needs_lock ? now_boottime() + START_LOCK_USEC : 0;
         Restart restart = job_ask_restart(j, needs_lock);
         if (restart == RESTART_UNLOCKED) {
                 r = claim(j, WORKER_OFF_START_FAILED);
@@ -300,7 +300,7 @@ static int switch_on(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
                 if (found != PROOF_NONE)
                         return libvirt_say_found(j, found, pid);
         }
-        j->lock_expiry_usec = j->request.request.exclusive ? fence_request_now() + START_LOCK_USEC : 0;
+        j->lock_expiry_usec = j->request.request.exclusive ? now_boottime() + START_LOCK_USEC : 0;
         if (libvirt_begin(l, j) < 0)
                 return 0;
         b->request = j->request.request;
@@ -339,7 +339,7 @@ static int finish(Libvirt *l, const Job *j, IntentFile *f) {
                 old.fd = j->fd;
         old.lock_expiry_usec = b->request.exclusive ? b->request.received_usec + START_LOCK_USEC : 0;
         old.request.request = b->request;
-        old.request.deadline_usec = loop_now() + JOB_FINISH_USEC;
+        old.request.deadline_usec = now_monotonic() + JOB_FINISH_USEC;
         old.result = (WorkerEvent){ .kind = WORKER_EVENT_RESULT, .id = j->request.id };
         (void) snprintf(old.result.name, sizeof(old.result.name), "%s", b->request.name);
         (void) snprintf(old.result.uuid, sizeof(old.result.uuid), "%s", b->request.uuid);

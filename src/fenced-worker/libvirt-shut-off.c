@@ -63,7 +63,7 @@ static bool corosync_runs(void) {
 static bool ended_here_lately(const Job *j, MigrationState w, uint64_t when_usec) {
         uint64_t within = j->request.ended_here_usec;
 
-        return w == MIGRATION_STOPPED_HERE && within > 0 && when_usec + within >= fence_request_now() &&
+        return w == MIGRATION_STOPPED_HERE && within > 0 && when_usec + within >= now_boottime() &&
                !corosync_runs();
 }
 

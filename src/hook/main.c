@@ -71,7 +71,7 @@ static void on_alarm_too_early(int number) {
 /* The last resort, if anything blocks. */
 static void limit_time(uint64_t until_usec, void (*handler)(int number)) {
         const struct sigaction action = { .sa_handler = handler };
-        uint64_t now = now_usec(), left = now < until_usec ? until_usec - now : 1;
+        uint64_t now = now_monotonic(), left = now < until_usec ? until_usec - now : 1;
         const struct itimerval timer = {
                 .it_value = { .tv_sec = (time_t) (left / USEC_PER_SEC),
                         .tv_usec = (suseconds_t) (left % USEC_PER_SEC) },
@@ -141,7 +141,7 @@ static int hook(const char *name, const Phase *phase) {
                 !start_gate_admits(fenceable, name, phase->operation, xml, size))
                 return -ESHUTDOWN;
 
-        uint64_t start = now_usec(), deadline;
+        uint64_t start = now_monotonic(), deadline;
 
         limit_time(start + (phase->msec + GRACE_MSEC) * USEC_PER_MSEC, on_alarm_too_early);
         send_output_to_journal();
@@ -164,7 +164,7 @@ static int hook(const char *name, const Phase *phase) {
 }
 
 static int daemon_hook(void) {
-        limit_time(now_usec() + ALONE_MSEC * USEC_PER_MSEC, on_alarm_too_early);
+        limit_time(now_monotonic() + ALONE_MSEC * USEC_PER_MSEC, on_alarm_too_early);
         send_output_to_journal();
         return witness_daemon_start();
 }
@@ -175,7 +175,7 @@ static int arm_all(void) {
         if (unlink(AGAIN_PATH) < 0 && errno != ENOENT)
                 log_warning_errno(errno, "Cannot remove %s: %m", AGAIN_PATH);
         load_conf(&conf);
-        return arm_directory(&conf, LIBVIRT_STATUS_DIR, now_usec() + ARM_MSEC * USEC_PER_MSEC);
+        return arm_directory(&conf, LIBVIRT_STATUS_DIR, now_monotonic() + ARM_MSEC * USEC_PER_MSEC);
 }
 
 int main(int argc, char *argv[]) {

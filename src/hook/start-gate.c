@@ -45,12 +45,12 @@ static bool is_open(void) {
 }
 
 static bool wait_until_open(void) {
-        uint64_t deadline = clock_usec(CLOCK_MONOTONIC) + WAIT_USEC;
+        uint64_t deadline = now_monotonic() + WAIT_USEC;
         struct stat st;
 
         if (stat(WAITED_PATH, &st) >= 0 && llabs(time(NULL) - st.st_mtime) < WAIT_INTERVAL_SEC)
                 return false;
-        while (clock_usec(CLOCK_MONOTONIC) < deadline) {
+        while (now_monotonic() < deadline) {
                 (void) poll(NULL, 0, POLL_MSEC);
                 if (is_open())
                         return true;

@@ -64,7 +64,7 @@ static int refuse(Session *c, const char *reason) {
 
 void session_report(Guests *all, const Origin *origin, const char *reason) {
         FenceRequest o = {
-                .received_usec = fence_request_now(), .action = _ACTION_MAX, .requester = origin->requester
+                .received_usec = now_boottime(), .action = _ACTION_MAX, .requester = origin->requester
         };
 
         if (random_bytes(o.id, sizeof(o.id)) >= 0)
@@ -143,7 +143,7 @@ static int session_new(Guests *all, Origin *origin, Session **ret) {
         c->form = origin->form;
         c->keyring = keyring_ref(all->keyring);
         c->policy = policy_ref(rules->policy);
-        c->request = (FenceRequest){ .received_usec = fence_request_now(), .requester = origin->requester };
+        c->request = (FenceRequest){ .received_usec = now_boottime(), .requester = origin->requester };
         c->identify = (Identify){ .all = &all->identities,
                 .form = c->form,
                 .process = origin->process,

@@ -168,7 +168,7 @@ static void watch(Host *h) {
 
 /* Not by the clock of the event loop: that stands still while a busy host gets no further. */
 static uint64_t time_left(uint64_t deadline_usec) {
-        uint64_t now = clock_usec(CLOCK_MONOTONIC);
+        uint64_t now = now_monotonic();
 
         return deadline_usec > now ? deadline_usec - now : 0;
 }
@@ -176,7 +176,7 @@ static uint64_t time_left(uint64_t deadline_usec) {
 static void send_question(Host *h, HostTask *t) {
         const HostCall call = { .number = t->number };
 
-        t->sent_usec = fence_request_now();
+        t->sent_usec = now_boottime();
         t->query.left_usec = time_left(t->deadline_usec);
         host_write(h, MESSAGE_QUERY, &call, &query_layout, &t->query);
         event_arm(t->timer, t->deadline_usec);
@@ -188,7 +188,7 @@ static void send_order(Host *h, HostTask *t, const TaskRequest *request) {
         const HostCall call = { .number = t->number };
         ForwardedRequest p = { .granted = request->granted, .request = *request->request };
 
-        t->sent_usec = fence_request_now();
+        t->sent_usec = now_boottime();
         p.lease = (Lease){ h->incarnation, clocks_earliest(&h->clocks, t->sent_usec),
                 time_left(t->deadline_usec) };
         p.request.received_usec = clocks_latest(&h->clocks, request->request->received_usec);
@@ -336,7 +336,7 @@ bool host_has_written(Host *h, const MessageHeader *head) {
                 return false;
         h->last_usec = head->clock_usec;
         h->pinged = false;
-        h->offset_usec = (int64_t) (head->clock_usec - fence_request_now());
+        h->offset_usec = (int64_t) (head->clock_usec - now_boottime());
         h->backend.unresponsive = false;
         return true;
 }
@@ -364,7 +364,7 @@ bool host_receive(Host *h, const MessageHeader *head, PeerMessage *l) {
                 return false;
         if (head->arrived_usec > 0 && t->sent_usec > 0)
                 clocks_compare(
-                        &h->clocks, t->sent_usec, head->arrived_usec, head->clock_usec, fence_request_now());
+                        &h->clocks, t->sent_usec, head->arrived_usec, head->clock_usec, now_boottime());
         if (head->kind == MESSAGE_RECORDS)
                 take_records(t, l);
         else if (head->kind == MESSAGE_RESULT)
@@ -385,7 +385,7 @@ bool host_send_hello(Host *h, const MessageHeader *head, int version) {
         h->here = true;
         h->id = head->from;
         h->version = version;
-        h->offset_usec = (int64_t) (head->clock_usec - fence_request_now());
+        h->offset_usec = (int64_t) (head->clock_usec - now_boottime());
         h->boot = head->boot;
         h->incarnation = head->incarnation;
         h->last_usec = head->clock_usec;

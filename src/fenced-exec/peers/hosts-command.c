@@ -28,7 +28,7 @@ static _printf_(3, 4) int say(FILE *f, int error, const char *format, ...) {
 }
 
 static void print_expiry(FILE *f, const HostRecord *r) {
-        time_t when = time(NULL) + (time_t) ((r->until_usec - fence_request_now()) / USEC_PER_SEC);
+        time_t when = time(NULL) + (time_t) ((r->until_usec - now_boottime()) / USEC_PER_SEC);
         char text[64] = "";
         struct tm tm;
 
@@ -102,10 +102,10 @@ static bool has_ungated_member(const Peer *p) {
 static int confirm(Peer *p, FILE *f) {
         HostState *s = peer_state(p);
 
-        if (host_states_confirm(&p->all->states, s, fence_request_now()) < 0)
+        if (host_states_confirm(&p->all->states, s, now_boottime()) < 0)
                 return refuse_running(p, f);
         if (has_ungated_member(p))
-                s->record.until_usec = fence_request_now() + CONFIRMATION_USEC;
+                s->record.until_usec = now_boottime() + CONFIRMATION_USEC;
         if (s->record.until_usec == 0)
                 (void) fprintf(f, "The guests of %s now count as off, until it rejoins.", s->name);
         else if (s->record.lasting) {

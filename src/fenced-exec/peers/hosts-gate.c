@@ -154,7 +154,7 @@ void hosts_gate_update(Hosts *all) {
 
         Admission admission = is_open || final || host_backend(all->unlisted)->unresponsive
                                       ? ADMISSION_NONE
-                                      : host_states_admission(s, fence_request_now());
+                                      : host_states_admission(s, now_boottime());
         if (admission == ADMISSION_NONE) {
                 all->admitted_usec = 0;
                 all->gate_permitted = false;

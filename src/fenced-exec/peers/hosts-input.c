@@ -201,7 +201,7 @@ static bool on_report(Peer *p, PeerMessage *m) {
         if (!message_get_report(m, &report) || report.own.node != host_node(p->host))
                 return false;
         bool was_synced = peer_state(p)->synced;
-        host_states_receive(&all->states, peer_state(p), &report, fence_request_now());
+        host_states_receive(&all->states, peer_state(p), &report, now_boottime());
         hosts_save(all);
         if (all->report_due || was_synced != peer_state(p)->synced) {
                 outage_client_refresh(&all->outage);

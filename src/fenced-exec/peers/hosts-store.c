@@ -49,7 +49,7 @@ void hosts_save_inventory(Hosts *all) {
 
         if (!TAKE(c->changed, false))
                 return;
-        all->inventory_saved_usec = clock_usec(CLOCK_MONOTONIC);
+        all->inventory_saved_usec = now_monotonic();
         int r = inventory_save(c, path.text);
         if (r >= 0)
                 return;

@@ -57,7 +57,7 @@ void hosts_send_report(Peer *p, bool wants_reply) {
 static bool is_down(void *userdata) {
         Peer *p = userdata;
 
-        return host_states_is_down(&p->all->states, peer_state(p), fence_request_now());
+        return host_states_is_down(&p->all->states, peer_state(p), now_boottime());
 }
 
 static void on_needed(void *userdata) {
@@ -68,7 +68,7 @@ static bool record_off(const char *uuid, void *userdata) {
         Peer *p = userdata;
         HostState *s = peer_state(p);
 
-        if (fence_request_now() >= s->record.until_usec &&
+        if (now_boottime() >= s->record.until_usec &&
                 inventory_count(&p->all->dispatcher->inventory, s->record.node, uuid, DOMAIN_UNGATED) > 0)
                 return false;
         host_states_record_off(s, uuid);
@@ -161,7 +161,7 @@ static void prune(Hosts *all) {
                         continue;
                 bool has_guests = !inventory_is_complete(c, node) ||
                                   inventory_count(c, node, NULL, DOMAIN_PRESENT) > 0;
-                if (!host_states_may_remove(&all->states, s, has_guests, fence_request_now()))
+                if (!host_states_may_remove(&all->states, s, has_guests, now_boottime()))
                         continue;
                 log_notice("Removed %s from the set of hosts; its guests count as off.", s->name);
                 inventory_clear(c, node, DOMAIN_RUNNING);

@@ -219,7 +219,7 @@ static void on_ready(void *userdata) {
         request_grant(f->context, f->grant_expiry_usec);
         if (request_has_started(f->context))
                 return;
-        f->ready_usec = fence_request_now();
+        f->ready_usec = now_boottime();
         host_write_ready(f->host, &f->call);
         f->permit = sd_event_source_disable_unref(f->permit);
         if (sd_event_add_time_relative(f->all->dispatcher->event, &f->permit, CLOCK_MONOTONIC, PERMIT_USEC,
@@ -241,7 +241,7 @@ static int carry_out(InboundRequest *f, const MessageHeader *head, PeerMessage *
         if (!message_get(l, &forwarded_request_layout, &p) ||
                 !action_changes_power((Action) p.request.action) || !wire_is_uuid(p.request.uuid))
                 return -EBADMSG;
-        uint64_t now = fence_request_now(), deadline = lease_deadline(&p.lease, f->all->incarnation);
+        uint64_t now = now_boottime(), deadline = lease_deadline(&p.lease, f->all->incarnation);
         if (deadline <= now)
                 return -ETIME;
         p.request.deadline_usec = event_now(e->event) + deadline - now;
@@ -253,7 +253,7 @@ static int carry_out(InboundRequest *f, const MessageHeader *head, PeerMessage *
 }
 
 static void begin(InboundRequests *all, Host *from, const MessageHeader *head, PeerMessage *l) {
-        const HostCall call = { head->number, fence_request_now() };
+        const HostCall call = { head->number, now_boottime() };
         InboundRequest *f = all->n < INBOUND_REQUESTS_MAX ? calloc(1, sizeof(*f)) : NULL;
 
         if (!f) {

@@ -38,7 +38,7 @@ void outage_client_report_shutdown(OutageClient *c, uint32_t node, uint64_t ring
 static void disconnect(OutageClient *c) {
         c->io = sd_event_source_disable_unref(c->io);
         c->waiting = false;
-        event_arm(c->reconnect, clock_usec(CLOCK_MONOTONIC) + RECONNECT_USEC);
+        event_arm(c->reconnect, now_monotonic() + RECONNECT_USEC);
         c->handler(NULL, c->userdata);
 }
 

@@ -207,7 +207,7 @@ int peer_link_new(sd_event *event, const char *path, const Cluster *cluster, con
 }
 
 void peer_link_begin(PeerLink *p, const MessageHeader *head, PeerMessage *ret) {
-        uint64_t now = clock_usec(CLOCK_BOOTTIME);
+        uint64_t now = now_boottime();
         MessageHeader h = *head;
 
         p->last_usec = now > p->last_usec ? now : p->last_usec + 1;

@@ -156,7 +156,7 @@ static bool is_permitted(const Operation *op) {
         const Waiter *w;
 
         LIST_FOREACH(w, &op->waiters, entry)
-                if (!w->ready || fence_request_now() < w->grant_expiry_usec)
+                if (!w->ready || now_boottime() < w->grant_expiry_usec)
                         return true;
         return false;
 }

@@ -11,7 +11,7 @@ const char *requester_uuid(const Requester *r) {
 void fence_request_audit(Audit *a, const FenceRequest *o, AuditKind kind, const char *decision,
         const char *reason, const char *result, const char *proof) {
         const Requester *q = &o->requester;
-        uint64_t now = fence_request_now();
+        uint64_t now = now_boottime();
         AuditRecord r = {
                 .kind = kind,
                 .listener = q->transport,
@@ -36,8 +36,4 @@ void fence_request_audit(Audit *a, const FenceRequest *o, AuditKind kind, const 
 
         memcpy(r.request_id, o->id, sizeof(r.request_id));
         audit_write(a, &r, now);
-}
-
-uint64_t fence_request_now(void) {
-        return clock_usec(CLOCK_BOOTTIME);
 }

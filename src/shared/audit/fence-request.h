@@ -68,6 +68,3 @@ const char *requester_uuid(const Requester *r);
 /* Writes one record about an order. Texts may be NULL. */
 void fence_request_audit(Audit *a, const FenceRequest *o, AuditKind kind, const char *decision,
         const char *reason, const char *result, const char *proof);
-
-/* CLOCK_BOOTTIME in microseconds. */
-uint64_t fence_request_now(void);

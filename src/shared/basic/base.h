@@ -40,6 +40,14 @@ static inline uint64_t clock_usec(clockid_t clock) {
         return (uint64_t) t.tv_sec * USEC_PER_SEC + (uint64_t) t.tv_nsec / 1000;
 }
 
+static inline uint64_t now_monotonic(void) {
+        return clock_usec(CLOCK_MONOTONIC);
+}
+
+static inline uint64_t now_boottime(void) {
+        return clock_usec(CLOCK_BOOTTIME);
+}
+
 static inline void freep(void *p) {
         free(*(void **) p);
 }

@@ -25,13 +25,13 @@ static int call(const HostCommand *command, unsigned timeout_sec, HostReply *ret
 }
 
 int host_command(const HostCommand *command, unsigned timeout_sec, HostReply *ret) {
-        uint64_t deadline = clock_usec(CLOCK_MONOTONIC) + timeout_sec * USEC_PER_SEC;
+        uint64_t deadline = now_monotonic() + timeout_sec * USEC_PER_SEC;
 
         for (;;) {
                 int r = call(command, timeout_sec, ret);
                 bool retry = r == -ENOENT || r == -ECONNREFUSED || (r >= 0 && ret->error == EAGAIN);
 
-                if (!retry || clock_usec(CLOCK_MONOTONIC) >= deadline)
+                if (!retry || now_monotonic() >= deadline)
                         return r;
                 (void) poll(NULL, 0, RETRY_MSEC);
         }

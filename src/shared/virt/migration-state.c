@@ -85,9 +85,7 @@ static uint64_t read_end(const MarkerPaths *p, const char *uuid) {
         record[n] = '\0';
         usec = strtoull(record, NULL, 10);
         n = snprintf(want, sizeof(want), "%" PRIu64 "%s\n", usec, hook);
-        return n < (ssize_t) sizeof(want) && strcmp(record, want) == 0 && usec <= clock_usec(CLOCK_BOOTTIME)
-                       ? usec
-                       : 0;
+        return n < (ssize_t) sizeof(want) && strcmp(record, want) == 0 && usec <= now_boottime() ? usec : 0;
 }
 
 /* True if in doubt: these facts only forbid. */
@@ -161,7 +159,7 @@ static int note_end(const MarkerPaths *p, const char *path) {
 
         if (r < 0)
                 return r;
-        int n = snprintf(record, sizeof(record), "%" PRIu64 "%s\n", clock_usec(CLOCK_BOOTTIME), hook);
+        int n = snprintf(record, sizeof(record), "%" PRIu64 "%s\n", now_boottime(), hook);
         if (n >= (int) sizeof(record))
                 return -ENAMETOOLONG;
         _cleanup_close_ int fd = create(path);

@@ -18,13 +18,9 @@ struct Systemd {
         char job_result[32]; /* "" until the job has ended */
 };
 
-uint64_t now_usec(void) {
-        return clock_usec(CLOCK_MONOTONIC);
-}
-
 /* 0 when there is no time left. */
 static uint64_t time_left(const Systemd *s) {
-        uint64_t now = now_usec();
+        uint64_t now = now_monotonic();
 
         return now < s->deadline_usec ? s->deadline_usec - now : 0;
 }

@@ -27,6 +27,3 @@ int systemd_has_job(Systemd *s, const char *unit, const char *type);
 
 void systemd_free(Systemd *s);
 DEFINE_CLEANUP(Systemd *, systemd_free)
-
-/* CLOCK_MONOTONIC in microseconds. */
-uint64_t now_usec(void);

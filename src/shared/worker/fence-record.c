@@ -16,7 +16,7 @@ static int open_kill(const char *directory, const FenceRequest *request, int fla
 
 void fence_record_write(const char *directory, const FenceRequest *request) {
         _cleanup_close_ int fd = open_kill(directory, request, O_WRONLY | O_CREAT);
-        FenceRecord k = { .dead_usec = fence_request_now() };
+        FenceRecord k = { .dead_usec = now_boottime() };
 
         memcpy(k.id, request->id, sizeof(k.id));
         memcpy(k.idempotency_key, request->idempotency_key, sizeof(k.idempotency_key));
@@ -34,7 +34,7 @@ bool fence_record_find(const char *directory, const FenceRequest *request, Fence
         *ret = k;
         return k.dead_usec > request->received_usec ||
                (memcmp(k.idempotency_key, request->idempotency_key, sizeof(k.idempotency_key)) == 0 &&
-                       k.dead_usec + FENCE_RECORD_USEC >= fence_request_now());
+                       k.dead_usec + FENCE_RECORD_USEC >= now_boottime());
 }
 
 bool fence_record_satisfies(const char *directory, Job *j, const char *proof) {

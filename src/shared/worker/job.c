@@ -10,10 +10,6 @@
 #include <sys/prctl.h>
 #include <sys/socket.h>
 
-static uint64_t now(void) {
-        return clock_usec(CLOCK_MONOTONIC);
-}
-
 void job_reset(Job *j) {
         j->result = (WorkerEvent){ .kind = WORKER_EVENT_RESULT, .id = j->request.id };
 }
@@ -174,7 +170,7 @@ bool job_check(Job *j) {
                 (void) job_fail(j, "Malformed job: unknown flags %#x", r->flags);
         else if (!target_is_valid(r) || !domain_is_valid(r))
                 (void) job_fail(j, "Malformed job: the target does not fit kind %u", r->kind);
-        else if (now() >= r->deadline_usec)
+        else if (now_monotonic() >= r->deadline_usec)
                 (void) job_fail(j, "The deadline had passed before the job began; nothing was started");
         else
                 return true;
@@ -220,7 +216,7 @@ static int ask(Job *j, WorkerEventKind what) {
 int job_begin(Job *j) {
         if (j->granted)
                 return 0;
-        if (now() >= j->request.deadline_usec) {
+        if (now_monotonic() >= j->request.deadline_usec) {
                 (void) job_fail(j, "The deadline passed before anything was started");
                 return -ETIME;
         }
@@ -232,7 +228,7 @@ int job_begin(Job *j) {
         }
         (void) prctl(PR_SET_PDEATHSIG, 0);
         j->granted = true;
-        j->request.deadline_usec = now() + JOB_FINISH_USEC;
+        j->request.deadline_usec = now_monotonic() + JOB_FINISH_USEC;
         return 0;
 }
 

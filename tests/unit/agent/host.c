@@ -46,7 +46,7 @@ void fake_question(Question *q, Options *o, const AuthKey *key, Action action) {
         o->target = "vm1";
         o->action = action;
         *q = (Question){
-                .options = o, .key = key, .action = action, .deadline = now_usec() + 60 * USEC_PER_SEC
+                .options = o, .key = key, .action = action, .deadline = now_monotonic() + 60 * USEC_PER_SEC
         };
 }
 
@@ -128,7 +128,7 @@ static int answer(int fd, const FakeHost *h, const Fx2Transcript *t, uint64_t de
 void fake_host_speak(int fd, const FakeHost *h) {
         uint8_t packet[WIRE_PACKET_SIZE] = {}, challenge[WIRE_CHALLENGE_SIZE], out[HANDSHAKE_PROOF_SIZE],
                 response[WIRE_MAC_SIZE];
-        uint64_t deadline = now_usec() + 60 * USEC_PER_SEC;
+        uint64_t deadline = now_monotonic() + 60 * USEC_PER_SEC;
         Fx2Transcript t;
         size_t n;
 

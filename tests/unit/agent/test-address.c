@@ -8,7 +8,7 @@
 #include "io.h"
 
 static uint64_t soon(void) {
-        return now_usec() + 60 * USEC_PER_SEC;
+        return now_monotonic() + 60 * USEC_PER_SEC;
 }
 
 Test(address, understands_numbers_of_both_families) {
@@ -55,7 +55,7 @@ Test(address, finds_names) {
 }
 
 Test(address, a_name_that_is_none_is_an_error) {
-        uint64_t deadline = now_usec() + 3 * USEC_PER_SEC; /* if no name server answers */
+        uint64_t deadline = now_monotonic() + 3 * USEC_PER_SEC; /* if no name server answers */
         Address a[ADDRESSES_MAX];
 
         cr_expect_lt(address_resolve("no such name", 7, deadline, a), 0);

@@ -122,8 +122,9 @@ Test(callback, in_fx2_a_host_proves_itself_over_any_packet_that_was_sent) {
                 for (uint8_t j = 0; j < 3; j++)
                         sent_add(&sent, (const uint8_t[WIRE_PACKET_SIZE]){ ACTION_OFF, j });
                 pid = start(&h);
-                cr_assert_eq(callbacks_wait(&callbacks, &question, &sent,
-                                     i < 3 ? question.deadline : now_usec() + 200 * USEC_PER_MSEC, &fd, &c),
+                cr_assert_eq(
+                        callbacks_wait(&callbacks, &question, &sent,
+                                i < 3 ? question.deadline : now_monotonic() + 200 * USEC_PER_MSEC, &fd, &c),
                         i < 3, "packet %u of 3", i);
                 if (i < 3) {
                         cr_expect(c.fx2);
@@ -142,7 +143,7 @@ Test(callback, more_strangers_than_can_be_heard_do_not_either) {
         for (size_t i = 0; i < ELEMENTSOF(fds); i++) {
                 fds[i] = stranger(0);
                 cr_assert_not(callbacks_wait(
-                        &callbacks, &question, &sent, now_usec() + 2 * USEC_PER_MSEC, &fd, &c));
+                        &callbacks, &question, &sent, now_monotonic() + 2 * USEC_PER_MSEC, &fd, &c));
         }
         pid = host(key);
         cr_assert(callbacks_wait(&callbacks, &question, &sent, question.deadline, &fd, &c));
@@ -170,8 +171,8 @@ Test(callback, nobody_is_believed_at_the_deadline) {
         int fd = -1, pid = host(other_key);
         Handshake c;
 
-        cr_expect_not(
-                callbacks_wait(&callbacks, &question, &sent, now_usec() + 200 * USEC_PER_MSEC, &fd, &c));
+        cr_expect_not(callbacks_wait(
+                &callbacks, &question, &sent, now_monotonic() + 200 * USEC_PER_MSEC, &fd, &c));
         cr_expect_eq(fd, -1);
         cr_expect_not(callbacks_wait(&callbacks, &question, &sent, 0, &fd, &c));
         callbacks_done(&callbacks); /* a late child would wait for us */

@@ -52,7 +52,7 @@ Test(discover, the_first_way_that_is_there_is_taken_and_no_other_looked_at) {
                 memcpy(has, table[i].has, sizeof(has));
                 memset(looked, 0, sizeof(looked));
                 options_init(&o, program_by_path("fence_virt"));
-                w = discover(ways, ELEMENTSOF(ways), &o, now_usec() + USEC_PER_SEC);
+                w = discover(ways, ELEMENTSOF(ways), &o, now_monotonic() + USEC_PER_SEC);
                 cr_expect_eq(w, table[i].taken < 0 ? NULL : ways + table[i].taken, "row %zu", i);
                 cr_expect_str_eq(looked, table[i].looked);
                 cr_expect_eq(transport_choose(&o) != NULL, table[i].device != NULL);
@@ -78,7 +78,7 @@ Test(discover, multicast_is_for_who_has_a_key) {
 
                 options_init(&o, program_by_path("fence_virt"));
                 o.has_key_file = has_key;
-                cr_expect_eq(multicast->take(&o, now_usec() + USEC_PER_SEC), has_key);
+                cr_expect_eq(multicast->take(&o, now_monotonic() + USEC_PER_SEC), has_key);
                 cr_expect_eq(transport_choose(&o) != NULL, has_key);
         }
 }

@@ -22,7 +22,7 @@ static void tear_down(void) {
 TestSuite(io, .init = set_up, .fini = tear_down);
 
 static uint64_t soon(void) {
-        return now_usec() + 60 * USEC_PER_SEC;
+        return now_monotonic() + 60 * USEC_PER_SEC;
 }
 
 Test(io, reads_what_comes_in_pieces) {
@@ -44,12 +44,12 @@ Test(io, an_end_before_the_last_byte_is_an_error) {
 }
 
 Test(io, silence_ends_at_the_deadline) {
-        uint64_t begin = now_usec();
+        uint64_t begin = now_monotonic();
         char buffer[3];
 
         cr_assert_eq(io_write(fds[0], "ab", 2, soon()), 0);
         cr_expect_eq(io_read(fds[1], buffer, 3, begin + 20 * USEC_PER_MSEC), -ETIMEDOUT);
-        cr_expect_geq(now_usec(), begin + 20 * USEC_PER_MSEC);
+        cr_expect_geq(now_monotonic(), begin + 20 * USEC_PER_MSEC);
         cr_assert_eq(io_write(fds[0], "ab", 2, soon()), 0);
         cr_expect_eq(io_read(fds[1], buffer, 1, 0), -ETIMEDOUT,
                 "a deadline that has passed, although there is something");
@@ -58,7 +58,7 @@ Test(io, silence_ends_at_the_deadline) {
 Test(io, a_peer_that_does_not_read_holds_nobody_longer_than_the_deadline) {
         static const uint8_t much[4 * 1024 * 1024];
 
-        cr_expect_eq(io_write(fds[0], much, sizeof(much), now_usec() + 20 * USEC_PER_MSEC), -ETIMEDOUT);
+        cr_expect_eq(io_write(fds[0], much, sizeof(much), now_monotonic() + 20 * USEC_PER_MSEC), -ETIMEDOUT);
         fds[1] = safe_close(fds[1]);
         cr_expect_eq(io_write(fds[0], much, 1, soon()), -EPIPE);
 }

@@ -72,7 +72,7 @@ Test(ask, an_answer_that_cannot_be_forged_is_not_asked_for_again) {
 }
 
 Test(ask, the_second_question_has_the_deadline_of_the_first_or_less) {
-        uint64_t now = now_usec();
+        uint64_t now = now_monotonic();
 
         (void) ask(ACTION_OFF, VERDICT_SUCCESS, VERDICT_OFF);
         cr_expect_leq(deadlines[1], deadlines[0]);
@@ -103,7 +103,7 @@ static const Transport troubled = { "troubled", KEY_REQUIRED, lose };
 
 /* Returns the duration in milliseconds. */
 static unsigned ask_lost(Action action, Loss first, Loss second, Loss then, unsigned msec, Verdict *ret) {
-        uint64_t begin = now_usec();
+        uint64_t begin = now_monotonic();
         Question q;
         Options o;
         Answer a;
@@ -118,7 +118,7 @@ static unsigned ask_lost(Action action, Loss first, Loss second, Loss then, unsi
         ask_host(&troubled, &q, &a);
         answer_done(&a);
         *ret = a.verdict;
-        return (unsigned) ((now_usec() - begin) / USEC_PER_MSEC);
+        return (unsigned) ((now_monotonic() - begin) / USEC_PER_MSEC);
 }
 
 Test(ask, a_host_that_boots_may_hang_up_before_it_is_ready) {

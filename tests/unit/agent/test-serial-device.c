@@ -102,7 +102,7 @@ Test(serial_device, a_terminal_is_made_raw_and_emptied) {
         options_init(&o, program_by_path("fence_virt"));
         o.device = name;
         o.line_parameters = "9600,7E2";
-        cr_assert_eq(serial_device_open(&o, now_usec() + 60 * USEC_PER_SEC, &d), 0);
+        cr_assert_eq(serial_device_open(&o, now_monotonic() + 60 * USEC_PER_SEC, &d), 0);
         cr_expect(d.is_tty);
         cr_expect(d.before.c_lflag & ECHO, "what was set before is not known");
         cr_assert_eq(tcgetattr(line, &t), 0);
@@ -136,7 +136,7 @@ Test(serial_device, a_terminal_does_not_become_ours) {
         if (pid == 0) {
                 SerialDevice d;
 
-                if (setsid() < 0 || serial_device_open(&o, now_usec() + 60 * USEC_PER_SEC, &d) < 0)
+                if (setsid() < 0 || serial_device_open(&o, now_monotonic() + 60 * USEC_PER_SEC, &d) < 0)
                         _exit(1);
                 _exit(open("/dev/tty", O_RDWR | O_CLOEXEC) < 0 && errno == ENXIO ? 0 : 2);
         }
@@ -155,12 +155,12 @@ Test(serial_device, what_is_no_terminal_is_left_as_it_is) {
         cr_assert_eq(mkfifo(path, 0600), 0);
         options_init(&o, program_by_path("fence_virt"));
         o.device = path;
-        cr_assert_eq(serial_device_open(&o, now_usec() + 60 * USEC_PER_SEC, &d), 0);
+        cr_assert_eq(serial_device_open(&o, now_monotonic() + 60 * USEC_PER_SEC, &d), 0);
         cr_expect_not(d.is_tty);
         serial_device_close(&d);
         cr_assert_eq(unlink(path), 0);
         cr_assert_eq(rmdir(dir), 0);
-        cr_expect_eq(serial_device_open(&o, now_usec() + 60 * USEC_PER_SEC, &d), -ENOENT);
+        cr_expect_eq(serial_device_open(&o, now_monotonic() + 60 * USEC_PER_SEC, &d), -ENOENT);
 }
 
 Test(serial_device, a_device_that_another_has_is_waited_for) {
@@ -173,17 +173,17 @@ Test(serial_device, a_device_that_another_has_is_waited_for) {
         cr_assert_eq(openpty(&host, &line, name, NULL, NULL), 0);
         options_init(&o, program_by_path("fence_virt"));
         o.device = name;
-        cr_assert_eq(serial_device_open(&o, now_usec() + 60 * USEC_PER_SEC, &first), 0);
-        cr_expect_eq(serial_device_open(&o, now_usec() + 150 * USEC_PER_MSEC, &second), -EBUSY);
+        cr_assert_eq(serial_device_open(&o, now_monotonic() + 60 * USEC_PER_SEC, &first), 0);
+        cr_expect_eq(serial_device_open(&o, now_monotonic() + 150 * USEC_PER_MSEC, &second), -EBUSY);
         cr_expect_eq(second.fd, -1);
         pid = fork();
         cr_assert_geq(pid, 0);
         if (pid == 0) { /* keeps the device open for a moment */
-                (void) io_poll(NULL, 0, now_usec() + 50 * USEC_PER_MSEC);
+                (void) io_poll(NULL, 0, now_monotonic() + 50 * USEC_PER_MSEC);
                 _exit(0);
         }
         serial_device_close(&first);
-        cr_expect_eq(serial_device_open(&o, now_usec() + 60 * USEC_PER_SEC, &second), 0);
+        cr_expect_eq(serial_device_open(&o, now_monotonic() + 60 * USEC_PER_SEC, &second), 0);
         serial_device_close(&second);
         (void) close(line);
         (void) close(host);

@@ -25,7 +25,7 @@ typedef struct Script {
 } Script;
 
 static _Noreturn void play(int fd, const Script *s) {
-        uint64_t deadline = now_usec() + 60 * USEC_PER_SEC;
+        uint64_t deadline = now_monotonic() + 60 * USEC_PER_SEC;
         static const Action expected[] = { ACTION_NULL, ACTION_NULL, ACTION_OFF };
         uint8_t frame[WIRE_SERIAL_SIZE], reply[WIRE_SERIAL_REPLY_SIZE];
         Request r;
@@ -37,7 +37,7 @@ static _Noreturn void play(int fd, const Script *s) {
                         _exit(3);
                 /* a new host drops a request when the next one arrives */
                 if (io_poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1,
-                            now_usec() + 20 * USEC_PER_MSEC) != 0)
+                            now_monotonic() + 20 * USEC_PER_MSEC) != 0)
                         _exit(5);
                 for (size_t k = 0; i == 0 && k < s->n_late; k++) {
                         wire_encode_serial_reply(s->late[k], reply);
@@ -76,7 +76,7 @@ static Verdict ask(const Script *s, Answer *ret) {
         o.device = name;
         answer_start(ret, ACTION_OFF);
         if (s->n < 3)
-                q.deadline = now_usec() + 500 * USEC_PER_MSEC;
+                q.deadline = now_monotonic() + 500 * USEC_PER_MSEC;
         device_ask(&q, ret);
         (void) close(line);
         (void) close(host);
@@ -154,7 +154,7 @@ Test(transport_serial, a_line_that_is_never_silent_is_left_at_the_deadline) {
         }
         fake_question(&q, &o, NULL, ACTION_OFF);
         o.device = name;
-        q.deadline = now_usec() + 200 * USEC_PER_MSEC;
+        q.deadline = now_monotonic() + 200 * USEC_PER_MSEC;
         answer_start(&a, ACTION_OFF);
         device_ask(&q, &a);
         cr_expect_eq(a.verdict, VERDICT_SILENT);
@@ -177,7 +177,7 @@ Test(transport_serial, a_device_that_another_agent_has_is_waited_for) {
         cr_assert_eq(flock(other, LOCK_EX), 0);
         fake_question(&q, &o, NULL, ACTION_OFF);
         o.device = name;
-        q.deadline = now_usec() + 150 * USEC_PER_MSEC;
+        q.deadline = now_monotonic() + 150 * USEC_PER_MSEC;
         answer_start(&a, ACTION_OFF);
         device_ask(&q, &a);
         cr_expect_eq(a.verdict, VERDICT_SILENT);
@@ -204,7 +204,7 @@ static void want(int fd, Action action, bool again, uint8_t frame[static WIRE_SE
         uint8_t bytes[WIRE_SERIAL_SIZE];
         Request r;
 
-        if (io_read(fd, bytes, sizeof(bytes), now_usec() + 60 * USEC_PER_SEC) < 0 ||
+        if (io_read(fd, bytes, sizeof(bytes), now_monotonic() + 60 * USEC_PER_SEC) < 0 ||
                 wire_decode_serial(bytes, &r) < 0)
                 _exit(11);
         if (r.action != action)
@@ -218,7 +218,7 @@ static void say(int fd, Reply reply) {
         uint8_t bytes[WIRE_SERIAL_REPLY_SIZE];
 
         wire_encode_serial_reply(reply, bytes);
-        if (io_write(fd, bytes, sizeof(bytes), now_usec() + 60 * USEC_PER_SEC) < 0)
+        if (io_write(fd, bytes, sizeof(bytes), now_monotonic() + 60 * USEC_PER_SEC) < 0)
                 _exit(14);
 }
 
@@ -256,7 +256,7 @@ static Verdict ask_over(Action action, void (*host)(const char *name, int fd), u
         (void) close(other);
         fake_question(&q, &o, NULL, action);
         o.device = "port";
-        q.deadline = now_usec() + timeout_usec;
+        q.deadline = now_monotonic() + timeout_usec;
         answer_start(ret, action);
         serial_converse(line, &q, retransmit_usec, ret);
         (void) close(line);
@@ -269,13 +269,13 @@ static Verdict ask_over(Action action, void (*host)(const char *name, int fd), u
 static void stay(int fd) {
         char byte;
 
-        while (io_read_some(fd, &byte, 1, now_usec() + 60 * USEC_PER_SEC) > 0)
+        while (io_read_some(fd, &byte, 1, now_monotonic() + 60 * USEC_PER_SEC) > 0)
                 ;
 }
 
 static void comes_late(const char *name, int fd) {
         (void) close(fd);
-        (void) io_poll(NULL, 0, now_usec() + 50 * USEC_PER_MSEC);
+        (void) io_poll(NULL, 0, now_monotonic() + 50 * USEC_PER_MSEC);
         fd = come(name);
         say_nulls(fd);
         want(fd, ACTION_OFF, false, (uint8_t[WIRE_SERIAL_SIZE]){});
@@ -318,14 +318,14 @@ static void restarts_within_a_list(const char *name, int fd) {
                 _exit(16);
         want(fd, ACTION_LIST, false, frame);
         say(fd, REPLY_LIST);
-        if (io_write(fd, record, sizeof(record), now_usec() + 60 * USEC_PER_SEC) < 0 ||
-                io_write(fd, record, 7, now_usec() + 60 * USEC_PER_SEC) < 0)
+        if (io_write(fd, record, sizeof(record), now_monotonic() + 60 * USEC_PER_SEC) < 0 ||
+                io_write(fd, record, 7, now_monotonic() + 60 * USEC_PER_SEC) < 0)
                 _exit(17);
         want(fd, ACTION_LIST, true, frame);
         say(fd, REPLY_LIST);
-        if (io_write(fd, record, sizeof(record), now_usec() + 60 * USEC_PER_SEC) < 0 ||
+        if (io_write(fd, record, sizeof(record), now_monotonic() + 60 * USEC_PER_SEC) < 0 ||
                 io_write(fd, (uint8_t[WIRE_RECORD_SIZE]){}, WIRE_RECORD_SIZE,
-                        now_usec() + 60 * USEC_PER_SEC) < 0)
+                        now_monotonic() + 60 * USEC_PER_SEC) < 0)
                 _exit(18);
         say(fd, REPLY_SUCCESS);
         stay(fd);
@@ -354,7 +354,7 @@ static void never_says_the_status(const char *name, int fd) {
 
         say_nulls(fd);
         want(fd, ACTION_STATUS, false, frame);
-        if (io_read_some(fd, frame, sizeof(frame), now_usec() + 60 * USEC_PER_SEC) > 0)
+        if (io_read_some(fd, frame, sizeof(frame), now_monotonic() + 60 * USEC_PER_SEC) > 0)
                 _exit(19);
 }
 
@@ -450,7 +450,7 @@ Test(transport_serial, a_device_that_only_ends_is_left_at_the_deadline) {
 
         fake_question(&q, &o, NULL, ACTION_OFF);
         o.device = "/dev/null";
-        q.deadline = now_usec() + 250 * USEC_PER_MSEC;
+        q.deadline = now_monotonic() + 250 * USEC_PER_MSEC;
         answer_start(&a, ACTION_OFF);
         device_ask(&q, &a);
         cr_expect_eq(a.verdict, VERDICT_SILENT);
@@ -468,7 +468,7 @@ Test(transport_serial, a_probe_leaves_a_line_without_a_host_as_it_was) {
         cr_assert_eq(tcgetattr(line, &before), 0);
         fake_question(&q, &o, NULL, ACTION_NULL);
         o.device = name;
-        q.deadline = now_usec() + 200 * USEC_PER_MSEC;
+        q.deadline = now_monotonic() + 200 * USEC_PER_MSEC;
         cr_expect_not(device_answers(&q));
         cr_assert_eq(tcgetattr(line, &after), 0);
         cr_expect_eq(after.c_lflag, before.c_lflag);

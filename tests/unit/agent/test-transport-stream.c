@@ -172,7 +172,7 @@ Test(transport_stream, a_silent_host_is_left_at_the_deadline) {
 
         cr_assert_eq(socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, fds), 0);
         fake_question(&q, &o, k, ACTION_OFF);
-        q.deadline = now_usec() + 20 * USEC_PER_MSEC;
+        q.deadline = now_monotonic() + 20 * USEC_PER_MSEC;
         answer_start(&a, ACTION_OFF);
         stream_converse(fds[0], &q, &a);
         cr_expect_eq(a.verdict, VERDICT_FAILED);
@@ -215,7 +215,7 @@ Test(transport_stream, tcp_asks_a_host_by_its_address) {
         (void) close(listener);
 
         o.host = "no such name";
-        q.deadline = now_usec() + USEC_PER_SEC; /* limits the test if no name server answers */
+        q.deadline = now_monotonic() + USEC_PER_SEC; /* limits the test if no name server answers */
         answer_start(&a, ACTION_OFF);
         tcp_ask(&q, &a);
         cr_expect_eq(a.verdict, VERDICT_FAILED);
@@ -237,7 +237,7 @@ Test(transport_stream, vsock_has_another_port_without_a_key) {
 
 /* Holds one conversation without a key. The host sends these bytes and hangs up. */
 static Verdict converse_unsigned(Action action, const uint8_t *answer, size_t n, Answer *ret) {
-        uint64_t deadline = now_usec() + 60 * USEC_PER_SEC;
+        uint64_t deadline = now_monotonic() + 60 * USEC_PER_SEC;
         uint8_t packet[WIRE_PACKET_SIZE], extra;
         Request request;
         int fds[2];

@@ -44,7 +44,7 @@ static inline void ask(Backend *h, WorkerJobKind kind, const char *target, uint6
         TaskRequest r = { .kind = kind,
                 .target = acts ? NULL : target,
                 .request = acts ? &request : NULL,
-                .deadline_usec = loop_now() + usec };
+                .deadline_usec = now_monotonic() + usec };
 
         *o = (Outcome){};
         if (acts)

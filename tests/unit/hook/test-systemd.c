@@ -118,41 +118,41 @@ static Systemd *connect_to(Behaviour b, uint64_t usec) {
         Systemd *s = NULL;
 
         start_fake(b);
-        cr_assert_eq(systemd_connect(path, now_usec() + usec, &s), 0);
+        cr_assert_eq(systemd_connect(path, now_monotonic() + usec, &s), 0);
         return s;
 }
 
 /* By default, sd-bus waits for 90 s. */
 Test(systemd, a_greeting_without_an_answer_ends_at_the_deadline) {
         Systemd *s = NULL;
-        uint64_t start = now_usec();
+        uint64_t start = now_monotonic();
 
         start_fake(DEAF);
         cr_expect_eq(systemd_connect(path, start + SOON, &s), -ETIMEDOUT);
-        cr_expect_geq(now_usec() - start, SOON);
-        cr_expect_lt(now_usec() - start, LATE);
+        cr_expect_geq(now_monotonic() - start, SOON);
+        cr_expect_lt(now_monotonic() - start, LATE);
         cr_expect_null(s);
 }
 
 Test(systemd, calls_without_an_answer_end_at_the_one_deadline) {
-        uint64_t start = now_usec();
+        uint64_t start = now_monotonic();
         _cleanup_(systemd_freep) Systemd *s = connect_to(MUTE, 3 * SOON);
 
         cr_expect_eq(systemd_is_active(s, UNIT), -ETIMEDOUT);
-        cr_expect_geq(now_usec() - start, 3 * SOON);
+        cr_expect_geq(now_monotonic() - start, 3 * SOON);
         cr_expect_eq(systemd_start(s, UNIT, true), -ETIMEDOUT);
         cr_expect_eq(systemd_stop(s, UNIT), -ETIMEDOUT);
-        cr_expect_lt(now_usec() - start, LATE);
+        cr_expect_lt(now_monotonic() - start, LATE);
 }
 
 Test(systemd, a_job_that_does_not_end_is_waited_for_up_to_the_deadline) {
-        uint64_t start = now_usec();
+        uint64_t start = now_monotonic();
         _cleanup_(systemd_freep) Systemd *s = connect_to(NEVER_ENDS, 3 * SOON);
 
         cr_expect_eq(systemd_start(s, UNIT, false), 0);
         cr_expect_eq(systemd_start(s, UNIT, true), -ETIMEDOUT);
-        cr_expect_geq(now_usec() - start, 3 * SOON);
-        cr_expect_lt(now_usec() - start, LATE);
+        cr_expect_geq(now_monotonic() - start, 3 * SOON);
+        cr_expect_lt(now_monotonic() - start, LATE);
 }
 
 Test(systemd, a_unit_is_started_and_stopped) {
@@ -183,9 +183,9 @@ Test(systemd, what_is_not_there_is_stopped_but_cannot_be_started) {
 
 Test(systemd, without_a_socket_nobody_is_waited_for) {
         Systemd *s = NULL;
-        uint64_t start = now_usec();
+        uint64_t start = now_monotonic();
 
         cr_expect_eq(systemd_connect("/nonexistent/private", start + LATE, &s), -ENOENT);
-        cr_expect_lt(now_usec() - start, LATE);
+        cr_expect_lt(now_monotonic() - start, LATE);
         cr_expect_null(s);
 }

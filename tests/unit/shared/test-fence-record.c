@@ -16,15 +16,14 @@ static FenceRequest request(uint8_t idempotency_key, uint64_t received_usec) {
 }
 
 Test(kills, end_the_run_that_an_older_order_means) {
-        FenceRequest first = request(1, fence_request_now()), older = request(2, first.received_usec - 1),
+        FenceRequest first = request(1, now_boottime()), older = request(2, first.received_usec - 1),
                      other = older;
         FenceRecord k;
 
         strcpy(other.uuid, "two");
         cr_expect_not(fence_record_find(scratch, &older, &k));
         fence_record_write(scratch, &first);
-        FenceRequest newer = request(2, fence_request_now() + 1),
-                     again = request(1, fence_request_now() + 1);
+        FenceRequest newer = request(2, now_boottime() + 1), again = request(1, now_boottime() + 1);
         cr_expect(fence_record_find(scratch, &older, &k));
         cr_expect_eq(k.id[0], 7);
         cr_expect(fence_record_find(scratch, &again, &k), "the same question");

@@ -41,10 +41,10 @@ WorkerJob drive_job(WorkerJobKind kind, Action action, const char *target) {
         static uint64_t id = 1000;
         WorkerJob j = { .kind = (uint32_t) kind, .id = ++id, .flags = WORKER_JOB_ONLY_HOST };
 
-        j.deadline_usec = loop_now() + 60 * USEC_PER_SEC;
+        j.deadline_usec = now_monotonic() + 60 * USEC_PER_SEC;
         j.request.action = (uint32_t) action;
         if (kind == WORKER_JOB_ACT) {
-                j.request.received_usec = fence_request_now();
+                j.request.received_usec = now_boottime();
                 memcpy(j.request.idempotency_key, &id, sizeof(id));
                 (void) snprintf(j.request.uuid, sizeof(j.request.uuid), "%s", target);
         } else

@@ -112,15 +112,14 @@ Test(begun, finds_a_domain_that_was_killed_by_name_and_uuid) {
         die(WEB1, "web1");
         f = open_file(WEB1);
         f.content.only_here = false;
-        f.content.dead_usec = fence_request_now() - INTENT_UNDELIVERED_USEC;
+        f.content.dead_usec = now_boottime() - INTENT_UNDELIVERED_USEC;
         intent_save(&f);
         cr_expect_not(intent_find_killed(scratch_path("orders"), URI, "web1", &b),
                 "too long ago: it may have been started on another host");
         f.content.only_here = true;
         intent_save(&f);
         cr_expect(intent_find_killed(scratch_path("orders"), URI, "web1", &b), "but not this one");
-        f.content.dead_usec =
-                fence_request_now() > INTENT_REPLY_USEC ? fence_request_now() - INTENT_REPLY_USEC : 0;
+        f.content.dead_usec = now_boottime() > INTENT_REPLY_USEC ? now_boottime() - INTENT_REPLY_USEC : 0;
         intent_save(&f);
         intent_close(&f);
         cr_expect_not(intent_find_killed(scratch_path("orders"), URI, "web1", &b), "too long ago for all");
@@ -155,7 +154,7 @@ Test(begun, knows_a_question_again_whatever_became_of_the_domain) {
         cr_expect_not(intent_is_repeated(&f.content, "lxc:///", &asked));
         cr_expect_not(intent_is_repeated(&f.content, URI, &other));
         f.content.dead_usec =
-                fence_request_now() > INTENT_REPLY_USEC ? fence_request_now() - INTENT_REPLY_USEC - 1 : 0;
+                now_boottime() > INTENT_REPLY_USEC ? now_boottime() - INTENT_REPLY_USEC - 1 : 0;
         cr_expect_not(intent_is_repeated(&f.content, URI, &asked), "too long ago");
         intent_close(&f);
 }

@@ -92,11 +92,12 @@ Test(proof, opens_the_process_that_carries_the_uuid_and_sees_it_exit) {
         cr_assert_geq(pidfd, 0, "%s", strerror(-pidfd));
         cr_expect_eq(named, pid);
         cr_expect_eq(loop_wait(pidfd, NULL, 0), 0, "it lives");
-        cr_expect_eq(loop_wait(pidfd, NULL, loop_now() + 20 * USEC_PER_MSEC), 0, "it lives");
+        cr_expect_eq(loop_wait(pidfd, NULL, now_monotonic() + 20 * USEC_PER_MSEC), 0, "it lives");
         cr_assert_eq(kill(pid, SIGSTOP), 0);
-        cr_expect_eq(loop_wait(pidfd, NULL, loop_now() + 20 * USEC_PER_MSEC), 0, "it is stopped, not dead");
+        cr_expect_eq(
+                loop_wait(pidfd, NULL, now_monotonic() + 20 * USEC_PER_MSEC), 0, "it is stopped, not dead");
         cr_assert_eq(kill(pid, SIGKILL), 0);
-        cr_expect_eq(loop_wait(pidfd, NULL, loop_now() + 60 * USEC_PER_SEC), 1);
+        cr_expect_eq(loop_wait(pidfd, NULL, now_monotonic() + 60 * USEC_PER_SEC), 1);
         finish(pid, end);
 }
 
@@ -201,14 +202,15 @@ Test(proof, finds_a_process_until_it_is_gone) {
         cr_expect_eq(found, pid);
         found = 0;
         cr_expect_eq(proof_await_none(&d, 0, &found, &waited), PROOF_PROCESS);
-        cr_expect_eq(proof_await_none(&d, loop_now() + 20 * USEC_PER_MSEC, &found, &waited), PROOF_PROCESS);
+        cr_expect_eq(
+                proof_await_none(&d, now_monotonic() + 20 * USEC_PER_MSEC, &found, &waited), PROOF_PROCESS);
         cr_expect_eq(found, pid);
         killer = fork();
         if (killer == 0) {
                 (void) poll(NULL, 0, 1000); /* it must still live during the first search */
                 _exit(kill(pid, SIGKILL) < 0);
         }
-        cr_expect_eq(proof_await_none(&d, loop_now() + 60 * USEC_PER_SEC, &found, &waited), PROOF_NONE);
+        cr_expect_eq(proof_await_none(&d, now_monotonic() + 60 * USEC_PER_SEC, &found, &waited), PROOF_NONE);
         cr_expect(waited);
         finish(killer, -1);
         finish(pid, end); /* until here it was a zombie, which counts as dead */
@@ -237,9 +239,10 @@ Test(proof, finds_a_process_whose_first_thread_has_ended) {
         cr_expect_eq(found, pid);
         pidfd = pidfd_open(pid, 0);
         cr_assert_geq(pidfd, 0);
-        cr_expect_eq(loop_wait(pidfd, NULL, loop_now() + 20 * USEC_PER_MSEC), 0, "a thread of it lives");
+        cr_expect_eq(
+                loop_wait(pidfd, NULL, now_monotonic() + 20 * USEC_PER_MSEC), 0, "a thread of it lives");
         (void) close(in[1]);
-        cr_expect_eq(loop_wait(pidfd, NULL, loop_now() + 60 * USEC_PER_SEC), 1);
+        cr_expect_eq(loop_wait(pidfd, NULL, now_monotonic() + 60 * USEC_PER_SEC), 1);
         cr_expect_eq(proof_find(&d, &found), PROOF_NONE);
         finish(pid, -1);
 }

@@ -35,8 +35,9 @@ Test(absence, who_waits_in_vain_for_the_word_to_go_on_gives_up) {
 
         Backend *list[] = { fake_backend_new(event, domains) };
         backends_replace(&all, list, 1);
-        cr_assert_eq(
-                absence_new(&all, uuids, 1, loop_now() + 100 * USEC_PER_MSEC, on_ready, on_done, &o, &a), 0);
+        cr_assert_eq(absence_new(&all, uuids, 1, now_monotonic() + 100 * USEC_PER_MSEC, on_ready, on_done,
+                             &o, &a),
+                0);
         loop_until(event, o.done);
         cr_expect(o.ready);
         cr_expect_str_eq(o.why, "fake: the deadline passed");

@@ -185,7 +185,7 @@ Test(hypervisor, a_queue_has_an_end) {
         _cleanup_(backend_unrefp) Backend *h = start("fake:silent", 2);
         Task *jobs[QUEUE_MAX], *more = NULL;
 
-        TaskRequest r = { .kind = WORKER_JOB_PING, .deadline_usec = loop_now() + LOOP_LIMIT_USEC };
+        TaskRequest r = { .kind = WORKER_JOB_PING, .deadline_usec = now_monotonic() + LOOP_LIMIT_USEC };
         for (size_t i = 0; i < ELEMENTSOF(jobs); i++)
                 cr_assert_eq(task_new(h, &r, &handler, NULL, &jobs[i]), 0);
         cr_expect_eq(task_new(h, &r, &handler, NULL, &more), -EBUSY);
@@ -220,7 +220,9 @@ static Found start_query(
         memcpy(all.list, list, n * sizeof(*list));
         if (remembered)
                 location_cache_store(&all.memory, target, remembered->backend, &remembered->domain);
-        TaskRequest r = { .kind = kind, .target = target, .deadline_usec = loop_now() + LOOP_LIMIT_USEC };
+        TaskRequest r = {
+                .kind = kind, .target = target, .deadline_usec = now_monotonic() + LOOP_LIMIT_USEC
+        };
         cr_assert_eq(query_new(&all, &r, false, on_queried, &f, &q), 0);
         loop_until(event, f.n);
         location_cache_clear(&all.memory);
@@ -293,10 +295,10 @@ Test(query, waits_a_moment_for_who_could_make_a_name_ambiguous) {
         Backend *both[] = { unresponsive, good };
         const Place place = { .backend = good, .domain.uuid = VM1 };
 
-        uint64_t begin = loop_now();
+        uint64_t begin = now_monotonic();
         Found f = start_query(both, 2, WORKER_JOB_RESOLVE, "vm1", &place);
         cr_expect_eq(f.result.outcome, RESOLVE_FOUND);
-        cr_expect_geq(loop_now() - begin, QUERY_GRACE_USEC);
+        cr_expect_geq(now_monotonic() - begin, QUERY_GRACE_USEC);
         cr_expect_not(unresponsive->unresponsive, "it was found before anybody could know");
 }
 
@@ -307,17 +309,17 @@ Test(query, ends_at_once_when_everybody_is_silent_already) {
         Found f = start_query(list, 1, WORKER_JOB_RESOLVE, "vm1", NULL);
         cr_expect_eq(f.result.outcome, RESOLVE_UNREACHABLE);
         cr_expect(unresponsive->unresponsive);
-        uint64_t begin = loop_now();
+        uint64_t begin = now_monotonic();
         f = start_query(list, 1, WORKER_JOB_RESOLVE, "vm1", NULL);
         cr_expect_eq(f.result.outcome, RESOLVE_UNREACHABLE);
-        cr_expect_lt(loop_now() - begin, LOOP_LIMIT_USEC / 2, "long before its deadline");
+        cr_expect_lt(now_monotonic() - begin, LOOP_LIMIT_USEC / 2, "long before its deadline");
 }
 
 Test(query, waits_for_one_that_is_silent_when_an_audit_depends_on_it) {
         _cleanup_(backend_unrefp) Backend *good = start("fake:good", 2);
         _cleanup_(backend_unrefp) Backend *unresponsive = start("fake:silent", 3);
         const Backends both = { .list = { unresponsive, good }, .n = 2 };
-        const uint64_t deadline = loop_now() + 2 * USEC_PER_SEC;
+        const uint64_t deadline = now_monotonic() + 2 * USEC_PER_SEC;
         TaskRequest r = { .kind = WORKER_JOB_RESOLVE, .target = "nowhere", .deadline_usec = deadline };
         Query *q = NULL;
         Found f = {};
@@ -325,13 +327,13 @@ Test(query, waits_for_one_that_is_silent_when_an_audit_depends_on_it) {
         cr_assert_eq(query_new(&both, &r, true, on_queried, &f, &q), 0);
         loop_until(event, f.n);
         cr_expect_eq(f.result.outcome, RESOLVE_UNREACHABLE);
-        cr_expect_geq(loop_now(), deadline, "it may be back");
+        cr_expect_geq(now_monotonic(), deadline, "it may be back");
 
-        r.deadline_usec = loop_now() + LOOP_LIMIT_USEC;
+        r.deadline_usec = now_monotonic() + LOOP_LIMIT_USEC;
         cr_assert_eq(query_new(&both, &r, true, on_queried, &f, &q), 0);
         loop_until(event, f.n == 2);
         cr_expect_eq(f.result.outcome, RESOLVE_UNREACHABLE);
-        cr_expect_lt(loop_now(), r.deadline_usec, "but not for ever");
+        cr_expect_lt(now_monotonic(), r.deadline_usec, "but not for ever");
 
         r.target = "vm1";
         r.deadline_usec += LOOP_LIMIT_USEC;

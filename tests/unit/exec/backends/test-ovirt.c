@@ -92,7 +92,8 @@ Test(ovirt, cannot_say_who_asks_on_this_host) {
 
         start(&f, "good", LOOP_LIMIT_USEC);
         for (size_t i = 0; i < ELEMENTSOF(kinds); i++) {
-                const TaskRequest r = { .kind = kinds[i], .deadline_usec = loop_now() + LOOP_LIMIT_USEC };
+                const TaskRequest r = { .kind = kinds[i],
+                        .deadline_usec = now_monotonic() + LOOP_LIMIT_USEC };
 
                 cr_expect_eq(task_new(f.backend, &r, &handler, NULL, &t), -EOPNOTSUPP, "%u", kinds[i]);
         }

@@ -10,12 +10,12 @@
 
 /* How long Open took, in whole seconds. */
 static unsigned seconds(Fixture *f, Action action, const char *target) {
-        uint64_t begin = loop_now();
+        uint64_t begin = now_monotonic();
         Call c;
 
         open_multicast(f, action, target, 1, &c);
         cr_assert_str_empty(c.error);
-        return (unsigned) ((loop_now() - begin) / USEC_PER_SEC);
+        return (unsigned) ((now_monotonic() - begin) / USEC_PER_SEC);
 }
 
 Test(turn, comes_first_where_the_target_runs) {

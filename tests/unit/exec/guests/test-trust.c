@@ -236,10 +236,10 @@ Test(trust, the_time_of_a_refusal_does_not_tell_whether_the_target_exists) {
 
         (void) request(f, ACTION_STATUS, "vm1"); /* a worker is there */
         for (size_t i = 0; i < ELEMENTSOF(targets); i++) {
-                uint64_t begin = loop_now();
+                uint64_t begin = now_monotonic();
 
                 cr_expect_eq(request(f, ACTION_STATUS, targets[i]), REPLY_DENIED);
-                cr_expect_geq(loop_now() - begin, REQUEST_GRID_USEC, "%s", targets[i]);
+                cr_expect_geq(now_monotonic() - begin, REQUEST_GRID_USEC, "%s", targets[i]);
         }
         fixture_end(f);
 }

@@ -85,7 +85,7 @@ static Explained ask_why(System *s, const char *requester, const char *action, c
 static void wait_for_it(System *s) {
         Explained e = { .error = "not yet" };
 
-        for (uint64_t end = loop_now() + LOOP_LIMIT_USEC; e.error[0] && loop_now() < end;)
+        for (uint64_t end = now_monotonic() + LOOP_LIMIT_USEC; e.error[0] && now_monotonic() < end;)
                 e = ask_why(s, "", "monitor", "");
         cr_assert_str_empty(e.error);
 }

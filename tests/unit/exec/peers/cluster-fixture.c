@@ -283,8 +283,8 @@ void request_at(
         Dispatcher *e = &t->members[from].dispatcher;
         FenceRequest request = { .id = { 0xab, number },
                 .idempotency_key = { number },
-                .received_usec = fence_request_now(),
-                .deadline_usec = loop_now() + usec,
+                .received_usec = now_boottime(),
+                .deadline_usec = now_monotonic() + usec,
                 .action = action,
                 .requester = { .transport = "tcp", .source = "10.0.0.1", .key = "default" } };
 

@@ -8,10 +8,10 @@
 
 /* Nothing reaches kvm2 meanwhile: after a newer message, it would drop the held one as a replay. */
 static void outlast_grant(ClusterFixture *t) {
-        uint64_t end = loop_now() + 1100 * USEC_PER_MSEC;
+        uint64_t end = now_monotonic() + 1100 * USEC_PER_MSEC;
 
         t->members[1].deaf = true;
-        loop_until(t->event, loop_now() > end);
+        loop_until(t->event, now_monotonic() > end);
         t->members[1].deaf = false;
 }
 
@@ -63,8 +63,8 @@ static bool on_done(const RequestResult *result, void *userdata) {
 
 Test(grant, expires_while_the_requester_is_being_fenced) {
         const FenceRequest request = { .idempotency_key = { 0xff },
-                .received_usec = fence_request_now(),
-                .deadline_usec = loop_now() + LOOP_LIMIT_USEC,
+                .received_usec = now_boottime(),
+                .deadline_usec = now_monotonic() + LOOP_LIMIT_USEC,
                 .action = ACTION_OFF,
                 .target = VM("1"),
                 .requester = { .transport = "tcp", .key = "default", .uuid = VM("2") } };
@@ -79,7 +79,7 @@ Test(grant, expires_while_the_requester_is_being_fenced) {
                 0);
         loop_until(t.event, n_callbacks == 1);
         request_and_keep(&t, MESSAGE_REQUEST, ACTION_OFF, "web2", &o);
-        request_grant(forwarded, fence_request_now() + USEC_PER_SEC);
+        request_grant(forwarded, now_boottime() + USEC_PER_SEC);
         outlast_grant(&t);
         hang_up(&t.members[1]); /* fencing the requester fails */
         loop_until(t.event, o.done);

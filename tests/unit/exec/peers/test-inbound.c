@@ -290,9 +290,9 @@ Test(inbound, a_deaf_host_delays_no_other_one) {
 
         found(&t);
         t.members[1].deaf = true;
-        begin = loop_now();
+        begin = now_monotonic();
         cr_expect_eq(ask(&t, ACTION_STATUS, "web1"), REPLY_SUCCESS);
-        cr_expect_lt(loop_now() - begin, 5 * USEC_PER_SEC);
+        cr_expect_lt(now_monotonic() - begin, 5 * USEC_PER_SEC);
         cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_FAILURE);
         expect_record(&t.members[0], "FENCE_RESULT=unreachable\n");
         t.members[1].deaf = false;
@@ -342,9 +342,9 @@ Test(inbound, the_other_host_knows_when_the_guest_asked) {
 
         found(&t);
         request_and_keep(&t, MESSAGE_REQUEST, ACTION_OFF, "web2", &o);
-        uint64_t begin = loop_now();
+        uint64_t begin = now_monotonic();
         t.members[1].deaf = true; /* after a ping, it would drop the older request as a replay */
-        loop_until(t.event, loop_now() > begin + USEC_PER_SEC); /* the order takes its time */
+        loop_until(t.event, now_monotonic() > begin + USEC_PER_SEC); /* the order takes its time */
         t.members[1].deaf = false;
         let_go(&t);
         loop_until(t.event, o.done);
@@ -404,10 +404,10 @@ Test(inbound, who_has_hung_up_fences_nobody_with_an_order_that_is_still_under_wa
 
         found(&t);
         request_and_keep(&t, MESSAGE_REQUEST, ACTION_OFF, "web2", &o);
-        uint64_t begin = loop_now();
+        uint64_t begin = now_monotonic();
         t.members[1].deaf = true;
         request_revoke(o.context);
-        loop_until(t.event, loop_now() > begin + 2 * USEC_PER_SEC);
+        loop_until(t.event, now_monotonic() > begin + 2 * USEC_PER_SEC);
         t.members[1].deaf = false;
         let_go(&t);
         loop_until(t.event, o.done);

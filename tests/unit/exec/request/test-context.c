@@ -70,8 +70,8 @@ static bool on_done(const RequestResult *result, void *userdata) {
 static Outcome carry_out(Scene *s, Action action, const char *target) {
         static uint8_t number;
         FenceRequest request = { .idempotency_key = { ++number },
-                .received_usec = fence_request_now(),
-                .deadline_usec = loop_now() + LOOP_LIMIT_USEC,
+                .received_usec = now_boottime(),
+                .deadline_usec = now_monotonic() + LOOP_LIMIT_USEC,
                 .action = action,
                 .requester = { .transport = "operator", .source = "root", .key = "operator" } };
         Outcome o = {};

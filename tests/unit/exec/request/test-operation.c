@@ -107,9 +107,9 @@ static void on_done(const WorkerEvent *result, void *userdata) {
 /* from: the domain that asks, or "". */
 static void request(Fixture *f, uint8_t idempotency_key, const char *from, Action action, const char *uuid,
         uint64_t usec, Asker *a) {
-        FenceRequest o = {
-                .idempotency_key = { idempotency_key }, .action = action, .deadline_usec = loop_now() + usec
-        };
+        FenceRequest o = { .idempotency_key = { idempotency_key },
+                .action = action,
+                .deadline_usec = now_monotonic() + usec };
 
         (void) snprintf(o.uuid, sizeof(o.uuid), "%s", uuid);
         (void) snprintf(o.requester.uuid, sizeof(o.requester.uuid), "%s", from);
