@@ -2,29 +2,18 @@
 
 #include "peers.h"
 
+#include "little-endian.h"
+
 #include <string.h>
 
 /* Another version has another last byte, and does not understand us. */
 static const uint8_t magic[3] = "FV\x01";
 
-static void put(uint8_t *p, uint64_t value, size_t size) {
-        for (size_t i = 0; i < size; i++)
-                p[i] = (uint8_t) (value >> 8 * i);
-}
-
-static uint64_t get(const uint8_t *p, size_t size) {
-        uint64_t value = 0;
-
-        for (size_t i = 0; i < size; i++)
-                value |= (uint64_t) p[i] << 8 * i;
-        return value;
-}
-
 void frame_header_write(const FrameHeader *n, uint8_t ret[static FRAME_HEADER_SIZE]) {
         memcpy(ret, magic, sizeof(magic));
         ret[3] = (uint8_t) n->kind;
-        put(ret + 4, n->node, 4);
-        put(ret + 8, n->incarnation, 8);
+        le_write(ret + 4, n->node, 4);
+        le_write(ret + 8, n->incarnation, 8);
 }
 
 int frame_header_read(const uint8_t *bytes, size_t size, FrameHeader *ret) {
@@ -32,8 +21,8 @@ int frame_header_read(const uint8_t *bytes, size_t size, FrameHeader *ret) {
                 bytes[3] >= _FRAME_TYPE_MAX)
                 return -EBADMSG;
         const FrameHeader n = { .kind = (FrameType) bytes[3],
-                .node = (uint32_t) get(bytes + 4, 4),
-                .incarnation = get(bytes + 8, 8) };
+                .node = (uint32_t) le_read(bytes + 4, 4),
+                .incarnation = le_read(bytes + 8, 8) };
         if (n.node == 0)
                 return -EBADMSG;
         *ret = n;

@@ -38,14 +38,3 @@ bool callback_may_be(const CallbackRequest *r, bool local) {
 bool callback_may_go(unsigned route_type, bool local) {
         return route_type == RTN_UNICAST || (route_type == RTN_LOCAL && local);
 }
-
-bool callback_may_now(uint64_t *paid_usec, uint64_t now_usec) {
-        const uint64_t cost = USEC_PER_SEC / CALL_RATE;
-
-        if (*paid_usec < now_usec)
-                *paid_usec = now_usec;
-        if (*paid_usec + cost > now_usec + CALL_BURST * cost)
-                return false;
-        *paid_usec += cost;
-        return true;
-}

@@ -5,20 +5,16 @@
 
 #include "base.h"
 #include "callback-protocol.h"
+#include "token-bucket.h"
 
 /* The burst is the number of conversations of a listener. So many guests in trouble, each asking
  * once in two seconds, need 256 calls per second. Four times as many are allowed, so that a few
  * hostile guests ([Limits] in fence-virt.conf) cannot silence the rest. */
-enum {
-        CALL_BURST = 512,
-        CALL_RATE = 1000, /* per second */
-};
+enum { CALL_BURST = 512, CALL_RATE = 1000 };
+#define CALL_LIMIT ((Rate){ .per_second = CALL_RATE, .burst = CALL_BURST })
 
 /* True for a canonical unicast address and an unprivileged port. Loopback only if `local`. */
 bool callback_may_be(const CallbackRequest *r, bool local);
 
 /* True when the route leads to another machine, or to ourselves if `local`. route_type: RTN_*. */
 bool callback_may_go(unsigned route_type, bool local);
-
-/* True when another call may be made, which counts it. *paid_usec: 0 at first. CLOCK_MONOTONIC. */
-bool callback_may_now(uint64_t *paid_usec, uint64_t now_usec);

@@ -33,7 +33,7 @@ typedef struct Server {
         int netlink_fd;
         uid_t owner; /* of the listening socket. Only this user may ask */
         bool allow_local;
-        uint64_t paid_usec; /* see callback_may_now() */
+        Bucket calls;
 } Server;
 
 static int refuse(const CallbackRequest *r) {
@@ -51,7 +51,7 @@ static int call(Server *s, const CallbackRequest *r, int *ret_fd) {
         unsigned type;
         int e;
 
-        if (!callback_may_now(&s->paid_usec, now_monotonic()))
+        if (!bucket_take(&s->calls, CALL_LIMIT, now_monotonic()))
                 return EBUSY;
         if (!callback_may_be(r, s->allow_local))
                 return refuse(r);

@@ -6,7 +6,7 @@
 #include "guests/bus-filter.h"
 #include "guests/bus-process.h"
 #include "guests/session.h"
-#include "policy/bucket.h"
+#include "token-bucket.h"
 
 #include <sys/queue.h>
 #include <systemd/sd-bus.h>

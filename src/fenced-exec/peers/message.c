@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "peers/message.h"
+
+#include "little-endian.h"
 #include "peers/layout.h"
 
 #include <string.h>
@@ -41,19 +43,15 @@ static void get_bytes(PeerMessage *l, void *ret, size_t n) {
 static void put_number(PeerMessage *l, uint64_t value, size_t size) {
         uint8_t bytes[8];
 
-        for (size_t i = 0; i < size; i++)
-                bytes[i] = (uint8_t) (value >> 8 * i);
+        le_write(bytes, value, size);
         put_bytes(l, bytes, size);
 }
 
 static uint64_t get_number(PeerMessage *l, size_t size) {
         uint8_t bytes[8] = {};
-        uint64_t value = 0;
 
         get_bytes(l, bytes, size);
-        for (size_t i = 0; i < size; i++)
-                value |= (uint64_t) bytes[i] << 8 * i;
-        return value;
+        return le_read(bytes, size);
 }
 
 static uint64_t load(const void *p, size_t size) {

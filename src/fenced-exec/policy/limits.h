@@ -15,8 +15,8 @@
 
 #include "action.h"
 #include "base.h"
-#include "policy/bucket.h"
 #include "policy/requester.h"
+#include "token-bucket.h"
 
 enum {
         /* above it, the requester that was silent for longest is forgotten: its buckets are full

@@ -102,19 +102,20 @@ Test(check, calls_another_machine_and_this_one_only_when_told) {
 }
 
 Test(check, lets_a_burst_through_and_then_a_steady_rate) {
-        uint64_t paid = 0, now = 1000 * USEC_PER_SEC;
+        uint64_t now = 1000 * USEC_PER_SEC;
+        Bucket calls = {};
         unsigned n = 0;
 
-        while (callback_may_now(&paid, now))
+        while (bucket_take(&calls, CALL_LIMIT, now))
                 n++;
         cr_expect_eq(n, CALL_BURST);
         for (unsigned ms = 0; ms < 1000; ms++) {
                 now += USEC_PER_MSEC;
-                n += callback_may_now(&paid, now);
+                n += bucket_take(&calls, CALL_LIMIT, now);
         }
         cr_expect_eq(n, CALL_BURST + CALL_RATE);
         now += 3600 * USEC_PER_SEC;
-        for (n = 0; callback_may_now(&paid, now);)
+        for (n = 0; bucket_take(&calls, CALL_LIMIT, now);)
                 n++;
         cr_expect_eq(n, CALL_BURST, "an hour of silence buys no more than a burst");
 }

@@ -15,7 +15,6 @@ exec_tests = {
         'identity/handshake': [exec_core_dep, vectors_dep],
         'identity/handshake-fx2': [exec_core_dep, vectors_dep],
         'policy/fence-limit': [exec_core_dep],
-        'policy/bucket': [exec_core_dep],
         'policy/backend-detect': [exec_core_dep],
         'policy/limits': [exec_core_dep],
         'policy/policy': [exec_core_dep],

@@ -27,6 +27,7 @@ shared_tests = {
         'wire-record': [shared_dep, vectors_dep],
         'wire-serial': [shared_dep, vectors_dep],
         'utf8': [shared_dep],
+        'token-bucket': [shared_dep],
 }
 if want_host
         shared_tests += {

@@ -2,7 +2,7 @@
 
 #include <criterion/criterion.h>
 
-#include "policy/bucket.h"
+#include "token-bucket.h"
 
 /* Asks n times at one moment. Returns how many tokens there were. */
 static unsigned take(Bucket *b, Rate rate, uint64_t now, unsigned n) {
