@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "subprocess.h"
-#include "write-all.h"
+#include "file-io.h"
 
 #include <fcntl.h>
 #include <limits.h>

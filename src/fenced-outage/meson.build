@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # All but main() is a library, for the unit tests.
-liboutage = static_library('outage', 'fence-history.c', 'pacemaker.c', 'power-agents.c', 'state-file.c', 'xml.c', dependencies: [shared_dep, libxml2])
-outage_dep = declare_dependency(link_with: liboutage, include_directories: include_directories('.'), dependencies: [shared_dep, libxml2])
+liboutage = static_library('outage', 'fence-history.c', 'pacemaker.c', 'power-agents.c', 'state-file.c', dependencies: [shared_dep, xml_dep])
+outage_dep = declare_dependency(link_with: liboutage, include_directories: include_directories('.'), dependencies: [shared_dep, xml_dep])
 
 executable('fenced-outage', 'main.c', dependencies: [outage_dep, ipc_server_dep, libquorum], install: true, install_dir: libexecdir)

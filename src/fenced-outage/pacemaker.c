@@ -55,9 +55,10 @@ static void take_event(xmlNodePtr event, const char *local_name, Fencing *f) {
 
 size_t pacemaker_parse(const PacemakerOutput *output, const OutageQuery *site, int64_t now_sec, Fencing *ret,
         size_t max, const char **ret_why) {
-        _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml_parse(output->status),
-                                         configuration = xml_parse(output->configuration),
-                                         registered = xml_parse(output->registered);
+        _cleanup_(xmlFreeDocp)
+                xmlDocPtr doc = xml_parse(output->status, strlen(output->status)),
+                          configuration = xml_parse(output->configuration, strlen(output->configuration)),
+                          registered = xml_parse(output->registered, strlen(output->registered));
         const FenceDevices devices = { xmlDocGetRootElement(configuration), xmlDocGetRootElement(registered),
                 site->power_agents };
         xmlNodePtr status = xmlDocGetRootElement(doc), node;

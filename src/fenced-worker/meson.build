@@ -5,9 +5,9 @@ libworker = static_library('worker',
         'libvirt-absence.c', 'libvirt-change-client.c', 'libvirt-connection.c', 'libvirt-shut-off.c', 'libvirt-events.c', 'libvirt-identify.c', 'libvirt-list.c',
         'libvirt-lookup.c', 'libvirt-migration.c', 'libvirt-off.c', 'libvirt-port.c', 'libvirt-power.c', 'libvirt-resolve.c',
         'event-loop.c', 'storage/mounts.c', 'storage/filesystems.c', 'procfs.c', 'qemu-process.c', 'stale-marker.c', 'storage/search.c', 'storage/storage.c',
-        dependencies: [change_dep, channel_dep, job_dep, libxml2])
+        dependencies: [change_dep, channel_dep, job_dep, xml_dep])
 worker_dep = declare_dependency(link_with: libworker, include_directories: include_directories('.'),
-        dependencies: [change_dep, channel_dep, job_dep, libxml2])
+        dependencies: [change_dep, channel_dep, job_dep, xml_dep])
 
 fenced_worker = executable('fenced-worker', 'main.c', dependencies: worker_dep, install: true,
         install_dir: libexecdir)

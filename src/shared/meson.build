@@ -4,7 +4,7 @@
 shared_inc = [include_directories('audit', 'basic', 'conf', 'ipc', 'protocol', 'virt', 'worker'), generated_inc]
 
 shared_dep = declare_dependency(include_directories: shared_inc, link_with: static_library('shared',
-        'basic/log.c', 'basic/rtnetlink.c', 'basic/text-file.c', 'basic/token-bucket.c', 'basic/unix-connect.c', 'basic/utf8.c', 'basic/write-all.c',
+        'basic/file-io.c', 'basic/log.c', 'basic/rtnetlink.c', 'basic/text-file.c', 'basic/token-bucket.c', 'basic/unix-connect.c', 'basic/utf8.c',
         'conf/conf.c', 'conf/conf-file.c', 'conf/conf-value.c', 'conf/corosync-conf.c', 'conf/secret.c', 'conf/suggestion.c',
         'ipc/host-command.c', 'ipc/ipc.c', 'ipc/node-number.c',
         'protocol/action.c', 'protocol/wire.c',
@@ -24,11 +24,13 @@ if not want_host
         subdir_done()
 endif
 
+xml_dep = declare_dependency(dependencies: libxml2, link_with: static_library('xml', 'basic/xml.c', dependencies: [shared_dep, libxml2]))
+
 # NAME_dep -> sources, external libraries
 foreach name, library : {
         'change': [['virt/change.c', 'virt/definition.c'], libvirt],
-        'channel': [['virt/channel.c', 'virt/channel-xml.c', 'virt/channels-conf.c', 'virt/unit-name.c'], libxml2],
-        'gate': [['virt/domain-files.c', 'virt/gate.c', 'virt/systemd.c'], [libsystemd, libxml2]],
+        'channel': [['virt/channel.c', 'virt/channel-xml.c', 'virt/channels-conf.c', 'virt/unit-name.c'], xml_dep],
+        'gate': [['virt/domain-files.c', 'virt/gate.c', 'virt/systemd.c'], [libsystemd, xml_dep]],
         'ipc_server': ['ipc/ipc-server.c', libsystemd],
         'link': ['ipc/link.c', libsystemd],
 }

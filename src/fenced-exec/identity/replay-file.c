@@ -2,8 +2,8 @@
 
 #include "identity/replay-file.h"
 #include "auth.h"
+#include "file-io.h"
 #include "log.h"
-#include "write-all.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -86,7 +86,7 @@ static int map_new(const char *path, ReplayRing **ret) {
         return r;
 }
 
-static int read_all(int fd, void *buffer, size_t size) {
+static int read_exactly(int fd, void *buffer, size_t size) {
         for (size_t done = 0; done < size;) {
                 ssize_t n = read(fd, (uint8_t *) buffer + done, size - done);
 
@@ -104,15 +104,15 @@ static int read_copy(const char *path, ReplayRing *ret) {
         uint8_t expected[CHECKSUM_SIZE], found[CHECKSUM_SIZE];
         struct stat st = {};
         _cleanup_close_ int fd = open_file(path, O_RDONLY, &st);
-        int r = fd < 0 ? fd : read_all(fd, ret, HEADER_SIZE);
+        int r = fd < 0 ? fd : read_exactly(fd, ret, HEADER_SIZE);
 
         if (r < 0)
                 return r;
         if (!replay_ring_is_valid(ret) || st.st_size != (off_t) (copy_size(ret) + CHECKSUM_SIZE))
                 return -EBADMSG;
-        r = read_all(fd, ret->digests, copy_size(ret) - HEADER_SIZE);
+        r = read_exactly(fd, ret->digests, copy_size(ret) - HEADER_SIZE);
         if (r >= 0)
-                r = read_all(fd, found, sizeof(found));
+                r = read_exactly(fd, found, sizeof(found));
         if (r < 0)
                 return r;
         auth_sha256(ret, copy_size(ret), expected);

@@ -3,8 +3,8 @@
 #include "peers/cluster-key.h"
 
 #include "corosync-conf.h"
+#include "file-io.h"
 #include "log.h"
-#include "write-all.h"
 
 #include <fcntl.h>
 #include <limits.h>

@@ -2,7 +2,7 @@
 
 #include "text-file.h"
 
-#include "write-all.h"
+#include "file-io.h"
 
 #include <fcntl.h>
 #include <libgen.h>

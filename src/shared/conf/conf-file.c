@@ -8,7 +8,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-static int read_file(const char *path, int fd, char **ret, size_t *ret_size, ConfError *ret_error) {
+static int read_conf(const char *path, int fd, char **ret, size_t *ret_size, ConfError *ret_error) {
         _cleanup_free_ char *text = NULL;
         struct stat st;
         size_t n = 0;
@@ -52,7 +52,7 @@ int conf_parse_file(
                 return -ENOENT;
         if (fd < 0)
                 return conf_refuse(ret_error, path, 0, "cannot be opened: %m");
-        int r = read_file(path, fd, &text, &size, ret_error);
+        int r = read_conf(path, fd, &text, &size, ret_error);
         if (text) {
                 r = conf_parse(path, text, size, items, n_items, userdata, ret_error);
                 explicit_bzero(text, size); /* some files have passwords */

@@ -59,8 +59,9 @@ Test(power_agents, every_way_to_fence_the_node_must_cut_power) {
                         "<nvpair name='rack' value='7'/></instance_attributes></node></nodes>"
                         "<resources>%s</resources><fencing-topology>%s</fencing-topology></configuration>",
                         rows[i].properties ?: "", rows[i].resources, rows[i].levels ?: "");
-                _cleanup_(xmlFreeDocp) xmlDocPtr cib = xml_parse(xml),
-                                                 registered = xml_parse(rows[i].registered ?: "");
+                _cleanup_(xmlFreeDocp) xmlDocPtr cib = xml_parse(xml, strlen(xml)),
+                                                 registered = xml_parse(rows[i].registered ?: "",
+                                                         strlen(rows[i].registered ?: ""));
 
                 power_agents_check(&(FenceDevices){ xmlDocGetRootElement(cib),
                                            xmlDocGetRootElement(registered), "fence_site\n" },

@@ -3,13 +3,25 @@
 #include "xml.h"
 
 #include <libxml/xpathInternals.h>
+#include <limits.h>
 #include <string.h>
 
-DEFINE_CLEANUP(xmlXPathContextPtr, xmlXPathFreeContext)
+xmlDocPtr xml_parse(const char *text, size_t size) {
+        const int options = XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING | XML_PARSE_BIG_LINES;
 
-xmlDocPtr xml_parse(const char *text) {
-        return xmlReadMemory(text, (int) strlen(text), "pacemaker.xml", NULL,
-                XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
+        return size > INT_MAX ? NULL : xmlReadMemory(text, (int) size, NULL, NULL, options);
+}
+
+bool xml_is_element(const xmlNode *node, const char *name) {
+        return node && node->type == XML_ELEMENT_NODE && strcmp((const char *) node->name, name) == 0;
+}
+
+xmlNodePtr xml_child(const xmlNode *parent, const char *name) {
+        xmlNodePtr node = parent ? parent->children : NULL;
+
+        while (node && !xml_is_element(node, name))
+                node = node->next;
+        return node;
 }
 
 xmlXPathObjectPtr xml_select(xmlNodePtr at, const char *xpath, const char *id) {
@@ -37,12 +49,12 @@ xmlNodePtr xml_first(xmlNodePtr at, const char *xpath, const char *id) {
         return xml_item(nodes, 0);
 }
 
-const char *xml_get(xmlNodePtr node, const char *name) {
+const char *xml_get(const xmlNode *node, const char *name) {
         const xmlAttr *a = node ? xmlHasProp(node, (const xmlChar *) name) : NULL;
 
         return a && a->children && a->children->content ? (const char *) a->children->content : "";
 }
 
-bool xml_is(xmlNodePtr node, const char *name, const char *value) {
+bool xml_is(const xmlNode *node, const char *name, const char *value) {
         return strcmp(xml_get(node, name), value) == 0;
 }
