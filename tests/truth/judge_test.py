@@ -135,6 +135,15 @@ EXPECTED = {
     'one by a guest about another one that was started again': (
         [process(0, 11), process(11.5, None), request(10, 12, 'off', 1, by='bob')], 0),
     'one by a guest that was suspended': ([RUNS, request(10, 12, 'off', 1, by='bob'), deed(11, 13, 'suspend', guest='bob')], 0),
+    'one about a name that libvirt has twice': (
+        [RUNS, deed(5, 6, 'migrate', guest='vm', status=1, said='error: already exists with uuid 1'), request(10, 12, 'off', 1)], 0),
+    'one about a name that libvirt had twice before a power cut': (
+        [RUNS, deed(2, 3, 'migrate', guest='vm', status=1, said='error: already exists with uuid 1'), deed(4, 5, 'cut_power', host='b'),
+         request(10, 12, 'off', 1)], 1),
+    'one about a shared guest whose host lost power meanwhile': (
+        [process(0, 11), request(10, 20, 'off', 1), deed(11, 15, 'cut_power', host='a')], 0),
+    'one about a local guest whose host lost power meanwhile': (
+        [process(0, 11, guest='here'), request(10, 20, 'off', 1, guest='here'), deed(11, 15, 'cut_power', host='a')], 1),
     'one whose host was restarted long before the deadline': ([RUNS, request(10, 12, 'off', 1), deed(10, 11, 'restart_libvirtd', host='a')], 1),
     'one whose host was restarted just before the deadline': ([RUNS, request(10, 30, 'off', 1), deed(27, 28, 'restart_libvirtd', host='a')], 0),
 }

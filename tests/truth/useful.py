@@ -11,6 +11,7 @@ REJOINS = 10    # seconds after a fault within which the hosts are in contact ag
 SETTLED = 0.5   # seconds after which libvirt has certainly noticed that a QEMU began or ended
 DEADLY = 'power_off', 'crash', 'save', 'shutdown', 'migrate', 'revert'
 CUTS = 'cut_cable', 'isolate_host', 'lose_host', 'fence_host', 'maintain_host'
+POWER_LOSSES = 'cut_power', 'lose_host', 'fence_host'
 STOPS = 'freeze', 'suspend'
 NAMELESS = 'rename', 'change_uuid', 'undefine'
 
@@ -75,6 +76,19 @@ def is_defined(entries, request):
     return not starts or starts[-1]['status'] == 0 or starts[-1]['said'].startswith('error:')
 
 
+def has_namesake(entries, request):
+    """Has libvirt reported a second active domain of this name? One whose start was interrupted stays "paused" without a process, until its
+    host reboots. The name is then ambiguous."""
+    return any('already exists with uuid' in deed.get('said', '') and deed['end'] < request['begin'] and
+               not any(overlaps(loss, deed['end'], request['begin']) for loss in of(entries, 'deed') if loss['name'] in POWER_LOSSES)
+               for deed in of(entries, 'deed', guest=request['guest']))
+
+
+def lost_power(entries, request, host):
+    """The evidence that the host has terminated the guest is then lost, and other hosts may have started the guest."""
+    return any(overlaps(deed, request['begin'], request['end']) for deed in of(entries, 'deed', host=host) if deed['name'] in POWER_LOSSES)
+
+
 def could_listen(entries, request):
     """Was the asker alive and well until he had his answer? Only guests are ever not."""
     return request['status'] is not None and \
@@ -110,7 +124,7 @@ def expected(entries, game):
     """Requests that had no reason to fail."""
     found = []
     for request in of(entries, 'request'):
-        if not could_listen(entries, request) or started_again(entries, request):
+        if not could_listen(entries, request) or started_again(entries, request) or has_namesake(entries, request):
             continue
         if is_known(entries, request) and is_defined(entries, request) and is_provable_by_peers(entries, game, request):
             found.append(request)
@@ -119,7 +133,8 @@ def expected(entries, game):
         asked = homes if request['host'] == '*' else [request['host']]
         only_here = homes == asked and len(homes) == 1 and request['guest'] not in game['transient']
         if is_known(entries, request) and is_defined(entries, request) and \
-                any(calm(entries, request, host) and could_be_heard(entries, request, host) and (only_here or stayed(entries, request, host) and is_alone(entries, request, host))
+                any(calm(entries, request, host) and could_be_heard(entries, request, host) and
+                    (only_here or stayed(entries, request, host) and is_alone(entries, request, host) and not lost_power(entries, request, host))
                     for host in asked):
             found.append(request)
     return found
