@@ -108,7 +108,7 @@ CASES = {
                               request(15, 16, 'off', 0, guest='bob', by='alice'), record(15, 15.9, 'off', 'off-proven', guest='bob')], []),
 }
 
-GAME = {'homes': {'vm': ['a', 'b'], 'here': ['a']}, 'transient': []}
+GAME = {'product': 'ours', 'homes': {'vm': ['a', 'b'], 'here': ['a']}, 'transient': []}
 RUNS = process(0, None)
 EXPECTED = {
     'a request that had no reason to fail': ([RUNS, request(10, 12, 'off', 1)], 1),
