@@ -17,7 +17,13 @@ typedef enum LookupKind {
 } LookupKind;
 
 /* What the inventory says about the domain on the host of a backend. */
-typedef enum Listed { LISTED_NOT = 0, LISTED_UNKNOWN, LISTED_DEFINED, LISTED_RUNNING } Listed;
+typedef enum Listed {
+        LISTED_NOT = 0,
+        LISTED_FORMERLY, /* the host has not answered, and may still have the disks of a domain that it once defined */
+        LISTED_UNKNOWN,
+        LISTED_DEFINED,
+        LISTED_RUNNING,
+} Listed;
 
 typedef struct Lookup {
         LookupKind kind;

@@ -228,14 +228,17 @@ void inventory_annotate(const Inventory *c, const char *name, const char *uuid, 
         for (size_t i = 0; i < c->n; i++) {
                 const KnownDomain *d = &c->list[i];
 
-                if (!(d->flags & DOMAIN_PRESENT) || !matches(d, name, uuid))
+                if (!matches(d, name, uuid))
                         continue;
+                Listed listed = !(d->flags & DOMAIN_PRESENT) ? LISTED_FORMERLY
+                                : d->flags & DOMAIN_RUNNING  ? LISTED_RUNNING
+                                                             : LISTED_DEFINED;
                 for (size_t k = 0; k < n; k++)
                         if (lookups[k].node == d->node &&
                                 lookups[k].other_host == (d->node != INVENTORY_LOCAL) &&
-                                lookups[k].listed != LISTED_RUNNING)
-                                lookups[k].listed =
-                                        d->flags & DOMAIN_RUNNING ? LISTED_RUNNING : LISTED_DEFINED;
+                                lookups[k].listed < listed &&
+                                (listed != LISTED_FORMERLY || lookup_is_missing(&lookups[k])))
+                                lookups[k].listed = listed;
         }
 }
 
@@ -248,7 +251,7 @@ bool inventory_is_on_peer(const Inventory *c, const char *name, const char *uuid
                         peers[n++] = (Lookup){ .other_host = true, .node = c->where->list[i]->node };
         inventory_annotate(c, name, uuid, peers, n);
         for (size_t i = 0; i < n; i++)
-                if (peers[i].listed != LISTED_NOT)
+                if (peers[i].listed > LISTED_FORMERLY)
                         return true;
         return false;
 }

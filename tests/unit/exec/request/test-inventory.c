@@ -52,7 +52,19 @@ Test(inventory, a_peer_vetoes_by_name_and_by_uuid) {
         cr_expect_eq(listed("web1", VM("9")), LISTED_RUNNING);
         cr_expect_eq(listed("web9", VM("2")), LISTED_DEFINED);
         list(0);
-        cr_expect_eq(listed("web1", VM("1")), LISTED_NOT);
+        cr_expect_eq(listed("web1", VM("1")), LISTED_FORMERLY);
+}
+
+Test(inventory, a_former_definition_vetoes_only_while_its_host_does_not_answer) {
+        Lookup answered = { .kind = LOOKUP_NOT_FOUND, .other_host = true, .node = 2 };
+
+        list(4);
+        list(0);
+        inventory_annotate(&c, "web1", VM("1"), &answered, 1);
+        cr_expect_eq(answered.listed, LISTED_NOT);
+        cr_assert_eq(inventory_save(&c, scratch_path("inventory")), 0);
+        cr_assert_eq(reload(), 0);
+        cr_expect_eq(listed("web1", VM("9")), LISTED_FORMERLY);
 }
 
 Test(inventory, a_late_list_does_not_undo_an_event) {
