@@ -141,18 +141,14 @@ static int fit_descriptors(Limits *limits) {
         return 0;
 }
 
-/* Guests are served even if this fails. systemd's filters fail on the same kernels. */
-static void give_up_rights(ListenerOptions *o, bool connects) {
-        int r = connects ? 0 : confine_connections();
+/* Not fatal: systemd's own filters fail on the same kernels. */
+static void install_filters(ListenerOptions *o, bool connects) {
+        int r = seccomp_filter_install(connects);
 
-        if (r >= 0 && !connects)
-                o->exec_path = EXEC_SOCKET_NAME;
-        if (r >= 0)
-                r = confine_options();
         if (r < 0)
-                log_warning_errno(r,
-                        "Cannot install seccomp filters: %m. An attacker who takes over this process could "
-                        "harm more than its guests");
+                log_warning_errno(r, "Cannot install seccomp filters, continuing with a weaker sandbox: %m");
+        else if (!connects)
+                o->exec_path = EXEC_SOCKET_NAME;
 }
 
 static int run(int argc, char *argv[]) {
@@ -172,7 +168,7 @@ static int run(int argc, char *argv[]) {
                 r = transport_take_sockets(o->transport, &o->netlink, o->fds, &o->n_fds);
         if (r < 0)
                 return r;
-        give_up_rights(o, arguments.connect);
+        install_filters(o, arguments.connect);
         r = sd_event_default(&event);
         if (r >= 0)
                 r = sd_event_set_signal_exit(event, true);

@@ -4,9 +4,9 @@ listen_inc = include_directories('.')
 liblisten = static_library('listen', 'address.c', 'callback-client.c', 'seccomp-filter.c', 'session.c', 'connection-table.c', 'datagram.c', 'dial.c',
         'accept.c', 'exec-bus.c', 'exec-client.c', 'channel-state.c', 'frame-scanner.c', 'channel.c', 'listener.c', 'unix-socket.c',
         'multicast-groups.c', 'netlink.c', 'connection.c', 'callback-backoff.c', 'transport.c',
-        include_directories: listen_inc, dependencies: [shared_dep, libsystemd])
+        include_directories: listen_inc, dependencies: [shared_dep, libseccomp, libsystemd])
 listen_dep = declare_dependency(link_with: liblisten, include_directories: listen_inc,
-        dependencies: [shared_dep, libsystemd])
+        dependencies: [shared_dep, libseccomp, libsystemd])
 
 fenced_listen = executable('fenced-listen', 'main.c', dependencies: listen_dep,
         install: true, install_dir: libexecdir)

@@ -1,133 +1,109 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "seccomp-filter.h"
-#include "base.h"
 
 #include <asm/sockios.h>
 #include <fcntl.h>
-#include <linux/filter.h>
 #include <linux/netlink.h>
-#include <linux/seccomp.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <seccomp.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
-#include <sys/syscall.h>
 
-/* Arguments have 64 bits. The system calls below use the lower half. */
-#define LOWER_HALF  (__BYTE_ORDER__ == __ORDER_BIG_ENDIAN__ ? sizeof(uint32_t) : 0)
-#define ARGUMENT(n) (offsetof(struct seccomp_data, args) + (n) * sizeof(uint64_t) + LOWER_HALF)
+#define DENY SCMP_ACT_ERRNO(EPERM)
 
-/* yes, no: the number of lines to skip. */
-#define LOAD(offset)        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offset)
-#define EQUALS(k, yes, no)  BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, k, yes, no)
-#define HAS_BIT(k, yes, no) BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, k, yes, no)
-#define SKIP(n)             BPF_STMT(BPF_JMP | BPF_JA, n)
-#define RETURN(k)           BPF_STMT(BPF_RET | BPF_K, k)
-#define ALLOW               RETURN(SECCOMP_RET_ALLOW)
-#define FORBID              RETURN(SECCOMP_RET_ERRNO | EPERM)
+/* The kernel ignores the upper 32 bits of an int argument, so the comparison must ignore them too. */
+#define INT_IS(arg, value)  arg, SCMP_CMP_MASKED_EQ, UINT32_MAX, value
+#define LACKS(arg, flag)    arg, SCMP_CMP_MASKED_EQ, flag, 0
+#define OPTION(level, name) SCMP_SYS(setsockopt), 2, .args = { { INT_IS(1, level) }, { INT_IS(2, name) } }
 
-/* Adds a filter. SystemCallArchitectures= refuses other architectures. Where socketcall() exists,
- * it bypasses this filter and RestrictAddressFamilies=. */
-static int install(struct sock_filter *lines, size_t n) {
-        const struct sock_fprog program = { (unsigned short) n, lines };
+/* The range of system call numbers. It does not start at 0 on MIPS and x32. */
+enum { SYSCALL_FIRST = SCMP_SYS(read) & ~0xff, SYSCALL_COUNT = 1024 };
 
-        /* systemd has done this already, and then it fails here. */
+typedef struct Rule {
+        int syscall;
+        unsigned n_args;
+        struct scmp_arg_cmp args[2];
+} Rule;
+
+/* The owner of a file descriptor receives signals from it, even where kill() is denied. */
+static const Rule denied[] = {
+        { SCMP_SYS(fcntl), 1, { { INT_IS(1, F_SETOWN) } } },
+        { SCMP_SYS(fcntl), 1, { { INT_IS(1, F_SETOWN_EX) } } },
+        { SCMP_SYS(ioctl), 1, { { INT_IS(1, FIOSETOWN) } } },
+        { SCMP_SYS(ioctl), 1, { { INT_IS(1, SIOCSPGRP) } } },
+};
+
+/* These system calls are denied with any other arguments. */
+enum { N_CONNECT_RULES = 4 };
+static const Rule allowed[] = {
+        /* The first N_CONNECT_RULES. MSG_FASTOPEN connects implicitly. */
+        { SCMP_SYS(connect), 1, { { INT_IS(2, EXEC_ADDRESS_SIZE) } } },
+        { SCMP_SYS(sendmsg), 1, { { LACKS(2, MSG_FASTOPEN) } } },
+        { SCMP_SYS(sendmmsg), 1, { { LACKS(3, MSG_FASTOPEN) } } },
+        { SCMP_SYS(sendto), 1, { { LACKS(3, MSG_FASTOPEN) } } },
+        { SCMP_SYS(prlimit64), 1, { { INT_IS(0, 0) } } }, /* this process */
+        /* With SO_LINGER, a listener could block the executor or systemd in close(). Other options, such as a
+         * packet filter, would persist on systemd's sockets and affect the next listener. */
+        { OPTION(SOL_SOCKET, SO_PASSCRED) }, /* sd-bus */
+        { OPTION(SOL_SOCKET, SO_PEEK_OFF) },
+        { OPTION(SOL_SOCKET, SO_RCVLOWAT) },
+        { OPTION(SOL_NETLINK, NETLINK_NO_ENOBUFS) },
+        { OPTION(IPPROTO_TCP, TCP_NODELAY) },
+        { OPTION(IPPROTO_IP, IP_ADD_MEMBERSHIP) },
+        { OPTION(IPPROTO_IP, IP_DROP_MEMBERSHIP) },
+        { OPTION(IPPROTO_IP, IP_MULTICAST_ALL) },
+        { OPTION(IPPROTO_IP, IP_PKTINFO) },
+        { OPTION(IPPROTO_IPV6, IPV6_JOIN_GROUP) },
+        { OPTION(IPPROTO_IPV6, IPV6_LEAVE_GROUP) },
+        { OPTION(IPPROTO_IPV6, IPV6_MULTICAST_ALL) },
+        { OPTION(IPPROTO_IPV6, IPV6_RECVPKTINFO) },
+};
+
+/* libseccomp has no masked "not equal", so an allow list needs DENY as the default and a rule for every other system
+ * call. That includes socketcall() where it exists: libc may use it, and its arguments cannot be inspected, so it
+ * bypasses this filter just as it bypasses RestrictAddressFamilies=. libseccomp inserts faster in descending order. */
+static int allow_others(scmp_filter_ctx ctx, const Rule *rules, size_t n) {
+        int r = 0;
+
+        for (int nr = SYSCALL_FIRST + SYSCALL_COUNT - 1; nr >= SYSCALL_FIRST && r >= 0; nr--) {
+                bool listed = false;
+
+                for (size_t i = 0; i < n; i++)
+                        listed |= rules[i].syscall == nr;
+                if (!listed)
+                        r = seccomp_rule_add(ctx, SCMP_ACT_ALLOW, nr, 0);
+        }
+        return r;
+}
+
+static int load(uint32_t action, const Rule *rules, size_t n) {
+        scmp_filter_ctx ctx = seccomp_init(action == DENY ? SCMP_ACT_ALLOW : DENY);
+        int r = ctx ? seccomp_attr_set(ctx, SCMP_FLTATR_ACT_BADARCH, DENY) : -ENOMEM;
+
+        if (r >= 0)
+                r = seccomp_attr_set(ctx, SCMP_FLTATR_CTL_NNP, 0); /* see seccomp_filter_install() */
+        if (r >= 0)
+                r = seccomp_attr_set(ctx, SCMP_FLTATR_API_SYSRAWRC, 1); /* errno instead of ECANCELED */
+        for (size_t i = 0; i < n && r >= 0; i++)
+                r = seccomp_rule_add_array(ctx, action, rules[i].syscall, rules[i].n_args, rules[i].args);
+        if (r >= 0 && action != DENY)
+                r = allow_others(ctx, rules, n);
+        if (r >= 0)
+                r = seccomp_load(ctx);
+        seccomp_release(ctx);
+        return r;
+}
+
+int seccomp_filter_install(bool keep_connect) {
+        size_t skip = keep_connect ? N_CONNECT_RULES : 0;
+        int r;
+
+        if (!keep_connect && chdir(EXEC_SOCKET_DIR) < 0)
+                return -errno;
+        /* The units set NoNewPrivileges= and deny prctl(). seccomp_load() would treat that failure as fatal. */
         (void) prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
-        return syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, 0, &program) < 0 ? -errno : 0;
-}
-
-int confine_connections(void) {
-        struct sock_filter lines[] = {
-                LOAD(offsetof(struct seccomp_data, nr)),
-                EQUALS(__NR_connect, 3, 0),
-                EQUALS(__NR_sendmsg, 4, 0),
-                EQUALS(__NR_sendto, 5, 0),
-                EQUALS(__NR_sendmmsg, 4, 7),
-                /* connect(fd, address, size) */
-                LOAD(ARGUMENT(2)),
-                EQUALS(CONFINED_ADDRESS_SIZE, 5, 4),
-                /* sendmsg(fd, message, flags) */
-                LOAD(ARGUMENT(2)),
-                SKIP(1),
-                /* sendto(fd, bytes, n, flags, ...), sendmmsg(fd, messages, n, flags) */
-                LOAD(ARGUMENT(3)),
-                HAS_BIT(MSG_FASTOPEN, 0, 1), /* connects */
-                FORBID,
-                ALLOW,
-        };
-
-        return chdir(EXEC_SOCKET_DIR) < 0 ? -errno : install(lines, ELEMENTSOF(lines));
-}
-
-#define OPTION(level, name) ((unsigned) (level) << 16 | (name))
-
-/* With SO_LINGER, a listener could make the executor or systemd wait in close(). Other options,
- * such as a packet filter, would stay on systemd's sockets and affect the next listener. */
-static int confine_setsockopt(void) {
-        static const unsigned options[] = {
-                OPTION(SOL_SOCKET, SO_PASSCRED), /* sd-bus */
-                OPTION(SOL_SOCKET, SO_PEEK_OFF),
-                OPTION(SOL_SOCKET, SO_RCVLOWAT),
-                OPTION(SOL_NETLINK, NETLINK_NO_ENOBUFS),
-                OPTION(IPPROTO_TCP, TCP_NODELAY),
-                OPTION(IPPROTO_IP, IP_ADD_MEMBERSHIP),
-                OPTION(IPPROTO_IP, IP_DROP_MEMBERSHIP),
-                OPTION(IPPROTO_IP, IP_MULTICAST_ALL),
-                OPTION(IPPROTO_IP, IP_PKTINFO),
-                OPTION(IPPROTO_IPV6, IPV6_JOIN_GROUP),
-                OPTION(IPPROTO_IPV6, IPV6_LEAVE_GROUP),
-                OPTION(IPPROTO_IPV6, IPV6_MULTICAST_ALL),
-                OPTION(IPPROTO_IPV6, IPV6_RECVPKTINFO),
-        };
-        enum { N = ELEMENTSOF(options), FIRST = 8 };
-        struct sock_filter lines[FIRST + N + 2] = {
-                LOAD(offsetof(struct seccomp_data, nr)),
-                EQUALS(__NR_setsockopt, 1, 0),
-                ALLOW,
-                /* setsockopt(fd, level, name, ...) */
-                LOAD(ARGUMENT(1)),
-                BPF_STMT(BPF_ALU | BPF_LSH | BPF_K, 16),
-                BPF_STMT(BPF_MISC | BPF_TAX, 0),
-                LOAD(ARGUMENT(2)),
-                BPF_STMT(BPF_ALU | BPF_OR | BPF_X, 0),
-        };
-
-        for (size_t i = 0; i < N; i++)
-                lines[FIRST + i] = (struct sock_filter) EQUALS(options[i], (uint8_t) (N - i), 0);
-        lines[FIRST + N] = (struct sock_filter) FORBID;
-        lines[FIRST + N + 1] = (struct sock_filter) ALLOW;
-        return install(lines, ELEMENTSOF(lines));
-}
-
-/* A process that owns a descriptor gets signals from it, even where kill() is forbidden. */
-static int confine_signals(void) {
-        struct sock_filter lines[] = {
-                LOAD(offsetof(struct seccomp_data, nr)),
-                EQUALS(__NR_fcntl, 3, 0),
-                EQUALS(__NR_ioctl, 5, 0),
-                EQUALS(__NR_prlimit64, 7, 0),
-                ALLOW,
-                /* fcntl(fd, command, ...) */
-                LOAD(ARGUMENT(1)),
-                EQUALS(F_SETOWN, 7, 0),
-                EQUALS(F_SETOWN_EX, 6, 5),
-                /* ioctl(fd, request, ...) */
-                LOAD(ARGUMENT(1)),
-                EQUALS(FIOSETOWN, 4, 0),
-                EQUALS(SIOCSPGRP, 3, 2),
-                /* prlimit(pid, ...): 0 is this process */
-                LOAD(ARGUMENT(0)),
-                EQUALS(0, 0, 1),
-                ALLOW,
-                FORBID,
-        };
-
-        return install(lines, ELEMENTSOF(lines));
-}
-
-int confine_options(void) {
-        int r = confine_signals();
-
-        return r < 0 ? r : confine_setsockopt();
+        r = load(DENY, denied, ELEMENTSOF(denied));
+        return r < 0 ? r : load(SCMP_ACT_ALLOW, allowed + skip, ELEMENTSOF(allowed) - skip);
 }

@@ -1,21 +1,19 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Before a listener reads a stranger's first byte, it gives up what it never needs and an attacker
- * could use. Its sockets belong to the host's network and outlive the listener. */
+/* The seccomp filters that a listener installs before it reads untrusted input. They limit what a compromised
+ * listener can do with its sockets, which belong to the host's network namespace and outlive the process. */
 
+#include "base.h"
 #include "names.h"
 
-#include <stddef.h>
 #include <sys/un.h>
 
-/* The only address size that connect() still accepts: the size of EXEC_SOCKET_NAME. Network
- * addresses are larger: 12 bytes at least, 16 for IPv4 and vsock. */
-enum { CONFINED_ADDRESS_SIZE = offsetof(struct sockaddr_un, sun_path) + sizeof(EXEC_SOCKET_NAME) - 1 };
+/* The only address length that connect() still accepts, that of EXEC_SOCKET_NAME. Network addresses are longer:
+ * at least 12 bytes, and 16 for IPv4 and vsock. */
+enum { EXEC_ADDRESS_SIZE = offsetof(struct sockaddr_un, sun_path) + sizeof(EXEC_SOCKET_NAME) - 1 };
 
-/* From now on only the executor can be connected to. Changes the directory to EXEC_SOCKET_DIR. */
-int confine_connections(void);
-
-/* From now on only the socket options that a listener needs can be set. Other processes of the same
- * user get no signals and no limits from here. */
-int confine_options(void);
+/* Denies all socket options that a listener does not need, and signals to and resource limits of other processes.
+ * Unless keep_connect is set, also changes to EXEC_SOCKET_DIR and restricts connect() to EXEC_SOCKET_NAME.
+ * connect() remains unrestricted on failure. */
+int seccomp_filter_install(bool keep_connect);
