@@ -12,11 +12,11 @@
 #include <sys/epoll.h>
 #include <sys/socket.h>
 
-/* Makes room for a newcomer if crowd_admits() allows it. */
+/* Makes room for a newcomer if connection_table_admits() allows it. */
 static bool admit(Listener *l, const Address *address, bool silent) {
         Seat *victim = NULL;
 
-        if (!crowd_admits(&l->crowd, &l->options.limits, address, silent, &victim))
+        if (!connection_table_admits(&l->table, &l->options.limits, address, silent, &victim))
                 return false;
         if (victim)
                 victim->end(victim);
@@ -39,13 +39,13 @@ static bool is_strangers_failure(int error) {
 static bool has_room(Listener *l, const Address *process) {
         const Limits *limits = &l->options.limits;
 
-        if (crowd_count(&l->crowd, process) >= limits->channels_per_process)
+        if (connection_table_count(&l->table, process) >= limits->channels_per_process)
                 return false;
-        if (l->crowd.n < limits->peers)
+        if (l->table.n < limits->peers)
                 return true;
         log_full(l->complained ? LOG_DEBUG : LOG_WARNING,
                 "%u channels are connected. Further channels are refused until a channel closes",
-                l->crowd.n);
+                l->table.n);
         l->complained = true;
         return false;
 }

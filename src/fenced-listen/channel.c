@@ -327,7 +327,7 @@ int line_new(Listener *l, int fd, LineEnded ended, void *userdata, Seat **ret) {
         line->fd = fd;
         line->ended = ended;
         line->userdata = userdata;
-        crowd_enter(&l->crowd, &line->seat);
+        connection_table_add(&l->table, &line->seat);
         if (ret)
                 *ret = &line->seat;
         return 0;

@@ -3,7 +3,7 @@
 #include "connection-table.h"
 
 /* The oldest silent seat of this address, if the address has as many as it may have. */
-static Seat *silent_victim(const Crowd *c, const Limits *limits, const Address *address) {
+static Seat *silent_victim(const ConnectionTable *c, const Limits *limits, const Address *address) {
         Seat *s, *oldest = NULL;
         unsigned n = 0;
 
@@ -16,7 +16,7 @@ static Seat *silent_victim(const Crowd *c, const Limits *limits, const Address *
         return n >= limits->silent_per_address ? oldest : NULL;
 }
 
-unsigned crowd_count(const Crowd *c, const Address *address) {
+unsigned connection_table_count(const ConnectionTable *c, const Address *address) {
         unsigned n = 0;
         Seat *s;
 
@@ -25,7 +25,7 @@ unsigned crowd_count(const Crowd *c, const Address *address) {
         return n;
 }
 
-Seat *crowd_oldest(const Crowd *c, Standing standing) {
+Seat *connection_table_oldest(const ConnectionTable *c, Standing standing) {
         Seat *s;
 
         TAILQ_FOREACH(s, &c->seats, seats)
@@ -34,25 +34,25 @@ Seat *crowd_oldest(const Crowd *c, Standing standing) {
         return NULL;
 }
 
-bool crowd_admits(
-        const Crowd *c, const Limits *limits, const Address *address, bool silent, Seat **ret_victim) {
+bool connection_table_admits(const ConnectionTable *c, const Limits *limits, const Address *address,
+        bool silent, Seat **ret_victim) {
         Seat *victim = silent ? silent_victim(c, limits, address) : NULL;
         bool is_full = c->n >= limits->peers;
 
         for (Standing s = 0; is_full && s < STANDING_SERVED && !victim; s++)
-                victim = crowd_oldest(c, s);
+                victim = connection_table_oldest(c, s);
         if (is_full && !victim)
                 return false;
         *ret_victim = victim;
         return true;
 }
 
-void crowd_enter(Crowd *c, Seat *s) {
+void connection_table_add(ConnectionTable *c, Seat *s) {
         TAILQ_INSERT_TAIL(&c->seats, s, seats);
         c->n++;
 }
 
-void crowd_leave(Crowd *c, Seat *s) {
+void connection_table_remove(ConnectionTable *c, Seat *s) {
         TAILQ_REMOVE(&c->seats, s, seats);
         c->n--;
 }

@@ -25,23 +25,23 @@ typedef struct Seat {
         void (*end)(struct Seat *s); /* ends the connection and gives up the seat */
 } Seat;
 
-typedef struct Crowd {
+typedef struct ConnectionTable {
         TAILQ_HEAD(SeatList, Seat) seats; /* the oldest first */
         unsigned n;
-} Crowd;
+} ConnectionTable;
 
 /* May a newcomer from this address have a seat? If *ret_victim is set, then after the victim's
  * end(). silent: the newcomer has not sent a packet. limits->silent_per_address bounds the silent
  * seats of one address, limits->peers all seats. */
-bool crowd_admits(
-        const Crowd *c, const Limits *limits, const Address *address, bool silent, Seat **ret_victim);
+bool connection_table_admits(const ConnectionTable *c, const Limits *limits, const Address *address,
+        bool silent, Seat **ret_victim);
 
 /* The number of seats of this address. */
-unsigned crowd_count(const Crowd *c, const Address *address);
+unsigned connection_table_count(const ConnectionTable *c, const Address *address);
 
 /* The oldest seat of this standing, or NULL. */
-Seat *crowd_oldest(const Crowd *c, Standing standing);
+Seat *connection_table_oldest(const ConnectionTable *c, Standing standing);
 
 /* Takes a seat without checking limits. The caller fills the other fields. */
-void crowd_enter(Crowd *c, Seat *s);
-void crowd_leave(Crowd *c, Seat *s);
+void connection_table_add(ConnectionTable *c, Seat *s);
+void connection_table_remove(ConnectionTable *c, Seat *s);

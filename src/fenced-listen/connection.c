@@ -355,7 +355,7 @@ static Peer *peer_new(Listener *l, const Address *address, int udp_fd) {
         p->fd = -1;
         p->udp_fd = udp_fd;
         session_init(&p->conversation, t->flow, t->unsigned_flow, t->kind, listener_now(l));
-        crowd_enter(&l->crowd, &p->seat);
+        connection_table_add(&l->table, &p->seat);
         if (sd_event_add_time(l->event, &p->deadline, CLOCK_MONOTONIC, 0, DEADLINE_ACCURACY_USEC,
                     on_deadline, p) < 0 ||
                 sd_event_source_set_enabled(p->deadline, SD_EVENT_OFF) < 0) {

@@ -48,7 +48,8 @@ static int on_pause_over(sd_event_source *s, uint64_t usec, void *userdata) {
 void listener_hold_reply(Listener *l, size_t size) {
         Seat *victim;
 
-        while (l->reply_bytes + size > REPLIES_MAX && (victim = crowd_oldest(&l->crowd, STANDING_UNREAD)))
+        while (l->reply_bytes + size > REPLIES_MAX &&
+                (victim = connection_table_oldest(&l->table, STANDING_UNREAD)))
                 victim->end(victim);
         l->reply_bytes += size;
 }
@@ -61,10 +62,10 @@ void listener_left(Listener *l, Seat *seat, size_t reply_size) {
         int paused = SD_EVENT_OFF;
 
         listener_release_reply(l, reply_size);
-        crowd_leave(&l->crowd, seat);
+        connection_table_remove(&l->table, seat);
         l->left_usec = listener_now(l);
         l->complained = false;
-        if (l->idle && l->crowd.n == 0) /* a channel that stays causes no wake-ups */
+        if (l->idle && l->table.n == 0) /* a channel that stays causes no wake-ups */
                 (void) listener_set_timer(l->idle, l->left_usec + l->options.idle_usec);
         if (sd_event_source_get_enabled(l->pause, &paused) > 0)
                 resume_listening(l); /* descriptors and memory are free now */
@@ -74,7 +75,7 @@ static int on_idle(sd_event_source *s, uint64_t usec, void *userdata) {
         Listener *l = userdata;
         uint64_t now = listener_now(l), since = l->left_usec;
 
-        if (l->crowd.n > 0)
+        if (l->table.n > 0)
                 return 0;
         if (exec_client_outstanding(l->exec) > 0)
                 since = now;
@@ -104,7 +105,7 @@ int listener_new(sd_event *event, const ListenerOptions *options, Listener **ret
                 return -ENOMEM;
         l->options = *options;
         l->event = sd_event_ref(event);
-        TAILQ_INIT(&l->crowd.seats);
+        TAILQ_INIT(&l->table.seats);
         r = exec_client_new(event, options->exec_path, &l->exec);
         if (r >= 0)
                 r = add_timers(l);
@@ -120,7 +121,7 @@ void listener_free(Listener *l) {
 
         if (!l)
                 return;
-        while ((s = TAILQ_FIRST(&l->crowd.seats)))
+        while ((s = TAILQ_FIRST(&l->table.seats)))
                 s->end(s);
         membership_free(l->membership);
         for (size_t i = 0; i < l->options.n_fds; i++)

@@ -32,7 +32,7 @@ typedef struct Listener {
         sd_event_source *pause; /* enabled during listener_pause() */
         sd_event_source *idle;
         uint64_t left_usec; /* when the last seat was given up */
-        Crowd crowd;
+        ConnectionTable table;
         bool complained; /* the log says that there is no room for another channel */
         size_t reply_bytes; /* in memory, of all connections */
         Sources sources;

@@ -19,15 +19,15 @@ typedef struct Guest {
 static char ask(const Guest *guests, size_t n, uint8_t address, bool silent) {
         Seat seats[10] = {}, *victim = NULL;
         Address from = number(address);
-        Crowd c = {};
+        ConnectionTable c = {};
 
         TAILQ_INIT(&c.seats);
         for (size_t i = 0; i < n; i++) {
                 seats[i].address = number(guests[i].address);
                 seats[i].standing = guests[i].standing;
-                crowd_enter(&c, seats + i);
+                connection_table_add(&c, seats + i);
         }
-        if (!crowd_admits(&c, &limits, &from, silent, &victim))
+        if (!connection_table_admits(&c, &limits, &from, silent, &victim))
                 return '!';
         return victim ? (char) ('0' + (victim - seats)) : '-';
 }
@@ -80,17 +80,17 @@ Test(crowd, when_full_lets_those_make_room_that_lose_least) {
 
 Test(crowd, counts_who_leaves) {
         Seat seats[2] = {};
-        Crowd c = {};
+        ConnectionTable c = {};
 
         TAILQ_INIT(&c.seats);
-        crowd_enter(&c, seats);
-        crowd_enter(&c, seats + 1);
-        cr_expect_eq(crowd_oldest(&c, STANDING_LEAVING), seats);
-        cr_expect_null(crowd_oldest(&c, STANDING_SILENT));
-        crowd_leave(&c, seats);
+        connection_table_add(&c, seats);
+        connection_table_add(&c, seats + 1);
+        cr_expect_eq(connection_table_oldest(&c, STANDING_LEAVING), seats);
+        cr_expect_null(connection_table_oldest(&c, STANDING_SILENT));
+        connection_table_remove(&c, seats);
         cr_expect_eq(c.n, 1);
-        cr_expect_eq(crowd_oldest(&c, STANDING_LEAVING), seats + 1);
-        crowd_leave(&c, seats + 1);
+        cr_expect_eq(connection_table_oldest(&c, STANDING_LEAVING), seats + 1);
+        connection_table_remove(&c, seats + 1);
         cr_expect_eq(c.n, 0);
 }
 
@@ -98,12 +98,12 @@ Test(crowd, counts_the_seats_of_an_address) {
         Seat seats[3] = { { .address = number(1) }, { .address = number(2), .standing = STANDING_SERVED },
                 { .address = number(1), .standing = STANDING_UNREAD } };
         Address one = number(1), two = number(2), nobody = number(3);
-        Crowd c = {};
+        ConnectionTable c = {};
 
         TAILQ_INIT(&c.seats);
         for (size_t i = 0; i < ELEMENTSOF(seats); i++)
-                crowd_enter(&c, seats + i);
-        cr_expect_eq(crowd_count(&c, &one), 2);
-        cr_expect_eq(crowd_count(&c, &two), 1);
-        cr_expect_eq(crowd_count(&c, &nobody), 0);
+                connection_table_add(&c, seats + i);
+        cr_expect_eq(connection_table_count(&c, &one), 2);
+        cr_expect_eq(connection_table_count(&c, &two), 1);
+        cr_expect_eq(connection_table_count(&c, &nobody), 0);
 }
