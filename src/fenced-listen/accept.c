@@ -14,12 +14,12 @@
 
 /* Makes room for a newcomer if connection_table_admits() allows it. */
 static bool admit(Listener *l, const Address *address, bool silent) {
-        Seat *victim = NULL;
+        Slot *victim = NULL;
 
         if (!connection_table_admits(&l->table, &l->options.limits, address, silent, &victim))
                 return false;
         if (victim)
-                victim->end(victim);
+                victim->destroy(victim);
         return true;
 }
 

@@ -10,7 +10,7 @@
 #define DEADLINE_ACCURACY_USEC (10 * USEC_PER_MSEC)
 
 typedef struct Line {
-        Seat seat; /* first: a Seat * is a Line * */
+        Slot slot; /* first: a Seat * is a Line * */
         Listener *listener;
         Exchange exchange;
         int fd;
@@ -47,8 +47,8 @@ static void withdraw(Line *l) {
         l->session = (ExecSession){};
 }
 
-static void line_end(Seat *seat) {
-        Line *l = (Line *) seat;
+static void line_end(Slot *slot) {
+        Line *l = (Line *) slot;
         LineEnded ended = l->ended;
         void *userdata = l->userdata;
 
@@ -57,7 +57,7 @@ static void line_end(Seat *seat) {
         sd_event_source_disable_unref(l->io);
         (void) shutdown(l->fd, SHUT_RDWR); /* close() does not hang up if the executor has a copy */
         (void) safe_close(l->fd);
-        listener_left(l->listener, seat, l->held);
+        listener_left(l->listener, slot, l->held);
         exchange_clear(&l->exchange);
         free(l);
         if (ended)
@@ -218,7 +218,7 @@ static int wait_for_event(Line *l, bool tired) {
         uint64_t deadline = exchange_deadline(e, limits(l));
         int r = 0;
 
-        l->seat.standing = l->held > 0 ? STANDING_UNREAD : standings[e->state];
+        l->slot.standing = l->held > 0 ? STANDING_UNREAD : standings[e->state];
         if (e->state != EXCHANGE_OPEN) /* in OPEN the executor reads */
                 r = read_away(l, e->has_next ? l->next_size : e->scanner.n);
         if (r >= 0 && (tired || l->events != events(e))) { /* also reports bytes that came before */
@@ -243,7 +243,7 @@ static void run(Line *l, bool more) {
         if (r == 0)
                 r = wait_for_event(l, reads == READS_PER_WAKEUP);
         if (r < 0)
-                line_end(&l->seat);
+                line_end(&l->slot);
 }
 
 /* False if there is no usable answer. */
@@ -270,7 +270,7 @@ static void on_answer(const ExecAnswer *answer, void *userdata) {
 
         l->call = NULL;
         if (refused && l->ended) {
-                line_end(&l->seat);
+                line_end(&l->slot);
                 return;
         }
         if (!take_answer(l, answer))
@@ -283,7 +283,7 @@ static int on_io(sd_event_source *s, int fd, uint32_t revents, void *userdata) {
         Line *l = userdata;
 
         if ((revents & (EPOLLRDHUP | EPOLLHUP | EPOLLERR)) && !exchange_listens(&l->exchange))
-                line_end(&l->seat);
+                line_end(&l->slot);
         else
                 run(l, revents & EPOLLIN);
         return 0;
@@ -298,13 +298,13 @@ static int on_deadline(sd_event_source *s, uint64_t usec, void *userdata) {
         if (e->state == EXCHANGE_REPLY && !e->reply)
                 r = step_ask_taken(l, false);
         if (r < 0 || exchange_is_late(e, limits(l), now))
-                line_end(&l->seat);
+                line_end(&l->slot);
         else
                 run(l, false);
         return 0;
 }
 
-int line_new(Listener *l, int fd, LineEnded ended, void *userdata, Seat **ret) {
+int line_new(Listener *l, int fd, LineEnded ended, void *userdata, Slot **ret) {
         static const int beginning = 0;
         Line *line = calloc(1, sizeof(*line));
         int r = -ENOMEM;
@@ -320,15 +320,15 @@ int line_new(Listener *l, int fd, LineEnded ended, void *userdata, Seat **ret) {
                 (void) safe_close(fd);
                 return r;
         }
-        line->seat.end = line_end;
-        line->seat.standing = standings[EXCHANGE_IDLE];
-        line->seat.address = local_peer(fd);
+        line->slot.destroy = line_end;
+        line->slot.standing = standings[EXCHANGE_IDLE];
+        line->slot.address = local_peer(fd);
         line->listener = l;
         line->fd = fd;
         line->ended = ended;
         line->userdata = userdata;
-        connection_table_add(&l->table, &line->seat);
+        connection_table_add(&l->table, &line->slot);
         if (ret)
-                *ret = &line->seat;
+                *ret = &line->slot;
         return 0;
 }

@@ -12,4 +12,4 @@ typedef void (*LineEnded)(void *userdata);
 /* Takes a seat without checking limits. Owns fd, which must not block, also on failure. ret may be
  * NULL. `ended` may be NULL. If not, the line also ends when the executor refuses a request: the
  * caller can then connect again, perhaps to another process. On failure `ended` is not called. */
-int line_new(Listener *l, int fd, LineEnded ended, void *userdata, Seat **ret);
+int line_new(Listener *l, int fd, LineEnded ended, void *userdata, Slot **ret);

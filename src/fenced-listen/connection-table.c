@@ -3,11 +3,11 @@
 #include "connection-table.h"
 
 /* The oldest silent seat of this address, if the address has as many as it may have. */
-static Seat *silent_victim(const ConnectionTable *c, const Limits *limits, const Address *address) {
-        Seat *s, *oldest = NULL;
+static Slot *silent_victim(const ConnectionTable *c, const Limits *limits, const Address *address) {
+        Slot *s, *oldest = NULL;
         unsigned n = 0;
 
-        TAILQ_FOREACH(s, &c->seats, seats)
+        TAILQ_FOREACH(s, &c->slots, slots)
                 if (s->standing == STANDING_SILENT && address_equal(&s->address, address)) {
                         if (!oldest)
                                 oldest = s;
@@ -18,25 +18,25 @@ static Seat *silent_victim(const ConnectionTable *c, const Limits *limits, const
 
 unsigned connection_table_count(const ConnectionTable *c, const Address *address) {
         unsigned n = 0;
-        Seat *s;
+        Slot *s;
 
-        TAILQ_FOREACH(s, &c->seats, seats)
+        TAILQ_FOREACH(s, &c->slots, slots)
                 n += address_equal(&s->address, address);
         return n;
 }
 
-Seat *connection_table_oldest(const ConnectionTable *c, Standing standing) {
-        Seat *s;
+Slot *connection_table_oldest(const ConnectionTable *c, Standing standing) {
+        Slot *s;
 
-        TAILQ_FOREACH(s, &c->seats, seats)
+        TAILQ_FOREACH(s, &c->slots, slots)
                 if (s->standing == standing)
                         return s;
         return NULL;
 }
 
 bool connection_table_admits(const ConnectionTable *c, const Limits *limits, const Address *address,
-        bool silent, Seat **ret_victim) {
-        Seat *victim = silent ? silent_victim(c, limits, address) : NULL;
+        bool silent, Slot **ret_victim) {
+        Slot *victim = silent ? silent_victim(c, limits, address) : NULL;
         bool is_full = c->n >= limits->peers;
 
         for (Standing s = 0; is_full && s < STANDING_SERVED && !victim; s++)
@@ -47,12 +47,12 @@ bool connection_table_admits(const ConnectionTable *c, const Limits *limits, con
         return true;
 }
 
-void connection_table_add(ConnectionTable *c, Seat *s) {
-        TAILQ_INSERT_TAIL(&c->seats, s, seats);
+void connection_table_add(ConnectionTable *c, Slot *s) {
+        TAILQ_INSERT_TAIL(&c->slots, s, slots);
         c->n++;
 }
 
-void connection_table_remove(ConnectionTable *c, Seat *s) {
-        TAILQ_REMOVE(&c->seats, s, seats);
+void connection_table_remove(ConnectionTable *c, Slot *s) {
+        TAILQ_REMOVE(&c->slots, s, slots);
         c->n--;
 }

@@ -18,15 +18,15 @@ typedef enum Standing {
         STANDING_SERVED, /* waits for the executor. Never has to leave */
 } Standing;
 
-typedef struct Seat {
-        TAILQ_ENTRY(Seat) seats;
+typedef struct Slot {
+        TAILQ_ENTRY(Slot) slots;
         Address address;
         Standing standing;
-        void (*end)(struct Seat *s); /* ends the connection and gives up the seat */
-} Seat;
+        void (*destroy)(struct Slot *s); /* ends the connection and gives up the seat */
+} Slot;
 
 typedef struct ConnectionTable {
-        TAILQ_HEAD(SeatList, Seat) seats; /* the oldest first */
+        TAILQ_HEAD(SlotList, Slot) slots; /* the oldest first */
         unsigned n;
 } ConnectionTable;
 
@@ -34,14 +34,14 @@ typedef struct ConnectionTable {
  * end(). silent: the newcomer has not sent a packet. limits->silent_per_address bounds the silent
  * seats of one address, limits->peers all seats. */
 bool connection_table_admits(const ConnectionTable *c, const Limits *limits, const Address *address,
-        bool silent, Seat **ret_victim);
+        bool silent, Slot **ret_victim);
 
 /* The number of seats of this address. */
 unsigned connection_table_count(const ConnectionTable *c, const Address *address);
 
 /* The oldest seat of this standing, or NULL. */
-Seat *connection_table_oldest(const ConnectionTable *c, Standing standing);
+Slot *connection_table_oldest(const ConnectionTable *c, Standing standing);
 
 /* Takes a seat without checking limits. The caller fills the other fields. */
-void connection_table_add(ConnectionTable *c, Seat *s);
-void connection_table_remove(ConnectionTable *c, Seat *s);
+void connection_table_add(ConnectionTable *c, Slot *s);
+void connection_table_remove(ConnectionTable *c, Slot *s);

@@ -13,7 +13,7 @@
 #define DEADLINE_ACCURACY_USEC (10 * USEC_PER_MSEC)
 
 typedef struct Peer {
-        Seat seat; /* first: a Seat * is a Peer * */
+        Slot slot; /* first: a Seat * is a Peer * */
         Listener *listener;
         Session conversation;
         int fd; /* -1 before the call-back */
@@ -58,13 +58,13 @@ static Phase phase(const Peer *p) {
 static ExecOrigin origin(const Peer *p) {
         return (ExecOrigin){
                 .transport = p->listener->options.transport->name,
-                .source = p->udp_fd >= 0 ? &p->seat.address : NULL,
+                .source = p->udp_fd >= 0 ? &p->slot.address : NULL,
                 .ifindex = p->ifindex,
         };
 }
 
-static void peer_end(Seat *seat) {
-        Peer *p = (Peer *) seat;
+static void peer_end(Slot *slot) {
+        Peer *p = (Peer *) slot;
 
         if (p->call)
                 exec_call_cancel(p->call);
@@ -76,7 +76,7 @@ static void peer_end(Seat *seat) {
         if (p->fd >= 0)
                 (void) shutdown(p->fd, SHUT_RDWR);
         (void) safe_close(p->fd);
-        listener_left(p->listener, seat, p->conversation.reply_size);
+        listener_left(p->listener, slot, p->conversation.reply_size);
         session_clear(&p->conversation);
         free(p);
 }
@@ -184,7 +184,7 @@ static int take_socket(Peer *p) {
 /* A guest that refuses is alive: another host has answered. Its next request is welcome. */
 static void connect_failed(Peer *p, int error) {
         if (error != ECONNREFUSED)
-                sources_failed(&p->listener->sources, &p->seat.address, listener_now(p->listener));
+                sources_failed(&p->listener->sources, &p->slot.address, listener_now(p->listener));
 }
 
 static int step_connect(Peer *p) {
@@ -257,7 +257,7 @@ static int wait_for_event(Peer *p) {
         Turn turn = session_turn(&p->conversation);
         int r = 0;
 
-        p->seat.standing = phase(p) == PHASE_PACKET ? STANDING_SILENT : standings[turn];
+        p->slot.standing = phase(p) == PHASE_PACKET ? STANDING_SILENT : standings[turn];
         if (p->io)
                 r = sd_event_source_set_io_events(p->io, p->asking ? EPOLLIN : events[turn]);
         return r < 0 ? r : listener_set_timer(p->deadline, deadline);
@@ -273,7 +273,7 @@ static void run(Peer *p) {
         if (r == 0)
                 r = wait_for_event(p);
         if (r < 0)
-                peer_end(&p->seat);
+                peer_end(&p->slot);
 }
 
 static void on_answer(const ExecAnswer *answer, void *userdata) {
@@ -283,7 +283,7 @@ static void on_answer(const ExecAnswer *answer, void *userdata) {
 
         p->call = NULL;
         if (!answer) {
-                peer_end(&p->seat);
+                peer_end(&p->slot);
                 return;
         }
         switch (phase(p)) {
@@ -307,7 +307,7 @@ static void on_answer(const ExecAnswer *answer, void *userdata) {
                 break;
         }
         if (r < 0)
-                peer_end(&p->seat);
+                peer_end(&p->slot);
         else
                 run(p);
 }
@@ -319,7 +319,7 @@ static int on_io(sd_event_source *s, int fd, uint32_t revents, void *userdata) {
         p->over = revents & (EPOLLRDHUP | EPOLLHUP | EPOLLERR);
         /* While the executor works, the only event is that the guest has hung up. */
         if (turn == TURN_CALL || turn == TURN_REPORT)
-                peer_end(&p->seat);
+                peer_end(&p->slot);
         else
                 run(p);
         return 0;
@@ -337,7 +337,7 @@ static int on_deadline(sd_event_source *s, uint64_t usec, void *userdata) {
                 (void) without_callback(p->listener, -ETIMEDOUT);
         else if (phase(p) == PHASE_CONNECT)
                 connect_failed(p, ETIMEDOUT);
-        peer_end(&p->seat);
+        peer_end(&p->slot);
         return 0;
 }
 
@@ -348,18 +348,18 @@ static Peer *peer_new(Listener *l, const Address *address, int udp_fd) {
 
         if (!p)
                 return NULL;
-        p->seat.address = *address;
-        p->seat.end = peer_end;
-        p->seat.standing = STANDING_SERVED; /* until it waits for something */
+        p->slot.address = *address;
+        p->slot.destroy = peer_end;
+        p->slot.standing = STANDING_SERVED; /* until it waits for something */
         p->listener = l;
         p->fd = -1;
         p->udp_fd = udp_fd;
         session_init(&p->conversation, t->flow, t->unsigned_flow, t->kind, listener_now(l));
-        connection_table_add(&l->table, &p->seat);
+        connection_table_add(&l->table, &p->slot);
         if (sd_event_add_time(l->event, &p->deadline, CLOCK_MONOTONIC, 0, DEADLINE_ACCURACY_USEC,
                     on_deadline, p) < 0 ||
                 sd_event_source_set_enabled(p->deadline, SD_EVENT_OFF) < 0) {
-                peer_end(&p->seat);
+                peer_end(&p->slot);
                 return NULL;
         }
         return p;
@@ -371,7 +371,7 @@ void peer_accept(Listener *l, int fd, const Address *address) {
         if (!p)
                 (void) safe_close(fd);
         else if (set_fd(p, fd) < 0)
-                peer_end(&p->seat);
+                peer_end(&p->slot);
         else
                 run(p);
 }

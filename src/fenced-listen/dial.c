@@ -15,7 +15,7 @@ struct Dial {
         Listener *listener;
         char *path;
         sd_event_source *retry;
-        Seat *line; /* NULL unless connected */
+        Slot *line; /* NULL unless connected */
         uint64_t connected_usec;
         uint64_t pause_usec;
         bool complained; /* the log says that we wait for the socket; reset by a connection */
@@ -103,7 +103,7 @@ void dial_free(Dial *d) {
         if (!d)
                 return;
         if (d->line)
-                d->line->end(d->line);
+                d->line->destroy(d->line);
         sd_event_source_disable_unref(d->retry);
         free(d->path);
         free(d);

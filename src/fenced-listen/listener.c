@@ -46,11 +46,11 @@ static int on_pause_over(sd_event_source *s, uint64_t usec, void *userdata) {
 }
 
 void listener_hold_reply(Listener *l, size_t size) {
-        Seat *victim;
+        Slot *victim;
 
         while (l->reply_bytes + size > REPLIES_MAX &&
                 (victim = connection_table_oldest(&l->table, STANDING_UNREAD)))
-                victim->end(victim);
+                victim->destroy(victim);
         l->reply_bytes += size;
 }
 
@@ -58,11 +58,11 @@ void listener_release_reply(Listener *l, size_t size) {
         l->reply_bytes -= size;
 }
 
-void listener_left(Listener *l, Seat *seat, size_t reply_size) {
+void listener_left(Listener *l, Slot *slot, size_t reply_size) {
         int paused = SD_EVENT_OFF;
 
         listener_release_reply(l, reply_size);
-        connection_table_remove(&l->table, seat);
+        connection_table_remove(&l->table, slot);
         l->left_usec = listener_now(l);
         l->complained = false;
         if (l->idle && l->table.n == 0) /* a channel that stays causes no wake-ups */
@@ -105,7 +105,7 @@ int listener_new(sd_event *event, const ListenerOptions *options, Listener **ret
                 return -ENOMEM;
         l->options = *options;
         l->event = sd_event_ref(event);
-        TAILQ_INIT(&l->table.seats);
+        TAILQ_INIT(&l->table.slots);
         r = exec_client_new(event, options->exec_path, &l->exec);
         if (r >= 0)
                 r = add_timers(l);
@@ -117,12 +117,12 @@ int listener_new(sd_event *event, const ListenerOptions *options, Listener **ret
 }
 
 void listener_free(Listener *l) {
-        Seat *s;
+        Slot *s;
 
         if (!l)
                 return;
-        while ((s = TAILQ_FIRST(&l->table.seats)))
-                s->end(s);
+        while ((s = TAILQ_FIRST(&l->table.slots)))
+                s->destroy(s);
         membership_free(l->membership);
         for (size_t i = 0; i < l->options.n_fds; i++)
                 sd_event_source_disable_unref(l->sockets[i]);

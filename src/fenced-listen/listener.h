@@ -52,7 +52,7 @@ void listener_hold_reply(Listener *l, size_t size);
 void listener_release_reply(Listener *l, size_t size);
 
 /* Gives up a seat, and releases a reply of this size. */
-void listener_left(Listener *l, Seat *seat, size_t reply_size);
+void listener_left(Listener *l, Slot *slot, size_t reply_size);
 
 uint64_t listener_now(const Listener *l);
 

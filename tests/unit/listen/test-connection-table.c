@@ -17,19 +17,19 @@ typedef struct Guest {
 
 /* "-": admitted. "!": refused. A digit: this seat has to leave. */
 static char ask(const Guest *guests, size_t n, uint8_t address, bool silent) {
-        Seat seats[10] = {}, *victim = NULL;
+        Slot slots[10] = {}, *victim = NULL;
         Address from = number(address);
         ConnectionTable c = {};
 
-        TAILQ_INIT(&c.seats);
+        TAILQ_INIT(&c.slots);
         for (size_t i = 0; i < n; i++) {
-                seats[i].address = number(guests[i].address);
-                seats[i].standing = guests[i].standing;
-                connection_table_add(&c, seats + i);
+                slots[i].address = number(guests[i].address);
+                slots[i].standing = guests[i].standing;
+                connection_table_add(&c, slots + i);
         }
         if (!connection_table_admits(&c, &limits, &from, silent, &victim))
                 return '!';
-        return victim ? (char) ('0' + (victim - seats)) : '-';
+        return victim ? (char) ('0' + (victim - slots)) : '-';
 }
 
 Test(crowd, lets_everybody_in_below_the_limits) {
@@ -79,30 +79,30 @@ Test(crowd, when_full_lets_those_make_room_that_lose_least) {
 }
 
 Test(crowd, counts_who_leaves) {
-        Seat seats[2] = {};
+        Slot slots[2] = {};
         ConnectionTable c = {};
 
-        TAILQ_INIT(&c.seats);
-        connection_table_add(&c, seats);
-        connection_table_add(&c, seats + 1);
-        cr_expect_eq(connection_table_oldest(&c, STANDING_LEAVING), seats);
+        TAILQ_INIT(&c.slots);
+        connection_table_add(&c, slots);
+        connection_table_add(&c, slots + 1);
+        cr_expect_eq(connection_table_oldest(&c, STANDING_LEAVING), slots);
         cr_expect_null(connection_table_oldest(&c, STANDING_SILENT));
-        connection_table_remove(&c, seats);
+        connection_table_remove(&c, slots);
         cr_expect_eq(c.n, 1);
-        cr_expect_eq(connection_table_oldest(&c, STANDING_LEAVING), seats + 1);
-        connection_table_remove(&c, seats + 1);
+        cr_expect_eq(connection_table_oldest(&c, STANDING_LEAVING), slots + 1);
+        connection_table_remove(&c, slots + 1);
         cr_expect_eq(c.n, 0);
 }
 
 Test(crowd, counts_the_seats_of_an_address) {
-        Seat seats[3] = { { .address = number(1) }, { .address = number(2), .standing = STANDING_SERVED },
+        Slot slots[3] = { { .address = number(1) }, { .address = number(2), .standing = STANDING_SERVED },
                 { .address = number(1), .standing = STANDING_UNREAD } };
         Address one = number(1), two = number(2), nobody = number(3);
         ConnectionTable c = {};
 
-        TAILQ_INIT(&c.seats);
-        for (size_t i = 0; i < ELEMENTSOF(seats); i++)
-                connection_table_add(&c, seats + i);
+        TAILQ_INIT(&c.slots);
+        for (size_t i = 0; i < ELEMENTSOF(slots); i++)
+                connection_table_add(&c, slots + i);
         cr_expect_eq(connection_table_count(&c, &one), 2);
         cr_expect_eq(connection_table_count(&c, &two), 1);
         cr_expect_eq(connection_table_count(&c, &nobody), 0);
