@@ -26,12 +26,12 @@ typedef struct Line {
 } Line;
 
 /* For a line whose reply, if any, has been sent completely. */
-static const Standing standings[] = {
-        [EXCHANGE_IDLE] = STANDING_SILENT,
-        [EXCHANGE_OPEN] = STANDING_SERVED,
-        [EXCHANGE_COMMIT] = STANDING_SERVED,
-        [EXCHANGE_READY] = STANDING_SERVED,
-        [EXCHANGE_REPLY] = STANDING_SILENT,
+static const EvictionPriority priorities[] = {
+        [EXCHANGE_IDLE] = PRIORITY_IDLE,
+        [EXCHANGE_OPEN] = PRIORITY_BUSY,
+        [EXCHANGE_COMMIT] = PRIORITY_BUSY,
+        [EXCHANGE_READY] = PRIORITY_BUSY,
+        [EXCHANGE_REPLY] = PRIORITY_IDLE,
 };
 
 static const Limits *limits(const Line *l) {
@@ -218,7 +218,7 @@ static int wait_for_event(Line *l, bool tired) {
         uint64_t deadline = exchange_deadline(e, limits(l));
         int r = 0;
 
-        l->slot.standing = l->held > 0 ? STANDING_UNREAD : standings[e->state];
+        l->slot.priority = l->held > 0 ? PRIORITY_UNREAD : priorities[e->state];
         if (e->state != EXCHANGE_OPEN) /* in OPEN the executor reads */
                 r = read_away(l, e->has_next ? l->next_size : e->scanner.n);
         if (r >= 0 && (tired || l->events != events(e))) { /* also reports bytes that came before */
@@ -321,7 +321,7 @@ int line_new(Listener *l, int fd, LineEnded ended, void *userdata, Slot **ret) {
                 return r;
         }
         line->slot.destroy = line_end;
-        line->slot.standing = standings[EXCHANGE_IDLE];
+        line->slot.priority = priorities[EXCHANGE_IDLE];
         line->slot.address = local_peer(fd);
         line->listener = l;
         line->fd = fd;

@@ -8,7 +8,7 @@ static Slot *silent_victim(const ConnectionTable *c, const Limits *limits, const
         unsigned n = 0;
 
         TAILQ_FOREACH(s, &c->slots, slots)
-                if (s->standing == STANDING_SILENT && address_equal(&s->address, address)) {
+                if (s->priority == PRIORITY_IDLE && address_equal(&s->address, address)) {
                         if (!oldest)
                                 oldest = s;
                         n++;
@@ -25,11 +25,11 @@ unsigned connection_table_count(const ConnectionTable *c, const Address *address
         return n;
 }
 
-Slot *connection_table_oldest(const ConnectionTable *c, Standing standing) {
+Slot *connection_table_oldest(const ConnectionTable *c, EvictionPriority priority) {
         Slot *s;
 
         TAILQ_FOREACH(s, &c->slots, slots)
-                if (s->standing == standing)
+                if (s->priority == priority)
                         return s;
         return NULL;
 }
@@ -39,7 +39,7 @@ bool connection_table_admits(const ConnectionTable *c, const Limits *limits, con
         Slot *victim = silent ? silent_victim(c, limits, address) : NULL;
         bool is_full = c->n >= limits->peers;
 
-        for (Standing s = 0; is_full && s < STANDING_SERVED && !victim; s++)
+        for (EvictionPriority s = 0; is_full && s < PRIORITY_BUSY && !victim; s++)
                 victim = connection_table_oldest(c, s);
         if (is_full && !victim)
                 return false;

@@ -10,18 +10,18 @@
 #include <sys/queue.h>
 
 /* Why a seat is taken. Above a limit the smallest value leaves first, then the oldest seat. */
-typedef enum Standing {
-        STANDING_LEAVING, /* has its answer, and ought to close the connection */
-        STANDING_SILENT, /* has not sent a complete packet */
-        STANDING_ASKED, /* ought to answer us, or to accept our connection */
-        STANDING_UNREAD, /* ought to read a long reply, which can only be a list */
-        STANDING_SERVED, /* waits for the executor. Never has to leave */
-} Standing;
+typedef enum EvictionPriority {
+        PRIORITY_CLOSING, /* has its answer, and ought to close the connection */
+        PRIORITY_IDLE, /* has not sent a complete packet */
+        PRIORITY_HANDSHAKE, /* ought to answer us, or to accept our connection */
+        PRIORITY_UNREAD, /* ought to read a long reply, which can only be a list */
+        PRIORITY_BUSY, /* waits for the executor. Never has to leave */
+} EvictionPriority;
 
 typedef struct Slot {
         TAILQ_ENTRY(Slot) slots;
         Address address;
-        Standing standing;
+        EvictionPriority priority;
         void (*destroy)(struct Slot *s); /* ends the connection and gives up the seat */
 } Slot;
 
@@ -40,7 +40,7 @@ bool connection_table_admits(const ConnectionTable *c, const Limits *limits, con
 unsigned connection_table_count(const ConnectionTable *c, const Address *address);
 
 /* The oldest seat of this standing, or NULL. */
-Slot *connection_table_oldest(const ConnectionTable *c, Standing standing);
+Slot *connection_table_oldest(const ConnectionTable *c, EvictionPriority priority);
 
 /* Takes a seat without checking limits. The caller fills the other fields. */
 void connection_table_add(ConnectionTable *c, Slot *s);

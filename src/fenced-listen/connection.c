@@ -28,15 +28,15 @@ typedef struct Peer {
         size_t drained;
 } Peer;
 
-static const Standing standings[] = {
-        [TURN_NOBODY] = STANDING_LEAVING,
-        [TURN_READ] = STANDING_ASKED,
-        [TURN_AWAIT] = STANDING_ASKED,
-        [TURN_WRITE] = STANDING_UNREAD,
-        [TURN_CALL] = STANDING_SERVED,
-        [TURN_CONNECT] = STANDING_ASKED,
-        [TURN_DRAIN] = STANDING_LEAVING,
-        [TURN_REPORT] = STANDING_LEAVING,
+static const EvictionPriority priorities[] = {
+        [TURN_NOBODY] = PRIORITY_CLOSING,
+        [TURN_READ] = PRIORITY_HANDSHAKE,
+        [TURN_AWAIT] = PRIORITY_HANDSHAKE,
+        [TURN_WRITE] = PRIORITY_UNREAD,
+        [TURN_CALL] = PRIORITY_BUSY,
+        [TURN_CONNECT] = PRIORITY_HANDSHAKE,
+        [TURN_DRAIN] = PRIORITY_CLOSING,
+        [TURN_REPORT] = PRIORITY_CLOSING,
 };
 
 /* A hang-up matters while the guest speaks and while the executor works. In other turns, the
@@ -257,7 +257,7 @@ static int wait_for_event(Peer *p) {
         Turn turn = session_turn(&p->conversation);
         int r = 0;
 
-        p->slot.standing = phase(p) == PHASE_PACKET ? STANDING_SILENT : standings[turn];
+        p->slot.priority = phase(p) == PHASE_PACKET ? PRIORITY_IDLE : priorities[turn];
         if (p->io)
                 r = sd_event_source_set_io_events(p->io, p->asking ? EPOLLIN : events[turn]);
         return r < 0 ? r : listener_set_timer(p->deadline, deadline);
@@ -350,7 +350,7 @@ static Peer *peer_new(Listener *l, const Address *address, int udp_fd) {
                 return NULL;
         p->slot.address = *address;
         p->slot.destroy = peer_end;
-        p->slot.standing = STANDING_SERVED; /* until it waits for something */
+        p->slot.priority = PRIORITY_BUSY; /* until it waits for something */
         p->listener = l;
         p->fd = -1;
         p->udp_fd = udp_fd;

@@ -49,7 +49,7 @@ void listener_hold_reply(Listener *l, size_t size) {
         Slot *victim;
 
         while (l->reply_bytes + size > REPLIES_MAX &&
-                (victim = connection_table_oldest(&l->table, STANDING_UNREAD)))
+                (victim = connection_table_oldest(&l->table, PRIORITY_UNREAD)))
                 victim->destroy(victim);
         l->reply_bytes += size;
 }

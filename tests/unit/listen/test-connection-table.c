@@ -12,7 +12,7 @@ static Address number(uint8_t n) {
 
 typedef struct Guest {
         uint8_t address;
-        Standing standing;
+        EvictionPriority priority;
 } Guest;
 
 /* "-": admitted. "!": refused. A digit: this seat has to leave. */
@@ -24,7 +24,7 @@ static char ask(const Guest *guests, size_t n, uint8_t address, bool silent) {
         TAILQ_INIT(&c.slots);
         for (size_t i = 0; i < n; i++) {
                 slots[i].address = number(guests[i].address);
-                slots[i].standing = guests[i].standing;
+                slots[i].priority = guests[i].priority;
                 connection_table_add(&c, slots + i);
         }
         if (!connection_table_admits(&c, &limits, &from, silent, &victim))
@@ -33,8 +33,8 @@ static char ask(const Guest *guests, size_t n, uint8_t address, bool silent) {
 }
 
 Test(crowd, lets_everybody_in_below_the_limits) {
-        static const Guest guests[] = { { 1, STANDING_SILENT }, { 1, STANDING_ASKED },
-                { 1, STANDING_SERVED }, { 1, STANDING_SERVED }, { 2, STANDING_SILENT } };
+        static const Guest guests[] = { { 1, PRIORITY_IDLE }, { 1, PRIORITY_HANDSHAKE },
+                { 1, PRIORITY_BUSY }, { 1, PRIORITY_BUSY }, { 2, PRIORITY_IDLE } };
 
         cr_expect_eq(ask(NULL, 0, 1, true), '-');
         cr_expect_eq(ask(guests, ELEMENTSOF(guests), 1, true), '-');
@@ -42,8 +42,8 @@ Test(crowd, lets_everybody_in_below_the_limits) {
 }
 
 Test(crowd, lets_the_oldest_silent_one_of_an_address_make_room_for_another) {
-        static const Guest guests[] = { { 2, STANDING_SILENT }, { 1, STANDING_SERVED },
-                { 1, STANDING_SILENT }, { 1, STANDING_SILENT } };
+        static const Guest guests[] = { { 2, PRIORITY_IDLE }, { 1, PRIORITY_BUSY }, { 1, PRIORITY_IDLE },
+                { 1, PRIORITY_IDLE } };
 
         cr_expect_eq(ask(guests, ELEMENTSOF(guests), 1, true), '2');
         cr_expect_eq(ask(guests, ELEMENTSOF(guests), 2, true), '-');
@@ -55,20 +55,20 @@ Test(crowd, when_full_lets_those_make_room_that_lose_least) {
                 Guest guests[6];
                 char answer;
         } rows[] = {
-                { { { 1, STANDING_SERVED }, { 2, STANDING_UNREAD }, { 3, STANDING_ASKED },
-                          { 4, STANDING_SILENT }, { 5, STANDING_SILENT }, { 6, STANDING_LEAVING } },
+                { { { 1, PRIORITY_BUSY }, { 2, PRIORITY_UNREAD }, { 3, PRIORITY_HANDSHAKE },
+                          { 4, PRIORITY_IDLE }, { 5, PRIORITY_IDLE }, { 6, PRIORITY_CLOSING } },
                         '5' },
-                { { { 1, STANDING_SERVED }, { 2, STANDING_UNREAD }, { 3, STANDING_ASKED },
-                          { 4, STANDING_SILENT }, { 5, STANDING_SILENT }, { 6, STANDING_SERVED } },
+                { { { 1, PRIORITY_BUSY }, { 2, PRIORITY_UNREAD }, { 3, PRIORITY_HANDSHAKE },
+                          { 4, PRIORITY_IDLE }, { 5, PRIORITY_IDLE }, { 6, PRIORITY_BUSY } },
                         '3' },
-                { { { 1, STANDING_SERVED }, { 2, STANDING_UNREAD }, { 3, STANDING_ASKED },
-                          { 4, STANDING_ASKED }, { 5, STANDING_SERVED }, { 6, STANDING_SERVED } },
+                { { { 1, PRIORITY_BUSY }, { 2, PRIORITY_UNREAD }, { 3, PRIORITY_HANDSHAKE },
+                          { 4, PRIORITY_HANDSHAKE }, { 5, PRIORITY_BUSY }, { 6, PRIORITY_BUSY } },
                         '2' },
-                { { { 1, STANDING_SERVED }, { 2, STANDING_UNREAD }, { 3, STANDING_UNREAD },
-                          { 4, STANDING_SERVED }, { 5, STANDING_SERVED }, { 6, STANDING_SERVED } },
+                { { { 1, PRIORITY_BUSY }, { 2, PRIORITY_UNREAD }, { 3, PRIORITY_UNREAD },
+                          { 4, PRIORITY_BUSY }, { 5, PRIORITY_BUSY }, { 6, PRIORITY_BUSY } },
                         '1' },
-                { { { 1, STANDING_SERVED }, { 2, STANDING_SERVED }, { 3, STANDING_SERVED },
-                          { 4, STANDING_SERVED }, { 5, STANDING_SERVED }, { 6, STANDING_SERVED } },
+                { { { 1, PRIORITY_BUSY }, { 2, PRIORITY_BUSY }, { 3, PRIORITY_BUSY }, { 4, PRIORITY_BUSY },
+                          { 5, PRIORITY_BUSY }, { 6, PRIORITY_BUSY } },
                         '!' },
         };
 
@@ -85,18 +85,18 @@ Test(crowd, counts_who_leaves) {
         TAILQ_INIT(&c.slots);
         connection_table_add(&c, slots);
         connection_table_add(&c, slots + 1);
-        cr_expect_eq(connection_table_oldest(&c, STANDING_LEAVING), slots);
-        cr_expect_null(connection_table_oldest(&c, STANDING_SILENT));
+        cr_expect_eq(connection_table_oldest(&c, PRIORITY_CLOSING), slots);
+        cr_expect_null(connection_table_oldest(&c, PRIORITY_IDLE));
         connection_table_remove(&c, slots);
         cr_expect_eq(c.n, 1);
-        cr_expect_eq(connection_table_oldest(&c, STANDING_LEAVING), slots + 1);
+        cr_expect_eq(connection_table_oldest(&c, PRIORITY_CLOSING), slots + 1);
         connection_table_remove(&c, slots + 1);
         cr_expect_eq(c.n, 0);
 }
 
 Test(crowd, counts_the_seats_of_an_address) {
-        Slot slots[3] = { { .address = number(1) }, { .address = number(2), .standing = STANDING_SERVED },
-                { .address = number(1), .standing = STANDING_UNREAD } };
+        Slot slots[3] = { { .address = number(1) }, { .address = number(2), .priority = PRIORITY_BUSY },
+                { .address = number(1), .priority = PRIORITY_UNREAD } };
         Address one = number(1), two = number(2), nobody = number(3);
         ConnectionTable c = {};
 
