@@ -13,10 +13,10 @@
 #include <sys/socket.h>
 
 /* Makes room for a newcomer if connection_table_admits() allows it. */
-static bool admit(Listener *l, const Address *address, bool silent) {
+static bool admit(Listener *l, const Address *address, bool idle) {
         Slot *victim = NULL;
 
-        if (!connection_table_admits(&l->table, &l->options.limits, address, silent, &victim))
+        if (!connection_table_admits(&l->table, &l->options.limits, address, idle, &victim))
                 return false;
         if (victim)
                 victim->destroy(victim);

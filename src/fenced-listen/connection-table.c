@@ -3,7 +3,7 @@
 #include "connection-table.h"
 
 /* The oldest silent seat of this address, if the address has as many as it may have. */
-static Slot *silent_victim(const ConnectionTable *c, const Limits *limits, const Address *address) {
+static Slot *idle_victim(const ConnectionTable *c, const Limits *limits, const Address *address) {
         Slot *s, *oldest = NULL;
         unsigned n = 0;
 
@@ -13,7 +13,7 @@ static Slot *silent_victim(const ConnectionTable *c, const Limits *limits, const
                                 oldest = s;
                         n++;
                 }
-        return n >= limits->silent_per_address ? oldest : NULL;
+        return n >= limits->idle_per_address ? oldest : NULL;
 }
 
 unsigned connection_table_count(const ConnectionTable *c, const Address *address) {
@@ -35,8 +35,8 @@ Slot *connection_table_oldest(const ConnectionTable *c, EvictionPriority priorit
 }
 
 bool connection_table_admits(const ConnectionTable *c, const Limits *limits, const Address *address,
-        bool silent, Slot **ret_victim) {
-        Slot *victim = silent ? silent_victim(c, limits, address) : NULL;
+        bool idle, Slot **ret_victim) {
+        Slot *victim = idle ? idle_victim(c, limits, address) : NULL;
         bool is_full = c->n >= limits->peers;
 
         for (EvictionPriority s = 0; is_full && s < PRIORITY_BUSY && !victim; s++)

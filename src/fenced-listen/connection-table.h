@@ -31,10 +31,10 @@ typedef struct ConnectionTable {
 } ConnectionTable;
 
 /* May a newcomer from this address have a seat? If *ret_victim is set, then after the victim's
- * end(). silent: the newcomer has not sent a packet. limits->silent_per_address bounds the silent
+ * end(). silent: the newcomer has not sent a packet. limits->idle_per_address bounds the silent
  * seats of one address, limits->peers all seats. */
 bool connection_table_admits(const ConnectionTable *c, const Limits *limits, const Address *address,
-        bool silent, Slot **ret_victim);
+        bool idle, Slot **ret_victim);
 
 /* The number of seats of this address. */
 unsigned connection_table_count(const ConnectionTable *c, const Address *address);

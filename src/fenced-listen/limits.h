@@ -17,7 +17,7 @@ enum {
 
 typedef struct Limits {
         unsigned peers; /* connections, or channels */
-        unsigned silent_per_address; /* connections of one address without a complete packet */
+        unsigned idle_per_address; /* connections of one address without a complete packet */
         uint64_t packet_usec; /* from accept to the last byte of the packet */
         uint64_t talk_usec; /* from accept or datagram to the guest's last byte before COMMIT */
         uint64_t connect_usec; /* for connecting to a guest */
@@ -37,7 +37,7 @@ typedef struct Limits {
 #define LIMITS_DEFAULT                                  \
         ((Limits){                                      \
                 .peers = 512,                           \
-                .silent_per_address = 128,              \
+                .idle_per_address = 128,                \
                 .packet_usec = 3 * USEC_PER_SEC,        \
                 .talk_usec = 10 * USEC_PER_SEC,         \
                 .connect_usec = 3 * USEC_PER_SEC,       \

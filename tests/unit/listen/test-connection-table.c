@@ -4,7 +4,7 @@
 
 #include "connection-table.h"
 
-static const Limits limits = { .peers = 6, .silent_per_address = 2 };
+static const Limits limits = { .peers = 6, .idle_per_address = 2 };
 
 static Address number(uint8_t n) {
         return (Address){ .family = AF_INET, .bytes = { 192, 0, 2, n } };
@@ -16,7 +16,7 @@ typedef struct Guest {
 } Guest;
 
 /* "-": admitted. "!": refused. A digit: this seat has to leave. */
-static char ask(const Guest *guests, size_t n, uint8_t address, bool silent) {
+static char ask(const Guest *guests, size_t n, uint8_t address, bool idle) {
         Slot slots[10] = {}, *victim = NULL;
         Address from = number(address);
         ConnectionTable c = {};
@@ -27,7 +27,7 @@ static char ask(const Guest *guests, size_t n, uint8_t address, bool silent) {
                 slots[i].priority = guests[i].priority;
                 connection_table_add(&c, slots + i);
         }
-        if (!connection_table_admits(&c, &limits, &from, silent, &victim))
+        if (!connection_table_admits(&c, &limits, &from, idle, &victim))
                 return '!';
         return victim ? (char) ('0' + (victim - slots)) : '-';
 }

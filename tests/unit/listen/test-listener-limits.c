@@ -20,7 +20,7 @@ Test(listener, lets_the_oldest_silent_guest_make_room) {
         int first, second;
         Fixture f;
 
-        o.limits.silent_per_address = 2;
+        o.limits.idle_per_address = 2;
         o.limits.packet_usec = o.limits.talk_usec = 3600 * USEC_PER_SEC;
         setup_with(&f, &o, 0);
         first = guest_connect(&f.address);
@@ -50,17 +50,17 @@ static unsigned count_descriptors(pid_t pid) {
 Test(listener, survives_running_out_of_descriptors) {
         enum { DESCRIPTORS = 24 };
         ListenerOptions o = { .limits = LIMITS_DEFAULT };
-        int silent[64];
+        int idle[64];
         Fixture f;
 
         o.limits.packet_usec = o.limits.talk_usec = 3600 * USEC_PER_SEC;
         setup_with(&f, &o, DESCRIPTORS);
-        for (size_t i = 0; i < ELEMENTSOF(silent); i++)
-                silent[i] = guest_connect(&f.address);
+        for (size_t i = 0; i < ELEMENTSOF(idle); i++)
+                idle[i] = guest_connect(&f.address);
         while (count_descriptors(f.listener) < DESCRIPTORS)
                 (void) usleep(1000);
-        for (size_t i = 0; i < ELEMENTSOF(silent); i++)
-                close(silent[i]);
+        for (size_t i = 0; i < ELEMENTSOF(idle); i++)
+                close(idle[i]);
         /* Closing them all takes a while. Meanwhile newcomers may be refused. */
         for (char byte = 'x'; byte != 0;) {
                 int fd = guest_connect(&f.address);
