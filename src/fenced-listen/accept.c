@@ -54,7 +54,7 @@ static void take_channel(Listener *l, int fd) {
         Address process = local_peer(fd);
 
         if (has_room(l, &process))
-                (void) line_new(l, fd, NULL, NULL, NULL);
+                (void) channel_new(l, fd, NULL, NULL, NULL);
         else
                 (void) safe_close(fd);
 }

@@ -9,7 +9,7 @@
 
 #define DEADLINE_ACCURACY_USEC (10 * USEC_PER_MSEC)
 
-typedef struct Line {
+typedef struct Channel {
         Slot slot; /* first: a Seat * is a Line * */
         Listener *listener;
         Exchange exchange;
@@ -21,9 +21,9 @@ typedef struct Line {
         ExecSession session; /* from Open to Commit's answer */
         size_t held; /* size of the reply, as given to listener_hold_reply() */
         uint64_t report_usec; /* of the next report at the earliest */
-        LineEnded ended;
+        ChannelCloseHandler on_close;
         void *userdata;
-} Line;
+} Channel;
 
 /* For a line whose reply, if any, has been sent completely. */
 static const EvictionPriority priorities[] = {
@@ -34,12 +34,12 @@ static const EvictionPriority priorities[] = {
         [EXCHANGE_REPLY] = PRIORITY_IDLE,
 };
 
-static const Limits *limits(const Line *l) {
+static const Limits *limits(const Channel *l) {
         return &l->listener->options.limits;
 }
 
 /* Cancels what the executor does for this line. */
-static void withdraw(Line *l) {
+static void withdraw(Channel *l) {
         if (l->call)
                 exec_call_cancel(TAKE(l->call, NULL));
         if (l->session.connection != 0)
@@ -47,9 +47,9 @@ static void withdraw(Line *l) {
         l->session = (ExecSession){};
 }
 
-static void line_end(Slot *slot) {
-        Line *l = (Line *) slot;
-        LineEnded ended = l->ended;
+static void channel_close(Slot *slot) {
+        Channel *l = (Channel *) slot;
+        ChannelCloseHandler on_close = l->on_close;
         void *userdata = l->userdata;
 
         withdraw(l);
@@ -60,11 +60,11 @@ static void line_end(Slot *slot) {
         listener_left(l->listener, slot, l->held);
         exchange_clear(&l->exchange);
         free(l);
-        if (ended)
-                ended(userdata);
+        if (on_close)
+                on_close(userdata);
 }
 
-static void report_malformed(Line *l) {
+static void report_malformed(Channel *l) {
         ExecOrigin origin = { .transport = l->listener->options.transport->name };
         uint64_t now = listener_now(l->listener);
         ExecCall *call;
@@ -77,7 +77,7 @@ static void report_malformed(Line *l) {
 
 /* The executor reads the requests (names.h). We only peek, each time from where we stopped
  * (SO_PEEK_OFF). This drops useless bytes: all that we have seen except the last `keep`. */
-static int read_away(Line *l, size_t keep) {
+static int read_away(Channel *l, size_t keep) {
         int looked;
         socklen_t size = sizeof(looked);
 
@@ -97,7 +97,7 @@ static int read_away(Line *l, size_t keep) {
 
 /* The steps below return 1: go on, 0: wait for an event, negative errno: the end of this line. */
 
-static int step_read(Line *l) {
+static int step_read(Channel *l) {
         uint64_t now = listener_now(l->listener);
         uint8_t frame[WIRE_SERIAL_SIZE];
         size_t size;
@@ -128,7 +128,7 @@ static int step_read(Line *l) {
         return 1;
 }
 
-static int step_send(Line *l) {
+static int step_send(Channel *l) {
         size_t size;
         const uint8_t *bytes = exchange_pending(&l->exchange, &size);
         ssize_t n = send(l->fd, bytes, size, MSG_NOSIGNAL);
@@ -139,7 +139,7 @@ static int step_send(Line *l) {
         return 1;
 }
 
-static int step_ask_taken(Line *l, bool more) {
+static int step_ask_taken(Channel *l, bool more) {
         int unread = local_unread(l->fd);
 
         if (unread == 0)
@@ -149,14 +149,14 @@ static int step_ask_taken(Line *l, bool more) {
         return unread < 0 ? unread : unread == 0;
 }
 
-static void fail(Line *l) {
+static void fail(Channel *l) {
         withdraw(l);
         exchange_failed(&l->exchange, limits(l), listener_now(l->listener));
 }
 
 static void on_answer(const ExecAnswer *answer, void *userdata);
 
-static int step_open(Line *l) {
+static int step_open(Channel *l) {
         ExecOrigin origin = { .transport = l->listener->options.transport->name };
         int r = read_away(l, l->next_size);
 
@@ -167,7 +167,7 @@ static int step_open(Line *l) {
         return 1;
 }
 
-static int step(Line *l, bool more, unsigned *reads) {
+static int step(Channel *l, bool more, unsigned *reads) {
         switch (exchange_turn(&l->exchange, listener_now(l->listener))) {
         case EXCHANGE_CALL_OPEN:
                 return step_open(l);
@@ -186,7 +186,7 @@ static int step(Line *l, bool more, unsigned *reads) {
 
 static int on_deadline(sd_event_source *s, uint64_t usec, void *userdata);
 
-static int set_deadline(Line *l, uint64_t deadline) {
+static int set_deadline(Channel *l, uint64_t deadline) {
         if (l->deadline)
                 return listener_set_timer(l->deadline, deadline);
         if (deadline == UINT64_MAX)
@@ -203,7 +203,7 @@ static uint32_t events(const Exchange *e) {
         return EPOLLET | EPOLLRDHUP | in | out;
 }
 
-static void count_reply(Line *l) {
+static void count_reply(Channel *l) {
         size_t size = l->exchange.reply ? l->exchange.reply_size : 0;
 
         if (size > l->held)
@@ -213,7 +213,7 @@ static void count_reply(Line *l) {
         l->held = size;
 }
 
-static int wait_for_event(Line *l, bool tired) {
+static int wait_for_event(Channel *l, bool tired) {
         const Exchange *e = &l->exchange;
         uint64_t deadline = exchange_deadline(e, limits(l));
         int r = 0;
@@ -232,7 +232,7 @@ static int wait_for_event(Line *l, bool tired) {
 
 /* Goes on until there is something to wait for, or other connections have waited enough. more:
  * there may be bytes to read. May free the line. */
-static void run(Line *l, bool more) {
+static void run(Channel *l, bool more) {
         unsigned reads = 0;
         int r;
 
@@ -243,11 +243,11 @@ static void run(Line *l, bool more) {
         if (r == 0)
                 r = wait_for_event(l, reads == READS_PER_WAKEUP);
         if (r < 0)
-                line_end(&l->slot);
+                channel_close(&l->slot);
 }
 
 /* False if there is no usable answer. */
-static bool take_answer(Line *l, const ExecAnswer *answer) {
+static bool take_answer(Channel *l, const ExecAnswer *answer) {
         Exchange *e = &l->exchange;
         uint64_t now = listener_now(l->listener);
 
@@ -265,12 +265,12 @@ static bool take_answer(Line *l, const ExecAnswer *answer) {
 }
 
 static void on_answer(const ExecAnswer *answer, void *userdata) {
-        Line *l = userdata;
+        Channel *l = userdata;
         bool refused = !answer && l->exchange.state == EXCHANGE_OPEN;
 
         l->call = NULL;
-        if (refused && l->ended) {
-                line_end(&l->slot);
+        if (refused && l->on_close) {
+                channel_close(&l->slot);
                 return;
         }
         if (!take_answer(l, answer))
@@ -280,17 +280,17 @@ static void on_answer(const ExecAnswer *answer, void *userdata) {
 }
 
 static int on_io(sd_event_source *s, int fd, uint32_t revents, void *userdata) {
-        Line *l = userdata;
+        Channel *l = userdata;
 
         if ((revents & (EPOLLRDHUP | EPOLLHUP | EPOLLERR)) && !exchange_listens(&l->exchange))
-                line_end(&l->slot);
+                channel_close(&l->slot);
         else
                 run(l, revents & EPOLLIN);
         return 0;
 }
 
 static int on_deadline(sd_event_source *s, uint64_t usec, void *userdata) {
-        Line *l = userdata;
+        Channel *l = userdata;
         Exchange *e = &l->exchange;
         uint64_t now = listener_now(l->listener);
         int r = 0;
@@ -298,37 +298,37 @@ static int on_deadline(sd_event_source *s, uint64_t usec, void *userdata) {
         if (e->state == EXCHANGE_REPLY && !e->reply)
                 r = step_ask_taken(l, false);
         if (r < 0 || exchange_is_late(e, limits(l), now))
-                line_end(&l->slot);
+                channel_close(&l->slot);
         else
                 run(l, false);
         return 0;
 }
 
-int line_new(Listener *l, int fd, LineEnded ended, void *userdata, Slot **ret) {
+int channel_new(Listener *l, int fd, ChannelCloseHandler on_close, void *userdata, Slot **ret) {
         static const int beginning = 0;
-        Line *line = calloc(1, sizeof(*line));
+        Channel *channel = calloc(1, sizeof(*channel));
         int r = -ENOMEM;
 
-        if (line)
+        if (channel)
                 r = setsockopt(fd, SOL_SOCKET, SO_PEEK_OFF, &beginning, sizeof(beginning)) < 0 ? -errno : 0;
         if (r >= 0) {
-                line->events = events(&line->exchange);
-                r = sd_event_add_io(l->event, &line->io, fd, line->events, on_io, line);
+                channel->events = events(&channel->exchange);
+                r = sd_event_add_io(l->event, &channel->io, fd, channel->events, on_io, channel);
         }
         if (r < 0) {
-                free(line);
+                free(channel);
                 (void) safe_close(fd);
                 return r;
         }
-        line->slot.destroy = line_end;
-        line->slot.priority = priorities[EXCHANGE_IDLE];
-        line->slot.address = local_peer(fd);
-        line->listener = l;
-        line->fd = fd;
-        line->ended = ended;
-        line->userdata = userdata;
-        connection_table_add(&l->table, &line->slot);
+        channel->slot.destroy = channel_close;
+        channel->slot.priority = priorities[EXCHANGE_IDLE];
+        channel->slot.address = local_peer(fd);
+        channel->listener = l;
+        channel->fd = fd;
+        channel->on_close = on_close;
+        channel->userdata = userdata;
+        connection_table_add(&l->table, &channel->slot);
         if (ret)
-                *ret = &line->slot;
+                *ret = &channel->slot;
         return 0;
 }

@@ -7,9 +7,9 @@
 #include "listener.h"
 
 /* The line has been freed. */
-typedef void (*LineEnded)(void *userdata);
+typedef void (*ChannelCloseHandler)(void *userdata);
 
 /* Takes a seat without checking limits. Owns fd, which must not block, also on failure. ret may be
  * NULL. `ended` may be NULL. If not, the line also ends when the executor refuses a request: the
  * caller can then connect again, perhaps to another process. On failure `ended` is not called. */
-int line_new(Listener *l, int fd, LineEnded ended, void *userdata, Slot **ret);
+int channel_new(Listener *l, int fd, ChannelCloseHandler on_close, void *userdata, Slot **ret);

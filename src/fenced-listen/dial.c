@@ -15,7 +15,7 @@ struct Dial {
         Listener *listener;
         char *path;
         sd_event_source *retry;
-        Slot *line; /* NULL unless connected */
+        Slot *channel; /* NULL unless connected */
         uint64_t connected_usec;
         uint64_t pause_usec;
         bool complained; /* the log says that we wait for the socket; reset by a connection */
@@ -41,11 +41,11 @@ static int pause_after(Dial *d, uint64_t lasted_usec) {
         return listener_set_timer(d->retry, listener_now(d->listener) + d->pause_usec);
 }
 
-static void on_ended(void *userdata) {
+static void on_channel_close(void *userdata) {
         Dial *d = userdata;
         uint64_t lasted = listener_now(d->listener) - d->connected_usec;
 
-        d->line = NULL;
+        d->channel = NULL;
         if (pause_after(d, lasted) < 0)
                 (void) sd_event_exit(d->listener->event, -ENOMEM);
 }
@@ -61,7 +61,7 @@ static int attempt(Dial *d) {
         int fd, r = local_connect(d->path, &fd);
 
         if (r >= 0)
-                r = line_new(d->listener, fd, on_ended, d, &d->line);
+                r = channel_new(d->listener, fd, on_channel_close, d, &d->channel);
         if (r < 0 && is_removed(d->path))
                 return sd_event_exit(d->listener->event, 0);
         if (r < 0) {
@@ -102,8 +102,8 @@ int dial_new(Listener *l, const char *path, Dial **ret) {
 void dial_free(Dial *d) {
         if (!d)
                 return;
-        if (d->line)
-                d->line->destroy(d->line);
+        if (d->channel)
+                d->channel->destroy(d->channel);
         sd_event_source_disable_unref(d->retry);
         free(d->path);
         free(d);

@@ -79,7 +79,7 @@ static void teardown(Fixture *f) {
         (void) rmdir(f->dir);
 }
 
-static int accept_line(int listener) {
+static int accept_channel(int listener) {
         struct pollfd p = { listener, POLLIN, 0 };
         int fd;
 
@@ -100,11 +100,11 @@ Test(dial, connects_again_after_every_end_and_ends_when_the_socket_is_removed) {
 
         setup(&f);
         for (int i = 0; i < 3; i++) {
-                fd = accept_line(f.qemu); /* the same QEMU, after another client has left */
+                fd = accept_channel(f.qemu); /* the same QEMU, after another client has left */
                 exchange(fd);
                 close(fd);
         }
-        fd = accept_line(f.qemu);
+        fd = accept_channel(f.qemu);
         close(f.qemu);
         f.qemu = -1;
         cr_assert_eq(unlink(f.path), 0);
@@ -122,12 +122,12 @@ Test(dial, calls_again_after_a_refusal) {
         int fd;
 
         setup(&f);
-        fd = accept_line(f.qemu);
+        fd = accept_channel(f.qemu);
         fake_frame("refuse", 1, frame);
         guest_send(fd, frame, sizeof(frame));
         guest_expect_end(fd);
         close(fd);
-        fd = accept_line(f.qemu);
+        fd = accept_channel(f.qemu);
         exchange(fd);
         teardown(&f);
 }
@@ -137,7 +137,7 @@ Test(dial, does_next_to_nothing_while_nobody_is_there) {
         Fixture f;
 
         setup(&f);
-        close(accept_line(f.qemu));
+        close(accept_channel(f.qemu));
         close(f.qemu); /* as a QEMU that was killed leaves its socket */
         f.qemu = -1;
         cr_assert_eq(getrusage(RUSAGE_CHILDREN, &before), 0);
