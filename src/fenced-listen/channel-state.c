@@ -4,85 +4,85 @@
 
 #include <string.h>
 
-static void drop_reply(Exchange *e) {
+static void drop_reply(ChannelState *e) {
         free(e->reply);
         e->reply = NULL;
 }
 
-void exchange_clear(Exchange *e) {
+void channel_state_clear(ChannelState *e) {
         drop_reply(e);
-        *e = (Exchange){};
+        *e = (ChannelState){};
 }
 
 /* "null" waits for another "null". Everything else overtakes. */
-static bool is_overtaken(const Exchange *e) {
+static bool is_overtaken(const ChannelState *e) {
         return e->has_next &&
                (frame_action(e->request) != ACTION_NULL || frame_action(e->next) != ACTION_NULL);
 }
 
-ExchangeTurn exchange_turn(Exchange *e, uint64_t now_usec) {
-        if (e->state == EXCHANGE_READY && e->has_next)
-                e->state = EXCHANGE_REPLY;
-        if (e->state == EXCHANGE_REPLY)
-                return e->reply ? EXCHANGE_SEND : EXCHANGE_ASK_TAKEN;
-        if (e->state != EXCHANGE_IDLE || !e->has_next || now_usec < e->earliest_usec)
-                return EXCHANGE_WAIT;
+ChannelStep channel_state_step(ChannelState *e, uint64_t now_usec) {
+        if (e->phase == CHANNEL_READY && e->has_next)
+                e->phase = CHANNEL_REPLY;
+        if (e->phase == CHANNEL_REPLY)
+                return e->reply ? CHANNEL_SEND : CHANNEL_CHECK_CONSUMED;
+        if (e->phase != CHANNEL_IDLE || !e->has_next || now_usec < e->earliest_usec)
+                return CHANNEL_WAIT;
         memcpy(e->request, e->next, sizeof(e->request));
         e->has_next = e->answered = false;
-        e->state = EXCHANGE_OPEN;
-        return EXCHANGE_CALL_OPEN;
+        e->phase = CHANNEL_OPEN;
+        return CHANNEL_CALL_OPEN;
 }
 
-bool exchange_listens(const Exchange *e) {
+bool channel_state_can_read(const ChannelState *e) {
         bool null_waits = e->has_next && frame_action(e->next) == ACTION_NULL;
 
-        return e->state != EXCHANGE_REPLY && !null_waits;
+        return e->phase != CHANNEL_REPLY && !null_waits;
 }
 
-bool exchange_heeds(const Exchange *e) {
-        return exchange_listens(e) || (e->state == EXCHANGE_REPLY && !e->reply && !e->has_more);
+bool channel_state_wants_input(const ChannelState *e) {
+        return channel_state_can_read(e) || (e->phase == CHANNEL_REPLY && !e->reply && !e->has_more);
 }
 
-void exchange_failed(Exchange *e, const Limits *limits, uint64_t now_usec) {
+void channel_state_failed(ChannelState *e, const Limits *limits, uint64_t now_usec) {
         drop_reply(e);
-        e->state = EXCHANGE_IDLE;
+        e->phase = CHANNEL_IDLE;
         e->answered = false;
         e->earliest_usec = now_usec + limits->unanswered_usec;
 }
 
 /* The guest repeats a request whose reply is still to come, or crossed with the repetition. */
-static bool is_repetition(const Exchange *e, const uint8_t frame[static WIRE_SERIAL_SIZE],
+static bool is_repetition(const ChannelState *e, const uint8_t frame[static WIRE_SERIAL_SIZE],
         const Limits *limits, uint64_t now_usec) {
         bool crossed = e->answered && now_usec < e->on_its_way_usec + limits->repeat_usec;
 
-        return (e->state != EXCHANGE_IDLE || crossed) && frame_repeats(e->request, frame);
+        return (e->phase != CHANNEL_IDLE || crossed) && frame_repeats(e->request, frame);
 }
 
-bool exchange_request(
-        Exchange *e, const uint8_t frame[static WIRE_SERIAL_SIZE], const Limits *limits, uint64_t now_usec) {
-        bool committed = e->state == EXCHANGE_COMMIT;
+bool channel_state_request(ChannelState *e, const uint8_t frame[static WIRE_SERIAL_SIZE],
+        const Limits *limits, uint64_t now_usec) {
+        bool committed = e->phase == CHANNEL_COMMIT;
 
         e->has_next = false; /* the guest has given that request up */
         if (is_repetition(e, frame, limits, now_usec))
                 return false;
         memcpy(e->next, frame, sizeof(e->next));
         e->has_next = true;
-        if ((!committed && e->state != EXCHANGE_READY) || !is_overtaken(e))
+        if ((!committed && e->phase != CHANNEL_READY) || !is_overtaken(e))
                 return false;
-        exchange_failed(e, limits, now_usec);
+        channel_state_failed(e, limits, now_usec);
         return committed;
 }
 
-bool exchange_opened(Exchange *e, const Limits *limits, uint64_t now_usec) {
+bool channel_state_opened(ChannelState *e, const Limits *limits, uint64_t now_usec) {
         if (is_overtaken(e)) {
-                exchange_failed(e, limits, now_usec);
+                channel_state_failed(e, limits, now_usec);
                 return false;
         }
-        e->state = EXCHANGE_COMMIT;
+        e->phase = CHANNEL_COMMIT;
         return true;
 }
 
-int exchange_committed(Exchange *e, const void *reply, size_t size, uint64_t now_usec) {
+int channel_state_committed(ChannelState *e, const void *reply, size_t size, uint64_t now_usec) {
         if (size == 0 || size > REPLY_MAX)
                 return -EMSGSIZE;
         e->reply = malloc(size);
@@ -93,35 +93,35 @@ int exchange_committed(Exchange *e, const void *reply, size_t size, uint64_t now
         e->sent = 0;
         e->has_more = false;
         e->replied_usec = now_usec;
-        e->state = EXCHANGE_READY;
+        e->phase = CHANNEL_READY;
         return 0;
 }
 
-void exchange_guest_is_silent(Exchange *e, const Limits *limits, uint64_t now_usec) {
+void channel_state_no_input(ChannelState *e, const Limits *limits, uint64_t now_usec) {
         if (now_usec >= frame_deadline(&e->scanner, limits->frame_usec))
                 frame_expire(&e->scanner);
-        if (e->state == EXCHANGE_READY && e->scanner.n == 0)
-                e->state = EXCHANGE_REPLY;
+        if (e->phase == CHANNEL_READY && e->scanner.n == 0)
+                e->phase = CHANNEL_REPLY;
 }
 
-const uint8_t *exchange_pending(const Exchange *e, size_t *ret_size) {
+const uint8_t *channel_state_pending(const ChannelState *e, size_t *ret_size) {
         *ret_size = e->reply_size - e->sent;
         return e->reply + e->sent;
 }
 
-void exchange_sent(Exchange *e, size_t n, uint64_t now_usec) {
+void channel_state_sent(ChannelState *e, size_t n, uint64_t now_usec) {
         e->sent += n;
         e->on_its_way_usec = now_usec;
         if (e->sent == e->reply_size)
                 drop_reply(e);
 }
 
-void exchange_taken(Exchange *e) {
-        e->state = EXCHANGE_IDLE;
+void channel_state_consumed(ChannelState *e) {
+        e->phase = CHANNEL_IDLE;
         e->answered = true;
 }
 
-void exchange_not_taken(Exchange *e, bool more, uint64_t now_usec) {
+void channel_state_not_consumed(ChannelState *e, bool more, uint64_t now_usec) {
         e->has_more |= more || e->has_next;
         e->on_its_way_usec = now_usec;
 }
@@ -131,24 +131,24 @@ static uint64_t earlier(uint64_t a, uint64_t b) {
 }
 
 /* When the guest must have taken the reply. */
-static uint64_t reply_deadline(const Exchange *e, const Limits *limits) {
-        bool replies = e->state == EXCHANGE_READY || e->state == EXCHANGE_REPLY;
+static uint64_t reply_deadline(const ChannelState *e, const Limits *limits) {
+        bool replies = e->phase == CHANNEL_READY || e->phase == CHANNEL_REPLY;
 
         return replies ? e->replied_usec + limits->write_usec : UINT64_MAX;
 }
 
-uint64_t exchange_deadline(const Exchange *e, const Limits *limits) {
+uint64_t channel_state_deadline(const ChannelState *e, const Limits *limits) {
         uint64_t deadline = reply_deadline(e, limits);
 
-        if (exchange_listens(e))
+        if (channel_state_can_read(e))
                 deadline = earlier(deadline, frame_deadline(&e->scanner, limits->frame_usec));
-        if (e->state == EXCHANGE_IDLE && e->has_next)
+        if (e->phase == CHANNEL_IDLE && e->has_next)
                 deadline = earlier(deadline, e->earliest_usec);
-        if (e->state == EXCHANGE_REPLY && e->has_more)
-                deadline = earlier(deadline, e->on_its_way_usec + limits->taken_usec);
+        if (e->phase == CHANNEL_REPLY && e->has_more)
+                deadline = earlier(deadline, e->on_its_way_usec + limits->consumed_poll_usec);
         return deadline;
 }
 
-bool exchange_is_late(const Exchange *e, const Limits *limits, uint64_t now_usec) {
+bool channel_state_is_late(const ChannelState *e, const Limits *limits, uint64_t now_usec) {
         return now_usec >= reply_deadline(e, limits);
 }

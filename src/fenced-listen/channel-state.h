@@ -16,16 +16,16 @@
 #include "frame-scanner.h"
 #include "limits.h"
 
-typedef enum ExchangeState {
-        EXCHANGE_IDLE = 0, /* no request, or `next` waits for earliest_usec */
-        EXCHANGE_OPEN, /* executor: who asks? */
-        EXCHANGE_COMMIT, /* executor: do it */
-        EXCHANGE_READY, /* there is a reply. It is sent when the guest has nothing more to say */
-        EXCHANGE_REPLY, /* the reply is sent. Nothing is read until the guest has taken it */
-} ExchangeState;
+typedef enum ChannelPhase {
+        CHANNEL_IDLE = 0, /* no request, or `next` waits for earliest_usec */
+        CHANNEL_OPEN, /* executor: who asks? */
+        CHANNEL_COMMIT, /* executor: do it */
+        CHANNEL_READY, /* there is a reply. It is sent when the guest has nothing more to say */
+        CHANNEL_REPLY, /* the reply is sent. Nothing is read until the guest has taken it */
+} ChannelPhase;
 
-typedef struct Exchange {
-        ExchangeState state;
+typedef struct ChannelState {
+        ChannelPhase phase;
         FrameScanner scanner;
         uint8_t request[WIRE_SERIAL_SIZE]; /* is served. In IDLE the last one, if `answered` */
         uint8_t next[WIRE_SERIAL_SIZE];
@@ -37,53 +37,53 @@ typedef struct Exchange {
         uint64_t replied_usec; /* when COMMIT ended */
         uint64_t on_its_way_usec; /* when the guest was last seen not to have the reply */
         uint64_t earliest_usec; /* of the next OPEN */
-} Exchange;
+} ChannelState;
 
-typedef enum ExchangeTurn {
-        EXCHANGE_WAIT = 0, /* for the deadline, the guest or the executor */
-        EXCHANGE_CALL_OPEN, /* open a session for e->request */
-        EXCHANGE_SEND, /* send exchange_pending() */
-        EXCHANGE_ASK_TAKEN, /* look whether the guest has taken the reply */
-} ExchangeTurn;
+typedef enum ChannelStep {
+        CHANNEL_WAIT = 0, /* for the deadline, the guest or the executor */
+        CHANNEL_CALL_OPEN, /* open a session for e->request */
+        CHANNEL_SEND, /* send channel_state_pending() */
+        CHANNEL_CHECK_CONSUMED, /* look whether the guest has taken the reply */
+} ChannelStep;
 
 /* A zeroed Exchange is idle. */
-void exchange_clear(Exchange *e);
+void channel_state_clear(ChannelState *e);
 
 /* What to do now. May begin the next request. */
-ExchangeTurn exchange_turn(Exchange *e, uint64_t now_usec);
+ChannelStep channel_state_step(ChannelState *e, uint64_t now_usec);
 
 /* True when the guest's bytes may be read into the scanner. */
-bool exchange_listens(const Exchange *e);
+bool channel_state_can_read(const ChannelState *e);
 
 /* True when new bytes matter: to read them, or because the guest may have taken the reply. */
-bool exchange_heeds(const Exchange *e);
+bool channel_state_wants_input(const ChannelState *e);
 
 /* The scanner found a request. True when the caller must abort the one that is in COMMIT. */
-bool exchange_request(
-        Exchange *e, const uint8_t frame[static WIRE_SERIAL_SIZE], const Limits *limits, uint64_t now_usec);
+bool channel_state_request(ChannelState *e, const uint8_t frame[static WIRE_SERIAL_SIZE],
+        const Limits *limits, uint64_t now_usec);
 
 /* OPEN was answered. True: COMMIT is next. False: overtaken, the caller aborts the session. */
-bool exchange_opened(Exchange *e, const Limits *limits, uint64_t now_usec);
+bool channel_state_opened(ChannelState *e, const Limits *limits, uint64_t now_usec);
 
 /* COMMIT was answered. Copies 1..REPLY_MAX bytes. -EMSGSIZE for another size, or -ENOMEM. */
-int exchange_committed(Exchange *e, const void *reply, size_t size, uint64_t now_usec);
+int channel_state_committed(ChannelState *e, const void *reply, size_t size, uint64_t now_usec);
 
 /* OPEN or COMMIT got no usable answer. */
-void exchange_failed(Exchange *e, const Limits *limits, uint64_t now_usec);
+void channel_state_failed(ChannelState *e, const Limits *limits, uint64_t now_usec);
 
 /* Nothing to read: an old incomplete frame expires. Without a frame, READY becomes REPLY. */
-void exchange_guest_is_silent(Exchange *e, const Limits *limits, uint64_t now_usec);
+void channel_state_no_input(ChannelState *e, const Limits *limits, uint64_t now_usec);
 
-/* For EXCHANGE_SEND. At least one byte. */
-const uint8_t *exchange_pending(const Exchange *e, size_t *ret_size);
-void exchange_sent(Exchange *e, size_t n, uint64_t now_usec);
+/* For CHANNEL_SEND. At least one byte. */
+const uint8_t *channel_state_pending(const ChannelState *e, size_t *ret_size);
+void channel_state_sent(ChannelState *e, size_t n, uint64_t now_usec);
 
-/* For EXCHANGE_ASK_TAKEN. more: there are bytes to read. */
-void exchange_taken(Exchange *e);
-void exchange_not_taken(Exchange *e, bool more, uint64_t now_usec);
+/* For CHANNEL_CHECK_CONSUMED. more: there are bytes to read. */
+void channel_state_consumed(ChannelState *e);
+void channel_state_not_consumed(ChannelState *e, bool more, uint64_t now_usec);
 
 /* When to look again, even if nothing happens. UINT64_MAX: never. */
-uint64_t exchange_deadline(const Exchange *e, const Limits *limits);
+uint64_t channel_state_deadline(const ChannelState *e, const Limits *limits);
 
 /* True when the guest has not taken a reply in time. The caller closes the channel. */
-bool exchange_is_late(const Exchange *e, const Limits *limits, uint64_t now_usec);
+bool channel_state_is_late(const ChannelState *e, const Limits *limits, uint64_t now_usec);

@@ -12,7 +12,7 @@
 typedef struct Channel {
         Slot slot; /* first: a Seat * is a Line * */
         Listener *listener;
-        Exchange exchange;
+        ChannelState state;
         int fd;
         sd_event_source *io, *deadline;
         uint32_t events; /* that io watches for */
@@ -27,11 +27,11 @@ typedef struct Channel {
 
 /* For a line whose reply, if any, has been sent completely. */
 static const EvictionPriority priorities[] = {
-        [EXCHANGE_IDLE] = PRIORITY_IDLE,
-        [EXCHANGE_OPEN] = PRIORITY_BUSY,
-        [EXCHANGE_COMMIT] = PRIORITY_BUSY,
-        [EXCHANGE_READY] = PRIORITY_BUSY,
-        [EXCHANGE_REPLY] = PRIORITY_IDLE,
+        [CHANNEL_IDLE] = PRIORITY_IDLE,
+        [CHANNEL_OPEN] = PRIORITY_BUSY,
+        [CHANNEL_COMMIT] = PRIORITY_BUSY,
+        [CHANNEL_READY] = PRIORITY_BUSY,
+        [CHANNEL_REPLY] = PRIORITY_IDLE,
 };
 
 static const Limits *limits(const Channel *l) {
@@ -58,7 +58,7 @@ static void channel_close(Slot *slot) {
         (void) shutdown(l->fd, SHUT_RDWR); /* close() does not hang up if the executor has a copy */
         (void) safe_close(l->fd);
         listener_left(l->listener, slot, l->held);
-        exchange_clear(&l->exchange);
+        channel_state_clear(&l->state);
         free(l);
         if (on_close)
                 on_close(userdata);
@@ -101,19 +101,19 @@ static int step_read(Channel *l) {
         uint64_t now = listener_now(l->listener);
         uint8_t frame[WIRE_SERIAL_SIZE];
         size_t size;
-        uint8_t *room = frame_room(&l->exchange.scanner, &size);
+        uint8_t *room = frame_room(&l->state.scanner, &size);
         ssize_t n = recv(l->fd, room, size, MSG_PEEK);
 
         if (n < 0 && errno == EINTR)
                 return 1;
         if (n < 0 && errno == EAGAIN) {
-                exchange_guest_is_silent(&l->exchange, limits(l), now);
-                return l->exchange.state == EXCHANGE_REPLY;
+                channel_state_no_input(&l->state, limits(l), now);
+                return l->state.phase == CHANNEL_REPLY;
         }
         if (n <= 0)
                 return n < 0 ? -errno : -ECONNRESET;
         l->next_size += (size_t) n;
-        switch (frame_received(&l->exchange.scanner, (size_t) n, now, frame)) {
+        switch (frame_received(&l->state.scanner, (size_t) n, now, frame)) {
         case FRAME_NOTHING:
                 break;
         case FRAME_MALFORMED:
@@ -121,7 +121,7 @@ static int step_read(Channel *l) {
                 break;
         case FRAME_REQUEST:
                 l->next_size = sizeof(frame);
-                if (exchange_request(&l->exchange, frame, limits(l), now))
+                if (channel_state_request(&l->state, frame, limits(l), now))
                         withdraw(l);
                 break;
         }
@@ -130,28 +130,28 @@ static int step_read(Channel *l) {
 
 static int step_send(Channel *l) {
         size_t size;
-        const uint8_t *bytes = exchange_pending(&l->exchange, &size);
+        const uint8_t *bytes = channel_state_pending(&l->state, &size);
         ssize_t n = send(l->fd, bytes, size, MSG_NOSIGNAL);
 
         if (n < 0)
                 return errno == EAGAIN ? 0 : errno == EINTR ? 1 : -errno;
-        exchange_sent(&l->exchange, (size_t) n, listener_now(l->listener));
+        channel_state_sent(&l->state, (size_t) n, listener_now(l->listener));
         return 1;
 }
 
-static int step_ask_taken(Channel *l, bool more) {
+static int step_check_consumed(Channel *l, bool more) {
         int unread = local_unread(l->fd);
 
         if (unread == 0)
-                exchange_taken(&l->exchange);
+                channel_state_consumed(&l->state);
         else if (unread > 0)
-                exchange_not_taken(&l->exchange, more, listener_now(l->listener));
+                channel_state_not_consumed(&l->state, more, listener_now(l->listener));
         return unread < 0 ? unread : unread == 0;
 }
 
 static void fail(Channel *l) {
         withdraw(l);
-        exchange_failed(&l->exchange, limits(l), listener_now(l->listener));
+        channel_state_failed(&l->state, limits(l), listener_now(l->listener));
 }
 
 static void on_answer(const ExecAnswer *answer, void *userdata);
@@ -168,17 +168,17 @@ static int step_open(Channel *l) {
 }
 
 static int step(Channel *l, bool more, unsigned *reads) {
-        switch (exchange_turn(&l->exchange, listener_now(l->listener))) {
-        case EXCHANGE_CALL_OPEN:
+        switch (channel_state_step(&l->state, listener_now(l->listener))) {
+        case CHANNEL_CALL_OPEN:
                 return step_open(l);
-        case EXCHANGE_SEND:
+        case CHANNEL_SEND:
                 return step_send(l);
-        case EXCHANGE_ASK_TAKEN:
-                return step_ask_taken(l, more && *reads == 0);
-        case EXCHANGE_WAIT:
+        case CHANNEL_CHECK_CONSUMED:
+                return step_check_consumed(l, more && *reads == 0);
+        case CHANNEL_WAIT:
                 break;
         }
-        if (!exchange_listens(&l->exchange) || *reads == READS_PER_WAKEUP)
+        if (!channel_state_can_read(&l->state) || *reads == READS_PER_WAKEUP)
                 return 0;
         ++*reads;
         return step_read(l);
@@ -196,15 +196,15 @@ static int set_deadline(Channel *l, uint64_t deadline) {
 }
 
 /* Edge-triggered, because bytes that stay unread would wake us up all the time. */
-static uint32_t events(const Exchange *e) {
-        uint32_t in = exchange_heeds(e) ? EPOLLIN : 0;
-        uint32_t out = e->state == EXCHANGE_REPLY && e->reply ? EPOLLOUT : 0;
+static uint32_t events(const ChannelState *e) {
+        uint32_t in = channel_state_wants_input(e) ? EPOLLIN : 0;
+        uint32_t out = e->phase == CHANNEL_REPLY && e->reply ? EPOLLOUT : 0;
 
         return EPOLLET | EPOLLRDHUP | in | out;
 }
 
 static void count_reply(Channel *l) {
-        size_t size = l->exchange.reply ? l->exchange.reply_size : 0;
+        size_t size = l->state.reply ? l->state.reply_size : 0;
 
         if (size > l->held)
                 listener_hold_reply(l->listener, size - l->held);
@@ -214,12 +214,12 @@ static void count_reply(Channel *l) {
 }
 
 static int wait_for_event(Channel *l, bool tired) {
-        const Exchange *e = &l->exchange;
-        uint64_t deadline = exchange_deadline(e, limits(l));
+        const ChannelState *e = &l->state;
+        uint64_t deadline = channel_state_deadline(e, limits(l));
         int r = 0;
 
-        l->slot.priority = l->held > 0 ? PRIORITY_UNREAD : priorities[e->state];
-        if (e->state != EXCHANGE_OPEN) /* in OPEN the executor reads */
+        l->slot.priority = l->held > 0 ? PRIORITY_UNREAD : priorities[e->phase];
+        if (e->phase != CHANNEL_OPEN) /* in OPEN the executor reads */
                 r = read_away(l, e->has_next ? l->next_size : e->scanner.n);
         if (r >= 0 && (tired || l->events != events(e))) { /* also reports bytes that came before */
                 l->events = events(e);
@@ -248,16 +248,16 @@ static void run(Channel *l, bool more) {
 
 /* False if there is no usable answer. */
 static bool take_answer(Channel *l, const ExecAnswer *answer) {
-        Exchange *e = &l->exchange;
+        ChannelState *e = &l->state;
         uint64_t now = listener_now(l->listener);
 
         l->session = (ExecSession){}; /* the executor has closed it */
         if (!answer)
                 return false;
-        if (e->state != EXCHANGE_OPEN)
-                return exchange_committed(e, answer->reply, answer->reply_size, now) >= 0;
+        if (e->phase != CHANNEL_OPEN)
+                return channel_state_committed(e, answer->reply, answer->reply_size, now) >= 0;
         l->session = answer->session;
-        if (exchange_opened(e, limits(l), now))
+        if (channel_state_opened(e, limits(l), now))
                 return exec_client_commit(l->listener->exec, &l->session, l->fd, on_answer, l, &l->call) >=
                        0;
         withdraw(l);
@@ -266,7 +266,7 @@ static bool take_answer(Channel *l, const ExecAnswer *answer) {
 
 static void on_answer(const ExecAnswer *answer, void *userdata) {
         Channel *l = userdata;
-        bool refused = !answer && l->exchange.state == EXCHANGE_OPEN;
+        bool refused = !answer && l->state.phase == CHANNEL_OPEN;
 
         l->call = NULL;
         if (refused && l->on_close) {
@@ -282,7 +282,7 @@ static void on_answer(const ExecAnswer *answer, void *userdata) {
 static int on_io(sd_event_source *s, int fd, uint32_t revents, void *userdata) {
         Channel *l = userdata;
 
-        if ((revents & (EPOLLRDHUP | EPOLLHUP | EPOLLERR)) && !exchange_listens(&l->exchange))
+        if ((revents & (EPOLLRDHUP | EPOLLHUP | EPOLLERR)) && !channel_state_can_read(&l->state))
                 channel_close(&l->slot);
         else
                 run(l, revents & EPOLLIN);
@@ -291,13 +291,13 @@ static int on_io(sd_event_source *s, int fd, uint32_t revents, void *userdata) {
 
 static int on_deadline(sd_event_source *s, uint64_t usec, void *userdata) {
         Channel *l = userdata;
-        Exchange *e = &l->exchange;
+        ChannelState *e = &l->state;
         uint64_t now = listener_now(l->listener);
         int r = 0;
 
-        if (e->state == EXCHANGE_REPLY && !e->reply)
-                r = step_ask_taken(l, false);
-        if (r < 0 || exchange_is_late(e, limits(l), now))
+        if (e->phase == CHANNEL_REPLY && !e->reply)
+                r = step_check_consumed(l, false);
+        if (r < 0 || channel_state_is_late(e, limits(l), now))
                 channel_close(&l->slot);
         else
                 run(l, false);
@@ -312,7 +312,7 @@ int channel_new(Listener *l, int fd, ChannelCloseHandler on_close, void *userdat
         if (channel)
                 r = setsockopt(fd, SOL_SOCKET, SO_PEEK_OFF, &beginning, sizeof(beginning)) < 0 ? -errno : 0;
         if (r >= 0) {
-                channel->events = events(&channel->exchange);
+                channel->events = events(&channel->state);
                 r = sd_event_add_io(l->event, &channel->io, fd, channel->events, on_io, channel);
         }
         if (r < 0) {
@@ -321,7 +321,7 @@ int channel_new(Listener *l, int fd, ChannelCloseHandler on_close, void *userdat
                 return r;
         }
         channel->slot.destroy = channel_close;
-        channel->slot.priority = priorities[EXCHANGE_IDLE];
+        channel->slot.priority = priorities[CHANNEL_IDLE];
         channel->slot.address = local_peer(fd);
         channel->listener = l;
         channel->fd = fd;

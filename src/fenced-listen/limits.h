@@ -30,24 +30,24 @@ typedef struct Limits {
         uint64_t frame_usec; /* from the first byte of a frame to the last */
         uint64_t unanswered_usec; /* from an unanswered request to the next one */
         uint64_t repeat_usec; /* an equal request so soon after the reply crossed with the reply */
-        uint64_t taken_usec; /* how often to look whether the guest has taken the reply */
+        uint64_t consumed_poll_usec; /* how often to look whether the guest has taken the reply */
         uint64_t report_usec; /* between two reports about a channel */
 } Limits;
 
-#define LIMITS_DEFAULT                                  \
-        ((Limits){                                      \
-                .peers = 512,                           \
-                .idle_per_address = 128,                \
-                .packet_usec = 3 * USEC_PER_SEC,        \
-                .talk_usec = 10 * USEC_PER_SEC,         \
-                .connect_usec = 3 * USEC_PER_SEC,       \
-                .write_usec = 10 * USEC_PER_SEC,        \
-                .drain_usec = 2 * USEC_PER_SEC,         \
-                .pause_usec = 100 * USEC_PER_MSEC,      \
-                .channels_per_process = 8,              \
-                .frame_usec = USEC_PER_SEC,             \
-                .unanswered_usec = 100 * USEC_PER_MSEC, \
-                .repeat_usec = USEC_PER_SEC,            \
-                .taken_usec = 10 * USEC_PER_MSEC,       \
-                .report_usec = 10 * USEC_PER_SEC,       \
+#define LIMITS_DEFAULT                                    \
+        ((Limits){                                        \
+                .peers = 512,                             \
+                .idle_per_address = 128,                  \
+                .packet_usec = 3 * USEC_PER_SEC,          \
+                .talk_usec = 10 * USEC_PER_SEC,           \
+                .connect_usec = 3 * USEC_PER_SEC,         \
+                .write_usec = 10 * USEC_PER_SEC,          \
+                .drain_usec = 2 * USEC_PER_SEC,           \
+                .pause_usec = 100 * USEC_PER_MSEC,        \
+                .channels_per_process = 8,                \
+                .frame_usec = USEC_PER_SEC,               \
+                .unanswered_usec = 100 * USEC_PER_MSEC,   \
+                .repeat_usec = USEC_PER_SEC,              \
+                .consumed_poll_usec = 10 * USEC_PER_MSEC, \
+                .report_usec = 10 * USEC_PER_SEC,         \
         })
