@@ -15,7 +15,7 @@ void channel_state_clear(ChannelState *e) {
 }
 
 /* "null" waits for another "null". Everything else overtakes. */
-static bool is_overtaken(const ChannelState *e) {
+static bool is_superseded(const ChannelState *e) {
         return e->has_next &&
                (frame_action(e->request) != ACTION_NULL || frame_action(e->next) != ACTION_NULL);
 }
@@ -51,9 +51,9 @@ void channel_state_failed(ChannelState *e, const Limits *limits, uint64_t now_us
 }
 
 /* The guest repeats a request whose reply is still to come, or crossed with the repetition. */
-static bool is_repetition(const ChannelState *e, const uint8_t frame[static WIRE_SERIAL_SIZE],
+static bool is_retransmission(const ChannelState *e, const uint8_t frame[static WIRE_SERIAL_SIZE],
         const Limits *limits, uint64_t now_usec) {
-        bool crossed = e->answered && now_usec < e->on_its_way_usec + limits->repeat_usec;
+        bool crossed = e->answered && now_usec < e->in_flight_usec + limits->repeat_usec;
 
         return (e->phase != CHANNEL_IDLE || crossed) && frame_repeats(e->request, frame);
 }
@@ -63,18 +63,18 @@ bool channel_state_request(ChannelState *e, const uint8_t frame[static WIRE_SERI
         bool committed = e->phase == CHANNEL_COMMIT;
 
         e->has_next = false; /* the guest has given that request up */
-        if (is_repetition(e, frame, limits, now_usec))
+        if (is_retransmission(e, frame, limits, now_usec))
                 return false;
         memcpy(e->next, frame, sizeof(e->next));
         e->has_next = true;
-        if ((!committed && e->phase != CHANNEL_READY) || !is_overtaken(e))
+        if ((!committed && e->phase != CHANNEL_READY) || !is_superseded(e))
                 return false;
         channel_state_failed(e, limits, now_usec);
         return committed;
 }
 
 bool channel_state_opened(ChannelState *e, const Limits *limits, uint64_t now_usec) {
-        if (is_overtaken(e)) {
+        if (is_superseded(e)) {
                 channel_state_failed(e, limits, now_usec);
                 return false;
         }
@@ -111,7 +111,7 @@ const uint8_t *channel_state_pending(const ChannelState *e, size_t *ret_size) {
 
 void channel_state_sent(ChannelState *e, size_t n, uint64_t now_usec) {
         e->sent += n;
-        e->on_its_way_usec = now_usec;
+        e->in_flight_usec = now_usec;
         if (e->sent == e->reply_size)
                 drop_reply(e);
 }
@@ -123,7 +123,7 @@ void channel_state_consumed(ChannelState *e) {
 
 void channel_state_not_consumed(ChannelState *e, bool more, uint64_t now_usec) {
         e->has_more |= more || e->has_next;
-        e->on_its_way_usec = now_usec;
+        e->in_flight_usec = now_usec;
 }
 
 static uint64_t earlier(uint64_t a, uint64_t b) {
@@ -145,7 +145,7 @@ uint64_t channel_state_deadline(const ChannelState *e, const Limits *limits) {
         if (e->phase == CHANNEL_IDLE && e->has_next)
                 deadline = earlier(deadline, e->earliest_usec);
         if (e->phase == CHANNEL_REPLY && e->has_more)
-                deadline = earlier(deadline, e->on_its_way_usec + limits->consumed_poll_usec);
+                deadline = earlier(deadline, e->in_flight_usec + limits->consumed_poll_usec);
         return deadline;
 }
 

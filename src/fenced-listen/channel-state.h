@@ -35,7 +35,7 @@ typedef struct ChannelState {
         size_t reply_size, sent;
         bool has_more; /* the guest has said something more before it took the reply */
         uint64_t replied_usec; /* when COMMIT ended */
-        uint64_t on_its_way_usec; /* when the guest was last seen not to have the reply */
+        uint64_t in_flight_usec; /* when the guest was last seen not to have the reply */
         uint64_t earliest_usec; /* of the next OPEN */
 } ChannelState;
 

@@ -39,7 +39,7 @@ static const Limits *limits(const Channel *l) {
 }
 
 /* Cancels what the executor does for this line. */
-static void withdraw(Channel *l) {
+static void cancel_request(Channel *l) {
         if (l->call)
                 exec_call_cancel(TAKE(l->call, NULL));
         if (l->session.connection != 0)
@@ -52,7 +52,7 @@ static void channel_close(Slot *slot) {
         ChannelCloseHandler on_close = l->on_close;
         void *userdata = l->userdata;
 
-        withdraw(l);
+        cancel_request(l);
         sd_event_source_disable_unref(l->deadline);
         sd_event_source_disable_unref(l->io);
         (void) shutdown(l->fd, SHUT_RDWR); /* close() does not hang up if the executor has a copy */
@@ -77,16 +77,16 @@ static void report_malformed(Channel *l) {
 
 /* The executor reads the requests (names.h). We only peek, each time from where we stopped
  * (SO_PEEK_OFF). This drops useless bytes: all that we have seen except the last `keep`. */
-static int read_away(Channel *l, size_t keep) {
-        int looked;
-        socklen_t size = sizeof(looked);
+static int discard_peeked(Channel *l, size_t keep) {
+        int peeked;
+        socklen_t size = sizeof(peeked);
 
-        if (getsockopt(l->fd, SOL_SOCKET, SO_PEEK_OFF, &looked, &size) < 0)
+        if (getsockopt(l->fd, SOL_SOCKET, SO_PEEK_OFF, &peeked, &size) < 0)
                 return -errno;
-        for (size_t rest = (size_t) looked; rest > keep;) {
-                uint8_t rubbish[4096];
-                size_t most = rest - keep < sizeof(rubbish) ? rest - keep : sizeof(rubbish);
-                ssize_t n = recv(l->fd, rubbish, most, 0);
+        for (size_t rest = (size_t) peeked; rest > keep;) {
+                uint8_t scratch[4096];
+                size_t most = rest - keep < sizeof(scratch) ? rest - keep : sizeof(scratch);
+                ssize_t n = recv(l->fd, scratch, most, 0);
 
                 if (n <= 0)
                         return n < 0 ? -errno : -ECONNRESET;
@@ -101,8 +101,8 @@ static int step_read(Channel *l) {
         uint64_t now = listener_now(l->listener);
         uint8_t frame[WIRE_SERIAL_SIZE];
         size_t size;
-        uint8_t *room = frame_room(&l->state.scanner, &size);
-        ssize_t n = recv(l->fd, room, size, MSG_PEEK);
+        uint8_t *buffer = frame_buffer(&l->state.scanner, &size);
+        ssize_t n = recv(l->fd, buffer, size, MSG_PEEK);
 
         if (n < 0 && errno == EINTR)
                 return 1;
@@ -122,7 +122,7 @@ static int step_read(Channel *l) {
         case FRAME_REQUEST:
                 l->next_size = sizeof(frame);
                 if (channel_state_request(&l->state, frame, limits(l), now))
-                        withdraw(l);
+                        cancel_request(l);
                 break;
         }
         return 1;
@@ -150,7 +150,7 @@ static int step_check_consumed(Channel *l, bool more) {
 }
 
 static void fail(Channel *l) {
-        withdraw(l);
+        cancel_request(l);
         channel_state_failed(&l->state, limits(l), listener_now(l->listener));
 }
 
@@ -158,7 +158,7 @@ static void on_answer(const ExecAnswer *answer, void *userdata);
 
 static int step_open(Channel *l) {
         ExecOrigin origin = { .transport = l->listener->options.transport->name };
-        int r = read_away(l, l->next_size);
+        int r = discard_peeked(l, l->next_size);
 
         if (r < 0)
                 return r;
@@ -213,21 +213,21 @@ static void count_reply(Channel *l) {
         l->held = size;
 }
 
-static int wait_for_event(Channel *l, bool tired) {
+static int wait_for_event(Channel *l, bool yielding) {
         const ChannelState *e = &l->state;
         uint64_t deadline = channel_state_deadline(e, limits(l));
         int r = 0;
 
         l->slot.priority = l->held > 0 ? PRIORITY_UNREAD : priorities[e->phase];
         if (e->phase != CHANNEL_OPEN) /* in OPEN the executor reads */
-                r = read_away(l, e->has_next ? l->next_size : e->scanner.n);
-        if (r >= 0 && (tired || l->events != events(e))) { /* also reports bytes that came before */
+                r = discard_peeked(l, e->has_next ? l->next_size : e->scanner.n);
+        if (r >= 0 && (yielding || l->events != events(e))) { /* also reports bytes that came before */
                 l->events = events(e);
                 r = sd_event_source_set_io_events(l->io, l->events);
         }
         if (r < 0)
                 return r;
-        return set_deadline(l, tired ? listener_now(l->listener) : deadline);
+        return set_deadline(l, yielding ? listener_now(l->listener) : deadline);
 }
 
 /* Goes on until there is something to wait for, or other connections have waited enough. more:
@@ -260,7 +260,7 @@ static bool take_answer(Channel *l, const ExecAnswer *answer) {
         if (channel_state_opened(e, limits(l), now))
                 return exec_client_commit(l->listener->exec, &l->session, l->fd, on_answer, l, &l->call) >=
                        0;
-        withdraw(l);
+        cancel_request(l);
         return true;
 }
 

@@ -122,13 +122,13 @@ static int step_write(Peer *p) {
 /* Ends our side and reads what the guest still sends. Otherwise the kernel would answer these bytes
  * with a reset, which could overtake the reply. */
 static int step_drain(Peer *p) {
-        uint8_t rubbish[4096];
+        uint8_t scratch[4096];
         ssize_t n;
 
         if (shutdown(p->fd, SHUT_WR) < 0)
                 return -errno;
         do {
-                n = recv(p->fd, rubbish, sizeof(rubbish), 0);
+                n = recv(p->fd, scratch, sizeof(scratch), 0);
                 if (n > 0)
                         p->drained += (size_t) n;
         } while (n > 0 && p->drained < DRAIN_MAX);

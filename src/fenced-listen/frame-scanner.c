@@ -21,7 +21,7 @@ static void resynchronise(FrameScanner *s, size_t offset, uint64_t now_usec) {
         s->since_usec = now_usec;
 }
 
-uint8_t *frame_room(FrameScanner *s, size_t *ret_size) {
+uint8_t *frame_buffer(FrameScanner *s, size_t *ret_size) {
         *ret_size = sizeof(s->bytes) - s->n;
         return s->bytes + s->n;
 }

@@ -20,7 +20,7 @@ typedef enum FrameFound {
 } FrameFound;
 
 /* Where the next bytes go. *ret_size: what is missing in the frame, never 0. Zeroed is empty. */
-uint8_t *frame_room(FrameScanner *s, size_t *ret_size);
+uint8_t *frame_buffer(FrameScanner *s, size_t *ret_size);
 
 /* The caller has put n bytes there. ret is written for FRAME_REQUEST only. */
 FrameFound frame_received(

@@ -37,12 +37,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         for (size_t fed = 0; fed < size;) {
                 uint8_t found[WIRE_SERIAL_SIZE];
                 size_t n;
-                uint8_t *room = frame_room(&s, &n);
+                uint8_t *buffer = frame_buffer(&s, &n);
 
                 check(n > 0 && n <= WIRE_SERIAL_SIZE);
                 n = n < piece ? n : piece;
                 n = n < size - fed ? n : size - fed;
-                memcpy(room, data + fed, n);
+                memcpy(buffer, data + fed, n);
                 fed += n;
                 if (frame_received(&s, n, fed, found) == FRAME_REQUEST) {
                         const uint8_t *wanted = next_frame(data, size, &offset);

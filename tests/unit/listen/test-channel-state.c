@@ -236,7 +236,7 @@ Test(exchange, keeps_its_reply_while_half_a_frame_is_there) {
         uint8_t found[WIRE_SERIAL_SIZE];
         size_t size;
 
-        memcpy(frame_room(&e.scanner, &size), next.bytes, 40);
+        memcpy(frame_buffer(&e.scanner, &size), next.bytes, 40);
         cr_expect_eq(frame_received(&e.scanner, 40, NOW, found), FRAME_NOTHING);
         channel_state_no_input(&e, &limits, NOW);
         cr_expect_eq(channel_state_step(&e, NOW), CHANNEL_WAIT);

@@ -17,12 +17,12 @@ typedef struct Found {
 static void feed(FrameScanner *s, const uint8_t *bytes, size_t n, size_t piece, uint64_t now, Found *f) {
         while (n > 0) {
                 size_t size;
-                uint8_t *room = frame_room(s, &size);
+                uint8_t *buffer = frame_buffer(s, &size);
 
                 cr_assert(size > 0 && size <= WIRE_SERIAL_SIZE);
                 size = size < piece ? size : piece;
                 size = size < n ? size : n;
-                memcpy(room, bytes, size);
+                memcpy(buffer, bytes, size);
                 switch (frame_received(s, size, now, f->last)) {
                 case FRAME_NOTHING:
                         break;

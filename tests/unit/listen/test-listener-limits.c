@@ -179,7 +179,7 @@ Test(listener, ends_a_guest_that_does_not_read_its_list) {
 
 Test(listener, answers_bytes_that_nobody_asked_for_with_no_reset) {
         ListenerOptions o = { .limits = LIMITS_DEFAULT };
-        uint8_t rubbish[1000] = {};
+        uint8_t scratch[1000] = {};
         Fixture f;
         int fd;
 
@@ -187,11 +187,11 @@ Test(listener, answers_bytes_that_nobody_asked_for_with_no_reset) {
         setup_with(&f, &o, 0);
         fd = guest_connect(&f.address);
         converse(fd, "vm");
-        guest_send(fd, rubbish, sizeof(rubbish));
+        guest_send(fd, scratch, sizeof(scratch));
         expect_events(&f, "cOPC");
         cr_assert_eq(guest_read_all(fd), 1);
         for (int i = 0; i < 3; i++) { /* a reset would make the next call fail */
-                guest_send(fd, rubbish, sizeof(rubbish));
+                guest_send(fd, scratch, sizeof(scratch));
                 expect_success(&f);
         }
         teardown(&f);
@@ -199,7 +199,7 @@ Test(listener, answers_bytes_that_nobody_asked_for_with_no_reset) {
 
 Test(listener, does_not_read_what_nobody_asked_for_for_ever) {
         ListenerOptions o = { .limits = LIMITS_DEFAULT, .idle_usec = 100 * USEC_PER_MSEC };
-        static const uint8_t rubbish[DRAIN_MAX];
+        static const uint8_t scratch[DRAIN_MAX];
         Fixture f;
         int fd;
 
@@ -208,7 +208,7 @@ Test(listener, does_not_read_what_nobody_asked_for_for_ever) {
         fd = guest_connect(&f.address);
         converse(fd, "vm");
         guest_expect(fd, "", 1);
-        while (send(fd, rubbish, sizeof(rubbish), MSG_NOSIGNAL) >= 0)
+        while (send(fd, scratch, sizeof(scratch), MSG_NOSIGNAL) >= 0)
                 ;
         expect_exit(&f);
 }
