@@ -29,26 +29,26 @@ typedef struct Peer {
 } Peer;
 
 static const EvictionPriority priorities[] = {
-        [TURN_NOBODY] = PRIORITY_CLOSING,
-        [TURN_READ] = PRIORITY_HANDSHAKE,
-        [TURN_AWAIT] = PRIORITY_HANDSHAKE,
-        [TURN_WRITE] = PRIORITY_UNREAD,
-        [TURN_CALL] = PRIORITY_BUSY,
-        [TURN_CONNECT] = PRIORITY_HANDSHAKE,
-        [TURN_DRAIN] = PRIORITY_CLOSING,
-        [TURN_REPORT] = PRIORITY_CLOSING,
+        [STEP_DONE] = PRIORITY_CLOSING,
+        [STEP_READ] = PRIORITY_HANDSHAKE,
+        [STEP_AWAIT] = PRIORITY_HANDSHAKE,
+        [STEP_WRITE] = PRIORITY_UNREAD,
+        [STEP_CALL] = PRIORITY_BUSY,
+        [STEP_CONNECT] = PRIORITY_HANDSHAKE,
+        [STEP_DRAIN] = PRIORITY_CLOSING,
+        [STEP_REPORT] = PRIORITY_CLOSING,
 };
 
 /* A hang-up matters while the guest speaks and while the executor works. In other turns, the
  * level-triggered EPOLLRDHUP would only wake us up again and again. */
 static const uint32_t events[] = {
-        [TURN_READ] = EPOLLIN | EPOLLRDHUP,
-        [TURN_AWAIT] = EPOLLIN | EPOLLRDHUP,
-        [TURN_WRITE] = EPOLLOUT,
-        [TURN_CALL] = EPOLLRDHUP,
-        [TURN_CONNECT] = EPOLLOUT,
-        [TURN_DRAIN] = EPOLLIN,
-        [TURN_REPORT] = 0,
+        [STEP_READ] = EPOLLIN | EPOLLRDHUP,
+        [STEP_AWAIT] = EPOLLIN | EPOLLRDHUP,
+        [STEP_WRITE] = EPOLLOUT,
+        [STEP_CALL] = EPOLLRDHUP,
+        [STEP_CONNECT] = EPOLLOUT,
+        [STEP_DRAIN] = EPOLLIN,
+        [STEP_REPORT] = 0,
 };
 
 static Phase phase(const Peer *p) {
@@ -83,7 +83,7 @@ static void peer_end(Slot *slot) {
 
 /* The steps below return 1: go on, 0: wait for an event, negative errno: the end of this peer. */
 
-/* Peeks until the bytes are complete. In TURN_AWAIT the executor reads them, else we do. */
+/* Peeks until the bytes are complete. In STEP_AWAIT the executor reads them, else we do. */
 static int step_read(Peer *p) {
         Session *c = &p->conversation;
         int size = (int) session_size(c);
@@ -99,7 +99,7 @@ static int step_read(Peer *p) {
                 p->refused = REFUSED_SIZE;
         else {
                 p->over = false;
-                if (session_turn(c) == TURN_READ)
+                if (session_step(c) == STEP_READ)
                         (void) recv(p->fd, c->in, (size_t) size, 0);
                 p->refused = session_received(c, listener_now(p->listener));
         }
@@ -233,20 +233,20 @@ static int step_call(Peer *p) {
 }
 
 static int step(Peer *p) {
-        switch (session_turn(&p->conversation)) {
-        case TURN_READ:
-        case TURN_AWAIT:
+        switch (session_step(&p->conversation)) {
+        case STEP_READ:
+        case STEP_AWAIT:
                 return step_read(p);
-        case TURN_WRITE:
+        case STEP_WRITE:
                 return step_write(p);
-        case TURN_CALL:
-        case TURN_REPORT:
+        case STEP_CALL:
+        case STEP_REPORT:
                 return step_call(p);
-        case TURN_CONNECT:
+        case STEP_CONNECT:
                 return step_connect(p);
-        case TURN_DRAIN:
+        case STEP_DRAIN:
                 return step_drain(p);
-        case TURN_NOBODY:
+        case STEP_DONE:
                 break;
         }
         return -ESHUTDOWN;
@@ -254,12 +254,12 @@ static int step(Peer *p) {
 
 static int wait_for_event(Peer *p) {
         uint64_t deadline = session_deadline(&p->conversation, &p->listener->options.limits);
-        Turn turn = session_turn(&p->conversation);
+        SessionStep current = session_step(&p->conversation);
         int r = 0;
 
-        p->slot.priority = phase(p) == PHASE_PACKET ? PRIORITY_IDLE : priorities[turn];
+        p->slot.priority = phase(p) == PHASE_PACKET ? PRIORITY_IDLE : priorities[current];
         if (p->io)
-                r = sd_event_source_set_io_events(p->io, p->asking ? EPOLLIN : events[turn]);
+                r = sd_event_source_set_io_events(p->io, p->asking ? EPOLLIN : events[current]);
         return r < 0 ? r : listener_set_timer(p->deadline, deadline);
 }
 
@@ -314,11 +314,11 @@ static void on_answer(const ExecAnswer *answer, void *userdata) {
 
 static int on_io(sd_event_source *s, int fd, uint32_t revents, void *userdata) {
         Peer *p = userdata;
-        Turn turn = session_turn(&p->conversation);
+        SessionStep current = session_step(&p->conversation);
 
         p->over = revents & (EPOLLRDHUP | EPOLLHUP | EPOLLERR);
         /* While the executor works, the only event is that the guest has hung up. */
-        if (turn == TURN_CALL || turn == TURN_REPORT)
+        if (current == STEP_CALL || current == STEP_REPORT)
                 peer_end(&p->slot);
         else
                 run(p);

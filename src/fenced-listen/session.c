@@ -15,22 +15,22 @@ typedef enum Until {
 } Until;
 
 static const struct {
-        Turn turn;
+        SessionStep step;
         Until until;
         size_t size; /* bytes from or to the guest */
 } phases[_PHASE_MAX] = {
-        [PHASE_END] = { TURN_NOBODY },
-        [PHASE_PACKET] = { TURN_AWAIT, UNTIL_PACKET, WIRE_PACKET_SIZE },
-        [PHASE_OPEN] = { TURN_CALL, UNTIL_TALK },
-        [PHASE_CONNECT] = { TURN_CONNECT, UNTIL_CONNECT },
-        [PHASE_CHALLENGE] = { TURN_READ, UNTIL_TALK, WIRE_CHALLENGE_SIZE },
-        [PHASE_PROVE] = { TURN_CALL, UNTIL_TALK },
-        [PHASE_ANSWER] = { TURN_WRITE, UNTIL_TALK, WIRE_MAC_SIZE + WIRE_CHALLENGE_SIZE },
-        [PHASE_RESPONSE] = { TURN_AWAIT, UNTIL_TALK, WIRE_MAC_SIZE },
-        [PHASE_COMMIT] = { TURN_CALL, UNTIL_NEVER },
-        [PHASE_REPLY] = { TURN_WRITE, UNTIL_WRITE },
-        [PHASE_DRAIN] = { TURN_DRAIN, UNTIL_DRAIN },
-        [PHASE_REPORT] = { TURN_REPORT, UNTIL_DRAIN },
+        [PHASE_END] = { STEP_DONE },
+        [PHASE_PACKET] = { STEP_AWAIT, UNTIL_PACKET, WIRE_PACKET_SIZE },
+        [PHASE_OPEN] = { STEP_CALL, UNTIL_TALK },
+        [PHASE_CONNECT] = { STEP_CONNECT, UNTIL_CONNECT },
+        [PHASE_CHALLENGE] = { STEP_READ, UNTIL_TALK, WIRE_CHALLENGE_SIZE },
+        [PHASE_PROVE] = { STEP_CALL, UNTIL_TALK },
+        [PHASE_ANSWER] = { STEP_WRITE, UNTIL_TALK, WIRE_MAC_SIZE + WIRE_CHALLENGE_SIZE },
+        [PHASE_RESPONSE] = { STEP_AWAIT, UNTIL_TALK, WIRE_MAC_SIZE },
+        [PHASE_COMMIT] = { STEP_CALL, UNTIL_NEVER },
+        [PHASE_REPLY] = { STEP_WRITE, UNTIL_WRITE },
+        [PHASE_DRAIN] = { STEP_DRAIN, UNTIL_DRAIN },
+        [PHASE_REPORT] = { STEP_REPORT, UNTIL_DRAIN },
 };
 
 void session_init(
@@ -55,8 +55,8 @@ Phase session_phase(const Session *c) {
         return *c->flow;
 }
 
-Turn session_turn(const Session *c) {
-        return phases[*c->flow].turn;
+SessionStep session_step(const Session *c) {
+        return phases[*c->flow].step;
 }
 
 static uint64_t earlier(uint64_t a, uint64_t b) {

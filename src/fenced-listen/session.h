@@ -34,16 +34,16 @@ typedef enum Phase {
 } Phase;
 
 /* Whose turn it is. */
-typedef enum Turn {
-        TURN_NOBODY, /* over */
-        TURN_READ, /* the guest speaks */
-        TURN_AWAIT, /* the guest speaks, and the executor reads it from the connection (names.h) */
-        TURN_WRITE, /* the guest listens */
-        TURN_CALL, /* the executor */
-        TURN_CONNECT,
-        TURN_DRAIN,
-        TURN_REPORT, /* the executor, even when the guest has gone */
-} Turn;
+typedef enum SessionStep {
+        STEP_DONE, /* over */
+        STEP_READ, /* the guest speaks */
+        STEP_AWAIT, /* the guest speaks, and the executor reads it from the connection (names.h) */
+        STEP_WRITE, /* the guest listens */
+        STEP_CALL, /* the executor */
+        STEP_CONNECT,
+        STEP_DRAIN,
+        STEP_REPORT, /* the executor, even when the guest has gone */
+} SessionStep;
 
 typedef struct Session {
         const Phase *flow, *unsigned_flow;
@@ -62,7 +62,7 @@ void session_init(
 void session_clear(Session *c);
 
 Phase session_phase(const Session *c);
-Turn session_turn(const Session *c);
+SessionStep session_step(const Session *c);
 
 /* When this phase must be over. UINT64_MAX while the executor commits. A guest cannot extend it. */
 uint64_t session_deadline(const Session *c, const Limits *limits);
@@ -70,10 +70,10 @@ uint64_t session_deadline(const Session *c, const Limits *limits);
 /* How many bytes the guest sends or receives in this phase. */
 size_t session_size(const Session *c);
 
-/* TURN_READ, TURN_AWAIT: c->in is complete. REFUSED_SYNTAX for a packet that is not canonical. */
+/* STEP_READ, STEP_AWAIT: c->in is complete. REFUSED_SYNTAX for a packet that is not canonical. */
 RefusalReason session_received(Session *c, uint64_t now_usec);
 
-/* TURN_WRITE: the next bytes to send, never 0. */
+/* STEP_WRITE: the next bytes to send, never 0. */
 const uint8_t *session_pending(const Session *c, size_t *ret_size);
 void session_sent(Session *c, size_t n, uint64_t now_usec);
 

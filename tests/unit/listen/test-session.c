@@ -38,7 +38,7 @@ static void expect_written(Session *c, const uint8_t *bytes, size_t n, size_t pi
                 size_t size;
                 const uint8_t *pending = session_pending(c, &size);
 
-                cr_assert_eq(session_turn(c), TURN_WRITE);
+                cr_assert_eq(session_step(c), STEP_WRITE);
                 cr_assert_eq(size, n);
                 size = size < piece ? size : piece;
                 cr_assert_eq(memcmp(pending, bytes, size), 0);
@@ -57,7 +57,7 @@ static void converse(Session *c, size_t piece) {
         memcpy(answer, v->host_response, 64);
         memcpy(answer + 64, v->host_challenge, 64);
         cr_assert_eq(session_phase(c), PHASE_CHALLENGE);
-        cr_assert_eq(session_turn(c), TURN_READ);
+        cr_assert_eq(session_step(c), STEP_READ);
         cr_assert_eq(feed(c, v->guest_challenge, 64), 0);
         cr_assert_eq(session_phase(c), PHASE_PROVE);
         cr_assert_eq(memcmp(c->in, v->guest_challenge, 64), 0);
@@ -65,17 +65,17 @@ static void converse(Session *c, size_t piece) {
         cr_assert_eq(session_phase(c), PHASE_ANSWER);
         expect_written(c, answer, sizeof(answer), piece, START);
         cr_assert_eq(session_phase(c), PHASE_RESPONSE);
-        cr_assert_eq(session_turn(c), TURN_AWAIT);
+        cr_assert_eq(session_step(c), STEP_AWAIT);
         cr_assert_eq(feed(c, v->guest_response, 64), 0);
         cr_assert_eq(session_phase(c), PHASE_COMMIT);
         cr_assert_eq(session_committed(c, reply, sizeof(reply), START), 0);
         cr_assert_eq(session_phase(c), PHASE_REPLY);
         expect_written(c, reply, sizeof(reply), piece, START);
-        cr_assert_eq(session_turn(c), TURN_DRAIN);
+        cr_assert_eq(session_step(c), STEP_DRAIN);
         session_advance(c, START);
-        cr_assert_eq(session_turn(c), TURN_NOBODY);
+        cr_assert_eq(session_step(c), STEP_DONE);
         session_advance(c, START);
-        cr_assert_eq(session_turn(c), TURN_NOBODY);
+        cr_assert_eq(session_step(c), STEP_DONE);
 }
 
 Test(conversation, takes_its_course_however_its_answers_are_cut) {
@@ -85,7 +85,7 @@ Test(conversation, takes_its_course_however_its_answers_are_cut) {
                 Session c;
 
                 start(&c, "tcp");
-                cr_assert_eq(session_turn(&c), TURN_AWAIT);
+                cr_assert_eq(session_step(&c), STEP_AWAIT);
                 cr_assert_eq(feed(&c, packet_of("exchange-tcp-status #0"), WIRE_PACKET_SIZE), 0);
                 cr_assert_eq(session_phase(&c), PHASE_OPEN);
                 session_advance(&c, START);
@@ -100,7 +100,7 @@ Test(conversation, of_a_datagram_is_opened_before_the_guest_is_called) {
         start(&c, "multicast");
         cr_assert_eq(session_phase(&c), PHASE_OPEN);
         session_advance(&c, START);
-        cr_assert_eq(session_turn(&c), TURN_CONNECT);
+        cr_assert_eq(session_step(&c), STEP_CONNECT);
         session_advance(&c, START);
         converse(&c, 64);
         session_clear(&c);
@@ -158,10 +158,10 @@ Test(conversation, refuses_a_packet_that_is_not_canonical) {
         start(&c, "tcp");
         cr_assert_eq(feed(&c, packet, sizeof(packet)), REFUSED_SYNTAX);
         session_refuse(&c, START + 500);
-        cr_assert_eq(session_turn(&c), TURN_REPORT);
+        cr_assert_eq(session_step(&c), STEP_REPORT);
         cr_assert_eq(session_deadline(&c, &limits), START + 700);
         session_advance(&c, START + 600);
-        cr_assert_eq(session_turn(&c), TURN_NOBODY);
+        cr_assert_eq(session_step(&c), STEP_DONE);
         session_clear(&c);
         start(&c, "tcp");
         cr_assert_eq(feed(&c, packet_of("exchange-mcast-status #0"), WIRE_PACKET_SIZE), REFUSED_SYNTAX);
