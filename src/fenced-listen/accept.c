@@ -41,7 +41,7 @@ static bool has_room(Listener *l, const Address *process) {
 
         if (connection_table_count(&l->table, process) >= limits->channels_per_process)
                 return false;
-        if (l->table.n < limits->peers)
+        if (l->table.n < limits->connections)
                 return true;
         log_full(l->complained ? LOG_DEBUG : LOG_WARNING,
                 "%u channels are connected. Further channels are refused until a channel closes",
@@ -59,11 +59,11 @@ static void take_channel(Listener *l, int fd) {
                 (void) safe_close(fd);
 }
 
-static void take_peer(Listener *l, int fd, const Address *address) {
+static void take_connection(Listener *l, int fd, const Address *address) {
         bool refused = address_is_vsock_host(address) && !l->options.filter.local;
 
         if (!refused && admit(l, address, true))
-                peer_accept(l, fd, address);
+                connection_accept(l, fd, address);
         else
                 (void) safe_close(fd);
 }
@@ -87,7 +87,7 @@ static int on_connection(sd_event_source *s, int listen_fd, uint32_t revents, vo
                         return log_error_errno(errno, "Cannot accept connections: %m");
                 address = address_from_sockaddr(&sa);
                 if (l->options.transport->flow)
-                        take_peer(l, fd, &address);
+                        take_connection(l, fd, &address);
                 else
                         take_channel(l, fd);
         }
@@ -118,7 +118,7 @@ static void serve_datagram(Listener *l, int fd, const Datagram *d, const Address
         if (reason != 0)
                 (void) exec_client_report(l->exec, reason, &origin, fd, NULL, NULL, &call);
         else if (admit(l, &d->source, false))
-                peer_call_back(l, fd, d);
+                connection_call_back(l, fd, d);
 }
 
 static const Address *group_of(const Listener *l, int fd) {

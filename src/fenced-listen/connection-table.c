@@ -37,7 +37,7 @@ Slot *connection_table_oldest(const ConnectionTable *c, EvictionPriority priorit
 bool connection_table_admits(const ConnectionTable *c, const Limits *limits, const Address *address,
         bool idle, Slot **ret_victim) {
         Slot *victim = idle ? idle_victim(c, limits, address) : NULL;
-        bool is_full = c->n >= limits->peers;
+        bool is_full = c->n >= limits->connections;
 
         for (EvictionPriority s = 0; is_full && s < PRIORITY_BUSY && !victim; s++)
                 victim = connection_table_oldest(c, s);

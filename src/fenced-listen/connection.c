@@ -12,12 +12,12 @@
 
 #define DEADLINE_ACCURACY_USEC (10 * USEC_PER_MSEC)
 
-typedef struct Peer {
+typedef struct Connection {
         Slot slot; /* first: a Seat * is a Peer * */
         Listener *listener;
         Session conversation;
         int fd; /* -1 before the call-back */
-        bool asking; /* fd leads to fenced-callback, which will answer with the guest's socket */
+        bool awaiting_socket; /* fd leads to fenced-callback, which will answer with the guest's socket */
         bool over; /* the guest has hung up, or its time is up */
         int udp_fd; /* borrowed from the listener. -1 for connections */
         uint32_t ifindex;
@@ -26,7 +26,7 @@ typedef struct Peer {
         ExecSession session; /* from Open to Commit's answer */
         RefusalReason refused; /* for the report */
         size_t drained;
-} Peer;
+} Connection;
 
 static const EvictionPriority priorities[] = {
         [STEP_DONE] = PRIORITY_CLOSING,
@@ -51,11 +51,11 @@ static const uint32_t events[] = {
         [STEP_REPORT] = 0,
 };
 
-static Phase phase(const Peer *p) {
+static Phase phase(const Connection *p) {
         return session_phase(&p->conversation);
 }
 
-static ExecOrigin origin(const Peer *p) {
+static ExecOrigin origin(const Connection *p) {
         return (ExecOrigin){
                 .transport = p->listener->options.transport->name,
                 .source = p->udp_fd >= 0 ? &p->slot.address : NULL,
@@ -63,8 +63,8 @@ static ExecOrigin origin(const Peer *p) {
         };
 }
 
-static void peer_end(Slot *slot) {
-        Peer *p = (Peer *) slot;
+static void connection_close(Slot *slot) {
+        Connection *p = (Connection *) slot;
 
         if (p->call)
                 exec_call_cancel(p->call);
@@ -84,7 +84,7 @@ static void peer_end(Slot *slot) {
 /* The steps below return 1: go on, 0: wait for an event, negative errno: the end of this peer. */
 
 /* Peeks until the bytes are complete. In STEP_AWAIT the executor reads them, else we do. */
-static int step_read(Peer *p) {
+static int step_read(Connection *p) {
         Session *c = &p->conversation;
         int size = (int) session_size(c);
         ssize_t n = recv(p->fd, c->in, (size_t) size, MSG_PEEK);
@@ -108,7 +108,7 @@ static int step_read(Peer *p) {
         return 1;
 }
 
-static int step_write(Peer *p) {
+static int step_write(Connection *p) {
         size_t size;
         const uint8_t *bytes = session_pending(&p->conversation, &size);
         ssize_t n = send(p->fd, bytes, size, MSG_NOSIGNAL);
@@ -121,7 +121,7 @@ static int step_write(Peer *p) {
 
 /* Ends our side and reads what the guest still sends. Otherwise the kernel would answer these bytes
  * with a reset, which could overtake the reply. */
-static int step_drain(Peer *p) {
+static int step_drain(Connection *p) {
         uint8_t scratch[4096];
         ssize_t n;
 
@@ -139,7 +139,7 @@ static int step_drain(Peer *p) {
 
 static int on_io(sd_event_source *s, int fd, uint32_t revents, void *userdata);
 
-static int set_fd(Peer *p, int fd) {
+static int set_fd(Connection *p, int fd) {
         int one = 1;
 
         p->fd = fd;
@@ -157,17 +157,17 @@ static int without_callback(Listener *l, int error) {
 }
 
 /* fenced-callback will answer on fd. */
-static int await_socket(Peer *p, int fd) {
+static int await_socket(Connection *p, int fd) {
         int own = fcntl(fd, F_DUPFD_CLOEXEC, 3);
 
         if (own < 0)
                 return -errno;
-        p->asking = true;
+        p->awaiting_socket = true;
         return set_fd(p, own);
 }
 
 /* 0: no answer yet, or the guest's socket connects. Positive errno: the guest cannot be called. */
-static int take_socket(Peer *p) {
+static int take_socket(Connection *p) {
         int fd, error, r = callback_take(p->fd, &fd, &error);
 
         if (r < 0)
@@ -175,24 +175,24 @@ static int take_socket(Peer *p) {
         if (r == 0)
                 return 0;
         p->listener->callback_lost = false;
-        p->asking = false;
+        p->awaiting_socket = false;
         p->io = sd_event_source_disable_unref(p->io);
         p->fd = safe_close(p->fd);
         return error != 0 ? error : set_fd(p, fd);
 }
 
 /* A guest that refuses is alive: another host has answered. Its next request is welcome. */
-static void connect_failed(Peer *p, int error) {
+static void connect_failed(Connection *p, int error) {
         if (error != ECONNREFUSED)
                 sources_failed(&p->listener->sources, &p->slot.address, listener_now(p->listener));
 }
 
-static int step_connect(Peer *p) {
+static int step_connect(Connection *p) {
         int error = 0;
         socklen_t length = sizeof(error);
-        bool asking = p->asking;
+        bool awaiting_socket = p->awaiting_socket;
 
-        if (asking)
+        if (awaiting_socket)
                 error = take_socket(p);
         else if (getsockopt(p->fd, SOL_SOCKET, SO_ERROR, &error, &length) < 0)
                 return -errno;
@@ -202,7 +202,7 @@ static int step_connect(Peer *p) {
                 connect_failed(p, error);
                 return -error;
         }
-        if (asking)
+        if (awaiting_socket)
                 return 0;
         session_advance(&p->conversation, listener_now(p->listener));
         return 1;
@@ -210,7 +210,7 @@ static int step_connect(Peer *p) {
 
 static void on_answer(const ExecAnswer *answer, void *userdata);
 
-static int step_call(Peer *p) {
+static int step_call(Connection *p) {
         ExecClient *exec = p->listener->exec;
         const uint8_t *in = p->conversation.in;
         ExecOrigin o = origin(p);
@@ -232,7 +232,7 @@ static int step_call(Peer *p) {
         }
 }
 
-static int step(Peer *p) {
+static int step(Connection *p) {
         switch (session_step(&p->conversation)) {
         case STEP_READ:
         case STEP_AWAIT:
@@ -252,19 +252,19 @@ static int step(Peer *p) {
         return -ESHUTDOWN;
 }
 
-static int wait_for_event(Peer *p) {
+static int wait_for_event(Connection *p) {
         uint64_t deadline = session_deadline(&p->conversation, &p->listener->options.limits);
         SessionStep current = session_step(&p->conversation);
         int r = 0;
 
         p->slot.priority = phase(p) == PHASE_PACKET ? PRIORITY_IDLE : priorities[current];
         if (p->io)
-                r = sd_event_source_set_io_events(p->io, p->asking ? EPOLLIN : events[current]);
+                r = sd_event_source_set_io_events(p->io, p->awaiting_socket ? EPOLLIN : events[current]);
         return r < 0 ? r : listener_set_timer(p->deadline, deadline);
 }
 
 /* Goes on until there is something to wait for. May free the peer. */
-static void run(Peer *p) {
+static void run(Connection *p) {
         int r;
 
         do
@@ -273,17 +273,17 @@ static void run(Peer *p) {
         if (r == 0)
                 r = wait_for_event(p);
         if (r < 0)
-                peer_end(&p->slot);
+                connection_close(&p->slot);
 }
 
 static void on_answer(const ExecAnswer *answer, void *userdata) {
-        Peer *p = userdata;
+        Connection *p = userdata;
         uint64_t now = listener_now(p->listener);
         int r = 0;
 
         p->call = NULL;
         if (!answer) {
-                peer_end(&p->slot);
+                connection_close(&p->slot);
                 return;
         }
         switch (phase(p)) {
@@ -307,49 +307,49 @@ static void on_answer(const ExecAnswer *answer, void *userdata) {
                 break;
         }
         if (r < 0)
-                peer_end(&p->slot);
+                connection_close(&p->slot);
         else
                 run(p);
 }
 
 static int on_io(sd_event_source *s, int fd, uint32_t revents, void *userdata) {
-        Peer *p = userdata;
+        Connection *p = userdata;
         SessionStep current = session_step(&p->conversation);
 
         p->over = revents & (EPOLLRDHUP | EPOLLHUP | EPOLLERR);
         /* While the executor works, the only event is that the guest has hung up. */
         if (current == STEP_CALL || current == STEP_REPORT)
-                peer_end(&p->slot);
+                connection_close(&p->slot);
         else
                 run(p);
         return 0;
 }
 
 static int on_deadline(sd_event_source *s, uint64_t usec, void *userdata) {
-        Peer *p = userdata;
+        Connection *p = userdata;
 
         if (phase(p) == PHASE_PACKET) { /* part of a packet is reported */
                 p->over = true;
                 run(p);
                 return 0;
         }
-        if (p->asking)
+        if (p->awaiting_socket)
                 (void) without_callback(p->listener, -ETIMEDOUT);
         else if (phase(p) == PHASE_CONNECT)
                 connect_failed(p, ETIMEDOUT);
-        peer_end(&p->slot);
+        connection_close(&p->slot);
         return 0;
 }
 
 /* A peer without a descriptor. NULL when out of memory. */
-static Peer *peer_new(Listener *l, const Address *address, int udp_fd) {
+static Connection *connection_new(Listener *l, const Address *address, int udp_fd) {
         const Transport *t = l->options.transport;
-        Peer *p = calloc(1, sizeof(*p));
+        Connection *p = calloc(1, sizeof(*p));
 
         if (!p)
                 return NULL;
         p->slot.address = *address;
-        p->slot.destroy = peer_end;
+        p->slot.destroy = connection_close;
         p->slot.priority = PRIORITY_BUSY; /* until it waits for something */
         p->listener = l;
         p->fd = -1;
@@ -359,25 +359,25 @@ static Peer *peer_new(Listener *l, const Address *address, int udp_fd) {
         if (sd_event_add_time(l->event, &p->deadline, CLOCK_MONOTONIC, 0, DEADLINE_ACCURACY_USEC,
                     on_deadline, p) < 0 ||
                 sd_event_source_set_enabled(p->deadline, SD_EVENT_OFF) < 0) {
-                peer_end(&p->slot);
+                connection_close(&p->slot);
                 return NULL;
         }
         return p;
 }
 
-void peer_accept(Listener *l, int fd, const Address *address) {
-        Peer *p = peer_new(l, address, -1);
+void connection_accept(Listener *l, int fd, const Address *address) {
+        Connection *p = connection_new(l, address, -1);
 
         if (!p)
                 (void) safe_close(fd);
         else if (set_fd(p, fd) < 0)
-                peer_end(&p->slot);
+                connection_close(&p->slot);
         else
                 run(p);
 }
 
-void peer_call_back(Listener *l, int udp_fd, const Datagram *d) {
-        Peer *p = peer_new(l, &d->source, udp_fd);
+void connection_call_back(Listener *l, int udp_fd, const Datagram *d) {
+        Connection *p = connection_new(l, &d->source, udp_fd);
 
         if (!p)
                 return;

@@ -10,7 +10,7 @@
 /* Both functions take a seat. The caller has checked that there is one. */
 
 /* fd: an accepted connection, which the peer owns, also on failure. */
-void peer_accept(Listener *l, int fd, const Address *address);
+void connection_accept(Listener *l, int fd, const Address *address);
 
 /* udp_fd: the socket that received the datagram. The listener keeps it. */
-void peer_call_back(Listener *l, int udp_fd, const Datagram *d);
+void connection_call_back(Listener *l, int udp_fd, const Datagram *d);

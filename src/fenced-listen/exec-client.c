@@ -9,20 +9,20 @@
 #include <systemd/sd-bus.h>
 
 /* A broken connection lives on until sd-bus has ended its calls, while the next one is in use. */
-typedef struct Connection {
+typedef struct ExecConnection {
         ExecClient *client;
         sd_bus *bus;
         uint64_t id;
         bool ready; /* authenticated. Before that, sending a descriptor would wait */
         TAILQ_HEAD(ExecCallList, ExecCall) calls;
-        TAILQ_ENTRY(Connection) connections;
-} Connection;
+        TAILQ_ENTRY(ExecConnection) connections;
+} ExecConnection;
 
 struct ExecClient {
         sd_event *event;
         char *path;
-        Connection *current; /* NULL before the first call */
-        TAILQ_HEAD(ConnectionList, Connection) connections;
+        ExecConnection *current; /* NULL before the first call */
+        TAILQ_HEAD(ConnectionList, ExecConnection) connections;
         uint64_t last_id;
         unsigned n_calls, n_reports;
         bool complained; /* the log says why there are no answers; reset by an answer */
@@ -34,7 +34,7 @@ typedef struct Method {
 } Method;
 
 struct ExecCall {
-        Connection *connection;
+        ExecConnection *connection;
         TAILQ_ENTRY(ExecCall) calls;
         const Method *method;
         sd_bus_message *unsent; /* until the connection is ready */
@@ -62,7 +62,7 @@ static void call_free(ExecCall *call) {
         free(call);
 }
 
-static void connection_free(Connection *connection) {
+static void connection_free(ExecConnection *connection) {
         ExecClient *c = connection->client;
 
         while (!TAILQ_EMPTY(&connection->calls))
@@ -76,7 +76,7 @@ static void connection_free(Connection *connection) {
         }
         free(connection);
 }
-DEFINE_CLEANUP(Connection *, connection_free);
+DEFINE_CLEANUP(ExecConnection *, connection_free);
 
 /* Only the first of many failures is an error in the log. */
 static void complain(ExecClient *c, const char *why) {
@@ -85,7 +85,7 @@ static void complain(ExecClient *c, const char *why) {
 }
 
 /* Without a handler, sd-bus asks for no reply. */
-static void abort_session(Connection *connection, uint64_t id) {
+static void abort_session(ExecConnection *connection, uint64_t id) {
         int r = sd_bus_call_method_async(
                 connection->bus, NULL, NULL, BUS_PATH, BUS_INTERFACE, "Abort", NULL, NULL, "t", id);
 
@@ -125,7 +125,7 @@ static int call_send(ExecCall *call, sd_bus_message *m) {
                 call->connection->bus, &call->slot, m, on_reply, call, call->method->timeout_usec);
 }
 
-static ExecCall *first_unsent(Connection *connection) {
+static ExecCall *first_unsent(ExecConnection *connection) {
         ExecCall *call;
 
         TAILQ_FOREACH(call, &connection->calls, calls)
@@ -134,7 +134,7 @@ static ExecCall *first_unsent(Connection *connection) {
         return NULL;
 }
 
-static void connection_ready(Connection *connection) {
+static void connection_ready(ExecConnection *connection) {
         ExecCall *call;
 
         connection->ready = true;
@@ -150,7 +150,7 @@ static void connection_ready(Connection *connection) {
 }
 
 /* sd-bus has ended the calls that were sent. The others end here. */
-static void connection_lost(Connection *connection) {
+static void connection_lost(ExecConnection *connection) {
         if (connection->client->current == connection)
                 connection->client->current = NULL;
         while (!TAILQ_EMPTY(&connection->calls))
@@ -159,7 +159,7 @@ static void connection_lost(Connection *connection) {
 }
 
 static int on_message(sd_bus_message *m, void *userdata, sd_bus_error *ret_error) {
-        Connection *connection = userdata;
+        ExecConnection *connection = userdata;
 
         if (exec_bus_is_connected(m))
                 connection_ready(connection);
@@ -170,7 +170,7 @@ static int on_message(sd_bus_message *m, void *userdata, sd_bus_error *ret_error
 
 /* Makes a new current connection. */
 static int connect_anew(ExecClient *c) {
-        _cleanup_(connection_freep) Connection *connection = calloc(1, sizeof(*connection));
+        _cleanup_(connection_freep) ExecConnection *connection = calloc(1, sizeof(*connection));
         int r;
 
         if (!connection)

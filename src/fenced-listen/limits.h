@@ -16,7 +16,7 @@ enum {
 };
 
 typedef struct Limits {
-        unsigned peers; /* connections, or channels */
+        unsigned connections; /* connections, or channels */
         unsigned idle_per_address; /* connections of one address without a complete packet */
         uint64_t packet_usec; /* from accept to the last byte of the packet */
         uint64_t talk_usec; /* from accept or datagram to the guest's last byte before COMMIT */
@@ -36,7 +36,7 @@ typedef struct Limits {
 
 #define LIMITS_DEFAULT                                    \
         ((Limits){                                        \
-                .peers = 512,                             \
+                .connections = 512,                       \
                 .idle_per_address = 128,                  \
                 .packet_usec = 3 * USEC_PER_SEC,          \
                 .talk_usec = 10 * USEC_PER_SEC,           \

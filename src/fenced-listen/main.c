@@ -121,7 +121,7 @@ static int parse_argv(int argc, char *argv[], Arguments *a) {
 /* A conversation needs two descriptors: its socket, and a copy in a message to the executor. If
  * LimitNOFILE= is low, there are fewer conversations, so that each can be finished. */
 static int fit_descriptors(Limits *limits) {
-        rlim_t needed = 2 * limits->peers + DESCRIPTORS_SPARE;
+        rlim_t needed = 2 * limits->connections + DESCRIPTORS_SPARE;
         struct rlimit limit;
 
         if (getrlimit(RLIMIT_NOFILE, &limit) < 0)
@@ -136,8 +136,8 @@ static int fit_descriptors(Limits *limits) {
         if (limit.rlim_cur < 2 * DESCRIPTORS_SPARE)
                 return log_error_errno(
                         EMFILE, "LimitNOFILE= is too low: set at least %d", 2 * DESCRIPTORS_SPARE);
-        limits->peers = (unsigned) (limit.rlim_cur - DESCRIPTORS_SPARE) / 2;
-        log_warning("LimitNOFILE= is low and allows only %u conversations", limits->peers);
+        limits->connections = (unsigned) (limit.rlim_cur - DESCRIPTORS_SPARE) / 2;
+        log_warning("LimitNOFILE= is low and allows only %u conversations", limits->connections);
         return 0;
 }
 
