@@ -23,7 +23,7 @@ typedef struct Connection {
         uint32_t ifindex;
         sd_event_source *io, *deadline;
         ExecCall *call; /* unanswered */
-        ExecSession session; /* from Open to Commit's answer */
+        ExecSession exec_session; /* from Open to Commit's answer */
         RefusalReason refused; /* for the report */
         size_t drained;
 } Connection;
@@ -68,8 +68,8 @@ static void connection_close(Slot *slot) {
 
         if (p->call)
                 exec_call_cancel(p->call);
-        if (p->session.connection != 0)
-                exec_client_abort(p->listener->exec, &p->session);
+        if (p->exec_session.connection != 0)
+                exec_client_abort(p->listener->exec, &p->exec_session);
         sd_event_source_disable_unref(p->deadline);
         sd_event_source_disable_unref(p->io);
         /* close() does not hang up if the executor has a copy. */
@@ -222,9 +222,9 @@ static int step_call(Connection *p) {
                 return exec_client_open(exec, &o, p->udp_fd >= 0 ? p->udp_fd : p->fd,
                         p->udp_fd >= 0 ? in : NULL, on_answer, p, &p->call);
         case PHASE_PROVE:
-                return exec_client_prove(exec, &p->session, in, on_answer, p, &p->call);
+                return exec_client_prove(exec, &p->exec_session, in, on_answer, p, &p->call);
         case PHASE_COMMIT:
-                return exec_client_commit(exec, &p->session, p->fd, on_answer, p, &p->call);
+                return exec_client_commit(exec, &p->exec_session, p->fd, on_answer, p, &p->call);
         case PHASE_REPORT:
                 return exec_client_report(exec, p->refused, &o, p->fd, on_answer, p, &p->call);
         default:
@@ -288,7 +288,7 @@ static void on_answer(const ExecAnswer *answer, void *userdata) {
         }
         switch (phase(p)) {
         case PHASE_OPEN:
-                p->session = answer->session;
+                p->exec_session = answer->session;
                 session_advance(&p->conversation, now);
                 if (phase(p) == PHASE_CONNECT)
                         r = await_socket(p, answer->call_fd);
@@ -300,7 +300,7 @@ static void on_answer(const ExecAnswer *answer, void *userdata) {
                 session_advance(&p->conversation, now);
                 break;
         default:
-                p->session = (ExecSession){};
+                p->exec_session = (ExecSession){};
                 r = session_committed(&p->conversation, answer->reply, answer->reply_size, now);
                 if (r >= 0)
                         listener_hold_reply(p->listener, answer->reply_size);

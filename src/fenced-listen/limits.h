@@ -19,7 +19,7 @@ typedef struct Limits {
         unsigned connections; /* connections, or channels */
         unsigned idle_per_address; /* connections of one address without a complete packet */
         uint64_t packet_usec; /* from accept to the last byte of the packet */
-        uint64_t talk_usec; /* from accept or datagram to the guest's last byte before COMMIT */
+        uint64_t handshake_usec; /* from accept or datagram to the guest's last byte before COMMIT */
         uint64_t connect_usec; /* for connecting to a guest */
         uint64_t write_usec; /* from the executor's answer until the guest has the reply */
         uint64_t drain_usec; /* from there until the guest closes. Also for a report */
@@ -39,7 +39,7 @@ typedef struct Limits {
                 .connections = 512,                       \
                 .idle_per_address = 128,                  \
                 .packet_usec = 3 * USEC_PER_SEC,          \
-                .talk_usec = 10 * USEC_PER_SEC,           \
+                .handshake_usec = 10 * USEC_PER_SEC,      \
                 .connect_usec = 3 * USEC_PER_SEC,         \
                 .write_usec = 10 * USEC_PER_SEC,          \
                 .drain_usec = 2 * USEC_PER_SEC,           \

@@ -8,7 +8,7 @@
 typedef enum Until {
         UNTIL_NEVER = 0,
         UNTIL_PACKET,
-        UNTIL_TALK,
+        UNTIL_HANDSHAKE,
         UNTIL_CONNECT,
         UNTIL_WRITE,
         UNTIL_DRAIN,
@@ -21,12 +21,12 @@ static const struct {
 } phases[_PHASE_MAX] = {
         [PHASE_END] = { STEP_DONE },
         [PHASE_PACKET] = { STEP_AWAIT, UNTIL_PACKET, WIRE_PACKET_SIZE },
-        [PHASE_OPEN] = { STEP_CALL, UNTIL_TALK },
+        [PHASE_OPEN] = { STEP_CALL, UNTIL_HANDSHAKE },
         [PHASE_CONNECT] = { STEP_CONNECT, UNTIL_CONNECT },
-        [PHASE_CHALLENGE] = { STEP_READ, UNTIL_TALK, WIRE_CHALLENGE_SIZE },
-        [PHASE_PROVE] = { STEP_CALL, UNTIL_TALK },
-        [PHASE_ANSWER] = { STEP_WRITE, UNTIL_TALK, WIRE_MAC_SIZE + WIRE_CHALLENGE_SIZE },
-        [PHASE_RESPONSE] = { STEP_AWAIT, UNTIL_TALK, WIRE_MAC_SIZE },
+        [PHASE_CHALLENGE] = { STEP_READ, UNTIL_HANDSHAKE, WIRE_CHALLENGE_SIZE },
+        [PHASE_PROVE] = { STEP_CALL, UNTIL_HANDSHAKE },
+        [PHASE_ANSWER] = { STEP_WRITE, UNTIL_HANDSHAKE, WIRE_MAC_SIZE + WIRE_CHALLENGE_SIZE },
+        [PHASE_RESPONSE] = { STEP_AWAIT, UNTIL_HANDSHAKE, WIRE_MAC_SIZE },
         [PHASE_COMMIT] = { STEP_CALL, UNTIL_NEVER },
         [PHASE_REPLY] = { STEP_WRITE, UNTIL_WRITE },
         [PHASE_DRAIN] = { STEP_DRAIN, UNTIL_DRAIN },
@@ -64,15 +64,15 @@ static uint64_t earlier(uint64_t a, uint64_t b) {
 }
 
 uint64_t session_deadline(const Session *c, const Limits *limits) {
-        uint64_t talk = c->started_usec + limits->talk_usec;
+        uint64_t handshake = c->started_usec + limits->handshake_usec;
 
         switch (phases[*c->flow].until) {
         case UNTIL_PACKET:
-                return earlier(c->started_usec + limits->packet_usec, talk);
-        case UNTIL_TALK:
-                return talk;
+                return earlier(c->started_usec + limits->packet_usec, handshake);
+        case UNTIL_HANDSHAKE:
+                return handshake;
         case UNTIL_CONNECT:
-                return earlier(c->entered_usec + limits->connect_usec, talk);
+                return earlier(c->entered_usec + limits->connect_usec, handshake);
         case UNTIL_WRITE:
                 return c->entered_usec + limits->write_usec;
         case UNTIL_DRAIN:

@@ -69,7 +69,7 @@ void ask(int fd, const char *target) {
 }
 
 /* Plays the guest until it has said everything. */
-void converse(int fd, const char *target) {
+void run_handshake(int fd, const char *target) {
         const struct VectorHandshake *v = fake_handshake();
 
         ask(fd, target);
@@ -82,7 +82,7 @@ void converse(int fd, const char *target) {
 void expect_success(Fixture *f) {
         int fd = guest_connect(&f->address);
 
-        converse(fd, "vm");
+        run_handshake(fd, "vm");
         guest_expect(fd, "", 1);
         guest_expect_end(fd);
         close(fd);

@@ -32,6 +32,6 @@ void setup_with(Fixture *f, ListenerOptions *o, rlim_t nofile);
 void setup(Fixture *f);
 void teardown(Fixture *f);
 void ask(int fd, const char *target);
-void converse(int fd, const char *target);
+void run_handshake(int fd, const char *target);
 void expect_success(Fixture *f);
 void expect_events(Fixture *f, const char *events);

@@ -21,7 +21,7 @@ Test(listener, lets_the_oldest_silent_guest_make_room) {
         Fixture f;
 
         o.limits.idle_per_address = 2;
-        o.limits.packet_usec = o.limits.talk_usec = 3600 * USEC_PER_SEC;
+        o.limits.packet_usec = o.limits.handshake_usec = 3600 * USEC_PER_SEC;
         setup_with(&f, &o, 0);
         first = guest_connect(&f.address);
         second = guest_connect(&f.address);
@@ -53,7 +53,7 @@ Test(listener, survives_running_out_of_descriptors) {
         int idle[64];
         Fixture f;
 
-        o.limits.packet_usec = o.limits.talk_usec = 3600 * USEC_PER_SEC;
+        o.limits.packet_usec = o.limits.handshake_usec = 3600 * USEC_PER_SEC;
         setup_with(&f, &o, DESCRIPTORS);
         for (size_t i = 0; i < ELEMENTSOF(idle); i++)
                 idle[i] = guest_connect(&f.address);
@@ -102,7 +102,7 @@ Test(listener, ends_a_guest_that_stops_talking_and_one_whose_executor_does_not_a
         Fixture f;
         int fd;
 
-        o.limits.talk_usec = 300 * USEC_PER_MSEC;
+        o.limits.handshake_usec = 300 * USEC_PER_MSEC;
         setup_with(&f, &o, 0);
         fd = guest_connect(&f.address);
         ask(fd, "vm");
@@ -121,10 +121,10 @@ Test(listener, does_not_end_a_guest_while_the_executor_works) {
         int waits, fd;
         Fixture f;
 
-        o.limits.talk_usec = 300 * USEC_PER_MSEC;
+        o.limits.handshake_usec = 300 * USEC_PER_MSEC;
         setup_with(&f, &o, 0);
         waits = guest_connect(&f.address);
-        converse(waits, "hang");
+        run_handshake(waits, "hang");
         expect_events(&f, "cOPC");
         fd = guest_connect(&f.address); /* its deadline is later than the deadline of the other */
         ask(fd, "vm");
@@ -143,7 +143,7 @@ Test(listener, writes_a_long_list_as_fast_as_the_guest_reads) {
 
         setup(&f);
         fd = guest_connect(&f.address);
-        converse(fd, "list");
+        run_handshake(fd, "list");
         expect_events(&f, "cOPC");
         expect_success(&f); /* while it does not read */
         cr_assert_eq(guest_read_all(fd), FAKE_LIST_SIZE);
@@ -170,7 +170,7 @@ Test(listener, ends_a_guest_that_does_not_read_its_list) {
         fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
         cr_assert_eq(setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &small, sizeof(small)), 0);
         cr_assert_eq(connect(fd, (const void *) &f.address, sizeof(f.address)), 0);
-        converse(fd, "list");
+        run_handshake(fd, "list");
         expect_events(&f, "cOPC");
         expect_success(&f);
         expect_exit(&f);
@@ -186,7 +186,7 @@ Test(listener, answers_bytes_that_nobody_asked_for_with_no_reset) {
         o.limits.drain_usec = 3600 * USEC_PER_SEC;
         setup_with(&f, &o, 0);
         fd = guest_connect(&f.address);
-        converse(fd, "vm");
+        run_handshake(fd, "vm");
         guest_send(fd, scratch, sizeof(scratch));
         expect_events(&f, "cOPC");
         cr_assert_eq(guest_read_all(fd), 1);
@@ -206,7 +206,7 @@ Test(listener, does_not_read_what_nobody_asked_for_for_ever) {
         o.limits.drain_usec = 3600 * USEC_PER_SEC;
         setup_with(&f, &o, 0);
         fd = guest_connect(&f.address);
-        converse(fd, "vm");
+        run_handshake(fd, "vm");
         guest_expect(fd, "", 1);
         while (send(fd, scratch, sizeof(scratch), MSG_NOSIGNAL) >= 0)
                 ;
@@ -220,7 +220,7 @@ Test(listener, ends_when_idle_but_not_before) {
 
         setup_with(&f, &o, 0);
         waits = guest_connect(&f.address);
-        converse(waits, "hang");
+        run_handshake(waits, "hang");
         expect_events(&f, "cOPC");
         (void) usleep(900 * 1000);
         cr_assert_eq(waitpid(f.listener, &status, WNOHANG), 0);

@@ -153,7 +153,7 @@ Test(listener, aborts_when_the_guest_hangs_up_while_the_executor_works) {
 
         setup(&f);
         fd = guest_connect(&f.address);
-        converse(fd, "hang");
+        run_handshake(fd, "hang");
         expect_events(&f, "cOPC");
         close(fd);
         expect_events(&f, "A");
@@ -191,10 +191,10 @@ Test(listener, ends_conversations_of_a_lost_executor_and_connects_anew) {
         ask(stale, "vm");
         expect_events(&f, "cO");
         waits = guest_connect(&f.address);
-        converse(waits, "hang");
+        run_handshake(waits, "hang");
         expect_events(&f, "OPC");
         dies = guest_connect(&f.address);
-        converse(dies, "die");
+        run_handshake(dies, "die");
         guest_expect_end(dies);
         guest_expect_end(waits);
         expect_events(&f, "OPC");
@@ -236,7 +236,7 @@ Test(listener, passes_on_no_malformed_answer) {
         guest_expect_end(fd);
         expect_events(&f, "cOPA");
         fd = guest_connect(&f.address);
-        converse(fd, "empty-reply");
+        run_handshake(fd, "empty-reply");
         guest_expect_end(fd);
         expect_events(&f, "OPC"); /* that session is over */
         expect_success(&f);
@@ -276,7 +276,7 @@ Test(listener, ends_a_guest_though_the_executor_has_a_copy_of_its_socket) {
         Fixture f;
         int fd;
 
-        o.limits.talk_usec = 100 * USEC_PER_MSEC;
+        o.limits.handshake_usec = 100 * USEC_PER_MSEC;
         setup_with(&f, &o, 0);
         cr_assert_eq(kill(f.executor.pid, SIGSTOP), 0);
         fd = guest_connect(&f.address);

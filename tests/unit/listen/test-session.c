@@ -9,9 +9,11 @@
 
 enum { START = 1000000 };
 
-static const Limits limits = {
-        .packet_usec = 3000, .talk_usec = 10000, .connect_usec = 300, .write_usec = 7000, .drain_usec = 200
-};
+static const Limits limits = { .packet_usec = 3000,
+        .handshake_usec = 10000,
+        .connect_usec = 300,
+        .write_usec = 7000,
+        .drain_usec = 200 };
 
 static const uint8_t *packet_of(const char *name) {
         for (size_t i = 0; i < ELEMENTSOF(vector_packets); i++)
@@ -49,7 +51,7 @@ static void expect_written(Session *c, const uint8_t *bytes, size_t n, size_t pi
 }
 
 /* From the guest's challenge on. */
-static void converse(Session *c, size_t piece) {
+static void run_handshake(Session *c, size_t piece) {
         static const uint8_t reply[3] = { 1, 2, 3 };
         const struct VectorHandshake *v = vector_handshakes;
         uint8_t answer[128];
@@ -89,7 +91,7 @@ Test(conversation, takes_its_course_however_its_answers_are_cut) {
                 cr_assert_eq(feed(&c, packet_of("exchange-tcp-status #0"), WIRE_PACKET_SIZE), 0);
                 cr_assert_eq(session_phase(&c), PHASE_OPEN);
                 session_advance(&c, START);
-                converse(&c, pieces[i]);
+                run_handshake(&c, pieces[i]);
                 session_clear(&c);
         }
 }
@@ -102,7 +104,7 @@ Test(conversation, of_a_datagram_is_opened_before_the_guest_is_called) {
         session_advance(&c, START);
         cr_assert_eq(session_step(&c), STEP_CONNECT);
         session_advance(&c, START);
-        converse(&c, 64);
+        run_handshake(&c, 64);
         session_clear(&c);
 }
 
@@ -145,7 +147,7 @@ Test(conversation, of_a_signed_packet_is_the_same_over_vsock) {
         cr_assert_eq(feed(&c, packet_of("exchange-vsock-off #0"), WIRE_PACKET_SIZE), 0);
         cr_expect_eq(c.kind, WIRE_STREAM);
         session_advance(&c, START);
-        converse(&c, 64);
+        run_handshake(&c, 64);
         session_clear(&c);
 }
 
