@@ -112,7 +112,7 @@ static void serve_datagram(Listener *l, int fd, const Datagram *d, const Address
         RefusalReason reason;
         ExecCall *call;
 
-        if (sources_avoid(&l->sources, &d->source, listener_now(l)))
+        if (callback_backoff_active(&l->backoff, &d->source, listener_now(l)))
                 return;
         reason = check(l, d, group);
         if (reason != 0)

@@ -3,10 +3,10 @@
 #include "callback-backoff.h"
 
 /* The index of this address, or else of the oldest failure. */
-static size_t find(const Sources *s, const Address *address) {
+static size_t find(const CallbackBackoff *s, const Address *address) {
         size_t oldest = 0;
 
-        for (size_t i = 0; i < SOURCES_MAX; i++) {
+        for (size_t i = 0; i < CALLBACK_BACKOFF_MAX; i++) {
                 if (address_equal(&s->table[i].address, address))
                         return i;
                 if (s->table[i].failed_until_usec < s->table[oldest].failed_until_usec)
@@ -15,12 +15,12 @@ static size_t find(const Sources *s, const Address *address) {
         return oldest;
 }
 
-bool sources_avoid(const Sources *s, const Address *address, uint64_t now_usec) {
-        const Source *source = s->table + find(s, address);
+bool callback_backoff_active(const CallbackBackoff *s, const Address *address, uint64_t now_usec) {
+        const BackoffEntry *source = s->table + find(s, address);
 
         return address_equal(&source->address, address) && now_usec < source->failed_until_usec;
 }
 
-void sources_failed(Sources *s, const Address *address, uint64_t now_usec) {
-        s->table[find(s, address)] = (Source){ *address, now_usec + SOURCE_FAILED_USEC };
+void callback_backoff_add(CallbackBackoff *s, const Address *address, uint64_t now_usec) {
+        s->table[find(s, address)] = (BackoffEntry){ *address, now_usec + CALLBACK_BACKOFF_USEC };
 }

@@ -6,21 +6,21 @@
 #include "address.h"
 #include "base.h"
 
-enum { SOURCES_MAX = 256 }; /* a new source replaces the one whose failure is oldest */
+enum { CALLBACK_BACKOFF_MAX = 256 }; /* a new source replaces the one whose failure is oldest */
 
-#define SOURCE_FAILED_USEC (2 * USEC_PER_SEC) /* from a failed call-back to the next attempt */
+#define CALLBACK_BACKOFF_USEC (2 * USEC_PER_SEC) /* from a failed call-back to the next attempt */
 
-typedef struct Source {
+typedef struct BackoffEntry {
         Address address;
         uint64_t failed_until_usec;
-} Source;
+} BackoffEntry;
 
-typedef struct Sources {
-        Source table[SOURCES_MAX]; /* zeroed is empty */
-} Sources;
+typedef struct CallbackBackoff {
+        BackoffEntry table[CALLBACK_BACKOFF_MAX]; /* zeroed is empty */
+} CallbackBackoff;
 
 /* True when this address must not be called back yet. */
-bool sources_avoid(const Sources *s, const Address *address, uint64_t now_usec);
+bool callback_backoff_active(const CallbackBackoff *s, const Address *address, uint64_t now_usec);
 
 /* The guest could not be called back. */
-void sources_failed(Sources *s, const Address *address, uint64_t now_usec);
+void callback_backoff_add(CallbackBackoff *s, const Address *address, uint64_t now_usec);

@@ -147,7 +147,7 @@ static int set_fd(Connection *p, int fd) {
         return sd_event_add_io(p->listener->event, &p->io, fd, 0, on_io, p);
 }
 
-/* The log has this once, not for each request. The guest did not fail: no sources_failed(). */
+/* The log has this once, not for each request. The guest did not fail: no callback_backoff_add(). */
 static int without_callback(Listener *l, int error) {
         if (!l->callback_lost)
                 log_error_errno(error,
@@ -184,7 +184,7 @@ static int take_socket(Connection *p) {
 /* A guest that refuses is alive: another host has answered. Its next request is welcome. */
 static void connect_failed(Connection *p, int error) {
         if (error != ECONNREFUSED)
-                sources_failed(&p->listener->sources, &p->slot.address, listener_now(p->listener));
+                callback_backoff_add(&p->listener->backoff, &p->slot.address, listener_now(p->listener));
 }
 
 static int step_connect(Connection *p) {

@@ -35,7 +35,7 @@ typedef struct Listener {
         ConnectionTable table;
         bool complained; /* the log says that there is no room for another channel */
         size_t reply_bytes; /* in memory, of all connections */
-        Sources sources;
+        CallbackBackoff backoff;
         bool callback_lost; /* the log says that fenced-callback does not answer */
 } Listener;
 

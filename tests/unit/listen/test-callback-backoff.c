@@ -12,31 +12,31 @@ static Address number(unsigned n) {
 
 Test(sources, avoids_a_guest_for_two_seconds_after_a_call_back_that_failed) {
         Address bad = number(1), good = number(2);
-        Sources s = {};
+        CallbackBackoff s = {};
 
-        cr_expect(!sources_avoid(&s, &bad, NOW));
-        sources_failed(&s, &bad, NOW);
-        cr_expect(sources_avoid(&s, &bad, NOW));
-        cr_expect(sources_avoid(&s, &bad, NOW + 1999999));
-        cr_expect(!sources_avoid(&s, &bad, NOW + 2000000));
-        cr_expect(!sources_avoid(&s, &good, NOW));
+        cr_expect(!callback_backoff_active(&s, &bad, NOW));
+        callback_backoff_add(&s, &bad, NOW);
+        cr_expect(callback_backoff_active(&s, &bad, NOW));
+        cr_expect(callback_backoff_active(&s, &bad, NOW + 1999999));
+        cr_expect(!callback_backoff_active(&s, &bad, NOW + 2000000));
+        cr_expect(!callback_backoff_active(&s, &good, NOW));
 }
 
 Test(sources, forget_the_oldest_failure) {
         Address first = number(0), second = number(1);
-        Sources s = {};
+        CallbackBackoff s = {};
 
-        for (unsigned i = 0; i < SOURCES_MAX; i++) {
+        for (unsigned i = 0; i < CALLBACK_BACKOFF_MAX; i++) {
                 Address a = number(i);
 
-                sources_failed(&s, &a, NOW + i);
+                callback_backoff_add(&s, &a, NOW + i);
         }
-        cr_expect(sources_avoid(&s, &first, NOW + SOURCES_MAX));
-        for (unsigned i = SOURCES_MAX; i < SOURCES_MAX + 1; i++) {
+        cr_expect(callback_backoff_active(&s, &first, NOW + CALLBACK_BACKOFF_MAX));
+        for (unsigned i = CALLBACK_BACKOFF_MAX; i < CALLBACK_BACKOFF_MAX + 1; i++) {
                 Address a = number(i);
 
-                sources_failed(&s, &a, NOW + i);
+                callback_backoff_add(&s, &a, NOW + i);
         }
-        cr_expect(!sources_avoid(&s, &first, NOW + SOURCES_MAX));
-        cr_expect(sources_avoid(&s, &second, NOW + SOURCES_MAX));
+        cr_expect(!callback_backoff_active(&s, &first, NOW + CALLBACK_BACKOFF_MAX));
+        cr_expect(callback_backoff_active(&s, &second, NOW + CALLBACK_BACKOFF_MAX));
 }
