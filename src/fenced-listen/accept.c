@@ -96,7 +96,7 @@ static int on_connection(sd_event_source *s, int listen_fd, uint32_t revents, vo
 
 /* 0, or why the source of this datagram is not called back. */
 static RefusalReason check(Listener *l, const Datagram *d, const Address *group) {
-        RefusalReason reason = datagram_check(d, group, membership_serves(l->membership, d->ifindex));
+        RefusalReason reason = datagram_check(d, group, multicast_groups_serves(l->multicast, d->ifindex));
         unsigned type;
 
         if (reason != 0)
@@ -166,6 +166,6 @@ int entrance_open(Listener *l) {
         for (size_t i = 0; i < o->n_fds && r >= 0; i++)
                 r = add_socket(l, i);
         if (r >= 0 && o->transport->joins)
-                r = membership_new(l->event, &o->netlink, o->fds, o->n_fds, &o->filter, &l->membership);
+                r = multicast_groups_new(l->event, &o->netlink, o->fds, o->n_fds, &o->filter, &l->multicast);
         return r;
 }

@@ -123,7 +123,7 @@ void listener_free(Listener *l) {
                 return;
         while ((s = TAILQ_FIRST(&l->table.slots)))
                 s->destroy(s);
-        membership_free(l->membership);
+        multicast_groups_free(l->multicast);
         for (size_t i = 0; i < l->options.n_fds; i++)
                 sd_event_source_disable_unref(l->sockets[i]);
         sd_event_source_disable_unref(l->pause);

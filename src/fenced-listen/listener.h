@@ -26,7 +26,7 @@ typedef struct Listener {
         ListenerOptions options;
         sd_event *event;
         ExecClient *exec;
-        Membership *membership; /* NULL unless the transport joins */
+        MulticastGroups *multicast; /* NULL unless the transport joins */
         Address groups[SOCKETS_MAX]; /* the addresses of options.fds */
         sd_event_source *sockets[SOCKETS_MAX];
         sd_event_source *pause; /* enabled during listener_pause() */

@@ -18,7 +18,7 @@ typedef struct Member {
         bool joined; /* at least one group */
 } Member;
 
-struct Membership {
+struct MulticastGroups {
         int fds[SOCKETS_MAX]; /* borrowed */
         Address groups[SOCKETS_MAX];
         size_t n_fds;
@@ -67,13 +67,13 @@ static const Member *find(const Member *members, size_t n, int ifindex) {
         return NULL;
 }
 
-static void leave(const Membership *m, int ifindex) {
+static void leave(const MulticastGroups *m, int ifindex) {
         for (size_t i = 0; i < m->n_fds; i++)
                 (void) change(m->fds[i], m->groups + i, ifindex, false); /* fails if not joined */
 }
 
 /* The log has failures only when the interface is new. */
-static Member join(const Membership *m, const Interface *i) {
+static Member join(const MulticastGroups *m, const Interface *i) {
         int level = find(m->members, m->n_members, i->ifindex) ? LOG_DEBUG : LOG_WARNING;
         Member member = { .ifindex = i->ifindex };
 
@@ -95,7 +95,7 @@ static Member join(const Membership *m, const Interface *i) {
         return member;
 }
 
-static void show_status(const Membership *m) {
+static void show_status(const MulticastGroups *m) {
         char names[256] = "";
         size_t n = 0;
 
@@ -124,7 +124,7 @@ static bool still_there(const Interface *table, size_t n, int ifindex) {
         return false;
 }
 
-static int membership_update(Membership *m) {
+static int multicast_groups_update(MulticastGroups *m) {
         _cleanup_free_ Interface *table = NULL;
         _cleanup_free_ Member *members = NULL;
         size_t n, n_members = 0;
@@ -156,17 +156,17 @@ static int membership_update(Membership *m) {
 }
 
 static int on_change(sd_event_source *s, int fd, uint32_t revents, void *userdata) {
-        Membership *m = userdata;
+        MulticastGroups *m = userdata;
         int r = rtnetlink_drain(fd);
 
         if (r >= 0)
-                r = membership_update(m);
+                r = multicast_groups_update(m);
         return r < 0 ? log_error_errno(r, "Cannot follow the network interfaces: %m") : 0;
 }
 
-int membership_new(sd_event *event, const NetlinkSockets *netlink, const int *fds, size_t n_fds,
-        const InterfaceFilter *filter, Membership **ret) {
-        _cleanup_(membership_freep) Membership *m = calloc(1, sizeof(*m));
+int multicast_groups_new(sd_event *event, const NetlinkSockets *netlink, const int *fds, size_t n_fds,
+        const InterfaceFilter *filter, MulticastGroups **ret) {
+        _cleanup_(multicast_groups_freep) MulticastGroups *m = calloc(1, sizeof(*m));
         int r = n_fds > SOCKETS_MAX ? -E2BIG : 0;
 
         if (!m)
@@ -183,13 +183,13 @@ int membership_new(sd_event *event, const NetlinkSockets *netlink, const int *fd
         if (r >= 0)
                 r = sd_event_source_set_exit_on_failure(m->source, true);
         if (r >= 0)
-                r = membership_update(m);
+                r = multicast_groups_update(m);
         if (r >= 0)
                 *ret = TAKE(m, NULL);
         return r;
 }
 
-void membership_free(Membership *m) {
+void multicast_groups_free(MulticastGroups *m) {
         if (!m)
                 return;
         sd_event_source_disable_unref(m->source);
@@ -197,6 +197,6 @@ void membership_free(Membership *m) {
         free(m);
 }
 
-bool membership_serves(const Membership *m, uint32_t ifindex) {
+bool multicast_groups_serves(const MulticastGroups *m, uint32_t ifindex) {
         return find(m->members, m->n_members, (int) ifindex);
 }

@@ -23,13 +23,13 @@ typedef struct InterfaceFilter {
 /* True for an interface that is up, supports multicast, is no port, and matches the filter. */
 bool interface_is_wanted(const Interface *i, const InterfaceFilter *filter);
 
-typedef struct Membership Membership;
+typedef struct MulticastGroups MulticastGroups;
 
 /* Borrows fds and the filter's strings. An interface that cannot be joined is only a warning. */
-int membership_new(sd_event *event, const NetlinkSockets *netlink, const int *fds, size_t n_fds,
-        const InterfaceFilter *filter, Membership **ret);
-void membership_free(Membership *m);
-DEFINE_CLEANUP(Membership *, membership_free);
+int multicast_groups_new(sd_event *event, const NetlinkSockets *netlink, const int *fds, size_t n_fds,
+        const InterfaceFilter *filter, MulticastGroups **ret);
+void multicast_groups_free(MulticastGroups *m);
+DEFINE_CLEANUP(MulticastGroups *, multicast_groups_free);
 
 /* True for an interface that was wanted at the last update. */
-bool membership_serves(const Membership *m, uint32_t ifindex);
+bool multicast_groups_serves(const MulticastGroups *m, uint32_t ifindex);
