@@ -51,7 +51,7 @@ static bool has_room(Listener *l, const Address *process) {
 }
 
 static void take_channel(Listener *l, int fd) {
-        Address process = local_peer(fd);
+        Address process = unix_socket_peer(fd);
 
         if (has_room(l, &process))
                 (void) channel_new(l, fd, NULL, NULL, NULL);
@@ -159,7 +159,7 @@ static int add_socket(Listener *l, size_t i) {
         return r < 0 ? r : sd_event_source_set_exit_on_failure(l->sockets[i], true);
 }
 
-int entrance_open(Listener *l) {
+int accept_start(Listener *l) {
         const ListenerOptions *o = &l->options;
         int r = 0;
 

@@ -6,4 +6,4 @@
 #include "listener.h"
 
 /* The event loop serves guests from now on. */
-int entrance_open(Listener *l);
+int accept_start(Listener *l);

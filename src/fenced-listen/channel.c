@@ -140,7 +140,7 @@ static int step_send(Channel *l) {
 }
 
 static int step_check_consumed(Channel *l, bool more) {
-        int unread = local_unread(l->fd);
+        int unread = unix_socket_unread(l->fd);
 
         if (unread == 0)
                 channel_state_consumed(&l->state);
@@ -322,7 +322,7 @@ int channel_new(Listener *l, int fd, ChannelCloseHandler on_close, void *userdat
         }
         channel->slot.destroy = channel_close;
         channel->slot.priority = priorities[CHANNEL_IDLE];
-        channel->slot.address = local_peer(fd);
+        channel->slot.address = unix_socket_peer(fd);
         channel->listener = l;
         channel->fd = fd;
         channel->on_close = on_close;

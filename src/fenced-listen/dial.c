@@ -58,7 +58,7 @@ static bool is_removed(const char *path) {
 }
 
 static int attempt(Dial *d) {
-        int fd, r = local_connect(d->path, &fd);
+        int fd, r = unix_socket_connect(d->path, &fd);
 
         if (r >= 0)
                 r = channel_new(d->listener, fd, on_channel_close, d, &d->channel);

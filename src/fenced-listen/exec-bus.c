@@ -9,7 +9,7 @@ int exec_bus_open(
         sd_event *event, const char *path, sd_bus_message_handler_t handler, void *userdata, sd_bus **ret) {
         _cleanup_(sd_bus_close_unrefp) sd_bus *bus = NULL;
         _cleanup_close_ int fd = -1;
-        int r = local_connect(path, &fd);
+        int r = unix_socket_connect(path, &fd);
 
         if (r >= 0)
                 r = sd_bus_new(&bus);

@@ -39,7 +39,7 @@ typedef struct Listener {
         bool callback_lost; /* the log says that fenced-callback does not answer */
 } Listener;
 
-/* Accepts nothing before entrance_open(). Ends the event loop when idle, or when we fail. */
+/* Accepts nothing before accept_start(). Ends the event loop when idle, or when we fail. */
 int listener_new(sd_event *event, const ListenerOptions *options, Listener **ret);
 void listener_free(Listener *l);
 DEFINE_CLEANUP(Listener *, listener_free);

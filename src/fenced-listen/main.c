@@ -178,7 +178,7 @@ static int run(int argc, char *argv[]) {
                 return log_error_errno(r, "Cannot make an event loop: %m");
         r = listener_new(event, o, &listener);
         if (r >= 0)
-                r = entrance_open(listener);
+                r = accept_start(listener);
         if (r >= 0 && arguments.connect)
                 r = dial_new(listener, arguments.connect, &dial);
         if (r < 0)

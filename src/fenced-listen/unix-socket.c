@@ -7,7 +7,7 @@
 #include <sys/ioctl.h>
 #include <sys/un.h>
 
-int local_connect(const char *path, int *ret) {
+int unix_socket_connect(const char *path, int *ret) {
         union {
                 struct sockaddr sa;
                 struct sockaddr_un un;
@@ -25,7 +25,7 @@ int local_connect(const char *path, int *ret) {
         return 0;
 }
 
-Address local_peer(int fd) {
+Address unix_socket_peer(int fd) {
         Address a = { .family = AF_UNSPEC };
         struct ucred cred;
         socklen_t length = sizeof(cred);
@@ -37,7 +37,7 @@ Address local_peer(int fd) {
         return a;
 }
 
-int local_unread(int fd) {
+int unix_socket_unread(int fd) {
         int n;
 
         return ioctl(fd, SIOCOUTQ, &n) < 0 ? -errno : n;

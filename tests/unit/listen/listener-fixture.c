@@ -8,7 +8,7 @@ static void serve(ListenerOptions *o) {
         int r;
 
         (void) prctl(PR_SET_PDEATHSIG, SIGKILL);
-        if (sd_event_new(&event) < 0 || listener_new(event, o, &l) < 0 || entrance_open(l) < 0)
+        if (sd_event_new(&event) < 0 || listener_new(event, o, &l) < 0 || accept_start(l) < 0)
                 _exit(99);
         r = sd_event_loop(event);
         listener_free(l);

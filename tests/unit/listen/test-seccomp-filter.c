@@ -45,8 +45,8 @@ Test(seccomp_filter, allows_the_executor_and_no_network_address) {
         cr_assert_eq(seccomp_filter_install(false), 0);
 
         for (int i = 0; i < 2; i++)
-                cr_expect_eq(local_connect(EXEC_SOCKET_NAME, &fd), 0, "reconnecting must work");
-        cr_expect_eq(local_connect(EXEC_SOCKET_PATH, &fd), -EPERM);
+                cr_expect_eq(unix_socket_connect(EXEC_SOCKET_NAME, &fd), 0, "reconnecting must work");
+        cr_expect_eq(unix_socket_connect(EXEC_SOCKET_PATH, &fd), -EPERM);
         for (socklen_t size = 0; size <= sizeof(to); size++) {
                 cr_expect_eq(connect(tcp, &to.sa, size), -1);
                 cr_expect_eq(errno, size == EXEC_ADDRESS_SIZE ? EINVAL : EPERM, "%u", size);
