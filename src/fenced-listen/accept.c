@@ -28,7 +28,7 @@ static bool is_shortage(int error) {
 }
 
 /* accept(2) also reports errors of the new connection. They do not affect the listening socket. */
-static bool is_strangers_failure(int error) {
+static bool is_connection_error(int error) {
         return error == ECONNABORTED || error == EINTR || error == EPROTO || error == EPERM ||
                error == ENETDOWN || error == ENOPROTOOPT || error == EHOSTDOWN || error == ENONET ||
                error == EHOSTUNREACH || error == EOPNOTSUPP || error == ENETUNREACH || error == ETIMEDOUT ||
@@ -36,24 +36,24 @@ static bool is_strangers_failure(int error) {
 }
 
 /* An idle channel still serves a guest. So no channel has to leave for another. */
-static bool has_room(Listener *l, const Address *process) {
+static bool can_accept_channel(Listener *l, const Address *process) {
         const Limits *limits = &l->options.limits;
 
         if (connection_table_count(&l->table, process) >= limits->channels_per_process)
                 return false;
         if (l->table.n < limits->connections)
                 return true;
-        log_full(l->complained ? LOG_DEBUG : LOG_WARNING,
+        log_full(l->warned ? LOG_DEBUG : LOG_WARNING,
                 "%u channels are connected. Further channels are refused until a channel closes",
                 l->table.n);
-        l->complained = true;
+        l->warned = true;
         return false;
 }
 
 static void take_channel(Listener *l, int fd) {
         Address process = unix_socket_peer(fd);
 
-        if (has_room(l, &process))
+        if (can_accept_channel(l, &process))
                 (void) channel_new(l, fd, NULL, NULL, NULL);
         else
                 (void) safe_close(fd);
@@ -79,7 +79,7 @@ static int on_connection(sd_event_source *s, int listen_fd, uint32_t revents, vo
 
                 if (fd < 0 && errno == EAGAIN)
                         return 0;
-                if (fd < 0 && is_strangers_failure(errno))
+                if (fd < 0 && is_connection_error(errno))
                         continue;
                 if (fd < 0 && is_shortage(errno))
                         return listener_pause(l);
@@ -102,7 +102,7 @@ static RefusalReason check(Listener *l, const Datagram *d, const Address *group)
         if (reason != 0)
                 return reason;
         if (rtnetlink_route_type(
-                    l->options.netlink.ask, d->source.family, d->source.bytes, d->source.scope, &type) < 0)
+                    l->options.netlink.query, d->source.family, d->source.bytes, d->source.scope, &type) < 0)
                 return REFUSED_CALLBACK_ADDRESS;
         return datagram_check_route(type, l->options.filter.local);
 }

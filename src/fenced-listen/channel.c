@@ -57,7 +57,7 @@ static void channel_close(Slot *slot) {
         sd_event_source_disable_unref(l->io);
         (void) shutdown(l->fd, SHUT_RDWR); /* close() does not hang up if the executor has a copy */
         (void) safe_close(l->fd);
-        listener_left(l->listener, slot, l->held);
+        listener_release_slot(l->listener, slot, l->held);
         channel_state_clear(&l->state);
         free(l);
         if (on_close)

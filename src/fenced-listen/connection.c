@@ -76,7 +76,7 @@ static void connection_close(Slot *slot) {
         if (p->fd >= 0)
                 (void) shutdown(p->fd, SHUT_RDWR);
         (void) safe_close(p->fd);
-        listener_left(p->listener, slot, p->conversation.reply_size);
+        listener_release_slot(p->listener, slot, p->conversation.reply_size);
         session_clear(&p->conversation);
         free(p);
 }

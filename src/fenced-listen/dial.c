@@ -18,7 +18,7 @@ struct Dial {
         Slot *channel; /* NULL unless connected */
         uint64_t connected_usec;
         uint64_t pause_usec;
-        bool complained; /* the log says that we wait for the socket; reset by a connection */
+        bool warned; /* the log says that we wait for the socket; reset by a connection */
 };
 
 bool dial_path_is_valid(const char *path) {
@@ -65,12 +65,12 @@ static int attempt(Dial *d) {
         if (r < 0 && is_removed(d->path))
                 return sd_event_exit(d->listener->event, 0);
         if (r < 0) {
-                log_full_errno(d->complained ? LOG_DEBUG : LOG_INFO, r, "Waiting for %s: %m", d->path);
-                d->complained = true;
+                log_full_errno(d->warned ? LOG_DEBUG : LOG_INFO, r, "Waiting for %s: %m", d->path);
+                d->warned = true;
                 return pause_after(d, 0);
         }
-        log_full(d->complained ? LOG_INFO : LOG_DEBUG, "Connected to %s", d->path);
-        d->complained = false;
+        log_full(d->warned ? LOG_INFO : LOG_DEBUG, "Connected to %s", d->path);
+        d->warned = false;
         d->connected_usec = listener_now(d->listener);
         return sd_event_source_set_enabled(d->retry, SD_EVENT_OFF);
 }

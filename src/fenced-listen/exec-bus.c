@@ -102,6 +102,6 @@ int exec_bus_read_report(sd_bus_message *m, ExecAnswer *ret) {
         return 0;
 }
 
-bool exec_bus_is_verdict(const sd_bus_error *e) {
+bool exec_bus_is_refusal(const sd_bus_error *e) {
         return sd_bus_error_has_names(e, BUS_ERROR_REFUSED, BUS_ERROR_DUPLICATE);
 }

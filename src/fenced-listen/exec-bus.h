@@ -30,4 +30,4 @@ int exec_bus_read_commit(sd_bus_message *m, ExecAnswer *ret);
 int exec_bus_read_report(sd_bus_message *m, ExecAnswer *ret);
 
 /* True when the executor works and refuses the request. False when the executor has a problem. */
-bool exec_bus_is_verdict(const sd_bus_error *e);
+bool exec_bus_is_refusal(const sd_bus_error *e);

@@ -25,7 +25,7 @@ struct ExecClient {
         TAILQ_HEAD(ConnectionList, ExecConnection) connections;
         uint64_t last_id;
         unsigned n_calls, n_reports;
-        bool complained; /* the log says why there are no answers; reset by an answer */
+        bool warned; /* the log says why there are no answers; reset by an answer */
 };
 
 typedef struct Method {
@@ -79,9 +79,9 @@ static void connection_free(ExecConnection *connection) {
 DEFINE_CLEANUP(ExecConnection *, connection_free);
 
 /* Only the first of many failures is an error in the log. */
-static void complain(ExecClient *c, const char *why) {
-        log_full(c->complained ? LOG_DEBUG : LOG_ERR, "No answer from fence-virt-exec.service: %s", why);
-        c->complained = true;
+static void log_failure(ExecClient *c, const char *why) {
+        log_full(c->warned ? LOG_DEBUG : LOG_ERR, "No answer from fence-virt-exec.service: %s", why);
+        c->warned = true;
 }
 
 /* Without a handler, sd-bus asks for no reply. */
@@ -112,10 +112,10 @@ static int on_reply(sd_bus_message *m, void *userdata, sd_bus_error *ret_error) 
         ExecAnswer answer = { .session.connection = call->connection->id, .call_fd = -1 };
         bool understood = !e && call->method->parse(m, &answer) >= 0;
 
-        if (understood || (e && exec_bus_is_verdict(e)))
-                c->complained = false;
+        if (understood || (e && exec_bus_is_refusal(e)))
+                c->warned = false;
         else
-                complain(c, e && e->message ? e->message : "malformed");
+                log_failure(c, e && e->message ? e->message : "malformed");
         call_finish(call, understood ? &answer : NULL);
         return 1;
 }
@@ -143,7 +143,7 @@ static void connection_ready(ExecConnection *connection) {
                 int r = call_send(call, m);
 
                 if (r < 0) {
-                        complain(connection->client, strerror(-r));
+                        log_failure(connection->client, strerror(-r));
                         call_finish(call, NULL);
                 }
         }
@@ -201,7 +201,7 @@ static int begin_call(ExecClient *c, const char *method, sd_bus_message **ret) {
                 c->current = NULL; /* on_message() frees the broken connection */
                 r = connect_anew(c);
                 if (r < 0) {
-                        complain(c, strerror(-r));
+                        log_failure(c, strerror(-r));
                         return r;
                 }
         }

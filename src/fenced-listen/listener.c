@@ -58,22 +58,22 @@ void listener_release_reply(Listener *l, size_t size) {
         l->reply_bytes -= size;
 }
 
-void listener_left(Listener *l, Slot *slot, size_t reply_size) {
+void listener_release_slot(Listener *l, Slot *slot, size_t reply_size) {
         int paused = SD_EVENT_OFF;
 
         listener_release_reply(l, reply_size);
         connection_table_remove(&l->table, slot);
-        l->left_usec = listener_now(l);
-        l->complained = false;
+        l->released_usec = listener_now(l);
+        l->warned = false;
         if (l->idle && l->table.n == 0) /* a channel that stays causes no wake-ups */
-                (void) listener_set_timer(l->idle, l->left_usec + l->options.idle_usec);
+                (void) listener_set_timer(l->idle, l->released_usec + l->options.idle_usec);
         if (sd_event_source_get_enabled(l->pause, &paused) > 0)
                 resume_listening(l); /* descriptors and memory are free now */
 }
 
 static int on_idle(sd_event_source *s, uint64_t usec, void *userdata) {
         Listener *l = userdata;
-        uint64_t now = listener_now(l), since = l->left_usec;
+        uint64_t now = listener_now(l), since = l->released_usec;
 
         if (l->table.n > 0)
                 return 0;
@@ -111,7 +111,7 @@ int listener_new(sd_event *event, const ListenerOptions *options, Listener **ret
                 r = add_timers(l);
         if (r < 0)
                 return r;
-        l->left_usec = listener_now(l);
+        l->released_usec = listener_now(l);
         *ret = TAKE(l, NULL);
         return 0;
 }

@@ -31,9 +31,9 @@ typedef struct Listener {
         sd_event_source *sockets[SOCKETS_MAX];
         sd_event_source *pause; /* enabled during listener_pause() */
         sd_event_source *idle;
-        uint64_t left_usec; /* when the last seat was given up */
+        uint64_t released_usec; /* when the last seat was given up */
         ConnectionTable table;
-        bool complained; /* the log says that there is no room for another channel */
+        bool warned; /* the log says that there is no room for another channel */
         size_t reply_bytes; /* in memory, of all connections */
         CallbackBackoff backoff;
         bool callback_lost; /* the log says that fenced-callback does not answer */
@@ -52,7 +52,7 @@ void listener_hold_reply(Listener *l, size_t size);
 void listener_release_reply(Listener *l, size_t size);
 
 /* Gives up a seat, and releases a reply of this size. */
-void listener_left(Listener *l, Slot *slot, size_t reply_size);
+void listener_release_slot(Listener *l, Slot *slot, size_t reply_size);
 
 uint64_t listener_now(const Listener *l);
 

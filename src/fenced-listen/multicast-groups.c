@@ -23,7 +23,7 @@ struct MulticastGroups {
         Address groups[SOCKETS_MAX];
         size_t n_fds;
         InterfaceFilter filter;
-        int ask_fd; /* borrowed */
+        int query_fd; /* borrowed */
         Member *members;
         size_t n_members;
         sd_event_source *source;
@@ -129,7 +129,7 @@ static int multicast_groups_update(MulticastGroups *m) {
         _cleanup_free_ Member *members = NULL;
         size_t n, n_members = 0;
         bool same;
-        int r = netlink_interfaces(m->ask_fd, &table, &n);
+        int r = netlink_interfaces(m->query_fd, &table, &n);
 
         if (r < 0)
                 return r;
@@ -172,7 +172,7 @@ int multicast_groups_new(sd_event *event, const NetlinkSockets *netlink, const i
         if (!m)
                 return -ENOMEM;
         m->filter = *filter;
-        m->ask_fd = netlink->ask;
+        m->query_fd = netlink->query;
         for (size_t i = 0; i < n_fds && r >= 0; i++) {
                 m->fds[i] = fds[i];
                 r = address_of_socket(fds[i], m->groups + i);

@@ -9,7 +9,7 @@ enum { ATTEMPTS = 5 }; /* at a list that no change interrupts; each change is an
 
 bool netlink_take(NetlinkSockets *s, int fd) {
         int *slot = rtnetlink_is_socket(fd, RTMGRP_LINK) ? &s->watch
-                    : rtnetlink_is_socket(fd, 0)         ? &s->ask
+                    : rtnetlink_is_socket(fd, 0)         ? &s->query
                                                          : NULL;
         int on = 1;
 
@@ -43,10 +43,10 @@ static int read_interface(const struct nlmsghdr *h, Interface *ret) {
 
 /* Adds the interfaces of one piece of the kernel's list. 1: another piece follows. 0: this was the
  * last one. -EINTR: the same, but something changed meanwhile. */
-static int read_piece(RtnetlinkBytes piece, Interface *table, size_t *n, bool *interrupted) {
+static int read_chunk(RtnetlinkBytes chunk, Interface *table, size_t *n, bool *interrupted) {
         const struct nlmsghdr *h;
 
-        while ((h = rtnetlink_next(&piece))) {
+        while ((h = rtnetlink_next(&chunk))) {
                 Interface i;
 
                 *interrupted = *interrupted || h->nlmsg_flags & NLM_F_DUMP_INTR;
@@ -73,7 +73,7 @@ static int list_interfaces(int fd, void *buffer, Interface *table, size_t *n) {
         for (const struct nlmsghdr *q = &request.h; r > 0; q = NULL) {
                 r = rtnetlink_call(fd, q, buffer, &size);
                 if (r >= 0)
-                        r = read_piece((RtnetlinkBytes){ buffer, size }, table, n, &interrupted);
+                        r = read_chunk((RtnetlinkBytes){ buffer, size }, table, n, &interrupted);
         }
         return r;
 }

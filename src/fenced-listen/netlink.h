@@ -18,7 +18,7 @@ typedef struct Interface {
 /* Two sockets: announcements could leave no room for answers. -1: systemd passed none. */
 typedef struct NetlinkSockets {
         int watch; /* ListenNetlink=route 1: readable after any change of an interface */
-        int ask; /* ListenNetlink=route */
+        int query; /* ListenNetlink=route */
 } NetlinkSockets;
 
 /* Keeps a socket from systemd. False if it is neither of the two, or a second one. */

@@ -133,7 +133,7 @@ int transport_take_sockets(
                         return r;
                 ret_fds[taken++] = fd;
         }
-        if (t->joins && (netlink->watch < 0 || netlink->ask < 0))
+        if (t->joins && (netlink->watch < 0 || netlink->query < 0))
                 return log_error_errno(ENOTCONN,
                         "No rtnetlink sockets: fence-virt-listen@%s.socket needs ListenNetlink=route and "
                         "ListenNetlink=route 1",

@@ -26,12 +26,12 @@ static const uint8_t *next_frame(const uint8_t *data, size_t size, size_t *offse
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
-        size_t piece, offset = 0;
+        size_t chunk, offset = 0;
         FrameScanner s = {};
 
         if (size == 0)
                 return 0;
-        piece = 1 + data[0] % WIRE_SERIAL_SIZE;
+        chunk = 1 + data[0] % WIRE_SERIAL_SIZE;
         data++;
         size--;
         for (size_t fed = 0; fed < size;) {
@@ -40,7 +40,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
                 uint8_t *buffer = frame_buffer(&s, &n);
 
                 check(n > 0 && n <= WIRE_SERIAL_SIZE);
-                n = n < piece ? n : piece;
+                n = n < chunk ? n : chunk;
                 n = n < size - fed ? n : size - fed;
                 memcpy(buffer, data + fed, n);
                 fed += n;

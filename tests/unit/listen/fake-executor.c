@@ -19,7 +19,7 @@
 #include <systemd/sd-bus.h>
 #include <systemd/sd-event.h>
 
-enum { PATIENCE_MS = 60000, SESSIONS_MAX = 4096, FRAME_NUMBER = 70 };
+enum { TIMEOUT_MS = 60000, SESSIONS_MAX = 4096, FRAME_NUMBER = 70 };
 
 /* In the child */
 typedef struct Session {
@@ -328,7 +328,7 @@ char fake_executor_next(FakeExecutor *f) {
         struct pollfd p = { f->events, POLLIN, 0 };
         char c;
 
-        cr_assert_eq(poll(&p, 1, PATIENCE_MS), 1, "no event came");
+        cr_assert_eq(poll(&p, 1, TIMEOUT_MS), 1, "no event came");
         cr_assert_eq(read(f->events, &c, 1), 1);
         return c;
 }
@@ -394,7 +394,7 @@ void guest_send(int fd, const void *bytes, size_t n) {
 static ssize_t guest_read(int fd, void *buffer, size_t size) {
         struct pollfd p = { fd, POLLIN, 0 };
 
-        cr_assert_eq(poll(&p, 1, PATIENCE_MS), 1, "nothing came");
+        cr_assert_eq(poll(&p, 1, TIMEOUT_MS), 1, "nothing came");
         return recv(fd, buffer, size, 0);
 }
 

@@ -164,7 +164,7 @@ void expect_notify(Host *h, const char *line) {
         do {
                 ssize_t n;
 
-                cr_assert_eq(poll(&p, 1, PATIENCE_MS), 1, "no '%s' came", line);
+                cr_assert_eq(poll(&p, 1, TIMEOUT_MS), 1, "no '%s' came", line);
                 n = recv(h->notify, text, sizeof(text) - 1, 0);
                 cr_assert(n > 0);
                 text[n] = '\0';
@@ -229,7 +229,7 @@ void fence_by_multicast(int datagrams, int listener, const char *ip) {
 
         make_packet(ip, PORT, packet);
         send_to_group(datagrams, strchr(ip, ':'), packet, sizeof(packet));
-        cr_assert_eq(poll(&p, 1, PATIENCE_MS), 1, "not called back");
+        cr_assert_eq(poll(&p, 1, TIMEOUT_MS), 1, "not called back");
         fd = accept(listener, NULL, NULL);
         cr_assert(fd >= 0);
         guest_send(fd, v->guest_challenge, 64);

@@ -25,7 +25,7 @@
 #include "names.h"
 #include "vectors.h"
 
-enum { PATIENCE_MS = 60000, PORT = 1229 };
+enum { TIMEOUT_MS = 60000, PORT = 1229 };
 
 #define GROUP4     "225.0.0.12"
 #define GROUP6     "ff05::3:1"

@@ -18,7 +18,7 @@
 #include "names.h"
 #include "vectors.h"
 
-enum { PATIENCE_MS = 60000 };
+enum { TIMEOUT_MS = 60000 };
 
 /* A listener for channels, in its own process, between guests (the test) and a fake executor. */
 typedef struct Fixture {
@@ -107,7 +107,7 @@ static void expect_success(int fd, uint8_t number) {
 static void expect_bytes(int fd) {
         struct pollfd p = { fd, POLLIN, 0 };
 
-        cr_assert_eq(poll(&p, 1, PATIENCE_MS), 1);
+        cr_assert_eq(poll(&p, 1, TIMEOUT_MS), 1);
 }
 
 static void expect_nothing(int fd) {
@@ -361,7 +361,7 @@ Test(line, ends_when_its_answer_is_never_taken) {
                 struct pollfd p = { channel(&f), POLLRDHUP, 0 };
 
                 ask(p.fd, targets[i], 1);
-                cr_assert_eq(poll(&p, 1, PATIENCE_MS), 1);
+                cr_assert_eq(poll(&p, 1, TIMEOUT_MS), 1);
                 expect_success(channel(&f), 2);
         }
         teardown(&f);

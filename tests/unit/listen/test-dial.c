@@ -16,7 +16,7 @@
 #include "fake-executor.h"
 #include "vectors.h"
 
-enum { PATIENCE_MS = 60000 };
+enum { TIMEOUT_MS = 60000 };
 
 typedef struct Fixture {
         char dir[64], path[100];
@@ -83,7 +83,7 @@ static int accept_channel(int listener) {
         struct pollfd p = { listener, POLLIN, 0 };
         int fd;
 
-        cr_assert_eq(poll(&p, 1, PATIENCE_MS), 1, "nobody connected");
+        cr_assert_eq(poll(&p, 1, TIMEOUT_MS), 1, "nobody connected");
         fd = accept(listener, NULL, NULL);
         cr_assert(fd >= 0);
         return fd;

@@ -14,13 +14,13 @@ typedef struct Found {
 } Found;
 
 /* Feeds the scanner in pieces of at most `piece` bytes. */
-static void feed(FrameScanner *s, const uint8_t *bytes, size_t n, size_t piece, uint64_t now, Found *f) {
+static void feed(FrameScanner *s, const uint8_t *bytes, size_t n, size_t chunk, uint64_t now, Found *f) {
         while (n > 0) {
                 size_t size;
                 uint8_t *buffer = frame_buffer(s, &size);
 
                 cr_assert(size > 0 && size <= WIRE_SERIAL_SIZE);
-                size = size < piece ? size : piece;
+                size = size < chunk ? size : chunk;
                 size = size < n ? size : n;
                 memcpy(buffer, bytes, size);
                 switch (frame_received(s, size, now, f->last)) {
@@ -41,12 +41,12 @@ static void feed(FrameScanner *s, const uint8_t *bytes, size_t n, size_t piece, 
 
 Test(frame, is_found_however_the_bytes_are_cut) {
         for (size_t i = 0; i < ELEMENTSOF(vector_frames); i++)
-                for (size_t piece = 1; piece <= WIRE_SERIAL_SIZE; piece++) {
+                for (size_t chunk = 1; chunk <= WIRE_SERIAL_SIZE; chunk++) {
                         FrameScanner s = {};
                         Found f = {};
 
-                        feed(&s, vector_frames[i].frame, WIRE_SERIAL_SIZE, piece, NOW, &f);
-                        cr_assert_eq(f.requests, 1, "%s in pieces of %zu", vector_frames[i].name, piece);
+                        feed(&s, vector_frames[i].frame, WIRE_SERIAL_SIZE, chunk, NOW, &f);
+                        cr_assert_eq(f.requests, 1, "%s in pieces of %zu", vector_frames[i].name, chunk);
                         cr_assert_eq(f.malformed, 0);
                         cr_assert_arr_eq(f.last, vector_frames[i].frame, WIRE_SERIAL_SIZE);
                         cr_assert_eq(s.n, 0);
@@ -71,11 +71,11 @@ Test(frame, is_found_behind_every_short_garbage) {
                         for (size_t i = 0; i < n; i++, rest /= sizeof(alphabet))
                                 bytes[i] = alphabet[rest % sizeof(alphabet)];
                         memcpy(bytes + n, frame, WIRE_SERIAL_SIZE);
-                        for (size_t piece = 1; piece <= WIRE_SERIAL_SIZE; piece += 72) {
+                        for (size_t chunk = 1; chunk <= WIRE_SERIAL_SIZE; chunk += 72) {
                                 FrameScanner s = {};
                                 Found f = {};
 
-                                feed(&s, bytes, n + WIRE_SERIAL_SIZE, piece, NOW, &f);
+                                feed(&s, bytes, n + WIRE_SERIAL_SIZE, chunk, NOW, &f);
                                 cr_assert_eq(f.requests, 1, "%zu bytes, variant %u", n, v);
                                 cr_assert_arr_eq(f.last, frame, WIRE_SERIAL_SIZE);
                         }

@@ -35,7 +35,7 @@ Test(netlink, finds_the_loopback_interface) {
 
 Test(netlink, takes_one_socket_of_each_kind_and_no_other) {
         NetlinkSockets s = { -1, -1 };
-        _cleanup_close_ int watch = rtnetlink_socket(RTMGRP_LINK), ask = rtnetlink_socket(0),
+        _cleanup_close_ int watch = rtnetlink_socket(RTMGRP_LINK), query = rtnetlink_socket(0),
                             more = rtnetlink_socket(0), other = rtnetlink_socket(RTMGRP_NEIGH),
                             udp = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 
@@ -43,8 +43,8 @@ Test(netlink, takes_one_socket_of_each_kind_and_no_other) {
         cr_expect(!netlink_take(&s, other));
         cr_expect(netlink_take(&s, watch));
         cr_expect(!netlink_take(&s, watch));
-        cr_expect(netlink_take(&s, ask));
+        cr_expect(netlink_take(&s, query));
         cr_expect(!netlink_take(&s, more));
         cr_expect_eq(s.watch, watch);
-        cr_expect_eq(s.ask, ask);
+        cr_expect_eq(s.query, query);
 }

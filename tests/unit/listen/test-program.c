@@ -171,7 +171,7 @@ Test(program, connects_to_the_socket_of_a_hypervisor_and_ends_when_told) {
         p.fd = local_listener("/run/vm.sock");
         h.program = start(NULL, 0, "", argv);
         expect_notify(&h, "READY=1");
-        cr_assert_eq(poll(&p, 1, PATIENCE_MS), 1, "nobody connected");
+        cr_assert_eq(poll(&p, 1, TIMEOUT_MS), 1, "nobody connected");
         fence_by_channel(accept(p.fd, NULL, NULL));
         teardown(&h);
 }

@@ -35,14 +35,14 @@ static RefusalReason feed(Session *c, const uint8_t *bytes, size_t n) {
         return session_received(c, START);
 }
 
-static void expect_written(Session *c, const uint8_t *bytes, size_t n, size_t piece, uint64_t now) {
+static void expect_written(Session *c, const uint8_t *bytes, size_t n, size_t chunk, uint64_t now) {
         while (n > 0) {
                 size_t size;
                 const uint8_t *pending = session_pending(c, &size);
 
                 cr_assert_eq(session_step(c), STEP_WRITE);
                 cr_assert_eq(size, n);
-                size = size < piece ? size : piece;
+                size = size < chunk ? size : chunk;
                 cr_assert_eq(memcmp(pending, bytes, size), 0);
                 session_sent(c, size, now);
                 bytes += size;
@@ -51,7 +51,7 @@ static void expect_written(Session *c, const uint8_t *bytes, size_t n, size_t pi
 }
 
 /* From the guest's challenge on. */
-static void run_handshake(Session *c, size_t piece) {
+static void run_handshake(Session *c, size_t chunk) {
         static const uint8_t reply[3] = { 1, 2, 3 };
         const struct VectorHandshake *v = vector_handshakes;
         uint8_t answer[128];
@@ -65,14 +65,14 @@ static void run_handshake(Session *c, size_t piece) {
         cr_assert_eq(memcmp(c->in, v->guest_challenge, 64), 0);
         session_proved(c, v->host_response, v->host_challenge, START);
         cr_assert_eq(session_phase(c), PHASE_ANSWER);
-        expect_written(c, answer, sizeof(answer), piece, START);
+        expect_written(c, answer, sizeof(answer), chunk, START);
         cr_assert_eq(session_phase(c), PHASE_RESPONSE);
         cr_assert_eq(session_step(c), STEP_AWAIT);
         cr_assert_eq(feed(c, v->guest_response, 64), 0);
         cr_assert_eq(session_phase(c), PHASE_COMMIT);
         cr_assert_eq(session_committed(c, reply, sizeof(reply), START), 0);
         cr_assert_eq(session_phase(c), PHASE_REPLY);
-        expect_written(c, reply, sizeof(reply), piece, START);
+        expect_written(c, reply, sizeof(reply), chunk, START);
         cr_assert_eq(session_step(c), STEP_DRAIN);
         session_advance(c, START);
         cr_assert_eq(session_step(c), STEP_DONE);
