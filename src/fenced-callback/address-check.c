@@ -27,7 +27,7 @@ static bool may_be_ipv6(const CallbackRequest *r, bool local) {
         return r->address[0] != 0xff && link_local == (r->ifindex != 0);
 }
 
-bool callback_may_be(const CallbackRequest *r, bool local) {
+bool address_check_request(const CallbackRequest *r, bool local) {
         if (r->port < FIRST_UNPRIVILEGED_PORT)
                 return false;
         if (r->family == AF_INET)
@@ -35,6 +35,6 @@ bool callback_may_be(const CallbackRequest *r, bool local) {
         return r->family == AF_INET6 && may_be_ipv6(r, local);
 }
 
-bool callback_may_go(unsigned route_type, bool local) {
+bool address_check_route(unsigned route_type, bool local) {
         return route_type == RTN_UNICAST || (route_type == RTN_LOCAL && local);
 }

@@ -53,12 +53,12 @@ static int call(Server *s, const CallbackRequest *r, int *ret_fd) {
 
         if (!bucket_take(&s->calls, CALL_LIMIT, now_monotonic()))
                 return EBUSY;
-        if (!callback_may_be(r, s->allow_local))
+        if (!address_check_request(r, s->allow_local))
                 return refuse(r);
         e = rtnetlink_route_type(s->netlink_fd, r->family, r->address, r->ifindex, &type);
         if (e < 0)
                 return -e;
-        if (!callback_may_go(type, s->allow_local))
+        if (!address_check_route(type, s->allow_local))
                 return refuse(r);
         if (r->family == AF_INET) {
                 sa.in = (struct sockaddr_in){ .sin_family = AF_INET, .sin_port = htons(r->port) };
@@ -105,13 +105,13 @@ static void serve(Server *s, int fd) {
         (void) sendmsg(fd, &m, MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
-static void forget(Server *s, nfds_t i) {
+static void close_connection(Server *s, nfds_t i) {
         (void) safe_close(s->fds[i].fd);
         s->n_fds--;
         memmove(s->fds + i, s->fds + i + 1, (s->n_fds - i) * sizeof(*s->fds));
 }
 
-static int take_in(Server *s) {
+static int accept_connection(Server *s) {
         struct ucred who = {};
         socklen_t size = sizeof(who);
         int fd = accept4(s->fds[0].fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
@@ -123,7 +123,7 @@ static int take_in(Server *s) {
                 return 0;
         }
         if (s->n_fds > CONNECTIONS_MAX)
-                forget(s, 1);
+                close_connection(s, 1);
         s->fds[s->n_fds++] = (struct pollfd){ .fd = fd, .events = POLLIN };
         return 0;
 }
@@ -143,9 +143,9 @@ static int run(Server *s) {
                                 /* With POLLHUP, nobody waits for the guest any more. */
                                 if (s->fds[i].revents == POLLIN)
                                         serve(s, s->fds[i].fd);
-                                forget(s, i);
+                                close_connection(s, i);
                         }
-                r = s->fds[0].revents != 0 ? take_in(s) : 0;
+                r = s->fds[0].revents != 0 ? accept_connection(s) : 0;
                 if (r < 0)
                         return log_error_errno(r, "Cannot accept connections: %m");
         }

@@ -65,8 +65,8 @@ Test(check, lets_unicast_addresses_of_others_be_called_and_loopback_only_when_to
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
                 CallbackRequest r = request(rows[i].address, rows[i].port, rows[i].ifindex);
 
-                cr_expect_eq(callback_may_be(&r, false), rows[i].may == ALWAYS, "row %zu", i);
-                cr_expect_eq(callback_may_be(&r, true), rows[i].may != NEVER, "row %zu", i);
+                cr_expect_eq(address_check_request(&r, false), rows[i].may == ALWAYS, "row %zu", i);
+                cr_expect_eq(address_check_request(&r, true), rows[i].may != NEVER, "row %zu", i);
         }
 }
 
@@ -74,12 +74,12 @@ Test(check, takes_an_address_in_its_only_form) {
         CallbackRequest r = request("10.77.0.2", 1229, 0);
 
         r.address[4] = 1;
-        cr_expect(!callback_may_be(&r, true));
+        cr_expect(!address_check_request(&r, true));
         r.address[4] = 0;
         r.address[15] = 1;
-        cr_expect(!callback_may_be(&r, true));
+        cr_expect(!address_check_request(&r, true));
         r.address[15] = 0;
-        cr_expect(callback_may_be(&r, true));
+        cr_expect(address_check_request(&r, true));
 }
 
 Test(check, knows_two_families) {
@@ -89,15 +89,15 @@ Test(check, knows_two_families) {
                 CallbackRequest r = request("10.77.0.2", 1229, 0);
 
                 r.family = families[i];
-                cr_expect(!callback_may_be(&r, true), "%u", r.family);
+                cr_expect(!address_check_request(&r, true), "%u", r.family);
         }
 }
 
 Test(check, calls_another_machine_and_this_one_only_when_told) {
         for (unsigned type = 0; type < __RTN_MAX; type++) {
-                cr_expect_eq(callback_may_go(type, false), type == RTN_UNICAST, "%u", type);
-                cr_expect_eq(
-                        callback_may_go(type, true), type == RTN_UNICAST || type == RTN_LOCAL, "%u", type);
+                cr_expect_eq(address_check_route(type, false), type == RTN_UNICAST, "%u", type);
+                cr_expect_eq(address_check_route(type, true), type == RTN_UNICAST || type == RTN_LOCAL, "%u",
+                        type);
         }
 }
 

@@ -20,7 +20,7 @@
 
 #include "callback-protocol.h"
 
-enum { PATIENCE_MS = 60000, PORT = 1229, MANY = 100 };
+enum { TIMEOUT_MS = 60000, PORT = 1229, MANY = 100 };
 
 #define OWN "10.99.0.1"
 
@@ -128,7 +128,7 @@ static int answer(int fd, int *ret_socket) {
         ssize_t n;
 
         *ret_socket = -1;
-        cr_assert_eq(poll(&p, 1, PATIENCE_MS), 1, "no answer");
+        cr_assert_eq(poll(&p, 1, TIMEOUT_MS), 1, "no answer");
         n = recvmsg(fd, &m, MSG_CMSG_CLOEXEC);
         close(fd);
         if (n <= 0)
@@ -153,7 +153,7 @@ static void expect_call(Host *h, int fd) {
         char c = 0;
 
         cr_assert_eq(answer(fd, &s), 0);
-        cr_assert_eq(poll(&p, 1, PATIENCE_MS), 1, "not called");
+        cr_assert_eq(poll(&p, 1, TIMEOUT_MS), 1, "not called");
         called = accept(h->tcp, NULL, NULL);
         cr_assert(called >= 0);
         cr_expect(fcntl(s, F_GETFL) & O_NONBLOCK);
