@@ -16,8 +16,8 @@ static bool may_be_ipv4(const CallbackRequest *r, bool local) {
                (first != 127 || local);
 }
 
-/* Only a link-local address has an interface. Of the addresses that begin with a zero byte, some
- * are IPv4 in disguise, and of the others only ::1 is in use. */
+/* Only a link-local address has an interface. Addresses that begin with a zero byte are IPv4-mapped, IPv4-compatible or
+ * reserved, except for ::1. */
 static bool may_be_ipv6(const CallbackRequest *r, bool local) {
         static const uint8_t loopback[16] = { [15] = 1 };
         bool link_local = r->address[0] == 0xfe && (r->address[1] & 0xc0) == 0x80;

@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Rules for every call. Pure. */
+/* Decides which addresses fenced-callback may connect to, and how often. No I/O. */
 
 #include "base.h"
 #include "callback-protocol.h"
 #include "token-bucket.h"
 
-/* The burst is the number of conversations of a listener. So many guests in trouble, each asking
- * once in two seconds, need 256 calls per second. Four times as many are allowed, so that a few
- * hostile guests ([Limits] in fence-virt.conf) cannot silence the rest. */
+/* The burst equals a listener's connection limit. That many guests, each retrying every two seconds, need 256 callbacks
+ * per second. The rate is four times that, so that a few hostile guests ([Limits] in fence-virt.conf) cannot starve the
+ * rest. */
 enum { CALL_BURST = 512, CALL_RATE = 1000 };
 #define CALL_LIMIT ((Rate){ .per_second = CALL_RATE, .burst = CALL_BURST })
 

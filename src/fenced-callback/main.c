@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Calls guests for the multicast listener (callback-protocol.h), and reads nothing from them. */
+/* fenced-callback: connects to guests for the multicast listener (callback-protocol.h). It never reads from them. */
 
 #include "address-check.h"
 #include "log.h"
@@ -16,8 +16,8 @@
 #include <sys/un.h>
 #include <systemd/sd-daemon.h>
 
-/* The executor sends its request as soon as it has connected. So above the maximum the oldest,
- * silent connection ends. Without requests the process ends until systemd starts it again. */
+/* The executor sends its request right after connecting, so above the maximum the oldest connection is idle and is
+ * closed. The process exits after IDLE_MS without requests; socket activation restarts it. */
 enum { CONNECTIONS_MAX = 64, IDLE_MS = 30000 };
 
 typedef union SocketAddress {
@@ -28,10 +28,10 @@ typedef union SocketAddress {
 } SocketAddress;
 
 typedef struct Server {
-        struct pollfd fds[1 + CONNECTIONS_MAX]; /* the listening socket, then the oldest */
+        struct pollfd fds[1 + CONNECTIONS_MAX]; /* the listening socket, then oldest first */
         nfds_t n_fds;
         int netlink_fd;
-        uid_t owner; /* of the listening socket. Only this user may ask */
+        uid_t owner; /* of the listening socket; the only permitted client */
         bool allow_local;
         Bucket calls;
 } Server;
@@ -40,11 +40,11 @@ static int refuse(const CallbackRequest *r) {
         char text[INET6_ADDRSTRLEN] = "?";
 
         (void) inet_ntop(r->family, r->address, text, sizeof(text));
-        log_warning("Refused to call %s port %u. For this host itself, use --allow-local", text, r->port);
+        log_warning("Refusing callback to %s port %u. For local addresses, use --allow-local", text, r->port);
         return EPERM;
 }
 
-/* 0 and a socket that connects, or a positive errno. */
+/* Returns 0 and a connecting socket, or a positive errno. */
 static int call(Server *s, const CallbackRequest *r, int *ret_fd) {
         SocketAddress sa = {};
         _cleanup_close_ int fd = -1;
@@ -77,7 +77,7 @@ static int call(Server *s, const CallbackRequest *r, int *ret_fd) {
         return 0;
 }
 
-/* Answers one request. If the answer cannot be sent at once, nobody waits for it. */
+/* Answers one request. If sending would block, the client is not waiting for the reply. */
 static void serve(Server *s, int fd) {
         union {
                 struct cmsghdr h;
@@ -135,12 +135,12 @@ static int run(Server *s) {
                 if (r == 0)
                         return 0;
                 if (r < 0 && errno != EINTR)
-                        return log_error_errno(errno, "Cannot wait: %m");
+                        return log_error_errno(errno, "poll() failed: %m");
                 if (r < 0)
                         continue;
                 for (nfds_t i = s->n_fds; i-- > 1;)
                         if (s->fds[i].revents != 0) {
-                                /* With POLLHUP, nobody waits for the guest any more. */
+                                /* With POLLHUP, the client has abandoned the callback. */
                                 if (s->fds[i].revents == POLLIN)
                                         serve(s, s->fds[i].fd);
                                 close_connection(s, i);
@@ -151,7 +151,7 @@ static int run(Server *s) {
         }
 }
 
-/* Only the owner of the socket may ask (SocketUser= in the socket unit). */
+/* Only the owner of the socket (SocketUser= in the socket unit) may send requests. */
 static int take_sockets(Server *s) {
         SocketAddress sa = {};
         socklen_t length = sizeof(sa) - 1;

@@ -12,7 +12,7 @@
 #include <sys/epoll.h>
 #include <sys/socket.h>
 
-/* Makes room for a newcomer if connection_table_admits() allows it. */
+/* Checks the connection limits, and evicts another connection if necessary. */
 static bool admit(Listener *l, const Address *address, bool idle) {
         Slot *victim = NULL;
 
@@ -35,7 +35,7 @@ static bool is_connection_error(int error) {
                error == ECONNRESET;
 }
 
-/* An idle channel still serves a guest. So no channel has to leave for another. */
+/* An idle channel still belongs to a guest, so channels are never evicted for one another. */
 static bool can_accept_channel(Listener *l, const Address *process) {
         const Limits *limits = &l->options.limits;
 
@@ -94,7 +94,7 @@ static int on_connection(sd_event_source *s, int listen_fd, uint32_t revents, vo
         return 0;
 }
 
-/* 0, or why the source of this datagram is not called back. */
+/* Returns 0, or the reason not to call back the source of this datagram. */
 static RefusalReason check(Listener *l, const Datagram *d, const Address *group) {
         RefusalReason reason = datagram_check(d, group, multicast_groups_serves(l->multicast, d->ifindex));
         unsigned type;

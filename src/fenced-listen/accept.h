@@ -5,5 +5,5 @@
 
 #include "listener.h"
 
-/* The event loop serves guests from now on. */
+/* Adds the sockets to the event loop and joins the multicast groups. */
 int accept_start(Listener *l);

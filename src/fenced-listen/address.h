@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* An address as a value. IPv4-mapped IPv6 becomes IPv4: a guest has one address only. */
+/* Comparable socket addresses. IPv4-mapped IPv6 addresses become IPv4, so that a guest has a single address. */
 
 #include "base.h"
 

@@ -2,7 +2,7 @@
 
 #include "callback-backoff.h"
 
-/* The index of this address, or else of the oldest failure. */
+/* Returns the index of this address, or else of the oldest failure. */
 static size_t find(const CallbackBackoff *s, const Address *address) {
         size_t oldest = 0;
 

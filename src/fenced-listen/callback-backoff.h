@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Remembers failed call-backs. Pure: the clock is an argument (CLOCK_MONOTONIC, usec). */
+/* Delays callbacks to addresses whose last callback failed. No I/O; the caller passes CLOCK_MONOTONIC in usec. */
 
 #include "address.h"
 #include "base.h"
 
-enum { CALLBACK_BACKOFF_MAX = 256 }; /* a new source replaces the one whose failure is oldest */
+enum { CALLBACK_BACKOFF_MAX = 256 }; /* a new entry replaces the oldest failure */
 
-#define CALLBACK_BACKOFF_USEC (2 * USEC_PER_SEC) /* from a failed call-back to the next attempt */
+#define CALLBACK_BACKOFF_USEC (2 * USEC_PER_SEC) /* from a failed callback to the next attempt */
 
 typedef struct BackoffEntry {
         Address address;
@@ -22,5 +22,5 @@ typedef struct CallbackBackoff {
 /* True when this address must not be called back yet. */
 bool callback_backoff_active(const CallbackBackoff *s, const Address *address, uint64_t now_usec);
 
-/* The guest could not be called back. */
+/* Records a failed callback. */
 void callback_backoff_add(CallbackBackoff *s, const Address *address, uint64_t now_usec);

@@ -22,12 +22,12 @@ int callback_take(int fd, int *ret_socket, int *ret_error) {
         } control;
         CallbackReply answer = {};
         uint8_t packet[sizeof(IpcHeader) + sizeof(answer)];
-        IpcFraming framing; /* as the executor asked */
+        IpcFraming framing; /* follows the executor's request */
         struct iovec iov = { packet, sizeof(packet) };
         struct msghdr m = { .msg_iov = &iov,
                 .msg_iovlen = 1,
                 .msg_control = &control,
-                /* Room for one descriptor. The kernel closes any others. */
+                /* Space for one descriptor. The kernel closes any others. */
                 .msg_controllen = CMSG_LEN(sizeof(int)) };
         _cleanup_close_ int received = -1;
         ssize_t n;

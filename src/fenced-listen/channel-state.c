@@ -14,7 +14,7 @@ void channel_state_clear(ChannelState *e) {
         *e = (ChannelState){};
 }
 
-/* "null" waits for another "null". Everything else overtakes. */
+/* A "null" queues behind another "null". In all other cases the newer request supersedes the older. */
 static bool is_superseded(const ChannelState *e) {
         return e->has_next &&
                (frame_action(e->request) != ACTION_NULL || frame_action(e->next) != ACTION_NULL);
@@ -50,7 +50,7 @@ void channel_state_failed(ChannelState *e, const Limits *limits, uint64_t now_us
         e->earliest_usec = now_usec + limits->unanswered_usec;
 }
 
-/* The guest repeats a request whose reply is still to come, or crossed with the repetition. */
+/* True if the guest repeats a request whose reply is still pending, or crossed the retransmission in transit. */
 static bool is_retransmission(const ChannelState *e, const uint8_t frame[static WIRE_SERIAL_SIZE],
         const Limits *limits, uint64_t now_usec) {
         bool crossed = e->answered && now_usec < e->in_flight_usec + limits->repeat_usec;
@@ -62,7 +62,7 @@ bool channel_state_request(ChannelState *e, const uint8_t frame[static WIRE_SERI
         const Limits *limits, uint64_t now_usec) {
         bool committed = e->phase == CHANNEL_COMMIT;
 
-        e->has_next = false; /* the guest has given that request up */
+        e->has_next = false; /* the guest has abandoned the queued request */
         if (is_retransmission(e, frame, limits, now_usec))
                 return false;
         memcpy(e->next, frame, sizeof(e->next));
@@ -130,7 +130,7 @@ static uint64_t earlier(uint64_t a, uint64_t b) {
         return a < b ? a : b;
 }
 
-/* When the guest must have taken the reply. */
+/* The time by which the guest must have read the reply. */
 static uint64_t reply_deadline(const ChannelState *e, const Limits *limits) {
         bool replies = e->phase == CHANNEL_READY || e->phase == CHANNEL_REPLY;
 

@@ -17,15 +17,15 @@ typedef struct Channel {
         sd_event_source *io, *deadline;
         uint32_t events; /* that io watches for */
         size_t next_size; /* bytes seen so far, from the beginning of exchange.next on */
-        ExecCall *call; /* unanswered */
+        ExecCall *call; /* pending */
         ExecSession session; /* from Open to Commit's answer */
         size_t held; /* size of the reply, as given to listener_hold_reply() */
-        uint64_t report_usec; /* of the next report at the earliest */
+        uint64_t report_usec; /* earliest time of the next report */
         ChannelCloseHandler on_close;
         void *userdata;
 } Channel;
 
-/* For a line whose reply, if any, has been sent completely. */
+/* Applies once the reply, if any, has been sent completely. */
 static const EvictionPriority priorities[] = {
         [CHANNEL_IDLE] = PRIORITY_IDLE,
         [CHANNEL_OPEN] = PRIORITY_BUSY,
@@ -38,7 +38,6 @@ static const Limits *limits(const Channel *l) {
         return &l->listener->options.limits;
 }
 
-/* Cancels what the executor does for this line. */
 static void cancel_request(Channel *l) {
         if (l->call)
                 exec_call_cancel(TAKE(l->call, NULL));
@@ -75,8 +74,8 @@ static void report_malformed(Channel *l) {
         (void) exec_client_report(l->listener->exec, REFUSED_SYNTAX, &origin, l->fd, NULL, NULL, &call);
 }
 
-/* The executor reads the requests (names.h). We only peek, each time from where we stopped
- * (SO_PEEK_OFF). This drops useless bytes: all that we have seen except the last `keep`. */
+/* The executor reads the requests (names.h); we only peek, continuing where we stopped (SO_PEEK_OFF). Discards all
+ * peeked bytes except the last `keep`. */
 static int discard_peeked(Channel *l, size_t keep) {
         int peeked;
         socklen_t size = sizeof(peeked);
@@ -95,7 +94,7 @@ static int discard_peeked(Channel *l, size_t keep) {
         return 0;
 }
 
-/* The steps below return 1: go on, 0: wait for an event, negative errno: the end of this line. */
+/* The steps below return 1 to continue, 0 to wait for an event, or a negative errno to close the channel. */
 
 static int step_read(Channel *l) {
         uint64_t now = listener_now(l->listener);
@@ -195,7 +194,7 @@ static int set_deadline(Channel *l, uint64_t deadline) {
                 DEADLINE_ACCURACY_USEC, on_deadline, l);
 }
 
-/* Edge-triggered, because bytes that stay unread would wake us up all the time. */
+/* Edge-triggered, because bytes that stay unread would otherwise wake us up continuously. */
 static uint32_t events(const ChannelState *e) {
         uint32_t in = channel_state_wants_input(e) ? EPOLLIN : 0;
         uint32_t out = e->phase == CHANNEL_REPLY && e->reply ? EPOLLOUT : 0;
@@ -221,7 +220,7 @@ static int wait_for_event(Channel *l, bool yielding) {
         l->slot.priority = l->held > 0 ? PRIORITY_UNREAD : priorities[e->phase];
         if (e->phase != CHANNEL_OPEN) /* in OPEN the executor reads */
                 r = discard_peeked(l, e->has_next ? l->next_size : e->scanner.n);
-        if (r >= 0 && (yielding || l->events != events(e))) { /* also reports bytes that came before */
+        if (r >= 0 && (yielding || l->events != events(e))) { /* also reports input that is already queued */
                 l->events = events(e);
                 r = sd_event_source_set_io_events(l->io, l->events);
         }
@@ -230,8 +229,8 @@ static int wait_for_event(Channel *l, bool yielding) {
         return set_deadline(l, yielding ? listener_now(l->listener) : deadline);
 }
 
-/* Goes on until there is something to wait for, or other connections have waited enough. more:
- * there may be bytes to read. May free the line. */
+/* Runs until the channel has to wait or to yield to other connections. more: input may be pending. May free the
+ * channel. */
 static void run(Channel *l, bool more) {
         unsigned reads = 0;
         int r;

@@ -2,7 +2,7 @@
 
 #include "connection-table.h"
 
-/* The oldest silent seat of this address, if the address has as many as it may have. */
+/* Returns the oldest idle slot of this address if the address has reached its limit, else NULL. */
 static Slot *idle_victim(const ConnectionTable *c, const Limits *limits, const Address *address) {
         Slot *s, *oldest = NULL;
         unsigned n = 0;

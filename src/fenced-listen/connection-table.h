@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Decides which connection must end for a newcomer when all seats are taken. Pure. */
+/* Tracks connection slots, and selects the connection to evict when a limit is reached. No I/O. */
 
 #include "address.h"
 #include "base.h"
@@ -9,20 +9,20 @@
 
 #include <sys/queue.h>
 
-/* Why a seat is taken. Above a limit the smallest value leaves first, then the oldest seat. */
+/* The lowest priority is evicted first, and within a priority the oldest slot. */
 typedef enum EvictionPriority {
-        PRIORITY_CLOSING, /* has its answer, and ought to close the connection */
+        PRIORITY_CLOSING, /* has its reply and should close the connection */
         PRIORITY_IDLE, /* has not sent a complete packet */
-        PRIORITY_HANDSHAKE, /* ought to answer us, or to accept our connection */
-        PRIORITY_UNREAD, /* ought to read a long reply, which can only be a list */
-        PRIORITY_BUSY, /* waits for the executor. Never has to leave */
+        PRIORITY_HANDSHAKE, /* should respond to us or accept our callback */
+        PRIORITY_UNREAD, /* should read a long reply, which can only be a list */
+        PRIORITY_BUSY, /* waits for the executor; never evicted */
 } EvictionPriority;
 
 typedef struct Slot {
         TAILQ_ENTRY(Slot) slots;
         Address address;
         EvictionPriority priority;
-        void (*destroy)(struct Slot *s); /* ends the connection and gives up the seat */
+        void (*destroy)(struct Slot *s); /* closes the connection and releases the slot */
 } Slot;
 
 typedef struct ConnectionTable {
@@ -30,18 +30,16 @@ typedef struct ConnectionTable {
         unsigned n;
 } ConnectionTable;
 
-/* May a newcomer from this address have a seat? If *ret_victim is set, then after the victim's
- * end(). silent: the newcomer has not sent a packet. limits->idle_per_address bounds the silent
- * seats of one address, limits->peers all seats. */
+/* True if a new connection from this address may take a slot. If *ret_victim is set, destroy it first. idle: the
+ * connection has not sent a packet. Enforces limits->idle_per_address and limits->connections. */
 bool connection_table_admits(const ConnectionTable *c, const Limits *limits, const Address *address,
         bool idle, Slot **ret_victim);
 
-/* The number of seats of this address. */
 unsigned connection_table_count(const ConnectionTable *c, const Address *address);
 
-/* The oldest seat of this standing, or NULL. */
+/* The oldest slot of this priority, or NULL. */
 Slot *connection_table_oldest(const ConnectionTable *c, EvictionPriority priority);
 
-/* Takes a seat without checking limits. The caller fills the other fields. */
+/* Adds a slot without checking limits. The caller fills in the other fields. */
 void connection_table_add(ConnectionTable *c, Slot *s);
 void connection_table_remove(ConnectionTable *c, Slot *s);

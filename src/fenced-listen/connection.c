@@ -16,13 +16,13 @@ typedef struct Connection {
         Slot slot; /* first: a Seat * is a Peer * */
         Listener *listener;
         Session conversation;
-        int fd; /* -1 before the call-back */
-        bool awaiting_socket; /* fd leads to fenced-callback, which will answer with the guest's socket */
-        bool over; /* the guest has hung up, or its time is up */
+        int fd; /* -1 before the callback */
+        bool awaiting_socket; /* fd is connected to fenced-callback, which will pass the guest's socket */
+        bool over; /* the guest has hung up or timed out */
         int udp_fd; /* borrowed from the listener. -1 for connections */
         uint32_t ifindex;
         sd_event_source *io, *deadline;
-        ExecCall *call; /* unanswered */
+        ExecCall *call; /* pending */
         ExecSession exec_session; /* from Open to Commit's answer */
         RefusalReason refused; /* for the report */
         size_t drained;
@@ -39,8 +39,8 @@ static const EvictionPriority priorities[] = {
         [STEP_REPORT] = PRIORITY_CLOSING,
 };
 
-/* A hang-up matters while the guest speaks and while the executor works. In other turns, the
- * level-triggered EPOLLRDHUP would only wake us up again and again. */
+/* A hang-up matters while the guest sends and while the executor works. In other steps, the level-triggered EPOLLRDHUP
+ * would cause a busy loop. */
 static const uint32_t events[] = {
         [STEP_READ] = EPOLLIN | EPOLLRDHUP,
         [STEP_AWAIT] = EPOLLIN | EPOLLRDHUP,
@@ -81,7 +81,7 @@ static void connection_close(Slot *slot) {
         free(p);
 }
 
-/* The steps below return 1: go on, 0: wait for an event, negative errno: the end of this peer. */
+/* The steps below return 1 to continue, 0 to wait for an event, or a negative errno to close the connection. */
 
 /* Peeks until the bytes are complete. In STEP_AWAIT the executor reads them, else we do. */
 static int step_read(Connection *p) {
@@ -119,8 +119,8 @@ static int step_write(Connection *p) {
         return 1;
 }
 
-/* Ends our side and reads what the guest still sends. Otherwise the kernel would answer these bytes
- * with a reset, which could overtake the reply. */
+/* Shuts down our side and discards remaining input. Otherwise the kernel would answer that input with a reset, which
+ * could make the guest lose the reply. */
 static int step_drain(Connection *p) {
         uint8_t scratch[4096];
         ssize_t n;
@@ -147,11 +147,11 @@ static int set_fd(Connection *p, int fd) {
         return sd_event_add_io(p->listener->event, &p->io, fd, 0, on_io, p);
 }
 
-/* The log has this once, not for each request. The guest did not fail: no callback_backoff_add(). */
+/* Logs once, not for each request. No back-off, because the guest is not at fault. */
 static int without_callback(Listener *l, int error) {
         if (!l->callback_lost)
                 log_error_errno(error,
-                        "Cannot call guests back: fence-virt-callback.service does not answer: %m. See its log");
+                        "Cannot call guests back: no reply from fence-virt-callback.service: %m. See its log");
         l->callback_lost = true;
         return error;
 }
@@ -166,7 +166,7 @@ static int await_socket(Connection *p, int fd) {
         return set_fd(p, own);
 }
 
-/* 0: no answer yet, or the guest's socket connects. Positive errno: the guest cannot be called. */
+/* Returns 0 if there is no reply yet or the socket is connecting, and a positive errno if the callback failed. */
 static int take_socket(Connection *p) {
         int fd, error, r = callback_take(p->fd, &fd, &error);
 
@@ -181,7 +181,7 @@ static int take_socket(Connection *p) {
         return error != 0 ? error : set_fd(p, fd);
 }
 
-/* A guest that refuses is alive: another host has answered. Its next request is welcome. */
+/* No back-off after ECONNREFUSED: the guest is alive, and another host has answered first. */
 static void connect_failed(Connection *p, int error) {
         if (error != ECONNREFUSED)
                 callback_backoff_add(&p->listener->backoff, &p->slot.address, listener_now(p->listener));
@@ -263,7 +263,7 @@ static int wait_for_event(Connection *p) {
         return r < 0 ? r : listener_set_timer(p->deadline, deadline);
 }
 
-/* Goes on until there is something to wait for. May free the peer. */
+/* Runs until the connection has to wait. May free the connection. */
 static void run(Connection *p) {
         int r;
 
@@ -328,7 +328,7 @@ static int on_io(sd_event_source *s, int fd, uint32_t revents, void *userdata) {
 static int on_deadline(sd_event_source *s, uint64_t usec, void *userdata) {
         Connection *p = userdata;
 
-        if (phase(p) == PHASE_PACKET) { /* part of a packet is reported */
+        if (phase(p) == PHASE_PACKET) { /* report a partial packet */
                 p->over = true;
                 run(p);
                 return 0;
@@ -341,7 +341,7 @@ static int on_deadline(sd_event_source *s, uint64_t usec, void *userdata) {
         return 0;
 }
 
-/* A peer without a descriptor. NULL when out of memory. */
+/* Creates a connection without a descriptor. Returns NULL when out of memory. */
 static Connection *connection_new(Listener *l, const Address *address, int udp_fd) {
         const Transport *t = l->options.transport;
         Connection *p = calloc(1, sizeof(*p));

@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* One guest: a socket, a deadline and a conversation. Only channel.c and this read from and write to
- * guests. A peer frees itself when it ends. Its failure does not affect other peers. */
+/* Socket I/O for a single request over TCP, vsock or a multicast callback. A connection frees itself when it closes.
+ * Its failure does not affect other connections. */
 
 #include "datagram.h"
 #include "listener.h"
 
-/* Both functions take a seat. The caller has checked that there is one. */
+/* Both functions take a slot. The caller has checked the limits. */
 
-/* fd: an accepted connection, which the peer owns, also on failure. */
+/* Takes ownership of the accepted socket fd, even on failure. */
 void connection_accept(Listener *l, int fd, const Address *address);
 
 /* udp_fd: the socket that received the datagram. The listener keeps it. */

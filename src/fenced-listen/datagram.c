@@ -21,7 +21,7 @@ int datagram_prepare(int fd) {
         } else if (setsockopt(fd, IPPROTO_IPV6, IPV6_RECVPKTINFO, &on, sizeof(on)) < 0 ||
                    setsockopt(fd, IPPROTO_IPV6, IPV6_MULTICAST_ALL, &off, sizeof(off)) < 0)
                 return -errno;
-        /* The kernel says ENOTCONN and shuts the socket down all the same. Nobody can undo this. */
+        /* The kernel returns ENOTCONN but still shuts the socket down, irreversibly. */
         return shutdown(fd, SHUT_WR) < 0 && errno != ENOTCONN ? -errno : 0;
 }
 

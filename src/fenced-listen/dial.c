@@ -18,7 +18,7 @@ struct Dial {
         Slot *channel; /* NULL unless connected */
         uint64_t connected_usec;
         uint64_t pause_usec;
-        bool warned; /* the log says that we wait for the socket; reset by a connection */
+        bool warned; /* "Waiting for" was logged; reset on connection */
 };
 
 bool dial_path_is_valid(const char *path) {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Connects to the channel of a guest whose hypervisor listens (mode='bind'), again and again. When
- * the socket is removed, the event loop ends: only a new process can see a new socket. */
+/* Connects and reconnects to a channel on which QEMU listens (mode='bind'). Exits the event loop when the socket is
+ * removed, because only a new process gets a bind mount of the new socket. */
 
 #include "listener.h"
 
@@ -19,6 +19,6 @@ DEFINE_CLEANUP(Dial *, dial_free);
 /* True for the absolute path of a file that fits into the address of a socket. */
 bool dial_path_is_valid(const char *path);
 
-/* Pure. How long to wait after a connection that lasted `lasted_usec`. 0: connecting failed.
- * before_usec: the pause before that connection. */
+/* The delay before reconnecting. lasted_usec: the duration of the last connection, or 0 if connecting failed.
+ * before_usec: the previous delay. */
 uint64_t dial_pause(uint64_t before_usec, uint64_t lasted_usec);

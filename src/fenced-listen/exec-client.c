@@ -8,12 +8,12 @@
 #include <sys/queue.h>
 #include <systemd/sd-bus.h>
 
-/* A broken connection lives on until sd-bus has ended its calls, while the next one is in use. */
+/* A broken connection is kept until sd-bus has failed its calls, while its successor is already in use. */
 typedef struct ExecConnection {
         ExecClient *client;
         sd_bus *bus;
         uint64_t id;
-        bool ready; /* authenticated. Before that, sending a descriptor would wait */
+        bool ready; /* authenticated. Before that, sending a descriptor would block */
         TAILQ_HEAD(ExecCallList, ExecCall) calls;
         TAILQ_ENTRY(ExecConnection) connections;
 } ExecConnection;
@@ -25,7 +25,7 @@ struct ExecClient {
         TAILQ_HEAD(ConnectionList, ExecConnection) connections;
         uint64_t last_id;
         unsigned n_calls, n_reports;
-        bool warned; /* the log says why there are no answers; reset by an answer */
+        bool warned; /* a failure was logged; reset by an answer */
 };
 
 typedef struct Method {
@@ -39,7 +39,7 @@ struct ExecCall {
         const Method *method;
         sd_bus_message *unsent; /* until the connection is ready */
         sd_bus_slot *slot;
-        ExecHandler handler; /* NULL: nobody waits for the answer */
+        ExecHandler handler; /* NULL: the answer is ignored */
         void *userdata;
 };
 
@@ -78,7 +78,7 @@ static void connection_free(ExecConnection *connection) {
 }
 DEFINE_CLEANUP(ExecConnection *, connection_free);
 
-/* Only the first of many failures is an error in the log. */
+/* Only the first of consecutive failures is logged as an error. */
 static void log_failure(ExecClient *c, const char *why) {
         log_full(c->warned ? LOG_DEBUG : LOG_ERR, "No answer from fence-virt-exec.service: %s", why);
         c->warned = true;
@@ -149,7 +149,7 @@ static void connection_ready(ExecConnection *connection) {
         }
 }
 
-/* sd-bus has ended the calls that were sent. The others end here. */
+/* sd-bus has failed the calls that were sent. This fails the unsent ones. */
 static void connection_lost(ExecConnection *connection) {
         if (connection->client->current == connection)
                 connection->client->current = NULL;
@@ -168,7 +168,6 @@ static int on_message(sd_bus_message *m, void *userdata, sd_bus_error *ret_error
         return 0;
 }
 
-/* Makes a new current connection. */
 static int connect_anew(ExecClient *c) {
         _cleanup_(connection_freep) ExecConnection *connection = calloc(1, sizeof(*connection));
         int r;
@@ -304,7 +303,7 @@ void exec_call_cancel(ExecCall *call) {
         if (call->unsent || call->method == &method_prove || call->method == &method_commit)
                 call_free(call);
         else
-                call->handler = NULL; /* Open may bring a session, and Report still counts */
+                call->handler = NULL; /* Open may still return a session, and Report still counts */
 }
 
 void exec_client_abort(ExecClient *c, const ExecSession *session) {

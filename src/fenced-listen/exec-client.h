@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The calls of the private bus (names.h). All are asynchronous, and no function here waits. Open
- * and Report connect to the executor if there is no connection. */
+/* Asynchronous client of the executor's private bus (names.h). Open and Report connect on demand. */
 
 #include "address.h"
 #include "base.h"
@@ -11,10 +10,10 @@
 
 #include <systemd/sd-event.h>
 
-/* Above these limits, Open and Report fail. Open sessions go on, with one call at a time each. */
+/* Above these limits, Open and Report fail. Open sessions continue, each with one call at a time. */
 enum {
         EXEC_CALLS_MAX = 1024, /* unanswered calls */
-        EXEC_REPORTS_MAX = 32, /* unanswered Reports. The audit can miss some of a flood */
+        EXEC_REPORTS_MAX = 32, /* unanswered Reports. The audit log may miss part of a flood */
         EXEC_QUEUE_MAX = 1024, /* messages that the executor has not read */
 };
 
@@ -41,8 +40,8 @@ typedef struct ExecAnswer {
         size_t reply_size;
 } ExecAnswer;
 
-/* The event loop calls this once, after the call was freed. No function of this header calls it.
- * answer is NULL when the executor refused, failed or vanished: close without sending anything. */
+/* Called once from the event loop, after the call was freed, and never from a function of this header. answer is NULL
+ * if the executor refused, failed or disconnected: close without sending anything. */
 typedef void (*ExecHandler)(const ExecAnswer *answer, void *userdata);
 
 /* path: the executor's socket. */
@@ -57,7 +56,7 @@ DEFINE_CLEANUP(ExecClient *, exec_client_free);
  * a limit.
  *
  * datagram: WIRE_PACKET_SIZE bytes if the origin has a source, else NULL. With NULL, the executor
- * reads the request from evidence_fd, and nobody else may read there until the answer. */
+ * reads the request from evidence_fd, and the caller must not read from it until the answer. */
 int exec_client_open(ExecClient *c, const ExecOrigin *origin, int evidence_fd, const uint8_t *datagram,
         ExecHandler handler, void *userdata, ExecCall **ret_call);
 int exec_client_prove(ExecClient *c, const ExecSession *session,

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Finds requests in the stream of a channel, where other bytes may precede or interrupt a frame.
- * Pure: the clock is an argument (CLOCK_MONOTONIC, usec). */
+/* Finds requests in the byte stream of a channel, where garbage may precede or interrupt a frame. No I/O; the caller
+ * passes CLOCK_MONOTONIC in usec. */
 
 #include "base.h"
 #include "wire.h"
@@ -19,17 +19,17 @@ typedef enum FrameFound {
         FRAME_MALFORMED, /* an invalid frame. Bytes of it that may begin another frame were kept */
 } FrameFound;
 
-/* Where the next bytes go. *ret_size: what is missing in the frame, never 0. Zeroed is empty. */
+/* Returns where to put the next bytes. *ret_size: how many the frame lacks, never 0. A zeroed scanner is empty. */
 uint8_t *frame_buffer(FrameScanner *s, size_t *ret_size);
 
-/* The caller has put n bytes there. ret is written for FRAME_REQUEST only. */
+/* Call after writing n bytes to frame_buffer(). Sets ret only for FRAME_REQUEST. */
 FrameFound frame_received(
         FrameScanner *s, size_t n, uint64_t now_usec, uint8_t ret[static WIRE_SERIAL_SIZE]);
 
 /* When to call frame_expire() if the frame is still incomplete. UINT64_MAX: no frame has begun. */
 uint64_t frame_deadline(const FrameScanner *s, uint64_t frame_usec);
 
-/* Forgets the incomplete frame. */
+/* Discards the incomplete frame. */
 void frame_expire(FrameScanner *s);
 
 /* True when b repeats request a: action, target and seqno are the same. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* What strangers can cost us at most. Tests use smaller Limits, so that they need not wait. */
+/* Resource limits and timeouts for unauthenticated clients. Tests use smaller Limits to run faster. */
 
 #include "base.h"
 
@@ -22,15 +22,15 @@ typedef struct Limits {
         uint64_t handshake_usec; /* from accept or datagram to the guest's last byte before COMMIT */
         uint64_t connect_usec; /* for connecting to a guest */
         uint64_t write_usec; /* from the executor's answer until the guest has the reply */
-        uint64_t drain_usec; /* from there until the guest closes. Also for a report */
+        uint64_t drain_usec; /* from then until the guest closes. Also the timeout of a report */
         uint64_t pause_usec; /* see listener_pause() */
 
         /* For channels only. */
         unsigned channels_per_process;
         uint64_t frame_usec; /* from the first byte of a frame to the last */
         uint64_t unanswered_usec; /* from an unanswered request to the next one */
-        uint64_t repeat_usec; /* an equal request so soon after the reply crossed with the reply */
-        uint64_t consumed_poll_usec; /* how often to look whether the guest has taken the reply */
+        uint64_t repeat_usec; /* an identical request this soon after the reply is a retransmission */
+        uint64_t consumed_poll_usec; /* interval for checking whether the guest has read the reply */
         uint64_t report_usec; /* between two reports about a channel */
 } Limits;
 

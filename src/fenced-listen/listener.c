@@ -65,7 +65,7 @@ void listener_release_slot(Listener *l, Slot *slot, size_t reply_size) {
         connection_table_remove(&l->table, slot);
         l->released_usec = listener_now(l);
         l->warned = false;
-        if (l->idle && l->table.n == 0) /* a channel that stays causes no wake-ups */
+        if (l->idle && l->table.n == 0) /* no idle timer while a channel is connected */
                 (void) listener_set_timer(l->idle, l->released_usec + l->options.idle_usec);
         if (sd_event_source_get_enabled(l->pause, &paused) > 0)
                 resume_listening(l); /* descriptors and memory are free now */
@@ -80,7 +80,7 @@ static int on_idle(sd_event_source *s, uint64_t usec, void *userdata) {
         if (exec_client_outstanding(l->exec) > 0)
                 since = now;
         if (now >= since + l->options.idle_usec)
-                return sd_event_exit(l->event, 0); /* the next connection starts us again */
+                return sd_event_exit(l->event, 0); /* socket activation restarts us */
         return listener_set_timer(l->idle, since + l->options.idle_usec);
 }
 

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* fenced-listen: receives requests from guests over one transport and relays them to the executor. */
+
 #include "accept.h"
 #include "dial.h"
 #include "log.h"
@@ -61,7 +63,7 @@ static int settle_options(Arguments *a) {
         if (misplaced)
                 return log_error_errno(EINVAL, "--transport=%s does not support %s", t->name, misplaced);
         if (a->idle_given && a->connect)
-                return log_error_errno(EINVAL, "--idle= and --connect= exclude each other");
+                return log_error_errno(EINVAL, "--idle= and --connect= are mutually exclusive");
         if (!t->idles || a->connect)
                 o->idle_usec = 0;
         return 0;
@@ -111,33 +113,33 @@ static int parse_argv(int argc, char *argv[], Arguments *a) {
                         r = set_connect(a, optarg);
                         break;
                 default:
-                        r = -EINVAL; /* getopt has said why */
+                        r = -EINVAL; /* getopt has logged the error */
                 }
         if (r >= 0 && optind < argc)
-                return log_error_errno(EINVAL, "%s: only options are expected", argv[optind]);
+                return log_error_errno(EINVAL, "%s: unexpected argument", argv[optind]);
         return r < 0 ? r : settle_options(a);
 }
 
-/* A conversation needs two descriptors: its socket, and a copy in a message to the executor. If
- * LimitNOFILE= is low, there are fewer conversations, so that each can be finished. */
+/* A connection needs two descriptors: its socket, and a copy in a message to the executor. If LimitNOFILE= is low,
+ * allow fewer connections, so that each can complete. */
 static int fit_descriptors(Limits *limits) {
         rlim_t needed = 2 * limits->connections + DESCRIPTORS_SPARE;
         struct rlimit limit;
 
         if (getrlimit(RLIMIT_NOFILE, &limit) < 0)
-                return log_error_errno(errno, "Cannot read the limit of descriptors: %m");
+                return log_error_errno(errno, "Cannot read RLIMIT_NOFILE: %m");
         if (limit.rlim_cur >= needed)
                 return 0;
         limit.rlim_cur = limit.rlim_max < needed ? limit.rlim_max : needed;
         if (setrlimit(RLIMIT_NOFILE, &limit) < 0)
-                return log_error_errno(errno, "Cannot raise the limit of descriptors: %m");
+                return log_error_errno(errno, "Cannot raise RLIMIT_NOFILE: %m");
         if (limit.rlim_cur >= needed)
                 return 0;
         if (limit.rlim_cur < 2 * DESCRIPTORS_SPARE)
                 return log_error_errno(
                         EMFILE, "LimitNOFILE= is too low: set at least %d", 2 * DESCRIPTORS_SPARE);
         limits->connections = (unsigned) (limit.rlim_cur - DESCRIPTORS_SPARE) / 2;
-        log_warning("LimitNOFILE= is low and allows only %u conversations", limits->connections);
+        log_warning("LimitNOFILE= is low and allows only %u connections", limits->connections);
         return 0;
 }
 
@@ -175,14 +177,14 @@ static int run(int argc, char *argv[]) {
         if (r >= 0)
                 r = sd_event_set_watchdog(event, true);
         if (r < 0)
-                return log_error_errno(r, "Cannot make an event loop: %m");
+                return log_error_errno(r, "Cannot create the event loop: %m");
         r = listener_new(event, o, &listener);
         if (r >= 0)
                 r = accept_start(listener);
         if (r >= 0 && arguments.connect)
                 r = dial_new(listener, arguments.connect, &dial);
         if (r < 0)
-                return log_error_errno(r, "Cannot serve: %m");
+                return log_error_errno(r, "Cannot start the listener: %m");
         (void) sd_notify(false, "READY=1");
         r = sd_event_loop(event);
         (void) sd_notify(false, "STOPPING=1");

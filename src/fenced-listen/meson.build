@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-# Everything but main() is a library, for the tests. No libcrypto, no libvirt: see shared_dep.
+# Everything but main() is a library, for the tests. It links neither libcrypto nor libvirt: see shared_dep.
 listen_inc = include_directories('.')
 liblisten = static_library('listen', 'address.c', 'callback-client.c', 'seccomp-filter.c', 'session.c', 'connection-table.c', 'datagram.c', 'dial.c',
         'accept.c', 'exec-bus.c', 'exec-client.c', 'channel-state.c', 'frame-scanner.c', 'channel.c', 'listener.c', 'unix-socket.c',

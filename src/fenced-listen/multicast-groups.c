@@ -11,7 +11,7 @@
 #include <sys/epoll.h>
 #include <systemd/sd-daemon.h>
 
-/* An interface that is wanted. */
+/* An interface that passes the filter. */
 typedef struct Member {
         int ifindex;
         char name[IFNAMSIZ];
@@ -72,7 +72,7 @@ static void leave(const MulticastGroups *m, int ifindex) {
                 (void) change(m->fds[i], m->groups + i, ifindex, false); /* fails if not joined */
 }
 
-/* The log has failures only when the interface is new. */
+/* Failures are warnings only for a new interface. */
 static Member join(const MulticastGroups *m, const Interface *i) {
         int level = find(m->members, m->n_members, i->ifindex) ? LOG_DEBUG : LOG_WARNING;
         Member member = { .ifindex = i->ifindex };
@@ -161,7 +161,7 @@ static int on_change(sd_event_source *s, int fd, uint32_t revents, void *userdat
 
         if (r >= 0)
                 r = multicast_groups_update(m);
-        return r < 0 ? log_error_errno(r, "Cannot follow the network interfaces: %m") : 0;
+        return r < 0 ? log_error_errno(r, "Cannot track network interface changes: %m") : 0;
 }
 
 int multicast_groups_new(sd_event *event, const NetlinkSockets *netlink, const int *fds, size_t n_fds,

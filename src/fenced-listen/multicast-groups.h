@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Joins the groups that the sockets are bound to, on every interface that is served, and follows
- * changes of the interfaces. systemd keeps the sockets and what they joined. So this also leaves
- * groups that an earlier process joined, on interfaces that are no longer wanted. */
+/* Joins the sockets' multicast groups on every served interface, and tracks interface changes. Memberships outlive the
+ * process because systemd keeps the sockets, so this also leaves groups that an earlier process joined on interfaces
+ * that are no longer wanted. */
 
 #include "address.h"
 #include "base.h"
@@ -20,12 +20,12 @@ typedef struct InterfaceFilter {
         bool local; /* loopback as well */
 } InterfaceFilter;
 
-/* True for an interface that is up, supports multicast, is no port, and matches the filter. */
+/* True for an interface that is up, supports multicast, is not a bridge or bond port, and matches the filter. */
 bool interface_is_wanted(const Interface *i, const InterfaceFilter *filter);
 
 typedef struct MulticastGroups MulticastGroups;
 
-/* Borrows fds and the filter's strings. An interface that cannot be joined is only a warning. */
+/* Borrows fds and the filter's strings. Failure to join on an interface is only a warning. */
 int multicast_groups_new(sd_event *event, const NetlinkSockets *netlink, const int *fds, size_t n_fds,
         const InterfaceFilter *filter, MulticastGroups **ret);
 void multicast_groups_free(MulticastGroups *m);

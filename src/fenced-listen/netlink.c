@@ -5,7 +5,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-enum { ATTEMPTS = 5 }; /* at a list that no change interrupts; each change is announced anyway */
+enum { ATTEMPTS = 5 }; /* to get an uninterrupted dump; each change is announced anyway */
 
 bool netlink_take(NetlinkSockets *s, int fd) {
         int *slot = rtnetlink_is_socket(fd, RTMGRP_LINK) ? &s->watch
@@ -15,8 +15,8 @@ bool netlink_take(NetlinkSockets *s, int fd) {
 
         if (!slot || *slot >= 0)
                 return false;
-        /* systemd polls `watch` while no listener runs, and a lost message would end the socket
-         * unit. Losing one does no harm: any message makes us list all interfaces. */
+        /* systemd polls `watch` while no listener runs, and an overrun would fail the socket unit. Losing a message is
+         * harmless: any message makes us list all interfaces. */
         if (slot == &s->watch)
                 (void) setsockopt(fd, SOL_NETLINK, NETLINK_NO_ENOBUFS, &on, sizeof(on));
         *slot = fd;
@@ -41,8 +41,8 @@ static int read_interface(const struct nlmsghdr *h, Interface *ret) {
         return 0;
 }
 
-/* Adds the interfaces of one piece of the kernel's list. 1: another piece follows. 0: this was the
- * last one. -EINTR: the same, but something changed meanwhile. */
+/* Adds the interfaces in one chunk of a dump. Returns 1 if more follow, 0 at the end, and -EINTR at the end of a dump
+ * that a change interrupted. */
 static int read_chunk(RtnetlinkBytes chunk, Interface *table, size_t *n, bool *interrupted) {
         const struct nlmsghdr *h;
 

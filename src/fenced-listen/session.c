@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-/* The first two count from the start of the conversation, the others from the start of a phase. */
+/* PACKET and HANDSHAKE count from the start of the session, the others from the start of the phase. */
 typedef enum Until {
         UNTIL_NEVER = 0,
         UNTIL_PACKET,

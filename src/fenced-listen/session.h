@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* One request, from the first byte to the last: what comes next, its size and its deadline. Pure:
- * no descriptor and no bus, and the clock is an argument (CLOCK_MONOTONIC, usec).
+/* The protocol state machine of one request: its phases, their sizes and their deadlines. No I/O; the caller passes
+ * CLOCK_MONOTONIC in usec.
  *
  *   tcp        PACKET -> OPEN -> CHALLENGE -> PROVE -> ANSWER -> RESPONSE
  *                -> COMMIT -> REPLY -> DRAIN -> END
@@ -20,35 +20,35 @@
 typedef enum Phase {
         PHASE_END = 0, /* close */
         PHASE_PACKET, /* the guest's request */
-        PHASE_OPEN, /* executor: who signed it? */
+        PHASE_OPEN, /* the executor authenticates the packet */
         PHASE_CONNECT, /* call the guest back */
         PHASE_CHALLENGE, /* the guest's challenge */
-        PHASE_PROVE, /* executor: answer it, and challenge the guest */
+        PHASE_PROVE, /* the executor responds to it and challenges the guest */
         PHASE_ANSWER, /* response and challenge, to the guest */
-        PHASE_RESPONSE, /* the guest's answer */
-        PHASE_COMMIT, /* executor: do it */
+        PHASE_RESPONSE, /* the guest's response */
+        PHASE_COMMIT, /* the executor runs the request */
         PHASE_REPLY, /* the result, to the guest */
-        PHASE_DRAIN, /* until the guest closes: our close could overtake the result with a reset */
-        PHASE_REPORT, /* executor: note the refusal, and the address of the connection */
+        PHASE_DRAIN, /* until the guest closes: a reset caused by our close could discard the result */
+        PHASE_REPORT, /* the executor logs the refusal and the remote address */
         _PHASE_MAX,
 } Phase;
 
-/* Whose turn it is. */
+/* The kind of I/O that a phase needs. */
 typedef enum SessionStep {
-        STEP_DONE, /* over */
-        STEP_READ, /* the guest speaks */
-        STEP_AWAIT, /* the guest speaks, and the executor reads it from the connection (names.h) */
-        STEP_WRITE, /* the guest listens */
-        STEP_CALL, /* the executor */
+        STEP_DONE,
+        STEP_READ, /* read from the guest */
+        STEP_AWAIT, /* wait for input that the executor will read from the connection (names.h) */
+        STEP_WRITE, /* write to the guest */
+        STEP_CALL, /* call the executor */
         STEP_CONNECT,
         STEP_DRAIN,
-        STEP_REPORT, /* the executor, even when the guest has gone */
+        STEP_REPORT, /* call the executor, even if the guest has hung up */
 } SessionStep;
 
 typedef struct Session {
         const Phase *flow, *unsigned_flow;
         WireKind kind;
-        uint64_t started_usec, entered_usec; /* start of the conversation and of its phase */
+        uint64_t started_usec, entered_usec; /* start of the session and of its phase */
         uint8_t in[WIRE_PACKET_SIZE];
         uint8_t answer[WIRE_MAC_SIZE + WIRE_CHALLENGE_SIZE];
         uint8_t *reply; /* owned */
@@ -64,7 +64,7 @@ void session_clear(Session *c);
 Phase session_phase(const Session *c);
 SessionStep session_step(const Session *c);
 
-/* When this phase must be over. UINT64_MAX while the executor commits. A guest cannot extend it. */
+/* The deadline of this phase, UINT64_MAX during COMMIT. A guest cannot extend it. */
 uint64_t session_deadline(const Session *c, const Limits *limits);
 
 /* How many bytes the guest sends or receives in this phase. */
@@ -77,7 +77,7 @@ RefusalReason session_received(Session *c, uint64_t now_usec);
 const uint8_t *session_pending(const Session *c, size_t *ret_size);
 void session_sent(Session *c, size_t n, uint64_t now_usec);
 
-/* Goes on with PHASE_REPORT, from any phase. */
+/* Jumps to PHASE_REPORT from any phase. */
 void session_refuse(Session *c, uint64_t now_usec);
 
 /* Ends a phase in which the guest sends and receives nothing. */

@@ -116,13 +116,13 @@ int transport_take_sockets(
 
         n = sd_listen_fds_with_names(false, &names);
         if (n < 0)
-                return log_error_errno(n, "Cannot take the sockets that systemd passes: %m");
+                return log_error_errno(n, "Cannot get the sockets from systemd: %m");
         if (n == 0)
                 return log_error_errno(ENOTCONN,
-                        "systemd passes no socket. Start fence-virt-listen@%s.socket instead", t->name);
+                        "systemd passed no socket. Start fence-virt-listen@%s.socket instead", t->name);
         if (n > SOCKETS_MAX)
                 return log_error_errno(
-                        E2BIG, "systemd passes %d sockets. At most %d are possible", n, SOCKETS_MAX);
+                        E2BIG, "systemd passed %d sockets. At most %d are supported", n, SOCKETS_MAX);
         for (int i = 0; i < n; i++) {
                 int fd = SD_LISTEN_FDS_START + i, r;
 
@@ -139,7 +139,7 @@ int transport_take_sockets(
                         "ListenNetlink=route 1",
                         t->name);
         if (taken == 0)
-                return log_error_errno(ENOTCONN, "systemd passes no %s", t->socket);
+                return log_error_errno(ENOTCONN, "systemd passed no %s", t->socket);
         *ret_n = taken;
         return 0;
 }

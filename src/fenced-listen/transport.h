@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Everything that differs between transports. */
+/* Describes the transports (tcp, multicast, serial, vsock), and validates the sockets that systemd passes. */
 
 #include "limits.h"
 #include "netlink.h"
@@ -17,7 +17,7 @@ typedef struct Transport {
         bool joins; /* joins multicast groups on interfaces */
         bool has_local; /* recognises requests from this host, which need --allow-local */
         bool dials; /* supports --connect= */
-        const char *socket; /* what check() wants, for error messages */
+        const char *socket; /* what check() expects, for error messages */
         bool (*check)(int fd);
 } Transport;
 
@@ -28,8 +28,7 @@ const Transport *transport_find(const char *name);
  * by default the name of the unit, ANYTHING@NAME.socket. */
 bool transport_owns(const Transport *t, const char *fd_name);
 
-/* Takes the sockets that systemd passed and makes them non-blocking. All must belong to this
- * transport. A transport that joins also needs both rtnetlink sockets. Errors are logged here:
- * -ENOTCONN for a missing socket, -EPROTOTYPE for a wrong socket. */
+/* Takes the sockets that systemd passed and makes them non-blocking. All must belong to this transport; multicast also
+ * needs both rtnetlink sockets. Logs errors: -ENOTCONN for a missing socket, -EPROTOTYPE for a wrong one. */
 int transport_take_sockets(
         const Transport *t, NetlinkSockets *netlink, int ret_fds[static SOCKETS_MAX], size_t *ret_n);

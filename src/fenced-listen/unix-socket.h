@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Unix sockets, and what the kernel knows about the other end. */
+/* Connects unix sockets, and queries the kernel about their other end. */
 
 #include "address.h"
 #include "base.h"
 
-/* Connects without waiting. *ret does not block. -EAGAIN when the queue of the socket is full. The
- * kernel gets exactly the bytes of the path, which seccomp-filter.h relies upon. */
+/* Connects a non-blocking socket. -EAGAIN if the backlog is full. The address length covers exactly the path, without a
+ * NUL; seccomp-filter.h relies on that. */
 int unix_socket_connect(const char *path, int *ret);
 
 /* The process at the other end, as an address: equal for all its connections, or AF_UNSPEC. */
