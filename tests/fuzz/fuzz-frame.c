@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* What a guest writes to a channel, cut into pieces (the first byte says how): the same frames are found as by looking at all
- * of it at once. */
+/* Feeds channel input to the scanner in chunks, whose size the first byte selects. The scanner must find the same
+ * frames as a search of the whole input. */
 
 #include <string.h>
 
@@ -11,7 +11,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-/* The first frame from *offset on, which is moved behind it; NULL when there is none. */
+/* Returns the first frame at or after *offset and advances *offset past it, or returns NULL. */
 static const uint8_t *next_frame(const uint8_t *data, size_t size, size_t *offset) {
         for (; *offset + WIRE_SERIAL_SIZE <= size; ++*offset) {
                 const uint8_t *frame = data + *offset;

@@ -16,7 +16,7 @@ static CallbackRequest request(const char *text, uint16_t port, uint32_t ifindex
         return r;
 }
 
-Test(check, lets_unicast_addresses_of_others_be_called_and_loopback_only_when_told) {
+Test(address_check, allows_unicast_and_loopback_only_with_allow_local) {
         enum { NEVER, LOCAL, ALWAYS };
         static const struct {
                 const char *address;
@@ -70,7 +70,7 @@ Test(check, lets_unicast_addresses_of_others_be_called_and_loopback_only_when_to
         }
 }
 
-Test(check, takes_an_address_in_its_only_form) {
+Test(address_check, accepts_only_canonical_addresses) {
         CallbackRequest r = request("10.77.0.2", 1229, 0);
 
         r.address[4] = 1;
@@ -82,7 +82,7 @@ Test(check, takes_an_address_in_its_only_form) {
         cr_expect(address_check_request(&r, true));
 }
 
-Test(check, knows_two_families) {
+Test(address_check, accepts_only_ipv4_and_ipv6) {
         static const uint16_t families[] = { AF_UNSPEC, AF_UNIX, AF_NETLINK, AF_VSOCK, UINT16_MAX };
 
         for (size_t i = 0; i < ELEMENTSOF(families); i++) {
@@ -93,7 +93,7 @@ Test(check, knows_two_families) {
         }
 }
 
-Test(check, calls_another_machine_and_this_one_only_when_told) {
+Test(address_check, calls_another_machine_and_this_one_only_when_told) {
         for (unsigned type = 0; type < __RTN_MAX; type++) {
                 cr_expect_eq(address_check_route(type, false), type == RTN_UNICAST, "%u", type);
                 cr_expect_eq(address_check_route(type, true), type == RTN_UNICAST || type == RTN_LOCAL, "%u",
@@ -101,7 +101,7 @@ Test(check, calls_another_machine_and_this_one_only_when_told) {
         }
 }
 
-Test(check, lets_a_burst_through_and_then_a_steady_rate) {
+Test(address_check, lets_a_burst_through_and_then_a_steady_rate) {
         uint64_t now = 1000 * USEC_PER_SEC;
         Bucket calls = {};
         unsigned n = 0;

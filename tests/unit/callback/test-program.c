@@ -178,7 +178,7 @@ Test(program, answers_with_a_socket_that_connects) {
         teardown(&h);
 }
 
-Test(program, calls_neither_this_host_nor_nowhere_nor_low_ports) {
+Test(program, refuses_local_and_unroutable_addresses_and_privileged_ports) {
         Host h;
 
         setup(&h, NULL);
@@ -192,7 +192,7 @@ Test(program, calls_neither_this_host_nor_nowhere_nor_low_ports) {
         teardown(&h);
 }
 
-Test(program, ends_only_the_connection_of_a_malformed_message) {
+Test(program, closes_only_the_connection_of_a_malformed_message) {
         uint8_t rubbish[sizeof(CallbackRequest) + 1] = {};
         static const size_t sizes[] = { 1, sizeof(CallbackRequest) - 1, sizeof(CallbackRequest) + 1 };
         Host h;
@@ -207,15 +207,15 @@ Test(program, ends_only_the_connection_of_a_malformed_message) {
         teardown(&h);
 }
 
-Test(program, is_not_kept_busy_by_the_silent) {
-        int silent[MANY];
+Test(program, is_not_blocked_by_idle_connections) {
+        int idle[MANY];
         Host h;
 
         setup(&h, "--allow-local");
         for (size_t i = 0; i < MANY; i++)
-                silent[i] = ask_bytes(&h, NULL, 0);
+                idle[i] = ask_bytes(&h, NULL, 0);
         expect_call(&h, ask(&h, OWN, PORT));
-        expect_error(silent[0], -1); /* the oldest connection had to leave */
+        expect_error(idle[0], -1); /* the oldest connection was evicted */
         teardown(&h);
 }
 
@@ -233,7 +233,7 @@ Test(program, serves_the_owner_of_the_socket_only) {
         teardown(&h);
 }
 
-Test(program, calls_nobody_for_a_listener_that_has_given_up) {
+Test(program, skips_the_callback_when_the_client_has_hung_up) {
         Host h;
 
         setup(&h, "--allow-local");

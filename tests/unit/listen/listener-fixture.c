@@ -68,7 +68,7 @@ void ask(int fd, const char *target) {
         guest_send(fd, packet, sizeof(packet));
 }
 
-/* Plays the guest until it has said everything. */
+/* Runs the guest's side of the handshake. */
 void run_handshake(int fd, const char *target) {
         const struct VectorHandshake *v = fake_handshake();
 

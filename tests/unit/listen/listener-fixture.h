@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* For the tests of a listener. A function that fails ends the test. */
+/* Runs a listener against a fake executor. A function that fails aborts the test. */
 
 #include <arpa/inet.h>
 #include <criterion/criterion.h>

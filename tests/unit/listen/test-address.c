@@ -17,7 +17,7 @@ static Address address(const char *text, uint32_t scope) {
         return address_from_sockaddr(&sa);
 }
 
-Test(address, is_what_the_kernel_said) {
+Test(address, is_converted_from_a_sockaddr) {
         SocketAddress v4 = { .in = { .sin_family = AF_INET } },
                       v6 = { .in6 = { .sin6_family = AF_INET6, .sin6_scope_id = 7 } };
         static const uint8_t zero[12];
@@ -54,7 +54,7 @@ Test(address, has_an_interface_only_when_it_is_link_local) {
         cr_expect(address_equal(&a, &b));
 }
 
-Test(address, equals_nothing_when_it_is_none) {
+Test(address, equals_nothing_when_unspecified) {
         SocketAddress sa = { .sa.sa_family = AF_UNIX };
         Address a = address_from_sockaddr(&sa);
 
@@ -62,7 +62,7 @@ Test(address, equals_nothing_when_it_is_none) {
         cr_expect_eq(address_size(&a), 0);
 }
 
-Test(address, knows_groups) {
+Test(address, recognises_multicast) {
         static const struct {
                 const char *text;
                 bool multicast;
@@ -100,7 +100,7 @@ Test(address, of_vsock_is_the_cid) {
         }
 }
 
-Test(address, of_an_ip_host_is_no_vsock_host) {
+Test(address, of_an_ip_host_is_not_the_vsock_host) {
         const Address a = { .family = AF_INET };
 
         cr_expect_not(address_is_vsock_host(&a));

@@ -10,7 +10,7 @@ static Address number(unsigned n) {
         return (Address){ .family = AF_INET, .bytes = { 10, 0, (uint8_t) (n >> 8), (uint8_t) n } };
 }
 
-Test(sources, avoids_a_guest_for_two_seconds_after_a_call_back_that_failed) {
+Test(callback_backoff, lasts_two_seconds_after_a_failed_callback) {
         Address bad = number(1), good = number(2);
         CallbackBackoff s = {};
 
@@ -22,7 +22,7 @@ Test(sources, avoids_a_guest_for_two_seconds_after_a_call_back_that_failed) {
         cr_expect(!callback_backoff_active(&s, &good, NOW));
 }
 
-Test(sources, forget_the_oldest_failure) {
+Test(callback_backoff, evicts_the_oldest_failure) {
         Address first = number(0), second = number(1);
         CallbackBackoff s = {};
 

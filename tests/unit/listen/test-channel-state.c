@@ -34,7 +34,7 @@ static void expect_request(const ChannelState *e, Action action, uint8_t number)
         cr_assert_arr_eq(e->request, frame(action, number).bytes, WIRE_SERIAL_SIZE);
 }
 
-/* An exchange with one request, in this state. */
+/* A channel state with one request, in this phase. */
 static ChannelState in(ChannelPhase phase, Action action, uint8_t number) {
         ChannelState e = {};
         size_t size;
@@ -64,7 +64,7 @@ static ChannelState answered(Action action, uint8_t number) {
         return e;
 }
 
-Test(exchange, reads_while_no_reply_is_on_its_way_and_no_null_waits) {
+Test(channel_state, reads_unless_a_reply_is_in_flight_or_a_null_is_queued) {
         static const bool listens[] = { true, true, true, true, false };
 
         for (ChannelPhase phase = CHANNEL_OPEN; phase <= CHANNEL_REPLY; phase++) {
@@ -79,7 +79,7 @@ Test(exchange, reads_while_no_reply_is_on_its_way_and_no_null_waits) {
         }
 }
 
-Test(exchange, keeps_the_last_one_of_those_that_cannot_be_served_yet) {
+Test(channel_state, queues_only_the_latest_request) {
         ChannelState e = in(CHANNEL_OPEN, ACTION_OFF, 1);
 
         cr_expect_not(request(&e, ACTION_OFF, 2, NOW));
@@ -96,7 +96,7 @@ Test(exchange, keeps_the_last_one_of_those_that_cannot_be_served_yet) {
         channel_state_clear(&e);
 }
 
-Test(exchange, swallows_the_same_request_in_every_state) {
+Test(channel_state, ignores_a_retransmission_in_every_phase) {
         static const Action actions[] = { ACTION_OFF, ACTION_NULL };
 
         for (size_t i = 0; i < ELEMENTSOF(actions); i++)
@@ -111,7 +111,7 @@ Test(exchange, swallows_the_same_request_in_every_state) {
                 }
 }
 
-Test(exchange, is_overtaken_in_every_state_and_serves_the_next_one_a_little_later) {
+Test(channel_state, supersedes_a_request_in_every_phase_and_delays_the_next) {
         for (ChannelPhase phase = CHANNEL_OPEN; phase < CHANNEL_REPLY; phase++) {
                 ChannelState e = in(phase, ACTION_OFF, 1);
 
@@ -131,7 +131,7 @@ Test(exchange, is_overtaken_in_every_state_and_serves_the_next_one_a_little_late
         }
 }
 
-Test(exchange, answers_every_null_of_a_row) {
+Test(channel_state, answers_consecutive_nulls) {
         for (ChannelPhase phase = CHANNEL_OPEN; phase < CHANNEL_REPLY; phase++) {
                 ChannelState e = in(phase, ACTION_NULL, 1);
 
@@ -153,7 +153,7 @@ Test(exchange, answers_every_null_of_a_row) {
         }
 }
 
-Test(exchange, lets_others_overtake_null) {
+Test(channel_state, lets_other_requests_supersede_null) {
         ChannelState e = in(CHANNEL_COMMIT, ACTION_NULL, 1);
 
         cr_expect(request(&e, ACTION_OFF, 1, NOW));
@@ -161,7 +161,7 @@ Test(exchange, lets_others_overtake_null) {
 }
 
 /* Agents send "null" when they have given up. */
-Test(exchange, lets_null_withdraw_a_request_in_every_state) {
+Test(channel_state, lets_null_cancel_a_request_in_every_phase) {
         ChannelState e = {};
 
         for (ChannelPhase phase = CHANNEL_OPEN; phase < CHANNEL_REPLY; phase++) {
@@ -184,7 +184,7 @@ Test(exchange, lets_null_withdraw_a_request_in_every_state) {
         channel_state_clear(&e);
 }
 
-Test(exchange, takes_a_request_for_a_repetition_until_a_while_after_its_answer) {
+Test(channel_state, detects_a_retransmission_shortly_after_the_reply) {
         static const struct {
                 uint64_t after;
                 Action action;
@@ -206,7 +206,7 @@ Test(exchange, takes_a_request_for_a_repetition_until_a_while_after_its_answer) 
         channel_state_clear(&e);
 }
 
-Test(exchange, counts_that_while_from_when_the_reply_was_last_seen_on_its_way) {
+Test(channel_state, starts_the_retransmission_window_when_the_reply_was_last_unread) {
         ChannelState e = in(CHANNEL_REPLY, ACTION_OFF, 1);
 
         channel_state_sent(&e, 5, NOW);
@@ -217,7 +217,7 @@ Test(exchange, counts_that_while_from_when_the_reply_was_last_seen_on_its_way) {
         channel_state_clear(&e);
 }
 
-Test(exchange, serves_the_same_request_again_that_got_no_answer) {
+Test(channel_state, serves_the_same_request_again_that_got_no_answer) {
         for (ChannelPhase phase = CHANNEL_OPEN; phase <= CHANNEL_COMMIT; phase++) {
                 ChannelState e = in(phase, ACTION_OFF, 1);
 
@@ -230,7 +230,7 @@ Test(exchange, serves_the_same_request_again_that_got_no_answer) {
         }
 }
 
-Test(exchange, keeps_its_reply_while_half_a_frame_is_there) {
+Test(channel_state, keeps_its_reply_while_half_a_frame_is_there) {
         ChannelState e = in(CHANNEL_READY, ACTION_OFF, 1);
         Frame next = frame(ACTION_STATUS, 2);
         uint8_t found[WIRE_SERIAL_SIZE];
@@ -248,7 +248,7 @@ Test(exchange, keeps_its_reply_while_half_a_frame_is_there) {
         channel_state_clear(&e);
 }
 
-Test(exchange, waits_for_a_guest_that_does_not_take_its_reply_only_so_long) {
+Test(channel_state, times_out_an_unread_reply) {
         ChannelState e = in(CHANNEL_REPLY, ACTION_OFF, 1);
 
         channel_state_sent(&e, 2, NOW + 20);
@@ -270,7 +270,7 @@ Test(exchange, waits_for_a_guest_that_does_not_take_its_reply_only_so_long) {
         channel_state_clear(&e);
 }
 
-Test(exchange, takes_no_reply_that_is_empty_or_too_long) {
+Test(channel_state, rejects_an_empty_or_oversized_reply) {
         _cleanup_free_ uint8_t *bytes = calloc(1, REPLY_MAX + 1);
         ChannelState e = in(CHANNEL_COMMIT, ACTION_LIST, 1);
 

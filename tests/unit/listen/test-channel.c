@@ -103,7 +103,7 @@ static void expect_success(int fd, uint8_t number) {
         expect_reply(fd, number);
 }
 
-/* Something has come and stays unread. */
+/* Waits for input and leaves it unread. */
 static void expect_bytes(int fd) {
         struct pollfd p = { fd, POLLIN, 0 };
 
@@ -130,7 +130,7 @@ static void expect_events(Fixture *f, const char *events) {
                 fake_executor_expect(&f->executor, *events);
 }
 
-Test(line, carries_every_captured_exchange_byte_by_byte_on_one_connection) {
+Test(channel, carries_every_captured_exchange_byte_by_byte_on_one_connection) {
         Fixture f;
         int fd;
 
@@ -145,7 +145,7 @@ Test(line, carries_every_captured_exchange_byte_by_byte_on_one_connection) {
         teardown(&f);
 }
 
-Test(line, swallows_a_request_that_is_sent_again_while_it_is_served) {
+Test(channel, ignores_a_retransmission_of_the_running_request) {
         Fixture f;
         int fd;
 
@@ -161,7 +161,7 @@ Test(line, swallows_a_request_that_is_sent_again_while_it_is_served) {
         teardown(&f);
 }
 
-Test(line, gives_up_a_request_for_the_next_one_and_never_answers_it) {
+Test(channel, never_answers_a_superseded_request) {
         Fixture f;
         int fd;
 
@@ -176,8 +176,8 @@ Test(line, gives_up_a_request_for_the_next_one_and_never_answers_it) {
         teardown(&f);
 }
 
-/* An agent that gives up says null: nothing that it asked before may still begin. */
-Test(line, null_withdraws_a_request_wherever_it_is) {
+/* An agent that gives up sends null. None of its earlier requests may start afterwards. */
+Test(channel, null_cancels_a_request_in_every_phase) {
         uint8_t both[2 * WIRE_SERIAL_SIZE];
         Fixture f;
         int fd;
@@ -206,7 +206,7 @@ Test(line, null_withdraws_a_request_wherever_it_is) {
         teardown(&f);
 }
 
-Test(line, says_nothing_when_the_executor_refuses_and_stays) {
+Test(channel, sends_nothing_and_stays_open_when_the_executor_refuses) {
         static const char *const targets[] = { "refuse", "duplicate", "empty-reply" };
         static const char *const expected[] = { "cO", "O", "OC" };
         Fixture f;
@@ -223,7 +223,7 @@ Test(line, says_nothing_when_the_executor_refuses_and_stays) {
         teardown(&f);
 }
 
-Test(line, answers_two_nulls_at_once_with_two_replies) {
+Test(channel, answers_two_nulls_at_once_with_two_replies) {
         Fixture f;
         int fd;
 
@@ -237,7 +237,7 @@ Test(line, answers_two_nulls_at_once_with_two_replies) {
         teardown(&f);
 }
 
-Test(line, serves_the_second_null_as_soon_as_the_reply_to_the_first_is_taken, .timeout = 8) {
+Test(channel, serves_the_second_null_as_soon_as_the_reply_to_the_first_is_taken, .timeout = 8) {
         uint8_t both[2 * WIRE_SERIAL_SIZE];
         Fixture f;
         int fd;
@@ -254,7 +254,7 @@ Test(line, serves_the_second_null_as_soon_as_the_reply_to_the_first_is_taken, .t
         teardown(&f);
 }
 
-Test(line, swallows_a_request_that_crossed_its_answer) {
+Test(channel, ignores_a_retransmission_that_crossed_the_reply) {
         Fixture f;
         int fd;
 
@@ -268,7 +268,7 @@ Test(line, swallows_a_request_that_crossed_its_answer) {
         teardown(&f);
 }
 
-Test(line, forgets_half_a_frame) {
+Test(channel, expires_a_partial_frame) {
         ListenerOptions o = { .limits = LIMITS_DEFAULT };
         uint8_t frame[WIRE_SERIAL_SIZE];
         Fixture f;
@@ -285,7 +285,7 @@ Test(line, forgets_half_a_frame) {
         teardown(&f);
 }
 
-Test(line, finds_a_request_behind_megabytes_of_garbage_and_serves_others_meanwhile) {
+Test(channel, finds_a_request_behind_megabytes_of_garbage_and_serves_others_meanwhile) {
         static uint8_t garbage[4 * 1024 * 1024 + WIRE_SERIAL_SIZE];
         ListenerOptions o = { .limits = LIMITS_DEFAULT };
         int noisy, quiet;
@@ -312,7 +312,7 @@ Test(line, finds_a_request_behind_megabytes_of_garbage_and_serves_others_meanwhi
         teardown(&f);
 }
 
-Test(line, reports_what_is_malformed_but_not_all_of_it) {
+Test(channel, rate_limits_reports_of_malformed_frames) {
         uint8_t frame[WIRE_SERIAL_SIZE];
         Fixture f;
         int fd;
@@ -331,7 +331,7 @@ Test(line, reports_what_is_malformed_but_not_all_of_it) {
         teardown(&f);
 }
 
-Test(line, reads_nothing_more_while_its_answer_is_not_taken) {
+Test(channel, stops_reading_while_the_reply_is_unread) {
         Fixture f;
         int fd;
 
@@ -346,11 +346,11 @@ Test(line, reads_nothing_more_while_its_answer_is_not_taken) {
         expect_events(&f, "OC");
         fake_executor_expect_nothing(&f.executor);
         expect_reply(fd, 1);
-        expect_reply(fd, 199); /* the others were overtaken */
+        expect_reply(fd, 199); /* the others were superseded */
         teardown(&f);
 }
 
-Test(line, ends_when_its_answer_is_never_taken) {
+Test(channel, closes_when_the_reply_is_never_read) {
         static const char *const targets[] = { "vm", "list" };
         ListenerOptions o = { .limits = LIMITS_DEFAULT };
         Fixture f;
@@ -367,7 +367,7 @@ Test(line, ends_when_its_answer_is_never_taken) {
         teardown(&f);
 }
 
-Test(line, writes_a_long_list_as_fast_as_the_guest_reads) {
+Test(channel, writes_a_long_list_as_fast_as_the_guest_reads) {
         uint8_t byte[4096];
         size_t total = 0;
         Fixture f;
@@ -389,7 +389,7 @@ Test(line, writes_a_long_list_as_fast_as_the_guest_reads) {
         teardown(&f);
 }
 
-Test(line, stays_when_the_executor_is_lost_and_never_answers_what_was_asked_then) {
+Test(channel, survives_loss_of_the_executor_and_drops_the_pending_request) {
         Fixture f;
         int waits, dies;
 
@@ -408,7 +408,7 @@ Test(line, stays_when_the_executor_is_lost_and_never_answers_what_was_asked_then
 }
 
 /* Without an executor, the listener drops what comes. */
-Test(line, never_answers_what_was_asked_while_there_was_no_executor) {
+Test(channel, drops_requests_while_there_is_no_executor) {
         char path[108];
         int fd, unread;
         Fixture f;
@@ -429,7 +429,7 @@ Test(line, never_answers_what_was_asked_while_there_was_no_executor) {
 }
 
 /* Unread bytes must not wake up the listener all the time. */
-Test(line, sleeps_while_something_is_there_that_is_not_its_own_to_read) {
+Test(channel, does_not_spin_on_input_that_it_must_not_read) {
         static const char *const targets[] = { "mute-open", "hang" };
         uint8_t bytes[3 * WIRE_SERIAL_SIZE] = {};
         int waits, fd;
@@ -453,7 +453,7 @@ Test(line, sleeps_while_something_is_there_that_is_not_its_own_to_read) {
         teardown(&f);
 }
 
-Test(line, serves_one_guest_while_another_one_waits) {
+Test(channel, serves_one_guest_while_another_one_waits) {
         Fixture f;
         int waits, fd;
 
@@ -468,7 +468,7 @@ Test(line, serves_one_guest_while_another_one_waits) {
         teardown(&f);
 }
 
-Test(line, aborts_when_the_guest_hangs_up_while_the_executor_works) {
+Test(channel, aborts_when_the_guest_hangs_up_while_the_executor_works) {
         Fixture f;
         int fd;
 
@@ -482,7 +482,7 @@ Test(line, aborts_when_the_guest_hangs_up_while_the_executor_works) {
         teardown(&f);
 }
 
-Test(line, takes_a_reset_for_an_end) {
+Test(channel, closes_on_reset) {
         Fixture f;
         int fd;
 
@@ -497,7 +497,7 @@ Test(line, takes_a_reset_for_an_end) {
         teardown(&f);
 }
 
-Test(line, leaves_a_process_only_so_many) {
+Test(channel, limits_channels_per_process) {
         int fds[8];
         Fixture f;
 

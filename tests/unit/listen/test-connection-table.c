@@ -15,7 +15,7 @@ typedef struct Guest {
         EvictionPriority priority;
 } Guest;
 
-/* "-": admitted. "!": refused. A digit: this seat has to leave. */
+/* "-": admitted. "!": refused. A digit: this slot is evicted. */
 static char ask(const Guest *guests, size_t n, uint8_t address, bool idle) {
         Slot slots[10] = {}, *victim = NULL;
         Address from = number(address);
@@ -32,7 +32,7 @@ static char ask(const Guest *guests, size_t n, uint8_t address, bool idle) {
         return victim ? (char) ('0' + (victim - slots)) : '-';
 }
 
-Test(crowd, lets_everybody_in_below_the_limits) {
+Test(connection_table, admits_all_below_the_limits) {
         static const Guest guests[] = { { 1, PRIORITY_IDLE }, { 1, PRIORITY_HANDSHAKE },
                 { 1, PRIORITY_BUSY }, { 1, PRIORITY_BUSY }, { 2, PRIORITY_IDLE } };
 
@@ -41,7 +41,7 @@ Test(crowd, lets_everybody_in_below_the_limits) {
         cr_expect_eq(ask(guests, ELEMENTSOF(guests), 3, false), '-');
 }
 
-Test(crowd, lets_the_oldest_silent_one_of_an_address_make_room_for_another) {
+Test(connection_table, evicts_the_oldest_idle_slot_of_an_address) {
         static const Guest guests[] = { { 2, PRIORITY_IDLE }, { 1, PRIORITY_BUSY }, { 1, PRIORITY_IDLE },
                 { 1, PRIORITY_IDLE } };
 
@@ -50,7 +50,7 @@ Test(crowd, lets_the_oldest_silent_one_of_an_address_make_room_for_another) {
         cr_expect_eq(ask(guests, ELEMENTSOF(guests), 1, false), '-');
 }
 
-Test(crowd, when_full_lets_those_make_room_that_lose_least) {
+Test(connection_table, evicts_the_lowest_priority_when_full) {
         static const struct {
                 Guest guests[6];
                 char answer;
@@ -78,7 +78,7 @@ Test(crowd, when_full_lets_those_make_room_that_lose_least) {
         }
 }
 
-Test(crowd, counts_who_leaves) {
+Test(connection_table, counts_removals) {
         Slot slots[2] = {};
         ConnectionTable c = {};
 
@@ -94,7 +94,7 @@ Test(crowd, counts_who_leaves) {
         cr_expect_eq(c.n, 0);
 }
 
-Test(crowd, counts_the_seats_of_an_address) {
+Test(connection_table, counts_the_slots_of_an_address) {
         Slot slots[3] = { { .address = number(1) }, { .address = number(2), .priority = PRIORITY_BUSY },
                 { .address = number(1), .priority = PRIORITY_UNREAD } };
         Address one = number(1), two = number(2), nobody = number(3);

@@ -83,7 +83,7 @@ Test(datagram, is_refused_when_it_was_not_sent_to_the_group) {
         }
 }
 
-Test(datagram, is_refused_when_the_kernel_did_not_say_where_it_was_sent_to) {
+Test(datagram, is_refused_without_pktinfo) {
         Datagram d = made("192.0.2.1", 1229);
         Address group = d.destination;
 
@@ -104,7 +104,7 @@ Test(datagram, is_refused_when_it_is_not_canonical) {
         cr_expect_eq(datagram_check(&d, &d.destination, true), REFUSED_SYNTAX);
 }
 
-Test(datagram, is_refused_when_it_names_another_address_than_it_came_from) {
+Test(datagram, is_refused_when_the_callback_address_is_not_the_source) {
         static const struct {
                 const char *packet, *source;
         } rows[] = {
@@ -131,7 +131,7 @@ Test(datagram, of_a_link_local_guest_is_good_whatever_its_interface) {
         cr_expect_eq(datagram_check(&d, &d.destination, true), 0);
 }
 
-Test(datagram, is_refused_for_a_port_of_the_system) {
+Test(datagram, is_refused_for_a_privileged_port) {
         static const struct {
                 uint16_t port;
                 RefusalReason reason;

@@ -94,7 +94,7 @@ static void exchange(int fd) {
         guest_expect(fd, vector_frames[0].reply, vector_frames[0].reply_size);
 }
 
-Test(dial, connects_again_after_every_end_and_ends_when_the_socket_is_removed) {
+Test(dial, reconnects_until_the_socket_is_removed) {
         Fixture f;
         int fd, status;
 
@@ -116,7 +116,7 @@ Test(dial, connects_again_after_every_end_and_ends_when_the_socket_is_removed) {
         teardown(&f);
 }
 
-Test(dial, calls_again_after_a_refusal) {
+Test(dial, reconnects_after_a_refusal) {
         uint8_t frame[WIRE_SERIAL_SIZE];
         Fixture f;
         int fd;
@@ -132,7 +132,7 @@ Test(dial, calls_again_after_a_refusal) {
         teardown(&f);
 }
 
-Test(dial, does_next_to_nothing_while_nobody_is_there) {
+Test(dial, rarely_wakes_up_while_qemu_is_not_listening) {
         struct rusage before, after;
         Fixture f;
 

@@ -13,7 +13,7 @@ typedef struct Found {
         uint8_t last[WIRE_SERIAL_SIZE];
 } Found;
 
-/* Feeds the scanner in pieces of at most `piece` bytes. */
+/* Feeds the scanner in chunks of at most `chunk` bytes. */
 static void feed(FrameScanner *s, const uint8_t *bytes, size_t n, size_t chunk, uint64_t now, Found *f) {
         while (n > 0) {
                 size_t size;
@@ -39,7 +39,7 @@ static void feed(FrameScanner *s, const uint8_t *bytes, size_t n, size_t chunk, 
         }
 }
 
-Test(frame, is_found_however_the_bytes_are_cut) {
+Test(frame_scanner, finds_a_frame_in_any_fragmentation) {
         for (size_t i = 0; i < ELEMENTSOF(vector_frames); i++)
                 for (size_t chunk = 1; chunk <= WIRE_SERIAL_SIZE; chunk++) {
                         FrameScanner s = {};
@@ -55,7 +55,7 @@ Test(frame, is_found_however_the_bytes_are_cut) {
 
 /* Every string of up to eight of these bytes. So the magic precedes itself, overlaps itself and
  * breaks off in every possible way. */
-Test(frame, is_found_behind_every_short_garbage) {
+Test(frame_scanner, finds_a_frame_after_any_short_garbage) {
         static const uint8_t alphabet[3] = { 0x61, 0x62, 'x' };
         const uint8_t *frame = vector_frames[0].frame;
 
@@ -84,7 +84,7 @@ Test(frame, is_found_behind_every_short_garbage) {
 }
 
 /* If only the seqno of a frame is missing, the following bytes are taken for the seqno. */
-Test(frame, is_found_behind_half_of_another_one) {
+Test(frame_scanner, finds_a_frame_after_a_partial_one) {
         for (size_t half = 0; half < WIRE_SERIAL_SIZE - 4; half++) {
                 uint8_t bytes[2 * WIRE_SERIAL_SIZE];
                 FrameScanner s = {};
@@ -100,7 +100,7 @@ Test(frame, is_found_behind_half_of_another_one) {
         }
 }
 
-Test(frame, follows_frame_without_a_gap) {
+Test(frame_scanner, finds_consecutive_frames) {
         uint8_t bytes[3 * WIRE_SERIAL_SIZE];
         FrameScanner s = {};
         Found f = {};
@@ -112,7 +112,7 @@ Test(frame, follows_frame_without_a_gap) {
         cr_expect_eq(f.malformed, 0);
 }
 
-Test(frame, expires_as_long_after_its_first_byte_whatever_follows) {
+Test(frame_scanner, counts_the_timeout_from_the_first_byte) {
         const uint8_t *frame = vector_frames[0].frame;
         FrameScanner s = {};
         Found f = {};
@@ -131,7 +131,7 @@ Test(frame, expires_as_long_after_its_first_byte_whatever_follows) {
         cr_expect_eq(f.malformed, 0);
 }
 
-Test(frame, that_begins_inside_a_malformed_one_has_its_own_time) {
+Test(frame_scanner, restarts_the_timeout_for_a_frame_inside_a_malformed_one) {
         FrameScanner s = {};
         Found f = {};
 
@@ -143,7 +143,7 @@ Test(frame, that_begins_inside_a_malformed_one_has_its_own_time) {
         cr_expect_eq(f.requests, 1);
 }
 
-Test(frame, repeats_by_action_target_and_seqno) {
+Test(frame_scanner, detects_retransmissions_by_action_target_and_seqno) {
         const uint8_t *a = vector_frames[0].frame;
         static const struct {
                 size_t offset;

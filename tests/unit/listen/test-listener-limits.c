@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* What a guest can cost others: seats, descriptors, time and memory. */
+/* Limits on what one guest can consume: slots, descriptors, time and memory. */
 
 #include "listener-fixture.h"
 
-Test(listener, serves_a_good_guest_between_silent_ones) {
+Test(listener_limits, serves_a_guest_among_idle_connections) {
         Fixture f;
 
         setup(&f);
@@ -15,7 +15,7 @@ Test(listener, serves_a_good_guest_between_silent_ones) {
         teardown(&f);
 }
 
-Test(listener, lets_the_oldest_silent_guest_make_room) {
+Test(listener_limits, evicts_the_oldest_idle_connection) {
         ListenerOptions o = { .limits = LIMITS_DEFAULT };
         int first, second;
         Fixture f;
@@ -47,7 +47,7 @@ static unsigned count_descriptors(pid_t pid) {
         return n - 2; /* . and .. */
 }
 
-Test(listener, survives_running_out_of_descriptors) {
+Test(listener_limits, survives_running_out_of_descriptors) {
         enum { DESCRIPTORS = 24 };
         ListenerOptions o = { .limits = LIMITS_DEFAULT };
         int idle[64];
@@ -61,7 +61,7 @@ Test(listener, survives_running_out_of_descriptors) {
                 (void) usleep(1000);
         for (size_t i = 0; i < ELEMENTSOF(idle); i++)
                 close(idle[i]);
-        /* Closing them all takes a while. Meanwhile newcomers may be refused. */
+        /* Closing them all takes a while. Meanwhile new connections may be refused. */
         for (char byte = 'x'; byte != 0;) {
                 int fd = guest_connect(&f.address);
 
@@ -78,7 +78,7 @@ Test(listener, survives_running_out_of_descriptors) {
         teardown(&f);
 }
 
-Test(listener, ends_a_trickler_at_its_deadline) {
+Test(listener_limits, closes_a_slow_sender_at_its_deadline) {
         ListenerOptions o = { .limits = LIMITS_DEFAULT };
         uint8_t packet[WIRE_PACKET_SIZE];
         Fixture f;
@@ -97,7 +97,7 @@ Test(listener, ends_a_trickler_at_its_deadline) {
         teardown(&f);
 }
 
-Test(listener, ends_a_guest_that_stops_talking_and_one_whose_executor_does_not_answer) {
+Test(listener_limits, times_out_when_guest_or_executor_stall_in_the_handshake) {
         ListenerOptions o = { .limits = LIMITS_DEFAULT };
         Fixture f;
         int fd;
@@ -116,7 +116,7 @@ Test(listener, ends_a_guest_that_stops_talking_and_one_whose_executor_does_not_a
         teardown(&f);
 }
 
-Test(listener, does_not_end_a_guest_while_the_executor_works) {
+Test(listener_limits, does_not_time_out_while_the_executor_works) {
         ListenerOptions o = { .limits = LIMITS_DEFAULT };
         int waits, fd;
         Fixture f;
@@ -137,7 +137,7 @@ Test(listener, does_not_end_a_guest_while_the_executor_works) {
         teardown(&f);
 }
 
-Test(listener, writes_a_long_list_as_fast_as_the_guest_reads) {
+Test(listener_limits, writes_a_long_list_as_fast_as_the_guest_reads) {
         Fixture f;
         int fd;
 
@@ -150,7 +150,7 @@ Test(listener, writes_a_long_list_as_fast_as_the_guest_reads) {
         teardown(&f);
 }
 
-/* The listener ends when the last peer has gone. */
+/* The listener exits after the last connection has closed. */
 static void expect_exit(Fixture *f) {
         int status = -1;
 
@@ -160,7 +160,7 @@ static void expect_exit(Fixture *f) {
         (void) rmdir(f->dir);
 }
 
-Test(listener, ends_a_guest_that_does_not_read_its_list) {
+Test(listener_limits, disconnects_a_guest_that_does_not_read_its_list) {
         ListenerOptions o = { .limits = LIMITS_DEFAULT, .idle_usec = 100 * USEC_PER_MSEC };
         int fd, small = 4096;
         Fixture f;
@@ -177,7 +177,7 @@ Test(listener, ends_a_guest_that_does_not_read_its_list) {
         cr_assert_lt(guest_read_all(fd), FAKE_LIST_SIZE);
 }
 
-Test(listener, answers_bytes_that_nobody_asked_for_with_no_reset) {
+Test(listener_limits, drains_excess_input_without_a_reset) {
         ListenerOptions o = { .limits = LIMITS_DEFAULT };
         uint8_t scratch[1000] = {};
         Fixture f;
@@ -197,7 +197,7 @@ Test(listener, answers_bytes_that_nobody_asked_for_with_no_reset) {
         teardown(&f);
 }
 
-Test(listener, does_not_read_what_nobody_asked_for_for_ever) {
+Test(listener_limits, limits_the_excess_input_that_it_drains) {
         ListenerOptions o = { .limits = LIMITS_DEFAULT, .idle_usec = 100 * USEC_PER_MSEC };
         static const uint8_t scratch[DRAIN_MAX];
         Fixture f;
@@ -213,7 +213,7 @@ Test(listener, does_not_read_what_nobody_asked_for_for_ever) {
         expect_exit(&f);
 }
 
-Test(listener, ends_when_idle_but_not_before) {
+Test(listener_limits, exits_when_idle_but_not_before) {
         ListenerOptions o = { .limits = LIMITS_DEFAULT, .idle_usec = 300 * USEC_PER_MSEC };
         int status, waits;
         Fixture f;

@@ -2,7 +2,7 @@
 
 #include "listener-fixture.h"
 
-Test(listener, carries_the_captured_exchange_byte_by_byte_and_ends_it_at_once) {
+Test(listener, carries_the_captured_exchange_byte_by_byte_and_closes_at_once) {
         ListenerOptions o = { .limits = LIMITS_DEFAULT };
         const struct VectorHandshake *v = fake_handshake();
         const uint8_t *packet = NULL;
@@ -99,7 +99,7 @@ Test(listener, waits_for_the_whole_answer_of_a_guest_and_not_for_one_that_hangs_
         teardown(&f);
 }
 
-Test(listener, says_nothing_when_the_executor_refuses) {
+Test(listener, sends_nothing_when_the_executor_refuses) {
         Fixture f;
 
         setup(&f);
@@ -116,7 +116,7 @@ Test(listener, says_nothing_when_the_executor_refuses) {
         teardown(&f);
 }
 
-Test(listener, reports_what_it_refuses_by_form) {
+Test(listener, reports_malformed_requests) {
         const struct linger reset = { 1, 0 };
         uint8_t packet[WIRE_PACKET_SIZE];
         Fixture f;
@@ -138,7 +138,7 @@ Test(listener, reports_what_it_refuses_by_form) {
         expect_events(&f, "R");
         fake_executor_expect(&f.executor, '0' + REFUSED_SIZE);
 
-        fd = guest_connect(&f.address); /* a port scan is no request */
+        fd = guest_connect(&f.address); /* a port scan is not a request */
         cr_assert_eq(setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset)), 0);
         close(fd);
         close(guest_connect(&f.address));
@@ -182,7 +182,7 @@ Test(listener, aborts_a_session_that_is_opened_after_the_guest_left) {
         teardown(&f);
 }
 
-Test(listener, ends_conversations_of_a_lost_executor_and_connects_anew) {
+Test(listener, closes_the_sessions_of_a_lost_executor_and_reconnects) {
         Fixture f;
         int waits, dies, stale;
 
@@ -271,7 +271,7 @@ Test(listener, reports_only_some_of_a_flood) {
         teardown(&f);
 }
 
-Test(listener, ends_a_guest_though_the_executor_has_a_copy_of_its_socket) {
+Test(listener, disconnects_a_guest_though_the_executor_has_a_copy_of_its_socket) {
         ListenerOptions o = { .limits = LIMITS_DEFAULT };
         Fixture f;
         int fd;
@@ -285,7 +285,7 @@ Test(listener, ends_a_guest_though_the_executor_has_a_copy_of_its_socket) {
         teardown(&f);
 }
 
-Test(listener, serves_everybody_who_came_before_the_connection_was_ready) {
+Test(listener, serves_requests_that_arrived_before_the_bus_was_ready) {
         const struct VectorHandshake *v = fake_handshake();
         int fds[20];
         Fixture f;

@@ -4,7 +4,7 @@
 
 #include "multicast-groups.h"
 
-Test(membership, wants_what_is_up_and_can_do_multicast_and_is_no_port) {
+Test(multicast_groups, wants_multicast_interfaces_that_are_up_and_not_ports) {
         static const InterfaceFilter all = {}, local = { .local = true },
                                      bridges = { .patterns = { "virbr*", "br[0-9]" }, .n_patterns = 2 },
                                      lo = { .patterns = { "lo" }, .n_patterns = 1, .local = true };

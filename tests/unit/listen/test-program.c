@@ -86,7 +86,7 @@ Test(program, refuses_multicast_without_both_rtnetlink_sockets) {
         teardown(&h);
 }
 
-Test(program, serves_both_families_over_tcp_and_ends_when_idle) {
+Test(program, serves_both_families_over_tcp_and_exits_when_idle) {
         char *const argv[] = { (char *) "fenced-listen", (char *) "--transport=tcp", (char *) "--idle=1",
                 NULL };
         const struct VectorHandshake *v = fake_handshake();
@@ -139,7 +139,7 @@ static void fence_by_channel(int fd) {
         guest_expect(fd, vector_frames[0].reply, vector_frames[0].reply_size);
 }
 
-Test(program, serves_channels_and_ends_when_none_is_left) {
+Test(program, serves_channels_and_exits_when_none_is_left) {
         char *const argv[] = { (char *) "fenced-listen", (char *) "--transport=serial", (char *) "--idle=1",
                 NULL };
         int fd, socket_fd, status;
@@ -161,7 +161,7 @@ Test(program, serves_channels_and_ends_when_none_is_left) {
         teardown(&h);
 }
 
-Test(program, connects_to_the_socket_of_a_hypervisor_and_ends_when_told) {
+Test(program, connects_to_the_socket_of_a_hypervisor_and_exits_on_sigterm) {
         char *const argv[] = { (char *) "fenced-listen", (char *) "--transport=serial",
                 (char *) "--connect=/run/vm.sock", NULL };
         struct pollfd p = { .events = POLLIN };
@@ -301,7 +301,7 @@ Test(program, calls_a_guest_again_that_has_refused) {
         start_multicast(&h, NULL);
         enter(h.guest_ns);
         fd = guest_datagram_socket(GUEST4, if_nametoindex("veth1"));
-        make_packet(GUEST4, PORT, packet); /* nobody listens there any more */
+        make_packet(GUEST4, PORT, packet); /* the guest no longer listens there */
         send_to_group(fd, false, packet, sizeof(packet));
         expect_events(&h, "cOA");
         fence_by_multicast(fd, bound_socket(SOCK_STREAM, GUEST4, PORT), GUEST4);
@@ -309,7 +309,7 @@ Test(program, calls_a_guest_again_that_has_refused) {
         teardown(&h);
 }
 
-Test(program, does_not_call_a_guest_again_at_once_that_does_not_answer) {
+Test(program, backs_off_from_an_unresponsive_guest) {
         uint8_t packet[WIRE_PACKET_SIZE];
         int fd;
         Host h;

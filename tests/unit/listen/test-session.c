@@ -80,7 +80,7 @@ static void run_handshake(Session *c, size_t chunk) {
         cr_assert_eq(session_step(c), STEP_DONE);
 }
 
-Test(conversation, takes_its_course_however_its_answers_are_cut) {
+Test(session, completes_with_any_partial_writes) {
         static const size_t pieces[] = { 1, 3, 63, 64, 127, 1000 };
 
         for (size_t i = 0; i < ELEMENTSOF(pieces); i++) {
@@ -96,7 +96,7 @@ Test(conversation, takes_its_course_however_its_answers_are_cut) {
         }
 }
 
-Test(conversation, of_a_datagram_is_opened_before_the_guest_is_called) {
+Test(session, of_a_datagram_is_opened_before_the_guest_is_called) {
         Session c;
 
         start(&c, "multicast");
@@ -114,7 +114,7 @@ static void make_unsigned(uint8_t packet[static WIRE_PACKET_SIZE]) {
         cr_assert_eq(wire_encode_packet(&r, WIRE_UNSIGNED, packet), 0);
 }
 
-Test(conversation, of_a_packet_without_hash_has_no_challenges_and_is_for_vsock_only) {
+Test(session, of_a_packet_without_hash_has_no_challenges_and_is_for_vsock_only) {
         uint8_t packet[WIRE_PACKET_SIZE];
         Session c;
 
@@ -140,7 +140,7 @@ Test(conversation, of_a_packet_without_hash_has_no_challenges_and_is_for_vsock_o
         session_clear(&c);
 }
 
-Test(conversation, of_a_signed_packet_is_the_same_over_vsock) {
+Test(session, of_a_signed_packet_is_the_same_over_vsock) {
         Session c;
 
         start(&c, "vsock");
@@ -151,7 +151,7 @@ Test(conversation, of_a_signed_packet_is_the_same_over_vsock) {
         session_clear(&c);
 }
 
-Test(conversation, refuses_a_packet_that_is_not_canonical) {
+Test(session, refuses_a_packet_that_is_not_canonical) {
         uint8_t packet[WIRE_PACKET_SIZE];
         Session c;
 
@@ -170,7 +170,7 @@ Test(conversation, refuses_a_packet_that_is_not_canonical) {
         session_clear(&c);
 }
 
-Test(conversation, has_deadlines_that_nothing_moves) {
+Test(session, has_fixed_deadlines) {
         static const struct {
                 Phase phase;
                 uint64_t entered, deadline;
@@ -200,7 +200,7 @@ Test(conversation, has_deadlines_that_nothing_moves) {
         }
 }
 
-Test(conversation, takes_no_reply_that_is_empty_or_too_long) {
+Test(session, rejects_an_empty_or_oversized_reply) {
         static const Phase flow[] = { PHASE_COMMIT, PHASE_REPLY, PHASE_END };
         _cleanup_free_ uint8_t *bytes = calloc(1, REPLY_MAX + 1);
         Session c;
