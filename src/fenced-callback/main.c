@@ -40,7 +40,8 @@ static int refuse(const CallbackRequest *r) {
         char text[INET6_ADDRSTRLEN] = "?";
 
         (void) inet_ntop(r->family, r->address, text, sizeof(text));
-        log_warning("Refusing callback to %s port %u. For local addresses, use --allow-local", text, r->port);
+        log_warning(
+                "Refusing callback to %s port %u. For local addresses, use --allow-local", text, r->port);
         return EPERM;
 }
 
