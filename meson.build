@@ -22,14 +22,14 @@ add_project_link_arguments(cc.get_supported_link_arguments(
         '-Wl,-z,relro', '-Wl,-z,now', '-Wl,-z,noexecstack', '-Wl,--gc-sections', '-Wl,--as-needed'), language: 'c')
 
 if get_option('b_sanitize') != 'none'
-        # a finding ends the program: a test that merely prints one passes
+        # abort on a finding, or the test would print it and still pass
         add_project_arguments('-fno-sanitize-recover=all', language: 'c')
 endif
 if get_option('fuzz')
         if cc.get_id() != 'clang'
                 error('fuzz targets are for libFuzzer: CC=clang meson setup -Dfuzz=true -Db_sanitize=address,undefined -Db_lundef=false')
         endif
-        # the libraries too, or libFuzzer is blind in them
+        # instrument the libraries too, so that libFuzzer gets coverage from them
         add_project_arguments('-fsanitize=fuzzer-no-link', language: 'c')
         add_project_link_arguments('-fsanitize=fuzzer-no-link', language: 'c')
 endif
@@ -80,7 +80,7 @@ configure_file(output: 'config.h', configuration: config)
 version_h = vcs_tag(input: 'src/shared/basic/version.h.in', output: 'version.h', command: [find_program('tools/build-id').full_path()], fallback: 'unknown')
 generated_inc = include_directories('.')
 
-# Every component sees src/shared and itself, nothing else: a sideways include does not compile.
+# A component's include path has only src/shared and itself, so including another component fails to compile.
 subdir('src/shared')
 if want_host
         subdir('src/fenced-callback')
