@@ -10,7 +10,7 @@
 #define DEADLINE_ACCURACY_USEC (10 * USEC_PER_MSEC)
 
 typedef struct Channel {
-        Slot slot; /* first: a Seat * is a Line * */
+        Slot slot; /* first: a Slot * is a Channel * */
         Listener *listener;
         ChannelState state;
         int fd;

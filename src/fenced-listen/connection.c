@@ -13,9 +13,9 @@
 #define DEADLINE_ACCURACY_USEC (10 * USEC_PER_MSEC)
 
 typedef struct Connection {
-        Slot slot; /* first: a Seat * is a Peer * */
+        Slot slot; /* first: a Slot * is a Connection * */
         Listener *listener;
-        Session conversation;
+        Session session;
         int fd; /* -1 before the callback */
         bool awaiting_socket; /* fd is connected to fenced-callback, which will pass the guest's socket */
         bool over; /* the guest has hung up or timed out */
@@ -52,7 +52,7 @@ static const uint32_t events[] = {
 };
 
 static Phase phase(const Connection *p) {
-        return session_phase(&p->conversation);
+        return session_phase(&p->session);
 }
 
 static ExecOrigin origin(const Connection *p) {
@@ -76,8 +76,8 @@ static void connection_close(Slot *slot) {
         if (p->fd >= 0)
                 (void) shutdown(p->fd, SHUT_RDWR);
         (void) safe_close(p->fd);
-        listener_release_slot(p->listener, slot, p->conversation.reply_size);
-        session_clear(&p->conversation);
+        listener_release_slot(p->listener, slot, p->session.reply_size);
+        session_clear(&p->session);
         free(p);
 }
 
@@ -85,7 +85,7 @@ static void connection_close(Slot *slot) {
 
 /* Peeks until the bytes are complete. In STEP_AWAIT the executor reads them, else we do. */
 static int step_read(Connection *p) {
-        Session *c = &p->conversation;
+        Session *c = &p->session;
         int size = (int) session_size(c);
         ssize_t n = recv(p->fd, c->in, (size_t) size, MSG_PEEK);
 
@@ -110,12 +110,12 @@ static int step_read(Connection *p) {
 
 static int step_write(Connection *p) {
         size_t size;
-        const uint8_t *bytes = session_pending(&p->conversation, &size);
+        const uint8_t *bytes = session_pending(&p->session, &size);
         ssize_t n = send(p->fd, bytes, size, MSG_NOSIGNAL);
 
         if (n < 0)
                 return errno == EAGAIN ? 0 : errno == EINTR ? 1 : -errno;
-        session_sent(&p->conversation, (size_t) n, listener_now(p->listener));
+        session_sent(&p->session, (size_t) n, listener_now(p->listener));
         return 1;
 }
 
@@ -204,7 +204,7 @@ static int step_connect(Connection *p) {
         }
         if (awaiting_socket)
                 return 0;
-        session_advance(&p->conversation, listener_now(p->listener));
+        session_advance(&p->session, listener_now(p->listener));
         return 1;
 }
 
@@ -212,7 +212,7 @@ static void on_answer(const ExecAnswer *answer, void *userdata);
 
 static int step_call(Connection *p) {
         ExecClient *exec = p->listener->exec;
-        const uint8_t *in = p->conversation.in;
+        const uint8_t *in = p->session.in;
         ExecOrigin o = origin(p);
 
         if (p->call)
@@ -233,7 +233,7 @@ static int step_call(Connection *p) {
 }
 
 static int step(Connection *p) {
-        switch (session_step(&p->conversation)) {
+        switch (session_step(&p->session)) {
         case STEP_READ:
         case STEP_AWAIT:
                 return step_read(p);
@@ -253,8 +253,8 @@ static int step(Connection *p) {
 }
 
 static int wait_for_event(Connection *p) {
-        uint64_t deadline = session_deadline(&p->conversation, &p->listener->options.limits);
-        SessionStep current = session_step(&p->conversation);
+        uint64_t deadline = session_deadline(&p->session, &p->listener->options.limits);
+        SessionStep current = session_step(&p->session);
         int r = 0;
 
         p->slot.priority = phase(p) == PHASE_PACKET ? PRIORITY_IDLE : priorities[current];
@@ -289,19 +289,19 @@ static void on_answer(const ExecAnswer *answer, void *userdata) {
         switch (phase(p)) {
         case PHASE_OPEN:
                 p->exec_session = answer->session;
-                session_advance(&p->conversation, now);
+                session_advance(&p->session, now);
                 if (phase(p) == PHASE_CONNECT)
                         r = await_socket(p, answer->call_fd);
                 break;
         case PHASE_PROVE:
-                session_proved(&p->conversation, answer->response, answer->challenge, now);
+                session_proved(&p->session, answer->response, answer->challenge, now);
                 break;
         case PHASE_REPORT:
-                session_advance(&p->conversation, now);
+                session_advance(&p->session, now);
                 break;
         default:
                 p->exec_session = (ExecSession){};
-                r = session_committed(&p->conversation, answer->reply, answer->reply_size, now);
+                r = session_committed(&p->session, answer->reply, answer->reply_size, now);
                 if (r >= 0)
                         listener_hold_reply(p->listener, answer->reply_size);
                 break;
@@ -314,7 +314,7 @@ static void on_answer(const ExecAnswer *answer, void *userdata) {
 
 static int on_io(sd_event_source *s, int fd, uint32_t revents, void *userdata) {
         Connection *p = userdata;
-        SessionStep current = session_step(&p->conversation);
+        SessionStep current = session_step(&p->session);
 
         p->over = revents & (EPOLLRDHUP | EPOLLHUP | EPOLLERR);
         /* While the executor works, the only event is that the guest has hung up. */
@@ -354,7 +354,7 @@ static Connection *connection_new(Listener *l, const Address *address, int udp_f
         p->listener = l;
         p->fd = -1;
         p->udp_fd = udp_fd;
-        session_init(&p->conversation, t->flow, t->unsigned_flow, t->kind, listener_now(l));
+        session_init(&p->session, t->flow, t->unsigned_flow, t->kind, listener_now(l));
         connection_table_add(&l->table, &p->slot);
         if (sd_event_add_time(l->event, &p->deadline, CLOCK_MONOTONIC, 0, DEADLINE_ACCURACY_USEC,
                     on_deadline, p) < 0 ||
@@ -382,6 +382,6 @@ void connection_call_back(Listener *l, int udp_fd, const Datagram *d) {
         if (!p)
                 return;
         p->ifindex = d->ifindex;
-        memcpy(p->conversation.in, d->bytes, WIRE_PACKET_SIZE);
+        memcpy(p->session.in, d->bytes, WIRE_PACKET_SIZE);
         run(p);
 }
