@@ -46,7 +46,7 @@ static void setup_with(Fixture *f, ListenerOptions *o) {
         char exec_path[100];
         int fd;
 
-        *f = (Fixture){ .dir = "/tmp/fenced-line-XXXXXX" };
+        *f = (Fixture){ .dir = "/tmp/fenced-chan-XXXXXX" };
         cr_assert_not_null(mkdtemp(f->dir));
         (void) snprintf(exec_path, sizeof(exec_path), "%s/exec.sock", f->dir);
         (void) snprintf(f->path, sizeof(f->path), "%s/serial.sock", f->dir);

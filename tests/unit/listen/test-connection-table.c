@@ -97,7 +97,7 @@ Test(connection_table, counts_removals) {
 Test(connection_table, counts_the_slots_of_an_address) {
         Slot slots[3] = { { .address = number(1) }, { .address = number(2), .priority = PRIORITY_BUSY },
                 { .address = number(1), .priority = PRIORITY_UNREAD } };
-        Address one = number(1), two = number(2), nobody = number(3);
+        Address one = number(1), two = number(2), absent = number(3);
         ConnectionTable c = {};
 
         TAILQ_INIT(&c.slots);
@@ -105,5 +105,5 @@ Test(connection_table, counts_the_slots_of_an_address) {
                 connection_table_add(&c, slots + i);
         cr_expect_eq(connection_table_count(&c, &one), 2);
         cr_expect_eq(connection_table_count(&c, &two), 1);
-        cr_expect_eq(connection_table_count(&c, &nobody), 0);
+        cr_expect_eq(connection_table_count(&c, &absent), 0);
 }

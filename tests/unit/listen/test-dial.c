@@ -83,7 +83,7 @@ static int accept_channel(int listener) {
         struct pollfd p = { listener, POLLIN, 0 };
         int fd;
 
-        cr_assert_eq(poll(&p, 1, TIMEOUT_MS), 1, "nobody connected");
+        cr_assert_eq(poll(&p, 1, TIMEOUT_MS), 1, "the listener did not connect");
         fd = accept(listener, NULL, NULL);
         cr_assert(fd >= 0);
         return fd;

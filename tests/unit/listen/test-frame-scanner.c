@@ -46,7 +46,7 @@ Test(frame_scanner, finds_a_frame_in_any_fragmentation) {
                         Found f = {};
 
                         feed(&s, vector_frames[i].frame, WIRE_SERIAL_SIZE, chunk, NOW, &f);
-                        cr_assert_eq(f.requests, 1, "%s in pieces of %zu", vector_frames[i].name, chunk);
+                        cr_assert_eq(f.requests, 1, "%s in chunks of %zu", vector_frames[i].name, chunk);
                         cr_assert_eq(f.malformed, 0);
                         cr_assert_arr_eq(f.last, vector_frames[i].frame, WIRE_SERIAL_SIZE);
                         cr_assert_eq(s.n, 0);

@@ -171,7 +171,7 @@ Test(program, connects_to_the_socket_of_a_hypervisor_and_exits_on_sigterm) {
         p.fd = local_listener("/run/vm.sock");
         h.program = start(NULL, 0, "", argv);
         expect_notify(&h, "READY=1");
-        cr_assert_eq(poll(&p, 1, TIMEOUT_MS), 1, "nobody connected");
+        cr_assert_eq(poll(&p, 1, TIMEOUT_MS), 1, "the listener did not connect");
         fence_by_channel(accept(p.fd, NULL, NULL));
         teardown(&h);
 }

@@ -81,9 +81,9 @@ static void run_handshake(Session *c, size_t chunk) {
 }
 
 Test(session, completes_with_any_partial_writes) {
-        static const size_t pieces[] = { 1, 3, 63, 64, 127, 1000 };
+        static const size_t chunks[] = { 1, 3, 63, 64, 127, 1000 };
 
-        for (size_t i = 0; i < ELEMENTSOF(pieces); i++) {
+        for (size_t i = 0; i < ELEMENTSOF(chunks); i++) {
                 Session c;
 
                 start(&c, "tcp");
@@ -91,7 +91,7 @@ Test(session, completes_with_any_partial_writes) {
                 cr_assert_eq(feed(&c, packet_of("exchange-tcp-status #0"), WIRE_PACKET_SIZE), 0);
                 cr_assert_eq(session_phase(&c), PHASE_OPEN);
                 session_advance(&c, START);
-                run_handshake(&c, pieces[i]);
+                run_handshake(&c, chunks[i]);
                 session_clear(&c);
         }
 }
