@@ -5,6 +5,7 @@
 #include <asm/sockios.h>
 #include <fcntl.h>
 #include <linux/netlink.h>
+#include <malloc.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <seccomp.h>
@@ -93,6 +94,7 @@ static int load(uint32_t action, const Rule *rules, size_t n) {
         if (r >= 0)
                 r = seccomp_load(ctx);
         seccomp_release(ctx);
+        (void) malloc_trim(0); /* otherwise 1 MB of freed heap stays resident in every listener */
         return r;
 }
 
