@@ -10,6 +10,9 @@
 #include "job.h"
 #include "migration-state.h"
 #include "qemu-process.h"
+#include "serve.h"
+
+extern const Backend backend_libvirt;
 
 /* What proves that a domain of this connection is dead. Zero proves nothing. */
 typedef enum Death {

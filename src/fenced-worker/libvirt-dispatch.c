@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "backend.h"
 #include "libvirt-backend.h"
 
 /* By default libvirt prints every error to stderr. Ours go into the answer. */

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "audit.h"
-#include "backend.h"
 #include "event-loop.h"
+#include "libvirt-backend.h"
 #include "log.h"
 
 #include <fcntl.h>
@@ -69,14 +69,13 @@ static int die_with_parent(void) {
 
 int main(int argc, char *argv[]) {
         _cleanup_(audit_freep) Audit *audit = NULL;
-        const Backend *b;
+        const Backend *b = &backend_libvirt;
         void *state = NULL;
         int r;
 
         if (parse_argv(argc, argv) < 0)
                 return EXIT_FAILURE;
-        b = backend_find(arg_backend);
-        if (!b) {
+        if (strcmp(arg_backend, b->name) != 0) {
                 log_error("Unknown backend '%s'", arg_backend);
                 return EXIT_FAILURE;
         }
@@ -96,8 +95,7 @@ int main(int argc, char *argv[]) {
                 (void) log_error_errno(r, "Cannot set up %s for %s: %m", arg_backend, arg_uri);
                 return EXIT_FAILURE;
         }
-        r = arg_events && b->report_events ? b->report_events(state)
-                                           : serve(b, state, audit, die_with_parent);
+        r = arg_events ? b->report_events(state) : serve(b, state, audit, die_with_parent);
         b->close(state);
         return r < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
 }

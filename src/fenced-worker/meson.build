@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # All but main() is a library, for the unit tests.
 libworker = static_library('worker',
-        'libvirt-dispatch.c', 'backend.c', 'intent-file.c', 'storage/block-devices.c', 'domain-xml.c',
+        'libvirt-dispatch.c', 'intent-file.c', 'storage/block-devices.c', 'domain-xml.c',
         'libvirt-absence.c', 'libvirt-change-client.c', 'libvirt-connection.c', 'libvirt-shut-off.c', 'libvirt-events.c', 'libvirt-identify.c', 'libvirt-list.c',
         'libvirt-lookup.c', 'libvirt-migration.c', 'libvirt-off.c', 'libvirt-port.c', 'libvirt-power.c', 'libvirt-resolve.c',
         'event-loop.c', 'storage/mounts.c', 'storage/filesystems.c', 'procfs.c', 'qemu-process.c', 'stale-marker.c', 'storage/search.c', 'storage/storage.c',
