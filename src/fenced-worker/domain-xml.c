@@ -2,25 +2,14 @@
 
 #include "domain-xml.h"
 #include "wire.h"
+#include "xml.h"
 
-#include <libxml/parser.h>
-#include <libxml/xpath.h>
 #include <string.h>
-
-DEFINE_CLEANUP(xmlDocPtr, xmlFreeDoc)
-DEFINE_CLEANUP(xmlXPathContextPtr, xmlXPathFreeContext)
-DEFINE_CLEANUP(xmlXPathObjectPtr, xmlXPathFreeObject)
-DEFINE_CLEANUP(xmlChar *, xmlFree)
-
-static xmlDocPtr parse(const char *xml) {
-        return xmlReadMemory(xml, (int) strlen(xml), "domain.xml", NULL,
-                XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
-}
 
 /* Calls `each` with the value of every matching node, until it returns true. */
 static bool any_value(const char *xml, const char *xpath, bool (*each)(const char *value, void *userdata),
         void *userdata) {
-        _cleanup_(xmlFreeDocp) xmlDocPtr doc = parse(xml);
+        _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml_parse(xml, strlen(xml));
         _cleanup_(xmlXPathFreeContextp) xmlXPathContextPtr context = doc ? xmlXPathNewContext(doc) : NULL;
         _cleanup_(xmlXPathFreeObjectp) xmlXPathObjectPtr found = NULL;
 
@@ -82,11 +71,11 @@ static bool take_labels(char *words, char ret[static WORKER_LABELS_SIZE]) {
 }
 
 void metadata_labels(const char *xml, char ret[static WORKER_LABELS_SIZE]) {
-        _cleanup_(xmlFreeDocp) xmlDocPtr doc = parse(xml);
+        _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml_parse(xml, strlen(xml));
         const xmlNode *root = doc ? xmlDocGetRootElement(doc) : NULL;
 
         memset(ret, 0, WORKER_LABELS_SIZE);
-        if (!root || strcmp((const char *) root->name, "labels") != 0 || !has_only_text(root))
+        if (!xml_is_element(root, "labels") || !has_only_text(root))
                 return;
         _cleanup_(xmlFreep) xmlChar *content = xmlNodeGetContent(root);
         if (!content || !take_labels((char *) content, ret))

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "procfs.h"
+#include "file-io.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
@@ -71,7 +72,6 @@ int process_is_incoming(int dir, const char *path) {
 }
 
 int process_stat(int dir, pid_t pid, ProcessStat *ret) {
-        _cleanup_close_ int fd = -1;
         char path[32], line[1024];
         ProcessStat s = {};
         const char *open_paren;
@@ -80,13 +80,9 @@ int process_stat(int dir, pid_t pid, ProcessStat *ret) {
         ssize_t n;
 
         (void) snprintf(path, sizeof(path), "%d/stat", (int) pid);
-        fd = openat(dir, path, O_RDONLY | O_CLOEXEC);
-        if (fd < 0)
-                return -errno;
-        n = TEMP_FAILURE_RETRY(read(fd, line, sizeof(line) - 1));
+        n = read_file_string(dir, path, 0, line, sizeof(line));
         if (n < 0)
-                return -errno;
-        line[n] = '\0';
+                return (int) n;
         /* the name may contain parentheses and blanks, so it ends at the last ')' */
         open_paren = strchr(line, '(');
         close_paren = strrchr(line, ')');

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "stale-marker.h"
+#include "file-io.h"
 #include "log.h"
 
 #include <fcntl.h>
@@ -19,14 +20,12 @@ static int open_note(const char *directory, const char *uuid, int flags) {
 
 void stale_marker_record(const char *directory, const MarkerPaths *p, const char *uuid) {
         char stamp[MARKER_STAMP_SIZE];
-        size_t n;
 
         if (migration_marker_stamp(p, uuid, stamp) < 0)
                 return;
         (void) mkdir(directory, 0700);
         _cleanup_close_ int fd = open_note(directory, uuid, O_WRONLY | O_CREAT | O_TRUNC);
-        n = strlen(stamp);
-        if (fd < 0 || write(fd, stamp, n) != (ssize_t) n)
+        if (fd < 0 || write_all(fd, stamp, strlen(stamp)) < 0)
                 log_warning_errno(errno,
                         "Cannot remember in %s that %s is dead: %m. Until it is started here again, it "
                         "counts as one that may run on another host.",
@@ -37,6 +36,6 @@ bool stale_marker_is_recorded(const char *directory, const MarkerPaths *p, const
         char stamp[MARKER_STAMP_SIZE], noted[MARKER_STAMP_SIZE] = "";
         _cleanup_close_ int fd = open_note(directory, uuid, O_RDONLY);
 
-        return fd >= 0 && read(fd, noted, sizeof(noted) - 1) > 0 &&
+        return fd >= 0 && read_all(fd, noted, sizeof(noted) - 1) > 0 &&
                migration_marker_stamp(p, uuid, stamp) == 0 && strcmp(noted, stamp) == 0;
 }

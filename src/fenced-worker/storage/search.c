@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "storage/search.h"
+#include "file-io.h"
 
-#include <fcntl.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -65,36 +65,6 @@ _printf_(3, 0) static int host_path(
         return k < 0 || k >= PATH_MAX - n ? -ENAMETOOLONG : 0;
 }
 
-static int read_all(int fd, char **ret) {
-        _cleanup_free_ char *text = NULL;
-        size_t n = 0, size = 0;
-
-        for (;;) {
-                ssize_t k;
-
-                if (n + 1 >= size) {
-                        char *larger;
-
-                        size = size > 0 ? 2 * size : 4096;
-                        larger = size <= SEARCH_TEXT_MAX ? realloc(text, size) : NULL;
-                        if (!larger)
-                                return size <= SEARCH_TEXT_MAX ? -ENOMEM : -EFBIG;
-                        text = larger;
-                }
-                k = TEMP_FAILURE_RETRY(read(fd, text + n, size - n - 1));
-                if (k < 0)
-                        return -errno;
-                if (k == 0)
-                        break;
-                n += (size_t) k;
-        }
-        if (n > 0 && text[n - 1] == '\n')
-                n--;
-        text[n] = '\0';
-        *ret = TAKE(text, NULL);
-        return 0;
-}
-
 int search_read(const Search *s, char **ret, const char *format, ...) {
         _cleanup_close_ int fd = -1;
         char path[PATH_MAX];
@@ -106,8 +76,11 @@ int search_read(const Search *s, char **ret, const char *format, ...) {
         va_end(ap);
         if (r < 0)
                 return r;
-        fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
-        return fd < 0 ? -errno : read_all(fd, ret);
+        fd = open_readonly(AT_FDCWD, path, 0);
+        ssize_t n = fd < 0 ? fd : read_all_alloc(fd, SEARCH_TEXT_MAX, ret);
+        if (n > 0 && (*ret)[n - 1] == '\n')
+                (*ret)[n - 1] = '\0';
+        return n < 0 ? (int) n : 0;
 }
 
 int search_link(const Search *s, char ret[static PATH_MAX], const char *format, ...) {

@@ -3,27 +3,14 @@
 #include "storage/storage.h"
 #include "storage/search.h"
 #include "wire.h"
+#include "xml.h"
 
-#include <libxml/parser.h>
 #include <stdio.h>
 #include <string.h>
 
-DEFINE_CLEANUP(xmlDocPtr, xmlFreeDoc)
-DEFINE_CLEANUP(xmlChar *, xmlFree)
-
-static const xmlNode *find_child(const xmlNode *n, const char *name) {
-        for (const xmlNode *c = n ? n->children : NULL; c; c = c->next)
-                if (c->type == XML_ELEMENT_NODE && strcmp((const char *) c->name, name) == 0)
-                        return c;
-        return NULL;
-}
-
+/* Unlike xml_get(), distinguishes a missing attribute (NULL) from an empty one. The caller frees the value. */
 static xmlChar *get(const xmlNode *n, const char *attribute) {
         return n ? xmlGetProp(n, (const xmlChar *) attribute) : NULL;
-}
-
-static bool is(const xmlChar *value, const char *text) {
-        return value && strcmp((const char *) value, text) == 0;
 }
 
 typedef struct Domain {
@@ -57,7 +44,7 @@ static bool is_source_here(Domain *d, const xmlNode *owner, const char *default_
         static const struct {
                 const char *type, *attribute;
         } paths[] = { { "block", "dev" }, { "dir", "dir" }, { "file", "file" }, { "mount", "dir" } };
-        const xmlNode *source = find_child(owner, "source"), *data = find_child(source, "dataStore");
+        const xmlNode *source = xml_child(owner, "source"), *data = xml_child(source, "dataStore");
         _cleanup_(xmlFreep) xmlChar *given = get(owner, "type"), *protocol = get(source, "protocol"),
                                     *group = get(source, "fdgroup"), *path = NULL;
         const char *type = given ? (const char *) given : default_type;
@@ -79,32 +66,29 @@ static bool is_source_here(Domain *d, const xmlNode *owner, const char *default_
 
 /* A copy of a transient disk is as good: writes to it are lost. Floppy disks do not matter. */
 static bool is_written(const xmlNode *disk) {
-        _cleanup_(xmlFreep) xmlChar *device = get(disk, "device");
-
-        return !is(device, "cdrom") && !is(device, "floppy") && !find_child(disk, "readonly") &&
-               !find_child(disk, "transient");
+        return !xml_is(disk, "device", "cdrom") && !xml_is(disk, "device", "floppy") &&
+               !xml_child(disk, "readonly") && !xml_child(disk, "transient");
 }
 
 static bool is_disk_here(Domain *d, const xmlNode *disk) {
         if (!is_source_here(d, disk, "file"))
                 return false;
         /* other hosts may reach a disk of this host, and nothing else shows that */
-        if (find_child(disk, "shareable"))
+        if (xml_child(disk, "shareable"))
                 return search_no(&d->search, "is shareable, so that other hosts may write to it");
-        return !find_child(disk, "mirror") || search_no(&d->search, "is being copied to another place");
+        return !xml_child(disk, "mirror") || search_no(&d->search, "is being copied to another place");
 }
 
 /* "its disk vda (.../web1.qcow2) is on nfs4, which other hosts may reach". A long path loses its
  * beginning, because the end says more. */
 static void explain(
         const Domain *d, const xmlNode *device, const char *attribute, char ret[static STORAGE_WHY_SIZE]) {
-        _cleanup_(xmlFreep) xmlChar *name = get(find_child(device, "target"), attribute);
+        const char *name = xml_get(xml_child(device, "target"), attribute);
         const char *source = d->source, *dots = "";
         size_t n = strlen(source), room;
         int used;
 
-        used = snprintf(ret, STORAGE_WHY_SIZE, "its %s %.16s () %s", device->name, name ? (char *) name : "",
-                d->search.why);
+        used = snprintf(ret, STORAGE_WHY_SIZE, "its %s %.16s () %s", device->name, name, d->search.why);
         room = used < STORAGE_WHY_SIZE - 1 ? (size_t) (STORAGE_WHY_SIZE - 1 - used) : 0;
         if (n > room) {
                 dots = "...";
@@ -112,8 +96,8 @@ static void explain(
                 while ((*source & 0xc0) == 0x80) /* not from the middle of a character */
                         source++;
         }
-        (void) snprintf(ret, STORAGE_WHY_SIZE, "its %s %.16s%s%s%s%s %s", device->name,
-                name ? (char *) name : "", n > 0 ? " (" : "", dots, source, n > 0 ? ")" : "", d->search.why);
+        (void) snprintf(ret, STORAGE_WHY_SIZE, "its %s %.16s%s%s%s%s %s", device->name, name,
+                n > 0 ? " (" : "", dots, source, n > 0 ? ")" : "", d->search.why);
 }
 
 /* Checks disks, directories of the host, and SCSI devices that are passed through. libvirt sees no
@@ -121,19 +105,19 @@ static void explain(
 static bool is_device_here(
         Domain *d, const xmlNode *device, unsigned *n_disks, char ret_why[static STORAGE_WHY_SIZE]) {
         const char *element = (const char *) device->name;
-        _cleanup_(xmlFreep) xmlChar *type = get(device, "type");
 
         if (strcmp(element, "disk") == 0 && is_written(device)) {
                 (*n_disks)++;
                 if (is_disk_here(d, device))
                         return true;
                 explain(d, device, "dev", ret_why);
-        } else if (strcmp(element, "filesystem") == 0 && !find_child(device, "readonly")) {
+        } else if (strcmp(element, "filesystem") == 0 && !xml_child(device, "readonly")) {
                 if (is_source_here(d, device, "mount"))
                         return true;
                 explain(d, device, "dir", ret_why);
-        } else if (strcmp(element, "hostdev") == 0 && (is(type, "scsi") || is(type, "scsi_host")) &&
-                   !find_child(device, "readonly"))
+        } else if (strcmp(element, "hostdev") == 0 &&
+                   (xml_is(device, "type", "scsi") || xml_is(device, "type", "scsi_host")) &&
+                   !xml_child(device, "readonly"))
                 (void) snprintf(ret_why, STORAGE_WHY_SIZE,
                         "it has a SCSI device of the host, which other hosts may reach");
         else
@@ -153,8 +137,7 @@ static bool are_devices_here(Domain *d, const xmlNode *devices, char ret_why[sta
 }
 
 bool storage_is_only_here(const char *xml, const StorageHost *host, char ret_why[static STORAGE_WHY_SIZE]) {
-        _cleanup_(xmlFreeDocp) xmlDocPtr doc = xmlReadMemory(xml, (int) strlen(xml), "domain.xml", NULL,
-                XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
+        _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml_parse(xml, strlen(xml));
         Domain d = { .host = host };
         bool here;
         int r;
@@ -169,7 +152,7 @@ bool storage_is_only_here(const char *xml, const StorageHost *host, char ret_why
                         strerror(-r));
                 return false;
         }
-        here = are_devices_here(&d, find_child(xmlDocGetRootElement(doc), "devices"), ret_why);
+        here = are_devices_here(&d, xml_child(xmlDocGetRootElement(doc), "devices"), ret_why);
         search_end(&d.search);
         if (!here)
                 utf8_make_printable(ret_why, strlen(ret_why));
