@@ -22,7 +22,7 @@ static int watch_pid_files(void) {
         _cleanup_close_ int fd = inotify_init1(IN_CLOEXEC | IN_NONBLOCK);
 
         if (fd < 0 ||
-                inotify_add_watch(fd, PROOF_PIDS_DIR, IN_CREATE | IN_MODIFY | IN_MOVED_TO | IN_ONLYDIR) < 0)
+                inotify_add_watch(fd, QEMU_PIDS_DIR, IN_CREATE | IN_MODIFY | IN_MOVED_TO | IN_ONLYDIR) < 0)
                 return -errno;
         return TAKE(fd, -1);
 }
@@ -32,12 +32,12 @@ static bool is_of_other(const char *file, const char *uuid) {
         char path[PATH_MAX];
         pid_t pid;
 
-        (void) snprintf(path, sizeof(path), PROOF_PIDS_DIR "/%s", file);
+        (void) snprintf(path, sizeof(path), QEMU_PIDS_DIR "/%s", file);
         _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
         if (fd < 0 || process_read_pid(fd, &pid) < 0)
                 return false;
-        (void) snprintf(path, sizeof(path), PROOF_PROC_DIR "/%d/cmdline", (int) pid);
-        return process_carries_uuid(AT_FDCWD, path, uuid) == 0;
+        (void) snprintf(path, sizeof(path), PROC_DIR "/%d/cmdline", (int) pid);
+        return process_has_uuid(AT_FDCWD, path, uuid) == 0;
 }
 
 /* May the domain have come and gone? */
@@ -80,7 +80,7 @@ static int is_off(Libvirt *l, Job *j, virDomainPtr d) {
 /* The same, with what the kernel says. libvirt removes the pid file of a domain before it forgets the domain,
  * so the name of a domain that it does not know is not needed. */
 static int is_absent(Libvirt *l, Job *j) {
-        ProofDomain p = { PROOF_PROC_DIR, PROOF_PIDS_DIR, "", j->request.target };
+        QemuDomain p = { PROC_DIR, QEMU_PIDS_DIR, "", j->request.target };
         _cleanup_domain_ virDomainPtr d = NULL;
         pid_t pid = 0;
 
@@ -95,8 +95,8 @@ static int is_absent(Libvirt *l, Job *j) {
                 return 1;
         if (d)
                 p.name = virDomainGetName(d);
-        ProofFound found = proof_find(&p, &pid);
-        return found == PROOF_NONE ? 1 : libvirt_say_found(j, found, pid);
+        QemuFound found = qemu_find(&p, &pid);
+        return found == QEMU_NONE ? 1 : libvirt_say_found(j, found, pid);
 }
 
 /* 1: it does not run, and did not before the other hosts have looked either. Else as is_absent(). */
@@ -119,7 +119,7 @@ static int look_at_processes(Libvirt *l, Job *j) {
         IntentFile f;
 
         if (watch < 0)
-                return job_fail(j, "Cannot watch " PROOF_PIDS_DIR ": %s", strerror(-watch));
+                return job_fail(j, "Cannot watch " QEMU_PIDS_DIR ": %s", strerror(-watch));
         int r = intent_open(INTENT_LOG_DIR, j->request.target, false, &f);
         if (r < 0 || intent_is_unfinished(&f.content, l->uri))
                 r = job_fail(j, "It is being killed, or started again");

@@ -81,10 +81,10 @@ int libvirt_describe(Libvirt *l, Job *j, virDomainPtr d, int *ret_reason);
 void libvirt_labels(const Job *j, virDomainPtr d, char ret[static WORKER_LABELS_SIZE]);
 
 /* The domain of the answer, for qemu-process.h. Valid as long as j. */
-ProofDomain libvirt_proof_domain(const Job *j);
+QemuDomain libvirt_qemu_domain(const Job *j);
 
 /* Answers WORKER_FAILED: libvirt says that the domain is off, but this was found. Returns 0. */
-int libvirt_say_found(Job *j, ProofFound found, pid_t pid);
+int libvirt_say_found(Job *j, QemuFound found, pid_t pid);
 
 /* libvirt-resolve.c */
 int libvirt_resolve(Libvirt *l, Job *j);

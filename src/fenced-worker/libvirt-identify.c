@@ -23,9 +23,9 @@ int libvirt_refuse(Job *j, const char *why) {
 
 /* Finds the domain whose pid file names this process. QEMU can write to its own pid file, so
  * several files may name the same pid. The right one is locked by the process. A file without the
- * lock is only a candidate: proof_open() then looks for the domain's UUID among the arguments. */
+ * lock is only a candidate: qemu_pidfd_open() then looks for the domain's UUID among the arguments. */
 static bool find_pid_file(pid_t pid, char *ret_name, size_t size) {
-        _cleanup_(closedirp) DIR *directory = opendir(PROOF_PIDS_DIR);
+        _cleanup_(closedirp) DIR *directory = opendir(QEMU_PIDS_DIR);
         const struct dirent *e;
         bool found = false;
 
@@ -34,13 +34,13 @@ static bool find_pid_file(pid_t pid, char *ret_name, size_t size) {
                 pid_t named;
 
                 (void) snprintf(name, sizeof(name), "%s", e->d_name);
-                if (!proof_domain_name(name) || strlen(name) >= size)
+                if (!qemu_domain_name(name) || strlen(name) >= size)
                         continue;
                 _cleanup_close_ int fd =
                         openat(dirfd(directory), e->d_name, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
                 if (fd < 0 || process_read_pid(fd, &named) < 0 || named != pid)
                         continue;
-                bool locked = proof_holds_lock(fd, pid);
+                bool locked = qemu_holds_lock(fd, pid);
                 if (found && !locked)
                         continue;
                 memcpy(ret_name, name, strlen(name) + 1);
@@ -100,8 +100,8 @@ int libvirt_identify_process(Libvirt *l, Job *j) {
         if (r <= 0)
                 return r;
 
-        ProofDomain p = libvirt_proof_domain(j);
-        _cleanup_close_ int pidfd = proof_open(&p, &holder);
+        QemuDomain p = libvirt_qemu_domain(j);
+        _cleanup_close_ int pidfd = qemu_pidfd_open(&p, &holder);
         if (pidfd < 0 || holder != pid)
                 return libvirt_refuse(j, "the process at the other end is not the domain's");
         _cleanup_free_ char *xml = live_xml(d);

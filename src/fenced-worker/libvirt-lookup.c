@@ -74,11 +74,11 @@ int libvirt_describe(Libvirt *l, Job *j, virDomainPtr d, int *ret_reason) {
         return 0;
 }
 
-int libvirt_say_found(Job *j, ProofFound found, pid_t pid) {
+int libvirt_say_found(Job *j, QemuFound found, pid_t pid) {
         switch (found) {
-        case PROOF_PROCESS:
+        case QEMU_RUNNING:
                 return job_fail(j, "libvirt says shut off, but QEMU process %d still exists", (int) pid);
-        case PROOF_ENDING:
+        case QEMU_EXITING:
                 return job_fail(j,
                         "libvirt says shut off, but QEMU process %d is still ending and may belong to it",
                         (int) pid);
@@ -89,6 +89,6 @@ int libvirt_say_found(Job *j, ProofFound found, pid_t pid) {
         }
 }
 
-ProofDomain libvirt_proof_domain(const Job *j) {
-        return (ProofDomain){ PROOF_PROC_DIR, PROOF_PIDS_DIR, j->result.name, j->result.uuid };
+QemuDomain libvirt_qemu_domain(const Job *j) {
+        return (QemuDomain){ PROC_DIR, QEMU_PIDS_DIR, j->result.name, j->result.uuid };
 }

@@ -116,13 +116,13 @@ bool libvirt_arrives(const Job *j, virDomainPtr d, int reason) {
 /* "Starting up" is what libvirt says of a fresh start, of a restore from an image, and of a domain
  * that arrives. It answers no question about the first two until they run. */
 static bool starts_afresh(const Libvirt *l, const Job *j) {
-        ProofDomain p = libvirt_proof_domain(j);
+        QemuDomain p = libvirt_qemu_domain(j);
         pid_t pid;
 
         if (l->death != DEATH_PIDFD)
                 return false;
-        _cleanup_close_ int pidfd = proof_open(&p, &pid);
-        return pidfd >= 0 && proof_is_fresh(&p, pid);
+        _cleanup_close_ int pidfd = qemu_pidfd_open(&p, &pid);
+        return pidfd >= 0 && qemu_is_cold_boot(&p, pid);
 }
 
 /* Is it paused for a migration that is no longer under way? Then the migration's client died. A

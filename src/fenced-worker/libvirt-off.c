@@ -49,17 +49,17 @@ static int still_exists(const Kill *k) {
 
 /* Opens a pidfd on its process, before anything is done to it. */
 static int name_process(Kill *k) {
-        ProofDomain p = libvirt_proof_domain(k->j);
+        QemuDomain p = libvirt_qemu_domain(k->j);
         pid_t pid = 0;
         int r;
 
         if (k->l->death != DEATH_PIDFD)
                 return 0;
-        k->pidfd = proof_open(&p, &pid);
-        r = k->pidfd < 0 ? k->pidfd : proof_instance(&p, pid, &k->run);
+        k->pidfd = qemu_pidfd_open(&p, &pid);
+        r = k->pidfd < 0 ? k->pidfd : qemu_instance(&p, pid, &k->run);
         if (r < 0)
                 (void) job_fail(k->j,
-                        "Nothing was done: cannot find its QEMU process by " PROOF_PIDS_DIR ": %s",
+                        "Nothing was done: cannot find its QEMU process by " QEMU_PIDS_DIR ": %s",
                         strerror(-r));
         return r;
 }
@@ -233,9 +233,9 @@ static void note(Kill *k) {
 
 /* Does it run without its old memory? Then somebody started it afresh, which is fine. */
 static bool has_forgotten(const Kill *k, bool dropped) {
-        ProofDomain p = libvirt_proof_domain(k->j);
+        QemuDomain p = libvirt_qemu_domain(k->j);
 
-        return k->l->death == DEATH_PIDFD ? proof_is_fresh(&p, k->run.pid) : !dropped;
+        return k->l->death == DEATH_PIDFD ? qemu_is_cold_boot(&p, k->run.pid) : !dropped;
 }
 
 /* The domain is off. Saved memory must not wake it up as it was, nor have done so just now. */
@@ -270,15 +270,15 @@ static int leave_no_memory(Kill *k, int off) {
 /* libvirt says that the domain is off, but may have given up on a process that does not die. If we
  * see that process end, this is proof wherever the disks are. */
 static int see_whether_it_was_off(Kill *k) {
-        ProofDomain p = libvirt_proof_domain(k->j);
-        ProofFound found = PROOF_NONE;
+        QemuDomain p = libvirt_qemu_domain(k->j);
+        QemuFound found = QEMU_NONE;
         bool waited = false,
              discards = k->j->request.request.action == ACTION_OFF && k->j->request.request.exclusive;
         pid_t pid = 0;
 
         if (k->j->result.power == POWER_OFF && k->l->death == DEATH_PIDFD)
-                found = proof_await_none(&p, k->j->request.deadline_usec, &pid, &waited);
-        if (found != PROOF_NONE)
+                found = qemu_wait_for_exit(&p, k->j->request.deadline_usec, &pid, &waited);
+        if (found != QEMU_NONE)
                 return libvirt_say_found(k->j, found, pid);
         if (waited)
                 intent_record_termination(k->f, k->l->uri, &k->j->request.request, "pidfd", INTENT_NONE);
@@ -295,10 +295,10 @@ static int see_whether_it_was_off(Kill *k) {
 /* An order means the run that existed at that time. A restored or migrated domain continues its
  * run. */
 static bool began_later(const Kill *k) {
-        ProofDomain p = libvirt_proof_domain(k->j);
+        QemuDomain p = libvirt_qemu_domain(k->j);
 
         return k->run.started_usec > k->j->request.request.received_usec + 20 * USEC_PER_MSEC &&
-               proof_is_fresh(&p, k->run.pid);
+               qemu_is_cold_boot(&p, k->run.pid);
 }
 
 static bool tells_definition(const Kill *k) {
@@ -346,7 +346,7 @@ static int answer_for_run_before(Kill *k) {
 /* Continues the kill of a worker that died. The process may still exist. */
 static int resume(Kill *k) {
         const IntentRecord *b = &k->f->content;
-        ProofDomain p = { PROOF_PROC_DIR, PROOF_PIDS_DIR, b->request.name, b->request.uuid };
+        QemuDomain p = { PROC_DIR, QEMU_PIDS_DIR, b->request.name, b->request.uuid };
         DomainInstance now = {};
 
         if (b->request.action == ACTION_REBOOT && k->d && tells_definition(k))
@@ -355,13 +355,13 @@ static int resume(Kill *k) {
         k->run = b->run;
         k->pidfd = b->run.pid > 0 ? pidfd_open(b->run.pid, 0) : -1;
         if (k->pidfd >= 0 &&
-                (proof_instance(&p, b->run.pid, &now) < 0 || now.started_usec != b->run.started_usec))
+                (qemu_instance(&p, b->run.pid, &now) < 0 || now.started_usec != b->run.started_usec))
                 k->pidfd = safe_close(k->pidfd); /* the pid now belongs to another process */
         return kill_it(k);
 }
 
 static int off(Kill *k) {
-        ProofDomain p = libvirt_proof_domain(k->j);
+        QemuDomain p = libvirt_qemu_domain(k->j);
         uint64_t when;
         int r;
 
@@ -379,7 +379,7 @@ static int off(Kill *k) {
                 return OFF_ANSWERED;
         if (k->l->death == DEATH_PIDFD && began_later(k))
                 return answer_for_run_before(k);
-        k->arrived = k->l->death == DEATH_PIDFD && !proof_is_fresh(&p, k->run.pid);
+        k->arrived = k->l->death == DEATH_PIDFD && !qemu_is_cold_boot(&p, k->run.pid);
         if (libvirt_begin(k->l, k->j) < 0)
                 return OFF_ANSWERED;
         note(k); /* at once: after a restart, the executor must see that this domain is being fenced */

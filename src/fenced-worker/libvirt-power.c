@@ -43,12 +43,12 @@ static bool runs(virDomainPtr d) {
 /* libvirt says that the domain runs. Does it have a QEMU that stays alive? If libvirtd died right
  * before it started one, there will never be any. */
 static bool survives(const Libvirt *l, Job *j, virDomainPtr d) {
-        ProofDomain p = { PROOF_PROC_DIR, PROOF_PIDS_DIR, virDomainGetName(d), j->request.request.uuid };
+        QemuDomain p = { PROC_DIR, QEMU_PIDS_DIR, virDomainGetName(d), j->request.request.uuid };
         pid_t pid;
 
         if (l->death != DEATH_PIDFD)
                 return true;
-        _cleanup_close_ int pidfd = proof_open(&p, &pid);
+        _cleanup_close_ int pidfd = qemu_pidfd_open(&p, &pid);
         bool none = pidfd == -ENOENT || pidfd == -ESRCH;
 
         if (!none && (pidfd < 0 || l->version >= VERSION_SPARES_THE_NEXT ||
@@ -56,7 +56,7 @@ static bool survives(const Libvirt *l, Job *j, virDomainPtr d) {
                 return true;
         if (none && runs(d))
                 job_set_message(j,
-                        "libvirt takes it for running, but it has no QEMU. Remove " PROOF_PIDS_DIR
+                        "libvirt takes it for running, but it has no QEMU. Remove " QEMU_PIDS_DIR
                         "/%.99s.xml, and restart libvirtd",
                         p.name);
         else
@@ -277,7 +277,7 @@ static int switch_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
 }
 
 static int switch_on(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
-        ProofDomain p = libvirt_proof_domain(j);
+        QemuDomain p = libvirt_qemu_domain(j);
         IntentRecord *b = &f->content;
         int r = libvirt_describe(l, j, d, NULL);
 
@@ -295,9 +295,9 @@ static int switch_on(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
         if (l->death == DEATH_PIDFD) {
                 /* a second process would destroy the disk if the first one still writes to it */
                 pid_t pid = 0;
-                ProofFound found = proof_find(&p, &pid);
+                QemuFound found = qemu_find(&p, &pid);
 
-                if (found != PROOF_NONE)
+                if (found != QEMU_NONE)
                         return libvirt_say_found(j, found, pid);
         }
         j->lock_expiry_usec = j->request.request.exclusive ? now_boottime() + START_LOCK_USEC : 0;

@@ -12,31 +12,31 @@
 
 /* A guest takes "off" as permission to go on, so libvirt's word is checked. */
 static void doubt_off(Libvirt *l, Job *j) {
-        ProofDomain p = libvirt_proof_domain(j);
-        ProofFound found = PROOF_NONE;
+        QemuDomain p = libvirt_qemu_domain(j);
+        QemuFound found = QEMU_NONE;
         pid_t pid = 0;
 
         if (j->result.power == POWER_OFF && l->death == DEATH_PIDFD)
-                found = proof_find(&p, &pid);
-        if (found == PROOF_NONE)
+                found = qemu_find(&p, &pid);
+        if (found == QEMU_NONE)
                 return;
-        j->result.power = found == PROOF_PROCESS ? POWER_ON : POWER_UNKNOWN;
+        j->result.power = found == QEMU_RUNNING ? POWER_ON : POWER_UNKNOWN;
         (void) libvirt_say_found(j, found, pid);
 }
 
 /* If libvirtd dies while it prepares a start or a migration, the domain stays "paused" for ever, without a process. */
 static void doubt_paused(const Libvirt *l, Job *j) {
         enum { PREPARE_SEC = 3 };
-        const ProofDomain p = libvirt_proof_domain(j);
-        char status[sizeof(PROOF_PIDS_DIR "/.xml") + WORKER_NAME_SIZE];
+        const QemuDomain p = libvirt_qemu_domain(j);
+        char status[sizeof(QEMU_PIDS_DIR "/.xml") + WORKER_NAME_SIZE];
         struct stat st;
         pid_t pid;
 
         if (j->result.state != VIR_DOMAIN_PAUSED || l->death != DEATH_PIDFD)
                 return;
-        (void) snprintf(status, sizeof(status), PROOF_PIDS_DIR "/%s.xml", j->result.name);
+        (void) snprintf(status, sizeof(status), QEMU_PIDS_DIR "/%s.xml", j->result.name);
         if (stat(status, &st) < 0 || time(NULL) < st.st_mtime + PREPARE_SEC ||
-                proof_find(&p, &pid) != PROOF_NONE)
+                qemu_find(&p, &pid) != QEMU_NONE)
                 return;
         j->result.power = POWER_UNKNOWN;
         job_set_message(j,

@@ -48,7 +48,7 @@ static bool only_here(const Libvirt *l, virDomainPtr d, char why[static STORAGE_
 
 /* With corosync, a cluster of hosts probably moves and starts the guests. */
 static bool corosync_runs(void) {
-        _cleanup_(closedirp) DIR *dir = opendir(PROOF_PROC_DIR);
+        _cleanup_(closedirp) DIR *dir = opendir(PROC_DIR);
         const struct dirent *e;
         ProcessStat stat;
 

@@ -17,12 +17,12 @@
 typedef struct Arguments {
         char current[64];
         size_t n;
-        bool after_uuid, carries_uuid, incoming;
+        bool after_uuid, has_uuid, incoming;
 } Arguments;
 
 static void take_argument(Arguments *a, const char *uuid) {
         a->current[a->n] = '\0';
-        a->carries_uuid = a->carries_uuid || (a->after_uuid && *uuid && strcasecmp(a->current, uuid) == 0);
+        a->has_uuid = a->has_uuid || (a->after_uuid && *uuid && strcasecmp(a->current, uuid) == 0);
         a->after_uuid = strcmp(a->current, "-uuid") == 0;
         a->incoming = a->incoming || strcmp(a->current, "-incoming") == 0;
         a->n = 0;
@@ -51,17 +51,17 @@ static int read_arguments(int dir, const char *path, const char *uuid, Arguments
                         return -errno;
                 any = any || n > 0;
                 take_bytes(a, buffer, (size_t) n, uuid);
-        } while (n == (ssize_t) sizeof(buffer) && !(*uuid ? a->carries_uuid : a->incoming));
+        } while (n == (ssize_t) sizeof(buffer) && !(*uuid ? a->has_uuid : a->incoming));
         /* the last NUL may be missing if the process has changed its arguments */
         take_argument(a, uuid);
         return any ? 0 : -ENODATA;
 }
 
-int process_carries_uuid(int dir, const char *path, const char *uuid) {
+int process_has_uuid(int dir, const char *path, const char *uuid) {
         Arguments a = {};
         int r = read_arguments(dir, path, uuid, &a);
 
-        return r < 0 ? r : a.carries_uuid;
+        return r < 0 ? r : a.has_uuid;
 }
 
 int process_is_incoming(int dir, const char *path) {
@@ -99,7 +99,7 @@ int process_stat(int dir, pid_t pid, ProcessStat *ret) {
         return 0;
 }
 
-bool process_is_no_process(const ProcessStat *s) {
+bool process_is_kthread_or_zombie(const ProcessStat *s) {
         /* a zombie with other threads is alive: only its first thread has ended */
         return (s->flags & PROCESS_KTHREAD) || ((s->state == 'Z' || s->state == 'X') && s->n_threads <= 1);
 }

@@ -9,7 +9,7 @@
 
 /* Does this file (/proc/PID/cmdline, relative to `dir`) contain "-uuid" followed by `uuid`? 1 or 0.
  * -ENODATA: the process has no arguments. Other negative errno as from open() and read(). */
-int process_carries_uuid(int dir, const char *path, const char *uuid);
+int process_has_uuid(int dir, const char *path, const char *uuid);
 
 /* The same for "-incoming": the memory comes from another host or from an image. */
 int process_is_incoming(int dir, const char *path);
@@ -26,7 +26,7 @@ typedef struct ProcessStat {
 int process_stat(int dir, pid_t pid, ProcessStat *ret);
 
 /* True for a kernel thread, and for a dead process that its parent has not yet waited for. */
-bool process_is_no_process(const ProcessStat *s);
+bool process_is_kthread_or_zombie(const ProcessStat *s);
 
 /* True if the name of its executable begins like QEMU's. */
 bool process_is_qemu(const ProcessStat *s);

@@ -20,7 +20,7 @@ static const struct {
 } references[] = { { '&', "&amp;" }, { '<', "&lt;" }, { '>', "&gt;" }, { '"', "&quot;" },
         { '\'', "&apos;" } };
 
-int proof_pid_file_name(const char *domain, char *ret, size_t size) {
+int qemu_pid_file_name(const char *domain, char *ret, size_t size) {
         size_t n = 0;
 
         for (const char *p = domain; *p; p++) {
@@ -37,7 +37,7 @@ int proof_pid_file_name(const char *domain, char *ret, size_t size) {
         return 0;
 }
 
-bool proof_domain_name(char *file) {
+bool qemu_domain_name(char *file) {
         size_t n = strlen(file);
         char *out = file;
 
@@ -61,11 +61,11 @@ bool proof_domain_name(char *file) {
 }
 
 /* The file, or negative errno. */
-static int open_pid_file(const ProofDomain *d, pid_t *ret_pid) {
+static int open_pid_file(const QemuDomain *d, pid_t *ret_pid) {
         char path[PATH_MAX], file[NAME_MAX + 1];
         _cleanup_close_ int fd = -1;
 
-        if (proof_pid_file_name(d->name, file, sizeof(file)) < 0 ||
+        if (qemu_pid_file_name(d->name, file, sizeof(file)) < 0 ||
                 (size_t) snprintf(path, sizeof(path), "%s/%s", d->pids, file) >= sizeof(path))
                 return -ENAMETOOLONG;
         fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
@@ -76,20 +76,20 @@ static int open_pid_file(const ProofDomain *d, pid_t *ret_pid) {
 }
 
 /* libvirt locks the pid file in the process that becomes QEMU, which keeps the descriptor open. */
-bool proof_holds_lock(int pid_file, pid_t pid) {
+bool qemu_holds_lock(int pid_file, pid_t pid) {
         struct flock l = { .l_type = F_WRLCK, .l_whence = SEEK_SET };
 
         return fcntl(pid_file, F_GETLK, &l) >= 0 && l.l_type == F_WRLCK && l.l_pid == pid;
 }
 
-static int confirm(const ProofDomain *d, int pid_file, pid_t pid) {
+static int confirm(const QemuDomain *d, int pid_file, pid_t pid) {
         char path[PATH_MAX];
         int r;
 
-        if (proof_holds_lock(pid_file, pid))
+        if (qemu_holds_lock(pid_file, pid))
                 return 0;
         (void) snprintf(path, sizeof(path), "%s/%d/cmdline", d->proc, (int) pid);
-        r = process_carries_uuid(AT_FDCWD, path, d->uuid);
+        r = process_has_uuid(AT_FDCWD, path, d->uuid);
         if (r == -ENOENT)
                 return -ESRCH;
         if (r == 0 || r == -ENODATA)
@@ -97,7 +97,7 @@ static int confirm(const ProofDomain *d, int pid_file, pid_t pid) {
         return r < 0 ? r : 0;
 }
 
-int proof_open(const ProofDomain *d, pid_t *ret_pid) {
+int qemu_pidfd_open(const QemuDomain *d, pid_t *ret_pid) {
         pid_t pid = 0, again = 0;
         _cleanup_close_ int before = open_pid_file(d, &pid), after = -1, pidfd = -1;
 
@@ -120,7 +120,7 @@ int proof_open(const ProofDomain *d, pid_t *ret_pid) {
         return TAKE(pidfd, -1);
 }
 
-int proof_instance(const ProofDomain *d, pid_t pid, DomainInstance *ret) {
+int qemu_instance(const QemuDomain *d, pid_t pid, DomainInstance *ret) {
         _cleanup_close_ int proc = open(d->proc, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         ProcessStat stat = {};
 
@@ -133,21 +133,20 @@ int proof_instance(const ProofDomain *d, pid_t pid, DomainInstance *ret) {
         return 0;
 }
 
-bool proof_is_fresh(const ProofDomain *d, pid_t pid) {
+bool qemu_is_cold_boot(const QemuDomain *d, pid_t pid) {
         char path[PATH_MAX];
 
         (void) snprintf(path, sizeof(path), "%s/%d/cmdline", d->proc, (int) pid);
-        return process_carries_uuid(AT_FDCWD, path, d->uuid) == 1 &&
-               process_is_incoming(AT_FDCWD, path) == 0;
+        return process_has_uuid(AT_FDCWD, path, d->uuid) == 1 && process_is_incoming(AT_FDCWD, path) == 0;
 }
 
 /* Does another domain's pid file name this process, which no longer has arguments? */
-static bool named_by_other(const ProofDomain *d, pid_t pid) {
+static bool named_by_other(const QemuDomain *d, pid_t pid) {
         _cleanup_(closedirp) DIR *dir = opendir(d->pids);
         char own[NAME_MAX + 1] = "";
         const struct dirent *e;
 
-        (void) proof_pid_file_name(d->name, own, sizeof(own));
+        (void) qemu_pid_file_name(d->name, own, sizeof(own));
         while (dir && (e = readdir(dir))) {
                 _cleanup_close_ int fd = -1;
                 size_t n = strlen(e->d_name);
@@ -163,7 +162,7 @@ static bool named_by_other(const ProofDomain *d, pid_t pid) {
 }
 
 /* The first thread has ended, but the others show the same arguments. -ENODATA: none does. */
-static int threads_carry_uuid(const ProofDomain *d, pid_t pid) {
+static int threads_have_uuid(const QemuDomain *d, pid_t pid) {
         _cleanup_(closedirp) DIR *dir = NULL;
         const struct dirent *e;
         char path[PATH_MAX];
@@ -178,95 +177,95 @@ static int threads_carry_uuid(const ProofDomain *d, pid_t pid) {
                 if (e->d_name[0] < '1' || e->d_name[0] > '9')
                         continue;
                 (void) snprintf(file, sizeof(file), "%s/cmdline", e->d_name);
-                int r = process_carries_uuid(dirfd(dir), file, d->uuid);
+                int r = process_has_uuid(dirfd(dir), file, d->uuid);
                 if (r != -ENODATA && r != -ENOENT && r != -ESRCH)
                         return r;
         }
         return -ENODATA;
 }
 
-static ProofFound look_at(const ProofDomain *d, int proc, pid_t pid) {
+static QemuFound check_process(const QemuDomain *d, int proc, pid_t pid) {
         char path[sizeof("/cmdline") + 16];
         ProcessStat stat = {};
 
         (void) snprintf(path, sizeof(path), "%d/cmdline", (int) pid);
-        int r = process_carries_uuid(proc, path, d->uuid);
+        int r = process_has_uuid(proc, path, d->uuid);
         if (r == -ENODATA) {
                 r = process_stat(proc, pid, &stat);
-                if (r == 0 && !process_is_no_process(&stat))
-                        r = threads_carry_uuid(d, pid);
+                if (r == 0 && !process_is_kthread_or_zombie(&stat))
+                        r = threads_have_uuid(d, pid);
         }
         if (r == 1)
-                return PROOF_PROCESS;
+                return QEMU_RUNNING;
         if (r == 0 || r == -ENOENT || r == -ESRCH)
-                return PROOF_NONE; /* another domain's, or gone meanwhile */
+                return QEMU_NONE; /* another domain's, or gone meanwhile */
         if (r == -ENODATA)
                 /* Its memory is gone, but the process still exists. It may be waiting for writes
                  * that the disk never acknowledged. */
-                return process_is_qemu(&stat) && !named_by_other(d, pid) ? PROOF_ENDING : PROOF_NONE;
+                return process_is_qemu(&stat) && !named_by_other(d, pid) ? QEMU_EXITING : QEMU_NONE;
         errno = -r;
-        return PROOF_CANNOT_TELL;
+        return QEMU_UNKNOWN;
 }
 
 /* Finds a QEMU that libvirt has lost, even if the name has a new UUID by now. 0: none. */
-static pid_t find_by_pid_file(const ProofDomain *d) {
+static pid_t find_by_pid_file(const QemuDomain *d) {
         pid_t pid = 0;
         _cleanup_close_ int fd = d->name[0] ? open_pid_file(d, &pid) : -1;
 
-        return fd >= 0 && proof_holds_lock(fd, pid) ? pid : 0;
+        return fd >= 0 && qemu_holds_lock(fd, pid) ? pid : 0;
 }
 
-ProofFound proof_find(const ProofDomain *d, pid_t *ret_pid) {
+QemuFound qemu_find(const QemuDomain *d, pid_t *ret_pid) {
         _cleanup_(closedirp) DIR *dir = opendir(d->proc);
         const struct dirent *e;
-        ProofFound found = PROOF_NONE;
+        QemuFound found = QEMU_NONE;
         pid_t whose = 0;
 
         if (!dir)
-                return PROOF_CANNOT_TELL;
+                return QEMU_UNKNOWN;
         /* If process 1 is hidden, so are the processes of other users (ProtectProc=, hidepid=). */
         if (faccessat(dirfd(dir), "1/cmdline", R_OK, 0) < 0) {
                 errno = EACCES;
-                return PROOF_CANNOT_TELL;
+                return QEMU_UNKNOWN;
         }
-        while (found != PROOF_PROCESS) {
+        while (found != QEMU_RUNNING) {
                 errno = 0;
                 e = readdir(dir);
                 if (!e && errno > 0)
-                        return PROOF_CANNOT_TELL;
+                        return QEMU_UNKNOWN;
                 if (!e)
                         break;
                 if (e->d_name[0] < '1' || e->d_name[0] > '9')
                         continue;
                 pid_t pid = (pid_t) strtol(e->d_name, NULL, 10);
-                ProofFound it = look_at(d, dirfd(dir), pid);
-                if (it == PROOF_CANNOT_TELL)
+                QemuFound it = check_process(d, dirfd(dir), pid);
+                if (it == QEMU_UNKNOWN)
                         return it;
-                if (it != PROOF_NONE) {
+                if (it != QEMU_NONE) {
                         found = it;
                         whose = pid;
                 }
         }
-        if (found == PROOF_NONE) {
+        if (found == QEMU_NONE) {
                 whose = find_by_pid_file(d);
-                found = whose > 0 ? PROOF_PROCESS : PROOF_NONE;
+                found = whose > 0 ? QEMU_RUNNING : QEMU_NONE;
         }
-        if (found != PROOF_NONE)
+        if (found != QEMU_NONE)
                 *ret_pid = whose;
         return found;
 }
 
-ProofFound proof_await_none(const ProofDomain *d, uint64_t deadline_usec, pid_t *ret_pid, bool *ret_waited) {
+QemuFound qemu_wait_for_exit(const QemuDomain *d, uint64_t deadline_usec, pid_t *ret_pid, bool *ret_waited) {
         bool waited = false;
 
         for (;;) {
                 _cleanup_close_ int pidfd = -1;
                 pid_t pid;
-                ProofFound found = proof_find(d, &pid);
+                QemuFound found = qemu_find(d, &pid);
 
-                if (found == PROOF_NONE)
+                if (found == QEMU_NONE)
                         *ret_waited = waited;
-                if (found == PROOF_NONE || found == PROOF_CANNOT_TELL)
+                if (found == QEMU_NONE || found == QEMU_UNKNOWN)
                         return found;
                 *ret_pid = pid;
                 if (deadline_usec == 0)
@@ -275,12 +274,12 @@ ProofFound proof_await_none(const ProofDomain *d, uint64_t deadline_usec, pid_t 
                 if (pidfd < 0 && errno == ESRCH)
                         continue;
                 if (pidfd < 0)
-                        return PROOF_CANNOT_TELL;
+                        return QEMU_UNKNOWN;
                 int r = loop_wait(pidfd, NULL, deadline_usec);
                 if (r < 0)
                         errno = -r;
                 if (r <= 0)
-                        return r == 0 ? found : PROOF_CANNOT_TELL;
+                        return r == 0 ? found : QEMU_UNKNOWN;
                 waited = true;
         }
 }

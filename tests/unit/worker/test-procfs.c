@@ -23,7 +23,7 @@ static int carries(const void *bytes, size_t n) {
         int fd = file_with(bytes, n), r;
 
         (void) snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
-        r = process_carries_uuid(AT_FDCWD, path, UUID);
+        r = process_has_uuid(AT_FDCWD, path, UUID);
         (void) close(fd);
         return r;
 }
@@ -97,7 +97,7 @@ Test(process, tells_whose_memory_comes_from_elsewhere) {
 }
 
 Test(process, reports_what_is_not_there) {
-        cr_expect_eq(process_carries_uuid(AT_FDCWD, "/nonexistent", UUID), -ENOENT);
+        cr_expect_eq(process_has_uuid(AT_FDCWD, "/nonexistent", UUID), -ENOENT);
 }
 
 Test(process, reads_pid_files) {
@@ -167,7 +167,7 @@ Test(process, tells_kernel_threads_zombies_and_qemu) {
                 cr_assert_eq(stat_of(table[i].line, &s), 0, "row %zu", i);
                 cr_expect_eq(s.started_usec, 90 * USEC_PER_MSEC);
                 cr_expect_str_eq(s.comm, table[i].comm);
-                cr_expect_eq(process_is_no_process(&s), table[i].no_process, "row %zu", i);
+                cr_expect_eq(process_is_kthread_or_zombie(&s), table[i].no_process, "row %zu", i);
                 cr_expect_eq(process_is_qemu(&s), table[i].qemu, "row %zu", i);
         }
 }

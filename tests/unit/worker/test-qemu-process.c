@@ -24,8 +24,8 @@ static void setup(void) {
 
 TestSuite(proof, .init = setup, .fini = scratch_tear_down, .timeout = 120);
 
-static ProofDomain domain(void) {
-        return (ProofDomain){ .proc = "/proc", .pids = scratch, .name = "vm", .uuid = uuid };
+static QemuDomain domain(void) {
+        return (QemuDomain){ .proc = "/proc", .pids = scratch, .name = "vm", .uuid = uuid };
 }
 
 static void put(const char *path, const void *bytes, size_t n) {
@@ -82,13 +82,13 @@ static void finish(pid_t pid, int end) {
 }
 
 Test(proof, opens_the_process_that_carries_the_uuid_and_sees_it_exit) {
-        ProofDomain d = domain();
+        QemuDomain d = domain();
         int end, pidfd;
         pid_t pid, named = 0;
 
         pid = start(uuid, &end);
         put_pid("vm.pid", pid);
-        pidfd = proof_open(&d, &named);
+        pidfd = qemu_pidfd_open(&d, &named);
         cr_assert_geq(pidfd, 0, "%s", strerror(-pidfd));
         cr_expect_eq(named, pid);
         cr_expect_eq(loop_wait(pidfd, NULL, 0), 0, "it lives");
@@ -102,7 +102,7 @@ Test(proof, opens_the_process_that_carries_the_uuid_and_sees_it_exit) {
 }
 
 Test(proof, believes_the_lock_on_the_pid_file) {
-        ProofDomain d = domain();
+        QemuDomain d = domain();
         int ready[2], pidfd;
         pid_t pid, named;
         char c;
@@ -121,12 +121,12 @@ Test(proof, believes_the_lock_on_the_pid_file) {
                 _exit(0);
         }
         cr_assert_eq(read(ready[0], &c, 1), 1);
-        pidfd = proof_open(&d, &named);
+        pidfd = qemu_pidfd_open(&d, &named);
         cr_expect_geq(pidfd, 0, "%s", strerror(-pidfd));
         cr_expect_eq(named, pid);
         /* the text names another process than the holder of the lock */
         put_pid("vm.pid", getpid());
-        cr_expect_eq(proof_open(&d, &named), -EBADMSG);
+        cr_expect_eq(qemu_pidfd_open(&d, &named), -EBADMSG);
         finish(pid, -1);
 }
 
@@ -145,72 +145,73 @@ Test(proof, finds_the_pid_file_of_any_name) {
         char file[256];
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
-                cr_assert_eq(proof_pid_file_name(table[i].domain, file, sizeof(file)), 0);
+                cr_assert_eq(qemu_pid_file_name(table[i].domain, file, sizeof(file)), 0);
                 cr_expect_str_eq(file, table[i].file);
-                cr_expect(proof_domain_name(file));
+                cr_expect(qemu_domain_name(file));
                 cr_expect_str_eq(file, table[i].domain);
         }
         memset(file, '&', 60);
         file[60] = '\0';
         char small[256];
-        cr_expect_eq(proof_pid_file_name(file, small, sizeof(small)), -ENAMETOOLONG);
+        cr_expect_eq(qemu_pid_file_name(file, small, sizeof(small)), -ENAMETOOLONG);
         (void) snprintf(file, sizeof(file), "web1.xml");
-        cr_expect_not(proof_domain_name(file));
+        cr_expect_not(qemu_domain_name(file));
         (void) snprintf(file, sizeof(file), ".pid");
-        cr_expect_not(proof_domain_name(file));
+        cr_expect_not(qemu_domain_name(file));
 }
 
 Test(proof, does_not_open_what_it_cannot_name) {
-        ProofDomain d = domain();
+        QemuDomain d = domain();
         int end;
         pid_t pid, named = 4242;
 
-        cr_expect_eq(proof_open(&d, &named), -ENOENT);
+        cr_expect_eq(qemu_pidfd_open(&d, &named), -ENOENT);
         pid = start(other, &end);
         put_pid("vm.pid", pid);
-        cr_expect_eq(proof_open(&d, &named), -EBADMSG, "another domain's process");
+        cr_expect_eq(qemu_pidfd_open(&d, &named), -EBADMSG, "another domain's process");
         finish(pid, end);
-        cr_expect_eq(proof_open(&d, &named), -ESRCH, "a process that is gone");
+        cr_expect_eq(qemu_pidfd_open(&d, &named), -ESRCH, "a process that is gone");
         put_text("vm.pid", "12 34");
-        cr_expect_eq(proof_open(&d, &named), -EBADMSG);
+        cr_expect_eq(qemu_pidfd_open(&d, &named), -EBADMSG);
         cr_expect_eq(named, 4242, "*ret was touched");
 }
 
 Test(proof, does_not_follow_links) {
-        ProofDomain d = domain();
+        QemuDomain d = domain();
         int end;
         pid_t pid, named;
 
         pid = start(uuid, &end);
         put_pid("real", pid);
         cr_assert_eq(symlink("real", scratch_path("vm.pid")), 0);
-        cr_expect_eq(proof_open(&d, &named), -ELOOP);
+        cr_expect_eq(qemu_pidfd_open(&d, &named), -ELOOP);
         finish(pid, end);
 }
 
 Test(proof, finds_a_process_until_it_is_gone) {
-        ProofDomain d = domain();
+        QemuDomain d = domain();
         int end;
         pid_t pid, killer, found = 0;
         bool waited = true;
 
-        cr_expect_eq(proof_find(&d, &found), PROOF_NONE);
-        cr_expect_eq(proof_await_none(&d, 0, &found, &waited), PROOF_NONE);
+        cr_expect_eq(qemu_find(&d, &found), QEMU_NONE);
+        cr_expect_eq(qemu_wait_for_exit(&d, 0, &found, &waited), QEMU_NONE);
         cr_expect_not(waited);
         pid = start(uuid, &end);
-        cr_expect_eq(proof_find(&d, &found), PROOF_PROCESS);
+        cr_expect_eq(qemu_find(&d, &found), QEMU_RUNNING);
         cr_expect_eq(found, pid);
         found = 0;
-        cr_expect_eq(proof_await_none(&d, 0, &found, &waited), PROOF_PROCESS);
+        cr_expect_eq(qemu_wait_for_exit(&d, 0, &found, &waited), QEMU_RUNNING);
         cr_expect_eq(
-                proof_await_none(&d, now_monotonic() + 20 * USEC_PER_MSEC, &found, &waited), PROOF_PROCESS);
+                qemu_wait_for_exit(&d, now_monotonic() + 20 * USEC_PER_MSEC, &found, &waited), QEMU_RUNNING);
         cr_expect_eq(found, pid);
         killer = fork();
         if (killer == 0) {
                 (void) poll(NULL, 0, 1000); /* it must still live during the first search */
                 _exit(kill(pid, SIGKILL) < 0);
         }
-        cr_expect_eq(proof_await_none(&d, now_monotonic() + 60 * USEC_PER_SEC, &found, &waited), PROOF_NONE);
+        cr_expect_eq(
+                qemu_wait_for_exit(&d, now_monotonic() + 60 * USEC_PER_SEC, &found, &waited), QEMU_NONE);
         cr_expect(waited);
         finish(killer, -1);
         finish(pid, end); /* until here it was a zombie, which counts as dead */
@@ -218,7 +219,7 @@ Test(proof, finds_a_process_until_it_is_gone) {
 
 /* When QEMU is killed, its first thread may be a zombie while another one waits for its disk. */
 Test(proof, finds_a_process_whose_first_thread_has_ended) {
-        ProofDomain d = domain();
+        QemuDomain d = domain();
         pid_t pid, found = 0;
         int in[2], out[2], pidfd;
         char c;
@@ -235,7 +236,7 @@ Test(proof, finds_a_process_whose_first_thread_has_ended) {
         (void) close(out[1]);
         cr_assert_eq(read(out[0], &c, 1), 1);
         put_pid("vm.pid", pid);
-        cr_expect_eq(proof_find(&d, &found), PROOF_PROCESS);
+        cr_expect_eq(qemu_find(&d, &found), QEMU_RUNNING);
         cr_expect_eq(found, pid);
         pidfd = pidfd_open(pid, 0);
         cr_assert_geq(pidfd, 0);
@@ -243,40 +244,40 @@ Test(proof, finds_a_process_whose_first_thread_has_ended) {
                 loop_wait(pidfd, NULL, now_monotonic() + 20 * USEC_PER_MSEC), 0, "a thread of it lives");
         (void) close(in[1]);
         cr_expect_eq(loop_wait(pidfd, NULL, now_monotonic() + 60 * USEC_PER_SEC), 1);
-        cr_expect_eq(proof_find(&d, &found), PROOF_NONE);
+        cr_expect_eq(qemu_find(&d, &found), QEMU_NONE);
         finish(pid, -1);
 }
 
 /* Processes in such states cannot be made here, so /proc is a directory of files. */
-static ProofFound find_in_files(const char *stat, pid_t *ret_pid) {
-        ProofDomain d = domain();
+static QemuFound find_in_files(const char *stat, pid_t *ret_pid) {
+        QemuDomain d = domain();
 
         d.proc = scratch;
         put_text("1/cmdline", "init");
         put_text("77/cmdline", "");
         put_text("77/stat", stat);
         put_text("77/task/77/cmdline", "");
-        return proof_find(&d, ret_pid);
+        return qemu_find(&d, ret_pid);
 }
 
 Test(proof, doubts_a_qemu_that_is_ending_and_does_not_say_whose_it_is) {
         static const struct {
                 const char *stat;
-                ProofFound found;
+                QemuFound found;
         } table[] = {
-                { "77 (qemu-system-x86) D 1 6 6 0 -1 4194564 1 0 0 0 1 1 0 0 20 0 1 0 9 0 0", PROOF_ENDING },
-                { "77 (qemu-system-x86) Z 1 6 6 0 -1 4194564 1 0 0 0 1 1 0 0 20 0 2 0 9 0 0", PROOF_ENDING },
-                { "77 (qemu-system-x86) Z 1 6 6 0 -1 4194564 1 0 0 0 1 1 0 0 20 0 1 0 9 0 0", PROOF_NONE },
-                { "77 (bash) D 1 6 6 0 -1 4194564 1 0 0 0 1 1 0 0 20 0 1 0 9 0 0", PROOF_NONE },
-                { "77 (qemu-kthread) S 2 0 0 0 -1 2129984 0 0 0 0 0 0 0 0 20 0 1 0 9 0 0", PROOF_NONE },
-                { "what is this", PROOF_CANNOT_TELL },
+                { "77 (qemu-system-x86) D 1 6 6 0 -1 4194564 1 0 0 0 1 1 0 0 20 0 1 0 9 0 0", QEMU_EXITING },
+                { "77 (qemu-system-x86) Z 1 6 6 0 -1 4194564 1 0 0 0 1 1 0 0 20 0 2 0 9 0 0", QEMU_EXITING },
+                { "77 (qemu-system-x86) Z 1 6 6 0 -1 4194564 1 0 0 0 1 1 0 0 20 0 1 0 9 0 0", QEMU_NONE },
+                { "77 (bash) D 1 6 6 0 -1 4194564 1 0 0 0 1 1 0 0 20 0 1 0 9 0 0", QEMU_NONE },
+                { "77 (qemu-kthread) S 2 0 0 0 -1 2129984 0 0 0 0 0 0 0 0 20 0 1 0 9 0 0", QEMU_NONE },
+                { "what is this", QEMU_UNKNOWN },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 pid_t pid = 0;
 
                 cr_expect_eq(find_in_files(table[i].stat, &pid), table[i].found, "row %zu", i);
-                cr_expect_eq(pid, table[i].found == PROOF_ENDING ? 77 : 0, "row %zu", i);
+                cr_expect_eq(pid, table[i].found == QEMU_EXITING ? 77 : 0, "row %zu", i);
         }
 }
 
@@ -286,11 +287,11 @@ Test(proof, does_not_doubt_a_qemu_that_is_ending_and_named_by_another_domain) {
         pid_t pid;
 
         put_text("vm.pid", "77");
-        cr_expect_eq(find_in_files(ending, &pid), PROOF_ENDING, "it is our own");
+        cr_expect_eq(find_in_files(ending, &pid), QEMU_EXITING, "it is our own");
         put_text("vm2.pid", "78");
-        cr_expect_eq(find_in_files(ending, &pid), PROOF_ENDING);
+        cr_expect_eq(find_in_files(ending, &pid), QEMU_EXITING);
         put_text("vm2.pid", "77");
-        cr_expect_eq(find_in_files(ending, &pid), PROOF_NONE);
+        cr_expect_eq(find_in_files(ending, &pid), QEMU_NONE);
 }
 
 Test(proof, prefers_the_process_that_says_whose_it_is) {
@@ -301,20 +302,20 @@ Test(proof, prefers_the_process_that_says_whose_it_is) {
 
         memcpy(arguments + sizeof("qemu\0-uuid"), uuid, sizeof(uuid));
         put("9/cmdline", arguments, sizeof(arguments));
-        cr_expect_eq(find_in_files(ending, &pid), PROOF_PROCESS);
+        cr_expect_eq(find_in_files(ending, &pid), QEMU_RUNNING);
         cr_expect_eq(pid, 9);
 }
 
 Test(proof, cannot_tell_when_processes_are_hidden) {
-        ProofDomain d = domain();
+        QemuDomain d = domain();
         pid_t pid;
 
         d.proc = scratch;
         errno = 0;
-        cr_expect_eq(proof_find(&d, &pid), PROOF_CANNOT_TELL, "no process 1");
+        cr_expect_eq(qemu_find(&d, &pid), QEMU_UNKNOWN, "no process 1");
         cr_expect_eq(errno, EACCES);
         d.proc = "/nonexistent";
         errno = 0;
-        cr_expect_eq(proof_find(&d, &pid), PROOF_CANNOT_TELL);
+        cr_expect_eq(qemu_find(&d, &pid), QEMU_UNKNOWN);
         cr_expect_eq(errno, ENOENT);
 }
