@@ -202,19 +202,20 @@ void intent_record_termination(
         intent_save(f);
 }
 
-static bool died_within(const IntentRecord *b, const char *uri, uint64_t usec) {
+static bool terminated_within(const IntentRecord *b, const char *uri, uint64_t usec) {
         return b->dead_usec > 0 && b->dead_usec + usec >= now_boottime() && strcmp(b->uri, uri) == 0;
 }
 
 bool intent_is_repeated(const IntentRecord *b, const char *uri, const FenceRequest *request) {
-        return died_within(b, uri, INTENT_REPLY_USEC) &&
+        return terminated_within(b, uri, INTENT_REPLY_USEC) &&
                memcmp(b->dead_idempotency_key, request->idempotency_key, sizeof(b->dead_idempotency_key)) ==
                        0;
 }
 
 bool intent_was_killed(const IntentRecord *b, const char *uri) {
-        return !b->started && ((b->only_here && died_within(b, uri, INTENT_REPLY_USEC)) ||
-                                      (b->undelivered && died_within(b, uri, INTENT_UNDELIVERED_USEC)));
+        return !b->started &&
+               ((b->only_here && terminated_within(b, uri, INTENT_REPLY_USEC)) ||
+                       (b->undelivered && terminated_within(b, uri, INTENT_UNDELIVERED_USEC)));
 }
 
 bool intent_is_unfinished(const IntentRecord *b, const char *uri) {

@@ -91,7 +91,7 @@ static int is_absent(Libvirt *l, Job *j) {
                 r = 1;
         if (r <= 0)
                 return r;
-        if (l->death != DEATH_PIDFD)
+        if (l->proof_method != PROOF_BY_PIDFD)
                 return 1;
         if (d)
                 p.name = virDomainGetName(d);
@@ -139,7 +139,7 @@ static int look_at_processes(Libvirt *l, Job *j) {
 static int look_at_state(Libvirt *l, Job *j) {
         uint64_t begin = now_monotonic();
 
-        if (l->death == DEATH_UNPROVABLE)
+        if (l->proof_method == PROOF_UNAVAILABLE)
                 return job_fail(j, "Nobody can prove that a domain of %s does not run", l->uri);
         int r = look_twice(l, j);
         return r > 0 && now_monotonic() > begin + FAST_USEC
@@ -148,7 +148,7 @@ static int look_at_state(Libvirt *l, Job *j) {
 }
 
 int libvirt_absence(Libvirt *l, Job *j) {
-        int r = l->death == DEATH_PIDFD ? look_at_processes(l, j) : look_at_state(l, j);
+        int r = l->proof_method == PROOF_BY_PIDFD ? look_at_processes(l, j) : look_at_state(l, j);
 
         if (r > 0)
                 j->result.result = WORKER_NOT_FOUND;

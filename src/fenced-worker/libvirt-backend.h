@@ -15,17 +15,17 @@
 extern const Backend backend_libvirt;
 
 /* What proves that a domain of this connection is dead. Zero proves nothing. */
-typedef enum Death {
+typedef enum ProofMethod {
         /* another QEMU than this host's qemu:///system, with a libvirt too old to be trusted */
-        DEATH_UNPROVABLE = 0,
-        DEATH_PIDFD, /* the exit of its QEMU process */
-        DEATH_STATE, /* its state, asked again after the kill */
-} Death;
+        PROOF_UNAVAILABLE = 0,
+        PROOF_BY_PIDFD, /* the exit of its QEMU process */
+        PROOF_BY_STATE, /* its state, asked again after the kill */
+} ProofMethod;
 
 typedef struct Libvirt {
         const char *uri;
         virConnectPtr connection; /* NULL: not connected */
-        Death death; /* valid while connected, as is `version` */
+        ProofMethod proof_method; /* valid while connected, as is `version` */
         unsigned long version; /* of the libvirt at the other end */
         bool guarded; /* the connection may only read; fenced-change makes the changes */
         int changer; /* a socket to fenced-change; -1: not connected */
@@ -50,7 +50,7 @@ int libvirt_error_code(void);
 int libvirt_fail(Libvirt *l, Job *j, const char *what);
 
 /* What proves death, by driver ("QEMU", ...), canonical URI, and the libvirt at the other end. */
-Death libvirt_death(const char *driver, const char *uri, unsigned long version);
+ProofMethod libvirt_proof_method(const char *driver, const char *uri, unsigned long version);
 
 /* libvirt-change-client.c: every change of a domain goes through here. */
 

@@ -32,23 +32,23 @@ int libvirt_fail(Libvirt *l, Job *j, const char *what) {
         return libvirt_is_lost(l) ? -ENOTCONN : -EIO;
 }
 
-Death libvirt_death(const char *driver, const char *uri, unsigned long version) {
+ProofMethod libvirt_proof_method(const char *driver, const char *uri, unsigned long version) {
         if (strcasecmp(driver, "QEMU") != 0)
-                return DEATH_STATE;
+                return PROOF_BY_STATE;
         /* the QEMU of another libvirt has its processes or pid files where we do not look */
         if (strcmp(uri, "qemu:///system") == 0 || strcmp(uri, "qemu+unix:///system") == 0)
-                return DEATH_PIDFD;
-        return version >= VERSION_REPORTS_FAILED_KILL ? DEATH_STATE : DEATH_UNPROVABLE;
+                return PROOF_BY_PIDFD;
+        return version >= VERSION_REPORTS_FAILED_KILL ? PROOF_BY_STATE : PROOF_UNAVAILABLE;
 }
 
-static bool find_death(Libvirt *l) {
+static bool detect_proof_method(Libvirt *l) {
         const char *driver = virConnectGetType(l->connection);
         _cleanup_free_ char *uri = NULL;
 
         if (driver && virConnectGetLibVersion(l->connection, &l->version) >= 0)
                 uri = virConnectGetURI(l->connection);
         if (uri)
-                l->death = libvirt_death(driver, uri, l->version);
+                l->proof_method = libvirt_proof_method(driver, uri, l->version);
         return uri;
 }
 
@@ -84,7 +84,7 @@ static bool connect_once(Libvirt *l) {
                 (void) virConnectClose(TAKE(l->connection, NULL));
         l->guarded = daemon_uri_parse(l->uri, &uri);
         l->connection = l->guarded ? open_to_look(l, &uri) : virConnectOpen(l->uri);
-        return l->connection && find_death(l);
+        return l->connection && detect_proof_method(l);
 }
 
 static bool was_dropped(void) {

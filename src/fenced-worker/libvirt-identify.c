@@ -88,7 +88,7 @@ int libvirt_identify_process(Libvirt *l, Job *j) {
         char name[WORKER_NAME_SIZE];
         int r;
 
-        if (l->death != DEATH_PIDFD)
+        if (l->proof_method != PROOF_BY_PIDFD)
                 return libvirt_refuse(j, "only a domain of qemu:///system can be identified by its process");
         if (!find_pid_file(pid, name, sizeof(name)))
                 return libvirt_refuse(j, "the process at the other end is no domain of qemu:///system");
@@ -141,7 +141,7 @@ static bool has_cid(virDomainPtr d, const WorkerJob *what) {
 int libvirt_identify_cid(Libvirt *l, Job *j) {
         _cleanup_domain_ virDomainPtr d = NULL;
 
-        if (l->death != DEATH_PIDFD)
+        if (l->proof_method != PROOF_BY_PIDFD)
                 return libvirt_refuse(j, "only a domain of qemu:///system can be identified by its CID");
         int r = libvirt_find(l, j, has_cid, &d);
         if (r == 0)

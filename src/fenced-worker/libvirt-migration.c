@@ -119,7 +119,7 @@ static bool starts_afresh(const Libvirt *l, const Job *j) {
         QemuDomain p = libvirt_qemu_domain(j);
         pid_t pid;
 
-        if (l->death != DEATH_PIDFD)
+        if (l->proof_method != PROOF_BY_PIDFD)
                 return false;
         _cleanup_close_ int pidfd = qemu_pidfd_open(&p, &pid);
         return pidfd >= 0 && qemu_is_cold_boot(&p, pid);

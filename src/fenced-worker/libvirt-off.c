@@ -27,7 +27,7 @@ typedef struct Kill {
         IntentFile *f;
         virDomainPtr d; /* owned */
         Watch watch;
-        int pidfd; /* with DEATH_PIDFD; -1: the process was gone before */
+        int pidfd; /* with PROOF_BY_PIDFD; -1: the process was gone before */
         DomainInstance run;
         bool arrived; /* from another host, or from a file */
         bool torn; /* a second copy may run on another host */
@@ -53,7 +53,7 @@ static int name_process(Kill *k) {
         pid_t pid = 0;
         int r;
 
-        if (k->l->death != DEATH_PIDFD)
+        if (k->l->proof_method != PROOF_BY_PIDFD)
                 return 0;
         k->pidfd = qemu_pidfd_open(&p, &pid);
         r = k->pidfd < 0 ? k->pidfd : qemu_instance(&p, pid, &k->run);
@@ -122,7 +122,7 @@ static int destroy(Kill *k) {
                         return OFF_ANSWERED;
                 return -EAGAIN; /* it has ended by itself, or libvirtd has, or it hangs */
         }
-        if (k->l->death == DEATH_STATE) {
+        if (k->l->proof_method == PROOF_BY_STATE) {
                 (void) loop_wait(
                         -1, &k->watch.stopped, now_monotonic() + (k->watch.id >= 0 ? NEWS_USEC : 0));
                 return -EAGAIN; /* the proof is its state, which is asked next */
@@ -145,7 +145,7 @@ static int see_it_off(Kill *k, int reason) {
 
         if (reason == VIR_DOMAIN_SHUTOFF_MIGRATED)
                 k->watch.left = true;
-        if (k->l->death == DEATH_STATE)
+        if (k->l->proof_method == PROOF_BY_STATE)
                 return conclude(k, "state");
         if (!has_exited(k, j->request.deadline_usec))
                 return still_exists(k);
@@ -174,7 +174,7 @@ static int kill_once(Kill *k) {
         if ((int) k->j->result.state != k->watch.state || reason != k->watch.reason)
                 return -EAGAIN; /* it is no longer at rest */
         /* another run has begun, which is spared */
-        if (k->l->death == DEATH_PIDFD && has_exited(k, 0))
+        if (k->l->proof_method == PROOF_BY_PIDFD && has_exited(k, 0))
                 return conclude(k, k->pidfd < 0 ? "no-process" : "pidfd");
         return destroy(k);
 }
@@ -235,7 +235,7 @@ static void note(Kill *k) {
 static bool has_forgotten(const Kill *k, bool dropped) {
         QemuDomain p = libvirt_qemu_domain(k->j);
 
-        return k->l->death == DEATH_PIDFD ? qemu_is_cold_boot(&p, k->run.pid) : !dropped;
+        return k->l->proof_method == PROOF_BY_PIDFD ? qemu_is_cold_boot(&p, k->run.pid) : !dropped;
 }
 
 /* The domain is off. Saved memory must not wake it up as it was, nor have done so just now. */
@@ -276,7 +276,7 @@ static int see_whether_it_was_off(Kill *k) {
              discards = k->j->request.request.action == ACTION_OFF && k->j->request.request.exclusive;
         pid_t pid = 0;
 
-        if (k->j->result.power == POWER_OFF && k->l->death == DEATH_PIDFD)
+        if (k->j->result.power == POWER_OFF && k->l->proof_method == PROOF_BY_PIDFD)
                 found = qemu_wait_for_exit(&p, k->j->request.deadline_usec, &pid, &waited);
         if (found != QEMU_NONE)
                 return libvirt_say_found(k->j, found, pid);
@@ -288,7 +288,7 @@ static int see_whether_it_was_off(Kill *k) {
                 k->j->result.result = WORKER_FAILED; /* the message is set */
                 return OFF_ANSWERED;
         }
-        say_proof(k->j, k->l->death == DEATH_STATE ? "state" : waited ? "pidfd" : "no-process");
+        say_proof(k->j, k->l->proof_method == PROOF_BY_STATE ? "state" : waited ? "pidfd" : "no-process");
         return leave_no_memory(k, OFF_BEFORE);
 }
 
@@ -377,9 +377,9 @@ static int off(Kill *k) {
                   MIGRATION_SPLIT_BRAIN;
         if (name_process(k) < 0)
                 return OFF_ANSWERED;
-        if (k->l->death == DEATH_PIDFD && began_later(k))
+        if (k->l->proof_method == PROOF_BY_PIDFD && began_later(k))
                 return answer_for_run_before(k);
-        k->arrived = k->l->death == DEATH_PIDFD && !qemu_is_cold_boot(&p, k->run.pid);
+        k->arrived = k->l->proof_method == PROOF_BY_PIDFD && !qemu_is_cold_boot(&p, k->run.pid);
         if (libvirt_begin(k->l, k->j) < 0)
                 return OFF_ANSWERED;
         note(k); /* at once: after a restart, the executor must see that this domain is being fenced */
@@ -392,7 +392,7 @@ int libvirt_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
         Kill k = { .l = l, .j = j, .f = f, .d = d, .watch = { .id = -1 }, .pidfd = -1, .kind = CHANGE_KILL };
         int r;
 
-        if (l->death == DEATH_UNPROVABLE)
+        if (l->proof_method == PROOF_UNAVAILABLE)
                 return job_fail(j,
                         "Nothing was done: the death of a domain of %s cannot be proven. Use this host's "
                         "qemu:///system, or libvirt 11.3 there",

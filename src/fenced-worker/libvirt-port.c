@@ -69,7 +69,7 @@ static bool is_listed(const Job *j, size_t n, const char *port) {
 int libvirt_identify_port(Libvirt *l, Job *j) {
         _cleanup_domain_ virDomainPtr d = NULL;
 
-        if (l->death != DEATH_PIDFD)
+        if (l->proof_method != PROOF_BY_PIDFD)
                 return libvirt_refuse(j, "only a domain of qemu:///system can be identified by its port");
         int r = libvirt_find(l, j, has_port, &d);
         if (r == 0)
@@ -110,7 +110,7 @@ static bool add_port(const char *port, void *userdata) {
 int libvirt_list_ports(Libvirt *l, Job *j) {
         Listing listing = { .job = j };
 
-        if (l->death == DEATH_PIDFD) {
+        if (l->proof_method == PROOF_BY_PIDFD) {
                 l->n_listed =
                         virConnectListAllDomains(l->connection, &l->listed, VIR_CONNECT_LIST_DOMAINS_ACTIVE);
                 if (l->n_listed < 0)

@@ -46,7 +46,7 @@ static bool survives(const Libvirt *l, Job *j, virDomainPtr d) {
         QemuDomain p = { PROC_DIR, QEMU_PIDS_DIR, virDomainGetName(d), j->request.request.uuid };
         pid_t pid;
 
-        if (l->death != DEATH_PIDFD)
+        if (l->proof_method != PROOF_BY_PIDFD)
                 return true;
         _cleanup_close_ int pidfd = qemu_pidfd_open(&p, &pid);
         bool none = pidfd == -ENOENT || pidfd == -ESRCH;
@@ -184,7 +184,7 @@ static bool may_start_late(Libvirt *l, Job *j) {
 static void let_libvirt_hear(const Libvirt *l, const IntentRecord *b) {
         uint64_t now = now_boottime(), heard = b->dead_usec + HEARD_USEC;
 
-        if (l->death == DEATH_PIDFD && l->version < VERSION_SPARES_THE_NEXT &&
+        if (l->proof_method == PROOF_BY_PIDFD && l->version < VERSION_SPARES_THE_NEXT &&
                 b->dead_usec > b->request.received_usec + STUCK_USEC && now < heard)
                 (void) loop_wait(-1, NULL, now_monotonic() + heard - now);
 }
@@ -217,7 +217,7 @@ static bool needs_start_lock(const Libvirt *l, const Job *j, const IntentRecord 
         return d ? libvirt_is_movable(l, d) : !b->only_here;
 }
 
-static int after_death(Libvirt *l, Job *j, IntentFile *f) {
+static int after_termination(Libvirt *l, Job *j, IntentFile *f) {
         bool reboot = j->request.request.action == ACTION_REBOOT,
              in_doubt = f->content.phase == INTENT_START;
         int r;
@@ -273,7 +273,7 @@ static int switch_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
         if (r == OFF_BEFORE)
                 return j->result.result == WORKER_ALREADY_FENCED ? answer_for_other(j, b)
                                                                  : claim(j, WORKER_ALREADY_OFF);
-        return after_death(l, j, f);
+        return after_termination(l, j, f);
 }
 
 static int switch_on(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
@@ -292,7 +292,7 @@ static int switch_on(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
                 j->result.result = WORKER_FAILED; /* the message is set */
                 return 0;
         }
-        if (l->death == DEATH_PIDFD) {
+        if (l->proof_method == PROOF_BY_PIDFD) {
                 /* a second process would destroy the disk if the first one still writes to it */
                 pid_t pid = 0;
                 QemuFound found = qemu_find(&p, &pid);
@@ -347,7 +347,7 @@ static int finish(Libvirt *l, const Job *j, IntentFile *f) {
                 if (start(l, &old, f, true))
                         (void) claim(&old, WORKER_ON);
         } else if (b->phase == INTENT_START)
-                (void) after_death(l, &old, f);
+                (void) after_termination(l, &old, f);
         else {
                 r = libvirt_lookup(l, &old, virDomainLookupByUUIDString, b->request.uuid, &d);
                 if (r >= 0)
@@ -355,7 +355,7 @@ static int finish(Libvirt *l, const Job *j, IntentFile *f) {
                 if (r == -ENOTCONN)
                         return r;
                 if (r == OFF_DEAD)
-                        (void) after_death(l, &old, f);
+                        (void) after_termination(l, &old, f);
         }
         end(&old, f);
         return 0;

@@ -16,7 +16,7 @@ static void doubt_off(Libvirt *l, Job *j) {
         QemuFound found = QEMU_NONE;
         pid_t pid = 0;
 
-        if (j->result.power == POWER_OFF && l->death == DEATH_PIDFD)
+        if (j->result.power == POWER_OFF && l->proof_method == PROOF_BY_PIDFD)
                 found = qemu_find(&p, &pid);
         if (found == QEMU_NONE)
                 return;
@@ -32,7 +32,7 @@ static void doubt_paused(const Libvirt *l, Job *j) {
         struct stat st;
         pid_t pid;
 
-        if (j->result.state != VIR_DOMAIN_PAUSED || l->death != DEATH_PIDFD)
+        if (j->result.state != VIR_DOMAIN_PAUSED || l->proof_method != PROOF_BY_PIDFD)
                 return;
         (void) snprintf(status, sizeof(status), QEMU_PIDS_DIR "/%s.xml", j->result.name);
         if (stat(status, &st) < 0 || time(NULL) < st.st_mtime + PREPARE_SEC ||
@@ -46,7 +46,7 @@ static void doubt_paused(const Libvirt *l, Job *j) {
 
 /* "Off" means that no other host reaches its disks. But a host where the domain was once may have a copy. */
 static bool has_copies(const Libvirt *l, const Job *j) {
-        return j->result.power == POWER_OFF && l->death == DEATH_PIDFD &&
+        return j->result.power == POWER_OFF && l->proof_method == PROOF_BY_PIDFD &&
                !(j->request.flags & WORKER_JOB_ONLY_HOST) &&
                migration_state_has_migrated(&marker_paths, j->result.uuid);
 }

@@ -71,7 +71,7 @@ MigrationState libvirt_migration_state(const Libvirt *l, const char *uuid, uint6
         MigrationState w = MIGRATION_UNKNOWN;
 
         *ret_usec = 0;
-        if (l->death == DEATH_PIDFD)
+        if (l->proof_method == PROOF_BY_PIDFD)
                 w = migration_state_read(&marker_paths, uuid, ret_usec);
         if (w == MIGRATION_OTHER_HOST && stale_marker_is_recorded(STALE_MARKER_DIR, &marker_paths, uuid))
                 w = *ret_usec > 0 ? MIGRATION_STOPPED_HERE : MIGRATION_UNKNOWN;

@@ -2,11 +2,11 @@
 worker_headless = executable('headless', 'headless.c', dependencies: dependency('threads'))
 worker_tests = {
         'intent-file': [],
-        'death': [],
         'domain-xml': [],
         'job': [],
         'mounts': [],
         'procfs': [],
+        'proof-method': [],
         'qemu-process': [],
         'stale-marker': [],
         'storage': ['tree.c'],
