@@ -115,7 +115,7 @@ typedef struct Watch {
         int id; /* -1: this driver has no events */
         bool news; /* any event */
         bool stopped;
-        bool left; /* its memory went to another host, and it has not run here since */
+        bool migrated; /* its memory went to another host, and it has not run here since */
         int state, reason; /* as in virDomainGetState(), when libvirt_settle() last looked */
 } Watch;
 
@@ -130,7 +130,7 @@ typedef enum Rest {
 } Rest;
 
 /* May it be arriving from another host, where it runs until then? After libvirt_describe(). */
-bool libvirt_arrives(const Job *j, virDomainPtr d, int reason);
+bool libvirt_is_incoming(const Job *j, virDomainPtr d, int reason);
 
 /* Waits until an arriving domain is here. With may_stop, ends the migration of a leaving domain.
  * Without it, a leaving domain counts as REST_HERE, because its migration can be ended. Returns a

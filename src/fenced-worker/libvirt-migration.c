@@ -17,15 +17,15 @@ static int on_lifecycle(virConnectPtr c, virDomainPtr d, int event, int detail, 
         w->news = true;
         switch (event) {
         case VIR_DOMAIN_EVENT_SUSPENDED:
-                w->left = w->left || detail == VIR_DOMAIN_EVENT_SUSPENDED_MIGRATED ||
-                          detail == VIR_DOMAIN_EVENT_SUSPENDED_POSTCOPY ||
-                          detail == VIR_DOMAIN_EVENT_SUSPENDED_POSTCOPY_FAILED;
+                w->migrated = w->migrated || detail == VIR_DOMAIN_EVENT_SUSPENDED_MIGRATED ||
+                              detail == VIR_DOMAIN_EVENT_SUSPENDED_POSTCOPY ||
+                              detail == VIR_DOMAIN_EVENT_SUSPENDED_POSTCOPY_FAILED;
                 break;
         case VIR_DOMAIN_EVENT_RESUMED:
-                w->left = false;
+                w->migrated = false;
                 break;
         case VIR_DOMAIN_EVENT_STOPPED:
-                w->left = w->left || detail == VIR_DOMAIN_EVENT_STOPPED_MIGRATED;
+                w->migrated = w->migrated || detail == VIR_DOMAIN_EVENT_STOPPED_MIGRATED;
                 w->stopped = true;
                 break;
         default:
@@ -52,12 +52,12 @@ void libvirt_unwatch(Libvirt *l, Watch *w) {
         w->id = -1;
 }
 
-typedef enum Motion {
-        MOTION_NONE,
-        MOTION_ARRIVES,
-        MOTION_LEAVES,
-        MOTION_CHANGED, /* a migration has just ended */
-} Motion;
+typedef enum MigrationJob {
+        MIGRATION_JOB_NONE,
+        MIGRATION_JOB_IN,
+        MIGRATION_JOB_OUT,
+        MIGRATION_JOB_ENDED, /* a migration has just ended */
+} MigrationJob;
 
 /* A command that is the only job ("occupied") answers at once: no migration is under way. */
 bool libvirt_command_hangs(virDomainPtr d) {
@@ -88,34 +88,34 @@ static int last_operation(virDomainPtr d, unsigned flags) {
         return type == VIR_DOMAIN_JOB_NONE ? VIR_DOMAIN_JOB_OPERATION_UNKNOWN : operation;
 }
 
-static Motion find_motion(const Job *j, virDomainPtr d) {
+static MigrationJob migration_job(const Job *j, virDomainPtr d) {
         if (j->result.state == VIR_DOMAIN_RUNNING && libvirt_command_hangs(d))
-                return MOTION_NONE;
+                return MIGRATION_JOB_NONE;
         int operation = last_operation(d, 0);
         if (operation == VIR_DOMAIN_JOB_OPERATION_MIGRATION_OUT)
-                return MOTION_LEAVES;
+                return MIGRATION_JOB_OUT;
         if (operation >= 0)
-                return MOTION_NONE;
+                return MIGRATION_JOB_NONE;
         switch (libvirt_error_code()) {
         /* only an arriving domain says this, at once, whatever hangs */
         case VIR_ERR_OPERATION_UNSUPPORTED:
-                return MOTION_ARRIVES;
+                return MIGRATION_JOB_IN;
         case VIR_ERR_NO_SUPPORT: /* a driver without migration */
-                return MOTION_NONE;
+                return MIGRATION_JOB_NONE;
         default:
-                return MOTION_CHANGED;
+                return MIGRATION_JOB_ENDED;
         }
 }
 
-bool libvirt_arrives(const Job *j, virDomainPtr d, int reason) {
+bool libvirt_is_incoming(const Job *j, virDomainPtr d, int reason) {
         return j->result.state == VIR_DOMAIN_PAUSED &&
                (reason == VIR_DOMAIN_PAUSED_STARTING_UP ||
-                       (reason == VIR_DOMAIN_PAUSED_MIGRATION && find_motion(j, d) == MOTION_ARRIVES));
+                       (reason == VIR_DOMAIN_PAUSED_MIGRATION && migration_job(j, d) == MIGRATION_JOB_IN));
 }
 
 /* "Starting up" is what libvirt says of a fresh start, of a restore from an image, and of a domain
  * that arrives. It answers no question about the first two until they run. */
-static bool starts_afresh(const Libvirt *l, const Job *j) {
+static bool is_cold_boot(const Libvirt *l, const Job *j) {
         QemuDomain p = libvirt_qemu_domain(j);
         pid_t pid;
 
@@ -128,7 +128,7 @@ static bool starts_afresh(const Libvirt *l, const Job *j) {
 /* Is it paused for a migration that is no longer under way? Then the migration's client died. A
  * guest that was paused when it was saved looks the same after its restore. Only the last operation
  * tells the two apart, and a restarted libvirtd has forgotten that one. */
-static bool is_frozen(const Job *j, virDomainPtr d, int reason) {
+static bool is_migration_interrupted(const Job *j, virDomainPtr d, int reason) {
         uint64_t when;
 
         if (j->result.state != VIR_DOMAIN_PAUSED)
@@ -142,10 +142,10 @@ static bool is_frozen(const Job *j, virDomainPtr d, int reason) {
 }
 
 /* True when the migration ends, or just ended ("no job"). In post-copy there is no way back. */
-static bool make_it_stay(Libvirt *l, const Job *j, virDomainPtr d) {
+static bool abort_migration(Libvirt *l, const Job *j, virDomainPtr d) {
         return libvirt_change(l, j->result.uuid, CHANGE_ABORT_MIGRATION).error !=
                        VIR_ERR_OPERATION_INVALID ||
-               find_motion(j, d) != MOTION_LEAVES;
+               migration_job(j, d) != MIGRATION_JOB_OUT;
 }
 
 /* 0: look again. */
@@ -160,22 +160,22 @@ static int look(Libvirt *l, Job *j, virDomainPtr d, Watch *w, bool may_stop, boo
                 return REST_OFF;
         if (j->result.state == VIR_DOMAIN_PAUSED && reason == VIR_DOMAIN_PAUSED_STARTING_UP) {
                 job_set_message(j, "It is still arriving from another host, or being restored");
-                return starts_afresh(l, j) ? REST_HERE : 0;
+                return is_cold_boot(l, j) ? REST_HERE : 0;
         }
-        switch (find_motion(j, d)) {
-        case MOTION_CHANGED:
+        switch (migration_job(j, d)) {
+        case MIGRATION_JOB_ENDED:
                 return 0;
-        case MOTION_ARRIVES:
+        case MIGRATION_JOB_IN:
                 job_set_message(
                         j, "It is still arriving from another host, and runs there until it is here");
                 return 0;
-        case MOTION_LEAVES:
+        case MIGRATION_JOB_OUT:
                 if (!may_stop)
                         return REST_HERE;
                 if (*stopped && j->result.state == VIR_DOMAIN_RUNNING)
                         return REST_HERE; /* no memory was sent, and none will be */
                 *stopped = true;
-                if (make_it_stay(l, j, d)) {
+                if (abort_migration(l, j, d)) {
                         job_set_message(j, "It is leaving for another host, and cannot be stopped");
                         return 0;
                 }
@@ -183,10 +183,10 @@ static int look(Libvirt *l, Job *j, virDomainPtr d, Watch *w, bool may_stop, boo
                         "It already runs on the other host, and its migration (post-copy) cannot be "
                         "stopped. Fence it there");
                 return -EIO;
-        case MOTION_NONE:
+        case MIGRATION_JOB_NONE:
                 break;
         }
-        if (!is_frozen(j, d, reason))
+        if (!is_migration_interrupted(j, d, reason))
                 return REST_HERE;
         (void) job_fail(j,
                 "Its migration broke off after all memory was sent. It is frozen here, and may run on the "

@@ -29,8 +29,8 @@ typedef struct Kill {
         Watch watch;
         int pidfd; /* with PROOF_BY_PIDFD; -1: the process was gone before */
         DomainInstance run;
-        bool arrived; /* from another host, or from a file */
-        bool torn; /* a second copy may run on another host */
+        bool was_incoming; /* from another host, or from a file */
+        bool split_brain; /* a second copy may run on another host */
         ChangeKind kind; /* CHANGE_KILL or CHANGE_KILL_FOR_REBOOT */
 } Kill;
 
@@ -92,7 +92,7 @@ static int find_again(Kill *k) {
 
 /* Its process is gone. That is a death only if the domain was not seen to leave. */
 static int conclude(Kill *k, const char *proof) {
-        if (k->watch.left) {
+        if (k->watch.migrated) {
                 k->j->result.power = POWER_NOT_HERE;
                 return job_fail(k->j, "It left for another host just before it was killed, and runs there");
         }
@@ -107,12 +107,12 @@ static int conclude(Kill *k, const char *proof) {
 static int destroy(Kill *k) {
         Job *j = k->j;
         /* then it was on no other host before */
-        bool starts_afresh =
+        bool is_cold_boot =
                 k->watch.state == VIR_DOMAIN_PAUSED && k->watch.reason == VIR_DOMAIN_PAUSED_STARTING_UP;
 
         /* All its memory was sent, but nobody heard from the other host, where it may run, too. */
         if (k->watch.state == VIR_DOMAIN_RUNNING && k->watch.reason == VIR_DOMAIN_RUNNING_MIGRATION_CANCELED)
-                k->torn = true;
+                k->split_brain = true;
         ChangeReply a = libvirt_change(k->l, j->request.request.uuid, k->kind);
 
         if (a.error != 0) {
@@ -130,9 +130,9 @@ static int destroy(Kill *k) {
         if (!has_exited(k, j->request.deadline_usec))
                 return still_exists(k);
         /* Events come in order: when the end is reported, so is everything before it. */
-        uint64_t patience = starts_afresh ? NEWS_OF_START_USEC : NEWS_USEC;
+        uint64_t patience = is_cold_boot ? NEWS_OF_START_USEC : NEWS_USEC;
         (void) loop_wait(-1, &k->watch.stopped, now_monotonic() + (k->watch.id >= 0 ? patience : 0));
-        if (!k->watch.stopped && k->watch.id >= 0 && !starts_afresh && !libvirt_is_lost(k->l))
+        if (!k->watch.stopped && k->watch.id >= 0 && !is_cold_boot && !libvirt_is_lost(k->l))
                 return job_fail(j,
                         "It is dead, but libvirt does not say whether it had left for another host before");
         return conclude(k, "pidfd");
@@ -144,15 +144,15 @@ static int see_it_off(Kill *k, int reason) {
         uint64_t when;
 
         if (reason == VIR_DOMAIN_SHUTOFF_MIGRATED)
-                k->watch.left = true;
+                k->watch.migrated = true;
         if (k->l->proof_method == PROOF_BY_STATE)
                 return conclude(k, "state");
         if (!has_exited(k, j->request.deadline_usec))
                 return still_exists(k);
         /* a restarted libvirtd has forgotten that the domain left */
         if (migration_state_read(&marker_paths, j->request.request.uuid, &when) == MIGRATION_OTHER_HOST &&
-                !k->torn)
-                k->watch.left = true;
+                !k->split_brain)
+                k->watch.migrated = true;
         return conclude(k, "pidfd");
 }
 
@@ -351,7 +351,7 @@ static int resume(Kill *k) {
 
         if (b->request.action == ACTION_REBOOT && k->d && tells_definition(k))
                 k->kind = CHANGE_KILL_FOR_REBOOT;
-        k->arrived = true; /* or not; nobody can tell any more */
+        k->was_incoming = true; /* or not; nobody can tell any more */
         k->run = b->run;
         k->pidfd = b->run.pid > 0 ? pidfd_open(b->run.pid, 0) : -1;
         if (k->pidfd >= 0 &&
@@ -373,13 +373,13 @@ static int off(Kill *k) {
                 return r;
         if (r == REST_OFF)
                 return see_whether_it_was_off(k);
-        k->torn = migration_state_read(&marker_paths, k->j->request.request.uuid, &when) ==
-                  MIGRATION_SPLIT_BRAIN;
+        k->split_brain = migration_state_read(&marker_paths, k->j->request.request.uuid, &when) ==
+                         MIGRATION_SPLIT_BRAIN;
         if (name_process(k) < 0)
                 return OFF_ANSWERED;
         if (k->l->proof_method == PROOF_BY_PIDFD && began_later(k))
                 return answer_for_run_before(k);
-        k->arrived = k->l->proof_method == PROOF_BY_PIDFD && !qemu_is_cold_boot(&p, k->run.pid);
+        k->was_incoming = k->l->proof_method == PROOF_BY_PIDFD && !qemu_is_cold_boot(&p, k->run.pid);
         if (libvirt_begin(k->l, k->j) < 0)
                 return OFF_ANSWERED;
         note(k); /* at once: after a restart, the executor must see that this domain is being fenced */
@@ -402,17 +402,17 @@ int libvirt_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
         if (d)
                 libvirt_watch(l, d, &k.watch);
         r = off(&k);
-        if (r == OFF_DEAD && (k.arrived || k.torn))
-                j->result.migration = !k.torn && k.run.started_usec + NOTICED_USEC < now_boottime()
+        if (r == OFF_DEAD && (k.was_incoming || k.split_brain))
+                j->result.migration = !k.split_brain && k.run.started_usec + NOTICED_USEC < now_boottime()
                                               ? WORKER_MIGRATION_OLD
                                               : WORKER_MIGRATION_RECENT;
         else
                 j->result.migration = WORKER_MIGRATION_NONE;
-        if (r == OFF_DEAD && !k.torn)
+        if (r == OFF_DEAD && !k.split_brain)
                 stale_marker_record(STALE_MARKER_DIR, &marker_paths, j->request.request.uuid);
         if (r == OFF_DEAD)
                 r = leave_no_memory(&k, r);
-        if (r == OFF_DEAD && k.torn)
+        if (r == OFF_DEAD && k.split_brain)
                 r = job_fail(j,
                         "It was killed here, but its migration had broken off after all memory was sent. "
                         "Look for a second copy on the other host");

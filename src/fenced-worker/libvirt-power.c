@@ -77,7 +77,7 @@ static ChangeReply start_once(Libvirt *l, const char *uuid, const char *xml) {
         return d ? (ChangeReply){} : change_libvirt_failed();
 }
 
-static bool has_left(const Libvirt *l, const char *uuid) {
+static bool has_migrated_away(const Libvirt *l, const char *uuid) {
         MigrationState w = libvirt_migration_state(l, uuid, &(uint64_t){ 0 });
 
         return w == MIGRATION_OTHER_HOST || w == MIGRATION_SPLIT_BRAIN;
@@ -85,12 +85,12 @@ static bool has_left(const Libvirt *l, const char *uuid) {
 
 /* An earlier start may have succeeded unnoticed, but the domain does not run here now. Can it have
  * run since, and moved to another host? */
-static bool may_have_moved(const Libvirt *l, Job *j, const IntentRecord *b, virDomainPtr d) {
+static bool may_have_migrated(const Libvirt *l, Job *j, const IntentRecord *b, virDomainPtr d) {
         uint64_t when,
                 since = b->dead_usec > b->request.received_usec ? b->dead_usec : b->request.received_usec;
         MigrationState w = libvirt_migration_state(l, b->request.uuid, &when);
 
-        if (!has_left(l, b->request.uuid) &&
+        if (!has_migrated_away(l, b->request.uuid) &&
                 (j->request.flags & WORKER_JOB_ONLY_HOST || (w == MIGRATION_STOPPED_HERE && when <= since) ||
                         (d ? !libvirt_is_movable(l, d) : b->only_here)))
                 return false;
@@ -113,9 +113,9 @@ static int try_to_start(Libvirt *l, Job *j, const IntentFile *f, bool in_doubt, 
                 return -ENOTCONN;
         d = virDomainLookupByUUIDString(l->connection, uuid);
         /* The QEMU of the last try did not crash: the guest has migrated already. */
-        if (was_started && (!d || !runs(d)) && has_left(l, uuid))
+        if (was_started && (!d || !runs(d)) && has_migrated_away(l, uuid))
                 return 1;
-        if ((!d || !runs(d)) && in_doubt && may_have_moved(l, j, &f->content, d))
+        if ((!d || !runs(d)) && in_doubt && may_have_migrated(l, j, &f->content, d))
                 return -ESTALE;
         if ((!d || !runs(d)) && j->lock_expiry_usec > 0 && now_boottime() >= j->lock_expiry_usec) {
                 job_set_message(j, "the start lock on the other hosts has expired");

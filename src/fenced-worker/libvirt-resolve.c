@@ -108,7 +108,7 @@ int libvirt_resolve(Libvirt *l, Job *j) {
                 return find_killed(l, j);
         if (r < 0)
                 return r;
-        j->result.migration = j->result.power == POWER_NOT_HERE || libvirt_arrives(j, d, reason);
+        j->result.migration = j->result.power == POWER_NOT_HERE || libvirt_is_incoming(j, d, reason);
         doubt_off(l, j);
         doubt_paused(l, j);
         if (j->result.power == POWER_OFF && j->request.flags & WORKER_JOB_HAS_PEERS &&
