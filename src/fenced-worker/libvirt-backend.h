@@ -123,17 +123,17 @@ void libvirt_watch(Libvirt *l, virDomainPtr d, Watch *ret);
 void libvirt_forget(Watch *w);
 void libvirt_unwatch(Libvirt *l, Watch *w);
 
-typedef enum Rest {
-        REST_ANSWERED = 0, /* it keeps migrating, or may run elsewhere; the answer says why */
-        REST_HERE, /* it runs here, and nowhere else */
-        REST_OFF, /* it does not run here; power and message say more */
-} Rest;
+typedef enum Settled {
+        SETTLED_FAILED = 0, /* it keeps migrating, or may run elsewhere; the answer says why */
+        SETTLED_ACTIVE, /* it runs here, and nowhere else */
+        SETTLED_INACTIVE, /* it does not run here; power and message say more */
+} Settled;
 
 /* May it be arriving from another host, where it runs until then? After libvirt_describe(). */
 bool libvirt_is_incoming(const Job *j, virDomainPtr d, int reason);
 
 /* Waits until an arriving domain is here. With may_stop, ends the migration of a leaving domain.
- * Without it, a leaving domain counts as REST_HERE, because its migration can be ended. Returns a
+ * Without it, a leaving domain counts as SETTLED_ACTIVE, because its migration can be ended. Returns a
  * Rest, -ENOTCONN, or -ENOENT with an answer when the domain no longer exists. */
 int libvirt_settle(Libvirt *l, Job *j, virDomainPtr d, Watch *w, bool may_stop);
 

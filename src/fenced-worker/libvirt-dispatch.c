@@ -6,7 +6,7 @@
 static void print_nothing(void *userdata, virErrorPtr error) {}
 
 /* Freeing 5000 domains takes libvirt as long as listing them. */
-static void backend_rest(void *state) {
+static void free_listed(void *state) {
         Libvirt *l = state;
 
         for (int i = 0; i < l->n_listed; i++)
@@ -17,7 +17,7 @@ static void backend_rest(void *state) {
 }
 
 static void backend_close(void *state) {
-        backend_rest(state);
+        free_listed(state);
         libvirt_disconnect(state);
         free(state);
 }
@@ -69,7 +69,7 @@ static void backend_run(void *state, Job *j) {
                 job_reset(j);
                 if (libvirt_connect(l, j) < 0 || steps[j->request.kind](l, j) != -ENOTCONN)
                         return;
-                backend_rest(l);
+                free_listed(l);
                 libvirt_disconnect(l);
         }
         j->result.result = WORKER_UNREACHABLE;
@@ -79,7 +79,7 @@ const Backend backend_libvirt = {
         .name = "libvirt",
         .open = backend_open,
         .run = backend_run,
-        .rest = backend_rest,
+        .rest = free_listed,
         .report_events = libvirt_report_events,
         .close = backend_close,
 };

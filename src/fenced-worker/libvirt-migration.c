@@ -157,10 +157,10 @@ static int look(Libvirt *l, Job *j, virDomainPtr d, Watch *w, bool may_stop, boo
         w->state = (int) j->result.state;
         w->reason = reason;
         if (j->result.power != POWER_ON)
-                return REST_OFF;
+                return SETTLED_INACTIVE;
         if (j->result.state == VIR_DOMAIN_PAUSED && reason == VIR_DOMAIN_PAUSED_STARTING_UP) {
                 job_set_message(j, "It is still arriving from another host, or being restored");
-                return is_cold_boot(l, j) ? REST_HERE : 0;
+                return is_cold_boot(l, j) ? SETTLED_ACTIVE : 0;
         }
         switch (migration_job(j, d)) {
         case MIGRATION_JOB_ENDED:
@@ -171,9 +171,9 @@ static int look(Libvirt *l, Job *j, virDomainPtr d, Watch *w, bool may_stop, boo
                 return 0;
         case MIGRATION_JOB_OUT:
                 if (!may_stop)
-                        return REST_HERE;
+                        return SETTLED_ACTIVE;
                 if (*stopped && j->result.state == VIR_DOMAIN_RUNNING)
-                        return REST_HERE; /* no memory was sent, and none will be */
+                        return SETTLED_ACTIVE; /* no memory was sent, and none will be */
                 *stopped = true;
                 if (abort_migration(l, j, d)) {
                         job_set_message(j, "It is leaving for another host, and cannot be stopped");
@@ -187,7 +187,7 @@ static int look(Libvirt *l, Job *j, virDomainPtr d, Watch *w, bool may_stop, boo
                 break;
         }
         if (!is_migration_interrupted(j, d, reason))
-                return REST_HERE;
+                return SETTLED_ACTIVE;
         (void) job_fail(j,
                 "Its migration broke off after all memory was sent. It is frozen here, and may run on the "
                 "other host. Look there, and destroy one of the two");
@@ -204,10 +204,10 @@ int libvirt_settle(Libvirt *l, Job *j, virDomainPtr d, Watch *w, bool may_stop) 
                 w->news = false;
                 r = look(l, j, d, w, may_stop, &stopped);
                 if (r != 0)
-                        return r == -EIO ? REST_ANSWERED : r;
+                        return r == -EIO ? SETTLED_FAILED : r;
                 if (now + TIME_TO_ANSWER_USEC >= j->request.deadline_usec) {
                         j->result.result = WORKER_FAILED; /* the message is set */
-                        return REST_ANSWERED;
+                        return SETTLED_FAILED;
                 }
                 (void) loop_wait(-1, &w->news, now + LOOK_AGAIN_USEC);
         }

@@ -246,11 +246,11 @@ static int leave_no_memory(Kill *k, int off) {
                 if (dropped < 0)
                         return OFF_ANSWERED;
                 r = k->d ? libvirt_settle(k->l, k->j, k->d, &k->watch, false) : -ENOENT;
-                if (r == -ENOENT || (r == REST_OFF && dropped == 0))
+                if (r == -ENOENT || (r == SETTLED_INACTIVE && dropped == 0))
                         return off;
-                if (r == REST_ANSWERED || (r == -ENOTCONN && find_again(k) < 0))
+                if (r == SETTLED_FAILED || (r == -ENOTCONN && find_again(k) < 0))
                         return OFF_ANSWERED;
-                if (r != REST_HERE)
+                if (r != SETTLED_ACTIVE)
                         continue;
                 k->pidfd = safe_close(k->pidfd);
                 if (name_process(k) < 0)
@@ -371,7 +371,7 @@ static int off(Kill *k) {
         r = libvirt_settle(k->l, k->j, k->d, &k->watch, false);
         if (r <= 0)
                 return r;
-        if (r == REST_OFF)
+        if (r == SETTLED_INACTIVE)
                 return see_whether_it_was_off(k);
         k->split_brain = migration_state_read(&marker_paths, k->j->request.request.uuid, &when) ==
                          MIGRATION_SPLIT_BRAIN;
