@@ -110,17 +110,17 @@ int libvirt_absence(Libvirt *l, Job *j);
 
 /* libvirt-migration.c: domains that migrate. */
 
-/* What happened to a domain since libvirt_watch() or libvirt_forget(). */
+/* What happened to a domain since libvirt_watch() or libvirt_watch_reset(). */
 typedef struct Watch {
         int id; /* -1: this driver has no events */
-        bool news; /* any event */
+        bool got_event; /* any event */
         bool stopped;
         bool migrated; /* its memory went to another host, and it has not run here since */
         int state, reason; /* as in virDomainGetState(), when libvirt_settle() last looked */
 } Watch;
 
 void libvirt_watch(Libvirt *l, virDomainPtr d, Watch *ret);
-void libvirt_forget(Watch *w);
+void libvirt_watch_reset(Watch *w);
 void libvirt_unwatch(Libvirt *l, Watch *w);
 
 typedef enum Settled {

@@ -7,14 +7,14 @@
 /* Not every step of a migration is an event. */
 #define LOOK_AGAIN_USEC (50 * USEC_PER_MSEC)
 /* At the deadline the executor kills a worker that was granted nothing: it must answer before. */
-#define TIME_TO_ANSWER_USEC (200 * USEC_PER_MSEC)
+#define REPLY_MARGIN_USEC (200 * USEC_PER_MSEC)
 /* A command to QEMU that takes longer counts as hanging. */
 #define HANGS_USEC USEC_PER_SEC
 
 static int on_lifecycle(virConnectPtr c, virDomainPtr d, int event, int detail, void *userdata) {
         Watch *w = userdata;
 
-        w->news = true;
+        w->got_event = true;
         switch (event) {
         case VIR_DOMAIN_EVENT_SUSPENDED:
                 w->migrated = w->migrated || detail == VIR_DOMAIN_EVENT_SUSPENDED_MIGRATED ||
@@ -41,7 +41,7 @@ void libvirt_watch(Libvirt *l, virDomainPtr d, Watch *ret) {
 }
 
 /* Events that libvirt has already sent are dropped, too. */
-void libvirt_forget(Watch *w) {
+void libvirt_watch_reset(Watch *w) {
         (void) loop_wait(-1, NULL, 0);
         *w = (Watch){ .id = w->id, .state = w->state, .reason = w->reason };
 }
@@ -201,14 +201,14 @@ int libvirt_settle(Libvirt *l, Job *j, virDomainPtr d, Watch *w, bool may_stop) 
                 uint64_t now = now_monotonic();
                 int r;
 
-                w->news = false;
+                w->got_event = false;
                 r = look(l, j, d, w, may_stop, &stopped);
                 if (r != 0)
                         return r == -EIO ? SETTLED_FAILED : r;
-                if (now + TIME_TO_ANSWER_USEC >= j->request.deadline_usec) {
+                if (now + REPLY_MARGIN_USEC >= j->request.deadline_usec) {
                         j->result.result = WORKER_FAILED; /* the message is set */
                         return SETTLED_FAILED;
                 }
-                (void) loop_wait(-1, &w->news, now + LOOK_AGAIN_USEC);
+                (void) loop_wait(-1, &w->got_event, now + LOOK_AGAIN_USEC);
         }
 }

@@ -12,9 +12,9 @@
 
 #define LOOK_AGAIN_USEC (100 * USEC_PER_MSEC)
 /* libvirt reports a death within a moment of its answer. */
-#define NEWS_USEC (5 * USEC_PER_SEC)
+#define STOP_EVENT_USEC (5 * USEC_PER_SEC)
 /* It may not report the death of a domain that was still starting. */
-#define NEWS_OF_START_USEC USEC_PER_SEC
+#define STOP_EVENT_BOOTING_USEC USEC_PER_SEC
 /* Within this time, somebody notices that a guest runs on two hosts. */
 #define NOTICED_USEC (600 * USEC_PER_SEC)
 /* Whatever hangs, 9.0 tells the definition of a running domain. 11.3 does not. */
@@ -124,14 +124,14 @@ static int destroy(Kill *k) {
         }
         if (k->l->proof_method == PROOF_BY_STATE) {
                 (void) loop_wait(
-                        -1, &k->watch.stopped, now_monotonic() + (k->watch.id >= 0 ? NEWS_USEC : 0));
+                        -1, &k->watch.stopped, now_monotonic() + (k->watch.id >= 0 ? STOP_EVENT_USEC : 0));
                 return -EAGAIN; /* the proof is its state, which is asked next */
         }
         if (!has_exited(k, j->request.deadline_usec))
                 return still_exists(k);
         /* Events come in order: when the end is reported, so is everything before it. */
-        uint64_t patience = is_cold_boot ? NEWS_OF_START_USEC : NEWS_USEC;
-        (void) loop_wait(-1, &k->watch.stopped, now_monotonic() + (k->watch.id >= 0 ? patience : 0));
+        uint64_t timeout = is_cold_boot ? STOP_EVENT_BOOTING_USEC : STOP_EVENT_USEC;
+        (void) loop_wait(-1, &k->watch.stopped, now_monotonic() + (k->watch.id >= 0 ? timeout : 0));
         if (!k->watch.stopped && k->watch.id >= 0 && !is_cold_boot && !libvirt_is_lost(k->l))
                 return job_fail(j,
                         "It is dead, but libvirt does not say whether it had left for another host before");
@@ -165,7 +165,7 @@ static int kill_once(Kill *k) {
         r = libvirt_settle(k->l, k->j, k->d, &k->watch, true);
         if (r <= 0)
                 return r;
-        libvirt_forget(&k->watch);
+        libvirt_watch_reset(&k->watch);
         r = libvirt_describe(k->l, k->j, k->d, &reason);
         if (r < 0)
                 return r == -EIO ? OFF_ANSWERED : r;
@@ -186,7 +186,7 @@ static int kill_it(Kill *k) {
                 if (r >= 0)
                         return r;
                 if (r == -EAGAIN)
-                        (void) loop_wait(-1, &k->watch.news, now_monotonic() + LOOK_AGAIN_USEC);
+                        (void) loop_wait(-1, &k->watch.got_event, now_monotonic() + LOOK_AGAIN_USEC);
                 else
                         r = find_again(k);
                 if (r == -ETIME || now_monotonic() >= k->j->request.deadline_usec) {

@@ -10,16 +10,16 @@
 
 #define TRY_AGAIN_USEC (100 * USEC_PER_MSEC)
 /* How long a domain may have no QEMU although libvirt says that it runs. */
-#define PATIENCE_USEC (10 * USEC_PER_SEC)
+#define NO_QEMU_TIMEOUT_USEC (10 * USEC_PER_SEC)
 /* libvirt 9.0 handles the death of a QEMU in a separate thread, which may then kill the next QEMU
  * of the same domain: before a start returns, or within a moment. 11.3 checks which QEMU died. */
-#define VERSION_SPARES_THE_NEXT 11003000UL
+#define VERSION_EXIT_RACE_FIXED 11003000UL
 #define SURVIVES_USEC           (100 * USEC_PER_MSEC)
 /* The thread is only involved when a QEMU ignored SIGTERM for ten seconds. If several such QEMUs
  * die at once, the thread may reach the last one seconds later, because it first kills the new
  * QEMUs of the others. Where it finds no new QEMU, it is done in time. */
-#define STUCK_USEC (5 * USEC_PER_SEC)
-#define HEARD_USEC USEC_PER_SEC
+#define STUCK_USEC        (5 * USEC_PER_SEC)
+#define EXIT_HANDLER_USEC USEC_PER_SEC
 /* After this time somebody may have started the domain on another host. Then it is started here
  * only if no other host can run it. */
 #define START_USEC (60 * USEC_PER_SEC)
@@ -51,7 +51,7 @@ static bool survives(const Libvirt *l, Job *j, virDomainPtr d) {
         _cleanup_close_ int pidfd = qemu_pidfd_open(&p, &pid);
         bool none = pidfd == -ENOENT || pidfd == -ESRCH;
 
-        if (!none && (pidfd < 0 || l->version >= VERSION_SPARES_THE_NEXT ||
+        if (!none && (pidfd < 0 || l->version >= VERSION_EXIT_RACE_FIXED ||
                              loop_wait(pidfd, NULL, now_monotonic() + SURVIVES_USEC) == 0))
                 return true;
         if (none && runs(d))
@@ -140,7 +140,7 @@ static bool is_late(const Job *j) {
 /* Starts the domain, and waits for a libvirtd that is being restarted. False: the message says why.
  * in_doubt: the worker that was to start the domain died. */
 static bool start(Libvirt *l, Job *j, const IntentFile *f, bool in_doubt) {
-        uint64_t patience = now_monotonic() + PATIENCE_USEC;
+        uint64_t deadline = now_monotonic() + NO_QEMU_TIMEOUT_USEC;
         bool was_started = false;
 
         intent_drop_start_lock(f); /* another host wanted to start it a moment ago, and could not */
@@ -154,9 +154,9 @@ static bool start(Libvirt *l, Job *j, const IntentFile *f, bool in_doubt) {
                 in_doubt = in_doubt || r == -ENOTCONN;
                 was_started = was_started || r == -EAGAIN;
                 /* That thread can also kill a starting QEMU, which looks like a failed start. */
-                if (r == 0 && (l->version >= VERSION_SPARES_THE_NEXT || ++n_failed >= TRIES_MAX))
+                if (r == 0 && (l->version >= VERSION_EXIT_RACE_FIXED || ++n_failed >= TRIES_MAX))
                         return false;
-                if (is_late(j) || (r == -EAGAIN && now_monotonic() >= patience))
+                if (is_late(j) || (r == -EAGAIN && now_monotonic() >= deadline))
                         return false;
                 (void) loop_wait(-1, NULL, now_monotonic() + TRY_AGAIN_USEC);
         }
@@ -181,19 +181,19 @@ static bool may_start_late(Libvirt *l, Job *j) {
         return j->result.power == POWER_OFF;
 }
 
-static void let_libvirt_hear(const Libvirt *l, const IntentRecord *b) {
-        uint64_t now = now_boottime(), heard = b->dead_usec + HEARD_USEC;
+static void wait_for_exit_handler(const Libvirt *l, const IntentRecord *b) {
+        uint64_t now = now_boottime(), handled = b->dead_usec + EXIT_HANDLER_USEC;
 
-        if (l->proof_method == PROOF_BY_PIDFD && l->version < VERSION_SPARES_THE_NEXT &&
-                b->dead_usec > b->request.received_usec + STUCK_USEC && now < heard)
-                (void) loop_wait(-1, NULL, now_monotonic() + heard - now);
+        if (l->proof_method == PROOF_BY_PIDFD && l->version < VERSION_EXIT_RACE_FIXED &&
+                b->dead_usec > b->request.received_usec + STUCK_USEC && now < handled)
+                (void) loop_wait(-1, NULL, now_monotonic() + handled - now);
 }
 
 /* The last part of a reboot. */
 static int start_again(Libvirt *l, Job *j, IntentFile *f, bool in_doubt) {
         char why[WORKER_MESSAGE_SIZE];
 
-        let_libvirt_hear(l, &f->content);
+        wait_for_exit_handler(l, &f->content);
         if ((!is_late(j) || may_start_late(l, j)) && start(l, j, f, in_doubt)) {
                 f->content.started = true;
                 return claim(j, WORKER_REBOOTED);
