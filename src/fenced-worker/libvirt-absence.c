@@ -15,7 +15,7 @@
 #include <sys/inotify.h>
 
 /* No domain arrives and leaves within this time. */
-#define FAST_USEC (200 * USEC_PER_MSEC)
+#define CHECK_MAX_USEC (200 * USEC_PER_MSEC)
 
 /* libvirt writes to the pid file of a domain before its QEMU begins. */
 static int watch_pid_files(void) {
@@ -41,7 +41,7 @@ static bool is_of_other(const char *file, const char *uuid) {
 }
 
 /* May the domain have come and gone? */
-static bool has_begun(int watch, const char *uuid) {
+static bool may_have_started(int watch, const char *uuid) {
         union {
                 struct inotify_event event;
                 char bytes[4096];
@@ -100,7 +100,7 @@ static int is_absent(Libvirt *l, Job *j) {
 }
 
 /* 1: it does not run, and did not before the other hosts have looked either. Else as is_absent(). */
-static int look_twice(Libvirt *l, Job *j) {
+static int check_twice(Libvirt *l, Job *j) {
         int r = is_absent(l, j);
 
         if (r <= 0)
@@ -113,7 +113,7 @@ static int look_twice(Libvirt *l, Job *j) {
 }
 
 /* While we have the file of the domain, no order of ours can start it. */
-static int look_at_processes(Libvirt *l, Job *j) {
+static int check_by_process(Libvirt *l, Job *j) {
         bool claims = j->request.flags & WORKER_JOB_LOCK_START;
         _cleanup_close_ int watch = watch_pid_files();
         IntentFile f;
@@ -126,8 +126,8 @@ static int look_at_processes(Libvirt *l, Job *j) {
         else if (claims && (r = intent_take_start_lock(&f)) < 0)
                 r = job_fail(j, "Cannot keep others from starting it here: %s", strerror(-r));
         else
-                r = look_twice(l, j);
-        if (r > 0 && has_begun(watch, j->request.target))
+                r = check_twice(l, j);
+        if (r > 0 && may_have_started(watch, j->request.target))
                 r = job_fail(j, "It may have been started meanwhile");
         if (r <= 0 && claims)
                 intent_drop_start_lock(&f);
@@ -136,19 +136,19 @@ static int look_at_processes(Libvirt *l, Job *j) {
 }
 
 /* Without a process to look at: nothing comes and goes as fast as this. */
-static int look_at_state(Libvirt *l, Job *j) {
+static int check_by_state(Libvirt *l, Job *j) {
         uint64_t begin = now_monotonic();
 
         if (l->proof_method == PROOF_UNAVAILABLE)
                 return job_fail(j, "Nobody can prove that a domain of %s does not run", l->uri);
-        int r = look_twice(l, j);
-        return r > 0 && now_monotonic() > begin + FAST_USEC
+        int r = check_twice(l, j);
+        return r > 0 && now_monotonic() > begin + CHECK_MAX_USEC
                        ? job_fail(j, "It took too long to see that it does not run")
                        : r;
 }
 
 int libvirt_absence(Libvirt *l, Job *j) {
-        int r = l->proof_method == PROOF_BY_PIDFD ? look_at_processes(l, j) : look_at_state(l, j);
+        int r = l->proof_method == PROOF_BY_PIDFD ? check_by_process(l, j) : check_by_state(l, j);
 
         if (r > 0)
                 j->result.result = WORKER_NOT_FOUND;

@@ -95,7 +95,7 @@ int libvirt_resolve(Libvirt *l, Job *j);
  * otherwise to POWER_NOT_HERE with the reason. to_start: starting it here needs stronger evidence.
  * begun: what we last did to it, for an order to switch it off; else NULL. If only that tells that
  * the domain is off, `result` is WORKER_ALREADY_FENCED. */
-void libvirt_look_elsewhere(Libvirt *l, Job *j, virDomainPtr d, bool to_start, const IntentRecord *intent);
+void libvirt_check_shut_off(Libvirt *l, Job *j, virDomainPtr d, bool to_start, const IntentRecord *intent);
 
 /* As migration_state_read(), but UNKNOWN without our hook, and without notes known to be wrong. */
 MigrationState libvirt_migration_state(const Libvirt *l, const char *uuid, uint64_t *ret_usec);

@@ -66,7 +66,7 @@ static const char *advice(void) {
 
 /* Read-only access, which everybody on this host has, is enough. If only libvirtd.socket was
  * started, nobody listens at the read-only socket yet. Then fenced-change wakes libvirtd first. */
-static virConnectPtr open_to_look(Libvirt *l, const DaemonUri *uri) {
+static virConnectPtr open_read_only(Libvirt *l, const DaemonUri *uri) {
         _cleanup_free_ char *read_only = daemon_uri_read_only(l->uri);
         virConnectPtr c = read_only ? virConnectOpenReadOnly(read_only) : NULL;
         char path[DAEMON_SOCKET_SIZE];
@@ -83,7 +83,7 @@ static bool connect_once(Libvirt *l) {
         if (l->connection)
                 (void) virConnectClose(TAKE(l->connection, NULL));
         l->guarded = daemon_uri_parse(l->uri, &uri);
-        l->connection = l->guarded ? open_to_look(l, &uri) : virConnectOpen(l->uri);
+        l->connection = l->guarded ? open_read_only(l, &uri) : virConnectOpen(l->uri);
         return l->connection && detect_proof_method(l);
 }
 

@@ -5,7 +5,7 @@
 #include "migration-state.h"
 
 /* Not every step of a migration is an event. */
-#define LOOK_AGAIN_USEC (50 * USEC_PER_MSEC)
+#define POLL_USEC (50 * USEC_PER_MSEC)
 /* At the deadline the executor kills a worker that was granted nothing: it must answer before. */
 #define REPLY_MARGIN_USEC (200 * USEC_PER_MSEC)
 /* A command to QEMU that takes longer counts as hanging. */
@@ -72,7 +72,7 @@ bool libvirt_command_hangs(virDomainPtr d) {
                         return true;
                 if (now_monotonic() >= end)
                         return c.state == VIR_DOMAIN_CONTROL_JOB;
-                (void) loop_wait(-1, NULL, now_monotonic() + LOOK_AGAIN_USEC / 5);
+                (void) loop_wait(-1, NULL, now_monotonic() + POLL_USEC / 5);
         }
 }
 
@@ -149,7 +149,7 @@ static bool abort_migration(Libvirt *l, const Job *j, virDomainPtr d) {
 }
 
 /* 0: look again. */
-static int look(Libvirt *l, Job *j, virDomainPtr d, Watch *w, bool may_stop, bool *stopped) {
+static int settle_once(Libvirt *l, Job *j, virDomainPtr d, Watch *w, bool may_stop, bool *stopped) {
         int reason = 0, r = libvirt_describe(l, j, d, &reason);
 
         if (r < 0)
@@ -202,13 +202,13 @@ int libvirt_settle(Libvirt *l, Job *j, virDomainPtr d, Watch *w, bool may_stop) 
                 int r;
 
                 w->got_event = false;
-                r = look(l, j, d, w, may_stop, &stopped);
+                r = settle_once(l, j, d, w, may_stop, &stopped);
                 if (r != 0)
                         return r == -EIO ? SETTLED_FAILED : r;
                 if (now + REPLY_MARGIN_USEC >= j->request.deadline_usec) {
                         j->result.result = WORKER_FAILED; /* the message is set */
                         return SETTLED_FAILED;
                 }
-                (void) loop_wait(-1, &w->got_event, now + LOOK_AGAIN_USEC);
+                (void) loop_wait(-1, &w->got_event, now + POLL_USEC);
         }
 }

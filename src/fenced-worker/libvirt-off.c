@@ -10,7 +10,7 @@
 #include <string.h>
 #include <sys/pidfd.h>
 
-#define LOOK_AGAIN_USEC (100 * USEC_PER_MSEC)
+#define POLL_USEC (100 * USEC_PER_MSEC)
 /* libvirt reports a death within a moment of its answer. */
 #define STOP_EVENT_USEC (5 * USEC_PER_SEC)
 /* It may not report the death of a domain that was still starting. */
@@ -139,7 +139,7 @@ static int destroy(Kill *k) {
 }
 
 /* libvirt says that the domain is off. */
-static int see_it_off(Kill *k, int reason) {
+static int verify_stopped(Kill *k, int reason) {
         Job *j = k->j;
         uint64_t when;
 
@@ -161,7 +161,7 @@ static int kill_once(Kill *k) {
         int reason = 0, r;
 
         if (!k->d)
-                return see_it_off(k, VIR_DOMAIN_SHUTOFF_UNKNOWN);
+                return verify_stopped(k, VIR_DOMAIN_SHUTOFF_UNKNOWN);
         r = libvirt_settle(k->l, k->j, k->d, &k->watch, true);
         if (r <= 0)
                 return r;
@@ -170,7 +170,7 @@ static int kill_once(Kill *k) {
         if (r < 0)
                 return r == -EIO ? OFF_ANSWERED : r;
         if (k->j->result.power != POWER_ON)
-                return see_it_off(k, reason);
+                return verify_stopped(k, reason);
         if ((int) k->j->result.state != k->watch.state || reason != k->watch.reason)
                 return -EAGAIN; /* it is no longer at rest */
         /* another run has begun, which is spared */
@@ -186,7 +186,7 @@ static int kill_it(Kill *k) {
                 if (r >= 0)
                         return r;
                 if (r == -EAGAIN)
-                        (void) loop_wait(-1, &k->watch.got_event, now_monotonic() + LOOK_AGAIN_USEC);
+                        (void) loop_wait(-1, &k->watch.got_event, now_monotonic() + POLL_USEC);
                 else
                         r = find_again(k);
                 if (r == -ETIME || now_monotonic() >= k->j->request.deadline_usec) {
@@ -269,7 +269,7 @@ static int leave_no_memory(Kill *k, int off) {
 
 /* libvirt says that the domain is off, but may have given up on a process that does not die. If we
  * see that process end, this is proof wherever the disks are. */
-static int see_whether_it_was_off(Kill *k) {
+static int verify_already_off(Kill *k) {
         QemuDomain p = libvirt_qemu_domain(k->j);
         QemuFound found = QEMU_NONE;
         bool waited = false,
@@ -283,7 +283,7 @@ static int see_whether_it_was_off(Kill *k) {
         if (waited)
                 intent_record_termination(k->f, k->l->uri, &k->j->request.request, "pidfd", INTENT_NONE);
         else if (k->j->result.power == POWER_OFF && !discards)
-                libvirt_look_elsewhere(k->l, k->j, k->d, false, &k->f->content);
+                libvirt_check_shut_off(k->l, k->j, k->d, false, &k->f->content);
         if (k->j->result.power != POWER_OFF) {
                 k->j->result.result = WORKER_FAILED; /* the message is set */
                 return OFF_ANSWERED;
@@ -372,7 +372,7 @@ static int off(Kill *k) {
         if (r <= 0)
                 return r;
         if (r == SETTLED_INACTIVE)
-                return see_whether_it_was_off(k);
+                return verify_already_off(k);
         k->split_brain = migration_state_read(&marker_paths, k->j->request.request.uuid, &when) ==
                          MIGRATION_SPLIT_BRAIN;
         if (name_process(k) < 0)

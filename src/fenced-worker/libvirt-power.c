@@ -99,10 +99,10 @@ static bool may_have_migrated(const Libvirt *l, Job *j, const IntentRecord *b, v
         return true;
 }
 
-/* Tries once. in_doubt: an earlier try may have succeeded. 1: the domain runs. 0: it cannot be
+/* Tries once. maybe_started: an earlier try may have succeeded. 1: the domain runs. 0: it cannot be
  * started. -ENOTCONN: libvirtd is gone, and may come back. -EAGAIN: the domain has no QEMU, or its
  * QEMU ended. -ESTALE: must not be started again. For 0 and -ESTALE the message is set. */
-static int try_to_start(Libvirt *l, Job *j, const IntentFile *f, bool in_doubt, bool was_started) {
+static int try_to_start(Libvirt *l, Job *j, const IntentFile *f, bool maybe_started, bool was_started) {
         const char *uuid = j->request.request.uuid;
         _cleanup_domain_ virDomainPtr d = NULL;
         ChangeReply a = {};
@@ -115,7 +115,7 @@ static int try_to_start(Libvirt *l, Job *j, const IntentFile *f, bool in_doubt, 
         /* The QEMU of the last try did not crash: the guest has migrated already. */
         if (was_started && (!d || !runs(d)) && has_migrated_away(l, uuid))
                 return 1;
-        if ((!d || !runs(d)) && in_doubt && may_have_migrated(l, j, &f->content, d))
+        if ((!d || !runs(d)) && maybe_started && may_have_migrated(l, j, &f->content, d))
                 return -ESTALE;
         if ((!d || !runs(d)) && j->lock_expiry_usec > 0 && now_boottime() >= j->lock_expiry_usec) {
                 job_set_message(j, "the start lock on the other hosts has expired");
@@ -138,20 +138,20 @@ static bool is_late(const Job *j) {
 }
 
 /* Starts the domain, and waits for a libvirtd that is being restarted. False: the message says why.
- * in_doubt: the worker that was to start the domain died. */
-static bool start(Libvirt *l, Job *j, const IntentFile *f, bool in_doubt) {
+ * maybe_started: the worker that was to start the domain died. */
+static bool start(Libvirt *l, Job *j, const IntentFile *f, bool maybe_started) {
         uint64_t deadline = now_monotonic() + NO_QEMU_TIMEOUT_USEC;
         bool was_started = false;
 
         intent_drop_start_lock(f); /* another host wanted to start it a moment ago, and could not */
         for (unsigned n_failed = 0;;) {
-                int r = try_to_start(l, j, f, in_doubt, was_started);
+                int r = try_to_start(l, j, f, maybe_started, was_started);
 
                 if (r > 0)
                         return true;
                 if (r == -ESTALE)
                         return false;
-                in_doubt = in_doubt || r == -ENOTCONN;
+                maybe_started = maybe_started || r == -ENOTCONN;
                 was_started = was_started || r == -EAGAIN;
                 /* That thread can also kill a starting QEMU, which looks like a failed start. */
                 if (r == 0 && (l->version >= VERSION_EXIT_RACE_FIXED || ++n_failed >= TRIES_MAX))
@@ -177,7 +177,7 @@ static bool may_start_late(Libvirt *l, Job *j) {
                 libvirt_describe(l, j, d, NULL) < 0)
                 return false;
         if (j->result.power == POWER_OFF)
-                libvirt_look_elsewhere(l, j, d, true, NULL);
+                libvirt_check_shut_off(l, j, d, true, NULL);
         return j->result.power == POWER_OFF;
 }
 
@@ -190,11 +190,11 @@ static void wait_for_exit_handler(const Libvirt *l, const IntentRecord *b) {
 }
 
 /* The last part of a reboot. */
-static int start_again(Libvirt *l, Job *j, IntentFile *f, bool in_doubt) {
+static int start_again(Libvirt *l, Job *j, IntentFile *f, bool maybe_started) {
         char why[WORKER_MESSAGE_SIZE];
 
         wait_for_exit_handler(l, &f->content);
-        if ((!is_late(j) || may_start_late(l, j)) && start(l, j, f, in_doubt)) {
+        if ((!is_late(j) || may_start_late(l, j)) && start(l, j, f, maybe_started)) {
                 f->content.started = true;
                 return claim(j, WORKER_REBOOTED);
         }
@@ -219,10 +219,10 @@ static bool needs_start_lock(const Libvirt *l, const Job *j, const IntentRecord 
 
 static int after_termination(Libvirt *l, Job *j, IntentFile *f) {
         bool reboot = j->request.request.action == ACTION_REBOOT,
-             in_doubt = f->content.phase == INTENT_START;
+             maybe_started = f->content.phase == INTENT_START;
         int r;
 
-        if (!in_doubt)
+        if (!maybe_started)
                 intent_record_termination(f, l->uri, &j->request.request, j->result.proof,
                         reboot ? INTENT_START : INTENT_KILL);
         if (!reboot)
@@ -238,7 +238,7 @@ static int after_termination(Libvirt *l, Job *j, IntentFile *f) {
                 r = claim(j, WORKER_OFF_PROVEN);
                 job_set_message(j, "It stays off, since somebody else wants it off");
         } else
-                r = start_again(l, j, f, in_doubt);
+                r = start_again(l, j, f, maybe_started);
         intent_remove_xml(f);
         return r;
 }
@@ -286,7 +286,7 @@ static int switch_on(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
         if (j->result.power == POWER_ON)
                 return claim(j, WORKER_ALREADY_ON);
         if (j->result.power == POWER_OFF)
-                libvirt_look_elsewhere(l, j, d, true, NULL);
+                libvirt_check_shut_off(l, j, d, true, NULL);
         if (j->result.power != POWER_OFF &&
                 !(j->result.power == POWER_NOT_HERE && j->request.request.exclusive)) {
                 j->result.result = WORKER_FAILED; /* the message is set */

@@ -11,7 +11,7 @@
 #include <sys/stat.h>
 
 /* A guest takes "off" as permission to go on, so libvirt's word is checked. */
-static void doubt_off(Libvirt *l, Job *j) {
+static void verify_off(Libvirt *l, Job *j) {
         QemuDomain p = libvirt_qemu_domain(j);
         QemuFound found = QEMU_NONE;
         pid_t pid = 0;
@@ -25,7 +25,7 @@ static void doubt_off(Libvirt *l, Job *j) {
 }
 
 /* If libvirtd dies while it prepares a start or a migration, the domain stays "paused" for ever, without a process. */
-static void doubt_paused(const Libvirt *l, Job *j) {
+static void verify_paused(const Libvirt *l, Job *j) {
         enum { PREPARE_SEC = 3 };
         const QemuDomain p = libvirt_qemu_domain(j);
         char status[sizeof(QEMU_PIDS_DIR "/.xml") + WORKER_NAME_SIZE];
@@ -109,13 +109,13 @@ int libvirt_resolve(Libvirt *l, Job *j) {
         if (r < 0)
                 return r;
         j->result.migration = j->result.power == POWER_NOT_HERE || libvirt_is_incoming(j, d, reason);
-        doubt_off(l, j);
-        doubt_paused(l, j);
+        verify_off(l, j);
+        verify_paused(l, j);
         if (j->result.power == POWER_OFF && j->request.flags & WORKER_JOB_HAS_PEERS &&
                 virDomainHasManagedSaveImage(d, 0) > 0)
                 memcpy(j->result.proof, WORKER_SAVED, sizeof(WORKER_SAVED));
         if (j->result.power == POWER_OFF)
-                libvirt_look_elsewhere(l, j, d, false, NULL);
+                libvirt_check_shut_off(l, j, d, false, NULL);
         if (has_copies(l, j))
                 j->result.migration = WORKER_MIGRATION_RECENT;
         j->result.result = WORKER_FOUND;

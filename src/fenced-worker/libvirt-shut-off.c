@@ -78,7 +78,7 @@ MigrationState libvirt_migration_state(const Libvirt *l, const char *uuid, uint6
         return w;
 }
 
-void libvirt_look_elsewhere(Libvirt *l, Job *j, virDomainPtr d, bool to_start, const IntentRecord *intent) {
+void libvirt_check_shut_off(Libvirt *l, Job *j, virDomainPtr d, bool to_start, const IntentRecord *intent) {
         char why[STORAGE_WHY_SIZE];
         uint64_t when;
         MigrationState w = libvirt_migration_state(l, j->result.uuid, &when);

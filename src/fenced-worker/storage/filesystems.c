@@ -132,7 +132,7 @@ static int take_link(const Search *s, Walk *w) {
         return 0;
 }
 
-static int look(const Search *s, Walk *w) {
+static int walk_lstat(const Search *s, Walk *w) {
         _cleanup_free_ char *path = NULL;
 
         if (asprintf(&path, "%s%s", s->root, w->done[0] ? w->done : "/") < 0) {
@@ -158,7 +158,7 @@ static int follow(const Search *s, Walk *w) {
                 if (is_device_name(w))
                         return 0;
                 if (find_type(w->mount)) {
-                        r = look(s, w);
+                        r = walk_lstat(s, w);
                         if (r == 0 && S_ISLNK(w->st.st_mode)) {
                                 r = take_link(s, w);
                                 if (r == 0)
