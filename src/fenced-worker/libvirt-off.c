@@ -197,7 +197,7 @@ static int kill_it(Kill *k) {
 }
 
 /* Drops saved memory that libvirt would start it from. 1: dropped. 0: none. -EIO: answered. */
-static int drop_memory(Kill *k) {
+static int remove_managed_save(Kill *k) {
         int has = k->d ? virDomainHasManagedSaveImage(k->d, 0) : 0,
             code = has < 0 ? libvirt_error_code() : VIR_ERR_OK;
         ChangeReply a = {};
@@ -205,7 +205,7 @@ static int drop_memory(Kill *k) {
         if (has == 0 || code == VIR_ERR_NO_DOMAIN || code == VIR_ERR_NO_SUPPORT)
                 return 0;
         if (libvirt_is_lost(k->l))
-                return find_again(k) < 0 ? -EIO : drop_memory(k);
+                return find_again(k) < 0 ? -EIO : remove_managed_save(k);
         if (has > 0 && libvirt_begin(k->l, k->j) < 0)
                 return -EIO;
         if (has > 0)
@@ -232,21 +232,21 @@ static void note(Kill *k) {
 }
 
 /* Does it run without its old memory? Then somebody started it afresh, which is fine. */
-static bool has_forgotten(const Kill *k, bool dropped) {
+static bool is_new_boot(const Kill *k, bool removed) {
         QemuDomain p = libvirt_qemu_domain(k->j);
 
-        return k->l->proof_method == PROOF_BY_PIDFD ? qemu_is_cold_boot(&p, k->run.pid) : !dropped;
+        return k->l->proof_method == PROOF_BY_PIDFD ? qemu_is_cold_boot(&p, k->run.pid) : !removed;
 }
 
 /* The domain is off. Saved memory must not wake it up as it was, nor have done so just now. */
-static int leave_no_memory(Kill *k, int off) {
+static int ensure_no_managed_save(Kill *k, int off) {
         for (;;) {
-                int dropped = drop_memory(k), r;
+                int removed = remove_managed_save(k), r;
 
-                if (dropped < 0)
+                if (removed < 0)
                         return OFF_ANSWERED;
                 r = k->d ? libvirt_settle(k->l, k->j, k->d, &k->watch, false) : -ENOENT;
-                if (r == -ENOENT || (r == SETTLED_INACTIVE && dropped == 0))
+                if (r == -ENOENT || (r == SETTLED_INACTIVE && removed == 0))
                         return off;
                 if (r == SETTLED_FAILED || (r == -ENOTCONN && find_again(k) < 0))
                         return OFF_ANSWERED;
@@ -255,7 +255,7 @@ static int leave_no_memory(Kill *k, int off) {
                 k->pidfd = safe_close(k->pidfd);
                 if (name_process(k) < 0)
                         return OFF_ANSWERED;
-                if (has_forgotten(k, dropped > 0))
+                if (is_new_boot(k, removed > 0))
                         return off;
                 /* libvirt started it from its saved memory before we dropped that: kill it again */
                 if (libvirt_begin(k->l, k->j) < 0)
@@ -289,7 +289,7 @@ static int verify_already_off(Kill *k) {
                 return OFF_ANSWERED;
         }
         say_proof(k->j, k->l->proof_method == PROOF_BY_STATE ? "state" : waited ? "pidfd" : "no-process");
-        return leave_no_memory(k, OFF_BEFORE);
+        return ensure_no_managed_save(k, OFF_BEFORE);
 }
 
 /* An order means the run that existed at that time. A restored or migrated domain continues its
@@ -334,7 +334,7 @@ static int answer_for_run_before(Kill *k) {
         if (!(j->request.flags & WORKER_JOB_ONLY_HOST) && libvirt_is_movable(k->l, k->d))
                 return job_fail(j,
                         "Nothing was done: it was started again after this request. To kill the new run, ask again");
-        r = leave_no_memory(k, OFF_BEFORE);
+        r = ensure_no_managed_save(k, OFF_BEFORE);
         if (r != OFF_BEFORE)
                 return r;
         j->result.result = WORKER_ALREADY_OFF;
@@ -411,7 +411,7 @@ int libvirt_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
         if (r == OFF_DEAD && !k.split_brain)
                 stale_marker_record(STALE_MARKER_DIR, &marker_paths, j->request.request.uuid);
         if (r == OFF_DEAD)
-                r = leave_no_memory(&k, r);
+                r = ensure_no_managed_save(&k, r);
         if (r == OFF_DEAD && k.split_brain)
                 r = job_fail(j,
                         "It was killed here, but its migration had broken off after all memory was sent. "
