@@ -101,7 +101,7 @@ void libvirt_check_shut_off(Libvirt *l, Job *j, virDomainPtr d, bool to_start, c
 MigrationState libvirt_migration_state(const Libvirt *l, const char *uuid, uint64_t *ret_usec);
 
 /* Could another host run it, with its disks? */
-bool libvirt_is_movable(const Libvirt *l, virDomainPtr d);
+bool libvirt_is_shared(const Libvirt *l, virDomainPtr d);
 
 /* libvirt-absence.c */
 
@@ -161,7 +161,7 @@ int libvirt_finish(Libvirt *l, Job *j);
 
 /* libvirt-list.c */
 int libvirt_list(Libvirt *l, Job *j);
-int libvirt_list_movable(Libvirt *l, Job *j);
+int libvirt_list_shared(Libvirt *l, Job *j);
 
 /* libvirt-identify.c: who asks? NOT_FOUND unless it is certainly a running domain of this host. */
 int libvirt_identify_process(Libvirt *l, Job *j);

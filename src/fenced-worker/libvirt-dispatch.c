@@ -56,7 +56,7 @@ static int (*const steps[_WORKER_JOB_MAX])(Libvirt *l, Job *j) = {
         [WORKER_JOB_IDENTIFY_PORT] = libvirt_identify_port,
         [WORKER_JOB_LIST_PORTS] = libvirt_list_ports,
         [WORKER_JOB_FINISH] = libvirt_finish,
-        [WORKER_JOB_LIST_SHARED] = libvirt_list_movable,
+        [WORKER_JOB_LIST_SHARED] = libvirt_list_shared,
         [WORKER_JOB_ABSENCE] = libvirt_absence,
 };
 

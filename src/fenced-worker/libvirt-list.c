@@ -118,6 +118,6 @@ int libvirt_list(Libvirt *l, Job *j) {
         return list(l, j, NULL);
 }
 
-int libvirt_list_movable(Libvirt *l, Job *j) {
-        return list(l, j, libvirt_is_movable);
+int libvirt_list_shared(Libvirt *l, Job *j) {
+        return list(l, j, libvirt_is_shared);
 }

@@ -313,7 +313,7 @@ static void keep_definition(Kill *k) {
         if (virDomainIsPersistent(k->d) != 0 || !tells_definition(k))
                 return;
         k->f->content.only_here =
-                k->j->request.flags & WORKER_JOB_ONLY_HOST || !libvirt_is_movable(k->l, k->d);
+                k->j->request.flags & WORKER_JOB_ONLY_HOST || !libvirt_is_shared(k->l, k->d);
         if (k->j->request.request.action != ACTION_REBOOT)
                 return;
         if (k->l->guarded) {
@@ -331,7 +331,7 @@ static int answer_for_run_before(Kill *k) {
         Job *j = k->j;
         int r;
 
-        if (!(j->request.flags & WORKER_JOB_ONLY_HOST) && libvirt_is_movable(k->l, k->d))
+        if (!(j->request.flags & WORKER_JOB_ONLY_HOST) && libvirt_is_shared(k->l, k->d))
                 return job_fail(j,
                         "Nothing was done: it was started again after this request. To kill the new run, ask again");
         r = ensure_no_managed_save(k, OFF_BEFORE);

@@ -92,7 +92,7 @@ static bool may_have_migrated(const Libvirt *l, Job *j, const IntentRecord *b, v
 
         if (!has_migrated_away(l, b->request.uuid) &&
                 (j->request.flags & WORKER_JOB_ONLY_HOST || (w == MIGRATION_STOPPED_HERE && when <= since) ||
-                        (d ? !libvirt_is_movable(l, d) : b->only_here)))
+                        (d ? !libvirt_is_shared(l, d) : b->only_here)))
                 return false;
         job_set_message(
                 j, "it may have been started when libvirt was lost, and may run on another host now");
@@ -214,7 +214,7 @@ static bool needs_start_lock(const Libvirt *l, const Job *j, const IntentRecord 
                 migration_state_has_migrated(&marker_paths, request->uuid))
                 return true;
         _cleanup_domain_ virDomainPtr d = virDomainLookupByUUIDString(l->connection, request->uuid);
-        return d ? libvirt_is_movable(l, d) : !b->only_here;
+        return d ? libvirt_is_shared(l, d) : !b->only_here;
 }
 
 static int after_termination(Libvirt *l, Job *j, IntentFile *f) {

@@ -45,7 +45,7 @@ static void verify_paused(const Libvirt *l, Job *j) {
 }
 
 /* "Off" means that no other host reaches its disks. But a host where the domain was once may have a copy. */
-static bool has_copies(const Libvirt *l, const Job *j) {
+static bool may_have_disk_copies(const Libvirt *l, const Job *j) {
         return j->result.power == POWER_OFF && l->proof_method == PROOF_BY_PIDFD &&
                !(j->request.flags & WORKER_JOB_ONLY_HOST) &&
                migration_state_has_migrated(&marker_paths, j->result.uuid);
@@ -72,7 +72,7 @@ static int find_killed(const Libvirt *l, Job *j) {
         memcpy(j->result.name, b.request.name, sizeof(j->result.name));
         memcpy(j->result.uuid, b.request.uuid, sizeof(j->result.uuid));
         memcpy(j->result.labels, b.labels, sizeof(j->result.labels));
-        j->result.migration = has_copies(l, j);
+        j->result.migration = may_have_disk_copies(l, j);
         return 0;
 }
 
@@ -116,7 +116,7 @@ int libvirt_resolve(Libvirt *l, Job *j) {
                 memcpy(j->result.proof, WORKER_SAVED, sizeof(WORKER_SAVED));
         if (j->result.power == POWER_OFF)
                 libvirt_check_shut_off(l, j, d, false, NULL);
-        if (has_copies(l, j))
+        if (may_have_disk_copies(l, j))
                 j->result.migration = WORKER_MIGRATION_RECENT;
         j->result.result = WORKER_FOUND;
         return 0;

@@ -36,14 +36,14 @@ static char *find_volume(const char *pool, const char *volume, void *userdata) {
         return path;
 }
 
-static bool only_here(const Libvirt *l, virDomainPtr d, char why[static STORAGE_WHY_SIZE]) {
+static bool has_local_storage(const Libvirt *l, virDomainPtr d, char why[static STORAGE_WHY_SIZE]) {
         const StorageHost host = { .root = "", .find_volume = find_volume, .userdata = (void *) l };
         bool here = is_this_host(l);
         _cleanup_free_ char *xml = here ? virDomainGetXMLDesc(d, VIR_DOMAIN_XML_INACTIVE) : NULL;
 
         (void) snprintf(why, STORAGE_WHY_SIZE, "%s",
                 here ? "libvirt does not tell which disks it has" : "its disks are on another host");
-        return xml && storage_is_only_here(xml, &host, why);
+        return xml && storage_is_local(xml, &host, why);
 }
 
 /* With corosync, a cluster of hosts probably moves and starts the guests. */
@@ -60,7 +60,7 @@ static bool corosync_runs(void) {
         return !dir;
 }
 
-static bool ended_here_lately(const Job *j, MigrationState w, uint64_t when_usec) {
+static bool stopped_here_recently(const Job *j, MigrationState w, uint64_t when_usec) {
         uint64_t within = j->request.ended_here_usec;
 
         return w == MIGRATION_STOPPED_HERE && within > 0 && when_usec + within >= now_boottime() &&
@@ -88,8 +88,8 @@ void libvirt_check_shut_off(Libvirt *l, Job *j, virDomainPtr d, bool to_start, c
                 j->result.migration = WORKER_MIGRATION_RECENT;
                 job_set_message(j,
                         "It has left for another host, and may run there. If it does not, start it here with virsh");
-        } else if (j->request.flags & WORKER_JOB_ONLY_HOST || only_here(l, d, why) ||
-                   (!to_start && ended_here_lately(j, w, when)))
+        } else if (j->request.flags & WORKER_JOB_ONLY_HOST || has_local_storage(l, d, why) ||
+                   (!to_start && stopped_here_recently(j, w, when)))
                 j->result.power = POWER_OFF;
         else if (intent && intent_was_killed(intent, l->uri)) {
                 j->result.power = POWER_OFF;
@@ -103,8 +103,8 @@ void libvirt_check_shut_off(Libvirt *l, Job *j, virDomainPtr d, bool to_start, c
         }
 }
 
-bool libvirt_is_movable(const Libvirt *l, virDomainPtr d) {
+bool libvirt_is_shared(const Libvirt *l, virDomainPtr d) {
         char why[STORAGE_WHY_SIZE];
 
-        return !only_here(l, d, why);
+        return !has_local_storage(l, d, why);
 }

@@ -14,7 +14,7 @@
 typedef struct Bus {
         const char *name;
         const char *kind; /* for messages; NULL: the device is in this host only */
-        bool is_unclear; /* nothing tells whether other hosts reach it */
+        bool is_ambiguous; /* nothing tells whether other hosts reach it */
 } Bus;
 
 static const Bus buses[] = {
@@ -66,13 +66,13 @@ static bool is_pcie(Search *s, const char *disk, const char *directory, const ch
         int r = search_read(s, &transport, "sys/%s/%s/transport", directory, controller);
 
         if (r < 0)
-                return search_no_unseen(s, r);
+                return search_fail_errno(s, r);
         (void) snprintf(kind, sizeof(kind), "NVMe over %s", transport);
-        return strcmp(transport, "pcie") == 0 || search_no_shared(s, disk, kind);
+        return strcmp(transport, "pcie") == 0 || search_fail_shared(s, disk, kind);
 }
 
 /* An NVMe disk is below its controller, or beside links to all controllers that lead to it. */
-static bool is_nvme_here(Search *s, char *path) {
+static bool is_nvme_local(Search *s, char *path) {
         _cleanup_names_ Names names = {};
         char *slash = strrchr(path, '/'), *parent;
         int r, n_controllers = 0;
@@ -83,14 +83,14 @@ static bool is_nvme_here(Search *s, char *path) {
                 return is_pcie(s, slash + 1, path, ".");
         r = search_names(s, &names, "sys/%s", path);
         if (r < 0)
-                return search_no_unseen(s, r);
+                return search_fail_errno(s, r);
         for (int i = 0; i < names.n; i++)
                 if (is_controller(names.list[i]->d_name)) {
                         n_controllers++;
                         if (!is_pcie(s, slash + 1, path, names.list[i]->d_name))
                                 return false;
                 }
-        return n_controllers > 0 || search_no_shared(s, slash + 1, NULL);
+        return n_controllers > 0 || search_fail_shared(s, slash + 1, NULL);
 }
 
 /* The path does not tell what this disk is attached to. That is so behind most RAID controllers,
@@ -103,34 +103,34 @@ static bool is_unknown(Search *s, const char *path, const char *name) {
         if (host)
                 r = search_read(s, &driver, "sys/class/scsi_host/%.*s/proc_name",
                         (int) strcspn(host + 1, "/"), host + 1);
-        return search_unclear(s, name, r == 0 ? driver : NULL);
+        return search_ambiguous(s, name, r == 0 ? driver : NULL);
 }
 
-static bool is_disk_here(Search *s, char *path, const Bus *bus) {
+static bool is_disk_local(Search *s, char *path, const Bus *bus) {
         const char *name = strrchr(path, '/') + 1;
         _cleanup_free_ char *model = NULL;
         int r = search_read(s, &model, "sys/%s/device/model", path);
 
         if (r < 0 && r != -ENOENT)
-                return search_no_unseen(s, r);
+                return search_fail_errno(s, r);
         if (r == 0 && is_emulated(model))
-                return search_unclear(s, name, "emulated");
+                return search_ambiguous(s, name, "emulated");
         if (strncmp(name, "nvme", 4) == 0)
-                return is_nvme_here(s, path);
+                return is_nvme_local(s, path);
         return bus || is_unknown(s, path, name);
 }
 
-static bool is_device_here(Search *s, const char *name);
+static bool is_device_local(Search *s, const char *name);
 
-static bool are_all_here(Search *s, const Names *names) {
+static bool are_all_local(Search *s, const Names *names) {
         for (int i = 0; i < names->n; i++)
-                if (!is_device_here(s, names->list[i]->d_name))
+                if (!is_device_local(s, names->list[i]->d_name))
                         return false;
         return true;
 }
 
 /* `path`: of a whole device, below /sys. */
-static bool is_whole_here(Search *s, char *path) {
+static bool is_whole_local(Search *s, char *path) {
         const char *name = strrchr(path, '/') + 1;
         const Bus *bus = find_bus(path);
         _cleanup_free_ char *uuid = NULL, *file = NULL;
@@ -139,46 +139,46 @@ static bool is_whole_here(Search *s, char *path) {
 
         /* Checked before its parts: DRBD sends what is written to them to another host. */
         if (bus && bus->kind)
-                return bus->is_unclear ? search_unclear(s, name, bus->kind)
-                                       : search_no_shared(s, name, bus->kind);
+                return bus->is_ambiguous ? search_ambiguous(s, name, bus->kind)
+                                         : search_fail_shared(s, name, bus->kind);
         if (search_read(s, &uuid, "sys/%s/dm/uuid", path) == 0 && strstr(uuid, "mpath-"))
-                return search_no_shared(s, name, "multipath");
+                return search_fail_shared(s, name, "multipath");
         if (strncmp(name, "loop", 4) == 0) {
                 r = search_read(s, &file, "sys/%s/loop/backing_file", path);
-                return r < 0 ? search_no_unseen(s, r) : s->is_path_here(s, file);
+                return r < 0 ? search_fail_errno(s, r) : s->is_path_local(s, file);
         }
         if (strncmp(name, "zd", 2) == 0)
                 return search_zfs(s);
         r = search_names(s, &parts, "sys/%s/slaves", path);
         if (r < 0 && r != -ENOENT)
-                return search_no_unseen(s, r);
-        return parts.n > 0 ? are_all_here(s, &parts) : is_disk_here(s, path, bus);
+                return search_fail_errno(s, r);
+        return parts.n > 0 ? are_all_local(s, &parts) : is_disk_local(s, path, bus);
 }
 
 /* `name`: the kernel's */
-static bool is_device_here(Search *s, const char *name) {
+static bool is_device_local(Search *s, const char *name) {
         static const char up[] = "../../";
         _cleanup_free_ char *partition = NULL;
         char link[PATH_MAX], *path = link + sizeof(up) - 1;
-        bool here;
+        bool local;
         int r;
 
         if (s->depth >= SEARCH_DEPTH_MAX || s->n_devices++ >= SEARCH_DEVICES_MAX)
-                return search_no(s, "lies on more layers than can be followed");
+                return search_fail(s, "lies on more layers than can be followed");
         r = search_link(s, link, "sys/class/block/%s", name);
         if (r < 0)
-                return search_no_unseen(s, r);
+                return search_fail_errno(s, r);
         if (strncmp(link, up, sizeof(up) - 1) != 0 || !strchr(path, '/'))
-                return search_no_unseen(s, -EBADMSG);
+                return search_fail_errno(s, -EBADMSG);
         r = search_read(s, &partition, "sys/%s/partition", path);
         if (r < 0 && r != -ENOENT)
-                return search_no_unseen(s, r);
+                return search_fail_errno(s, r);
         if (r == 0)
                 *strrchr(path, '/') = '\0'; /* a partition is where its disk is */
         s->depth++;
-        here = is_whole_here(s, path);
+        local = is_whole_local(s, path);
         s->depth--;
-        return here;
+        return local;
 }
 
 bool search_device_number(Search *s, const char *number) {
@@ -188,9 +188,9 @@ bool search_device_number(Search *s, const char *number) {
 
         r = search_link(s, link, "sys/dev/block/%s", number);
         if (r < 0)
-                return search_no_unseen(s, r);
+                return search_fail_errno(s, r);
         slash = strrchr(link, '/');
-        return is_device_here(s, slash ? slash + 1 : link);
+        return is_device_local(s, slash ? slash + 1 : link);
 }
 
 /* Do udev or device mapper give this device that name in /dev? 1, 0 or negative errno. */
@@ -223,20 +223,20 @@ bool search_device_name(Search *s, const char *name) {
         int r, n_found = 0;
 
         if (!strchr(name, '/') && search_link(s, link, "sys/class/block/%s", name) == 0)
-                return is_device_here(s, name);
+                return is_device_local(s, name);
         r = search_names(s, &all, "sys/class/block");
         if (r < 0)
-                return search_no_unseen(s, r);
+                return search_fail_errno(s, r);
         /* If several devices claim a name, only udev knows which one gets it: all must be here. */
         for (int i = 0; i < all.n; i++) {
                 r = has_name(s, all.list[i]->d_name, name);
                 if (r < 0)
-                        return search_no_unseen(s, r);
-                if (r > 0 && !is_device_here(s, all.list[i]->d_name))
+                        return search_fail_errno(s, r);
+                if (r > 0 && !is_device_local(s, all.list[i]->d_name))
                         return false;
                 n_found += r;
         }
-        return n_found > 0 || search_no_unseen(s, -ENOENT);
+        return n_found > 0 || search_fail_errno(s, -ENOENT);
 }
 
 bool search_btrfs(Search *s, const char *source) {
@@ -247,23 +247,23 @@ bool search_btrfs(Search *s, const char *source) {
 
         r = search_names(s, &all, "sys/fs/btrfs");
         if (r < 0)
-                return search_no_unseen(s, r);
+                return search_fail_errno(s, r);
         for (int i = 0; i < all.n; i++) {
                 _cleanup_names_ Names devices = {};
 
                 r = search_names(s, &devices, "sys/fs/btrfs/%s/devices", all.list[i]->d_name);
                 if (r < 0 && r != -ENOENT && r != -ENOTDIR)
-                        return search_no_unseen(s, r);
+                        return search_fail_errno(s, r);
                 r = 0;
                 for (int j = 0; j < devices.n && r == 0; j++)
                         r = has_name(s, devices.list[j]->d_name, name);
                 if (r < 0)
-                        return search_no_unseen(s, r);
-                if (r > 0 && !are_all_here(s, &devices))
+                        return search_fail_errno(s, r);
+                if (r > 0 && !are_all_local(s, &devices))
                         return false;
                 found = found || r > 0;
         }
-        return found || search_no(s, "is on btrfs, whose devices cannot be found");
+        return found || search_fail(s, "is on btrfs, whose devices cannot be found");
 }
 
 /* Can a ZFS pool use it? Not counted: a partition (its disk is), and a loop device. */
@@ -286,10 +286,10 @@ bool search_zfs(Search *s) {
 
         r = search_names(s, &all, "sys/class/block");
         if (r < 0)
-                return search_no_unseen(s, r);
+                return search_fail_errno(s, r);
         for (int i = 0; i < all.n; i++)
-                if (can_hold_pool(s, all.list[i]->d_name) && !is_device_here(s, all.list[i]->d_name))
-                        return search_no(s, "is on zfs, which may use %.24s, which other hosts may reach",
+                if (can_hold_pool(s, all.list[i]->d_name) && !is_device_local(s, all.list[i]->d_name))
+                        return search_fail(s, "is on zfs, which may use %.24s, which other hosts may reach",
                                 all.list[i]->d_name);
         return true;
 }

@@ -12,7 +12,7 @@
 
 enum { LINKS_MAX = 40 }; /* as the kernel's */
 
-static bool on_memory(Search *s, const Mount *m) {
+static bool on_ram(Search *s, const Mount *m) {
         return true;
 }
 
@@ -41,15 +41,15 @@ static bool on_overlay(Search *s, const Mount *m) {
         upper += sizeof(option) - 1;
         path = strndup(upper, strcspn(upper, ","));
         if (!path)
-                return search_no_unseen(s, -ENOMEM);
-        return search_path(s, path) || s->is_unseen;
+                return search_fail_errno(s, -ENOMEM);
+        return search_path(s, path) || s->is_inaccessible;
 }
 
 /* Two hosts cannot use one of these at the same time without destroying it. Any other file system
  * may be another host's, or shared. */
 typedef struct Type {
         const char *name;
-        bool (*is_here)(Search *s, const Mount *m);
+        bool (*is_local)(Search *s, const Mount *m);
 } Type;
 
 static const Type types[] = {
@@ -60,8 +60,8 @@ static const Type types[] = {
         { "f2fs", on_device },
         { "jfs", on_device },
         { "overlay", on_overlay },
-        { "ramfs", on_memory },
-        { "tmpfs", on_memory },
+        { "ramfs", on_ram },
+        { "tmpfs", on_ram },
         { "xfs", on_device },
         { "zfs", on_zfs },
 };
@@ -177,56 +177,56 @@ static int follow(const Search *s, Walk *w) {
         }
 }
 
-static bool is_here(Search *s, const Walk *w) {
+static bool is_local(Search *s, const Walk *w) {
         const Type *type = find_type(w->mount);
-        bool was_mounted = s->is_mounted, here;
+        bool was_mounted = s->is_mounted, local;
         char number[32];
 
         if (!type)
-                return search_no_shared(s, w->mount->type, NULL);
+                return search_fail_shared(s, w->mount->type, NULL);
         if (S_ISBLK(w->st.st_mode)) {
                 (void) snprintf(number, sizeof(number), "%u:%u", major(w->st.st_rdev), minor(w->st.st_rdev));
                 /* a device, whatever file system its node is on */
                 return search_device_number(s, number);
         }
         if (!S_ISREG(w->st.st_mode) && !S_ISDIR(w->st.st_mode))
-                return search_no(s, "is neither a file nor a disk");
+                return search_fail(s, "is neither a file nor a disk");
         s->is_mounted = true;
-        here = type->is_here(s, w->mount);
+        local = type->is_local(s, w->mount);
         s->is_mounted = was_mounted;
-        return here;
+        return local;
 }
 
-static bool is_named_here(Search *s, const Walk *w) {
+static bool is_named_local(Search *s, const Walk *w) {
         char name[PATH_MAX];
 
         if (snprintf(name, sizeof(name), "%s%s", w->done + 5, w->rest) >= (int) sizeof(name))
-                return search_no_unseen(s, -ENAMETOOLONG);
+                return search_fail_errno(s, -ENAMETOOLONG);
         return search_device_name(s, name);
 }
 
 bool search_path(Search *s, const char *path) {
         _cleanup_free_ Walk *w = NULL;
-        bool here;
+        bool local;
         int r;
 
         if (path[0] != '/')
-                return search_no(s, "has no path on this host, and other hosts may reach it");
+                return search_fail(s, "has no path on this host, and other hosts may reach it");
         if (strlen(path) >= sizeof(w->rest))
-                return search_no_unseen(s, -ENAMETOOLONG);
+                return search_fail_errno(s, -ENAMETOOLONG);
         if (s->depth >= SEARCH_DEPTH_MAX)
-                return search_no(s, "lies on more layers than can be followed");
+                return search_fail(s, "lies on more layers than can be followed");
         w = calloc(1, sizeof(*w));
         if (!w)
-                return search_no_unseen(s, -ENOMEM);
+                return search_fail_errno(s, -ENOMEM);
         memcpy(w->rest, path, strlen(path));
-        s->is_path_here = search_path;
+        s->is_path_local = search_path;
         r = follow(s, w);
         if (r < 0)
-                return search_no_unseen(s, r);
+                return search_fail_errno(s, r);
         s->depth++;
-        here = r > 0 ? is_here(s, w) : is_named_here(s, w);
+        local = r > 0 ? is_local(s, w) : is_named_local(s, w);
         s->depth--;
-        s->is_unseen = false;
-        return here;
+        s->is_inaccessible = false;
+        return local;
 }

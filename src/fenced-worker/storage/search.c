@@ -26,32 +26,32 @@ void search_end(Search *s) {
         mounts_done(&s->mounts);
 }
 
-bool search_no(Search *s, const char *format, ...) {
+bool search_fail(Search *s, const char *format, ...) {
         va_list ap;
 
         va_start(ap, format);
         if (vsnprintf(s->why, sizeof(s->why), format, ap) < 0)
                 s->why[0] = '\0';
         va_end(ap);
-        s->is_unseen = false;
+        s->is_inaccessible = false;
         return false;
 }
 
-bool search_no_shared(Search *s, const char *what, const char *kind) {
-        return search_no(s, "is on %.24s%s%.16s%s, which other hosts may reach", what, kind ? " (" : "",
+bool search_fail_shared(Search *s, const char *what, const char *kind) {
+        return search_fail(s, "is on %.24s%s%.16s%s, which other hosts may reach", what, kind ? " (" : "",
                 kind ? kind : "", kind ? ")" : "");
 }
 
-bool search_unclear(Search *s, const char *what, const char *kind) {
-        return s->is_mounted || search_no_shared(s, what, kind);
+bool search_ambiguous(Search *s, const char *what, const char *kind) {
+        return s->is_mounted || search_fail_shared(s, what, kind);
 }
 
-bool search_no_unseen(Search *s, int error) {
+bool search_fail_errno(Search *s, int error) {
         if (error == -ENOENT || error == -ENOTDIR)
-                (void) search_no(s, "does not exist, or is hidden from fence-virt");
+                (void) search_fail(s, "does not exist, or is hidden from fence-virt");
         else
-                (void) search_no(s, "cannot be looked at: %s", strerror(-error));
-        s->is_unseen = true;
+                (void) search_fail(s, "cannot be looked at: %s", strerror(-error));
+        s->is_inaccessible = true;
         return false;
 }
 

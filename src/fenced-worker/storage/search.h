@@ -22,13 +22,13 @@ typedef struct Search {
         const char *root; /* as in StorageHost */
         Mounts mounts;
         /* search_path(), for a device that is a file */
-        bool (*is_path_here)(struct Search *s, const char *path);
+        bool (*is_path_local)(struct Search *s, const char *path);
         unsigned depth;
         unsigned n_devices;
         /* The search came through a file system that is mounted here, and that no two hosts can use
          * at once. So only this host uses the disks below, unless they are known to be shared. */
         bool is_mounted;
-        bool is_unseen; /* the last path does not exist, as far as we can see */
+        bool is_inaccessible; /* the last path does not exist, as far as we can see */
         /* of the last "no", to follow a disk's name: "is on nfs4, which other hosts may reach" */
         char why[SEARCH_WHY_SIZE];
 } Search;
@@ -38,12 +38,12 @@ int search_begin(const char *root, Search *ret);
 void search_end(Search *s);
 
 /* Each sets `why` and returns false. */
-bool search_no(Search *s, const char *format, ...) _printf_(2, 3);
-bool search_no_shared(Search *s, const char *what, const char *kind); /* kind: may be NULL */
-bool search_no_unseen(Search *s, int error);
+bool search_fail(Search *s, const char *format, ...) _printf_(2, 3);
+bool search_fail_shared(Search *s, const char *what, const char *kind); /* kind: may be NULL */
+bool search_fail_errno(Search *s, int error);
 
 /* Nothing tells whether other hosts reach this device. True if its file system is mounted here. */
-bool search_unclear(Search *s, const char *what, const char *kind);
+bool search_ambiguous(Search *s, const char *what, const char *kind);
 
 /* The host's files. Paths have no slash at the beginning. */
 

@@ -19,12 +19,12 @@ typedef struct Domain {
         char source[PATH_MAX]; /* looked at last, as an administrator knows it */
 } Domain;
 
-static bool is_path_here(Domain *d, const char *path) {
+static bool is_path_local(Domain *d, const char *path) {
         (void) snprintf(d->source, sizeof(d->source), "%s", path);
         return search_path(&d->search, path);
 }
 
-static bool is_volume_here(Domain *d, const xmlNode *source) {
+static bool is_volume_local(Domain *d, const xmlNode *source) {
         _cleanup_(xmlFreep) xmlChar *pool = get(source, "pool"), *volume = get(source, "volume");
         _cleanup_free_ char *path = NULL;
 
@@ -34,13 +34,13 @@ static bool is_volume_here(Domain *d, const xmlNode *source) {
         if (d->host->find_volume)
                 path = d->host->find_volume((const char *) pool, (const char *) volume, d->host->userdata);
         if (!path)
-                return search_no(&d->search, "cannot be found: libvirt does not say where it is");
+                return search_fail(&d->search, "cannot be found: libvirt does not say where it is");
         return search_path(&d->search, path);
 }
 
 /* `owner` is a disk, its data file, or a file system, with a type and a source. Backing files do
  * not count. The guest only reads them, so another host can use a copy. */
-static bool is_source_here(Domain *d, const xmlNode *owner, const char *default_type) {
+static bool is_source_local(Domain *d, const xmlNode *owner, const char *default_type) {
         static const struct {
                 const char *type, *attribute;
         } paths[] = { { "block", "dev" }, { "dir", "dir" }, { "file", "file" }, { "mount", "dir" } };
@@ -49,19 +49,19 @@ static bool is_source_here(Domain *d, const xmlNode *owner, const char *default_
                                     *group = get(source, "fdgroup"), *path = NULL;
         const char *type = given ? (const char *) given : default_type;
 
-        if (data && !is_source_here(d, data, "file"))
+        if (data && !is_source_local(d, data, "file"))
                 return false;
         d->source[0] = '\0';
         if (strcmp(type, "volume") == 0)
-                return is_volume_here(d, source);
+                return is_volume_local(d, source);
         for (size_t i = 0; i < ELEMENTSOF(paths); i++)
                 if (strcmp(type, paths[i].type) == 0) {
                         path = get(source, paths[i].attribute);
-                        return group ? search_no(&d->search,
+                        return group ? search_fail(&d->search,
                                                "is opened by another program, so that nobody can tell where it is")
-                                     : is_path_here(d, path ? (const char *) path : "");
+                                     : is_path_local(d, path ? (const char *) path : "");
                 }
-        return search_no_shared(&d->search, protocol ? (const char *) protocol : type, NULL);
+        return search_fail_shared(&d->search, protocol ? (const char *) protocol : type, NULL);
 }
 
 /* A copy of a transient disk is as good: writes to it are lost. Floppy disks do not matter. */
@@ -70,13 +70,13 @@ static bool is_written(const xmlNode *disk) {
                !xml_child(disk, "readonly") && !xml_child(disk, "transient");
 }
 
-static bool is_disk_here(Domain *d, const xmlNode *disk) {
-        if (!is_source_here(d, disk, "file"))
+static bool is_disk_local(Domain *d, const xmlNode *disk) {
+        if (!is_source_local(d, disk, "file"))
                 return false;
         /* other hosts may reach a disk of this host, and nothing else shows that */
         if (xml_child(disk, "shareable"))
-                return search_no(&d->search, "is shareable, so that other hosts may write to it");
-        return !xml_child(disk, "mirror") || search_no(&d->search, "is being copied to another place");
+                return search_fail(&d->search, "is shareable, so that other hosts may write to it");
+        return !xml_child(disk, "mirror") || search_fail(&d->search, "is being copied to another place");
 }
 
 /* "its disk vda (.../web1.qcow2) is on nfs4, which other hosts may reach". A long path loses its
@@ -102,17 +102,17 @@ static void explain(
 
 /* Checks disks, directories of the host, and SCSI devices that are passed through. libvirt sees no
  * disks in other passed-through devices, nor in what a guest reaches over its network. */
-static bool is_device_here(
+static bool is_device_local(
         Domain *d, const xmlNode *device, unsigned *n_disks, char ret_why[static STORAGE_WHY_SIZE]) {
         const char *element = (const char *) device->name;
 
         if (strcmp(element, "disk") == 0 && is_written(device)) {
                 (*n_disks)++;
-                if (is_disk_here(d, device))
+                if (is_disk_local(d, device))
                         return true;
                 explain(d, device, "dev", ret_why);
         } else if (strcmp(element, "filesystem") == 0 && !xml_child(device, "readonly")) {
-                if (is_source_here(d, device, "mount"))
+                if (is_source_local(d, device, "mount"))
                         return true;
                 explain(d, device, "dir", ret_why);
         } else if (strcmp(element, "hostdev") == 0 &&
@@ -125,21 +125,21 @@ static bool is_device_here(
         return false;
 }
 
-static bool are_devices_here(Domain *d, const xmlNode *devices, char ret_why[static STORAGE_WHY_SIZE]) {
+static bool are_devices_local(Domain *d, const xmlNode *devices, char ret_why[static STORAGE_WHY_SIZE]) {
         unsigned n_disks = 0;
 
         for (const xmlNode *n = devices ? devices->children : NULL; n; n = n->next)
-                if (n->type == XML_ELEMENT_NODE && !is_device_here(d, n, &n_disks, ret_why))
+                if (n->type == XML_ELEMENT_NODE && !is_device_local(d, n, &n_disks, ret_why))
                         return false;
         if (n_disks == 0)
                 (void) snprintf(ret_why, STORAGE_WHY_SIZE, "it has no disk that it writes to");
         return n_disks > 0;
 }
 
-bool storage_is_only_here(const char *xml, const StorageHost *host, char ret_why[static STORAGE_WHY_SIZE]) {
+bool storage_is_local(const char *xml, const StorageHost *host, char ret_why[static STORAGE_WHY_SIZE]) {
         _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml_parse(xml, strlen(xml));
         Domain d = { .host = host };
-        bool here;
+        bool local;
         int r;
 
         if (!doc) {
@@ -152,9 +152,9 @@ bool storage_is_only_here(const char *xml, const StorageHost *host, char ret_why
                         strerror(-r));
                 return false;
         }
-        here = are_devices_here(&d, xml_child(xmlDocGetRootElement(doc), "devices"), ret_why);
+        local = are_devices_local(&d, xml_child(xmlDocGetRootElement(doc), "devices"), ret_why);
         search_end(&d.search);
-        if (!here)
+        if (!local)
                 utf8_make_printable(ret_why, strlen(ret_why));
-        return here;
+        return local;
 }

@@ -24,4 +24,4 @@ enum { STORAGE_WHY_SIZE = 160 };
  *
  * Reads the host's mount table, /sys and udev's records. Needs no privilege and no /dev. Never
  * touches a file system that another host may serve, so it cannot hang with one. */
-bool storage_is_only_here(const char *xml, const StorageHost *host, char ret_why[static STORAGE_WHY_SIZE]);
+bool storage_is_local(const char *xml, const StorageHost *host, char ret_why[static STORAGE_WHY_SIZE]);

@@ -21,7 +21,7 @@ static void expect(const char *path, const char *why, void *root) {
         if (why)
                 (void) snprintf(want, sizeof(want), "its disk vda (%s) %s", path, why);
         (void) snprintf(xml, sizeof(xml), DOMAIN(DISK("block", "dev='%s'")), path);
-        cr_expect_eq(storage_is_only_here(xml, &host, got), !why, "%s: %s", path, got);
+        cr_expect_eq(storage_is_local(xml, &host, got), !why, "%s: %s", path, got);
         cr_expect_str_eq(got, want);
 }
 
@@ -147,7 +147,7 @@ Test(storage, every_disk_that_a_domain_writes_to_counts) {
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
                 char got[STORAGE_WHY_SIZE] = "";
 
-                cr_expect_eq(storage_is_only_here(rows[i].xml, &host, got), !rows[i].why, "row %zu", i);
+                cr_expect_eq(storage_is_local(rows[i].xml, &host, got), !rows[i].why, "row %zu", i);
                 cr_expect_str_eq(got, rows[i].why ? rows[i].why : "", "row %zu: %s", i, got);
         }
         tree_remove(root);
@@ -157,7 +157,7 @@ Test(storage, nothing_is_only_here_when_the_mounts_cannot_be_read) {
         const StorageHost host = { .root = "/nonexistent" };
         char why[STORAGE_WHY_SIZE] = "";
 
-        cr_expect_not(storage_is_only_here(DOMAIN(HERE), &host, why));
+        cr_expect_not(storage_is_local(DOMAIN(HERE), &host, why));
         cr_expect_str_eq(why, "this host's mount table cannot be read: No such file or directory");
 }
 
@@ -180,14 +180,14 @@ Test(storage, a_file_on_a_server_that_is_gone_is_told_without_waiting, .timeout 
         file = open("/mnt/here/web1.qcow2", O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
         cr_assert_geq(file, 0);
         (void) snprintf(xml, sizeof(xml), domain, "/mnt/here");
-        cr_expect(storage_is_only_here(xml, &host, why), "%s", why);
+        cr_expect(storage_is_local(xml, &host, why), "%s", why);
 
         fuse = open("/dev/fuse", O_RDWR | O_CLOEXEC);
         cr_assert_geq(fuse, 0, "/dev/fuse: %s", strerror(errno));
         (void) snprintf(options, sizeof(options), "fd=%d,rootmode=40000,user_id=0,group_id=0", fuse);
         cr_assert_eq(mount("nas:/vm", "/mnt/nfs", "fuse.nfs", 0, options), 0, "%s", strerror(errno));
         (void) snprintf(xml, sizeof(xml), domain, "/mnt/nfs");
-        cr_expect_not(storage_is_only_here(xml, &host, why));
+        cr_expect_not(storage_is_local(xml, &host, why));
         cr_expect_str_eq(
                 why, "its disk vda (/mnt/nfs/web1.qcow2) is on fuse.nfs, which other hosts may reach");
         (void) close(fuse);

@@ -17,7 +17,7 @@ int main(int argc, char **argv) {
                         "<domain><devices><disk type='file'><source file='%s'/><target dev='vda'/></disk></devices>"
                         "</domain>",
                         argv[i]);
-                (void) puts(storage_is_only_here(xml, &host, why) ? "here" : why);
+                (void) puts(storage_is_local(xml, &host, why) ? "here" : why);
         }
         return 0;
 }
