@@ -14,27 +14,27 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 
-enum { XML_MAX = 4 * 1024 * 1024, NOTE_SIZE = WORKER_UUID_SIZE + sizeof(UNDELIVERED_SUFFIX) };
+enum { XML_MAX = 4 * 1024 * 1024, MARKER_NAME_SIZE = WORKER_UUID_SIZE + sizeof(UNDELIVERED_SUFFIX) };
 
 DEFINE_CLEANUP(DIR *, closedir)
 
 /* The file beside that of the domain, with this suffix. */
-static void name_note(const char *uuid, const char *suffix, char ret[static NOTE_SIZE]) {
-        (void) snprintf(ret, NOTE_SIZE, "%.36s%s", uuid, suffix);
+static void marker_name(const char *uuid, const char *suffix, char ret[static MARKER_NAME_SIZE]) {
+        (void) snprintf(ret, MARKER_NAME_SIZE, "%.36s%s", uuid, suffix);
 }
 
-static void remove_note(int dir, const char *uuid, const char *suffix) {
-        char name[NOTE_SIZE];
+static void remove_marker(int dir, const char *uuid, const char *suffix) {
+        char name[MARKER_NAME_SIZE];
 
-        name_note(uuid, suffix, name);
+        marker_name(uuid, suffix, name);
         (void) unlinkat(dir, name, 0);
 }
 
 static void read_content(int dir, const char *uuid, int fd, IntentRecord *ret) {
-        char undelivered[NOTE_SIZE];
+        char undelivered[MARKER_NAME_SIZE];
 
         intent_log_read(fd, ret);
-        name_note(uuid, UNDELIVERED_SUFFIX, undelivered);
+        marker_name(uuid, UNDELIVERED_SUFFIX, undelivered);
         ret->undelivered = faccessat(dir, undelivered, F_OK, 0) >= 0;
 }
 
@@ -54,8 +54,8 @@ static void sweep(const char *directory) {
                 if ((b.phase == INTENT_COMPLETED || b.phase == INTENT_NONE) &&
                         !start_lock_is_held(dirfd(dir), e->d_name) &&
                         b.dead_usec + INTENT_REPLY_USEC < now_boottime()) {
-                        remove_note(dirfd(dir), e->d_name, UNDELIVERED_SUFFIX);
-                        remove_note(dirfd(dir), e->d_name, START_LOCK_SUFFIX);
+                        remove_marker(dirfd(dir), e->d_name, UNDELIVERED_SUFFIX);
+                        remove_marker(dirfd(dir), e->d_name, START_LOCK_SUFFIX);
                         (void) unlinkat(dirfd(dir), e->d_name, 0);
                 }
         }
@@ -69,7 +69,7 @@ static int open_directory(const char *path) {
 }
 
 /* Another worker may have removed the file before we had the lock. */
-static bool is_there(int fd) {
+static bool is_linked(int fd) {
         struct stat st;
 
         return fstat(fd, &st) >= 0 && st.st_nlink > 0;
@@ -106,7 +106,7 @@ int intent_open(const char *directory, const char *uuid, bool wait, IntentFile *
                 }
                 if (TEMP_FAILURE_RETRY(flock(fd, LOCK_EX | (wait ? 0 : LOCK_NB))) < 0)
                         return -errno;
-        } while (!is_there(fd));
+        } while (!is_linked(fd));
         read_content(dir, uuid, fd, &ret->content);
         ret->xml = read_xml(fd);
         ret->dir = TAKE(dir, -1);
@@ -125,21 +125,21 @@ bool intent_each(const char *directory, bool (*each)(const char *uuid, void *use
         return all;
 }
 
-static int write_note(const IntentFile *f, const char *suffix) {
-        char name[NOTE_SIZE];
+static int write_marker(const IntentFile *f, const char *suffix) {
+        char name[MARKER_NAME_SIZE];
 
-        name_note(f->uuid, suffix, name);
-        remove_note(f->dir, f->uuid, suffix); /* a new one: its age counts */
+        marker_name(f->uuid, suffix, name);
+        remove_marker(f->dir, f->uuid, suffix); /* a new one: its age counts */
         _cleanup_close_ int fd = openat(f->dir, name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
         return fd < 0 ? -errno : 0;
 }
 
 int intent_take_start_lock(const IntentFile *f) {
-        return write_note(f, START_LOCK_SUFFIX);
+        return write_marker(f, START_LOCK_SUFFIX);
 }
 
 void intent_drop_start_lock(const IntentFile *f) {
-        remove_note(f->dir, f->uuid, START_LOCK_SUFFIX);
+        remove_marker(f->dir, f->uuid, START_LOCK_SUFFIX);
 }
 
 void intent_save(IntentFile *f) {
@@ -182,15 +182,15 @@ void intent_close(IntentFile *f) {
 }
 
 /* Call this before the death is noted, or an unheard answer could pass for one that was heard. */
-static void note_unheard(IntentFile *f) {
-        f->content.undelivered = write_note(f, UNDELIVERED_SUFFIX) >= 0;
+static void mark_undelivered(IntentFile *f) {
+        f->content.undelivered = write_marker(f, UNDELIVERED_SUFFIX) >= 0;
 }
 
 void intent_record_termination(
-        IntentFile *f, const char *uri, const FenceRequest *request, const char *proof, IntentPhase left) {
+        IntentFile *f, const char *uri, const FenceRequest *request, const char *proof, IntentPhase next) {
         IntentRecord *b = &f->content;
 
-        b->phase = left;
+        b->phase = next;
         b->dead_usec = now_boottime();
         b->request = *request;
         b->started = false;
@@ -198,7 +198,7 @@ void intent_record_termination(
         memcpy(b->dead_idempotency_key, request->idempotency_key, sizeof(b->dead_idempotency_key));
         (void) snprintf(b->uri, sizeof(b->uri), "%s", uri);
         (void) snprintf(b->proof, sizeof(b->proof), "%s", proof);
-        note_unheard(f);
+        mark_undelivered(f);
         intent_save(f);
 }
 

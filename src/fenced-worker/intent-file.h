@@ -47,7 +47,7 @@ void intent_remove_xml(IntentFile *f);
 
 /* Notes that this order ended a run of the domain. `left`: what remains to be done for it. */
 void intent_record_termination(
-        IntentFile *f, const char *uri, const FenceRequest *request, const char *proof, IntentPhase left);
+        IntentFile *f, const char *uri, const FenceRequest *request, const char *proof, IntentPhase next);
 
 /* True when a worker began an order for a domain of this connection and has not finished it. That
  * worker is still busy, or has died. */

@@ -220,7 +220,7 @@ static int remove_managed_save(Kill *k) {
 }
 
 /* From here on the domain is dying, and the next worker must know. */
-static void note(Kill *k) {
+static void record_intent(Kill *k) {
         IntentRecord *b = &k->f->content;
 
         b->phase = INTENT_KILL;
@@ -260,7 +260,7 @@ static int ensure_no_managed_save(Kill *k, int off) {
                 /* libvirt started it from its saved memory before we dropped that: kill it again */
                 if (libvirt_begin(k->l, k->j) < 0)
                         return OFF_ANSWERED;
-                note(k);
+                record_intent(k);
                 off = kill_it(k);
                 if (off <= OFF_ANSWERED)
                         return off;
@@ -382,9 +382,10 @@ static int off(Kill *k) {
         k->was_incoming = k->l->proof_method == PROOF_BY_PIDFD && !qemu_is_cold_boot(&p, k->run.pid);
         if (libvirt_begin(k->l, k->j) < 0)
                 return OFF_ANSWERED;
-        note(k); /* at once: after a restart, the executor must see that this domain is being fenced */
+        record_intent(
+                k); /* at once: after a restart, the executor must see that this domain is being fenced */
         keep_definition(k);
-        note(k);
+        record_intent(k);
         return kill_it(k);
 }
 

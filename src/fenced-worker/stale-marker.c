@@ -10,7 +10,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-static int open_note(const char *directory, const char *uuid, int flags) {
+static int open_record(const char *directory, const char *uuid, int flags) {
         char path[PATH_MAX];
 
         if (snprintf(path, sizeof(path), "%s/%s", directory, uuid) >= (int) sizeof(path))
@@ -24,7 +24,7 @@ void stale_marker_record(const char *directory, const MarkerPaths *p, const char
         if (migration_marker_stamp(p, uuid, stamp) < 0)
                 return;
         (void) mkdir(directory, 0700);
-        _cleanup_close_ int fd = open_note(directory, uuid, O_WRONLY | O_CREAT | O_TRUNC);
+        _cleanup_close_ int fd = open_record(directory, uuid, O_WRONLY | O_CREAT | O_TRUNC);
         if (fd < 0 || write_all(fd, stamp, strlen(stamp)) < 0)
                 log_warning_errno(errno,
                         "Cannot remember in %s that %s is dead: %m. Until it is started here again, it "
@@ -33,9 +33,9 @@ void stale_marker_record(const char *directory, const MarkerPaths *p, const char
 }
 
 bool stale_marker_is_recorded(const char *directory, const MarkerPaths *p, const char *uuid) {
-        char stamp[MARKER_STAMP_SIZE], noted[MARKER_STAMP_SIZE] = "";
-        _cleanup_close_ int fd = open_note(directory, uuid, O_RDONLY);
+        char stamp[MARKER_STAMP_SIZE], recorded[MARKER_STAMP_SIZE] = "";
+        _cleanup_close_ int fd = open_record(directory, uuid, O_RDONLY);
 
-        return fd >= 0 && read_all(fd, noted, sizeof(noted) - 1) > 0 &&
-               migration_marker_stamp(p, uuid, stamp) == 0 && strcmp(noted, stamp) == 0;
+        return fd >= 0 && read_all(fd, recorded, sizeof(recorded) - 1) > 0 &&
+               migration_marker_stamp(p, uuid, stamp) == 0 && strcmp(recorded, stamp) == 0;
 }
