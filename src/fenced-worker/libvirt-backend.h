@@ -27,8 +27,8 @@ typedef struct Libvirt {
         virConnectPtr connection; /* NULL: not connected */
         ProofMethod proof_method; /* valid while connected, as is `version` */
         unsigned long version; /* of the libvirt at the other end */
-        bool guarded; /* the connection may only read; fenced-change makes the changes */
-        int changer; /* a socket to fenced-change; -1: not connected */
+        bool is_read_only; /* the connection may only read; fenced-change makes the changes */
+        int change_fd; /* a socket to fenced-change; -1: not connected */
         virDomainPtr *listed; /* by the last job; freed when its answer is out */
         int n_listed;
 } Libvirt;
@@ -58,7 +58,7 @@ ProofMethod libvirt_proof_method(const char *driver, const char *uri, unsigned l
 int libvirt_begin(Libvirt *l, Job *j);
 
 /* Has fenced-change connect to libvirt. */
-bool libvirt_wake(Libvirt *l);
+bool libvirt_activate_daemon(Libvirt *l);
 
 /* change_domain(), done by whoever has the right to. Only fenced-change (`guarded`) keeps the
  * definition of a domain that libvirt forgets. */

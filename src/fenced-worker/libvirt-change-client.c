@@ -13,79 +13,79 @@
 #include <sys/socket.h>
 
 /* Blocks until the change is done, usually 0.2 s for a kill. Meanwhile events are received. */
-static ChangeReply ask(Libvirt *l, const ChangeRequest *q) {
+static ChangeReply change_call(Libvirt *l, const ChangeRequest *q) {
         ChangeReply a;
 
-        if (ipc_send(l->changer, IPC_FRAMED, IPC_CHANGE_REQUEST, q, sizeof(*q), 0) >= 0 &&
-                loop_wait(l->changer, NULL, UINT64_MAX) > 0 &&
-                ipc_recv(l->changer, IPC_CHANGE_REPLY, &a, sizeof(a), 0, NULL) >= 0) {
+        if (ipc_send(l->change_fd, IPC_FRAMED, IPC_CHANGE_REQUEST, q, sizeof(*q), 0) >= 0 &&
+                loop_wait(l->change_fd, NULL, UINT64_MAX) > 0 &&
+                ipc_recv(l->change_fd, IPC_CHANGE_REPLY, &a, sizeof(a), 0, NULL) >= 0) {
                 a.message[sizeof(a.message) - 1] = '\0';
                 return a;
         }
-        l->changer = safe_close(l->changer);
+        l->change_fd = safe_close(l->change_fd);
         return change_refuse(VIR_ERR_SYSTEM_ERROR, "The connection to libvirt broke");
 }
 
-static ChangeReply meet_anew(Libvirt *l) {
+static ChangeReply change_reconnect(Libvirt *l) {
         ChangeRequest q = { .kind = CHANGE_CONNECT };
         ChangeReply a;
 
-        safe_close(l->changer);
-        l->changer = unix_connect(CHANGE_SOCKET_PATH, SOCK_SEQPACKET);
-        if (l->changer < 0)
+        safe_close(l->change_fd);
+        l->change_fd = unix_connect(CHANGE_SOCKET_PATH, SOCK_SEQPACKET);
+        if (l->change_fd < 0)
                 return change_refuse(VIR_ERR_SYSTEM_ERROR,
                         "cannot reach " CHANGE_SOCKET_PATH
                         ": %s. Try systemctl start fence-virt-change.socket",
-                        strerror(-l->changer));
+                        strerror(-l->change_fd));
         (void) snprintf(q.uri, sizeof(q.uri), "%s", l->uri);
-        a = ask(l, &q);
+        a = change_call(l, &q);
         if (a.error != 0)
-                l->changer = safe_close(l->changer);
+                l->change_fd = safe_close(l->change_fd);
         return a;
 }
 
 /* libvirt runs, but does not let root in without a password. */
-static bool is_locked(const ChangeReply *a) {
+static bool needs_password(const ChangeReply *a) {
         return a->error == VIR_ERR_AUTH_FAILED || a->error == VIR_ERR_AUTH_CANCELLED ||
                a->error == VIR_ERR_AUTH_UNAVAILABLE;
 }
 
 /* Connects unless connected. If fenced-change has ended meanwhile, the socket is readable. */
-static ChangeReply meet(Libvirt *l) {
+static ChangeReply change_connect(Libvirt *l) {
         uint64_t first_try = now_monotonic();
         ChangeReply a;
 
-        if (l->changer >= 0 && loop_wait(l->changer, NULL, 0) == 0)
+        if (l->change_fd >= 0 && loop_wait(l->change_fd, NULL, 0) == 0)
                 return (ChangeReply){};
         do
-                a = meet_anew(l);
-        while (a.error != 0 && !is_locked(&a) && loop_wait_for_restart(first_try));
+                a = change_reconnect(l);
+        while (a.error != 0 && !needs_password(&a) && loop_wait_for_restart(first_try));
         return a;
 }
 
-bool libvirt_wake(Libvirt *l) {
-        ChangeReply a = meet(l);
+bool libvirt_activate_daemon(Libvirt *l) {
+        ChangeReply a = change_connect(l);
 
-        return a.error == 0 || is_locked(&a);
+        return a.error == 0 || needs_password(&a);
 }
 
 ChangeReply libvirt_change(Libvirt *l, const char *uuid, ChangeKind kind) {
         ChangeRequest q = { .kind = kind };
         ChangeReply a;
 
-        if (!l->guarded)
+        if (!l->is_read_only)
                 return change_domain(l->connection, NULL, kind, uuid);
         (void) snprintf(q.uuid, sizeof(q.uuid), "%s", uuid);
-        a = meet(l);
-        return a.error != 0 ? a : ask(l, &q);
+        a = change_connect(l);
+        return a.error != 0 ? a : change_call(l, &q);
 }
 
 int libvirt_begin(Libvirt *l, Job *j) {
-        ChangeReply a = l->guarded ? meet(l) : (ChangeReply){};
+        ChangeReply a = l->is_read_only ? change_connect(l) : (ChangeReply){};
 
         if (a.error == 0)
                 return job_begin(j);
         (void) job_fail(j, "Nothing was done: %s%s", a.message,
-                is_locked(&a) ? ". libvirt wants a password, see fenced-change(8)" : "");
+                needs_password(&a) ? ". libvirt wants a password, see fenced-change(8)" : "");
         return -EIO;
 }

@@ -72,7 +72,7 @@ static virConnectPtr open_read_only(Libvirt *l, const DaemonUri *uri) {
         char path[DAEMON_SOCKET_SIZE];
 
         daemon_uri_socket(uri, path);
-        return c || !read_only || access(path, F_OK) < 0 || !libvirt_wake(l)
+        return c || !read_only || access(path, F_OK) < 0 || !libvirt_activate_daemon(l)
                        ? c
                        : virConnectOpenReadOnly(read_only);
 }
@@ -82,8 +82,8 @@ static bool connect_once(Libvirt *l) {
 
         if (l->connection)
                 (void) virConnectClose(TAKE(l->connection, NULL));
-        l->guarded = daemon_uri_parse(l->uri, &uri);
-        l->connection = l->guarded ? open_read_only(l, &uri) : virConnectOpen(l->uri);
+        l->is_read_only = daemon_uri_parse(l->uri, &uri);
+        l->connection = l->is_read_only ? open_read_only(l, &uri) : virConnectOpen(l->uri);
         return l->connection && detect_proof_method(l);
 }
 
@@ -112,7 +112,7 @@ int libvirt_connect(Libvirt *l, Job *j) {
 }
 
 void libvirt_disconnect(Libvirt *l) {
-        l->changer = safe_close(l->changer);
+        l->change_fd = safe_close(l->change_fd);
         if (l->connection)
                 (void) virConnectClose(TAKE(l->connection, NULL));
 }

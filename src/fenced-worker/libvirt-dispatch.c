@@ -32,7 +32,7 @@ static int backend_open(const char *uri, void **ret) {
         if (!l)
                 return -ENOMEM;
         l->uri = uri;
-        l->changer = -1;
+        l->change_fd = -1;
         *ret = l;
         return 0;
 }

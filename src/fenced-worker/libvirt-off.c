@@ -316,7 +316,7 @@ static void keep_definition(Kill *k) {
                 k->j->request.flags & WORKER_JOB_ONLY_HOST || !libvirt_is_shared(k->l, k->d);
         if (k->j->request.request.action != ACTION_REBOOT)
                 return;
-        if (k->l->guarded) {
+        if (k->l->is_read_only) {
                 k->kind = CHANGE_KILL_FOR_REBOOT;
                 return;
         }

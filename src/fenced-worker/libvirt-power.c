@@ -128,7 +128,7 @@ static int try_to_start(Libvirt *l, Job *j, const IntentFile *f, bool maybe_star
         if (a.error == 0)
                 return d && survives(l, j, d) ? 1 : -EAGAIN;
         job_set_message(j, "%s", a.message);
-        if (libvirt_is_lost(l) || (l->guarded && l->changer < 0))
+        if (libvirt_is_lost(l) || (l->is_read_only && l->change_fd < 0))
                 return -ENOTCONN;
         return d && runs(d); /* somebody else was faster */
 }
