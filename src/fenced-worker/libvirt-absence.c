@@ -96,7 +96,7 @@ static int is_absent(Libvirt *l, Job *j) {
         if (d)
                 p.name = virDomainGetName(d);
         QemuFound found = qemu_find(&p, &pid);
-        return found == QEMU_NONE ? 1 : libvirt_say_found(j, found, pid);
+        return found == QEMU_NONE ? 1 : libvirt_fail_found(j, found, pid);
 }
 
 /* 1: it does not run, and did not before the other hosts have looked either. Else as is_absent(). */
@@ -114,7 +114,7 @@ static int check_twice(Libvirt *l, Job *j) {
 
 /* While we have the file of the domain, no order of ours can start it. */
 static int check_by_process(Libvirt *l, Job *j) {
-        bool claims = j->request.flags & WORKER_JOB_LOCK_START;
+        bool lock_start = j->request.flags & WORKER_JOB_LOCK_START;
         _cleanup_close_ int watch = watch_pid_files();
         IntentFile f;
 
@@ -123,13 +123,13 @@ static int check_by_process(Libvirt *l, Job *j) {
         int r = intent_open(INTENT_LOG_DIR, j->request.target, false, &f);
         if (r < 0 || intent_is_unfinished(&f.content, l->uri))
                 r = job_fail(j, "It is being killed, or started again");
-        else if (claims && (r = intent_take_start_lock(&f)) < 0)
+        else if (lock_start && (r = intent_take_start_lock(&f)) < 0)
                 r = job_fail(j, "Cannot keep others from starting it here: %s", strerror(-r));
         else
                 r = check_twice(l, j);
         if (r > 0 && may_have_started(watch, j->request.target))
                 r = job_fail(j, "It may have been started meanwhile");
-        if (r <= 0 && claims)
+        if (r <= 0 && lock_start)
                 intent_drop_start_lock(&f);
         intent_close(&f);
         return r;

@@ -84,7 +84,7 @@ void libvirt_labels(const Job *j, virDomainPtr d, char ret[static WORKER_LABELS_
 QemuDomain libvirt_qemu_domain(const Job *j);
 
 /* Answers WORKER_FAILED: libvirt says that the domain is off, but this was found. Returns 0. */
-int libvirt_say_found(Job *j, QemuFound found, pid_t pid);
+int libvirt_fail_found(Job *j, QemuFound found, pid_t pid);
 
 /* libvirt-resolve.c */
 int libvirt_resolve(Libvirt *l, Job *j);
@@ -145,9 +145,9 @@ bool libvirt_command_hangs(virDomainPtr d);
 /* libvirt-off.c */
 
 typedef enum Off {
-        OFF_ANSWERED = 0, /* not proven; the answer says why */
-        OFF_DEAD, /* it ran, and was seen to die */
-        OFF_BEFORE, /* it did not run */
+        OFF_REPLIED = 0, /* not proven; the answer says why */
+        OFF_TERMINATED, /* it ran, and was seen to die */
+        OFF_ALREADY, /* it did not run */
 } Off;
 
 /* Makes sure that the domain is dead, and that libvirt keeps no saved memory to start it from.
@@ -172,7 +172,7 @@ int libvirt_refuse(Job *j, const char *why);
 
 /* Only a running domain may ask: the incoming side of a migration is paused, and has the same UUID.
  * 1: it runs. 0: it does not, and the answer says so. Negative as libvirt_describe(). */
-int libvirt_check_runs(Libvirt *l, Job *j, virDomainPtr d);
+int libvirt_check_running(Libvirt *l, Job *j, virDomainPtr d);
 
 /* Finds the running domain for which is_it() is true. The caller frees it. While libvirt ends a
  * QEMU that does not obey, for ten seconds and more, it answers no question about that domain, nor

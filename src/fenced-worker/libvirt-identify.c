@@ -51,7 +51,7 @@ static bool find_pid_file(pid_t pid, char *ret_name, size_t size) {
         return found;
 }
 
-int libvirt_check_runs(Libvirt *l, Job *j, virDomainPtr d) {
+int libvirt_check_running(Libvirt *l, Job *j, virDomainPtr d) {
         int r = libvirt_describe(l, j, d, NULL);
 
         if (r < 0 || j->result.state == VIR_DOMAIN_RUNNING)
@@ -96,7 +96,7 @@ int libvirt_identify_process(Libvirt *l, Job *j) {
         if (r == 0)
                 return libvirt_refuse(j, "libvirt does not know the domain of the process");
         if (r > 0)
-                r = libvirt_check_runs(l, j, d);
+                r = libvirt_check_running(l, j, d);
         if (r <= 0)
                 return r;
 
@@ -147,7 +147,7 @@ int libvirt_identify_cid(Libvirt *l, Job *j) {
         if (r == 0)
                 return libvirt_refuse(j, "no domain has this CID");
         if (r > 0)
-                r = libvirt_check_runs(l, j, d);
+                r = libvirt_check_running(l, j, d);
         if (r > 0)
                 j->result.result = WORKER_FOUND;
         return r;

@@ -74,7 +74,7 @@ int libvirt_describe(Libvirt *l, Job *j, virDomainPtr d, int *ret_reason) {
         return 0;
 }
 
-int libvirt_say_found(Job *j, QemuFound found, pid_t pid) {
+int libvirt_fail_found(Job *j, QemuFound found, pid_t pid) {
         switch (found) {
         case QEMU_RUNNING:
                 return job_fail(j, "libvirt says shut off, but QEMU process %d still exists", (int) pid);

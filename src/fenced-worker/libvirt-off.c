@@ -34,7 +34,7 @@ typedef struct Kill {
         ChangeKind kind; /* CHANGE_KILL or CHANGE_KILL_FOR_REBOOT */
 } Kill;
 
-static void say_proof(Job *j, const char *proof) {
+static void set_proof(Job *j, const char *proof) {
         (void) snprintf(j->result.proof, sizeof(j->result.proof), "%s", proof);
 }
 
@@ -48,7 +48,7 @@ static int still_exists(const Kill *k) {
 }
 
 /* Opens a pidfd on its process, before anything is done to it. */
-static int name_process(Kill *k) {
+static int open_process(Kill *k) {
         QemuDomain p = libvirt_qemu_domain(k->j);
         pid_t pid = 0;
         int r;
@@ -96,8 +96,8 @@ static int conclude(Kill *k, const char *proof) {
                 k->j->result.power = POWER_NOT_HERE;
                 return job_fail(k->j, "It left for another host just before it was killed, and runs there");
         }
-        say_proof(k->j, proof);
-        return OFF_DEAD;
+        set_proof(k->j, proof);
+        return OFF_TERMINATED;
 }
 
 /* Blocks as long as libvirt does: usually 0.2 s, but 10 s for a process that ignores SIGTERM. The
@@ -119,7 +119,7 @@ static int destroy(Kill *k) {
                 (void) job_fail(j, "Cannot destroy it: %s", a.message);
                 if (a.error == VIR_ERR_ACCESS_DENIED || a.error == VIR_ERR_OPERATION_DENIED ||
                         a.error == VIR_ERR_NO_SUPPORT)
-                        return OFF_ANSWERED;
+                        return OFF_REPLIED;
                 return -EAGAIN; /* it has ended by itself, or libvirtd has, or it hangs */
         }
         if (k->l->proof_method == PROOF_BY_STATE) {
@@ -168,7 +168,7 @@ static int kill_once(Kill *k) {
         libvirt_watch_reset(&k->watch);
         r = libvirt_describe(k->l, k->j, k->d, &reason);
         if (r < 0)
-                return r == -EIO ? OFF_ANSWERED : r;
+                return r == -EIO ? OFF_REPLIED : r;
         if (k->j->result.power != POWER_ON)
                 return verify_stopped(k, reason);
         if ((int) k->j->result.state != k->watch.state || reason != k->watch.reason)
@@ -191,7 +191,7 @@ static int kill_it(Kill *k) {
                         r = find_again(k);
                 if (r == -ETIME || now_monotonic() >= k->j->request.deadline_usec) {
                         k->j->result.result = WORKER_FAILED; /* the message is set */
-                        return OFF_ANSWERED;
+                        return OFF_REPLIED;
                 }
         }
 }
@@ -244,25 +244,25 @@ static int ensure_no_managed_save(Kill *k, int off) {
                 int removed = remove_managed_save(k), r;
 
                 if (removed < 0)
-                        return OFF_ANSWERED;
+                        return OFF_REPLIED;
                 r = k->d ? libvirt_settle(k->l, k->j, k->d, &k->watch, false) : -ENOENT;
                 if (r == -ENOENT || (r == SETTLED_INACTIVE && removed == 0))
                         return off;
                 if (r == SETTLED_FAILED || (r == -ENOTCONN && find_again(k) < 0))
-                        return OFF_ANSWERED;
+                        return OFF_REPLIED;
                 if (r != SETTLED_ACTIVE)
                         continue;
                 k->pidfd = safe_close(k->pidfd);
-                if (name_process(k) < 0)
-                        return OFF_ANSWERED;
+                if (open_process(k) < 0)
+                        return OFF_REPLIED;
                 if (is_new_boot(k, removed > 0))
                         return off;
                 /* libvirt started it from its saved memory before we dropped that: kill it again */
                 if (libvirt_begin(k->l, k->j) < 0)
-                        return OFF_ANSWERED;
+                        return OFF_REPLIED;
                 record_intent(k);
                 off = kill_it(k);
-                if (off <= OFF_ANSWERED)
+                if (off <= OFF_REPLIED)
                         return off;
         }
 }
@@ -279,29 +279,29 @@ static int verify_already_off(Kill *k) {
         if (k->j->result.power == POWER_OFF && k->l->proof_method == PROOF_BY_PIDFD)
                 found = qemu_wait_for_exit(&p, k->j->request.deadline_usec, &pid, &waited);
         if (found != QEMU_NONE)
-                return libvirt_say_found(k->j, found, pid);
+                return libvirt_fail_found(k->j, found, pid);
         if (waited)
                 intent_record_termination(k->f, k->l->uri, &k->j->request.request, "pidfd", INTENT_NONE);
         else if (k->j->result.power == POWER_OFF && !discards)
                 libvirt_check_shut_off(k->l, k->j, k->d, false, &k->f->content);
         if (k->j->result.power != POWER_OFF) {
                 k->j->result.result = WORKER_FAILED; /* the message is set */
-                return OFF_ANSWERED;
+                return OFF_REPLIED;
         }
-        say_proof(k->j, k->l->proof_method == PROOF_BY_STATE ? "state" : waited ? "pidfd" : "no-process");
-        return ensure_no_managed_save(k, OFF_BEFORE);
+        set_proof(k->j, k->l->proof_method == PROOF_BY_STATE ? "state" : waited ? "pidfd" : "no-process");
+        return ensure_no_managed_save(k, OFF_ALREADY);
 }
 
 /* An order means the run that existed at that time. A restored or migrated domain continues its
  * run. */
-static bool began_later(const Kill *k) {
+static bool started_after_request(const Kill *k) {
         QemuDomain p = libvirt_qemu_domain(k->j);
 
         return k->run.started_usec > k->j->request.request.received_usec + 20 * USEC_PER_MSEC &&
                qemu_is_cold_boot(&p, k->run.pid);
 }
 
-static bool tells_definition(const Kill *k) {
+static bool can_get_xml(const Kill *k) {
         return k->l->version < VERSION_WAITS_FOR_COMMANDS || !libvirt_command_hangs(k->d);
 }
 
@@ -310,7 +310,7 @@ static bool tells_definition(const Kill *k) {
 static void keep_definition(Kill *k) {
         char *xml;
 
-        if (virDomainIsPersistent(k->d) != 0 || !tells_definition(k))
+        if (virDomainIsPersistent(k->d) != 0 || !can_get_xml(k))
                 return;
         k->f->content.only_here =
                 k->j->request.flags & WORKER_JOB_ONLY_HOST || !libvirt_is_shared(k->l, k->d);
@@ -327,20 +327,20 @@ static void keep_definition(Kill *k) {
 
 /* The run that was meant has ended, and a later one is spared. If no other host can run the domain,
  * the end of the first run proves that the guest was off. */
-static int answer_for_run_before(Kill *k) {
+static int reply_instance_gone(Kill *k) {
         Job *j = k->j;
         int r;
 
         if (!(j->request.flags & WORKER_JOB_ONLY_HOST) && libvirt_is_shared(k->l, k->d))
                 return job_fail(j,
                         "Nothing was done: it was started again after this request. To kill the new run, ask again");
-        r = ensure_no_managed_save(k, OFF_BEFORE);
-        if (r != OFF_BEFORE)
+        r = ensure_no_managed_save(k, OFF_ALREADY);
+        if (r != OFF_ALREADY)
                 return r;
         j->result.result = WORKER_ALREADY_OFF;
         job_set_message(j, "It was off, and was started again after this request");
-        say_proof(j, "no-process");
-        return OFF_ANSWERED;
+        set_proof(j, "no-process");
+        return OFF_REPLIED;
 }
 
 /* Continues the kill of a worker that died. The process may still exist. */
@@ -349,7 +349,7 @@ static int resume(Kill *k) {
         QemuDomain p = { PROC_DIR, QEMU_PIDS_DIR, b->request.name, b->request.uuid };
         DomainInstance now = {};
 
-        if (b->request.action == ACTION_REBOOT && k->d && tells_definition(k))
+        if (b->request.action == ACTION_REBOOT && k->d && can_get_xml(k))
                 k->kind = CHANGE_KILL_FOR_REBOOT;
         k->was_incoming = true; /* or not; nobody can tell any more */
         k->run = b->run;
@@ -375,13 +375,13 @@ static int off(Kill *k) {
                 return verify_already_off(k);
         k->split_brain = migration_state_read(&marker_paths, k->j->request.request.uuid, &when) ==
                          MIGRATION_SPLIT_BRAIN;
-        if (name_process(k) < 0)
-                return OFF_ANSWERED;
-        if (k->l->proof_method == PROOF_BY_PIDFD && began_later(k))
-                return answer_for_run_before(k);
+        if (open_process(k) < 0)
+                return OFF_REPLIED;
+        if (k->l->proof_method == PROOF_BY_PIDFD && started_after_request(k))
+                return reply_instance_gone(k);
         k->was_incoming = k->l->proof_method == PROOF_BY_PIDFD && !qemu_is_cold_boot(&p, k->run.pid);
         if (libvirt_begin(k->l, k->j) < 0)
-                return OFF_ANSWERED;
+                return OFF_REPLIED;
         record_intent(
                 k); /* at once: after a restart, the executor must see that this domain is being fenced */
         keep_definition(k);
@@ -403,17 +403,17 @@ int libvirt_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
         if (d)
                 libvirt_watch(l, d, &k.watch);
         r = off(&k);
-        if (r == OFF_DEAD && (k.was_incoming || k.split_brain))
+        if (r == OFF_TERMINATED && (k.was_incoming || k.split_brain))
                 j->result.migration = !k.split_brain && k.run.started_usec + NOTICED_USEC < now_boottime()
                                               ? WORKER_MIGRATION_OLD
                                               : WORKER_MIGRATION_RECENT;
         else
                 j->result.migration = WORKER_MIGRATION_NONE;
-        if (r == OFF_DEAD && !k.split_brain)
+        if (r == OFF_TERMINATED && !k.split_brain)
                 stale_marker_record(STALE_MARKER_DIR, &marker_paths, j->request.request.uuid);
-        if (r == OFF_DEAD)
+        if (r == OFF_TERMINATED)
                 r = ensure_no_managed_save(&k, r);
-        if (r == OFF_DEAD && k.split_brain)
+        if (r == OFF_TERMINATED && k.split_brain)
                 r = job_fail(j,
                         "It was killed here, but its migration had broken off after all memory was sent. "
                         "Look for a second copy on the other host");

@@ -76,7 +76,7 @@ int libvirt_identify_port(Libvirt *l, Job *j) {
                 return libvirt_refuse(
                         j, "LocalGuestsOnly=yes, and no running domain has its port on the bridge");
         if (r > 0)
-                r = libvirt_check_runs(l, j, d);
+                r = libvirt_check_running(l, j, d);
         if (r <= 0)
                 return r;
         list_clean_ports(l, j);

@@ -26,7 +26,7 @@
 
 enum { TRIES_MAX = 3 };
 
-static int claim(Job *j, WorkerResult result) {
+static int succeed(Job *j, WorkerResult result) {
         bool on = result == WORKER_ON || result == WORKER_ALREADY_ON || result == WORKER_REBOOTED;
 
         j->result.result = (uint32_t) result;
@@ -36,7 +36,7 @@ static int claim(Job *j, WorkerResult result) {
         return 0;
 }
 
-static bool runs(virDomainPtr d) {
+static bool is_active(virDomainPtr d) {
         return virDomainIsActive(d) == 1;
 }
 
@@ -54,7 +54,7 @@ static bool survives(const Libvirt *l, Job *j, virDomainPtr d) {
         if (!none && (pidfd < 0 || l->version >= VERSION_EXIT_RACE_FIXED ||
                              loop_wait(pidfd, NULL, now_monotonic() + SURVIVES_USEC) == 0))
                 return true;
-        if (none && runs(d))
+        if (none && is_active(d))
                 job_set_message(j,
                         "libvirt takes it for running, but it has no QEMU. Remove " QEMU_PIDS_DIR
                         "/%.99s.xml, and restart libvirtd",
@@ -113,15 +113,15 @@ static int try_to_start(Libvirt *l, Job *j, const IntentFile *f, bool maybe_star
                 return -ENOTCONN;
         d = virDomainLookupByUUIDString(l->connection, uuid);
         /* The QEMU of the last try did not crash: the guest has migrated already. */
-        if (was_started && (!d || !runs(d)) && has_migrated_away(l, uuid))
+        if (was_started && (!d || !is_active(d)) && has_migrated_away(l, uuid))
                 return 1;
-        if ((!d || !runs(d)) && maybe_started && may_have_migrated(l, j, &f->content, d))
+        if ((!d || !is_active(d)) && maybe_started && may_have_migrated(l, j, &f->content, d))
                 return -ESTALE;
-        if ((!d || !runs(d)) && j->lock_expiry_usec > 0 && now_boottime() >= j->lock_expiry_usec) {
+        if ((!d || !is_active(d)) && j->lock_expiry_usec > 0 && now_boottime() >= j->lock_expiry_usec) {
                 job_set_message(j, "the start lock on the other hosts has expired");
                 return -ESTALE;
         }
-        if (!d || !runs(d))
+        if (!d || !is_active(d))
                 a = start_once(l, uuid, f->xml);
         if (!d)
                 d = virDomainLookupByUUIDString(l->connection, uuid);
@@ -130,7 +130,7 @@ static int try_to_start(Libvirt *l, Job *j, const IntentFile *f, bool maybe_star
         job_set_message(j, "%s", a.message);
         if (libvirt_is_lost(l) || (l->is_read_only && l->change_fd < 0))
                 return -ENOTCONN;
-        return d && runs(d); /* somebody else was faster */
+        return d && is_active(d); /* somebody else was faster */
 }
 
 static bool is_late(const Job *j) {
@@ -196,10 +196,10 @@ static int start_again(Libvirt *l, Job *j, IntentFile *f, bool maybe_started) {
         wait_for_exit_handler(l, &f->content);
         if ((!is_late(j) || may_start_late(l, j)) && start(l, j, f, maybe_started)) {
                 f->content.started = true;
-                return claim(j, WORKER_REBOOTED);
+                return succeed(j, WORKER_REBOOTED);
         }
         memcpy(why, j->result.message, sizeof(why));
-        (void) claim(j, WORKER_OFF_START_FAILED);
+        (void) succeed(j, WORKER_OFF_START_FAILED);
         job_set_message(j, "It has died, and was not started again: %.200s", why);
         return 0;
 }
@@ -226,16 +226,16 @@ static int after_termination(Libvirt *l, Job *j, IntentFile *f) {
                 intent_record_termination(f, l->uri, &j->request.request, j->result.proof,
                         reboot ? INTENT_START : INTENT_KILL);
         if (!reboot)
-                return claim(j, WORKER_OFF_PROVEN);
+                return succeed(j, WORKER_OFF_PROVEN);
         bool needs_lock = needs_start_lock(l, j, &f->content);
         j->lock_expiry_usec = needs_lock ? now_boottime() + START_LOCK_USEC : 0;
         Restart restart = job_ask_restart(j, needs_lock);
         if (restart == RESTART_UNLOCKED) {
-                r = claim(j, WORKER_OFF_START_FAILED);
+                r = succeed(j, WORKER_OFF_START_FAILED);
                 job_set_message(j,
                         "It has died, and was not started again: not every host granted the start lock. Use \"on\" or virsh start");
         } else if (restart == RESTART_UNWANTED) {
-                r = claim(j, WORKER_OFF_PROVEN);
+                r = succeed(j, WORKER_OFF_PROVEN);
                 job_set_message(j, "It stays off, since somebody else wants it off");
         } else
                 r = start_again(l, j, f, maybe_started);
@@ -244,11 +244,11 @@ static int after_termination(Libvirt *l, Job *j, IntentFile *f) {
 }
 
 /* Another order has killed it already: after this one was given, or for the same question. */
-static int answer_for_other(Job *j, const IntentRecord *b) {
+static int reply_already_fenced(Job *j, const IntentRecord *b) {
         char id[AUDIT_ID_SIZE];
 
         audit_id_text(b->dead_for, id);
-        (void) claim(j, WORKER_ALREADY_FENCED);
+        (void) succeed(j, WORKER_ALREADY_FENCED);
         job_set_message(j, "It was killed for the request %s", id);
         memcpy(j->result.proof, b->proof, sizeof(j->result.proof));
         return 0;
@@ -260,7 +260,7 @@ static int switch_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
 
         if ((b->dead_usec > j->request.request.received_usec && strcmp(b->uri, l->uri) == 0) ||
                 intent_is_repeated(b, l->uri, &j->request.request) || (!d && intent_was_killed(b, l->uri)))
-                return answer_for_other(j, b);
+                return reply_already_fenced(j, b);
         if (!d) {
                 j->result.result = WORKER_NOT_FOUND;
                 job_set_message(j, "No domain has the UUID %s; that is no proof that it does not run",
@@ -268,11 +268,11 @@ static int switch_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
                 return 0;
         }
         r = libvirt_off(l, j, d, f);
-        if (r <= OFF_ANSWERED)
+        if (r <= OFF_REPLIED)
                 return r;
-        if (r == OFF_BEFORE)
-                return j->result.result == WORKER_ALREADY_FENCED ? answer_for_other(j, b)
-                                                                 : claim(j, WORKER_ALREADY_OFF);
+        if (r == OFF_ALREADY)
+                return j->result.result == WORKER_ALREADY_FENCED ? reply_already_fenced(j, b)
+                                                                 : succeed(j, WORKER_ALREADY_OFF);
         return after_termination(l, j, f);
 }
 
@@ -284,7 +284,7 @@ static int switch_on(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
         if (r < 0)
                 return r;
         if (j->result.power == POWER_ON)
-                return claim(j, WORKER_ALREADY_ON);
+                return succeed(j, WORKER_ALREADY_ON);
         if (j->result.power == POWER_OFF)
                 libvirt_check_shut_off(l, j, d, true, NULL);
         if (j->result.power != POWER_OFF &&
@@ -298,7 +298,7 @@ static int switch_on(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
                 QemuFound found = qemu_find(&p, &pid);
 
                 if (found != QEMU_NONE)
-                        return libvirt_say_found(j, found, pid);
+                        return libvirt_fail_found(j, found, pid);
         }
         j->lock_expiry_usec = j->request.request.exclusive ? now_boottime() + START_LOCK_USEC : 0;
         if (libvirt_begin(l, j) < 0)
@@ -309,10 +309,10 @@ static int switch_on(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
         if (!start(l, j, f, false))
                 return 0;
         b->started = true;
-        return claim(j, WORKER_ON);
+        return succeed(j, WORKER_ON);
 }
 
-static void end(Job *j, IntentFile *f) {
+static void complete(Job *j, IntentFile *f) {
         if (!j->granted)
                 return;
         job_record(j);
@@ -345,7 +345,7 @@ static int finish(Libvirt *l, const Job *j, IntentFile *f) {
         (void) snprintf(old.result.uuid, sizeof(old.result.uuid), "%s", b->request.uuid);
         if (b->phase == INTENT_START && b->request.action == ACTION_ON) {
                 if (start(l, &old, f, true))
-                        (void) claim(&old, WORKER_ON);
+                        (void) succeed(&old, WORKER_ON);
         } else if (b->phase == INTENT_START)
                 (void) after_termination(l, &old, f);
         else {
@@ -354,10 +354,10 @@ static int finish(Libvirt *l, const Job *j, IntentFile *f) {
                         r = libvirt_off(l, &old, d, f);
                 if (r == -ENOTCONN)
                         return r;
-                if (r == OFF_DEAD)
+                if (r == OFF_TERMINATED)
                         (void) after_termination(l, &old, f);
         }
-        end(&old, f);
+        complete(&old, f);
         return 0;
 }
 
@@ -419,7 +419,7 @@ int libvirt_act(Libvirt *l, Job *j) {
                 j->result.id = j->request.id;
         } else
                 r = act(l, j, &f);
-        end(j, &f);
+        complete(j, &f);
         intent_close(&f);
         return r;
 }

@@ -21,7 +21,7 @@ static void verify_off(Libvirt *l, Job *j) {
         if (found == QEMU_NONE)
                 return;
         j->result.power = found == QEMU_RUNNING ? POWER_ON : POWER_UNKNOWN;
-        (void) libvirt_say_found(j, found, pid);
+        (void) libvirt_fail_found(j, found, pid);
 }
 
 /* If libvirtd dies while it prepares a start or a migration, the domain stays "paused" for ever, without a process. */
