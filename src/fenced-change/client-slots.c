@@ -17,18 +17,18 @@
 #include <string.h>
 #include <sys/socket.h>
 
-enum { LOOK_AGAIN_MS = 100, HANGS_SEC = 10, USERS_MAX = 256 };
+enum { POLL_MS = 100, TIMEOUT_SEC = 10, USERS_MAX = 256 };
 
 #define ADMIN_SERVER "admin"
 
-typedef struct Crowd {
+typedef struct Admin {
         const char *uri;
         virAdmConnectPtr connection;
         virAdmServerPtr server;
-        unsigned strangers_max; /* the administrator's limit, while we have raised it. Else 0 */
-        unsigned long long seen; /* the newest connection at the last look */
-        unsigned n_ended;
-} Crowd;
+        unsigned unauth_max; /* the administrator's limit, while we have raised it. Else 0 */
+        unsigned long long newest_id; /* the newest connection at the last look */
+        unsigned n_closed;
+} Admin;
 
 static char *admin_uri(const DaemonUri *u) {
         char path[DAEMON_SOCKET_SIZE], *suffix, *r;
@@ -55,30 +55,30 @@ static virAdmServerPtr find_server(virAdmConnectPtr c) {
         return found;
 }
 
-typedef struct Places {
-        unsigned max, taken;
-        unsigned strangers_max, strangers; /* not authenticated */
-} Places;
+typedef struct ClientLimits {
+        unsigned max, current;
+        unsigned unauth_max, unauth; /* not authenticated */
+} ClientLimits;
 
-static bool count_places(virAdmServerPtr server, Places *ret) {
+static bool get_limits(virAdmServerPtr server, ClientLimits *ret) {
         virTypedParameterPtr p = NULL;
         int n = 0;
 
         if (virAdmServerGetClientLimits(server, &p, &n, 0) < 0)
                 return false;
         (void) virTypedParamsGetUInt(p, n, VIR_SERVER_CLIENTS_MAX, &ret->max);
-        (void) virTypedParamsGetUInt(p, n, VIR_SERVER_CLIENTS_CURRENT, &ret->taken);
-        (void) virTypedParamsGetUInt(p, n, VIR_SERVER_CLIENTS_UNAUTH_MAX, &ret->strangers_max);
-        (void) virTypedParamsGetUInt(p, n, VIR_SERVER_CLIENTS_UNAUTH_CURRENT, &ret->strangers);
+        (void) virTypedParamsGetUInt(p, n, VIR_SERVER_CLIENTS_CURRENT, &ret->current);
+        (void) virTypedParamsGetUInt(p, n, VIR_SERVER_CLIENTS_UNAUTH_MAX, &ret->unauth_max);
+        (void) virTypedParamsGetUInt(p, n, VIR_SERVER_CLIENTS_UNAUTH_CURRENT, &ret->unauth);
         virTypedParamsFree(p, n);
         return true;
 }
 
-static bool let_in(virAdmServerPtr server, unsigned strangers_max) {
+static bool set_unauth_max(virAdmServerPtr server, unsigned unauth_max) {
         virTypedParameterPtr p = NULL;
         int n = 0, size = 0, r;
 
-        r = virTypedParamsAddUInt(&p, &n, &size, VIR_SERVER_CLIENTS_UNAUTH_MAX, strangers_max);
+        r = virTypedParamsAddUInt(&p, &n, &size, VIR_SERVER_CLIENTS_UNAUTH_MAX, unauth_max);
         if (r >= 0)
                 r = virAdmServerSetClientLimits(server, p, n, 0);
         virTypedParamsFree(p, n);
@@ -107,7 +107,7 @@ typedef struct User {
 } User;
 
 /* The user with most connections. 0 if only root has any. */
-static int greediest(const int *uids, int n) {
+static int top_user(const int *uids, int n) {
         User users[USERS_MAX] = {}, *most = users; /* the first is root, without connections */
 
         for (int i = 0; i < n; i++) {
@@ -126,36 +126,36 @@ static int greediest(const int *uids, int n) {
 
 /* Ends connections that have been silent since the last look: genuine clients speak at once. If
  * `full`, also ends all connections of the greediest user. */
-static void thin_out(Crowd *c, bool full) {
+static void close_clients(Admin *c, bool full) {
         virAdmClientPtr *clients = NULL;
         int n = virAdmServerListClients(c->server, &clients, 0), uid;
         _cleanup_free_ int *uids = n > 0 ? calloc((size_t) n, sizeof(*uids)) : NULL;
 
         for (int i = 0; uids && i < n; i++)
                 uids[i] = user_of(clients[i]);
-        uid = full && uids ? greediest(uids, n) : 0;
+        uid = full && uids ? top_user(uids, n) : 0;
         for (int i = 0; uids && i < n; i++)
-                if (uids[i] < 0 ? virAdmClientGetID(clients[i]) <= c->seen : uid > 0 && uids[i] == uid)
-                        c->n_ended += virAdmClientClose(clients[i], 0) >= 0;
+                if (uids[i] < 0 ? virAdmClientGetID(clients[i]) <= c->newest_id : uid > 0 && uids[i] == uid)
+                        c->n_closed += virAdmClientClose(clients[i], 0) >= 0;
         for (int i = 0; i < n; i++)
                 (void) virAdmClientFree(clients[i]);
         free(clients);
 }
 
-static void note_newest(Crowd *c) {
+static void record_newest_client(Admin *c) {
         virAdmClientPtr *clients = NULL;
         int n = virAdmServerListClients(c->server, &clients, 0);
 
         for (int i = 0; i < n; i++) {
                 unsigned long long id = virAdmClientGetID(clients[i]);
 
-                c->seen = id > c->seen ? id : c->seen;
+                c->newest_id = id > c->newest_id ? id : c->newest_id;
                 (void) virAdmClientFree(clients[i]);
         }
         free(clients);
 }
 
-static void leave(Crowd *c) {
+static void admin_disconnect(Admin *c) {
         if (c->server)
                 (void) virAdmServerFree(TAKE(c->server, NULL));
         if (c->connection)
@@ -163,58 +163,58 @@ static void leave(Crowd *c) {
 }
 
 /* Connects again if libvirt was restarted. It then numbers its clients from the beginning. */
-static bool enter(Crowd *c) {
+static bool admin_connect(Admin *c) {
         if (c->server && virAdmConnectIsAlive(c->connection) == 1)
                 return true;
-        leave(c);
-        c->strangers_max = 0;
-        c->seen = 0;
+        admin_disconnect(c);
+        c->unauth_max = 0;
+        c->newest_id = 0;
         c->connection = virAdmConnectOpen(c->uri, 0);
         c->server = c->connection ? find_server(c->connection) : NULL;
         return c->server;
 }
 
 /* True when there was no room, and something was done about it. */
-static bool make_room(Crowd *c) {
-        Places p = {};
+static bool free_slots(Admin *c) {
+        ClientLimits p = {};
 
-        if (!enter(c) || !count_places(c->server, &p))
+        if (!admin_connect(c) || !get_limits(c->server, &p))
                 return false;
-        if (p.strangers_max > 0 && p.strangers >= p.strangers_max && p.strangers_max < p.max) {
-                if (let_in(c->server, p.max))
-                        c->strangers_max = p.strangers_max;
-        } else if (p.taken >= p.max)
-                thin_out(c, true);
+        if (p.unauth_max > 0 && p.unauth >= p.unauth_max && p.unauth_max < p.max) {
+                if (set_unauth_max(c->server, p.max))
+                        c->unauth_max = p.unauth_max;
+        } else if (p.current >= p.max)
+                close_clients(c, true);
         else
                 return false;
         return true;
 }
 
 /* Ends silent connections that were let in, and restores the administrator's limit. */
-static void put_in_order(Crowd *c) {
-        if (c->strangers_max == 0 || !enter(c) || c->strangers_max == 0)
+static void restore_limit(Admin *c) {
+        if (c->unauth_max == 0 || !admin_connect(c) || c->unauth_max == 0)
                 return;
-        thin_out(c, false);
-        (void) let_in(c->server, c->strangers_max);
+        close_clients(c, false);
+        (void) set_unauth_max(c->server, c->unauth_max);
 }
 
 void client_slots_keep_free(const DaemonUri *uri, int fd, IpcFraming framing) {
         _cleanup_free_ char *admin = admin_uri(uri);
         struct pollfd hang_up = { .fd = fd, .events = POLLIN };
-        Crowd c = { .uri = admin };
+        Admin c = { .uri = admin };
 
         if (!admin)
                 return;
         do {
-                (void) alarm(HANGS_SEC); /* ends this process if libvirt does not answer */
-                if (make_room(&c))
+                (void) alarm(TIMEOUT_SEC); /* ends this process if libvirt does not answer */
+                if (free_slots(&c))
                         (void) ipc_send(fd, framing, IPC_CHANGE_REPLY, &(ChangeReply){}, sizeof(ChangeReply),
                                 MSG_DONTWAIT);
-                if (c.strangers_max > 0)
-                        note_newest(&c);
-        } while (poll(&hang_up, 1, LOOK_AGAIN_MS) == 0);
-        put_in_order(&c);
-        if (c.strangers_max > 0 || c.n_ended > 0)
-                log_warning("libvirt had no room for new connections. Ended %u connections", c.n_ended);
-        leave(&c);
+                if (c.unauth_max > 0)
+                        record_newest_client(&c);
+        } while (poll(&hang_up, 1, POLL_MS) == 0);
+        restore_limit(&c);
+        if (c.unauth_max > 0 || c.n_closed > 0)
+                log_warning("libvirt had no room for new connections. Ended %u connections", c.n_closed);
+        admin_disconnect(&c);
 }

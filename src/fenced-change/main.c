@@ -32,13 +32,13 @@ static bool is_valid(const ChangeRequest *q) {
 
 /* Where an oVirt engine manages the host, libvirt wants a name and a password. It looks for them in its own auth.conf, and
  * calls this function if it finds nothing there. */
-static int know_no_password(virConnectCredentialPtr wanted, unsigned n, void *userdata) {
+static int refuse_credentials(virConnectCredentialPtr wanted, unsigned n, void *userdata) {
         return -1;
 }
 
 static ChangeReply connect_to(const char *uri, virConnectPtr *c) {
         static int types[] = { VIR_CRED_AUTHNAME, VIR_CRED_PASSPHRASE };
-        static virConnectAuth auth = { types, ELEMENTSOF(types), know_no_password, NULL };
+        static virConnectAuth auth = { types, ELEMENTSOF(types), refuse_credentials, NULL };
 
         if (*c)
                 return change_refuse(VIR_ERR_INVALID_ARG, "There is a connection already");
@@ -48,7 +48,7 @@ static ChangeReply connect_to(const char *uri, virConnectPtr *c) {
         return *c ? (ChangeReply){} : change_libvirt_failed();
 }
 
-static ChangeReply carry_out(const ChangeRequest *q, IpcFraming framing, virConnectPtr *c) {
+static ChangeReply execute(const ChangeRequest *q, IpcFraming framing, virConnectPtr *c) {
         DaemonUri uri = {};
 
         if (q->uuid[0] != '\0')
@@ -76,7 +76,7 @@ int main(void) {
                 return EXIT_FAILURE;
         }
         while (ipc_recv(STDIN_FILENO, IPC_CHANGE_REQUEST, &q, sizeof(q), 0, &framing) >= 0 && is_valid(&q)) {
-                ChangeReply a = carry_out(&q, framing, &c);
+                ChangeReply a = execute(&q, framing, &c);
 
                 if (q.uuid[0] != '\0')
                         log_info("Asked to %s domain %s: %s", changes[q.kind], q.uuid,
