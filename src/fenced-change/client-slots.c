@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Everybody on the host may connect to libvirt's sockets. libvirt accepts at most 20 connections
- * that have not authenticated, and 5000 that have. Then nobody can connect until some of them
- * leave, not even root. Restarting libvirt does not help, because the next ones already wait in the
- * sockets' queues. The administration socket is for root only, and has places of its own. */
+/* Any local user may connect to libvirt's sockets. libvirt accepts at most 20 unauthenticated and 5000 authenticated
+ * clients; beyond that not even root can connect. Restarting libvirt does not help, because further clients are waiting
+ * in the listen queues. The admin socket is restricted to root and has its own limits. */
 
 #include "client-slots.h"
 
@@ -25,8 +24,8 @@ typedef struct Admin {
         const char *uri;
         virAdmConnectPtr connection;
         virAdmServerPtr server;
-        unsigned unauth_max; /* the administrator's limit, while we have raised it. Else 0 */
-        unsigned long long newest_id; /* the newest connection at the last look */
+        unsigned unauth_max; /* the configured limit while we have raised it, otherwise 0 */
+        unsigned long long newest_id; /* highest client ID at the last poll */
         unsigned n_closed;
 } Admin;
 
@@ -57,7 +56,7 @@ static virAdmServerPtr find_server(virAdmConnectPtr c) {
 
 typedef struct ClientLimits {
         unsigned max, current;
-        unsigned unauth_max, unauth; /* not authenticated */
+        unsigned unauth_max, unauth;
 } ClientLimits;
 
 static bool get_limits(virAdmServerPtr server, ClientLimits *ret) {
@@ -96,7 +95,7 @@ static int user_of(virAdmClientPtr client) {
         (void) virTypedParamsGetInt(p, n, VIR_CLIENT_INFO_UNIX_USER_ID, &uid);
         (void) virTypedParamsGetString(p, n, VIR_CLIENT_INFO_UNIX_USER_NAME, &name);
         if (name && strcmp(name, EXEC_USER) == 0)
-                uid = 0; /* our workers stay, as root does */
+                uid = 0; /* our workers are exempt, like root */
         virTypedParamsFree(p, n);
         return uid;
 }
@@ -124,8 +123,8 @@ static int top_user(const int *uids, int n) {
         return most->uid;
 }
 
-/* Ends connections that have been silent since the last look: genuine clients speak at once. If
- * `full`, also ends all connections of the greediest user. */
+/* Closes connections that have sent nothing since the last poll; genuine clients send immediately. If `full`, also
+ * closes all connections of the user who has the most. */
 static void close_clients(Admin *c, bool full) {
         virAdmClientPtr *clients = NULL;
         int n = virAdmServerListClients(c->server, &clients, 0), uid;
@@ -162,7 +161,7 @@ static void admin_disconnect(Admin *c) {
                 (void) virAdmConnectClose(TAKE(c->connection, NULL));
 }
 
-/* Connects again if libvirt was restarted. It then numbers its clients from the beginning. */
+/* Reconnects if libvirt was restarted, which also resets its client IDs. */
 static bool admin_connect(Admin *c) {
         if (c->server && virAdmConnectIsAlive(c->connection) == 1)
                 return true;
@@ -174,7 +173,7 @@ static bool admin_connect(Admin *c) {
         return c->server;
 }
 
-/* True when there was no room, and something was done about it. */
+/* Returns true if a client limit was reached and action was taken. */
 static bool free_slots(Admin *c) {
         ClientLimits p = {};
 
@@ -190,7 +189,7 @@ static bool free_slots(Admin *c) {
         return true;
 }
 
-/* Ends silent connections that were let in, and restores the administrator's limit. */
+/* Closes the idle connections that the raised limit admitted, and restores the configured limit. */
 static void restore_limit(Admin *c) {
         if (c->unauth_max == 0 || !admin_connect(c) || c->unauth_max == 0)
                 return;
@@ -206,7 +205,7 @@ void client_slots_keep_free(const DaemonUri *uri, int fd, IpcFraming framing) {
         if (!admin)
                 return;
         do {
-                (void) alarm(TIMEOUT_SEC); /* ends this process if libvirt does not answer */
+                (void) alarm(TIMEOUT_SEC); /* SIGALRM terminates us if libvirt hangs */
                 if (free_slots(&c))
                         (void) ipc_send(fd, framing, IPC_CHANGE_REPLY, &(ChangeReply){}, sizeof(ChangeReply),
                                 MSG_DONTWAIT);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Changes domains for workers, which may not (change-protocol.h). Serves one connection, stdin. */
+/* Privileged helper that changes domains for read-only workers (change-protocol.h). Serves one connection on stdin. */
 
 #include "change.h"
 #include "client-slots.h"
@@ -30,8 +30,7 @@ static bool is_valid(const ChangeRequest *q) {
                (has_uri ? q->uuid[0] == '\0' : wire_is_uuid(q->uuid) && q->uri[0] == '\0');
 }
 
-/* Where an oVirt engine manages the host, libvirt wants a name and a password. It looks for them in its own auth.conf, and
- * calls this function if it finds nothing there. */
+/* On a host managed by oVirt, libvirt requires credentials. It calls this if its own auth.conf has none. */
 static int refuse_credentials(virConnectCredentialPtr wanted, unsigned n, void *userdata) {
         return -1;
 }
@@ -42,7 +41,7 @@ static ChangeReply connect_to(const char *uri, virConnectPtr *c) {
 
         if (*c)
                 return change_refuse(VIR_ERR_INVALID_ARG, "There is a connection already");
-        (void) alarm(CONNECT_SEC); /* ends this process if libvirt does not answer */
+        (void) alarm(CONNECT_SEC); /* SIGALRM terminates us if libvirt hangs */
         *c = virConnectOpenAuth(uri, &auth, 0);
         (void) alarm(0);
         return *c ? (ChangeReply){} : change_libvirt_failed();
@@ -62,7 +61,7 @@ static ChangeReply execute(const ChangeRequest *q, IpcFraming framing, virConnec
         return (ChangeReply){};
 }
 
-/* By default libvirt prints every error to stderr. Here errors go into the answer. */
+/* By default libvirt prints every error to stderr. We report errors in the reply instead. */
 static void print_nothing(void *userdata, virErrorPtr error) {}
 
 int main(void) {
@@ -82,7 +81,7 @@ int main(void) {
                         log_info("Asked to %s domain %s: %s", changes[q.kind], q.uuid,
                                 a.error == 0 ? "done" : a.message);
                 if (a.error != 0 && c && virConnectIsAlive(c) != 1)
-                        break; /* the worker then asks a new process, with a new connection */
+                        break; /* the worker retries with a new process and connection */
                 if (ipc_send(STDIN_FILENO, framing, IPC_CHANGE_REPLY, &a, sizeof(a), 0) < 0)
                         break;
         }

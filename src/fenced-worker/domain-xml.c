@@ -52,7 +52,7 @@ static bool has_only_text(const xmlNode *n) {
         return true;
 }
 
-/* False if a label is invalid. Changes `words`. */
+/* Returns false if a label is invalid. Modifies `words`. */
 static bool take_labels(char *words, char ret[static WORKER_LABELS_SIZE]) {
         char *save = NULL;
         size_t used = 0;

@@ -13,7 +13,7 @@ typedef struct Wait {
         bool late;
 } Wait;
 
-/* An error alone is not the end of a process. */
+/* An error event alone must not be taken for a process exit. */
 static void on_event(int watch, int fd, int events, void *userdata) {
         ((Wait *) userdata)->readable = events & ~VIR_EVENT_HANDLE_ERROR ? 1 : -EIO;
 }

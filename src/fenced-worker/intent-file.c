@@ -18,7 +18,7 @@ enum { XML_MAX = 4 * 1024 * 1024, MARKER_NAME_SIZE = WORKER_UUID_SIZE + sizeof(U
 
 DEFINE_CLEANUP(DIR *, closedir)
 
-/* The file beside that of the domain, with this suffix. */
+/* Name of the marker file with this suffix next to the domain's intent file. */
 static void marker_name(const char *uuid, const char *suffix, char ret[static MARKER_NAME_SIZE]) {
         (void) snprintf(ret, MARKER_NAME_SIZE, "%.36s%s", uuid, suffix);
 }
@@ -38,7 +38,7 @@ static void read_content(int dir, const char *uuid, int fd, IntentRecord *ret) {
         ret->undelivered = faccessat(dir, undelivered, F_OK, 0) >= 0;
 }
 
-/* Removes the files of domains that died long ago. Skips a file that another worker has locked. */
+/* Removes the files of domains that were terminated long ago, except those locked by another worker. */
 static void sweep(const char *directory) {
         _cleanup_(closedirp) DIR *dir = opendir(directory);
         const struct dirent *e;
@@ -68,7 +68,7 @@ static int open_directory(const char *path) {
         return fd < 0 ? -errno : fd;
 }
 
-/* Another worker may have removed the file before we had the lock. */
+/* Another worker may have unlinked the file before we acquired the lock. */
 static bool is_linked(int fd) {
         struct stat st;
 
@@ -129,7 +129,7 @@ static int write_marker(const IntentFile *f, const char *suffix) {
         char name[MARKER_NAME_SIZE];
 
         marker_name(f->uuid, suffix, name);
-        remove_marker(f->dir, f->uuid, suffix); /* a new one: its age counts */
+        remove_marker(f->dir, f->uuid, suffix); /* recreate it: its age matters */
         _cleanup_close_ int fd = openat(f->dir, name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
         return fd < 0 ? -errno : 0;
 }
@@ -157,7 +157,7 @@ static void drop_xml(IntentFile *f) {
         free(TAKE(f->xml, NULL));
 }
 
-/* The definition follows the content in the same file. */
+/* The definition is stored after the record in the same file. */
 void intent_keep_xml(IntentFile *f, char *xml) {
         size_t size = strlen(xml);
 
@@ -181,7 +181,7 @@ void intent_close(IntentFile *f) {
         f->fd = safe_close(f->fd);
 }
 
-/* Call this before the death is noted, or an unheard answer could pass for one that was heard. */
+/* Call before the termination is saved, or an undelivered reply could pass for a delivered one. */
 static void mark_undelivered(IntentFile *f) {
         f->content.undelivered = write_marker(f, UNDELIVERED_SUFFIX) >= 0;
 }

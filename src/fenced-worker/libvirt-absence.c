@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A domain runs nowhere when it runs on none of its hosts at the same moment. Each host looks before that moment and after it, and has a
- * watch on new QEMU processes in between. */
+/* This host's part of proving that a domain is not running on any host at one common moment. Each host checks before
+ * and after that moment, and watches for new QEMU processes in between. */
 
 #include "event-loop.h"
 #include "libvirt-backend.h"
@@ -14,10 +14,10 @@
 #include <string.h>
 #include <sys/inotify.h>
 
-/* No domain arrives and leaves within this time. */
+/* No domain can migrate in and out again within this time. */
 #define CHECK_MAX_USEC (200 * USEC_PER_MSEC)
 
-/* libvirt writes to the pid file of a domain before its QEMU begins. */
+/* libvirt writes a domain's PID file before it executes QEMU. */
 static int watch_pid_files(void) {
         _cleanup_close_ int fd = inotify_init1(IN_CLOEXEC | IN_NONBLOCK);
 
@@ -27,7 +27,7 @@ static int watch_pid_files(void) {
         return TAKE(fd, -1);
 }
 
-/* Is this the pid file of another domain, which runs? */
+/* True if this PID file belongs to another running domain. */
 static bool is_of_other(const char *file, const char *uuid) {
         char path[PATH_MAX];
         pid_t pid;
@@ -40,7 +40,7 @@ static bool is_of_other(const char *file, const char *uuid) {
         return process_has_uuid(AT_FDCWD, path, uuid) == 0;
 }
 
-/* May the domain have come and gone? */
+/* True if the domain may have started, and possibly stopped again, since the watch was set up. */
 static bool may_have_started(int watch, const char *uuid) {
         union {
                 struct inotify_event event;
@@ -60,8 +60,7 @@ static bool may_have_started(int watch, const char *uuid) {
         return n == 0 || errno != EAGAIN;
 }
 
-/* What libvirt says. 1: it does not run. 0: it does, or may; the answer is set. Negative errno: as
- * libvirt_lookup(). */
+/* libvirt's view. Returns 1 if the domain is off, 0 with the result set if it may be running, or a negative errno. */
 static int is_off(Libvirt *l, Job *j, virDomainPtr d) {
         int r = virDomainIsActive(d);
 
@@ -77,8 +76,8 @@ static int is_off(Libvirt *l, Job *j, virDomainPtr d) {
                      : 1;
 }
 
-/* The same, with what the kernel says. libvirt removes the pid file of a domain before it forgets the domain,
- * so the name of a domain that it does not know is not needed. */
+/* Like is_off(), but also checks the process table. libvirt removes the PID file before it drops a domain, so the name
+ * of a domain unknown to libvirt is not needed. */
 static int is_absent(Libvirt *l, Job *j) {
         QemuDomain p = { PROC_DIR, QEMU_PIDS_DIR, "", j->request.target };
         _cleanup_domain_ virDomainPtr d = NULL;
@@ -99,7 +98,7 @@ static int is_absent(Libvirt *l, Job *j) {
         return found == QEMU_NONE ? 1 : libvirt_fail_found(j, found, pid);
 }
 
-/* 1: it does not run, and did not before the other hosts have looked either. Else as is_absent(). */
+/* Like is_absent(), but checks both before and after the other hosts have done their first check. */
 static int check_twice(Libvirt *l, Job *j) {
         int r = is_absent(l, j);
 
@@ -108,11 +107,11 @@ static int check_twice(Libvirt *l, Job *j) {
         if (!job_wait_for_others(j))
                 return 0;
         r = is_absent(l, j);
-        /* another try would not have seen the same */
+        /* a retry would not cover the same interval */
         return r < 0 ? job_fail(j, "libvirt was lost meanwhile") : r;
 }
 
-/* While we have the file of the domain, no order of ours can start it. */
+/* While we hold the intent file's lock, none of our operations can start the domain. */
 static int check_by_process(Libvirt *l, Job *j) {
         bool lock_start = j->request.flags & WORKER_JOB_LOCK_START;
         _cleanup_close_ int watch = watch_pid_files();
@@ -135,7 +134,7 @@ static int check_by_process(Libvirt *l, Job *j) {
         return r;
 }
 
-/* Without a process to look at: nothing comes and goes as fast as this. */
+/* Without processes to watch, both checks must be too close together for the domain to have run in between. */
 static int check_by_state(Libvirt *l, Job *j) {
         uint64_t begin = now_monotonic();
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* What the files of the libvirt backend share. A step does one job, and sets the answer. But if it
- * returns -ENOTCONN, the connection broke before anything was started, and it may run once more. */
+/* Internal interface of the libvirt backend. A job handler executes one job and sets its result. If it returns
+ * -ENOTCONN, the connection was lost before anything was changed, and the handler may be run once more. */
 
 #include "base.h"
 #include "change.h"
@@ -14,42 +14,42 @@
 
 extern const Backend backend_libvirt;
 
-/* What proves that a domain of this connection is dead. Zero proves nothing. */
+/* How the termination of a domain on this connection is proven. */
 typedef enum ProofMethod {
-        /* another QEMU than this host's qemu:///system, with a libvirt too old to be trusted */
+        /* QEMU other than the local qemu:///system, with a libvirt too old to report a failed kill */
         PROOF_UNAVAILABLE = 0,
-        PROOF_BY_PIDFD, /* the exit of its QEMU process */
-        PROOF_BY_STATE, /* its state, asked again after the kill */
+        PROOF_BY_PIDFD, /* the QEMU process has exited */
+        PROOF_BY_STATE, /* the domain state, queried again after the kill */
 } ProofMethod;
 
 typedef struct Libvirt {
         const char *uri;
         virConnectPtr connection; /* NULL: not connected */
         ProofMethod proof_method; /* valid while connected, as is `version` */
-        unsigned long version; /* of the libvirt at the other end */
-        bool is_read_only; /* the connection may only read; fenced-change makes the changes */
+        unsigned long version; /* of the libvirt daemon */
+        bool is_read_only; /* changes go through fenced-change */
         int change_fd; /* a socket to fenced-change; -1: not connected */
-        virDomainPtr *listed; /* by the last job; freed when its answer is out */
+        virDomainPtr *listed; /* by the last job; freed after the reply is sent */
         int n_listed;
 } Libvirt;
 
 /* libvirt-connection.c */
 
-/* Connects unless connected. 0, or negative errno with the answer WORKER_UNREACHABLE. */
+/* Connects if necessary. On failure, sets WORKER_UNREACHABLE and returns a negative errno. */
 int libvirt_connect(Libvirt *l, Job *j);
 void libvirt_disconnect(Libvirt *l);
 
-/* Has the connection broken? Ask after a call failed. Clears libvirt's last error. */
+/* Call after a libvirt call has failed. Clears libvirt's last error. */
 bool libvirt_is_lost(Libvirt *l);
 
 /* Text and code of libvirt's last error; never NULL. */
 const char *libvirt_error(void);
 int libvirt_error_code(void);
 
-/* Answers WORKER_FAILED with libvirt's last error. -ENOTCONN when the connection broke, or -EIO. */
+/* Sets WORKER_FAILED with libvirt's last error. Returns -ENOTCONN if the connection was lost, otherwise -EIO. */
 int libvirt_fail(Libvirt *l, Job *j, const char *what);
 
-/* What proves death, by driver ("QEMU", ...), canonical URI, and the libvirt at the other end. */
+/* Selects the method by driver ("QEMU", ...), canonical URI and daemon version. */
 ProofMethod libvirt_proof_method(const char *driver, const char *uri, unsigned long version);
 
 /* libvirt-change-client.c: every change of a domain goes through here. */
@@ -57,33 +57,32 @@ ProofMethod libvirt_proof_method(const char *driver, const char *uri, unsigned l
 /* Checks that changes are possible, then does job_begin(). */
 int libvirt_begin(Libvirt *l, Job *j);
 
-/* Has fenced-change connect to libvirt. */
+/* Makes fenced-change connect to libvirt, which socket-activates the daemon. */
 bool libvirt_activate_daemon(Libvirt *l);
 
-/* change_domain(), done by whoever has the right to. Only fenced-change (`guarded`) keeps the
- * definition of a domain that libvirt forgets. */
+/* Calls change_domain(), directly or through fenced-change if the connection is read-only. Only fenced-change saves the
+ * definition of a transient domain. */
 ChangeReply libvirt_change(Libvirt *l, const char *uuid, ChangeKind kind);
 
 /* libvirt-lookup.c */
 
-/* Looks up a domain. 1: *ret. 0: libvirt does not know it. Otherwise as libvirt_fail(). */
+/* Returns 1 and sets *ret, 0 if libvirt does not know the domain, or fails like libvirt_fail(). */
 int libvirt_lookup(Libvirt *l, Job *j, virDomainPtr (*lookup)(virConnectPtr, const char *), const char *text,
         virDomainPtr *ret);
 
-/* Asks for the state, and sets name, UUID, labels, state and power of the answer. POWER_OFF is only
- * libvirt's word, and only for this host. POWER_UNKNOWN and POWER_NOT_HERE come with a message.
- * ret_reason: as in virDomainGetState(), may be NULL. 0, -ENOENT with the answer WORKER_FAILED (the
- * domain no longer exists), or as libvirt_fail(). */
+/* Sets name, UUID, labels, state and power of the result. POWER_OFF is unverified and applies to this host only.
+ * POWER_UNKNOWN and POWER_NOT_HERE come with a message. ret_reason is optional; see virDomainGetState(). Returns 0,
+ * -ENOENT with WORKER_FAILED if the domain no longer exists, or fails like libvirt_fail(). */
 int libvirt_describe(Libvirt *l, Job *j, virDomainPtr d, int *ret_reason);
 
-/* The labels in the domain's metadata, if the job wants them. Also "" when libvirt does not tell.
- * The domain then belongs to no group by label, but other rules still apply. */
+/* Reads the labels from the domain's metadata if the job requests them. They remain "" on failure: the domain then
+ * matches no group by label, but other rules still apply. */
 void libvirt_labels(const Job *j, virDomainPtr d, char ret[static WORKER_LABELS_SIZE]);
 
-/* The domain of the answer, for qemu-process.h. Valid as long as j. */
+/* The domain in j->result, for qemu-process.h. Valid as long as j. */
 QemuDomain libvirt_qemu_domain(const Job *j);
 
-/* Answers WORKER_FAILED: libvirt says that the domain is off, but this was found. Returns 0. */
+/* Sets WORKER_FAILED because libvirt reports the domain as off, but qemu_find() disagrees. Returns 0. */
 int libvirt_fail_found(Job *j, QemuFound found, pid_t pid);
 
 /* libvirt-resolve.c */
@@ -91,32 +90,31 @@ int libvirt_resolve(Libvirt *l, Job *j);
 
 /* libvirt-shut-off.c */
 
-/* For a domain that libvirt calls off. Sets `power` to POWER_OFF if the domain runs nowhere,
- * otherwise to POWER_NOT_HERE with the reason. to_start: starting it here needs stronger evidence.
- * begun: what we last did to it, for an order to switch it off; else NULL. If only that tells that
- * the domain is off, `result` is WORKER_ALREADY_FENCED. */
+/* For a domain that libvirt reports as shut off: sets `power` to POWER_OFF if it cannot be running on another host,
+ * otherwise to POWER_NOT_HERE with the reason. to_start requires stronger evidence. intent is the domain's last
+ * operation for an off request, otherwise NULL; if it is the only evidence, `result` is WORKER_ALREADY_FENCED. */
 void libvirt_check_shut_off(Libvirt *l, Job *j, virDomainPtr d, bool to_start, const IntentRecord *intent);
 
-/* As migration_state_read(), but UNKNOWN without our hook, and without notes known to be wrong. */
+/* Like migration_state_read(), but ignores stale markers, and is MIGRATION_UNKNOWN where our hook does not run. */
 MigrationState libvirt_migration_state(const Libvirt *l, const char *uuid, uint64_t *ret_usec);
 
-/* Could another host run it, with its disks? */
+/* True if another host may have access to the domain's disks. */
 bool libvirt_is_shared(const Libvirt *l, virDomainPtr d);
 
 /* libvirt-absence.c */
 
-/* Answers NOT_FOUND if the domain ran here neither before nor after the executor's word, nor in between. */
+/* Sets WORKER_NOT_FOUND if the domain was not running here before, during or after job_wait_for_others(). */
 int libvirt_absence(Libvirt *l, Job *j);
 
-/* libvirt-migration.c: domains that migrate. */
+/* libvirt-migration.c */
 
-/* What happened to a domain since libvirt_watch() or libvirt_watch_reset(). */
+/* Lifecycle events of a domain since libvirt_watch() or libvirt_watch_reset(). */
 typedef struct Watch {
         int id; /* -1: this driver has no events */
-        bool got_event; /* any event */
+        bool got_event;
         bool stopped;
-        bool migrated; /* its memory went to another host, and it has not run here since */
-        int state, reason; /* as in virDomainGetState(), when libvirt_settle() last looked */
+        bool migrated; /* its memory was sent to another host, and it has not resumed here since */
+        int state, reason; /* from the last virDomainGetState() in libvirt_settle() */
 } Watch;
 
 void libvirt_watch(Libvirt *l, virDomainPtr d, Watch *ret);
@@ -124,35 +122,34 @@ void libvirt_watch_reset(Watch *w);
 void libvirt_unwatch(Libvirt *l, Watch *w);
 
 typedef enum Settled {
-        SETTLED_FAILED = 0, /* it keeps migrating, or may run elsewhere; the answer says why */
-        SETTLED_ACTIVE, /* it runs here, and nowhere else */
-        SETTLED_INACTIVE, /* it does not run here; power and message say more */
+        SETTLED_FAILED = 0, /* still migrating, or may run on another host; the result says why */
+        SETTLED_ACTIVE, /* running here and nowhere else */
+        SETTLED_INACTIVE, /* not running here; see power and message */
 } Settled;
 
-/* May it be arriving from another host, where it runs until then? After libvirt_describe(). */
+/* True if this may be an incoming migration, still running on the source host. Call after libvirt_describe(). */
 bool libvirt_is_incoming(const Job *j, virDomainPtr d, int reason);
 
-/* Waits until an arriving domain is here. With may_stop, ends the migration of a leaving domain.
- * Without it, a leaving domain counts as SETTLED_ACTIVE, because its migration can be ended. Returns a
- * Rest, -ENOTCONN, or -ENOENT with an answer when the domain no longer exists. */
+/* Waits for an incoming migration to complete. With may_stop, aborts an outgoing migration; without it, such a domain
+ * counts as SETTLED_ACTIVE because the migration can still be aborted. Returns a Settled value, -ENOTCONN, or -ENOENT
+ * with the result set if the domain no longer exists. */
 int libvirt_settle(Libvirt *l, Job *j, virDomainPtr d, Watch *w, bool may_stop);
 
-/* Does QEMU leave a command unanswered, as a stopped process does? Then questions about its job
- * block for up to 30 s, and with newer libvirt those about its definition, too. Takes up to a
- * second. */
+/* True if a QEMU monitor command hangs, for example because the process is stopped. Queries for the domain's job then
+ * block for up to 30 s, and with newer libvirt so do queries for its XML. Takes up to a second. */
 bool libvirt_command_hangs(virDomainPtr d);
 
 /* libvirt-off.c */
 
 typedef enum Off {
-        OFF_REPLIED = 0, /* not proven; the answer says why */
-        OFF_TERMINATED, /* it ran, and was seen to die */
-        OFF_ALREADY, /* it did not run */
+        OFF_REPLIED = 0, /* not proven; the result says why */
+        OFF_TERMINATED, /* it was running, and its termination was observed */
+        OFF_ALREADY, /* it was not running */
 } Off;
 
-/* Makes sure that the domain is dead, and that libvirt keeps no saved memory to start it from.
- * Continues a kill whose worker died. d: NULL when libvirt no longer knows the domain. Returns an
- * Off, with proof and message in j->result, or a negative value as a step does. */
+/* Ensures that the domain is terminated and has no managed save image. Resumes the kill of a worker that died. d is
+ * NULL if libvirt no longer knows the domain. Returns an Off value with proof and message in j->result, or a negative
+ * errno like a job handler. */
 int libvirt_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f);
 
 /* libvirt-power.c */
@@ -163,21 +160,20 @@ int libvirt_finish(Libvirt *l, Job *j);
 int libvirt_list(Libvirt *l, Job *j);
 int libvirt_list_shared(Libvirt *l, Job *j);
 
-/* libvirt-identify.c: who asks? NOT_FOUND unless it is certainly a running domain of this host. */
+/* libvirt-identify.c: the result is WORKER_NOT_FOUND unless the requester is certainly a running local domain. */
 int libvirt_identify_process(Libvirt *l, Job *j);
 int libvirt_identify_cid(Libvirt *l, Job *j);
 
-/* Answers NOT_FOUND. Returns 0. */
+/* Sets WORKER_NOT_FOUND. Returns 0. */
 int libvirt_refuse(Job *j, const char *why);
 
-/* Only a running domain may ask: the incoming side of a migration is paused, and has the same UUID.
- * 1: it runs. 0: it does not, and the answer says so. Negative as libvirt_describe(). */
+/* Only a running domain may send requests: the destination of a migration is paused and has the same UUID. Returns 1 if
+ * it is running, 0 with the result set if not, or fails like libvirt_describe(). */
 int libvirt_check_running(Libvirt *l, Job *j, virDomainPtr d);
 
-/* Finds the running domain for which is_it() is true. The caller frees it. While libvirt ends a
- * QEMU that does not obey, for ten seconds and more, it answers no question about that domain, nor
- * about all domains. So the domain that the job names is asked first, and the others only if it is
- * not the right one. 1: *ret. 0: not found. Otherwise as libvirt_fail(). */
+/* Finds the active domain that is_it() matches. While libvirt is killing an unresponsive QEMU (10 s or more), queries
+ * for that domain and for the domain list block, so the domain named in the job is tried first. Returns 1 and sets
+ * *ret, which the caller frees, 0 if there is no match, or fails like libvirt_fail(). */
 int libvirt_find(
         Libvirt *l, Job *j, bool (*is_it)(virDomainPtr d, const WorkerJob *what), virDomainPtr *ret);
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* On this host, workers may only look at domains, as everybody may; fenced-change makes the
- * changes. On other hosts a worker is whoever the URI says, and makes the changes itself. */
+/* Client of fenced-change. Workers have read-only access to the local libvirt, like any user, so fenced-change makes
+ * their changes. On a remote connection, a worker has the identity given in the URI and makes changes itself. */
 
 #include "event-loop.h"
 #include "libvirt-backend.h"
@@ -12,7 +12,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-/* Blocks until the change is done, usually 0.2 s for a kill. Meanwhile events are received. */
+/* Blocks until the change is done, usually 0.2 s for a kill. Events are dispatched in the meantime. */
 static ChangeReply change_call(Libvirt *l, const ChangeRequest *q) {
         ChangeReply a;
 
@@ -44,13 +44,13 @@ static ChangeReply change_reconnect(Libvirt *l) {
         return a;
 }
 
-/* libvirt runs, but does not let root in without a password. */
+/* libvirt is running, but requires a password even from root. */
 static bool needs_password(const ChangeReply *a) {
         return a->error == VIR_ERR_AUTH_FAILED || a->error == VIR_ERR_AUTH_CANCELLED ||
                a->error == VIR_ERR_AUTH_UNAVAILABLE;
 }
 
-/* Connects unless connected. If fenced-change has ended meanwhile, the socket is readable. */
+/* Connects if necessary. The socket is readable if fenced-change has exited. */
 static ChangeReply change_connect(Libvirt *l) {
         uint64_t first_try = now_monotonic();
         ChangeReply a;

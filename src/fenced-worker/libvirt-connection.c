@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* Connects to libvirt and selects the proof method for the connection. */
+
 #include "daemon-uri.h"
 #include "event-loop.h"
 #include "libvirt-backend.h"
@@ -23,7 +25,7 @@ int libvirt_error_code(void) {
 }
 
 bool libvirt_is_lost(Libvirt *l) {
-        /* No round trip: the call that failed told libvirt that the socket is dead. */
+        /* No round trip: libvirt has already noticed a dead socket in the call that failed. */
         return !l->connection || virConnectIsAlive(l->connection) != 1;
 }
 
@@ -35,7 +37,7 @@ int libvirt_fail(Libvirt *l, Job *j, const char *what) {
 ProofMethod libvirt_proof_method(const char *driver, const char *uri, unsigned long version) {
         if (strcasecmp(driver, "QEMU") != 0)
                 return PROOF_BY_STATE;
-        /* the QEMU of another libvirt has its processes or pid files where we do not look */
+        /* other libvirt instances keep their processes or PID files where we cannot see them */
         if (strcmp(uri, "qemu:///system") == 0 || strcmp(uri, "qemu+unix:///system") == 0)
                 return PROOF_BY_PIDFD;
         return version >= VERSION_REPORTS_FAILED_KILL ? PROOF_BY_STATE : PROOF_UNAVAILABLE;
@@ -64,8 +66,8 @@ static const char *advice(void) {
         }
 }
 
-/* Read-only access, which everybody on this host has, is enough. If only libvirtd.socket was
- * started, nobody listens at the read-only socket yet. Then fenced-change wakes libvirtd first. */
+/* Read-only access, which every local user has, is sufficient. If only libvirtd.socket was started, the read-only
+ * socket is not listening yet, so fenced-change activates libvirtd first. */
 static virConnectPtr open_read_only(Libvirt *l, const DaemonUri *uri) {
         _cleanup_free_ char *read_only = daemon_uri_read_only(l->uri);
         virConnectPtr c = read_only ? virConnectOpenReadOnly(read_only) : NULL;

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* Implements the Backend interface: dispatches each job to its handler. */
+
 #include "libvirt-backend.h"
 
-/* By default libvirt prints every error to stderr. Ours go into the answer. */
+/* By default libvirt prints every error to stderr. We report errors in the reply instead. */
 static void print_nothing(void *userdata, virErrorPtr error) {}
 
-/* Freeing 5000 domains takes libvirt as long as listing them. */
+/* Runs after the reply is sent: freeing 5000 domains takes libvirt as long as listing them. */
 static void free_listed(void *state) {
         Libvirt *l = state;
 
@@ -60,8 +62,8 @@ static int (*const steps[_WORKER_JOB_MAX])(Libvirt *l, Job *j) = {
         [WORKER_JOB_ABSENCE] = libvirt_absence,
 };
 
-/* After a restart of libvirtd, an idle connection turns out to be dead only when it is used. So
- * when a connection breaks before anything was started, the step runs again on a new one. */
+/* After a libvirtd restart, an idle connection is only found to be dead when it is used. So if the connection is lost
+ * before anything was changed, the handler is retried on a new one. */
 static void backend_run(void *state, Job *j) {
         Libvirt *l = state;
 

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* Identifies the requesting domain by its QEMU process or vsock CID. */
+
 #include "channel.h"
 #include "channels-conf.h"
 #include "domain-xml.h"
@@ -21,9 +23,9 @@ int libvirt_refuse(Job *j, const char *why) {
         return 0;
 }
 
-/* Finds the domain whose pid file names this process. QEMU can write to its own pid file, so
- * several files may name the same pid. The right one is locked by the process. A file without the
- * lock is only a candidate: qemu_pidfd_open() then looks for the domain's UUID among the arguments. */
+/* Finds the domain whose PID file names this process. QEMU can write to its own PID file, so several files may contain
+ * the same PID; the right one is locked by the process. An unlocked file is only a candidate, which qemu_pidfd_open()
+ * confirms by the UUID on the command line. */
 static bool find_pid_file(pid_t pid, char *ret_name, size_t size) {
         _cleanup_(closedirp) DIR *directory = opendir(QEMU_PIDS_DIR);
         const struct dirent *e;

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* Lists the domains of a connection. */
+
 #include "libvirt-backend.h"
 
 #include <stdio.h>
@@ -60,7 +62,7 @@ static DomainList list_transient(const Libvirt *l) {
         return list;
 }
 
-/* records: sorted, and each has room for n_each of them. */
+/* records holds n sorted entries of n_each records each. */
 static void mark_transient(const DomainList *transient, WorkerRecord *records, size_t n, size_t n_each) {
 
         for (int i = 0; i < transient->n; i++) {
@@ -73,10 +75,10 @@ static void mark_transient(const DomainList *transient, WorkerRecord *records, s
         }
 }
 
-/* Without labels, a few round trips get everything: name, UUID and, for an active domain, an id. An
- * active domain counts as running, whatever its state: "off" must not be said of it. */
+/* Without labels, a few round trips fetch everything: name, UUID and, for an active domain, its ID. An active domain
+ * counts as running in any state, because it must not be reported as off. */
 static int list(Libvirt *l, Job *j, bool (*wanted)(const Libvirt *l, virDomainPtr d)) {
-        /* one for the domain, and one for its labels, which must stay behind it */
+        /* one record for the domain, directly followed by one for its labels */
         size_t n_each = j->request.flags & WORKER_JOB_LABELS ? 2 : 1, n_used = 0;
         /* Before and after, or the inventory would take a transient domain that stops meanwhile for an undefined one. */
         _cleanup_(domain_list_done) DomainList before = j->request.flags & WORKER_JOB_HAS_PEERS

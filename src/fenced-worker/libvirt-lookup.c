@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* Looks up a domain and maps its libvirt state to a power state. */
+
 #include "domain-xml.h"
 #include "libvirt-backend.h"
 #include "qemu-process.h"

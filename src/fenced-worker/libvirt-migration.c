@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* Detects migrations of a domain, and waits for or aborts them. */
+
 #include "event-loop.h"
 #include "libvirt-backend.h"
 #include "migration-state.h"
 
-/* Not every step of a migration is an event. */
+/* Not every step of a migration emits an event. */
 #define POLL_USEC (50 * USEC_PER_MSEC)
-/* At the deadline the executor kills a worker that was granted nothing: it must answer before. */
+/* The executor kills a worker without a grant at the deadline, so reply this much earlier. */
 #define REPLY_MARGIN_USEC (200 * USEC_PER_MSEC)
-/* A command to QEMU that takes longer counts as hanging. */
+/* A QEMU monitor command that takes longer is considered hung. */
 #define HANGS_USEC USEC_PER_SEC
 
 static int on_lifecycle(virConnectPtr c, virDomainPtr d, int event, int detail, void *userdata) {
@@ -59,7 +61,7 @@ typedef enum MigrationJob {
         MIGRATION_JOB_ENDED, /* a migration has just ended */
 } MigrationJob;
 
-/* A command that is the only job ("occupied") answers at once: no migration is under way. */
+/* "Occupied" means a monitor command without a background job, hence no migration: no need to wait. */
 bool libvirt_command_hangs(virDomainPtr d) {
         uint64_t end = now_monotonic() + HANGS_USEC;
 
@@ -76,7 +78,7 @@ bool libvirt_command_hangs(virDomainPtr d) {
         }
 }
 
-/* The virDomainJobOperation of the current job, or by `flags` of the last. -1: libvirt's error. */
+/* The virDomainJobOperation of the current job or, depending on `flags`, the last one. -1 on a libvirt error. */
 static int last_operation(virDomainPtr d, unsigned flags) {
         virTypedParameterPtr parameters = NULL;
         int type = VIR_DOMAIN_JOB_NONE, n = 0, operation = VIR_DOMAIN_JOB_OPERATION_UNKNOWN;
@@ -97,7 +99,7 @@ static MigrationJob migration_job(const Job *j, virDomainPtr d) {
         if (operation >= 0)
                 return MIGRATION_JOB_NONE;
         switch (libvirt_error_code()) {
-        /* only an arriving domain says this, at once, whatever hangs */
+        /* only an incoming migration gives this error, immediately even if QEMU hangs */
         case VIR_ERR_OPERATION_UNSUPPORTED:
                 return MIGRATION_JOB_IN;
         case VIR_ERR_NO_SUPPORT: /* a driver without migration */
@@ -113,8 +115,8 @@ bool libvirt_is_incoming(const Job *j, virDomainPtr d, int reason) {
                        (reason == VIR_DOMAIN_PAUSED_MIGRATION && migration_job(j, d) == MIGRATION_JOB_IN));
 }
 
-/* "Starting up" is what libvirt says of a fresh start, of a restore from an image, and of a domain
- * that arrives. It answers no question about the first two until they run. */
+/* libvirt reports "starting up" for a cold boot, a restore and an incoming migration alike. For the first two, queries
+ * block until the domain is running. */
 static bool is_cold_boot(const Libvirt *l, const Job *j) {
         QemuDomain p = libvirt_qemu_domain(j);
         pid_t pid;
@@ -125,9 +127,9 @@ static bool is_cold_boot(const Libvirt *l, const Job *j) {
         return pidfd >= 0 && qemu_is_cold_boot(&p, pid);
 }
 
-/* Is it paused for a migration that is no longer under way? Then the migration's client died. A
- * guest that was paused when it was saved looks the same after its restore. Only the last operation
- * tells the two apart, and a restarted libvirtd has forgotten that one. */
+/* True if the domain is paused for a migration that is no longer in progress because its client died. A domain that was
+ * saved while paused looks the same after a restore. Only the last job's operation tells them apart, and libvirtd loses
+ * that when it restarts. */
 static bool is_migration_interrupted(const Job *j, virDomainPtr d, int reason) {
         uint64_t when;
 
@@ -141,14 +143,14 @@ static bool is_migration_interrupted(const Job *j, virDomainPtr d, int reason) {
                        migration_state_read(&marker_paths, j->result.uuid, &when) == MIGRATION_SPLIT_BRAIN);
 }
 
-/* True when the migration ends, or just ended ("no job"). In post-copy there is no way back. */
+/* True if the migration is being aborted or has just ended ("no job"). Post-copy cannot be aborted. */
 static bool abort_migration(Libvirt *l, const Job *j, virDomainPtr d) {
         return libvirt_change(l, j->result.uuid, CHANGE_ABORT_MIGRATION).error !=
                        VIR_ERR_OPERATION_INVALID ||
                migration_job(j, d) != MIGRATION_JOB_OUT;
 }
 
-/* 0: look again. */
+/* Returns a Settled value, a negative errno, or 0 to poll again. */
 static int settle_once(Libvirt *l, Job *j, virDomainPtr d, Watch *w, bool may_stop, bool *stopped) {
         int reason = 0, r = libvirt_describe(l, j, d, &reason);
 

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* Destroys a domain and proves that it has terminated. */
+
 #include "event-loop.h"
 #include "libvirt-backend.h"
 #include "migration-state.h"
@@ -11,16 +13,16 @@
 #include <sys/pidfd.h>
 
 #define POLL_USEC (100 * USEC_PER_MSEC)
-/* libvirt reports a death within a moment of its answer. */
+/* libvirt emits the stop event shortly after virDomainDestroy() returns. */
 #define STOP_EVENT_USEC (5 * USEC_PER_SEC)
-/* It may not report the death of a domain that was still starting. */
+/* It may emit none for a domain that was still starting. */
 #define STOP_EVENT_BOOTING_USEC USEC_PER_SEC
-/* Within this time, somebody notices that a guest runs on two hosts. */
+/* A guest that runs on two hosts is assumed to be noticed within this time. */
 #define NOTICED_USEC (600 * USEC_PER_SEC)
-/* Whatever hangs, 9.0 tells the definition of a running domain. 11.3 does not. */
+/* libvirt 9.0 returns the XML of a running domain even if QEMU hangs; 11.3 blocks. */
 #define VERSION_WAITS_FOR_COMMANDS 9001000UL
 
-/* A kill under way. */
+/* A kill in progress. */
 typedef struct Kill {
         Libvirt *l;
         Job *j;
@@ -29,8 +31,8 @@ typedef struct Kill {
         Watch watch;
         int pidfd; /* with PROOF_BY_PIDFD; -1: the process was gone before */
         DomainInstance run;
-        bool was_incoming; /* from another host, or from a file */
-        bool split_brain; /* a second copy may run on another host */
+        bool was_incoming; /* migrated in, or restored from an image */
+        bool split_brain; /* a second instance may be running on another host */
         ChangeKind kind; /* CHANGE_KILL or CHANGE_KILL_FOR_REBOOT */
 } Kill;
 
@@ -47,7 +49,7 @@ static int still_exists(const Kill *k) {
         return job_fail(k->j, "QEMU process %d still exists, whatever libvirt says", (int) k->run.pid);
 }
 
-/* Opens a pidfd on its process, before anything is done to it. */
+/* Opens a pidfd for the QEMU process, before anything is done to the domain. */
 static int open_process(Kill *k) {
         QemuDomain p = libvirt_qemu_domain(k->j);
         pid_t pid = 0;
@@ -64,7 +66,7 @@ static int open_process(Kill *k) {
         return r;
 }
 
-/* Connects and looks up the domain again, until the deadline. k->d: NULL if it no longer exists. */
+/* Reconnects and looks up the domain, retrying until the deadline. k->d is NULL if it no longer exists. */
 static int find_again(Kill *k) {
         Job *j = k->j;
 
@@ -90,7 +92,7 @@ static int find_again(Kill *k) {
         }
 }
 
-/* Its process is gone. That is a death only if the domain was not seen to leave. */
+/* The process has exited. That proves termination only if the domain was not seen to migrate away. */
 static int conclude(Kill *k, const char *proof) {
         if (k->watch.migrated) {
                 k->j->result.power = POWER_NOT_HERE;
@@ -100,17 +102,17 @@ static int conclude(Kill *k, const char *proof) {
         return OFF_TERMINATED;
 }
 
-/* Blocks as long as libvirt does: usually 0.2 s, but 10 s for a process that ignores SIGTERM. The
- * process is often gone earlier, but only libvirt tells whether it died or left for another host at
- * that moment. VIR_DOMAIN_DESTROY_GRACEFUL would not help: libvirt 9.0 kills after a while all the
- * same, and later versions give up. -EAGAIN: look again. */
+/* Blocks as long as libvirt does: usually 0.2 s, but 10 s for a process that ignores SIGTERM. The process often exits
+ * earlier, but only libvirt knows whether the domain was terminated or migrated away at that moment.
+ * VIR_DOMAIN_DESTROY_GRACEFUL would not help: libvirt 9.0 eventually kills anyway, and later versions give up. Returns
+ * -EAGAIN if the state must be checked again. */
 static int destroy(Kill *k) {
         Job *j = k->j;
-        /* then it was on no other host before */
+        /* if so, it was not on another host before */
         bool is_cold_boot =
                 k->watch.state == VIR_DOMAIN_PAUSED && k->watch.reason == VIR_DOMAIN_PAUSED_STARTING_UP;
 
-        /* All its memory was sent, but nobody heard from the other host, where it may run, too. */
+        /* All memory was sent, but the destination never confirmed, so the domain may be running there too. */
         if (k->watch.state == VIR_DOMAIN_RUNNING && k->watch.reason == VIR_DOMAIN_RUNNING_MIGRATION_CANCELED)
                 k->split_brain = true;
         ChangeReply a = libvirt_change(k->l, j->request.request.uuid, k->kind);
@@ -120,16 +122,16 @@ static int destroy(Kill *k) {
                 if (a.error == VIR_ERR_ACCESS_DENIED || a.error == VIR_ERR_OPERATION_DENIED ||
                         a.error == VIR_ERR_NO_SUPPORT)
                         return OFF_REPLIED;
-                return -EAGAIN; /* it has ended by itself, or libvirtd has, or it hangs */
+                return -EAGAIN; /* the domain or libvirtd has exited, or the domain hangs */
         }
         if (k->l->proof_method == PROOF_BY_STATE) {
                 (void) loop_wait(
                         -1, &k->watch.stopped, now_monotonic() + (k->watch.id >= 0 ? STOP_EVENT_USEC : 0));
-                return -EAGAIN; /* the proof is its state, which is asked next */
+                return -EAGAIN; /* the proof is the state, which is queried next */
         }
         if (!has_exited(k, j->request.deadline_usec))
                 return still_exists(k);
-        /* Events come in order: when the end is reported, so is everything before it. */
+        /* Events are ordered: once the stop event has arrived, so have all earlier ones. */
         uint64_t timeout = is_cold_boot ? STOP_EVENT_BOOTING_USEC : STOP_EVENT_USEC;
         (void) loop_wait(-1, &k->watch.stopped, now_monotonic() + (k->watch.id >= 0 ? timeout : 0));
         if (!k->watch.stopped && k->watch.id >= 0 && !is_cold_boot && !libvirt_is_lost(k->l))
@@ -138,7 +140,7 @@ static int destroy(Kill *k) {
         return conclude(k, "pidfd");
 }
 
-/* libvirt says that the domain is off. */
+/* libvirt reports the domain as off after a kill; verify that. */
 static int verify_stopped(Kill *k, int reason) {
         Job *j = k->j;
         uint64_t when;
@@ -149,14 +151,14 @@ static int verify_stopped(Kill *k, int reason) {
                 return conclude(k, "state");
         if (!has_exited(k, j->request.deadline_usec))
                 return still_exists(k);
-        /* a restarted libvirtd has forgotten that the domain left */
+        /* a restarted libvirtd no longer knows that the domain migrated away */
         if (migration_state_read(&marker_paths, j->request.request.uuid, &when) == MIGRATION_OTHER_HOST &&
                 !k->split_brain)
                 k->watch.migrated = true;
         return conclude(k, "pidfd");
 }
 
-/* One round: brings the domain to rest here, checks that again right before the end, and kills. */
+/* One attempt: waits for or aborts any migration, checks that the state is unchanged, and destroys the domain. */
 static int kill_once(Kill *k) {
         int reason = 0, r;
 
@@ -172,8 +174,8 @@ static int kill_once(Kill *k) {
         if (k->j->result.power != POWER_ON)
                 return verify_stopped(k, reason);
         if ((int) k->j->result.state != k->watch.state || reason != k->watch.reason)
-                return -EAGAIN; /* it is no longer at rest */
-        /* another run has begun, which is spared */
+                return -EAGAIN; /* the state has changed */
+        /* the target instance has exited; leave the new one alone */
         if (k->l->proof_method == PROOF_BY_PIDFD && has_exited(k, 0))
                 return conclude(k, k->pidfd < 0 ? "no-process" : "pidfd");
         return destroy(k);
@@ -196,7 +198,7 @@ static int kill_it(Kill *k) {
         }
 }
 
-/* Drops saved memory that libvirt would start it from. 1: dropped. 0: none. -EIO: answered. */
+/* Removes the managed save image. Returns 1 if removed, 0 if there is none, or -EIO with the result set. */
 static int remove_managed_save(Kill *k) {
         int has = k->d ? virDomainHasManagedSaveImage(k->d, 0) : 0,
             code = has < 0 ? libvirt_error_code() : VIR_ERR_OK;
@@ -219,7 +221,7 @@ static int remove_managed_save(Kill *k) {
         return -EIO;
 }
 
-/* From here on the domain is dying, and the next worker must know. */
+/* Records that the kill is in progress, so that another worker can resume it. */
 static void record_intent(Kill *k) {
         IntentRecord *b = &k->f->content;
 
@@ -231,14 +233,14 @@ static void record_intent(Kill *k) {
         intent_save(k->f);
 }
 
-/* Does it run without its old memory? Then somebody started it afresh, which is fine. */
+/* True if the domain was cold-booted rather than restored from the image, which is acceptable. */
 static bool is_new_boot(const Kill *k, bool removed) {
         QemuDomain p = libvirt_qemu_domain(k->j);
 
         return k->l->proof_method == PROOF_BY_PIDFD ? qemu_is_cold_boot(&p, k->run.pid) : !removed;
 }
 
-/* The domain is off. Saved memory must not wake it up as it was, nor have done so just now. */
+/* The domain is off. Ensures that it cannot be restored from a managed save image, and has not just been. */
 static int ensure_no_managed_save(Kill *k, int off) {
         for (;;) {
                 int removed = remove_managed_save(k), r;
@@ -257,7 +259,7 @@ static int ensure_no_managed_save(Kill *k, int off) {
                         return OFF_REPLIED;
                 if (is_new_boot(k, removed > 0))
                         return off;
-                /* libvirt started it from its saved memory before we dropped that: kill it again */
+                /* libvirt restored the domain before we removed the image: kill it again */
                 if (libvirt_begin(k->l, k->j) < 0)
                         return OFF_REPLIED;
                 record_intent(k);
@@ -267,8 +269,8 @@ static int ensure_no_managed_save(Kill *k, int off) {
         }
 }
 
-/* libvirt says that the domain is off, but may have given up on a process that does not die. If we
- * see that process end, this is proof wherever the disks are. */
+/* libvirt reports the domain as off, but may have given up on a process that would not exit. Seeing that process exit
+ * is proof even with shared storage. */
 static int verify_already_off(Kill *k) {
         QemuDomain p = libvirt_qemu_domain(k->j);
         QemuFound found = QEMU_NONE;
@@ -292,8 +294,7 @@ static int verify_already_off(Kill *k) {
         return ensure_no_managed_save(k, OFF_ALREADY);
 }
 
-/* An order means the run that existed at that time. A restored or migrated domain continues its
- * run. */
+/* A request refers to the instance that existed when it was received. Restore and migration continue an instance. */
 static bool started_after_request(const Kill *k) {
         QemuDomain p = libvirt_qemu_domain(k->j);
 
@@ -305,8 +306,8 @@ static bool can_get_xml(const Kill *k) {
         return k->l->version < VERSION_WAITS_FOR_COMMANDS || !libvirt_command_hangs(k->d);
 }
 
-/* libvirt forgets the definition of a transient domain when it dies. Without the definition,
- * fencing goes on all the same: a node that runs is worse than one that does not come back. */
+/* libvirt discards the definition of a transient domain when it stops. Fencing proceeds even if it cannot be saved: a
+ * node that keeps running is worse than one that does not come back. */
 static void keep_definition(Kill *k) {
         char *xml;
 
@@ -325,8 +326,8 @@ static void keep_definition(Kill *k) {
                 intent_keep_xml(k->f, xml);
 }
 
-/* The run that was meant has ended, and a later one is spared. If no other host can run the domain,
- * the end of the first run proves that the guest was off. */
+/* The requested instance has terminated, and the newer one is left alone. That proves that the guest was off only if no
+ * other host can run the domain. */
 static int reply_instance_gone(Kill *k) {
         Job *j = k->j;
         int r;
@@ -343,7 +344,7 @@ static int reply_instance_gone(Kill *k) {
         return OFF_REPLIED;
 }
 
-/* Continues the kill of a worker that died. The process may still exist. */
+/* Resumes the kill of a worker that died. The process may still exist. */
 static int resume(Kill *k) {
         const IntentRecord *b = &k->f->content;
         QemuDomain p = { PROC_DIR, QEMU_PIDS_DIR, b->request.name, b->request.uuid };
@@ -351,7 +352,7 @@ static int resume(Kill *k) {
 
         if (b->request.action == ACTION_REBOOT && k->d && can_get_xml(k))
                 k->kind = CHANGE_KILL_FOR_REBOOT;
-        k->was_incoming = true; /* or not; nobody can tell any more */
+        k->was_incoming = true; /* unknown by now, so assume it */
         k->run = b->run;
         k->pidfd = b->run.pid > 0 ? pidfd_open(b->run.pid, 0) : -1;
         if (k->pidfd >= 0 &&
@@ -382,8 +383,7 @@ static int off(Kill *k) {
         k->was_incoming = k->l->proof_method == PROOF_BY_PIDFD && !qemu_is_cold_boot(&p, k->run.pid);
         if (libvirt_begin(k->l, k->j) < 0)
                 return OFF_REPLIED;
-        record_intent(
-                k); /* at once: after a restart, the executor must see that this domain is being fenced */
+        record_intent(k); /* now: a restarted executor must see that this domain is being fenced */
         keep_definition(k);
         record_intent(k);
         return kill_it(k);

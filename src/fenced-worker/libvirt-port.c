@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* Maps bridge ports to domains. */
+
 #include "domain-xml.h"
 #include "libvirt-backend.h"
 
@@ -16,7 +18,7 @@ static bool has_port(virDomainPtr d, const WorkerJob *what) {
         return xml && domain_xml_any_port(xml, same_text, (void *) what->target);
 }
 
-/* Memory grows in steps of so many records. */
+/* The record array grows in steps of this size. */
 enum { STEP = 64 };
 
 static void add_record(Job *j, const WorkerRecord *record) {
@@ -40,8 +42,8 @@ static bool is_clean(virNWFilterBindingPtr b) {
         return xml && filter_xml_is_clean(xml);
 }
 
-/* Lists the ports whose guests cannot fake their address, by the network filters in force. Waits
- * for no domain. If libvirt cannot tell (virtqemud has no such call), no port is clean. */
+/* Lists the ports whose active nwfilter prevents address spoofing. Does not block on any domain. If libvirt cannot tell
+ * (virtqemud lacks the call), no port is listed. */
 static void list_clean_ports(Libvirt *l, Job *j) {
         virNWFilterBindingPtr *list = NULL;
         int n = virConnectListAllNWFilterBindings(l->connection, &list, 0);

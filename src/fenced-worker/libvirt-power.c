@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* Executes off, on and reboot requests, and resumes those of workers that died. */
+
 #include "event-loop.h"
 #include "libvirt-backend.h"
 #include "names.h"
@@ -9,10 +11,10 @@
 #include <string.h>
 
 #define TRY_AGAIN_USEC (100 * USEC_PER_MSEC)
-/* How long a domain may have no QEMU although libvirt says that it runs. */
+/* How long to wait for a QEMU process of a domain that libvirt reports as running. */
 #define NO_QEMU_TIMEOUT_USEC (10 * USEC_PER_SEC)
-/* libvirt 9.0 handles the death of a QEMU in a separate thread, which may then kill the next QEMU
- * of the same domain: before a start returns, or within a moment. 11.3 checks which QEMU died. */
+/* libvirt 9.0 handles a QEMU exit in a separate thread, which may then kill the next QEMU of the same domain, before
+ * the start returns or shortly after. 11.3 checks which QEMU exited. */
 #define VERSION_EXIT_RACE_FIXED 11003000UL
 #define SURVIVES_USEC           (100 * USEC_PER_MSEC)
 /* The thread is only involved when a QEMU ignored SIGTERM for ten seconds. If several such QEMUs
@@ -20,8 +22,8 @@
  * QEMUs of the others. Where it finds no new QEMU, it is done in time. */
 #define STUCK_USEC        (5 * USEC_PER_SEC)
 #define EXIT_HANDLER_USEC USEC_PER_SEC
-/* After this time somebody may have started the domain on another host. Then it is started here
- * only if no other host can run it. */
+/* After this time the domain may have been started on another host, so it is only started here if no other host can run
+ * it. */
 #define START_USEC (60 * USEC_PER_SEC)
 
 enum { TRIES_MAX = 3 };
@@ -40,8 +42,8 @@ static bool is_active(virDomainPtr d) {
         return virDomainIsActive(d) == 1;
 }
 
-/* libvirt says that the domain runs. Does it have a QEMU that stays alive? If libvirtd died right
- * before it started one, there will never be any. */
+/* Checks that a domain reported as running has a QEMU process that stays alive. If libvirtd died just before spawning
+ * it, there will never be one. */
 static bool survives(const Libvirt *l, Job *j, virDomainPtr d) {
         QemuDomain p = { PROC_DIR, QEMU_PIDS_DIR, virDomainGetName(d), j->request.request.uuid };
         pid_t pid;
@@ -66,7 +68,7 @@ static bool survives(const Libvirt *l, Job *j, virDomainPtr d) {
         return false;
 }
 
-/* xml: of a domain that libvirt has forgotten; NULL if fenced-change has it, or nobody. */
+/* xml: the definition of a transient domain; NULL if fenced-change has it or none was saved. */
 static ChangeReply start_once(Libvirt *l, const char *uuid, const char *xml) {
         _cleanup_domain_ virDomainPtr d = NULL;
         ChangeReply a = libvirt_change(l, uuid, CHANGE_START);
@@ -83,8 +85,8 @@ static bool has_migrated_away(const Libvirt *l, const char *uuid) {
         return w == MIGRATION_OTHER_HOST || w == MIGRATION_SPLIT_BRAIN;
 }
 
-/* An earlier start may have succeeded unnoticed, but the domain does not run here now. Can it have
- * run since, and moved to another host? */
+/* An earlier start may have succeeded unnoticed, but the domain is not running here now. True if it may have migrated
+ * to another host in the meantime. */
 static bool may_have_migrated(const Libvirt *l, Job *j, const IntentRecord *b, virDomainPtr d) {
         uint64_t when,
                 since = b->dead_usec > b->request.received_usec ? b->dead_usec : b->request.received_usec;
@@ -99,9 +101,9 @@ static bool may_have_migrated(const Libvirt *l, Job *j, const IntentRecord *b, v
         return true;
 }
 
-/* Tries once. maybe_started: an earlier try may have succeeded. 1: the domain runs. 0: it cannot be
- * started. -ENOTCONN: libvirtd is gone, and may come back. -EAGAIN: the domain has no QEMU, or its
- * QEMU ended. -ESTALE: must not be started again. For 0 and -ESTALE the message is set. */
+/* One start attempt. maybe_started: an earlier attempt may have succeeded. Returns 1 if the domain is running, 0 if it
+ * cannot be started, -ENOTCONN if libvirtd is unreachable, -EAGAIN if QEMU is missing or has exited, or -ESTALE if the
+ * domain must not be started again. The message is set for 0 and -ESTALE. */
 static int try_to_start(Libvirt *l, Job *j, const IntentFile *f, bool maybe_started, bool was_started) {
         const char *uuid = j->request.request.uuid;
         _cleanup_domain_ virDomainPtr d = NULL;
@@ -112,7 +114,7 @@ static int try_to_start(Libvirt *l, Job *j, const IntentFile *f, bool maybe_star
         if (libvirt_connect(l, j) < 0)
                 return -ENOTCONN;
         d = virDomainLookupByUUIDString(l->connection, uuid);
-        /* The QEMU of the last try did not crash: the guest has migrated already. */
+        /* The QEMU of the last attempt did not crash: the domain has already migrated away. */
         if (was_started && (!d || !is_active(d)) && has_migrated_away(l, uuid))
                 return 1;
         if ((!d || !is_active(d)) && maybe_started && may_have_migrated(l, j, &f->content, d))
@@ -130,20 +132,20 @@ static int try_to_start(Libvirt *l, Job *j, const IntentFile *f, bool maybe_star
         job_set_message(j, "%s", a.message);
         if (libvirt_is_lost(l) || (l->is_read_only && l->change_fd < 0))
                 return -ENOTCONN;
-        return d && is_active(d); /* somebody else was faster */
+        return d && is_active(d); /* another client may have started it first */
 }
 
 static bool is_late(const Job *j) {
         return now_boottime() >= j->request.request.received_usec + START_USEC;
 }
 
-/* Starts the domain, and waits for a libvirtd that is being restarted. False: the message says why.
- * maybe_started: the worker that was to start the domain died. */
+/* Starts the domain, waiting for libvirtd if it is restarting. Sets the message on failure. maybe_started: the worker
+ * that was to start the domain died. */
 static bool start(Libvirt *l, Job *j, const IntentFile *f, bool maybe_started) {
         uint64_t deadline = now_monotonic() + NO_QEMU_TIMEOUT_USEC;
         bool was_started = false;
 
-        intent_drop_start_lock(f); /* another host wanted to start it a moment ago, and could not */
+        intent_drop_start_lock(f); /* left by another host's failed attempt to start it */
         for (unsigned n_failed = 0;;) {
                 int r = try_to_start(l, j, f, maybe_started, was_started);
 
@@ -153,7 +155,7 @@ static bool start(Libvirt *l, Job *j, const IntentFile *f, bool maybe_started) {
                         return false;
                 maybe_started = maybe_started || r == -ENOTCONN;
                 was_started = was_started || r == -EAGAIN;
-                /* That thread can also kill a starting QEMU, which looks like a failed start. */
+                /* libvirt's exit handler can also kill a starting QEMU, which looks like a failed start. */
                 if (r == 0 && (l->version >= VERSION_EXIT_RACE_FIXED || ++n_failed >= TRIES_MAX))
                         return false;
                 if (is_late(j) || (r == -EAGAIN && now_monotonic() >= deadline))
@@ -167,7 +169,7 @@ static void save_phase(IntentFile *f, IntentPhase phase) {
         intent_save(f);
 }
 
-/* Can nobody else have started it meanwhile? */
+/* True if the domain cannot have been started elsewhere in the meantime. */
 static bool may_start_late(Libvirt *l, Job *j) {
         _cleanup_domain_ virDomainPtr d = NULL;
 
@@ -204,7 +206,7 @@ static int start_again(Libvirt *l, Job *j, IntentFile *f, bool maybe_started) {
         return 0;
 }
 
-/* Could another host start the domain, too? */
+/* The start lock is needed if another host could also start the domain. */
 static bool needs_start_lock(const Libvirt *l, const Job *j, const IntentRecord *b) {
         const FenceRequest *request = &j->request.request;
 
@@ -243,7 +245,7 @@ static int after_termination(Libvirt *l, Job *j, IntentFile *f) {
         return r;
 }
 
-/* Another order has killed it already: after this one was given, or for the same question. */
+/* Another request has already killed the domain, after this one was received or with the same idempotency key. */
 static int reply_already_fenced(Job *j, const IntentRecord *b) {
         char id[AUDIT_ID_SIZE];
 
@@ -293,7 +295,7 @@ static int switch_on(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
                 return 0;
         }
         if (l->proof_method == PROOF_BY_PIDFD) {
-                /* a second process would destroy the disk if the first one still writes to it */
+                /* a second QEMU would corrupt the disk if the first is still writing to it */
                 pid_t pid = 0;
                 QemuFound found = qemu_find(&p, &pid);
 
@@ -325,8 +327,8 @@ static bool is_mine(const Job *j, const IntentRecord *b) {
                memcmp(b->request.id, j->request.request.id, sizeof(b->request.id)) == 0;
 }
 
-/* Finishes an order whose worker died. It was granted, so nobody needs to be asked. -ENOTCONN: not
- * finished, since libvirtd is gone; else 0. */
+/* Finishes the operation of a worker that died; it has already been granted. Returns -ENOTCONN if libvirtd is
+ * unreachable and the operation remains unfinished, otherwise 0. */
 static int finish(Libvirt *l, const Job *j, IntentFile *f) {
         _cleanup_domain_ virDomainPtr d = NULL;
         const IntentRecord *b = &f->content;
@@ -414,7 +416,7 @@ int libvirt_act(Libvirt *l, Job *j) {
                 return r;
         }
         if (is_mine(j, &f.content)) {
-                /* another worker did it, and died before it could answer */
+                /* another worker completed it, but died before replying */
                 j->result = f.content.result;
                 j->result.id = j->request.id;
         } else

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* Resolves a name or UUID to a domain and its verified power state. */
+
 #include "libvirt-backend.h"
 #include "names.h"
 #include "qemu-process.h"
@@ -10,7 +12,7 @@
 #include <strings.h>
 #include <sys/stat.h>
 
-/* A guest takes "off" as permission to go on, so libvirt's word is checked. */
+/* The requester takes "off" as permission to proceed, so libvirt's state is checked against the process table. */
 static void verify_off(Libvirt *l, Job *j) {
         QemuDomain p = libvirt_qemu_domain(j);
         QemuFound found = QEMU_NONE;
@@ -44,15 +46,15 @@ static void verify_paused(const Libvirt *l, Job *j) {
                 status);
 }
 
-/* "Off" means that no other host reaches its disks. But a host where the domain was once may have a copy. */
+/* "Off" implies local storage, but a host on which the domain once ran may have a copy of its disks. */
 static bool may_have_disk_copies(const Libvirt *l, const Job *j) {
         return j->result.power == POWER_OFF && l->proof_method == PROOF_BY_PIDFD &&
                !(j->request.flags & WORKER_JOB_ONLY_HOST) &&
                migration_state_has_migrated(&marker_paths, j->result.uuid);
 }
 
-/* libvirt forgets a transient domain when it dies. A requester who missed the answer, or who asks
- * during the reboot, still means that domain. */
+/* libvirt drops a transient domain when it stops. A request that is retried after a missed reply, or that arrives
+ * during the reboot, still refers to that domain. */
 static int find_killed(const Libvirt *l, Job *j) {
         IntentRecord b;
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* "Shut off" says nothing about other hosts: the guest may have moved or been started there. */
+/* Decides whether a domain that is shut off here may have migrated to, or been started on, another host. */
 
 #include "libvirt-backend.h"
 #include "migration-state.h"
@@ -46,7 +46,7 @@ static bool has_local_storage(const Libvirt *l, virDomainPtr d, char why[static 
         return xml && storage_is_local(xml, &host, why);
 }
 
-/* With corosync, a cluster of hosts probably moves and starts the guests. */
+/* If corosync is running, a host cluster probably migrates and starts the guests. */
 static bool corosync_runs(void) {
         _cleanup_(closedirp) DIR *dir = opendir(PROC_DIR);
         const struct dirent *e;

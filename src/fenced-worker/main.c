@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* fenced-worker: executes the executor's jobs on one libvirt connection. */
+
 #include "audit.h"
 #include "event-loop.h"
 #include "libvirt-backend.h"
@@ -49,13 +51,13 @@ static int parse_argv(int argc, char *argv[]) {
         return 0;
 }
 
-/* A worker outlives its executor only to finish what was granted; see job_begin(). The executor may
- * have died before prctl(), so its pid is compared with that of the socket's creator. */
+/* A worker outlives its executor only to finish a granted operation; see job_begin(). The executor may have died before
+ * prctl(), so the parent PID is compared with that of the socket's creator. */
 static int die_with_parent(void) {
         struct ucred creator = {};
         socklen_t size = sizeof(creator);
 
-        /* programs that libvirt starts (ssh, for remote hosts) do not inherit the socket */
+        /* programs that libvirt spawns (ssh, for remote hosts) must not inherit the socket */
         if (fcntl(WORKER_FD, F_SETFD, FD_CLOEXEC) < 0)
                 return log_error_errno(errno, "Descriptor %d is not the executor's socket: %m", WORKER_FD);
         if (prctl(PR_SET_PDEATHSIG, SIGKILL) < 0)
@@ -81,7 +83,7 @@ int main(int argc, char *argv[]) {
         }
         if (die_with_parent() < 0)
                 return EXIT_FAILURE;
-        /* libvirt writes to sockets whose libvirtd is gone */
+        /* libvirt may write to its socket after libvirtd has exited */
         if (signal(SIGPIPE, SIG_IGN) == SIG_ERR) {
                 (void) log_error_errno(errno, "Cannot ignore SIGPIPE: %m");
                 return EXIT_FAILURE;

@@ -12,8 +12,7 @@
 /* PF_KTHREAD in include/linux/sched.h; proc(5) shows it as "flags" */
 #define PROCESS_KTHREAD 0x00200000U
 
-/* Each argument ends with a NUL, but a read may end anywhere. Only the beginning of an argument is
- * kept: options and UUIDs are shorter. */
+/* Arguments are NUL-terminated, but a read may end anywhere. Long arguments are truncated; options and UUIDs fit. */
 typedef struct Arguments {
         char current[64];
         size_t n;
@@ -36,7 +35,7 @@ static void take_bytes(Arguments *a, const char *bytes, size_t n, const char *uu
                         a->current[a->n++] = bytes[i];
 }
 
-/* Stops as soon as it has the answer, which saves a quarter of a search of all processes. */
+/* Stops as soon as the result is known, which saves a quarter of the time of a full process scan. */
 static int read_arguments(int dir, const char *path, const char *uuid, Arguments *a) {
         _cleanup_close_ int fd = openat(dir, path, O_RDONLY | O_CLOEXEC);
         char buffer[4096];
@@ -83,7 +82,7 @@ int process_stat(int dir, pid_t pid, ProcessStat *ret) {
         n = read_file_string(dir, path, 0, line, sizeof(line));
         if (n < 0)
                 return (int) n;
-        /* the name may contain parentheses and blanks, so it ends at the last ')' */
+        /* comm may contain parentheses and spaces, so it ends at the last ')' */
         open_paren = strchr(line, '(');
         close_paren = strrchr(line, ')');
         if (!open_paren || !close_paren || close_paren < open_paren)
@@ -100,7 +99,7 @@ int process_stat(int dir, pid_t pid, ProcessStat *ret) {
 }
 
 bool process_is_kthread_or_zombie(const ProcessStat *s) {
-        /* a zombie with other threads is alive: only its first thread has ended */
+        /* a zombie with other threads is alive: only its main thread has exited */
         return (s->flags & PROCESS_KTHREAD) || ((s->state == 'Z' || s->state == 'X') && s->n_threads <= 1);
 }
 

@@ -60,7 +60,7 @@ bool qemu_domain_name(char *file) {
         return true;
 }
 
-/* The file, or negative errno. */
+/* Returns the file descriptor or a negative errno. */
 static int open_pid_file(const QemuDomain *d, pid_t *ret_pid) {
         char path[PATH_MAX], file[NAME_MAX + 1];
         _cleanup_close_ int fd = -1;
@@ -107,7 +107,7 @@ int qemu_pidfd_open(const QemuDomain *d, pid_t *ret_pid) {
         if (pidfd < 0)
                 return -errno;
 
-        /* The pid may have passed to another process before pidfd_open(): read everything again. */
+        /* The PID may have been reused before pidfd_open(), so read everything again. */
         after = open_pid_file(d, &again);
         if (after < 0)
                 return after;
@@ -140,7 +140,7 @@ bool qemu_is_cold_boot(const QemuDomain *d, pid_t pid) {
         return process_has_uuid(AT_FDCWD, path, d->uuid) == 1 && process_is_incoming(AT_FDCWD, path) == 0;
 }
 
-/* Does another domain's pid file name this process, which no longer has arguments? */
+/* True if another domain's PID file names this process, whose command line is already gone. */
 static bool named_by_other(const QemuDomain *d, pid_t pid) {
         _cleanup_(closedirp) DIR *dir = opendir(d->pids);
         char own[NAME_MAX + 1] = "";
@@ -161,7 +161,7 @@ static bool named_by_other(const QemuDomain *d, pid_t pid) {
         return false;
 }
 
-/* The first thread has ended, but the others show the same arguments. -ENODATA: none does. */
+/* After the main thread has exited, the other threads still show the command line. -ENODATA if none does. */
 static int threads_have_uuid(const QemuDomain *d, pid_t pid) {
         _cleanup_(closedirp) DIR *dir = NULL;
         const struct dirent *e;
@@ -207,7 +207,7 @@ static QemuFound check_process(const QemuDomain *d, int proc, pid_t pid) {
         return QEMU_UNKNOWN;
 }
 
-/* Finds a QEMU that libvirt has lost, even if the name has a new UUID by now. 0: none. */
+/* Finds a QEMU that libvirt has lost track of, even if the name now has a different UUID. 0 if there is none. */
 static pid_t find_by_pid_file(const QemuDomain *d) {
         pid_t pid = 0;
         _cleanup_close_ int fd = d->name[0] ? open_pid_file(d, &pid) : -1;

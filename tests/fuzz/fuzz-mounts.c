@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A mount table, in which whoever mounts FUSE has names of his own, and behind a NUL a path. What is found is in the table, and
- * its mount point is the path or a directory above it. */
+/* Input: a mount table (any user can add names to it through FUSE), a NUL and a path. The mount that is found must be
+ * in the table, and its mount point must be the path or one of its ancestors. */
 
 #include <string.h>
 

@@ -1,20 +1,19 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Which hosts reach a block device? sysfs tells what the device is plugged into. If a device
- * consists of others, each of them is checked. A device's path looks like
- * devices/pci0000:00/0000:00:17.0/ata1/host0/target0:0:0/0:0:0:0/block/sda/sda1. */
+/* Determines from sysfs whether a block device is local. For a stacked device, every underlying device is checked. A
+ * sysfs path looks like devices/pci0000:00/0000:00:17.0/ata1/host0/target0:0:0/0:0:0:0/block/sda/sda1. */
 
 #include "storage/search.h"
 
 #include <stdio.h>
 #include <string.h>
 
-/* What a device is attached to: a name followed by a number, somewhere on its path. The first row
- * that fits counts. So rows for disks that other hosts may reach come first. */
+/* A bus is recognized by a path component that consists of its name and a number. The first matching row wins, so buses
+ * that may be shared come first. */
 typedef struct Bus {
         const char *name;
-        const char *kind; /* for messages; NULL: the device is in this host only */
-        bool is_ambiguous; /* nothing tells whether other hosts reach it */
+        const char *kind; /* for messages; NULL: the device is local */
+        bool is_ambiguous; /* may be local or shared */
 } Bus;
 
 static const Bus buses[] = {
@@ -23,9 +22,9 @@ static const Bus buses[] = {
         { "rbd", "Ceph" },
         { "session", "iSCSI" },
         { "rport-", "Fibre Channel" },
-        /* shelves, and disks with two ports, are made for two hosts */
+        /* enclosures and dual-ported disks are designed for two hosts */
         { "end_device-", "SAS", true },
-        { "virtio", "virtio", true }, /* this host is a guest, and only its own host knows */
+        { "virtio", "virtio", true }, /* only our own hypervisor knows */
         { "vhci_hcd.", "USB/IP" },
         { "ata", NULL },
         { "mmc", NULL },
@@ -45,7 +44,7 @@ static const Bus *find_bus(const char *path) {
         return NULL;
 }
 
-/* Disks that a hypervisor or a cloud gives its guests as SATA, USB or NVMe. */
+/* Virtual disks that a hypervisor or cloud presents as SATA, USB or NVMe. */
 static bool is_emulated(const char *model) {
         static const char *const models[] = { "Amazon Elastic Block", "BHYVE", "MSFT NVMe", "QEMU", "VBOX",
                 "Virtual", "nvme_card" };
@@ -71,7 +70,7 @@ static bool is_pcie(Search *s, const char *disk, const char *directory, const ch
         return strcmp(transport, "pcie") == 0 || search_fail_shared(s, disk, kind);
 }
 
-/* An NVMe disk is below its controller, or beside links to all controllers that lead to it. */
+/* An NVMe namespace is either below its controller, or next to links to all of its controllers. */
 static bool is_nvme_local(Search *s, char *path) {
         _cleanup_names_ Names names = {};
         char *slash = strrchr(path, '/'), *parent;
@@ -93,8 +92,8 @@ static bool is_nvme_local(Search *s, char *path) {
         return n_controllers > 0 || search_fail_shared(s, slash + 1, NULL);
 }
 
-/* The path does not tell what this disk is attached to. That is so behind most RAID controllers,
- * which exist for one host and for two. The message names the driver, if there is one. */
+/* The path does not reveal the bus. This is the case for most RAID controllers, which may serve one host or two. The
+ * message names the driver if there is one. */
 static bool is_unknown(Search *s, const char *path, const char *name) {
         _cleanup_free_ char *driver = NULL;
         const char *host = strstr(path, "/host");
@@ -137,7 +136,7 @@ static bool is_whole_local(Search *s, char *path) {
         _cleanup_names_ Names parts = {};
         int r;
 
-        /* Checked before its parts: DRBD sends what is written to them to another host. */
+        /* Checked before the underlying devices: DRBD replicates them to another host. */
         if (bus && bus->kind)
                 return bus->is_ambiguous ? search_ambiguous(s, name, bus->kind)
                                          : search_fail_shared(s, name, bus->kind);
@@ -155,7 +154,7 @@ static bool is_whole_local(Search *s, char *path) {
         return parts.n > 0 ? are_all_local(s, &parts) : is_disk_local(s, path, bus);
 }
 
-/* `name`: the kernel's */
+/* `name` is the kernel's device name. */
 static bool is_device_local(Search *s, const char *name) {
         static const char up[] = "../../";
         _cleanup_free_ char *partition = NULL;
@@ -174,7 +173,7 @@ static bool is_device_local(Search *s, const char *name) {
         if (r < 0 && r != -ENOENT)
                 return search_fail_errno(s, r);
         if (r == 0)
-                *strrchr(path, '/') = '\0'; /* a partition is where its disk is */
+                *strrchr(path, '/') = '\0'; /* continue with the whole disk */
         s->depth++;
         local = is_whole_local(s, path);
         s->depth--;
@@ -193,7 +192,7 @@ bool search_device_number(Search *s, const char *number) {
         return is_device_local(s, slash ? slash + 1 : link);
 }
 
-/* Do udev or device mapper give this device that name in /dev? 1, 0 or negative errno. */
+/* Returns 1 if udev or device mapper gives the device this name in /dev, 0 if not, or a negative errno. */
 static int has_name(const Search *s, const char *device, const char *name) {
         _cleanup_free_ char *mapped = NULL, *number = NULL, *record = NULL;
         char *rest, *line;
@@ -227,7 +226,7 @@ bool search_device_name(Search *s, const char *name) {
         r = search_names(s, &all, "sys/class/block");
         if (r < 0)
                 return search_fail_errno(s, r);
-        /* If several devices claim a name, only udev knows which one gets it: all must be here. */
+        /* If several devices claim a name, only udev knows which one gets it, so all must be local. */
         for (int i = 0; i < all.n; i++) {
                 r = has_name(s, all.list[i]->d_name, name);
                 if (r < 0)
@@ -266,7 +265,7 @@ bool search_btrfs(Search *s, const char *source) {
         return found || search_fail(s, "is on btrfs, whose devices cannot be found");
 }
 
-/* Can a ZFS pool use it? Not counted: a partition (its disk is), and a loop device. */
+/* True if a ZFS pool could use the device. Partitions are covered by their disk; loop devices are ignored. */
 static bool can_hold_pool(const Search *s, const char *name) {
         static const char *const others[] = { "fd", "loop", "sr", "zd" };
         _cleanup_free_ char *partition = NULL, *size = NULL;
@@ -279,7 +278,7 @@ static bool can_hold_pool(const Search *s, const char *name) {
         return search_read(s, &size, "sys/class/block/%s/size", name) < 0 || strcmp(size, "0") != 0;
 }
 
-/* Only ZFS's own, privileged tools tell which devices a pool uses. So every disk must be here. */
+/* Only the privileged ZFS tools can list a pool's devices, so every disk must be local. */
 bool search_zfs(Search *s) {
         _cleanup_names_ Names all = {};
         int r;

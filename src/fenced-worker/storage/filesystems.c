@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Where does a file lie? For file systems that other hosts may serve, the mount table is enough.
- * They are never touched: if their server is gone, we would hang. */
+/* Determines whether a path is on local storage. File systems that may be remote are recognized from the mount table
+ * and never accessed, because that would hang if their server is down. */
 
 #include "storage/search.h"
 
@@ -10,7 +10,7 @@
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 
-enum { LINKS_MAX = 40 }; /* as the kernel's */
+enum { LINKS_MAX = 40 }; /* same as the kernel */
 
 static bool on_ram(Search *s, const Mount *m) {
         return true;
@@ -28,9 +28,9 @@ static bool on_zfs(Search *s, const Mount *m) {
         return search_zfs(s);
 }
 
-/* Writes to an overlay go to its upper layer. The kernel allows no network file system there, but a
- * shared disk or FUSE. The path of the layer is that of whoever mounted the overlay. If it leads
- * nowhere, this host is a container, and the overlay counts as local. */
+/* Writes to an overlay go to its upper layer, which cannot be a network file system but can be on a shared disk or
+ * FUSE. Its path is from the namespace that mounted the overlay. If it cannot be resolved, this host is a container and
+ * the overlay counts as local. */
 static bool on_overlay(Search *s, const Mount *m) {
         static const char option[] = "upperdir=";
         const char *upper = strstr(m->options, option);
@@ -45,8 +45,7 @@ static bool on_overlay(Search *s, const Mount *m) {
         return search_path(s, path) || s->is_inaccessible;
 }
 
-/* Two hosts cannot use one of these at the same time without destroying it. Any other file system
- * may be another host's, or shared. */
+/* Mounting one of these on two hosts at once would corrupt it. Any other type may be remote or shared. */
 typedef struct Type {
         const char *name;
         bool (*is_local)(Search *s, const Mount *m);
@@ -73,7 +72,7 @@ static const Type *find_type(const Mount *m) {
         return NULL;
 }
 
-/* A path that is being followed. `done` has no symbolic links, and is "" for the root. */
+/* State of a path resolution. `done` contains no symbolic links, and is "" for the root. */
 typedef struct Walk {
         char done[PATH_MAX], rest[PATH_MAX];
         unsigned n_links;
@@ -147,7 +146,7 @@ static bool is_device_name(const Walk *w) {
         return strcmp(w->mount->point, "/dev") == 0 && strncmp(w->done, "/dev/", 5) == 0;
 }
 
-/* 1: *w is where the path leads. 0: `done` and `rest` name a device in /dev. Negative errno. */
+/* Returns 1 with the resolved path in *w, 0 if `done` and `rest` name a device in /dev, or a negative errno. */
 static int follow(const Search *s, Walk *w) {
         int r;
 
@@ -169,7 +168,7 @@ static int follow(const Search *s, Walk *w) {
                 } else if (strncmp(w->rest + strspn(w->rest, "/"), "..", 2) == 0)
                         /* `done` may be a link, with an unknown parent */
                         return 1;
-                /* On a file system that is not touched, a name may be a link. It counts as part of
+                /* On a file system that we do not access, a component may be a symbolic link. It is treated as part of
                  * that file system. A mount point is never a link. */
                 r = take_name(w);
                 if (r <= 0)

@@ -21,7 +21,7 @@ static bool is_octal(const char *p) {
         return p[0] >= '0' && p[0] <= '3' && p[1] >= '0' && p[1] <= '7' && p[2] >= '0' && p[2] <= '7';
 }
 
-/* The kernel writes blanks, line feeds and backslashes as \ooo. */
+/* The kernel escapes whitespace and backslashes as \ooo. */
 static char *unescape(char *field) {
         char *to = field;
 
@@ -104,15 +104,15 @@ static const Mount *find_child(const Mounts *m, const Mount *parent, const char 
         return NULL;
 }
 
-/* Walks down the path as the kernel does. At each directory, it goes on to what is mounted there on
- * the current mount. So it never reaches a mount that another one hides. */
+/* Walks the path as the kernel does, descending at each directory into whatever is mounted there on the current mount.
+ * Overmounted file systems are therefore never reached. */
 const Mount *mounts_find(const Mounts *m, const char *path) {
         const Mount *on = find_root(m), *child;
         size_t depth = 0;
 
         for (size_t n = 1; on; n++) {
                 if (n == 1 || path[n] == '/' || path[n] == '\0')
-                        /* the limit ends a circle of mounts, which the kernel never writes */
+                        /* the limit breaks a cycle of mounts, which the kernel never reports */
                         while (depth++ < m->n + strlen(path) && (child = find_child(m, on, path, n)))
                                 on = child;
                 if (path[n] == '\0')

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* A host's mount table, and the mount that a path lies on. Never touches a file system. */
+/* Parses mountinfo and finds the mount that contains a path, without accessing any file system. libmount's parser is
+ * unsuitable: it calls realpath(), resolves /dev/root through sysfs and blkid, and accepts out-of-range mount IDs. */
 
 #include "base.h"
 
@@ -21,11 +22,10 @@ typedef struct Mounts {
         size_t n;
 } Mounts;
 
-/* Parses the text of /proc/PID/mountinfo. Changes `text`, and owns it on success. */
+/* Parses the text of /proc/PID/mountinfo in place. Takes ownership of `text` on success. */
 int mounts_parse(char *text, Mounts *ret);
 
-/* The mount that a path lies on. The path is absolute, without symbolic links, ".." or doubled
- * slashes. NULL when the table has no root. */
+/* The path must be absolute, without symbolic links, ".." or repeated slashes. NULL if the table has no root. */
 const Mount *mounts_find(const Mounts *m, const char *path);
 
 void mounts_done(Mounts *m);

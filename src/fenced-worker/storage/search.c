@@ -10,7 +10,7 @@
 int search_begin(const char *root, Search *ret) {
         Search s = { .root = root };
         _cleanup_free_ char *text = NULL;
-        /* the host's mounts: ours are those of a sandbox, with an empty /home and another /tmp */
+        /* use PID 1's mounts: our sandbox has an empty /home and a private /tmp */
         int r = search_read(&s, &text, "proc/1/mountinfo");
 
         if (r >= 0)

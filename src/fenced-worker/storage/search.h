@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Does only this host reach a path or a block device? storage.c asks filesystems.c and block-devices.c, which
- * ask each other: a loop device lies in a file, and a file system on devices. What cannot be
- * followed to its end counts as shared. */
+/* Internal interface of shared-storage detection. filesystems.c and block-devices.c call each other, because a file
+ * system is on devices and a loop device is backed by a file. Whatever cannot be fully resolved counts as shared. */
 
 #include "base.h"
 #include "storage/mounts.h"
@@ -13,23 +12,23 @@
 
 enum {
         SEARCH_WHY_SIZE = 88,
-        SEARCH_DEPTH_MAX = 24, /* files and devices that lie on each other */
-        SEARCH_DEVICES_MAX = 4096, /* looked at for one domain */
-        SEARCH_TEXT_MAX = 4 << 20, /* size of one file of the kernel or of udev */
+        SEARCH_DEPTH_MAX = 24, /* stacked files and devices */
+        SEARCH_DEVICES_MAX = 4096, /* examined for one domain */
+        SEARCH_TEXT_MAX = 4 << 20, /* size of a procfs, sysfs or udev file */
 };
 
 typedef struct Search {
         const char *root; /* as in StorageHost */
         Mounts mounts;
-        /* search_path(), for a device that is a file */
+        /* search_path(), for loop devices */
         bool (*is_path_local)(struct Search *s, const char *path);
         unsigned depth;
         unsigned n_devices;
-        /* The search came through a file system that is mounted here, and that no two hosts can use
-         * at once. So only this host uses the disks below, unless they are known to be shared. */
+        /* The search passed through a locally mounted single-host file system, so the disks below it count as local
+         * unless they are known to be shared. */
         bool is_mounted;
-        bool is_inaccessible; /* the last path does not exist, as far as we can see */
-        /* of the last "no", to follow a disk's name: "is on nfs4, which other hosts may reach" */
+        bool is_inaccessible; /* the last path could not be resolved */
+        /* reason for the last failure, to follow a disk's name: "is on nfs4, which other hosts may reach" */
         char why[SEARCH_WHY_SIZE];
 } Search;
 
@@ -42,12 +41,12 @@ bool search_fail(Search *s, const char *format, ...) _printf_(2, 3);
 bool search_fail_shared(Search *s, const char *what, const char *kind); /* kind: may be NULL */
 bool search_fail_errno(Search *s, int error);
 
-/* Nothing tells whether other hosts reach this device. True if its file system is mounted here. */
+/* For a device that may be local or shared. Returns true if its file system is mounted here. */
 bool search_ambiguous(Search *s, const char *what, const char *kind);
 
-/* The host's files. Paths have no slash at the beginning. */
+/* Access to the host's files. Paths have no leading slash. */
 
-/* Reads a whole file. Adds a NUL, and drops the line feed at the end. 0 or negative errno. */
+/* Reads a whole file as a string, without the trailing newline. 0 or negative errno. */
 int search_read(const Search *s, char **ret, const char *format, ...) _printf_(3, 4);
 /* Reads a symbolic link. 0 or negative errno. */
 int search_link(const Search *s, char ret[static PATH_MAX], const char *format, ...) _printf_(3, 4);
@@ -57,7 +56,7 @@ typedef struct Names {
         int n;
 } Names;
 
-/* Lists a directory in order, without "." and "..". 0 or negative errno. */
+/* Lists a directory, sorted and without "." and "..". 0 or negative errno. */
 int search_names(const Search *s, Names *ret, const char *format, ...) _printf_(3, 4);
 void names_done(Names *n);
 

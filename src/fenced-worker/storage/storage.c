@@ -16,7 +16,7 @@ static xmlChar *get(const xmlNode *n, const char *attribute) {
 typedef struct Domain {
         const StorageHost *host;
         Search search;
-        char source[PATH_MAX]; /* looked at last, as an administrator knows it */
+        char source[PATH_MAX]; /* the last source examined, for messages */
 } Domain;
 
 static bool is_path_local(Domain *d, const char *path) {
@@ -38,8 +38,8 @@ static bool is_volume_local(Domain *d, const xmlNode *source) {
         return search_path(&d->search, path);
 }
 
-/* `owner` is a disk, its data file, or a file system, with a type and a source. Backing files do
- * not count. The guest only reads them, so another host can use a copy. */
+/* `owner` is a disk, data store or filesystem element with a type and a source. Backing files are ignored: they are
+ * read-only, so another host can use a copy. */
 static bool is_source_local(Domain *d, const xmlNode *owner, const char *default_type) {
         static const struct {
                 const char *type, *attribute;
@@ -64,7 +64,7 @@ static bool is_source_local(Domain *d, const xmlNode *owner, const char *default
         return search_fail_shared(&d->search, protocol ? (const char *) protocol : type, NULL);
 }
 
-/* A copy of a transient disk is as good: writes to it are lost. Floppy disks do not matter. */
+/* Writes to a transient disk are discarded, so a copy of it is equivalent. Floppy disks are ignored. */
 static bool is_written(const xmlNode *disk) {
         return !xml_is(disk, "device", "cdrom") && !xml_is(disk, "device", "floppy") &&
                !xml_child(disk, "readonly") && !xml_child(disk, "transient");
@@ -73,14 +73,14 @@ static bool is_written(const xmlNode *disk) {
 static bool is_disk_local(Domain *d, const xmlNode *disk) {
         if (!is_source_local(d, disk, "file"))
                 return false;
-        /* other hosts may reach a disk of this host, and nothing else shows that */
+        /* <shareable/> may be the only sign that a local disk is exported to other hosts */
         if (xml_child(disk, "shareable"))
                 return search_fail(&d->search, "is shareable, so that other hosts may write to it");
         return !xml_child(disk, "mirror") || search_fail(&d->search, "is being copied to another place");
 }
 
-/* "its disk vda (.../web1.qcow2) is on nfs4, which other hosts may reach". A long path loses its
- * beginning, because the end says more. */
+/* Formats "its disk vda (.../web1.qcow2) is on nfs4, which other hosts may reach". A long path is truncated at the
+ * front, because its end is more informative. */
 static void explain(
         const Domain *d, const xmlNode *device, const char *attribute, char ret[static STORAGE_WHY_SIZE]) {
         const char *name = xml_get(xml_child(device, "target"), attribute);
@@ -93,15 +93,15 @@ static void explain(
         if (n > room) {
                 dots = "...";
                 source += n - room + strlen(dots);
-                while ((*source & 0xc0) == 0x80) /* not from the middle of a character */
+                while ((*source & 0xc0) == 0x80) /* skip UTF-8 continuation bytes */
                         source++;
         }
         (void) snprintf(ret, STORAGE_WHY_SIZE, "its %s %.16s%s%s%s%s %s", device->name, name,
                 n > 0 ? " (" : "", dots, source, n > 0 ? ")" : "", d->search.why);
 }
 
-/* Checks disks, directories of the host, and SCSI devices that are passed through. libvirt sees no
- * disks in other passed-through devices, nor in what a guest reaches over its network. */
+/* Checks disks, shared host directories and passed-through SCSI devices. libvirt knows nothing about disks behind other
+ * passed-through devices, or about storage that the guest accesses over its network. */
 static bool is_device_local(
         Domain *d, const xmlNode *device, unsigned *n_disks, char ret_why[static STORAGE_WHY_SIZE]) {
         const char *element = (const char *) device->name;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The real program, talking to an executor that an attacker has taken over. */
+/* Tests the real program against a compromised executor. */
 
 #include "change.h"
 
@@ -78,8 +78,8 @@ Test(program, only_daemons_of_this_host_are_connected_to) {
         cr_expect_eq(end(pid, fd), 0);
 }
 
-/* The executor has a socket in a folder that root owns: exec.sock. If it could play libvirtd there,
- * it could tell us what to start. */
+/* The executor's exec.sock is in a root-owned directory. If it could impersonate libvirtd there, it could choose what
+ * we start. */
 Test(program, only_libvirt_can_play_libvirt) {
         struct sockaddr_un sa = { .sun_family = AF_UNIX };
         _cleanup_close_ int listening = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);

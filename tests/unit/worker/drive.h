@@ -22,9 +22,8 @@ Drive drive_test_domains(void);
 /* A job with a new id, a minute of time, and ONLY_HOST. */
 WorkerJob drive_job(WorkerJobKind kind, Action action, const char *target);
 
-/* Sends a job, grants what it asks for, and reads its answer. Asserts that the id is the same, and
- * that all texts are printable. ret_started: did it ask? ret_records: owned by the caller; NULL:
- * there must be none. */
+/* Sends a job, grants what the worker requests, and reads the reply. Asserts that the ID matches and all strings are
+ * printable. ret_started: whether it requested a grant. ret_records: owned by the caller; NULL if none are expected. */
 WorkerEvent drive_send(Drive *d, const WorkerJob *j, bool *ret_started, WorkerRecord **ret_records);
 
 /* Closes our end and waits. Returns the wait status. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A process whose first thread ends. Another thread goes on until standard input ends. */
+/* A process whose main thread exits while another thread runs until standard input is closed. */
 
 #include <pthread.h>
 #include <stddef.h>
@@ -11,7 +11,7 @@ static void *go_on(void *userdata) {
         char c;
         FILE *f;
 
-        /* report only when the kernel says that the first thread has ended */
+        /* report only once the kernel shows that the main thread has exited */
         for (;;) {
                 char state = 0;
 

@@ -189,8 +189,8 @@ Test(begun, forgets_what_nobody_can_ask_for_any_more) {
         IntentFile f;
         unsigned n = 0;
 
-        die(WEB1, "web1"); /* can still be asked for */
-        f = open_file(WEB2); /* has no order */
+        die(WEB1, "web1"); /* its reply can still be repeated */
+        f = open_file(WEB2); /* has no operation */
         intent_close(&f);
         f = open_file("00000000-0000-4000-8000-000000000003");
         intent_close(&f);
@@ -215,7 +215,7 @@ Test(begun, a_claim_lasts_for_some_seconds) {
         cr_expect_not(start_lock_is_held(dir, WEB1));
         cr_expect_eq(intent_take_start_lock(&f), 0);
         intent_close(&f);
-        f = open_file(WEB2); /* removes what nobody needs any more */
+        f = open_file(WEB2); /* removes expired files */
         intent_close(&f);
         cr_expect(start_lock_is_held(dir, WEB1));
         cr_expect_not(start_lock_is_held(dir, WEB2));

@@ -28,7 +28,7 @@ Test(refuted, holds_for_the_note_that_was_there_and_for_no_later_one) {
 
         cr_assert_eq(migration_marker_remove(&p, WEB1, MARKER_OTHER_HOST), 0);
         cr_expect_not(stale_marker_is_recorded(directory, &p, WEB1));
-        /* File times advance in steps. Two notes within one step have the same stamp. */
+        /* File timestamps are coarse: two markers written within one tick have the same stamp. */
         uint64_t ticks = 0;
         char before[MARKER_STAMP_SIZE], now[MARKER_STAMP_SIZE];
         cr_assert_eq(migration_marker_write(&p, WEB1, MARKER_OTHER_HOST, "It left again."), 0);

@@ -161,7 +161,7 @@ Test(storage, nothing_is_only_here_when_the_mounts_cannot_be_read) {
         cr_expect_str_eq(why, "this host's mount table cannot be read: No such file or directory");
 }
 
-/* FUSE stands for NFS, and nobody answers for it: access to a file there never returns. */
+/* A FUSE mount without a daemon stands in for a dead NFS server: any access blocks forever. */
 Test(storage, a_file_on_a_server_that_is_gone_is_told_without_waiting, .timeout = 60) {
         static const char domain[] = DOMAIN(DISK("file", "file='%s/web1.qcow2'"));
         const StorageHost host = { .root = "" };

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* For each path in argv, prints what a domain with a disk there is told: "here", or why not. Tests
- * run this program in the executor's sandbox. */
+/* For each path in argv, prints "here" if a disk at that path is local, or else the reason. Tests run this program in
+ * the executor's sandbox. */
 
 #include "storage/storage.h"
 
