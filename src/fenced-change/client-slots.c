@@ -214,6 +214,6 @@ void client_slots_keep_free(const DaemonUri *uri, int fd, IpcFraming framing) {
         } while (poll(&hang_up, 1, POLL_MS) == 0);
         restore_limit(&c);
         if (c.unauth_max > 0 || c.n_closed > 0)
-                log_warning("libvirt had no room for new connections. Ended %u connections", c.n_closed);
+                log_warning("libvirt reached its client limit. Closed %u connections", c.n_closed);
         admin_disconnect(&c);
 }

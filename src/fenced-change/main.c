@@ -17,8 +17,8 @@ enum { CONNECT_SEC = 60 };
 static const char *const changes[_CHANGE_KIND_MAX] = {
         [CHANGE_KILL] = "kill",
         [CHANGE_KILL_FOR_REBOOT] = "kill for a reboot",
-        [CHANGE_ABORT_MIGRATION] = "stop the migration of",
-        [CHANGE_REMOVE_MANAGED_SAVE] = "drop the saved memory of",
+        [CHANGE_ABORT_MIGRATION] = "abort the migration of",
+        [CHANGE_REMOVE_MANAGED_SAVE] = "remove the managed save image of",
         [CHANGE_START] = "start",
 };
 
@@ -40,7 +40,7 @@ static ChangeReply connect_to(const char *uri, virConnectPtr *c) {
         static virConnectAuth auth = { types, ELEMENTSOF(types), refuse_credentials, NULL };
 
         if (*c)
-                return change_refuse(VIR_ERR_INVALID_ARG, "There is a connection already");
+                return change_refuse(VIR_ERR_INVALID_ARG, "Already connected to libvirt");
         (void) alarm(CONNECT_SEC); /* SIGALRM terminates us if libvirt hangs */
         *c = virConnectOpenAuth(uri, &auth, 0);
         (void) alarm(0);
@@ -52,7 +52,7 @@ static ChangeReply execute(const ChangeRequest *q, IpcFraming framing, virConnec
 
         if (q->uuid[0] != '\0')
                 return *c ? change_domain(*c, DEFINITIONS_DIR, (ChangeKind) q->kind, q->uuid)
-                          : change_refuse(VIR_ERR_INVALID_ARG, "There is no connection yet");
+                          : change_refuse(VIR_ERR_INVALID_ARG, "Not connected to libvirt yet");
         if (!daemon_uri_parse(q->uri, &uri))
                 return change_refuse(VIR_ERR_INVALID_ARG, "This is not the URI of a daemon on this host");
         if (q->kind == CHANGE_CONNECT)

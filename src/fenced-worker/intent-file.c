@@ -92,7 +92,7 @@ int intent_open(const char *directory, const char *uuid, bool wait, IntentFile *
         *ret = (IntentFile){ .dir = -1, .fd = -1 };
         (void) snprintf(ret->uuid, sizeof(ret->uuid), "%s", uuid);
         if (dir < 0) {
-                log_debug("Cannot remember orders in %s: %s", directory, strerror(-dir));
+                log_debug("Cannot open the intent log directory %s: %s", directory, strerror(-dir));
                 return 0;
         }
         if (faccessat(dir, uuid, F_OK, 0) < 0)
@@ -101,7 +101,7 @@ int intent_open(const char *directory, const char *uuid, bool wait, IntentFile *
                 safe_close(fd);
                 fd = openat(dir, uuid, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
                 if (fd < 0) {
-                        log_warning_errno(errno, "Cannot remember an order in %s: %m", directory);
+                        log_warning_errno(errno, "Cannot create an intent file in %s: %m", directory);
                         return 0;
                 }
                 if (TEMP_FAILURE_RETRY(flock(fd, LOCK_EX | (wait ? 0 : LOCK_NB))) < 0)
@@ -147,7 +147,8 @@ void intent_save(IntentFile *f) {
 
         memcpy(b.version, INTENT_LOG_VERSION, sizeof(INTENT_LOG_VERSION));
         if (f->fd >= 0 && pwrite(f->fd, &b, sizeof(b), 0) != (ssize_t) sizeof(b))
-                log_warning("Cannot remember the order for %s: if this process dies, nobody finishes it.",
+                log_warning(
+                        "Cannot write the intent file of %s: if this worker dies, the operation will not be resumed.",
                         f->uuid);
 }
 
@@ -165,14 +166,14 @@ void intent_keep_xml(IntentFile *f, char *xml) {
         f->xml = xml;
         if (f->fd >= 0 && (size > XML_MAX || pwrite(f->fd, xml, size, sizeof(f->content)) != (ssize_t) size))
                 log_warning(
-                        "Cannot remember the definition of %s: if this process dies, it is not started again.",
+                        "Cannot save the definition of %s: if this worker dies, the domain will not be restarted.",
                         f->uuid);
 }
 
 void intent_remove_xml(IntentFile *f) {
         drop_xml(f);
         if (f->fd >= 0 && ftruncate(f->fd, sizeof(f->content)) < 0)
-                log_warning_errno(errno, "Cannot forget the definition of %s: %m", f->uuid);
+                log_warning_errno(errno, "Cannot remove the saved definition of %s: %m", f->uuid);
 }
 
 void intent_close(IntentFile *f) {

@@ -65,14 +65,13 @@ static int is_off(Libvirt *l, Job *j, virDomainPtr d) {
         int r = virDomainIsActive(d);
 
         if (r < 0)
-                return libvirt_fail(l, j, "Cannot ask whether the domain runs");
+                return libvirt_fail(l, j, "Cannot check whether the domain is active");
         if (r > 0)
-                return job_fail(j, "It runs");
+                return job_fail(j, "The domain is running");
         r = virDomainHasManagedSaveImage(d, 0);
         if (r < 0 && libvirt_error_code() != VIR_ERR_NO_SUPPORT)
-                return libvirt_fail(l, j, "Cannot ask for saved memory");
-        return r > 0 ? job_fail(
-                               j, "Saved memory would bring it back as it was. Try virsh managedsave-remove")
+                return libvirt_fail(l, j, "Cannot query managed save");
+        return r > 0 ? job_fail(j, "Would resume from its managed save image. Try virsh managedsave-remove")
                      : 1;
 }
 
@@ -108,7 +107,7 @@ static int check_twice(Libvirt *l, Job *j) {
                 return 0;
         r = is_absent(l, j);
         /* a retry would not cover the same interval */
-        return r < 0 ? job_fail(j, "libvirt was lost meanwhile") : r;
+        return r < 0 ? job_fail(j, "Lost the connection to libvirt during the check") : r;
 }
 
 /* While we hold the intent file's lock, none of our operations can start the domain. */
@@ -121,13 +120,13 @@ static int check_by_process(Libvirt *l, Job *j) {
                 return job_fail(j, "Cannot watch " QEMU_PIDS_DIR ": %s", strerror(-watch));
         int r = intent_open(INTENT_LOG_DIR, j->request.target, false, &f);
         if (r < 0 || intent_is_unfinished(&f.content, l->uri))
-                r = job_fail(j, "It is being killed, or started again");
+                r = job_fail(j, "The domain is being destroyed or restarted");
         else if (lock_start && (r = intent_take_start_lock(&f)) < 0)
-                r = job_fail(j, "Cannot keep others from starting it here: %s", strerror(-r));
+                r = job_fail(j, "Cannot take the start lock: %s", strerror(-r));
         else
                 r = check_twice(l, j);
         if (r > 0 && may_have_started(watch, j->request.target))
-                r = job_fail(j, "It may have been started meanwhile");
+                r = job_fail(j, "The domain may have been started during the check");
         if (r <= 0 && lock_start)
                 intent_drop_start_lock(&f);
         intent_close(&f);
@@ -139,10 +138,10 @@ static int check_by_state(Libvirt *l, Job *j) {
         uint64_t begin = now_monotonic();
 
         if (l->proof_method == PROOF_UNAVAILABLE)
-                return job_fail(j, "Nobody can prove that a domain of %s does not run", l->uri);
+                return job_fail(j, "Cannot prove that a domain of %s is not running", l->uri);
         int r = check_twice(l, j);
         return r > 0 && now_monotonic() > begin + CHECK_MAX_USEC
-                       ? job_fail(j, "It took too long to see that it does not run")
+                       ? job_fail(j, "Checking that the domain is not running took too long")
                        : r;
 }
 

@@ -23,7 +23,7 @@ static ChangeReply change_call(Libvirt *l, const ChangeRequest *q) {
                 return a;
         }
         l->change_fd = safe_close(l->change_fd);
-        return change_refuse(VIR_ERR_SYSTEM_ERROR, "The connection to libvirt broke");
+        return change_refuse(VIR_ERR_SYSTEM_ERROR, "Lost the connection to libvirt");
 }
 
 static ChangeReply change_reconnect(Libvirt *l) {
@@ -86,6 +86,6 @@ int libvirt_begin(Libvirt *l, Job *j) {
         if (a.error == 0)
                 return job_begin(j);
         (void) job_fail(j, "Nothing was done: %s%s", a.message,
-                needs_password(&a) ? ". libvirt wants a password, see fenced-change(8)" : "");
+                needs_password(&a) ? ". libvirt needs a password, see fenced-change(8)" : "");
         return -EIO;
 }

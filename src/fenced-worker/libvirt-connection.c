@@ -60,7 +60,7 @@ static const char *advice(void) {
         case VIR_ERR_AUTH_CANCELLED:
         case VIR_ERR_AUTH_UNAVAILABLE:
         case VIR_ERR_ACCESS_DENIED:
-                return "may this user look at its domains? See polkit's rules.d/50-fence-virt.rules";
+                return "does this user have read access? See polkit's rules.d/50-fence-virt.rules";
         default:
                 return "is it running? systemctl start libvirtd.socket";
         }

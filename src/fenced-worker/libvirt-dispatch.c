@@ -43,7 +43,7 @@ static int ping(Libvirt *l, Job *j) {
         unsigned long version;
 
         if (virConnectGetLibVersion(l->connection, &version) < 0)
-                return libvirt_fail(l, j, "Cannot ask for the version");
+                return libvirt_fail(l, j, "Cannot get the libvirt version");
         j->result.result = WORKER_OK;
         return 0;
 }

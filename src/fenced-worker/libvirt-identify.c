@@ -58,7 +58,7 @@ int libvirt_check_running(Libvirt *l, Job *j, virDomainPtr d) {
 
         if (r < 0 || j->result.state == VIR_DOMAIN_RUNNING)
                 return r < 0 ? r : 1;
-        return libvirt_refuse(j, "the domain that asks is not running (paused, or still migrating)");
+        return libvirt_refuse(j, "the requesting domain is not running (paused, or still migrating)");
 }
 
 static char *live_xml(virDomainPtr d) {
@@ -78,9 +78,9 @@ static void check_channel(Job *j, const char *xml) {
                 j->result.result = WORKER_FOUND;
                 return;
         }
-        (void) libvirt_refuse(j, "the socket is no fence channel of the domain");
+        (void) libvirt_refuse(j, "the socket is not a fence channel of the domain");
         if (r == -EBADMSG)
-                job_set_message(j, "the socket is no fence channel of the domain, but %s was not read: %s",
+                job_set_message(j, "the socket is not a fence channel of the domain; cannot read %s: %s",
                         error.path, error.message);
 }
 
@@ -93,7 +93,7 @@ int libvirt_identify_process(Libvirt *l, Job *j) {
         if (l->proof_method != PROOF_BY_PIDFD)
                 return libvirt_refuse(j, "only a domain of qemu:///system can be identified by its process");
         if (!find_pid_file(pid, name, sizeof(name)))
-                return libvirt_refuse(j, "the process at the other end is no domain of qemu:///system");
+                return libvirt_refuse(j, "the peer process is not a domain of qemu:///system");
         r = libvirt_lookup(l, j, virDomainLookupByName, name, &d);
         if (r == 0)
                 return libvirt_refuse(j, "libvirt does not know the domain of the process");
@@ -105,10 +105,10 @@ int libvirt_identify_process(Libvirt *l, Job *j) {
         QemuDomain p = libvirt_qemu_domain(j);
         _cleanup_close_ int pidfd = qemu_pidfd_open(&p, &holder);
         if (pidfd < 0 || holder != pid)
-                return libvirt_refuse(j, "the process at the other end is not the domain's");
+                return libvirt_refuse(j, "the peer process is not the domain's QEMU");
         _cleanup_free_ char *xml = live_xml(d);
         if (!xml)
-                return libvirt_fail(l, j, "Cannot ask for the domain's description");
+                return libvirt_fail(l, j, "Cannot get the domain XML");
         check_channel(j, xml);
         return 0;
 }

@@ -92,11 +92,10 @@ static int list(Libvirt *l, Job *j, bool (*wanted)(const Libvirt *l, virDomainPt
                 return libvirt_fail(l, j, "Cannot list the domains");
         l->n_listed = n;
         if (n > WORKER_DOMAINS_MAX)
-                return job_fail(
-                        j, "%d domains are more than the %d that can be listed", n, WORKER_DOMAINS_MAX);
+                return job_fail(j, "Cannot list %d domains: the limit is %d", n, WORKER_DOMAINS_MAX);
         j->records = records = calloc((size_t) n * n_each + 1, sizeof(*records));
         if (!records)
-                return job_fail(j, "No memory for %d domains", n);
+                return job_fail(j, "Out of memory listing %d domains", n);
         for (int i = 0; i < n; i++)
                 if ((!wanted || wanted(l, l->listed[i])) && describe(l->listed[i], records + n_used)) {
                         if (n_each > 1) {

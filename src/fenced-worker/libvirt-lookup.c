@@ -58,7 +58,7 @@ int libvirt_describe(Libvirt *l, Job *j, virDomainPtr d, int *ret_reason) {
         }
         if (virDomainGetState(d, &state, &reason, 0) < 0) {
                 bool gone = libvirt_error_code() == VIR_ERR_NO_DOMAIN;
-                int r = libvirt_fail(l, j, "Cannot ask for the domain's state");
+                int r = libvirt_fail(l, j, "Cannot get the domain's state");
 
                 return r == -EIO && gone ? -ENOENT : r;
         }
@@ -68,9 +68,9 @@ int libvirt_describe(Libvirt *l, Job *j, virDomainPtr d, int *ret_reason) {
         j->result.state = (uint32_t) state;
         j->result.power = (uint32_t) power_of(d, state, reason);
         if (j->result.power == POWER_UNKNOWN)
-                job_set_message(j, "libvirt does not know whether it runs");
+                job_set_message(j, "libvirt cannot tell whether the domain is running");
         if (j->result.power == POWER_NOT_HERE)
-                job_set_message(j, "It has left for another host, and may run there");
+                job_set_message(j, "The domain has migrated to another host and may be running there");
         if (ret_reason)
                 *ret_reason = reason;
         return 0;
@@ -82,11 +82,10 @@ int libvirt_fail_found(Job *j, QemuFound found, pid_t pid) {
                 return job_fail(j, "libvirt says shut off, but QEMU process %d still exists", (int) pid);
         case QEMU_EXITING:
                 return job_fail(j,
-                        "libvirt says shut off, but QEMU process %d is still ending and may belong to it",
+                        "libvirt says shut off, but QEMU process %d is still exiting and may belong to the domain",
                         (int) pid);
         default:
-                return job_fail(j,
-                        "libvirt says shut off, but we cannot see whether its process is gone: %s",
+                return job_fail(j, "libvirt says shut off, but checking for a QEMU process failed: %s",
                         strerror(errno));
         }
 }

@@ -161,15 +161,15 @@ static int settle_once(Libvirt *l, Job *j, virDomainPtr d, Watch *w, bool may_st
         if (j->result.power != POWER_ON)
                 return SETTLED_INACTIVE;
         if (j->result.state == VIR_DOMAIN_PAUSED && reason == VIR_DOMAIN_PAUSED_STARTING_UP) {
-                job_set_message(j, "It is still arriving from another host, or being restored");
+                job_set_message(j, "An incoming migration or a restore of the domain is still in progress");
                 return is_cold_boot(l, j) ? SETTLED_ACTIVE : 0;
         }
         switch (migration_job(j, d)) {
         case MIGRATION_JOB_ENDED:
                 return 0;
         case MIGRATION_JOB_IN:
-                job_set_message(
-                        j, "It is still arriving from another host, and runs there until it is here");
+                job_set_message(j,
+                        "An incoming migration is still in progress; the domain is running on the source host");
                 return 0;
         case MIGRATION_JOB_OUT:
                 if (!may_stop)
@@ -178,12 +178,11 @@ static int settle_once(Libvirt *l, Job *j, virDomainPtr d, Watch *w, bool may_st
                         return SETTLED_ACTIVE; /* no memory was sent, and none will be */
                 *stopped = true;
                 if (abort_migration(l, j, d)) {
-                        job_set_message(j, "It is leaving for another host, and cannot be stopped");
+                        job_set_message(j, "Cannot abort the outgoing migration of the domain");
                         return 0;
                 }
                 (void) job_fail(j,
-                        "It already runs on the other host, and its migration (post-copy) cannot be "
-                        "stopped. Fence it there");
+                        "Cannot abort post-copy migration: the domain already runs on the destination host. Fence it there");
                 return -EIO;
         case MIGRATION_JOB_NONE:
                 break;
@@ -191,8 +190,7 @@ static int settle_once(Libvirt *l, Job *j, virDomainPtr d, Watch *w, bool may_st
         if (!is_migration_interrupted(j, d, reason))
                 return SETTLED_ACTIVE;
         (void) job_fail(j,
-                "Its migration broke off after all memory was sent. It is frozen here, and may run on the "
-                "other host. Look there, and destroy one of the two");
+                "Migration failed after all memory was sent: the domain is paused here and may run on the destination. Check there and destroy one instance");
         return -EIO;
 }
 

@@ -46,7 +46,7 @@ static bool has_exited(const Kill *k, uint64_t deadline_usec) {
 }
 
 static int still_exists(const Kill *k) {
-        return job_fail(k->j, "QEMU process %d still exists, whatever libvirt says", (int) k->run.pid);
+        return job_fail(k->j, "QEMU process %d still exists after the domain was stopped", (int) k->run.pid);
 }
 
 /* Opens a pidfd for the QEMU process, before anything is done to the domain. */
@@ -61,7 +61,7 @@ static int open_process(Kill *k) {
         r = k->pidfd < 0 ? k->pidfd : qemu_instance(&p, pid, &k->run);
         if (r < 0)
                 (void) job_fail(k->j,
-                        "Nothing was done: cannot find its QEMU process by " QEMU_PIDS_DIR ": %s",
+                        "Nothing was done: cannot find the QEMU process through " QEMU_PIDS_DIR ": %s",
                         strerror(-r));
         return r;
 }
@@ -96,7 +96,8 @@ static int find_again(Kill *k) {
 static int conclude(Kill *k, const char *proof) {
         if (k->watch.migrated) {
                 k->j->result.power = POWER_NOT_HERE;
-                return job_fail(k->j, "It left for another host just before it was killed, and runs there");
+                return job_fail(k->j,
+                        "The domain migrated to another host just before it was destroyed, and is running there");
         }
         set_proof(k->j, proof);
         return OFF_TERMINATED;
@@ -118,7 +119,7 @@ static int destroy(Kill *k) {
         ChangeReply a = libvirt_change(k->l, j->request.request.uuid, k->kind);
 
         if (a.error != 0) {
-                (void) job_fail(j, "Cannot destroy it: %s", a.message);
+                (void) job_fail(j, "Destroy failed: %s", a.message);
                 if (a.error == VIR_ERR_ACCESS_DENIED || a.error == VIR_ERR_OPERATION_DENIED ||
                         a.error == VIR_ERR_NO_SUPPORT)
                         return OFF_REPLIED;
@@ -136,7 +137,7 @@ static int destroy(Kill *k) {
         (void) loop_wait(-1, &k->watch.stopped, now_monotonic() + (k->watch.id >= 0 ? timeout : 0));
         if (!k->watch.stopped && k->watch.id >= 0 && !is_cold_boot && !libvirt_is_lost(k->l))
                 return job_fail(j,
-                        "It is dead, but libvirt does not say whether it had left for another host before");
+                        "QEMU exited, but libvirt did not report whether the domain had migrated away first");
         return conclude(k, "pidfd");
 }
 
@@ -215,8 +216,7 @@ static int remove_managed_save(Kill *k) {
         if (has > 0 && a.error == 0)
                 return 1;
         (void) job_fail(k->j,
-                "It is off, but its saved memory cannot be removed (%s) and would bring it back as it was. "
-                "Try virsh managedsave-remove",
+                "Shut off, but would resume from its managed save image, which cannot be removed (%s). Try virsh managedsave-remove",
                 has > 0 ? a.message : libvirt_error());
         return -EIO;
 }
@@ -334,12 +334,12 @@ static int reply_instance_gone(Kill *k) {
 
         if (!(j->request.flags & WORKER_JOB_ONLY_HOST) && libvirt_is_shared(k->l, k->d))
                 return job_fail(j,
-                        "Nothing was done: it was started again after this request. To kill the new run, ask again");
+                        "Nothing was done: the domain was restarted after this request. Retry to fence the new instance");
         r = ensure_no_managed_save(k, OFF_ALREADY);
         if (r != OFF_ALREADY)
                 return r;
         j->result.result = WORKER_ALREADY_OFF;
-        job_set_message(j, "It was off, and was started again after this request");
+        job_set_message(j, "The domain was off, and was started again after this request");
         set_proof(j, "no-process");
         return OFF_REPLIED;
 }
@@ -395,8 +395,7 @@ int libvirt_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
 
         if (l->proof_method == PROOF_UNAVAILABLE)
                 return job_fail(j,
-                        "Nothing was done: the death of a domain of %s cannot be proven. Use this host's "
-                        "qemu:///system, or libvirt 11.3 there",
+                        "Nothing was done: termination of a domain of %s cannot be proven. Use this host's qemu:///system, or libvirt 11.3 there",
                         l->uri);
         if (d && virDomainRef(d) < 0)
                 return libvirt_fail(l, j, "Cannot use the domain");
@@ -415,8 +414,7 @@ int libvirt_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
                 r = ensure_no_managed_save(&k, r);
         if (r == OFF_TERMINATED && k.split_brain)
                 r = job_fail(j,
-                        "It was killed here, but its migration had broken off after all memory was sent. "
-                        "Look for a second copy on the other host");
+                        "Destroyed here, but a migration had failed after all memory was sent. Check for a second instance on the destination");
         libvirt_unwatch(l, &k.watch);
         safe_close(k.pidfd);
         if (k.d)

@@ -58,12 +58,12 @@ static bool survives(const Libvirt *l, Job *j, virDomainPtr d) {
                 return true;
         if (none && is_active(d))
                 job_set_message(j,
-                        "libvirt takes it for running, but it has no QEMU. Remove " QEMU_PIDS_DIR
+                        "libvirt says running, but the domain has no QEMU. Remove " QEMU_PIDS_DIR
                         "/%.99s.xml, and restart libvirtd",
                         p.name);
         else
                 job_set_message(j,
-                        "Its QEMU ended as soon as it was started; see /var/log/libvirt/qemu/%.99s.log",
+                        "QEMU exited immediately after starting; see /var/log/libvirt/qemu/%.99s.log",
                         p.name);
         return false;
 }
@@ -97,7 +97,7 @@ static bool may_have_migrated(const Libvirt *l, Job *j, const IntentRecord *b, v
                         (d ? !libvirt_is_shared(l, d) : b->only_here)))
                 return false;
         job_set_message(
-                j, "it may have been started when libvirt was lost, and may run on another host now");
+                j, "it may have started while libvirt was unreachable, and may run on another host now");
         return true;
 }
 
@@ -173,7 +173,7 @@ static void save_phase(IntentFile *f, IntentPhase phase) {
 static bool may_start_late(Libvirt *l, Job *j) {
         _cleanup_domain_ virDomainPtr d = NULL;
 
-        job_set_message(j, "it took so long that somebody may have started it on another host");
+        job_set_message(j, "too much time has passed, and it may have been started on another host");
         if (libvirt_connect(l, j) < 0 ||
                 libvirt_lookup(l, j, virDomainLookupByUUIDString, j->request.request.uuid, &d) <= 0 ||
                 libvirt_describe(l, j, d, NULL) < 0)
@@ -202,7 +202,7 @@ static int start_again(Libvirt *l, Job *j, IntentFile *f, bool maybe_started) {
         }
         memcpy(why, j->result.message, sizeof(why));
         (void) succeed(j, WORKER_OFF_START_FAILED);
-        job_set_message(j, "It has died, and was not started again: %.200s", why);
+        job_set_message(j, "The domain is off, but was not restarted: %.200s", why);
         return 0;
 }
 
@@ -235,10 +235,10 @@ static int after_termination(Libvirt *l, Job *j, IntentFile *f) {
         if (restart == RESTART_UNLOCKED) {
                 r = succeed(j, WORKER_OFF_START_FAILED);
                 job_set_message(j,
-                        "It has died, and was not started again: not every host granted the start lock. Use \"on\" or virsh start");
+                        "The domain is off, but was not restarted: not every host granted the start lock. Use \"on\" or virsh start");
         } else if (restart == RESTART_UNWANTED) {
                 r = succeed(j, WORKER_OFF_PROVEN);
-                job_set_message(j, "It stays off, since somebody else wants it off");
+                job_set_message(j, "The domain stays off because of a concurrent off request");
         } else
                 r = start_again(l, j, f, maybe_started);
         intent_remove_xml(f);
@@ -251,7 +251,7 @@ static int reply_already_fenced(Job *j, const IntentRecord *b) {
 
         audit_id_text(b->dead_for, id);
         (void) succeed(j, WORKER_ALREADY_FENCED);
-        job_set_message(j, "It was killed for the request %s", id);
+        job_set_message(j, "The domain was destroyed for request %s", id);
         memcpy(j->result.proof, b->proof, sizeof(j->result.proof));
         return 0;
 }
@@ -265,7 +265,7 @@ static int switch_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
                 return reply_already_fenced(j, b);
         if (!d) {
                 j->result.result = WORKER_NOT_FOUND;
-                job_set_message(j, "No domain has the UUID %s; that is no proof that it does not run",
+                job_set_message(j, "No domain has the UUID %s; this does not prove that it is not running",
                         j->request.request.uuid);
                 return 0;
         }
@@ -383,7 +383,7 @@ int libvirt_finish(Libvirt *l, Job *j) {
         Finishing x = { l, j };
 
         if (!intent_each(INTENT_LOG_DIR, finish_one, &x))
-                return job_fail(j, "Another worker is still at it");
+                return job_fail(j, "Another worker is still executing an operation");
         j->result.result = WORKER_OK;
         return 0;
 }
@@ -408,7 +408,7 @@ int libvirt_act(Libvirt *l, Job *j) {
         int r = 0;
 
         if (intent_open(INTENT_LOG_DIR, j->request.request.uuid, true, &f) < 0)
-                return job_fail(j, "Cannot wait for the worker that has this domain: %s", strerror(errno));
+                return job_fail(j, "Cannot lock the intent file of the domain: %s", strerror(errno));
         if (intent_is_unfinished(&f.content, l->uri))
                 r = finish(l, j, &f);
         if (r < 0) {

@@ -42,7 +42,7 @@ static void verify_paused(const Libvirt *l, Job *j) {
                 return;
         j->result.power = POWER_UNKNOWN;
         job_set_message(j,
-                "libvirt takes it for running, but it has no QEMU. Remove %.150s, and restart libvirtd",
+                "libvirt says running, but the domain has no QEMU. Remove %.150s, and restart libvirtd",
                 status);
 }
 
@@ -65,9 +65,10 @@ static int find_killed(const Libvirt *l, Job *j) {
         }
         bool dead = intent_was_killed(&b, l->uri);
         if (!dead)
-                job_set_message(j, "It is being killed, or started again");
+                job_set_message(j, "The domain is being destroyed or restarted");
         else if (!b.only_here)
-                job_set_message(j, "It was killed here, but somebody may have started it on another host");
+                job_set_message(
+                        j, "The domain was destroyed here, but may have been started on another host");
         j->result.result = WORKER_FOUND;
         j->result.power = !dead ? POWER_UNKNOWN : b.only_here ? POWER_OFF : POWER_NOT_HERE;
         j->result.state = dead ? VIR_DOMAIN_SHUTOFF : VIR_DOMAIN_NOSTATE;
@@ -94,7 +95,7 @@ int libvirt_resolve(Libvirt *l, Job *j) {
                 if (!by_uuid) {
                         j->result.result = WORKER_NOT_FOUND;
                         job_set_message(j,
-                                "No domain has the UUID %s. One has it as its name, but is not meant",
+                                "No domain has the UUID %s. Ignoring the domain that has it as its name",
                                 target);
                         return 0;
                 }

@@ -42,7 +42,7 @@ static bool has_local_storage(const Libvirt *l, virDomainPtr d, char why[static 
         _cleanup_free_ char *xml = here ? virDomainGetXMLDesc(d, VIR_DOMAIN_XML_INACTIVE) : NULL;
 
         (void) snprintf(why, STORAGE_WHY_SIZE, "%s",
-                here ? "libvirt does not tell which disks it has" : "its disks are on another host");
+                here ? "libvirt did not report its disks" : "its disks are on another host");
         return xml && storage_is_local(xml, &host, why);
 }
 
@@ -87,7 +87,7 @@ void libvirt_check_shut_off(Libvirt *l, Job *j, virDomainPtr d, bool to_start, c
                 j->result.power = POWER_NOT_HERE;
                 j->result.migration = WORKER_MIGRATION_RECENT;
                 job_set_message(j,
-                        "It has left for another host, and may run there. If it does not, start it here with virsh");
+                        "Migrated to another host and may be running there. If it is not, start it here with virsh");
         } else if (j->request.flags & WORKER_JOB_ONLY_HOST || has_local_storage(l, d, why) ||
                    (!to_start && stopped_here_recently(j, w, when)))
                 j->result.power = POWER_OFF;
@@ -97,7 +97,7 @@ void libvirt_check_shut_off(Libvirt *l, Job *j, virDomainPtr d, bool to_start, c
         } else {
                 j->result.power = POWER_NOT_HERE;
                 job_set_message(j,
-                        "It does not run here, but may run on another host: %s. If no other host runs it, set OnlyHost=yes "
+                        "Shut off here, but may run on another host: %s. If no other host runs it, set OnlyHost=yes "
                         "(fence-virt.conf(5))",
                         why);
         }

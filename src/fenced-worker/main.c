@@ -61,7 +61,7 @@ static int die_with_parent(void) {
         if (fcntl(WORKER_FD, F_SETFD, FD_CLOEXEC) < 0)
                 return log_error_errno(errno, "Descriptor %d is not the executor's socket: %m", WORKER_FD);
         if (prctl(PR_SET_PDEATHSIG, SIGKILL) < 0)
-                return log_error_errno(errno, "Cannot ask to be killed with the executor: %m");
+                return log_error_errno(errno, "prctl(PR_SET_PDEATHSIG) failed: %m");
         if (getsockopt(WORKER_FD, SOL_SOCKET, SO_PEERCRED, &creator, &size) < 0)
                 return log_error_errno(errno, "Descriptor %d is not the executor's socket: %m", WORKER_FD);
         if (creator.pid != getppid())

@@ -27,8 +27,7 @@ void stale_marker_record(const char *directory, const MarkerPaths *p, const char
         _cleanup_close_ int fd = open_record(directory, uuid, O_WRONLY | O_CREAT | O_TRUNC);
         if (fd < 0 || write_all(fd, stamp, strlen(stamp)) < 0)
                 log_warning_errno(errno,
-                        "Cannot remember in %s that %s is dead: %m. Until it is started here again, it "
-                        "counts as one that may run on another host.",
+                        "Cannot record in %s that %s was destroyed: %m. Until it is started here again, it is treated as possibly running on another host.",
                         directory, uuid);
 }
 

@@ -163,7 +163,7 @@ static bool is_device_local(Search *s, const char *name) {
         int r;
 
         if (s->depth >= SEARCH_DEPTH_MAX || s->n_devices++ >= SEARCH_DEVICES_MAX)
-                return search_fail(s, "lies on more layers than can be followed");
+                return search_fail(s, "is on too many storage layers");
         r = search_link(s, link, "sys/class/block/%s", name);
         if (r < 0)
                 return search_fail_errno(s, r);

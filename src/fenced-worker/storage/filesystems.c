@@ -214,7 +214,7 @@ bool search_path(Search *s, const char *path) {
         if (strlen(path) >= sizeof(w->rest))
                 return search_fail_errno(s, -ENAMETOOLONG);
         if (s->depth >= SEARCH_DEPTH_MAX)
-                return search_fail(s, "lies on more layers than can be followed");
+                return search_fail(s, "is on too many storage layers");
         w = calloc(1, sizeof(*w));
         if (!w)
                 return search_fail_errno(s, -ENOMEM);

@@ -50,7 +50,7 @@ bool search_fail_errno(Search *s, int error) {
         if (error == -ENOENT || error == -ENOTDIR)
                 (void) search_fail(s, "does not exist, or is hidden from fence-virt");
         else
-                (void) search_fail(s, "cannot be looked at: %s", strerror(-error));
+                (void) search_fail(s, "cannot be examined: %s", strerror(-error));
         s->is_inaccessible = true;
         return false;
 }

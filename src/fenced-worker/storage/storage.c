@@ -34,7 +34,7 @@ static bool is_volume_local(Domain *d, const xmlNode *source) {
         if (d->host->find_volume)
                 path = d->host->find_volume((const char *) pool, (const char *) volume, d->host->userdata);
         if (!path)
-                return search_fail(&d->search, "cannot be found: libvirt does not say where it is");
+                return search_fail(&d->search, "cannot be found: libvirt reports no path for it");
         return search_path(&d->search, path);
 }
 
@@ -58,7 +58,7 @@ static bool is_source_local(Domain *d, const xmlNode *owner, const char *default
                 if (strcmp(type, paths[i].type) == 0) {
                         path = get(source, paths[i].attribute);
                         return group ? search_fail(&d->search,
-                                               "is opened by another program, so that nobody can tell where it is")
+                                               "is passed as a file descriptor, so its location is unknown")
                                      : is_path_local(d, path ? (const char *) path : "");
                 }
         return search_fail_shared(&d->search, protocol ? (const char *) protocol : type, NULL);
@@ -76,7 +76,7 @@ static bool is_disk_local(Domain *d, const xmlNode *disk) {
         /* <shareable/> may be the only sign that a local disk is exported to other hosts */
         if (xml_child(disk, "shareable"))
                 return search_fail(&d->search, "is shareable, so that other hosts may write to it");
-        return !xml_child(disk, "mirror") || search_fail(&d->search, "is being copied to another place");
+        return !xml_child(disk, "mirror") || search_fail(&d->search, "has an active block copy job");
 }
 
 /* Formats "its disk vda (.../web1.qcow2) is on nfs4, which other hosts may reach". A long path is truncated at the
@@ -132,7 +132,7 @@ static bool are_devices_local(Domain *d, const xmlNode *devices, char ret_why[st
                 if (n->type == XML_ELEMENT_NODE && !is_device_local(d, n, &n_disks, ret_why))
                         return false;
         if (n_disks == 0)
-                (void) snprintf(ret_why, STORAGE_WHY_SIZE, "it has no disk that it writes to");
+                (void) snprintf(ret_why, STORAGE_WHY_SIZE, "it has no writable disk");
         return n_disks > 0;
 }
 
@@ -143,7 +143,7 @@ bool storage_is_local(const char *xml, const StorageHost *host, char ret_why[sta
         int r;
 
         if (!doc) {
-                (void) snprintf(ret_why, STORAGE_WHY_SIZE, "its description is not valid XML");
+                (void) snprintf(ret_why, STORAGE_WHY_SIZE, "its definition is not valid XML");
                 return false;
         }
         r = search_begin(host->root, &d.search);

@@ -70,12 +70,12 @@ Test(storage, every_disk_that_a_domain_writes_to_counts) {
                         NULL },
                 { DOMAIN(HERE "<disk type='file' device='lun'><source file='/srv/nfs/a'/></disk>"),
                         "its disk  (/srv/nfs/a) is on nfs4, which other hosts may reach" },
-                { DOMAIN(WITH("<readonly/>")), "it has no disk that it writes to" },
-                { DOMAIN(WITH("<transient/>")), "it has no disk that it writes to" },
-                { DOMAIN(""), "it has no disk that it writes to" },
-                { "<domain/>", "it has no disk that it writes to" },
-                { "", "its description is not valid XML" },
-                { "<domain><devices>" HERE, "its description is not valid XML" }, /* cut off */
+                { DOMAIN(WITH("<readonly/>")), "it has no writable disk" },
+                { DOMAIN(WITH("<transient/>")), "it has no writable disk" },
+                { DOMAIN(""), "it has no writable disk" },
+                { "<domain/>", "it has no writable disk" },
+                { "", "its definition is not valid XML" },
+                { "<domain><devices>" HERE, "its definition is not valid XML" }, /* cut off */
                 /* backing files are only read, and may be anywhere */
                 { DOMAIN("<disk type='file'><source " LOCAL
                          "/><backingStore type='file'><source file='/srv/nfs/a'/>"
@@ -94,10 +94,10 @@ Test(storage, every_disk_that_a_domain_writes_to_counts) {
                         "its disk vda (/srv/disk) is shareable, so that other hosts may write to it" },
                 { DOMAIN("<disk type='file'><source " LOCAL
                          "/><target dev='vda'/><mirror type='file'/></disk>"),
-                        "its disk vda (/srv/disk) is being copied to another place" },
+                        "its disk vda (/srv/disk) has an active block copy job" },
                 { DOMAIN("<disk><source " LOCAL "/></disk>"), NULL },
                 { DOMAIN(DISK("file", LOCAL " fdgroup='a'")),
-                        "its disk vda is opened by another program, so that nobody can tell where it is" },
+                        "its disk vda is passed as a file descriptor, so its location is unknown" },
                 { DOMAIN(DISK("file", "")),
                         "its disk vda has no path on this host, and other hosts may reach it" },
                 { DOMAIN(DISK("dir", "dir='/srv/vm'")), NULL },
@@ -111,7 +111,7 @@ Test(storage, every_disk_that_a_domain_writes_to_counts) {
                         "its disk vda is on vhostvdpa, which other hosts may reach" },
                 { DOMAIN(DISK("volume", "pool='local' volume='web1'")), NULL },
                 { DOMAIN(DISK("volume", "pool='local' volume='web2'")),
-                        "its disk vda (web2 in pool local) cannot be found: libvirt does not say where it is" },
+                        "its disk vda (web2 in pool local) cannot be found: libvirt reports no path for it" },
                 { DOMAIN(DISK("volume", "pool='iscsi' volume='web1'")),
                         "its disk vda (web1 in pool iscsi) is on sde (iSCSI), which other hosts may reach" },
                 { DOMAIN(DISK("volume", "pool='rbd' volume='web1'")),
@@ -123,7 +123,7 @@ Test(storage, every_disk_that_a_domain_writes_to_counts) {
                 { DOMAIN(HERE "<filesystem><source dir='/srv/nfs'/><readonly/></filesystem>"), NULL },
                 { DOMAIN(HERE "<filesystem type='mount'><source dir='/srv/vm'/></filesystem>"), NULL },
                 { DOMAIN("<filesystem type='mount'><source dir='/srv/vm'/></filesystem>"),
-                        "it has no disk that it writes to" },
+                        "it has no writable disk" },
                 { DOMAIN(HERE
                           "<filesystem type='mount'><source socket='/run/virtiofsd'/><target dir='a'/></filesystem>"),
                         "its filesystem a has no path on this host, and other hosts may reach it" },

@@ -131,7 +131,7 @@ Test(worker, believes_no_shut_off_domain_where_there_are_other_hosts) {
         e = drive_send(&d, &j, NULL, NULL);
         cr_expect_eq(e.result, WORKER_FOUND);
         cr_expect_eq(e.power, POWER_NOT_HERE);
-        cr_expect_not_null(strstr(e.message, "no disk that it writes to"), "%s", e.message);
+        cr_expect_not_null(strstr(e.message, "no writable disk"), "%s", e.message);
         cr_expect_not_null(strstr(e.message, "OnlyHost=yes"), "%s", e.message);
         for (size_t i = 0; i < ELEMENTSOF(actions); i++) {
                 bool started;
