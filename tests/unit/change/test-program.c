@@ -80,7 +80,7 @@ Test(program, only_daemons_of_this_host_are_connected_to) {
 
 /* The executor's exec.sock is in a root-owned directory. If it could impersonate libvirtd there, it could choose what
  * we start. */
-Test(program, only_libvirt_can_play_libvirt) {
+Test(program, libvirt_cannot_be_impersonated) {
         struct sockaddr_un sa = { .sun_family = AF_UNIX };
         _cleanup_close_ int listening = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
         char uri[200];
@@ -96,7 +96,7 @@ Test(program, only_libvirt_can_play_libvirt) {
         struct pollfd p[2] = { { .fd = fd, .events = POLLIN }, { .fd = listening, .events = POLLIN } };
         cr_assert_eq(send(fd, &q, sizeof(q), MSG_NOSIGNAL), sizeof(q));
         cr_expect_gt(poll(p, ELEMENTSOF(p), -1), 0);
-        cr_expect_eq(p[1].revents, 0, "root has come to us for orders");
+        cr_expect_eq(p[1].revents, 0, "root connected to the fake daemon");
         (void) unlink(sa.sun_path);
         (void) close(listening);
         listening = -1;

@@ -16,7 +16,7 @@
 #define WEB2 "00000000-0000-4000-8000-000000000002"
 #define URI  "qemu:///system"
 
-TestSuite(intent, .init = scratch_set_up, .fini = scratch_tear_down, .timeout = 60);
+TestSuite(intent_file, .init = scratch_set_up, .fini = scratch_tear_down, .timeout = 60);
 
 static IntentFile open_file(const char *uuid) {
         IntentFile f;
@@ -42,7 +42,7 @@ static void die(const char *uuid, const char *name) {
         intent_close(&f);
 }
 
-Test(begun, remembers_how_far_an_order_got) {
+Test(intent_file, records_the_progress_of_an_operation) {
         IntentFile f = open_file(WEB1);
 
         cr_expect_eq(f.content.phase, INTENT_NONE);
@@ -68,7 +68,7 @@ Test(begun, remembers_how_far_an_order_got) {
 }
 
 /* A lock belongs to an open file, so one process can compete with itself. */
-Test(begun, lets_one_worker_at_a_time_have_a_domain) {
+Test(intent_file, lets_one_worker_at_a_time_have_a_domain) {
         IntentFile f = open_file(WEB1), other;
 
         cr_expect_lt(intent_open(scratch_path("orders"), WEB1, false, &other), 0);
@@ -80,7 +80,7 @@ Test(begun, lets_one_worker_at_a_time_have_a_domain) {
         intent_close(&other);
 }
 
-Test(begun, finds_a_domain_that_was_killed_by_name_and_uuid) {
+Test(intent_file, finds_a_domain_that_was_killed_by_name_and_uuid) {
         IntentFile f;
         IntentRecord b;
 
@@ -101,7 +101,8 @@ Test(begun, finds_a_domain_that_was_killed_by_name_and_uuid) {
 
         die(WEB1, "web1");
         cr_assert_eq(unlink(scratch_path("orders/" WEB1 UNDELIVERED_SUFFIX)), 0);
-        cr_expect_not(intent_find_killed(scratch_path("orders"), URI, "web1", &b), "it was heard");
+        cr_expect_not(
+                intent_find_killed(scratch_path("orders"), URI, "web1", &b), "the reply was delivered");
         f = open_file(WEB1);
         f.content.only_here = true;
         intent_save(&f);
@@ -125,7 +126,7 @@ Test(begun, finds_a_domain_that_was_killed_by_name_and_uuid) {
         cr_expect_not(intent_find_killed(scratch_path("orders"), URI, "web1", &b), "too long ago for all");
 }
 
-Test(begun, finds_a_domain_that_is_being_killed) {
+Test(intent_file, finds_a_domain_that_is_being_killed) {
         IntentFile f;
         IntentRecord b;
 
@@ -143,7 +144,7 @@ Test(begun, finds_a_domain_that_is_being_killed) {
         cr_expect_not(intent_find_killed(scratch_path("orders"), URI, "web1", &b), "that kill failed");
 }
 
-Test(begun, knows_a_question_again_whatever_became_of_the_domain) {
+Test(intent_file, recognizes_a_repeated_request_in_any_domain_state) {
         FenceRequest asked = request(WEB1, "web1"), other = asked;
         IntentFile f = open_file(WEB1);
 
@@ -159,7 +160,7 @@ Test(begun, knows_a_question_again_whatever_became_of_the_domain) {
         intent_close(&f);
 }
 
-Test(begun, believes_no_file_that_is_damaged_or_of_another_version) {
+Test(intent_file, ignores_a_corrupt_file_or_another_version) {
         static const char *const texts[] = { "", "fence-virt 1", "fence-virt 2", "fence-virt 3",
                 "fence-virt 4" };
         char bytes[sizeof(IntentRecord)];
@@ -176,7 +177,7 @@ Test(begun, believes_no_file_that_is_damaged_or_of_another_version) {
         }
         scratch_write("orders/" WEB1, bytes, sizeof(bytes), 0600);
         IntentFile f = open_file(WEB1);
-        cr_expect_eq(f.content.phase, INTENT_NONE, "its texts have no end");
+        cr_expect_eq(f.content.phase, INTENT_NONE, "its strings are unterminated");
         intent_close(&f);
 }
 
@@ -185,7 +186,7 @@ static bool count(const char *uuid, void *userdata) {
         return true;
 }
 
-Test(begun, forgets_what_nobody_can_ask_for_any_more) {
+Test(intent_file, removes_expired_files) {
         IntentFile f;
         unsigned n = 0;
 
@@ -207,7 +208,7 @@ static void grow_old(const char *path, time_t sec) {
         cr_assert_eq(utimensat(AT_FDCWD, path, times, 0), 0);
 }
 
-Test(begun, a_claim_lasts_for_some_seconds) {
+Test(intent_file, a_start_lock_expires) {
         _cleanup_close_ int dir = -1;
         IntentFile f = open_file(WEB1);
 
@@ -229,7 +230,7 @@ Test(begun, a_claim_lasts_for_some_seconds) {
         intent_close(&f);
 }
 
-Test(begun, goes_on_without_a_directory) {
+Test(intent_file, works_without_a_directory) {
         IntentFile f;
 
         cr_expect_eq(intent_open(scratch_path("none/orders"), WEB1, true, &f), 0);

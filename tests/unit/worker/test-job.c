@@ -18,7 +18,7 @@ static void pair(int fds[2]) {
         cr_assert_eq(socketpair(AF_UNIX, SOCK_STREAM, 0, fds), 0);
 }
 
-Test(job, says_one_printable_line_that_fits) {
+Test(job, message_is_one_printable_line_that_fits) {
         static const struct {
                 const char *said, *kept;
         } table[] = {
@@ -126,7 +126,7 @@ Test(job, answers_with_its_records) {
         cr_expect_null(j.records);
 }
 
-Test(job, ends_at_a_border_and_fails_within) {
+Test(job, eof_is_clean_only_between_jobs) {
         static const char byte;
         int fds[2];
         Job j = { .fd = 42 };

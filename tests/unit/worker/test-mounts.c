@@ -36,7 +36,7 @@ Test(mounts, reads_every_field_that_it_needs) {
         mounts_done(&m);
 }
 
-Test(mounts, refuses_a_table_with_a_line_that_is_none) {
+Test(mounts, rejects_a_malformed_line) {
         static const char *const lines[] = { "x", "28", "28 1 8:1 / / rw", "28 1 8:1 / / rw shared:1 -",
                 "28 1 8:1 / / rw - ext4", "28 1 8:1 / / rw - ext4 /dev/sda1",
                 "x 1 8:1 / / rw - ext4 /dev/sda1 rw", "28 -1 8:1 / / rw - ext4 /dev/sda1 rw",
@@ -52,7 +52,7 @@ Test(mounts, refuses_a_table_with_a_line_that_is_none) {
         }
 }
 
-Test(mounts, finds_what_a_path_lies_on_in_whatever_order_they_are) {
+Test(mounts, finds_the_mount_of_a_path_in_any_table_order) {
         static const struct {
                 const char *path, *type;
         } rows[] = { { "/", "root" }, { "/srv", "srv" }, { "/srvx", "root" }, { "/srv/a", "srv" },
@@ -72,7 +72,7 @@ Test(mounts, finds_what_a_path_lies_on_in_whatever_order_they_are) {
         mounts_done(&m);
 }
 
-Test(mounts, ends_with_a_table_that_has_no_end) {
+Test(mounts, terminates_on_a_cyclic_table) {
         Mounts m;
 
         cr_assert_eq(

@@ -6,7 +6,7 @@
 
 #include "scratch.h"
 
-TestSuite(process, .init = scratch_set_up, .fini = scratch_tear_down);
+TestSuite(procfs, .init = scratch_set_up, .fini = scratch_tear_down);
 
 #define UUID "11111111-aaaa-4111-8111-111111111111"
 
@@ -28,7 +28,7 @@ static int carries(const void *bytes, size_t n) {
         return r;
 }
 
-Test(process, finds_a_uuid_only_as_the_value_of_its_option) {
+Test(procfs, finds_a_uuid_only_as_the_value_of_its_option) {
 #define ROW(text, result) \
         { text, sizeof(text) - 1, result }
         static const struct {
@@ -62,7 +62,7 @@ Test(process, finds_a_uuid_only_as_the_value_of_its_option) {
                 cr_expect_eq(carries(table[i].bytes, table[i].n), table[i].result, "row %zu", i);
 }
 
-Test(process, finds_a_uuid_wherever_the_reads_end) {
+Test(procfs, finds_a_uuid_wherever_the_reads_end) {
         enum { SIZE = 3 * 4096 };
         static const char tail[] = "\0-uuid\0" UUID;
         char bytes[SIZE + sizeof(tail)];
@@ -74,7 +74,7 @@ Test(process, finds_a_uuid_wherever_the_reads_end) {
         }
 }
 
-Test(process, tells_whose_memory_comes_from_elsewhere) {
+Test(procfs, detects_the_incoming_option) {
         static const struct {
                 const char *bytes;
                 size_t n;
@@ -96,11 +96,11 @@ Test(process, tells_whose_memory_comes_from_elsewhere) {
         }
 }
 
-Test(process, reports_what_is_not_there) {
+Test(procfs, reports_what_is_not_there) {
         cr_expect_eq(process_has_uuid(AT_FDCWD, "/nonexistent", UUID), -ENOENT);
 }
 
-Test(process, reads_pid_files) {
+Test(procfs, reads_pid_files) {
         static const struct {
                 const char *text;
                 int result;
@@ -139,7 +139,7 @@ static int stat_of(const char *line, ProcessStat *ret) {
         return process_stat(dir, 7, ret);
 }
 
-Test(process, tells_kernel_threads_zombies_and_qemu) {
+Test(procfs, tells_kernel_threads_zombies_and_qemu) {
         static const struct {
                 const char *line;
                 const char *comm;
@@ -172,7 +172,7 @@ Test(process, tells_kernel_threads_zombies_and_qemu) {
         }
 }
 
-Test(process, refuses_a_stat_that_is_none) {
+Test(procfs, rejects_a_malformed_stat) {
         static const char *const lines[] = { "", "7 qemu S 1", "7 (qemu", "7 (qemu)", "7 (qemu) S 1 6 6",
                 "7 )x( S 1" };
 

@@ -4,7 +4,7 @@
 
 #include <criterion/criterion.h>
 
-Test(death, is_proven_by_what_the_connection_allows) {
+Test(proof_method, depends_on_driver_uri_and_version) {
         static const struct {
                 const char *driver;
                 const char *uri;

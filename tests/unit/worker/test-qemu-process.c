@@ -22,7 +22,7 @@ static void setup(void) {
         cr_assert_eq(loop_init(), 0);
 }
 
-TestSuite(proof, .init = setup, .fini = scratch_tear_down, .timeout = 120);
+TestSuite(qemu_process, .init = setup, .fini = scratch_tear_down, .timeout = 120);
 
 static QemuDomain domain(void) {
         return (QemuDomain){ .proc = "/proc", .pids = scratch, .name = "vm", .uuid = uuid };
@@ -81,7 +81,7 @@ static void finish(pid_t pid, int end) {
         cr_assert_eq(waitpid(pid, &status, 0), pid);
 }
 
-Test(proof, opens_the_process_that_carries_the_uuid_and_sees_it_exit) {
+Test(qemu_process, opens_the_process_that_carries_the_uuid_and_sees_it_exit) {
         QemuDomain d = domain();
         int end, pidfd;
         pid_t pid, named = 0;
@@ -101,7 +101,7 @@ Test(proof, opens_the_process_that_carries_the_uuid_and_sees_it_exit) {
         finish(pid, end);
 }
 
-Test(proof, believes_the_lock_on_the_pid_file) {
+Test(qemu_process, trusts_the_lock_on_the_pid_file) {
         QemuDomain d = domain();
         int ready[2], pidfd;
         pid_t pid, named;
@@ -131,7 +131,7 @@ Test(proof, believes_the_lock_on_the_pid_file) {
 }
 
 /* As libvirt 9.0 names them. */
-Test(proof, finds_the_pid_file_of_any_name) {
+Test(qemu_process, finds_the_pid_file_of_any_name) {
         static const struct {
                 const char *domain, *file;
         } table[] = {
@@ -160,7 +160,7 @@ Test(proof, finds_the_pid_file_of_any_name) {
         cr_expect_not(qemu_domain_name(file));
 }
 
-Test(proof, does_not_open_what_it_cannot_name) {
+Test(qemu_process, does_not_open_an_unconfirmed_process) {
         QemuDomain d = domain();
         int end;
         pid_t pid, named = 4242;
@@ -176,7 +176,7 @@ Test(proof, does_not_open_what_it_cannot_name) {
         cr_expect_eq(named, 4242, "*ret was touched");
 }
 
-Test(proof, does_not_follow_links) {
+Test(qemu_process, does_not_follow_links) {
         QemuDomain d = domain();
         int end;
         pid_t pid, named;
@@ -188,7 +188,7 @@ Test(proof, does_not_follow_links) {
         finish(pid, end);
 }
 
-Test(proof, finds_a_process_until_it_is_gone) {
+Test(qemu_process, finds_a_process_until_it_is_gone) {
         QemuDomain d = domain();
         int end;
         pid_t pid, killer, found = 0;
@@ -218,7 +218,7 @@ Test(proof, finds_a_process_until_it_is_gone) {
 }
 
 /* When QEMU is killed, its first thread may be a zombie while another one waits for its disk. */
-Test(proof, finds_a_process_whose_first_thread_has_ended) {
+Test(qemu_process, finds_a_process_whose_main_thread_has_exited) {
         QemuDomain d = domain();
         pid_t pid, found = 0;
         int in[2], out[2], pidfd;
@@ -260,7 +260,7 @@ static QemuFound find_in_files(const char *stat, pid_t *ret_pid) {
         return qemu_find(&d, ret_pid);
 }
 
-Test(proof, doubts_a_qemu_that_is_ending_and_does_not_say_whose_it_is) {
+Test(qemu_process, reports_an_exiting_qemu_of_an_unknown_domain) {
         static const struct {
                 const char *stat;
                 QemuFound found;
@@ -281,7 +281,7 @@ Test(proof, doubts_a_qemu_that_is_ending_and_does_not_say_whose_it_is) {
         }
 }
 
-Test(proof, does_not_doubt_a_qemu_that_is_ending_and_named_by_another_domain) {
+Test(qemu_process, ignores_an_exiting_qemu_of_another_domain) {
         static const char ending[] =
                 "77 (qemu-system-x86) D 1 6 6 0 -1 4194564 1 0 0 0 1 1 0 0 20 0 1 0 9 0 0";
         pid_t pid;
@@ -294,7 +294,7 @@ Test(proof, does_not_doubt_a_qemu_that_is_ending_and_named_by_another_domain) {
         cr_expect_eq(find_in_files(ending, &pid), QEMU_NONE);
 }
 
-Test(proof, prefers_the_process_that_says_whose_it_is) {
+Test(qemu_process, prefers_the_process_with_the_uuid) {
         static const char ending[] =
                 "77 (qemu-system-x86) D 1 6 6 0 -1 4194564 1 0 0 0 1 1 0 0 20 0 1 0 9 0 0";
         char arguments[sizeof("qemu\0-uuid\0") + sizeof(uuid)] = "qemu\0-uuid\0";
@@ -306,7 +306,7 @@ Test(proof, prefers_the_process_that_says_whose_it_is) {
         cr_expect_eq(pid, 9);
 }
 
-Test(proof, cannot_tell_when_processes_are_hidden) {
+Test(qemu_process, cannot_tell_when_processes_are_hidden) {
         QemuDomain d = domain();
         pid_t pid;
 

@@ -7,9 +7,9 @@
 #define WEB1 "00000000-0000-4000-8000-000000000001"
 #define WEB2 "00000000-0000-4000-8000-000000000002"
 
-TestSuite(refuted, .init = scratch_set_up, .fini = scratch_tear_down, .timeout = 60);
+TestSuite(stale_marker, .init = scratch_set_up, .fini = scratch_tear_down, .timeout = 60);
 
-Test(refuted, holds_for_the_note_that_was_there_and_for_no_later_one) {
+Test(stale_marker, applies_to_the_current_marker_only) {
         char state[64], run[64], directory[64];
         const MarkerPaths p = { state, run, "/nonexistent" };
 
@@ -17,7 +17,7 @@ Test(refuted, holds_for_the_note_that_was_there_and_for_no_later_one) {
         (void) snprintf(run, sizeof(run), "%s", scratch_path("run"));
         (void) snprintf(directory, sizeof(directory), "%s", scratch_path("refuted"));
         stale_marker_record(directory, &p, WEB1);
-        cr_expect_not(stale_marker_is_recorded(directory, &p, WEB1), "there is nothing to refute");
+        cr_expect_not(stale_marker_is_recorded(directory, &p, WEB1), "there is no marker");
 
         cr_assert_eq(migration_marker_write(&p, WEB1, MARKER_OTHER_HOST, "It left."), 0);
         cr_assert_eq(migration_marker_write(&p, WEB2, MARKER_OTHER_HOST, "It left."), 0);

@@ -33,11 +33,11 @@ static void check(const char *description) {
 }
 
 /* The table is storage/disks. */
-Test(storage, a_disk_is_only_here_when_all_that_it_lies_on_is_in_this_host) {
+Test(storage, a_disk_is_local_only_if_all_its_layers_are) {
         check("disks");
 }
 
-Test(storage, a_pool_of_zfs_is_only_here_when_all_disks_are) {
+Test(storage, a_zfs_pool_is_local_only_if_all_disks_are) {
         check("zfs");
 }
 
@@ -153,7 +153,7 @@ Test(storage, every_disk_that_a_domain_writes_to_counts) {
         tree_remove(root);
 }
 
-Test(storage, nothing_is_only_here_when_the_mounts_cannot_be_read) {
+Test(storage, nothing_is_local_when_the_mounts_cannot_be_read) {
         const StorageHost host = { .root = "/nonexistent" };
         char why[STORAGE_WHY_SIZE] = "";
 
@@ -162,7 +162,7 @@ Test(storage, nothing_is_only_here_when_the_mounts_cannot_be_read) {
 }
 
 /* A FUSE mount without a daemon stands in for a dead NFS server: any access blocks forever. */
-Test(storage, a_file_on_a_server_that_is_gone_is_told_without_waiting, .timeout = 60) {
+Test(storage, a_dead_file_server_does_not_block, .timeout = 60) {
         static const char domain[] = DOMAIN(DISK("file", "file='%s/web1.qcow2'"));
         const StorageHost host = { .root = "" };
         char xml[256], options[96], why[STORAGE_WHY_SIZE] = "";

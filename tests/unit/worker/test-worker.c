@@ -74,7 +74,7 @@ Test(worker, resolves_names_and_uuids) {
         cr_assert_eq(drive_stop(&d), 0);
 }
 
-Test(worker, acts_and_says_what_became_of_it) {
+Test(worker, executes_actions_and_reports_results) {
         static const struct {
                 Action action;
                 const char *uuid;
@@ -121,7 +121,7 @@ Test(worker, acts_and_says_what_became_of_it) {
 }
 
 /* None of these domains has a disk, so somebody may have started them on another host. */
-Test(worker, believes_no_shut_off_domain_where_there_are_other_hosts) {
+Test(worker, distrusts_shut_off_when_there_are_other_hosts) {
         static const Action actions[] = { ACTION_OFF, ACTION_REBOOT, ACTION_ON };
         Drive d = drive_test_domains();
         WorkerJob j = drive_job(WORKER_JOB_RESOLVE, ACTION_NULL, "Web1");
@@ -244,7 +244,7 @@ Test(worker, refuses_to_list_more_than_the_executor_takes, .timeout = 900) {
         cr_assert_eq(drive_stop(&d), 0);
 }
 
-Test(worker, says_at_once_that_no_manager_answers_and_what_to_do) {
+Test(worker, reports_an_unreachable_daemon_at_once_with_a_remedy) {
         Drive d = drive_start("qemu+unix:///system?socket=/nonexistent/libvirt-sock");
         bool started;
 
@@ -346,7 +346,7 @@ Test(worker, knows_ports_and_cids_of_this_hosts_qemu_only) {
         cr_assert_eq(drive_stop(&d), 0);
 }
 
-Test(worker, refuses_a_target_without_an_end) {
+Test(worker, refuses_an_unterminated_target) {
         Drive d = drive_test_domains();
         WorkerJob j = drive_job(WORKER_JOB_RESOLVE, ACTION_NULL, "");
 
