@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* fenced-worker --events: reports libvirt's lifecycle events until the executor exits. Each is a WorkerEvent with name, UUID and state;
- * one without a UUID means that events may have been missed. */
+/* fenced-worker --events: reports libvirt's lifecycle events until the executor exits. Each is a WorkerEvent with
+ * name, UUID and state; one without a UUID means that events may have been missed. */
 
 #include "event-loop.h"
 #include "libvirt-backend.h"

@@ -80,7 +80,7 @@ static void mark_transient(const DomainList *transient, WorkerRecord *records, s
 static int list(Libvirt *l, Job *j, bool (*wanted)(const Libvirt *l, virDomainPtr d)) {
         /* one record for the domain, directly followed by one for its labels */
         size_t n_each = j->request.flags & WORKER_JOB_LABELS ? 2 : 1, n_used = 0;
-        /* Before and after, or the inventory would take a transient domain that stops meanwhile for an undefined one. */
+        /* Listed before and after, or a transient domain that stops in between would look undefined. */
         _cleanup_(domain_list_done) DomainList before = j->request.flags & WORKER_JOB_HAS_PEERS
                                                                 ? list_transient(l)
                                                                 : (DomainList){},
