@@ -8,12 +8,12 @@
 #include <string.h>
 #include <sys/stat.h>
 
-/* Without credentials, the key of fence_virtd is there, but cannot be read. */
+/* Without credentials, fence_virtd's key may exist but be unreadable. */
 static bool is_out_of_sight(const char *key, const char *credentials) {
         return !credentials && strcmp(key, KEYRING_LEGACY) == 0 && access(LEGACY_KEY_PATH, F_OK) == 0;
 }
 
-/* A typing error here would deny every guest of the group. */
+/* A typo here would deny every guest of the group. */
 static void warn_of_missing_keys(const Policy *p, const Keyring *k, const char *credentials) {
         const char *key, *group;
         char names[256];
@@ -89,7 +89,7 @@ int configuration_load(
         return 0;
 }
 
-/* systemd makes a credential of this file. It ignores a directory, and hides the mode. */
+/* systemd turns this file into a credential, which hides its mode, and silently ignores a directory. */
 static int check_legacy_key(ConfError *ret_error) {
         struct stat st;
 

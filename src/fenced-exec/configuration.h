@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The files of /etc/fence-virt, as a whole: all are valid, or none counts. */
+/* Loads the files in /etc/fence-virt as a unit: if any file is invalid, none takes effect. */
 
 #include "identity/keyring.h"
 #include "peers/cluster.h"
@@ -15,18 +15,18 @@ typedef struct Configuration {
         Cluster *cluster; /* NULL unless Backend=cluster or amqp */
 } Configuration;
 
-/* Reads fence-virt.conf, fence-virt.conf.d, groups.d and keys in this directory. credentials: a
- * directory with more keys, or NULL. -EBADMSG: *ret_error says what is wrong and what to do. Warns of
- * groups that name a key that does not exist. -ENOPKG, also with *ret_error: the backend was not built.
- * The accepted configuration must not be used then, because it may select another backend. */
+/* Reads fence-virt.conf, fence-virt.conf.d, groups.d and keys in this directory. credentials: a directory with more
+ * keys, or NULL. Warns about groups that name a missing key. Sets *ret_error with -EBADMSG (invalid file) and -ENOPKG
+ * (backend not built). After -ENOPKG, do not fall back to the last known good configuration: it may select a different
+ * backend. */
 int configuration_load(
         const char *directory, const char *credentials, Configuration *ret, ConfError *ret_error);
 
-/* The same for the files that administrators write. They include the key of fence_virtd. */
+/* The same for the files in CONFDIR and the key of fence_virtd. */
 int configuration_load_current(Configuration *ret, ConfError *ret_error);
 
-/* Settings and groups as accept-configuration copied them when all files were valid last, and the keys of
- * today. -ENOENT if there is no copy. */
+/* The last known good settings and groups, as saved by accept-configuration, with the current keys. -ENOENT if there is
+ * no copy. */
 int configuration_load_accepted(Configuration *ret, ConfError *ret_error);
 
 void configuration_done(Configuration *c);

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* fenced-exec: authenticates and authorizes fence requests, and dispatches them to the backends. */
+
 #include "gate.h"
 #include "guests/bus-server.h"
 #include "identity/replay-file.h"
@@ -23,9 +25,8 @@
 #include <systemd/sd-daemon.h>
 #include <systemd/sd-event.h>
 
-/* A host in trouble swaps, and fencing must not wait for its disks. Where RLIMIT_MEMLOCK is
- * limited, only the memory in use now is locked: with MCL_FUTURE, allocations above the limit
- * fail. */
+/* A host in trouble swaps, and fencing must not wait for its disks. If RLIMIT_MEMLOCK is finite, lock only the current
+ * mappings: with MCL_FUTURE, allocations above the limit would fail. */
 static void lock_memory(void) {
         struct rlimit limit;
         int flags = MCL_CURRENT | MCL_ONFAULT;
@@ -56,7 +57,7 @@ static void describe_error(const ConfError *e, int error, char *buffer, size_t s
                 (void) snprintf(buffer, size, "%s: %s", e->path, e->message);
 }
 
-/* If this fails, m->rejected says why. */
+/* On failure, m->rejected has the error message. */
 static int load(Manager *m, int (*read)(Configuration *ret, ConfError *ret_error)) {
         _cleanup_(configuration_done) Configuration c = {};
         ConfError e = {};
@@ -85,7 +86,7 @@ static int on_accepted(sd_event_source *s, const siginfo_t *si, void *userdata) 
         return 0;
 }
 
-/* Writing the copy can take long, so another process does it. */
+/* Saving the copy can block for long, so a child process does it. */
 static void accept_configuration(Manager *m) {
         char *const arguments[] = { (char *) "accept-configuration", NULL };
         pid_t pid;
@@ -102,7 +103,7 @@ static void accept_configuration(Manager *m) {
                 log_warning_errno(r, "Cannot keep a copy of the configuration: %m");
 }
 
-/* The executor also starts with bad files if it ever had good ones. */
+/* Falls back to the last known good configuration if the files are invalid. */
 static int load_first(Manager *m) {
         char rejected[sizeof(m->rejected)];
         manager_watch(m, CONFDIR);
@@ -135,7 +136,7 @@ static int on_reload(sd_event_source *s, const struct signalfd_siginfo *si, void
         return 0;
 }
 
-/* Renews STATUS= after each event. A timer would wake an idle executor. */
+/* Updates STATUS= after each event. A timer would wake an idle executor. */
 static int on_post(sd_event_source *s, void *userdata) {
         say_status(userdata);
         return 0;
@@ -218,7 +219,7 @@ static int run(void) {
                 r = sd_event_add_post(event, NULL, on_post, m);
         if (r < 0)
                 return log_error_errno(r, "Cannot serve: %m");
-        /* Lists of all domains are large and rare. By itself, glibc keeps the room for the next one. */
+        /* Domain lists are large and rare. By default, glibc would keep their memory for reuse. */
         (void) mallopt(M_MMAP_THRESHOLD, 64 * 1024);
         lock_memory();
         say_status(m);
@@ -235,7 +236,7 @@ static int run(void) {
         return 0;
 }
 
-/* As the user who will read the files, so that it sees what he may read. */
+/* Drops privileges, so that the check sees the files with the executor's permissions. */
 static int become_executor(void) {
         const struct passwd *p = getpwnam(EXEC_USER);
 
@@ -244,7 +245,7 @@ static int become_executor(void) {
         return 0;
 }
 
-/* directory: NULL for the files in force. start: an old configuration will do, too. */
+/* directory: NULL for the current files. start: also succeed if the last known good configuration is usable. */
 static int check(const char *directory, bool start) {
         _cleanup_(configuration_done) Configuration c = {}, old = {};
         char rejected[600];

@@ -65,7 +65,7 @@ Manager *manager_free(Manager *m) {
         return NULL;
 }
 
-/* Said once, not for each request. */
+/* Logged once per load, not per request. */
 static void say_what_v1_costs(const Settings *s, const Keyring *k) {
         char files[512];
         size_t n = s->minimum_hash == HASH_FX2 ? 0 : keyring_v1_files(k, files, sizeof(files));
@@ -91,19 +91,19 @@ static int load_hosts(Manager *m, BackendKind backend, Cluster **cluster) {
                 return 0;
         log_info("Guests can also fence guests on the other hosts in %s.", (*cluster)->kind->nodes);
         int r = hosts_new(&m->dispatcher, paths, TAKE(*cluster, NULL), &m->hosts);
-        if (r < 0) /* the old peers are gone, so start again */
+        if (r < 0) /* the old peers are gone, so restart */
                 (void) sd_event_exit(m->event, r);
         return r;
 }
 
-/* *ret is untouched if this host, or others like it, carry out orders. */
+/* Leaves *ret untouched if this host or its peers execute the requests. */
 static int load_remote(const Manager *m, const Settings *s, Backend **ret) {
         if (s->backend == BACKEND_DELEGATE)
                 return delegate_new(m->event, m->paths.delegate, s, ret);
         return backend_kind_is_remote(s->backend) ? ovirt_new(m->event, m->paths.manager, s, ret) : 0;
 }
 
-/* Who asks on a channel is found through libvirt, whoever carries the order out. */
+/* Requesters on channels are identified through libvirt, whichever backend executes the request. */
 static int load_backends(Manager *m, Configuration *c) {
         _cleanup_(backend_unrefp) Backend *remote = NULL;
         Backend *list[BACKENDS_MAX];
@@ -160,7 +160,7 @@ int manager_configure(Manager *m, Configuration *c) {
         return 0;
 }
 
-/* Editors make other files meanwhile, and channels.conf is read by the hook. */
+/* Ignores the temporary files of editors, and channels.conf, which is read by the hook. */
 static int on_change(sd_event_source *s, const struct inotify_event *event, void *userdata) {
         Manager *m = userdata;
         const char *name = event->len > 0 ? event->name : "", *end = strrchr(name, '.');
@@ -194,7 +194,7 @@ void manager_reload_nodes(Manager *m) {
                 hosts_configure(m->hosts);
 }
 
-/* Returns false when all answer that are not off. */
+/* Returns false if every backend is either healthy or known to be off. */
 static bool find_trouble(const Manager *m, const Backends *all, char *buffer, size_t size) {
         for (size_t i = 0; i < all->n; i++) {
                 const Backend *b = all->list[i];
@@ -249,11 +249,11 @@ void manager_status(const Manager *m, char *buffer, size_t size) {
         else if (m->hosts && *hosts_gate_reason(m->hosts))
                 (void) snprintf(buffer, size, "The start gate is closed: %s", hosts_gate_reason(m->hosts));
         else if (find_trouble(m, &m->dispatcher.backends, buffer, size) ||
-                 (rules->settings->backend != BACKEND_DELEGATE && /* where there often is no libvirt */
+                 (rules->settings->backend != BACKEND_DELEGATE && /* such hosts often lack libvirt */
                          find_trouble(m, &m->dispatcher.here, buffer, size))) {
                 size_t n = strlen(buffer);
 
-                /* nobody may have asked for this one */
+                /* it may have been auto-detected */
                 if (backend_kind_is_remote(rules->settings->backend))
                         (void) snprintf(buffer + n, size - n, " (%s)", backend);
         } else if (n_groups == 0 && rules->settings->policy_default == POLICY_DEFAULT_DENY)

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Everything that the executor has. Only main() and manager.c know it. The folders get their own
- * part. */
+/* The executor's top-level state. Only main.c and manager.c see all of it; each subfolder gets its own part. */
 
 #include "configuration.h"
 #include "guests/session.h"
@@ -28,31 +27,31 @@ typedef struct Manager {
         Dispatcher dispatcher;
         Guests guests;
         Hosts *hosts; /* NULL unless Backend=cluster or amqp */
-        struct DomainEvents *events; /* the same */
+        struct DomainEvents *events; /* likewise */
         StorageCheck disks;
         MemberCheck members;
         sd_event_source *watches[MANAGER_WATCHES];
-        sd_event_source *accepting; /* the process that copies the configuration */
-        bool accepts_again; /* the configuration has changed meanwhile */
-        char rejected[600]; /* why the configuration in the files is not in force, or "" */
-        char status[1000]; /* what systemd was told last */
+        sd_event_source *accepting; /* the accept-configuration process */
+        bool accepts_again; /* the configuration changed while it was running */
+        char rejected[600]; /* why the files on disk were rejected, or "" */
+        char status[1000]; /* the last STATUS= sent */
 } Manager;
 
-/* Borrows the paths. Nothing is loaded yet. */
+/* Borrows the paths. Loads no configuration. */
 int manager_new(
         sd_event *event, const ManagerPaths *paths, AuditSink sink, void *sink_userdata, Manager **ret);
 Manager *manager_free(Manager *m);
 DEFINE_CLEANUP(Manager *, manager_free)
 
-/* Puts a configuration into force, and leaves the old one in *c. Requests that have begun keep it. After
- * an error nothing has changed. */
+/* Applies a configuration and leaves the old one in *c. Requests in progress keep the old one. Changes nothing on
+ * error. */
 int manager_configure(Manager *m, Configuration *c);
 
-/* Notices from now on when files of this configuration change. Call it before they are read. */
+/* Watches the configuration files for changes. Call it before reading them. */
 void manager_watch(Manager *m, const char *directory);
 
-/* Reads corosync.conf again although the rest of the configuration was rejected. */
+/* Reloads corosync.conf even though the rest of the configuration was rejected. */
 void manager_reload_nodes(Manager *m);
 
-/* For STATUS=, which operators read. */
+/* Formats the text for STATUS=. */
 void manager_status(const Manager *m, char *buffer, size_t size);

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 exec_inc = include_directories('.')
 
-# What the executor decides and says, without event loop and bus: the program links it, and so do its tests.
+# The logic that needs neither the event loop nor a bus, shared by the program and its tests.
 libexec_core = static_library('exec-core',
         'peers/clocks.c', 'peers/layout.c', 'peers/message.c', 'peers/negotiation.c',
         'guests/reply.c',
@@ -11,7 +11,7 @@ libexec_core = static_library('exec-core',
         include_directories: exec_inc, dependencies: [auth_dep, audit_dep])
 exec_core_dep = declare_dependency(link_with: libexec_core, include_directories: exec_inc, dependencies: [auth_dep, audit_dep])
 
-# What runs: the bus, the backends and the way of an order. A library too, so that tests drive it over a socketpair.
+# The event-driven part: buses, backends and request handling. A library too, so that tests can drive it over a socketpair.
 libexec_shell = static_library('exec-shell',
         'configuration.c', 'manager.c',
         'backends/absence.c', 'backends/backend.c', 'backends/backends.c', 'backends/query.c', 'backends/location-cache.c', 'backends/resolve.c',

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* What a listener writes to the private bus, cut into pieces (the first byte says how): what goes on to sd-bus is what it should be
- * by looking at all of it at once, and nothing else. */
+/* Feeds a listener's stream to the filter in chunks, whose size the first byte selects. What reaches sd-bus must match
+ * a reference that sees the whole stream at once. */
 
 #include <string.h>
 #include <sys/socket.h>
@@ -26,7 +26,7 @@ static void on_refused(const char *reason, void *userdata) {
 
 static const BusFilterHandler handler = { .passed = on_passed, .refused = on_refused };
 
-/* How much of it may go on, and whether what follows is to be refused. */
+/* The number of bytes that may be forwarded, and whether the rest must be refused. */
 static size_t allowed(const uint8_t *data, size_t size, bool *ret_refused) {
         static const char begin[] = "\r\nBEGIN\r\n";
         size_t auth = size < BUS_AUTH_MAX ? size : BUS_AUTH_MAX;
@@ -47,7 +47,7 @@ static size_t allowed(const uint8_t *data, size_t size, bool *ret_refused) {
         return n;
 }
 
-/* Everything that can be done now, and what it brings. */
+/* Runs the event loop until it is idle, and collects the output. */
 static size_t settle(sd_event *event, int bus, uint8_t *out, size_t room) {
         size_t n = 0;
         ssize_t k;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* What the kernel answers about routes, neighbours, interfaces and ports. Whatever it is, a name
- * ends, is not empty and has been in the answer, and what is refused changes nothing. */
+/* Fuzzes the parsers for route, neighbour, link and port replies. A name must be terminated, non-empty and taken from
+ * the input, and a failed parse must leave the output unchanged. */
 
 #include <string.h>
 
@@ -52,7 +52,7 @@ static void check_others(const Answer *a) {
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
-        uint8_t *copy = malloc(size > 0 ? size : 1); /* aligned, and with a fence behind it */
+        uint8_t *copy = malloc(size > 0 ? size : 1); /* aligned, and followed by a redzone */
         Answer a = { copy, size };
 
         if (!copy)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The text of a group file. What is taken lets each of its sources do its actions to each of its members, and nobody
- * else to anything; what is refused says why. */
+/* Fuzzes the group file parser. An accepted group must allow its sources its actions on its members, and nothing else.
+ * A rejected one must have an error message. */
 
 #include <arpa/inet.h>
 #include <stdio.h>
@@ -12,7 +12,7 @@
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())
 
-enum { PAIRS_MAX = 16 }; /* of sources and of members that are tried with each other */
+enum { PAIRS_MAX = 16 }; /* sources and members tried against each other */
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -20,7 +20,7 @@ static bool is_printable(const char *text) {
         return utf8_is_printable((const uint8_t *) text, strlen(text));
 }
 
-/* Somebody who has what the source asks for, and a key that it does not ask for. */
+/* A requester that matches the source, with an unrelated key unless the source names one. */
 static Requester requester_of(const char *source) {
         Requester i = { .key = "\001" };
         char address[INET6_ADDRSTRLEN];

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""The policy table (table.json), multiplied out: every requester, action and target, with the verdict and the reason that
-must be said. As a program it writes the table as a C header, for the unit test:
+"""Expands the policy table (table.json) to every requester, action and target, with the expected verdict and reason. As a program it writes the table as a C header, for the unit test:
 
     table.py TABLE.json HEADER.h"""
 
@@ -21,16 +20,16 @@ def group_text(group):
 
 
 def expectation(table, requester, target, action):
-    """The one row that speaks of it."""
+    """The single row that covers this combination."""
     rows = [e for e in table['expect'] if e['requester'] == requester['is'] and
             ('*' in e['target'] or target['is'] in e['target']) and ('*' in e['action'] or action in e['action'])]
     if len(rows) != 1:
-        raise ValueError(f'{len(rows)} rows speak of {requester["is"]}, {target["is"]}, {action}')
+        raise ValueError(f'{len(rows)} rows cover {requester["is"]}, {target["is"]}, {action}')
     return rows[0]
 
 
 def domain_of(table, target):
-    """The domain that the text means, by its name or by its UUID; None when there is none, or more than one."""
+    """The domain that the text refers to, by name or UUID; None when there is none, or more than one."""
     if 'found' not in target:
         return None
     text = target['text'].lower()

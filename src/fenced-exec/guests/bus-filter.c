@@ -10,7 +10,7 @@
 
 enum {
         MESSAGES_PER_WAKEUP = 16,
-        INNER_BUFFER = 32 * 1024, /* bounds the messages and descriptors on their way to sd-bus */
+        INNER_BUFFER = 32 * 1024, /* bounds the messages and descriptors queued for sd-bus */
 };
 
 #define MESSAGE_USEC (10 * USEC_PER_SEC) /* from the first byte of a message to the last */
@@ -18,15 +18,15 @@ enum {
 struct BusFilter {
         int outer, inner;
         sd_event_source *from_peer, *to_bus;
-        /* The time limit for a message. A message without an end could hold the last copy of the
-         * listener's own end of this connection. Then the gate would never see a hang-up. */
+        /* An incomplete message could hold the last reference to the listener's end of this connection, so that the
+         * filter would never see a hang-up. */
         sd_event_source *late;
         const BusFilterHandler *handler;
         void *userdata;
         bool authenticated; /* "BEGIN" was seen */
-        bool ready; /* the buffer is to be passed on */
-        size_t size, sent; /* of the buffer: the whole authentication, later one message */
-        int fd; /* that came with the buffer; -1 for none */
+        bool ready; /* the buffer is ready to be forwarded */
+        size_t size, sent; /* the buffer holds the authentication exchange, later one message */
+        int fd; /* received with the buffer, or -1 */
         uint8_t buffer[BUS_MESSAGE_MAX];
 };
 
@@ -49,8 +49,8 @@ typedef union Control {
         uint8_t space[CMSG_SPACE(sizeof(int))];
 } Control;
 
-/* Receives at most `size` more bytes. That must not reach into the next message: a descriptor
- * belongs to the message with whose bytes it came. */
+/* Receives at most `size` more bytes. Must not read into the next message, because a descriptor belongs to the message
+ * whose bytes it arrived with. */
 static Step receive(BusFilter *g, size_t size, const char **ret_reason) {
         Control control = {};
         struct iovec iov = { .iov_base = g->buffer + g->size, .iov_len = size };
@@ -77,7 +77,7 @@ static Step receive(BusFilter *g, size_t size, const char **ret_reason) {
         return STEP_ON;
 }
 
-/* Receives one part of the authentication, but nothing that follows the authentication. */
+/* Receives part of the authentication exchange, but nothing after it. */
 static Step authenticate(BusFilter *g, const char **ret_reason) {
         static const char begin[] = { '\r', '\n', 'B', 'E', 'G', 'I', 'N', '\r', '\n' };
         uint8_t *p = g->buffer + g->size;
@@ -98,7 +98,7 @@ static Step authenticate(BusFilter *g, const char **ret_reason) {
         return STEP_ON;
 }
 
-/* STEP_ON when the message is whole. */
+/* STEP_ON when the message is complete. */
 static Step read_message(BusFilter *g, const char **ret_reason) {
         for (;;) {
                 size_t size = g->size < BUS_HEADER_SIZE
@@ -132,7 +132,7 @@ static Step forward(BusFilter *g, const char **ret_reason) {
                 return errno == EAGAIN || errno == EINTR
                                ? STEP_BUSY
                                : refuse(ret_reason, "its message cannot be passed on");
-        g->fd = safe_close(g->fd); /* it went with the first byte */
+        g->fd = safe_close(g->fd); /* sent with the first byte */
         g->sent += (size_t) n;
         if (g->sent < g->size)
                 return STEP_BUSY;
@@ -166,8 +166,8 @@ static int on_late(sd_event_source *source, uint64_t usec, void *userdata) {
         return 0;
 }
 
-/* Sets the deadline of the message in the buffer. The authentication counts as a message. more:
- * messages have passed, so the one in the buffer has only just begun. */
+/* Sets the deadline for the message in the buffer; the authentication exchange counts as one. more: messages were just
+ * forwarded, so the one in the buffer is new. */
 static int set_late(BusFilter *g, bool more) {
         bool begun = !g->ready && (!g->authenticated || g->size > 0);
         int r = 0;

@@ -1,34 +1,33 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Protects sd-bus from a listener that strangers have taken over. sd-bus takes messages of up to
- * 128 MB, with any number of descriptors, and keeps them in memory until they are whole. So the
- * gate reads the stream of a listener first. It passes on a short authentication, and then whole
- * messages that bus-header.h accepts.
+/* Protects sd-bus from a compromised listener. sd-bus accepts messages of up to 128 MB with any number of descriptors,
+ * and buffers them until they are complete. This filter reads the listener's stream first, and forwards only a short
+ * authentication exchange and then complete messages that bus-header.h accepts.
  *
- * sd-bus reads from the other end of a socketpair, and writes to the listener itself. */
+ * sd-bus reads from the other end of a socketpair, and writes directly to the listener. */
 
 #include "base.h"
 
 #include <systemd/sd-event.h>
 
 enum {
-        BUS_AUTH_MAX = 512, /* bytes of the authentication */
-        BUS_MESSAGE_MAX = 4096, /* the largest call of a listener is Open, some 400 bytes */
+        BUS_AUTH_MAX = 512, /* bytes in the authentication exchange */
+        BUS_MESSAGE_MAX = 4096, /* the largest call, Open, has about 400 bytes */
 };
 
 typedef struct BusFilter BusFilter;
 
-/* Both are called from the event loop, and may free the gate. */
+/* Both are called from the event loop, and may free the filter. */
 typedef struct BusFilterHandler {
-        /* n messages have arrived at sd-bus. */
+        /* n messages were forwarded to sd-bus. */
         void (*passed)(unsigned n, void *userdata);
-        /* The listener broke the rules. The owner must free the gate. */
+        /* The listener violated the protocol. The owner must free the filter. */
         void (*refused)(const char *reason, void *userdata);
 } BusFilterHandler;
 
-/* fd: the accepted connection, non-blocking. The gate duplicates it. *ret_fd is for sd-bus, which
- * reads the end of the stream there when the listener has hung up. */
+/* fd: the accepted non-blocking connection, which is duplicated. *ret_fd is for sd-bus, and reports end of file once
+ * the listener has hung up. */
 int bus_filter_new(sd_event *event, int fd, const BusFilterHandler *handler, void *userdata, BusFilter **ret,
         int *ret_fd);
 BusFilter *bus_filter_free(BusFilter *g);

@@ -8,7 +8,7 @@
 enum {
         METHOD_CALL = 1,
         VERSION = 1,
-        ENDIAN = __BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__ ? 'l' : 'B', /* that of this machine */
+        ENDIAN = __BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__ ? 'l' : 'B', /* native */
 };
 
 typedef struct Call {
@@ -36,7 +36,7 @@ typedef enum Field {
 } Field;
 
 typedef struct Fields {
-        const char *texts[FIELD_MAX]; /* end with a NUL */
+        const char *texts[FIELD_MAX]; /* NUL-terminated */
         uint32_t n_fds;
         unsigned seen; /* 1 << Field */
 } Fields;
@@ -53,7 +53,7 @@ static uint32_t number(const uint8_t *p) {
         return n;
 }
 
-/* The next bytes, or NULL when there are fewer. */
+/* Consumes `size` bytes. NULL if fewer are left. */
 static const uint8_t *take(Reader *r, size_t size) {
         if (r->size - r->done < size)
                 return NULL;

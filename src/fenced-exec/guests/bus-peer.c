@@ -11,7 +11,7 @@ BusPeer *bus_peer_free(BusPeer *p) {
         while (p->n > 0) {
                 Session *c = p->conversations[--p->n];
 
-                c->gone = NULL; /* a conversation that changes a domain outlives the peer */
+                c->gone = NULL; /* a session that changes a domain outlives the peer */
                 session_abort(c, "the listener is gone");
         }
         bus_process_leave(p->process);

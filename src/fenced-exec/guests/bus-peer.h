@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* One listener's connection to the private bus, with its conversations. */
+/* One listener's connection to the private bus, with its sessions. */
 
 #include "guests/bus-filter.h"
 #include "guests/bus-process.h"
@@ -11,10 +11,10 @@
 #include <sys/queue.h>
 #include <systemd/sd-bus.h>
 
-/* Limits warnings, so that a listener in the hands of strangers cannot fill the journal. */
+/* Keeps a compromised listener from flooding the journal with warnings. */
 typedef struct Complaints {
         Bucket bucket;
-        unsigned n_unresponsive; /* warnings that were left out */
+        unsigned n_unresponsive;
 } Complaints;
 
 typedef struct BusPeer {
@@ -23,7 +23,7 @@ typedef struct BusPeer {
         BusProcess *process;
         pid_t pid;
         BusFilter *filter;
-        sd_bus *bus; /* reads from the gate, writes to the listener */
+        sd_bus *bus; /* reads from the filter, writes to the listener */
         sd_event_source *later; /* bus_peer_drop() was called */
         const char *drop_reason;
         Session *conversations[BUS_SESSIONS_MAX];
@@ -32,15 +32,15 @@ typedef struct BusPeer {
         BusUnread unread;
 } BusPeer;
 
-/* Ends the conversations, too. The peer must be in a list. */
+/* Also aborts the sessions. The peer must be in a list. */
 BusPeer *bus_peer_free(BusPeer *p);
 
 void bus_complain(Complaints *c, uint64_t now_usec, pid_t pid, const char *reason);
 
-/* Drops a listener with a warning. The first function does that at once, the second from the event
- * loop: what runs now may still use the peer. */
+/* Disconnects a listener with a warning. bus_peer_drop() defers that to the event loop, for callers that may still use
+ * the peer. */
 void bus_peer_drop_now(BusPeer *p, const char *reason);
 void bus_peer_drop(BusPeer *p, const char *reason);
 
-/* Calls bus_peer_drop() for a listener that does not read its answers. */
+/* Calls bus_peer_drop() if the listener does not read its replies. */
 void bus_peer_check_unread(BusPeer *p);

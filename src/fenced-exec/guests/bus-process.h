@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Limits for each process on the private bus. Strangers may take over a listener. Listeners cannot
- * fork, so all that such a listener holds belongs to one process, and others still find room. */
+/* Per-process limits on the private bus. Listeners cannot fork, so everything that a compromised listener holds is
+ * charged to one process, and it cannot starve the others. */
 
 #include "base.h"
 
@@ -10,30 +10,30 @@
 #include <sys/types.h>
 
 enum {
-        BUS_PROCESSES_MAX = 1024, /* a domain with a channel can have a listener of its own */
-        BUS_CONNECTIONS_MAX = 2, /* of one process: one in use, and one that breaks */
-        BUS_SESSIONS_MAX = 512, /* of one process; a listener serves no more guests */
-        BUS_UNREAD_MAX = 2048, /* unread answers on one connection; more than listeners ask */
+        BUS_PROCESSES_MAX = 1024, /* a domain with a channel can have its own listener */
+        BUS_CONNECTIONS_MAX = 2, /* per process: one in use, one being torn down */
+        BUS_SESSIONS_MAX = 512, /* per process; no listener serves more guests */
+        BUS_UNREAD_MAX = 2048, /* unread replies per connection; above what listeners need */
         BUS_UNREAD_BYTES_MAX = 64 * 1024 * 1024, /* the same in bytes: lists are large */
 };
 
 typedef struct BusProcess BusProcess;
 
-/* Begins as zero. */
+/* Zero-initialize. */
 typedef struct BusProcesses {
         LIST_HEAD(, BusProcess) list;
         size_t n;
 } BusProcesses;
 
-/* Counts one more connection of a process. NULL when that is too much, or when memory is out. */
+/* Counts a connection of a process. NULL if over a limit or out of memory. */
 BusProcess *bus_process_join(BusProcesses *all, pid_t pid);
 void bus_process_leave(BusProcess *p);
 
-/* Counts one more conversation. Returns false when that is too much. */
+/* Counts a session. False if over the limit. */
 bool bus_process_open(BusProcess *p);
 void bus_process_close(BusProcess *p, size_t n);
 
-/* The sizes of the answers that were sent over one connection. Begins as zero. Pure. */
+/* The sizes of the latest replies sent over one connection. Zero-initialize. */
 typedef struct BusUnread {
         uint32_t sizes[BUS_UNREAD_MAX];
         size_t next;
@@ -41,5 +41,5 @@ typedef struct BusUnread {
 
 void bus_unread_add(BusUnread *u, size_t size);
 
-/* True when the newest n_queued answers are too many, or too large. */
+/* True if the newest n_queued replies are too many or too large. */
 bool bus_unread_is_over(const BusUnread *u, uint64_t n_queued);

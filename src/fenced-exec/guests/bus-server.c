@@ -25,7 +25,7 @@ static void on_refused(const char *reason, void *userdata) {
         bus_peer_drop_now(userdata, reason);
 }
 
-/* sd-bus would find these messages itself, but one round of the event loop later. */
+/* sd-bus would find these messages itself, but one event loop iteration later. */
 static void on_passed(unsigned n, void *userdata) {
         BusPeer *p = userdata;
         sd_bus *bus = sd_bus_ref(p->bus); /* a message may free the peer */
@@ -37,7 +37,7 @@ static void on_passed(unsigned n, void *userdata) {
 
 static const BusFilterHandler gate_handler = { .passed = on_passed, .refused = on_refused };
 
-/* A filter: sees every message before the methods do. */
+/* Sees every message before the methods do. */
 static int on_message(sd_bus_message *m, void *userdata, sd_bus_error *error) {
         BusPeer *p = userdata;
 
@@ -85,7 +85,6 @@ static int start_bus(BusPeer *p, int fd) {
         return r < 0 ? r : sd_bus_attach_event(p->bus, event, SD_EVENT_PRIORITY_NORMAL);
 }
 
-/* Asks the kernel who connected. */
 static bool may_connect(const BusServer *s, int fd, pid_t *ret) {
         struct ucred who;
         socklen_t size = sizeof(who);
@@ -128,9 +127,9 @@ static int on_accept(sd_event_source *source, int listen_fd, uint32_t revents, v
         for (unsigned i = 0; i < ACCEPTS_PER_WAKEUP; i++) {
                 int fd = accept4(listen_fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
 
-                if (fd < 0 && (errno == ECONNABORTED || errno == EINTR)) /* it is gone again */
+                if (fd < 0 && (errno == ECONNABORTED || errno == EINTR)) /* the peer is already gone */
                         continue;
-                if (fd < 0) /* no more peers, or a failure: then systemd restarts us */
+                if (fd < 0) /* no more peers, or a failure, after which systemd restarts us */
                         return errno == EAGAIN ? 0 : -errno;
                 if (may_connect(s, fd, &pid))
                         serve(s, fd, pid);

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The private bus. Listeners connect to it and speak for the guests on their sockets; names.h has
- * the calls. A listener is dropped when it sends anything else, or does not read. For limits see
- * bus-process.h and bus-filter.h. */
+/* The server of the private bus, over which listeners relay their guests' requests; names.h lists the calls. A listener
+ * that sends anything else, or does not read, is disconnected. See bus-process.h and bus-filter.h for limits. */
 
 #include "guests/session.h"
 
@@ -13,6 +12,6 @@ typedef struct BusServer BusServer;
  * root, as our own user, or in the group listen_gid. */
 int bus_server_new(Guests *guests, int fd, gid_t listen_gid, BusServer **ret);
 
-/* Ends all connections and their conversations. */
+/* Closes all connections and aborts their sessions. */
 BusServer *bus_server_free(BusServer *s);
 DEFINE_CLEANUP(BusServer *, bus_server_free)

@@ -43,8 +43,8 @@ static Session *find(BusPeer *p, uint64_t id) {
         return NULL;
 }
 
-/* Finds the conversation of a call. If another call comes next there, the listener is dropped: our
- * listeners never do that. An unknown conversation is no reason to drop: it may have timed out. */
+/* Finds the session of a call. Drops the listener if the session expects a different call, which our listeners never
+ * cause. An unknown session is tolerated: it may have timed out. */
 static int find_in(BusPeer *p, uint64_t id, Phase phase, Session **ret) {
         Session *c = find(p, id);
 
@@ -58,14 +58,14 @@ static int find_in(BusPeer *p, uint64_t id, Phase phase, Session **ret) {
         return 0;
 }
 
-/* Reads the socket that a request came by, and what the listener says about it. */
+/* Reads the socket on which a request arrived, and the listener's description of it. */
 static int read_origin(sd_bus_message *m, int *ret_fd, Origin *ret) {
         int r = sd_bus_message_read(m, "h", ret_fd);
 
         return r < 0 ? r : origin_read(m, *ret_fd, ret);
 }
 
-/* Names the errors that listeners know. sd-bus makes System.Error names of the others. */
+/* Maps the errors that listeners handle. sd-bus gives the others System.Error names. */
 static int error_reply(int r, sd_bus_error *error) {
         switch (r) {
         case -EACCES:
@@ -98,8 +98,8 @@ static int open_conversation(
         return 1;
 }
 
-/* Reads the request from the guest's connection, not from the listener: strangers may have taken
- * over the listener, and unsigned requests have no other proof than their connection. */
+/* Reads the request from the guest's connection, not from the listener: the listener may be compromised, and an
+ * unsigned request is authenticated only by its connection. */
 static int method_open(sd_bus_message *m, void *userdata, sd_bus_error *error) {
         BusPeer *p = userdata;
         _cleanup_(origin_clear) Origin origin = { .process.pidfd = -1 };

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The calls of the private bus (names.h). */
+/* Implements the methods of the private bus (names.h). */
 
 #include "guests/bus-peer.h"
 

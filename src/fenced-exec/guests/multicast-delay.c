@@ -40,7 +40,7 @@ int multicast_delay_start(MulticastDelay *t) {
                 .labels = policy_uses_labels(t->policy),
                 .deadline_usec = t->began_usec + UNKNOWN_USEC };
 
-        /* only the host of the guest answers, and it can reach the domains of the others */
+        /* only the guest's own host replies, and it can reach the domains of the other hosts */
         const Settings *s = t->dispatcher->rules.settings;
         bool asks = backends_have_peers(&t->dispatcher->backends),
              is_alone = (asks || backend_kind_is_remote(s->backend)) && s->multicast_local_only;

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Every host hears a multicast request, and the guest believes the host that calls back first. That
- * should be the host on which the target runs, so that host answers Open at once. A host that only
- * knows the domain waits one second, all others wait two. A host that would deny the request
- * behaves like one that does not know the domain. */
+/* Delays the reply to a multicast request. Every host receives the request, and the guest uses the first host that
+ * connects back. So the host that runs the target answers Open at once, a host where it is only defined waits one
+ * second, and all others wait two, including a host that would deny the request. */
 
 #include "request/context.h"
 
@@ -14,7 +13,7 @@ typedef struct MulticastDelay {
         Dispatcher *dispatcher;
         const FenceRequest *request;
         const Policy *policy;
-        const Backends *where; /* it is looked for */
+        const Backends *where; /* to look up the target */
         MulticastDelayDone done;
         void *userdata;
         sd_event_source *timer;
@@ -23,6 +22,6 @@ typedef struct MulticastDelay {
         bool yields; /* to a host where the target runs */
 } MulticastDelay;
 
-/* Sets what is not set yet. Calls back later, unless it fails. */
+/* Fills in the remaining fields. On success, `done` is called later. */
 int multicast_delay_start(MulticastDelay *t);
 void multicast_delay_done(MulticastDelay *t);

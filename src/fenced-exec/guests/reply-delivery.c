@@ -10,13 +10,13 @@
 #include <sys/epoll.h>
 #include <sys/ioctl.h>
 
-/* After this time, an answer counts as lost. */
+/* After this time, a reply counts as lost. */
 #define HEARD_USEC (30 * USEC_PER_SEC)
 
 typedef struct Heard {
         const char *directory;
         char uuid[37];
-        sd_event_source *hangup, *deadline; /* the event loop owns both; `hangup` owns *h */
+        sd_event_source *hangup, *deadline; /* the event loop owns both; `hangup` owns this struct */
 } Heard;
 
 void reply_delivery_record(const char *directory, const char *uuid) {
@@ -37,8 +37,8 @@ static int on_deadline(sd_event_source *s, uint64_t usec, void *userdata) {
         return end(userdata);
 }
 
-/* A guest that read the answer closes the connection. A guest that was killed resets it. The
- * listener may give up before, and then a part of the answer is still unsent. */
+/* A guest that read the reply closes the connection; one that was killed resets it. If the listener gave up earlier,
+ * part of the reply is still unsent. */
 static int on_hangup(sd_event_source *s, int fd, uint32_t revents, void *userdata) {
         const Heard *h = userdata;
         int unsent = 0;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The bytes of an answer to a guest. They begin as zeros, so padding reveals nothing. */
+/* Encodes replies to guests. Buffers are zeroed first, so padding leaks nothing. */
 
 #include "base.h"
 #include "wire.h"
@@ -15,6 +15,6 @@ typedef enum ReplyFraming {
 /* For every reply but REPLY_LIST, which is -EINVAL. The caller frees *ret. */
 int reply_status(ReplyFraming framing, Reply reply, uint8_t **ret, size_t *ret_size);
 
-/* A complete list, in the order of the records. -EINVAL for a record without name and UUID: guests
- * would take that record for the end. The caller frees *ret. */
+/* A complete list, in record order. -EINVAL for a record with neither name nor UUID, which guests would take for the
+ * terminator. The caller frees *ret. */
 int reply_list(ReplyFraming framing, const Record *records, size_t n, uint8_t **ret, size_t *ret_size);

@@ -18,7 +18,7 @@ static uint64_t now_of(const Session *c) {
         return event_now(c->guests->dispatcher->event);
 }
 
-/* A call that still waits is refused. */
+/* A pending call is refused. */
 static void leave_listener(Session *c) {
         if (c->call)
                 (void) sd_bus_reply_method_errorf(c->call, BUS_ERROR_REFUSED, "Refused");
@@ -78,7 +78,7 @@ static int on_expired(sd_event_source *s, uint64_t usec, void *userdata) {
 
 /* --- Open --- */
 
-/* Answers Open. NULL, or why the conversation is to be refused. */
+/* Returns NULL, or the reason to refuse the session. */
 static const char *answer_open(Session *c) {
         _cleanup_close_ int call = -1;
 
@@ -100,8 +100,7 @@ static void on_turn(void *userdata) {
                 session_refuse(c, reason);
 }
 
-/* An agent that asks again uses the same sequence number. Without a key, the requester's domain
- * tells two agents apart. */
+/* An agent that retries uses the same sequence number. Without a key, the requester's domain tells two agents apart. */
 static void make_question(Session *c) {
         const Request *q = &c->handshake.request;
         const Requester *who = &c->request.requester;
@@ -174,7 +173,7 @@ static int session_new(Guests *all, Origin *origin, Session **ret) {
         return 0;
 }
 
-/* Is this a request, and who signed it? What can be read is kept for the record. */
+/* Decodes the request and finds the key that signed it. Keeps whatever could be decoded for the audit record. */
 static bool decode(Session *c, const uint8_t *bytes, const char **ret_reason) {
         const Settings *s = c->guests->dispatcher->rules.settings;
         Handshake *x = &c->handshake;
@@ -212,8 +211,8 @@ static bool calls_back_elsewhere(const Session *c) {
                !requester_same_address(&named, &c->request.requester);
 }
 
-/* A guest repeats its multicast request every two seconds, and sends it from each of its addresses.
- * Perhaps only one of them can be reached, so each is called back, but once at a time. */
+/* A guest repeats its multicast request every two seconds, from each of its addresses. Only one of them may be
+ * reachable, so each address gets a callback, but only one at a time. */
 static bool is_duplicate(const Session *c) {
         const Session *o;
 
@@ -263,7 +262,7 @@ static bool has_turn(const Session *c) {
         return action_has_target(c->handshake.request.action) && may_be_heard_by_others(c);
 }
 
-/* Another host may know the group of this guest. The guest believes whoever answers first. */
+/* Another host may have this guest's group, and the guest uses the first reply. */
 static bool leaves_monitor_to_others(const Session *c) {
         return c->handshake.request.action == ACTION_MONITOR && may_be_heard_by_others(c) &&
                policy_check_requester(c->policy, &c->request.requester, ACTION_MONITOR, NULL) !=
@@ -311,8 +310,8 @@ static int on_hangup(sd_event_source *s, int fd, uint32_t revents, void *userdat
         return 0;
 }
 
-/* NULL, or why the request is refused. The guest's answer to our challenge is read from its
- * connection. A listener in the hands of strangers could pass on the answer of another guest. */
+/* Returns NULL, or the reason to refuse. Reads the response to our challenge from the guest's connection, because a
+ * compromised listener could relay another guest's response. */
 static const char *doubt(Session *c) {
         uint8_t response[WIRE_MAC_SIZE];
         const char *reason = NULL;
@@ -352,7 +351,7 @@ const char *session_commit(Session *c, int fd, sd_bus_message *call) {
         }
 }
 
-/* --- the answer --- */
+/* --- reply --- */
 
 /* FX2 adds a tag. */
 static bool deliver(Session *c, const uint8_t *bytes, size_t size) {
@@ -377,7 +376,7 @@ static bool deliver(Session *c, const uint8_t *bytes, size_t size) {
         return true;
 }
 
-/* A channel stays open after the answer, so the end of the connection tells nothing there. */
+/* A channel stays open after the reply, so delivery cannot be inferred from a hang-up. */
 static void await_hearing(Session *c, const char *uuid) {
         c->hangup = sd_event_source_disable_unref(c->hangup);
         if (c->form == FORM_FRAME)
@@ -386,7 +385,7 @@ static void await_hearing(Session *c, const char *uuid) {
                 reply_delivery_await(c->guests->dispatcher->event, INTENT_LOG_DIR, uuid, TAKE(c->fd, -1));
 }
 
-/* If no answer can be made, the connection ends, which the guest takes for a failure. */
+/* If no reply can be built, the connection is closed, which the guest treats as a failure. */
 static bool on_answer(const RequestResult *result, void *userdata) {
         Session *c = userdata;
         ReplyFraming framing = c->form == FORM_FRAME ? REPLY_SERIAL : REPLY_STREAM;
@@ -414,9 +413,9 @@ static const char *act(Session *c) {
                        : NULL;
 }
 
-/* --- the end --- */
+/* --- abort --- */
 
-/* The guest asked more than once, and has its answer already. */
+/* The guest sent the request more than once, and already has its reply. */
 static bool was_answered(const Session *c) {
         const ReplyCacheEntry *e =
                 reply_cache_find(&c->guests->dispatcher->reply_cache, &c->request, now_of(c));

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-/* Leaves the other fields alone, because the audit needs them. */
+/* Keeps the other fields for the audit record. */
 static bool refuse(Handshake *s, const char **ret_reason, const char *reason) {
         s->state = HANDSHAKE_CLOSED;
         *ret_reason = reason;
@@ -37,8 +37,7 @@ bool handshake_open(Handshake *s, WireKind kind, const uint8_t packet[static WIR
         return true;
 }
 
-/* Why a guest's challenge is refused, or NULL. These are the negotiation rules 1 to 3 and 6 of
- * docs/fx2.md. */
+/* The reason to refuse a guest's challenge, or NULL. Implements negotiation rules 1 to 3 and 6 of docs/fx2.md. */
 static const char *bad_challenge(
         const Handshake *s, const Keyring *keys, const uint8_t guest_challenge[static WIRE_CHALLENGE_SIZE]) {
         if (keyring_is_host_challenge(keys, guest_challenge))

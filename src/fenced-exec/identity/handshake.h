@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The host's side of challenge and response. Pure: no descriptor, clock, random source or log.
+/* The host's side of the challenge-response handshake. No I/O, clock, random source or logging.
  *
- *   CLOSED --open--> OPENED --prove--> PROVED --commit--> COMMITTED --seal--> CLOSED
+ *   CLOSED --open--> OPENED --prove--> PROVED --commit--> COMMITTED --sign_reply--> CLOSED
  *
- * The packet says which protocol this is, FX2 (docs/fx2.md) or v1. Nothing later can change that.
+ * The packet selects the protocol, FX2 (docs/fx2.md) or v1, for the whole handshake.
  *
- * A step returns true only if everything was right. Otherwise, also if it is called out of order,
- * it closes the session for good and points *ret_reason at a static sentence for the audit. A
- * session that is zero authenticates nobody. This is where H1, H2 and H3 of the threat model are;
- * the caller checks for replays and asks policy. */
+ * A step that fails or is called out of order returns false, closes the handshake permanently, and points *ret_reason
+ * at a static string for the audit record. A zeroed Handshake authenticates nothing. This module rejects reflected
+ * challenges, non-canonical packets and challenges that would get a packet signed; the caller checks replays and
+ * policy. */
 
 #include "auth.h"
 #include "base.h"
@@ -30,33 +30,32 @@ typedef struct Handshake {
         Request request; /* valid from OPENED on */
         bool fx2; /* from OPENED on */
         uint8_t packet[WIRE_PACKET_SIZE];
-        const KeyringKey *key; /* lives as long as the ring given to handshake_open() */
-        HashType challenge_hash; /* of v1 */
+        const KeyringKey *key; /* borrowed from the keyring given to handshake_open() */
+        HashType challenge_hash; /* v1 only */
         /* from PROVED on */
         uint8_t guest_challenge[WIRE_CHALLENGE_SIZE], challenge[WIRE_CHALLENGE_SIZE];
 } Handshake;
 
-/* Takes a packet in canonical form if a key of the ring verifies its MAC and its hash type is at
- * least `minimum`. HASH_FX2 means: the packet must say FX2 and have at least SHA-256.
- * challenge_hash is for v1: SHA-256 for WIRE_STREAM, the configured one for multicast. *s need not
- * be initialised. If the packet can be decoded, s->request is valid even if the packet is refused:
- * the audit shows it. */
+/* Accepts a canonical packet if a key in the keyring verifies its MAC and its hash type is at least `minimum`. HASH_FX2
+ * requires FX2 and at least SHA-256. challenge_hash is for v1: SHA-256 for WIRE_STREAM, the configured one for
+ * multicast. *s need not be initialized. If the packet can be decoded, s->request is valid for the audit record even if
+ * the packet is refused. */
 bool handshake_open(Handshake *s, WireKind kind, const uint8_t packet[static WIRE_PACKET_SIZE],
         const Keyring *keys, HashType minimum, HashType challenge_hash, const char **ret_reason);
 
-/* Answers the guest's challenge and makes our own from 32 random bytes. Refuses a challenge that a
- * host made with any key of the ring (H1), that belongs to the other protocol, or that in v1 could
- * be the beginning of a packet (H3). */
+/* Responds to the guest's challenge and derives ours from 32 random bytes. Refuses a challenge that a host made with
+ * any key in the keyring (reflection), that belongs to the other protocol, or that in v1 could be the start of a packet
+ * (signing oracle). */
 bool handshake_prove(Handshake *s, const Keyring *keys,
         const uint8_t guest_challenge[static WIRE_CHALLENGE_SIZE], const uint8_t random[static 32],
         uint8_t ret_response[static WIRE_MAC_SIZE], uint8_t ret_challenge[static WIRE_CHALLENGE_SIZE],
         const char **ret_reason);
 
-/* Checks the guest's answer to our challenge. */
+/* Verifies the guest's response to our challenge. */
 bool handshake_commit(
         Handshake *s, const uint8_t guest_response[static WIRE_MAC_SIZE], const char **ret_reason);
 
-/* Makes the tag that proves to an FX2 guest that the result comes from us. Only once for each
- * session: false the second time, before COMMITTED, and in v1, which has no tags. */
+/* Computes the tag that authenticates the reply to an FX2 guest. Works once per handshake: false the second time,
+ * before COMMITTED, and in v1, which has no tags. */
 bool handshake_sign_reply(
         Handshake *s, const void *body, size_t size, uint8_t ret_tag[static WIRE_MAC_SIZE]);

@@ -31,9 +31,9 @@ static Known ask(Identify *i, const TaskRequest *request, QueryDone done, const 
                                                                                            : KNOWN_LATER;
 }
 
-/* When no hypervisor can say which domain asks, the requester hears at once that the order has failed.
- * Anybody else who is not known is refused, and hears nothing. A multicast request may be another
- * host's guest's, which has to hear that host: so a domain must have been seen at its port before. */
+/* If no hypervisor is reachable to identify the domain, the requester gets a failure reply at once. Any other
+ * unidentified requester is refused without a reply. A multicast request may come from another host's guest, which must
+ * keep waiting for that host, so it gets the failure only if a domain was seen at its port before. */
 static const char *doubt_requester(Identify *i, const QueryResult *result, const char *reason) {
         if (result->outcome != RESOLVE_UNREACHABLE ||
                 (i->form == FORM_MULTICAST && !port_cache_find(&i->all->ports.ports, i->port.name)))
@@ -63,7 +63,7 @@ static void on_domain(const QueryResult *result, void *userdata) {
         i->done(found || !i->must ? NULL : doubt_requester(i, result, last_error), i->userdata);
 }
 
-/* --- ports of a bridge --- */
+/* --- bridge ports --- */
 
 static NeighbourOutcome look(const Identify *i, const Requester *peer, Neighbour *ret) {
         return neighbour_find(&i->all->kernel, peer->family, peer->address, peer->interface, ret);
@@ -78,8 +78,8 @@ static bool is_clean(const char *name, void *userdata) {
         return false;
 }
 
-/* Is it certain that the domain at this port asks? Any domain on the bridge that can fake addresses
- * could have sent the request with this domain's address. NULL if none of them can. */
+/* Any domain on the bridge that can spoof addresses could have sent the request with this domain's address. Returns
+ * NULL if none can, otherwise the value for FENCE_SOURCE_FILTER. */
 static const char *doubt(const Identify *i, QueryResult *result) {
         if (!is_clean(i->port.name, result))
                 return "none";
@@ -140,7 +140,7 @@ static Known find_port(Identify *i, bool labels, uint64_t deadline_usec, const c
         return ask_port(i, labels, deadline_usec, ret_reason);
 }
 
-/* --- all of them --- */
+/* --- all transports --- */
 
 Known identify(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason) {
         bool is_frame = i->form == FORM_FRAME;

@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Finds out which domain a request comes from, by what the kernel says about the guest's socket:
+/* Identifies the domain that sent a request, from the kernel's information about the guest's socket:
  *
  *   channel          the QEMU process at the other end
  *   vsock            the CID
- *   tcp, multicast   with LocalGuestsOnly=: the port of the bridge that leads to its address
+ *   tcp, multicast   with LocalGuestsOnly=: the bridge port that leads to the guest's address
  *
- * A domain found by its port gets its rights only if no domain on that bridge can fake addresses.
- * Otherwise it is only mentioned in the audit.
+ * A domain identified by its port gets its rights only if no domain on that bridge can spoof addresses. Otherwise it
+ * only appears in the audit record.
  *
- * When a guest asks by multicast, the kernel may not know the guest's MAC address before the host
- * has called back. Then the domain is found at Commit. */
+ * With multicast, the kernel may not learn the guest's MAC address until the host connects back. The domain is then
+ * identified at Commit. */
 
 #include "backends/query.h"
 #include "identity/neighbour.h"
@@ -21,7 +21,7 @@
 /* Shared by all requests. */
 typedef struct Identities {
         Dispatcher *dispatcher;
-        NeighbourKernel kernel; /* if it is missing, LocalGuestsOnly= refuses everybody */
+        NeighbourKernel kernel; /* if unset, LocalGuestsOnly= refuses every request */
         PortScan ports;
         PortCache cids; /* by "cid:N" */
 } Identities;
@@ -36,8 +36,8 @@ typedef struct Identify {
         Identities *all;
         Form form;
         PeerProcess process; /* FORM_FRAME only; owns the pidfd */
-        bool must; /* refuse if no domain is found, because the request is not signed */
-        Requester *requester; /* gets what is found */
+        bool must; /* the request is unsigned: refuse if no domain is found */
+        Requester *requester; /* receives the result */
 
         bool local_only; /* LocalGuestsOnly= was on at Open */
         Neighbour port; /* zero if not known yet */
@@ -48,24 +48,24 @@ typedef struct Identify {
 
 typedef enum Known {
         KNOWN_NOT = 0, /* refuse the request */
-        KNOWN, /* go on; also if the domain does not matter */
+        KNOWN, /* continue; also if the domain does not matter */
         KNOWN_LATER, /* wait for `done` */
 } Known;
 
 /* Is LocalGuestsOnly= on for this form? */
 bool identify_is_local_only(const Identities *all, Form form);
 
-/* At Open. labels: ask for the labels of the domain, too. */
+/* At Open. labels: also fetch the domain's labels. */
 Known identify(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason);
 
 /* At Commit: is the peer at the other end of fd still the same? */
 bool identify_is_same_peer(const Identify *i, int fd);
 
-/* At Commit: if LocalGuestsOnly= was on at Open, the same port of the bridge must still lead to the
- * guest, because then it is the same domain. NULL, or why the request is refused. */
+/* At Commit: if LocalGuestsOnly= was on at Open, the guest must still be behind the same bridge port, and thus the same
+ * domain. Returns NULL, or the reason to refuse. */
 const char *identify_check_port(Identify *i, int fd);
 
-/* At Commit, after that: finds the domain if that was not possible at Open. */
+/* At Commit, after identify_check_port(): identifies the domain if that was not possible at Open. */
 Known identify_late(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason);
 
 void identify_done(Identify *i);

@@ -17,12 +17,12 @@ struct Keyring {
         KeyringKey keys[2 * KEYRING_MAX];
 };
 
-/* What conf_each_file() carries along. */
+/* Userdata for conf_each_file(). */
 typedef struct Loading {
         Keyring *ring;
         bool credentials;
         ConfError *error;
-        Keyring *bad; /* takes the names of bad files; NULL: a bad file is an error */
+        Keyring *bad; /* collects the names of bad files; if NULL, a bad file is an error */
         bool distrusts_legacy;
 } Loading;
 
@@ -32,8 +32,7 @@ static size_t length_without_next(const char *s, size_t n) {
         return n > n_next && memcmp(s + n - n_next, KEYRING_NEXT, n_next) == 0 ? n - n_next : n;
 }
 
-/* Refuses names with a blank, because Sources= could not name them, and names that end in .next
- * twice. */
+/* Rejects names with a space, which Sources= could not express, and names that end in .next twice. */
 static bool take_name(const char *file, KeyringKey *ret) {
         size_t n_file = strlen(file), n = length_without_next(file, n_file);
 
@@ -64,10 +63,9 @@ static bool stands_for_no_key(int fd) {
                memcmp(bytes, LEGACY_KEY_NONE, strlen(LEGACY_KEY_NONE)) == 0;
 }
 
-/* Returns 1 for a credential that stands for no key. */
+/* Returns 1 for the placeholder credential. */
 static int load_key(const char *path, const char *name, const Loading *l, AuthKey **ret) {
-        /* systemd gives our user access to credentials by an access list. Its mask shows in the
-         * bits of the group. */
+        /* systemd grants our user access to credentials through an ACL, whose mask appears in the group bits. */
         mode_t forbidden = l->credentials ? S_IWGRP | S_IXGRP | S_IRWXO : S_IRWXG | S_IRWXO;
         _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
         unsigned warnings = 0;
@@ -103,8 +101,7 @@ static void insert(Keyring *k, const KeyringKey *key) {
         k->keys[i] = *key;
 }
 
-/* May this key stand beside those in the ring, and is there room for its name? Returns 1 if the
- * ring has it already. */
+/* Checks that the key conflicts with none in the keyring and that its name fits. Returns 1 if it is already there. */
 static int compare_with_ring(const KeyringKey *key, const char *path, const Loading *l) {
         const Keyring *k = l->ring;
         size_t n_names = 0;
@@ -236,7 +233,7 @@ static void move(Keyring *to, KeyringKey *key) {
         insert(to, &copy);
 }
 
-/* Was the key there as a credential, of which no copy is made? */
+/* Credentials are not copied; only a marker file is. */
 static bool was_credential(const char *old_dir, const KeyringKey *key) {
         char path[4096];
 

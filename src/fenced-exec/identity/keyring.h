@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* All keys. Policy refers to them by name. A name can have two keys, NAME.key and NAME.next.key: to
- * replace a key without a gap, give the guests the next one while both are valid. */
+/* Loads and searches the keys. Policy refers to them by name. A name can have two keys, NAME.key and NAME.next.key, so
+ * that a key can be rotated without interruption. */
 
 #include "auth.h"
 #include "base.h"
@@ -19,54 +19,50 @@ enum {
 typedef struct Keyring Keyring;
 
 typedef struct KeyringKey {
-        char name[WIRE_TARGET_MAX + 1]; /* by which policy knows its holders */
+        char name[WIRE_TARGET_MAX + 1]; /* as used in Sources= */
         char file[KEYRING_FILE_SIZE]; /* NAME or NAME.next */
         AuthKey *auth;
 } KeyringKey;
 
-/* Loads every NAME.key of both directories; credentials_dir may be NULL. NAME is 1 to 63 printable
- * bytes without blanks. Files must belong to root or to our user. A credential fence_xvm.key that
- * contains "none" counts as absent.
+/* Loads every NAME.key in both directories; credentials_dir may be NULL. NAME is 1 to 63 printable bytes without
+ * spaces. Files must be owned by root or our user. A credential fence_xvm.key that contains "none" counts as absent.
  *
- * If several files hold the same key, only the first name in strcmp order counts, and NAME before
- * NAME.next. Two different keys in files of the same name are an error. So is a secret that is in
- * one file a raw key and in another for FX2 only.
+ * If several files hold the same key, the first name in strcmp order wins, and NAME before NAME.next. Two different
+ * keys with the same file name are an error, as is a secret that is a raw key in one file and FX2-only in another.
  *
- * One bad file refuses the whole ring (H9): -EBADMSG, and *ret_error says which file and what to
- * do. Weak keys are taken with a warning in the log. An empty ring is valid and authenticates
- * nobody. */
+ * Fails closed: one bad file rejects the whole keyring with -EBADMSG and *ret_error. Weak keys are accepted with a
+ * warning. An empty keyring is valid and authenticates nothing. */
 int keyring_load(const char *keys_dir, const char *credentials_dir, Keyring **ret, ConfError *ret_error);
 
-/* The keys for old rules. They are those of old_dir, but
+/* Loads the keys for the last known good configuration. They are those in old_dir, except that
  *
- *   - a key that has another secret today counts with that secret, unless its file is bad
- *   - a key that was removed does not count; one that was renamed has its old name
- *   - a new key does not count, because the old rules may allow it too much
+ *   - a key whose secret has changed uses the current secret, unless its current file is bad
+ *   - a removed key is dropped; a renamed key keeps its old name
+ *   - a new key is ignored, because the old policy may grant it too much
  *
- * NAME.credential in old_dir stands for a key of which there is no copy. distrusts_legacy: the credential
- * fence_xvm.key is bad, because of what its source is. */
+ * NAME.credential in old_dir marks a key that was not copied. distrusts_legacy: treat the credential fence_xvm.key as
+ * bad, because its source file is. */
 int keyring_load_with_fallback(const char *keys_dir, const char *credentials_dir, const char *old_dir,
         bool distrusts_legacy, Keyring **ret, ConfError *ret_error);
 
-/* A session keeps the ring with which it was opened, also after a reload. */
+/* A session keeps the keyring it was opened with across a reload. */
 Keyring *keyring_ref(Keyring *k);
 Keyring *keyring_unref(Keyring *k);
 DEFINE_CLEANUP(Keyring *, keyring_unref)
 
 size_t keyring_size(const Keyring *k); /* keys, not names */
 bool keyring_has(const Keyring *k, const char *name);
-/* NULL: there is no such key. Valid as long as the ring. */
+/* NULL if there is no such key. Borrowed from the keyring. */
 const AuthKey *keyring_get(const Keyring *k, const char *name);
 
-/* Lists the names, as far as there is room: "db web", or "none". Returns the buffer. */
+/* Lists as many names as fit: "db web", or "none". Returns the buffer. */
 const char *keyring_names(const Keyring *k, char *buffer, size_t size);
 
-/* The key that verifies the packet, or NULL. Valid as long as the ring. Tries all keys, also after
- * a match. */
+/* The key that verifies the packet, or NULL. Borrowed from the keyring. Tries all keys, even after a match. */
 const KeyringKey *keyring_find(const Keyring *k, const uint8_t packet[static WIRE_PACKET_SIZE]);
 
 /* Lists the files whose keys allow v1, like "db, web.next and 3 more", and returns their number. */
 size_t keyring_v1_files(const Keyring *k, char *buffer, size_t size);
 
-/* H1: did a host make this challenge with any of these keys? */
+/* Detects reflection: true if a host made this challenge with any of these keys. */
 bool keyring_is_host_challenge(const Keyring *k, const uint8_t challenge[static WIRE_CHALLENGE_SIZE]);

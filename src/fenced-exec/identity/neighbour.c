@@ -6,7 +6,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-/* One look: the question and the answer in hand. */
+/* The current request and reply of one lookup. */
 typedef struct Look {
         const NeighbourKernel *kernel;
         RtnetlinkRequest request;

@@ -1,48 +1,47 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Finds the Linux bridge and the port that an address is at. The kernel tells it in three steps:
- * the route, the neighbour table (IP address to MAC address), and the bridge's forwarding database
- * (MAC address to port). A guest chooses its addresses, but not its port. */
+/* Finds the Linux bridge and port behind an IP address with three kernel lookups: the route, the neighbour table (IP to
+ * MAC address), and the bridge's forwarding database (MAC address to port). A guest can choose its addresses, but not
+ * its port. */
 
 #include "identity/neighbour-message.h"
 
-/* Zero claims nothing. */
 typedef enum NeighbourOutcome {
-        NEIGHBOUR_UNKNOWN = 0, /* the kernel cannot be asked, or does not answer */
+        NEIGHBOUR_UNKNOWN = 0, /* the kernel query failed */
         NEIGHBOUR_FOUND,
-        NEIGHBOUR_THIS_HOST, /* the address is one of this host */
+        NEIGHBOUR_THIS_HOST, /* the address is local */
         NEIGHBOUR_NO_ROUTE,
         NEIGHBOUR_ROUTED, /* behind a gateway */
-        NEIGHBOUR_ELSEWHERE, /* the route leaves by another interface than the request came in by */
-        NEIGHBOUR_NO_BRIDGE, /* the interface is no Linux bridge */
+        NEIGHBOUR_ELSEWHERE, /* the route does not use the ingress interface */
+        NEIGHBOUR_NO_BRIDGE, /* the interface is not a Linux bridge */
         NEIGHBOUR_NO_ENTRY, /* not in the neighbour table, perhaps not yet */
         NEIGHBOUR_NO_PORT, /* not in the forwarding database */
         _NEIGHBOUR_OUTCOME_MAX,
 } NeighbourOutcome;
 
 typedef struct Neighbour {
-        uint32_t bridge, port; /* interface indices, which the kernel does not use again */
+        uint32_t bridge, port; /* interface indices, which the kernel does not reuse */
         char name[IFNAMSIZ]; /* of the port */
 } Neighbour;
 
-/* Who answers the questions. `ask` does what rtnetlink_call() does. */
+/* Lets tests replace the kernel. `ask` behaves like rtnetlink_call(). */
 typedef struct NeighbourKernel {
         int (*ask)(const struct nlmsghdr *request, void *answer, size_t *ret_size, void *userdata);
         void *userdata;
 } NeighbourKernel;
 
-/* Asks the real kernel. userdata: an int, the rtnetlink socket. */
+/* Queries the real kernel. userdata points to the rtnetlink descriptor. */
 int neighbour_call_socket(const struct nlmsghdr *request, void *answer, size_t *ret_size, void *userdata);
 
-/* family, address: as in Requester. interface: the one that the request came in by, or 0 if that is
- * not known. An IPv6 link-local address needs it. Only NEIGHBOUR_FOUND sets *ret. */
+/* family, address: as in Requester. interface: the ingress interface, or 0 if unknown; required for an IPv6 link-local
+ * address. Only NEIGHBOUR_FOUND sets *ret. */
 NeighbourOutcome neighbour_find(const NeighbourKernel *kernel, int family, const uint8_t *address,
         uint32_t interface, Neighbour *ret);
 
-/* True if `is_known` is, for every port of the bridge that is up. False if in doubt. */
+/* True if `is_known` returns true for every bridge port that is up. False on any error. */
 bool neighbour_knows_all_ports(const NeighbourKernel *kernel, uint32_t bridge,
         bool (*is_known)(const char *name, void *userdata), void *userdata);
 
-/* Why the request is refused: one sentence for the audit. Static storage. */
+/* The reason for a refusal, as a static string for the audit record. */
 const char *neighbour_outcome_reason(NeighbourOutcome o);

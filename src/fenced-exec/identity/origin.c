@@ -10,7 +10,7 @@
 
 static const struct {
         const char *name;
-        int type, family; /* AF_INET: or AF_INET6 */
+        int type, family; /* AF_INET includes AF_INET6 */
         Form form;
 } transports[] = {
         { "multicast", SOCK_DGRAM, AF_INET, FORM_MULTICAST },
@@ -23,8 +23,7 @@ void origin_clear(Origin *o) {
         o->process.pidfd = safe_close(o->process.pidfd);
 }
 
-/* What the listener says. Source and interface count for multicast only: the socket does not know
- * them. */
+/* Unverified input from the listener. Source and interface are used only for multicast, where the socket lacks them. */
 typedef struct Claims {
         const char *transport;
         const void *source;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Where a request comes from. The listener names its transport, and for multicast the source of the
- * datagram. The kernel says the rest about the socket that the listener passes. */
+/* Determines where a request comes from. The listener supplies its transport and, for multicast, the datagram's source.
+ * The rest comes from the kernel, through the socket that the listener passes. */
 
 #include "base.h"
 #include "identity/peer-process.h"
@@ -12,7 +12,7 @@
 
 typedef enum Form {
         FORM_STREAM, /* tcp: a packet, then challenges */
-        FORM_MULTICAST, /* the same, and the host calls the guest back */
+        FORM_MULTICAST, /* the same, but the host connects back to the guest */
         FORM_VSOCK, /* the same as tcp, or an unsigned packet */
         FORM_FRAME, /* serial ports and channels: any number of 74-byte requests */
         _FORM_MAX,
@@ -24,8 +24,8 @@ typedef struct Origin {
         PeerProcess process; /* FORM_FRAME; pidfd -1 otherwise */
 } Origin;
 
-/* Reads "a{sv}" and asks the kernel about the socket. Clear *ret afterwards. -EINVAL if our
- * listeners do not send this, -ESRCH if the process at the other end is gone. */
+/* Reads "a{sv}" and queries the socket. Call origin_clear() afterwards. -EINVAL for anything that our listeners do not
+ * send, -ESRCH if the peer process is gone. */
 int origin_read(sd_bus_message *m, int fd, Origin *ret);
 void origin_clear(Origin *o);
 

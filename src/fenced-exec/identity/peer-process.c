@@ -24,7 +24,7 @@ static int peer_pidfd(int fd, pid_t pid) {
         return pidfd < 0 ? -errno : pidfd;
 }
 
-/* 1 if one end of the socket was bound to a path, which is then in *ret. 0 if it was not bound. */
+/* Returns 1 and the path if this end of the socket is bound, otherwise 0. */
 static int path_of(int fd, bool peer, char ret[static PEER_PATH_SIZE]) {
         struct sockaddr_un a = {};
         socklen_t n = sizeof(a);
@@ -42,8 +42,8 @@ static int path_of(int fd, bool peer, char ret[static PEER_PATH_SIZE]) {
         return 1;
 }
 
-/* Only the end that listens has a path: neither QEMU nor our listeners bind the end that connects.
- * Whoever does bind both ends wants the connecting end to pass for the listening one. */
+/* Only the listening end has a path: neither QEMU nor our listeners bind the connecting end. Two bound ends indicate an
+ * attempt to pass the connecting end off as the listening one. */
 static int path_of_listener(int fd, char ret[static PEER_PATH_SIZE]) {
         int ours = path_of(fd, false, ret), theirs = ours < 0 ? ours : path_of(fd, true, ret);
 
@@ -73,8 +73,8 @@ int peer_process_from_socket(int fd, PeerProcess *ret) {
         _cleanup_close_ int pidfd = peer_pidfd(fd, peer.pid);
         if (pidfd < 0)
                 return pidfd;
-        /* If the peer died before pidfd_open(), another process may have its pid by now. But then
-         * the peer's end of the socket is closed. */
+        /* If the peer died before pidfd_open(), its PID may have been reused. But then its end of the socket is
+         * closed. */
         if (poll(&hang_up, 1, 0) != 0 || peer_process_is_alive(pidfd) != 1)
                 return -ESRCH;
         p.pid = peer.pid;

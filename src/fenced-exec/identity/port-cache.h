@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Remembers which domain was last seen at a network interface of the host, or with a vsock CID.
- * This only says which domain to ask about first. Without it, each request would wait until the
- * hypervisor has answered for all domains. */
+/* Caches which domain was last seen at a host network interface or with a vsock CID. This is only a hint for which
+ * domain to query first; without it, each request would wait for the hypervisor to report on all domains. */
 
 #include "base.h"
 #include "worker-protocol.h"
@@ -15,7 +14,7 @@ typedef struct Port {
         char uuid[WORKER_UUID_SIZE];
 } Port;
 
-/* Zero is empty. */
+/* Zero-initialize. */
 typedef struct PortCache {
         Port *entries;
         size_t n;
@@ -23,10 +22,10 @@ typedef struct PortCache {
 
 void port_cache_done(PortCache *p);
 
-/* Replaces everything by an answer to LIST_PORTS. Changes nothing if there is no memory. */
+/* Replaces the contents with a LIST_PORTS result. Changes nothing if out of memory. */
 void port_cache_replace(PortCache *p, const WorkerRecord *records, size_t n);
 
-/* Forgets the oldest if there are more than PORTS_MAX. */
+/* Evicts the oldest entry beyond PORTS_MAX. */
 void port_cache_learn(PortCache *p, const char *name, const char *uuid);
 
 /* The UUID of the domain, or NULL. Valid until the next change. */

@@ -32,7 +32,7 @@ static void on_listed(const QueryResult *result, void *userdata) {
         s->said = true;
 }
 
-/* Nobody waits for the answer, so a failure needs no second try. */
+/* No request depends on the result, so a failure is not retried. */
 static void ask(PortScan *s) {
         Dispatcher *e = s->dispatcher;
         const TaskRequest request = { .kind = WORKER_JOB_LIST_PORTS,
@@ -56,8 +56,8 @@ void port_scan_in_use(PortScan *s) {
         s->asked = true;
 }
 
-/* LocalGuestsOnly= is off by default for tcp: if it is on, tcp is in use. It is on by default for
- * multicast, which is in use only if there is a socket for calling guests back. */
+/* LocalGuestsOnly= is off by default for TCP, so if it is on, TCP is in use. It is on by default for multicast, which
+ * is in use only if the callback socket exists. */
 void port_scan_loaded(PortScan *s) {
         const Settings *now = s->dispatcher->rules.settings;
 

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Finds out which domain is at which port of a bridge, before requests need it for
- * LocalGuestsOnly=. Each time settings were loaded, logs once which domains can fake the address of
- * another. */
+/* Maps bridge ports to domains before requests need that for LocalGuestsOnly=. After each load of the settings, logs
+ * once which domains can spoof addresses. */
 
 #include "identity/port-cache.h"
 #include "request/context.h"
@@ -15,14 +14,13 @@ typedef struct PortScan {
         bool asked, said; /* since settings were loaded */
 } PortScan;
 
-/* Call this when settings were loaded. Asks if LocalGuestsOnly= is on for a transport in use. */
+/* Call after loading the settings. Scans if LocalGuestsOnly= is on for a transport in use. */
 void port_scan_loaded(PortScan *s);
 
-/* Call this when a request came by such a transport. Asks once after each load. */
+/* Call when a request arrives over such a transport. Scans once per load. */
 void port_scan_in_use(PortScan *s);
 
-/* Remembers where a domain was found. If it was not known there, other domains may have moved, too:
- * asks again. */
+/* Records where a domain was found. Rescans if that is new, since other domains may have moved too. */
 void port_scan_learn(PortScan *s, const char *port, const char *uuid);
 
 void port_scan_done(PortScan *s);

@@ -28,8 +28,7 @@ static void set_aside(const char *path) {
                 log_warning_errno(errno, "Cannot rename %s to %s: %m", path, aside);
 }
 
-/* -ENOENT if there is no such file, -EBADMSG for a link and anything else that is no regular
- * file. */
+/* -EBADMSG for a symlink or anything else that is not a regular file. */
 static int open_file(const char *path, int flags, struct stat *ret) {
         _cleanup_close_ int fd = open(path, flags | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
 
@@ -71,8 +70,7 @@ static int map_existing(const char *path, ReplayRing **ret) {
         return 0;
 }
 
-/* Allocates the whole file now. Without memory for a page later, the executor would die of
- * SIGBUS. */
+/* Allocates the whole file now, because failing to allocate a page later would raise SIGBUS. */
 static int map_new(const char *path, ReplayRing **ret) {
         _cleanup_close_ int fd = open(path, O_RDWR | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
 
@@ -134,8 +132,7 @@ static void fill_from_copy(ReplayRing *ring, const char *path) {
                         path);
 }
 
-/* Maps the file in /run, or creates it. If both fail, the ring is in memory only. NULL: no
- * memory. */
+/* Maps or creates the file in /run, and falls back to anonymous memory. NULL if out of memory. */
 static ReplayRing *get_ring(const char *path, bool *ret_new) {
         ReplayRing *ring = NULL;
         int r = map_existing(path, &ring);
@@ -166,7 +163,7 @@ int replay_open(const char *run_path, const char *state_path, Replay **ret) {
                 return -ENOMEM;
         if (is_new) {
                 replay_ring_init(ring);
-                ring->magic = 0; /* if we are killed now, a half-filled ring must not count */
+                ring->magic = 0; /* a crash must not leave a half-filled ring that looks valid */
                 if (state_path)
                         fill_from_copy(ring, state_path);
                 __atomic_store_n(&ring->magic, REPLAY_MAGIC, __ATOMIC_RELEASE);

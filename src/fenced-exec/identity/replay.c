@@ -6,9 +6,8 @@
 #include <string.h>
 #include <sys/mman.h>
 
-/* A hash table with as many chains as places, so a chain has one entry on average. Only holders of
- * a key can add digests, so strangers cannot make a chain long. An entry is a place plus 1; 0 ends
- * a chain. */
+/* A hash table with one chain per slot, so a chain has one entry on average. Only key holders can add digests, so
+ * unauthenticated clients cannot lengthen a chain. An entry is a slot index plus 1; 0 ends a chain. */
 struct Replay {
         ReplayRing *ring;
         uint32_t chains[REPLAY_MAX];
@@ -110,7 +109,7 @@ bool replay_is_fresh(Replay *r, const uint8_t packet[static WIRE_PACKET_SIZE]) {
         if (r->ring->n >= REPLAY_MAX)
                 unlink_entry(r, place);
         memcpy(r->ring->digests[place], digest, REPLAY_DIGEST_SIZE);
-        /* if we are killed before this line, only this packet is forgotten */
+        /* a crash before this line loses only this packet */
         __atomic_store_n(&r->ring->n, r->ring->n + 1, __ATOMIC_RELEASE);
         link_entry(r, place);
         return true;

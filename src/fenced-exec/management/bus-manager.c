@@ -8,7 +8,7 @@
 #define PAUSE_MIN_USEC USEC_PER_SEC
 #define PAUSE_MAX_USEC (5 * 60 * USEC_PER_SEC)
 
-/* Anybody may send messages over the system bus, so fencing comes first. */
+/* Any local user can send messages on the system bus, so fencing has priority. */
 enum { PRIORITY = SD_EVENT_PRIORITY_NORMAL + 10 };
 
 struct BusManager {
@@ -74,7 +74,7 @@ static int connect_bus(BusManager *b) {
                 r = sd_bus_set_address(b->bus, address ? address : "unix:path=/run/dbus/system_bus_socket");
         if (r >= 0)
                 r = sd_bus_set_bus_client(b->bus, true);
-        if (r >= 0) /* to close a stranger's socket can take long */
+        if (r >= 0) /* closing an untrusted client's socket can block */
                 r = sd_bus_negotiate_fds(b->bus, false);
         if (r >= 0)
                 r = sd_bus_set_watch_bind(b->bus, true);

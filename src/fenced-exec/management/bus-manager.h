@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The management interface, org.fencevirt1.Manager on the system bus (names.h). Fencing neither
- * needs the system bus nor waits for it. The interface appears as soon as the bus does. */
+/* The management interface, org.fencevirt1.Manager on the system bus (names.h). Fencing neither needs the system bus
+ * nor waits for it. The interface appears as soon as the bus does. */
 
 #include "request/context.h"
 
 typedef struct BusManager BusManager;
 
-/* Succeeds without a bus, too. -ENOMEM. */
+/* Succeeds even if there is no bus. -ENOMEM. */
 int bus_manager_new(Dispatcher *dispatcher, BusManager **ret);
 BusManager *bus_manager_free(BusManager *b);
 DEFINE_CLEANUP(BusManager *, bus_manager_free)

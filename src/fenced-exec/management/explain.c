@@ -10,7 +10,7 @@
 
 #include <stdio.h>
 
-/* For everything: a person may have to type a password. */
+/* Covers the whole call, which may include a password prompt. */
 #define EXPLAIN_USEC (2 * 60 * USEC_PER_SEC)
 
 typedef struct Explain {
@@ -18,10 +18,10 @@ typedef struct Explain {
         sd_bus_message *call;
         sd_event_source *deadline;
         Authorization *authorization;
-        const char *wanted; /* the domain to look up, or "" for all, as soon as no other call asks */
+        const char *wanted; /* queued lookup: the domain, or "" for all */
         QueryDone done;
         Query *query;
-        bool lists_members; /* otherwise it explains what follows */
+        bool lists_members; /* otherwise Explain, with the arguments below */
         Requester requester;
         Action action;
         char target[WIRE_TARGET_MAX + 1];
@@ -87,7 +87,7 @@ static void look_next(Explains *x) {
                         "Too many requests are waiting for the hypervisors. Try again later.");
 }
 
-/* `target` must live as long as e. */
+/* `target` must stay valid as long as e. */
 static void look_up(Explain *e, const char *target, QueryDone done) {
         e->wanted = target;
         e->done = done;
@@ -121,7 +121,7 @@ static void decide(Explain *e) {
                 look_up(e, e->target, on_resolved);
 }
 
-/* Groups may know the requester's domain by its name or by its labels, not only by its UUID. */
+/* Groups may refer to the requester's domain by name or label, not only by UUID. */
 static void on_requester(const QueryResult *result, void *userdata) {
         Explain *e = userdata;
         const Lookup *a = result->outcome == RESOLVE_FOUND ? result->domain : NULL;

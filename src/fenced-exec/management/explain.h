@@ -1,28 +1,28 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Two calls on the system bus. Explain: would this request be allowed, and by which rule? ListMembers:
- * who is in which group? The answers come from the policy in force and from the hypervisors. Nothing is
- * changed, remembered or audited. */
+/* Implements two read-only methods on the system bus. Explain reports whether a request would be allowed, and by which
+ * rule; ListMembers lists the members of each group. Both use the current policy and query the hypervisors. Nothing is
+ * cached or audited. */
 
 #include "request/context.h"
 
 #include <sys/queue.h>
 #include <systemd/sd-bus.h>
 
-enum { EXPLAINS_MAX = 16 }; /* calls at once; see also AUTHORIZATIONS_MAX */
+enum { EXPLAINS_MAX = 16 }; /* concurrent calls; see also AUTHORIZATIONS_MAX */
 
-/* The calls that are not answered yet. */
+/* The pending calls. */
 typedef struct Explains {
-        Dispatcher *dispatcher; /* set by the owner; all else begins as zero */
+        Dispatcher *dispatcher; /* set by the owner; zero-initialize the rest */
         LIST_HEAD(, Explain) list; /* the newest first */
         size_t n, n_waiting; /* n_waiting: for polkit */
 } Explains;
 
-/* Gives all calls up without an answer. */
+/* Drops all calls without replying. */
 void explains_clear(Explains *x);
 
-/* The handlers of the calls; userdata is the Explains. Only one call at a time asks hypervisors, so
- * that fencing keeps the other workers of a hypervisor that hangs. */
+/* The method handlers; userdata is the Explains. Only one call at a time queries hypervisors, so that a hung
+ * hypervisor's other workers remain available for fencing. */
 int explain(sd_bus_message *call, void *userdata, sd_bus_error *error);
 int explain_members(sd_bus_message *call, void *userdata, sd_bus_error *error);

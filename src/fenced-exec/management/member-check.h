@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Nobody can fence a guest whose name is misspelt in its group. The log says which names of members no
- * domain has. */
+/* Warns about group members that match no domain name, since a guest whose name is misspelled cannot be fenced. */
 
 #include "request/context.h"
 

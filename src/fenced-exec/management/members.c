@@ -20,7 +20,7 @@ static int add_domains(sd_bus_message *m, const Policy *p, const WorkerRecord *r
         return r;
 }
 
-/* Only names: a label or a UUID may well be another host's. */
+/* Only names: a label or UUID may well belong to another host's domain. */
 static int add_strangers(sd_bus_message *m, const Policy *p, const WorkerRecord *records, size_t n) {
         _cleanup_free_ const char **names = list_sort_names(records, n);
         const char *name, *group;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* What ListMembers answers: every group with its members, as far as this host has them. */
+/* Builds the reply to ListMembers: every group with its members on this host. */
 
 #include "policy/policy.h"
 #include "worker-protocol.h"

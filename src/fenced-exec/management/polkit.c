@@ -5,7 +5,7 @@
 
 struct Authorization {
         sd_bus_message *call;
-        sd_bus_slot *slot; /* the question to the bus or to polkit */
+        sd_bus_slot *slot; /* the pending call to the bus or polkit */
         const char *action;
         size_t *n_waiting;
         bool waits; /* for polkit: counted in *n_waiting */

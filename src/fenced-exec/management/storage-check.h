@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* When a guest powers itself off, the host cannot confirm "off" if other hosts can reach the disks
- * of that guest, unless OnlyHost= or EndedHereSec= is set. The log and STATUS= tell operators which
- * members of groups are affected, before it matters. */
+/* Warns in advance, in the log and in STATUS=, about group members on shared storage. If such a guest powers itself
+ * off, the host cannot confirm "off" unless OnlyHost= or EndedHereSec= is set. */
 
 #include "request/context.h"
 

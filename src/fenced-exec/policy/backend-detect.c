@@ -17,11 +17,11 @@ static const char *const names[_BACKEND_KIND_MAX] = {
         [BACKEND_LIBVIRT] = "libvirt",
 };
 
-/* In this order. Where an engine manages the host, it starts guests again that others stop, and has locked libvirt. So its
- * backends come first. What comes later is only set up by an administrator who wants it. */
+/* The first match wins. An oVirt engine locks libvirt and restarts guests that were stopped behind its back, so its
+ * backends come first. The later rules match only what an administrator has set up deliberately. */
 static const struct Clue {
         BackendKind choice;
-        const char *path; /* a pattern; this file exists */
+        const char *path; /* a glob that must match a file */
         const char *os[2]; /* or os-release has these lines, with or without quotes */
         const char *why;
 } clues[] = {

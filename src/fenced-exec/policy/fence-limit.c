@@ -34,7 +34,7 @@ static const char *who(const Requester *requester) {
         return requester->uuid[0] ? requester->uuid : requester->source;
 }
 
-/* How often was fenced within the last minute? Begins with the newest. */
+/* Counts the events of the last minute, newest first. */
 static FenceLimitSettings count(const FenceLimit *b, const Requester *requester, uint64_t now_usec) {
         FenceLimitSettings n = {};
 

@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Stops a fence storm: limits how many domains one requester, all holders of one key, and everybody
- * on this host may switch off within a minute. This holds for any sixty seconds, so each event is
- * remembered. A token bucket would let more pass. */
+/* Stops fence storms by limiting the fence operations per minute for each requester, each key and the whole host. The
+ * limits hold for any 60-second window, so every event is recorded; a token bucket would let more through. */
 
 #include "base.h"
 #include "policy/requester.h"
 
-enum { FENCE_LIMIT_MAX = 10000 }; /* events that are remembered, so also the highest limit */
+enum { FENCE_LIMIT_MAX = 10000 }; /* events kept, and thus the highest limit */
 
 #define FENCE_LIMIT_USEC (60 * USEC_PER_SEC)
 
@@ -32,14 +31,13 @@ int fence_limit_new(FenceLimit **ret);
 FenceLimit *fence_limit_free(FenceLimit *b);
 DEFINE_CLEANUP(FenceLimit *, fence_limit_free)
 
-/* FENCE_LIMIT_OK: the domain may be switched off, and that is counted. A requester is its own domain if
- * that is known, otherwise a key and an address. Without a key, the limit for keys does not
- * apply. */
+/* FENCE_LIMIT_OK allows the operation and counts it. A requester is identified by its domain if that is known,
+ * otherwise by key and address. The per-key limit does not apply without a key. */
 FenceLimitVerdict fence_limit_check(
         FenceLimit *b, const FenceLimitSettings *s, const Requester *requester, uint64_t now_usec);
 
-/* True once a minute for each verdict. Log it then. */
+/* True once a minute for each verdict, to rate-limit logging. */
 bool fence_limit_should_report(FenceLimit *b, FenceLimitVerdict verdict, uint64_t now_usec);
 
-/* A static sentence for the audit. NULL for FENCE_LIMIT_OK. */
+/* A static string for the audit record. NULL for FENCE_LIMIT_OK. */
 const char *fence_limit_reason(FenceLimitVerdict verdict);

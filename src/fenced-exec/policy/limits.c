@@ -19,7 +19,7 @@ struct LimitRequester {
 };
 
 struct Limits {
-        LimitRequester requesters[LIMITS_REQUESTERS_MAX]; /* memory is allocated on use */
+        LimitRequester requesters[LIMITS_REQUESTERS_MAX]; /* pages are allocated on first use */
         size_t n;
         LIST_HEAD(LimitChain, LimitRequester) chains[CHAINS];
         TAILQ_HEAD(LimitQueue, LimitRequester) by_use; /* latest first */
@@ -48,7 +48,7 @@ static uint32_t hash(uint32_t h, const char *s) {
         return h;
 }
 
-/* A place for a new requester. NULL if all places belong to requesters with something in flight. */
+/* A slot for a new requester. NULL if every requester has a request in flight. */
 static LimitRequester *make_room(Limits *l) {
         LimitRequester *r;
 
@@ -86,7 +86,7 @@ static LimitRequester *get(Limits *l, const Requester *who, unsigned class) {
         return r;
 }
 
-/* The requester's own limits come first: a request over them costs other requesters nothing. */
+/* Checks the requester's own limits first, so that exceeding them costs other requesters nothing. */
 const char *limits_admit(Limits *l, const LimitSettings *s, const Requester *requester, unsigned class,
         Action action, uint64_t now_usec, LimitHold *ret_hold) {
         static const char *const too_often[_LIMIT_KIND_MAX] = {

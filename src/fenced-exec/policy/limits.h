@@ -1,17 +1,14 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* How much one requester may ask for, and how much all requesters of one class of listeners
- * together. Both have a rate, and a requester also has a number of requests in flight. Questions
- * and actions are counted separately, so a loop of questions never holds up an off.
+/* Rate limits for each requester and each class of listeners, and a limit on a requester's requests in flight. Queries
+ * and actions are counted separately, so a loop of queries never blocks an off.
  *
- * A requester is a key, an address and a class of listeners. The class is part of it because
- * holders of the key can forge the source of a datagram: that must not use up what the real owner
- * of the address may do by tcp. On channels, which have no key, a requester is the process at the
- * other end.
+ * A requester is a key, an address and a listener class. The class is included because key holders can spoof the source
+ * of a datagram, which must not use up the real owner's TCP allowance. On channels, which have no key, a requester is
+ * the peer process.
  *
- * Ask only after the key was verified. Then only its holders can make us remember or forget
- * anybody. */
+ * Call this only after verifying the key, so that only key holders can add or evict entries. */
 
 #include "action.h"
 #include "base.h"
@@ -19,8 +16,7 @@
 #include "token-bucket.h"
 
 enum {
-        /* above it, the requester that was silent for longest is forgotten: its buckets are full
-         * again */
+        /* beyond this, the least recently seen requester is evicted, which refills its buckets */
         LIMITS_REQUESTERS_MAX = 4096,
         LIMITS_CLASSES_MAX = 4,
         LIMITS_IN_FLIGHT_MAX = 4096, /* the largest InFlight= */
@@ -34,8 +30,8 @@ typedef enum LimitKind {
 
 typedef struct LimitSettings {
         Rate requester[_LIMIT_KIND_MAX];
-        Rate listener; /* of a class of listeners; each kind has a bucket of its own */
-        unsigned in_flight; /* of one requester and kind; 0: no limit */
+        Rate listener; /* per listener class, with one bucket for each kind */
+        unsigned in_flight; /* per requester and kind; 0: no limit */
 } LimitSettings;
 
 #define LIMIT_SETTINGS_DEFAULT                                                              \
@@ -48,7 +44,7 @@ typedef struct LimitSettings {
 typedef struct Limits Limits;
 typedef struct LimitRequester LimitRequester;
 
-/* A request in flight. Zero is none. */
+/* A request in flight; all zero for none. */
 typedef struct LimitHold {
         LimitRequester *requester;
         LimitKind kind;
@@ -58,10 +54,10 @@ int limits_new(Limits **ret);
 Limits *limits_free(Limits *l);
 DEFINE_CLEANUP(Limits *, limits_free)
 
-/* NULL if the request is admitted: give *ret_hold back with limits_release() when it has ended.
- * Otherwise a static sentence for the audit. */
+/* NULL if the request is admitted; call limits_release() when it completes. Otherwise a static string for the audit
+ * record. */
 const char *limits_admit(Limits *l, const LimitSettings *s, const Requester *requester, unsigned class,
         Action action, uint64_t now_usec, LimitHold *ret_hold);
 
-/* Leaves *hold empty, and does nothing if it is. */
+/* Clears *hold. Does nothing if it is already empty. */
 void limits_release(LimitHold *hold);

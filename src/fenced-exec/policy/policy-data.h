@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* What a policy is made of. For policy.c, policy-file.c, requester.c, tests and the fuzzer only.
+/* The internals of Policy, for policy.c, policy-file.c, requester.c, tests and the fuzzer only.
  *
- * A policy is three tables of texts, and each text stands with the group whose file it is from:
+ * A policy is three tables of strings, each stored with the group that it came from:
  *
  *   members   Members=   "web1", a UUID, "metadata:LABEL"
  *   sources   Sources=   "key:NAME", "cid:N", "192.168.122.0/24", a UUID
  *   never     Never=     as members, without groups
  *
- * Each text has one spelling only (UUIDs in lower case, addresses as networks), so a lookup just
- * compares texts. An address is looked up once for each prefix length that occurs in the policy. */
+ * Strings are canonical (UUIDs in lower case, addresses as networks), so a lookup is a string comparison. An address is
+ * looked up once for each prefix length that occurs in the policy. */
 
 #include "policy/policy.h"
 #include "wire.h"
@@ -22,7 +22,7 @@
 
 enum {
         POLICY_NAME_MAX = 63, /* bytes in the name of a group or a key, and in a label */
-        /* room for any text but the name of a domain */
+        /* fits any entry except a domain name */
         POLICY_TEXT_SIZE = sizeof(POLICY_METADATA) + POLICY_NAME_MAX,
 };
 
@@ -32,7 +32,7 @@ typedef struct PolicyEntry {
 
         /* set by policy_sort() */
         uint64_t head; /* the first 8 bytes of the text: most comparisons need no more */
-        bool again; /* the entry before this one has the same text */
+        bool again; /* the previous entry has the same text */
 } PolicyEntry;
 
 typedef struct PolicyTable {
@@ -55,7 +55,7 @@ struct Policy {
         bool prefix_used[32 + 1], prefix6_used[128 + 1];
 };
 
-/* The network of this address with that many bits, like "192.168.122.0/24". */
+/* Formats the address masked to `bits`, like "192.168.122.0/24". */
 void policy_network_text(
         int family, const uint8_t address[static 16], unsigned bits, char ret[static POLICY_TEXT_SIZE]);
 
@@ -65,7 +65,7 @@ void policy_uuid_text(const char *uuid, char ret[static WIRE_UUID_SIZE + 1]);
 /* Takes decimal digits only, and only CIDs that a guest can have. */
 bool policy_parse_cid(const char *number, uint32_t *ret);
 
-/* Build a policy: create it, add groups and words of Never=, then sort it. */
+/* To build a policy, create it, add groups and Never= entries, then sort it. */
 Policy *policy_new(PolicyDefault policy_default);
 
 /* Adds a word of Never=. -EINVAL or -E2BIG with a reason, or -ENOMEM. */

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* Parses the group files in groups.d into a Policy (policy.h). */
+
 #include "policy/policy-data.h"
 
 #include <arpa/inet.h>
@@ -10,7 +12,7 @@
 
 enum { SHOWN = 48 }; /* bytes of a word in a message, which has a fixed size */
 
-/* One group while its file is read. */
+/* Parser state for one group file. */
 typedef struct Reading {
         Policy *policy;
         uint32_t group;
@@ -245,7 +247,7 @@ int policy_parse_group(
         return 0;
 }
 
-/* What conf_each_file() carries along. */
+/* Userdata for conf_each_file(). */
 typedef struct Loading {
         Policy *policy;
         ConfError *error;

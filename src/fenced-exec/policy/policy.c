@@ -99,7 +99,7 @@ void policy_uuid_text(const char *uuid, char ret[static WIRE_UUID_SIZE + 1]) {
                 ret[i] = uuid[i] >= 'A' && uuid[i] <= 'F' ? (char) (uuid[i] - 'A' + 'a') : uuid[i];
 }
 
-/* Big endian, so that numbers are in the order of their texts. */
+/* Big-endian, so that the numbers sort like the strings. */
 static uint64_t head_of(const char *text) {
         uint64_t head = 0;
 
@@ -151,8 +151,8 @@ static bool add_groups(const PolicyTable *t, const char *text, PolicyGroupSet *g
         return true;
 }
 
-/* The same for a domain. A name that reads as a UUID or a label is ignored: otherwise whoever names
- * domains could give one the rights of another. */
+/* The same for a domain. A name that looks like a UUID or label is ignored, or whoever can name domains could give one
+ * the rights of another. */
 static bool add_groups_of_domain(const PolicyTable *t, const PolicyDomain *d, PolicyGroupSet *groups) {
         char text[POLICY_TEXT_SIZE];
         bool found = false;
@@ -261,7 +261,7 @@ static _printf_(4, 5) Verdict decide(Verdict v, Reason *ret, const char *group, 
         va_start(ap, format);
         (void) vsnprintf(ret->text, sizeof(ret->text), format, ap);
         va_end(ap);
-        utf8_make_printable(ret->text, strlen(ret->text)); /* a name may end within a character */
+        utf8_make_printable(ret->text, strlen(ret->text)); /* a name may have been cut inside a character */
         return v;
 }
 
@@ -272,7 +272,7 @@ static const PolicyGroup *deciding_group(
         const PolicyGroup *group = NULL;
 
         for (size_t i = 0; i < ELEMENTSOF(a->bits); i++)
-                /* goes from one set bit to the next */
+                /* iterates over the set bits */
                 for (uint64_t both = a->bits[i] & b->bits[i]; both != 0; both &= both - 1) {
                         group = &p->groups[64 * i + (size_t) __builtin_ctzll(both)];
                         if (group->actions & 1U << action)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Who may do what to which domain. A policy is read once, from groups.d/NAME.conf and from Never=
- * in fence-virt.conf. After that it never changes. Without any group file, Default= decides.
+/* Decides which requester may do what to which domain. A policy is loaded from groups.d/NAME.conf and Never= in
+ * fence-virt.conf, and is then immutable. Without any group file, Default= decides.
  *
  *   [Group]
  *   Members=web1 4dea22b3-1d52-d8f3-2516-782e98ab3fa0   names and UUIDs of domains
@@ -10,8 +10,7 @@
  *   Sources=key:default 192.168.122.0/24 cid:3          who may act on the members
  *   Actions=off on reboot status list                   default: all of these
  *
- * A requester needs to match one of the Sources=. A requester whose own domain is proven and is a
- * member matches without them. */
+ * A requester must match one of the Sources=, unless its own domain is verified and is a member. */
 
 #include "action.h"
 #include "base.h"
@@ -28,58 +27,55 @@ typedef enum PolicyDefault { POLICY_DEFAULT_DENY = 0, POLICY_DEFAULT_ALLOW } Pol
 
 typedef enum Verdict { VERDICT_DENY = 0, VERDICT_ALLOW } Verdict;
 
-/* What is known of a domain. Unknown texts are "", never NULL. Single blanks separate labels. */
+/* Unknown fields are "", never NULL. Labels are separated by single spaces. */
 typedef struct PolicyDomain {
         const char *name, *uuid, *labels;
 } PolicyDomain;
 
-/* Why, in one sentence for the journal, and which group decided ("" for none). */
+/* The reason for a verdict, for the journal, and the deciding group ("" for none). */
 typedef struct Reason {
         char group[64];
         char text[192];
 } Reason;
 
-/* Reads all group files. -EBADMSG if any of them is bad: the caller keeps its old policy, and
- * *ret_error says which file and line, and what to do. A missing directory means no groups. never:
- * words that policy_check_member_word() accepts, or NULL. */
+/* Reads all group files. If any is invalid, returns -EBADMSG and sets *ret_error; the caller keeps its old policy. A
+ * missing directory means no groups. never: words that policy_check_member_word() accepts, or NULL. */
 int policy_load(const char *groups_dir, PolicyDefault policy_default, char *const *never, Policy **ret,
         ConfError *ret_error);
 
-/* A conversation keeps the policy it began with, because that policy must allow the action, too. */
+/* A session keeps the policy it started with, because that policy must allow the action too. */
 Policy *policy_ref(Policy *p);
 Policy *policy_unref(Policy *p);
 DEFINE_CLEANUP(Policy *, policy_unref)
 
-/* Can this word stand in Members= or Never=? -EINVAL if not, and *reason says what can. */
+/* Validates a word of Members= or Never=. Sets *reason with -EINVAL. */
 int policy_check_member_word(const char *word, const char **reason);
 
 size_t policy_n_groups(const Policy *p);
 
-/* The keys that groups name in Sources=, and the groups. Begins with *i = 0; false after the last one. */
+/* Iterates over the keys in Sources= and their groups. Start with *i = 0; returns false at the end. */
 bool policy_next_key(const Policy *p, size_t *i, const char **ret_key, const char **ret_group);
 
-/* The same for members that are named, not by UUID or label. */
+/* The same for members given by name rather than by UUID or label. */
 bool policy_next_member(const Policy *p, size_t *i, const char **ret_name, const char **ret_group);
 
-/* Does the policy speak of labels? If not, nobody needs to ask hypervisors for them. */
+/* If the policy uses no labels, they need not be fetched from the hypervisors. */
 bool policy_uses_labels(const Policy *p);
 
-/* May the requester do this to this domain?
+/* Decides whether the requester may perform this action on this domain.
  *
- * Resolve the target first. If no such domain exists, pass what the guest wrote, as name or as
- * UUID. A member is found by its UUID in either case, by its exact name, or by an exact label. A
- * name that reads as a UUID or begins with "metadata:" is ignored.
+ * Resolve the target first. If no such domain exists, pass the guest's text as name or UUID. A member matches by UUID
+ * (case-insensitive), exact name or exact label. A name that looks like a UUID or starts with "metadata:" is ignored.
  *
- * Null touches no domain and is always allowed. Monitor is allowed if the requester could switch off or
- * reboot any domain: so a cluster hears in time that it cannot fence. For all but null, the requester
- * needs a key or a proven domain, whatever its address and Default= are. Whoever
- * policy_check_requester() denies is denied with the same reason. Then Never= counts, then the groups.
+ * Null is always allowed. Monitor is allowed if the requester could power off or reboot any domain, so that a cluster
+ * learns early that it cannot fence. Every action but null needs a key or a verified domain, regardless of the address
+ * and Default=. policy_check_requester() applies first, with the same reason, then Never=, then the groups.
  *
  * ret_reason may be NULL. */
 Verdict policy_check(const Policy *p, const Requester *requester, Action action, const PolicyDomain *domain,
         Reason *ret_reason);
 
-/* Could the requester be allowed this action on any domain? Ask this before resolving a target. */
+/* Whether the requester could be allowed this action on any domain. Call it before resolving the target. */
 Verdict policy_check_requester(
         const Policy *p, const Requester *requester, Action action, Reason *ret_reason);
 
@@ -87,21 +83,19 @@ typedef struct PolicyGroupSet {
         uint64_t bits[POLICY_GROUPS_MAX / 64];
 } PolicyGroupSet;
 
-/* The groups that the domain is a member of, and their names. Begins with *i = 0; false after the last
- * one. */
+/* The groups of a domain, and an iterator over their names. Start with *i = 0; returns false at the end. */
 PolicyGroupSet policy_groups_of(const Policy *p, const PolicyDomain *domain);
 bool policy_next_group(const Policy *p, const PolicyGroupSet *groups, size_t *i, const char **ret_group);
 
-/* Does any group, or Default=allow, let somebody act on this domain? */
+/* True if the domain is in any group or covered by Default=allow. */
 bool policy_has_member(const Policy *p, const PolicyDomain *domain);
 
-/* Could any requester be allowed to switch this domain off, or to reboot it? */
+/* True if any requester could be allowed to power off or reboot this domain. */
 bool policy_is_fenceable(const Policy *p, const PolicyDomain *domain);
 /* Prints the same rule for the hook: GATE_FENCEABLE in gate.h. */
 void policy_print_fenceable(const Policy *p, FILE *f);
 
-/* What policy_check() finds out about a requester, kept for asking about many domains. Valid as
- * long as the policy. */
+/* The requester's part of policy_check(), cached for checking many domains. Borrows the policy. */
 typedef struct PolicyScope {
         const Policy *policy;
         Action action;
@@ -111,5 +105,5 @@ typedef struct PolicyScope {
 
 void policy_scope(const Policy *p, const Requester *requester, Action action, PolicyScope *ret);
 
-/* The same verdict as that of policy_check(). */
+/* Gives the same verdict as policy_check(). */
 Verdict policy_scope_check(const PolicyScope *s, const PolicyDomain *domain);

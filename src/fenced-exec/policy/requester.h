@@ -1,16 +1,15 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Fills in a Requester (fence-request.h): who asks. Each function changes only the fields that it names. */
+/* Fills in a Requester (fence-request.h). Each function changes only the fields that its comment names. */
 
 #include "fence-request.h"
 
 #include <sys/socket.h>
 
-/* Asks the kernel for the peer of a connected AF_INET, AF_INET6 or AF_VSOCK stream socket. Sets
- * family and source, address or cid, and the interface of an IPv6 link-local address. An IPv4 peer
- * of an IPv6 socket is AF_INET. -EPROTOTYPE if fd is no stream socket, -EAFNOSUPPORT for other
- * families. */
+/* Queries the peer of a connected AF_INET, AF_INET6 or AF_VSOCK stream socket. Sets family and source, address or cid,
+ * and the interface of an IPv6 link-local address. An IPv4 peer of an IPv6 socket is AF_INET. -EPROTOTYPE if fd is not
+ * a stream socket, -EAFNOSUPPORT for other families. */
 int requester_from_peer(int fd, Requester *r);
 
 /* The same for a known address. -EINVAL if it is too short for its family. */
@@ -19,7 +18,7 @@ int requester_from_sockaddr(const struct sockaddr *address, socklen_t size, Requ
 /* The same for the 4 or 16 bytes of an address. -EINVAL for any other size. */
 int requester_from_address(const void *bytes, size_t size, Requester *r);
 
-/* Call this only with a proven domain: it gets that domain's rights. */
+/* Call this only with a verified domain: the requester gets that domain's rights. */
 void requester_set_domain(Requester *r, const char *name, const char *uuid, const char *labels);
 
 /* Link-local addresses mean nothing without their interface. */
@@ -28,7 +27,6 @@ bool requester_is_link_local(const Requester *r);
 /* False if either address is unknown. */
 bool requester_same_address(const Requester *a, const Requester *b);
 
-/* Describes a requester in the words of Sources=, for questions about policy only, never for a
- * request. Takes at most one key:NAME, one address or cid:N, and one UUID, which counts as a proven
- * domain. -EINVAL if not, and *reason says what to write. */
+/* Parses a requester in the syntax of Sources=, for policy queries only, never for a real request. Accepts at most one
+ * key:NAME, one address or cid:N, and one UUID, which counts as a verified domain. Sets *reason with -EINVAL. */
 int requester_parse(const char *words, Requester *ret, const char **reason);

@@ -170,7 +170,7 @@ static const ConfItem items[] = {
         { "Limits", "FencesPerMinuteHost", parse_fences, offsetof(Settings, fence_limit.host) },
 };
 
-/* What conf_each_file() carries along. */
+/* Userdata for conf_each_file(). */
 typedef struct Loading {
         Settings *settings;
         ConfError *error;

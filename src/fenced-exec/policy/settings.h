@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* /etc/fence-virt/fence-virt.conf and fence-virt.conf.d/NAME.conf; fence-virt.conf(5) has the
- * defaults. */
+/* Parses /etc/fence-virt/fence-virt.conf and fence-virt.conf.d/NAME.conf. See fence-virt.conf(5) for the defaults. */
 
 #include "conf.h"
 #include "policy/backend-detect.h"
@@ -13,7 +12,7 @@
 
 typedef struct Settings {
         BackendKind backend; /* [Executor] Backend= */
-        const char *backend_why; /* why "auto" means this one; NULL if the configuration names it */
+        const char *backend_why; /* why "auto" selected it; NULL if configured explicitly */
         char **uris; /* [Libvirt] URI= */
         bool only_host; /* [Libvirt] OnlyHost= */
         uint64_t ended_here_usec; /* [Libvirt] EndedHereSec= */
@@ -39,19 +38,18 @@ typedef struct Settings {
         FenceLimitSettings fence_limit; /* [Limits] FencesPerMinute...= */
 } Settings;
 
-/* What is in force. A reload replaces both or neither. */
+/* The active configuration. A reload replaces both parts or neither. */
 typedef struct Rules {
         Settings *settings;
         Policy *policy;
-        bool outdated; /* the files have changed since, and nobody has reloaded */
+        bool outdated; /* the files have changed since the last load */
 } Rules;
 
-/* Reads conf_path, if it exists, then the drop-ins in order: later values win. -EBADMSG if any of
- * them is bad; *ret_error says where and why. */
+/* Reads conf_path, if it exists, then the drop-ins in order; later values win. If any is invalid, returns -EBADMSG and
+ * sets *ret_error. */
 int settings_load(const char *conf_path, const char *dropin_dir, Settings **ret, ConfError *ret_error);
 
-/* Backend=auto becomes the backend that this host is set up for; root as in backend-detect.h. -EBADMSG: it cannot have the one that
- * the configuration names. */
+/* Resolves Backend=auto; root as in backend-detect.h. -EBADMSG if the configured backend is not valid on this host. */
 int settings_choose_backend(Settings *s, const char *root, const char *conf_path, ConfError *ret_error);
 
 Settings *settings_free(Settings *s);

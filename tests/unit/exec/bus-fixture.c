@@ -68,7 +68,7 @@ static int listen_at(const char *path, int type) {
 
         (void) snprintf(a.un.sun_path, sizeof(a.un.sun_path), "%s", path);
         cr_assert_eq(bind(fd, &a.sa, sizeof(a.un)), 0);
-        cr_assert_eq(listen(fd, 1024), 0); /* nobody accepts calls to guests */
+        cr_assert_eq(listen(fd, 1024), 0); /* callback requests are never accepted */
         return fd;
 }
 
@@ -229,7 +229,6 @@ void commit(Fixture *f, uint64_t id, const uint8_t response[static 64], int fd, 
 
 const uint8_t guest_challenge[64] = { 0xff, 0xff, 1, 2, 3 };
 
-/* Up to Commit, which is sent but not waited for. */
 void ask(Fixture *f, Action action, const char *target, Call *result) {
         uint8_t packet[WIRE_PACKET_SIZE], response[64];
         Call c;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The executor as listeners see it: its bus, over a socket, with a worker that does as it is told (fake-worker.c), and one
- * group: vm1, vm2, vm5, slow, waiting and ambiguous, for holders of the key "web". */
+/* The executor as listeners see it: the private bus on a socket, a scripted worker (fake-worker.c), and one group with
+ * vm1, vm2, vm5, slow, waiting and ambiguous for the key "web". */
 
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -35,7 +35,7 @@ typedef struct Fixture {
         AuthKey *key;
         char audit[16][2048]; /* one record per line of FIELD=value, joined by '\n' */
         size_t n_audit;
-        int callbacks; /* the socket where calls to guests are asked for */
+        int callbacks; /* stands in for the socket of fenced-callback */
         int guest, host; /* both ends of a loopback connection */
 } Fixture;
 
@@ -44,34 +44,34 @@ typedef struct Call {
         sd_bus_message *reply;
         char error[128];
         uint64_t id;
-        int call; /* by multicast: where the connection to the guest is to come; -1 for none */
+        int call; /* multicast: delivers the guest connection; otherwise -1 */
         uint8_t first[64], second[64];
         uint8_t *bytes;
         size_t size;
 } Call;
 
-/* The newest record has this, a line "FIELD=value\n" for instance. */
+/* True if the newest audit record contains this text, such as "FIELD=value\n". */
 bool audited(const Fixture *f, const char *field);
 
 /* Replaces a file. */
 void write_file(const char *directory, const char *name, const char *text, mode_t mode);
-/* Ends the test when anything of it cannot be made. */
+/* Fails the test on any error. */
 Fixture *fixture(void);
 void fixture_end(Fixture *f);
-/* Loads what is in the directory. */
+/* Loads the configuration in the fixture's directory. */
 int load_conf(Fixture *f, ConfError *ret_error);
 
-/* Loads the configuration anew, with these lines in addition. */
+/* Reloads the configuration with these additional lines. */
 void set_conf(Fixture *f, const char *lines);
 
-/* A call of the private bus; send_call() consumes it and fills *c when the answer is there. */
+/* A call on the private bus. send_call() consumes it, and fills *c when the reply arrives. */
 sd_bus_message *new_call(sd_bus *bus, const char *method);
 void send_call(sd_bus *bus, sd_bus_message *m, Call *c);
 
-/* The listener says that a request has come by fd, over this transport. */
+/* Calls Open for a request on fd over this transport. */
 void send_open(sd_bus *bus, const char *transport, int fd, Call *c);
 
-/* These wait for the answer; commit() only sends. Before it and open_packet() the guest says it on f->guest. */
+/* These wait for the reply, except commit(). commit() and open_packet() first write the guest's bytes to f->guest. */
 void open_packet(Fixture *f, sd_bus *bus, const void *packet, size_t size, int fd, Call *c);
 /* By multicast, from 127.0.0.1 at this interface. */
 void open_multicast(Fixture *f, Action action, const char *target, uint32_t interface, Call *c);
@@ -80,13 +80,13 @@ void make_packet(
 void prove(Fixture *f, uint64_t id, const uint8_t challenge[static 64], Call *c);
 void commit(Fixture *f, uint64_t id, const uint8_t response[static 64], int fd, Call *c);
 
-/* A whole conversation up to Commit, which is sent but not waited for. */
+/* Runs a session up to Commit, which is sent but not waited for. */
 void ask(Fixture *f, Action action, const char *target, Call *result);
 
-/* The first byte of the answer to a whole conversation. */
+/* Runs a whole session and returns the first byte of the reply. */
 uint8_t request(Fixture *f, Action action, const char *target);
 
-/* The newest conversation: its order has come to the backend; its domain may have changed. */
+/* The newest session; whether its request has reached the backend; whether its domain may have changed. */
 Session *newest(const Fixture *f);
 bool newest_operates(const Fixture *f);
 bool newest_has_begun(const Fixture *f);

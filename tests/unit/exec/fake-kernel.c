@@ -13,7 +13,7 @@ static uint32_t or_else(uint32_t given, uint32_t usual) {
         return given == 0 ? usual : given == FAKE_NOTHING ? 0 : given;
 }
 
-/* Begins an attribute that consists of those which are put after it, up to close_nest(). */
+/* Starts a nested attribute, which extends until close_nest(). */
 static struct rtattr *open_nest(struct nlmsghdr *h, uint16_t type) {
         struct rtattr *a = (struct rtattr *) ((uint8_t *) h + h->nlmsg_len);
 
@@ -25,7 +25,7 @@ static void close_nest(const struct nlmsghdr *h, struct rtattr *a) {
         a->rta_len = (uint16_t) ((const uint8_t *) h + h->nlmsg_len - (uint8_t *) a);
 }
 
-/* The first bytes of an attribute of the question. */
+/* The first bytes of an attribute of the request. */
 static uint32_t attribute(const struct nlmsghdr *request, size_t fixed, uint16_t type) {
         uint32_t value = 0;
         RtnetlinkBytes all, found;
@@ -93,7 +93,7 @@ static void answer_about_fdb(FakeKernel *k, const struct nlmsghdr *request, stru
         m->ndm_state = (uint16_t) or_else(k->fdb_state, NUD_REACHABLE);
 }
 
-/* One port in each piece, then the end, in a piece of its own. */
+/* One port in each part of the dump, then NLMSG_DONE in a part of its own. */
 static void answer_about_ports(FakeKernel *k, struct nlmsghdr *h) {
         const char *usual[] = { k->port_name ? k->port_name : "vnet7" },
                    **ports = k->ports[0] ? k->ports : usual;
@@ -113,7 +113,7 @@ static void answer_about_ports(FakeKernel *k, struct nlmsghdr *h) {
         }
 }
 
-/* Returns the error that the kernel answers with instead, or 0. */
+/* Returns the error that the kernel replies with instead, or 0. */
 static int answer_one(FakeKernel *k, const struct nlmsghdr *request, struct nlmsghdr *h) {
         const struct ndmsg *neighbour = NLMSG_DATA(request);
 

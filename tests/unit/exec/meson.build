@@ -4,7 +4,7 @@ policy_table = custom_target('policy-table.h', output: 'policy-table.h',
         depend_files: meson.project_source_root() / 'tests/policy/table.py',
         command: [find_program('python3'), meson.project_source_root() / 'tests/policy/table.py', '@INPUT@', '@OUTPUT@'])
 
-# What decides and says: without event loop and bus.
+# Tests that need neither the event loop nor a bus.
 exec_tests = {
         'peers/clocks': [exec_core_dep],
         'peers/message': [exec_core_dep],
@@ -32,7 +32,7 @@ foreach path, deps : exec_tests
                 args: ['--tap'], protocol: 'tap', suite: 'unit')
 endforeach
 
-# What runs is tested against a worker that hangs, dies, stops or lies when it is told to.
+# The event-driven code is tested against a worker that hangs, dies, stops or misreports on demand.
 fake_worker = executable('fake-worker', 'fake-worker.c', dependencies: audit_dep)
 fake_worker_args = ['-DFAKE_WORKER="@0@"'.format(fake_worker.full_path())]
 shell_tests = {

@@ -140,7 +140,7 @@ static size_t add_text(uint8_t *p, size_t n, char code, char type, const char *t
 
 enum { SMALLEST = 97 };
 
-/* A call of `size` bytes with a senseless body: Commit with a descriptor, or Abort without. */
+/* A call of `size` bytes with a dummy body: Commit with a descriptor, or Abort without. */
 static size_t make_message(uint8_t *p, size_t size, bool with_fd) {
         uint32_t fields, body, n_fds = 1, serial = 7;
         size_t n = 16;
@@ -341,7 +341,7 @@ Test(bus_gate, a_bus_that_does_not_read_stops_the_listener_and_loses_nothing) {
         run(&f);
         cr_expect_eq(arrived(&f, got, sizeof(got)), AUTH);
         make_message(message, sizeof(message), false);
-        /* fill the gate and the sockets */
+        /* fill the filter and the sockets */
         for (;;) {
                 ssize_t n = send(f.listener, message, sizeof(message), MSG_NOSIGNAL | MSG_DONTWAIT);
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* FX2 over the private bus, and new keys while guests ask. */
+/* FX2 over the private bus, and key rotation during sessions. */
 
 #include "auth-fx2.h"
 #include "bus-fixture.h"
@@ -47,7 +47,7 @@ static void begin(Fixture *f, const AuthKey *key, Action action, const char *tar
         fx2_guest_proof(key, &ret->transcript, ret->proof);
 }
 
-/* Commit. Returns the first byte of the answer, after checking the tag of the answer. */
+/* Commit. Verifies the reply's tag and returns its first byte. */
 static uint8_t end(Fixture *f, const AuthKey *key, const Guest *g, size_t *ret_body_size) {
         Fx2Tag tag;
         Call c;

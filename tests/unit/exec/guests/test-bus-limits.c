@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Requests above a limit are refused or held back. Other requests are not. */
+/* Requests above a limit are refused or throttled. Other requests are not. */
 
 #include "bus-fixture.h"
 

@@ -17,10 +17,10 @@ Test(bus, every_action_is_answered_and_audited) {
                 { ACTION_ON, "vm5", REPLY_SUCCESS, "FENCE_RESULT=on\n" },
                 { ACTION_MONITOR, "", REPLY_SUCCESS, "FENCE_RESULT=ok\n" },
                 { ACTION_LIST, "", REPLY_LIST, "FENCE_RESULT=listed\n" },
-                { ACTION_OFF, "vm3", REPLY_DENIED, "FENCE_DECISION=deny\n" }, /* exists, no member */
+                { ACTION_OFF, "vm3", REPLY_DENIED, "FENCE_DECISION=deny\n" }, /* exists, not a member */
                 { ACTION_OFF, "nosuch", REPLY_DENIED, "FENCE_DECISION=deny\n" }, /* must look the same */
                 { ACTION_STATUS, "ambiguous", REPLY_FAILURE, "FENCE_RESULT=ambiguous\n" },
-                { ACTION_STATUS, "ambiguous2", REPLY_DENIED, "FENCE_DECISION=deny\n" }, /* no member */
+                { ACTION_STATUS, "ambiguous2", REPLY_DENIED, "FENCE_DECISION=deny\n" }, /* not a member */
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
@@ -161,7 +161,7 @@ Test(bus, an_answer_counts_only_on_the_connection_of_the_guest) {
         fixture_end(f);
 }
 
-/* A listener that strangers have taken over says that there is one. */
+/* A compromised listener claims that there is a request. */
 Test(bus, a_request_that_the_guest_has_not_made_is_refused) {
         Fixture *f = fixture();
         uint8_t packet[WIRE_PACKET_SIZE];
@@ -308,7 +308,7 @@ Test(bus, a_report_of_a_listener_is_audited_and_nothing_more) {
         fixture_end(f);
 }
 
-/* One run of an agent, seen and repeated by somebody else who has the key. */
+/* An agent's request, observed and repeated by another key holder. */
 static uint8_t repeat(Fixture *f, const Request *r) {
         uint8_t packet[WIRE_PACKET_SIZE], response[64];
         Request again = *r;

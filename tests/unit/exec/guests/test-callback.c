@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A guest that asks by multicast is called back because the executor wants that, not the
- * listener. */
+/* The executor, not the listener, requests the callback to a multicast guest. */
 
 #include "bus-fixture.h"
 #include "callback-protocol.h"

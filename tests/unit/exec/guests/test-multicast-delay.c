@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Over multicast the host answers first on which the target runs. */
+/* Over multicast, the host that runs the target replies first. */
 
 #include <string.h>
 
@@ -24,7 +24,7 @@ Test(turn, comes_first_where_the_target_runs) {
                 unsigned seconds;
         } table[] = {
                 { "vm1", 0 }, { "vm5", 1 }, /* is off */
-                { "nobody", 2 }, { "vm3", 2 }, /* runs, but is none of the requester's business */
+                { "nobody", 2 }, { "vm3", 2 }, /* running, but not in the requester's group */
         };
         Fixture *f = fixture();
 

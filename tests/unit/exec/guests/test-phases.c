@@ -1,20 +1,20 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A listener that strangers have taken over makes every call at every moment. */
+/* A compromised listener makes every call in every phase of a session. */
 
 #include <dirent.h>
 
 #include "bus-fixture.h"
 #include "log.h"
 
-/* How far a conversation is when the call comes. */
+/* The state of the session when the call arrives. */
 typedef enum Moment {
         MOMENT_FINDING, /* Open is not answered */
         MOMENT_OPENED,
         MOMENT_PROVED,
         MOMENT_ASKED, /* nothing has happened to the domain */
         MOMENT_STARTED, /* it is being killed */
-        MOMENT_UNHEARD, /* the same, but the guest was given up */
+        MOMENT_UNHEARD, /* the same, but the session was aborted */
         MOMENT_OVER,
         _MOMENT_MAX,
 } Moment;
@@ -23,13 +23,13 @@ typedef enum What { WHAT_PROVE, WHAT_COMMIT, WHAT_COMMIT_ELSEWHERE, WHAT_ABORT, 
 
 typedef enum Guest { GUEST_OPEN, GUEST_HALF_CLOSED, GUEST_CLOSED, _GUEST_MAX } Guest;
 
-/* Whether the call is what comes next. Abort always is; to leave is no call. */
+/* Whether the session expects this call. Abort is always allowed, and disconnecting is not a call. */
 static bool is_in_turn(Moment m, What w) {
         return w == WHAT_ABORT || w == WHAT_LEAVE || (w == WHAT_PROVE && m == MOMENT_OPENED) ||
                ((w == WHAT_COMMIT || w == WHAT_COMMIT_ELSEWHERE) && m == MOMENT_PROVED);
 }
 
-/* Once it is over, or nobody is left to answer, the listener may not have heard of it yet: its calls are in vain, but no wonder. */
+/* The listener may not know yet that a session is over, so calls for it fail but are tolerated. */
 static bool is_known(Moment m, Guest g) {
         return m < MOMENT_ASKED || (m < MOMENT_UNHEARD && g == GUEST_OPEN);
 }
@@ -46,7 +46,7 @@ static size_t n_open(void) {
 
 typedef struct Scene {
         Fixture *f;
-        sd_bus *bus; /* of the listener in question */
+        sd_bus *bus; /* of the listener under test */
         uint64_t id;
         uint8_t response[64];
         Call open, commit, call;
@@ -56,7 +56,7 @@ static void call_with_id(Scene *s, const char *member, const uint8_t *bytes, int
         sd_bus_message *m = new_call(s->bus, member);
 
         cr_assert_geq(sd_bus_message_append(m, "t", s->id), 0);
-        if (fd >= 0) { /* the guest says it, if it can, and the listener passes its connection on */
+        if (fd >= 0) { /* the guest sends it, if it can, and the listener passes the connection */
                 (void) send(s->f->guest, bytes, 64, MSG_NOSIGNAL);
                 cr_assert_geq(sd_bus_message_append(m, "h", fd), 0);
         } else if (bytes)
@@ -101,8 +101,7 @@ static void reach(Scene *s, Moment m) {
         }
 }
 
-/* A worker that starts at this moment holds a copy of this process's sockets until the kernel has closed them there. So it is not enough to
- * close this one. */
+/* A worker that is starting holds copies of this process's sockets until exec closes them, so close() is not enough. */
 static void leave(sd_bus *bus) {
         int fd = sd_bus_get_fd(bus);
 
@@ -165,7 +164,7 @@ static void play(Fixture *f, Moment m, What w, Guest g) {
         if (w != WHAT_LEAVE)
                 loop_until(f->event, s.call.done || sd_bus_is_open(s.bus) <= 0);
         if (is_known(m, g) && !is_in_turn(m, w))
-                loop_until(f->event, sd_bus_is_open(s.bus) <= 0); /* who does this is dropped */
+                loop_until(f->event, sd_bus_is_open(s.bus) <= 0); /* the listener is dropped */
         go(f, true);
         free(s.call.bytes);
         (void) sd_bus_flush(s.bus);

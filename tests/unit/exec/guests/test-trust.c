@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* What policy does to a request: at Open, at Commit, and when nobody can say what the target is. */
+/* How policy applies to a request: at Open, at Commit, and when the target cannot be resolved. */
 
 #include "bus-fixture.h"
 
@@ -11,7 +11,7 @@ static void set_policy(Fixture *f, const char *conf, const char *group) {
         set_conf(f, conf);
 }
 
-/* Every byte of an answer. */
+/* Returns the whole reply. */
 static size_t answer(Fixture *f, Action action, const char *target, uint8_t ret[static 16]) {
         Call c;
 
@@ -138,11 +138,11 @@ Test(trust, the_policy_at_open_and_the_policy_at_commit_must_allow) {
                 { all, all, "vm2", REPLY_SUCCESS },
                 { all, one, "vm1", REPLY_SUCCESS },
                 { one, all, "vm1", REPLY_SUCCESS },
-                /* taken away */
+                /* revoked */
                 { all, one, "vm2", REPLY_DENIED },
                 { all, status, "vm2", REPLY_DENIED },
                 { all, others, "vm2", REPLY_DENIED },
-                /* given: not to a conversation that has begun */
+                /* granted, but not to a session in progress */
                 { one, all, "vm2", REPLY_DENIED },
                 { status, all, "vm2", REPLY_DENIED },
                 { others, all, "vm2", REPLY_DENIED },
@@ -175,7 +175,7 @@ Test(trust, a_domain_of_that_name_made_anew_is_another_one) {
         cr_assert_not_null(place);
         cr_expect_str_eq(place->domain.uuid, VM("1"));
 
-        /* what a name meant once allows nothing once it is known to mean another */
+        /* a cached name grants nothing once it is known to refer to a different domain */
         Lookup other = place->domain;
         memcpy(other.uuid, VM("3"), sizeof(other.uuid));
         set_policy(f, "", "[Group]\nMembers=" VM("3") "\nSources=key:web\n");
@@ -234,7 +234,7 @@ Test(trust, the_time_of_a_refusal_does_not_tell_whether_the_target_exists) {
         static const char *const targets[] = { "vm3", "nosuch", "ambiguous2", VM("3"), VM("f") };
         Fixture *f = fixture();
 
-        (void) request(f, ACTION_STATUS, "vm1"); /* a worker is there */
+        (void) request(f, ACTION_STATUS, "vm1"); /* starts a worker */
         for (size_t i = 0; i < ELEMENTSOF(targets); i++) {
                 uint64_t begin = now_monotonic();
 

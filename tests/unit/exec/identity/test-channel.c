@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Channels: who asks is known from the socket. */
+/* On channels, the socket identifies the requester. */
 
 #include "bus-fixture.h"
 #include "fake-manager.h"
@@ -20,7 +20,7 @@ static void make_channel(const Fixture *f, const char *name, int *ret_guest, int
         close(l);
 }
 
-/* The guest says it, and the listener says so. */
+/* The guest sends the request, and the listener calls Open. */
 static void open_frame(Fixture *f, Action action, const char *target, int guest, int host, Call *c) {
         Request r = { .action = action };
         uint8_t frame[WIRE_SERIAL_SIZE];
@@ -79,7 +79,7 @@ Test(channel, a_domain_that_is_known_by_its_socket_needs_no_key) {
         fixture_end(f);
 }
 
-/* The manager has other domains than this host, so it shows who was asked. */
+/* The oVirt engine has different domains than this host, which shows which of the two was queried. */
 Test(channel, who_asks_is_known_from_this_host_also_when_a_manager_carries_out_the_order) {
         static const struct {
                 Action action;
@@ -119,7 +119,7 @@ Test(channel, who_asks_is_known_from_this_host_also_when_a_manager_carries_out_t
         fixture_end(f);
 }
 
-/* All that a listener has of a domain that may act is its channel. */
+/* A listener cannot act for a domain just by holding its channel. */
 Test(channel, a_domain_that_says_nothing_asks_for_nothing) {
         Fixture *f = fixture();
         uint8_t frame[WIRE_SERIAL_SIZE] = {};

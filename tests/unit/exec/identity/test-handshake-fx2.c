@@ -61,7 +61,7 @@ static bool open_packet(Handshake *s, const uint8_t *packet, const char **ret_re
         return handshake_open(s, WIRE_STREAM, packet, ring, HASH_SHA256, HASH_SHA256, ret_reason);
 }
 
-/* Brings a session to the state, as a good guest of FX2 does. */
+/* Advances a handshake to this state, as a well-behaved FX2 guest does. */
 static void advance(Handshake *s, HandshakeState state, Guest *g) {
         uint8_t response[WIRE_MAC_SIZE], challenge[WIRE_CHALLENGE_SIZE];
         const char *reason = NULL;
@@ -182,7 +182,7 @@ Test(session_fx2, a_packet_of_fx2_takes_no_challenge_of_v1) {
                 }
 }
 
-/* Rule 2: somebody replaced the guest's packet by a recorded one of v1. */
+/* Rule 2: an attacker replaces the guest's packet with a recorded v1 packet. */
 Test(session_fx2, a_packet_of_v1_takes_no_challenge_of_fx2) {
         Guest g = new_guest(raw_key, 0);
         const char *reason = NULL;
@@ -257,7 +257,7 @@ Test(session_fx2, any_bit_that_the_guest_sends_changed_on_the_way_ends_it) {
                 const char *reason = NULL;
                 Handshake s;
 
-                /* g is what arrives. The guest's proof is about what it has sent itself. */
+                /* g is what the host receives. The guest's proof covers what the guest sent. */
                 sent = g;
                 uint8_t flip = (uint8_t) (1U << bit % 8), proof[WIRE_MAC_SIZE];
                 size_t i = bit / 8, behind_challenge = WIRE_PACKET_SIZE + WIRE_CHALLENGE_SIZE;
@@ -277,7 +277,7 @@ Test(session_fx2, any_bit_that_the_guest_sends_changed_on_the_way_ends_it) {
         }
 }
 
-/* T7: somebody replaces the guest's status request by a recorded off. */
+/* An attacker replaces the guest's status request with a recorded off. */
 Test(session_fx2, a_proof_authorises_its_own_packet_and_no_other) {
         Guest own = new_guest(raw_key, WIRE_FLAG_FX2), recorded;
         const Request r = {
@@ -351,7 +351,7 @@ Test(session_fx2, the_minimum_can_be_fx2_with_either_kind_of_key) {
         static const struct {
                 HashType hash, minimum;
                 uint8_t flags;
-                const char *reason; /* NULL: taken */
+                const char *reason; /* NULL: accepted */
         } table[] = {
                 { HASH_SHA256, HASH_SHA256, 0, NULL },
                 { HASH_SHA256, HASH_FX2, 0, no_fx2 },
@@ -388,7 +388,7 @@ Test(session_fx2, the_minimum_can_be_fx2_with_either_kind_of_key) {
         }
 }
 
-/* A raw key does not verify packets of keys for FX2 only, and the other way round. */
+/* A raw key does not verify packets of FX2-only keys, and vice versa. */
 Test(session_fx2, each_kind_of_key_takes_its_own_kind_of_packet_only) {
         _cleanup_(keyring_unrefp) Keyring *raw_ring = ring_of_vectors();
         const char *reason = NULL;

@@ -66,8 +66,7 @@ static bool open_with(Handshake *s, const Keyring *keys, const uint8_t *packet, 
         return handshake_open(s, WIRE_STREAM, packet, keys, HASH_SHA256, HASH_SHA256, ret_reason);
 }
 
-/* Brings a session to the state, as a good guest does. *ret_answer is the last answer of the
- * guest. */
+/* Advances a handshake to this state, as a well-behaved guest does. *ret_answer is the guest's last response. */
 static void advance(Handshake *s, HandshakeState state, uint8_t ret_answer[static WIRE_MAC_SIZE]) {
         uint8_t packet[WIRE_PACKET_SIZE], response[WIRE_MAC_SIZE], challenge[WIRE_CHALLENGE_SIZE];
         const char *reason = NULL;
@@ -222,7 +221,7 @@ Test(session, a_packet_that_no_key_verifies_is_refused_and_named) {
         cr_expect_null(s.key);
 }
 
-/* T2: two hosts have the same key. A stranger passes the challenge of one host to the other. */
+/* Reflection: two hosts share a key, and an attacker passes one host's challenge to the other. */
 Test(session, no_host_answers_the_challenge_of_another_host_with_the_same_key) {
         uint8_t packet[WIRE_PACKET_SIZE], answer[WIRE_MAC_SIZE], response[WIRE_MAC_SIZE] = { 0x77 },
                                                                  challenge[WIRE_CHALLENGE_SIZE] = { 0x77 };
@@ -244,7 +243,7 @@ Test(session, no_host_answers_the_challenge_of_another_host_with_the_same_key) {
         cr_expect(!handshake_prove(&b, ring, a.challenge, host_random, response, challenge, &reason));
 }
 
-/* Also when the packet was signed with another key than the challenge. */
+/* Even if the packet and the challenge were made with different keys. */
 Test(session, no_host_answers_a_challenge_made_with_any_of_its_keys) {
         const struct VectorKey *big = vector_key("key4096");
         uint8_t packet[WIRE_PACKET_SIZE], response[WIRE_MAC_SIZE], challenge[WIRE_CHALLENGE_SIZE];
@@ -291,7 +290,7 @@ Test(session, proves_nothing_without_a_hash) {
         }
 }
 
-/* Begins with a session that is zero. */
+/* Starts with a zeroed handshake. */
 Test(session, a_step_out_of_order_is_refused_and_closes_for_good) {
         for (HandshakeState state = HANDSHAKE_CLOSED; state < _HANDSHAKE_STATE_MAX; state++) {
                 uint8_t answer[WIRE_MAC_SIZE], response[WIRE_MAC_SIZE], challenge[WIRE_CHALLENGE_SIZE];

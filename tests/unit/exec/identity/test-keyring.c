@@ -236,7 +236,7 @@ Test(keyring, a_name_of_63_bytes_is_a_name) {
         cr_expect_eq(strlen(file_of(k, 2)), 68);
 }
 
-/* systemd gives our user access by an access list. Its mask shows in the bits of the group. */
+/* systemd grants our user access through an ACL, whose mask appears in the group bits. */
 Test(keyring, a_credential_may_show_read_access_of_the_group) {
         scratch_write("credentials/web.key", bytes, 64, 0440);
         _cleanup_(keyring_unrefp) Keyring *k = ring();
@@ -303,7 +303,7 @@ Test(keyring, old_rules_get_the_keys_that_they_had) {
         cr_expect_not(mended_has("fence_xvm", true, 8));
 }
 
-/* Only root can give a file away. Other users only see that their own file is taken. */
+/* Only root can chown a file. Other users check only that their own file is accepted. */
 Test(keyring, a_file_of_another_user_is_refused_and_the_own_is_not) {
         write_key("keys/x.key", 1);
         if (geteuid() == 0) {
@@ -352,7 +352,7 @@ Test(keyring, two_next_keys_of_one_name_are_refused) {
                 "another key already has the name web.next; rename one of the two");
 }
 
-/* The text of a key file for FX2 only. Its secret is 48 times this letter. */
+/* The text of an FX2-only key file whose secret is this character 48 times. */
 static void fx2_text(char message, char ret[static 128]) {
         static const char *const base64[] = { ['a'] = "YWFh", ['b'] = "YmJi" };
 

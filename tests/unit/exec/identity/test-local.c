@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* LocalGuestsOnly= from Open to the answer, with a kernel that says what the test wants, and what the listener passes. */
+/* LocalGuestsOnly= from Open to the reply, with a fake kernel. */
 
 #include "bus-fixture.h"
 #include "fake-kernel.h"
@@ -42,12 +42,12 @@ Test(local, a_domain_behind_a_filter_is_who_asks_and_one_without_is_in_the_audit
                                 "FENCE_REASON=group domains allows status\n" } },
                 { "vnet3", "vm2", REPLY_SUCCESS,
                         { "FENCE_REASON=group web allows status\n" } }, /* by its key */
-                { "tap3", "vm4", REPLY_DENIED, /* whoever it is */
+                { "tap3", "vm4", REPLY_DENIED, /* domain not verified */
                         { "FENCE_SOURCE_UUID=00000000-0000-4000-8000-000000000003\n",
                                 "FENCE_SOURCE_PORT=tap3\n", "FENCE_SOURCE_FILTER=none\n" } },
                 { "tap3", "vm2", REPLY_SUCCESS, { "FENCE_SOURCE_FILTER=none\n", "tcp, filter none)" } },
                 { "vnet3", "vm4", REPLY_SUCCESS, { "FENCE_REASON=group domains allows status\n" }, "vnet1" },
-                { "vnet3", "vm4", REPLY_DENIED, /* that one could say that it is this one */
+                { "vnet3", "vm4", REPLY_DENIED, /* the neighbour could spoof this domain's address */
                         { "FENCE_SOURCE_UUID=00000000-0000-4000-8000-000000000003\n",
                                 "FENCE_SOURCE_FILTER=partial\n" },
                         "tap2" },
@@ -100,7 +100,7 @@ Test(local, who_is_no_neighbour_or_no_domain_is_refused_at_open) {
         fixture_end(f);
 }
 
-/* A conversation up to what Commit answers. */
+/* Runs a session up to the reply to Commit. */
 static void commit_with(Fixture *f, uint64_t id, Call *c) {
         uint8_t response[64];
 
@@ -162,7 +162,7 @@ Test(local, over_multicast_it_holds_unless_it_is_switched_off) {
         fixture_end(f);
 }
 
-/* The kernel learns a MAC address when it sends something: at the latest when the guest is called back. */
+/* The kernel learns a MAC address when it sends to it, at the latest during the callback. */
 Test(local, whom_the_kernel_does_not_know_yet_is_looked_for_when_it_was_called_back) {
         static const struct {
                 const char *port, *target;
@@ -201,7 +201,7 @@ Test(local, whom_the_kernel_does_not_know_yet_is_looked_for_when_it_was_called_b
         fixture_end(f);
 }
 
-/* Without libvirt nobody knows which domain asks. A guest of another host must go on waiting for that host. */
+/* Without libvirt, the requester cannot be identified. Another host's guest must keep waiting for that host. */
 Test(local, a_guest_of_this_host_hears_at_once_that_no_hypervisor_answers) {
         static const char *const record[] = { "FENCE_RESULT=failed\n", "FENCE_SOURCE_PORT=vnet3\n",
                 ": it is down\n" };
@@ -237,7 +237,7 @@ Test(local, a_guest_that_hangs_up_while_it_is_looked_for_is_cancelled) {
         cr_assert_eq(send(f->guest, packet, sizeof(packet), MSG_NOSIGNAL), sizeof(packet));
         send_open(f->bus, "tcp", f->host, &c);
         loop_until(f->event, f->manager->guests.n == 1);
-        sd_bus_flush_close_unref(f->bus); /* the listener, for good */
+        sd_bus_flush_close_unref(f->bus); /* the listener disconnects */
         f->bus = NULL;
         loop_until(f->event, f->manager->guests.n == 0);
         cr_expect(audited(f, "FENCE_RESULT=cancelled\n"));

@@ -97,7 +97,7 @@ Test(neighbour, only_a_link_local_address_is_looked_for_on_one_interface) {
 
         cr_expect_eq(neighbour_find(&kernel, AF_INET6, guest6, FAKE_BRIDGE, &n), NEIGHBOUR_FOUND);
         cr_expect_eq(k.asked_scope, FAKE_BRIDGE);
-        /* with the interface given the kernel takes every address for a neighbour */
+        /* given an interface, the kernel treats every address as on-link */
         cr_expect_eq(find(&k, FAKE_BRIDGE, &n), NEIGHBOUR_FOUND);
         cr_expect_eq(k.asked_scope, 0);
 }
@@ -144,7 +144,7 @@ Test(neighbour, every_port_that_is_up_has_to_be_known) {
         cr_expect(!neighbour_knows_all_ports(&none, FAKE_BRIDGE, is_vnet, NULL));
 }
 
-/* The real kernel, as far as any machine has the same. */
+/* The real kernel, limited to what holds on any machine. */
 Test(neighbour, the_kernel_knows_its_own_addresses) {
         int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
         NeighbourKernel kernel = { neighbour_call_socket, &fd };

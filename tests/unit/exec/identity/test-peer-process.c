@@ -80,8 +80,7 @@ Test(peer_process, a_dead_peer_is_nobody) {
         channel_end(&c);
 }
 
-/* A listener that was taken over could connect to a guest agent, and give its own end the name of a
- * channel. */
+/* A compromised listener could connect to a guest agent and bind its own end to the name of a channel. */
 Test(peer_process, an_end_that_connects_may_have_no_path) {
         Channel c = { .directory = "/tmp/test-peer-process-XXXXXX" };
         struct sockaddr_un agent, ours = { .sun_family = AF_UNIX };

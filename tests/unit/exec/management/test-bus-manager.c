@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The management interface, on a bus of the test's own. tests/lab/explain covers polkit. */
+/* The management interface, on a private D-Bus daemon. tests/lab/explain covers polkit. */
 
 #include <spawn.h>
 #include <sys/wait.h>
@@ -166,7 +166,7 @@ static int on_members(sd_bus_message *m, void *userdata, sd_bus_error *error) {
                         n += (size_t) snprintf(text + n, 512 - n, "%s %s %s %s, ", group, name,
                                 *uuid ? uuid + strlen(uuid) - 1 : "-", on ? "on" : "off");
         }
-        text[n] = '.'; /* the answer is there */
+        text[n] = '.'; /* marks the reply as received */
         return 0;
 }
 

@@ -30,7 +30,7 @@ Test(brake, each_limit_holds_what_is_over_it_and_nothing_else) {
         static const struct {
                 FenceLimitSettings settings;
                 unsigned own, neighbour, stranger; /* how many of 1000 pass; asked in this order */
-                FenceLimitVerdict verdict; /* for one more of the stranger */
+                FenceLimitVerdict verdict; /* for one more from the outsider */
         } table[] = {
                 { { 120, 300, 600 }, 120, 120, 120, FENCE_LIMIT_REQUESTER },
                 { { 120, 200, 600 }, 120, 80, 120, FENCE_LIMIT_REQUESTER },

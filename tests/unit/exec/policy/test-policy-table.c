@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Checks every row of tests/policy/table.json with all the code that is pure: it reads the
- * requester, resolves the target, and asks policy. tests/lab/explain asks a running executor the
- * same. */
+/* Checks every row of tests/policy/table.json without I/O: parses the requester, resolves the target and checks the
+ * policy. tests/lab/explain checks the same rows against a running executor. */
 
 #include <criterion/criterion.h>
 #include <stdio.h>

@@ -65,7 +65,7 @@ static Requester requester(const char *text) {
         return i;
 }
 
-/* policy_check(), after making sure that all other ways to ask lead to the same verdict. */
+/* policy_check(), after verifying that the other entry points give the same verdict. */
 static Verdict check(const Policy *p, const Requester *who, Action action, const PolicyDomain *domain,
         Reason *ret_reason) {
         Verdict v = policy_check(p, who, action, domain, ret_reason);
@@ -171,14 +171,14 @@ Test(policy, tells_before_anything_is_resolved_who_can_be_allowed_nothing) {
         }
 }
 
-/* A cluster finds out by it that it cannot fence. */
+/* Monitor tells a cluster that it cannot fence. */
 Test(policy, monitor_is_allowed_to_whoever_can_switch_something_off) {
         static const struct {
                 const char *requester;
                 Verdict verdict;
         } table[] = {
                 { "key:web", VERDICT_ALLOW },
-                { "key:db", VERDICT_DENY }, /* may ask only */
+                { "key:db", VERDICT_DENY }, /* queries only */
                 { "key:nobody", VERDICT_DENY },
                 { UUID2, VERDICT_ALLOW },
                 { UUID3 " self3", VERDICT_DENY },
@@ -286,7 +286,7 @@ Test(policy, nobody_switches_off_what_never_names) {
                 { "key:web", ACTION_OFF, { "", UUID1, "" }, UUID1 " is protected by Never=" },
                 { "key:web", ACTION_OFF, { "web2", UUID3, "x pet" }, "web2 is protected by Never=" },
                 { "key:web", ACTION_OFF, { "web2", UUID3, "pets x" }, NULL },
-                /* requesters without the right to do it do not hear of Never= */
+                /* unauthorized requesters do not learn about Never= */
                 { "key:db", ACTION_OFF, { "web1", UUID3, "" }, "group db does not allow off" },
                 { "key:no", ACTION_OFF, { "web1", UUID3, "" },
                         "key:no with key:no is a source of no group" },
@@ -361,7 +361,7 @@ Test(policy, knows_who_is_in_any_group) {
         cr_expect(policy_has_member(all, DOMAIN("any", UUID3)), "without groups everybody is");
 }
 
-/* T22: somebody who may name domains gives one the UUID of another as its name. */
+/* An attacker who can name domains gives one the UUID of another as its name. */
 Test(policy, a_domain_named_like_the_uuid_of_a_member_is_no_member) {
         _cleanup_(policy_unrefp) Policy *p = example();
         const Requester who = requester("key:web"), impostor = requester(UUID3 " " UUID1);
@@ -370,7 +370,7 @@ Test(policy, a_domain_named_like_the_uuid_of_a_member_is_no_member) {
         cr_expect_eq(check(p, &impostor, ACTION_OFF, DOMAIN("web2", ""), NULL), VERDICT_DENY);
 }
 
-/* A requester with a name but no UUID is no proven domain. */
+/* A name without a UUID is not a verified domain. */
 Test(policy, a_name_without_a_uuid_makes_no_requester_a_member) {
         _cleanup_(policy_unrefp) Policy *p = example();
         Requester who = requester("key:nobody");

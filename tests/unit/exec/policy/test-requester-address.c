@@ -10,7 +10,7 @@
 
 #include "policy/requester.h"
 
-/* The kernel says nothing about most of these fields. */
+/* Most of these fields do not come from the kernel. */
 static const Requester before = {
         .transport = "tcp",
         .key = "default",
