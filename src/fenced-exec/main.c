@@ -81,8 +81,8 @@ static int on_accepted(sd_event_source *s, const siginfo_t *si, void *userdata) 
                 accept_configuration(m);
         else if (si->si_code != CLD_EXITED || si->si_status != 0)
                 log_warning(
-                        "There is no copy of the configuration in " LAST_GOOD_CONF_DIR
-                        ". If a file has a mistake at the next start, an older configuration counts, or none.");
+                        "Cannot save a copy of the configuration in " LAST_GOOD_CONF_DIR
+                        ". If a file is invalid at the next start, an older copy is used, if there is one.");
         return 0;
 }
 
@@ -218,7 +218,7 @@ static int run(void) {
         if (r >= 0)
                 r = sd_event_add_post(event, NULL, on_post, m);
         if (r < 0)
-                return log_error_errno(r, "Cannot serve: %m");
+                return log_error_errno(r, "Cannot set up the buses and event sources: %m");
         /* Domain lists are large and rare. By default, glibc would keep their memory for reuse. */
         (void) mallopt(M_MMAP_THRESHOLD, 64 * 1024);
         lock_memory();
@@ -281,7 +281,8 @@ int main(int argc, char *argv[]) {
                 (void) puts("fenced-exec " BUILD_VERSION);
                 return EXIT_SUCCESS;
         }
-        (void) fputs("fenced-exec is started by fence-virt-exec.socket. You may use: fenced-exec --check\n",
+        (void) fputs(
+                "fenced-exec is started by fence-virt-exec.socket. To validate the configuration, run: fenced-exec --check\n",
                 stderr);
         return EXIT_FAILURE;
 }

@@ -71,9 +71,8 @@ static void say_what_v1_costs(const Settings *s, const Keyring *k) {
         size_t n = s->minimum_hash == HASH_FX2 ? 0 : keyring_v1_files(k, files, sizeof(files));
 
         if (n > 0)
-                log_notice(
-                        "%s %s: v1 is allowed, whose answers can be forged by whoever is on the path; see "
-                        "fence-virt-keys(5), FX2.",
+                log_notice("%s %s: v1 is allowed, so an on-path attacker can forge replies; see "
+                           "fence-virt-keys(5), FX2.",
                         n == 1 ? "Key" : "Keys", files);
 }
 
@@ -245,7 +244,7 @@ void manager_status(const Manager *m, char *buffer, size_t size) {
                         "The files have changed since they were loaded. Run: systemctl reload fence-virt-exec");
         else if (n_keys == 0)
                 (void) snprintf(buffer, size,
-                        "No key: nobody who asks over a network can be believed. See fence-virt-keys(5).");
+                        "No keys configured; TCP and multicast requests will be rejected. See fence-virt-keys(5).");
         else if (m->hosts && *hosts_gate_reason(m->hosts))
                 (void) snprintf(buffer, size, "The start gate is closed: %s", hosts_gate_reason(m->hosts));
         else if (find_trouble(m, &m->dispatcher.backends, buffer, size) ||
@@ -257,8 +256,8 @@ void manager_status(const Manager *m, char *buffer, size_t size) {
                 if (backend_kind_is_remote(rules->settings->backend))
                         (void) snprintf(buffer + n, size - n, " (%s)", backend);
         } else if (n_groups == 0 && rules->settings->policy_default == POLICY_DEFAULT_DENY)
-                (void) snprintf(
-                        buffer, size, "No group: nobody may fence anything. See fence-virt-groups(5).");
+                (void) snprintf(buffer, size,
+                        "No groups configured; all fencing requests will be denied. See fence-virt-groups(5).");
         else
                 (void) snprintf(buffer, size,
                         "Ready. Keys: %zu, groups: %zu, hypervisors: %zu. %s.%s%s%s%s%s%s", n_keys, n_groups,

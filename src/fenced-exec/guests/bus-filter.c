@@ -94,7 +94,7 @@ static Step authenticate(BusFilter *g, const char **ret_reason) {
                 return refuse(ret_reason, "a descriptor before the first message");
         g->authenticated = found && g->buffer + g->size == found + sizeof(begin);
         if (!g->authenticated && g->size == BUS_AUTH_MAX)
-                return refuse(ret_reason, "an authentication without an end");
+                return refuse(ret_reason, "an oversized authentication exchange");
         return STEP_ON;
 }
 
@@ -131,7 +131,7 @@ static Step forward(BusFilter *g, const char **ret_reason) {
         if (n < 0)
                 return errno == EAGAIN || errno == EINTR
                                ? STEP_BUSY
-                               : refuse(ret_reason, "its message cannot be passed on");
+                               : refuse(ret_reason, "cannot forward its message to sd-bus");
         g->fd = safe_close(g->fd); /* sent with the first byte */
         g->sent += (size_t) n;
         if (g->sent < g->size)
@@ -162,7 +162,7 @@ static Step step(BusFilter *g, const char **ret_reason) {
 static int on_late(sd_event_source *source, uint64_t usec, void *userdata) {
         BusFilter *g = userdata;
 
-        g->handler->refused("a message without an end", g->userdata);
+        g->handler->refused("timed out waiting for the rest of a message", g->userdata);
         return 0;
 }
 

@@ -54,5 +54,5 @@ void bus_peer_check_unread(BusPeer *p) {
         uint64_t n = 0;
 
         if (sd_bus_get_n_queued_write(p->bus, &n) >= 0 && bus_unread_is_over(&p->unread, n))
-                bus_peer_drop(p, "it does not read its answers");
+                bus_peer_drop(p, "it does not read its replies");
 }

@@ -7,12 +7,12 @@
 #include <sys/socket.h>
 
 static const char *const refusal_reasons[_REFUSAL_REASON_MAX] = {
-        [REFUSED_SIZE] = "not the size of a request",
-        [REFUSED_SYNTAX] = "not a request in the form that agents send",
+        [REFUSED_SIZE] = "invalid request size",
+        [REFUSED_SYNTAX] = "malformed request",
         [REFUSED_NOT_TO_GROUP] = "sent to an address of this host instead of the multicast group",
-        [REFUSED_INTERFACE] = "came in on an interface that is not served",
-        [REFUSED_CALLBACK_ADDRESS] = "asks for a call-back to this host, or to another address than its own",
-        [REFUSED_CALLBACK_PORT] = "asks for a call-back to a privileged port",
+        [REFUSED_INTERFACE] = "received on an interface that is not served",
+        [REFUSED_CALLBACK_ADDRESS] = "the callback address is on this host or differs from the source",
+        [REFUSED_CALLBACK_PORT] = "the callback port is privileged",
 };
 
 static void on_gone(Session *c, void *userdata) {
@@ -51,7 +51,7 @@ static int find_in(BusPeer *p, uint64_t id, Phase phase, Session **ret) {
         if (!c)
                 return -ENXIO;
         if (c->phase != phase) {
-                bus_peer_drop(p, "a call out of turn");
+                bus_peer_drop(p, "a call out of sequence");
                 return -EPROTO;
         }
         *ret = c;
@@ -72,9 +72,9 @@ static int error_reply(int r, sd_bus_error *error) {
                 return sd_bus_error_set_const(error, BUS_ERROR_REFUSED, "Refused");
         case -EALREADY:
                 return sd_bus_error_set_const(
-                        error, BUS_ERROR_DUPLICATE, "Another conversation has this request");
+                        error, BUS_ERROR_DUPLICATE, "Another session has this request");
         case -EBUSY:
-                return sd_bus_error_set_const(error, BUS_ERROR_BUSY, "Too many conversations");
+                return sd_bus_error_set_const(error, BUS_ERROR_BUSY, "Too many sessions");
         default:
                 return r;
         }

@@ -72,7 +72,7 @@ void session_report(Guests *all, const Origin *origin, const char *reason) {
 }
 
 static int on_expired(sd_event_source *s, uint64_t usec, void *userdata) {
-        session_abort(userdata, "the conversation took too long");
+        session_abort(userdata, "the session timed out");
         return 0;
 }
 
@@ -84,7 +84,7 @@ static const char *answer_open(Session *c) {
 
         if (c->form == FORM_MULTICAST && callback_ask(c->guests->callback, &c->request.requester,
                                                  c->handshake.request.port, &call) < 0)
-                return "the guest cannot be called back: restart fence-virt-callback.socket";
+                return "cannot connect back to the guest: restart fence-virt-callback.socket";
         c->phase = c->keyless ? PHASE_PROVED : PHASE_OPENED;
         (void) (call < 0 ? sd_bus_reply_method_return(c->call, "t", c->id)
                          : sd_bus_reply_method_return(c->call, "th", c->id, call));
@@ -184,7 +184,7 @@ static bool decode(Session *c, const uint8_t *bytes, const char **ret_reason) {
 
         c->keyless = c->form == FORM_FRAME || (c->form == FORM_VSOCK && wire_is_unsigned(bytes));
         c->identify.must = c->keyless;
-        *ret_reason = "not a request in the form that agents send";
+        *ret_reason = "malformed request";
         if (!c->keyless)
                 valid = handshake_open(
                         x, kind, bytes, c->keyring, s->minimum_hash, challenge_hash, ret_reason);
@@ -238,9 +238,9 @@ int session_open(Guests *all, Origin *origin, const uint8_t *bytes, Session **re
         if (!decode(c, bytes, &reason))
                 return refuse(c, reason);
         if (c->form == FORM_MULTICAST && calls_back_elsewhere(c))
-                return refuse(c, "the packet asks for a call-back to another address than it came from");
+                return refuse(c, "the callback address differs from the source address of the packet");
         if (!c->keyless && !replay_is_fresh(all->replay, bytes))
-                return refuse(c, "this very packet was seen before: a replay");
+                return refuse(c, "replayed packet");
         reason = limits_admit(all->limits, &all->dispatcher->rules.settings->limits, &c->request.requester,
                 c->form, c->handshake.request.action, now_of(c), &c->hold);
         if (reason)
@@ -275,7 +275,7 @@ const char *session_identify(Session *c, sd_bus_message *call) {
 
         c->call = sd_bus_message_ref(call);
         if (leaves_monitor_to_others(c))
-                return "it may fence nobody here; another host may answer";
+                return "the requester may fence no domain here; another host may answer";
         if (has_turn(c))
                 return multicast_delay_start(&c->turn) < 0
                                ? "too many requests are waiting for the hypervisors"
@@ -294,7 +294,7 @@ const char *session_identify(Session *c, sd_bus_message *call) {
 
 const char *session_prove(Session *c, const uint8_t guest_challenge[static WIRE_CHALLENGE_SIZE],
         uint8_t ret_response[static WIRE_MAC_SIZE], uint8_t ret_challenge[static WIRE_CHALLENGE_SIZE]) {
-        const char *reason = "there is no randomness for a challenge";
+        const char *reason = "cannot get random bytes for a challenge";
         uint8_t random[32];
 
         if (random_bytes(random, sizeof(random)) < 0 ||
@@ -317,7 +317,7 @@ static const char *doubt(Session *c) {
         const char *reason = NULL;
 
         if (!identify_is_same_peer(&c->identify, c->fd))
-                return "the guest's connection is not the one that its request came by";
+                return "the guest's connection does not match the origin of its request";
         if (!c->keyless && recv(c->fd, response, sizeof(response), MSG_DONTWAIT) != sizeof(response))
                 return "there is no answer to our challenge on the guest's connection";
         if (!c->keyless && !handshake_commit(&c->handshake, response, &reason))
@@ -338,7 +338,7 @@ const char *session_commit(Session *c, int fd, sd_bus_message *call) {
         if (reason)
                 return reason;
         if (sd_event_add_io(e->event, &c->hangup, fd, EPOLLRDHUP, on_hangup, c) < 0)
-                return "its connection cannot be watched";
+                return "cannot watch the guest's connection";
         switch (identify_late(&c->identify,
                 policy_uses_labels(c->policy) || policy_uses_labels(e->rules.policy),
                 c->request.deadline_usec, &reason)) {
@@ -368,7 +368,7 @@ static bool deliver(Session *c, const uint8_t *bytes, size_t size) {
         if (r >= 0)
                 r = sd_bus_send(NULL, m, NULL);
         if (r < 0) {
-                log_error_errno(r, "Cannot hand an answer to the listener: %m");
+                log_error_errno(r, "Cannot send a reply to the listener: %m");
                 return false;
         }
         c->call = sd_bus_message_unref(c->call);
@@ -409,7 +409,7 @@ static bool on_answer(const RequestResult *result, void *userdata) {
 
 static const char *act(Session *c) {
         return request_new(c->guests->dispatcher, &c->request, c->policy, on_answer, c, &c->context) < 0
-                       ? "there is no memory for another order"
+                       ? "out of memory"
                        : NULL;
 }
 
@@ -425,11 +425,9 @@ static bool was_answered(const Session *c) {
 
 void session_abort(Session *c, const char *reason) {
         static const char *const before[_HANDSHAKE_STATE_MAX] = {
-                [HANDSHAKE_OPENED] =
-                        "the guest was not heard of again (over multicast: it could not be called back, or "
-                        "asked too often; is 1229/tcp open there?)",
-                [HANDSHAKE_PROVED] =
-                        "the guest did not answer our challenge (another key, or another -C hash?)",
+                [HANDSHAKE_OPENED] = "the guest sent no challenge (multicast: the callback failed or was "
+                                     "rate limited; is 1229/tcp open on the guest?)",
+                [HANDSHAKE_PROVED] = "the guest did not answer our challenge (different key or -C hash?)",
         };
 
         c->hangup = sd_event_source_disable_unref(c->hangup);
@@ -441,7 +439,7 @@ void session_abort(Session *c, const char *reason) {
         }
         if (c->turn.yields && c->handshake.state == HANDSHAKE_OPENED)
                 reason =
-                        "the domain does not run here, and the guest did not wait: another host has answered it, "
+                        "the domain is not running here, and the guest did not wait: another host has answered it, "
                         "or it is gone";
         else if (!c->keyless && before[c->handshake.state])
                 reason = before[c->handshake.state];

@@ -14,7 +14,7 @@ static bool refuse(Handshake *s, const char **ret_reason, const char *reason) {
 
 static const char *too_weak(const Request *q, bool fx2, HashType minimum) {
         if (minimum == HASH_FX2 && !fx2)
-                return "the guest does not speak FX2, which MinimumHash= asks for";
+                return "the guest does not use FX2, which MinimumHash= requires";
         if (q->hash < (minimum == HASH_FX2 ? HASH_SHA256 : minimum))
                 return "the hash of the packet is weaker than MinimumHash= allows";
         return NULL;
@@ -24,7 +24,7 @@ bool handshake_open(Handshake *s, WireKind kind, const uint8_t packet[static WIR
         const Keyring *keys, HashType minimum, HashType challenge_hash, const char **ret_reason) {
         *s = (Handshake){ .challenge_hash = challenge_hash };
         if (wire_decode_packet(packet, kind, &s->request) < 0)
-                return refuse(s, ret_reason, "the packet is not in the form that guests send");
+                return refuse(s, ret_reason, "malformed packet");
         s->fx2 = s->request.flags & WIRE_FLAG_FX2;
         const char *reason = too_weak(&s->request, s->fx2, minimum);
         if (reason)
@@ -41,13 +41,13 @@ bool handshake_open(Handshake *s, WireKind kind, const uint8_t packet[static WIR
 static const char *bad_challenge(
         const Handshake *s, const Keyring *keys, const uint8_t guest_challenge[static WIRE_CHALLENGE_SIZE]) {
         if (keyring_is_host_challenge(keys, guest_challenge))
-                return "the challenge was made by a host with the same key: a reflection";
+                return "reflection: the challenge came from a host with the same key";
         if (s->fx2)
                 return wire_is_fx2_challenge(guest_challenge)
                                ? NULL
-                               : "the packet says FX2 but the challenge does not: one of them was exchanged on the way";
+                               : "the packet says FX2 but the challenge does not: one of them was replaced in transit";
         if (wire_is_fx2_challenge(guest_challenge))
-                return "the challenge says FX2 but the packet does not: one of them was exchanged on the way";
+                return "the challenge says FX2 but the packet does not: one of them was replaced in transit";
         if (wire_looks_like_packet(guest_challenge))
                 return "the challenge could be the beginning of a packet";
         return NULL;
@@ -61,7 +61,7 @@ bool handshake_prove(Handshake *s, const Keyring *keys,
         Fx2Transcript t;
 
         if (s->state != HANDSHAKE_OPENED)
-                return refuse(s, ret_reason, "the challenge comes at the wrong time");
+                return refuse(s, ret_reason, "the challenge is out of sequence");
         const char *reason = bad_challenge(s, keys, guest_challenge);
         if (reason)
                 return refuse(s, ret_reason, reason);
@@ -91,10 +91,10 @@ static bool answers_challenge(const Handshake *s, const uint8_t guest_response[s
 bool handshake_commit(
         Handshake *s, const uint8_t guest_response[static WIRE_MAC_SIZE], const char **ret_reason) {
         if (s->state != HANDSHAKE_PROVED)
-                return refuse(s, ret_reason, "the answer comes at the wrong time");
+                return refuse(s, ret_reason, "the response is out of sequence");
         if (!answers_challenge(s, guest_response))
                 return refuse(s, ret_reason,
-                        "the answer to our challenge is wrong: the guest has another key or hash");
+                        "wrong response to the challenge: the guest uses a different key or hash");
         s->state = HANDSHAKE_COMMITTED;
         return true;
 }

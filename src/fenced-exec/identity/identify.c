@@ -49,7 +49,7 @@ static void on_domain(const QueryResult *result, void *userdata) {
         Requester *r = i->requester;
         const Lookup *d = result->domain;
         const char *last_error =
-                result->last_error[0] ? result->last_error : "no running domain of ours asks here";
+                result->last_error[0] ? result->last_error : "the requester is not a running local domain";
         bool found = result->outcome == RESOLVE_FOUND && d->power == POWER_ON;
 
         i->query = NULL;

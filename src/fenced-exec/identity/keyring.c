@@ -135,7 +135,7 @@ static int add_key(const char *path, const char *file, const Loading *l) {
 
         if (!take_name(file, &key))
                 return conf_refuse(l->error, path, 0,
-                        "the name of a key is 1 to %d bytes of text without blanks, and " KEYRING_NEXT
+                        "the name of a key is 1 to %d bytes of text without spaces, and " KEYRING_NEXT
                         " once at its end; rename the file",
                         WIRE_TARGET_MAX);
         _cleanup_(auth_key_freep) AuthKey *auth = NULL;

@@ -153,19 +153,20 @@ bool neighbour_knows_all_ports(const NeighbourKernel *kernel, uint32_t bridge,
 
 const char *neighbour_outcome_reason(NeighbourOutcome o) {
         static const char *const reasons[_NEIGHBOUR_OUTCOME_MAX] = {
-                [NEIGHBOUR_UNKNOWN] = "LocalGuestsOnly=yes, and the kernel does not say where the guest is; "
-                                      "after an upgrade, restart fence-virt-exec.socket",
+                [NEIGHBOUR_UNKNOWN] =
+                        "LocalGuestsOnly=yes, and the kernel query for the guest's port failed; "
+                        "after an upgrade, restart fence-virt-exec.socket",
                 [NEIGHBOUR_FOUND] = "found",
                 [NEIGHBOUR_THIS_HOST] =
                         "LocalGuestsOnly=yes, and the request came from an address of this host",
                 [NEIGHBOUR_NO_ROUTE] = "LocalGuestsOnly=yes, and there is no route to the guest",
                 [NEIGHBOUR_ROUTED] = "LocalGuestsOnly=yes, and the guest is behind a gateway",
-                [NEIGHBOUR_ELSEWHERE] = "LocalGuestsOnly=yes, and the route to the guest leaves by another "
-                                        "interface than the request came in by",
+                [NEIGHBOUR_ELSEWHERE] = "LocalGuestsOnly=yes, and the route to the guest uses a different "
+                                        "interface than the request arrived on",
                 [NEIGHBOUR_NO_BRIDGE] =
                         "LocalGuestsOnly=yes, and the guest is not on a Linux bridge, so nothing "
                         "tells guests apart; for macvtap, Open vSwitch, and guests of other "
-                        "hosts, say LocalGuestsOnly=no",
+                        "hosts, set LocalGuestsOnly=no",
                 [NEIGHBOUR_NO_ENTRY] =
                         "LocalGuestsOnly=yes, and the guest is not in the kernel's neighbour table",
                 [NEIGHBOUR_NO_PORT] =

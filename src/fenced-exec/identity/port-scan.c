@@ -25,8 +25,8 @@ static void on_listed(const QueryResult *result, void *userdata) {
         list_names(result->records, result->n_records, may_lie, NULL, names, sizeof(names));
         if (names[0] && !s->said)
                 log_notice(
-                        "LocalGuestsOnly=yes: these domains may take the addresses of others on their bridge, "
-                        "so rights there do not depend on which domain asks. To change that, give them the "
+                        "LocalGuestsOnly=yes: these domains can spoof the addresses of others on their bridge, "
+                        "so requests from it get no per-domain rights. To change that, give them the "
                         "filter clean-traffic with IP=: %s",
                         names);
         s->said = true;

@@ -21,8 +21,8 @@ static void set_aside(const char *path) {
         char aside[4096];
 
         (void) snprintf(aside, sizeof(aside), "%s.bad", path);
-        log_warning("%s is damaged or was not written by fenced-exec, so its list of used packets is lost: "
-                    "somebody who recorded one could use it again. The file is now %s.",
+        log_warning("%s is damaged or was not written by fenced-exec, so its replay cache is lost: "
+                    "recorded requests could be replayed. Renaming it to %s.",
                 path, aside);
         if (rename(path, aside) < 0)
                 log_warning_errno(errno, "Cannot rename %s to %s: %m", path, aside);
@@ -128,8 +128,7 @@ static void fill_from_copy(ReplayRing *ring, const char *path) {
                 set_aside(path);
         else if (r != -ENOENT)
                 log_warning_errno(r,
-                        "Cannot read the list of used packets, %s: %m. Somebody who recorded one could use it again.",
-                        path);
+                        "Cannot read the replay cache %s: %m. Recorded requests could be replayed.", path);
 }
 
 /* Maps or creates the file in /run, and falls back to anonymous memory. NULL if out of memory. */
@@ -143,9 +142,8 @@ static ReplayRing *get_ring(const char *path, bool *ret_new) {
         if (r == -EBADMSG || r == -ENOENT)
                 r = map_new(path, &ring);
         if (r < 0) {
-                log_warning_errno(r,
-                        "Cannot use %s: %m. If the executor is killed, it forgets which packets were used.",
-                        path);
+                log_warning_errno(
+                        r, "Cannot use %s: %m. If the executor is killed, the replay cache is lost.", path);
                 (void) replay_ring_new(&ring);
         }
         return ring;

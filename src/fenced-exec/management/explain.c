@@ -163,7 +163,7 @@ static void on_authorized(bool allowed, void *userdata) {
 }
 
 static int on_deadline(sd_event_source *s, uint64_t usec, void *userdata) {
-        fail(userdata, SD_BUS_ERROR_TIMEOUT, "There was no answer from polkit or the hypervisors in time");
+        fail(userdata, SD_BUS_ERROR_TIMEOUT, "Timed out waiting for polkit or the hypervisors");
         return 0;
 }
 

@@ -32,7 +32,7 @@ static const struct Clue {
         { BACKEND_OVIRT, NULL, { "VARIANT_ID=ovirt-node" }, "this host is an oVirt Node" },
         { BACKEND_OVIRT, "/etc/vdsm/vdsm.id", {}, "an oVirt engine manages this host" },
         { BACKEND_OVIRT, MANAGER_CONF, {}, MANAGER_CONF " exists" },
-        { BACKEND_CLUSTER, CLUSTER_SOCKET_PATH, {}, "fence-virt-cluster.socket runs" },
+        { BACKEND_CLUSTER, CLUSTER_SOCKET_PATH, {}, "fence-virt-cluster.socket is active" },
         /* A stopped socket does not turn a cluster into a single host. */
         { BACKEND_CLUSTER, "/etc/systemd/system/*.wants/fence-virt-cluster.socket", {},
                 "fence-virt-cluster.socket is enabled" },
@@ -50,7 +50,7 @@ int backend_kind_parse(const char *value, void *target, const char **reason) {
                         *(BackendKind *) target = (BackendKind) i;
                         return 0;
                 }
-        *reason = "say auto, rhevm, ovirt, cluster, amqp, delegate or libvirt";
+        *reason = "expected auto, rhevm, ovirt, cluster, amqp, delegate or libvirt";
         return -EINVAL;
 }
 

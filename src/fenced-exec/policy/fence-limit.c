@@ -87,12 +87,9 @@ bool fence_limit_should_report(FenceLimit *b, FenceLimitVerdict verdict, uint64_
 
 const char *fence_limit_reason(FenceLimitVerdict verdict) {
         static const char *const reasons[_FENCE_LIMIT_VERDICT_MAX] = {
-                [FENCE_LIMIT_REQUESTER] =
-                        "the requester has fenced as often within a minute as FencesPerMinuteRequester= allows",
-                [FENCE_LIMIT_KEY] =
-                        "holders of this key have fenced as often within a minute as FencesPerMinuteKey= allows",
-                [FENCE_LIMIT_HOST] =
-                        "this host has fenced as often within a minute as FencesPerMinuteHost= allows",
+                [FENCE_LIMIT_REQUESTER] = "the requester has reached the limit FencesPerMinuteRequester=",
+                [FENCE_LIMIT_KEY] = "this key has reached the limit FencesPerMinuteKey=",
+                [FENCE_LIMIT_HOST] = "this host has reached the limit FencesPerMinuteHost=",
         };
 
         return reasons[verdict];

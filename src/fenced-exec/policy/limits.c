@@ -90,8 +90,8 @@ static LimitRequester *get(Limits *l, const Requester *who, unsigned class) {
 const char *limits_admit(Limits *l, const LimitSettings *s, const Requester *requester, unsigned class,
         Action action, uint64_t now_usec, LimitHold *ret_hold) {
         static const char *const too_often[_LIMIT_KIND_MAX] = {
-                [LIMIT_QUERY] = "the requester asks more often than QuestionsPerSec= allows",
-                [LIMIT_ACTION] = "the requester acts more often than ActionsPerSec= allows",
+                [LIMIT_QUERY] = "the requester sends more queries than QuestionsPerSec= allows",
+                [LIMIT_ACTION] = "the requester sends more actions than ActionsPerSec= allows",
         };
         LimitKind kind = action_changes_power(action) ? LIMIT_ACTION : LIMIT_QUERY;
         LimitRequester *r = get(l, requester, class);
@@ -101,7 +101,7 @@ const char *limits_admit(Limits *l, const LimitSettings *s, const Requester *req
         if (!bucket_take(&r->buckets[kind], s->requester[kind], now_usec))
                 return too_often[kind];
         if (class >= LIMITS_CLASSES_MAX || !bucket_take(&l->classes[class][kind], s->listener, now_usec))
-                return "more requests come by this kind of listener than ListenerPerSec= allows";
+                return "this transport receives more requests than ListenerPerSec= allows";
         r->in_flight[kind]++;
         *ret_hold = (LimitHold){ .requester = r, .kind = kind };
         return NULL;

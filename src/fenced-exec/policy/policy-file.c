@@ -63,9 +63,9 @@ int policy_check_member_word(const char *word, const char **reason) {
 
         if (strchr(word, '"'))
                 *reason =
-                        "write names without quotes; if a name has a blank or a quote in it, write the UUID instead";
+                        "write names without quotes; if a name contains a space or a quote, write the UUID instead";
         else if (strchr(word, ','))
-                *reason = "separate members by blanks; if a name has a comma in it, write the UUID instead";
+                *reason = "separate members by spaces; if a name has a comma in it, write the UUID instead";
         else if (strncmp(word, POLICY_METADATA, strlen(POLICY_METADATA)) == 0 &&
                  !wire_target_is_valid(label))
                 *reason = "metadata: needs a label, 1 to 63 bytes";
@@ -142,8 +142,7 @@ static int take_network(
         policy_network_text(family, address, bits, ret);
         policy_network_text(family, address, family == AF_INET ? 32 : 128, host);
         if (strncmp(host, ret, strcspn(host, "/") + 1) != 0)
-                return refuse(r, reason, "\"%.*s\" has bits set behind the prefix; did you mean %s?", SHOWN,
-                        word, ret);
+                return refuse(r, reason, "\"%.*s\" has host bits set; did you mean %s?", SHOWN, word, ret);
         (family == AF_INET ? r->policy->prefix_used : r->policy->prefix6_used)[bits] = true;
         return 0;
 }
@@ -177,7 +176,7 @@ static int take_action(Reading *r, const char *word, const char **reason) {
         Action a;
 
         if (action_from_string(word, &a) < 0 || !(all_actions & 1U << a))
-                return refuse(r, reason, "\"%.*s\" cannot stand here; write off, reboot, on, status or list",
+                return refuse(r, reason, "\"%.*s\" is not valid here; write off, reboot, on, status or list",
                         SHOWN, word);
         r->policy->groups[r->group].actions |= 1U << a;
         return 0;

@@ -301,7 +301,7 @@ static Verdict check_requester(const Policy *p, const Requester *requester, Acti
                 return decide(VERDICT_DENY, ret_reason, "", "unknown action");
         if (!*requester->key && !*requester->uuid)
                 return decide(VERDICT_DENY, ret_reason, "",
-                        "neither a key nor a proven domain vouches for the requester");
+                        "the requester has neither a key nor a verified domain");
         if (p->n_groups == 0) {
                 bool allow = p->policy_default == POLICY_DEFAULT_ALLOW;
 
@@ -316,7 +316,7 @@ static Verdict check_requester(const Policy *p, const Requester *requester, Acti
         const PolicyGroup *group = deciding_group(p, action, sources, sources);
         if (group)
                 return decide_by_group(group, action, " to its members", ret_reason);
-        return decide(VERDICT_DENY, ret_reason, "", "%.*s%s%.*s is a source of no group", SHOWN,
+        return decide(VERDICT_DENY, ret_reason, "", "%.*s%s%.*s is not a source of any group", SHOWN,
                 *requester->source ? requester->source : "the requester",
                 *requester->key ? " with key:" : "", SHOWN, requester->key);
 }
@@ -346,7 +346,7 @@ static Verdict check_domain(const PolicyScope *s, const PolicyDomain *domain, Re
         (void) add_groups_of_domain(&p->members, domain, &groups);
         const PolicyGroup *group = deciding_group(p, s->action, &s->sources, &groups);
         return group ? decide_by_group(group, s->action, "", ret_reason)
-                     : decide(VERDICT_DENY, ret_reason, "", "%.*s is a member of no group of the requester",
+                     : decide(VERDICT_DENY, ret_reason, "", "%.*s is not in any of the requester's groups",
                                SHOWN, shown);
 }
 

@@ -106,21 +106,21 @@ static const char *take_word(const char *word, Requester *r) {
 
         if (strncmp(word, "key:", 4) == 0) {
                 if (*r->key || !wire_target_is_valid(word + 4))
-                        return "say key:NAME once, with a name of 1 to 63 bytes";
+                        return "specify key:NAME once, with a name of 1 to 63 bytes";
                 (void) snprintf(r->key, sizeof(r->key), "%s", word + 4);
         } else if (strncmp(word, "cid:", 4) == 0) {
                 if (r->family != AF_UNSPEC || !policy_parse_cid(word + 4, &cid))
-                        return "say one cid:N, or one address; guests have 3 and above";
+                        return "specify one cid:N or one address; guest CIDs start at 3";
                 set_cid(r, cid);
         } else if (wire_is_uuid(word)) {
                 if (*r->uuid)
-                        return "say one UUID, of the requester's own domain";
+                        return "specify one UUID, of the requester's own domain";
                 policy_uuid_text(word, r->uuid);
         } else {
                 bool is_v4 = inet_pton(AF_INET, word, address) == 1;
 
                 if (r->family != AF_UNSPEC || (!is_v4 && inet_pton(AF_INET6, word, address) != 1))
-                        return "say key:NAME, one address or cid:N, and the UUID of the requester's domain";
+                        return "specify key:NAME, one address or cid:N, and the UUID of the requester's domain";
                 (void) requester_from_address(address, is_v4 ? 4 : 16, r);
         }
         return NULL;

@@ -18,7 +18,7 @@ static int parse_uri(const char *value, void *target, const char **reason) {
         size_t n = 0;
 
         if (strpbrk(value, " \t"))
-                return refuse(reason, "a URI has no blanks; write one URI= line for each");
+                return refuse(reason, "a URI cannot contain spaces; write one URI= line for each");
         for (; *uris && (*uris)[n]; n++)
                 if (strcmp((*uris)[n], value) == 0)
                         return 0;
@@ -32,7 +32,7 @@ static int parse_default(const char *value, void *target, const char **reason) {
         bool allow = strcmp(value, "allow") == 0;
 
         if (!allow && strcmp(value, "deny") != 0)
-                return refuse(reason, "say deny or allow");
+                return refuse(reason, "expected deny or allow");
         *(PolicyDefault *) target = allow ? POLICY_DEFAULT_ALLOW : POLICY_DEFAULT_DENY;
         return 0;
 }
@@ -59,7 +59,7 @@ static int parse_hash(const char *value, void *target, const char **reason) {
         HashType h;
 
         if (hash_type_from_string(value, &h) < 0 || h == HASH_NONE)
-                return refuse(reason, "say sha1, sha256 or sha512");
+                return refuse(reason, "expected sha1, sha256 or sha512");
         *(HashType *) target = h;
         return 0;
 }
@@ -68,7 +68,7 @@ static int parse_minimum_hash(const char *value, void *target, const char **reas
         if (strcmp(value, "fx2") == 0)
                 *(HashType *) target = HASH_FX2;
         else if (parse_hash(value, target, reason) < 0)
-                return refuse(reason, "say sha1, sha256, sha512 or fx2");
+                return refuse(reason, "expected sha1, sha256, sha512 or fx2");
         return 0;
 }
 
@@ -88,16 +88,17 @@ static int parse_sec_between(const char *value, uint64_t minimum, uint64_t maxim
 }
 
 static int parse_ended_here(const char *value, void *target, const char **reason) {
-        return parse_sec_between(value, 0, 600 * USEC_PER_SEC, "say 0 to 10min", target, reason);
+        return parse_sec_between(value, 0, 600 * USEC_PER_SEC, "expected 0 to 10min", target, reason);
 }
 
 static int parse_operation_timeout(const char *value, void *target, const char **reason) {
-        return parse_sec_between(value, USEC_PER_SEC, 600 * USEC_PER_SEC, "say 1s to 10min", target, reason);
+        return parse_sec_between(
+                value, USEC_PER_SEC, 600 * USEC_PER_SEC, "expected 1s to 10min", target, reason);
 }
 
 static int parse_connect_timeout(const char *value, void *target, const char **reason) {
         return parse_sec_between(
-                value, 100 * USEC_PER_MSEC, 60 * USEC_PER_SEC, "say 100ms to 1min", target, reason);
+                value, 100 * USEC_PER_MSEC, 60 * USEC_PER_SEC, "expected 100ms to 1min", target, reason);
 }
 
 static int parse_unsigned_between(const char *value, unsigned minimum, unsigned maximum, const char *range,
@@ -115,26 +116,27 @@ static int parse_unsigned_between(const char *value, unsigned minimum, unsigned 
 
 static int parse_workers_max(const char *value, void *target, const char **reason) {
         return parse_unsigned_between(
-                value, WORKERS_MIN, WORKERS_MAX, "say a number from 2 to 64", target, reason);
+                value, WORKERS_MIN, WORKERS_MAX, "expected a number from 2 to 64", target, reason);
 }
 
 static int parse_per_second(const char *value, void *target, const char **reason) {
         return parse_unsigned_between(
-                value, 0, RATE_MAX, "say a number up to 1000000, or 0 for no limit", target, reason);
+                value, 0, RATE_MAX, "expected a number up to 1000000, or 0 for no limit", target, reason);
 }
 
 static int parse_burst(const char *value, void *target, const char **reason) {
-        return parse_unsigned_between(value, 1, RATE_MAX, "say a number from 1 to 1000000", target, reason);
+        return parse_unsigned_between(
+                value, 1, RATE_MAX, "expected a number from 1 to 1000000", target, reason);
 }
 
 static int parse_in_flight(const char *value, void *target, const char **reason) {
         return parse_unsigned_between(value, 0, LIMITS_IN_FLIGHT_MAX,
-                "say a number up to 4096, or 0 for no limit", target, reason);
+                "expected a number up to 4096, or 0 for no limit", target, reason);
 }
 
 static int parse_fences(const char *value, void *target, const char **reason) {
-        return parse_unsigned_between(
-                value, 0, FENCE_LIMIT_MAX, "say a number up to 10000, or 0 for no limit", target, reason);
+        return parse_unsigned_between(value, 0, FENCE_LIMIT_MAX,
+                "expected a number up to 10000, or 0 for no limit", target, reason);
 }
 
 static const ConfItem items[] = {
@@ -211,7 +213,7 @@ int settings_load(const char *conf_path, const char *dropin_dir, Settings **ret,
         }
         if (r >= 0 && backend_kind_has_peers(s->backend) && s->only_host)
                 r = conf_refuse(ret_error, conf_path, 0,
-                        "OnlyHost=yes means that no other host runs these guests, so it cannot be with "
+                        "OnlyHost=yes means that no other host runs these guests, so it conflicts with "
                         "Backend=cluster or amqp; remove one of the two");
         if (r >= 0 && !s->uris)
                 r = conf_parse_words("qemu:///system", &s->uris, &reason);
@@ -228,7 +230,7 @@ int settings_choose_backend(Settings *s, const char *root, const char *conf_path
                        ? 0
                        : conf_refuse(ret_error, conf_path, 0,
                                  "Backend=rhevm is only for hosts that are RHEV-H or RHVH, and this host is not; write "
-                                 "Backend=ovirt, which can do the same");
+                                 "Backend=ovirt, which is equivalent");
 }
 
 Settings *settings_free(Settings *s) {

@@ -172,7 +172,7 @@ Test(bus_fx2, where_fx2_is_the_minimum_v1_is_refused) {
         make_packet(f->key, ACTION_OFF, "vm1", packet);
         open_packet(f, f->bus, packet, sizeof(packet), f->host, &c);
         cr_expect_str_eq(c.error, BUS_ERROR_REFUSED);
-        cr_expect(audited(f, "FENCE_REASON=the guest does not speak FX2, which MinimumHash= asks for\n"));
+        cr_expect(audited(f, "FENCE_REASON=the guest does not use FX2, which MinimumHash= requires\n"));
         cr_expect_eq(n_acts(f), 0);
         cr_expect_eq(request_fx2(f, f->key, ACTION_STATUS, "vm1"), REPLY_SUCCESS);
         fixture_end(f);

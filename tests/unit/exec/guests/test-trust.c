@@ -98,7 +98,7 @@ Test(trust, for_who_may_do_nothing_nothing_is_looked_up) {
 
         set_policy(f, "", "[Group]\nMembers=hang die\nSources=key:other\n");
         cr_expect_eq(request(f, ACTION_OFF, "hang"), REPLY_DENIED); /* a lookup would never end */
-        cr_expect(audited(f, "is a source of no group\n"));
+        cr_expect(audited(f, "is not a source of any group\n"));
         set_policy(f, "", "[Group]\nMembers=hang die\nSources=key:web\nActions=status\n");
         cr_expect_eq(request(f, ACTION_OFF, "hang"), REPLY_DENIED);
         cr_expect(audited(f, "FENCE_REASON=group web does not allow off\n"));

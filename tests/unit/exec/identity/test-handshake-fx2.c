@@ -178,7 +178,7 @@ Test(session_fx2, a_packet_of_fx2_takes_no_challenge_of_v1) {
                         cr_expect_eq(prove(&s, g.challenge, &reason), bit == 64, "bit %zu", bit);
                         if (bit < 64)
                                 cr_expect_str_eq(reason,
-                                        "the packet says FX2 but the challenge does not: one of them was exchanged on the way");
+                                        "the packet says FX2 but the challenge does not: one of them was replaced in transit");
                 }
 }
 
@@ -191,7 +191,7 @@ Test(session_fx2, a_packet_of_v1_takes_no_challenge_of_fx2) {
         cr_assert(open_packet(&s, g.packet, &reason));
         cr_expect_not(prove(&s, g.challenge, &reason));
         cr_expect_str_eq(reason,
-                "the challenge says FX2 but the packet does not: one of them was exchanged on the way");
+                "the challenge says FX2 but the packet does not: one of them was replaced in transit");
         cr_assert(open_packet(&s, g.packet, &reason));
         cr_expect(prove(&s, v1_challenge, &reason));
         cr_expect_not(s.fx2);
@@ -212,7 +212,7 @@ Test(session_fx2, no_challenge_of_a_host_is_answered_in_either_protocol) {
                         cr_assert(open_packet(&s, g.packet, &reason));
                         cr_expect_not(prove(&s, theirs, &reason));
                         cr_expect_str_eq(
-                                reason, "the challenge was made by a host with the same key: a reflection");
+                                reason, "reflection: the challenge came from a host with the same key");
                 }
 }
 
@@ -246,7 +246,7 @@ Test(session_fx2, an_answer_of_v1_is_none_and_neither_is_that_of_the_host) {
         advance(&s, HANDSHAKE_PROVED, &g);
         fx2_guest_proof(only_key, &g.transcript, answer);
         cr_expect_not(handshake_commit(&s, answer, &reason), "another key of the ring");
-        cr_expect_str_eq(reason, "the answer to our challenge is wrong: the guest has another key or hash");
+        cr_expect_str_eq(reason, "wrong response to the challenge: the guest uses a different key or hash");
 }
 
 Test(session_fx2, any_bit_that_the_guest_sends_changed_on_the_way_ends_it) {
@@ -307,14 +307,14 @@ Test(session_fx2, a_step_out_of_order_is_refused_and_closes_for_good) {
                 if (state != HANDSHAKE_OPENED) {
                         advance(&s, state, &g);
                         cr_expect_not(prove(&s, g.challenge, &reason));
-                        cr_expect_str_eq(reason, "the challenge comes at the wrong time");
+                        cr_expect_str_eq(reason, "the challenge is out of sequence");
                         cr_expect_not(handshake_commit(&s, g.proof, &reason), "closed for good");
                         cr_expect_not(handshake_sign_reply(&s, "", 1, tag));
                 }
                 if (state != HANDSHAKE_PROVED) {
                         advance(&s, state, &g);
                         cr_expect_not(handshake_commit(&s, g.proof, &reason));
-                        cr_expect_str_eq(reason, "the answer comes at the wrong time");
+                        cr_expect_str_eq(reason, "the response is out of sequence");
                         cr_expect_not(handshake_sign_reply(&s, "", 1, tag));
                 }
                 if (state != HANDSHAKE_COMMITTED) {
@@ -346,7 +346,7 @@ Test(session_fx2, one_conversation_has_one_tag_and_one_of_v1_has_none) {
 }
 
 Test(session_fx2, the_minimum_can_be_fx2_with_either_kind_of_key) {
-        static const char no_fx2[] = "the guest does not speak FX2, which MinimumHash= asks for",
+        static const char no_fx2[] = "the guest does not use FX2, which MinimumHash= requires",
                           weak[] = "the hash of the packet is weaker than MinimumHash= allows";
         static const struct {
                 HashType hash, minimum;

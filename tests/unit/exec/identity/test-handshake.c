@@ -183,7 +183,7 @@ Test(session, takes_no_packet_in_the_form_of_the_other_transport) {
                 cr_expect(!handshake_open(&s, p->multicast ? WIRE_STREAM : WIRE_MULTICAST, p->packet, ring,
                                   HASH_SHA1, HASH_SHA256, &reason),
                         "%s", p->name);
-                cr_expect_str_eq(reason, "the packet is not in the form that guests send");
+                cr_expect_str_eq(reason, "malformed packet");
         }
 }
 
@@ -233,7 +233,7 @@ Test(session, no_host_answers_the_challenge_of_another_host_with_the_same_key) {
         cr_assert(open_with(&b, other_ring, packet, &reason));
         cr_expect_str_eq(b.key->name, "shared");
         cr_expect(!handshake_prove(&b, other_ring, a.challenge, host_random, response, challenge, &reason));
-        cr_expect_str_eq(reason, "the challenge was made by a host with the same key: a reflection");
+        cr_expect_str_eq(reason, "reflection: the challenge came from a host with the same key");
         cr_expect_eq(b.state, HANDSHAKE_CLOSED);
         cr_expect_eq(response[0], 0x77, "nothing was signed");
         cr_expect_eq(challenge[0], 0x77);
@@ -256,7 +256,7 @@ Test(session, no_host_answers_a_challenge_made_with_any_of_its_keys) {
         make_packet(packet);
         cr_assert(open_with(&s, ring, packet, &reason));
         cr_expect(!handshake_prove(&s, ring, challenge, host_random, response, challenge, &reason));
-        cr_expect_str_eq(reason, "the challenge was made by a host with the same key: a reflection");
+        cr_expect_str_eq(reason, "reflection: the challenge came from a host with the same key");
 }
 
 Test(session, signs_nothing_that_could_be_the_beginning_of_a_packet) {
@@ -301,14 +301,14 @@ Test(session, a_step_out_of_order_is_refused_and_closes_for_good) {
                         advance(&s, state, answer);
                         cr_expect(!handshake_prove(
                                 &s, ring, guest_challenge, host_random, response, challenge, &reason));
-                        cr_expect_str_eq(reason, "the challenge comes at the wrong time");
+                        cr_expect_str_eq(reason, "the challenge is out of sequence");
                         cr_expect_eq(s.state, HANDSHAKE_CLOSED);
                         cr_expect(!handshake_commit(&s, answer, &reason), "closed for good");
                 }
                 if (state != HANDSHAKE_PROVED) {
                         advance(&s, state, answer);
                         cr_expect(!handshake_commit(&s, answer, &reason));
-                        cr_expect_str_eq(reason, "the answer comes at the wrong time");
+                        cr_expect_str_eq(reason, "the response is out of sequence");
                         cr_expect_eq(s.state, HANDSHAKE_CLOSED);
                         cr_expect(!handshake_prove(
                                 &s, ring, guest_challenge, host_random, response, challenge, &reason));

@@ -148,7 +148,7 @@ Test(local, over_multicast_it_holds_unless_it_is_switched_off) {
         f = local_fixture("");
         open_multicast(f, ACTION_STATUS, "vm2", FAKE_BRIDGE + 1, &c);
         cr_expect_str_eq(c.error, BUS_ERROR_REFUSED);
-        cr_expect(audited(f, "leaves by another interface"));
+        cr_expect(audited(f, "uses a different interface"));
         open_multicast(f, ACTION_STATUS, "vm2", FAKE_BRIDGE, &c);
         cr_assert_str_empty(c.error);
         commit_with(f, c.id, &c);

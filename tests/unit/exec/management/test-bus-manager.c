@@ -116,22 +116,22 @@ Test(bus_manager, explains_what_would_become_of_a_request) {
         } table[] = {
                 { "key:web", "off", "vm1", true, "web", "group web allows off", "vm1", VM("1") },
                 { "key:web", "off", VM("1"), true, "web", "group web allows off", "vm1", VM("1") },
-                { "key:web", "off", "vm3", false, "", "vm3 is a member of no group of the requester", "vm3",
+                { "key:web", "off", "vm3", false, "", "vm3 is not in any of the requester's groups", "vm3",
                         VM("3") },
-                { "key:web", "off", "nosuch", false, "", "nosuch is a member of no group of the requester",
+                { "key:web", "off", "nosuch", false, "", "nosuch is not in any of the requester's groups",
                         "", "" },
                 { "key:web", "off", "ambiguous", true, "web", "several domains fit this target", "", "" },
                 { "key:web", "list", "", true, "web", "group web allows list to its members", "", "" },
                 { "key:web", "list", "vm1", true, "web", "group web allows list", "vm1", VM("1") },
                 { "key:web", "monitor", "", true, "web", "group web allows off to its members", "", "" },
-                { "key:no 10.0.0.1", "off", "vm1", false, "", "10.0.0.1 with key:no is a source of no group",
+                { "key:no 10.0.0.1", "off", "vm1", false, "",
+                        "10.0.0.1 with key:no is not a source of any group", "", "" },
+                { "cid:3", "off", "vm1", false, "", "the requester has neither a key nor a verified domain",
                         "", "" },
-                { "cid:3", "off", "vm1", false, "",
-                        "neither a key nor a proven domain vouches for the requester", "", "" },
                 { VM("2"), "off", "vm1", true, "web", "group web allows off", "vm1",
                         VM("1") }, /* a member by its name */
-                { VM("3"), "off", "vm1", false, "", "vm3 is a source of no group", "", "" },
-                { VM("f"), "off", "vm1", false, "", VM("f") " is a source of no group", "", "" },
+                { VM("3"), "off", "vm1", false, "", "vm3 is not a source of any group", "", "" },
+                { VM("f"), "off", "vm1", false, "", VM("f") " is not a source of any group", "", "" },
         };
         System s = set_up();
 

@@ -248,7 +248,7 @@ Test(policy, the_default_counts_only_without_any_group) {
         policy_sort(group);
         cr_expect_eq(policy_n_groups(group), 1);
         cr_expect_eq(check(group, &who, ACTION_STATUS, DOMAIN("web1", UUID1), &reason), VERDICT_DENY);
-        cr_expect_str_eq(reason.text, "key:any with key:any is a source of no group");
+        cr_expect_str_eq(reason.text, "key:any with key:any is not a source of any group");
 }
 
 Test(policy, a_requester_that_nothing_vouches_for_is_denied_whatever_its_address) {
@@ -259,7 +259,7 @@ Test(policy, a_requester_that_nothing_vouches_for_is_denied_whatever_its_address
         cr_expect_eq(check(p, &who, ACTION_OFF, DOMAIN("net1", UUID3), NULL), VERDICT_ALLOW);
         who.key[0] = '\0';
         cr_expect_eq(check(p, &who, ACTION_OFF, DOMAIN("net1", UUID3), &reason), VERDICT_DENY);
-        cr_expect_str_eq(reason.text, "neither a key nor a proven domain vouches for the requester");
+        cr_expect_str_eq(reason.text, "the requester has neither a key nor a verified domain");
         cr_expect_eq(policy_check_requester(p, &who, ACTION_OFF, NULL), VERDICT_DENY);
         cr_expect_eq(check(allow, &who, ACTION_OFF, DOMAIN("net1", UUID3), NULL), VERDICT_DENY);
 }
@@ -289,7 +289,7 @@ Test(policy, nobody_switches_off_what_never_names) {
                 /* unauthorized requesters do not learn about Never= */
                 { "key:db", ACTION_OFF, { "web1", UUID3, "" }, "group db does not allow off" },
                 { "key:no", ACTION_OFF, { "web1", UUID3, "" },
-                        "key:no with key:no is a source of no group" },
+                        "key:no with key:no is not a source of any group" },
         };
         _cleanup_(policy_unrefp) Policy *p = example(), *open = policy_new(POLICY_DEFAULT_ALLOW);
 
@@ -404,11 +404,11 @@ Test(policy, says_why_in_a_sentence) {
                 { "key:web", ACTION_OFF, "web2", "web", "group web allows off" },
                 { "key:db", ACTION_OFF, "db1", "db", "group db does not allow off" },
                 { "key:db", ACTION_OFF, "web9", "db", "group db does not allow off" },
-                { "key:db", ACTION_STATUS, "web9", "", "web9 is a member of no group of the requester" },
+                { "key:db", ACTION_STATUS, "web9", "", "web9 is not in any of the requester's groups" },
                 { "key:web", ACTION_OFF, "db1", "db", "group db does not allow off" },
-                { "cid:4", ACTION_OFF, "web1", "", "cid:4 with key:other is a source of no group" },
+                { "cid:4", ACTION_OFF, "web1", "", "cid:4 with key:other is not a source of any group" },
                 { UUID1 " x", ACTION_ON, "no\nsuch\033", "",
-                        "no?such? is a member of no group of the requester" },
+                        "no?such? is not in any of the requester's groups" },
         };
         _cleanup_(policy_unrefp) Policy *p = example();
         Reason reason = {};

@@ -136,10 +136,10 @@ Test(settings, every_limit_is_read) {
                         cr_expect_eq(*(unsigned *) ((char *) s + table[i].offset), values[k], "%s", text);
                 }
                 (void) snprintf(text, sizeof(text), "[Limits]\n%s=%u\n", table[i].key, table[i].maximum + 1);
-                expect_refused(text, 2, "say a number");
+                expect_refused(text, 2, "expected a number");
                 (void) snprintf(
                         text, sizeof(text), "[Limits]\n%s=%d\n", table[i].key, (int) table[i].minimum - 1);
-                expect_refused(text, 2, "say a number");
+                expect_refused(text, 2, "expected a number");
         }
 }
 
@@ -172,28 +172,28 @@ Test(settings, what_is_out_of_range_is_refused_with_what_would_do) {
                 const char *text;
                 const char *message;
         } table[] = {
-                { "[Policy]\nDefault=", "say deny or allow" },
-                { "[Policy]\nDefault=Allow", "say deny or allow" },
-                { "[Policy]\nDefault=yes", "say deny or allow" },
-                { "[Authentication]\nMinimumHash=none", "say sha1, sha256, sha512 or fx2" },
-                { "[Authentication]\nMinimumHash=", "say sha1, sha256, sha512 or fx2" },
-                { "[Authentication]\nMinimumHash=FX2", "say sha1, sha256, sha512 or fx2" },
-                { "[Authentication]\nMulticastChallenge=fx2", "say sha1, sha256 or sha512" },
-                { "[Authentication]\nMulticastChallenge=none", "say sha1, sha256 or sha512" },
-                { "[Authentication]\nMulticastChallenge=md5", "say sha1, sha256 or sha512" },
+                { "[Policy]\nDefault=", "expected deny or allow" },
+                { "[Policy]\nDefault=Allow", "expected deny or allow" },
+                { "[Policy]\nDefault=yes", "expected deny or allow" },
+                { "[Authentication]\nMinimumHash=none", "expected sha1, sha256, sha512 or fx2" },
+                { "[Authentication]\nMinimumHash=", "expected sha1, sha256, sha512 or fx2" },
+                { "[Authentication]\nMinimumHash=FX2", "expected sha1, sha256, sha512 or fx2" },
+                { "[Authentication]\nMulticastChallenge=fx2", "expected sha1, sha256 or sha512" },
+                { "[Authentication]\nMulticastChallenge=none", "expected sha1, sha256 or sha512" },
+                { "[Authentication]\nMulticastChallenge=md5", "expected sha1, sha256 or sha512" },
                 { "[Compatibility]\nUnknownIsOff=maybe", "say yes or no" },
-                { "[Executor]\nOperationTimeoutSec=0.999999", "say 1s to 10min" },
-                { "[Executor]\nOperationTimeoutSec=600.000001", "say 1s to 10min" },
+                { "[Executor]\nOperationTimeoutSec=0.999999", "expected 1s to 10min" },
+                { "[Executor]\nOperationTimeoutSec=600.000001", "expected 1s to 10min" },
                 { "[Executor]\nOperationTimeoutSec=soon", "say a number of seconds" },
-                { "[Executor]\nConnectTimeoutSec=99ms", "say 100ms to 1min" },
-                { "[Executor]\nConnectTimeoutSec=61", "say 100ms to 1min" },
-                { "[Executor]\nConnectTimeoutSec=0", "say 100ms to 1min" },
-                { "[Executor]\nWorkersMax=1", "say a number from 2 to 64" },
-                { "[Executor]\nWorkersMax=65", "say a number from 2 to 64" },
-                { "[Executor]\nWorkersMax=many", "say a number from 2 to 64" },
-                { "[Libvirt]\nURI=qemu:///system lxc:///", "a URI has no blanks" },
+                { "[Executor]\nConnectTimeoutSec=99ms", "expected 100ms to 1min" },
+                { "[Executor]\nConnectTimeoutSec=61", "expected 100ms to 1min" },
+                { "[Executor]\nConnectTimeoutSec=0", "expected 100ms to 1min" },
+                { "[Executor]\nWorkersMax=1", "expected a number from 2 to 64" },
+                { "[Executor]\nWorkersMax=65", "expected a number from 2 to 64" },
+                { "[Executor]\nWorkersMax=many", "expected a number from 2 to 64" },
+                { "[Libvirt]\nURI=qemu:///system lxc:///", "a URI cannot contain spaces" },
                 { "[Libvirt]\nOnlyHost=perhaps", "say yes or no" },
-                { "[Libvirt]\nEndedHereSec=601", "say 0 to 10min" },
+                { "[Libvirt]\nEndedHereSec=601", "expected 0 to 10min" },
                 { "[Libvirt]\nEndedHereSec=infinity", "say a number of seconds" },
                 { "[Libvirt]\nUri=qemu:///system", "unknown key" },
                 { "[Executor]\nWorkersMax=3\nWorkersMax=4", "given twice" },
@@ -207,7 +207,7 @@ Test(settings, hosts_that_ask_each_other_do_not_claim_to_be_alone) {
         expect_refused("[Libvirt]\nOnlyHost=yes\n[Executor]\nBackend=cluster\n", 0, "remove one of the two");
         expect_refused("[Libvirt]\nOnlyHost=yes\n[Executor]\nBackend=amqp\n", 0, "remove one of the two");
         expect_refused("[Executor]\nBackend=all\n", 2,
-                "say auto, rhevm, ovirt, cluster, amqp, delegate or libvirt");
+                "expected auto, rhevm, ovirt, cluster, amqp, delegate or libvirt");
 }
 
 Test(settings, drop_ins_are_read_in_order_and_later_values_win) {
@@ -283,7 +283,7 @@ Test(settings, never_adds_up_and_is_checked_word_by_word) {
                 cr_expect_str_eq(s->never[i], want[i]);
         cr_expect_null(s->never[3]);
         cr_expect_null(none->never);
-        expect_refused("[Policy]\nNever=a\nNever=b a,b\n", 3, "separate members by blanks");
+        expect_refused("[Policy]\nNever=a\nNever=b a,b\n", 3, "separate members by spaces");
 }
 
 Test(settings, takes_16_uris_and_refuses_the_next) {
