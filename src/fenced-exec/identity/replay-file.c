@@ -85,16 +85,11 @@ static int map_new(const char *path, ReplayRing **ret) {
 }
 
 static int read_exactly(int fd, void *buffer, size_t size) {
-        for (size_t done = 0; done < size;) {
-                ssize_t n = read(fd, (uint8_t *) buffer + done, size - done);
+        ssize_t n = read_all(fd, buffer, size);
 
-                if (n < 0 && errno != EINTR)
-                        return -errno;
-                if (n == 0)
-                        return -EBADMSG;
-                done += n > 0 ? (size_t) n : 0;
-        }
-        return 0;
+        if (n < 0)
+                return (int) n;
+        return (size_t) n == size ? 0 : -EBADMSG;
 }
 
 /* A copy is the used part of a ring, followed by the SHA-256 of that part. */
@@ -169,36 +164,14 @@ int replay_open(const char *run_path, const char *state_path, Replay **ret) {
         return replay_new(ring, ret);
 }
 
-static int sync_directory_of(const char *path) {
-        char directory[4096];
-        const char *slash = strrchr(path, '/');
-
-        (void) snprintf(
-                directory, sizeof(directory), "%.*s", slash ? (int) (slash - path) : 1, slash ? path : ".");
-        _cleanup_close_ int fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-        return fd < 0 || fsync(fd) < 0 ? -errno : 0;
-}
-
 int replay_save(const Replay *r, const char *state_path) {
         const ReplayRing *ring = replay_ring(r);
         uint8_t checksum[CHECKSUM_SIZE];
-        char temporary[4096];
 
-        if ((size_t) snprintf(temporary, sizeof(temporary), "%s.new", state_path) >= sizeof(temporary))
-                return -ENAMETOOLONG;
-        _cleanup_close_ int fd =
-                open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0600);
-        if (fd < 0)
-                return -errno;
         auth_sha256(ring, copy_size(ring), checksum);
-        int k = write_all(fd, ring, copy_size(ring));
-        if (k >= 0)
-                k = write_all(fd, checksum, sizeof(checksum));
-        if (k >= 0 && (fsync(fd) < 0 || rename(temporary, state_path) < 0))
-                k = -errno;
-        if (k < 0) {
-                (void) unlink(temporary);
-                return k;
-        }
-        return sync_directory_of(state_path);
+        return write_file_atomic(state_path, &(FileContents){ .bytes = ring,
+                                                     .size = copy_size(ring),
+                                                     .trailer = checksum,
+                                                     .trailer_size = sizeof(checksum),
+                                                     .durable = true });
 }

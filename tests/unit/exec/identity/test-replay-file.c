@@ -103,7 +103,7 @@ Test(replay_file, the_copy_on_disk_is_read_when_the_file_in_run_is_gone) {
                 cr_assert_eq(unlink(scratch_path("run")), 0);
                 cr_assert_eq(unlink(scratch_path("state")), 0);
         }
-        cr_expect(!exists("state.new"));
+        cr_expect(!exists("state~"));
 }
 
 Test(replay_file, the_file_in_run_is_newer_than_the_copy) {
@@ -230,7 +230,7 @@ Test(replay_file, a_copy_that_cannot_be_written_leaves_the_old_one) {
         see(r, 0, 10);
         cr_expect_lt(replay_save(r, scratch_path("no/such/directory")), 0);
         cr_assert_eq(replay_save(r, scratch_path("state")), 0);
-        scratch_mkdir("state.new");
+        scratch_mkdir("state~");
         cr_expect_lt(replay_save(r, scratch_path("state")), 0);
         replay_free(r);
         cr_assert_eq(unlink(scratch_path("run")), 0);
