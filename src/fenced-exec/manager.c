@@ -29,7 +29,7 @@ int manager_new(
         m->guests.identities.dispatcher = &m->dispatcher;
         m->guests.identities.ports.dispatcher = &m->dispatcher;
         m->guests.callback = paths->callback;
-        LIST_INIT(&m->guests.conversations);
+        LIST_INIT(&m->guests.sessions);
         int r = audit_new(sink, sink_userdata, &audit);
         if (r >= 0)
                 r = dispatcher_init(&m->dispatcher, event, audit);
@@ -46,8 +46,8 @@ int manager_new(
 Manager *manager_free(Manager *m) {
         if (!m)
                 return NULL;
-        while (!LIST_EMPTY(&m->guests.conversations))
-                session_free(LIST_FIRST(&m->guests.conversations));
+        while (!LIST_EMPTY(&m->guests.sessions))
+                session_free(LIST_FIRST(&m->guests.sessions));
         identities_done(&m->guests.identities);
         storage_check_done(&m->disks);
         member_check_done(&m->members);

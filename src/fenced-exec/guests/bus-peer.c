@@ -9,7 +9,7 @@ BusPeer *bus_peer_free(BusPeer *p) {
         LIST_REMOVE(p, entry);
         bus_process_close(p->process, p->n);
         while (p->n > 0) {
-                Session *c = p->conversations[--p->n];
+                Session *c = p->sessions[--p->n];
 
                 c->gone = NULL; /* a session that changes a domain outlives the peer */
                 session_abort(c, "the listener is gone");

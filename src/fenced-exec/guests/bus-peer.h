@@ -26,7 +26,7 @@ typedef struct BusPeer {
         sd_bus *bus; /* reads from the filter, writes to the listener */
         sd_event_source *later; /* bus_peer_drop() was called */
         const char *drop_reason;
-        Session *conversations[BUS_SESSIONS_MAX];
+        Session *sessions[BUS_SESSIONS_MAX];
         size_t n;
         LIST_ENTRY(BusPeer) entry;
         BusUnread unread;

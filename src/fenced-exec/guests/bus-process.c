@@ -6,7 +6,7 @@ struct BusProcess {
         BusProcesses *all;
         pid_t pid;
         unsigned n_connections;
-        size_t n_conversations;
+        size_t n_sessions;
         LIST_ENTRY(BusProcess) entry;
 };
 
@@ -45,14 +45,14 @@ void bus_process_leave(BusProcess *p) {
 }
 
 bool bus_process_open(BusProcess *p) {
-        if (p->n_conversations >= BUS_SESSIONS_MAX)
+        if (p->n_sessions >= BUS_SESSIONS_MAX)
                 return false;
-        p->n_conversations++;
+        p->n_sessions++;
         return true;
 }
 
 void bus_process_close(BusProcess *p, size_t n) {
-        p->n_conversations -= n;
+        p->n_sessions -= n;
 }
 
 void bus_unread_add(BusUnread *u, size_t size) {

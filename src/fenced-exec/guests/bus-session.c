@@ -23,8 +23,8 @@ static void on_gone(Session *c, void *userdata) {
                 bus_peer_check_unread(p);
         }
         for (size_t i = 0; i < p->n; i++)
-                if (p->conversations[i] == c) {
-                        p->conversations[i] = p->conversations[--p->n];
+                if (p->sessions[i] == c) {
+                        p->sessions[i] = p->sessions[--p->n];
                         bus_process_close(p->process, 1);
                         return;
                 }
@@ -33,13 +33,13 @@ static void on_gone(Session *c, void *userdata) {
 static void adopt(BusPeer *p, Session *c) {
         c->gone = on_gone;
         c->gone_userdata = p;
-        p->conversations[p->n++] = c;
+        p->sessions[p->n++] = c;
 }
 
 static Session *find(BusPeer *p, uint64_t id) {
         for (size_t i = 0; i < p->n; i++)
-                if (p->conversations[i]->id == id)
-                        return p->conversations[i];
+                if (p->sessions[i]->id == id)
+                        return p->sessions[i];
         return NULL;
 }
 
@@ -80,7 +80,7 @@ static int error_reply(int r, sd_bus_error *error) {
         }
 }
 
-static int open_conversation(
+static int open_session(
         BusPeer *p, sd_bus_message *m, Origin *origin, const uint8_t *bytes, sd_bus_error *error) {
         Session *c;
 
@@ -114,7 +114,7 @@ static int method_open(sd_bus_message *m, void *userdata, sd_bus_error *error) {
                 session_report(p->guests, &origin, "there is no request on the guest's connection");
                 return error_reply(-EACCES, error);
         }
-        return open_conversation(p, m, &origin, bytes, error);
+        return open_session(p, m, &origin, bytes, error);
 }
 
 static int method_open_datagram(sd_bus_message *m, void *userdata, sd_bus_error *error) {
@@ -131,7 +131,7 @@ static int method_open_datagram(sd_bus_message *m, void *userdata, sd_bus_error 
                 return -EINVAL;
         if (size != WIRE_PACKET_SIZE)
                 return -EMSGSIZE;
-        return open_conversation(userdata, m, &origin, bytes, error);
+        return open_session(userdata, m, &origin, bytes, error);
 }
 
 static int method_prove(sd_bus_message *m, void *userdata, sd_bus_error *error) {

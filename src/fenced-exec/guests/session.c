@@ -156,7 +156,7 @@ static int session_new(Guests *all, Origin *origin, Session **ret) {
                 .done = on_turn,
                 .userdata = c,
                 .began_usec = event_now(all->dispatcher->event) };
-        LIST_INSERT_HEAD(&all->conversations, c, entry);
+        LIST_INSERT_HEAD(&all->sessions, c, entry);
         all->n++;
 
         int r = random_bytes(c->request.id, sizeof(c->request.id));
@@ -218,7 +218,7 @@ static bool is_duplicate(const Session *c) {
 
         if (operation_is_awaited(c->guests->dispatcher->operations, &c->request))
                 return true;
-        LIST_FOREACH(o, &c->guests->conversations, entry)
+        LIST_FOREACH(o, &c->guests->sessions, entry)
                 if (o != c &&
                         memcmp(o->request.idempotency_key, c->request.idempotency_key,
                                 sizeof(o->request.idempotency_key)) == 0 &&

@@ -30,7 +30,7 @@ typedef struct Guests {
         Replay *replay;
         Limits *limits;
         const char *callback; /* the socket of fenced-callback */
-        LIST_HEAD(, Session) conversations;
+        LIST_HEAD(, Session) sessions;
         size_t n;
 } Guests;
 

@@ -258,7 +258,7 @@ uint8_t request(Fixture *f, Action action, const char *target) {
 }
 
 Session *newest(const Fixture *f) {
-        return LIST_FIRST(&f->manager->guests.conversations);
+        return LIST_FIRST(&f->manager->guests.sessions);
 }
 
 bool newest_operates(const Fixture *f) {
