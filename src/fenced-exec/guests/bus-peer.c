@@ -22,19 +22,19 @@ BusPeer *bus_peer_free(BusPeer *p) {
         return NULL;
 }
 
-void bus_complain(Complaints *c, uint64_t now_usec, pid_t pid, const char *reason) {
+void bus_warn_dropped(WarningLimit *c, uint64_t now_usec, pid_t pid, const char *reason) {
         static const Rate rate = { .per_second = 1, .burst = 10 };
 
         if (!bucket_take(&c->bucket, rate, now_usec)) {
-                c->n_unresponsive++;
+                c->n_suppressed++;
                 return;
         }
         log_warning("Dropping the listener with pid %d: %s (%u earlier warnings were not logged).",
-                (int) pid, reason, TAKE(c->n_unresponsive, 0));
+                (int) pid, reason, TAKE(c->n_suppressed, 0));
 }
 
 void bus_peer_drop_now(BusPeer *p, const char *reason) {
-        bus_complain(p->complaints, event_now(p->guests->dispatcher->event), p->pid, reason);
+        bus_warn_dropped(p->warning_limit, event_now(p->guests->dispatcher->event), p->pid, reason);
         bus_peer_free(p);
 }
 

@@ -12,14 +12,14 @@
 #include <systemd/sd-bus.h>
 
 /* Keeps a compromised listener from flooding the journal with warnings. */
-typedef struct Complaints {
+typedef struct WarningLimit {
         Bucket bucket;
-        unsigned n_unresponsive;
-} Complaints;
+        unsigned n_suppressed;
+} WarningLimit;
 
 typedef struct BusPeer {
         Guests *guests;
-        Complaints *complaints;
+        WarningLimit *warning_limit;
         BusProcess *process;
         pid_t pid;
         BusFilter *filter;
@@ -35,7 +35,7 @@ typedef struct BusPeer {
 /* Also aborts the sessions. The peer must be in a list. */
 BusPeer *bus_peer_free(BusPeer *p);
 
-void bus_complain(Complaints *c, uint64_t now_usec, pid_t pid, const char *reason);
+void bus_warn_dropped(WarningLimit *c, uint64_t now_usec, pid_t pid, const char *reason);
 
 /* Disconnects a listener with a warning. bus_peer_drop() defers that to the event loop, for callers that may still use
  * the peer. */

@@ -18,7 +18,7 @@ struct BusServer {
         sd_event_source *accept;
         BusProcesses processes;
         LIST_HEAD(, BusPeer) peers;
-        Complaints complaints;
+        WarningLimit warning_limit;
 };
 
 static void on_refused(const char *reason, void *userdata) {
@@ -105,13 +105,15 @@ static void serve(BusServer *s, int fd, pid_t pid) {
 
         if (!process) {
                 if (p)
-                        bus_complain(&s->complaints, event_now(s->guests->dispatcher->event), pid,
+                        bus_warn_dropped(&s->warning_limit, event_now(s->guests->dispatcher->event), pid,
                                 "it has too many connections, or there are too many listeners");
                 free(p);
                 safe_close(fd);
                 return;
         }
-        *p = (BusPeer){ .guests = s->guests, .complaints = &s->complaints, .process = process, .pid = pid };
+        *p = (BusPeer){
+                .guests = s->guests, .warning_limit = &s->warning_limit, .process = process, .pid = pid
+        };
         LIST_INSERT_HEAD(&s->peers, p, entry);
         int r = start_bus(p, fd);
         if (r < 0) {

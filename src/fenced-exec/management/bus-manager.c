@@ -17,7 +17,7 @@ struct BusManager {
         sd_bus *bus; /* NULL between two attempts */
         sd_event_source *retry;
         uint64_t pause_usec;
-        bool complained;
+        bool warned;
 };
 
 static const sd_bus_vtable manager_vtable[] = {
@@ -54,13 +54,13 @@ static int on_name(sd_bus_message *m, void *userdata, sd_bus_error *error) {
 
         if (!sd_bus_message_is_method_error(m, NULL)) {
                 b->pause_usec = PAUSE_MIN_USEC;
-                b->complained = false;
+                b->warned = false;
                 return 0;
         }
-        if (!b->complained)
+        if (!b->warned)
                 log_notice("Cannot own " MANAGER_NAME " on the system bus (%s). Fencing works without it.",
                         sd_bus_message_get_error(m)->message);
-        b->complained = true;
+        b->warned = true;
         try_later(b);
         return 0;
 }
