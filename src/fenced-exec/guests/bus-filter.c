@@ -20,7 +20,7 @@ struct BusFilter {
         sd_event_source *from_peer, *to_bus;
         /* An incomplete message could hold the last reference to the listener's end of this connection, so that the
          * filter would never see a hang-up. */
-        sd_event_source *late;
+        sd_event_source *timeout;
         const BusFilterHandler *handler;
         void *userdata;
         bool authenticated; /* "BEGIN" was seen */
@@ -159,7 +159,7 @@ static Step step(BusFilter *g, const char **ret_reason) {
         return forward(g, ret_reason);
 }
 
-static int on_late(sd_event_source *source, uint64_t usec, void *userdata) {
+static int on_timeout(sd_event_source *source, uint64_t usec, void *userdata) {
         BusFilter *g = userdata;
 
         g->handler->refused("timed out waiting for the rest of a message", g->userdata);
@@ -168,13 +168,14 @@ static int on_late(sd_event_source *source, uint64_t usec, void *userdata) {
 
 /* Sets the deadline for the message in the buffer; the authentication exchange counts as one. more: messages were just
  * forwarded, so the one in the buffer is new. */
-static int set_late(BusFilter *g, bool more) {
-        bool begun = !g->ready && (!g->authenticated || g->size > 0);
+static int set_timeout(BusFilter *g, bool more) {
+        bool incomplete = !g->ready && (!g->authenticated || g->size > 0);
         int r = 0;
 
-        if (begun && (more || sd_event_source_get_enabled(g->late, NULL) == 0))
-                r = sd_event_source_set_time_relative(g->late, MESSAGE_USEC);
-        return r < 0 ? r : sd_event_source_set_enabled(g->late, begun ? SD_EVENT_ONESHOT : SD_EVENT_OFF);
+        if (incomplete && (more || sd_event_source_get_enabled(g->timeout, NULL) == 0))
+                r = sd_event_source_set_time_relative(g->timeout, MESSAGE_USEC);
+        return r < 0 ? r
+                     : sd_event_source_set_enabled(g->timeout, incomplete ? SD_EVENT_ONESHOT : SD_EVENT_OFF);
 }
 
 static int on_io(sd_event_source *source, int fd, uint32_t revents, void *userdata) {
@@ -194,7 +195,7 @@ static int on_io(sd_event_source *source, int fd, uint32_t revents, void *userda
                 (void) shutdown(g->inner, SHUT_WR);
         int r = set_waiting(g, s != STEP_END && s != STEP_BUSY, s == STEP_BUSY);
         if (r >= 0)
-                r = set_late(g, authenticated && n > 0);
+                r = set_timeout(g, authenticated && n > 0);
         if (r >= 0 && n > 0)
                 g->handler->passed(n, g->userdata);
         return r;
@@ -225,7 +226,7 @@ int bus_filter_new(sd_event *event, int fd, const BusFilterHandler *handler, voi
                 r = set_waiting(g, true, false);
         if (r >= 0)
                 r = sd_event_add_time_relative(
-                        event, &g->late, CLOCK_MONOTONIC, MESSAGE_USEC, USEC_PER_SEC, on_late, g);
+                        event, &g->timeout, CLOCK_MONOTONIC, MESSAGE_USEC, USEC_PER_SEC, on_timeout, g);
         if (r < 0)
                 return r;
         *ret = TAKE(g, NULL);
@@ -238,7 +239,7 @@ BusFilter *bus_filter_free(BusFilter *g) {
                 return NULL;
         sd_event_source_disable_unref(g->from_peer);
         sd_event_source_disable_unref(g->to_bus);
-        sd_event_source_disable_unref(g->late);
+        sd_event_source_disable_unref(g->timeout);
         safe_close(g->fd);
         safe_close(g->inner);
         safe_close(g->outer);

@@ -35,7 +35,7 @@ static void on_passed(unsigned n, void *userdata) {
         sd_bus_unref(bus);
 }
 
-static const BusFilterHandler gate_handler = { .passed = on_passed, .refused = on_refused };
+static const BusFilterHandler filter_handler = { .passed = on_passed, .refused = on_refused };
 
 /* Sees every message before the methods do. */
 static int on_message(sd_bus_message *m, void *userdata, sd_bus_error *error) {
@@ -54,15 +54,15 @@ static int on_disconnected(sd_bus_message *m, void *userdata, sd_bus_error *erro
 static int start_bus(BusPeer *p, int fd) {
         sd_event *event = p->guests->dispatcher->event;
         sd_id128_t id;
-        int from_gate = -1;
+        int from_filter = -1;
 
         int r = sd_bus_new(&p->bus);
         if (r >= 0)
-                r = bus_filter_new(event, fd, &gate_handler, p, &p->filter, &from_gate);
+                r = bus_filter_new(event, fd, &filter_handler, p, &p->filter, &from_filter);
         if (r >= 0)
-                r = sd_bus_set_fd(p->bus, from_gate, fd); /* owns both from here on */
+                r = sd_bus_set_fd(p->bus, from_filter, fd); /* owns both from here on */
         if (r < 0) {
-                safe_close(from_gate);
+                safe_close(from_filter);
                 safe_close(fd);
                 return r;
         }
