@@ -11,13 +11,13 @@
 #include <sys/ioctl.h>
 
 /* After this time, a reply counts as lost. */
-#define HEARD_USEC (30 * USEC_PER_SEC)
+#define DELIVERY_TIMEOUT_USEC (30 * USEC_PER_SEC)
 
-typedef struct Heard {
+typedef struct Delivery {
         const char *directory;
         char uuid[37];
         sd_event_source *hangup, *deadline; /* the event loop owns both; `hangup` owns this struct */
-} Heard;
+} Delivery;
 
 void reply_delivery_record(const char *directory, const char *uuid) {
         char path[256];
@@ -27,7 +27,7 @@ void reply_delivery_record(const char *directory, const char *uuid) {
                 log_warning_errno(errno, "Cannot remove %s: %m", path);
 }
 
-static int end(const Heard *h) {
+static int end(const Delivery *h) {
         (void) sd_event_source_set_floating(h->deadline, false); /* frees the deadline */
         (void) sd_event_source_set_floating(h->hangup, false); /* frees the connection and *h */
         return 0;
@@ -40,7 +40,7 @@ static int on_deadline(sd_event_source *s, uint64_t usec, void *userdata) {
 /* A guest that read the reply closes the connection; one that was killed resets it. If the listener gave up earlier,
  * part of the reply is still unsent. */
 static int on_hangup(sd_event_source *s, int fd, uint32_t revents, void *userdata) {
-        const Heard *h = userdata;
+        const Delivery *h = userdata;
         int unsent = 0;
 
         if (ioctl(fd, SIOCOUTQ, &unsent) < 0)
@@ -56,11 +56,11 @@ static void give_to_loop(sd_event_source *s) {
 }
 
 void reply_delivery_await(sd_event *e, const char *directory, const char *uuid, int fd) {
-        Heard *h = calloc(1, sizeof(*h));
+        Delivery *h = calloc(1, sizeof(*h));
 
         if (!h || sd_event_add_io(e, &h->hangup, fd, EPOLLRDHUP, on_hangup, h) < 0 ||
-                sd_event_add_time_relative(
-                        e, &h->deadline, CLOCK_MONOTONIC, HEARD_USEC, USEC_PER_SEC, on_deadline, h) < 0) {
+                sd_event_add_time_relative(e, &h->deadline, CLOCK_MONOTONIC, DELIVERY_TIMEOUT_USEC,
+                        USEC_PER_SEC, on_deadline, h) < 0) {
                 if (h)
                         sd_event_source_disable_unref(h->hangup);
                 free(h);

@@ -253,18 +253,18 @@ int session_open(Guests *all, Origin *origin, const uint8_t *bytes, Session **re
         return 0;
 }
 
-static bool may_be_heard_by_others(const Session *c) {
+static bool may_reach_other_hosts(const Session *c) {
         return c->form == FORM_MULTICAST && !identify_is_local_only(&c->guests->identities, c->form) &&
                !c->guests->dispatcher->rules.settings->only_host;
 }
 
 static bool has_turn(const Session *c) {
-        return action_has_target(c->handshake.request.action) && may_be_heard_by_others(c);
+        return action_has_target(c->handshake.request.action) && may_reach_other_hosts(c);
 }
 
 /* Another host may have this guest's group, and the guest uses the first reply. */
 static bool leaves_monitor_to_others(const Session *c) {
-        return c->handshake.request.action == ACTION_MONITOR && may_be_heard_by_others(c) &&
+        return c->handshake.request.action == ACTION_MONITOR && may_reach_other_hosts(c) &&
                policy_check_requester(c->policy, &c->request.requester, ACTION_MONITOR, NULL) !=
                        VERDICT_ALLOW;
 }
@@ -377,7 +377,7 @@ static bool deliver(Session *c, const uint8_t *bytes, size_t size) {
 }
 
 /* A channel stays open after the reply, so delivery cannot be inferred from a hang-up. */
-static void await_hearing(Session *c, const char *uuid) {
+static void await_delivery(Session *c, const char *uuid) {
         c->hangup = sd_event_source_disable_unref(c->hangup);
         if (c->form == FORM_FRAME)
                 reply_delivery_record(INTENT_LOG_DIR, uuid);
@@ -399,7 +399,7 @@ static bool on_answer(const RequestResult *result, void *userdata) {
                         : reply_status(framing, result->reply, &bytes, &size);
         bool delivered = r >= 0 && deliver(c, bytes, size);
         if (delivered && changes && result->reply == REPLY_SUCCESS && result->request->uuid[0])
-                await_hearing(c, result->request->uuid);
+                await_delivery(c, result->request->uuid);
         if (c->form == FORM_MULTICAST && !changes && result->reply != REPLY_DENIED)
                 reply_cache_add(&c->guests->dispatcher->reply_cache, result->request, result->reply,
                         delivered, now_of(c));

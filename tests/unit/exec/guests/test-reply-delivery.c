@@ -28,7 +28,7 @@ static void tear_down(void) {
 
 TestSuite(heard, .init = set_up, .fini = tear_down, .timeout = 60);
 
-static bool is_unheard(void) {
+static bool is_undelivered(void) {
         return access(scratch_path(MARK), F_OK) == 0;
 }
 
@@ -63,11 +63,11 @@ Test(heard, a_guest_that_read_the_answer_closes_the_connection) {
         reply_delivery_await(event, scratch_path("orders"), WEB1, fds[0]);
         cr_assert_eq(write(fds[0], "", 1), 1);
         cr_assert_geq(sd_event_run(event, 0), 0);
-        cr_expect(is_unheard(), "not before that");
+        cr_expect(is_undelivered(), "not before that");
         cr_assert_eq(read(fds[1], &answer, 1), 1);
         close(fds[1]);
         loop_until(event, is_closed(fds[0]));
-        cr_expect_not(is_unheard());
+        cr_expect_not(is_undelivered());
 }
 
 Test(heard, a_guest_that_died_with_the_answer_unread_did_not_hear_it) {
@@ -78,7 +78,7 @@ Test(heard, a_guest_that_died_with_the_answer_unread_did_not_hear_it) {
         cr_assert_eq(write(fds[0], "", 1), 1);
         close(fds[1]);
         loop_until(event, is_closed(fds[0]));
-        cr_expect(is_unheard());
+        cr_expect(is_undelivered());
 }
 
 Test(heard, what_waits_goes_with_the_event_loop) {
@@ -88,13 +88,13 @@ Test(heard, what_waits_goes_with_the_event_loop) {
         reply_delivery_await(event, scratch_path("orders"), WEB1, fds[0]);
         event = sd_event_unref(event);
         cr_expect(is_closed(fds[0]));
-        cr_expect(is_unheard());
+        cr_expect(is_undelivered());
         close(fds[1]);
 }
 
 Test(heard, no_other_file_is_removed) {
         reply_delivery_record(scratch_path("orders"), "../orders/" WEB1);
-        cr_expect(is_unheard());
+        cr_expect(is_undelivered());
         reply_delivery_record(scratch_path("orders"), WEB1);
-        cr_expect_not(is_unheard());
+        cr_expect_not(is_undelivered());
 }
