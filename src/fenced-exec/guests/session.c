@@ -124,7 +124,7 @@ static void on_identified(const char *reason, void *userdata) {
 
         make_question(c);
         if (!reason)
-                reason = c->phase == PHASE_ASKED ? act(c) : answer_open(c);
+                reason = c->phase == PHASE_COMMITTED ? act(c) : answer_open(c);
         if (reason)
                 session_refuse(c, reason);
 }
@@ -222,7 +222,7 @@ static bool is_duplicate(const Session *c) {
                 if (o != c &&
                         memcmp(o->request.idempotency_key, c->request.idempotency_key,
                                 sizeof(o->request.idempotency_key)) == 0 &&
-                        (o->phase == PHASE_ASKED ||
+                        (o->phase == PHASE_COMMITTED ||
                                 requester_same_address(&o->request.requester, &c->request.requester)))
                         return true;
         return false;
@@ -329,7 +329,7 @@ const char *session_commit(Session *c, int fd, sd_bus_message *call) {
         const Dispatcher *e = c->guests->dispatcher;
         const char *reason;
 
-        c->phase = PHASE_ASKED;
+        c->phase = PHASE_COMMITTED;
         c->call = sd_bus_message_ref(call);
         c->fd = fd;
         c->expiry = sd_event_source_disable_unref(c->expiry);
@@ -433,7 +433,7 @@ void session_abort(Session *c, const char *reason) {
         c->hangup = sd_event_source_disable_unref(c->hangup);
         if (c->context && request_has_started(c->context)) {
                 request_revoke(c->context);
-                c->phase = PHASE_UNHEARD;
+                c->phase = PHASE_DETACHED;
                 leave_listener(c);
                 return;
         }

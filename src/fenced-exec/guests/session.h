@@ -36,11 +36,11 @@ typedef struct Guests {
 
 /* The call expected next. A listener that makes any other call is dropped. */
 typedef enum Phase {
-        PHASE_FINDING, /* none: Open is pending */
+        PHASE_IDENTIFYING, /* none: Open is pending */
         PHASE_OPENED, /* Prove */
         PHASE_PROVED, /* Commit; follows Open directly if the request is unsigned */
-        PHASE_ASKED, /* none: Commit is pending */
-        PHASE_UNHEARD, /* none: the guest or listener is gone, but the operation continues */
+        PHASE_COMMITTED, /* none: Commit is pending */
+        PHASE_DETACHED, /* none: the guest or listener is gone, but the operation continues */
 } Phase;
 
 struct Session {

@@ -267,7 +267,7 @@ bool newest_operates(const Fixture *f) {
         return c && c->context && operation_is_awaited(f->manager->dispatcher.operations, &c->request);
 }
 
-bool newest_has_begun(const Fixture *f) {
+bool newest_has_started(const Fixture *f) {
         const Session *c = newest(f);
 
         return c && c->context && request_has_started(c->context);

@@ -89,7 +89,7 @@ uint8_t request(Fixture *f, Action action, const char *target);
 /* The newest session; whether its request has reached the backend; whether its domain may have changed. */
 Session *newest(const Fixture *f);
 bool newest_operates(const Fixture *f);
-bool newest_has_begun(const Fixture *f);
+bool newest_has_started(const Fixture *f);
 
 /* How often a domain was acted on. */
 unsigned n_acts(const Fixture *f);

@@ -224,9 +224,9 @@ Test(bus, a_guest_that_hangs_up_after_the_start_has_its_outcome_audited) {
         Call c;
 
         ask(f, ACTION_OFF, "slow", &c);
-        loop_until(f->event, newest_has_begun(f));
+        loop_until(f->event, newest_has_started(f));
         f->guest = safe_close(f->guest);
-        loop_until(f->event, newest(f)->phase == PHASE_UNHEARD);
+        loop_until(f->event, newest(f)->phase == PHASE_DETACHED);
         cr_expect_eq(f->n_audit, 0);
         touch_go(f);
         loop_until(f->event, f->n_audit == 1);

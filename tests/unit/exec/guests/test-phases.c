@@ -9,12 +9,12 @@
 
 /* The state of the session when the call arrives. */
 typedef enum Moment {
-        MOMENT_FINDING, /* Open is not answered */
+        MOMENT_IDENTIFYING, /* Open is not answered */
         MOMENT_OPENED,
         MOMENT_PROVED,
-        MOMENT_ASKED, /* nothing has happened to the domain */
+        MOMENT_COMMITTED, /* nothing has happened to the domain */
         MOMENT_STARTED, /* it is being killed */
-        MOMENT_UNHEARD, /* the same, but the session was aborted */
+        MOMENT_DETACHED, /* the same, but the session was aborted */
         MOMENT_OVER,
         _MOMENT_MAX,
 } Moment;
@@ -31,7 +31,7 @@ static bool is_in_turn(Moment m, What w) {
 
 /* The listener may not know yet that a session is over, so calls for it fail but are tolerated. */
 static bool is_known(Moment m, Guest g) {
-        return m < MOMENT_ASKED || (m < MOMENT_UNHEARD && g == GUEST_OPEN);
+        return m < MOMENT_COMMITTED || (m < MOMENT_DETACHED && g == GUEST_OPEN);
 }
 
 static size_t n_open(void) {
@@ -77,8 +77,8 @@ static void open_it(Scene *s, Moment m) {
 
 static void reach(Scene *s, Moment m) {
         open_it(s, m);
-        if (m == MOMENT_FINDING)
-                newest(s->f)->phase = PHASE_FINDING;
+        if (m == MOMENT_IDENTIFYING)
+                newest(s->f)->phase = PHASE_IDENTIFYING;
         if (m <= MOMENT_OPENED)
                 return;
         call_with_id(s, "Prove", guest_challenge, -1, &s->call);
@@ -93,9 +93,9 @@ static void reach(Scene *s, Moment m) {
                 return;
         }
         loop_until(s->f->event, newest_operates(s->f));
-        if (m != MOMENT_ASKED)
-                loop_until(s->f->event, newest_has_begun(s->f));
-        if (m == MOMENT_UNHEARD) {
+        if (m != MOMENT_COMMITTED)
+                loop_until(s->f->event, newest_has_started(s->f));
+        if (m == MOMENT_DETACHED) {
                 call_with_id(s, "Abort", NULL, -1, &s->call);
                 loop_until(s->f->event, s->call.done);
         }
@@ -172,7 +172,7 @@ static void play(Fixture *f, Moment m, What w, Guest g) {
         sd_bus_unref(s.bus);
         loop_until(f->event, f->manager->guests.n == 0);
         size_t n = f->n_audit - records;
-        cr_expect(n == 1 || (n == 0 && m < MOMENT_ASKED && !(m == MOMENT_PROVED && w == WHAT_COMMIT)),
+        cr_expect(n == 1 || (n == 0 && m < MOMENT_COMMITTED && !(m == MOMENT_PROVED && w == WHAT_COMMIT)),
                 "moment %d, call %d, guest %d: %zu records", (int) m, (int) w, (int) g, n);
         close(pair[0]);
         close(pair[1]);
