@@ -12,7 +12,7 @@ void multicast_delay_done(MulticastDelay *t) {
         t->timer = sd_event_source_disable_unref(t->timer);
 }
 
-static int on_turn(sd_event_source *s, uint64_t usec, void *userdata) {
+static int on_delay_elapsed(sd_event_source *s, uint64_t usec, void *userdata) {
         MulticastDelay *t = userdata;
 
         multicast_delay_done(t);
@@ -48,6 +48,6 @@ int multicast_delay_start(MulticastDelay *t) {
         t->where = asks ? &t->dispatcher->here : &t->dispatcher->backends;
         t->yields = !is_alone;
         int r = sd_event_add_time(t->dispatcher->event, &t->timer, CLOCK_MONOTONIC,
-                is_alone ? t->began_usec : request.deadline_usec, 1, on_turn, t);
+                is_alone ? t->began_usec : request.deadline_usec, 1, on_delay_elapsed, t);
         return r < 0 || is_alone ? r : query_new(t->where, &request, false, on_resolved, t, &t->query);
 }

@@ -35,7 +35,7 @@ Session *session_free(Session *c) {
         LIST_REMOVE(c, entry);
         c->guests->n--;
         request_free(c->context);
-        multicast_delay_done(&c->turn);
+        multicast_delay_done(&c->delay);
         identify_done(&c->identify);
         sd_event_source_disable_unref(c->expiry);
         sd_event_source_disable_unref(c->hangup);
@@ -92,7 +92,7 @@ static const char *answer_open(Session *c) {
         return NULL;
 }
 
-static void on_turn(void *userdata) {
+static void on_delay_elapsed(void *userdata) {
         Session *c = userdata;
         const char *reason = answer_open(c);
 
@@ -150,10 +150,10 @@ static int session_new(Guests *all, Origin *origin, Session **ret) {
                 .done = on_identified,
                 .userdata = c };
         origin->process.pidfd = -1;
-        c->turn = (MulticastDelay){ .dispatcher = all->dispatcher,
+        c->delay = (MulticastDelay){ .dispatcher = all->dispatcher,
                 .request = &c->request,
                 .policy = c->policy,
-                .done = on_turn,
+                .done = on_delay_elapsed,
                 .userdata = c,
                 .began_usec = event_now(all->dispatcher->event) };
         LIST_INSERT_HEAD(&all->sessions, c, entry);
@@ -164,7 +164,7 @@ static int session_new(Guests *all, Origin *origin, Session **ret) {
                 r = random_bytes(&c->id, sizeof(c->id));
         if (r >= 0)
                 r = sd_event_add_time(all->dispatcher->event, &c->expiry, CLOCK_MONOTONIC,
-                        c->turn.began_usec + SESSION_USEC, USEC_PER_SEC, on_expired, c);
+                        c->delay.began_usec + SESSION_USEC, USEC_PER_SEC, on_expired, c);
         if (r < 0) {
                 session_free(c);
                 return r;
@@ -258,7 +258,7 @@ static bool may_reach_other_hosts(const Session *c) {
                !c->guests->dispatcher->rules.settings->only_host;
 }
 
-static bool has_turn(const Session *c) {
+static bool needs_delay(const Session *c) {
         return action_has_target(c->handshake.request.action) && may_reach_other_hosts(c);
 }
 
@@ -276,8 +276,8 @@ const char *session_identify(Session *c, sd_bus_message *call) {
         c->call = sd_bus_message_ref(call);
         if (leaves_monitor_to_others(c))
                 return "the requester may fence no domain here; another host may answer";
-        if (has_turn(c))
-                return multicast_delay_start(&c->turn) < 0
+        if (needs_delay(c))
+                return multicast_delay_start(&c->delay) < 0
                                ? "too many requests are waiting for the hypervisors"
                                : NULL;
         switch (identify(&c->identify, policy_uses_labels(c->policy), deadline, &reason)) {
@@ -437,7 +437,7 @@ void session_abort(Session *c, const char *reason) {
                 leave_listener(c);
                 return;
         }
-        if (c->turn.yields && c->handshake.state == HANDSHAKE_OPENED)
+        if (c->delay.yields && c->handshake.state == HANDSHAKE_OPENED)
                 reason =
                         "the domain is not running here, and the guest did not wait: another host has answered it, "
                         "or it is gone";

@@ -57,7 +57,7 @@ struct Session {
         Keyring *keyring; /* as of Open */
         Policy *policy; /* as of Open */
         Identify identify;
-        MulticastDelay turn;
+        MulticastDelay delay;
         LimitHold hold;
         sd_event_source *expiry;
 
