@@ -108,9 +108,10 @@ static int method_open(sd_bus_message *m, void *userdata, sd_bus_error *error) {
 
         if (r < 0)
                 return r;
-        if (origin.form == FORM_MULTICAST)
+        if (origin.format == FORMAT_MULTICAST)
                 return -EINVAL;
-        if (recv(fd, bytes, form_size(origin.form), MSG_DONTWAIT) != (ssize_t) form_size(origin.form)) {
+        if (recv(fd, bytes, request_format_size(origin.format), MSG_DONTWAIT) !=
+                (ssize_t) request_format_size(origin.format)) {
                 session_report(p->guests, &origin, "there is no request on the guest's connection");
                 return error_reply(-EACCES, error);
         }
@@ -127,7 +128,7 @@ static int method_open_datagram(sd_bus_message *m, void *userdata, sd_bus_error 
                 r = read_origin(m, &fd, &origin);
         if (r < 0)
                 return r;
-        if (origin.form != FORM_MULTICAST)
+        if (origin.format != FORMAT_MULTICAST)
                 return -EINVAL;
         if (size != WIRE_PACKET_SIZE)
                 return -EMSGSIZE;

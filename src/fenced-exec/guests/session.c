@@ -12,7 +12,7 @@
 #include <string.h>
 #include <sys/epoll.h>
 
-_Static_assert((int) _FORM_MAX <= (int) LIMITS_CLASSES_MAX, "each form of request is a class of its own");
+_Static_assert((int) _FORMAT_MAX <= (int) LIMITS_CLASSES_MAX, "each request format needs its own limit class");
 
 static uint64_t now_of(const Session *c) {
         return event_now(c->guests->dispatcher->event);
@@ -82,8 +82,8 @@ static int on_expired(sd_event_source *s, uint64_t usec, void *userdata) {
 static const char *answer_open(Session *c) {
         _cleanup_close_ int call = -1;
 
-        if (c->form == FORM_MULTICAST && callback_ask(c->guests->callback, &c->request.requester,
-                                                 c->handshake.request.port, &call) < 0)
+        if (c->format == FORMAT_MULTICAST && callback_ask(c->guests->callback, &c->request.requester,
+                                                     c->handshake.request.port, &call) < 0)
                 return "cannot connect back to the guest: restart fence-virt-callback.socket";
         c->phase = c->keyless ? PHASE_PROVED : PHASE_OPENED;
         (void) (call < 0 ? sd_bus_reply_method_return(c->call, "t", c->id)
@@ -104,7 +104,7 @@ static void on_delay_elapsed(void *userdata) {
 static void make_question(Session *c) {
         const Request *q = &c->handshake.request;
         const Requester *who = &c->request.requester;
-        bool by_domain = c->form == FORM_FRAME || c->form == FORM_VSOCK;
+        bool by_domain = c->format == FORMAT_FRAME || c->format == FORMAT_VSOCK;
         char text[sizeof(who->key) + sizeof(who->uuid) + sizeof(q->target) + 32];
         uint8_t digest[32];
         uint32_t seqno;
@@ -139,12 +139,12 @@ static int session_new(Guests *all, Origin *origin, Session **ret) {
                 return -ENOMEM;
         c->guests = all;
         c->fd = -1;
-        c->form = origin->form;
+        c->format = origin->format;
         c->keyring = keyring_ref(all->keyring);
         c->policy = policy_ref(rules->policy);
         c->request = (FenceRequest){ .received_usec = now_boottime(), .requester = origin->requester };
         c->identify = (Identify){ .all = &all->identities,
-                .form = c->form,
+                .format = c->format,
                 .process = origin->process,
                 .requester = &c->request.requester,
                 .done = on_identified,
@@ -178,17 +178,17 @@ static bool decode(Session *c, const uint8_t *bytes, const char **ret_reason) {
         const Settings *s = c->guests->dispatcher->rules.settings;
         Handshake *x = &c->handshake;
         Requester *who = &c->request.requester;
-        WireKind kind = c->form == FORM_MULTICAST ? WIRE_MULTICAST : WIRE_STREAM;
+        WireKind kind = c->format == FORMAT_MULTICAST ? WIRE_MULTICAST : WIRE_STREAM;
         HashType challenge_hash = kind == WIRE_MULTICAST ? s->multicast_challenge : HASH_SHA256;
         bool valid;
 
-        c->keyless = c->form == FORM_FRAME || (c->form == FORM_VSOCK && wire_is_unsigned(bytes));
+        c->keyless = c->format == FORMAT_FRAME || (c->format == FORMAT_VSOCK && wire_is_unsigned(bytes));
         c->identify.must = c->keyless;
         *ret_reason = "malformed request";
         if (!c->keyless)
                 valid = handshake_open(
                         x, kind, bytes, c->keyring, s->minimum_hash, challenge_hash, ret_reason);
-        else if (c->form == FORM_FRAME)
+        else if (c->format == FORMAT_FRAME)
                 valid = wire_decode_serial(bytes, &x->request) >= 0;
         else
                 valid = wire_decode_packet(bytes, WIRE_UNSIGNED, &x->request) >= 0;
@@ -237,15 +237,15 @@ int session_open(Guests *all, Origin *origin, const uint8_t *bytes, Session **re
                 return r;
         if (!decode(c, bytes, &reason))
                 return refuse(c, reason);
-        if (c->form == FORM_MULTICAST && calls_back_elsewhere(c))
+        if (c->format == FORMAT_MULTICAST && calls_back_elsewhere(c))
                 return refuse(c, "the callback address differs from the source address of the packet");
         if (!c->keyless && !replay_is_fresh(all->replay, bytes))
                 return refuse(c, "replayed packet");
         reason = limits_admit(all->limits, &all->dispatcher->rules.settings->limits, &c->request.requester,
-                c->form, c->handshake.request.action, now_of(c), &c->hold);
+                c->format, c->handshake.request.action, now_of(c), &c->hold);
         if (reason)
                 return refuse(c, reason);
-        if (c->form == FORM_MULTICAST && is_duplicate(c)) {
+        if (c->format == FORMAT_MULTICAST && is_duplicate(c)) {
                 session_free(c);
                 return -EALREADY;
         }
@@ -254,7 +254,7 @@ int session_open(Guests *all, Origin *origin, const uint8_t *bytes, Session **re
 }
 
 static bool may_reach_other_hosts(const Session *c) {
-        return c->form == FORM_MULTICAST && !identify_is_local_only(&c->guests->identities, c->form) &&
+        return c->format == FORMAT_MULTICAST && !identify_is_local_only(&c->guests->identities, c->format) &&
                !c->guests->dispatcher->rules.settings->only_host;
 }
 
@@ -379,7 +379,7 @@ static bool deliver(Session *c, const uint8_t *bytes, size_t size) {
 /* A channel stays open after the reply, so delivery cannot be inferred from a hang-up. */
 static void await_delivery(Session *c, const char *uuid) {
         c->hangup = sd_event_source_disable_unref(c->hangup);
-        if (c->form == FORM_FRAME)
+        if (c->format == FORMAT_FRAME)
                 reply_delivery_record(INTENT_LOG_DIR, uuid);
         else
                 reply_delivery_await(c->guests->dispatcher->event, INTENT_LOG_DIR, uuid, TAKE(c->fd, -1));
@@ -388,7 +388,7 @@ static void await_delivery(Session *c, const char *uuid) {
 /* If no reply can be built, the connection is closed, which the guest treats as a failure. */
 static bool on_answer(const RequestResult *result, void *userdata) {
         Session *c = userdata;
-        ReplyFraming framing = c->form == FORM_FRAME ? REPLY_SERIAL : REPLY_STREAM;
+        ReplyFraming framing = c->format == FORMAT_FRAME ? REPLY_SERIAL : REPLY_STREAM;
         bool changes = action_changes_power(c->handshake.request.action);
         _cleanup_free_ uint8_t *bytes = NULL;
         size_t size = 0;
@@ -400,7 +400,7 @@ static bool on_answer(const RequestResult *result, void *userdata) {
         bool delivered = r >= 0 && deliver(c, bytes, size);
         if (delivered && changes && result->reply == REPLY_SUCCESS && result->request->uuid[0])
                 await_delivery(c, result->request->uuid);
-        if (c->form == FORM_MULTICAST && !changes && result->reply != REPLY_DENIED)
+        if (c->format == FORMAT_MULTICAST && !changes && result->reply != REPLY_DENIED)
                 reply_cache_add(&c->guests->dispatcher->reply_cache, result->request, result->reply,
                         delivered, now_of(c));
         session_free(c);
@@ -420,7 +420,7 @@ static bool was_answered(const Session *c) {
         const ReplyCacheEntry *e =
                 reply_cache_find(&c->guests->dispatcher->reply_cache, &c->request, now_of(c));
 
-        return c->form == FORM_MULTICAST && c->phase == PHASE_OPENED && e && e->delivered;
+        return c->format == FORMAT_MULTICAST && c->phase == PHASE_OPENED && e && e->delivered;
 }
 
 void session_abort(Session *c, const char *reason) {

@@ -51,7 +51,7 @@ struct Session {
         LIST_ENTRY(Session) entry;
 
         /* identity and authorization; complete at Commit */
-        Form form;
+        RequestFormat format;
         bool keyless; /* unsigned: the requester's domain must be identified */
         Handshake handshake; /* if keyless, only .request is valid */
         Keyring *keyring; /* as of Open */

@@ -18,11 +18,11 @@ void identify_done(Identify *i) {
         i->process.pidfd = safe_close(i->process.pidfd);
 }
 
-bool identify_is_local_only(const Identities *all, Form form) {
+bool identify_is_local_only(const Identities *all, RequestFormat format) {
         const Settings *s = all->dispatcher->rules.settings;
 
-        return (form == FORM_MULTICAST && s->multicast_local_only) ||
-               (form == FORM_STREAM && s->tcp_local_only);
+        return (format == FORMAT_MULTICAST && s->multicast_local_only) ||
+               (format == FORMAT_STREAM && s->tcp_local_only);
 }
 
 static Known ask(Identify *i, const TaskRequest *request, QueryDone done, const char **ret_reason) {
@@ -36,7 +36,7 @@ static Known ask(Identify *i, const TaskRequest *request, QueryDone done, const 
  * keep waiting for that host, so it gets the failure only if a domain was seen at its port before. */
 static const char *doubt_requester(Identify *i, const QueryResult *result, const char *reason) {
         if (result->outcome != RESOLVE_UNREACHABLE ||
-                (i->form == FORM_MULTICAST && !port_cache_find(&i->all->ports.ports, i->port.name)))
+                (i->format == FORMAT_MULTICAST && !port_cache_find(&i->all->ports.ports, i->port.name)))
                 return reason;
         (void) snprintf(i->requester->unknown, sizeof(i->requester->unknown), "%s", reason);
         return NULL;
@@ -55,7 +55,7 @@ static void on_domain(const QueryResult *result, void *userdata) {
         i->query = NULL;
         if (found) {
                 requester_set_domain(r, d->name, d->uuid, d->labels);
-                if (i->form == FORM_VSOCK)
+                if (i->format == FORMAT_VSOCK)
                         port_cache_learn(&i->all->cids, r->source, r->uuid);
                 else
                         (void) snprintf(r->source, sizeof(r->source), "%s", r->name[0] ? r->name : r->uuid);
@@ -131,7 +131,7 @@ static Known find_port(Identify *i, bool labels, uint64_t deadline_usec, const c
         NeighbourOutcome o = look(i, i->requester, &port);
 
         port_scan_in_use(&i->all->ports);
-        if (o == NEIGHBOUR_NO_ENTRY && i->form == FORM_MULTICAST)
+        if (o == NEIGHBOUR_NO_ENTRY && i->format == FORMAT_MULTICAST)
                 return KNOWN;
         *ret_reason = neighbour_outcome_reason(o);
         if (o != NEIGHBOUR_FOUND)
@@ -143,7 +143,7 @@ static Known find_port(Identify *i, bool labels, uint64_t deadline_usec, const c
 /* --- all transports --- */
 
 Known identify(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason) {
-        bool is_frame = i->form == FORM_FRAME;
+        bool is_frame = i->format == FORMAT_FRAME;
         const TaskRequest request = {
                 .kind = is_frame ? WORKER_JOB_IDENTIFY_PROCESS : WORKER_JOB_IDENTIFY_CID,
                 .target = is_frame ? i->process.path : NULL,
@@ -153,10 +153,10 @@ Known identify(Identify *i, bool labels, uint64_t deadline_usec, const char **re
                 .deadline_usec = deadline_usec,
         };
 
-        i->local_only = identify_is_local_only(i->all, i->form);
+        i->local_only = identify_is_local_only(i->all, i->format);
         if (i->local_only)
                 return find_port(i, labels, deadline_usec, ret_reason);
-        return is_frame || i->form == FORM_VSOCK ? ask(i, &request, on_domain, ret_reason) : KNOWN;
+        return is_frame || i->format == FORMAT_VSOCK ? ask(i, &request, on_domain, ret_reason) : KNOWN;
 }
 
 static bool is_same_process(const Identify *i, int fd) {
@@ -172,7 +172,7 @@ static bool is_same_process(const Identify *i, int fd) {
 bool identify_is_same_peer(const Identify *i, int fd) {
         Requester now = *i->requester;
 
-        return i->form == FORM_FRAME
+        return i->format == FORMAT_FRAME
                        ? is_same_process(i, fd)
                        : requester_from_peer(fd, &now) >= 0 && requester_same_address(&now, i->requester);
 }

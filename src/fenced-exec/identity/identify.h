@@ -34,8 +34,8 @@ typedef void (*IdentifyDone)(const char *reason, void *userdata);
 /* One request. */
 typedef struct Identify {
         Identities *all;
-        Form form;
-        PeerProcess process; /* FORM_FRAME only; owns the pidfd */
+        RequestFormat format;
+        PeerProcess process; /* FORMAT_FRAME only; owns the pidfd */
         bool must; /* the request is unsigned: refuse if no domain is found */
         Requester *requester; /* receives the result */
 
@@ -52,8 +52,8 @@ typedef enum Known {
         KNOWN_LATER, /* wait for `done` */
 } Known;
 
-/* Is LocalGuestsOnly= on for this form? */
-bool identify_is_local_only(const Identities *all, Form form);
+/* Is LocalGuestsOnly= on for this format? */
+bool identify_is_local_only(const Identities *all, RequestFormat format);
 
 /* At Open. labels: also fetch the domain's labels. */
 Known identify(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason);

@@ -11,12 +11,12 @@
 static const struct {
         const char *name;
         int type, family; /* AF_INET includes AF_INET6 */
-        Form form;
+        RequestFormat format;
 } transports[] = {
-        { "multicast", SOCK_DGRAM, AF_INET, FORM_MULTICAST },
-        { "serial", SOCK_STREAM, AF_UNIX, FORM_FRAME },
-        { "tcp", SOCK_STREAM, AF_INET, FORM_STREAM },
-        { "vsock", SOCK_STREAM, AF_VSOCK, FORM_VSOCK },
+        { "multicast", SOCK_DGRAM, AF_INET, FORMAT_MULTICAST },
+        { "serial", SOCK_STREAM, AF_UNIX, FORMAT_FRAME },
+        { "tcp", SOCK_STREAM, AF_INET, FORMAT_STREAM },
+        { "vsock", SOCK_STREAM, AF_VSOCK, FORMAT_VSOCK },
 };
 
 void origin_clear(Origin *o) {
@@ -60,11 +60,11 @@ static int read_claims(sd_bus_message *m, Claims *c) {
 static int ask_kernel(int fd, const Claims *c, Origin *o) {
         Requester *who = &o->requester;
 
-        if (o->form == FORM_MULTICAST) {
+        if (o->format == FORMAT_MULTICAST) {
                 who->interface = c->interface;
                 return requester_from_address(c->source, c->source_size, who);
         }
-        if (o->form != FORM_FRAME)
+        if (o->format != FORMAT_FRAME)
                 return requester_from_peer(fd, who);
         int r = peer_process_from_socket(fd, &o->process);
         if (r < 0)
@@ -91,7 +91,7 @@ int origin_read(sd_bus_message *m, int fd, Origin *ret) {
                 if (strcmp(transports[i].name, claims.transport) != 0 || type != transports[i].type ||
                         family != transports[i].family)
                         continue;
-                o.form = transports[i].form;
+                o.format = transports[i].format;
                 (void) snprintf(
                         o.requester.transport, sizeof(o.requester.transport), "%s", claims.transport);
                 r = ask_kernel(fd, &claims, &o);
@@ -102,6 +102,6 @@ int origin_read(sd_bus_message *m, int fd, Origin *ret) {
         return -EINVAL;
 }
 
-size_t form_size(Form f) {
-        return f == FORM_FRAME ? WIRE_SERIAL_SIZE : WIRE_PACKET_SIZE;
+size_t request_format_size(RequestFormat f) {
+        return f == FORMAT_FRAME ? WIRE_SERIAL_SIZE : WIRE_PACKET_SIZE;
 }

@@ -10,18 +10,18 @@
 
 #include <systemd/sd-bus.h>
 
-typedef enum Form {
-        FORM_STREAM, /* tcp: a packet, then challenges */
-        FORM_MULTICAST, /* the same, but the host connects back to the guest */
-        FORM_VSOCK, /* the same as tcp, or an unsigned packet */
-        FORM_FRAME, /* serial ports and channels: any number of 74-byte requests */
-        _FORM_MAX,
-} Form;
+typedef enum RequestFormat {
+        FORMAT_STREAM, /* tcp: a packet, then challenges */
+        FORMAT_MULTICAST, /* the same, but the host connects back to the guest */
+        FORMAT_VSOCK, /* the same as tcp, or an unsigned packet */
+        FORMAT_FRAME, /* serial ports and channels: any number of 74-byte requests */
+        _FORMAT_MAX,
+} RequestFormat;
 
 typedef struct Origin {
-        Form form;
+        RequestFormat format;
         Requester requester; /* transport, family, address and source are set */
-        PeerProcess process; /* FORM_FRAME; pidfd -1 otherwise */
+        PeerProcess process; /* FORMAT_FRAME; pidfd -1 otherwise */
 } Origin;
 
 /* Reads "a{sv}" and queries the socket. Call origin_clear() afterwards. -EINVAL for anything that our listeners do not
@@ -30,4 +30,4 @@ int origin_read(sd_bus_message *m, int fd, Origin *ret);
 void origin_clear(Origin *o);
 
 /* The size of a request. */
-size_t form_size(Form f);
+size_t request_format_size(RequestFormat f);
