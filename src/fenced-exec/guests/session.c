@@ -12,7 +12,8 @@
 #include <string.h>
 #include <sys/epoll.h>
 
-_Static_assert((int) _FORMAT_MAX <= (int) LIMITS_CLASSES_MAX, "each request format needs its own limit class");
+_Static_assert(
+        (int) _FORMAT_MAX <= (int) LIMITS_CLASSES_MAX, "each request format needs its own limit class");
 
 static uint64_t now_of(const Session *c) {
         return event_now(c->guests->dispatcher->event);
@@ -183,7 +184,7 @@ static bool decode(Session *c, const uint8_t *bytes, const char **ret_reason) {
         bool valid;
 
         c->keyless = c->format == FORMAT_FRAME || (c->format == FORMAT_VSOCK && wire_is_unsigned(bytes));
-        c->identify.must = c->keyless;
+        c->identify.domain_required = c->keyless;
         *ret_reason = "malformed request";
         if (!c->keyless)
                 valid = handshake_open(
@@ -281,9 +282,9 @@ const char *session_identify(Session *c, sd_bus_message *call) {
                                ? "too many requests are waiting for the hypervisors"
                                : NULL;
         switch (identify(&c->identify, policy_uses_labels(c->policy), deadline, &reason)) {
-        case KNOWN:
+        case IDENTIFY_OK:
                 return answer_open(c);
-        case KNOWN_LATER:
+        case IDENTIFY_PENDING:
                 return NULL;
         default:
                 return reason;
@@ -342,9 +343,9 @@ const char *session_commit(Session *c, int fd, sd_bus_message *call) {
         switch (identify_late(&c->identify,
                 policy_uses_labels(c->policy) || policy_uses_labels(e->rules.policy),
                 c->request.deadline_usec, &reason)) {
-        case KNOWN:
+        case IDENTIFY_OK:
                 return act(c);
-        case KNOWN_LATER:
+        case IDENTIFY_PENDING:
                 return NULL;
         default:
                 return reason;

@@ -25,10 +25,11 @@ bool identify_is_local_only(const Identities *all, RequestFormat format) {
                (format == FORMAT_STREAM && s->tcp_local_only);
 }
 
-static Known ask(Identify *i, const TaskRequest *request, QueryDone done, const char **ret_reason) {
+static IdentifyStatus ask(Identify *i, const TaskRequest *request, QueryDone done, const char **ret_reason) {
         *ret_reason = busy;
-        return query_new(&i->all->dispatcher->here, request, true, done, i, &i->query) < 0 ? KNOWN_NOT
-                                                                                           : KNOWN_LATER;
+        return query_new(&i->all->dispatcher->here, request, true, done, i, &i->query) < 0
+                       ? IDENTIFY_REFUSED
+                       : IDENTIFY_PENDING;
 }
 
 /* If no hypervisor is reachable to identify the domain, the requester gets a failure reply at once. Any other
@@ -60,7 +61,7 @@ static void on_domain(const QueryResult *result, void *userdata) {
                 else
                         (void) snprintf(r->source, sizeof(r->source), "%s", r->name[0] ? r->name : r->uuid);
         }
-        i->done(found || !i->must ? NULL : doubt_requester(i, result, last_error), i->userdata);
+        i->done(found || !i->domain_required ? NULL : doubt_requester(i, result, last_error), i->userdata);
 }
 
 /* --- bridge ports --- */
@@ -111,7 +112,7 @@ static void on_port(const QueryResult *result, void *userdata) {
         i->done(NULL, i->userdata);
 }
 
-static Known ask_port(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason) {
+static IdentifyStatus ask_port(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason) {
         const TaskRequest request = { .kind = WORKER_JOB_IDENTIFY_PORT,
                 .target = i->port.name,
                 .domain = port_cache_find(&i->all->ports.ports, i->port.name),
@@ -126,23 +127,23 @@ static void take_port(Identify *i, const Neighbour *port) {
         memcpy(i->requester->port, port->name, sizeof(i->requester->port));
 }
 
-static Known find_port(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason) {
+static IdentifyStatus find_port(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason) {
         Neighbour port = {};
         NeighbourOutcome o = look(i, i->requester, &port);
 
         port_scan_in_use(&i->all->ports);
         if (o == NEIGHBOUR_NO_ENTRY && i->format == FORMAT_MULTICAST)
-                return KNOWN;
+                return IDENTIFY_OK;
         *ret_reason = neighbour_outcome_reason(o);
         if (o != NEIGHBOUR_FOUND)
-                return KNOWN_NOT;
+                return IDENTIFY_REFUSED;
         take_port(i, &port);
         return ask_port(i, labels, deadline_usec, ret_reason);
 }
 
 /* --- all transports --- */
 
-Known identify(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason) {
+IdentifyStatus identify(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason) {
         bool is_frame = i->format == FORMAT_FRAME;
         const TaskRequest request = {
                 .kind = is_frame ? WORKER_JOB_IDENTIFY_PROCESS : WORKER_JOB_IDENTIFY_CID,
@@ -156,7 +157,7 @@ Known identify(Identify *i, bool labels, uint64_t deadline_usec, const char **re
         i->local_only = identify_is_local_only(i->all, i->format);
         if (i->local_only)
                 return find_port(i, labels, deadline_usec, ret_reason);
-        return is_frame || i->format == FORMAT_VSOCK ? ask(i, &request, on_domain, ret_reason) : KNOWN;
+        return is_frame || i->format == FORMAT_VSOCK ? ask(i, &request, on_domain, ret_reason) : IDENTIFY_OK;
 }
 
 static bool is_same_process(const Identify *i, int fd) {
@@ -196,8 +197,8 @@ const char *identify_check_port(Identify *i, int fd) {
                          "bridge: another domain may be faking it";
 }
 
-Known identify_late(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason) {
+IdentifyStatus identify_late(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason) {
         return i->local_only && !requester_uuid(i->requester)[0]
                        ? ask_port(i, labels, deadline_usec, ret_reason)
-                       : KNOWN;
+                       : IDENTIFY_OK;
 }

@@ -36,7 +36,7 @@ typedef struct Identify {
         Identities *all;
         RequestFormat format;
         PeerProcess process; /* FORMAT_FRAME only; owns the pidfd */
-        bool must; /* the request is unsigned: refuse if no domain is found */
+        bool domain_required; /* the request is unsigned: refuse if no domain is found */
         Requester *requester; /* receives the result */
 
         bool local_only; /* LocalGuestsOnly= was on at Open */
@@ -46,17 +46,17 @@ typedef struct Identify {
         void *userdata;
 } Identify;
 
-typedef enum Known {
-        KNOWN_NOT = 0, /* refuse the request */
-        KNOWN, /* continue; also if the domain does not matter */
-        KNOWN_LATER, /* wait for `done` */
-} Known;
+typedef enum IdentifyStatus {
+        IDENTIFY_REFUSED = 0, /* refuse the request */
+        IDENTIFY_OK, /* continue; also if the domain does not matter */
+        IDENTIFY_PENDING, /* wait for `done` */
+} IdentifyStatus;
 
 /* Is LocalGuestsOnly= on for this format? */
 bool identify_is_local_only(const Identities *all, RequestFormat format);
 
 /* At Open. labels: also fetch the domain's labels. */
-Known identify(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason);
+IdentifyStatus identify(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason);
 
 /* At Commit: is the peer at the other end of fd still the same? */
 bool identify_is_same_peer(const Identify *i, int fd);
@@ -66,6 +66,6 @@ bool identify_is_same_peer(const Identify *i, int fd);
 const char *identify_check_port(Identify *i, int fd);
 
 /* At Commit, after identify_check_port(): identifies the domain if that was not possible at Open. */
-Known identify_late(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason);
+IdentifyStatus identify_late(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason);
 
 void identify_done(Identify *i);
