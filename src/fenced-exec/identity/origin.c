@@ -24,14 +24,14 @@ void origin_clear(Origin *o) {
 }
 
 /* Unverified input from the listener. Source and interface are used only for multicast, where the socket lacks them. */
-typedef struct Claims {
+typedef struct ListenerInput {
         const char *transport;
         const void *source;
         size_t source_size;
         uint32_t interface;
-} Claims;
+} ListenerInput;
 
-static int read_claims(sd_bus_message *m, Claims *c) {
+static int read_listener_input(sd_bus_message *m, ListenerInput *c) {
         const char *key;
         int r = sd_bus_message_enter_container(m, 'a', "{sv}");
 
@@ -57,7 +57,7 @@ static int read_claims(sd_bus_message *m, Claims *c) {
         return r < 0 ? r : sd_bus_message_exit_container(m);
 }
 
-static int ask_kernel(int fd, const Claims *c, Origin *o) {
+static int ask_kernel(int fd, const ListenerInput *c, Origin *o) {
         Requester *who = &o->requester;
 
         if (o->format == FORMAT_MULTICAST) {
@@ -77,24 +77,23 @@ static int ask_kernel(int fd, const Claims *c, Origin *o) {
 int origin_read(sd_bus_message *m, int fd, Origin *ret) {
         Origin o = { .process.pidfd = -1 };
         socklen_t size = sizeof(int);
-        Claims claims = {};
-        int type, family, r = read_claims(m, &claims);
+        ListenerInput input = {};
+        int type, family, r = read_listener_input(m, &input);
 
         if (r < 0)
                 return r;
-        if (!claims.transport || getsockopt(fd, SOL_SOCKET, SO_TYPE, &type, &size) < 0 ||
+        if (!input.transport || getsockopt(fd, SOL_SOCKET, SO_TYPE, &type, &size) < 0 ||
                 getsockopt(fd, SOL_SOCKET, SO_DOMAIN, &family, &size) < 0)
                 return -EINVAL;
         if (family == AF_INET6)
                 family = AF_INET;
         for (size_t i = 0; i < ELEMENTSOF(transports); i++) {
-                if (strcmp(transports[i].name, claims.transport) != 0 || type != transports[i].type ||
+                if (strcmp(transports[i].name, input.transport) != 0 || type != transports[i].type ||
                         family != transports[i].family)
                         continue;
                 o.format = transports[i].format;
-                (void) snprintf(
-                        o.requester.transport, sizeof(o.requester.transport), "%s", claims.transport);
-                r = ask_kernel(fd, &claims, &o);
+                (void) snprintf(o.requester.transport, sizeof(o.requester.transport), "%s", input.transport);
+                r = ask_kernel(fd, &input, &o);
                 if (r >= 0)
                         *ret = o;
                 return r;
