@@ -19,12 +19,12 @@ static const char *const names[_BACKEND_KIND_MAX] = {
 
 /* The first match wins. An oVirt engine locks libvirt and restarts guests that were stopped behind its back, so its
  * backends come first. The later rules match only what an administrator has set up deliberately. */
-static const struct Clue {
-        BackendKind choice;
+static const struct DetectionRule {
+        BackendKind backend;
         const char *path; /* a glob that must match a file */
         const char *os[2]; /* or os-release has these lines, with or without quotes */
         const char *why;
-} clues[] = {
+} rules[] = {
         { BACKEND_RHEVM, "/etc/rhev-hypervisor-release", {}, "this host is RHEV-H" },
         { BACKEND_RHEVM, NULL, { "ID=rhel", "VARIANT_ID=ovirt-node" }, "this host is RHVH" },
         { BACKEND_RHEVM, NULL, { "VARIANT=Red Hat Virtualization Host" }, "this host is RHVH" },
@@ -106,7 +106,7 @@ static bool os_release_has(const char *root, const char *wanted) {
         return found;
 }
 
-static bool holds(const struct Clue *c, const char *root) {
+static bool rule_matches(const struct DetectionRule *c, const char *root) {
         if (c->path)
                 return exists(root, c->path);
         for (size_t i = 0; i < ELEMENTSOF(c->os) && c->os[i]; i++)
@@ -116,18 +116,19 @@ static bool holds(const struct Clue *c, const char *root) {
 }
 
 BackendKind backend_kind_detect(const char *root, bool only_host, const char **ret_why) {
-        for (size_t i = 0; i < ELEMENTSOF(clues); i++)
-                if (!(backend_kind_has_peers(clues[i].choice) && only_host) && holds(&clues[i], root)) {
-                        *ret_why = clues[i].why;
-                        return clues[i].choice;
+        for (size_t i = 0; i < ELEMENTSOF(rules); i++)
+                if (!(backend_kind_has_peers(rules[i].backend) && only_host) &&
+                        rule_matches(&rules[i], root)) {
+                        *ret_why = rules[i].why;
+                        return rules[i].backend;
                 }
         *ret_why = only_host ? "of OnlyHost=yes" : "nothing else is set up";
         return BACKEND_LIBVIRT;
 }
 
 bool backend_kind_fits(BackendKind c, const char *root) {
-        for (size_t i = 0; c == BACKEND_RHEVM && i < ELEMENTSOF(clues); i++)
-                if (clues[i].choice == c && holds(&clues[i], root))
+        for (size_t i = 0; c == BACKEND_RHEVM && i < ELEMENTSOF(rules); i++)
+                if (rules[i].backend == c && rule_matches(&rules[i], root))
                         return true;
         return c != BACKEND_RHEVM;
 }
