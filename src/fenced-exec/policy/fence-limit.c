@@ -4,16 +4,16 @@
 
 #include <string.h>
 
-typedef struct IntentRecord {
+typedef struct FenceEvent {
         uint64_t usec;
         char key[sizeof(((Requester *) NULL)->key)];
         char who[sizeof(((Requester *) NULL)->source)];
-} IntentRecord;
+} FenceEvent;
 
 struct FenceLimit {
-        IntentRecord ring[FENCE_LIMIT_MAX];
+        FenceEvent ring[FENCE_LIMIT_MAX];
         size_t next, n;
-        uint64_t told_usec[_FENCE_LIMIT_VERDICT_MAX]; /* 0: never */
+        uint64_t reported_usec[_FENCE_LIMIT_VERDICT_MAX]; /* 0: never */
 };
 
 int fence_limit_new(FenceLimit **ret) {
@@ -39,7 +39,7 @@ static FenceLimitSettings count(const FenceLimit *b, const Requester *requester,
         FenceLimitSettings n = {};
 
         for (size_t i = 1; i <= b->n; i++) {
-                const IntentRecord *e = &b->ring[(b->next + FENCE_LIMIT_MAX - i) % FENCE_LIMIT_MAX];
+                const FenceEvent *e = &b->ring[(b->next + FENCE_LIMIT_MAX - i) % FENCE_LIMIT_MAX];
 
                 if (e->usec + FENCE_LIMIT_USEC <= now_usec)
                         break;
@@ -66,8 +66,8 @@ FenceLimitVerdict fence_limit_check(
         if (is_over(n.host, s->host))
                 return FENCE_LIMIT_HOST;
 
-        IntentRecord *e = &b->ring[b->next];
-        *e = (IntentRecord){ .usec = now_usec };
+        FenceEvent *e = &b->ring[b->next];
+        *e = (FenceEvent){ .usec = now_usec };
         memcpy(e->key, requester->key, sizeof(e->key));
         memcpy(e->who, who(requester), strlen(who(requester)));
         b->next = (b->next + 1) % FENCE_LIMIT_MAX;
@@ -77,11 +77,11 @@ FenceLimitVerdict fence_limit_check(
 }
 
 bool fence_limit_should_report(FenceLimit *b, FenceLimitVerdict verdict, uint64_t now_usec) {
-        uint64_t *told = &b->told_usec[verdict];
+        uint64_t *reported = &b->reported_usec[verdict];
 
-        if (*told != 0 && *told + FENCE_LIMIT_USEC > now_usec)
+        if (*reported != 0 && *reported + FENCE_LIMIT_USEC > now_usec)
                 return false;
-        *told = now_usec;
+        *reported = now_usec;
         return true;
 }
 
