@@ -66,7 +66,7 @@ static void on_domain(const QueryResult *result, void *userdata) {
 
 /* --- bridge ports --- */
 
-static NeighbourOutcome look(const Identify *i, const Requester *peer, Neighbour *ret) {
+static NeighbourOutcome find_neighbour(const Identify *i, const Requester *peer, Neighbour *ret) {
         return neighbour_find(&i->all->kernel, peer->family, peer->address, peer->interface, ret);
 }
 
@@ -129,7 +129,7 @@ static void take_port(Identify *i, const Neighbour *port) {
 
 static IdentifyStatus find_port(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason) {
         Neighbour port = {};
-        NeighbourOutcome o = look(i, i->requester, &port);
+        NeighbourOutcome o = find_neighbour(i, i->requester, &port);
 
         port_scan_in_use(&i->all->ports);
         if (o == NEIGHBOUR_NO_ENTRY && i->format == FORMAT_MULTICAST)
@@ -186,7 +186,7 @@ const char *identify_check_port(Identify *i, int fd) {
                 return NULL;
         if (requester_from_peer(fd, &now) < 0)
                 return "LocalGuestsOnly=yes, and the guest is gone";
-        NeighbourOutcome o = look(i, &now, &port);
+        NeighbourOutcome o = find_neighbour(i, &now, &port);
         if (o != NEIGHBOUR_FOUND)
                 return neighbour_outcome_reason(o);
         if (i->port.port == 0)

@@ -7,18 +7,18 @@
 #include <sys/socket.h>
 
 /* The current request and reply of one lookup. */
-typedef struct Look {
+typedef struct NeighbourQuery {
         const NeighbourKernel *kernel;
         RtnetlinkRequest request;
         void *answer; /* RTNETLINK_BUFFER_SIZE */
         size_t size;
-} Look;
+} NeighbourQuery;
 
 int neighbour_call_socket(const struct nlmsghdr *request, void *answer, size_t *ret_size, void *userdata) {
         return rtnetlink_call(*(const int *) userdata, request, answer, ret_size);
 }
 
-static int ask(Look *l) {
+static int ask(NeighbourQuery *l) {
         return l->kernel->ask(&l->request.h, l->answer, &l->size, l->kernel->userdata);
 }
 
@@ -32,7 +32,7 @@ static bool is_link_local(int family, const uint8_t *address) {
 }
 
 static NeighbourOutcome find_interface(
-        Look *l, int family, const uint8_t *address, uint32_t interface, uint32_t *ret) {
+        NeighbourQuery *l, int family, const uint8_t *address, uint32_t interface, uint32_t *ret) {
         RouteReply route;
 
         rtnetlink_request_route(
@@ -51,19 +51,19 @@ static NeighbourOutcome find_interface(
         if (route.indirect)
                 return NEIGHBOUR_ROUTED;
         if (interface != 0 && route.interface != interface)
-                return NEIGHBOUR_ELSEWHERE;
+                return NEIGHBOUR_WRONG_INTERFACE;
         *ret = route.interface;
         return NEIGHBOUR_FOUND;
 }
 
-static int find_link(Look *l, uint32_t interface, LinkReply *ret) {
+static int find_link(NeighbourQuery *l, uint32_t interface, LinkReply *ret) {
         netlink_request_link(&l->request, interface);
         int r = ask(l);
         return r < 0 ? r : netlink_parse_link(l->answer, l->size, ret);
 }
 
 static NeighbourOutcome find_mac(
-        Look *l, int family, const uint8_t *address, uint32_t interface, NeighbourReply *ret) {
+        NeighbourQuery *l, int family, const uint8_t *address, uint32_t interface, NeighbourReply *ret) {
         netlink_request_neighbour(&l->request, family, address, interface);
         int r = ask(l);
         if (r >= 0)
@@ -75,8 +75,8 @@ static NeighbourOutcome find_mac(
         return ret->usable ? NEIGHBOUR_FOUND : NEIGHBOUR_NO_ENTRY;
 }
 
-static NeighbourOutcome find_port(
-        Look *l, uint32_t bridge, const LinkReply *link, const uint8_t mac[static MAC_SIZE], uint32_t *ret) {
+static NeighbourOutcome find_port(NeighbourQuery *l, uint32_t bridge, const LinkReply *link,
+        const uint8_t mac[static MAC_SIZE], uint32_t *ret) {
         FdbReply fdb;
 
         netlink_request_fdb(&l->request, bridge, mac, link->vlan);
@@ -94,7 +94,7 @@ static NeighbourOutcome find_port(
 }
 
 static NeighbourOutcome find(
-        Look *l, int family, const uint8_t *address, uint32_t interface, Neighbour *ret) {
+        NeighbourQuery *l, int family, const uint8_t *address, uint32_t interface, Neighbour *ret) {
         NeighbourReply neighbour = {};
         LinkReply bridge, port;
         Neighbour n = {};
@@ -129,7 +129,7 @@ NeighbourOutcome neighbour_find(const NeighbourKernel *kernel, int family, const
         buffer = malloc(RTNETLINK_BUFFER_SIZE);
         if (!buffer)
                 return NEIGHBOUR_UNKNOWN;
-        Look l = { .kernel = kernel, .answer = buffer };
+        NeighbourQuery l = { .kernel = kernel, .answer = buffer };
         return find(&l, family, address, interface, ret);
 }
 
@@ -161,8 +161,9 @@ const char *neighbour_outcome_reason(NeighbourOutcome o) {
                         "LocalGuestsOnly=yes, and the request came from an address of this host",
                 [NEIGHBOUR_NO_ROUTE] = "LocalGuestsOnly=yes, and there is no route to the guest",
                 [NEIGHBOUR_ROUTED] = "LocalGuestsOnly=yes, and the guest is behind a gateway",
-                [NEIGHBOUR_ELSEWHERE] = "LocalGuestsOnly=yes, and the route to the guest uses a different "
-                                        "interface than the request arrived on",
+                [NEIGHBOUR_WRONG_INTERFACE] =
+                        "LocalGuestsOnly=yes, and the route to the guest uses a different "
+                        "interface than the request arrived on",
                 [NEIGHBOUR_NO_BRIDGE] =
                         "LocalGuestsOnly=yes, and the guest is not on a Linux bridge, so nothing "
                         "tells guests apart; for macvtap, Open vSwitch, and guests of other "

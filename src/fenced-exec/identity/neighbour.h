@@ -13,7 +13,7 @@ typedef enum NeighbourOutcome {
         NEIGHBOUR_THIS_HOST, /* the address is local */
         NEIGHBOUR_NO_ROUTE,
         NEIGHBOUR_ROUTED, /* behind a gateway */
-        NEIGHBOUR_ELSEWHERE, /* the route does not use the ingress interface */
+        NEIGHBOUR_WRONG_INTERFACE, /* the route does not use the ingress interface */
         NEIGHBOUR_NO_BRIDGE, /* the interface is not a Linux bridge */
         NEIGHBOUR_NO_ENTRY, /* not in the neighbour table, perhaps not yet */
         NEIGHBOUR_NO_PORT, /* not in the forwarding database */

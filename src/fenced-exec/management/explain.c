@@ -43,14 +43,14 @@ void explains_clear(Explains *x) {
                 explain_free(LIST_FIRST(&x->list));
 }
 
-static void look_next(Explains *x);
+static void start_next_lookup(Explains *x);
 
 static void fail(Explain *e, const char *name, const char *message) {
         Explains *x = e->all;
 
         (void) sd_bus_reply_method_errorf(e->call, name, "%s", message);
         explain_free(e);
-        look_next(x);
+        start_next_lookup(x);
 }
 
 static void reply(Explain *e, Verdict v, const char *group, const char *reason, const Lookup *domain) {
@@ -59,10 +59,10 @@ static void reply(Explain *e, Verdict v, const char *group, const char *reason, 
         (void) sd_bus_reply_method_return(e->call, "bssss", v == VERDICT_ALLOW, group, reason,
                 domain ? domain->name : "", domain ? domain->uuid : "");
         explain_free(e);
-        look_next(x);
+        start_next_lookup(x);
 }
 
-static void look_next(Explains *x) {
+static void start_next_lookup(Explains *x) {
         const Dispatcher *all = x->dispatcher;
         Explain *e, *oldest = NULL;
 
@@ -91,7 +91,7 @@ static void look_next(Explains *x) {
 static void look_up(Explain *e, const char *target, QueryDone done) {
         e->wanted = target;
         e->done = done;
-        look_next(e->all);
+        start_next_lookup(e->all);
 }
 
 static void on_resolved(const QueryResult *result, void *userdata) {
@@ -145,7 +145,7 @@ static void on_listed(const QueryResult *result, void *userdata) {
         }
         (void) members_reply(e->call, x->dispatcher->rules.policy, result->records, result->n_records);
         explain_free(e);
-        look_next(x);
+        start_next_lookup(x);
 }
 
 static void on_authorized(bool allowed, void *userdata) {

@@ -41,7 +41,7 @@ Test(neighbour, whoever_is_none_is_told_why) {
                 { "a route to nowhere", { .route_interface = FAKE_NOTHING }, NEIGHBOUR_NO_ROUTE },
                 { "the kernel cannot", { .route_error = -ENOBUFS }, NEIGHBOUR_UNKNOWN },
                 { "a gateway", { .gateway = 0x0100000a }, NEIGHBOUR_ROUTED },
-                { "another bridge", { .route_interface = FAKE_BRIDGE + 1 }, NEIGHBOUR_ELSEWHERE },
+                { "another bridge", { .route_interface = FAKE_BRIDGE + 1 }, NEIGHBOUR_WRONG_INTERFACE },
                 { "an interface that is nothing special", { .kind = "" }, NEIGHBOUR_NO_BRIDGE },
                 { "macvlan", { .kind = "macvlan" }, NEIGHBOUR_NO_BRIDGE },
                 { "openvswitch", { .kind = "openvswitch" }, NEIGHBOUR_NO_BRIDGE },
