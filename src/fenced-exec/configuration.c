@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 
 /* Without credentials, fence_virtd's key may exist but be unreadable. */
-static bool is_out_of_sight(const char *key, const char *credentials) {
+static bool is_unreadable_legacy_key(const char *key, const char *credentials) {
         return !credentials && strcmp(key, KEYRING_LEGACY) == 0 && access(LEGACY_KEY_PATH, F_OK) == 0;
 }
 
@@ -19,7 +19,7 @@ static void warn_of_missing_keys(const Policy *p, const Keyring *k, const char *
         char names[256];
 
         for (size_t i = 0; policy_next_key(p, &i, &key, &group);)
-                if (!keyring_has(k, key) && !is_out_of_sight(key, credentials))
+                if (!keyring_has(k, key) && !is_unreadable_legacy_key(key, credentials))
                         log_warning("groups.d/%s.conf names key:%s, but there is no such key. There are: %s",
                                 group, key, keyring_names(k, names, sizeof(names)));
 }
@@ -105,7 +105,7 @@ int configuration_load_current(Configuration *ret, ConfError *ret_error) {
         return r < 0 ? r : configuration_load(CONFDIR, getenv("CREDENTIALS_DIRECTORY"), ret, ret_error);
 }
 
-int configuration_load_accepted(Configuration *ret, ConfError *ret_error) {
+int configuration_load_last_good(Configuration *ret, ConfError *ret_error) {
         _cleanup_(configuration_done) Configuration c = {};
 
         if (access(LAST_GOOD_CONF_DIR, F_OK) < 0)

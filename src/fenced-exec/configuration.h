@@ -27,6 +27,6 @@ int configuration_load_current(Configuration *ret, ConfError *ret_error);
 
 /* The last known good settings and groups, as saved by accept-configuration, with the current keys. -ENOENT if there is
  * no copy. */
-int configuration_load_accepted(Configuration *ret, ConfError *ret_error);
+int configuration_load_last_good(Configuration *ret, ConfError *ret_error);
 
 void configuration_done(Configuration *c);

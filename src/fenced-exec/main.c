@@ -38,7 +38,7 @@ static void lock_memory(void) {
                         strerror(errno));
 }
 
-static void say_status(Manager *m) {
+static void notify_status(Manager *m) {
         char status[sizeof(m->status)];
 
         manager_status(m, status, sizeof(status));
@@ -113,7 +113,7 @@ static int load_first(Manager *m) {
                 return 0;
         }
         memcpy(rejected, m->rejected, sizeof(rejected));
-        bool has_old = r != -ENOPKG && load(m, configuration_load_accepted) >= 0;
+        bool has_old = r != -ENOPKG && load(m, configuration_load_last_good) >= 0;
         memcpy(m->rejected, rejected, sizeof(rejected));
         log_error("%s%s", has_old ? "Keeping the old configuration. " : "", m->rejected);
         return has_old ? 0 : r;
@@ -131,14 +131,14 @@ static int on_reload(sd_event_source *s, const struct signalfd_siginfo *si, void
                 log_info("Configuration reloaded.");
                 accept_configuration(m);
         }
-        say_status(m);
+        notify_status(m);
         (void) sd_notify(false, "READY=1");
         return 0;
 }
 
 /* Updates STATUS= after each event. A timer would wake an idle executor. */
 static int on_post(sd_event_source *s, void *userdata) {
-        say_status(userdata);
+        notify_status(userdata);
         return 0;
 }
 
@@ -222,7 +222,7 @@ static int run(void) {
         /* Domain lists are large and rare. By default, glibc would keep their memory for reuse. */
         (void) mallopt(M_MMAP_THRESHOLD, 64 * 1024);
         lock_memory();
-        say_status(m);
+        notify_status(m);
         (void) sd_notify(false, "READY=1");
         r = sd_event_loop(event);
         if (r < 0)
@@ -265,7 +265,7 @@ static int check(const char *directory, bool start) {
                 return 0;
         describe_error(&e, r, rejected, sizeof(rejected));
         log_error("%s", rejected);
-        return start && r != -ENOPKG && configuration_load_accepted(&old, &e) >= 0 ? 0 : r;
+        return start && r != -ENOPKG && configuration_load_last_good(&old, &e) >= 0 ? 0 : r;
 }
 
 int main(int argc, char *argv[]) {

@@ -66,7 +66,7 @@ Manager *manager_free(Manager *m) {
 }
 
 /* Logged once per load, not per request. */
-static void say_what_v1_costs(const Settings *s, const Keyring *k) {
+static void warn_about_v1_keys(const Settings *s, const Keyring *k) {
         char files[512];
         size_t n = s->minimum_hash == HASH_FX2 ? 0 : keyring_v1_files(k, files, sizeof(files));
 
@@ -152,7 +152,7 @@ int manager_configure(Manager *m, Configuration *c) {
                         return sd_event_exit(m->event, -ENOMEM);
         if (m->hosts)
                 hosts_configure(m->hosts);
-        say_what_v1_costs(rules->settings, m->guests.keyring);
+        warn_about_v1_keys(rules->settings, m->guests.keyring);
         port_scan_loaded(&m->guests.identities.ports);
         storage_check_loaded(&m->disks);
         member_check_loaded(&m->members);
@@ -194,7 +194,7 @@ void manager_reload_nodes(Manager *m) {
 }
 
 /* Returns false if every backend is either healthy or known to be off. */
-static bool find_trouble(const Manager *m, const Backends *all, char *buffer, size_t size) {
+static bool format_backend_error(const Manager *m, const Backends *all, char *buffer, size_t size) {
         for (size_t i = 0; i < all->n; i++) {
                 const Backend *b = all->list[i];
                 const char *last_error = b->last_error[0] ? b->last_error : "does not answer";
@@ -217,7 +217,7 @@ static bool find_trouble(const Manager *m, const Backends *all, char *buffer, si
         return false;
 }
 
-static void say_who_is_off(const Backends *all, char *buffer, size_t size) {
+static void format_hosts_off(const Backends *all, char *buffer, size_t size) {
         size_t n = 0;
 
         buffer[0] = '\0';
@@ -236,7 +236,7 @@ void manager_status(const Manager *m, char *buffer, size_t size) {
 
         (void) snprintf(backend, sizeof(backend), "Backend: %s%s%s",
                 backend_kind_name(rules->settings->backend), why ? ", because " : "", why ? why : "");
-        say_who_is_off(&m->dispatcher.backends, off, sizeof(off));
+        format_hosts_off(&m->dispatcher.backends, off, sizeof(off));
         if (m->rejected[0])
                 (void) snprintf(buffer, size, "Old configuration in force: %s", m->rejected);
         else if (rules->outdated)
@@ -247,9 +247,9 @@ void manager_status(const Manager *m, char *buffer, size_t size) {
                         "No keys configured; TCP and multicast requests will be rejected. See fence-virt-keys(5).");
         else if (m->hosts && *hosts_gate_reason(m->hosts))
                 (void) snprintf(buffer, size, "The start gate is closed: %s", hosts_gate_reason(m->hosts));
-        else if (find_trouble(m, &m->dispatcher.backends, buffer, size) ||
+        else if (format_backend_error(m, &m->dispatcher.backends, buffer, size) ||
                  (rules->settings->backend != BACKEND_DELEGATE && /* such hosts often lack libvirt */
-                         find_trouble(m, &m->dispatcher.here, buffer, size))) {
+                         format_backend_error(m, &m->dispatcher.here, buffer, size))) {
                 size_t n = strlen(buffer);
 
                 /* it may have been auto-detected */
@@ -263,8 +263,8 @@ void manager_status(const Manager *m, char *buffer, size_t size) {
                         "Ready. Keys: %zu, groups: %zu, hypervisors: %zu. %s.%s%s%s%s%s%s", n_keys, n_groups,
                         m->dispatcher.here.n, backend, *warning ? " Warning: " : "", warning,
                         *warning ? "." : "", off,
-                        m->disks.movable[0]
+                        m->disks.affected[0]
                                 ? " Off cannot be confirmed (OnlyHost=) after a guest powered itself off: "
                                 : "",
-                        m->disks.movable);
+                        m->disks.affected);
 }

@@ -30,7 +30,7 @@ static void on_gone(Session *c, void *userdata) {
                 }
 }
 
-static void adopt(BusPeer *p, Session *c) {
+static void attach_session(BusPeer *p, Session *c) {
         c->gone = on_gone;
         c->gone_userdata = p;
         p->sessions[p->n++] = c;
@@ -91,7 +91,7 @@ static int open_session(
                 bus_process_close(p->process, 1);
                 return error_reply(r, error);
         }
-        adopt(p, c);
+        attach_session(p, c);
         const char *reason = session_identify(c, m);
         if (reason)
                 session_refuse(c, reason);

@@ -102,7 +102,7 @@ static void on_delay_elapsed(void *userdata) {
 }
 
 /* An agent that retries uses the same sequence number. Without a key, the requester's domain tells two agents apart. */
-static void make_question(Session *c) {
+static void make_idempotency_key(Session *c) {
         const Request *q = &c->handshake.request;
         const Requester *who = &c->request.requester;
         bool by_domain = c->format == FORMAT_FRAME || c->format == FORMAT_VSOCK;
@@ -123,7 +123,7 @@ static const char *act(Session *c);
 static void on_identified(const char *reason, void *userdata) {
         Session *c = userdata;
 
-        make_question(c);
+        make_idempotency_key(c);
         if (!reason)
                 reason = c->phase == PHASE_COMMITTED ? act(c) : answer_open(c);
         if (reason)
@@ -200,7 +200,7 @@ static bool decode(Session *c, const uint8_t *bytes, const char **ret_reason) {
                 memcpy(who->key_file, x->key->file, sizeof(x->key->file));
                 memcpy(who->protocol, x->fx2 ? "fx2" : "v1", x->fx2 ? 4 : 3);
         }
-        make_question(c);
+        make_idempotency_key(c);
         return valid;
 }
 
@@ -313,7 +313,7 @@ static int on_hangup(sd_event_source *s, int fd, uint32_t revents, void *userdat
 
 /* Returns NULL, or the reason to refuse. Reads the response to our challenge from the guest's connection, because a
  * compromised listener could relay another guest's response. */
-static const char *doubt(Session *c) {
+static const char *verify_commit(Session *c) {
         uint8_t response[WIRE_MAC_SIZE];
         const char *reason = NULL;
 
@@ -335,7 +335,7 @@ const char *session_commit(Session *c, int fd, sd_bus_message *call) {
         c->fd = fd;
         c->expiry = sd_event_source_disable_unref(c->expiry);
         c->request.deadline_usec = now_of(c) + e->rules.settings->operation_timeout_usec;
-        reason = doubt(c);
+        reason = verify_commit(c);
         if (reason)
                 return reason;
         if (sd_event_add_io(e->event, &c->hangup, fd, EPOLLRDHUP, on_hangup, c) < 0)

@@ -35,7 +35,7 @@ static IdentifyStatus ask(Identify *i, const TaskRequest *request, QueryDone don
 /* If no hypervisor is reachable to identify the domain, the requester gets a failure reply at once. Any other
  * unidentified requester is refused without a reply. A multicast request may come from another host's guest, which must
  * keep waiting for that host, so it gets the failure only if a domain was seen at its port before. */
-static const char *doubt_requester(Identify *i, const QueryResult *result, const char *reason) {
+static const char *handle_unidentified(Identify *i, const QueryResult *result, const char *reason) {
         if (result->outcome != RESOLVE_UNREACHABLE ||
                 (i->format == FORMAT_MULTICAST && !port_cache_find(&i->all->ports.ports, i->port.name)))
                 return reason;
@@ -61,7 +61,8 @@ static void on_domain(const QueryResult *result, void *userdata) {
                 else
                         (void) snprintf(r->source, sizeof(r->source), "%s", r->name[0] ? r->name : r->uuid);
         }
-        i->done(found || !i->domain_required ? NULL : doubt_requester(i, result, last_error), i->userdata);
+        i->done(found || !i->domain_required ? NULL : handle_unidentified(i, result, last_error),
+                i->userdata);
 }
 
 /* --- bridge ports --- */
@@ -81,7 +82,7 @@ static bool is_clean(const char *name, void *userdata) {
 
 /* Any domain on the bridge that can spoof addresses could have sent the request with this domain's address. Returns
  * NULL if none can, otherwise the value for FENCE_SOURCE_FILTER. */
-static const char *doubt(const Identify *i, QueryResult *result) {
+static const char *check_spoofing(const Identify *i, QueryResult *result) {
         if (!is_clean(i->port.name, result))
                 return "none";
         bool all_clean = neighbour_knows_all_ports(&i->all->kernel, i->port.bridge, is_clean, result);
@@ -98,12 +99,12 @@ static void on_port(const QueryResult *result, void *userdata) {
         if (result->outcome != RESOLVE_FOUND || d->power != POWER_ON) {
                 const char *reason =
                         result->last_error[0] ? result->last_error : resolve_outcome_reason(result->outcome);
-                i->done(doubt_requester(i, result, reason), i->userdata);
+                i->done(handle_unidentified(i, result, reason), i->userdata);
                 return;
         }
         r->unknown[0] = '\0';
         port_scan_learn(&i->all->ports, i->port.name, d->uuid);
-        const char *filter = doubt(i, &copy);
+        const char *filter = check_spoofing(i, &copy);
         if (filter) {
                 (void) snprintf(r->filter, sizeof(r->filter), "%s", filter);
                 memcpy(r->likely_uuid, d->uuid, sizeof(r->likely_uuid));

@@ -92,9 +92,9 @@ static void insert(Keyring *k, const KeyringKey *key) {
 
         for (; i > 0; i--) {
                 const KeyringKey *before = k->keys + i - 1;
-                int request = strcmp(before->name, key->name);
+                int order = strcmp(before->name, key->name);
 
-                if (request < 0 || (request == 0 && strcmp(before->file, key->file) < 0))
+                if (order < 0 || (order == 0 && strcmp(before->file, key->file) < 0))
                         break;
                 k->keys[i] = *before;
         }

@@ -10,7 +10,7 @@
 
 enum { NAMES_SHOWN = 800 }; /* bytes */
 
-static bool may_lie(const WorkerRecord *record, const char *labels, void *userdata) {
+static bool can_spoof(const WorkerRecord *record, const char *labels, void *userdata) {
         return record->state == 0;
 }
 
@@ -22,14 +22,14 @@ static void on_listed(const QueryResult *result, void *userdata) {
         if (result->n_answered == 0)
                 return;
         port_cache_replace(&s->ports, result->records, result->n_records);
-        list_names(result->records, result->n_records, may_lie, NULL, names, sizeof(names));
-        if (names[0] && !s->said)
+        list_names(result->records, result->n_records, can_spoof, NULL, names, sizeof(names));
+        if (names[0] && !s->logged)
                 log_notice(
                         "LocalGuestsOnly=yes: these domains can spoof the addresses of others on their bridge, "
                         "so requests from it get no per-domain rights. To change that, give them the "
                         "filter clean-traffic with IP=: %s",
                         names);
-        s->said = true;
+        s->logged = true;
 }
 
 /* No request depends on the result, so a failure is not retried. */
@@ -51,9 +51,9 @@ void port_scan_learn(PortScan *s, const char *port, const char *uuid) {
 }
 
 void port_scan_in_use(PortScan *s) {
-        if (!s->asked)
+        if (!s->scanned)
                 ask(s);
-        s->asked = true;
+        s->scanned = true;
 }
 
 /* LocalGuestsOnly= is off by default for TCP, so if it is on, TCP is in use. It is on by default for multicast, which
@@ -62,7 +62,7 @@ void port_scan_loaded(PortScan *s) {
         const Settings *now = s->dispatcher->rules.settings;
 
         s->query = query_free(s->query);
-        s->asked = s->said = false;
+        s->scanned = s->logged = false;
         if (now->tcp_local_only || (now->multicast_local_only && access(CALLBACK_SOCKET_PATH, F_OK) == 0))
                 port_scan_in_use(s);
 }

@@ -11,7 +11,7 @@ typedef struct PortScan {
         Dispatcher *dispatcher;
         PortCache ports;
         struct Query *query;
-        bool asked, said; /* since settings were loaded */
+        bool scanned, logged; /* since settings were loaded */
 } PortScan;
 
 /* Call after loading the settings. Scans if LocalGuestsOnly= is on for a transport in use. */

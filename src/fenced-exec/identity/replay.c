@@ -39,19 +39,19 @@ static uint32_t *chain_of(Replay *r, const uint8_t digest[static REPLAY_DIGEST_S
         return r->chains + hash % REPLAY_MAX;
 }
 
-static void link_entry(Replay *r, uint32_t place) {
-        uint32_t *chain = chain_of(r, r->ring->digests[place]);
+static void link_entry(Replay *r, uint32_t slot) {
+        uint32_t *chain = chain_of(r, r->ring->digests[slot]);
 
-        r->next[place] = *chain;
-        *chain = place + 1;
+        r->next[slot] = *chain;
+        *chain = slot + 1;
 }
 
-static void unlink_entry(Replay *r, uint32_t place) {
-        uint32_t *p = chain_of(r, r->ring->digests[place]);
+static void unlink_entry(Replay *r, uint32_t slot) {
+        uint32_t *p = chain_of(r, r->ring->digests[slot]);
 
-        while (*p != place + 1)
+        while (*p != slot + 1)
                 p = &r->next[*p - 1];
-        *p = r->next[place];
+        *p = r->next[slot];
 }
 
 int replay_ring_new(ReplayRing **ret) {
@@ -100,18 +100,18 @@ static bool contains(Replay *r, const uint8_t digest[static REPLAY_DIGEST_SIZE])
 }
 
 bool replay_is_fresh(Replay *r, const uint8_t packet[static WIRE_PACKET_SIZE]) {
-        uint32_t place = (uint32_t) (r->ring->n % REPLAY_MAX);
+        uint32_t slot = (uint32_t) (r->ring->n % REPLAY_MAX);
         uint8_t digest[32];
 
         auth_sha256(packet, WIRE_PACKET_SIZE, digest);
         if (contains(r, digest))
                 return false;
         if (r->ring->n >= REPLAY_MAX)
-                unlink_entry(r, place);
-        memcpy(r->ring->digests[place], digest, REPLAY_DIGEST_SIZE);
+                unlink_entry(r, slot);
+        memcpy(r->ring->digests[slot], digest, REPLAY_DIGEST_SIZE);
         /* a crash before this line loses only this packet */
         __atomic_store_n(&r->ring->n, r->ring->n + 1, __ATOMIC_RELEASE);
-        link_entry(r, place);
+        link_entry(r, slot);
         return true;
 }
 

@@ -21,7 +21,7 @@ static int add_domains(sd_bus_message *m, const Policy *p, const WorkerRecord *r
 }
 
 /* Only names: a label or UUID may well belong to another host's domain. */
-static int add_strangers(sd_bus_message *m, const Policy *p, const WorkerRecord *records, size_t n) {
+static int add_unknown_members(sd_bus_message *m, const Policy *p, const WorkerRecord *records, size_t n) {
         _cleanup_free_ const char **names = list_sort_names(records, n);
         const char *name, *group;
         int r = names ? 0 : -ENOMEM;
@@ -41,7 +41,7 @@ int members_reply(sd_bus_message *call, const Policy *p, const WorkerRecord *rec
         if (r >= 0)
                 r = add_domains(m, p, records, n);
         if (r >= 0)
-                r = add_strangers(m, p, records, n);
+                r = add_unknown_members(m, p, records, n);
         if (r >= 0)
                 r = sd_bus_message_close_container(m);
         return r < 0 ? r : sd_bus_send(NULL, m, NULL);

@@ -16,12 +16,12 @@ static void on_listed(const QueryResult *result, void *userdata) {
         StorageCheck *s = userdata;
 
         s->query = NULL;
-        list_names(result->records, result->n_records, is_member, s, s->movable, sizeof(s->movable));
-        if (s->movable[0])
+        list_names(result->records, result->n_records, is_member, s, s->affected, sizeof(s->affected));
+        if (s->affected[0])
                 log_notice(
                         "When these guests power themselves off, \"off\" cannot be confirmed, since other hosts "
                         "may reach their disks: %s. See OnlyHost= and EndedHereSec= in fence-virt.conf(5).",
-                        s->movable);
+                        s->affected);
 }
 
 void storage_check_done(StorageCheck *s) {
@@ -36,7 +36,7 @@ void storage_check_loaded(StorageCheck *s) {
                 .deadline_usec = event_now(e->event) + now->operation_timeout_usec };
 
         storage_check_done(s);
-        s->movable[0] = '\0';
+        s->affected[0] = '\0';
         if (!backends_have_peers(&e->backends) && !now->only_host && now->ended_here_usec == 0 &&
                 (policy_n_groups(e->rules.policy) > 0 || now->policy_default == POLICY_DEFAULT_ALLOW))
                 (void) query_new(&e->backends, &request, false, on_listed, s, &s->query);

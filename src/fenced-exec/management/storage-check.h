@@ -9,7 +9,7 @@
 typedef struct StorageCheck {
         Dispatcher *dispatcher;
         struct Query *query;
-        char movable[256]; /* the names of these guests; "" for none */
+        char affected[256]; /* the names of these guests; "" for none */
 } StorageCheck;
 
 /* Call this after each load of the settings. */

@@ -30,4 +30,4 @@ typedef struct FakeKernel {
 enum { FAKE_BRIDGE = 5, FAKE_PORT = 9, FAKE_NOTHING = 0x7fffffff };
 
 /* For NeighbourKernel; userdata is a FakeKernel. */
-int fake_kernel_ask(const struct nlmsghdr *idempotency_key, void *answer, size_t *ret_size, void *userdata);
+int fake_kernel_ask(const struct nlmsghdr *request, void *answer, size_t *ret_size, void *userdata);

@@ -24,7 +24,7 @@ typedef enum What { WHAT_PROVE, WHAT_COMMIT, WHAT_COMMIT_ELSEWHERE, WHAT_ABORT, 
 typedef enum Guest { GUEST_OPEN, GUEST_HALF_CLOSED, GUEST_CLOSED, _GUEST_MAX } Guest;
 
 /* Whether the session expects this call. Abort is always allowed, and disconnecting is not a call. */
-static bool is_in_turn(Moment m, What w) {
+static bool is_expected(Moment m, What w) {
         return w == WHAT_ABORT || w == WHAT_LEAVE || (w == WHAT_PROVE && m == MOMENT_OPENED) ||
                ((w == WHAT_COMMIT || w == WHAT_COMMIT_ELSEWHERE) && m == MOMENT_PROVED);
 }
@@ -44,15 +44,15 @@ static size_t n_open(void) {
         return n;
 }
 
-typedef struct Scene {
+typedef struct Scenario {
         Fixture *f;
         sd_bus *bus; /* of the listener under test */
         uint64_t id;
         uint8_t response[64];
         Call open, commit, call;
-} Scene;
+} Scenario;
 
-static void call_with_id(Scene *s, const char *member, const uint8_t *bytes, int fd, Call *c) {
+static void call_with_id(Scenario *s, const char *member, const uint8_t *bytes, int fd, Call *c) {
         sd_bus_message *m = new_call(s->bus, member);
 
         cr_assert_geq(sd_bus_message_append(m, "t", s->id), 0);
@@ -64,7 +64,7 @@ static void call_with_id(Scene *s, const char *member, const uint8_t *bytes, int
         send_call(s->bus, m, c);
 }
 
-static void open_it(Scene *s, Moment m) {
+static void open_it(Scenario *s, Moment m) {
         static const char *const targets[_MOMENT_MAX] = { "vm1", "vm1", "vm1", "waiting", "slow", "slow",
                 "vm1" };
         uint8_t packet[WIRE_PACKET_SIZE];
@@ -75,7 +75,7 @@ static void open_it(Scene *s, Moment m) {
         s->id = s->open.id;
 }
 
-static void reach(Scene *s, Moment m) {
+static void reach(Scenario *s, Moment m) {
         open_it(s, m);
         if (m == MOMENT_IDENTIFYING)
                 newest(s->f)->phase = PHASE_IDENTIFYING;
@@ -110,7 +110,7 @@ static void leave(sd_bus *bus) {
         sd_bus_close(bus);
 }
 
-static void do_it(Scene *s, What w, int elsewhere) {
+static void do_it(Scenario *s, What w, int elsewhere) {
         switch (w) {
         case WHAT_PROVE:
                 call_with_id(s, "Prove", guest_challenge, -1, &s->call);
@@ -152,8 +152,8 @@ static void go(const Fixture *f, bool on) {
                 (void) unlink(path);
 }
 
-static void play(Fixture *f, Moment m, What w, Guest g) {
-        Scene s = { .f = f, .bus = connect_bus(f) };
+static void run_scenario(Fixture *f, Moment m, What w, Guest g) {
+        Scenario s = { .f = f, .bus = connect_bus(f) };
         size_t records = f->n_audit;
         int pair[2];
 
@@ -163,7 +163,7 @@ static void play(Fixture *f, Moment m, What w, Guest g) {
         do_it(&s, w, pair[0]);
         if (w != WHAT_LEAVE)
                 loop_until(f->event, s.call.done || sd_bus_is_open(s.bus) <= 0);
-        if (is_known(m, g) && !is_in_turn(m, w))
+        if (is_known(m, g) && !is_expected(m, w))
                 loop_until(f->event, sd_bus_is_open(s.bus) <= 0); /* the listener is dropped */
         go(f, true);
         free(s.call.bytes);
@@ -185,14 +185,14 @@ Test(phases, every_call_at_every_moment_leaves_one_record_and_nothing_else, .tim
 
         log_set_max_level(LOG_EMERG);
         set_conf(f, "[Limits]\nActionsPerSec=0\n");
-        play(f, MOMENT_STARTED, WHAT_LEAVE, GUEST_OPEN); /* workers are kept from here on */
+        run_scenario(f, MOMENT_STARTED, WHAT_LEAVE, GUEST_OPEN); /* workers are kept from here on */
         cr_assert_eq(request(f, ACTION_STATUS, "vm1"), REPLY_SUCCESS);
         renew_guest(f);
         size_t before = n_open();
         for (Moment m = 0; m < _MOMENT_MAX; m++)
                 for (What w = 0; w < _WHAT_MAX; w++)
                         for (Guest g = 0; g < _GUEST_MAX; g++) {
-                                play(f, m, w, g);
+                                run_scenario(f, m, w, g);
                                 cr_expect_eq(request(f, ACTION_STATUS, "vm2"), REPLY_SUCCESS);
                                 renew_guest(f);
                                 cr_expect_leq(n_open(), before + 8, "moment %d, call %d, guest %d", (int) m,

@@ -265,7 +265,7 @@ Test(keyring, a_directory_that_cannot_be_read_is_an_error_that_names_it) {
         cr_expect_eq(keyring_load(scratch_path("keys"), scratch_path("file"), &k, &error), -EBADMSG);
 }
 
-static bool mended_has(const char *name, bool distrusts_legacy, uint8_t number) {
+static bool fallback_has(const char *name, bool distrusts_legacy, uint8_t number) {
         _cleanup_(keyring_unrefp) Keyring *k = NULL;
         ConfError error = {};
 
@@ -291,16 +291,16 @@ Test(keyring, old_rules_get_the_keys_that_they_had) {
         write_key("credentials/fence_xvm.key", 8);
         write_key("credentials/sealed.key", 9);
 
-        cr_expect(mended_has("web", false, 1));
-        cr_expect_not(mended_has("db", false, 2), "somebody has removed it");
-        cr_expect(mended_has("mail", false, 4));
-        cr_expect(mended_has("shop", false, 6));
-        cr_expect_not(mended_has("shop", false, 5));
-        cr_expect_not(mended_has("new", false, 7), "the old rules may allow it too much");
-        cr_expect(mended_has("sealed", false, 9));
-        cr_expect(mended_has("fence_xvm", false, 8));
-        cr_expect(mended_has("fence_xvm", true, 3));
-        cr_expect_not(mended_has("fence_xvm", true, 8));
+        cr_expect(fallback_has("web", false, 1));
+        cr_expect_not(fallback_has("db", false, 2), "somebody has removed it");
+        cr_expect(fallback_has("mail", false, 4));
+        cr_expect(fallback_has("shop", false, 6));
+        cr_expect_not(fallback_has("shop", false, 5));
+        cr_expect_not(fallback_has("new", false, 7), "the old rules may allow it too much");
+        cr_expect(fallback_has("sealed", false, 9));
+        cr_expect(fallback_has("fence_xvm", false, 8));
+        cr_expect(fallback_has("fence_xvm", true, 3));
+        cr_expect_not(fallback_has("fence_xvm", true, 8));
 }
 
 /* Only root can chown a file. Other users check only that their own file is accepted. */
@@ -353,22 +353,22 @@ Test(keyring, two_next_keys_of_one_name_are_refused) {
 }
 
 /* The text of an FX2-only key file whose secret is this character 48 times. */
-static void fx2_text(char message, char ret[static 128]) {
+static void fx2_text(char letter, char ret[static 128]) {
         static const char *const base64[] = { ['a'] = "YWFh", ['b'] = "YmJi" };
 
         strcpy(ret, AUTH_KEY_FX2 "\n");
         for (int i = 0; i < 16; i++)
-                strcat(ret, base64[(uint8_t) message]);
+                strcat(ret, base64[(uint8_t) letter]);
 }
 
-static void write_fx2_key(const char *name, char message) {
+static void write_fx2_key(const char *name, char letter) {
         char text[128];
 
-        fx2_text(message, text);
+        fx2_text(letter, text);
         scratch_write(name, text, strlen(text), 0600);
 }
 
-static const char *file_of_fx2(const Keyring *k, char message) {
+static const char *file_of_fx2(const Keyring *k, char letter) {
         const Request r = {
                 .action = ACTION_OFF, .hash = HASH_FX2, .flags = WIRE_FLAG_FX2, .target = "web2"
         };
@@ -376,7 +376,7 @@ static const char *file_of_fx2(const Keyring *k, char message) {
         uint8_t packet[WIRE_PACKET_SIZE];
         char text[128];
 
-        fx2_text(message, text);
+        fx2_text(letter, text);
         cr_assert_eq(auth_key_new(text, strlen(text), &key, NULL), 0);
         cr_assert_eq(wire_encode_packet(&r, WIRE_STREAM, packet), 0);
         cr_assert_eq(auth_sign_packet(key, packet), 0);

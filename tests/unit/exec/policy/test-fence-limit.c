@@ -29,7 +29,7 @@ static unsigned n_free(
 Test(brake, each_limit_holds_what_is_over_it_and_nothing_else) {
         static const struct {
                 FenceLimitSettings settings;
-                unsigned own, neighbour, stranger; /* how many of 1000 pass; asked in this order */
+                unsigned own, neighbour, outsider; /* how many of 1000 pass; asked in this order */
                 FenceLimitVerdict verdict; /* for one more from the outsider */
         } table[] = {
                 { { 120, 300, 600 }, 120, 120, 120, FENCE_LIMIT_REQUESTER },
@@ -41,7 +41,7 @@ Test(brake, each_limit_holds_what_is_over_it_and_nothing_else) {
                 { { 0, 0, 0 }, 1000, 1000, 1000, FENCE_LIMIT_OK },
         };
         Requester own = identity("web", "", 1), neighbour = identity("web", "", 2),
-                  stranger = identity("db", "", 1);
+                  outsider = identity("db", "", 1);
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 _cleanup_(fence_limit_freep) FenceLimit *b = NULL;
@@ -50,8 +50,8 @@ Test(brake, each_limit_holds_what_is_over_it_and_nothing_else) {
                 cr_assert_eq(fence_limit_new(&b), 0);
                 cr_expect_eq(n_free(b, s, &own, START, 1000), table[i].own, "%zu", i);
                 cr_expect_eq(n_free(b, s, &neighbour, START, 1000), table[i].neighbour, "%zu", i);
-                cr_expect_eq(n_free(b, s, &stranger, START, 1000), table[i].stranger, "%zu", i);
-                cr_expect_eq(fence_limit_check(b, s, &stranger, START), table[i].verdict, "%zu", i);
+                cr_expect_eq(n_free(b, s, &outsider, START, 1000), table[i].outsider, "%zu", i);
+                cr_expect_eq(fence_limit_check(b, s, &outsider, START), table[i].verdict, "%zu", i);
         }
 }
 

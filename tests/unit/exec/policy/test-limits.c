@@ -111,21 +111,21 @@ Test(limits, what_is_over_the_requesters_own_limit_costs_the_listener_nothing) {
 
 Test(limits, so_many_are_in_flight_of_each_kind) {
         _cleanup_(limits_freep) Limits *l = NULL;
-        LimitHold questions[64] = {}, actions[64] = {}, more = {};
+        LimitHold queries[64] = {}, actions[64] = {}, more = {};
         Requester who = identity("web", 1);
 
         cr_assert_eq(limits_new(&l), 0);
         for (size_t i = 0; i < 64; i++) {
-                cr_expect_null(limits_admit(l, &defaults, &who, 0, ACTION_MONITOR, START, &questions[i]));
+                cr_expect_null(limits_admit(l, &defaults, &who, 0, ACTION_MONITOR, START, &queries[i]));
                 cr_expect_null(limits_admit(l, &defaults, &who, 0, ACTION_OFF, START, &actions[i]));
         }
         cr_expect_not_null(
                 strstr(limits_admit(l, &defaults, &who, 0, ACTION_OFF, START, &more), "InFlight="));
         cr_expect_null(more.requester);
         cr_expect_not_null(limits_admit(l, &defaults, &who, 0, ACTION_LIST, START, &more));
-        limits_release(&questions[7]);
-        limits_release(&questions[7]); /* empty by now */
-        cr_expect_null(limits_admit(l, &defaults, &who, 0, ACTION_STATUS, START, &questions[7]));
+        limits_release(&queries[7]);
+        limits_release(&queries[7]); /* empty by now */
+        cr_expect_null(limits_admit(l, &defaults, &who, 0, ACTION_STATUS, START, &queries[7]));
         cr_expect_not_null(limits_admit(l, &defaults, &who, 0, ACTION_STATUS, START, &more));
         cr_expect_not_null(limits_admit(l, &defaults, &who, 0, ACTION_REBOOT, START, &more));
 }
