@@ -132,7 +132,7 @@ static int answer_one(FakeKernel *k, const struct nlmsghdr *request, struct nlms
                 answer_about_fdb(k, request, h);
                 return k->fdb_error;
         default:
-                cr_assert_fail("no question of ours: %u", request->nlmsg_type);
+                cr_assert_fail("unexpected request: %u", request->nlmsg_type);
                 return 0;
         }
 }

@@ -165,7 +165,7 @@ static size_t make_message(uint8_t *p, size_t size, bool with_fd) {
         return size;
 }
 
-Test(bus_gate, whole_messages_go_through_however_they_are_cut) {
+Test(bus_filter, whole_messages_go_through_however_they_are_cut) {
         static const size_t cuts[] = { 1, 2, 3, 7, 15, 16, 17, 100, 1000, 100000 };
         static uint8_t stream[AUTH + 140 + 4096 + SMALLEST], got[sizeof(stream) + 1];
         size_t size = AUTH;
@@ -196,7 +196,7 @@ Test(bus_gate, whole_messages_go_through_however_they_are_cut) {
         }
 }
 
-Test(bus_gate, half_a_message_stays_outside) {
+Test(bus_filter, half_a_message_stays_outside) {
         Fixture f = {};
         uint8_t message[128], got[256];
 
@@ -213,7 +213,7 @@ Test(bus_gate, half_a_message_stays_outside) {
         end(&f);
 }
 
-Test(bus_gate, what_is_no_call_is_refused_at_its_header) {
+Test(bus_filter, a_non_call_is_refused_at_its_header) {
         static const struct {
                 const char *what;
                 uint8_t header[16];
@@ -249,7 +249,7 @@ Test(bus_gate, what_is_no_call_is_refused_at_its_header) {
         }
 }
 
-Test(bus_gate, an_authentication_that_does_not_end_is_refused) {
+Test(bus_filter, an_authentication_that_does_not_end_is_refused) {
         static const struct {
                 const char *text;
                 bool begins;
@@ -282,7 +282,7 @@ Test(bus_gate, an_authentication_that_does_not_end_is_refused) {
         }
 }
 
-Test(bus_gate, a_call_has_the_descriptors_that_belong_to_it) {
+Test(bus_filter, a_call_has_the_descriptors_that_belong_to_it) {
         size_t before = n_open();
 
         for (size_t n = 0; n <= 5; n++)
@@ -308,7 +308,7 @@ Test(bus_gate, a_call_has_the_descriptors_that_belong_to_it) {
         cr_expect_eq(n_open(), before, "nothing is left open");
 }
 
-Test(bus_gate, descriptors_in_parts_of_a_message_add_up_and_in_the_authentication_there_are_none) {
+Test(bus_filter, descriptors_in_parts_of_a_message_add_up_and_in_the_authentication_there_are_none) {
         size_t before = n_open();
         uint8_t message[128];
 
@@ -331,7 +331,7 @@ Test(bus_gate, descriptors_in_parts_of_a_message_add_up_and_in_the_authenticatio
         cr_expect_eq(n_open(), before);
 }
 
-Test(bus_gate, a_bus_that_does_not_read_stops_the_listener_and_loses_nothing) {
+Test(bus_filter, a_bus_that_does_not_read_stops_the_listener_and_loses_nothing) {
         Fixture f = {};
         static uint8_t message[1000], got[1000];
         size_t sent = 0, received = 0;
@@ -350,7 +350,7 @@ Test(bus_gate, a_bus_that_does_not_read_stops_the_listener_and_loses_nothing) {
                         break;
                 cr_assert_eq(n, (ssize_t) sizeof(message));
                 sent++;
-                cr_assert_lt(sent, 10000, "somebody reads without a limit");
+                cr_assert_lt(sent, 10000, "the filter reads without a limit");
         }
         while (received < sent) {
                 size_t n = arrived(&f, got, sizeof(got));
@@ -364,7 +364,7 @@ Test(bus_gate, a_bus_that_does_not_read_stops_the_listener_and_loses_nothing) {
         end(&f);
 }
 
-Test(bus_gate, the_end_comes_after_the_last_whole_message) {
+Test(bus_filter, the_end_comes_after_the_last_whole_message) {
         Fixture f = {};
         uint8_t message[128], got[256];
 

@@ -178,7 +178,7 @@ Test(bus_fx2, where_fx2_is_the_minimum_v1_is_refused) {
         fixture_end(f);
 }
 
-Test(bus_fx2, a_key_is_exchanged_while_conversations_are_under_way) {
+Test(bus_fx2, a_key_is_rotated_during_sessions) {
         Fixture *f = fixture();
         _cleanup_(auth_key_freep) AuthKey *only = new_only_key();
         Guest with_old, with_next;
@@ -198,7 +198,7 @@ Test(bus_fx2, a_key_is_exchanged_while_conversations_are_under_way) {
         cr_assert_str_empty(c.error);
         rename_key(f, "web.next.key", "web.key");
         reload(f);
-        cr_expect_eq(end(f, f->key, &with_old, &n), REPLY_SUCCESS, "a conversation keeps its key");
+        cr_expect_eq(end(f, f->key, &with_old, &n), REPLY_SUCCESS, "a session keeps its key");
         cr_expect_eq(end(f, only, &with_next, &n), REPLY_SUCCESS);
         cr_expect_eq(request_fx2(f, only, ACTION_STATUS, "vm1"), REPLY_SUCCESS);
         cr_expect(audited(f, "FENCE_KEY_FILE=web\n"));

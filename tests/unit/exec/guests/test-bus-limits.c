@@ -26,7 +26,7 @@ static bool is_refused(Fixture *f, Action action, const char *target) {
         return strcmp(c.error, BUS_ERROR_REFUSED) == 0;
 }
 
-Test(bus_limits, who_asks_too_often_is_refused_but_may_still_act) {
+Test(bus_limits, the_query_limit_does_not_block_actions) {
         Fixture *f = limited("QuestionsPerSec=1\nQuestionsBurst=3\nActionsPerSec=1\nActionsBurst=2\n");
 
         for (int i = 0; i < 3; i++)
@@ -43,7 +43,7 @@ Test(bus_limits, who_asks_too_often_is_refused_but_may_still_act) {
         fixture_end(f);
 }
 
-Test(bus_limits, so_many_are_in_flight_and_one_that_ends_makes_room) {
+Test(bus_limits, a_completed_request_frees_an_in_flight_slot) {
         Fixture *f = limited("InFlight=2\n");
         Call waiting[2];
 
@@ -51,7 +51,7 @@ Test(bus_limits, so_many_are_in_flight_and_one_that_ends_makes_room) {
         ask(f, ACTION_OFF, "slow", &waiting[1]);
         cr_expect(is_refused(f, ACTION_OFF, "vm1"));
         cr_expect(audited(f, "InFlight="));
-        cr_expect_eq(request(f, ACTION_STATUS, "vm1"), REPLY_SUCCESS, "questions have a limit of their own");
+        cr_expect_eq(request(f, ACTION_STATUS, "vm1"), REPLY_SUCCESS, "queries have their own limit");
         write_file(f->directory, "go", "", 0600);
         loop_until(f->event, waiting[0].done && waiting[1].done);
         cr_expect_eq(request(f, ACTION_OFF, "vm1"), REPLY_SUCCESS);
@@ -60,7 +60,7 @@ Test(bus_limits, so_many_are_in_flight_and_one_that_ends_makes_room) {
         fixture_end(f);
 }
 
-Test(bus_limits, a_storm_is_held_back_with_a_failure_and_said_once) {
+Test(bus_limits, a_fence_storm_is_throttled_and_logged_once) {
         static const char *const limits[] = { "FencesPerMinuteRequester=2\n", "FencesPerMinuteKey=2\n",
                 "FencesPerMinuteHost=2\n" };
 
@@ -79,7 +79,7 @@ Test(bus_limits, a_storm_is_held_back_with_a_failure_and_said_once) {
                 cr_expect_not_null(strstr(f->audit[2], "held back"));
                 cr_expect_eq(request(f, ACTION_REBOOT, "vm1"), REPLY_FAILURE);
                 cr_expect_eq(f->n_audit, 5, "the storm is recorded once");
-                cr_expect_eq(request(f, ACTION_ON, "vm5"), REPLY_SUCCESS, "on is never held back");
+                cr_expect_eq(request(f, ACTION_ON, "vm5"), REPLY_SUCCESS, "on is never throttled");
                 cr_expect_eq(request(f, ACTION_STATUS, "vm1"), REPLY_SUCCESS);
                 cr_expect_eq(request(f, ACTION_OFF, "vm3"), REPLY_DENIED, "policy comes first");
                 cr_expect_eq(n_acts(f), 3);
@@ -119,7 +119,7 @@ Test(bus_limits, what_joins_an_operation_is_not_counted_again) {
         fixture_end(f);
 }
 
-Test(bus_limits, a_listener_that_does_what_none_does_is_dropped_and_others_stay) {
+Test(bus_limits, a_misbehaving_listener_is_dropped_and_others_stay) {
         static const char *const interfaces[] = { "org.freedesktop.DBus.Introspectable",
                 "org.freedesktop.DBus.Peer", NULL };
         Fixture *f = fixture();
@@ -147,7 +147,7 @@ Test(bus_limits, a_listener_that_does_what_none_does_is_dropped_and_others_stay)
         fixture_end(f);
 }
 
-Test(bus_limits, one_process_has_so_many_conversations_and_no_more) {
+Test(bus_limits, sessions_are_limited_per_process) {
         Fixture *f = limited("ActionsPerSec=0\nInFlight=0\n");
         uint8_t packet[WIRE_PACKET_SIZE];
         Call c;

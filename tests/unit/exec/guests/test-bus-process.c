@@ -4,7 +4,7 @@
 
 #include "guests/bus-process.h"
 
-Test(bus_process, one_process_gets_so_much_and_others_as_much) {
+Test(bus_process, limits_apply_per_process) {
         BusProcesses all = {};
         BusProcess *taken[BUS_CONNECTIONS_MAX], *other;
 
@@ -35,7 +35,7 @@ Test(bus_process, one_process_gets_so_much_and_others_as_much) {
         bus_process_leave(taken[1]);
 }
 
-Test(bus_process, so_many_processes_find_room) {
+Test(bus_process, the_number_of_processes_is_limited) {
         static BusProcess *taken[BUS_PROCESSES_MAX];
         BusProcesses all = {};
 

@@ -53,7 +53,7 @@ Test(bus, a_list_shows_what_the_requester_may_list) {
         fixture_end(f);
 }
 
-Test(bus, a_stranger_gets_nothing_and_one_record) {
+Test(bus, an_unauthenticated_client_is_refused_with_one_record) {
         Fixture *f = fixture();
         _cleanup_(auth_key_freep) AuthKey *wrong = NULL;
         uint8_t packet[WIRE_PACKET_SIZE];
@@ -69,7 +69,7 @@ Test(bus, a_stranger_gets_nothing_and_one_record) {
         fixture_end(f);
 }
 
-Test(bus, a_packet_is_good_for_one_conversation) {
+Test(bus, a_packet_is_valid_for_one_session) {
         Fixture *f = fixture();
         uint8_t packet[WIRE_PACKET_SIZE];
         Call c;
@@ -178,7 +178,7 @@ Test(bus, a_request_that_the_guest_has_not_made_is_refused) {
         fixture_end(f);
 }
 
-Test(bus, nonsense_is_refused_before_anything_is_looked_at) {
+Test(bus, invalid_calls_are_refused_before_any_lookup) {
         Fixture *f = fixture();
         uint8_t packet[WIRE_PACKET_SIZE] = {};
         int pair[2];
@@ -268,7 +268,7 @@ Test(bus, a_bad_reload_changes_nothing) {
         fixture_end(f);
 }
 
-Test(bus, who_forgot_to_reload_is_told_so) {
+Test(bus, a_pending_reload_is_reported) {
         static const char advice[] = "run systemctl reload fence-virt-exec";
         Fixture *f = fixture();
         ConfError e = {};
@@ -329,7 +329,7 @@ static uint8_t repeat(Fixture *f, const Request *r) {
         return reply;
 }
 
-Test(bus, who_is_denied_does_not_answer_for_others) {
+Test(bus, a_denial_is_not_reused_for_other_requesters) {
         Fixture *f = fixture();
         Request r = { .action = ACTION_OFF, .hash = HASH_SHA256, .target = "vm1", .seqno = { 1, 2, 3, 4 } };
         ConfError e = {};

@@ -13,7 +13,7 @@ static Fixture *multicast_fixture(const char *conf) {
         return f;
 }
 
-Test(callback, goes_to_who_has_signed_and_the_listener_has_the_answer) {
+Test(callback, goes_to_the_signer_and_the_listener_gets_the_result) {
         Fixture *f = multicast_fixture("OnlyHost=yes\n[Multicast]\nLocalGuestsOnly=no\n");
         static const uint8_t source[16] = { 127, 0, 0, 1 };
         CallbackRequest r = {};
@@ -37,7 +37,7 @@ Test(callback, goes_to_who_has_signed_and_the_listener_has_the_answer) {
         fixture_end(f);
 }
 
-Test(callback, goes_to_nobody_who_may_not_ask) {
+Test(callback, is_not_made_for_a_refused_requester) {
         Fixture *f = multicast_fixture("");
         Call c;
 
@@ -47,7 +47,7 @@ Test(callback, goes_to_nobody_who_may_not_ask) {
         fixture_end(f);
 }
 
-Test(callback, that_nobody_makes_is_said_in_the_audit) {
+Test(callback, a_missing_callback_service_is_audited) {
         Fixture *f = multicast_fixture("OnlyHost=yes\n[Multicast]\nLocalGuestsOnly=no\n");
         Call c;
 

@@ -18,7 +18,7 @@ static unsigned seconds(Fixture *f, Action action, const char *target) {
         return (unsigned) ((now_monotonic() - begin) / USEC_PER_SEC);
 }
 
-Test(turn, comes_first_where_the_target_runs) {
+Test(multicast_delay, is_shortest_where_the_target_runs) {
         static const struct {
                 const char *target;
                 unsigned seconds;

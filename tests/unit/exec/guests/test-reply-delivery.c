@@ -26,7 +26,7 @@ static void tear_down(void) {
         scratch_tear_down();
 }
 
-TestSuite(heard, .init = set_up, .fini = tear_down, .timeout = 60);
+TestSuite(reply_delivery, .init = set_up, .fini = tear_down, .timeout = 60);
 
 static bool is_undelivered(void) {
         return access(scratch_path(MARK), F_OK) == 0;
@@ -55,7 +55,7 @@ static bool is_closed(int fd) {
         return fcntl(fd, F_GETFD) < 0;
 }
 
-Test(heard, a_guest_that_read_the_answer_closes_the_connection) {
+Test(reply_delivery, a_guest_that_read_the_answer_closes_the_connection) {
         char answer;
         int fds[2];
 
@@ -70,7 +70,7 @@ Test(heard, a_guest_that_read_the_answer_closes_the_connection) {
         cr_expect_not(is_undelivered());
 }
 
-Test(heard, a_guest_that_died_with_the_answer_unread_did_not_hear_it) {
+Test(reply_delivery, a_reply_left_unread_by_a_dead_guest_is_undelivered) {
         int fds[2];
 
         connect_pair(fds);
@@ -81,7 +81,7 @@ Test(heard, a_guest_that_died_with_the_answer_unread_did_not_hear_it) {
         cr_expect(is_undelivered());
 }
 
-Test(heard, what_waits_goes_with_the_event_loop) {
+Test(reply_delivery, what_waits_goes_with_the_event_loop) {
         int fds[2];
 
         connect_pair(fds);
@@ -92,7 +92,7 @@ Test(heard, what_waits_goes_with_the_event_loop) {
         close(fds[1]);
 }
 
-Test(heard, no_other_file_is_removed) {
+Test(reply_delivery, no_other_file_is_removed) {
         reply_delivery_record(scratch_path("orders"), "../orders/" WEB1);
         cr_expect(is_undelivered());
         reply_delivery_record(scratch_path("orders"), WEB1);

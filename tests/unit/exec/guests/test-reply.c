@@ -32,7 +32,7 @@ Test(reply, a_status_is_one_byte_behind_the_magic_over_serial) {
         }
 }
 
-Test(reply, what_is_no_status_is_none) {
+Test(reply, an_invalid_status_is_refused) {
         static const struct {
                 ReplyFraming framing;
                 Reply reply;

@@ -47,7 +47,7 @@ Test(trust, a_target_that_is_no_member_is_denied_alike_whatever_is_true_of_it) {
         fixture_end(f);
 }
 
-Test(trust, a_member_hears_of_a_failure_even_if_only_its_uuid_is_one) {
+Test(trust, a_failure_is_reported_for_a_member_listed_only_by_uuid) {
         Fixture *f = fixture();
 
         set_policy(f, "", "[Group]\nMembers=" VM("1") " vm2\nSources=key:web\n");
@@ -65,7 +65,7 @@ Test(trust, a_member_hears_of_a_failure_even_if_only_its_uuid_is_one) {
         fixture_end(f);
 }
 
-Test(trust, nobody_switches_off_what_never_names) {
+Test(trust, never_protects_from_power_off) {
         static const struct {
                 Action action;
                 const char *target;
@@ -93,7 +93,7 @@ Test(trust, nobody_switches_off_what_never_names) {
         fixture_end(f);
 }
 
-Test(trust, for_who_may_do_nothing_nothing_is_looked_up) {
+Test(trust, an_unauthorized_requester_causes_no_lookup) {
         Fixture *f = fixture();
 
         set_policy(f, "", "[Group]\nMembers=hang die\nSources=key:other\n");
@@ -116,7 +116,7 @@ static uint8_t request_around(Fixture *f, Action action, const char *target, con
         uint64_t id = c.id;
         set_policy(f, "", group);
         prove(f, id, guest_challenge, &c);
-        cr_assert_str_empty(c.error, "who is denied hears it in an authentic answer");
+        cr_assert_str_empty(c.error, "a denial is an authenticated reply");
         cr_assert_eq(auth_respond(f->key, HASH_SHA256, c.second, response), 0);
         commit(f, id, response, f->host, &c);
         loop_until(f->event, c.done);
@@ -186,7 +186,7 @@ Test(trust, a_domain_of_that_name_made_anew_is_another_one) {
         fixture_end(f);
 }
 
-Test(trust, what_is_ambiguous_or_gone_is_remembered_no_longer) {
+Test(trust, ambiguous_or_deleted_domains_leave_the_cache) {
         Fixture *f = fixture();
         const Lookup a = { .kind = LOOKUP_FOUND, .name = "ambiguous", .uuid = VM("1"), .power = POWER_ON };
 
@@ -201,7 +201,7 @@ Test(trust, what_is_ambiguous_or_gone_is_remembered_no_longer) {
         fixture_end(f);
 }
 
-Test(trust, labels_make_members_for_who_signs) {
+Test(trust, labels_select_members_for_key_holders) {
         static const struct {
                 Action action;
                 const char *target;
@@ -244,7 +244,7 @@ Test(trust, the_time_of_a_refusal_does_not_tell_whether_the_target_exists) {
         fixture_end(f);
 }
 
-Test(trust, who_hangs_up_before_a_refusal_is_recorded_once) {
+Test(trust, a_hangup_before_a_refusal_is_recorded_once) {
         Fixture *f = fixture();
         Call c;
 

@@ -80,7 +80,7 @@ Test(channel, a_domain_that_is_known_by_its_socket_needs_no_key) {
 }
 
 /* The oVirt engine has different domains than this host, which shows which of the two was queried. */
-Test(channel, who_asks_is_known_from_this_host_also_when_a_manager_carries_out_the_order) {
+Test(channel, the_requester_is_identified_locally_with_the_ovirt_backend) {
         static const struct {
                 Action action;
                 const char *target, *record;
@@ -120,7 +120,7 @@ Test(channel, who_asks_is_known_from_this_host_also_when_a_manager_carries_out_t
 }
 
 /* A listener cannot act for a domain just by holding its channel. */
-Test(channel, a_domain_that_says_nothing_asks_for_nothing) {
+Test(channel, an_idle_channel_yields_no_request) {
         Fixture *f = fixture();
         uint8_t frame[WIRE_SERIAL_SIZE] = {};
         int guest, host;
@@ -142,7 +142,7 @@ Test(channel, a_domain_that_says_nothing_asks_for_nothing) {
         fixture_end(f);
 }
 
-Test(channel, a_domain_hears_at_once_that_no_hypervisor_answers) {
+Test(channel, an_unreachable_hypervisor_is_reported_at_once) {
         Fixture *f = fixture();
         int guest, host;
         Call c;

@@ -32,7 +32,7 @@ static void tear_down(void) {
         scratch_tear_down();
 }
 
-TestSuite(session_fx2, .init = set_up, .fini = tear_down);
+TestSuite(handshake_fx2, .init = set_up, .fini = tear_down);
 
 static const uint8_t host_random[32] = { 0x5a, 1, 2, 3 };
 static const uint8_t v1_challenge[WIRE_CHALLENGE_SIZE] = { 0xff, 9, 8, 7 };
@@ -93,7 +93,7 @@ static bool prove(Handshake *s, const uint8_t *guest_challenge, const char **ret
         return r;
 }
 
-Test(session_fx2, carries_a_guest_with_either_kind_of_key_from_packet_to_tag) {
+Test(handshake_fx2, carries_a_guest_with_either_kind_of_key_from_packet_to_tag) {
         const AuthKey *keys[] = { raw_key, only_key };
 
         for (size_t i = 0; i < ELEMENTSOF(keys); i++) {
@@ -125,7 +125,7 @@ static Keyring *ring_of_vectors(void) {
         return k;
 }
 
-Test(session_fx2, says_byte_for_byte_what_the_vectors_say) {
+Test(handshake_fx2, says_byte_for_byte_what_the_vectors_say) {
         _cleanup_(keyring_unrefp) Keyring *raw_ring = ring_of_vectors();
         const struct VectorFx2 *v = &vector_fx2;
         const struct {
@@ -161,7 +161,7 @@ Test(session_fx2, says_byte_for_byte_what_the_vectors_say) {
 }
 
 /* Rule 1. */
-Test(session_fx2, a_packet_of_fx2_takes_no_challenge_of_v1) {
+Test(handshake_fx2, a_packet_of_fx2_takes_no_challenge_of_v1) {
         const AuthKey *keys[] = { raw_key, only_key };
 
         for (size_t i = 0; i < ELEMENTSOF(keys); i++)
@@ -183,7 +183,7 @@ Test(session_fx2, a_packet_of_fx2_takes_no_challenge_of_v1) {
 }
 
 /* Rule 2: an attacker replaces the guest's packet with a recorded v1 packet. */
-Test(session_fx2, a_packet_of_v1_takes_no_challenge_of_fx2) {
+Test(handshake_fx2, a_packet_of_v1_takes_no_challenge_of_fx2) {
         Guest g = new_guest(raw_key, 0);
         const char *reason = NULL;
         Handshake s;
@@ -198,7 +198,7 @@ Test(session_fx2, a_packet_of_v1_takes_no_challenge_of_fx2) {
 }
 
 /* Rule 3. */
-Test(session_fx2, no_challenge_of_a_host_is_answered_in_either_protocol) {
+Test(handshake_fx2, no_challenge_of_a_host_is_answered_in_either_protocol) {
         const AuthKey *makers[] = { raw_key, only_key };
 
         for (size_t i = 0; i < ELEMENTSOF(makers); i++)
@@ -217,7 +217,7 @@ Test(session_fx2, no_challenge_of_a_host_is_answered_in_either_protocol) {
 }
 
 /* Rule 3 relies on this. */
-Test(session_fx2, challenges_carry_the_tag_in_both_protocols) {
+Test(handshake_fx2, challenges_carry_the_tag_in_both_protocols) {
         for (unsigned fx2 = 0; fx2 < 2; fx2++) {
                 Guest g = new_guest(raw_key, fx2 ? WIRE_FLAG_FX2 : 0);
                 const char *reason = NULL;
@@ -229,7 +229,7 @@ Test(session_fx2, challenges_carry_the_tag_in_both_protocols) {
         }
 }
 
-Test(session_fx2, an_answer_of_v1_is_none_and_neither_is_that_of_the_host) {
+Test(handshake_fx2, an_answer_of_v1_is_none_and_neither_is_that_of_the_host) {
         uint8_t answer[WIRE_MAC_SIZE];
         const char *reason = NULL;
         Handshake s;
@@ -249,7 +249,7 @@ Test(session_fx2, an_answer_of_v1_is_none_and_neither_is_that_of_the_host) {
         cr_expect_str_eq(reason, "wrong response to the challenge: the guest uses a different key or hash");
 }
 
-Test(session_fx2, any_bit_that_the_guest_sends_changed_on_the_way_ends_it) {
+Test(handshake_fx2, any_bit_that_the_guest_sends_changed_on_the_way_ends_it) {
         const size_t bits = 8 * (WIRE_PACKET_SIZE + WIRE_CHALLENGE_SIZE + WIRE_MAC_SIZE);
 
         for (size_t bit = 0; bit < bits; bit++) {
@@ -278,7 +278,7 @@ Test(session_fx2, any_bit_that_the_guest_sends_changed_on_the_way_ends_it) {
 }
 
 /* An attacker replaces the guest's status request with a recorded off. */
-Test(session_fx2, a_proof_authorises_its_own_packet_and_no_other) {
+Test(handshake_fx2, a_proof_authorises_its_own_packet_and_no_other) {
         Guest own = new_guest(raw_key, WIRE_FLAG_FX2), recorded;
         const Request r = {
                 .action = ACTION_STATUS, .hash = HASH_SHA256, .flags = WIRE_FLAG_FX2, .target = "web2"
@@ -297,7 +297,7 @@ Test(session_fx2, a_proof_authorises_its_own_packet_and_no_other) {
         cr_expect_not(handshake_commit(&s, proof, &reason));
 }
 
-Test(session_fx2, a_step_out_of_order_is_refused_and_closes_for_good) {
+Test(handshake_fx2, a_step_out_of_order_is_refused_and_closes_for_good) {
         for (HandshakeState state = HANDSHAKE_CLOSED; state < _HANDSHAKE_STATE_MAX; state++) {
                 Guest g = new_guest(only_key, WIRE_FLAG_FX2);
                 uint8_t tag[WIRE_MAC_SIZE] = { 0x77 };
@@ -326,7 +326,7 @@ Test(session_fx2, a_step_out_of_order_is_refused_and_closes_for_good) {
         }
 }
 
-Test(session_fx2, one_conversation_has_one_tag_and_one_of_v1_has_none) {
+Test(handshake_fx2, fx2_has_one_tag_and_v1_has_none) {
         uint8_t tag[WIRE_MAC_SIZE], answer[WIRE_MAC_SIZE];
         const char *reason = NULL;
         Handshake s;
@@ -345,7 +345,7 @@ Test(session_fx2, one_conversation_has_one_tag_and_one_of_v1_has_none) {
         cr_expect_eq(s.state, HANDSHAKE_COMMITTED);
 }
 
-Test(session_fx2, the_minimum_can_be_fx2_with_either_kind_of_key) {
+Test(handshake_fx2, the_minimum_can_be_fx2_with_either_kind_of_key) {
         static const char no_fx2[] = "the guest does not use FX2, which MinimumHash= requires",
                           weak[] = "the hash of the packet is weaker than MinimumHash= allows";
         static const struct {
@@ -389,7 +389,7 @@ Test(session_fx2, the_minimum_can_be_fx2_with_either_kind_of_key) {
 }
 
 /* A raw key does not verify packets of FX2-only keys, and vice versa. */
-Test(session_fx2, each_kind_of_key_takes_its_own_kind_of_packet_only) {
+Test(handshake_fx2, each_kind_of_key_takes_its_own_kind_of_packet_only) {
         _cleanup_(keyring_unrefp) Keyring *raw_ring = ring_of_vectors();
         const char *reason = NULL;
         Handshake s;

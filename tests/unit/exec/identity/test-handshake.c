@@ -48,7 +48,7 @@ static void tear_down(void) {
         scratch_tear_down();
 }
 
-TestSuite(session, .init = set_up, .fini = tear_down);
+TestSuite(handshake, .init = set_up, .fini = tear_down);
 
 static const uint8_t host_random[32] = { 0x5a, 1, 2, 3 };
 static const uint8_t guest_challenge[WIRE_CHALLENGE_SIZE] = { 0xff, 9, 8, 7 };
@@ -88,7 +88,7 @@ static void advance(Handshake *s, HandshakeState state, uint8_t ret_answer[stati
         cr_assert_eq(s->state, state);
 }
 
-Test(session, carries_a_guest_from_packet_to_commit) {
+Test(handshake, carries_a_guest_from_packet_to_commit) {
         uint8_t answer[WIRE_MAC_SIZE];
         Handshake s;
 
@@ -110,7 +110,7 @@ static const struct VectorPacket *packet_of(const struct VectorHandshake *h) {
         return NULL;
 }
 
-Test(session, answers_every_captured_guest_with_the_bytes_of_the_real_host) {
+Test(handshake, answers_every_captured_guest_with_the_bytes_of_the_real_host) {
         for (size_t i = 0; i < ELEMENTSOF(vector_handshakes); i++) {
                 const struct VectorHandshake *h = vector_handshakes + i;
                 const struct VectorPacket *p = packet_of(h);
@@ -134,7 +134,7 @@ Test(session, answers_every_captured_guest_with_the_bytes_of_the_real_host) {
         }
 }
 
-Test(session, a_challenge_is_random_and_carries_our_tag) {
+Test(handshake, a_challenge_is_random_and_carries_our_tag) {
         uint8_t answer[WIRE_MAC_SIZE];
         Handshake s;
 
@@ -143,7 +143,7 @@ Test(session, a_challenge_is_random_and_carries_our_tag) {
         cr_expect(auth_is_host_challenge(guest_key, s.challenge));
 }
 
-Test(session, refuses_a_packet_with_any_single_bit_flipped) {
+Test(handshake, refuses_a_packet_with_any_single_bit_flipped) {
         uint8_t packet[WIRE_PACKET_SIZE];
 
         make_packet(packet);
@@ -159,7 +159,7 @@ Test(session, refuses_a_packet_with_any_single_bit_flipped) {
         }
 }
 
-Test(session, refuses_an_answer_with_any_single_bit_flipped) {
+Test(handshake, refuses_an_answer_with_any_single_bit_flipped) {
         for (size_t bit = 0; bit < WIRE_MAC_SIZE * 8; bit++) {
                 uint8_t answer[WIRE_MAC_SIZE];
                 const char *reason = NULL;
@@ -174,7 +174,7 @@ Test(session, refuses_an_answer_with_any_single_bit_flipped) {
         }
 }
 
-Test(session, takes_no_packet_in_the_form_of_the_other_transport) {
+Test(handshake, takes_no_packet_in_the_form_of_the_other_transport) {
         for (size_t i = 0; i < ELEMENTSOF(vector_packets); i++) {
                 const struct VectorPacket *p = vector_packets + i;
                 const char *reason = NULL;
@@ -187,7 +187,7 @@ Test(session, takes_no_packet_in_the_form_of_the_other_transport) {
         }
 }
 
-Test(session, takes_no_hash_below_the_minimum_and_still_tells_the_audit_what_was_asked) {
+Test(handshake, takes_no_hash_below_the_minimum_and_still_tells_the_audit_what_was_asked) {
         for (HashType have = HASH_SHA1; have < _HASH_MAX; have++)
                 for (HashType minimum = HASH_NONE; minimum < _HASH_MAX; minimum++) {
                         const Request r = { .action = ACTION_STATUS, .hash = have, .target = "vm1" };
@@ -208,7 +208,7 @@ Test(session, takes_no_hash_below_the_minimum_and_still_tells_the_audit_what_was
                 }
 }
 
-Test(session, a_packet_that_no_key_verifies_is_refused_and_named) {
+Test(handshake, a_packet_that_no_key_verifies_is_refused_and_named) {
         uint8_t packet[WIRE_PACKET_SIZE];
         _cleanup_(keyring_unrefp) Keyring *empty = load("no-such-directory");
         const char *reason = NULL;
@@ -222,7 +222,7 @@ Test(session, a_packet_that_no_key_verifies_is_refused_and_named) {
 }
 
 /* Reflection: two hosts share a key, and an attacker passes one host's challenge to the other. */
-Test(session, no_host_answers_the_challenge_of_another_host_with_the_same_key) {
+Test(handshake, no_host_answers_the_challenge_of_another_host_with_the_same_key) {
         uint8_t packet[WIRE_PACKET_SIZE], answer[WIRE_MAC_SIZE], response[WIRE_MAC_SIZE] = { 0x77 },
                                                                  challenge[WIRE_CHALLENGE_SIZE] = { 0x77 };
         const char *reason = NULL;
@@ -244,7 +244,7 @@ Test(session, no_host_answers_the_challenge_of_another_host_with_the_same_key) {
 }
 
 /* Even if the packet and the challenge were made with different keys. */
-Test(session, no_host_answers_a_challenge_made_with_any_of_its_keys) {
+Test(handshake, no_host_answers_a_challenge_made_with_any_of_its_keys) {
         const struct VectorKey *big = vector_key("key4096");
         uint8_t packet[WIRE_PACKET_SIZE], response[WIRE_MAC_SIZE], challenge[WIRE_CHALLENGE_SIZE];
         _cleanup_(auth_key_freep) AuthKey *other = NULL;
@@ -259,7 +259,7 @@ Test(session, no_host_answers_a_challenge_made_with_any_of_its_keys) {
         cr_expect_str_eq(reason, "reflection: the challenge came from a host with the same key");
 }
 
-Test(session, signs_nothing_that_could_be_the_beginning_of_a_packet) {
+Test(handshake, signs_nothing_that_could_be_the_beginning_of_a_packet) {
         for (size_t i = 0; i < ELEMENTSOF(vector_packets); i++) {
                 uint8_t answer[WIRE_MAC_SIZE], response[WIRE_MAC_SIZE] = { 0x77 },
                                                challenge[WIRE_CHALLENGE_SIZE];
@@ -274,7 +274,7 @@ Test(session, signs_nothing_that_could_be_the_beginning_of_a_packet) {
         }
 }
 
-Test(session, proves_nothing_without_a_hash) {
+Test(handshake, proves_nothing_without_a_hash) {
         static const HashType hashes[] = { HASH_NONE, _HASH_MAX };
 
         for (size_t i = 0; i < ELEMENTSOF(hashes); i++) {
@@ -291,7 +291,7 @@ Test(session, proves_nothing_without_a_hash) {
 }
 
 /* Starts with a zeroed handshake. */
-Test(session, a_step_out_of_order_is_refused_and_closes_for_good) {
+Test(handshake, a_step_out_of_order_is_refused_and_closes_for_good) {
         for (HandshakeState state = HANDSHAKE_CLOSED; state < _HANDSHAKE_STATE_MAX; state++) {
                 uint8_t answer[WIRE_MAC_SIZE], response[WIRE_MAC_SIZE], challenge[WIRE_CHALLENGE_SIZE];
                 const char *reason = NULL;
@@ -316,7 +316,7 @@ Test(session, a_step_out_of_order_is_refused_and_closes_for_good) {
         }
 }
 
-Test(session, an_answer_with_another_hash_or_to_another_challenge_is_refused) {
+Test(handshake, an_answer_with_another_hash_or_to_another_challenge_is_refused) {
         uint8_t answer[WIRE_MAC_SIZE];
         const char *reason = NULL;
         Handshake s;
@@ -332,7 +332,7 @@ Test(session, an_answer_with_another_hash_or_to_another_challenge_is_refused) {
         cr_expect(!handshake_commit(&s, answer, &reason));
 }
 
-Test(session, an_answer_made_with_another_key_of_the_ring_is_refused) {
+Test(handshake, an_answer_made_with_another_key_of_the_ring_is_refused) {
         const struct VectorKey *big = vector_key("key4096");
         _cleanup_(auth_key_freep) AuthKey *other = NULL;
         uint8_t answer[WIRE_MAC_SIZE];

@@ -292,7 +292,7 @@ Test(keyring, old_rules_get_the_keys_that_they_had) {
         write_key("credentials/sealed.key", 9);
 
         cr_expect(fallback_has("web", false, 1));
-        cr_expect_not(fallback_has("db", false, 2), "somebody has removed it");
+        cr_expect_not(fallback_has("db", false, 2), "it was removed");
         cr_expect(fallback_has("mail", false, 4));
         cr_expect(fallback_has("shop", false, 6));
         cr_expect_not(fallback_has("shop", false, 5));

@@ -29,7 +29,7 @@ static void open_tcp(Fixture *f, Action action, const char *target, Call *c) {
         open_packet(f, f->bus, packet, sizeof(packet), f->host, c);
 }
 
-Test(local, a_domain_behind_a_filter_is_who_asks_and_one_without_is_in_the_audit_only) {
+Test(local, only_a_domain_behind_a_filter_is_verified) {
         static const struct {
                 const char *port, *target;
                 uint8_t reply;
@@ -68,7 +68,7 @@ Test(local, a_domain_behind_a_filter_is_who_asks_and_one_without_is_in_the_audit
         fixture_end(f);
 }
 
-Test(local, who_is_no_neighbour_or_no_domain_is_refused_at_open) {
+Test(local, a_non_local_requester_is_refused_at_open) {
         static const struct {
                 FakeKernel kernel;
                 const char *reason;
@@ -163,7 +163,7 @@ Test(local, over_multicast_it_holds_unless_it_is_switched_off) {
 }
 
 /* The kernel learns a MAC address when it sends to it, at the latest during the callback. */
-Test(local, whom_the_kernel_does_not_know_yet_is_looked_for_when_it_was_called_back) {
+Test(local, an_unresolved_neighbour_is_looked_up_after_the_callback) {
         static const struct {
                 const char *port, *target;
                 uint8_t reply; /* 0xff: refused */
@@ -202,7 +202,7 @@ Test(local, whom_the_kernel_does_not_know_yet_is_looked_for_when_it_was_called_b
 }
 
 /* Without libvirt, the requester cannot be identified. Another host's guest must keep waiting for that host. */
-Test(local, a_guest_of_this_host_hears_at_once_that_no_hypervisor_answers) {
+Test(local, an_unreachable_hypervisor_is_reported_at_once_to_a_local_guest) {
         static const char *const record[] = { "FENCE_RESULT=failed\n", "FENCE_SOURCE_PORT=vnet3\n",
                 ": it is down\n" };
         Fixture *f = local_fixture(LOCAL);

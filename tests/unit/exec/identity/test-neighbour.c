@@ -27,7 +27,7 @@ Test(neighbour, a_guest_is_at_the_port_that_its_mac_address_was_seen_at) {
         cr_expect_eq(find(&k, 0, &n), NEIGHBOUR_FOUND, "over tcp the interface is the route's");
 }
 
-Test(neighbour, whoever_is_none_is_told_why) {
+Test(neighbour, each_failure_has_its_outcome) {
         static const struct {
                 const char *what;
                 FakeKernel world;
@@ -102,7 +102,7 @@ Test(neighbour, only_a_link_local_address_is_looked_for_on_one_interface) {
         cr_expect_eq(k.asked_scope, 0);
 }
 
-Test(neighbour, without_a_kernel_or_an_address_nobody_is_one) {
+Test(neighbour, nothing_is_found_without_a_kernel_or_an_address) {
         FakeKernel k = {};
         NeighbourKernel none = {}, kernel = { fake_kernel_ask, &k };
         Neighbour n;

@@ -69,7 +69,7 @@ Test(peer_process, names_the_process_at_the_other_end_and_the_path) {
         channel_end(&c);
 }
 
-Test(peer_process, a_dead_peer_is_nobody) {
+Test(peer_process, a_dead_peer_is_refused) {
         Channel c = channel();
         PeerProcess p = { .pid = 77 };
 

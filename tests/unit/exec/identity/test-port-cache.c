@@ -7,7 +7,7 @@
 
 #define UUID "00000000-0000-4000-8000-00000000000"
 
-Test(ports, who_was_seen_at_a_port_is_looked_for_there) {
+Test(port_cache, maps_a_port_to_its_last_domain) {
         static const WorkerRecord records[] = {
                 { .name = "vm1", .uuid = UUID "1", .port = "vnet1" },
                 { .name = "vm2", .uuid = UUID "2", .port = "vnet2" },
@@ -31,7 +31,7 @@ Test(ports, who_was_seen_at_a_port_is_looked_for_there) {
         port_cache_done(&p);
 }
 
-Test(ports, the_oldest_is_forgotten_when_there_are_too_many) {
+Test(port_cache, the_oldest_is_forgotten_when_there_are_too_many) {
         char name[WORKER_PORT_SIZE];
         PortCache p = {};
 

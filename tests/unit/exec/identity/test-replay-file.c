@@ -61,7 +61,7 @@ static void overwrite(const char *name, off_t offset, const void *bytes, size_t 
 static const uint32_t counts[] = { 1, 2, 1000, REPLAY_MAX - 1, REPLAY_MAX, REPLAY_MAX + 1,
         2 * REPLAY_MAX + 12345 };
 
-Test(replay_file, what_was_seen_outlives_an_end_without_a_warning) {
+Test(replay_file, survives_a_crash) {
         for (size_t i = 0; i < ELEMENTSOF(counts); i++) {
                 Replay *r = open_replay();
                 uint32_t n = counts[i], kept = n < REPLAY_MAX ? n : REPLAY_MAX;
@@ -180,7 +180,7 @@ Test(replay_file, a_bad_file_in_run_is_set_aside_and_the_copy_taken) {
         }
 }
 
-Test(replay_file, a_bad_copy_is_set_aside_and_nothing_of_it_believed) {
+Test(replay_file, a_bad_copy_is_set_aside_and_ignored) {
         size_t size;
 
         make_good();
@@ -208,7 +208,7 @@ Test(replay_file, a_bad_copy_is_set_aside_and_nothing_of_it_believed) {
         }
 }
 
-Test(replay_file, without_a_place_in_run_it_remembers_as_long_as_it_lives) {
+Test(replay_file, falls_back_to_memory_without_a_file_in_run) {
         Replay *r = NULL;
 
         cr_assert_eq(replay_open(scratch_path("no/such/directory"), scratch_path("state"), &r), 0);

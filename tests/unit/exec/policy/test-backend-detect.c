@@ -8,7 +8,7 @@
 #include "policy/settings.h"
 #include "scratch.h"
 
-TestSuite(choice, .init = scratch_set_up, .fini = scratch_tear_down);
+TestSuite(backend_detect, .init = scratch_set_up, .fini = scratch_tear_down);
 
 /* As Red Hat has written it, and with as few quotes as possible. */
 #define RHVH                                                                                                         \
@@ -32,7 +32,7 @@ static void make(const char *root, const char *path, const char *text) {
         scratch_write_text(whole, text);
 }
 
-Test(choice, the_order_of_the_backends) {
+Test(backend_detect, the_order_of_the_backends) {
         static const struct {
                 const char *os, *files[4];
                 bool only_host;
@@ -77,7 +77,7 @@ Test(choice, the_order_of_the_backends) {
         }
 }
 
-Test(choice, what_the_configuration_names_counts) {
+Test(backend_detect, what_the_configuration_names_counts) {
         static const struct {
                 BackendKind named;
                 bool is_rhevh, good;
@@ -98,7 +98,7 @@ Test(choice, what_the_configuration_names_counts) {
                                      "fence-virt.conf", &error),
                         rows[i].good ? 0 : -EBADMSG, "%zu", i);
                 cr_expect_eq(s.backend, rows[i].named);
-                cr_expect_null(s.backend_why, "nobody has to be told");
+                cr_expect_null(s.backend_why, "no reason is reported");
                 cr_expect_eq(strstr(error.message, "write Backend=ovirt") != NULL, !rows[i].good, "%s",
                         error.message);
         }

@@ -26,7 +26,7 @@ static unsigned n_free(
         return free_ones;
 }
 
-Test(brake, each_limit_holds_what_is_over_it_and_nothing_else) {
+Test(fence_limit, each_limit_holds_what_is_over_it_and_nothing_else) {
         static const struct {
                 FenceLimitSettings settings;
                 unsigned own, neighbour, outsider; /* how many of 1000 pass; asked in this order */
@@ -55,7 +55,7 @@ Test(brake, each_limit_holds_what_is_over_it_and_nothing_else) {
         }
 }
 
-Test(brake, no_minute_has_more_than_the_limit) {
+Test(fence_limit, no_minute_has_more_than_the_limit) {
         _cleanup_(fence_limit_freep) FenceLimit *b = NULL;
         FenceLimitSettings s = { .requester = 10 };
         Requester who = identity("web", "", 1);
@@ -71,7 +71,7 @@ Test(brake, no_minute_has_more_than_the_limit) {
                 cr_expect_geq(begun[i] - begun[i - 10], FENCE_LIMIT_USEC);
 }
 
-Test(brake, a_domain_that_is_known_is_one_requester_whatever_its_address) {
+Test(fence_limit, a_domain_that_is_known_is_one_requester_whatever_its_address) {
         _cleanup_(fence_limit_freep) FenceLimit *b = NULL;
         FenceLimitSettings s = { .requester = 3 };
         Requester there = identity("", "4dea22b3-1d52-d8f3-2516-782e98ab3fa0", 1), here = there;
@@ -84,7 +84,7 @@ Test(brake, a_domain_that_is_known_is_one_requester_whatever_its_address) {
         cr_expect_eq(n_free(b, &s, &other, START, 9), 3);
 }
 
-Test(brake, without_a_key_there_is_no_limit_of_a_key) {
+Test(fence_limit, without_a_key_there_is_no_limit_of_a_key) {
         _cleanup_(fence_limit_freep) FenceLimit *b = NULL;
         FenceLimitSettings s = { .key = 5 };
         Requester who = identity("", "", 1);
@@ -93,7 +93,7 @@ Test(brake, without_a_key_there_is_no_limit_of_a_key) {
         cr_expect_eq(n_free(b, &s, &who, START, 100), 100);
 }
 
-Test(brake, goes_on_when_more_were_begun_than_it_remembers) {
+Test(fence_limit, works_after_the_ring_wraps) {
         _cleanup_(fence_limit_freep) FenceLimit *b = NULL;
         FenceLimitSettings none = {}, s = { .host = FENCE_LIMIT_MAX };
         Requester who = identity("web", "", 1);
@@ -105,7 +105,7 @@ Test(brake, goes_on_when_more_were_begun_than_it_remembers) {
         cr_expect_eq(fence_limit_check(b, &s, &who, START + FENCE_LIMIT_USEC), FENCE_LIMIT_OK);
 }
 
-Test(brake, is_news_once_a_minute_for_each_limit) {
+Test(fence_limit, is_reported_once_a_minute_for_each_limit) {
         _cleanup_(fence_limit_freep) FenceLimit *b = NULL;
 
         cr_assert_eq(fence_limit_new(&b), 0);

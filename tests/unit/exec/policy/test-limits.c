@@ -58,7 +58,7 @@ Test(limits, every_action_has_the_bucket_of_its_kind) {
         }
 }
 
-Test(limits, questions_never_starve_actions_nor_one_requester_another) {
+Test(limits, queries_never_starve_actions_nor_one_requester_another) {
         _cleanup_(limits_freep) Limits *l = NULL;
         Requester who = identity("web", 1), neighbour = identity("web", 2), other_key = identity("db", 1);
 
@@ -109,7 +109,7 @@ Test(limits, what_is_over_the_requesters_own_limit_costs_the_listener_nothing) {
         cr_expect_eq(n_admitted(l, &s, &other, 0, ACTION_STATUS, 100000), 100);
 }
 
-Test(limits, so_many_are_in_flight_of_each_kind) {
+Test(limits, in_flight_is_limited_for_each_kind) {
         _cleanup_(limits_freep) Limits *l = NULL;
         LimitHold queries[64] = {}, actions[64] = {}, more = {};
         Requester who = identity("web", 1);
@@ -142,7 +142,7 @@ Test(limits, zero_is_no_limit) {
                         cr_assert(false, "%u", i);
 }
 
-Test(limits, who_was_heard_of_longest_ago_is_forgotten_unless_in_flight) {
+Test(limits, the_least_recent_requester_is_evicted_unless_in_flight) {
         _cleanup_(limits_freep) Limits *l = NULL;
         LimitSettings s = defaults;
         Requester busy = identity("web", 0), first = identity("web", 1), second = identity("web", 2);
@@ -156,8 +156,7 @@ Test(limits, who_was_heard_of_longest_ago_is_forgotten_unless_in_flight) {
                 Requester who = identity("web", i);
                 cr_expect_null(ask(l, &s, &who, 0, ACTION_STATUS, START));
         }
-        cr_expect_not_null(
-                ask(l, &s, &first, 0, ACTION_STATUS, START), "it is known, and was heard of again");
+        cr_expect_not_null(ask(l, &s, &first, 0, ACTION_STATUS, START), "it is known, and was seen again");
         Requester one_more = identity("web", LIMITS_REQUESTERS_MAX);
         cr_expect_null(ask(l, &s, &one_more, 0, ACTION_STATUS, START));
         cr_expect_not_null(ask(l, &s, &first, 0, ACTION_STATUS, START));
@@ -166,7 +165,7 @@ Test(limits, who_was_heard_of_longest_ago_is_forgotten_unless_in_flight) {
         limits_release(&hold);
 }
 
-Test(limits, with_everybody_in_flight_nobody_new_is_admitted) {
+Test(limits, a_full_table_of_busy_requesters_admits_no_new_one) {
         _cleanup_(limits_freep) Limits *l = NULL;
         static LimitHold holds[LIMITS_REQUESTERS_MAX];
         LimitHold more = {};

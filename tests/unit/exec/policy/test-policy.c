@@ -142,7 +142,7 @@ Test(policy, allows_what_a_group_says_and_nothing_else) {
         }
 }
 
-Test(policy, tells_before_anything_is_resolved_who_can_be_allowed_nothing) {
+Test(policy, denies_unauthorized_requesters_before_resolving) {
         static const struct {
                 const char *requester;
                 Action action;
@@ -251,7 +251,7 @@ Test(policy, the_default_counts_only_without_any_group) {
         cr_expect_str_eq(reason.text, "key:any with key:any is not a source of any group");
 }
 
-Test(policy, a_requester_that_nothing_vouches_for_is_denied_whatever_its_address) {
+Test(policy, an_unauthenticated_requester_is_denied_whatever_its_address) {
         _cleanup_(policy_unrefp) Policy *p = example(), *allow = policy_new(POLICY_DEFAULT_ALLOW);
         Requester who = requester("10.1.2.3");
         Reason reason = {};
@@ -270,7 +270,7 @@ static void add_never(Policy *p, const char *word) {
         cr_assert_eq(policy_add_never(p, word, &reason), 0, "%s: %s", word, reason);
 }
 
-Test(policy, nobody_switches_off_what_never_names) {
+Test(policy, never_protects_from_power_off) {
         static const struct {
                 const char *requester;
                 Action action;
@@ -441,7 +441,7 @@ Test(policy, every_bit_of_a_network_counts_and_no_bit_behind_it) {
         }
 }
 
-Test(policy, finds_its_way_in_a_thousand_groups_of_fifty) {
+Test(policy, handles_a_thousand_groups_of_fifty) {
         _cleanup_(policy_unrefp) Policy *p = policy_new(POLICY_DEFAULT_DENY);
         enum { GROUPS = 1000, MEMBERS = 50 };
 

@@ -58,7 +58,7 @@ static void ask(Address listen_on, Address source, Address to, Requester *ret) {
         listener = safe_close(listener);
 }
 
-Test(identity, the_kernel_names_a_peer_and_an_ipv4_peer_of_an_ipv6_socket_is_an_ipv4_peer) {
+Test(requester_address, the_kernel_names_a_peer_and_an_ipv4_peer_of_an_ipv6_socket_is_an_ipv4_peer) {
         const Address any = { .in = { .sin_family = AF_INET } },
                       any6 = { .in6 = { .sin6_family = AF_INET6 } };
         const Address source = { .in = { .sin_family = AF_INET, .sin_addr.s_addr = htonl(0x7f020304) } };
@@ -76,7 +76,7 @@ Test(identity, the_kernel_names_a_peer_and_an_ipv4_peer_of_an_ipv6_socket_is_an_
         }
 }
 
-Test(identity, the_kernel_names_an_ipv6_peer) {
+Test(requester_address, the_kernel_names_an_ipv6_peer) {
         const Address loopback = { .in6 = { .sin6_family = AF_INET6, .sin6_addr = IN6ADDR_LOOPBACK_INIT } };
         Requester i;
 
@@ -94,7 +94,7 @@ static void expect_refused(int fd, int error, const char *what) {
         cr_expect_eq(memcmp(&i, &before, sizeof(i)), 0, "%s: written to", what);
 }
 
-Test(identity, what_is_no_connected_stream_of_a_known_family_has_no_identity) {
+Test(requester_address, what_is_no_connected_stream_of_a_known_family_has_no_identity) {
         const Address loopback = {
                 .in = { AF_INET, htons(9), { htonl(INADDR_LOOPBACK) }, {} },
         };
@@ -121,7 +121,7 @@ Test(identity, what_is_no_connected_stream_of_a_known_family_has_no_identity) {
         }
 }
 
-Test(identity, a_vsock_peer_is_its_cid) {
+Test(requester_address, a_vsock_peer_is_its_cid) {
         const Address a = { .vm = { .svm_family = AF_VSOCK, .svm_cid = 4294967294U, .svm_port = 1229 } };
         Requester i = before;
 
@@ -132,7 +132,7 @@ Test(identity, a_vsock_peer_is_its_cid) {
         expect_rest_untouched(&i);
 }
 
-Test(identity, an_address_that_is_cut_short_or_of_another_family_is_refused) {
+Test(requester_address, an_address_that_is_cut_short_or_of_another_family_is_refused) {
         static const struct {
                 sa_family_t family;
                 socklen_t size;
@@ -158,7 +158,7 @@ Test(identity, an_address_that_is_cut_short_or_of_another_family_is_refused) {
         }
 }
 
-Test(identity, bytes_of_an_address_become_its_text) {
+Test(requester_address, bytes_of_an_address_become_its_text) {
         static const struct {
                 uint8_t bytes[16];
                 size_t size;
@@ -184,7 +184,7 @@ Test(identity, bytes_of_an_address_become_its_text) {
         }
 }
 
-Test(identity, bytes_of_another_number_are_no_address) {
+Test(requester_address, bytes_of_another_number_are_no_address) {
         static const uint8_t bytes[32] = {};
 
         for (size_t size = 0; size <= sizeof(bytes); size++) {
@@ -197,7 +197,7 @@ Test(identity, bytes_of_another_number_are_no_address) {
         }
 }
 
-Test(identity, addresses_are_the_same_when_family_and_all_bytes_are) {
+Test(requester_address, addresses_are_the_same_when_family_and_all_bytes_are) {
         static const Requester table[] = {
                 { .family = AF_INET, .address = { 10, 0, 0, 1 } },
                 { .family = AF_INET, .address = { 10, 0, 0, 2 } },

@@ -203,7 +203,7 @@ Test(settings, what_is_out_of_range_is_refused_with_what_would_do) {
                 expect_refused(table[i].text, strstr(table[i].text, "=4") ? 3 : 2, table[i].message);
 }
 
-Test(settings, hosts_that_ask_each_other_do_not_claim_to_be_alone) {
+Test(settings, only_host_conflicts_with_peer_backends) {
         expect_refused("[Libvirt]\nOnlyHost=yes\n[Executor]\nBackend=cluster\n", 0, "remove one of the two");
         expect_refused("[Libvirt]\nOnlyHost=yes\n[Executor]\nBackend=amqp\n", 0, "remove one of the two");
         expect_refused("[Executor]\nBackend=all\n", 2,
