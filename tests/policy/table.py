@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Expands the policy table (table.json) to every requester, action and target, with the expected verdict and reason. As a program it writes the table as a C header, for the unit test:
+"""Expands the policy table (table.json) to every requester, action and target, with the expected verdict and reason.
+Run as a program, it writes the table as a C header, for the unit test:
 
     table.py TABLE.json HEADER.h"""
 

@@ -353,22 +353,22 @@ Test(keyring, two_next_keys_of_one_name_are_refused) {
 }
 
 /* The text of an FX2-only key file whose secret is this character 48 times. */
-static void fx2_text(char letter, char ret[static 128]) {
+static void fx2_text(char fill, char ret[static 128]) {
         static const char *const base64[] = { ['a'] = "YWFh", ['b'] = "YmJi" };
 
         strcpy(ret, AUTH_KEY_FX2 "\n");
         for (int i = 0; i < 16; i++)
-                strcat(ret, base64[(uint8_t) letter]);
+                strcat(ret, base64[(uint8_t) fill]);
 }
 
-static void write_fx2_key(const char *name, char letter) {
+static void write_fx2_key(const char *name, char fill) {
         char text[128];
 
-        fx2_text(letter, text);
+        fx2_text(fill, text);
         scratch_write(name, text, strlen(text), 0600);
 }
 
-static const char *file_of_fx2(const Keyring *k, char letter) {
+static const char *file_of_fx2(const Keyring *k, char fill) {
         const Request r = {
                 .action = ACTION_OFF, .hash = HASH_FX2, .flags = WIRE_FLAG_FX2, .target = "web2"
         };
@@ -376,7 +376,7 @@ static const char *file_of_fx2(const Keyring *k, char letter) {
         uint8_t packet[WIRE_PACKET_SIZE];
         char text[128];
 
-        fx2_text(letter, text);
+        fx2_text(fill, text);
         cr_assert_eq(auth_key_new(text, strlen(text), &key, NULL), 0);
         cr_assert_eq(wire_encode_packet(&r, WIRE_STREAM, packet), 0);
         cr_assert_eq(auth_sign_packet(key, packet), 0);
