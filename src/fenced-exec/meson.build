@@ -11,7 +11,7 @@ libexec_core = static_library('exec-core',
         include_directories: exec_inc, dependencies: [auth_dep, audit_dep])
 exec_core_dep = declare_dependency(link_with: libexec_core, include_directories: exec_inc, dependencies: [auth_dep, audit_dep])
 
-# The event-driven part: buses, backends and request handling. A library too, so that tests can drive it over a socketpair.
+# The event-driven part: buses, backends and request handling. A library, so that tests can link it.
 libexec_shell = static_library('exec-shell',
         'configuration.c', 'manager.c',
         'backends/absence.c', 'backends/backend.c', 'backends/backends.c', 'backends/query.c', 'backends/location-cache.c', 'backends/resolve.c',
