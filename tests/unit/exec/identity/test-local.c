@@ -75,7 +75,7 @@ Test(local, a_non_local_requester_is_refused_at_open) {
         } table[] = {
                 { { .gateway = 1 }, "behind a gateway" },
                 { { .route_error = -ENETUNREACH }, "no route to the guest" },
-                { { .kind = "macvlan" }, "say LocalGuestsOnly=no" },
+                { { .kind = "macvlan" }, "set LocalGuestsOnly=no" },
                 { { .neighbour_error = -ENOENT }, "not in the kernel's neighbour table" },
                 { { .fdb_error = -ENOENT }, "not seen at any port" },
                 { { .port_name = "eth0" }, "FENCE_REASON=it is no domain of ours\n" },
