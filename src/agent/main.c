@@ -29,14 +29,14 @@ static char *read_input(void) {
         return TAKE(text, NULL);
 }
 
-static void print_records(const Answer *a) {
-        for (size_t i = 0; i < a->n_records; i++)
-                printf("%-32s %s %s\n", a->records[i].name, a->records[i].uuid,
-                        a->records[i].state == 1 ? "on" : "off");
+static void print_records(const ReplyParser *rp) {
+        for (size_t i = 0; i < rp->n_records; i++)
+                printf("%-32s %s %s\n", rp->records[i].name, rp->records[i].uuid,
+                        rp->records[i].state == 1 ? "on" : "off");
 }
 
 /* Prints the answer, and returns the exit status. */
-static int report(const Answer *a) {
+static int report(const ReplyParser *rp) {
         static const struct {
                 int status;
                 const char *error;
@@ -48,19 +48,19 @@ static int report(const Answer *a) {
                 [VERDICT_OFF] = { EXIT_OFF },
         };
 
-        if (a->reason[0])
-                log_error("%s", a->reason);
-        if (outcomes[a->verdict].error)
-                log_error("%s", outcomes[a->verdict].error);
-        else if (a->action == ACTION_STATUS)
-                puts(a->verdict == VERDICT_OFF ? "Status: OFF" : "Status: ON");
-        print_records(a);
-        return outcomes[a->verdict].status;
+        if (rp->reason[0])
+                log_error("%s", rp->reason);
+        if (outcomes[rp->verdict].error)
+                log_error("%s", outcomes[rp->verdict].error);
+        else if (rp->action == ACTION_STATUS)
+                puts(rp->verdict == VERDICT_OFF ? "Status: OFF" : "Status: ON");
+        print_records(rp);
+        return outcomes[rp->verdict].status;
 }
 
 /* Often the cluster's host map has a wrong name. Then the names that the host shows to this guest help. */
 static void say_what_there_is(const Transport *t, const Question *q) {
-        _cleanup_(answer_done) Answer list = {};
+        _cleanup_(reply_parser_done) ReplyParser list = {};
         char names[512] = "";
         size_t n = 0;
 
@@ -114,7 +114,7 @@ static void say_what_is_missing(const Options *o) {
 
 static int ask(Options *o) {
         _cleanup_(auth_key_freep) AuthKey *key = NULL;
-        _cleanup_(answer_done) Answer answer = {};
+        _cleanup_(reply_parser_done) ReplyParser parser = {};
         uint64_t deadline = now_monotonic() + o->timeout_sec * USEC_PER_SEC, delay_began;
         const Transport *t;
         Question q;
@@ -137,9 +137,9 @@ static int ask(Options *o) {
                 .key = key,
                 .action = o->action,
                 .deadline = deadline + now_monotonic() - delay_began };
-        ask_host(t, &q, &answer);
-        int status = report(&answer);
-        if ((answer.verdict == VERDICT_FAILED || answer.verdict == VERDICT_DENIED) && !answer.reason[0] &&
+        ask_host(t, &q, &parser);
+        int status = report(&parser);
+        if ((parser.verdict == VERDICT_FAILED || parser.verdict == VERDICT_DENIED) && !parser.reason[0] &&
                 q.action != ACTION_NULL)
                 help(t, &q);
         return status;

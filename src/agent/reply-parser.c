@@ -6,44 +6,44 @@
 #include <stdio.h>
 #include <string.h>
 
-void answer_start(Answer *a, Action action) {
-        *a = (Answer){ .state = ANSWER_REPLY, .action = action };
+void reply_parser_start(ReplyParser *rp, Action action) {
+        *rp = (ReplyParser){ .state = PARSER_CODE, .action = action };
 }
 
-void answer_expect_tag(Answer *a, const AuthKey *key, const Fx2Transcript *transcript) {
-        fx2_tag_begin(key, transcript, &a->tag);
-        a->tagged = true;
+void reply_parser_expect_tag(ReplyParser *rp, const AuthKey *key, const Fx2Transcript *transcript) {
+        fx2_tag_begin(key, transcript, &rp->tag);
+        rp->tagged = true;
 }
 
-void answer_done(Answer *a) {
-        free(a->records);
-        a->records = NULL;
-        a->n_records = a->n_allocated = 0;
-        explicit_bzero(&a->tag, sizeof(a->tag));
+void reply_parser_done(ReplyParser *rp) {
+        free(rp->records);
+        rp->records = NULL;
+        rp->n_records = rp->n_allocated = 0;
+        explicit_bzero(&rp->tag, sizeof(rp->tag));
 }
 
-void answer_fail(Answer *a, Verdict verdict, const char *format, ...) {
+void reply_parser_fail(ReplyParser *rp, Verdict verdict, const char *format, ...) {
         va_list ap;
 
         va_start(ap, format);
-        (void) vsnprintf(a->reason, sizeof(a->reason), format, ap);
+        (void) vsnprintf(rp->reason, sizeof(rp->reason), format, ap);
         va_end(ap);
-        answer_done(a);
-        a->state = ANSWER_BROKEN;
-        a->verdict = verdict;
+        reply_parser_done(rp);
+        rp->state = PARSER_FAILED;
+        rp->verdict = verdict;
 }
 
-size_t answer_want(const Answer *a) {
-        switch (a->state) {
-        case ANSWER_REPLY:
-        case ANSWER_END:
+size_t reply_parser_want(const ReplyParser *rp) {
+        switch (rp->state) {
+        case PARSER_CODE:
+        case PARSER_LIST_END:
                 return 1;
-        case ANSWER_RECORDS:
+        case PARSER_RECORDS:
                 return WIRE_RECORD_SIZE;
-        case ANSWER_TAG:
+        case PARSER_TAG:
                 return WIRE_MAC_SIZE;
-        case ANSWER_BROKEN:
-        case ANSWER_COMPLETE:
+        case PARSER_FAILED:
+        case PARSER_COMPLETE:
                 break;
         }
         return 0;
@@ -59,99 +59,101 @@ Loss loss_of_connect(int error) {
         return LOSS_NONE;
 }
 
-static void complete(Answer *a, Verdict verdict) {
-        a->verdict = verdict;
-        a->state = ANSWER_COMPLETE;
+static void complete(ReplyParser *rp, Verdict verdict) {
+        rp->verdict = verdict;
+        rp->state = PARSER_COMPLETE;
 }
 
 /* fence_virtd's backend cpg ends a good list with REPLY_FAILURE. It knows no tags. */
-static bool list_is_good(const Answer *a) {
-        return a->reply == REPLY_SUCCESS || (a->reply == REPLY_FAILURE && !a->tagged);
+static bool list_is_good(const ReplyParser *rp) {
+        return rp->reply == REPLY_SUCCESS || (rp->reply == REPLY_FAILURE && !rp->tagged);
 }
 
 /* The answer has arrived completely, and its tag is right if it has one. */
-static void believe(Answer *a) {
-        bool list = a->action == ACTION_LIST;
+static void evaluate(ReplyParser *rp) {
+        bool list = rp->action == ACTION_LIST;
 
-        if (a->listed == list && (list ? list_is_good(a) : a->reply == REPLY_SUCCESS))
-                complete(a, VERDICT_SUCCESS);
-        else if (a->listed)
-                answer_fail(a, VERDICT_FAILED, "The host's list ended with an error (%u)", a->reply);
-        else if (a->reply == REPLY_FAILURE)
-                complete(a, VERDICT_FAILED);
-        else if (a->reply == REPLY_DENIED)
-                complete(a, VERDICT_DENIED);
-        else if (a->reply == REPLY_OFF && a->action == ACTION_STATUS)
-                complete(a, VERDICT_OFF);
+        if (rp->listed == list && (list ? list_is_good(rp) : rp->reply == REPLY_SUCCESS))
+                complete(rp, VERDICT_SUCCESS);
+        else if (rp->listed)
+                reply_parser_fail(rp, VERDICT_FAILED, "The host's list ended with an error (%u)", rp->reply);
+        else if (rp->reply == REPLY_FAILURE)
+                complete(rp, VERDICT_FAILED);
+        else if (rp->reply == REPLY_DENIED)
+                complete(rp, VERDICT_DENIED);
+        else if (rp->reply == REPLY_OFF && rp->action == ACTION_STATUS)
+                complete(rp, VERDICT_OFF);
         else
-                answer_fail(a, VERDICT_FAILED, "The host's answer (%u) does not fit the question (%s)",
-                        a->reply, action_to_string(a->action));
+                reply_parser_fail(rp, VERDICT_FAILED,
+                        "The host's answer (%u) does not fit the question (%s)", rp->reply,
+                        action_to_string(rp->action));
 }
 
-static void take_reply(Answer *a, uint8_t reply) {
-        if (a->state == ANSWER_REPLY && reply == REPLY_LIST && a->action == ACTION_LIST) {
-                a->listed = true;
-                a->state = ANSWER_RECORDS;
+static void take_reply(ReplyParser *rp, uint8_t reply) {
+        if (rp->state == PARSER_CODE && reply == REPLY_LIST && rp->action == ACTION_LIST) {
+                rp->listed = true;
+                rp->state = PARSER_RECORDS;
                 return;
         }
-        a->reply = reply;
-        if (a->tagged)
-                a->state = ANSWER_TAG;
+        rp->reply = reply;
+        if (rp->tagged)
+                rp->state = PARSER_TAG;
         else
-                believe(a);
+                evaluate(rp);
 }
 
-static bool make_room(Answer *a) {
-        size_t n = a->n_allocated ? a->n_allocated * 2 : 16;
+static bool grow_records(ReplyParser *rp) {
+        size_t n = rp->n_allocated ? rp->n_allocated * 2 : 16;
         Record *p;
 
-        if (a->n_records < a->n_allocated)
+        if (rp->n_records < rp->n_allocated)
                 return true;
-        p = reallocarray(a->records, n, sizeof(*p));
+        p = reallocarray(rp->records, n, sizeof(*p));
         if (p) {
-                a->records = p;
-                a->n_allocated = n;
+                rp->records = p;
+                rp->n_allocated = n;
         }
         return p;
 }
 
-static void take_record(Answer *a, const uint8_t bytes[static WIRE_RECORD_SIZE]) {
+static void take_record(ReplyParser *rp, const uint8_t bytes[static WIRE_RECORD_SIZE]) {
         Record r;
         int k = wire_decode_record(bytes, &r);
 
         if (k == 0)
-                a->state = ANSWER_END;
+                rp->state = PARSER_LIST_END;
         else if (k < 0)
-                answer_fail(a, VERDICT_FAILED, "Entry %zu of the host's list is damaged", a->n_records + 1);
-        else if (a->n_records >= ANSWER_RECORDS_MAX)
-                answer_fail(
-                        a, VERDICT_FAILED, "The host's list has more than %d entries", ANSWER_RECORDS_MAX);
-        else if (!make_room(a))
-                answer_fail(a, VERDICT_FAILED, "Out of memory for the host's list");
+                reply_parser_fail(
+                        rp, VERDICT_FAILED, "Entry %zu of the host's list is damaged", rp->n_records + 1);
+        else if (rp->n_records >= REPLY_RECORDS_MAX)
+                reply_parser_fail(
+                        rp, VERDICT_FAILED, "The host's list has more than %d entries", REPLY_RECORDS_MAX);
+        else if (!grow_records(rp))
+                reply_parser_fail(rp, VERDICT_FAILED, "Out of memory for the host's list");
         else
-                a->records[a->n_records++] = r;
+                rp->records[rp->n_records++] = r;
 }
 
-void answer_feed(Answer *a, const uint8_t *bytes) {
-        if (a->tagged && a->state != ANSWER_TAG)
-                fx2_tag_add(&a->tag, bytes, answer_want(a));
-        switch (a->state) {
-        case ANSWER_REPLY:
-        case ANSWER_END:
-                take_reply(a, *bytes);
+void reply_parser_feed(ReplyParser *rp, const uint8_t *bytes) {
+        if (rp->tagged && rp->state != PARSER_TAG)
+                fx2_tag_add(&rp->tag, bytes, reply_parser_want(rp));
+        switch (rp->state) {
+        case PARSER_CODE:
+        case PARSER_LIST_END:
+                take_reply(rp, *bytes);
                 return;
-        case ANSWER_RECORDS:
-                take_record(a, bytes);
+        case PARSER_RECORDS:
+                take_record(rp, bytes);
                 return;
-        case ANSWER_TAG:
-                if (fx2_tag_verify(&a->tag, bytes))
-                        believe(a);
+        case PARSER_TAG:
+                if (fx2_tag_verify(&rp->tag, bytes))
+                        evaluate(rp);
                 else
-                        answer_fail(a, VERDICT_FAILED,
+                        reply_parser_fail(rp, VERDICT_FAILED,
                                 "The answer is not the host's: it was forged, or cut, on its way");
                 return;
-        case ANSWER_BROKEN:
-        case ANSWER_COMPLETE:
+        case PARSER_FAILED:
+        case PARSER_COMPLETE:
                 return;
         }
 }

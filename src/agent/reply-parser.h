@@ -4,11 +4,11 @@
 /* Reads a host's answer from the bytes that follow authentication. Does no I/O, but allocates
  * memory for a list.
  *
- *   ANSWER_REPLY --253--> ANSWER_RECORDS --zero record--> ANSWER_END --0--> ANSWER_COMPLETE
+ *   PARSER_CODE --253--> PARSER_RECORDS --zero record--> PARSER_LIST_END --0--> PARSER_COMPLETE
  *        '--a reply that fits the question-----------------------------------^
  *
- * An answer that does not fit the question ends in ANSWER_BROKEN: a list in reply to "off" says
- * nothing about the domain. In FX2, a tag over all bytes follows every answer (ANSWER_TAG). Until
+ * An answer that does not fit the question ends in PARSER_FAILED: a list in reply to "off" says
+ * nothing about the domain. In FX2, a tag over all bytes follows every answer (PARSER_TAG). Until
  * the tag is verified, no answer counts. */
 
 #include "action.h"
@@ -16,7 +16,7 @@
 #include "base.h"
 #include "wire.h"
 
-enum { ANSWER_RECORDS_MAX = 65536 };
+enum { REPLY_RECORDS_MAX = 65536 };
 
 /* What the agent reports, as text and exit status. Zero claims nothing. */
 typedef enum Verdict {
@@ -28,14 +28,14 @@ typedef enum Verdict {
         _VERDICT_MAX,
 } Verdict;
 
-typedef enum AnswerState {
-        ANSWER_BROKEN = 0,
-        ANSWER_REPLY,
-        ANSWER_RECORDS,
-        ANSWER_END,
-        ANSWER_TAG,
-        ANSWER_COMPLETE,
-} AnswerState;
+typedef enum ReplyParserState {
+        PARSER_FAILED = 0,
+        PARSER_CODE,
+        PARSER_RECORDS,
+        PARSER_LIST_END,
+        PARSER_TAG,
+        PARSER_COMPLETE,
+} ReplyParserState;
 
 /* What happened to a request without an answer. This decides whether the agent may ask again. */
 typedef enum Loss {
@@ -45,8 +45,8 @@ typedef enum Loss {
         LOSS_IN_DOUBT, /* the host may have acted, and would act a second time */
 } Loss;
 
-typedef struct Answer {
-        AnswerState state;
+typedef struct ReplyParser {
+        ReplyParserState state;
         Action action; /* the question */
         Verdict verdict; /* the host's when COMPLETE; before that FAILED, or set by the transport */
         Loss loss;
@@ -57,24 +57,24 @@ typedef struct Answer {
         Fx2Tag tag; /* over the bytes read so far */
         bool listed; /* the answer is a list */
         uint8_t reply; /* the answer, or the end of a list */
-} Answer;
+} ReplyParser;
 
-void answer_start(Answer *a, Action action);
+void reply_parser_start(ReplyParser *rp, Action action);
 
-/* Call this before answer_feed() if a tag over the transcript and the answer will follow. */
-void answer_expect_tag(Answer *a, const AuthKey *key, const Fx2Transcript *transcript);
+/* Call this before reply_parser_feed() if a tag over the transcript and the answer will follow. */
+void reply_parser_expect_tag(ReplyParser *rp, const AuthKey *key, const Fx2Transcript *transcript);
 
 /* The number of bytes that come next: 1, WIRE_RECORD_SIZE, WIRE_MAC_SIZE, or 0 at the end. */
-size_t answer_want(const Answer *a);
+size_t reply_parser_want(const ReplyParser *rp);
 
-/* Takes exactly answer_want() bytes. */
-void answer_feed(Answer *a, const uint8_t *bytes);
+/* Takes exactly reply_parser_want() bytes. */
+void reply_parser_feed(ReplyParser *rp, const uint8_t *bytes);
 
 /* Sets verdict and reason, and drops what was read so far. */
-void answer_fail(Answer *a, Verdict verdict, const char *format, ...) _printf_(3, 4);
+void reply_parser_fail(ReplyParser *rp, Verdict verdict, const char *format, ...) _printf_(3, 4);
 
 /* Tells by the negative errno of a failed connection whether the host may be back in a moment. */
 Loss loss_of_connect(int error);
 
 /* Frees the records. */
-void answer_done(Answer *a);
+void reply_parser_done(ReplyParser *rp);

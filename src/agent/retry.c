@@ -34,32 +34,32 @@ static uint64_t patience(Action action, Loss loss) {
 }
 
 /* Decides after a try that began at `began` and brought no answer. */
-static bool may_ask_again(Tries *t, const Question *q, const Answer *a, uint64_t began) {
+static bool may_ask_again(Tries *t, const Question *q, const ReplyParser *rp, uint64_t began) {
         uint64_t now = now_monotonic();
-        bool worked = (a->loss == LOSS_HUNG_UP || a->loss == LOSS_IN_DOUBT) && now >= began + REFUSES_USEC;
+        bool worked = (rp->loss == LOSS_HUNG_UP || rp->loss == LOSS_IN_DOUBT) && now >= began + REFUSES_USEC;
 
-        if (a->loss == LOSS_NONE || (a->loss == LOSS_IN_DOUBT && q->action == ACTION_REBOOT))
+        if (rp->loss == LOSS_NONE || (rp->loss == LOSS_IN_DOUBT && q->action == ACTION_REBOOT))
                 return false;
-        if (worked || a->loss != t->loss)
-                *t = (Tries){ .loss = a->loss, .since = worked ? now : began, .said = t->said };
+        if (worked || rp->loss != t->loss)
+                *t = (Tries){ .loss = rp->loss, .since = worked ? now : began, .said = t->said };
         t->pause = t->pause == 0 ? PAUSE_USEC_MIN : min_usec(2 * t->pause, PAUSE_USEC_MAX);
         now += t->pause;
-        return now < q->deadline && now - t->since < patience(q->action, a->loss);
+        return now < q->deadline && now - t->since < patience(q->action, rp->loss);
 }
 
-static void wait_for_next(Tries *t, const Question *q, const Answer *a) {
+static void wait_for_next(Tries *t, const Question *q, const ReplyParser *rp) {
         uint64_t now = now_monotonic();
 
-        if (t->pause == PAUSE_USEC_MAX && !t->said && a->loss == LOSS_UNREACHED) {
-                log_info("%s. Trying again for up to %u s", a->reason,
+        if (t->pause == PAUSE_USEC_MAX && !t->said && rp->loss == LOSS_UNREACHED) {
+                log_info("%s. Trying again for up to %u s", rp->reason,
                         (unsigned) ((q->deadline - now) / USEC_PER_SEC));
                 t->said = true;
         } else
-                log_debug("%s. Trying again", a->reason);
+                log_debug("%s. Trying again", rp->reason);
         (void) io_poll(NULL, 0, now + t->pause);
 }
 
-static void ask_until_answered(const Transport *t, const Question *q, Answer *ret) {
+static void ask_until_answered(const Transport *t, const Question *q, ReplyParser *ret) {
         char lost[sizeof(ret->reason)] = ""; /* why a host that had the request did not answer */
         bool fresh = true;
         Question again = *q;
@@ -71,7 +71,7 @@ static void ask_until_answered(const Transport *t, const Question *q, Answer *re
 
                 if (fresh)
                         again.seqno = random_bytes(seqno, sizeof(seqno)) < 0 ? NULL : seqno;
-                answer_start(ret, q->action);
+                reply_parser_start(ret, q->action);
                 t->ask(&again, ret);
                 if (ret->verdict == VERDICT_SILENT)
                         memcpy(lost, ret->reason, sizeof(lost));
@@ -82,30 +82,30 @@ static void ask_until_answered(const Transport *t, const Question *q, Answer *re
                 fresh = ret->loss == LOSS_IN_DOUBT;
         }
         if (ret->loss != LOSS_NONE && lost[0])
-                answer_fail(ret, VERDICT_SILENT, "%s", lost);
+                reply_parser_fail(ret, VERDICT_SILENT, "%s", lost);
 }
 
-void ask_more(const Transport *t, const Question *q, Action action, Answer *ret) {
+void ask_more(const Transport *t, const Question *q, Action action, ReplyParser *ret) {
         Question more = *q;
 
         more.action = action;
         more.deadline = min_usec(q->deadline, now_monotonic() + MORE_USEC_MAX);
-        answer_start(ret, action);
+        reply_parser_start(ret, action);
         t->ask(&more, ret);
 }
 
-static void confirm_off(const Transport *t, const Question *off, Answer *ret) {
-        _cleanup_(answer_done) Answer status = {};
+static void confirm_off(const Transport *t, const Question *off, ReplyParser *ret) {
+        _cleanup_(reply_parser_done) ReplyParser status = {};
 
         ask_more(t, off, ACTION_STATUS, &status);
         if (status.verdict == VERDICT_SUCCESS)
-                answer_fail(
+                reply_parser_fail(
                         ret, VERDICT_FAILED, "The host said that the domain is off, but its status is on");
         else
                 log_debug("%s", status.verdict == VERDICT_OFF ? "Confirmed: it is off" : "Not confirmed");
 }
 
-void ask_host(const Transport *t, const Question *q, Answer *ret) {
+void ask_host(const Transport *t, const Question *q, ReplyParser *ret) {
         ask_until_answered(t, q, ret);
         if (q->action == ACTION_OFF && ret->verdict == VERDICT_SUCCESS && !ret->tagged)
                 confirm_off(t, q, ret);

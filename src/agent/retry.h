@@ -17,8 +17,8 @@
  * comes from a new host, which gives proof. There, "on" could mean that somebody has rightly
  * started the domain again.
  *
- * The caller frees *ret with answer_done(). */
-void ask_host(const Transport *t, const Question *q, Answer *ret);
+ * The caller frees *ret with reply_parser_done(). */
+void ask_host(const Transport *t, const Question *q, ReplyParser *ret);
 
-/* Asks the same host once more, for up to five seconds. The caller frees *ret with answer_done(). */
-void ask_more(const Transport *t, const Question *q, Action action, Answer *ret);
+/* Asks the same host once more, for up to five seconds. The caller frees *ret with reply_parser_done(). */
+void ask_more(const Transport *t, const Question *q, Action action, ReplyParser *ret);

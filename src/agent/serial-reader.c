@@ -7,8 +7,8 @@
 /* The byte after a false magic whose end is the beginning of the real magic: "abbabba". */
 enum { SECOND_OF_MAGIC = 0x62 };
 
-void serial_reader_start(SerialReader *r, Answer *answer) {
-        *r = (SerialReader){ .answer = answer };
+void serial_reader_start(SerialReader *r, ReplyParser *parser) {
+        *r = (SerialReader){ .parser = parser };
 }
 
 /* Looks at the last five bytes each time, so that no bytes in front of a magic can hide it. */
@@ -22,19 +22,19 @@ static void feed_frame(SerialReader *r, uint8_t byte) {
                 reply == SECOND_OF_MAGIC)
                 return;
         r->n = 0;
-        answer_feed(r->answer, &reply);
+        reply_parser_feed(r->parser, &reply);
 }
 
 void serial_reader_feed(SerialReader *r, uint8_t byte) {
-        if (answer_want(r->answer) == 1) {
+        if (reply_parser_want(r->parser) == 1) {
                 feed_frame(r, byte);
                 return;
         }
-        if (answer_want(r->answer) != WIRE_RECORD_SIZE)
+        if (reply_parser_want(r->parser) != WIRE_RECORD_SIZE)
                 return;
         r->bytes[r->n++] = byte;
         if (r->n == WIRE_RECORD_SIZE) {
                 r->n = 0;
-                answer_feed(r->answer, r->bytes);
+                reply_parser_feed(r->parser, r->bytes);
         }
 }

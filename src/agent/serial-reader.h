@@ -7,12 +7,12 @@
 #include "reply-parser.h"
 
 typedef struct SerialReader {
-        Answer *answer;
+        ReplyParser *parser;
         uint8_t bytes[WIRE_RECORD_SIZE];
         size_t n;
 } SerialReader;
 
-/* The caller has called answer_start(). */
-void serial_reader_start(SerialReader *r, Answer *answer);
+/* The caller has called reply_parser_start(). */
+void serial_reader_start(SerialReader *r, ReplyParser *parser);
 
 void serial_reader_feed(SerialReader *r, uint8_t byte);

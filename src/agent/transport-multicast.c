@@ -45,20 +45,21 @@ static int listen_patiently(Callbacks *c, const Question *q, int family) {
         return r;
 }
 
-static void fail_unanswered(const Callbacks *c, int send_error, Answer *ret) {
+static void fail_unanswered(const Callbacks *c, int send_error, ReplyParser *ret) {
         if (send_error < 0)
-                answer_fail(ret, VERDICT_FAILED, "Could not send the request: %s", strerror(-send_error));
+                reply_parser_fail(
+                        ret, VERDICT_FAILED, "Could not send the request: %s", strerror(-send_error));
         else if (c->n_refused > 0)
-                answer_fail(ret, VERDICT_FAILED,
+                reply_parser_fail(ret, VERDICT_FAILED,
                         "Timed out waiting for response (%u called back; the last: %s)", c->n_refused,
                         c->reason);
         else
-                answer_fail(ret, VERDICT_FAILED, "Timed out waiting for response");
+                reply_parser_fail(ret, VERDICT_FAILED, "Timed out waiting for response");
 }
 
 /* Asks until a host has answered. False if no host did; then *ret says why. */
 static bool hear_one(
-        const Question *q, const Request *request, const Address *group, Sent *sent, Answer *ret) {
+        const Question *q, const Request *request, const Address *group, Sent *sent, ReplyParser *ret) {
         _cleanup_(callbacks_done) Callbacks callbacks;
         _cleanup_close_ int fd = -1;
         Handshake client;
@@ -67,7 +68,7 @@ static bool hear_one(
         callbacks_init(&callbacks);
         r = listen_patiently(&callbacks, q, group->any.sa_family);
         if (r < 0) {
-                answer_fail(ret, VERDICT_SILENT, "Failed to listen: %s", strerror(-r));
+                reply_parser_fail(ret, VERDICT_SILENT, "Failed to listen: %s", strerror(-r));
                 return false;
         }
         do {
@@ -85,16 +86,16 @@ static bool hear_one(
 }
 
 /* After a refused order, the domain may still run on a host that is restarting its services. */
-static bool may_be_elsewhere(const Question *q, const Answer *a, uint64_t began) {
+static bool may_be_elsewhere(const Question *q, const ReplyParser *a, uint64_t began) {
         uint64_t now = now_monotonic();
 
-        return action_changes_power(q->action) && a->state == ANSWER_COMPLETE &&
+        return action_changes_power(q->action) && a->state == PARSER_COMPLETE &&
                a->verdict == VERDICT_FAILED && now >= began + TURN_USEC && now < began + OTHERS_USEC;
 }
 
-void multicast_ask(const Question *q, Answer *ret) {
+void multicast_ask(const Question *q, ReplyParser *ret) {
         uint64_t began = now_monotonic();
-        Answer refused = {};
+        ReplyParser refused = {};
         Sent sent = {};
         Request request;
         Address group;
@@ -103,19 +104,19 @@ void multicast_ask(const Question *q, Answer *ret) {
         group_address(q->options, &group);
         r = question_request(q, &request);
         if (r < 0) {
-                answer_fail(ret, VERDICT_FAILED, "Cannot make a request: %s", strerror(-r));
+                reply_parser_fail(ret, VERDICT_FAILED, "Cannot make a request: %s", strerror(-r));
                 return;
         }
         while (hear_one(q, &request, &group, &sent, ret) && may_be_elsewhere(q, ret, began)) {
-                if (refused.state != ANSWER_COMPLETE)
+                if (refused.state != PARSER_COMPLETE)
                         log_info(
                                 "The host that answered does not have %s, or cannot do it. Asking whether another one can",
                                 q->options->target);
                 refused = *ret;
-                answer_start(ret, q->action);
+                reply_parser_start(ret, q->action);
                 (void) io_pause(q->deadline); /* the same host may answer again, at once */
         }
-        if (refused.state == ANSWER_COMPLETE && ret->state != ANSWER_COMPLETE &&
+        if (refused.state == PARSER_COMPLETE && ret->state != PARSER_COMPLETE &&
                 ret->verdict == VERDICT_FAILED)
                 *ret = refused;
 }

@@ -82,21 +82,21 @@ static int make_frame(const Question *q, uint8_t ret[static WIRE_SERIAL_SIZE]) {
 }
 
 static void take(const Line *l, SerialReader *reader, uint8_t byte) {
-        Answer *a = reader->answer;
+        ReplyParser *rp = reader->parser;
 
         serial_reader_feed(reader, byte);
-        if (!l->synchronising || answer_want(a) > 0 ||
-                (a->state == ANSWER_COMPLETE && a->verdict == VERDICT_FAILED))
+        if (!l->synchronising || reply_parser_want(rp) > 0 ||
+                (rp->state == PARSER_COMPLETE && rp->verdict == VERDICT_FAILED))
                 return;
-        answer_start(a, a->action);
-        serial_reader_start(reader, a);
+        reply_parser_start(rp, rp->action);
+        serial_reader_start(reader, rp);
 }
 
 /* Reads the answer. -ETIMEDOUT: it is time to ask again. */
 static int hear(Line *l, SerialReader *reader) {
         uint64_t until = min_usec(l->deadline, now_monotonic() + l->retransmit_usec);
 
-        while (answer_want(reader->answer) > 0) {
+        while (reply_parser_want(reader->parser) > 0) {
                 uint8_t buffer[512];
                 ssize_t n = io_read_some(l->fd, buffer, sizeof(buffer), until);
 
@@ -104,7 +104,7 @@ static int hear(Line *l, SerialReader *reader) {
                         return (int) n;
                 for (ssize_t i = 0; i < n; i++)
                         take(l, reader, buffer[i]);
-                if (reader->answer->state != ANSWER_REPLY) /* a list is arriving */
+                if (reader->parser->state != PARSER_CODE) /* a list is arriving */
                         until = min_usec(l->deadline, now_monotonic() + l->retransmit_usec);
         }
         l->heard = true;
@@ -112,7 +112,7 @@ static int hear(Line *l, SerialReader *reader) {
 }
 
 /* Sends a request and reads its answer. Asks again when the host has come back, or is silent. */
-static int exchange(Line *l, const Question *q, Answer *ret) {
+static int exchange(Line *l, const Question *q, ReplyParser *ret) {
         uint8_t frame[WIRE_SERIAL_SIZE];
         SerialReader reader;
         int r = make_frame(q, frame);
@@ -129,9 +129,9 @@ static int exchange(Line *l, const Question *q, Answer *ret) {
                 r = wait_for_host(l, r);
                 if (r < 0 && (r != -ETIMEDOUT || now_monotonic() >= l->deadline))
                         return r;
-                if (ret->state != ANSWER_REPLY) { /* half a list: the rest will not come */
-                        answer_done(ret);
-                        answer_start(ret, q->action);
+                if (ret->state != PARSER_CODE) { /* half a list: the rest will not come */
+                        reply_parser_done(ret);
+                        reply_parser_start(ret, q->action);
                         serial_reader_start(&reader, ret);
                 }
                 log_debug("Asking again: %s", action_to_string(q->action));
@@ -142,12 +142,12 @@ static int exchange(Line *l, const Question *q, Answer *ret) {
  * request that it has just answered. */
 static int ask_null(Line *l, const Question *q) {
         const Question null = { .options = q->options, .action = ACTION_NULL };
-        Answer answer;
+        ReplyParser parser;
         int r;
 
-        answer_start(&answer, ACTION_NULL);
+        reply_parser_start(&parser, ACTION_NULL);
         l->synchronising = true;
-        r = exchange(l, &null, &answer);
+        r = exchange(l, &null, &parser);
         l->synchronising = false;
         return r;
 }
@@ -168,18 +168,19 @@ static int synchronise(Line *l, const Question *q) {
         return r;
 }
 
-static void fail_line(const Line *l, const Question *q, int error, Answer *ret) {
+static void fail_line(const Line *l, const Question *q, int error, ReplyParser *ret) {
         if (error == -ETIMEDOUT && l->returns && (l->away || !l->heard))
-                answer_fail(ret, VERDICT_SILENT,
+                reply_parser_fail(ret, VERDICT_SILENT,
                         "Nobody %s this line: %s. On the host, fence-virt-listen@serial.socket must be running, "
                         "and the XML of this machine connect the port to it",
                         l->away ? "is connected to" : "answers on", q->options->device);
         else if (error == -ETIMEDOUT)
-                answer_fail(ret, VERDICT_SILENT, "No answer from the host in time");
+                reply_parser_fail(ret, VERDICT_SILENT, "No answer from the host in time");
         else if (error == -ECONNRESET)
-                answer_fail(ret, VERDICT_SILENT, "The host hung up");
+                reply_parser_fail(ret, VERDICT_SILENT, "The host hung up");
         else
-                answer_fail(ret, VERDICT_SILENT, "Lost the connection to the host: %s", strerror(-error));
+                reply_parser_fail(
+                        ret, VERDICT_SILENT, "Lost the connection to the host: %s", strerror(-error));
 }
 
 typedef struct Withdrawal {
@@ -201,7 +202,7 @@ static void withdraw(void *userdata) {
 
 /* The host does not notice when the agent ends. Without the withdrawal, the host could act long
  * after the agent has reported a failure. */
-static int exchange_or_withdraw(Line *l, const Question *q, Answer *ret) {
+static int exchange_or_withdraw(Line *l, const Question *q, ReplyParser *ret) {
         uint64_t now = now_monotonic(), left = l->deadline > now ? l->deadline - now : 0;
         Withdrawal w = { .line = l, .question = q, .limit_usec = min_usec(left / 8, WITHDRAW_USEC_MAX) };
         LastWord last_word;
@@ -214,7 +215,7 @@ static int exchange_or_withdraw(Line *l, const Question *q, Answer *ret) {
         return r;
 }
 
-static void converse(Line *l, const Question *q, Answer *ret) {
+static void converse(Line *l, const Question *q, ReplyParser *ret) {
         Loss loss = LOSS_HUNG_UP;
         int r = synchronise(l, q);
 
@@ -228,23 +229,23 @@ static void converse(Line *l, const Question *q, Answer *ret) {
                 ret->loss = loss;
 }
 
-void serial_converse(int fd, const Question *q, uint64_t retransmit_usec, Answer *ret) {
+void serial_converse(int fd, const Question *q, uint64_t retransmit_usec, ReplyParser *ret) {
         Line l = { .fd = fd, .deadline = q->deadline, .retransmit_usec = retransmit_usec, .returns = true };
 
         converse(&l, q, ret);
 }
 
-void device_ask(const Question *q, Answer *ret) {
+void device_ask(const Question *q, ReplyParser *ret) {
         _cleanup_(serial_device_close) SerialDevice d = { .fd = -1 };
         int r = serial_device_open(q->options, q->deadline, &d);
 
         if (r == -EBUSY)
-                answer_fail(ret, VERDICT_SILENT,
+                reply_parser_fail(ret, VERDICT_SILENT,
                         "Cannot open serial device %s: it is busy, another program has it open",
                         q->options->device);
         else if (r < 0)
-                answer_fail(ret, VERDICT_SILENT, "Cannot open serial device %s: %s", q->options->device,
-                        strerror(-r));
+                reply_parser_fail(ret, VERDICT_SILENT, "Cannot open serial device %s: %s",
+                        q->options->device, strerror(-r));
         else
                 serial_converse(d.fd, q, RETRANSMIT_USEC, ret);
 }
@@ -263,7 +264,7 @@ bool device_answers(const Question *q) {
         return r >= 0;
 }
 
-void channel_ask(const Question *q, Answer *ret) {
+void channel_ask(const Question *q, ReplyParser *ret) {
         const Options *o = q->options;
         Address addresses[ADDRESSES_MAX];
         _cleanup_close_ int fd =
@@ -273,7 +274,7 @@ void channel_ask(const Question *q, Answer *ret) {
         if (fd > 0)
                 fd = address_connect(addresses, min_usec(q->deadline, now_monotonic() + CONNECT_USEC_MAX));
         if (fd < 0) {
-                answer_fail(ret, VERDICT_SILENT, "Failed to connect to %s:%u: %s", o->channel_address,
+                reply_parser_fail(ret, VERDICT_SILENT, "Failed to connect to %s:%u: %s", o->channel_address,
                         o->port, strerror(-fd));
                 ret->loss = loss_of_connect(fd);
                 return;

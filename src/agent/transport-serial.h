@@ -7,12 +7,12 @@
 #include "reply-parser.h"
 #include "request.h"
 
-void device_ask(const Question *q, Answer *ret);
-void channel_ask(const Question *q, Answer *ret);
+void device_ask(const Question *q, ReplyParser *ret);
+void channel_ask(const Question *q, ReplyParser *ret);
 
 /* Holds one conversation over an open line, which stays the caller's. Sends the same frame again
  * when the host was away and comes back, and whenever the host was silent for `retransmit_usec`. */
-void serial_converse(int fd, const Question *q, uint64_t retransmit_usec, Answer *ret);
+void serial_converse(int fd, const Question *q, uint64_t retransmit_usec, ReplyParser *ret);
 
 /* True if a host answers "null" on q->options->device before the deadline. Otherwise restores the
  * settings of a tty. */

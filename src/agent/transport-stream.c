@@ -26,27 +26,28 @@ static int make_packet(const Question *q, WireKind kind, uint8_t ret[static WIRE
         return r < 0 ? r : question_packet(q, &request, kind, ret);
 }
 
-static void fail_silent(Answer *a, int error) {
-        const char *none = a->state == ANSWER_REPLY ? "without an answer" : "before its answer was complete";
+static void fail_silent(ReplyParser *rp, int error) {
+        const char *none = rp->state == PARSER_CODE ? "without an answer" : "before its answer was complete";
 
         if (error == -ETIMEDOUT)
-                answer_fail(a, VERDICT_SILENT, "The host took the request, but did not answer in time");
+                reply_parser_fail(
+                        rp, VERDICT_SILENT, "The host took the request, but did not answer in time");
         else if (error == -ECONNRESET)
-                answer_fail(a, VERDICT_SILENT, "The host took the request, but hung up %s", none);
+                reply_parser_fail(rp, VERDICT_SILENT, "The host took the request, but hung up %s", none);
         else
-                answer_fail(a, VERDICT_SILENT, "Lost the connection while waiting for the host's answer: %s",
-                        strerror(-error));
+                reply_parser_fail(rp, VERDICT_SILENT,
+                        "Lost the connection while waiting for the host's answer: %s", strerror(-error));
 }
 
-static int read_answer(int fd, uint64_t deadline, Answer *ret) {
+static int read_reply(int fd, uint64_t deadline, ReplyParser *ret) {
         uint8_t buffer[128 * WIRE_RECORD_SIZE];
         size_t have = 0, used = 0, want;
 
-        while ((want = answer_want(ret)) > 0) {
+        while ((want = reply_parser_want(ret)) > 0) {
                 ssize_t n;
 
                 if (have - used >= want) {
-                        answer_feed(ret, buffer + used);
+                        reply_parser_feed(ret, buffer + used);
                         used += want;
                         continue;
                 }
@@ -61,36 +62,36 @@ static int read_answer(int fd, uint64_t deadline, Answer *ret) {
         return 0;
 }
 
-void stream_finish(int fd, const Question *q, const Handshake *c, Answer *ret) {
+void stream_finish(int fd, const Question *q, const Handshake *c, ReplyParser *ret) {
         int r;
 
         log_debug(
                 c->fx2 ? "The host proved to hold the key (FX2: its answer cannot be forged)"
                        : "The host proved to hold the key (v1: whoever is in between can forge its answer)");
         if (c->fx2)
-                answer_expect_tag(ret, c->key, &c->transcript);
+                reply_parser_expect_tag(ret, c->key, &c->transcript);
         r = io_write(fd, c->response, sizeof(c->response), q->deadline);
         if (r >= 0)
-                r = read_answer(fd, q->deadline, ret);
+                r = read_reply(fd, q->deadline, ret);
         if (r < 0) {
                 fail_silent(ret, r);
                 ret->loss = c->fx2 ? LOSS_HUNG_UP : LOSS_IN_DOUBT;
         }
 }
 
-void stream_converse_unsigned(int fd, const Question *q, Answer *ret) {
+void stream_converse_unsigned(int fd, const Question *q, ReplyParser *ret) {
         uint8_t packet[WIRE_PACKET_SIZE];
         int r = make_packet(q, WIRE_UNSIGNED, packet);
 
         if (r < 0) {
-                answer_fail(ret, VERDICT_FAILED, "Cannot make a request: %s", strerror(-r));
+                reply_parser_fail(ret, VERDICT_FAILED, "Cannot make a request: %s", strerror(-r));
                 return;
         }
         r = io_write(fd, packet, sizeof(packet), q->deadline);
         if (r >= 0)
-                r = read_answer(fd, q->deadline, ret);
+                r = read_reply(fd, q->deadline, ret);
         if (r == -ECONNRESET || r == -EPIPE)
-                answer_fail(ret, VERDICT_SILENT,
+                reply_parser_fail(ret, VERDICT_SILENT,
                         "The host hung up without an answer: it does not know this machine by its CID, or wants a "
                         "key, and %s does not exist",
                         q->options->key_file);
@@ -102,19 +103,20 @@ void stream_converse_unsigned(int fd, const Question *q, Answer *ret) {
                         vsock_port(q->options, false) == VSOCK_PORT_UNSIGNED ? LOSS_HUNG_UP : LOSS_IN_DOUBT;
 }
 
-static void fail_unproved(Answer *a, int error) {
+static void fail_unproved(ReplyParser *rp, int error) {
         if (error == -ETIMEDOUT)
-                answer_fail(a, VERDICT_FAILED, "Timed out waiting for response");
+                reply_parser_fail(rp, VERDICT_FAILED, "Timed out waiting for response");
         else if (error == -ECONNRESET || error == -EPIPE)
-                answer_fail(a, VERDICT_FAILED,
+                reply_parser_fail(rp, VERDICT_FAILED,
                         "The host hung up instead of proving itself: another key, or a hash it does not accept, or the "
                         "same request a moment ago");
         else
-                answer_fail(a, VERDICT_FAILED, "Lost the connection to the host: %s", strerror(-error));
-        a->loss = LOSS_HUNG_UP; /* hosts do not act before we have proved that we have the key */
+                reply_parser_fail(
+                        rp, VERDICT_FAILED, "Lost the connection to the host: %s", strerror(-error));
+        rp->loss = LOSS_HUNG_UP; /* hosts do not act before we have proved that we have the key */
 }
 
-void stream_converse(int fd, const Question *q, Answer *ret) {
+void stream_converse(int fd, const Question *q, ReplyParser *ret) {
         uint8_t hello[WIRE_PACKET_SIZE + WIRE_CHALLENGE_SIZE], proof[HANDSHAKE_PROOF_SIZE];
         int r = make_packet(q, WIRE_STREAM, hello);
         Sent sent = {};
@@ -123,7 +125,7 @@ void stream_converse(int fd, const Question *q, Answer *ret) {
         if (r >= 0)
                 r = stream_start(q, &client);
         if (r < 0) {
-                answer_fail(ret, VERDICT_FAILED, "Cannot make a request: %s", strerror(-r));
+                reply_parser_fail(ret, VERDICT_FAILED, "Cannot make a request: %s", strerror(-r));
                 return;
         }
         sent_add(&sent, hello);
@@ -136,7 +138,7 @@ void stream_converse(int fd, const Question *q, Answer *ret) {
                 return;
         }
         if (!handshake_prove(&client, &sent, proof)) {
-                answer_fail(ret, VERDICT_FAILED, "Invalid response to challenge: %s", client.reason);
+                reply_parser_fail(ret, VERDICT_FAILED, "Invalid response to challenge: %s", client.reason);
                 return;
         }
         stream_finish(fd, q, &client, ret);
@@ -158,14 +160,14 @@ static int connect_any(const Address *addresses, int n, uint64_t deadline) {
         return r;
 }
 
-void tcp_ask(const Question *q, Answer *ret) {
+void tcp_ask(const Question *q, ReplyParser *ret) {
         const Options *o = q->options;
         Address addresses[ADDRESSES_MAX];
         _cleanup_close_ int fd = -1;
         int n = address_resolve(o->host, (uint16_t) o->port, q->deadline, addresses);
 
         if (n < 0) {
-                answer_fail(ret, VERDICT_FAILED, "Unable to find the address of host %s: %s", o->host,
+                reply_parser_fail(ret, VERDICT_FAILED, "Unable to find the address of host %s: %s", o->host,
                         n == -ENOENT   ? "no such name"
                         : n == -EAGAIN ? "no name server answers"
                                        : strerror(-n));
@@ -175,7 +177,7 @@ void tcp_ask(const Question *q, Answer *ret) {
         if (fd < 0) {
                 bool colon = strchr(o->host, ':');
 
-                answer_fail(ret, VERDICT_FAILED, "Unable to connect to fence_virtd host %s%s%s:%u: %s",
+                reply_parser_fail(ret, VERDICT_FAILED, "Unable to connect to fence_virtd host %s%s%s:%u: %s",
                         colon ? "[" : "", o->host, colon ? "]" : "", o->port, strerror(-fd));
                 ret->loss = loss_of_connect(fd);
                 return;
@@ -187,7 +189,7 @@ unsigned vsock_port(const Options *o, bool has_key) {
         return has_key || o->port != WIRE_PORT ? o->port : VSOCK_PORT_UNSIGNED;
 }
 
-void vsock_ask(const Question *q, Answer *ret) {
+void vsock_ask(const Question *q, ReplyParser *ret) {
         const Options *o = q->options;
         unsigned port = vsock_port(o, q->key);
         Address address = address_vsock(o->cid, port);
@@ -198,10 +200,11 @@ void vsock_ask(const Question *q, Answer *ret) {
                 return;
         }
         if (q->key)
-                answer_fail(ret, VERDICT_FAILED, "Unable to connect to fence_virtd at CID %u port %u: %s",
-                        o->cid, port, strerror(-fd));
+                reply_parser_fail(ret, VERDICT_FAILED,
+                        "Unable to connect to fence_virtd at CID %u port %u: %s", o->cid, port,
+                        strerror(-fd));
         else
-                answer_fail(ret, VERDICT_FAILED,
+                reply_parser_fail(ret, VERDICT_FAILED,
                         "Nobody listens on vsock port %u of the host: %s. Start fence-virt-listen@vsock.socket there; "
                         "if that has port %d only, update it, or copy its key to %s",
                         port, strerror(-fd), WIRE_PORT, o->key_file);

@@ -16,9 +16,9 @@ typedef enum KeyUse {
 typedef struct Transport {
         const char *name; /* for messages */
         KeyUse key;
-        /* Holds one whole conversation. The caller has called answer_start(). On return, *ret is
+        /* Holds one whole conversation. The caller has called reply_parser_start(). On return, *ret is
          * complete or broken. */
-        void (*ask)(const Question *q, Answer *ret);
+        void (*ask)(const Question *q, ReplyParser *ret);
 } Transport;
 
 /* Returns NULL if no option names a transport. Then see discover.h. */

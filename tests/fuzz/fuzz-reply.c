@@ -12,12 +12,12 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-static void check_answer(const Answer *a) {
-        check((a->state == ANSWER_BROKEN || a->state == ANSWER_COMPLETE) == (answer_want(a) == 0));
-        check(a->state == ANSWER_COMPLETE || a->verdict == VERDICT_FAILED);
+static void check_answer(const ReplyParser *a) {
+        check((a->state == PARSER_FAILED || a->state == PARSER_COMPLETE) == (reply_parser_want(a) == 0));
+        check(a->state == PARSER_COMPLETE || a->verdict == VERDICT_FAILED);
         check(a->verdict != VERDICT_OFF || a->action == ACTION_STATUS);
         check(a->n_records == 0 || a->action == ACTION_LIST);
-        check(a->n_records <= ANSWER_RECORDS_MAX && a->n_records <= a->n_allocated);
+        check(a->n_records <= REPLY_RECORDS_MAX && a->n_records <= a->n_allocated);
         for (size_t i = 0; i < a->n_records; i++)
                 check(utf8_is_printable((const uint8_t *) a->records[i].name, strlen(a->records[i].name)) &&
                         utf8_is_printable((const uint8_t *) a->records[i].uuid, strlen(a->records[i].uuid)));
@@ -26,20 +26,20 @@ static void check_answer(const Answer *a) {
 /* As stream_finish() cuts it up. */
 static void fuzz_stream(Action action, const uint8_t *data, size_t size) {
         size_t used = 0, want;
-        Answer a;
+        ReplyParser a;
 
-        answer_start(&a, action);
-        while ((want = answer_want(&a)) > 0 && size - used >= want) {
-                answer_feed(&a, data + used);
+        reply_parser_start(&a, action);
+        while ((want = reply_parser_want(&a)) > 0 && size - used >= want) {
+                reply_parser_feed(&a, data + used);
                 used += want;
                 check_answer(&a);
         }
-        answer_done(&a);
+        reply_parser_done(&a);
 }
 
-static void start_tagged(Answer *a, const AuthKey *k, const Fx2Transcript *t, Action action) {
-        answer_start(a, action);
-        answer_expect_tag(a, k, t);
+static void start_tagged(ReplyParser *a, const AuthKey *k, const Fx2Transcript *t, Action action) {
+        reply_parser_start(a, action);
+        reply_parser_expect_tag(a, k, t);
 }
 
 /* With the tag in the data: nobody guesses one. With the right one: what is believed is what would be without FX2, and no
@@ -48,32 +48,32 @@ static void fuzz_tagged(const AuthKey *k, Action action, const uint8_t *data, si
         static const Fx2Transcript transcript = { { 1 } };
         uint8_t right[WIRE_MAC_SIZE];
         size_t used = 0, want;
-        Answer a, plain;
+        ReplyParser a, plain;
         Fx2Tag tag;
 
         start_tagged(&a, k, &transcript, action);
-        while ((want = answer_want(&a)) > 0 && size - used >= want) {
-                answer_feed(&a, data + used);
+        while ((want = reply_parser_want(&a)) > 0 && size - used >= want) {
+                reply_parser_feed(&a, data + used);
                 used += want;
                 check_answer(&a);
-                check(a.state != ANSWER_COMPLETE && a.verdict == VERDICT_FAILED);
+                check(a.state != PARSER_COMPLETE && a.verdict == VERDICT_FAILED);
         }
-        answer_done(&a);
+        reply_parser_done(&a);
 
         start_tagged(&a, k, &transcript, action);
-        answer_start(&plain, action);
+        reply_parser_start(&plain, action);
         fx2_tag_begin(k, &transcript, &tag);
-        for (used = 0; (want = answer_want(&a)) > 0 && a.state != ANSWER_TAG && size - used >= want;
+        for (used = 0; (want = reply_parser_want(&a)) > 0 && a.state != PARSER_TAG && size - used >= want;
                 used += want) {
-                answer_feed(&a, data + used);
-                answer_feed(&plain, data + used);
+                reply_parser_feed(&a, data + used);
+                reply_parser_feed(&plain, data + used);
                 fx2_tag_add(&tag, data + used, want);
                 check_answer(&a);
         }
         fx2_tag_end(&tag, right);
-        if (a.state == ANSWER_TAG) {
-                check(answer_want(&plain) == 0 && a.verdict == VERDICT_FAILED && !a.reason[0]);
-                answer_feed(&a, right);
+        if (a.state == PARSER_TAG) {
+                check(reply_parser_want(&plain) == 0 && a.verdict == VERDICT_FAILED && !a.reason[0]);
+                reply_parser_feed(&a, right);
                 check_answer(&a);
         }
         if (plain.listed &&
@@ -82,20 +82,20 @@ static void fuzz_tagged(const AuthKey *k, Action action, const uint8_t *data, si
         else
                 check(a.state == plain.state && a.verdict == plain.verdict &&
                         a.n_records == plain.n_records && strcmp(a.reason, plain.reason) == 0);
-        answer_done(&a);
-        answer_done(&plain);
+        reply_parser_done(&a);
+        reply_parser_done(&plain);
 }
 
 static void fuzz_serial(Action action, const uint8_t *data, size_t size) {
         SerialReader r;
-        Answer a;
+        ReplyParser a;
 
-        answer_start(&a, action);
+        reply_parser_start(&a, action);
         serial_reader_start(&r, &a);
         for (size_t i = 0; i < size; i++)
                 serial_reader_feed(&r, data[i]);
         check_answer(&a);
-        answer_done(&a);
+        reply_parser_done(&a);
 }
 
 /* Nobody guesses a proof. */

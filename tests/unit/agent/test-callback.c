@@ -74,9 +74,9 @@ static int stranger(size_t n) {
 }
 
 static Verdict finish(int fd, const Handshake *c) {
-        Answer a;
+        ReplyParser a;
 
-        answer_start(&a, ACTION_OFF);
+        reply_parser_start(&a, ACTION_OFF);
         stream_finish(fd, &question, c, &a);
         return a.verdict;
 }

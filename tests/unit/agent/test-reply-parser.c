@@ -7,11 +7,11 @@
 #include "vectors.h"
 
 /* Feeds bytes until the answer wants no more. Returns the number of bytes used. */
-static size_t feed(Answer *a, const uint8_t *bytes, size_t size) {
+static size_t feed(ReplyParser *a, const uint8_t *bytes, size_t size) {
         size_t used = 0, want;
 
-        while ((want = answer_want(a)) > 0 && used + want <= size) {
-                answer_feed(a, bytes + used);
+        while ((want = reply_parser_want(a)) > 0 && used + want <= size) {
+                reply_parser_feed(a, bytes + used);
                 used += want;
         }
         return used;
@@ -41,17 +41,17 @@ Test(answer, believes_only_what_fits_the_question) {
         for (size_t i = 0; i < ELEMENTSOF(table); i++)
                 for (unsigned byte = 0; byte <= UINT8_MAX; byte++) {
                         uint8_t b = (uint8_t) byte;
-                        Answer a;
+                        ReplyParser a;
 
-                        answer_start(&a, table[i].action);
+                        reply_parser_start(&a, table[i].action);
                         cr_assert_eq(a.verdict, VERDICT_FAILED);
-                        answer_feed(&a, &b);
+                        reply_parser_feed(&a, &b);
                         if (byte == REPLY_LIST && table[i].action == ACTION_LIST) {
-                                cr_assert_eq(answer_want(&a), WIRE_RECORD_SIZE);
+                                cr_assert_eq(reply_parser_want(&a), WIRE_RECORD_SIZE);
                                 cr_assert_eq(a.verdict, VERDICT_FAILED, "not yet");
                                 continue;
                         }
-                        cr_assert_eq(answer_want(&a), 0);
+                        cr_assert_eq(reply_parser_want(&a), 0);
                         cr_assert_eq(a.verdict,
                                 byte < 4 ? verdicts[(uint8_t) table[i].replies[byte]] : VERDICT_FAILED,
                                 "%u to %s", byte, action_to_string(table[i].action));
@@ -61,13 +61,13 @@ Test(answer, believes_only_what_fits_the_question) {
 Test(answer, reads_every_captured_list) {
         for (size_t i = 0; i < ELEMENTSOF(vector_lists); i++) {
                 const struct VectorList *v = vector_lists + i;
-                _cleanup_(answer_done) Answer a = {};
+                _cleanup_(reply_parser_done) ReplyParser a = {};
 
                 if (v->serial)
                         continue;
-                answer_start(&a, ACTION_LIST);
+                reply_parser_start(&a, ACTION_LIST);
                 cr_expect_eq(feed(&a, v->bytes, v->size), v->size, "%s", v->name);
-                cr_expect_eq(a.state, ANSWER_COMPLETE);
+                cr_expect_eq(a.state, PARSER_COMPLETE);
                 cr_expect_eq(a.verdict, VERDICT_SUCCESS);
                 cr_assert_eq(a.n_records, (v->size - 2) / WIRE_RECORD_SIZE - 1);
                 cr_expect_str_eq(a.records[0].name, "vm1");
@@ -78,11 +78,11 @@ Test(answer, reads_every_captured_list) {
 Test(answer, a_list_that_is_cut_off_anywhere_is_no_answer) {
         for (size_t i = 0; i < ELEMENTSOF(vector_lists); i++)
                 for (size_t size = 0; !vector_lists[i].serial && size < vector_lists[i].size; size++) {
-                        _cleanup_(answer_done) Answer a = {};
+                        _cleanup_(reply_parser_done) ReplyParser a = {};
 
-                        answer_start(&a, ACTION_LIST);
+                        reply_parser_start(&a, ACTION_LIST);
                         (void) feed(&a, vector_lists[i].bytes, size);
-                        cr_assert_neq(a.state, ANSWER_COMPLETE, "%zu bytes", size);
+                        cr_assert_neq(a.state, PARSER_COMPLETE, "%zu bytes", size);
                         cr_assert_eq(a.verdict, VERDICT_FAILED, "%zu bytes", size);
                 }
 }
@@ -93,16 +93,16 @@ Test(answer, a_list_that_ends_with_an_error_is_none) {
         for (size_t i = 0; i < ELEMENTSOF(bad); i++) {
                 uint8_t list = REPLY_LIST, bytes[WIRE_RECORD_SIZE];
                 Record r = { .name = "vm1", .state = 1 };
-                Answer a;
+                ReplyParser a;
 
                 cr_assert_eq(wire_encode_record(&r, bytes), 0);
-                answer_start(&a, ACTION_LIST);
-                answer_feed(&a, &list);
-                answer_feed(&a, bytes);
-                answer_feed(&a, end);
-                cr_assert_eq(answer_want(&a), 1);
-                answer_feed(&a, bad + i);
-                cr_expect_eq(a.state, ANSWER_BROKEN);
+                reply_parser_start(&a, ACTION_LIST);
+                reply_parser_feed(&a, &list);
+                reply_parser_feed(&a, bytes);
+                reply_parser_feed(&a, end);
+                cr_assert_eq(reply_parser_want(&a), 1);
+                reply_parser_feed(&a, bad + i);
+                cr_expect_eq(a.state, PARSER_FAILED);
                 cr_expect_eq(a.verdict, VERDICT_FAILED);
                 cr_expect_eq(a.n_records, 0);
                 cr_expect_null(a.records);
@@ -111,57 +111,57 @@ Test(answer, a_list_that_ends_with_an_error_is_none) {
 
 Test(answer, the_list_of_fence_virtd_and_cpg_ends_with_a_failure) {
         static const uint8_t list = REPLY_LIST, end[WIRE_RECORD_SIZE] = {}, failure = REPLY_FAILURE;
-        Answer a;
+        ReplyParser a;
 
-        answer_start(&a, ACTION_LIST);
-        answer_feed(&a, &list);
-        answer_feed(&a, end);
-        answer_feed(&a, &failure);
+        reply_parser_start(&a, ACTION_LIST);
+        reply_parser_feed(&a, &list);
+        reply_parser_feed(&a, end);
+        reply_parser_feed(&a, &failure);
         cr_expect_eq(a.verdict, VERDICT_SUCCESS);
-        answer_start(&a, ACTION_LIST);
-        answer_feed(&a, &failure);
+        reply_parser_start(&a, ACTION_LIST);
+        reply_parser_feed(&a, &failure);
         cr_expect_eq(a.verdict, VERDICT_FAILED, "that is no list");
 }
 
 Test(answer, a_damaged_record_breaks_the_list) {
         uint8_t list = REPLY_LIST, bytes[WIRE_RECORD_SIZE] = { 'a', 0, 'b' };
-        Answer a;
+        ReplyParser a;
 
-        answer_start(&a, ACTION_LIST);
-        answer_feed(&a, &list);
-        answer_feed(&a, bytes);
-        cr_expect_eq(a.state, ANSWER_BROKEN);
+        reply_parser_start(&a, ACTION_LIST);
+        reply_parser_feed(&a, &list);
+        reply_parser_feed(&a, bytes);
+        cr_expect_eq(a.state, PARSER_FAILED);
         cr_expect(a.reason[0]);
 }
 
 Test(answer, a_list_has_a_maximum) {
         uint8_t list = REPLY_LIST, bytes[WIRE_RECORD_SIZE];
         Record r = { .name = "vm1" };
-        Answer a;
+        ReplyParser a;
 
         cr_assert_eq(wire_encode_record(&r, bytes), 0);
-        answer_start(&a, ACTION_LIST);
-        answer_feed(&a, &list);
-        for (size_t i = 0; i < ANSWER_RECORDS_MAX; i++)
-                answer_feed(&a, bytes);
-        cr_expect_eq(a.n_records, ANSWER_RECORDS_MAX);
-        answer_feed(&a, bytes);
-        cr_expect_eq(a.state, ANSWER_BROKEN);
+        reply_parser_start(&a, ACTION_LIST);
+        reply_parser_feed(&a, &list);
+        for (size_t i = 0; i < REPLY_RECORDS_MAX; i++)
+                reply_parser_feed(&a, bytes);
+        cr_expect_eq(a.n_records, REPLY_RECORDS_MAX);
+        reply_parser_feed(&a, bytes);
+        cr_expect_eq(a.state, PARSER_FAILED);
         cr_expect_null(a.records);
 }
 
 Test(answer, what_comes_after_the_end_changes_nothing) {
         uint8_t no = REPLY_FAILURE, yes = REPLY_SUCCESS;
-        Answer a;
+        ReplyParser a;
 
-        answer_start(&a, ACTION_OFF);
-        answer_feed(&a, &no);
-        answer_feed(&a, &yes);
+        reply_parser_start(&a, ACTION_OFF);
+        reply_parser_feed(&a, &no);
+        reply_parser_feed(&a, &yes);
         cr_expect_eq(a.verdict, VERDICT_FAILED);
-        a = (Answer){};
-        answer_feed(&a, &yes);
+        a = (ReplyParser){};
+        reply_parser_feed(&a, &yes);
         cr_expect_eq(a.verdict, VERDICT_FAILED, "a cleared answer claims something");
-        cr_expect_eq(answer_want(&a), 0);
+        cr_expect_eq(reply_parser_want(&a), 0);
 }
 
 /* --- FX2 --- */
@@ -224,9 +224,9 @@ static Tagged list(size_t n, uint8_t end) {
         return t;
 }
 
-static size_t feed_tagged(Answer *a, const Tagged *t, size_t size) {
-        answer_start(a, t->action);
-        answer_expect_tag(a, key, &transcript);
+static size_t feed_tagged(ReplyParser *a, const Tagged *t, size_t size) {
+        reply_parser_start(a, t->action);
+        reply_parser_expect_tag(a, key, &transcript);
         return feed(a, t->bytes, size);
 }
 
@@ -251,10 +251,10 @@ Test(answer_fx2, believes_what_the_tag_covers) {
         size_t n = answers(t);
 
         for (size_t i = 0; i < n; i++) {
-                _cleanup_(answer_done) Answer a = {};
+                _cleanup_(reply_parser_done) ReplyParser a = {};
 
                 cr_expect_eq(feed_tagged(&a, t + i, t[i].size), t[i].size, "answer %zu", i);
-                cr_expect_eq(a.state, ANSWER_COMPLETE);
+                cr_expect_eq(a.state, PARSER_COMPLETE);
                 cr_expect_eq(a.verdict, t[i].verdict, "answer %zu", i);
                 cr_expect_eq(a.n_records, t[i].n_records);
                 cr_expect_str_empty(a.reason);
@@ -267,12 +267,12 @@ Test(answer_fx2, believes_nothing_before_the_last_byte_of_the_tag) {
 
         for (size_t i = 0; i < n; i++)
                 for (size_t size = 0; size < t[i].size; size++) {
-                        _cleanup_(answer_done) Answer a = {};
+                        _cleanup_(reply_parser_done) ReplyParser a = {};
 
                         (void) feed_tagged(&a, t + i, size);
-                        cr_assert_neq(a.state, ANSWER_COMPLETE, "answer %zu, %zu bytes", i, size);
+                        cr_assert_neq(a.state, PARSER_COMPLETE, "answer %zu, %zu bytes", i, size);
                         cr_assert_eq(a.verdict, VERDICT_FAILED);
-                        cr_assert_gt(answer_want(&a), 0);
+                        cr_assert_gt(reply_parser_want(&a), 0);
                 }
 }
 
@@ -282,13 +282,13 @@ Test(answer_fx2, believes_nothing_when_any_bit_is_another) {
 
         for (size_t i = 0; i < n; i++)
                 for (size_t bit = 0; bit < t[i].size * 8; bit++) {
-                        _cleanup_(answer_done) Answer a = {};
+                        _cleanup_(reply_parser_done) ReplyParser a = {};
 
                         t[i].bytes[bit / 8] ^= (uint8_t) (1U << bit % 8);
                         (void) feed_tagged(&a, t + i, t[i].size);
-                        cr_assert_neq(a.state, ANSWER_COMPLETE, "answer %zu, bit %zu", i, bit);
+                        cr_assert_neq(a.state, PARSER_COMPLETE, "answer %zu, bit %zu", i, bit);
                         cr_assert_eq(a.verdict, VERDICT_FAILED, "answer %zu, bit %zu", i, bit);
-                        cr_assert(a.state != ANSWER_BROKEN || (a.reason[0] && !a.records));
+                        cr_assert(a.state != PARSER_FAILED || (a.reason[0] && !a.records));
                         t[i].bytes[bit / 8] ^= (uint8_t) (1U << bit % 8);
                 }
 }
@@ -301,17 +301,17 @@ Test(answer_fx2, believes_nothing_that_was_put_together_of_several_answers) {
 
         for (size_t i = 0; i < n; i++)
                 for (size_t j = 0; j < n; j++) {
-                        _cleanup_(answer_done) Answer a = {};
+                        _cleanup_(reply_parser_done) ReplyParser a = {};
 
                         forged = t[i];
                         memcpy(forged.bytes + forged.size - WIRE_MAC_SIZE,
                                 t[j].bytes + t[j].size - WIRE_MAC_SIZE, WIRE_MAC_SIZE);
                         (void) feed_tagged(&a, &forged, forged.size);
                         if (memcmp(forged.bytes, t[i].bytes, forged.size) != 0)
-                                cr_expect_eq(a.state, ANSWER_BROKEN, "%zu with the tag of %zu", i, j);
+                                cr_expect_eq(a.state, PARSER_FAILED, "%zu with the tag of %zu", i, j);
                 }
         for (size_t k = 0; k < 3; k++) {
-                _cleanup_(answer_done) Answer a = {};
+                _cleanup_(reply_parser_done) ReplyParser a = {};
                 uint8_t *first = forged.bytes + 1;
 
                 forged = list(3, 0);
@@ -325,7 +325,7 @@ Test(answer_fx2, believes_nothing_that_was_put_together_of_several_answers) {
                         memcpy(first + WIRE_RECORD_SIZE, list(1, 0).bytes + 1, WIRE_RECORD_SIZE);
                 }
                 cr_expect_eq(feed_tagged(&a, &forged, forged.size), forged.size);
-                cr_expect_eq(a.state, ANSWER_BROKEN);
+                cr_expect_eq(a.state, PARSER_FAILED);
                 cr_expect_eq(a.verdict, VERDICT_FAILED);
                 cr_expect_null(a.records);
         }
@@ -334,20 +334,20 @@ Test(answer_fx2, believes_nothing_that_was_put_together_of_several_answers) {
 Test(answer_fx2, a_tag_of_another_conversation_or_key_is_none) {
         static const uint8_t other[64] = { 2 };
         AuthKey *k = NULL;
-        Answer a;
+        ReplyParser a;
         Tagged t = one_byte(ACTION_OFF, 0, VERDICT_SUCCESS);
 
         for (size_t i = 0; i < sizeof(transcript.bytes); i++) {
                 transcript.bytes[i] ^= 1;
                 (void) feed_tagged(&a, &t, t.size);
-                cr_assert_eq(a.state, ANSWER_BROKEN, "byte %zu", i);
+                cr_assert_eq(a.state, PARSER_FAILED, "byte %zu", i);
                 transcript.bytes[i] ^= 1;
         }
         cr_assert_eq(auth_key_new(other, sizeof(other), &k, NULL), 0);
-        answer_start(&a, ACTION_OFF);
-        answer_expect_tag(&a, k, &transcript);
+        reply_parser_start(&a, ACTION_OFF);
+        reply_parser_expect_tag(&a, k, &transcript);
         (void) feed(&a, t.bytes, t.size);
-        cr_expect_eq(a.state, ANSWER_BROKEN);
+        cr_expect_eq(a.state, PARSER_FAILED);
         cr_expect_eq(a.verdict, VERDICT_FAILED);
         k = auth_key_free(k);
 }
@@ -359,13 +359,13 @@ Test(answer_fx2, what_does_not_fit_the_question_is_none_even_with_its_tag) {
                 one_byte(ACTION_STATUS, 77, VERDICT_FAILED), list(1, 1), list(2, REPLY_LIST) };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
-                Answer a;
+                ReplyParser a;
 
                 (void) feed_tagged(&a, table + i, table[i].size - 1);
                 cr_expect_str_empty(a.reason, "row %zu: told before the tag was there", i);
-                answer_done(&a);
+                reply_parser_done(&a);
                 cr_expect_eq(feed_tagged(&a, table + i, table[i].size), table[i].size);
-                cr_expect_eq(a.state, ANSWER_BROKEN, "row %zu", i);
+                cr_expect_eq(a.state, PARSER_FAILED, "row %zu", i);
                 cr_expect_eq(a.verdict, VERDICT_FAILED);
                 cr_expect(strstr(a.reason, "The host's "), "%s", a.reason);
                 cr_expect_null(a.records);
@@ -374,23 +374,23 @@ Test(answer_fx2, what_does_not_fit_the_question_is_none_even_with_its_tag) {
 
 Test(answer_fx2, knows_the_tags_of_the_vectors) {
         _cleanup_(auth_key_freep) AuthKey *k = NULL;
-        Answer a;
+        ReplyParser a;
 
         cr_assert_eq(auth_key_new(vector_fx2.only_file, strlen(vector_fx2.only_file), &k, NULL), 0);
         fx2_transcript(
                 vector_fx2.only_packet, vector_fx2.guest_challenge, vector_fx2.host_challenge, &transcript);
-        answer_start(&a, ACTION_OFF);
-        answer_expect_tag(&a, k, &transcript);
-        answer_feed(&a, vector_fx2.only_body);
-        answer_feed(&a, vector_fx2.only_result_tag);
+        reply_parser_start(&a, ACTION_OFF);
+        reply_parser_expect_tag(&a, k, &transcript);
+        reply_parser_feed(&a, vector_fx2.only_body);
+        reply_parser_feed(&a, vector_fx2.only_result_tag);
         cr_expect_eq(a.verdict, VERDICT_SUCCESS);
-        answer_start(&a, ACTION_LIST);
-        answer_expect_tag(&a, k, &transcript);
+        reply_parser_start(&a, ACTION_LIST);
+        reply_parser_expect_tag(&a, k, &transcript);
         (void) feed(&a, vector_fx2.only_list_body, sizeof(vector_fx2.only_list_body));
-        cr_assert_eq(answer_want(&a), WIRE_MAC_SIZE);
-        answer_feed(&a, vector_fx2.only_list_result_tag);
+        cr_assert_eq(reply_parser_want(&a), WIRE_MAC_SIZE);
+        reply_parser_feed(&a, vector_fx2.only_list_result_tag);
         cr_assert_eq(a.verdict, VERDICT_SUCCESS);
         cr_expect_eq(a.n_records, 1);
         cr_expect_str_eq(a.records[0].name, "vm1");
-        answer_done(&a);
+        reply_parser_done(&a);
 }

@@ -13,13 +13,13 @@ static unsigned n_asked;
 static uint64_t deadlines[2];
 static bool tagged; /* FX2 */
 
-static void fake_ask(const Question *q, Answer *ret) {
+static void fake_ask(const Question *q, ReplyParser *ret) {
         cr_assert_lt(n_asked, 2);
         cr_assert_eq(ret->action, q->action);
         cr_assert(n_asked == 0 || q->action == ACTION_STATUS);
         deadlines[n_asked] = q->deadline;
         ret->verdict = verdicts[n_asked++];
-        ret->state = ANSWER_COMPLETE;
+        ret->state = PARSER_COMPLETE;
         ret->tagged = tagged;
 }
 
@@ -28,14 +28,14 @@ static const Transport fake = { "fake", KEY_REQUIRED, fake_ask };
 static Verdict ask(Action action, Verdict first, Verdict second) {
         Question q;
         Options o;
-        Answer a;
+        ReplyParser a;
 
         verdicts[0] = first;
         verdicts[1] = second;
         n_asked = 0;
         fake_question(&q, &o, NULL, action);
         ask_host(&fake, &q, &a);
-        answer_done(&a);
+        reply_parser_done(&a);
         return a.verdict;
 }
 
@@ -86,7 +86,7 @@ static struct {
         uint8_t seqnos[64][4];
 } trouble;
 
-static void lose(const Question *q, Answer *ret) {
+static void lose(const Question *q, ReplyParser *ret) {
         size_t i = trouble.n_asked < trouble.n ? trouble.n_asked : trouble.n - 1;
 
         cr_assert_lt(trouble.n_asked, ELEMENTSOF(trouble.seqnos));
@@ -96,7 +96,7 @@ static void lose(const Question *q, Answer *ret) {
                 ret->verdict = VERDICT_DENIED;
                 return;
         }
-        answer_fail(ret, ret->loss == LOSS_IN_DOUBT ? VERDICT_SILENT : VERDICT_FAILED, "It is away");
+        reply_parser_fail(ret, ret->loss == LOSS_IN_DOUBT ? VERDICT_SILENT : VERDICT_FAILED, "It is away");
 }
 
 static const Transport troubled = { "troubled", KEY_REQUIRED, lose };
@@ -106,7 +106,7 @@ static unsigned ask_lost(Action action, Loss first, Loss second, Loss then, unsi
         uint64_t begin = now_monotonic();
         Question q;
         Options o;
-        Answer a;
+        ReplyParser a;
 
         trouble.losses[0] = first;
         trouble.losses[1] = second;
@@ -116,7 +116,7 @@ static unsigned ask_lost(Action action, Loss first, Loss second, Loss then, unsi
         fake_question(&q, &o, NULL, action);
         q.deadline = begin + msec * USEC_PER_MSEC;
         ask_host(&troubled, &q, &a);
-        answer_done(&a);
+        reply_parser_done(&a);
         *ret = a.verdict;
         return (unsigned) ((now_monotonic() - begin) / USEC_PER_MSEC);
 }
@@ -126,13 +126,13 @@ Test(ask, a_host_that_boots_may_hang_up_before_it_is_ready) {
                 LOSS_UNREACHED, LOSS_HUNG_UP, LOSS_NONE };
         Question q;
         Options o;
-        Answer a;
+        ReplyParser a;
 
         memcpy(trouble.losses, losses, sizeof(losses));
         trouble.n = ELEMENTSOF(losses);
         fake_question(&q, &o, NULL, ACTION_STATUS);
         ask_host(&troubled, &q, &a);
-        answer_done(&a);
+        reply_parser_done(&a);
         cr_expect_eq(a.verdict, VERDICT_DENIED);
 }
 

@@ -6,10 +6,10 @@
 #include "serial-reader.h"
 #include "vectors.h"
 
-static void feed(Answer *a, Action action, const void *bytes, size_t size) {
+static void feed(ReplyParser *a, Action action, const void *bytes, size_t size) {
         SerialReader r;
 
-        answer_start(a, action);
+        reply_parser_start(a, action);
         serial_reader_start(&r, a);
         for (size_t i = 0; i < size; i++)
                 serial_reader_feed(&r, ((const uint8_t *) bytes)[i]);
@@ -33,7 +33,7 @@ Test(serial_reader, finds_the_reply_behind_anything) {
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 uint8_t bytes[32];
-                Answer a;
+                ReplyParser a;
 
                 memcpy(bytes, table[i].noise, table[i].size);
                 wire_encode_serial_reply(REPLY_OFF, bytes + table[i].size);
@@ -43,7 +43,7 @@ Test(serial_reader, finds_the_reply_behind_anything) {
 }
 
 Test(serial_reader, a_magic_that_begins_in_the_end_of_another_is_found) {
-        Answer a;
+        ReplyParser a;
 
         feed(&a, ACTION_STATUS, "abbabba\2", 8);
         cr_expect_eq(a.verdict, VERDICT_OFF);
@@ -54,12 +54,12 @@ Test(serial_reader, a_magic_that_begins_in_the_end_of_another_is_found) {
 Test(serial_reader, nothing_less_than_the_magic_is_an_answer) {
         for (size_t bit = 0; bit < 32; bit++) {
                 uint8_t bytes[WIRE_SERIAL_REPLY_SIZE];
-                Answer a;
+                ReplyParser a;
 
                 wire_encode_serial_reply(REPLY_SUCCESS, bytes);
                 bytes[bit / 8] ^= (uint8_t) (1U << bit % 8);
                 feed(&a, ACTION_OFF, bytes, sizeof(bytes));
-                cr_assert_eq(a.state, ANSWER_REPLY, "bit %zu", bit);
+                cr_assert_eq(a.state, PARSER_CODE, "bit %zu", bit);
                 cr_assert_eq(a.verdict, VERDICT_FAILED, "bit %zu", bit);
         }
 }
@@ -68,7 +68,7 @@ Test(serial_reader, reads_every_captured_list) {
         size_t n = 0;
 
         for (size_t i = 0; i < ELEMENTSOF(vector_lists); i++) {
-                _cleanup_(answer_done) Answer a = {};
+                _cleanup_(reply_parser_done) ReplyParser a = {};
 
                 if (!vector_lists[i].serial)
                         continue;
@@ -83,10 +83,10 @@ Test(serial_reader, reads_every_captured_list) {
 Test(serial_reader, a_list_that_is_cut_off_anywhere_is_no_answer) {
         for (size_t i = 0; i < ELEMENTSOF(vector_lists); i++)
                 for (size_t size = 0; vector_lists[i].serial && size < vector_lists[i].size; size++) {
-                        _cleanup_(answer_done) Answer a = {};
+                        _cleanup_(reply_parser_done) ReplyParser a = {};
 
                         feed(&a, ACTION_LIST, vector_lists[i].bytes, size);
                         cr_assert_eq(a.verdict, VERDICT_FAILED, "%zu bytes", size);
-                        cr_assert_neq(a.state, ANSWER_COMPLETE, "%zu bytes", size);
+                        cr_assert_neq(a.state, PARSER_COMPLETE, "%zu bytes", size);
                 }
 }

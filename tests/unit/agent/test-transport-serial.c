@@ -54,7 +54,7 @@ static _Noreturn void play(int fd, const Script *s) {
         _exit(0);
 }
 
-static Verdict ask(const Script *s, Answer *ret) {
+static Verdict ask(const Script *s, ReplyParser *ret) {
         struct termios raw = { .c_cflag = CS8 | CREAD }; /* no echo to the host */
         char name[128];
         int host, line;
@@ -74,7 +74,7 @@ static Verdict ask(const Script *s, Answer *ret) {
         }
         fake_question(&q, &o, NULL, ACTION_OFF);
         o.device = name;
-        answer_start(ret, ACTION_OFF);
+        reply_parser_start(ret, ACTION_OFF);
         if (s->n < 3)
                 q.deadline = now_monotonic() + 500 * USEC_PER_MSEC;
         device_ask(&q, ret);
@@ -90,7 +90,7 @@ Test(transport_serial, asks_null_first_and_believes_what_follows) {
 
         for (size_t i = 0; i < ELEMENTSOF(replies); i++) {
                 Script s = { .replies = { REPLY_FAILURE, REPLY_FAILURE, replies[i] }, .n = 3 };
-                Answer a;
+                ReplyParser a;
 
                 cr_expect_eq(ask(&s, &a), verdicts[i], "%s", a.reason);
         }
@@ -98,7 +98,7 @@ Test(transport_serial, asks_null_first_and_believes_what_follows) {
 
 Test(transport_serial, does_not_believe_a_reply_that_was_there_before_the_question) {
         Script s = { .stale = true, .replies = { REPLY_FAILURE, REPLY_FAILURE, REPLY_FAILURE }, .n = 3 };
-        Answer a;
+        ReplyParser a;
 
         cr_expect_eq(ask(&s, &a), VERDICT_FAILED);
 }
@@ -114,7 +114,7 @@ Test(transport_serial, does_not_believe_a_reply_to_an_older_question) {
                         .n = 3,
                         .late = { late[i][0], late[i][1] },
                         .n_late = 2 };
-                Answer a;
+                ReplyParser a;
 
                 cr_expect_eq(ask(&s, &a), VERDICT_DENIED, "row %zu: %s", i, a.reason);
         }
@@ -123,7 +123,7 @@ Test(transport_serial, does_not_believe_a_reply_to_an_older_question) {
 Test(transport_serial, a_host_that_says_nothing_is_no_answer) {
         Script nothing = {}, half = { .replies = { REPLY_FAILURE }, .n = 1 },
                nulls = { .replies = { REPLY_FAILURE, REPLY_FAILURE }, .n = 2 };
-        Answer a;
+        ReplyParser a;
 
         cr_expect_eq(ask(&nothing, &a), VERDICT_SILENT);
         cr_expect(strstr(a.reason, "Nobody answers on this line: /dev/pts/"), "%s", a.reason);
@@ -141,7 +141,7 @@ Test(transport_serial, a_line_that_is_never_silent_is_left_at_the_deadline) {
         pid_t pid;
         Options o;
         Question q;
-        Answer a;
+        ReplyParser a;
 
         cr_assert_eq(openpty(&host, &line, name, &raw, NULL), 0);
         pid = fork();
@@ -155,7 +155,7 @@ Test(transport_serial, a_line_that_is_never_silent_is_left_at_the_deadline) {
         fake_question(&q, &o, NULL, ACTION_OFF);
         o.device = name;
         q.deadline = now_monotonic() + 200 * USEC_PER_MSEC;
-        answer_start(&a, ACTION_OFF);
+        reply_parser_start(&a, ACTION_OFF);
         device_ask(&q, &a);
         cr_expect_eq(a.verdict, VERDICT_SILENT);
         cr_assert_eq(kill(pid, SIGKILL), 0);
@@ -169,7 +169,7 @@ Test(transport_serial, a_device_that_another_agent_has_is_waited_for) {
         char name[128];
         Options o;
         Question q;
-        Answer a;
+        ReplyParser a;
 
         cr_assert_eq(openpty(&host, &line, name, NULL, NULL), 0);
         other = open(name, O_RDWR | O_NOCTTY | O_CLOEXEC);
@@ -178,7 +178,7 @@ Test(transport_serial, a_device_that_another_agent_has_is_waited_for) {
         fake_question(&q, &o, NULL, ACTION_OFF);
         o.device = name;
         q.deadline = now_monotonic() + 150 * USEC_PER_MSEC;
-        answer_start(&a, ACTION_OFF);
+        reply_parser_start(&a, ACTION_OFF);
         device_ask(&q, &a);
         cr_expect_eq(a.verdict, VERDICT_SILENT);
         cr_expect(strstr(a.reason, "busy"), "%s", a.reason);
@@ -235,7 +235,7 @@ static void say_nulls(int fd) {
 }
 
 static Verdict ask_over(Action action, void (*host)(const char *name, int fd), uint64_t retransmit_usec,
-        uint64_t timeout_usec, Answer *ret) {
+        uint64_t timeout_usec, ReplyParser *ret) {
         struct termios raw = { .c_cflag = CS8 | CREAD, .c_cc[VMIN] = 1 };
         int line, other, status;
         char name[128];
@@ -257,7 +257,7 @@ static Verdict ask_over(Action action, void (*host)(const char *name, int fd), u
         fake_question(&q, &o, NULL, action);
         o.device = "port";
         q.deadline = now_monotonic() + timeout_usec;
-        answer_start(ret, action);
+        reply_parser_start(ret, action);
         serial_converse(line, &q, retransmit_usec, ret);
         (void) close(line);
         status = fake_host_wait(pid);
@@ -359,7 +359,7 @@ static void never_says_the_status(const char *name, int fd) {
 }
 
 Test(transport_serial, withdraws_what_was_not_answered_if_it_could_still_do_harm) {
-        Answer a;
+        ReplyParser a;
 
         cr_expect_eq(ask_over(ACTION_OFF, works_on_it_for_ever, 60 * USEC_PER_SEC, 2 * USEC_PER_SEC, &a),
                 VERDICT_SILENT);
@@ -377,7 +377,7 @@ Test(transport_serial, withdraws_its_request_when_it_is_killed) {
         pid_t pid;
         Options o;
         Question q;
-        Answer a;
+        ReplyParser a;
 
         cr_assert_eq(openpty(&host, &line, name, &raw, NULL), 0);
         cr_assert_geq(fcntl(host, F_SETFL, O_NONBLOCK), 0);
@@ -387,7 +387,7 @@ Test(transport_serial, withdraws_its_request_when_it_is_killed) {
         cr_assert_geq(pid, 0);
         if (pid == 0) {
                 (void) setpgid(0, 0);
-                answer_start(&a, ACTION_REBOOT);
+                reply_parser_start(&a, ACTION_REBOOT);
                 device_ask(&q, &a);
                 _exit(0);
         }
@@ -402,14 +402,14 @@ Test(transport_serial, withdraws_its_request_when_it_is_killed) {
 }
 
 Test(transport_serial, waits_for_a_host_that_is_not_connected_yet) {
-        Answer a;
+        ReplyParser a;
 
         cr_expect_eq(ask_over(ACTION_OFF, comes_late, 60 * USEC_PER_SEC, 60 * USEC_PER_SEC, &a),
                 VERDICT_SUCCESS, "%s", a.reason);
 }
 
 Test(transport_serial, asks_a_host_that_was_restarted_the_same_again) {
-        Answer a;
+        ReplyParser a;
 
         cr_expect_eq(
                 ask_over(ACTION_OFF, restarts_with_the_request, 300 * USEC_PER_MSEC, 60 * USEC_PER_SEC, &a),
@@ -420,24 +420,24 @@ Test(transport_serial, asks_a_host_that_was_restarted_the_same_again) {
 }
 
 Test(transport_serial, half_a_list_is_forgotten_when_it_is_asked_for_again) {
-        Answer a;
+        ReplyParser a;
 
         cr_expect_eq(
                 ask_over(ACTION_LIST, restarts_within_a_list, 300 * USEC_PER_MSEC, 60 * USEC_PER_SEC, &a),
                 VERDICT_SUCCESS, "%s", a.reason);
         cr_expect_eq(a.n_records, 1);
-        answer_done(&a);
+        reply_parser_done(&a);
 }
 
 Test(transport_serial, says_that_nobody_is_connected) {
-        Answer a;
+        ReplyParser a;
 
         cr_expect_eq(ask_over(ACTION_OFF, is_gone, USEC_PER_SEC, 300 * USEC_PER_MSEC, &a), VERDICT_SILENT);
         cr_expect(strstr(a.reason, "Nobody is connected to this line: port."), "%s", a.reason);
 }
 
 Test(transport_serial, whoever_asks_null_hears_what_is_said) {
-        Answer a;
+        ReplyParser a;
 
         cr_expect_eq(ask_over(ACTION_NULL, says_all_is_well, 60 * USEC_PER_SEC, 60 * USEC_PER_SEC, &a),
                 VERDICT_DENIED);
@@ -446,12 +446,12 @@ Test(transport_serial, whoever_asks_null_hears_what_is_said) {
 Test(transport_serial, a_device_that_only_ends_is_left_at_the_deadline) {
         Options o;
         Question q;
-        Answer a;
+        ReplyParser a;
 
         fake_question(&q, &o, NULL, ACTION_OFF);
         o.device = "/dev/null";
         q.deadline = now_monotonic() + 250 * USEC_PER_MSEC;
-        answer_start(&a, ACTION_OFF);
+        reply_parser_start(&a, ACTION_OFF);
         device_ask(&q, &a);
         cr_expect_eq(a.verdict, VERDICT_SILENT);
         cr_expect(strstr(a.reason, "Nobody "), "%s", a.reason);

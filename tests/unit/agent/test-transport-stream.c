@@ -10,7 +10,7 @@
 #include "transport-stream.h"
 
 /* Holds one conversation with this host, and returns the verdict. */
-static Verdict converse(const AuthKey *key, Action action, const FakeHost *h, Answer *ret) {
+static Verdict converse(const AuthKey *key, Action action, const FakeHost *h, ReplyParser *ret) {
         int fds[2], pid;
         Options o;
         Question q;
@@ -20,7 +20,7 @@ static Verdict converse(const AuthKey *key, Action action, const FakeHost *h, An
         cr_assert_gt(pid, 0);
         fds[1] = safe_close(fds[1]);
         fake_question(&q, &o, key, action);
-        answer_start(ret, action);
+        reply_parser_start(ret, action);
         stream_converse(fds[0], &q, ret);
         fds[0] = safe_close(fds[0]);
         (void) fake_host_wait(pid);
@@ -49,7 +49,7 @@ Test(transport_stream, believes_a_host_that_holds_the_key) {
         for (size_t i = 0; i < ELEMENTSOF(table); i++)
                 for (size_t j = 0; j < ELEMENTSOF(hosts); j++) {
                         FakeHost h = hosts[j];
-                        Answer a;
+                        ReplyParser a;
 
                         h.answer = &table[i].reply;
                         h.n_answer = 1;
@@ -63,7 +63,7 @@ Test(transport_stream, a_key_for_fx2_only_believes_no_host_without_it) {
         static const uint8_t off = 0;
         _cleanup_(auth_key_freep) AuthKey *only = fake_fx2_key(1);
         const FakeHost h = FAKE_HOST(.key = only, .has_packet = true, .answer = &off, .n_answer = 1);
-        Answer a;
+        ReplyParser a;
 
         cr_expect_eq(converse(only, ACTION_OFF, &h, &a), VERDICT_FAILED);
         cr_expect(strstr(a.reason, "does not speak FX2"), "%s", a.reason);
@@ -80,7 +80,7 @@ Test(transport_stream, in_fx2_no_byte_can_be_another_and_none_be_missing) {
                 for (size_t n = 0; n < SIZE; n++) {
                         FakeHost h = FAKE_HOST(.key = keys[i], .has_packet = true, .fx2 = true,
                                 .answer = &off, .n_answer = 1);
-                        Answer a;
+                        ReplyParser a;
 
                         h.flip = n;
                         cr_assert_eq(converse(keys[i], ACTION_OFF, &h, &a), VERDICT_FAILED, "byte %zu", n);
@@ -105,7 +105,7 @@ Test(transport_stream, believes_no_host_that_hangs_up_early) {
                 size_t cut = cuts[i];
                 FakeHost h = FAKE_HOST(.key = k, .has_packet = true, .answer = &off, .n_answer = 1);
 
-                Answer a;
+                ReplyParser a;
 
                 h.cut = cut;
                 cr_expect_eq(converse(k, ACTION_OFF, &h, &a),
@@ -120,7 +120,7 @@ Test(transport_stream, believes_no_host_with_another_key_or_hash) {
         _cleanup_(auth_key_freep) AuthKey *k = fake_key(1), *other = fake_key(2);
         FakeHost stranger = FAKE_HOST(.key = other, .has_packet = true, .answer = &off, .n_answer = 1);
         FakeHost differs = FAKE_HOST(.key = k, .has_packet = true, .answer = &off, .n_answer = 1);
-        Answer a;
+        ReplyParser a;
 
         cr_expect_eq(converse(k, ACTION_OFF, &stranger, &a), VERDICT_FAILED);
         differs.auth = HASH_SHA512;
@@ -143,12 +143,12 @@ Test(transport_stream, reads_a_long_list_to_its_end) {
         for (unsigned fx2 = 0; fx2 < 2; fx2++) {
                 FakeHost h = FAKE_HOST(.key = k, .has_packet = true, .fx2 = fx2, .answer = bytes,
                         .n_answer = SIZE);
-                _cleanup_(answer_done) Answer a = {};
+                _cleanup_(reply_parser_done) ReplyParser a = {};
 
                 cr_expect_eq(converse(k, ACTION_LIST, &h, &a), VERDICT_SUCCESS, "%s", a.reason);
                 cr_assert_eq(a.n_records, N);
                 cr_expect_str_eq(a.records[N - 1].name, "vm999");
-                answer_done(&a);
+                reply_parser_done(&a);
                 h.cut = HANDSHAKE_PROOF_SIZE + SIZE - 1 + fx2 * WIRE_MAC_SIZE;
                 cr_expect_eq(converse(k, ACTION_LIST, &h, &a), VERDICT_SILENT, "a list without its end");
                 cr_expect(strstr(a.reason, "before its answer was complete"), "%s", a.reason);
@@ -168,12 +168,12 @@ Test(transport_stream, a_silent_host_is_left_at_the_deadline) {
         int fds[2];
         Options o;
         Question q;
-        Answer a;
+        ReplyParser a;
 
         cr_assert_eq(socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, fds), 0);
         fake_question(&q, &o, k, ACTION_OFF);
         q.deadline = now_monotonic() + 20 * USEC_PER_MSEC;
-        answer_start(&a, ACTION_OFF);
+        reply_parser_start(&a, ACTION_OFF);
         stream_converse(fds[0], &q, &a);
         cr_expect_eq(a.verdict, VERDICT_FAILED);
         cr_expect_str_eq(a.reason, "Timed out waiting for response");
@@ -191,14 +191,14 @@ Test(transport_stream, tcp_asks_a_host_by_its_address) {
         pid_t pid;
         Options o;
         Question q;
-        Answer a;
+        ReplyParser a;
 
         cr_assert_eq(bind(listener, &at.any, size), 0);
         cr_assert_eq(getsockname(listener, &at.any, &size), 0);
         fake_question(&q, &o, k, ACTION_OFF);
         o.host = "127.0.0.1";
         o.port = ntohs(at.v4.sin_port);
-        answer_start(&a, ACTION_OFF);
+        reply_parser_start(&a, ACTION_OFF);
         tcp_ask(&q, &a);
         cr_expect_eq(a.verdict, VERDICT_FAILED);
         cr_expect(strstr(a.reason, "Connection refused"), "%s", a.reason);
@@ -208,7 +208,7 @@ Test(transport_stream, tcp_asks_a_host_by_its_address) {
         cr_assert_geq(pid, 0);
         if (pid == 0)
                 fake_host_speak(accept(listener, NULL, NULL), &h);
-        answer_start(&a, ACTION_OFF);
+        reply_parser_start(&a, ACTION_OFF);
         tcp_ask(&q, &a);
         cr_expect_eq(a.verdict, VERDICT_SUCCESS, "%s", a.reason);
         cr_expect_eq(fake_host_wait(pid), 0);
@@ -216,7 +216,7 @@ Test(transport_stream, tcp_asks_a_host_by_its_address) {
 
         o.host = "no such name";
         q.deadline = now_monotonic() + USEC_PER_SEC; /* limits the test if no name server answers */
-        answer_start(&a, ACTION_OFF);
+        reply_parser_start(&a, ACTION_OFF);
         tcp_ask(&q, &a);
         cr_expect_eq(a.verdict, VERDICT_FAILED);
 }
@@ -236,7 +236,7 @@ Test(transport_stream, vsock_has_another_port_without_a_key) {
 }
 
 /* Holds one conversation without a key. The host sends these bytes and hangs up. */
-static Verdict converse_unsigned(Action action, const uint8_t *answer, size_t n, Answer *ret) {
+static Verdict converse_unsigned(Action action, const uint8_t *answer, size_t n, ReplyParser *ret) {
         uint64_t deadline = now_monotonic() + 60 * USEC_PER_SEC;
         uint8_t packet[WIRE_PACKET_SIZE], extra;
         Request request;
@@ -262,7 +262,7 @@ static Verdict converse_unsigned(Action action, const uint8_t *answer, size_t n,
         }
         fds[1] = safe_close(fds[1]);
         fake_question(&q, &o, NULL, action);
-        answer_start(ret, action);
+        reply_parser_start(ret, action);
         stream_converse_unsigned(fds[0], &q, ret);
         (void) close(fds[0]);
         cr_expect_eq(fake_host_wait(pid), 0);
@@ -281,7 +281,7 @@ Test(transport_stream, without_a_key_the_answer_follows_the_packet) {
                 { ACTION_OFF, 253, VERDICT_FAILED },
                 { ACTION_STATUS, 2, VERDICT_OFF },
         };
-        Answer a;
+        ReplyParser a;
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++)
                 cr_expect_eq(converse_unsigned(table[i].action, &table[i].reply, 1, &a), table[i].verdict,
@@ -291,17 +291,17 @@ Test(transport_stream, without_a_key_the_answer_follows_the_packet) {
 Test(transport_stream, without_a_key_a_list_is_read_to_its_end) {
         uint8_t bytes[2 + 2 * WIRE_RECORD_SIZE] = { REPLY_LIST };
         Record r = { .name = "web", .uuid = "00000000-0000-4000-8000-000000000001", .state = 1 };
-        Answer a;
+        ReplyParser a;
 
         cr_assert_eq(wire_encode_record(&r, bytes + 1), 0);
         cr_expect_eq(
                 converse_unsigned(ACTION_LIST, bytes, sizeof(bytes), &a), VERDICT_SUCCESS, "%s", a.reason);
         cr_expect_eq(a.n_records, 1);
-        answer_done(&a);
+        reply_parser_done(&a);
 }
 
 Test(transport_stream, without_a_key_a_host_that_hangs_up_is_no_answer) {
-        Answer a;
+        ReplyParser a;
 
         cr_expect_eq(converse_unsigned(ACTION_OFF, NULL, 0, &a), VERDICT_SILENT);
         cr_expect(strstr(a.reason, "does not know this machine by its CID"), "%s", a.reason);
