@@ -49,7 +49,7 @@ static void drop(Callbacks *c, Callback *s, const char *reason) {
         s->fd = safe_close(s->fd);
 }
 
-static void take_call(Callbacks *c, const Question *q) {
+static void take_call(Callbacks *c, const RequestSpec *spec) {
         Callback *s = c->slots + c->next;
         int fd = accept4(c->listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
 
@@ -59,8 +59,8 @@ static void take_call(Callbacks *c, const Question *q) {
                 drop(c, s, "too many callers");
         *s = (Callback){ .fd = fd };
         c->next = (c->next + 1) % CALLBACKS_MAX;
-        if (stream_start(q, &s->client) < 0 || send(fd, s->client.challenge, sizeof(s->client.challenge),
-                                                       MSG_NOSIGNAL) != sizeof(s->client.challenge))
+        if (stream_start(spec, &s->client) < 0 || send(fd, s->client.challenge, sizeof(s->client.challenge),
+                                                          MSG_NOSIGNAL) != sizeof(s->client.challenge))
                 drop(c, s, "it does not listen");
 }
 
@@ -83,7 +83,7 @@ static bool hear(Callbacks *c, Callback *s, const Sent *sent) {
         return false;
 }
 
-bool callbacks_wait(Callbacks *c, const Question *q, const Sent *sent, uint64_t until, int *ret_fd,
+bool callbacks_wait(Callbacks *c, const RequestSpec *spec, const Sent *sent, uint64_t until, int *ret_fd,
         Handshake *ret_client) {
         /* Look at the clock each time: endless callers must not keep us from sending again. */
         while (now_monotonic() < until) {
@@ -104,7 +104,7 @@ bool callbacks_wait(Callbacks *c, const Question *q, const Sent *sent, uint64_t 
                         return true;
                 }
                 if (fds[0].revents)
-                        take_call(c, q);
+                        take_call(c, spec);
         }
         return false;
 }

@@ -34,5 +34,5 @@ int callbacks_listen(Callbacks *c, int family, uint16_t port);
 /* Accepts and hears callers until `until`. True when a host proved that it has the key, in FX2 over
  * one of the packets sent. Then *ret_fd and *ret_client belong to this host, and all other
  * connections are closed, so that no host waits for us in vain. */
-bool callbacks_wait(Callbacks *c, const Question *q, const Sent *sent, uint64_t until, int *ret_fd,
+bool callbacks_wait(Callbacks *c, const RequestSpec *spec, const Sent *sent, uint64_t until, int *ret_fd,
         Handshake *ret_client);

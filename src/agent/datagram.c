@@ -62,20 +62,20 @@ static int open_socket(const Address *source, unsigned ifindex) {
         return TAKE(fd, -1);
 }
 
-int datagram_send(const Question *q, const Request *request, const Address *group, const Address *source,
-        unsigned ifindex, Sent *sent) {
+int datagram_send(const RequestSpec *spec, const Request *request, const Address *group,
+        const Address *source, unsigned ifindex, Sent *sent) {
         uint8_t packet[WIRE_PACKET_SIZE];
         _cleanup_close_ int fd = -1;
         Request r = *request;
         int k;
 
         r.family = source->any.sa_family;
-        r.port = (uint16_t) q->options->port;
+        r.port = (uint16_t) spec->options->port;
         if (r.family == AF_INET)
                 memcpy(r.address, &source->v4.sin_addr, sizeof(source->v4.sin_addr));
         else
                 memcpy(r.address, &source->v6.sin6_addr, sizeof(source->v6.sin6_addr));
-        k = question_packet(q, &r, WIRE_MULTICAST, packet);
+        k = request_build_packet(spec, &r, WIRE_MULTICAST, packet);
         if (k < 0)
                 return k;
         fd = open_socket(source, ifindex);
@@ -87,7 +87,7 @@ int datagram_send(const Question *q, const Request *request, const Address *grou
         return 0;
 }
 
-int datagram_send_all(const Question *q, const Request *request, const Address *group, Sent *sent) {
+int datagram_send_all(const RequestSpec *spec, const Request *request, const Address *group, Sent *sent) {
         unsigned ifindexes[SOURCES_MAX];
         Address sources[SOURCES_MAX];
         int n, n_sent = 0, r = -EADDRNOTAVAIL;
@@ -96,7 +96,7 @@ int datagram_send_all(const Question *q, const Request *request, const Address *
         if (n < 0)
                 return n;
         for (int i = 0; i < n; i++) {
-                r = datagram_send(q, request, group, sources + i, ifindexes[i], sent);
+                r = datagram_send(spec, request, group, sources + i, ifindexes[i], sent);
                 if (r < 0)
                         log_debug("Cannot send from address %d of %d: %s", i + 1, n, strerror(-r));
                 else

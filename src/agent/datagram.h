@@ -23,8 +23,8 @@ bool datagram_source_is_usable(const Address *a, int family);
 
 /* Sends a signed packet from `source`, through the interface of that address, and adds the packet
  * to *sent. Hosts call back to `source`. */
-int datagram_send(const Question *q, const Request *request, const Address *group, const Address *source,
-        unsigned ifindex, Sent *sent);
+int datagram_send(const RequestSpec *spec, const Request *request, const Address *group,
+        const Address *source, unsigned ifindex, Sent *sent);
 
 /* Sends from all local addresses. 0 if at least one datagram was sent, otherwise the last error. */
-int datagram_send_all(const Question *q, const Request *request, const Address *group, Sent *sent);
+int datagram_send_all(const RequestSpec *spec, const Request *request, const Address *group, Sent *sent);

@@ -34,11 +34,11 @@ static bool take_port(Options *o, uint64_t deadline) {
 static bool take_device_within(Options *o, uint64_t deadline, uint64_t limit_usec) {
         uint64_t now = now_monotonic(), half = (deadline > now ? deadline - now : 0) / 2;
         Options probe = *o;
-        Question q = { .options = &probe, .action = ACTION_NULL };
+        RequestSpec spec = { .options = &probe, .action = ACTION_NULL };
 
-        q.deadline = now + min_usec(half, limit_usec);
+        spec.deadline = now + min_usec(half, limit_usec);
         probe.device = DISCOVER_DEVICE;
-        if (access(DISCOVER_DEVICE, R_OK | W_OK) < 0 || !device_answers(&q))
+        if (access(DISCOVER_DEVICE, R_OK | W_OK) < 0 || !device_answers(&spec))
                 return false;
         o->device = DISCOVER_DEVICE;
         return true;

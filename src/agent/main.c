@@ -59,16 +59,17 @@ static int report(const ReplyParser *rp) {
 }
 
 /* Often the cluster's host map has a wrong name. Then the names that the host shows to this guest help. */
-static void say_what_there_is(const Transport *t, const Question *q) {
+static void say_what_there_is(const Transport *t, const RequestSpec *spec) {
         _cleanup_(reply_parser_done) ReplyParser list = {};
         char names[512] = "";
         size_t n = 0;
 
-        ask_more(t, q, ACTION_LIST, &list);
+        ask_more(t, spec, ACTION_LIST, &list);
         for (size_t i = 0; i < list.n_records; i++) {
                 const Record *r = &list.records[i];
 
-                if (strcmp(r->name, q->options->target) == 0 || strcasecmp(r->uuid, q->options->target) == 0)
+                if (strcmp(r->name, spec->options->target) == 0 ||
+                        strcasecmp(r->uuid, spec->options->target) == 0)
                         return;
                 if (n < sizeof(names))
                         n += (size_t) snprintf(names + n, sizeof(names) - n, " %s", r->name);
@@ -79,13 +80,14 @@ static void say_what_there_is(const Transport *t, const Question *q) {
 }
 
 /* The host says only "failed" or "denied", and has a record of the reason. */
-static void help(const Transport *t, const Question *q) {
-        bool has_target = action_has_target(q->action);
+static void help(const Transport *t, const RequestSpec *spec) {
+        bool has_target = action_has_target(spec->action);
 
         log_error("%s%s%s: to see why, type on the host: journalctl -t fence-virt",
-                action_to_string(q->action), has_target ? " " : "", has_target ? q->options->target : "");
+                action_to_string(spec->action), has_target ? " " : "",
+                has_target ? spec->options->target : "");
         if (has_target)
-                say_what_there_is(t, q);
+                say_what_there_is(t, spec);
 }
 
 /* The default key file may be missing, because a device may be configured before its guests. A key
@@ -117,7 +119,7 @@ static int ask(Options *o) {
         _cleanup_(reply_parser_done) ReplyParser parser = {};
         uint64_t deadline = now_monotonic() + o->timeout_sec * USEC_PER_SEC, delay_began;
         const Transport *t;
-        Question q;
+        RequestSpec spec;
 
         /* Report mistakes at once, and not after the delay. */
         if (!transport_choose(o) && !discover(discover_ways, discover_n_ways, o, deadline)) {
@@ -133,15 +135,15 @@ static int ask(Options *o) {
                 (void) io_poll(NULL, 0, delay_began + o->delay_sec * USEC_PER_SEC);
         log_debug("Asking by %s: %s %s, for up to %u s", t->name, action_to_string(o->action),
                 o->target ? o->target : "", o->timeout_sec);
-        q = (Question){ .options = o,
+        spec = (RequestSpec){ .options = o,
                 .key = key,
                 .action = o->action,
                 .deadline = deadline + now_monotonic() - delay_began };
-        ask_host(t, &q, &parser);
+        ask_host(t, &spec, &parser);
         int status = report(&parser);
         if ((parser.verdict == VERDICT_FAILED || parser.verdict == VERDICT_DENIED) && !parser.reason[0] &&
-                q.action != ACTION_NULL)
-                help(t, &q);
+                spec.action != ACTION_NULL)
+                help(t, &spec);
         return status;
 }
 

@@ -34,35 +34,35 @@ static uint64_t patience(Action action, Loss loss) {
 }
 
 /* Decides after a try that began at `began` and brought no answer. */
-static bool may_ask_again(Tries *t, const Question *q, const ReplyParser *rp, uint64_t began) {
+static bool may_ask_again(Tries *t, const RequestSpec *spec, const ReplyParser *rp, uint64_t began) {
         uint64_t now = now_monotonic();
         bool worked = (rp->loss == LOSS_HUNG_UP || rp->loss == LOSS_IN_DOUBT) && now >= began + REFUSES_USEC;
 
-        if (rp->loss == LOSS_NONE || (rp->loss == LOSS_IN_DOUBT && q->action == ACTION_REBOOT))
+        if (rp->loss == LOSS_NONE || (rp->loss == LOSS_IN_DOUBT && spec->action == ACTION_REBOOT))
                 return false;
         if (worked || rp->loss != t->loss)
                 *t = (Tries){ .loss = rp->loss, .since = worked ? now : began, .said = t->said };
         t->pause = t->pause == 0 ? PAUSE_USEC_MIN : min_usec(2 * t->pause, PAUSE_USEC_MAX);
         now += t->pause;
-        return now < q->deadline && now - t->since < patience(q->action, rp->loss);
+        return now < spec->deadline && now - t->since < patience(spec->action, rp->loss);
 }
 
-static void wait_for_next(Tries *t, const Question *q, const ReplyParser *rp) {
+static void wait_for_next(Tries *t, const RequestSpec *spec, const ReplyParser *rp) {
         uint64_t now = now_monotonic();
 
         if (t->pause == PAUSE_USEC_MAX && !t->said && rp->loss == LOSS_UNREACHED) {
                 log_info("%s. Trying again for up to %u s", rp->reason,
-                        (unsigned) ((q->deadline - now) / USEC_PER_SEC));
+                        (unsigned) ((spec->deadline - now) / USEC_PER_SEC));
                 t->said = true;
         } else
                 log_debug("%s. Trying again", rp->reason);
         (void) io_poll(NULL, 0, now + t->pause);
 }
 
-static void ask_until_answered(const Transport *t, const Question *q, ReplyParser *ret) {
+static void ask_until_answered(const Transport *t, const RequestSpec *spec, ReplyParser *ret) {
         char lost[sizeof(ret->reason)] = ""; /* why a host that had the request did not answer */
         bool fresh = true;
-        Question again = *q;
+        RequestSpec again = *spec;
         Tries tries = {};
         uint8_t seqno[4];
 
@@ -71,13 +71,13 @@ static void ask_until_answered(const Transport *t, const Question *q, ReplyParse
 
                 if (fresh)
                         again.seqno = random_bytes(seqno, sizeof(seqno)) < 0 ? NULL : seqno;
-                reply_parser_start(ret, q->action);
+                reply_parser_start(ret, spec->action);
                 t->ask(&again, ret);
                 if (ret->verdict == VERDICT_SILENT)
                         memcpy(lost, ret->reason, sizeof(lost));
-                if (!may_ask_again(&tries, q, ret, began))
+                if (!may_ask_again(&tries, spec, ret, began))
                         break;
-                wait_for_next(&tries, q, ret);
+                wait_for_next(&tries, spec, ret);
                 /* fence_virtd hangs up if it has just answered a request with the same number. */
                 fresh = ret->loss == LOSS_IN_DOUBT;
         }
@@ -85,16 +85,16 @@ static void ask_until_answered(const Transport *t, const Question *q, ReplyParse
                 reply_parser_fail(ret, VERDICT_SILENT, "%s", lost);
 }
 
-void ask_more(const Transport *t, const Question *q, Action action, ReplyParser *ret) {
-        Question more = *q;
+void ask_more(const Transport *t, const RequestSpec *spec, Action action, ReplyParser *ret) {
+        RequestSpec more = *spec;
 
         more.action = action;
-        more.deadline = min_usec(q->deadline, now_monotonic() + MORE_USEC_MAX);
+        more.deadline = min_usec(spec->deadline, now_monotonic() + MORE_USEC_MAX);
         reply_parser_start(ret, action);
         t->ask(&more, ret);
 }
 
-static void confirm_off(const Transport *t, const Question *off, ReplyParser *ret) {
+static void confirm_off(const Transport *t, const RequestSpec *off, ReplyParser *ret) {
         _cleanup_(reply_parser_done) ReplyParser status = {};
 
         ask_more(t, off, ACTION_STATUS, &status);
@@ -105,8 +105,8 @@ static void confirm_off(const Transport *t, const Question *off, ReplyParser *re
                 log_debug("%s", status.verdict == VERDICT_OFF ? "Confirmed: it is off" : "Not confirmed");
 }
 
-void ask_host(const Transport *t, const Question *q, ReplyParser *ret) {
-        ask_until_answered(t, q, ret);
-        if (q->action == ACTION_OFF && ret->verdict == VERDICT_SUCCESS && !ret->tagged)
-                confirm_off(t, q, ret);
+void ask_host(const Transport *t, const RequestSpec *spec, ReplyParser *ret) {
+        ask_until_answered(t, spec, ret);
+        if (spec->action == ACTION_OFF && ret->verdict == VERDICT_SUCCESS && !ret->tagged)
+                confirm_off(t, spec, ret);
 }

@@ -36,12 +36,12 @@ static void group_address(const Options *o, Address *ret) {
 
 /* Waits while another agent uses the port. Another port will not do, because the guest's firewall
  * may block it. */
-static int listen_patiently(Callbacks *c, const Question *q, int family) {
+static int listen_patiently(Callbacks *c, const RequestSpec *spec, int family) {
         int r;
 
-        while ((r = callbacks_listen(c, family, (uint16_t) q->options->port)) == -EADDRINUSE &&
-                io_pause(q->deadline))
-                log_debug("Port %u was in use; trying again", q->options->port);
+        while ((r = callbacks_listen(c, family, (uint16_t) spec->options->port)) == -EADDRINUSE &&
+                io_pause(spec->deadline))
+                log_debug("Port %u was in use; trying again", spec->options->port);
         return r;
 }
 
@@ -58,42 +58,42 @@ static void fail_unanswered(const Callbacks *c, int send_error, ReplyParser *ret
 }
 
 /* Asks until a host has answered. False if no host did; then *ret says why. */
-static bool hear_one(
-        const Question *q, const Request *request, const Address *group, Sent *sent, ReplyParser *ret) {
+static bool hear_one(const RequestSpec *spec, const Request *request, const Address *group, Sent *sent,
+        ReplyParser *ret) {
         _cleanup_(callbacks_done) Callbacks callbacks;
         _cleanup_close_ int fd = -1;
         Handshake client;
         int r;
 
         callbacks_init(&callbacks);
-        r = listen_patiently(&callbacks, q, group->any.sa_family);
+        r = listen_patiently(&callbacks, spec, group->any.sa_family);
         if (r < 0) {
                 reply_parser_fail(ret, VERDICT_SILENT, "Failed to listen: %s", strerror(-r));
                 return false;
         }
         do {
-                r = datagram_send_all(q, request, group, sent);
-                if (callbacks_wait(&callbacks, q, sent,
-                            min_usec(q->deadline,
-                                    now_monotonic() + q->options->retransmit_tenths * (USEC_PER_SEC / 10)),
+                r = datagram_send_all(spec, request, group, sent);
+                if (callbacks_wait(&callbacks, spec, sent,
+                            min_usec(spec->deadline, now_monotonic() + spec->options->retransmit_tenths *
+                                                                               (USEC_PER_SEC / 10)),
                             &fd, &client)) {
-                        stream_finish(fd, q, &client, ret);
+                        stream_finish(fd, spec, &client, ret);
                         return true;
                 }
-        } while (now_monotonic() < q->deadline);
+        } while (now_monotonic() < spec->deadline);
         fail_unanswered(&callbacks, r, ret);
         return false;
 }
 
 /* After a refused order, the domain may still run on a host that is restarting its services. */
-static bool may_be_elsewhere(const Question *q, const ReplyParser *a, uint64_t began) {
+static bool may_be_elsewhere(const RequestSpec *spec, const ReplyParser *a, uint64_t began) {
         uint64_t now = now_monotonic();
 
-        return action_changes_power(q->action) && a->state == PARSER_COMPLETE &&
+        return action_changes_power(spec->action) && a->state == PARSER_COMPLETE &&
                a->verdict == VERDICT_FAILED && now >= began + TURN_USEC && now < began + OTHERS_USEC;
 }
 
-void multicast_ask(const Question *q, ReplyParser *ret) {
+void multicast_ask(const RequestSpec *spec, ReplyParser *ret) {
         uint64_t began = now_monotonic();
         ReplyParser refused = {};
         Sent sent = {};
@@ -101,20 +101,20 @@ void multicast_ask(const Question *q, ReplyParser *ret) {
         Address group;
         int r;
 
-        group_address(q->options, &group);
-        r = question_request(q, &request);
+        group_address(spec->options, &group);
+        r = request_build(spec, &request);
         if (r < 0) {
                 reply_parser_fail(ret, VERDICT_FAILED, "Cannot make a request: %s", strerror(-r));
                 return;
         }
-        while (hear_one(q, &request, &group, &sent, ret) && may_be_elsewhere(q, ret, began)) {
+        while (hear_one(spec, &request, &group, &sent, ret) && may_be_elsewhere(spec, ret, began)) {
                 if (refused.state != PARSER_COMPLETE)
                         log_info(
                                 "The host that answered does not have %s, or cannot do it. Asking whether another one can",
-                                q->options->target);
+                                spec->options->target);
                 refused = *ret;
-                reply_parser_start(ret, q->action);
-                (void) io_pause(q->deadline); /* the same host may answer again, at once */
+                reply_parser_start(ret, spec->action);
+                (void) io_pause(spec->deadline); /* the same host may answer again, at once */
         }
         if (refused.state == PARSER_COMPLETE && ret->state != PARSER_COMPLETE &&
                 ret->verdict == VERDICT_FAILED)

@@ -7,4 +7,4 @@
 #include "reply-parser.h"
 #include "request.h"
 
-void multicast_ask(const Question *q, ReplyParser *ret);
+void multicast_ask(const RequestSpec *spec, ReplyParser *ret);

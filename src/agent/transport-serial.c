@@ -70,9 +70,9 @@ static int drain(Line *l) {
         return (int) n;
 }
 
-static int make_frame(const Question *q, uint8_t ret[static WIRE_SERIAL_SIZE]) {
+static int make_frame(const RequestSpec *spec, uint8_t ret[static WIRE_SERIAL_SIZE]) {
         Request request;
-        int r = question_request(q, &request);
+        int r = request_build(spec, &request);
 
         if (r < 0)
                 return r;
@@ -112,10 +112,10 @@ static int hear(Line *l, SerialReader *reader) {
 }
 
 /* Sends a request and reads its answer. Asks again when the host has come back, or is silent. */
-static int exchange(Line *l, const Question *q, ReplyParser *ret) {
+static int exchange(Line *l, const RequestSpec *spec, ReplyParser *ret) {
         uint8_t frame[WIRE_SERIAL_SIZE];
         SerialReader reader;
-        int r = make_frame(q, frame);
+        int r = make_frame(spec, frame);
 
         if (r < 0)
                 return r;
@@ -131,17 +131,17 @@ static int exchange(Line *l, const Question *q, ReplyParser *ret) {
                         return r;
                 if (ret->state != PARSER_CODE) { /* half a list: the rest will not come */
                         reply_parser_done(ret);
-                        reply_parser_start(ret, q->action);
+                        reply_parser_start(ret, spec->action);
                         serial_reader_start(&reader, ret);
                 }
-                log_debug("Asking again: %s", action_to_string(q->action));
+                log_debug("Asking again: %s", action_to_string(spec->action));
         }
 }
 
 /* Asks "null". The request has a new number each time, because fence_virtd does not answer a
  * request that it has just answered. */
-static int ask_null(Line *l, const Question *q) {
-        const Question null = { .options = q->options, .action = ACTION_NULL };
+static int ask_null(Line *l, const RequestSpec *spec) {
+        const RequestSpec null = { .options = spec->options, .action = ACTION_NULL };
         ReplyParser parser;
         int r;
 
@@ -157,23 +157,23 @@ static int ask_null(Line *l, const Question *q) {
  * about a domain. "null" fails at once, and hosts answer requests in order. The agent asks twice,
  * because the first failure may be an older answer. It waits for each answer, because a host may
  * drop the first request when the second one arrives. */
-static int synchronise(Line *l, const Question *q) {
+static int synchronise(Line *l, const RequestSpec *spec) {
         int r = drain(l);
 
-        for (unsigned i = 0; i < N_NULL && r >= 0 && action_has_target(q->action); i++) {
-                r = ask_null(l, q);
+        for (unsigned i = 0; i < N_NULL && r >= 0 && action_has_target(spec->action); i++) {
+                r = ask_null(l, spec);
                 if (r >= 0)
                         r = drain(l);
         }
         return r;
 }
 
-static void fail_line(const Line *l, const Question *q, int error, ReplyParser *ret) {
+static void fail_line(const Line *l, const RequestSpec *spec, int error, ReplyParser *ret) {
         if (error == -ETIMEDOUT && l->returns && (l->away || !l->heard))
                 reply_parser_fail(ret, VERDICT_SILENT,
                         "Nobody %s this line: %s. On the host, fence-virt-listen@serial.socket must be running, "
                         "and the XML of this machine connect the port to it",
-                        l->away ? "is connected to" : "answers on", q->options->device);
+                        l->away ? "is connected to" : "answers on", spec->options->device);
         else if (error == -ETIMEDOUT)
                 reply_parser_fail(ret, VERDICT_SILENT, "No answer from the host in time");
         else if (error == -ECONNRESET)
@@ -185,7 +185,7 @@ static void fail_line(const Line *l, const Question *q, int error, ReplyParser *
 
 typedef struct Withdrawal {
         const Line *line;
-        const Question *question;
+        const RequestSpec *spec;
         uint64_t limit_usec;
 } Withdrawal;
 
@@ -197,88 +197,92 @@ static void withdraw(void *userdata) {
                 .deadline = now_monotonic() + w->limit_usec,
                 .retransmit_usec = w->limit_usec };
 
-        (void) ask_null(&l, w->question);
+        (void) ask_null(&l, w->spec);
 }
 
 /* The host does not notice when the agent ends. Without the withdrawal, the host could act long
  * after the agent has reported a failure. */
-static int exchange_or_withdraw(Line *l, const Question *q, ReplyParser *ret) {
+static int exchange_or_withdraw(Line *l, const RequestSpec *spec, ReplyParser *ret) {
         uint64_t now = now_monotonic(), left = l->deadline > now ? l->deadline - now : 0;
-        Withdrawal w = { .line = l, .question = q, .limit_usec = min_usec(left / 8, WITHDRAW_USEC_MAX) };
+        Withdrawal w = { .line = l, .spec = spec, .limit_usec = min_usec(left / 8, WITHDRAW_USEC_MAX) };
         LastWord last_word;
         int r;
 
         l->deadline -= w.limit_usec;
         last_word_prepare(&last_word, l->fd, withdraw, &w);
-        r = exchange(l, q, ret);
+        r = exchange(l, spec, ret);
         last_word_end(&last_word, r < 0);
         return r;
 }
 
-static void converse(Line *l, const Question *q, ReplyParser *ret) {
+static void converse(Line *l, const RequestSpec *spec, ReplyParser *ret) {
         Loss loss = LOSS_HUNG_UP;
-        int r = synchronise(l, q);
+        int r = synchronise(l, spec);
 
         if (r >= 0) {
                 loss = LOSS_IN_DOUBT; /* an old host would not recognise the same request */
-                r = action_changes_power(q->action) ? exchange_or_withdraw(l, q, ret) : exchange(l, q, ret);
+                r = action_changes_power(spec->action) ? exchange_or_withdraw(l, spec, ret)
+                                                       : exchange(l, spec, ret);
         }
         if (r < 0)
-                fail_line(l, q, r, ret);
+                fail_line(l, spec, r, ret);
         if (r < 0 && !l->returns)
                 ret->loss = loss;
 }
 
-void serial_converse(int fd, const Question *q, uint64_t retransmit_usec, ReplyParser *ret) {
-        Line l = { .fd = fd, .deadline = q->deadline, .retransmit_usec = retransmit_usec, .returns = true };
+void serial_converse(int fd, const RequestSpec *spec, uint64_t retransmit_usec, ReplyParser *ret) {
+        Line l = {
+                .fd = fd, .deadline = spec->deadline, .retransmit_usec = retransmit_usec, .returns = true
+        };
 
-        converse(&l, q, ret);
+        converse(&l, spec, ret);
 }
 
-void device_ask(const Question *q, ReplyParser *ret) {
+void device_ask(const RequestSpec *spec, ReplyParser *ret) {
         _cleanup_(serial_device_close) SerialDevice d = { .fd = -1 };
-        int r = serial_device_open(q->options, q->deadline, &d);
+        int r = serial_device_open(spec->options, spec->deadline, &d);
 
         if (r == -EBUSY)
                 reply_parser_fail(ret, VERDICT_SILENT,
                         "Cannot open serial device %s: it is busy, another program has it open",
-                        q->options->device);
+                        spec->options->device);
         else if (r < 0)
                 reply_parser_fail(ret, VERDICT_SILENT, "Cannot open serial device %s: %s",
-                        q->options->device, strerror(-r));
+                        spec->options->device, strerror(-r));
         else
-                serial_converse(d.fd, q, RETRANSMIT_USEC, ret);
+                serial_converse(d.fd, spec, RETRANSMIT_USEC, ret);
 }
 
-bool device_answers(const Question *q) {
+bool device_answers(const RequestSpec *spec) {
         _cleanup_(serial_device_close) SerialDevice d = { .fd = -1 };
-        Line l = { .deadline = q->deadline, .retransmit_usec = RETRANSMIT_USEC, .returns = true };
+        Line l = { .deadline = spec->deadline, .retransmit_usec = RETRANSMIT_USEC, .returns = true };
         int r;
 
-        if (serial_device_open(q->options, q->deadline, &d) < 0)
+        if (serial_device_open(spec->options, spec->deadline, &d) < 0)
                 return false;
         l.fd = d.fd;
-        r = ask_null(&l, q);
+        r = ask_null(&l, spec);
         if (r < 0 && d.is_tty)
                 (void) tcsetattr(d.fd, TCSANOW, &d.before);
         return r >= 0;
 }
 
-void channel_ask(const Question *q, ReplyParser *ret) {
-        const Options *o = q->options;
+void channel_ask(const RequestSpec *spec, ReplyParser *ret) {
+        const Options *o = spec->options;
         Address addresses[ADDRESSES_MAX];
         _cleanup_close_ int fd =
-                address_resolve(o->channel_address, (uint16_t) o->port, q->deadline, addresses);
+                address_resolve(o->channel_address, (uint16_t) o->port, spec->deadline, addresses);
         Line l;
 
         if (fd > 0)
-                fd = address_connect(addresses, min_usec(q->deadline, now_monotonic() + CONNECT_USEC_MAX));
+                fd = address_connect(
+                        addresses, min_usec(spec->deadline, now_monotonic() + CONNECT_USEC_MAX));
         if (fd < 0) {
                 reply_parser_fail(ret, VERDICT_SILENT, "Failed to connect to %s:%u: %s", o->channel_address,
                         o->port, strerror(-fd));
                 ret->loss = loss_of_connect(fd);
                 return;
         }
-        l = (Line){ .fd = fd, .deadline = q->deadline, .retransmit_usec = RETRANSMIT_USEC };
-        converse(&l, q, ret);
+        l = (Line){ .fd = fd, .deadline = spec->deadline, .retransmit_usec = RETRANSMIT_USEC };
+        converse(&l, spec, ret);
 }

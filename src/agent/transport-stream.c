@@ -10,20 +10,20 @@
 /* Long enough for three SYN packets: the kernel repeats them after one second and after three. */
 #define CONNECT_USEC_MAX (4 * USEC_PER_SEC)
 
-int stream_start(const Question *q, Handshake *ret) {
+int stream_start(const RequestSpec *spec, Handshake *ret) {
         uint8_t random[WIRE_FX2_RANDOM_SIZE];
         int r = random_bytes(random, sizeof(random));
 
         if (r >= 0)
-                handshake_start(ret, q->key, q->options->auth, random);
+                handshake_start(ret, spec->key, spec->options->auth, random);
         return r;
 }
 
-static int make_packet(const Question *q, WireKind kind, uint8_t ret[static WIRE_PACKET_SIZE]) {
+static int make_packet(const RequestSpec *spec, WireKind kind, uint8_t ret[static WIRE_PACKET_SIZE]) {
         Request request;
-        int r = question_request(q, &request);
+        int r = request_build(spec, &request);
 
-        return r < 0 ? r : question_packet(q, &request, kind, ret);
+        return r < 0 ? r : request_build_packet(spec, &request, kind, ret);
 }
 
 static void fail_silent(ReplyParser *rp, int error) {
@@ -62,7 +62,7 @@ static int read_reply(int fd, uint64_t deadline, ReplyParser *ret) {
         return 0;
 }
 
-void stream_finish(int fd, const Question *q, const Handshake *c, ReplyParser *ret) {
+void stream_finish(int fd, const RequestSpec *spec, const Handshake *c, ReplyParser *ret) {
         int r;
 
         log_debug(
@@ -70,37 +70,37 @@ void stream_finish(int fd, const Question *q, const Handshake *c, ReplyParser *r
                        : "The host proved to hold the key (v1: whoever is in between can forge its answer)");
         if (c->fx2)
                 reply_parser_expect_tag(ret, c->key, &c->transcript);
-        r = io_write(fd, c->response, sizeof(c->response), q->deadline);
+        r = io_write(fd, c->response, sizeof(c->response), spec->deadline);
         if (r >= 0)
-                r = read_reply(fd, q->deadline, ret);
+                r = read_reply(fd, spec->deadline, ret);
         if (r < 0) {
                 fail_silent(ret, r);
                 ret->loss = c->fx2 ? LOSS_HUNG_UP : LOSS_IN_DOUBT;
         }
 }
 
-void stream_converse_unsigned(int fd, const Question *q, ReplyParser *ret) {
+void stream_converse_unsigned(int fd, const RequestSpec *spec, ReplyParser *ret) {
         uint8_t packet[WIRE_PACKET_SIZE];
-        int r = make_packet(q, WIRE_UNSIGNED, packet);
+        int r = make_packet(spec, WIRE_UNSIGNED, packet);
 
         if (r < 0) {
                 reply_parser_fail(ret, VERDICT_FAILED, "Cannot make a request: %s", strerror(-r));
                 return;
         }
-        r = io_write(fd, packet, sizeof(packet), q->deadline);
+        r = io_write(fd, packet, sizeof(packet), spec->deadline);
         if (r >= 0)
-                r = read_reply(fd, q->deadline, ret);
+                r = read_reply(fd, spec->deadline, ret);
         if (r == -ECONNRESET || r == -EPIPE)
                 reply_parser_fail(ret, VERDICT_SILENT,
                         "The host hung up without an answer: it does not know this machine by its CID, or wants a "
                         "key, and %s does not exist",
-                        q->options->key_file);
+                        spec->options->key_file);
         else if (r < 0)
                 fail_silent(ret, r);
         /* fence_virtd does not listen on this port. New hosts recognise the same request. */
         if (r < 0)
-                ret->loss =
-                        vsock_port(q->options, false) == VSOCK_PORT_UNSIGNED ? LOSS_HUNG_UP : LOSS_IN_DOUBT;
+                ret->loss = vsock_port(spec->options, false) == VSOCK_PORT_UNSIGNED ? LOSS_HUNG_UP
+                                                                                    : LOSS_IN_DOUBT;
 }
 
 static void fail_unproved(ReplyParser *rp, int error) {
@@ -116,23 +116,23 @@ static void fail_unproved(ReplyParser *rp, int error) {
         rp->loss = LOSS_HUNG_UP; /* hosts do not act before we have proved that we have the key */
 }
 
-void stream_converse(int fd, const Question *q, ReplyParser *ret) {
+void stream_converse(int fd, const RequestSpec *spec, ReplyParser *ret) {
         uint8_t hello[WIRE_PACKET_SIZE + WIRE_CHALLENGE_SIZE], proof[HANDSHAKE_PROOF_SIZE];
-        int r = make_packet(q, WIRE_STREAM, hello);
+        int r = make_packet(spec, WIRE_STREAM, hello);
         Sent sent = {};
         Handshake client;
 
         if (r >= 0)
-                r = stream_start(q, &client);
+                r = stream_start(spec, &client);
         if (r < 0) {
                 reply_parser_fail(ret, VERDICT_FAILED, "Cannot make a request: %s", strerror(-r));
                 return;
         }
         sent_add(&sent, hello);
         memcpy(hello + WIRE_PACKET_SIZE, client.challenge, sizeof(client.challenge));
-        r = io_write(fd, hello, sizeof(hello), q->deadline);
+        r = io_write(fd, hello, sizeof(hello), spec->deadline);
         if (r >= 0)
-                r = io_read(fd, proof, sizeof(proof), q->deadline);
+                r = io_read(fd, proof, sizeof(proof), spec->deadline);
         if (r < 0) {
                 fail_unproved(ret, r);
                 return;
@@ -141,7 +141,7 @@ void stream_converse(int fd, const Question *q, ReplyParser *ret) {
                 reply_parser_fail(ret, VERDICT_FAILED, "Invalid response to challenge: %s", client.reason);
                 return;
         }
-        stream_finish(fd, q, &client, ret);
+        stream_finish(fd, spec, &client, ret);
 }
 
 /* Tries one address after the other. Each gets an equal share of the time that is left. */
@@ -160,11 +160,11 @@ static int connect_any(const Address *addresses, int n, uint64_t deadline) {
         return r;
 }
 
-void tcp_ask(const Question *q, ReplyParser *ret) {
-        const Options *o = q->options;
+void tcp_ask(const RequestSpec *spec, ReplyParser *ret) {
+        const Options *o = spec->options;
         Address addresses[ADDRESSES_MAX];
         _cleanup_close_ int fd = -1;
-        int n = address_resolve(o->host, (uint16_t) o->port, q->deadline, addresses);
+        int n = address_resolve(o->host, (uint16_t) o->port, spec->deadline, addresses);
 
         if (n < 0) {
                 reply_parser_fail(ret, VERDICT_FAILED, "Unable to find the address of host %s: %s", o->host,
@@ -173,7 +173,7 @@ void tcp_ask(const Question *q, ReplyParser *ret) {
                                        : strerror(-n));
                 return;
         }
-        fd = connect_any(addresses, n, q->deadline);
+        fd = connect_any(addresses, n, spec->deadline);
         if (fd < 0) {
                 bool colon = strchr(o->host, ':');
 
@@ -182,24 +182,24 @@ void tcp_ask(const Question *q, ReplyParser *ret) {
                 ret->loss = loss_of_connect(fd);
                 return;
         }
-        stream_converse(fd, q, ret);
+        stream_converse(fd, spec, ret);
 }
 
 unsigned vsock_port(const Options *o, bool has_key) {
         return has_key || o->port != WIRE_PORT ? o->port : VSOCK_PORT_UNSIGNED;
 }
 
-void vsock_ask(const Question *q, ReplyParser *ret) {
-        const Options *o = q->options;
-        unsigned port = vsock_port(o, q->key);
+void vsock_ask(const RequestSpec *spec, ReplyParser *ret) {
+        const Options *o = spec->options;
+        unsigned port = vsock_port(o, spec->key);
         Address address = address_vsock(o->cid, port);
-        _cleanup_close_ int fd = connect_any(&address, 1, q->deadline);
+        _cleanup_close_ int fd = connect_any(&address, 1, spec->deadline);
 
         if (fd >= 0) {
-                (q->key ? stream_converse : stream_converse_unsigned)(fd, q, ret);
+                (spec->key ? stream_converse : stream_converse_unsigned)(fd, spec, ret);
                 return;
         }
-        if (q->key)
+        if (spec->key)
                 reply_parser_fail(ret, VERDICT_FAILED,
                         "Unable to connect to fence_virtd at CID %u port %u: %s", o->cid, port,
                         strerror(-fd));

@@ -8,21 +8,21 @@
 #include "reply-parser.h"
 #include "request.h"
 
-void tcp_ask(const Question *q, ReplyParser *ret);
-void vsock_ask(const Question *q, ReplyParser *ret);
+void tcp_ask(const RequestSpec *spec, ReplyParser *ret);
+void vsock_ask(const RequestSpec *spec, ReplyParser *ret);
 
 /* The port that vsock_ask() connects to. Without a key, this is a port on which only root of the
  * host can listen, unless the user named another port. */
 unsigned vsock_port(const Options *o, bool has_key);
 
 /* Starts a client with new random bytes. */
-int stream_start(const Question *q, Handshake *ret);
+int stream_start(const RequestSpec *spec, Handshake *ret);
 
 /* Exchanges packet, challenge, proof and answer over a connected socket. */
-void stream_converse(int fd, const Question *q, ReplyParser *ret);
+void stream_converse(int fd, const RequestSpec *spec, ReplyParser *ret);
 
 /* Exchanges packet and answer without a key, where the hypervisor guarantees who the host is. */
-void stream_converse_unsigned(int fd, const Question *q, ReplyParser *ret);
+void stream_converse_unsigned(int fd, const RequestSpec *spec, ReplyParser *ret);
 
 /* Sends the response to a host that has proved that it has the key, and reads the answer. */
-void stream_finish(int fd, const Question *q, const Handshake *c, ReplyParser *ret);
+void stream_finish(int fd, const RequestSpec *spec, const Handshake *c, ReplyParser *ret);

@@ -6,16 +6,16 @@
 #include "handshake.h"
 #include "transport.h"
 
-int __real_question_request(const Question *q, Request *ret);
-int __wrap_question_request(const Question *q, Request *ret);
+int __real_request_build(const RequestSpec *spec, Request *ret);
+int __wrap_request_build(const RequestSpec *spec, Request *ret);
 void __real_handshake_start(
         Handshake *c, const AuthKey *key, HashType hash, const uint8_t random[static WIRE_FX2_RANDOM_SIZE]);
 void __wrap_handshake_start(
         Handshake *c, const AuthKey *key, HashType hash, const uint8_t random[static WIRE_FX2_RANDOM_SIZE]);
 bool __wrap_auth_is_host_challenge(const AuthKey *k, const uint8_t challenge[static WIRE_CHALLENGE_SIZE]);
 
-int __wrap_question_request(const Question *q, Request *ret) {
-        int r = __real_question_request(q, ret);
+int __wrap_request_build(const RequestSpec *spec, Request *ret) {
+        int r = __real_request_build(spec, ret);
 
         if (r >= 0)
                 ret->flags &= (uint8_t) ~WIRE_FLAG_FX2;

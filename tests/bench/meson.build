@@ -2,5 +2,5 @@
 executable('load', 'load.c', 'exchange.c', dependencies: auth_dep)
 if want_agent
         executable('agent-v1', 'agent-v1.c', '..' / '..' / 'src' / 'agent' / 'main.c', version_h, dependencies: agent_dep,
-                link_args: ['-Wl,--wrap=question_request', '-Wl,--wrap=handshake_start', '-Wl,--wrap=auth_is_host_challenge'])
+                link_args: ['-Wl,--wrap=request_build', '-Wl,--wrap=handshake_start', '-Wl,--wrap=auth_is_host_challenge'])
 endif

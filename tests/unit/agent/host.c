@@ -41,11 +41,11 @@ AuthKey *fake_fx2_key(uint8_t first) {
         return auth_key_new(text, n, &k, NULL) < 0 ? NULL : k;
 }
 
-void fake_question(Question *q, Options *o, const AuthKey *key, Action action) {
+void fake_spec(RequestSpec *q, Options *o, const AuthKey *key, Action action) {
         options_init(o, program_by_path("fence_virt"));
         o->target = "vm1";
         o->action = action;
-        *q = (Question){
+        *q = (RequestSpec){
                 .options = o, .key = key, .action = action, .deadline = now_monotonic() + 60 * USEC_PER_SEC
         };
 }

@@ -43,7 +43,7 @@ void fake_proof(const FakeHost *h, const uint8_t packet[static WIRE_PACKET_SIZE]
         uint8_t ret[static WIRE_MAC_SIZE + WIRE_CHALLENGE_SIZE]);
 
 /* Makes a question with default options. */
-void fake_question(Question *q, Options *o, const AuthKey *key, Action action);
+void fake_spec(RequestSpec *q, Options *o, const AuthKey *key, Action action);
 
 /* Make a raw key, a key for FX2 only from the same bytes, and the file of the latter. */
 enum { FAKE_FILE_MAX = 128 };

@@ -15,7 +15,7 @@ static AuthKey *key, *other_key;
 static Callbacks callbacks;
 static Address at;
 static Options options;
-static Question question;
+static RequestSpec question;
 static Sent sent;
 
 static void listen_again(void) {
@@ -31,7 +31,7 @@ static void set_up(void) {
         (void) signal(SIGPIPE, SIG_IGN);
         key = fake_key(1);
         other_key = fake_key(2);
-        fake_question(&question, &options, key, ACTION_OFF);
+        fake_spec(&question, &options, key, ACTION_OFF);
         listen_again();
 }
 

@@ -62,13 +62,13 @@ Test(datagram, comes_from_the_address_that_it_names_and_is_signed_afresh) {
         Request request, r[2];
         Sent sent = {};
         Options o;
-        Question q;
+        RequestSpec q;
 
         cr_assert_eq(bind(fd, &here.any, size), 0);
         cr_assert_eq(getsockname(fd, &here.any, &size), 0);
-        fake_question(&q, &o, k, ACTION_OFF);
+        fake_spec(&q, &o, k, ACTION_OFF);
         o.port = 4711;
-        cr_assert_eq(question_request(&q, &request), 0);
+        cr_assert_eq(request_build(&q, &request), 0);
         for (size_t i = 0; i < 2; i++) {
                 size = sizeof(from[i]);
                 cr_assert_eq(datagram_send(&q, &request, &here, &source, 1, &sent), 0);
@@ -94,11 +94,11 @@ Test(datagram, two_runs_have_two_numbers) {
         _cleanup_(auth_key_freep) AuthKey *k = fake_key(1);
         Request a, b;
         Options o;
-        Question q;
+        RequestSpec q;
 
-        fake_question(&q, &o, k, ACTION_OFF);
-        cr_assert_eq(question_request(&q, &a), 0);
-        cr_assert_eq(question_request(&q, &b), 0);
+        fake_spec(&q, &o, k, ACTION_OFF);
+        cr_assert_eq(request_build(&q, &a), 0);
+        cr_assert_eq(request_build(&q, &b), 0);
         cr_expect_arr_neq(a.seqno, b.seqno, sizeof(a.seqno));
 }
 
@@ -121,15 +121,16 @@ Test(datagram, says_that_it_speaks_fx2_and_by_its_kind_of_key_what_else) {
                 uint8_t packet[WIRE_PACKET_SIZE];
                 Request r;
                 Options o;
-                Question q;
+                RequestSpec q;
 
-                fake_question(&q, &o, table[i].key, ACTION_OFF);
+                fake_spec(&q, &o, table[i].key, ACTION_OFF);
                 o.hash = table[i].asked;
                 o.use_uuid = table[i].use_uuid;
-                cr_assert_eq(question_request(&q, &r), 0);
+                cr_assert_eq(request_build(&q, &r), 0);
                 cr_expect_eq(r.flags, table[i].flags, "row %zu", i);
                 cr_expect_eq(r.hash, table[i].hash, "row %zu", i);
-                cr_assert_eq(question_packet(&q, &r, table[i].key ? WIRE_STREAM : WIRE_UNSIGNED, packet), 0);
+                cr_assert_eq(
+                        request_build_packet(&q, &r, table[i].key ? WIRE_STREAM : WIRE_UNSIGNED, packet), 0);
                 if (table[i].key)
                         cr_expect_eq(auth_verify_packet(table[i].key, packet), 0);
         }

@@ -13,7 +13,7 @@ static unsigned n_asked;
 static uint64_t deadlines[2];
 static bool tagged; /* FX2 */
 
-static void fake_ask(const Question *q, ReplyParser *ret) {
+static void fake_ask(const RequestSpec *q, ReplyParser *ret) {
         cr_assert_lt(n_asked, 2);
         cr_assert_eq(ret->action, q->action);
         cr_assert(n_asked == 0 || q->action == ACTION_STATUS);
@@ -26,14 +26,14 @@ static void fake_ask(const Question *q, ReplyParser *ret) {
 static const Transport fake = { "fake", KEY_REQUIRED, fake_ask };
 
 static Verdict ask(Action action, Verdict first, Verdict second) {
-        Question q;
+        RequestSpec q;
         Options o;
         ReplyParser a;
 
         verdicts[0] = first;
         verdicts[1] = second;
         n_asked = 0;
-        fake_question(&q, &o, NULL, action);
+        fake_spec(&q, &o, NULL, action);
         ask_host(&fake, &q, &a);
         reply_parser_done(&a);
         return a.verdict;
@@ -86,7 +86,7 @@ static struct {
         uint8_t seqnos[64][4];
 } trouble;
 
-static void lose(const Question *q, ReplyParser *ret) {
+static void lose(const RequestSpec *q, ReplyParser *ret) {
         size_t i = trouble.n_asked < trouble.n ? trouble.n_asked : trouble.n - 1;
 
         cr_assert_lt(trouble.n_asked, ELEMENTSOF(trouble.seqnos));
@@ -104,7 +104,7 @@ static const Transport troubled = { "troubled", KEY_REQUIRED, lose };
 /* Returns the duration in milliseconds. */
 static unsigned ask_lost(Action action, Loss first, Loss second, Loss then, unsigned msec, Verdict *ret) {
         uint64_t begin = now_monotonic();
-        Question q;
+        RequestSpec q;
         Options o;
         ReplyParser a;
 
@@ -113,7 +113,7 @@ static unsigned ask_lost(Action action, Loss first, Loss second, Loss then, unsi
         trouble.losses[2] = then;
         trouble.n = 3;
         trouble.n_asked = 0;
-        fake_question(&q, &o, NULL, action);
+        fake_spec(&q, &o, NULL, action);
         q.deadline = begin + msec * USEC_PER_MSEC;
         ask_host(&troubled, &q, &a);
         reply_parser_done(&a);
@@ -124,13 +124,13 @@ static unsigned ask_lost(Action action, Loss first, Loss second, Loss then, unsi
 Test(ask, a_host_that_boots_may_hang_up_before_it_is_ready) {
         static const Loss losses[] = { LOSS_UNREACHED, LOSS_UNREACHED, LOSS_UNREACHED, LOSS_UNREACHED,
                 LOSS_UNREACHED, LOSS_HUNG_UP, LOSS_NONE };
-        Question q;
+        RequestSpec q;
         Options o;
         ReplyParser a;
 
         memcpy(trouble.losses, losses, sizeof(losses));
         trouble.n = ELEMENTSOF(losses);
-        fake_question(&q, &o, NULL, ACTION_STATUS);
+        fake_spec(&q, &o, NULL, ACTION_STATUS);
         ask_host(&troubled, &q, &a);
         reply_parser_done(&a);
         cr_expect_eq(a.verdict, VERDICT_DENIED);

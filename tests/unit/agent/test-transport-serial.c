@@ -60,7 +60,7 @@ static Verdict ask(const Script *s, ReplyParser *ret) {
         int host, line;
         pid_t pid;
         Options o;
-        Question q;
+        RequestSpec q;
 
         cr_assert_eq(openpty(&host, &line, name, &raw, NULL), 0);
         cr_assert_geq(fcntl(host, F_SETFL, O_NONBLOCK), 0);
@@ -72,7 +72,7 @@ static Verdict ask(const Script *s, ReplyParser *ret) {
                 (void) close(line);
                 play(host, s);
         }
-        fake_question(&q, &o, NULL, ACTION_OFF);
+        fake_spec(&q, &o, NULL, ACTION_OFF);
         o.device = name;
         reply_parser_start(ret, ACTION_OFF);
         if (s->n < 3)
@@ -140,7 +140,7 @@ Test(transport_serial, a_line_that_is_never_silent_is_left_at_the_deadline) {
         char name[128];
         pid_t pid;
         Options o;
-        Question q;
+        RequestSpec q;
         ReplyParser a;
 
         cr_assert_eq(openpty(&host, &line, name, &raw, NULL), 0);
@@ -152,7 +152,7 @@ Test(transport_serial, a_line_that_is_never_silent_is_left_at_the_deadline) {
                         ;
                 _exit(0);
         }
-        fake_question(&q, &o, NULL, ACTION_OFF);
+        fake_spec(&q, &o, NULL, ACTION_OFF);
         o.device = name;
         q.deadline = now_monotonic() + 200 * USEC_PER_MSEC;
         reply_parser_start(&a, ACTION_OFF);
@@ -168,14 +168,14 @@ Test(transport_serial, a_device_that_another_agent_has_is_waited_for) {
         int host, line, other;
         char name[128];
         Options o;
-        Question q;
+        RequestSpec q;
         ReplyParser a;
 
         cr_assert_eq(openpty(&host, &line, name, NULL, NULL), 0);
         other = open(name, O_RDWR | O_NOCTTY | O_CLOEXEC);
         cr_assert_geq(other, 0);
         cr_assert_eq(flock(other, LOCK_EX), 0);
-        fake_question(&q, &o, NULL, ACTION_OFF);
+        fake_spec(&q, &o, NULL, ACTION_OFF);
         o.device = name;
         q.deadline = now_monotonic() + 150 * USEC_PER_MSEC;
         reply_parser_start(&a, ACTION_OFF);
@@ -241,7 +241,7 @@ static Verdict ask_over(Action action, void (*host)(const char *name, int fd), u
         char name[128];
         pid_t pid;
         Options o;
-        Question q;
+        RequestSpec q;
 
         cr_assert_eq(openpty(&line, &other, name, &raw, NULL), 0);
         cr_assert_geq(fcntl(line, F_SETFL, O_NONBLOCK), 0);
@@ -254,7 +254,7 @@ static Verdict ask_over(Action action, void (*host)(const char *name, int fd), u
                 _exit(0);
         }
         (void) close(other);
-        fake_question(&q, &o, NULL, action);
+        fake_spec(&q, &o, NULL, action);
         o.device = "port";
         q.deadline = now_monotonic() + timeout_usec;
         reply_parser_start(ret, action);
@@ -376,12 +376,12 @@ Test(transport_serial, withdraws_its_request_when_it_is_killed) {
         char name[128];
         pid_t pid;
         Options o;
-        Question q;
+        RequestSpec q;
         ReplyParser a;
 
         cr_assert_eq(openpty(&host, &line, name, &raw, NULL), 0);
         cr_assert_geq(fcntl(host, F_SETFL, O_NONBLOCK), 0);
-        fake_question(&q, &o, NULL, ACTION_REBOOT);
+        fake_spec(&q, &o, NULL, ACTION_REBOOT);
         o.device = name;
         pid = fork();
         cr_assert_geq(pid, 0);
@@ -445,10 +445,10 @@ Test(transport_serial, whoever_asks_null_hears_what_is_said) {
 
 Test(transport_serial, a_device_that_only_ends_is_left_at_the_deadline) {
         Options o;
-        Question q;
+        RequestSpec q;
         ReplyParser a;
 
-        fake_question(&q, &o, NULL, ACTION_OFF);
+        fake_spec(&q, &o, NULL, ACTION_OFF);
         o.device = "/dev/null";
         q.deadline = now_monotonic() + 250 * USEC_PER_MSEC;
         reply_parser_start(&a, ACTION_OFF);
@@ -462,11 +462,11 @@ Test(transport_serial, a_probe_leaves_a_line_without_a_host_as_it_was) {
         int host, line;
         char name[128];
         Options o;
-        Question q;
+        RequestSpec q;
 
         cr_assert_eq(openpty(&host, &line, name, NULL, NULL), 0);
         cr_assert_eq(tcgetattr(line, &before), 0);
-        fake_question(&q, &o, NULL, ACTION_NULL);
+        fake_spec(&q, &o, NULL, ACTION_NULL);
         o.device = name;
         q.deadline = now_monotonic() + 200 * USEC_PER_MSEC;
         cr_expect_not(device_answers(&q));
@@ -483,7 +483,7 @@ Test(transport_serial, a_probe_finds_a_host) {
         char name[128];
         pid_t pid;
         Options o;
-        Question q;
+        RequestSpec q;
 
         cr_assert_eq(openpty(&host, &line, name, NULL, NULL), 0);
         cr_assert_geq(fcntl(host, F_SETFL, O_NONBLOCK), 0);
@@ -496,7 +496,7 @@ Test(transport_serial, a_probe_finds_a_host) {
                 stay(host);
                 _exit(0);
         }
-        fake_question(&q, &o, NULL, ACTION_NULL);
+        fake_spec(&q, &o, NULL, ACTION_NULL);
         o.device = name;
         cr_expect(device_answers(&q));
         (void) close(line);

@@ -13,13 +13,13 @@
 static Verdict converse(const AuthKey *key, Action action, const FakeHost *h, ReplyParser *ret) {
         int fds[2], pid;
         Options o;
-        Question q;
+        RequestSpec q;
 
         cr_assert_eq(socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, fds), 0);
         pid = fake_host_start(fds[1], fds[0], h);
         cr_assert_gt(pid, 0);
         fds[1] = safe_close(fds[1]);
-        fake_question(&q, &o, key, action);
+        fake_spec(&q, &o, key, action);
         reply_parser_start(ret, action);
         stream_converse(fds[0], &q, ret);
         fds[0] = safe_close(fds[0]);
@@ -167,11 +167,11 @@ Test(transport_stream, a_silent_host_is_left_at_the_deadline) {
         _cleanup_(auth_key_freep) AuthKey *k = fake_key(1);
         int fds[2];
         Options o;
-        Question q;
+        RequestSpec q;
         ReplyParser a;
 
         cr_assert_eq(socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, fds), 0);
-        fake_question(&q, &o, k, ACTION_OFF);
+        fake_spec(&q, &o, k, ACTION_OFF);
         q.deadline = now_monotonic() + 20 * USEC_PER_MSEC;
         reply_parser_start(&a, ACTION_OFF);
         stream_converse(fds[0], &q, &a);
@@ -190,12 +190,12 @@ Test(transport_stream, tcp_asks_a_host_by_its_address) {
         int listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
         pid_t pid;
         Options o;
-        Question q;
+        RequestSpec q;
         ReplyParser a;
 
         cr_assert_eq(bind(listener, &at.any, size), 0);
         cr_assert_eq(getsockname(listener, &at.any, &size), 0);
-        fake_question(&q, &o, k, ACTION_OFF);
+        fake_spec(&q, &o, k, ACTION_OFF);
         o.host = "127.0.0.1";
         o.port = ntohs(at.v4.sin_port);
         reply_parser_start(&a, ACTION_OFF);
@@ -243,7 +243,7 @@ static Verdict converse_unsigned(Action action, const uint8_t *answer, size_t n,
         int fds[2];
         pid_t pid;
         Options o;
-        Question q;
+        RequestSpec q;
 
         cr_assert_eq(socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, fds), 0);
         pid = fork();
@@ -261,7 +261,7 @@ static Verdict converse_unsigned(Action action, const uint8_t *answer, size_t n,
                 _exit(n > 0 && io_read(fds[1], &extra, 1, deadline) != -ECONNRESET ? 3 : 0);
         }
         fds[1] = safe_close(fds[1]);
-        fake_question(&q, &o, NULL, action);
+        fake_spec(&q, &o, NULL, action);
         reply_parser_start(ret, action);
         stream_converse_unsigned(fds[0], &q, ret);
         (void) close(fds[0]);
