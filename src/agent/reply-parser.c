@@ -49,14 +49,14 @@ size_t reply_parser_want(const ReplyParser *rp) {
         return 0;
 }
 
-Loss loss_of_connect(int error) {
-        static const int passing[] = { ECONNREFUSED, ECONNRESET, ETIMEDOUT, EHOSTUNREACH, EHOSTDOWN,
+RetryClass retry_class_from_errno(int error) {
+        static const int transient[] = { ECONNREFUSED, ECONNRESET, ETIMEDOUT, EHOSTUNREACH, EHOSTDOWN,
                 ENETUNREACH, ENETDOWN };
 
-        for (size_t i = 0; i < ELEMENTSOF(passing); i++)
-                if (error == -passing[i])
-                        return LOSS_UNREACHED;
-        return LOSS_NONE;
+        for (size_t i = 0; i < ELEMENTSOF(transient); i++)
+                if (error == -transient[i])
+                        return RETRY_UNREACHABLE;
+        return RETRY_NEVER;
 }
 
 static void complete(ReplyParser *rp, Verdict verdict) {

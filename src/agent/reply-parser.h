@@ -38,18 +38,18 @@ typedef enum ReplyParserState {
 } ReplyParserState;
 
 /* What happened to a request without an answer. This decides whether the agent may ask again. */
-typedef enum Loss {
-        LOSS_NONE = 0, /* there is an answer, or asking again would not help */
-        LOSS_UNREACHED, /* the host was not reached */
-        LOSS_HUNG_UP, /* the host did nothing, or will recognise the same request */
-        LOSS_IN_DOUBT, /* the host may have acted, and would act a second time */
-} Loss;
+typedef enum RetryClass {
+        RETRY_NEVER = 0, /* there is an answer, or asking again would not help */
+        RETRY_UNREACHABLE, /* the host was not reached */
+        RETRY_DISCONNECTED, /* the host did nothing, or will recognise the same request */
+        RETRY_IN_DOUBT, /* the host may have acted, and would act a second time */
+} RetryClass;
 
 typedef struct ReplyParser {
         ReplyParserState state;
         Action action; /* the question */
         Verdict verdict; /* the host's when COMPLETE; before that FAILED, or set by the transport */
-        Loss loss;
+        RetryClass retry;
         Record *records; /* owned */
         size_t n_records, n_allocated;
         char reason[256]; /* one sentence that says what went wrong, or "" */
@@ -74,7 +74,7 @@ void reply_parser_feed(ReplyParser *rp, const uint8_t *bytes);
 void reply_parser_fail(ReplyParser *rp, Verdict verdict, const char *format, ...) _printf_(3, 4);
 
 /* Tells by the negative errno of a failed connection whether the host may be back in a moment. */
-Loss loss_of_connect(int error);
+RetryClass retry_class_from_errno(int error);
 
 /* Frees the records. */
 void reply_parser_done(ReplyParser *rp);

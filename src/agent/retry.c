@@ -7,7 +7,7 @@
 #include <string.h>
 
 /* An answer to a further question helps, but nobody needs it. */
-#define MORE_USEC_MAX (5 * USEC_PER_SEC)
+#define FOLLOW_UP_USEC_MAX (5 * USEC_PER_SEC)
 
 /* The pause between two tries doubles each time. */
 #define PAUSE_USEC_MIN (100 * USEC_PER_MSEC)
@@ -15,45 +15,46 @@
 
 /* If a host only hangs up for this long, it refuses. Orders get more time: somebody may be
  * upgrading the host. */
-#define REFUSED_ORDER_USEC    (5 * USEC_PER_SEC)
-#define REFUSED_QUESTION_USEC USEC_PER_SEC
+#define RETRY_POWER_USEC (5 * USEC_PER_SEC)
+#define RETRY_QUERY_USEC USEC_PER_SEC
 /* A host that refuses hangs up within this time. Later, it has worked on the request. */
-#define REFUSES_USEC USEC_PER_SEC
+#define REJECT_USEC USEC_PER_SEC
 
-typedef struct Tries {
-        Loss loss; /* the same for all tries since `since` */
+typedef struct Backoff {
+        RetryClass retry; /* the same for all tries since `since` */
         uint64_t since;
         uint64_t pause; /* after the last try */
-        bool said;
-} Tries;
+        bool logged;
+} Backoff;
 
-static uint64_t patience(Action action, Loss loss) {
-        if (loss == LOSS_UNREACHED && action_has_target(action))
+static uint64_t retry_timeout(Action action, RetryClass retry) {
+        if (retry == RETRY_UNREACHABLE && action_has_target(action))
                 return UINT64_MAX;
-        return action_changes_power(action) ? REFUSED_ORDER_USEC : REFUSED_QUESTION_USEC;
+        return action_changes_power(action) ? RETRY_POWER_USEC : RETRY_QUERY_USEC;
 }
 
 /* Decides after a try that began at `began` and brought no answer. */
-static bool may_ask_again(Tries *t, const RequestSpec *spec, const ReplyParser *rp, uint64_t began) {
+static bool should_retry(Backoff *t, const RequestSpec *spec, const ReplyParser *rp, uint64_t began) {
         uint64_t now = now_monotonic();
-        bool worked = (rp->loss == LOSS_HUNG_UP || rp->loss == LOSS_IN_DOUBT) && now >= began + REFUSES_USEC;
+        bool worked = (rp->retry == RETRY_DISCONNECTED || rp->retry == RETRY_IN_DOUBT) &&
+                      now >= began + REJECT_USEC;
 
-        if (rp->loss == LOSS_NONE || (rp->loss == LOSS_IN_DOUBT && spec->action == ACTION_REBOOT))
+        if (rp->retry == RETRY_NEVER || (rp->retry == RETRY_IN_DOUBT && spec->action == ACTION_REBOOT))
                 return false;
-        if (worked || rp->loss != t->loss)
-                *t = (Tries){ .loss = rp->loss, .since = worked ? now : began, .said = t->said };
+        if (worked || rp->retry != t->retry)
+                *t = (Backoff){ .retry = rp->retry, .since = worked ? now : began, .logged = t->logged };
         t->pause = t->pause == 0 ? PAUSE_USEC_MIN : min_usec(2 * t->pause, PAUSE_USEC_MAX);
         now += t->pause;
-        return now < spec->deadline && now - t->since < patience(spec->action, rp->loss);
+        return now < spec->deadline && now - t->since < retry_timeout(spec->action, rp->retry);
 }
 
-static void wait_for_next(Tries *t, const RequestSpec *spec, const ReplyParser *rp) {
+static void wait_for_next(Backoff *t, const RequestSpec *spec, const ReplyParser *rp) {
         uint64_t now = now_monotonic();
 
-        if (t->pause == PAUSE_USEC_MAX && !t->said && rp->loss == LOSS_UNREACHED) {
+        if (t->pause == PAUSE_USEC_MAX && !t->logged && rp->retry == RETRY_UNREACHABLE) {
                 log_info("%s. Trying again for up to %u s", rp->reason,
                         (unsigned) ((spec->deadline - now) / USEC_PER_SEC));
-                t->said = true;
+                t->logged = true;
         } else
                 log_debug("%s. Trying again", rp->reason);
         (void) io_poll(NULL, 0, now + t->pause);
@@ -63,7 +64,7 @@ static void ask_until_answered(const Transport *t, const RequestSpec *spec, Repl
         char lost[sizeof(ret->reason)] = ""; /* why a host that had the request did not answer */
         bool fresh = true;
         RequestSpec again = *spec;
-        Tries tries = {};
+        Backoff backoff = {};
         uint8_t seqno[4];
 
         for (;;) {
@@ -75,13 +76,13 @@ static void ask_until_answered(const Transport *t, const RequestSpec *spec, Repl
                 t->ask(&again, ret);
                 if (ret->verdict == VERDICT_SILENT)
                         memcpy(lost, ret->reason, sizeof(lost));
-                if (!may_ask_again(&tries, spec, ret, began))
+                if (!should_retry(&backoff, spec, ret, began))
                         break;
-                wait_for_next(&tries, spec, ret);
+                wait_for_next(&backoff, spec, ret);
                 /* fence_virtd hangs up if it has just answered a request with the same number. */
-                fresh = ret->loss == LOSS_IN_DOUBT;
+                fresh = ret->retry == RETRY_IN_DOUBT;
         }
-        if (ret->loss != LOSS_NONE && lost[0])
+        if (ret->retry != RETRY_NEVER && lost[0])
                 reply_parser_fail(ret, VERDICT_SILENT, "%s", lost);
 }
 
@@ -89,7 +90,7 @@ void ask_more(const Transport *t, const RequestSpec *spec, Action action, ReplyP
         RequestSpec more = *spec;
 
         more.action = action;
-        more.deadline = min_usec(spec->deadline, now_monotonic() + MORE_USEC_MAX);
+        more.deadline = min_usec(spec->deadline, now_monotonic() + FOLLOW_UP_USEC_MAX);
         reply_parser_start(ret, action);
         t->ask(&more, ret);
 }

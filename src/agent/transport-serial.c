@@ -216,18 +216,18 @@ static int exchange_or_withdraw(Line *l, const RequestSpec *spec, ReplyParser *r
 }
 
 static void converse(Line *l, const RequestSpec *spec, ReplyParser *ret) {
-        Loss loss = LOSS_HUNG_UP;
+        RetryClass retry = RETRY_DISCONNECTED;
         int r = synchronise(l, spec);
 
         if (r >= 0) {
-                loss = LOSS_IN_DOUBT; /* an old host would not recognise the same request */
+                retry = RETRY_IN_DOUBT; /* an old host would not recognise the same request */
                 r = action_changes_power(spec->action) ? exchange_or_withdraw(l, spec, ret)
                                                        : exchange(l, spec, ret);
         }
         if (r < 0)
                 fail_line(l, spec, r, ret);
         if (r < 0 && !l->returns)
-                ret->loss = loss;
+                ret->retry = retry;
 }
 
 void serial_converse(int fd, const RequestSpec *spec, uint64_t retransmit_usec, ReplyParser *ret) {
@@ -280,7 +280,7 @@ void channel_ask(const RequestSpec *spec, ReplyParser *ret) {
         if (fd < 0) {
                 reply_parser_fail(ret, VERDICT_SILENT, "Failed to connect to %s:%u: %s", o->channel_address,
                         o->port, strerror(-fd));
-                ret->loss = loss_of_connect(fd);
+                ret->retry = retry_class_from_errno(fd);
                 return;
         }
         l = (Line){ .fd = fd, .deadline = spec->deadline, .retransmit_usec = RETRANSMIT_USEC };

@@ -75,7 +75,7 @@ void stream_finish(int fd, const RequestSpec *spec, const Handshake *c, ReplyPar
                 r = read_reply(fd, spec->deadline, ret);
         if (r < 0) {
                 fail_silent(ret, r);
-                ret->loss = c->fx2 ? LOSS_HUNG_UP : LOSS_IN_DOUBT;
+                ret->retry = c->fx2 ? RETRY_DISCONNECTED : RETRY_IN_DOUBT;
         }
 }
 
@@ -99,8 +99,8 @@ void stream_converse_unsigned(int fd, const RequestSpec *spec, ReplyParser *ret)
                 fail_silent(ret, r);
         /* fence_virtd does not listen on this port. New hosts recognise the same request. */
         if (r < 0)
-                ret->loss = vsock_port(spec->options, false) == VSOCK_PORT_UNSIGNED ? LOSS_HUNG_UP
-                                                                                    : LOSS_IN_DOUBT;
+                ret->retry = vsock_port(spec->options, false) == VSOCK_PORT_UNSIGNED ? RETRY_DISCONNECTED
+                                                                                     : RETRY_IN_DOUBT;
 }
 
 static void fail_unproved(ReplyParser *rp, int error) {
@@ -113,7 +113,7 @@ static void fail_unproved(ReplyParser *rp, int error) {
         else
                 reply_parser_fail(
                         rp, VERDICT_FAILED, "Lost the connection to the host: %s", strerror(-error));
-        rp->loss = LOSS_HUNG_UP; /* hosts do not act before we have proved that we have the key */
+        rp->retry = RETRY_DISCONNECTED; /* hosts do not act before we have proved that we have the key */
 }
 
 void stream_converse(int fd, const RequestSpec *spec, ReplyParser *ret) {
@@ -179,7 +179,7 @@ void tcp_ask(const RequestSpec *spec, ReplyParser *ret) {
 
                 reply_parser_fail(ret, VERDICT_FAILED, "Unable to connect to fence_virtd host %s%s%s:%u: %s",
                         colon ? "[" : "", o->host, colon ? "]" : "", o->port, strerror(-fd));
-                ret->loss = loss_of_connect(fd);
+                ret->retry = retry_class_from_errno(fd);
                 return;
         }
         stream_converse(fd, spec, ret);
@@ -208,5 +208,5 @@ void vsock_ask(const RequestSpec *spec, ReplyParser *ret) {
                         "Nobody listens on vsock port %u of the host: %s. Start fence-virt-listen@vsock.socket there; "
                         "if that has port %d only, update it, or copy its key to %s",
                         port, strerror(-fd), WIRE_PORT, o->key_file);
-        ret->loss = loss_of_connect(fd);
+        ret->retry = retry_class_from_errno(fd);
 }

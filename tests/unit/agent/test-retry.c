@@ -81,7 +81,7 @@ Test(ask, the_second_question_has_the_deadline_of_the_first_or_less) {
 
 /* A host that is lost again and again. The last loss repeats for all further tries. */
 static struct {
-        Loss losses[8];
+        RetryClass retries[8];
         size_t n, n_asked;
         uint8_t seqnos[64][4];
 } trouble;
@@ -91,26 +91,27 @@ static void lose(const RequestSpec *q, ReplyParser *ret) {
 
         cr_assert_lt(trouble.n_asked, ELEMENTSOF(trouble.seqnos));
         memcpy(trouble.seqnos[trouble.n_asked++], q->seqno, sizeof(trouble.seqnos[0]));
-        ret->loss = trouble.losses[i];
-        if (ret->loss == LOSS_NONE) {
+        ret->retry = trouble.retries[i];
+        if (ret->retry == RETRY_NEVER) {
                 ret->verdict = VERDICT_DENIED;
                 return;
         }
-        reply_parser_fail(ret, ret->loss == LOSS_IN_DOUBT ? VERDICT_SILENT : VERDICT_FAILED, "It is away");
+        reply_parser_fail(ret, ret->retry == RETRY_IN_DOUBT ? VERDICT_SILENT : VERDICT_FAILED, "It is away");
 }
 
 static const Transport troubled = { "troubled", KEY_REQUIRED, lose };
 
 /* Returns the duration in milliseconds. */
-static unsigned ask_lost(Action action, Loss first, Loss second, Loss then, unsigned msec, Verdict *ret) {
+static unsigned ask_lost(
+        Action action, RetryClass first, RetryClass second, RetryClass then, unsigned msec, Verdict *ret) {
         uint64_t begin = now_monotonic();
         RequestSpec q;
         Options o;
         ReplyParser a;
 
-        trouble.losses[0] = first;
-        trouble.losses[1] = second;
-        trouble.losses[2] = then;
+        trouble.retries[0] = first;
+        trouble.retries[1] = second;
+        trouble.retries[2] = then;
         trouble.n = 3;
         trouble.n_asked = 0;
         fake_spec(&q, &o, NULL, action);
@@ -122,14 +123,14 @@ static unsigned ask_lost(Action action, Loss first, Loss second, Loss then, unsi
 }
 
 Test(ask, a_host_that_boots_may_hang_up_before_it_is_ready) {
-        static const Loss losses[] = { LOSS_UNREACHED, LOSS_UNREACHED, LOSS_UNREACHED, LOSS_UNREACHED,
-                LOSS_UNREACHED, LOSS_HUNG_UP, LOSS_NONE };
+        static const RetryClass retries[] = { RETRY_UNREACHABLE, RETRY_UNREACHABLE, RETRY_UNREACHABLE,
+                RETRY_UNREACHABLE, RETRY_UNREACHABLE, RETRY_DISCONNECTED, RETRY_NEVER };
         RequestSpec q;
         Options o;
         ReplyParser a;
 
-        memcpy(trouble.losses, losses, sizeof(losses));
-        trouble.n = ELEMENTSOF(losses);
+        memcpy(trouble.retries, retries, sizeof(retries));
+        trouble.n = ELEMENTSOF(retries);
         fake_spec(&q, &o, NULL, ACTION_STATUS);
         ask_host(&troubled, &q, &a);
         reply_parser_done(&a);
@@ -145,7 +146,7 @@ Test(ask, a_host_that_was_lost_is_asked_the_same_again_until_it_answers) {
         Verdict v;
 
         for (size_t i = 0; i < ELEMENTSOF(actions); i++) {
-                (void) ask_lost(actions[i], LOSS_UNREACHED, LOSS_HUNG_UP, LOSS_NONE, 60000, &v);
+                (void) ask_lost(actions[i], RETRY_UNREACHABLE, RETRY_DISCONNECTED, RETRY_NEVER, 60000, &v);
                 cr_expect_eq(v, VERDICT_DENIED);
                 cr_assert_eq(trouble.n_asked, 3);
                 cr_expect(same_number(0, 1) && same_number(1, 2));
@@ -155,18 +156,18 @@ Test(ask, a_host_that_was_lost_is_asked_the_same_again_until_it_answers) {
 Test(ask, an_answer_is_final) {
         Verdict v;
 
-        (void) ask_lost(ACTION_OFF, LOSS_NONE, LOSS_NONE, LOSS_NONE, 60000, &v);
+        (void) ask_lost(ACTION_OFF, RETRY_NEVER, RETRY_NEVER, RETRY_NEVER, 60000, &v);
         cr_expect_eq(trouble.n_asked, 1);
 }
 
 Test(ask, a_host_that_may_reboot_twice_is_not_asked_for_it_twice) {
         Verdict v;
 
-        (void) ask_lost(ACTION_REBOOT, LOSS_UNREACHED, LOSS_IN_DOUBT, LOSS_NONE, 60000, &v);
+        (void) ask_lost(ACTION_REBOOT, RETRY_UNREACHABLE, RETRY_IN_DOUBT, RETRY_NEVER, 60000, &v);
         cr_expect_eq(v, VERDICT_SILENT);
         cr_expect_eq(trouble.n_asked, 2);
 
-        (void) ask_lost(ACTION_OFF, LOSS_UNREACHED, LOSS_IN_DOUBT, LOSS_NONE, 60000, &v);
+        (void) ask_lost(ACTION_OFF, RETRY_UNREACHABLE, RETRY_IN_DOUBT, RETRY_NEVER, 60000, &v);
         cr_expect_eq(v, VERDICT_DENIED);
         cr_assert_eq(trouble.n_asked, 3);
         cr_expect(same_number(0, 1));
@@ -177,9 +178,10 @@ Test(ask, a_host_that_does_nothing_but_hang_up_has_refused) {
         unsigned msec;
         Verdict v;
 
-        msec = ask_lost(ACTION_STATUS, LOSS_HUNG_UP, LOSS_HUNG_UP, LOSS_HUNG_UP, 60000, &v);
+        msec = ask_lost(
+                ACTION_STATUS, RETRY_DISCONNECTED, RETRY_DISCONNECTED, RETRY_DISCONNECTED, 60000, &v);
         cr_expect(v == VERDICT_FAILED && msec >= 700 && msec < 5000, "%u ms", msec);
-        msec = ask_lost(ACTION_OFF, LOSS_HUNG_UP, LOSS_HUNG_UP, LOSS_HUNG_UP, 60000, &v);
+        msec = ask_lost(ACTION_OFF, RETRY_DISCONNECTED, RETRY_DISCONNECTED, RETRY_DISCONNECTED, 60000, &v);
         cr_expect(v == VERDICT_FAILED && msec >= 4000 && msec < 20000, "%u ms", msec);
 }
 
@@ -187,16 +189,16 @@ Test(ask, a_host_that_is_away_is_waited_for_unless_the_question_is_about_itself)
         unsigned msec;
         Verdict v;
 
-        msec = ask_lost(ACTION_MONITOR, LOSS_UNREACHED, LOSS_UNREACHED, LOSS_UNREACHED, 60000, &v);
+        msec = ask_lost(ACTION_MONITOR, RETRY_UNREACHABLE, RETRY_UNREACHABLE, RETRY_UNREACHABLE, 60000, &v);
         cr_expect(v == VERDICT_FAILED && msec >= 700 && msec < 5000, "%u ms", msec);
-        msec = ask_lost(ACTION_STATUS, LOSS_UNREACHED, LOSS_UNREACHED, LOSS_UNREACHED, 4000, &v);
+        msec = ask_lost(ACTION_STATUS, RETRY_UNREACHABLE, RETRY_UNREACHABLE, RETRY_UNREACHABLE, 4000, &v);
         cr_expect(v == VERDICT_FAILED && msec >= 2500 && msec <= 4000, "%u ms", msec);
 }
 
 Test(ask, a_request_that_was_handed_over_once_may_have_been_carried_out) {
         Verdict v;
 
-        (void) ask_lost(ACTION_OFF, LOSS_IN_DOUBT, LOSS_UNREACHED, LOSS_UNREACHED, 500, &v);
+        (void) ask_lost(ACTION_OFF, RETRY_IN_DOUBT, RETRY_UNREACHABLE, RETRY_UNREACHABLE, 500, &v);
         cr_expect_eq(v, VERDICT_SILENT);
         cr_expect_gt(trouble.n_asked, 1);
 }
