@@ -21,7 +21,7 @@
 enum { CID_GUEST_MIN = 3 };
 
 /* The port exists only for fencing, so it is the right way even if the host is away now. */
-static bool take_port(Options *o, uint64_t deadline) {
+static bool detect_port(Options *o, uint64_t deadline) {
         char path[DEVICE_PATH_MAX];
 
         if (virtio_port_find(VIRTIO_PORTS_DIR, DISCOVER_PORT, path) < 0)
@@ -31,7 +31,7 @@ static bool take_port(Options *o, uint64_t deadline) {
 }
 
 /* Most machines have a second serial port, but few have a host behind it. So ask. */
-static bool take_device_within(Options *o, uint64_t deadline, uint64_t limit_usec) {
+static bool detect_device_within(Options *o, uint64_t deadline, uint64_t limit_usec) {
         uint64_t now = now_monotonic(), half = (deadline > now ? deadline - now : 0) / 2;
         Options probe = *o;
         RequestSpec spec = { .options = &probe, .action = ACTION_NULL };
@@ -44,12 +44,12 @@ static bool take_device_within(Options *o, uint64_t deadline, uint64_t limit_use
         return true;
 }
 
-static bool take_device(Options *o, uint64_t deadline) {
-        return take_device_within(o, deadline, DEVICE_USEC_MAX);
+static bool detect_device(Options *o, uint64_t deadline) {
+        return detect_device_within(o, deadline, DEVICE_USEC_MAX);
 }
 
 static bool wait_for_device(Options *o, uint64_t deadline) {
-        return take_device_within(o, deadline, AWAY_USEC_MAX);
+        return detect_device_within(o, deadline, AWAY_USEC_MAX);
 }
 
 /* Without its own vsock device, a machine would reach itself, and any of its users could answer. */
@@ -71,7 +71,7 @@ static bool host_accepts(unsigned port, uint64_t deadline) {
 
 /* Older hosts only have the port for signed requests. Take this way even without a key: the request
  * then fails with a message that says what to do. */
-static bool take_vsock(Options *o, uint64_t deadline) {
+static bool detect_vsock(Options *o, uint64_t deadline) {
         unsigned port = vsock_port(o, o->has_key_file);
 
         if (!is_vsock_guest() ||
@@ -82,30 +82,30 @@ static bool take_vsock(Options *o, uint64_t deadline) {
 }
 
 /* Nothing tells whether a host listens. A machine that has a key was given the key for this. */
-static bool take_multicast(Options *o, uint64_t deadline) {
+static bool detect_multicast(Options *o, uint64_t deadline) {
         if (!o->has_key_file)
                 return false;
         o->multicast = true;
         return true;
 }
 
-const Way discover_ways[] = {
-        { "virtio port " DISCOVER_PORT, "no virtio port " DISCOVER_PORT, take_port },
-        { "serial device " DISCOVER_DEVICE, "nobody behind " DISCOVER_DEVICE, take_device },
-        { "vsock", "no host on vsock", take_vsock },
-        { "multicast", "no key for multicast", take_multicast },
+const TransportProbe discover_probes[] = {
+        { "virtio port " DISCOVER_PORT, "no virtio port " DISCOVER_PORT, detect_port },
+        { "serial device " DISCOVER_DEVICE, "nobody behind " DISCOVER_DEVICE, detect_device },
+        { "vsock", "no host on vsock", detect_vsock },
+        { "multicast", "no key for multicast", detect_multicast },
         { "serial device " DISCOVER_DEVICE " after all", NULL, wait_for_device },
 };
 
-const size_t discover_n_ways = ELEMENTSOF(discover_ways);
+const size_t discover_n_probes = ELEMENTSOF(discover_probes);
 
-const Way *discover(const Way *ways, size_t n, Options *o, uint64_t deadline) {
+const TransportProbe *discover(const TransportProbe *probes, size_t n, Options *o, uint64_t deadline) {
         for (size_t i = 0; i < n; i++) {
-                if (ways[i].take(o, deadline)) {
-                        log_debug("Taking %s", ways[i].name);
-                        return ways + i;
+                if (probes[i].detect(o, deadline)) {
+                        log_debug("Taking %s", probes[i].name);
+                        return probes + i;
                 }
-                log_debug("Not taking %s: %s", ways[i].name, ways[i].missing ?: "still nobody there");
+                log_debug("Not taking %s: %s", probes[i].name, probes[i].missing ?: "still nobody there");
         }
         return NULL;
 }

@@ -105,10 +105,10 @@ static void say_what_is_missing(const Options *o) {
         char text[256] = "";
         size_t n = 0;
 
-        for (size_t i = 0; i < discover_n_ways && n < sizeof(text); i++)
-                if (discover_ways[i].missing)
+        for (size_t i = 0; i < discover_n_probes && n < sizeof(text); i++)
+                if (discover_probes[i].missing)
                         n += (size_t) snprintf(text + n, sizeof(text) - n, "%s%s", i > 0 ? ", " : "",
-                                discover_ways[i].missing);
+                                discover_probes[i].missing);
         log_error("Found no way to the host: %s. Give this machine a virtio channel called " DISCOVER_PORT
                   ", or copy the host's key to %s. A VM channel is used only if it is named: -A 10.0.2.179",
                 text, o->key_file);
@@ -122,7 +122,7 @@ static int ask(Options *o) {
         RequestSpec spec;
 
         /* Report mistakes at once, and not after the delay. */
-        if (!transport_choose(o) && !discover(discover_ways, discover_n_ways, o, deadline)) {
+        if (!transport_choose(o) && !discover(discover_probes, discover_n_probes, o, deadline)) {
                 say_what_is_missing(o);
                 return EXIT_SILENT;
         }

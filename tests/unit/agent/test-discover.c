@@ -12,26 +12,27 @@
 static bool has[3];
 static char looked[4];
 
-static bool take(int i, Options *o) {
+static bool detect(int i, Options *o) {
         looked[strlen(looked)] = (char) ('0' + i);
         if (has[i])
                 o->device = i == 0 ? "zero" : i == 1 ? "one" : "two";
         return has[i];
 }
 
-static bool take_0(Options *o, uint64_t deadline) {
-        return take(0, o);
+static bool detect_0(Options *o, uint64_t deadline) {
+        return detect(0, o);
 }
 
-static bool take_1(Options *o, uint64_t deadline) {
-        return take(1, o);
+static bool detect_1(Options *o, uint64_t deadline) {
+        return detect(1, o);
 }
 
-static bool take_2(Options *o, uint64_t deadline) {
-        return take(2, o);
+static bool detect_2(Options *o, uint64_t deadline) {
+        return detect(2, o);
 }
 
-static const Way ways[] = { { "0", "no 0", take_0 }, { "1", "no 1", take_1 }, { "2", "no 2", take_2 } };
+static const TransportProbe probes[] = { { "0", "no 0", detect_0 }, { "1", "no 1", detect_1 },
+        { "2", "no 2", detect_2 } };
 
 Test(discover, the_first_way_that_is_there_is_taken_and_no_other_looked_at) {
         static const struct {
@@ -46,14 +47,14 @@ Test(discover, the_first_way_that_is_there_is_taken_and_no_other_looked_at) {
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
-                const Way *w;
+                const TransportProbe *w;
                 Options o;
 
                 memcpy(has, table[i].has, sizeof(has));
                 memset(looked, 0, sizeof(looked));
                 options_init(&o, program_by_path("fence_virt"));
-                w = discover(ways, ELEMENTSOF(ways), &o, now_monotonic() + USEC_PER_SEC);
-                cr_expect_eq(w, table[i].taken < 0 ? NULL : ways + table[i].taken, "row %zu", i);
+                w = discover(probes, ELEMENTSOF(probes), &o, now_monotonic() + USEC_PER_SEC);
+                cr_expect_eq(w, table[i].taken < 0 ? NULL : probes + table[i].taken, "row %zu", i);
                 cr_expect_str_eq(looked, table[i].looked);
                 cr_expect_eq(transport_choose(&o) != NULL, table[i].device != NULL);
                 if (table[i].device)
@@ -65,20 +66,20 @@ Test(discover, the_order_is_the_documented_one) {
         static const char *const names[] = { "virtio port org.fencevirt.0", "serial device /dev/ttyS1",
                 "vsock", "multicast", "serial device /dev/ttyS1 after all" };
 
-        cr_assert_eq(discover_n_ways, ELEMENTSOF(names));
+        cr_assert_eq(discover_n_probes, ELEMENTSOF(names));
         for (size_t i = 0; i < ELEMENTSOF(names); i++)
-                cr_expect_str_eq(discover_ways[i].name, names[i]);
+                cr_expect_str_eq(discover_probes[i].name, names[i]);
 }
 
 Test(discover, multicast_is_for_who_has_a_key) {
-        const Way *multicast = discover_ways + 3;
+        const TransportProbe *multicast = discover_probes + 3;
 
         for (unsigned has_key = 0; has_key < 2; has_key++) {
                 Options o;
 
                 options_init(&o, program_by_path("fence_virt"));
                 o.has_key_file = has_key;
-                cr_expect_eq(multicast->take(&o, now_monotonic() + USEC_PER_SEC), has_key);
+                cr_expect_eq(multicast->detect(&o, now_monotonic() + USEC_PER_SEC), has_key);
                 cr_expect_eq(transport_choose(&o) != NULL, has_key);
         }
 }
