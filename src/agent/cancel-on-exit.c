@@ -18,7 +18,7 @@ static void close_all_but(int a, int b) {
         (void) close_range(high + 1, ~0U, 0);
 }
 
-static _Noreturn void stand_by(const LastWord *w, int parent, int fd) {
+static _Noreturn void wait_for_parent(const CancelOnExit *w, int parent, int fd) {
         static const int signals[] = { SIGHUP, SIGINT, SIGTERM };
         char unneeded;
 
@@ -26,14 +26,14 @@ static _Noreturn void stand_by(const LastWord *w, int parent, int fd) {
                 (void) signal(signals[i], SIG_IGN);
         close_all_but(parent, fd);
         if (read(parent, &unneeded, 1) != 1)
-                w->say(w->userdata);
+                w->cancel(w->userdata);
         _exit(0);
 }
 
-void last_word_prepare(LastWord *w, int fd, void (*say)(void *userdata), void *userdata) {
+void cancel_on_exit_setup(CancelOnExit *w, int fd, void (*cancel)(void *userdata), void *userdata) {
         int pipes[2];
 
-        *w = (LastWord){ .say = say, .userdata = userdata, .child = -1, .fd = -1 };
+        *w = (CancelOnExit){ .cancel = cancel, .userdata = userdata, .child = -1, .fd = -1 };
         if (pipe2(pipes, O_CLOEXEC) < 0) {
                 log_full_errno(LOG_DEBUG, errno,
                         "Cannot create a pipe to tell the host if this process is killed: %m");
@@ -42,7 +42,7 @@ void last_word_prepare(LastWord *w, int fd, void (*say)(void *userdata), void *u
         w->child = fork();
         if (w->child == 0) {
                 (void) setpgid(0, 0);
-                stand_by(w, pipes[0], fd);
+                wait_for_parent(w, pipes[0], fd);
         }
         if (w->child < 0)
                 log_full_errno(LOG_DEBUG, errno,
@@ -53,9 +53,9 @@ void last_word_prepare(LastWord *w, int fd, void (*say)(void *userdata), void *u
         w->fd = pipes[1];
 }
 
-void last_word_end(LastWord *w, bool needed) {
+void cancel_on_exit_finish(CancelOnExit *w, bool needed) {
         if (w->child < 0 && needed)
-                w->say(w->userdata);
+                w->cancel(w->userdata);
         if (w->child >= 0 && !needed)
                 (void) !write(w->fd, "", 1);
         w->fd = safe_close(w->fd);

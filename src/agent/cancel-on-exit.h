@@ -9,16 +9,16 @@
 
 #include <sys/types.h>
 
-typedef struct LastWord {
-        void (*say)(void *userdata);
+typedef struct CancelOnExit {
+        void (*cancel)(void *userdata);
         void *userdata;
         pid_t child; /* negative: there is no child, so this process has to send the message */
         int fd; /* a pipe to the child; when this process ends, it is closed */
-} LastWord;
+} CancelOnExit;
 
 /* say() is called at most once, in this process or the child. It must return soon, and may use no
  * descriptor except `fd`. */
-void last_word_prepare(LastWord *w, int fd, void (*say)(void *userdata), void *userdata);
+void cancel_on_exit_setup(CancelOnExit *w, int fd, void (*cancel)(void *userdata), void *userdata);
 
 /* If the message is needed, returns after say() has returned. Otherwise returns at once. */
-void last_word_end(LastWord *w, bool needed);
+void cancel_on_exit_finish(CancelOnExit *w, bool needed);

@@ -18,7 +18,7 @@
 #define CONNECT_USEC_MAX (4 * USEC_PER_SEC)
 /* The part of the timeout that is kept to withdraw a request. New hosts answer that within a tenth
  * of a second. */
-#define WITHDRAW_USEC_MAX (500 * USEC_PER_MSEC)
+#define CANCEL_USEC_MAX (500 * USEC_PER_MSEC)
 
 enum { N_NULL = 2 };
 
@@ -183,16 +183,16 @@ static void fail_line(const Line *l, const RequestSpec *spec, int error, ReplyPa
                         ret, VERDICT_SILENT, "Lost the connection to the host: %s", strerror(-error));
 }
 
-typedef struct Withdrawal {
+typedef struct Cancellation {
         const Line *line;
         const RequestSpec *spec;
         uint64_t limit_usec;
-} Withdrawal;
+} Cancellation;
 
 /* Hosts only serve the newest request of a line, so "null" withdraws the one before. Waits for the
  * answer: it shows that the request has arrived, and would confuse the next agent. */
-static void withdraw(void *userdata) {
-        const Withdrawal *w = userdata;
+static void cancel_request(void *userdata) {
+        const Cancellation *w = userdata;
         Line l = { .fd = w->line->fd,
                 .deadline = now_monotonic() + w->limit_usec,
                 .retransmit_usec = w->limit_usec };
@@ -202,16 +202,16 @@ static void withdraw(void *userdata) {
 
 /* The host does not notice when the agent ends. Without the withdrawal, the host could act long
  * after the agent has reported a failure. */
-static int exchange_or_withdraw(Line *l, const RequestSpec *spec, ReplyParser *ret) {
+static int exchange_or_cancel(Line *l, const RequestSpec *spec, ReplyParser *ret) {
         uint64_t now = now_monotonic(), left = l->deadline > now ? l->deadline - now : 0;
-        Withdrawal w = { .line = l, .spec = spec, .limit_usec = min_usec(left / 8, WITHDRAW_USEC_MAX) };
-        LastWord last_word;
+        Cancellation w = { .line = l, .spec = spec, .limit_usec = min_usec(left / 8, CANCEL_USEC_MAX) };
+        CancelOnExit helper;
         int r;
 
         l->deadline -= w.limit_usec;
-        last_word_prepare(&last_word, l->fd, withdraw, &w);
+        cancel_on_exit_setup(&helper, l->fd, cancel_request, &w);
         r = exchange(l, spec, ret);
-        last_word_end(&last_word, r < 0);
+        cancel_on_exit_finish(&helper, r < 0);
         return r;
 }
 
@@ -221,7 +221,7 @@ static void converse(Line *l, const RequestSpec *spec, ReplyParser *ret) {
 
         if (r >= 0) {
                 retry = RETRY_IN_DOUBT; /* an old host would not recognise the same request */
-                r = action_changes_power(spec->action) ? exchange_or_withdraw(l, spec, ret)
+                r = action_changes_power(spec->action) ? exchange_or_cancel(l, spec, ret)
                                                        : exchange(l, spec, ret);
         }
         if (r < 0)

@@ -9,7 +9,7 @@
 #include "cancel-on-exit.h"
 
 /* Sends a message, and returns when the other end hangs up. */
-static void say(void *userdata) {
+static void cancel(void *userdata) {
         int fd = *(const int *) userdata;
         char byte;
 
@@ -29,30 +29,30 @@ static void pair(int fds[static 2]) {
 }
 
 Test(last_word, is_not_said_when_it_is_not_needed) {
-        LastWord w;
+        CancelOnExit w;
         int fds[2];
 
         pair(fds);
-        last_word_prepare(&w, fds[0], say, fds);
-        last_word_end(&w, false);
+        cancel_on_exit_setup(&w, fds[0], cancel, fds);
+        cancel_on_exit_finish(&w, false);
         (void) close(fds[0]);
         cr_expect_eq(next(fds[1]), 0);
         (void) close(fds[1]);
 }
 
 Test(last_word, is_said_once_when_it_is_needed) {
-        LastWord w;
+        CancelOnExit w;
         int fds[2];
 
         for (unsigned alone = 0; alone < 2; alone++) {
                 pair(fds);
-                last_word_prepare(&w, fds[0], say, fds);
+                cancel_on_exit_setup(&w, fds[0], cancel, fds);
                 if (alone) { /* as if fork() had failed */
-                        last_word_end(&w, false);
-                        w = (LastWord){ .say = say, .userdata = fds, .child = -1, .fd = -1 };
+                        cancel_on_exit_finish(&w, false);
+                        w = (CancelOnExit){ .cancel = cancel, .userdata = fds, .child = -1, .fd = -1 };
                 }
                 cr_assert_eq(shutdown(fds[1], SHUT_WR), 0);
-                last_word_end(&w, true);
+                cancel_on_exit_finish(&w, true);
                 (void) close(fds[0]);
                 cr_expect_eq(next(fds[1]), 'w');
                 cr_expect_eq(next(fds[1]), 0);
@@ -73,12 +73,12 @@ Test(last_word, is_said_when_the_process_group_is_killed_and_nobody_else_waits_f
                 pid = fork();
                 cr_assert_geq(pid, 0);
                 if (pid == 0) {
-                        LastWord w;
+                        CancelOnExit w;
 
                         (void) setpgid(0, 0);
                         (void) signal(signals[i], SIG_DFL); /* our parent may ignore it */
                         (void) close(fds[1]);
-                        last_word_prepare(&w, fds[0], say, fds);
+                        cancel_on_exit_setup(&w, fds[0], cancel, fds);
                         (void) !write(output[1], "r", 1);
                         for (;;)
                                 (void) pause();
