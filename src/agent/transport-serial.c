@@ -22,31 +22,31 @@
 
 enum { N_NULL = 2 };
 
-typedef struct Line {
+typedef struct SerialSession {
         int fd;
         uint64_t deadline;
         uint64_t retransmit_usec;
-        bool returns; /* a host that leaves may come back; never true for a socket */
-        bool away; /* the kernel reports that nobody is at the other end */
-        bool heard; /* a reply of any kind has arrived */
+        bool reconnects; /* a host that leaves may come back; never true for a socket */
+        bool disconnected; /* the kernel reports that nobody is at the other end */
+        bool got_reply; /* a reply of any kind has arrived */
         bool synchronising; /* "null" was asked, which fails: other replies are older */
-} Line;
+} SerialSession;
 
 /* If this error says that the host is away, and the host may come back, waits for the host and
  * returns 0. Otherwise returns the error. A tty that was hung up fails with EIO. */
-static int wait_for_host(Line *l, int error) {
-        if ((error != -ECONNRESET && error != -EIO) || !l->returns)
+static int wait_for_host(SerialSession *s, int error) {
+        if ((error != -ECONNRESET && error != -EIO) || !s->reconnects)
                 return error;
-        l->away = true;
+        s->disconnected = true;
         log_debug("Nobody is connected to the other end of the line; waiting");
-        while (io_pause(l->deadline)) {
-                struct pollfd p = { .fd = l->fd };
+        while (io_pause(s->deadline)) {
+                struct pollfd p = { .fd = s->fd };
                 int r = io_poll(&p, 1, now_monotonic());
 
                 if (r < 0)
                         return r;
                 if (!(p.revents & POLLHUP)) {
-                        l->away = false;
+                        s->disconnected = false;
                         return 0;
                 }
         }
@@ -54,18 +54,18 @@ static int wait_for_host(Line *l, int error) {
 }
 
 /* Discards input until the line is silent. */
-static int drain(Line *l) {
+static int drain(SerialSession *s) {
         uint8_t buffer[512];
         ssize_t n;
 
         do {
                 do
-                        n = io_read_some(l->fd, buffer, sizeof(buffer),
-                                min_usec(l->deadline, now_monotonic() + QUIET_USEC));
-                while (n > 0 && now_monotonic() < l->deadline);
+                        n = io_read_some(s->fd, buffer, sizeof(buffer),
+                                min_usec(s->deadline, now_monotonic() + QUIET_USEC));
+                while (n > 0 && now_monotonic() < s->deadline);
                 if (n == -ETIMEDOUT || n > 0)
                         return 0;
-                n = wait_for_host(l, (int) n);
+                n = wait_for_host(s, (int) n);
         } while (n >= 0);
         return (int) n;
 }
@@ -81,11 +81,11 @@ static int make_frame(const RequestSpec *spec, uint8_t ret[static WIRE_SERIAL_SI
         return wire_encode_serial(&request, ret);
 }
 
-static void take(const Line *l, SerialReader *reader, uint8_t byte) {
+static void feed_byte(const SerialSession *s, SerialReader *reader, uint8_t byte) {
         ReplyParser *rp = reader->parser;
 
         serial_reader_feed(reader, byte);
-        if (!l->synchronising || reply_parser_want(rp) > 0 ||
+        if (!s->synchronising || reply_parser_want(rp) > 0 ||
                 (rp->state == PARSER_COMPLETE && rp->verdict == VERDICT_FAILED))
                 return;
         reply_parser_start(rp, rp->action);
@@ -93,26 +93,26 @@ static void take(const Line *l, SerialReader *reader, uint8_t byte) {
 }
 
 /* Reads the answer. -ETIMEDOUT: it is time to ask again. */
-static int hear(Line *l, SerialReader *reader) {
-        uint64_t until = min_usec(l->deadline, now_monotonic() + l->retransmit_usec);
+static int read_reply(SerialSession *s, SerialReader *reader) {
+        uint64_t until = min_usec(s->deadline, now_monotonic() + s->retransmit_usec);
 
         while (reply_parser_want(reader->parser) > 0) {
                 uint8_t buffer[512];
-                ssize_t n = io_read_some(l->fd, buffer, sizeof(buffer), until);
+                ssize_t n = io_read_some(s->fd, buffer, sizeof(buffer), until);
 
                 if (n < 0)
                         return (int) n;
                 for (ssize_t i = 0; i < n; i++)
-                        take(l, reader, buffer[i]);
+                        feed_byte(s, reader, buffer[i]);
                 if (reader->parser->state != PARSER_CODE) /* a list is arriving */
-                        until = min_usec(l->deadline, now_monotonic() + l->retransmit_usec);
+                        until = min_usec(s->deadline, now_monotonic() + s->retransmit_usec);
         }
-        l->heard = true;
+        s->got_reply = true;
         return 0;
 }
 
 /* Sends a request and reads its answer. Asks again when the host has come back, or is silent. */
-static int exchange(Line *l, const RequestSpec *spec, ReplyParser *ret) {
+static int exchange(SerialSession *s, const RequestSpec *spec, ReplyParser *ret) {
         uint8_t frame[WIRE_SERIAL_SIZE];
         SerialReader reader;
         int r = make_frame(spec, frame);
@@ -121,13 +121,13 @@ static int exchange(Line *l, const RequestSpec *spec, ReplyParser *ret) {
                 return r;
         serial_reader_start(&reader, ret);
         for (;;) {
-                r = io_write(l->fd, frame, sizeof(frame), l->deadline);
+                r = io_write(s->fd, frame, sizeof(frame), s->deadline);
                 if (r >= 0)
-                        r = hear(l, &reader);
+                        r = read_reply(s, &reader);
                 if (r >= 0)
                         return 0;
-                r = wait_for_host(l, r);
-                if (r < 0 && (r != -ETIMEDOUT || now_monotonic() >= l->deadline))
+                r = wait_for_host(s, r);
+                if (r < 0 && (r != -ETIMEDOUT || now_monotonic() >= s->deadline))
                         return r;
                 if (ret->state != PARSER_CODE) { /* half a list: the rest will not come */
                         reply_parser_done(ret);
@@ -140,15 +140,15 @@ static int exchange(Line *l, const RequestSpec *spec, ReplyParser *ret) {
 
 /* Asks "null". The request has a new number each time, because fence_virtd does not answer a
  * request that it has just answered. */
-static int ask_null(Line *l, const RequestSpec *spec) {
+static int ask_null(SerialSession *s, const RequestSpec *spec) {
         const RequestSpec null = { .options = spec->options, .action = ACTION_NULL };
         ReplyParser parser;
         int r;
 
         reply_parser_start(&parser, ACTION_NULL);
-        l->synchronising = true;
-        r = exchange(l, &null, &parser);
-        l->synchronising = false;
+        s->synchronising = true;
+        r = exchange(s, &null, &parser);
+        s->synchronising = false;
         return r;
 }
 
@@ -157,23 +157,23 @@ static int ask_null(Line *l, const RequestSpec *spec) {
  * about a domain. "null" fails at once, and hosts answer requests in order. The agent asks twice,
  * because the first failure may be an older answer. It waits for each answer, because a host may
  * drop the first request when the second one arrives. */
-static int synchronise(Line *l, const RequestSpec *spec) {
-        int r = drain(l);
+static int synchronise(SerialSession *s, const RequestSpec *spec) {
+        int r = drain(s);
 
         for (unsigned i = 0; i < N_NULL && r >= 0 && action_has_target(spec->action); i++) {
-                r = ask_null(l, spec);
+                r = ask_null(s, spec);
                 if (r >= 0)
-                        r = drain(l);
+                        r = drain(s);
         }
         return r;
 }
 
-static void fail_line(const Line *l, const RequestSpec *spec, int error, ReplyParser *ret) {
-        if (error == -ETIMEDOUT && l->returns && (l->away || !l->heard))
+static void fail_session(const SerialSession *s, const RequestSpec *spec, int error, ReplyParser *ret) {
+        if (error == -ETIMEDOUT && s->reconnects && (s->disconnected || !s->got_reply))
                 reply_parser_fail(ret, VERDICT_SILENT,
                         "Nobody %s this line: %s. On the host, fence-virt-listen@serial.socket must be running, "
                         "and the XML of this machine connect the port to it",
-                        l->away ? "is connected to" : "answers on", spec->options->device);
+                        s->disconnected ? "is connected to" : "answers on", spec->options->device);
         else if (error == -ETIMEDOUT)
                 reply_parser_fail(ret, VERDICT_SILENT, "No answer from the host in time");
         else if (error == -ECONNRESET)
@@ -184,7 +184,7 @@ static void fail_line(const Line *l, const RequestSpec *spec, int error, ReplyPa
 }
 
 typedef struct Cancellation {
-        const Line *line;
+        const SerialSession *line;
         const RequestSpec *spec;
         uint64_t limit_usec;
 } Cancellation;
@@ -193,49 +193,49 @@ typedef struct Cancellation {
  * answer: it shows that the request has arrived, and would confuse the next agent. */
 static void cancel_request(void *userdata) {
         const Cancellation *w = userdata;
-        Line l = { .fd = w->line->fd,
+        SerialSession s = { .fd = w->line->fd,
                 .deadline = now_monotonic() + w->limit_usec,
                 .retransmit_usec = w->limit_usec };
 
-        (void) ask_null(&l, w->spec);
+        (void) ask_null(&s, w->spec);
 }
 
 /* The host does not notice when the agent ends. Without the withdrawal, the host could act long
  * after the agent has reported a failure. */
-static int exchange_or_cancel(Line *l, const RequestSpec *spec, ReplyParser *ret) {
-        uint64_t now = now_monotonic(), left = l->deadline > now ? l->deadline - now : 0;
-        Cancellation w = { .line = l, .spec = spec, .limit_usec = min_usec(left / 8, CANCEL_USEC_MAX) };
+static int exchange_or_cancel(SerialSession *s, const RequestSpec *spec, ReplyParser *ret) {
+        uint64_t now = now_monotonic(), left = s->deadline > now ? s->deadline - now : 0;
+        Cancellation w = { .line = s, .spec = spec, .limit_usec = min_usec(left / 8, CANCEL_USEC_MAX) };
         CancelOnExit helper;
         int r;
 
-        l->deadline -= w.limit_usec;
-        cancel_on_exit_setup(&helper, l->fd, cancel_request, &w);
-        r = exchange(l, spec, ret);
+        s->deadline -= w.limit_usec;
+        cancel_on_exit_setup(&helper, s->fd, cancel_request, &w);
+        r = exchange(s, spec, ret);
         cancel_on_exit_finish(&helper, r < 0);
         return r;
 }
 
-static void converse(Line *l, const RequestSpec *spec, ReplyParser *ret) {
+static void run_session(SerialSession *s, const RequestSpec *spec, ReplyParser *ret) {
         RetryClass retry = RETRY_DISCONNECTED;
-        int r = synchronise(l, spec);
+        int r = synchronise(s, spec);
 
         if (r >= 0) {
                 retry = RETRY_IN_DOUBT; /* an old host would not recognise the same request */
-                r = action_changes_power(spec->action) ? exchange_or_cancel(l, spec, ret)
-                                                       : exchange(l, spec, ret);
+                r = action_changes_power(spec->action) ? exchange_or_cancel(s, spec, ret)
+                                                       : exchange(s, spec, ret);
         }
         if (r < 0)
-                fail_line(l, spec, r, ret);
-        if (r < 0 && !l->returns)
+                fail_session(s, spec, r, ret);
+        if (r < 0 && !s->reconnects)
                 ret->retry = retry;
 }
 
-void serial_converse(int fd, const RequestSpec *spec, uint64_t retransmit_usec, ReplyParser *ret) {
-        Line l = {
-                .fd = fd, .deadline = spec->deadline, .retransmit_usec = retransmit_usec, .returns = true
+void serial_session(int fd, const RequestSpec *spec, uint64_t retransmit_usec, ReplyParser *ret) {
+        SerialSession s = {
+                .fd = fd, .deadline = spec->deadline, .retransmit_usec = retransmit_usec, .reconnects = true
         };
 
-        converse(&l, spec, ret);
+        run_session(&s, spec, ret);
 }
 
 void device_ask(const RequestSpec *spec, ReplyParser *ret) {
@@ -250,18 +250,20 @@ void device_ask(const RequestSpec *spec, ReplyParser *ret) {
                 reply_parser_fail(ret, VERDICT_SILENT, "Cannot open serial device %s: %s",
                         spec->options->device, strerror(-r));
         else
-                serial_converse(d.fd, spec, RETRANSMIT_USEC, ret);
+                serial_session(d.fd, spec, RETRANSMIT_USEC, ret);
 }
 
 bool device_answers(const RequestSpec *spec) {
         _cleanup_(serial_device_close) SerialDevice d = { .fd = -1 };
-        Line l = { .deadline = spec->deadline, .retransmit_usec = RETRANSMIT_USEC, .returns = true };
+        SerialSession s = {
+                .deadline = spec->deadline, .retransmit_usec = RETRANSMIT_USEC, .reconnects = true
+        };
         int r;
 
         if (serial_device_open(spec->options, spec->deadline, &d) < 0)
                 return false;
-        l.fd = d.fd;
-        r = ask_null(&l, spec);
+        s.fd = d.fd;
+        r = ask_null(&s, spec);
         if (r < 0 && d.is_tty)
                 (void) tcsetattr(d.fd, TCSANOW, &d.before);
         return r >= 0;
@@ -272,7 +274,7 @@ void channel_ask(const RequestSpec *spec, ReplyParser *ret) {
         Address addresses[ADDRESSES_MAX];
         _cleanup_close_ int fd =
                 address_resolve(o->channel_address, (uint16_t) o->port, spec->deadline, addresses);
-        Line l;
+        SerialSession s;
 
         if (fd > 0)
                 fd = address_connect(
@@ -283,6 +285,6 @@ void channel_ask(const RequestSpec *spec, ReplyParser *ret) {
                 ret->retry = retry_class_from_errno(fd);
                 return;
         }
-        l = (Line){ .fd = fd, .deadline = spec->deadline, .retransmit_usec = RETRANSMIT_USEC };
-        converse(&l, spec, ret);
+        s = (SerialSession){ .fd = fd, .deadline = spec->deadline, .retransmit_usec = RETRANSMIT_USEC };
+        run_session(&s, spec, ret);
 }

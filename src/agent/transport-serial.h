@@ -12,7 +12,7 @@ void channel_ask(const RequestSpec *spec, ReplyParser *ret);
 
 /* Holds one conversation over an open line, which stays the caller's. Sends the same frame again
  * when the host was away and comes back, and whenever the host was silent for `retransmit_usec`. */
-void serial_converse(int fd, const RequestSpec *spec, uint64_t retransmit_usec, ReplyParser *ret);
+void serial_session(int fd, const RequestSpec *spec, uint64_t retransmit_usec, ReplyParser *ret);
 
 /* True if a host answers "null" on q->options->device before the deadline. Otherwise restores the
  * settings of a tty. */

@@ -79,7 +79,7 @@ void stream_finish(int fd, const RequestSpec *spec, const Handshake *c, ReplyPar
         }
 }
 
-void stream_converse_unsigned(int fd, const RequestSpec *spec, ReplyParser *ret) {
+void stream_session_unsigned(int fd, const RequestSpec *spec, ReplyParser *ret) {
         uint8_t packet[WIRE_PACKET_SIZE];
         int r = make_packet(spec, WIRE_UNSIGNED, packet);
 
@@ -116,7 +116,7 @@ static void fail_unproved(ReplyParser *rp, int error) {
         rp->retry = RETRY_DISCONNECTED; /* hosts do not act before we have proved that we have the key */
 }
 
-void stream_converse(int fd, const RequestSpec *spec, ReplyParser *ret) {
+void stream_session(int fd, const RequestSpec *spec, ReplyParser *ret) {
         uint8_t hello[WIRE_PACKET_SIZE + WIRE_CHALLENGE_SIZE], proof[HANDSHAKE_PROOF_SIZE];
         int r = make_packet(spec, WIRE_STREAM, hello);
         Sent sent = {};
@@ -182,7 +182,7 @@ void tcp_ask(const RequestSpec *spec, ReplyParser *ret) {
                 ret->retry = retry_class_from_errno(fd);
                 return;
         }
-        stream_converse(fd, spec, ret);
+        stream_session(fd, spec, ret);
 }
 
 unsigned vsock_port(const Options *o, bool has_key) {
@@ -196,7 +196,7 @@ void vsock_ask(const RequestSpec *spec, ReplyParser *ret) {
         _cleanup_close_ int fd = connect_any(&address, 1, spec->deadline);
 
         if (fd >= 0) {
-                (spec->key ? stream_converse : stream_converse_unsigned)(fd, spec, ret);
+                (spec->key ? stream_session : stream_session_unsigned)(fd, spec, ret);
                 return;
         }
         if (spec->key)

@@ -19,10 +19,10 @@ unsigned vsock_port(const Options *o, bool has_key);
 int stream_start(const RequestSpec *spec, Handshake *ret);
 
 /* Exchanges packet, challenge, proof and answer over a connected socket. */
-void stream_converse(int fd, const RequestSpec *spec, ReplyParser *ret);
+void stream_session(int fd, const RequestSpec *spec, ReplyParser *ret);
 
 /* Exchanges packet and answer without a key, where the hypervisor guarantees who the host is. */
-void stream_converse_unsigned(int fd, const RequestSpec *spec, ReplyParser *ret);
+void stream_session_unsigned(int fd, const RequestSpec *spec, ReplyParser *ret);
 
 /* Sends the response to a host that has proved that it has the key, and reads the answer. */
 void stream_finish(int fd, const RequestSpec *spec, const Handshake *c, ReplyParser *ret);

@@ -258,7 +258,7 @@ static Verdict ask_over(Action action, void (*host)(const char *name, int fd), u
         o.device = "port";
         q.deadline = now_monotonic() + timeout_usec;
         reply_parser_start(ret, action);
-        serial_converse(line, &q, retransmit_usec, ret);
+        serial_session(line, &q, retransmit_usec, ret);
         (void) close(line);
         status = fake_host_wait(pid);
         cr_expect_eq(status, 0, "the host ended with %d", status);

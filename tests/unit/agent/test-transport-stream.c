@@ -10,7 +10,7 @@
 #include "transport-stream.h"
 
 /* Holds one conversation with this host, and returns the verdict. */
-static Verdict converse(const AuthKey *key, Action action, const FakeHost *h, ReplyParser *ret) {
+static Verdict run_session(const AuthKey *key, Action action, const FakeHost *h, ReplyParser *ret) {
         int fds[2], pid;
         Options o;
         RequestSpec q;
@@ -21,7 +21,7 @@ static Verdict converse(const AuthKey *key, Action action, const FakeHost *h, Re
         fds[1] = safe_close(fds[1]);
         fake_spec(&q, &o, key, action);
         reply_parser_start(ret, action);
-        stream_converse(fds[0], &q, ret);
+        stream_session(fds[0], &q, ret);
         fds[0] = safe_close(fds[0]);
         (void) fake_host_wait(pid);
         return ret->verdict;
@@ -53,7 +53,7 @@ Test(transport_stream, believes_a_host_that_holds_the_key) {
 
                         h.answer = &table[i].reply;
                         h.n_answer = 1;
-                        cr_expect_eq(converse(h.key, table[i].action, &h, &a), table[i].verdict,
+                        cr_expect_eq(run_session(h.key, table[i].action, &h, &a), table[i].verdict,
                                 "row %zu, host %zu: %s", i, j, a.reason);
                         cr_expect_eq(a.tagged, h.fx2);
                 }
@@ -65,7 +65,7 @@ Test(transport_stream, a_key_for_fx2_only_believes_no_host_without_it) {
         const FakeHost h = FAKE_HOST(.key = only, .has_packet = true, .answer = &off, .n_answer = 1);
         ReplyParser a;
 
-        cr_expect_eq(converse(only, ACTION_OFF, &h, &a), VERDICT_FAILED);
+        cr_expect_eq(run_session(only, ACTION_OFF, &h, &a), VERDICT_FAILED);
         cr_expect(strstr(a.reason, "does not speak FX2"), "%s", a.reason);
 }
 
@@ -83,11 +83,12 @@ Test(transport_stream, in_fx2_no_byte_can_be_another_and_none_be_missing) {
                         ReplyParser a;
 
                         h.flip = n;
-                        cr_assert_eq(converse(keys[i], ACTION_OFF, &h, &a), VERDICT_FAILED, "byte %zu", n);
+                        cr_assert_eq(
+                                run_session(keys[i], ACTION_OFF, &h, &a), VERDICT_FAILED, "byte %zu", n);
                         cr_assert(a.reason[0]);
                         h.flip = SIZE_MAX;
                         h.cut = n;
-                        cr_assert_eq(converse(keys[i], ACTION_OFF, &h, &a),
+                        cr_assert_eq(run_session(keys[i], ACTION_OFF, &h, &a),
                                 n < HANDSHAKE_PROOF_SIZE ? VERDICT_FAILED : VERDICT_SILENT, "%zu bytes", n);
                         cr_assert(a.reason[0]);
                 }
@@ -108,7 +109,7 @@ Test(transport_stream, believes_no_host_that_hangs_up_early) {
                 ReplyParser a;
 
                 h.cut = cut;
-                cr_expect_eq(converse(k, ACTION_OFF, &h, &a),
+                cr_expect_eq(run_session(k, ACTION_OFF, &h, &a),
                         cut < HANDSHAKE_PROOF_SIZE ? VERDICT_FAILED : VERDICT_SILENT, "%zu bytes: %s", cut,
                         a.reason);
                 cr_expect(a.reason[0]);
@@ -122,9 +123,9 @@ Test(transport_stream, believes_no_host_with_another_key_or_hash) {
         FakeHost differs = FAKE_HOST(.key = k, .has_packet = true, .answer = &off, .n_answer = 1);
         ReplyParser a;
 
-        cr_expect_eq(converse(k, ACTION_OFF, &stranger, &a), VERDICT_FAILED);
+        cr_expect_eq(run_session(k, ACTION_OFF, &stranger, &a), VERDICT_FAILED);
         differs.auth = HASH_SHA512;
-        cr_expect_eq(converse(k, ACTION_OFF, &differs, &a), VERDICT_FAILED);
+        cr_expect_eq(run_session(k, ACTION_OFF, &differs, &a), VERDICT_FAILED);
 }
 
 Test(transport_stream, reads_a_long_list_to_its_end) {
@@ -145,19 +146,19 @@ Test(transport_stream, reads_a_long_list_to_its_end) {
                         .n_answer = SIZE);
                 _cleanup_(reply_parser_done) ReplyParser a = {};
 
-                cr_expect_eq(converse(k, ACTION_LIST, &h, &a), VERDICT_SUCCESS, "%s", a.reason);
+                cr_expect_eq(run_session(k, ACTION_LIST, &h, &a), VERDICT_SUCCESS, "%s", a.reason);
                 cr_assert_eq(a.n_records, N);
                 cr_expect_str_eq(a.records[N - 1].name, "vm999");
                 reply_parser_done(&a);
                 h.cut = HANDSHAKE_PROOF_SIZE + SIZE - 1 + fx2 * WIRE_MAC_SIZE;
-                cr_expect_eq(converse(k, ACTION_LIST, &h, &a), VERDICT_SILENT, "a list without its end");
+                cr_expect_eq(run_session(k, ACTION_LIST, &h, &a), VERDICT_SILENT, "a list without its end");
                 cr_expect(strstr(a.reason, "before its answer was complete"), "%s", a.reason);
                 cr_expect_eq(a.n_records, 0);
                 if (!fx2)
                         continue;
                 h.cut = SIZE_MAX;
                 h.flip = HANDSHAKE_PROOF_SIZE + 1 + 500 * WIRE_RECORD_SIZE;
-                cr_expect_eq(converse(k, ACTION_LIST, &h, &a), VERDICT_FAILED, "a name that is another");
+                cr_expect_eq(run_session(k, ACTION_LIST, &h, &a), VERDICT_FAILED, "a name that is another");
                 cr_expect(strstr(a.reason, "forged"), "%s", a.reason);
                 cr_expect_eq(a.n_records, 0);
         }
@@ -174,7 +175,7 @@ Test(transport_stream, a_silent_host_is_left_at_the_deadline) {
         fake_spec(&q, &o, k, ACTION_OFF);
         q.deadline = now_monotonic() + 20 * USEC_PER_MSEC;
         reply_parser_start(&a, ACTION_OFF);
-        stream_converse(fds[0], &q, &a);
+        stream_session(fds[0], &q, &a);
         cr_expect_eq(a.verdict, VERDICT_FAILED);
         cr_expect_str_eq(a.reason, "Timed out waiting for response");
         (void) close(fds[0]);
@@ -236,7 +237,7 @@ Test(transport_stream, vsock_has_another_port_without_a_key) {
 }
 
 /* Holds one conversation without a key. The host sends these bytes and hangs up. */
-static Verdict converse_unsigned(Action action, const uint8_t *answer, size_t n, ReplyParser *ret) {
+static Verdict run_session_unsigned(Action action, const uint8_t *answer, size_t n, ReplyParser *ret) {
         uint64_t deadline = now_monotonic() + 60 * USEC_PER_SEC;
         uint8_t packet[WIRE_PACKET_SIZE], extra;
         Request request;
@@ -263,7 +264,7 @@ static Verdict converse_unsigned(Action action, const uint8_t *answer, size_t n,
         fds[1] = safe_close(fds[1]);
         fake_spec(&q, &o, NULL, action);
         reply_parser_start(ret, action);
-        stream_converse_unsigned(fds[0], &q, ret);
+        stream_session_unsigned(fds[0], &q, ret);
         (void) close(fds[0]);
         cr_expect_eq(fake_host_wait(pid), 0);
         return ret->verdict;
@@ -284,7 +285,7 @@ Test(transport_stream, without_a_key_the_answer_follows_the_packet) {
         ReplyParser a;
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++)
-                cr_expect_eq(converse_unsigned(table[i].action, &table[i].reply, 1, &a), table[i].verdict,
+                cr_expect_eq(run_session_unsigned(table[i].action, &table[i].reply, 1, &a), table[i].verdict,
                         "row %zu: %s", i, a.reason);
 }
 
@@ -294,8 +295,8 @@ Test(transport_stream, without_a_key_a_list_is_read_to_its_end) {
         ReplyParser a;
 
         cr_assert_eq(wire_encode_record(&r, bytes + 1), 0);
-        cr_expect_eq(
-                converse_unsigned(ACTION_LIST, bytes, sizeof(bytes), &a), VERDICT_SUCCESS, "%s", a.reason);
+        cr_expect_eq(run_session_unsigned(ACTION_LIST, bytes, sizeof(bytes), &a), VERDICT_SUCCESS, "%s",
+                a.reason);
         cr_expect_eq(a.n_records, 1);
         reply_parser_done(&a);
 }
@@ -303,7 +304,7 @@ Test(transport_stream, without_a_key_a_list_is_read_to_its_end) {
 Test(transport_stream, without_a_key_a_host_that_hangs_up_is_no_answer) {
         ReplyParser a;
 
-        cr_expect_eq(converse_unsigned(ACTION_OFF, NULL, 0, &a), VERDICT_SILENT);
+        cr_expect_eq(run_session_unsigned(ACTION_OFF, NULL, 0, &a), VERDICT_SILENT);
         cr_expect(strstr(a.reason, "does not know this machine by its CID"), "%s", a.reason);
         cr_expect(strstr(a.reason, "fence_xvm.key does not exist"), "%s", a.reason);
 }
