@@ -64,7 +64,7 @@ static void say_what_there_is(const Transport *t, const RequestSpec *spec) {
         char names[512] = "";
         size_t n = 0;
 
-        ask_more(t, spec, ACTION_LIST, &list);
+        request_follow_up(t, spec, ACTION_LIST, &list);
         for (size_t i = 0; i < list.n_records; i++) {
                 const Record *r = &list.records[i];
 
@@ -114,7 +114,7 @@ static void say_what_is_missing(const Options *o) {
                 text, o->key_file);
 }
 
-static int ask(Options *o) {
+static int run_request(Options *o) {
         _cleanup_(auth_key_freep) AuthKey *key = NULL;
         _cleanup_(reply_parser_done) ReplyParser parser = {};
         uint64_t deadline = now_monotonic() + o->timeout_sec * USEC_PER_SEC, delay_began;
@@ -139,7 +139,7 @@ static int ask(Options *o) {
                 .key = key,
                 .action = o->action,
                 .deadline = deadline + now_monotonic() - delay_began };
-        ask_host(t, &spec, &parser);
+        request_with_retry(t, &spec, &parser);
         int status = report(&parser);
         if ((parser.verdict == VERDICT_FAILED || parser.verdict == VERDICT_DENIED) && !parser.reason[0] &&
                 spec.action != ACTION_NULL)
@@ -170,7 +170,7 @@ static int run(Options *o) {
         }
         if (find_key(o, &key_file) < 0)
                 return EXIT_FAILURE;
-        return o->task == TASK_VALIDATE ? validate(o) : ask(o);
+        return o->task == TASK_VALIDATE ? validate(o) : run_request(o);
 }
 
 /* Fails if the output was not written, for instance because its reader has gone. */

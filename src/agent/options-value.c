@@ -75,14 +75,14 @@ int parse_action(const OptionRow *row, const char *value, Options *o) {
                 Task task;
                 Action action;
         } names[] = {
-                { "null", TASK_ASK, ACTION_NULL },
-                { "off", TASK_ASK, ACTION_OFF },
-                { "reboot", TASK_ASK, ACTION_REBOOT },
-                { "on", TASK_ASK, ACTION_ON },
-                { "status", TASK_ASK, ACTION_STATUS },
-                { "monitor", TASK_ASK, ACTION_MONITOR },
-                { "list", TASK_ASK, ACTION_LIST },
-                { "list-status", TASK_ASK, ACTION_LIST },
+                { "null", TASK_REQUEST, ACTION_NULL },
+                { "off", TASK_REQUEST, ACTION_OFF },
+                { "reboot", TASK_REQUEST, ACTION_REBOOT },
+                { "on", TASK_REQUEST, ACTION_ON },
+                { "status", TASK_REQUEST, ACTION_STATUS },
+                { "monitor", TASK_REQUEST, ACTION_MONITOR },
+                { "list", TASK_REQUEST, ACTION_LIST },
+                { "list-status", TASK_REQUEST, ACTION_LIST },
                 { "metadata", TASK_METADATA, ACTION_NULL },
                 { "validate-all", TASK_VALIDATE, ACTION_NULL },
         };

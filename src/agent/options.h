@@ -11,7 +11,7 @@
 #include <stdio.h>
 
 typedef enum Task {
-        TASK_ASK, /* send Options.action to a host */
+        TASK_REQUEST, /* send Options.action to a host */
         TASK_METADATA,
         TASK_VALIDATE,
 } Task;

@@ -60,7 +60,7 @@ static void wait_for_next(Backoff *t, const RequestSpec *spec, const ReplyParser
         (void) io_poll(NULL, 0, now + t->pause);
 }
 
-static void ask_until_answered(const Transport *t, const RequestSpec *spec, ReplyParser *ret) {
+static void retry_loop(const Transport *t, const RequestSpec *spec, ReplyParser *ret) {
         char lost[sizeof(ret->reason)] = ""; /* why a host that had the request did not answer */
         bool fresh = true;
         RequestSpec again = *spec;
@@ -73,7 +73,7 @@ static void ask_until_answered(const Transport *t, const RequestSpec *spec, Repl
                 if (fresh)
                         again.seqno = random_bytes(seqno, sizeof(seqno)) < 0 ? NULL : seqno;
                 reply_parser_start(ret, spec->action);
-                t->ask(&again, ret);
+                t->run_request(&again, ret);
                 if (ret->verdict == VERDICT_SILENT)
                         memcpy(lost, ret->reason, sizeof(lost));
                 if (!should_retry(&backoff, spec, ret, began))
@@ -86,19 +86,19 @@ static void ask_until_answered(const Transport *t, const RequestSpec *spec, Repl
                 reply_parser_fail(ret, VERDICT_SILENT, "%s", lost);
 }
 
-void ask_more(const Transport *t, const RequestSpec *spec, Action action, ReplyParser *ret) {
+void request_follow_up(const Transport *t, const RequestSpec *spec, Action action, ReplyParser *ret) {
         RequestSpec more = *spec;
 
         more.action = action;
         more.deadline = min_usec(spec->deadline, now_monotonic() + FOLLOW_UP_USEC_MAX);
         reply_parser_start(ret, action);
-        t->ask(&more, ret);
+        t->run_request(&more, ret);
 }
 
 static void confirm_off(const Transport *t, const RequestSpec *off, ReplyParser *ret) {
         _cleanup_(reply_parser_done) ReplyParser status = {};
 
-        ask_more(t, off, ACTION_STATUS, &status);
+        request_follow_up(t, off, ACTION_STATUS, &status);
         if (status.verdict == VERDICT_SUCCESS)
                 reply_parser_fail(
                         ret, VERDICT_FAILED, "The host said that the domain is off, but its status is on");
@@ -106,8 +106,8 @@ static void confirm_off(const Transport *t, const RequestSpec *off, ReplyParser 
                 log_debug("%s", status.verdict == VERDICT_OFF ? "Confirmed: it is off" : "Not confirmed");
 }
 
-void ask_host(const Transport *t, const RequestSpec *spec, ReplyParser *ret) {
-        ask_until_answered(t, spec, ret);
+void request_with_retry(const Transport *t, const RequestSpec *spec, ReplyParser *ret) {
+        retry_loop(t, spec, ret);
         if (spec->action == ACTION_OFF && ret->verdict == VERDICT_SUCCESS && !ret->tagged)
                 confirm_off(t, spec, ret);
 }

@@ -18,7 +18,7 @@
  * started the domain again.
  *
  * The caller frees *ret with reply_parser_done(). */
-void ask_host(const Transport *t, const RequestSpec *spec, ReplyParser *ret);
+void request_with_retry(const Transport *t, const RequestSpec *spec, ReplyParser *ret);
 
 /* Asks the same host once more, for up to five seconds. The caller frees *ret with reply_parser_done(). */
-void ask_more(const Transport *t, const RequestSpec *spec, Action action, ReplyParser *ret);
+void request_follow_up(const Transport *t, const RequestSpec *spec, Action action, ReplyParser *ret);

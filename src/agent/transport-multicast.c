@@ -93,7 +93,7 @@ static bool may_be_elsewhere(const RequestSpec *spec, const ReplyParser *a, uint
                a->verdict == VERDICT_FAILED && now >= began + TURN_USEC && now < began + OTHERS_USEC;
 }
 
-void multicast_ask(const RequestSpec *spec, ReplyParser *ret) {
+void multicast_request(const RequestSpec *spec, ReplyParser *ret) {
         uint64_t began = now_monotonic();
         ReplyParser refused = {};
         Sent sent = {};

@@ -7,4 +7,4 @@
 #include "reply-parser.h"
 #include "request.h"
 
-void multicast_ask(const RequestSpec *spec, ReplyParser *ret);
+void multicast_request(const RequestSpec *spec, ReplyParser *ret);

@@ -140,7 +140,7 @@ static int exchange(SerialSession *s, const RequestSpec *spec, ReplyParser *ret)
 
 /* Asks "null". The request has a new number each time, because fence_virtd does not answer a
  * request that it has just answered. */
-static int ask_null(SerialSession *s, const RequestSpec *spec) {
+static int send_null(SerialSession *s, const RequestSpec *spec) {
         const RequestSpec null = { .options = spec->options, .action = ACTION_NULL };
         ReplyParser parser;
         int r;
@@ -161,7 +161,7 @@ static int synchronise(SerialSession *s, const RequestSpec *spec) {
         int r = drain(s);
 
         for (unsigned i = 0; i < N_NULL && r >= 0 && action_has_target(spec->action); i++) {
-                r = ask_null(s, spec);
+                r = send_null(s, spec);
                 if (r >= 0)
                         r = drain(s);
         }
@@ -197,7 +197,7 @@ static void cancel_request(void *userdata) {
                 .deadline = now_monotonic() + w->limit_usec,
                 .retransmit_usec = w->limit_usec };
 
-        (void) ask_null(&s, w->spec);
+        (void) send_null(&s, w->spec);
 }
 
 /* The host does not notice when the agent ends. Without the withdrawal, the host could act long
@@ -238,7 +238,7 @@ void serial_session(int fd, const RequestSpec *spec, uint64_t retransmit_usec, R
         run_session(&s, spec, ret);
 }
 
-void device_ask(const RequestSpec *spec, ReplyParser *ret) {
+void device_request(const RequestSpec *spec, ReplyParser *ret) {
         _cleanup_(serial_device_close) SerialDevice d = { .fd = -1 };
         int r = serial_device_open(spec->options, spec->deadline, &d);
 
@@ -263,13 +263,13 @@ bool device_answers(const RequestSpec *spec) {
         if (serial_device_open(spec->options, spec->deadline, &d) < 0)
                 return false;
         s.fd = d.fd;
-        r = ask_null(&s, spec);
+        r = send_null(&s, spec);
         if (r < 0 && d.is_tty)
                 (void) tcsetattr(d.fd, TCSANOW, &d.before);
         return r >= 0;
 }
 
-void channel_ask(const RequestSpec *spec, ReplyParser *ret) {
+void channel_request(const RequestSpec *spec, ReplyParser *ret) {
         const Options *o = spec->options;
         Address addresses[ADDRESSES_MAX];
         _cleanup_close_ int fd =

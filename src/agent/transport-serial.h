@@ -7,8 +7,8 @@
 #include "reply-parser.h"
 #include "request.h"
 
-void device_ask(const RequestSpec *spec, ReplyParser *ret);
-void channel_ask(const RequestSpec *spec, ReplyParser *ret);
+void device_request(const RequestSpec *spec, ReplyParser *ret);
+void channel_request(const RequestSpec *spec, ReplyParser *ret);
 
 /* Holds one conversation over an open line, which stays the caller's. Sends the same frame again
  * when the host was away and comes back, and whenever the host was silent for `retransmit_usec`. */

@@ -160,7 +160,7 @@ static int connect_any(const Address *addresses, int n, uint64_t deadline) {
         return r;
 }
 
-void tcp_ask(const RequestSpec *spec, ReplyParser *ret) {
+void tcp_request(const RequestSpec *spec, ReplyParser *ret) {
         const Options *o = spec->options;
         Address addresses[ADDRESSES_MAX];
         _cleanup_close_ int fd = -1;
@@ -189,7 +189,7 @@ unsigned vsock_port(const Options *o, bool has_key) {
         return has_key || o->port != WIRE_PORT ? o->port : VSOCK_PORT_UNSIGNED;
 }
 
-void vsock_ask(const RequestSpec *spec, ReplyParser *ret) {
+void vsock_request(const RequestSpec *spec, ReplyParser *ret) {
         const Options *o = spec->options;
         unsigned port = vsock_port(o, spec->key);
         Address address = address_vsock(o->cid, port);

@@ -8,10 +8,10 @@
 #include "reply-parser.h"
 #include "request.h"
 
-void tcp_ask(const RequestSpec *spec, ReplyParser *ret);
-void vsock_ask(const RequestSpec *spec, ReplyParser *ret);
+void tcp_request(const RequestSpec *spec, ReplyParser *ret);
+void vsock_request(const RequestSpec *spec, ReplyParser *ret);
 
-/* The port that vsock_ask() connects to. Without a key, this is a port on which only root of the
+/* The port that vsock_request() connects to. Without a key, this is a port on which only root of the
  * host can listen, unless the user named another port. */
 unsigned vsock_port(const Options *o, bool has_key);
 

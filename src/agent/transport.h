@@ -18,7 +18,7 @@ typedef struct Transport {
         KeyUse key;
         /* Holds one whole conversation. The caller has called reply_parser_start(). On return, *ret is
          * complete or broken. */
-        void (*ask)(const RequestSpec *spec, ReplyParser *ret);
+        void (*run_request)(const RequestSpec *spec, ReplyParser *ret);
 } Transport;
 
 /* Returns NULL if no option names a transport. Then see discover.h. */

@@ -30,7 +30,8 @@ static void fuzz_program(const char *name, const uint8_t *data, size_t size) {
         check((unsigned) o.hash < _HASH_MAX && (unsigned) o.auth < _HASH_MAX);
         check(o.key_file && *o.key_file && o.line_parameters && (!o.channel_address || *o.channel_address));
         t = transport_choose(&o);
-        check(t ? t->ask != NULL : !o.host && !o.cid && !o.device && !o.channel_address && !o.multicast);
+        check(t ? t->run_request != NULL
+                : !o.host && !o.cid && !o.device && !o.channel_address && !o.multicast);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {

@@ -36,7 +36,7 @@ Test(options, has_the_defaults_that_help_names) {
         Options o;
 
         cr_assert_eq(parse(&o, "fence_virt", ""), 0);
-        cr_expect_eq(o.task, TASK_ASK);
+        cr_expect_eq(o.task, TASK_REQUEST);
         cr_expect_eq(o.action, ACTION_REBOOT);
         cr_expect_null(o.target);
         cr_expect_eq(o.timeout_sec, 30);
@@ -113,14 +113,14 @@ Test(options, every_action_in_the_help_is_taken) {
                 Task task;
                 Action action;
         } table[] = {
-                { "null", TASK_ASK, ACTION_NULL },
-                { "off", TASK_ASK, ACTION_OFF },
-                { "on", TASK_ASK, ACTION_ON },
-                { "reboot", TASK_ASK, ACTION_REBOOT },
-                { "status", TASK_ASK, ACTION_STATUS },
-                { "list", TASK_ASK, ACTION_LIST },
-                { "list-status", TASK_ASK, ACTION_LIST },
-                { "monitor", TASK_ASK, ACTION_MONITOR },
+                { "null", TASK_REQUEST, ACTION_NULL },
+                { "off", TASK_REQUEST, ACTION_OFF },
+                { "on", TASK_REQUEST, ACTION_ON },
+                { "reboot", TASK_REQUEST, ACTION_REBOOT },
+                { "status", TASK_REQUEST, ACTION_STATUS },
+                { "list", TASK_REQUEST, ACTION_LIST },
+                { "list-status", TASK_REQUEST, ACTION_LIST },
+                { "monitor", TASK_REQUEST, ACTION_MONITOR },
                 { "validate-all", TASK_VALIDATE, ACTION_NULL },
                 { "metadata", TASK_METADATA, ACTION_NULL },
         };

@@ -13,7 +13,7 @@ static unsigned n_asked;
 static uint64_t deadlines[2];
 static bool tagged; /* FX2 */
 
-static void fake_ask(const RequestSpec *q, ReplyParser *ret) {
+static void fake_request(const RequestSpec *q, ReplyParser *ret) {
         cr_assert_lt(n_asked, 2);
         cr_assert_eq(ret->action, q->action);
         cr_assert(n_asked == 0 || q->action == ACTION_STATUS);
@@ -23,9 +23,9 @@ static void fake_ask(const RequestSpec *q, ReplyParser *ret) {
         ret->tagged = tagged;
 }
 
-static const Transport fake = { "fake", KEY_REQUIRED, fake_ask };
+static const Transport fake = { "fake", KEY_REQUIRED, fake_request };
 
-static Verdict ask(Action action, Verdict first, Verdict second) {
+static Verdict run_request(Action action, Verdict first, Verdict second) {
         RequestSpec q;
         Options o;
         ReplyParser a;
@@ -34,13 +34,13 @@ static Verdict ask(Action action, Verdict first, Verdict second) {
         verdicts[1] = second;
         n_asked = 0;
         fake_spec(&q, &o, NULL, action);
-        ask_host(&fake, &q, &a);
+        request_with_retry(&fake, &q, &a);
         reply_parser_done(&a);
         return a.verdict;
 }
 
 Test(ask, an_off_whose_domain_is_still_on_has_failed) {
-        cr_expect_eq(ask(ACTION_OFF, VERDICT_SUCCESS, VERDICT_SUCCESS), VERDICT_FAILED);
+        cr_expect_eq(run_request(ACTION_OFF, VERDICT_SUCCESS, VERDICT_SUCCESS), VERDICT_FAILED);
         cr_expect_eq(n_asked, 2);
 }
 
@@ -48,7 +48,7 @@ Test(ask, nothing_but_a_contradiction_takes_an_off_back) {
         static const Verdict others[] = { VERDICT_OFF, VERDICT_FAILED, VERDICT_SILENT, VERDICT_DENIED };
 
         for (size_t i = 0; i < ELEMENTSOF(others); i++) {
-                cr_expect_eq(ask(ACTION_OFF, VERDICT_SUCCESS, others[i]), VERDICT_SUCCESS);
+                cr_expect_eq(run_request(ACTION_OFF, VERDICT_SUCCESS, others[i]), VERDICT_SUCCESS);
                 cr_expect_eq(n_asked, 2);
         }
 }
@@ -58,23 +58,23 @@ Test(ask, the_status_is_asked_after_an_off_that_succeeded_only) {
                 for (Action a = 0; a < _ACTION_MAX; a++) {
                         if (a == ACTION_OFF && v == VERDICT_SUCCESS)
                                 continue;
-                        cr_expect_eq(ask(a, v, VERDICT_SUCCESS), v);
+                        cr_expect_eq(run_request(a, v, VERDICT_SUCCESS), v);
                         cr_expect_eq(n_asked, 1);
                 }
 }
 
 Test(ask, an_answer_that_cannot_be_forged_is_not_asked_for_again) {
         tagged = true;
-        cr_expect_eq(ask(ACTION_OFF, VERDICT_SUCCESS, VERDICT_SUCCESS), VERDICT_SUCCESS);
+        cr_expect_eq(run_request(ACTION_OFF, VERDICT_SUCCESS, VERDICT_SUCCESS), VERDICT_SUCCESS);
         cr_expect_eq(n_asked, 1);
-        cr_expect_eq(ask(ACTION_OFF, VERDICT_FAILED, VERDICT_OFF), VERDICT_FAILED);
+        cr_expect_eq(run_request(ACTION_OFF, VERDICT_FAILED, VERDICT_OFF), VERDICT_FAILED);
         cr_expect_eq(n_asked, 1);
 }
 
 Test(ask, the_second_question_has_the_deadline_of_the_first_or_less) {
         uint64_t now = now_monotonic();
 
-        (void) ask(ACTION_OFF, VERDICT_SUCCESS, VERDICT_OFF);
+        (void) run_request(ACTION_OFF, VERDICT_SUCCESS, VERDICT_OFF);
         cr_expect_leq(deadlines[1], deadlines[0]);
         cr_expect_gt(deadlines[1], now);
 }
@@ -116,7 +116,7 @@ static unsigned ask_lost(
         trouble.n_asked = 0;
         fake_spec(&q, &o, NULL, action);
         q.deadline = begin + msec * USEC_PER_MSEC;
-        ask_host(&troubled, &q, &a);
+        request_with_retry(&troubled, &q, &a);
         reply_parser_done(&a);
         *ret = a.verdict;
         return (unsigned) ((now_monotonic() - begin) / USEC_PER_MSEC);
@@ -132,7 +132,7 @@ Test(ask, a_host_that_boots_may_hang_up_before_it_is_ready) {
         memcpy(trouble.retries, retries, sizeof(retries));
         trouble.n = ELEMENTSOF(retries);
         fake_spec(&q, &o, NULL, ACTION_STATUS);
-        ask_host(&troubled, &q, &a);
+        request_with_retry(&troubled, &q, &a);
         reply_parser_done(&a);
         cr_expect_eq(a.verdict, VERDICT_DENIED);
 }

@@ -54,7 +54,7 @@ static _Noreturn void play(int fd, const Script *s) {
         _exit(0);
 }
 
-static Verdict ask(const Script *s, ReplyParser *ret) {
+static Verdict run_request(const Script *s, ReplyParser *ret) {
         struct termios raw = { .c_cflag = CS8 | CREAD }; /* no echo to the host */
         char name[128];
         int host, line;
@@ -77,7 +77,7 @@ static Verdict ask(const Script *s, ReplyParser *ret) {
         reply_parser_start(ret, ACTION_OFF);
         if (s->n < 3)
                 q.deadline = now_monotonic() + 500 * USEC_PER_MSEC;
-        device_ask(&q, ret);
+        device_request(&q, ret);
         (void) close(line);
         (void) close(host);
         cr_expect_eq(fake_host_wait(pid), 0);
@@ -92,7 +92,7 @@ Test(transport_serial, asks_null_first_and_believes_what_follows) {
                 Script s = { .replies = { REPLY_FAILURE, REPLY_FAILURE, replies[i] }, .n = 3 };
                 ReplyParser a;
 
-                cr_expect_eq(ask(&s, &a), verdicts[i], "%s", a.reason);
+                cr_expect_eq(run_request(&s, &a), verdicts[i], "%s", a.reason);
         }
 }
 
@@ -100,7 +100,7 @@ Test(transport_serial, does_not_believe_a_reply_that_was_there_before_the_questi
         Script s = { .stale = true, .replies = { REPLY_FAILURE, REPLY_FAILURE, REPLY_FAILURE }, .n = 3 };
         ReplyParser a;
 
-        cr_expect_eq(ask(&s, &a), VERDICT_FAILED);
+        cr_expect_eq(run_request(&s, &a), VERDICT_FAILED);
 }
 
 /* A host that was stuck answers older requests first, then ours. */
@@ -116,7 +116,7 @@ Test(transport_serial, does_not_believe_a_reply_to_an_older_question) {
                         .n_late = 2 };
                 ReplyParser a;
 
-                cr_expect_eq(ask(&s, &a), VERDICT_DENIED, "row %zu: %s", i, a.reason);
+                cr_expect_eq(run_request(&s, &a), VERDICT_DENIED, "row %zu: %s", i, a.reason);
         }
 }
 
@@ -125,12 +125,12 @@ Test(transport_serial, a_host_that_says_nothing_is_no_answer) {
                nulls = { .replies = { REPLY_FAILURE, REPLY_FAILURE }, .n = 2 };
         ReplyParser a;
 
-        cr_expect_eq(ask(&nothing, &a), VERDICT_SILENT);
+        cr_expect_eq(run_request(&nothing, &a), VERDICT_SILENT);
         cr_expect(strstr(a.reason, "Nobody answers on this line: /dev/pts/"), "%s", a.reason);
         cr_expect(strstr(a.reason, "fence-virt-listen@serial.socket"), "%s", a.reason);
-        cr_expect_eq(ask(&half, &a), VERDICT_SILENT);
+        cr_expect_eq(run_request(&half, &a), VERDICT_SILENT);
         cr_expect_str_eq(a.reason, "No answer from the host in time");
-        cr_expect_eq(ask(&nulls, &a), VERDICT_SILENT);
+        cr_expect_eq(run_request(&nulls, &a), VERDICT_SILENT);
         cr_expect_str_eq(a.reason, "No answer from the host in time");
 }
 
@@ -156,7 +156,7 @@ Test(transport_serial, a_line_that_is_never_silent_is_left_at_the_deadline) {
         o.device = name;
         q.deadline = now_monotonic() + 200 * USEC_PER_MSEC;
         reply_parser_start(&a, ACTION_OFF);
-        device_ask(&q, &a);
+        device_request(&q, &a);
         cr_expect_eq(a.verdict, VERDICT_SILENT);
         cr_assert_eq(kill(pid, SIGKILL), 0);
         cr_expect_eq(fake_host_wait(pid), -1);
@@ -179,7 +179,7 @@ Test(transport_serial, a_device_that_another_agent_has_is_waited_for) {
         o.device = name;
         q.deadline = now_monotonic() + 150 * USEC_PER_MSEC;
         reply_parser_start(&a, ACTION_OFF);
-        device_ask(&q, &a);
+        device_request(&q, &a);
         cr_expect_eq(a.verdict, VERDICT_SILENT);
         cr_expect(strstr(a.reason, "busy"), "%s", a.reason);
         (void) close(other);
@@ -388,7 +388,7 @@ Test(transport_serial, withdraws_its_request_when_it_is_killed) {
         if (pid == 0) {
                 (void) setpgid(0, 0);
                 reply_parser_start(&a, ACTION_REBOOT);
-                device_ask(&q, &a);
+                device_request(&q, &a);
                 _exit(0);
         }
         say_nulls(host);
@@ -452,7 +452,7 @@ Test(transport_serial, a_device_that_only_ends_is_left_at_the_deadline) {
         o.device = "/dev/null";
         q.deadline = now_monotonic() + 250 * USEC_PER_MSEC;
         reply_parser_start(&a, ACTION_OFF);
-        device_ask(&q, &a);
+        device_request(&q, &a);
         cr_expect_eq(a.verdict, VERDICT_SILENT);
         cr_expect(strstr(a.reason, "Nobody "), "%s", a.reason);
 }

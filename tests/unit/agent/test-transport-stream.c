@@ -200,7 +200,7 @@ Test(transport_stream, tcp_asks_a_host_by_its_address) {
         o.host = "127.0.0.1";
         o.port = ntohs(at.v4.sin_port);
         reply_parser_start(&a, ACTION_OFF);
-        tcp_ask(&q, &a);
+        tcp_request(&q, &a);
         cr_expect_eq(a.verdict, VERDICT_FAILED);
         cr_expect(strstr(a.reason, "Connection refused"), "%s", a.reason);
 
@@ -210,7 +210,7 @@ Test(transport_stream, tcp_asks_a_host_by_its_address) {
         if (pid == 0)
                 fake_host_speak(accept(listener, NULL, NULL), &h);
         reply_parser_start(&a, ACTION_OFF);
-        tcp_ask(&q, &a);
+        tcp_request(&q, &a);
         cr_expect_eq(a.verdict, VERDICT_SUCCESS, "%s", a.reason);
         cr_expect_eq(fake_host_wait(pid), 0);
         (void) close(listener);
@@ -218,7 +218,7 @@ Test(transport_stream, tcp_asks_a_host_by_its_address) {
         o.host = "no such name";
         q.deadline = now_monotonic() + USEC_PER_SEC; /* limits the test if no name server answers */
         reply_parser_start(&a, ACTION_OFF);
-        tcp_ask(&q, &a);
+        tcp_request(&q, &a);
         cr_expect_eq(a.verdict, VERDICT_FAILED);
 }
 
