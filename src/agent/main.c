@@ -12,7 +12,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { EXIT_OFF = 2, EXIT_DENIED = 3, EXIT_SILENT = 255, INPUT_MAX = 64 * 1024 };
+enum { EXIT_OFF = 2, EXIT_DENIED = 3, EXIT_NO_REPLY = 255, INPUT_MAX = 64 * 1024 };
 
 static char *read_input(void) {
         _cleanup_free_ char *text = malloc(INPUT_MAX + 1);
@@ -42,7 +42,7 @@ static int report(const ReplyParser *rp) {
                 const char *error;
         } outcomes[_VERDICT_MAX] = {
                 [VERDICT_FAILED] = { EXIT_FAILURE, "Operation failed" },
-                [VERDICT_SILENT] = { EXIT_SILENT, "Unknown response (-1)" },
+                [VERDICT_NO_REPLY] = { EXIT_NO_REPLY, "Unknown response (-1)" },
                 [VERDICT_DENIED] = { EXIT_DENIED, "Permission denied" },
                 [VERDICT_SUCCESS] = { EXIT_SUCCESS },
                 [VERDICT_OFF] = { EXIT_OFF },
@@ -124,7 +124,7 @@ static int run_request(Options *o) {
         /* Report mistakes at once, and not after the delay. */
         if (!transport_choose(o) && !discover(discover_probes, discover_n_probes, o, deadline)) {
                 say_what_is_missing(o);
-                return EXIT_SILENT;
+                return EXIT_NO_REPLY;
         }
         t = transport_choose(o);
         if (t->key != KEY_UNUSED && (options_check(o) > 0 || key_file_load(o, &key) < 0))

@@ -21,7 +21,7 @@ enum { REPLY_RECORDS_MAX = 65536 };
 /* What the agent reports, as text and exit status. Zero claims nothing. */
 typedef enum Verdict {
         VERDICT_FAILED = 0, /* the host says so, was not reached, or did not authenticate */
-        VERDICT_SILENT, /* the host has the request, but did not answer */
+        VERDICT_NO_REPLY, /* the host has the request, but did not answer */
         VERDICT_DENIED,
         VERDICT_SUCCESS, /* for "status": the domain is on */
         VERDICT_OFF, /* for "status" only */

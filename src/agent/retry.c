@@ -74,7 +74,7 @@ static void retry_loop(const Transport *t, const RequestSpec *spec, ReplyParser 
                         again.seqno = random_bytes(seqno, sizeof(seqno)) < 0 ? NULL : seqno;
                 reply_parser_start(ret, spec->action);
                 t->run_request(&again, ret);
-                if (ret->verdict == VERDICT_SILENT)
+                if (ret->verdict == VERDICT_NO_REPLY)
                         memcpy(lost, ret->reason, sizeof(lost));
                 if (!should_retry(&backoff, spec, ret, began))
                         break;
@@ -83,7 +83,7 @@ static void retry_loop(const Transport *t, const RequestSpec *spec, ReplyParser 
                 fresh = ret->retry == RETRY_IN_DOUBT;
         }
         if (ret->retry != RETRY_NEVER && lost[0])
-                reply_parser_fail(ret, VERDICT_SILENT, "%s", lost);
+                reply_parser_fail(ret, VERDICT_NO_REPLY, "%s", lost);
 }
 
 void request_follow_up(const Transport *t, const RequestSpec *spec, Action action, ReplyParser *ret) {

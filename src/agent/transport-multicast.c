@@ -68,7 +68,7 @@ static bool hear_one(const RequestSpec *spec, const Request *request, const Addr
         callbacks_init(&callbacks);
         r = listen_patiently(&callbacks, spec, group->any.sa_family);
         if (r < 0) {
-                reply_parser_fail(ret, VERDICT_SILENT, "Failed to listen: %s", strerror(-r));
+                reply_parser_fail(ret, VERDICT_NO_REPLY, "Failed to listen: %s", strerror(-r));
                 return false;
         }
         do {

@@ -170,17 +170,17 @@ static int synchronise(SerialSession *s, const RequestSpec *spec) {
 
 static void fail_session(const SerialSession *s, const RequestSpec *spec, int error, ReplyParser *ret) {
         if (error == -ETIMEDOUT && s->reconnects && (s->disconnected || !s->got_reply))
-                reply_parser_fail(ret, VERDICT_SILENT,
+                reply_parser_fail(ret, VERDICT_NO_REPLY,
                         "Nobody %s this line: %s. On the host, fence-virt-listen@serial.socket must be running, "
                         "and the XML of this machine connect the port to it",
                         s->disconnected ? "is connected to" : "answers on", spec->options->device);
         else if (error == -ETIMEDOUT)
-                reply_parser_fail(ret, VERDICT_SILENT, "No answer from the host in time");
+                reply_parser_fail(ret, VERDICT_NO_REPLY, "No answer from the host in time");
         else if (error == -ECONNRESET)
-                reply_parser_fail(ret, VERDICT_SILENT, "The host hung up");
+                reply_parser_fail(ret, VERDICT_NO_REPLY, "The host hung up");
         else
                 reply_parser_fail(
-                        ret, VERDICT_SILENT, "Lost the connection to the host: %s", strerror(-error));
+                        ret, VERDICT_NO_REPLY, "Lost the connection to the host: %s", strerror(-error));
 }
 
 typedef struct Cancellation {
@@ -243,11 +243,11 @@ void device_request(const RequestSpec *spec, ReplyParser *ret) {
         int r = serial_device_open(spec->options, spec->deadline, &d);
 
         if (r == -EBUSY)
-                reply_parser_fail(ret, VERDICT_SILENT,
+                reply_parser_fail(ret, VERDICT_NO_REPLY,
                         "Cannot open serial device %s: it is busy, another program has it open",
                         spec->options->device);
         else if (r < 0)
-                reply_parser_fail(ret, VERDICT_SILENT, "Cannot open serial device %s: %s",
+                reply_parser_fail(ret, VERDICT_NO_REPLY, "Cannot open serial device %s: %s",
                         spec->options->device, strerror(-r));
         else
                 serial_session(d.fd, spec, RETRANSMIT_USEC, ret);
@@ -280,8 +280,8 @@ void channel_request(const RequestSpec *spec, ReplyParser *ret) {
                 fd = address_connect(
                         addresses, min_usec(spec->deadline, now_monotonic() + CONNECT_USEC_MAX));
         if (fd < 0) {
-                reply_parser_fail(ret, VERDICT_SILENT, "Failed to connect to %s:%u: %s", o->channel_address,
-                        o->port, strerror(-fd));
+                reply_parser_fail(ret, VERDICT_NO_REPLY, "Failed to connect to %s:%u: %s",
+                        o->channel_address, o->port, strerror(-fd));
                 ret->retry = retry_class_from_errno(fd);
                 return;
         }

@@ -26,16 +26,16 @@ static int make_packet(const RequestSpec *spec, WireKind kind, uint8_t ret[stati
         return r < 0 ? r : request_build_packet(spec, &request, kind, ret);
 }
 
-static void fail_silent(ReplyParser *rp, int error) {
+static void fail_no_reply(ReplyParser *rp, int error) {
         const char *none = rp->state == PARSER_CODE ? "without an answer" : "before its answer was complete";
 
         if (error == -ETIMEDOUT)
                 reply_parser_fail(
-                        rp, VERDICT_SILENT, "The host took the request, but did not answer in time");
+                        rp, VERDICT_NO_REPLY, "The host took the request, but did not answer in time");
         else if (error == -ECONNRESET)
-                reply_parser_fail(rp, VERDICT_SILENT, "The host took the request, but hung up %s", none);
+                reply_parser_fail(rp, VERDICT_NO_REPLY, "The host took the request, but hung up %s", none);
         else
-                reply_parser_fail(rp, VERDICT_SILENT,
+                reply_parser_fail(rp, VERDICT_NO_REPLY,
                         "Lost the connection while waiting for the host's answer: %s", strerror(-error));
 }
 
@@ -74,7 +74,7 @@ void stream_finish(int fd, const RequestSpec *spec, const Handshake *c, ReplyPar
         if (r >= 0)
                 r = read_reply(fd, spec->deadline, ret);
         if (r < 0) {
-                fail_silent(ret, r);
+                fail_no_reply(ret, r);
                 ret->retry = c->fx2 ? RETRY_DISCONNECTED : RETRY_IN_DOUBT;
         }
 }
@@ -91,12 +91,12 @@ void stream_session_unsigned(int fd, const RequestSpec *spec, ReplyParser *ret) 
         if (r >= 0)
                 r = read_reply(fd, spec->deadline, ret);
         if (r == -ECONNRESET || r == -EPIPE)
-                reply_parser_fail(ret, VERDICT_SILENT,
+                reply_parser_fail(ret, VERDICT_NO_REPLY,
                         "The host hung up without an answer: it does not know this machine by its CID, or wants a "
                         "key, and %s does not exist",
                         spec->options->key_file);
         else if (r < 0)
-                fail_silent(ret, r);
+                fail_no_reply(ret, r);
         /* fence_virtd does not listen on this port. New hosts recognise the same request. */
         if (r < 0)
                 ret->retry = vsock_port(spec->options, false) == VSOCK_PORT_UNSIGNED ? RETRY_DISCONNECTED

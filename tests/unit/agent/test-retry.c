@@ -45,7 +45,7 @@ Test(ask, an_off_whose_domain_is_still_on_has_failed) {
 }
 
 Test(ask, nothing_but_a_contradiction_takes_an_off_back) {
-        static const Verdict others[] = { VERDICT_OFF, VERDICT_FAILED, VERDICT_SILENT, VERDICT_DENIED };
+        static const Verdict others[] = { VERDICT_OFF, VERDICT_FAILED, VERDICT_NO_REPLY, VERDICT_DENIED };
 
         for (size_t i = 0; i < ELEMENTSOF(others); i++) {
                 cr_expect_eq(run_request(ACTION_OFF, VERDICT_SUCCESS, others[i]), VERDICT_SUCCESS);
@@ -96,7 +96,8 @@ static void lose(const RequestSpec *q, ReplyParser *ret) {
                 ret->verdict = VERDICT_DENIED;
                 return;
         }
-        reply_parser_fail(ret, ret->retry == RETRY_IN_DOUBT ? VERDICT_SILENT : VERDICT_FAILED, "It is away");
+        reply_parser_fail(
+                ret, ret->retry == RETRY_IN_DOUBT ? VERDICT_NO_REPLY : VERDICT_FAILED, "It is away");
 }
 
 static const Transport troubled = { "troubled", KEY_REQUIRED, lose };
@@ -164,7 +165,7 @@ Test(ask, a_host_that_may_reboot_twice_is_not_asked_for_it_twice) {
         Verdict v;
 
         (void) ask_lost(ACTION_REBOOT, RETRY_UNREACHABLE, RETRY_IN_DOUBT, RETRY_NEVER, 60000, &v);
-        cr_expect_eq(v, VERDICT_SILENT);
+        cr_expect_eq(v, VERDICT_NO_REPLY);
         cr_expect_eq(trouble.n_asked, 2);
 
         (void) ask_lost(ACTION_OFF, RETRY_UNREACHABLE, RETRY_IN_DOUBT, RETRY_NEVER, 60000, &v);
@@ -199,6 +200,6 @@ Test(ask, a_request_that_was_handed_over_once_may_have_been_carried_out) {
         Verdict v;
 
         (void) ask_lost(ACTION_OFF, RETRY_IN_DOUBT, RETRY_UNREACHABLE, RETRY_UNREACHABLE, 500, &v);
-        cr_expect_eq(v, VERDICT_SILENT);
+        cr_expect_eq(v, VERDICT_NO_REPLY);
         cr_expect_gt(trouble.n_asked, 1);
 }

@@ -125,12 +125,12 @@ Test(transport_serial, a_host_that_says_nothing_is_no_answer) {
                nulls = { .replies = { REPLY_FAILURE, REPLY_FAILURE }, .n = 2 };
         ReplyParser a;
 
-        cr_expect_eq(run_request(&nothing, &a), VERDICT_SILENT);
+        cr_expect_eq(run_request(&nothing, &a), VERDICT_NO_REPLY);
         cr_expect(strstr(a.reason, "Nobody answers on this line: /dev/pts/"), "%s", a.reason);
         cr_expect(strstr(a.reason, "fence-virt-listen@serial.socket"), "%s", a.reason);
-        cr_expect_eq(run_request(&half, &a), VERDICT_SILENT);
+        cr_expect_eq(run_request(&half, &a), VERDICT_NO_REPLY);
         cr_expect_str_eq(a.reason, "No answer from the host in time");
-        cr_expect_eq(run_request(&nulls, &a), VERDICT_SILENT);
+        cr_expect_eq(run_request(&nulls, &a), VERDICT_NO_REPLY);
         cr_expect_str_eq(a.reason, "No answer from the host in time");
 }
 
@@ -157,7 +157,7 @@ Test(transport_serial, a_line_that_is_never_silent_is_left_at_the_deadline) {
         q.deadline = now_monotonic() + 200 * USEC_PER_MSEC;
         reply_parser_start(&a, ACTION_OFF);
         device_request(&q, &a);
-        cr_expect_eq(a.verdict, VERDICT_SILENT);
+        cr_expect_eq(a.verdict, VERDICT_NO_REPLY);
         cr_assert_eq(kill(pid, SIGKILL), 0);
         cr_expect_eq(fake_host_wait(pid), -1);
         (void) close(line);
@@ -180,7 +180,7 @@ Test(transport_serial, a_device_that_another_agent_has_is_waited_for) {
         q.deadline = now_monotonic() + 150 * USEC_PER_MSEC;
         reply_parser_start(&a, ACTION_OFF);
         device_request(&q, &a);
-        cr_expect_eq(a.verdict, VERDICT_SILENT);
+        cr_expect_eq(a.verdict, VERDICT_NO_REPLY);
         cr_expect(strstr(a.reason, "busy"), "%s", a.reason);
         (void) close(other);
         (void) close(line);
@@ -362,10 +362,10 @@ Test(transport_serial, withdraws_what_was_not_answered_if_it_could_still_do_harm
         ReplyParser a;
 
         cr_expect_eq(ask_over(ACTION_OFF, works_on_it_for_ever, 60 * USEC_PER_SEC, 2 * USEC_PER_SEC, &a),
-                VERDICT_SILENT);
+                VERDICT_NO_REPLY);
         cr_expect_str_eq(a.reason, "No answer from the host in time");
         cr_expect_eq(ask_over(ACTION_STATUS, never_says_the_status, 60 * USEC_PER_SEC, USEC_PER_SEC, &a),
-                VERDICT_SILENT);
+                VERDICT_NO_REPLY);
 }
 
 /* Pacemaker sends SIGKILL to the process group. */
@@ -432,7 +432,7 @@ Test(transport_serial, half_a_list_is_forgotten_when_it_is_asked_for_again) {
 Test(transport_serial, says_that_nobody_is_connected) {
         ReplyParser a;
 
-        cr_expect_eq(ask_over(ACTION_OFF, is_gone, USEC_PER_SEC, 300 * USEC_PER_MSEC, &a), VERDICT_SILENT);
+        cr_expect_eq(ask_over(ACTION_OFF, is_gone, USEC_PER_SEC, 300 * USEC_PER_MSEC, &a), VERDICT_NO_REPLY);
         cr_expect(strstr(a.reason, "Nobody is connected to this line: port."), "%s", a.reason);
 }
 
@@ -453,7 +453,7 @@ Test(transport_serial, a_device_that_only_ends_is_left_at_the_deadline) {
         q.deadline = now_monotonic() + 250 * USEC_PER_MSEC;
         reply_parser_start(&a, ACTION_OFF);
         device_request(&q, &a);
-        cr_expect_eq(a.verdict, VERDICT_SILENT);
+        cr_expect_eq(a.verdict, VERDICT_NO_REPLY);
         cr_expect(strstr(a.reason, "Nobody "), "%s", a.reason);
 }
 

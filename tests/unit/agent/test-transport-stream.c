@@ -89,7 +89,8 @@ Test(transport_stream, in_fx2_no_byte_can_be_another_and_none_be_missing) {
                         h.flip = SIZE_MAX;
                         h.cut = n;
                         cr_assert_eq(run_session(keys[i], ACTION_OFF, &h, &a),
-                                n < HANDSHAKE_PROOF_SIZE ? VERDICT_FAILED : VERDICT_SILENT, "%zu bytes", n);
+                                n < HANDSHAKE_PROOF_SIZE ? VERDICT_FAILED : VERDICT_NO_REPLY, "%zu bytes",
+                                n);
                         cr_assert(a.reason[0]);
                 }
 }
@@ -110,7 +111,7 @@ Test(transport_stream, believes_no_host_that_hangs_up_early) {
 
                 h.cut = cut;
                 cr_expect_eq(run_session(k, ACTION_OFF, &h, &a),
-                        cut < HANDSHAKE_PROOF_SIZE ? VERDICT_FAILED : VERDICT_SILENT, "%zu bytes: %s", cut,
+                        cut < HANDSHAKE_PROOF_SIZE ? VERDICT_FAILED : VERDICT_NO_REPLY, "%zu bytes: %s", cut,
                         a.reason);
                 cr_expect(a.reason[0]);
         }
@@ -151,7 +152,8 @@ Test(transport_stream, reads_a_long_list_to_its_end) {
                 cr_expect_str_eq(a.records[N - 1].name, "vm999");
                 reply_parser_done(&a);
                 h.cut = HANDSHAKE_PROOF_SIZE + SIZE - 1 + fx2 * WIRE_MAC_SIZE;
-                cr_expect_eq(run_session(k, ACTION_LIST, &h, &a), VERDICT_SILENT, "a list without its end");
+                cr_expect_eq(
+                        run_session(k, ACTION_LIST, &h, &a), VERDICT_NO_REPLY, "a list without its end");
                 cr_expect(strstr(a.reason, "before its answer was complete"), "%s", a.reason);
                 cr_expect_eq(a.n_records, 0);
                 if (!fx2)
@@ -304,7 +306,7 @@ Test(transport_stream, without_a_key_a_list_is_read_to_its_end) {
 Test(transport_stream, without_a_key_a_host_that_hangs_up_is_no_answer) {
         ReplyParser a;
 
-        cr_expect_eq(run_session_unsigned(ACTION_OFF, NULL, 0, &a), VERDICT_SILENT);
+        cr_expect_eq(run_session_unsigned(ACTION_OFF, NULL, 0, &a), VERDICT_NO_REPLY);
         cr_expect(strstr(a.reason, "does not know this machine by its CID"), "%s", a.reason);
         cr_expect(strstr(a.reason, "fence_xvm.key does not exist"), "%s", a.reason);
 }
