@@ -12,8 +12,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
-KeyPlaces key_places(void) {
-        return (KeyPlaces){
+KeySearchPath key_search_path(void) {
+        return (KeySearchPath){
                 .service_credentials = getenv("CREDENTIALS_DIRECTORY"),
                 .system_credentials = KEY_SYSTEM_CREDENTIALS,
                 .file = LEGACY_KEY_PATH,
@@ -27,8 +27,8 @@ static bool may_be_there(const char *path) {
         return lstat(path, &st) >= 0 || errno != ENOENT;
 }
 
-int key_file_find(const KeyPlaces *places, char **ret) {
-        const char *const directories[] = { places->service_credentials, places->system_credentials };
+int key_file_find(const KeySearchPath *search, char **ret) {
+        const char *const directories[] = { search->service_credentials, search->system_credentials };
 
         for (size_t i = 0; i < ELEMENTSOF(directories); i++) {
                 _cleanup_free_ char *path = NULL;
@@ -42,9 +42,9 @@ int key_file_find(const KeyPlaces *places, char **ret) {
                         return 1;
                 }
         }
-        if (!places->file || !may_be_there(places->file))
+        if (!search->file || !may_be_there(search->file))
                 return 0;
-        *ret = strdup(places->file);
+        *ret = strdup(search->file);
         return *ret ? 1 : -ENOMEM;
 }
 

@@ -149,8 +149,8 @@ static int run_request(Options *o) {
 
 /* On success, o->key_file may point to *ret, which the caller frees. */
 static int find_key(Options *o, char **ret) {
-        const KeyPlaces places = key_places();
-        int r = o->has_key_file ? 0 : key_file_find(&places, ret);
+        const KeySearchPath search = key_search_path();
+        int r = o->has_key_file ? 0 : key_file_find(&search, ret);
 
         if (r < 0)
                 return log_error_errno(r, "Cannot look for a key: %m");

@@ -50,15 +50,15 @@ static void put(int place, const void *bytes, size_t size, mode_t mode) {
         (void) close(fd);
 }
 
-static const KeyPlaces *places(void) {
-        static KeyPlaces p;
+static const KeySearchPath *search(void) {
+        static KeySearchPath p;
 
-        p = (KeyPlaces){ service, system_wide, file };
+        p = (KeySearchPath){ service, system_wide, file };
         return &p;
 }
 
 /* Returns the place whose file was found, or -1. */
-static int found(const KeyPlaces *p) {
+static int found(const KeySearchPath *p) {
         _cleanup_free_ char *path = NULL;
         char expected[128];
         int r = key_file_find(p, &path);
@@ -84,15 +84,15 @@ Test(key_file, the_first_place_that_has_one_is_taken) {
                                 put(i, "x", 1, 0600);
                         else
                                 (void) unlink(path_of(i, path));
-                cr_expect_eq(found(places()), first, "those that are there: %u", there);
+                cr_expect_eq(found(search()), first, "those that are there: %u", there);
         }
 }
 
 Test(key_file, a_place_that_does_not_exist_is_none) {
-        KeyPlaces p = { NULL, "/nonexistent", NULL };
+        KeySearchPath p = { NULL, "/nonexistent", NULL };
 
         cr_expect_eq(found(&p), -1);
-        p = (KeyPlaces){ "", NULL, file };
+        p = (KeySearchPath){ "", NULL, file };
         cr_expect_eq(found(&p), -1);
         put(2, "x", 1, 0600);
         cr_expect_eq(found(&p), 2);
@@ -105,29 +105,29 @@ Test(key_file, whatever_is_there_is_never_passed_over) {
         put(1, "0123456789abcdef", 16, 0600);
         put(2, "0123456789abcdef", 16, 0600);
         cr_assert_eq(mkdir(path_of(0, path), 0700), 0);
-        cr_expect_eq(found(places()), 0, "a directory");
+        cr_expect_eq(found(search()), 0, "a directory");
         cr_assert_eq(rmdir(path), 0);
         cr_assert_eq(symlink("/nonexistent", path), 0);
-        cr_expect_eq(found(places()), 0, "a link to nowhere");
+        cr_expect_eq(found(search()), 0, "a link to nowhere");
         cr_assert_eq(unlink(path), 0);
         put(0, "", 0, 0);
-        cr_expect_eq(found(places()), 0, "an empty file that nobody may read");
+        cr_expect_eq(found(search()), 0, "an empty file that nobody may read");
         cr_assert_eq(unlink(path), 0);
         cr_assert_eq(rmdir(service), 0);
         cr_assert_eq(symlink(file, service), 0);
-        cr_expect_eq(found(places()), 0, "something below a file");
+        cr_expect_eq(found(search()), 0, "something below a file");
 }
 
 Test(key_file, the_places_are_the_documented_ones) {
-        KeyPlaces p;
+        KeySearchPath p;
 
         cr_assert_eq(unsetenv("CREDENTIALS_DIRECTORY"), 0);
-        p = key_places();
+        p = key_search_path();
         cr_expect_null(p.service_credentials);
         cr_expect_str_eq(p.system_credentials, "/run/credentials/@system");
         cr_expect_str_eq(p.file, "/etc/cluster/fence_xvm.key");
         cr_assert_eq(setenv("CREDENTIALS_DIRECTORY", "/run/credentials/pacemaker.service", 1), 0);
-        p = key_places();
+        p = key_search_path();
         cr_expect_str_eq(p.service_credentials, "/run/credentials/pacemaker.service");
 }
 
