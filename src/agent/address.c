@@ -28,7 +28,7 @@ Address address_vsock(unsigned cid, unsigned port) {
         return (Address){ .vsock = { .svm_family = AF_VSOCK, .svm_cid = cid, .svm_port = port } };
 }
 
-static int look_up(const char *host, uint16_t port, int flags, Address ret[static ADDRESSES_MAX]) {
+static int lookup(const char *host, uint16_t port, int flags, Address ret[static ADDRESSES_MAX]) {
         struct addrinfo hints = { .ai_socktype = SOCK_STREAM, .ai_flags = flags | AI_NUMERICSERV }, *list;
         char service[8];
         int n = 0, r;
@@ -51,7 +51,7 @@ int address_resolve(const char *host, uint16_t port, uint64_t deadline, Address 
                 int n; /* or negative errno */
                 Address addresses[ADDRESSES_MAX];
         } found = {};
-        int pipes[2], r = look_up(host, port, AI_NUMERICHOST, ret);
+        int pipes[2], r = lookup(host, port, AI_NUMERICHOST, ret);
         pid_t child;
 
         if (r > 0)
@@ -62,7 +62,7 @@ int address_resolve(const char *host, uint16_t port, uint64_t deadline, Address 
         if (child == 0) {
                 /* A static program must not load other modules: they belong to the guest's libc. */
                 (void) __nss_configure_lookup("hosts", "files dns");
-                found.n = look_up(host, port, 0, found.addresses);
+                found.n = lookup(host, port, 0, found.addresses);
                 _exit(write(pipes[1], &found, sizeof(found)) < 0); /* the pipe has room */
         }
         r = child < 0 ? -errno : 0;

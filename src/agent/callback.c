@@ -49,7 +49,7 @@ static void drop(Callbacks *c, Callback *s, const char *reason) {
         s->fd = safe_close(s->fd);
 }
 
-static void take_call(Callbacks *c, const RequestSpec *spec) {
+static void accept_callback(Callbacks *c, const RequestSpec *spec) {
         Callback *s = c->slots + c->next;
         int fd = accept4(c->listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
 
@@ -65,7 +65,7 @@ static void take_call(Callbacks *c, const RequestSpec *spec) {
 }
 
 /* True when this caller proved that it has the key. */
-static bool hear(Callbacks *c, Callback *s, const Sent *sent) {
+static bool read_proof(Callbacks *c, Callback *s, const Sent *sent) {
         ssize_t n = read(s->fd, s->proof + s->n, sizeof(s->proof) - s->n);
 
         if (n < 0 && (errno == EAGAIN || errno == EINTR))
@@ -96,7 +96,7 @@ bool callbacks_wait(Callbacks *c, const RequestSpec *spec, const Sent *sent, uin
                 for (size_t i = 0; i < CALLBACKS_MAX; i++) {
                         Callback *s = c->slots + i;
 
-                        if (!fds[1 + i].revents || !hear(c, s, sent))
+                        if (!fds[1 + i].revents || !read_proof(c, s, sent))
                                 continue;
                         *ret_client = s->client;
                         *ret_fd = TAKE(s->fd, -1);
@@ -104,7 +104,7 @@ bool callbacks_wait(Callbacks *c, const RequestSpec *spec, const Sent *sent, uin
                         return true;
                 }
                 if (fds[0].revents)
-                        take_call(c, spec);
+                        accept_callback(c, spec);
         }
         return false;
 }

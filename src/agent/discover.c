@@ -16,7 +16,7 @@
 #define VSOCK_USEC_MAX  USEC_PER_SEC
 #define DEVICE_USEC_MAX (2 * USEC_PER_SEC)
 /* But its fencing may be restarting just now. */
-#define AWAY_USEC_MAX (10 * USEC_PER_SEC)
+#define RESTART_USEC_MAX (10 * USEC_PER_SEC)
 
 enum { CID_GUEST_MIN = 3 };
 
@@ -49,7 +49,7 @@ static bool detect_device(Options *o, uint64_t deadline) {
 }
 
 static bool wait_for_device(Options *o, uint64_t deadline) {
-        return detect_device_within(o, deadline, AWAY_USEC_MAX);
+        return detect_device_within(o, deadline, RESTART_USEC_MAX);
 }
 
 /* Without its own vsock device, a machine would reach itself, and any of its users could answer. */

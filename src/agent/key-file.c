@@ -21,7 +21,7 @@ KeySearchPath key_search_path(void) {
 }
 
 /* True also for a dangling symbolic link, and for a file in a directory that we may not search. */
-static bool may_be_there(const char *path) {
+static bool may_exist(const char *path) {
         struct stat st;
 
         return lstat(path, &st) >= 0 || errno != ENOENT;
@@ -37,12 +37,12 @@ int key_file_find(const KeySearchPath *search, char **ret) {
                         continue;
                 if (asprintf(&path, "%s/" KEY_CREDENTIAL, directories[i]) < 0)
                         return -ENOMEM;
-                if (may_be_there(path)) {
+                if (may_exist(path)) {
                         *ret = TAKE(path, NULL);
                         return 1;
                 }
         }
-        if (!search->file || !may_be_there(search->file))
+        if (!search->file || !may_exist(search->file))
                 return 0;
         *ret = strdup(search->file);
         return *ret ? 1 : -ENOMEM;
@@ -57,7 +57,7 @@ static bool is_credential(const char *path) {
 
 /* The hypervisor guarantees which machine is at the other end of a vsock, but not which user. Any
  * user of the host could take a free port that is not reserved for root. */
-static int go_without(const Options *o) {
+static int check_keyless(const Options *o) {
         if (o->cid != VSOCK_CID_HOST)
                 return log_error_errno(ENOKEY,
                         "Without a key, only the host (CID 2) is trusted over vsock, not CID %u. Copy its key to %s",
@@ -79,7 +79,7 @@ int key_file_load(const Options *o, AuthKey **ret) {
 
         r = fd < 0 ? -errno : auth_key_load_fd(fd, 0, ret, NULL);
         if (r == -ENOENT && !o->has_key_file && transport_choose(o)->key == KEY_UNLESS_ABSENT)
-                return go_without(o);
+                return check_keyless(o);
         if (r < 0)
                 return log_error_errno(
                         r, "Invalid key file: '%s' (%s)", o->key_file, auth_key_error_hint(r));

@@ -59,7 +59,7 @@ static int report(const ReplyParser *rp) {
 }
 
 /* Often the cluster's host map has a wrong name. Then the names that the host shows to this guest help. */
-static void say_what_there_is(const Transport *t, const RequestSpec *spec) {
+static void log_visible_domains(const Transport *t, const RequestSpec *spec) {
         _cleanup_(reply_parser_done) ReplyParser list = {};
         char names[512] = "";
         size_t n = 0;
@@ -80,14 +80,14 @@ static void say_what_there_is(const Transport *t, const RequestSpec *spec) {
 }
 
 /* The host says only "failed" or "denied", and has a record of the reason. */
-static void help(const Transport *t, const RequestSpec *spec) {
+static void log_hint(const Transport *t, const RequestSpec *spec) {
         bool has_target = action_has_target(spec->action);
 
         log_error("%s%s%s: to see why, type on the host: journalctl -t fence-virt",
                 action_to_string(spec->action), has_target ? " " : "",
                 has_target ? spec->options->target : "");
         if (has_target)
-                say_what_there_is(t, spec);
+                log_visible_domains(t, spec);
 }
 
 /* The default key file may be missing, because a device may be configured before its guests. A key
@@ -101,7 +101,7 @@ static int validate(const Options *o) {
         return EXIT_SUCCESS;
 }
 
-static void say_what_is_missing(const Options *o) {
+static void log_no_transport(const Options *o) {
         char text[256] = "";
         size_t n = 0;
 
@@ -123,7 +123,7 @@ static int run_request(Options *o) {
 
         /* Report mistakes at once, and not after the delay. */
         if (!transport_choose(o) && !discover(discover_probes, discover_n_probes, o, deadline)) {
-                say_what_is_missing(o);
+                log_no_transport(o);
                 return EXIT_NO_REPLY;
         }
         t = transport_choose(o);
@@ -143,7 +143,7 @@ static int run_request(Options *o) {
         int status = report(&parser);
         if ((parser.verdict == VERDICT_FAILED || parser.verdict == VERDICT_DENIED) && !parser.reason[0] &&
                 spec.action != ACTION_NULL)
-                help(t, &spec);
+                log_hint(t, &spec);
         return status;
 }
 
@@ -185,7 +185,7 @@ int main(int argc, char *argv[]) {
         const Program *program = program_by_path(argc > 0 ? argv[0] : "");
         bool from_input = argc <= 1;
         _cleanup_free_ char *input = NULL;
-        unsigned mistakes;
+        unsigned n_errors;
         Options o;
 
         (void) signal(SIGPIPE, SIG_IGN);
@@ -194,9 +194,9 @@ int main(int argc, char *argv[]) {
                 input = read_input();
                 if (!input)
                         return EXIT_FAILURE;
-                mistakes = options_parse_input(&o, input);
+                n_errors = options_parse_input(&o, input);
         } else
-                mistakes = options_parse_arguments(&o, argc, argv);
+                n_errors = options_parse_arguments(&o, argc, argv);
         if (o.debug > 0)
                 log_set_max_level(LOG_DEBUG);
         if (o.help) {
@@ -207,8 +207,8 @@ int main(int argc, char *argv[]) {
                 printf("%s " BUILD_VERSION "\n", program->name);
                 return finish(EXIT_SUCCESS);
         }
-        mistakes += options_check(&o);
-        if (mistakes > 0) {
+        n_errors += options_check(&o);
+        if (n_errors > 0) {
                 if (o.task != TASK_VALIDATE)
                         (from_input ? options_print_input_usage : options_print_usage)(program, stderr);
                 return EXIT_FAILURE;

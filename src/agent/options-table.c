@@ -8,7 +8,7 @@
 #include <strings.h>
 
 #define STRING(f) .parse = parse_string, .offset = offsetof(Options, f)
-#define HASH(f)   .parse = parse_hash, .offset = offsetof(Options, f), .standard = "sha256"
+#define HASH(f)   .parse = parse_hash, .offset = offsetof(Options, f), .fallback = "sha256"
 #define NUMBER(f, n, min, max)                                                                \
         .parse = parse_number, .offset = offsetof(Options, f), .noun = (n), .minimum = (min), \
         .maximum = (max)
@@ -17,20 +17,20 @@
 const OptionRow option_rows[OPTIONS_MAX] = {
         { 'd', "debug", .type = "boolean", .parse = parse_debug,
                 .text = "Specify (stdin) or increment (command line) debug level" },
-        { 'i', "ip_family", .argument = "<family>", .standard = "auto", .parse = parse_family,
+        { 'i', "ip_family", .argument = "<family>", .fallback = "auto", .parse = parse_family,
                 .text = "IP Family ([auto], ipv4, ipv6)" },
         { 'a', "multicast_address", .argument = "<address>", .parse = parse_group,
                 .text = "Multicast address (default=225.0.0.12 / ff05::3:1)" },
         { 'D', "serial_device", .argument = "<device>", STRING(device), .noun = "serial device",
                 .text = "Serial device" },
-        { 'P', "serial_params", .argument = "<param>", .standard = "115200,8N1", .parse = parse_line,
+        { 'P', "serial_params", .argument = "<param>", .fallback = "115200,8N1", .parse = parse_line,
                 .text = "Serial Parameters (default=115200,8N1)" },
         { 'A', "channel_address", .argument = "<address>", STRING(channel_address),
                 .noun = "channel address", .text = "VM Channel IP address (usually 10.0.2.179)" },
-        { 'p', "ipport", .argument = "<port>", NUMBER(port, "port", 1, UINT16_MAX), .standard = "1229",
+        { 'p', "ipport", .argument = "<port>", NUMBER(port, "port", 1, UINT16_MAX), .fallback = "1229",
                 .text = "TCP, Multicast, VMChannel, or VM socket port (default=1229)" },
         { 'r', "retrans", .argument = "<retrans>", NUMBER(retransmit_tenths, "retransmit time", 1, 864000),
-                .standard = "20", .text = "Multicast retransmit time (in 1/10sec; default=20)" },
+                .fallback = "20", .text = "Multicast retransmit time (in 1/10sec; default=20)" },
         { 'T', "ipaddr", .argument = "<address>", STRING(host), .noun = "address",
                 .text = "Host to ask by TCP: its IPv4 or IPv6 address, or its name" },
         { 'S', "vsock", .argument = "<cid>", .type = "integer",
@@ -39,7 +39,7 @@ const OptionRow option_rows[OPTIONS_MAX] = {
         { 'C', "auth", .argument = "<auth>", HASH(auth), .text = "Authentication (sha1, [sha256], sha512)" },
         { 'c', "hash", .argument = "<hash>", HASH(hash),
                 .text = "Packet hash strength (sha1, [sha256], sha512)" },
-        { 'k', "key_file", .argument = "<file>", .standard = LEGACY_KEY_PATH, .parse = parse_key,
+        { 'k', "key_file", .argument = "<file>", .fallback = LEGACY_KEY_PATH, .parse = parse_key,
                 .text = "Shared key file (default=" LEGACY_KEY_PATH ")" },
         { 'n', "plug", .argument = "<domain>", .parse = parse_target, .required = true, .obsoletes = "port",
                 .text = "Virtual Machine (domain name) to fence" },
@@ -47,15 +47,15 @@ const OptionRow option_rows[OPTIONS_MAX] = {
                 .text = "Virtual Machine (domain name) to fence" },
         { 0, "domain", .argument = "<domain>", .parse = parse_target, .deprecated = true,
                 .text = "Virtual Machine (domain name) to fence (deprecated; use port)" },
-        { 'u', "use_uuid", .standard = "0", .parse = parse_flag, .offset = offsetof(Options, use_uuid),
+        { 'u', "use_uuid", .fallback = "0", .parse = parse_flag, .offset = offsetof(Options, use_uuid),
                 .text = "Treat [domain] as UUID instead of domain name. This is provided for compatibility with "
                         "older fence_xvmd installations." },
-        { 'o', "action", "option", .argument = "<operation>", .standard = "reboot", .parse = parse_action,
+        { 'o', "action", "option", .argument = "<operation>", .fallback = "reboot", .parse = parse_action,
                 .text = "Fencing action (null, off, on, [reboot], status, list, list-status, monitor, "
                         "validate-all, metadata)" },
         { 't', "timeout", .argument = "<timeout>", NUMBER(timeout_sec, "timeout", 1, 86400),
-                .standard = "30", .text = "Fencing timeout (in seconds; default=30)" },
-        { 'w', "delay", .argument = "<delay>", NUMBER(delay_sec, "delay", 0, 86400), .standard = "0",
+                .fallback = "30", .text = "Fencing timeout (in seconds; default=30)" },
+        { 'w', "delay", .argument = "<delay>", NUMBER(delay_sec, "delay", 0, 86400), .fallback = "0",
                 .text = "Fencing delay (in seconds; default=0)" },
         { '?', .parse = parse_flag, .offset = offsetof(Options, help), .text = "Help (alternate)" },
         { 'h', .parse = parse_flag, .offset = offsetof(Options, help), .text = "Help" },

@@ -20,7 +20,7 @@ struct OptionRow {
         const char *alias; /* an older name on standard input */
         const char *argument; /* as help shows it; NULL: none */
         const char *type; /* for the metadata; NULL: "string" */
-        const char *standard; /* the default, for the metadata; NULL: none */
+        const char *fallback; /* the default, for the metadata; NULL: none */
         const char *text;
         const char *obsoletes; /* the name of the option that this one replaces */
         bool required, deprecated; /* the help does not show deprecated options */

@@ -13,15 +13,15 @@
 void options_init(Options *o, const Program *program) {
         *o = (Options){ .program = program, .family = AF_UNSPEC, .multicast = program->multicast };
         for (const OptionRow *row = option_rows; row < option_rows + OPTIONS_MAX; row++)
-                if (row->standard)
-                        (void) row->parse(row, row->standard, o);
+                if (row->fallback)
+                        (void) row->parse(row, row->fallback, o);
         o->has_key_file = false;
 }
 
 unsigned options_parse_arguments(Options *o, int argc, char *argv[]) {
         const Program *p = o->program;
         char letters[2 * OPTIONS_MAX + 2], *w = letters;
-        unsigned mistakes = 0;
+        unsigned n_errors = 0;
         int c;
 
         *w++ = ':'; /* getopt() must not print messages */
@@ -41,15 +41,15 @@ unsigned options_parse_arguments(Options *o, int argc, char *argv[]) {
                         log_error(c == ':' ? "%s: option requires an argument -- '%c'"
                                            : "%s: invalid option -- '%c'",
                                 p->name, optopt);
-                        mistakes++;
+                        n_errors++;
                 } else if (row->parse(row, row->argument ? optarg : NULL, o) < 0)
-                        mistakes++;
+                        n_errors++;
         }
         for (; optind < argc; optind++) {
                 log_error("%s: unexpected argument '%s'", p->name, argv[optind]);
-                mistakes++;
+                n_errors++;
         }
-        return mistakes;
+        return n_errors;
 }
 
 static char *strip(char *s) {
@@ -64,7 +64,7 @@ static char *strip(char *s) {
 }
 
 /* Names that Pacemaker and old cluster managers add, and that agents ignore. */
-static bool is_for_others(const char *name) {
+static bool is_ignored(const char *name) {
         static const char *const names[] = { "nodename", "self", "agent" };
 
         for (size_t i = 0; i < ELEMENTSOF(names); i++)
@@ -85,7 +85,7 @@ static bool parse_line_of_input(Options *o, char *line) {
                 name = strip(name);
                 value = strip(value);
         }
-        if (is_for_others(name))
+        if (is_ignored(name))
                 return true;
         row = option_by_name(o->program, name);
         if (!row) {
@@ -98,37 +98,37 @@ static bool parse_line_of_input(Options *o, char *line) {
 }
 
 unsigned options_parse_input(Options *o, char *text) {
-        unsigned mistakes = 0;
+        unsigned n_errors = 0;
 
         for (char *line = text, *next; line; line = next) {
                 next = strchr(line, '\n');
                 if (next)
                         *next++ = 0;
                 if (!parse_line_of_input(o, line))
-                        mistakes++;
+                        n_errors++;
         }
-        return mistakes;
+        return n_errors;
 }
 
 unsigned options_check(const Options *o) {
         const Transport *t = transport_choose(o);
-        unsigned mistakes = 0;
+        unsigned n_errors = 0;
 
         if (o->task == TASK_METADATA)
                 return 0;
         if (!o->target && (o->task == TASK_VALIDATE || action_has_target(o->action))) {
                 log_error("No domain specified!");
-                mistakes++;
+                n_errors++;
         }
         if (o->group && o->family != (strchr(o->group, ':') ? AF_INET6 : AF_INET) &&
                 o->family != AF_UNSPEC) {
                 log_error("Multicast address %s does not match the IP family (-i, ip_family)", o->group);
-                mistakes++;
+                n_errors++;
         }
         if (t && t->key != KEY_UNUSED && (o->hash == HASH_NONE || o->auth == HASH_NONE)) {
                 log_error(
                         "Unsupported hash: none (an answer that is not authenticated proves nothing; use sha256)");
-                mistakes++;
+                n_errors++;
         }
-        return mistakes;
+        return n_errors;
 }

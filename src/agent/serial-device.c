@@ -77,7 +77,7 @@ static int set_up(const Options *o, SerialDevice *d) {
 }
 
 /* The kernel lets only one process open a virtio port. A tty needs a lock. */
-static int open_alone(const char *path) {
+static int open_exclusive(const char *path) {
         _cleanup_close_ int fd = open(path, O_RDWR | O_NOCTTY | O_NONBLOCK | O_CLOEXEC);
 
         if (fd < 0)
@@ -93,7 +93,7 @@ int serial_device_open(const Options *o, uint64_t deadline, SerialDevice *ret) {
         int r;
 
         serial_device_find(o, VIRTIO_PORTS_DIR, path);
-        while ((d.fd = open_alone(path)) == -EBUSY && io_pause(deadline))
+        while ((d.fd = open_exclusive(path)) == -EBUSY && io_pause(deadline))
                 log_debug("%s was in use; trying again", path);
         if (d.fd < 0)
                 return d.fd;

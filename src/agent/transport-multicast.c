@@ -14,7 +14,7 @@
 #define GROUP_V6 "ff05::3:1"
 
 /* The host that runs the domain calls back at once. The other hosts wait for this time first. */
-#define TURN_USEC USEC_PER_SEC
+#define REPLY_DELAY_USEC USEC_PER_SEC
 /* After a host without the domain has answered, other hosts are heard for this time. */
 #define OTHERS_USEC (10 * USEC_PER_SEC)
 
@@ -36,7 +36,7 @@ static void group_address(const Options *o, Address *ret) {
 
 /* Waits while another agent uses the port. Another port will not do, because the guest's firewall
  * may block it. */
-static int listen_patiently(Callbacks *c, const RequestSpec *spec, int family) {
+static int listen_when_free(Callbacks *c, const RequestSpec *spec, int family) {
         int r;
 
         while ((r = callbacks_listen(c, family, (uint16_t) spec->options->port)) == -EADDRINUSE &&
@@ -58,7 +58,7 @@ static void fail_unanswered(const Callbacks *c, int send_error, ReplyParser *ret
 }
 
 /* Asks until a host has answered. False if no host did; then *ret says why. */
-static bool hear_one(const RequestSpec *spec, const Request *request, const Address *group, Sent *sent,
+static bool wait_for_host(const RequestSpec *spec, const Request *request, const Address *group, Sent *sent,
         ReplyParser *ret) {
         _cleanup_(callbacks_done) Callbacks callbacks;
         _cleanup_close_ int fd = -1;
@@ -66,7 +66,7 @@ static bool hear_one(const RequestSpec *spec, const Request *request, const Addr
         int r;
 
         callbacks_init(&callbacks);
-        r = listen_patiently(&callbacks, spec, group->any.sa_family);
+        r = listen_when_free(&callbacks, spec, group->any.sa_family);
         if (r < 0) {
                 reply_parser_fail(ret, VERDICT_NO_REPLY, "Failed to listen: %s", strerror(-r));
                 return false;
@@ -90,7 +90,7 @@ static bool may_be_elsewhere(const RequestSpec *spec, const ReplyParser *a, uint
         uint64_t now = now_monotonic();
 
         return action_changes_power(spec->action) && a->state == PARSER_COMPLETE &&
-               a->verdict == VERDICT_FAILED && now >= began + TURN_USEC && now < began + OTHERS_USEC;
+               a->verdict == VERDICT_FAILED && now >= began + REPLY_DELAY_USEC && now < began + OTHERS_USEC;
 }
 
 void multicast_request(const RequestSpec *spec, ReplyParser *ret) {
@@ -107,7 +107,7 @@ void multicast_request(const RequestSpec *spec, ReplyParser *ret) {
                 reply_parser_fail(ret, VERDICT_FAILED, "Cannot make a request: %s", strerror(-r));
                 return;
         }
-        while (hear_one(spec, &request, &group, &sent, ret) && may_be_elsewhere(spec, ret, began)) {
+        while (wait_for_host(spec, &request, &group, &sent, ret) && may_be_elsewhere(spec, ret, began)) {
                 if (refused.state != PARSER_COMPLETE)
                         log_info(
                                 "The host that answered does not have %s, or cannot do it. Asking whether another one can",

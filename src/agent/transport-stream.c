@@ -103,7 +103,7 @@ void stream_session_unsigned(int fd, const RequestSpec *spec, ReplyParser *ret) 
                                                                                      : RETRY_IN_DOUBT;
 }
 
-static void fail_unproved(ReplyParser *rp, int error) {
+static void fail_handshake(ReplyParser *rp, int error) {
         if (error == -ETIMEDOUT)
                 reply_parser_fail(rp, VERDICT_FAILED, "Timed out waiting for response");
         else if (error == -ECONNRESET || error == -EPIPE)
@@ -134,7 +134,7 @@ void stream_session(int fd, const RequestSpec *spec, ReplyParser *ret) {
         if (r >= 0)
                 r = io_read(fd, proof, sizeof(proof), spec->deadline);
         if (r < 0) {
-                fail_unproved(ret, r);
+                fail_handshake(ret, r);
                 return;
         }
         if (!handshake_prove(&client, &sent, proof)) {

@@ -69,8 +69,8 @@ static void print_parameter(const OptionRow *row, FILE *f) {
         if (row->letter)
                 fprintf(f, "-%c", row->letter);
         fprintf(f, "\" />\n\t\t<content type=\"%s\"", row->type ? row->type : "string");
-        if (row->standard)
-                fprintf(f, " default=\"%s\"", row->standard);
+        if (row->fallback)
+                fprintf(f, " default=\"%s\"", row->fallback);
         fprintf(f, " />\n\t\t<shortdesc lang=\"en\">%s</shortdesc>\n\t</parameter>\n", row->text);
 }
 

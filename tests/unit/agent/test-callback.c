@@ -65,7 +65,7 @@ static int host(const AuthKey *k) {
 }
 
 /* A caller that sends this many bytes and waits. */
-static int stranger(size_t n) {
+static int impostor(size_t n) {
         static const uint8_t noise[HANDSHAKE_PROOF_SIZE] = { 7, 7, 7 };
         int fd = call();
 
@@ -92,16 +92,16 @@ Test(callback, hears_a_host) {
 }
 
 Test(callback, strangers_do_not_keep_the_host_from_being_heard) {
-        int fds[] = { stranger(0), stranger(1), stranger(HANDSHAKE_PROOF_SIZE - 1),
-                stranger(HANDSHAKE_PROOF_SIZE) };
-        int liar = host(other_key), pid = host(key);
+        int fds[] = { impostor(0), impostor(1), impostor(HANDSHAKE_PROOF_SIZE - 1),
+                impostor(HANDSHAKE_PROOF_SIZE) };
+        int bad_host = host(other_key), pid = host(key);
         _cleanup_close_ int fd = -1;
         Handshake c;
 
         cr_assert(callbacks_wait(&callbacks, &question, &sent, question.deadline, &fd, &c));
         cr_expect_eq(finish(fd, &c), VERDICT_SUCCESS);
         cr_expect_eq(fake_host_wait(pid), 0);
-        cr_expect_eq(fake_host_wait(liar), 1, "it got an answer");
+        cr_expect_eq(fake_host_wait(bad_host), 1, "it got an answer");
         for (size_t i = 0; i < ELEMENTSOF(fds); i++)
                 (void) close(fds[i]);
 }
@@ -141,7 +141,7 @@ Test(callback, more_strangers_than_can_be_heard_do_not_either) {
         Handshake c;
 
         for (size_t i = 0; i < ELEMENTSOF(fds); i++) {
-                fds[i] = stranger(0);
+                fds[i] = impostor(0);
                 cr_assert_not(callbacks_wait(
                         &callbacks, &question, &sent, now_monotonic() + 2 * USEC_PER_MSEC, &fd, &c));
         }
@@ -154,7 +154,7 @@ Test(callback, more_strangers_than_can_be_heard_do_not_either) {
 }
 
 Test(callback, when_one_is_believed_the_others_are_hung_up_on) {
-        int waiting = stranger(0), pid = host(key);
+        int waiting = impostor(0), pid = host(key);
         uint8_t buffer[2 * WIRE_CHALLENGE_SIZE];
         _cleanup_close_ int fd = -1;
         Handshake c;

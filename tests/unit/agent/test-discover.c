@@ -10,10 +10,10 @@
 
 /* The ways that the machine has, and the ways that were tried. */
 static bool has[3];
-static char looked[4];
+static char probed[4];
 
 static bool detect(int i, Options *o) {
-        looked[strlen(looked)] = (char) ('0' + i);
+        probed[strlen(probed)] = (char) ('0' + i);
         if (has[i])
                 o->device = i == 0 ? "zero" : i == 1 ? "one" : "two";
         return has[i];
@@ -38,7 +38,7 @@ Test(discover, the_first_way_that_is_there_is_taken_and_no_other_looked_at) {
         static const struct {
                 bool has[3];
                 int taken;
-                const char *looked, *device;
+                const char *probed, *device;
         } table[] = {
                 { { true, true, true }, 0, "0", "zero" },
                 { { false, true, true }, 1, "01", "one" },
@@ -51,11 +51,11 @@ Test(discover, the_first_way_that_is_there_is_taken_and_no_other_looked_at) {
                 Options o;
 
                 memcpy(has, table[i].has, sizeof(has));
-                memset(looked, 0, sizeof(looked));
+                memset(probed, 0, sizeof(probed));
                 options_init(&o, program_by_path("fence_virt"));
                 w = discover(probes, ELEMENTSOF(probes), &o, now_monotonic() + USEC_PER_SEC);
                 cr_expect_eq(w, table[i].taken < 0 ? NULL : probes + table[i].taken, "row %zu", i);
-                cr_expect_str_eq(looked, table[i].looked);
+                cr_expect_str_eq(probed, table[i].probed);
                 cr_expect_eq(transport_choose(&o) != NULL, table[i].device != NULL);
                 if (table[i].device)
                         cr_expect_str_eq(o.device, table[i].device);

@@ -140,7 +140,7 @@ Test(options, every_action_in_the_help_is_taken) {
 Test(options, counts_the_mistakes_on_the_command_line) {
         static const struct {
                 const char *program, *words;
-                unsigned mistakes;
+                unsigned n_errors;
         } table[] = {
                 { "fence_virt", "-t x", 1 },
                 { "fence_virt", "-t 5x", 1 },
@@ -180,7 +180,7 @@ Test(options, counts_the_mistakes_on_the_command_line) {
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 Options o;
 
-                cr_expect_eq(parse(&o, table[i].program, table[i].words), table[i].mistakes, "%s %s",
+                cr_expect_eq(parse(&o, table[i].program, table[i].words), table[i].n_errors, "%s %s",
                         table[i].program, table[i].words);
         }
 }
@@ -188,7 +188,7 @@ Test(options, counts_the_mistakes_on_the_command_line) {
 Test(options, a_domain_is_1_to_63_bytes_of_printable_utf8) {
         static const struct {
                 const char *name;
-                unsigned mistakes;
+                unsigned n_errors;
         } table[] = {
                 { "x", 0 },
                 { "nnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnn", 0 },
@@ -205,8 +205,8 @@ Test(options, a_domain_is_1_to_63_bytes_of_printable_utf8) {
 
                 strcpy(name, table[i].name);
                 options_init(&o, program_by_path("fence_virt"));
-                cr_expect_eq(options_parse_arguments(&o, 3, argv), table[i].mistakes, "row %zu", i);
-                cr_expect_eq(o.target != NULL, table[i].mistakes == 0, "row %zu", i);
+                cr_expect_eq(options_parse_arguments(&o, 3, argv), table[i].n_errors, "row %zu", i);
+                cr_expect_eq(o.target != NULL, table[i].n_errors == 0, "row %zu", i);
         }
 }
 
@@ -268,7 +268,7 @@ Test(options, an_unknown_name_on_standard_input_is_passed_over) {
 Test(options, counts_the_mistakes_on_standard_input) {
         static const struct {
                 const char *lines;
-                unsigned mistakes;
+                unsigned n_errors;
         } table[] = {
                 { "port=vm1\nplug=vm2\n", 1 },
                 { "port=\n", 1 },
@@ -287,7 +287,7 @@ Test(options, counts_the_mistakes_on_standard_input) {
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 Options o;
 
-                cr_expect_eq(parse_input(&o, "fence_virt", table[i].lines), table[i].mistakes, "%s",
+                cr_expect_eq(parse_input(&o, "fence_virt", table[i].lines), table[i].n_errors, "%s",
                         table[i].lines);
         }
 }
@@ -295,7 +295,7 @@ Test(options, counts_the_mistakes_on_standard_input) {
 Test(options, a_domain_is_needed_where_one_is_acted_upon) {
         static const struct {
                 const char *words;
-                unsigned mistakes;
+                unsigned n_errors;
         } table[] = {
                 { "-o off", 1 },
                 { "-o on", 1 },
@@ -316,14 +316,14 @@ Test(options, a_domain_is_needed_where_one_is_acted_upon) {
                 Options o;
 
                 cr_assert_eq(parse(&o, "fence_xvm", table[i].words), 0);
-                cr_expect_eq(options_check(&o), table[i].mistakes, "%s", table[i].words);
+                cr_expect_eq(options_check(&o), table[i].n_errors, "%s", table[i].words);
         }
 }
 
 Test(options, no_transport_with_keys_goes_without_a_hash) {
         static const struct {
                 const char *program, *words;
-                unsigned mistakes;
+                unsigned n_errors;
         } table[] = {
                 { "fence_xvm", "-o list -c none", 1 },
                 { "fence_xvm", "-o list -C none", 1 },
@@ -338,7 +338,7 @@ Test(options, no_transport_with_keys_goes_without_a_hash) {
 
                 cr_assert_eq(parse(&o, table[i].program, table[i].words), 0);
                 cr_expect_eq(
-                        options_check(&o), table[i].mistakes, "%s %s", table[i].program, table[i].words);
+                        options_check(&o), table[i].n_errors, "%s %s", table[i].program, table[i].words);
         }
 }
 

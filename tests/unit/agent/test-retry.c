@@ -84,14 +84,14 @@ static struct {
         RetryClass retries[8];
         size_t n, n_asked;
         uint8_t seqnos[64][4];
-} trouble;
+} fault;
 
 static void lose(const RequestSpec *q, ReplyParser *ret) {
-        size_t i = trouble.n_asked < trouble.n ? trouble.n_asked : trouble.n - 1;
+        size_t i = fault.n_asked < fault.n ? fault.n_asked : fault.n - 1;
 
-        cr_assert_lt(trouble.n_asked, ELEMENTSOF(trouble.seqnos));
-        memcpy(trouble.seqnos[trouble.n_asked++], q->seqno, sizeof(trouble.seqnos[0]));
-        ret->retry = trouble.retries[i];
+        cr_assert_lt(fault.n_asked, ELEMENTSOF(fault.seqnos));
+        memcpy(fault.seqnos[fault.n_asked++], q->seqno, sizeof(fault.seqnos[0]));
+        ret->retry = fault.retries[i];
         if (ret->retry == RETRY_NEVER) {
                 ret->verdict = VERDICT_DENIED;
                 return;
@@ -100,7 +100,7 @@ static void lose(const RequestSpec *q, ReplyParser *ret) {
                 ret, ret->retry == RETRY_IN_DOUBT ? VERDICT_NO_REPLY : VERDICT_FAILED, "It is away");
 }
 
-static const Transport troubled = { "troubled", KEY_REQUIRED, lose };
+static const Transport faulty = { "troubled", KEY_REQUIRED, lose };
 
 /* Returns the duration in milliseconds. */
 static unsigned ask_lost(
@@ -110,14 +110,14 @@ static unsigned ask_lost(
         Options o;
         ReplyParser a;
 
-        trouble.retries[0] = first;
-        trouble.retries[1] = second;
-        trouble.retries[2] = then;
-        trouble.n = 3;
-        trouble.n_asked = 0;
+        fault.retries[0] = first;
+        fault.retries[1] = second;
+        fault.retries[2] = then;
+        fault.n = 3;
+        fault.n_asked = 0;
         fake_spec(&q, &o, NULL, action);
         q.deadline = begin + msec * USEC_PER_MSEC;
-        request_with_retry(&troubled, &q, &a);
+        request_with_retry(&faulty, &q, &a);
         reply_parser_done(&a);
         *ret = a.verdict;
         return (unsigned) ((now_monotonic() - begin) / USEC_PER_MSEC);
@@ -130,16 +130,16 @@ Test(ask, a_host_that_boots_may_hang_up_before_it_is_ready) {
         Options o;
         ReplyParser a;
 
-        memcpy(trouble.retries, retries, sizeof(retries));
-        trouble.n = ELEMENTSOF(retries);
+        memcpy(fault.retries, retries, sizeof(retries));
+        fault.n = ELEMENTSOF(retries);
         fake_spec(&q, &o, NULL, ACTION_STATUS);
-        request_with_retry(&troubled, &q, &a);
+        request_with_retry(&faulty, &q, &a);
         reply_parser_done(&a);
         cr_expect_eq(a.verdict, VERDICT_DENIED);
 }
 
 static bool same_number(size_t a, size_t b) {
-        return memcmp(trouble.seqnos[a], trouble.seqnos[b], sizeof(trouble.seqnos[0])) == 0;
+        return memcmp(fault.seqnos[a], fault.seqnos[b], sizeof(fault.seqnos[0])) == 0;
 }
 
 Test(ask, a_host_that_was_lost_is_asked_the_same_again_until_it_answers) {
@@ -149,7 +149,7 @@ Test(ask, a_host_that_was_lost_is_asked_the_same_again_until_it_answers) {
         for (size_t i = 0; i < ELEMENTSOF(actions); i++) {
                 (void) ask_lost(actions[i], RETRY_UNREACHABLE, RETRY_DISCONNECTED, RETRY_NEVER, 60000, &v);
                 cr_expect_eq(v, VERDICT_DENIED);
-                cr_assert_eq(trouble.n_asked, 3);
+                cr_assert_eq(fault.n_asked, 3);
                 cr_expect(same_number(0, 1) && same_number(1, 2));
         }
 }
@@ -158,7 +158,7 @@ Test(ask, an_answer_is_final) {
         Verdict v;
 
         (void) ask_lost(ACTION_OFF, RETRY_NEVER, RETRY_NEVER, RETRY_NEVER, 60000, &v);
-        cr_expect_eq(trouble.n_asked, 1);
+        cr_expect_eq(fault.n_asked, 1);
 }
 
 Test(ask, a_host_that_may_reboot_twice_is_not_asked_for_it_twice) {
@@ -166,11 +166,11 @@ Test(ask, a_host_that_may_reboot_twice_is_not_asked_for_it_twice) {
 
         (void) ask_lost(ACTION_REBOOT, RETRY_UNREACHABLE, RETRY_IN_DOUBT, RETRY_NEVER, 60000, &v);
         cr_expect_eq(v, VERDICT_NO_REPLY);
-        cr_expect_eq(trouble.n_asked, 2);
+        cr_expect_eq(fault.n_asked, 2);
 
         (void) ask_lost(ACTION_OFF, RETRY_UNREACHABLE, RETRY_IN_DOUBT, RETRY_NEVER, 60000, &v);
         cr_expect_eq(v, VERDICT_DENIED);
-        cr_assert_eq(trouble.n_asked, 3);
+        cr_assert_eq(fault.n_asked, 3);
         cr_expect(same_number(0, 1));
         cr_expect_not(same_number(1, 2), "fence_virtd would hang up on the same number");
 }
@@ -201,5 +201,5 @@ Test(ask, a_request_that_was_handed_over_once_may_have_been_carried_out) {
 
         (void) ask_lost(ACTION_OFF, RETRY_IN_DOUBT, RETRY_UNREACHABLE, RETRY_UNREACHABLE, 500, &v);
         cr_expect_eq(v, VERDICT_NO_REPLY);
-        cr_expect_gt(trouble.n_asked, 1);
+        cr_expect_gt(fault.n_asked, 1);
 }

@@ -120,11 +120,11 @@ Test(transport_stream, believes_no_host_that_hangs_up_early) {
 Test(transport_stream, believes_no_host_with_another_key_or_hash) {
         static const uint8_t off = 0;
         _cleanup_(auth_key_freep) AuthKey *k = fake_key(1), *other = fake_key(2);
-        FakeHost stranger = FAKE_HOST(.key = other, .has_packet = true, .answer = &off, .n_answer = 1);
+        FakeHost impostor = FAKE_HOST(.key = other, .has_packet = true, .answer = &off, .n_answer = 1);
         FakeHost differs = FAKE_HOST(.key = k, .has_packet = true, .answer = &off, .n_answer = 1);
         ReplyParser a;
 
-        cr_expect_eq(run_session(k, ACTION_OFF, &stranger, &a), VERDICT_FAILED);
+        cr_expect_eq(run_session(k, ACTION_OFF, &impostor, &a), VERDICT_FAILED);
         differs.auth = HASH_SHA512;
         cr_expect_eq(run_session(k, ACTION_OFF, &differs, &a), VERDICT_FAILED);
 }
