@@ -54,14 +54,14 @@ static char *read_text(const char *path, size_t *ret_size) {
 }
 
 static int read_plan(Import *i) {
-        _cleanup_(old_conf_done) OldConf old = {};
+        _cleanup_(legacy_conf_done) LegacyConf old = {};
         ConfError error = {};
         size_t size = 0;
 
         _cleanup_free_ char *text = read_text(i->file, &size);
         if (!text)
                 return log_error_errno(errno, "%s cannot be read: %m", i->file);
-        int r = old_conf_read(i->file, text, size, &old, &error);
+        int r = legacy_conf_read(i->file, text, size, &old, &error);
         if (r >= 0)
                 r = translate(i->file, &old, &i->plan, &error);
         if (r == -EBADMSG)
@@ -100,7 +100,7 @@ static int compare_key(Import *i) {
 
 /* The key is checked now, because the executor does not start with a bad one. */
 static int read_key(Import *i) {
-        _cleanup_free_ char *path = below_root(i, i->plan.old_key);
+        _cleanup_free_ char *path = below_root(i, i->plan.legacy_key);
         _cleanup_(auth_key_freep) AuthKey *key = NULL;
         mode_t forbidden = i->plan.new_key ? 0 : S_IRWXG | S_IRWXO; /* a copy gets a mode of its own */
 
@@ -144,7 +144,7 @@ static int read_host(Import *i) {
 /* Says every reason not to write. */
 static int check_host(Import *i) {
         _cleanup_free_ char *groups = below_root(i, GROUPS_DIR);
-        int r = i->plan.old_key ? read_key(i) : 0;
+        int r = i->plan.legacy_key ? read_key(i) : 0;
         unsigned n_groups = 0;
 
         if (!groups)

@@ -6,8 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "policy/policy-data.h"
 #include "import/translate.h"
+#include "policy/policy-data.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())
 
@@ -63,10 +63,10 @@ static void check_plan(const Plan *plan) {
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
-        _cleanup_(old_conf_done) OldConf old = {};
+        _cleanup_(legacy_conf_done) LegacyConf old = {};
         _cleanup_(plan_done) Plan plan = {};
         ConfError e = {};
-        int r = old_conf_read("old.conf", (const char *) data, size, &old, &e);
+        int r = legacy_conf_read("old.conf", (const char *) data, size, &old, &e);
 
         if (r == 0)
                 r = translate("old.conf", &old, &plan, &e);

@@ -37,28 +37,28 @@ static void free_attributep(char **a) {
 }
 
 /* Adds a setting once, however many devices have it. */
-static int add_once(OldReader *r, size_t block, const char *name, const char *value, unsigned line) {
-        const OldConf *c = &r->conf;
+static int add_once(LegacyReader *r, size_t block, const char *name, const char *value, unsigned line) {
+        const LegacyConf *c = &r->conf;
 
         for (size_t i = 1; i < c->n; i++)
                 if (c->nodes[i].parent == block && strcmp(c->nodes[i].name, name) == 0 &&
                         c->nodes[i].value && strcmp(c->nodes[i].value, value) == 0)
                         return 0;
-        ssize_t i = old_add(r, block, piece_of(name), piece_of(value), line);
+        ssize_t i = legacy_add(r, block, piece_of(name), piece_of(value), line);
         return i < 0 ? (int) i : 0;
 }
 
-static int read_xvmd(OldReader *r, const xmlNode *xvmd) {
+static int read_xvmd(LegacyReader *r, const xmlNode *xvmd) {
         unsigned line = line_of(xvmd);
-        OldBlocks b;
-        int k = old_xvmd_begin(r, "multicast", line, b);
+        LegacyBlocks b;
+        int k = legacy_xvmd_begin(r, "multicast", line, b);
 
         for (const xmlAttr *a = xvmd->properties; a && k >= 0; a = a->next) {
                 _cleanup_(free_attributep) char *value = (char *) xmlNodeGetContent((const xmlNode *) a);
 
-                k = value ? old_xvmd_add(r, b, (const char *) a->name, value, line) : -ENOMEM;
+                k = value ? legacy_xvmd_add(r, b, (const char *) a->name, value, line) : -ENOMEM;
         }
-        return k < 0 ? k : old_xvmd_end(r, b, false, line);
+        return k < 0 ? k : legacy_xvmd_end(r, b, false, line);
 }
 
 /* Is this the <fencedevice> of an agent for virtual machines? */
@@ -80,7 +80,7 @@ static const xmlNode *find_fencedevice(const xmlNode *root, const char *name) {
 
 /* What the host must know of the way to ask it. The rest is for the agent alone, and by tcp also the
  * hash of the challenge. */
-static int read_fencedevice(OldReader *r, size_t listener, bool tcp, const xmlNode *device) {
+static int read_fencedevice(LegacyReader *r, size_t listener, bool tcp, const xmlNode *device) {
         static const char *const names[][2] = {
                 { "multicast_address", "address" },
                 { "ipport", "port" },
@@ -99,7 +99,7 @@ static int read_fencedevice(OldReader *r, size_t listener, bool tcp, const xmlNo
 }
 
 /* The domain of a node: the agents know three names for it. */
-static int read_device(OldReader *r, size_t group, const xmlNode *device) {
+static int read_device(LegacyReader *r, size_t group, const xmlNode *device) {
         static const char *const names[] = { "domain", "port", "plug" };
 
         for (size_t i = 0; i < ELEMENTSOF(names); i++) {
@@ -111,42 +111,42 @@ static int read_device(OldReader *r, size_t group, const xmlNode *device) {
         return add_once(r, group, "device", "", line_of(device));
 }
 
-static int read_guests(OldReader *r, const xmlNode *root) {
+static int read_guests(LegacyReader *r, const xmlNode *root) {
         _cleanup_(free_attributep) char *name = attribute(root, "name"), *host = NULL;
         const xmlNode *first = find_fencedevice(root, NULL);
         unsigned line = line_of(root);
-        OldBlocks b;
+        LegacyBlocks b;
 
         if (!first)
                 return conf_refuse(r->error, r->path, line,
                         "there is neither <fence_xvmd> nor a fence device with the agent fence_xvm or fence_virt");
         host = attribute(first, "ipaddr");
-        int k = old_xvmd_begin(r, host ? "tcp" : "multicast", line, b);
+        int k = legacy_xvmd_begin(r, host ? "tcp" : "multicast", line, b);
         if (k >= 0 && host) /* one of the host's addresses, perhaps by name */
-                k = add_once(r, b[OLD_LISTENER], "address", "0.0.0.0", line);
-        ssize_t groups = k < 0 ? k : old_add(r, OLD_TOP, piece_of("groups"), (Piece){}, line);
+                k = add_once(r, b[LEGACY_LISTENER], "address", "0.0.0.0", line);
+        ssize_t groups = k < 0 ? k : legacy_add(r, LEGACY_TOP, piece_of("groups"), (Piece){}, line);
         ssize_t group =
-                groups < 0 ? groups : old_add(r, (size_t) groups, piece_of("group"), (Piece){}, line);
+                groups < 0 ? groups : legacy_add(r, (size_t) groups, piece_of("group"), (Piece){}, line);
         if (group < 0)
                 return (int) group;
         k = add_once(r, (size_t) group, "name", name ? name : "cluster", line);
         if (k >= 0)
-                k = add_once(r, (size_t) group, OLD_ANY_KEY, "yes", line);
+                k = add_once(r, (size_t) group, LEGACY_ANY_KEY, "yes", line);
         for (const xmlNode *node = root; node && k >= 0; node = next_node(node)) {
                 _cleanup_(free_attributep) char *device =
                         is(node, "device") ? attribute(node, "name") : NULL;
 
                 if (is_ours(node))
-                        k = read_fencedevice(r, b[OLD_LISTENER], host != NULL, node);
+                        k = read_fencedevice(r, b[LEGACY_LISTENER], host != NULL, node);
                 else if (device && find_fencedevice(root, device))
                         k = read_device(r, (size_t) group, node);
         }
-        if (k >= 0 && !old_conf_find(&r->conf, &r->conf.nodes[group], "uuid"))
+        if (k >= 0 && !legacy_conf_find(&r->conf, &r->conf.nodes[group], "uuid"))
                 return conf_refuse(r->error, r->path, line, "no device names the domain of a node");
-        return k < 0 ? k : old_xvmd_end(r, b, true, line);
+        return k < 0 ? k : legacy_xvmd_end(r, b, true, line);
 }
 
-int old_cluster_read(OldReader *r, const char *text, size_t size) {
+int legacy_cluster_read(LegacyReader *r, const char *text, size_t size) {
         _cleanup_(xmlFreeDocp) xmlDocPtr doc = xmlReadMemory(text, (int) size, r->path, NULL,
                 XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING | XML_PARSE_BIG_LINES);
         const xmlNode *root = doc ? xmlDocGetRootElement(doc) : NULL;

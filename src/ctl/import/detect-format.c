@@ -15,19 +15,20 @@ static bool is_command(const char *text, size_t size) {
                (n == strlen(name) || text[n - strlen(name) - 1] == '/');
 }
 
-int old_conf_read(const char *path, const char *text, size_t size, OldConf *ret, ConfError *ret_error) {
-        OldReader reader = { .path = path, .error = ret_error };
+int legacy_conf_read(
+        const char *path, const char *text, size_t size, LegacyConf *ret, ConfError *ret_error) {
+        LegacyReader reader = { .path = path, .error = ret_error };
         size_t blanks = 0;
 
         while (blanks < size && text[blanks] && strchr(" \t\r\n", text[blanks]))
                 blanks++;
-        ssize_t r = old_add(&reader, OLD_TOP, piece_of(""), (Piece){}, 1);
+        ssize_t r = legacy_add(&reader, LEGACY_TOP, piece_of(""), (Piece){}, 1);
         if (r >= 0)
-                r = blanks < size && text[blanks] == '<'       ? old_cluster_read(&reader, text, size)
-                    : is_command(text + blanks, size - blanks) ? old_xvmd_read(&reader, text, size)
-                                                               : old_virtd_read(&reader, text, size);
+                r = blanks < size && text[blanks] == '<'       ? legacy_cluster_read(&reader, text, size)
+                    : is_command(text + blanks, size - blanks) ? legacy_xvmd_read(&reader, text, size)
+                                                               : legacy_virtd_read(&reader, text, size);
         if (r < 0) {
-                old_conf_done(&reader.conf);
+                legacy_conf_done(&reader.conf);
                 return (int) r;
         }
         *ret = reader.conf;

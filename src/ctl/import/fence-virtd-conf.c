@@ -16,7 +16,7 @@ typedef enum Token {
 } Token;
 
 typedef struct Lexer {
-        OldReader *reader;
+        LegacyReader *reader;
         const char *next, *end;
         unsigned line;
         Token token;
@@ -99,7 +99,7 @@ static int read_node(Lexer *l, size_t *parent) {
                 return refuse(l, line, "a name must be followed by = or {");
         if (!is(l, '{') && !is(l, ';'))
                 return refuse(l, line, "the setting has no ; at its end");
-        ssize_t i = old_add(l->reader, *parent, name, value, line);
+        ssize_t i = legacy_add(l->reader, *parent, name, value, line);
         if (i < 0)
                 return (int) i;
         if (is(l, '{')) {
@@ -109,19 +109,19 @@ static int read_node(Lexer *l, size_t *parent) {
         return 0;
 }
 
-int old_virtd_read(OldReader *reader, const char *text, size_t size) {
+int legacy_virtd_read(LegacyReader *reader, const char *text, size_t size) {
         Lexer l = { .reader = reader, .next = text, .end = text + size, .line = 1 };
-        size_t parent = OLD_TOP;
+        size_t parent = LEGACY_TOP;
         int r = next_token(&l);
 
         for (; r >= 0 && l.token != TOKEN_END; r = r < 0 ? r : next_token(&l))
                 if (l.token == TOKEN_WORD)
                         r = read_node(&l, &parent);
-                else if (is(&l, '}') && parent != OLD_TOP)
+                else if (is(&l, '}') && parent != LEGACY_TOP)
                         parent = reader->conf.nodes[parent].parent;
                 else
                         return refuse(&l, l.line, "a name must stand here");
-        if (r >= 0 && parent != OLD_TOP)
+        if (r >= 0 && parent != LEGACY_TOP)
                 return refuse(&l, reader->conf.nodes[parent].line, "the block has no } at its end");
         return r;
 }

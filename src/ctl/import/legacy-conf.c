@@ -6,16 +6,17 @@
 #include <string.h>
 #include <strings.h>
 
-void old_conf_done(OldConf *c) {
+void legacy_conf_done(LegacyConf *c) {
         for (size_t i = 0; i < c->n; i++) {
                 free(c->nodes[i].name);
                 free(c->nodes[i].value);
         }
         free(c->nodes);
-        *c = (OldConf){};
+        *c = (LegacyConf){};
 }
 
-static const OldNode *find(const OldConf *c, const OldNode *parent, const char *name, bool is_block) {
+static const LegacyNode *find(
+        const LegacyConf *c, const LegacyNode *parent, const char *name, bool is_block) {
         for (size_t i = c->n; parent && i-- > 1;)
                 if (&c->nodes[c->nodes[i].parent] == parent && c->nodes[i].is_block == is_block &&
                         strcasecmp(c->nodes[i].name, name) == 0)
@@ -23,11 +24,11 @@ static const OldNode *find(const OldConf *c, const OldNode *parent, const char *
         return NULL;
 }
 
-const OldNode *old_conf_find(const OldConf *c, const OldNode *parent, const char *name) {
+const LegacyNode *legacy_conf_find(const LegacyConf *c, const LegacyNode *parent, const char *name) {
         return find(c, parent, name, false);
 }
 
-const OldNode *old_conf_find_block(const OldConf *c, const OldNode *parent, const char *name) {
+const LegacyNode *legacy_conf_find_block(const LegacyConf *c, const LegacyNode *parent, const char *name) {
         return find(c, parent, name, true);
 }
 
@@ -39,25 +40,25 @@ static bool is_printable(Piece p) {
         return !p.text || utf8_is_printable((const uint8_t *) p.text, p.size);
 }
 
-ssize_t old_add(OldReader *r, size_t parent, Piece name, Piece value, unsigned line) {
-        OldConf *c = &r->conf;
+ssize_t legacy_add(LegacyReader *r, size_t parent, Piece name, Piece value, unsigned line) {
+        LegacyConf *c = &r->conf;
 
         if (!is_printable(name) || !is_printable(value))
                 return conf_refuse(r->error, r->path, line, "this line is not printable text");
-        if (c->n >= OLD_NODES_MAX)
+        if (c->n >= LEGACY_NODES_MAX)
                 return conf_refuse(
-                        r->error, r->path, line, "there are more than %d settings", OLD_NODES_MAX);
+                        r->error, r->path, line, "there are more than %d settings", LEGACY_NODES_MAX);
         if (c->n == c->allocated) {
                 size_t allocated = c->allocated == 0 ? 64 : 2 * c->allocated;
-                OldNode *nodes = reallocarray(c->nodes, allocated, sizeof(*nodes));
+                LegacyNode *nodes = reallocarray(c->nodes, allocated, sizeof(*nodes));
 
                 if (!nodes)
                         return -ENOMEM;
                 c->nodes = nodes;
                 c->allocated = allocated;
         }
-        OldNode *node = &c->nodes[c->n++];
-        *node = (OldNode){
+        LegacyNode *node = &c->nodes[c->n++];
+        *node = (LegacyNode){
                 .name = strndup(name.text, name.size),
                 .value = value.text ? strndup(value.text, value.size) : NULL,
                 .line = line,

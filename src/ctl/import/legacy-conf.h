@@ -14,37 +14,37 @@
 #include "conf.h"
 
 enum {
-        OLD_TOP = 0, /* the file itself: the first node, a block without a name */
-        OLD_NODES_MAX = 65536,
+        LEGACY_TOP = 0, /* the file itself: the first node, a block without a name */
+        LEGACY_NODES_MAX = 65536,
 };
 
 /* A setting that fence_virt.conf cannot have, because of the blank. In a group: everybody who has
  * the key belongs to it. */
-#define OLD_ANY_KEY "any key"
+#define LEGACY_ANY_KEY "any key"
 
-typedef struct OldNode {
+typedef struct LegacyNode {
         char *name, *value; /* printable; value is NULL for a block without one */
         unsigned line;
         bool is_block;
         size_t parent;
-} OldNode;
+} LegacyNode;
 
-typedef struct OldConf {
-        OldNode *nodes; /* in the order of the file */
+typedef struct LegacyConf {
+        LegacyNode *nodes; /* in the order of the file */
         size_t n, allocated;
-} OldConf;
+} LegacyConf;
 
-void old_conf_done(OldConf *c);
+void legacy_conf_done(LegacyConf *c);
 
-static inline const OldNode *old_top(const OldConf *c) {
-        return &c->nodes[OLD_TOP];
+static inline const LegacyNode *legacy_top(const LegacyConf *c) {
+        return &c->nodes[LEGACY_TOP];
 }
 
 /* The setting, or the block, of this name that counts, or NULL. fence_virtd takes the last one, and
  * ignores upper and lower case. No parent has none. */
-const OldNode *old_conf_find(const OldConf *c, const OldNode *parent, const char *name);
-const OldNode *old_conf_find_block(const OldConf *c, const OldNode *parent, const char *name);
+const LegacyNode *legacy_conf_find(const LegacyConf *c, const LegacyNode *parent, const char *name);
+const LegacyNode *legacy_conf_find_block(const LegacyConf *c, const LegacyNode *parent, const char *name);
 
 /* Reads a configuration of any kind. "<" begins cluster.conf, and "fence_xvmd" a command line. `path`
  * is for messages. 0, -ENOMEM, or -EBADMSG with *ret_error. */
-int old_conf_read(const char *path, const char *text, size_t size, OldConf *ret, ConfError *ret_error);
+int legacy_conf_read(const char *path, const char *text, size_t size, LegacyConf *ret, ConfError *ret_error);

@@ -16,7 +16,7 @@ void plan_done(Plan *p) {
                 free(p->notes[i].text);
         free(p->files);
         free(p->notes);
-        free(p->old_key);
+        free(p->legacy_key);
         free(p->new_key);
         free(p->interface);
         *p = (Plan){};

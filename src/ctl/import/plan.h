@@ -23,7 +23,7 @@ typedef struct Plan {
 
         const char *transport; /* "tcp": its socket replaces fence_virtd */
         bool allows_all; /* [Policy] Default=allow, which counts only without groups */
-        char *old_key; /* the key file of fence_virtd; NULL: it needs none */
+        char *legacy_key; /* the key file of fence_virtd; NULL: it needs none */
         char *new_key; /* where its copy belongs; NULL: fence-virt uses the old file */
         char *interface; /* the only one to listen on, or NULL */
 

@@ -43,12 +43,12 @@ void report_plan(FILE *f, const char *file, const Plan *p) {
         for (size_t i = 0; i < p->n_files; i++)
                 print_file(f, &p->files[i]);
         if (p->new_key)
-                (void) fprintf(f, "%s becomes a copy of %s.\n\n", p->new_key, p->old_key);
+                (void) fprintf(f, "%s becomes a copy of %s.\n\n", p->new_key, p->legacy_key);
         if (p->allows_all)
                 (void) fprintf(f,
                         "%s has no groups. So %s may fence every domain, and that stays so\n"
                         "(Default=allow). To change it, write groups: see fence-virt-groups(5).\n\n",
-                        file, p->old_key ? "everybody who has the key" : "every guest with a channel");
+                        file, p->legacy_key ? "everybody who has the key" : "every guest with a channel");
         for (size_t i = 0; i < p->n_notes; i++)
                 (void) fprintf(f, "%s:%u: %s\n", file, p->notes[i].line, p->notes[i].text);
         if (p->n_notes > 0)

@@ -17,19 +17,20 @@
 
 /* The settings of one group, in the order of the file. */
 typedef struct Group {
-        const OldNode *block;
+        const LegacyNode *block;
         char path[sizeof(GROUPS_DIR) + FILE_NAME_SIZE + 16];
         bool has_members, has_sources;
 } Group;
 
-static bool is_child(const Translation *t, size_t i, const OldNode *parent, const char *name) {
-        const OldNode *node = &t->old->nodes[i];
+static bool is_child(const Translation *t, size_t i, const LegacyNode *parent, const char *name) {
+        const LegacyNode *node = &t->old->nodes[i];
 
-        return i != OLD_TOP && &t->old->nodes[node->parent] == parent && strcasecmp(node->name, name) == 0;
+        return i != LEGACY_TOP && &t->old->nodes[node->parent] == parent &&
+               strcasecmp(node->name, name) == 0;
 }
 
 static void choose_path(Translation *t, Group *g) {
-        const OldNode *name = translation_find(t, g->block, "name");
+        const LegacyNode *name = translation_find(t, g->block, "name");
         char base[FILE_NAME_SIZE];
 
         translation_file_name(name ? name->value : g->block->value ? g->block->value : "group", base);
@@ -38,7 +39,7 @@ static void choose_path(Translation *t, Group *g) {
                 (void) snprintf(g->path, sizeof(g->path), GROUPS_DIR "/%s-%u.conf", base, n);
 }
 
-static void add_member(Translation *t, Group *g, const OldNode *uuid) {
+static void add_member(Translation *t, Group *g, const LegacyNode *uuid) {
         if (strpbrk(uuid->value, " ,\\") || strncmp(uuid->value, "metadata:", strlen("metadata:")) == 0) {
                 plan_note(t->plan, uuid->line,
                         "%s: \"%s\" cannot stand in Members=; if a domain has this name, write its UUID there",
@@ -89,7 +90,7 @@ static void add_source(Translation *t, Group *g, const char *source) {
         g->has_sources = true;
 }
 
-static void add_ip(Translation *t, Group *g, const OldNode *ip) {
+static void add_ip(Translation *t, Group *g, const LegacyNode *ip) {
         char source[INET6_ADDRSTRLEN];
 
         if (find_source(t->plan->transport, ip->value, source))
@@ -102,7 +103,7 @@ static void add_ip(Translation *t, Group *g, const OldNode *ip) {
 
 /* Calls `add` for all settings of the group that have this name, and returns their number. */
 static size_t for_each(Translation *t, Group *g, const char *name,
-        void (*add)(Translation *t, Group *g, const OldNode *node)) {
+        void (*add)(Translation *t, Group *g, const LegacyNode *node)) {
         size_t n = 0;
 
         for (size_t i = 0; i < t->old->n; i++)
@@ -132,7 +133,7 @@ static void note_missing(Translation *t, const Group *g) {
                         transport, t->key, g->path);
 }
 
-static int translate_group(Translation *t, const OldNode *block) {
+static int translate_group(Translation *t, const LegacyNode *block) {
         Group g = { .block = block };
 
         if (for_each(t, &g, "uuid", NULL) + for_each(t, &g, "ip", NULL) == 0)
@@ -142,7 +143,7 @@ static int translate_group(Translation *t, const OldNode *block) {
         (void) for_each(t, &g, "uuid", add_member);
         if (g.has_members) {
                 (void) for_each(t, &g, "ip", add_ip);
-                if (translation_find(t, block, OLD_ANY_KEY)) {
+                if (translation_find(t, block, LEGACY_ANY_KEY)) {
                         char source[sizeof("key:") + FILE_NAME_SIZE];
 
                         (void) snprintf(source, sizeof(source), "key:%s", t->key);
@@ -155,7 +156,7 @@ static int translate_group(Translation *t, const OldNode *block) {
 }
 
 int translate_groups(Translation *t) {
-        const OldNode *groups = translation_find_block(t, old_top(t->old), "groups");
+        const LegacyNode *groups = translation_find_block(t, legacy_top(t->old), "groups");
         size_t n = 0;
 
         for (size_t i = 0; groups && i < t->old->n; i++)

@@ -13,8 +13,8 @@
 
 enum { ENDPOINT_SIZE = INET6_ADDRSTRLEN + sizeof("[]:65535") };
 
-static unsigned take_port(Translation *t, const OldNode *block) {
-        const OldNode *port = translation_find(t, block, "port");
+static unsigned take_port(Translation *t, const LegacyNode *block) {
+        const LegacyNode *port = translation_find(t, block, "port");
         const char *reason;
         unsigned n = 0;
 
@@ -28,10 +28,10 @@ static unsigned take_port(Translation *t, const OldNode *block) {
 }
 
 /* As ListenStream= wants it. ipv4, ipv6: what fence_virtd listens on without address =. */
-static int take_endpoint(Translation *t, const OldNode *block, const char *ipv4, const char *ipv6,
+static int take_endpoint(Translation *t, const LegacyNode *block, const char *ipv4, const char *ipv6,
         char ret[static ENDPOINT_SIZE]) {
-        const OldNode *family = translation_find(t, block, "family"),
-                      *address = translation_find(t, block, "address");
+        const LegacyNode *family = translation_find(t, block, "family"),
+                         *address = translation_find(t, block, "address");
         bool is_ipv6 = family && strcasecmp(family->value, "ipv6") == 0;
         const char *text = is_ipv6 ? ipv6 : ipv4;
         unsigned port = take_port(t, block);
@@ -61,8 +61,8 @@ static int take_endpoint(Translation *t, const OldNode *block, const char *ipv4,
 }
 
 /* fence_virtd can do without a proof. fence-virt cannot, so a guest that sends none is left out. */
-static HashType take_hash(Translation *t, const OldNode *block, const char *name, const char *option) {
-        const OldNode *hash = translation_find(t, block, name);
+static HashType take_hash(Translation *t, const LegacyNode *block, const char *name, const char *option) {
+        const LegacyNode *hash = translation_find(t, block, name);
 
         if (!hash)
                 return HASH_SHA256;
@@ -95,12 +95,12 @@ static void write_authentication(Translation *t, HashType packet, HashType chall
 
 /* fence-virt takes the key in /etc/cluster by itself, and calls it fence_xvm. A copy of another key
  * must not have that name. */
-static void take_key(Translation *t, const OldNode *block) {
-        const OldNode *file = translation_find(t, block, "key_file");
+static void take_key(Translation *t, const LegacyNode *block) {
+        const LegacyNode *file = translation_find(t, block, "key_file");
         const char *path = file ? file->value : LEGACY_KEY_PATH, *slash = strrchr(path, '/');
         char base[FILE_NAME_SIZE], name[FILE_NAME_SIZE];
 
-        plan_set(t->plan, &t->plan->old_key, "%s", path);
+        plan_set(t->plan, &t->plan->legacy_key, "%s", path);
         (void) snprintf(t->key, sizeof(t->key), "fence_xvm");
         if (strcmp(path, LEGACY_KEY_PATH) == 0)
                 return;
@@ -128,8 +128,8 @@ static void write_conflict(Translation *t) {
 }
 
 /* No BindToDevice=: it would stop the socket when libvirt restarts the network. */
-static void take_interface(Translation *t, const OldNode *block) {
-        const OldNode *interface = translation_find(t, block, "interface");
+static void take_interface(Translation *t, const LegacyNode *block) {
+        const LegacyNode *interface = translation_find(t, block, "interface");
         char path[128];
 
         if (!interface)
@@ -149,7 +149,7 @@ static void take_interface(Translation *t, const OldNode *block) {
                 interface->value);
 }
 
-static int translate_multicast(Translation *t, const OldNode *listener, const OldNode *block) {
+static int translate_multicast(Translation *t, const LegacyNode *listener, const LegacyNode *block) {
         char endpoint[ENDPOINT_SIZE], lines[256];
 
         int r = take_endpoint(t, block, "225.0.0.12", "ff05::3:1", endpoint);
@@ -174,15 +174,15 @@ static int translate_multicast(Translation *t, const OldNode *listener, const Ol
 }
 
 /* For streams, fence_virtd takes auth = for another hash =, and the challenge is always sha256. */
-static void take_stream_hash(Translation *t, const OldNode *block) {
+static void take_stream_hash(Translation *t, const LegacyNode *block) {
         HashType hash = take_hash(t, block, "hash", "-c");
 
-        if (old_conf_find(t->old, block, "auth"))
+        if (legacy_conf_find(t->old, block, "auth"))
                 hash = take_hash(t, block, "auth", "-c");
         write_authentication(t, hash, HASH_SHA256);
 }
 
-static int translate_tcp(Translation *t, const OldNode *listener, const OldNode *block) {
+static int translate_tcp(Translation *t, const LegacyNode *listener, const LegacyNode *block) {
         char endpoint[ENDPOINT_SIZE], lines[256];
 
         int r = take_endpoint(t, block, "127.0.0.1", "::1", endpoint);
@@ -196,7 +196,7 @@ static int translate_tcp(Translation *t, const OldNode *listener, const OldNode 
         return 0;
 }
 
-static int translate_vsock(Translation *t, const OldNode *listener, const OldNode *block) {
+static int translate_vsock(Translation *t, const LegacyNode *listener, const LegacyNode *block) {
         unsigned port = take_port(t, block);
         char lines[256];
 
@@ -206,15 +206,15 @@ static int translate_vsock(Translation *t, const OldNode *listener, const OldNod
                 write_socket(t, lines);
         take_key(t, block);
         take_stream_hash(t, block);
-        if (translation_find_block(t, old_top(t->old), "groups"))
+        if (translation_find_block(t, legacy_top(t->old), "groups"))
                 plan_note(t->plan, listener->line,
                         "%s: over vsock, fence-virt also accepts guests without a key: their CID shows which domain asks",
                         listener->name);
         return 0;
 }
 
-static int translate_serial(Translation *t, const OldNode *listener, const OldNode *block) {
-        const OldNode *path = translation_find(t, block, "path");
+static int translate_serial(Translation *t, const LegacyNode *listener, const LegacyNode *block) {
+        const LegacyNode *path = translation_find(t, block, "path");
 
         if (path && *path->value == '/' && !strpbrk(path->value, " \\"))
                 plan_write(t->plan, CHANNELS_PATH, "[Channels]\nBindDirectory=%s\n", path->value);
@@ -226,17 +226,17 @@ static int translate_serial(Translation *t, const OldNode *listener, const OldNo
         return 0;
 }
 
-int translate_listener(Translation *t, const OldNode *listener) {
+int translate_listener(Translation *t, const LegacyNode *listener) {
         static const struct {
                 const char *transport;
-                int (*translate)(Translation *t, const OldNode *listener, const OldNode *block);
+                int (*translate)(Translation *t, const LegacyNode *listener, const LegacyNode *block);
         } table[] = {
                 { "multicast", translate_multicast },
                 { "tcp", translate_tcp },
                 { "vsock", translate_vsock },
                 { "serial", translate_serial },
         };
-        const OldNode *listeners = translation_find_block(t, old_top(t->old), "listeners");
+        const LegacyNode *listeners = translation_find_block(t, legacy_top(t->old), "listeners");
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++)
                 if (strcasecmp(table[i].transport, listener->value) == 0) {

@@ -28,7 +28,7 @@ static const struct {
 };
 
 /* Returns false if fence-virt cannot use it. */
-static bool translate_uri(Translation *t, const OldNode *uri) {
+static bool translate_uri(Translation *t, const LegacyNode *uri) {
         const char *authority = strstr(uri->value, "://");
 
         if (authority && authority[3] != '/') {
@@ -53,10 +53,10 @@ static bool translate_uri(Translation *t, const OldNode *uri) {
 }
 
 /* fence_virtd takes uri, uri1, uri2 and so on, up to the first that is missing. */
-static int translate_backend(Translation *t, const OldNode *daemon) {
-        const OldNode *backend = translation_find(t, daemon, "backend"),
-                      *backends = translation_find_block(t, old_top(t->old), "backends"), *block = NULL,
-                      *uri;
+static int translate_backend(Translation *t, const LegacyNode *daemon) {
+        const LegacyNode *backend = translation_find(t, daemon, "backend"),
+                         *backends = translation_find_block(t, legacy_top(t->old), "backends"),
+                         *block = NULL, *uri;
         char name[16] = "uri";
 
         if (!backend)
@@ -86,8 +86,8 @@ static int translate_backend(Translation *t, const OldNode *daemon) {
                                  "fence-virt can use no uri of this file; install it on the hosts that they name");
 }
 
-static const char *why_dropped(const Translation *t, const OldNode *node) {
-        const OldNode *parent = &t->old->nodes[node->parent];
+static const char *why_dropped(const Translation *t, const LegacyNode *node) {
+        const LegacyNode *parent = &t->old->nodes[node->parent];
 
         for (size_t i = 0; i < ELEMENTSOF(dropped); i++)
                 if (strcasecmp(dropped[i].name, node->name) == 0 &&
@@ -99,12 +99,12 @@ static const char *why_dropped(const Translation *t, const OldNode *node) {
 /* A block that nobody asked for is dropped as a whole. */
 static void note_dropped(Translation *t) {
         for (size_t i = 1; i < t->old->n; i++) {
-                const OldNode *node = &t->old->nodes[i], *parent = &t->old->nodes[node->parent];
+                const LegacyNode *node = &t->old->nodes[i], *parent = &t->old->nodes[node->parent];
 
                 if (t->known[i] || !t->known[node->parent])
                         continue;
-                const OldNode *last = node->is_block ? old_conf_find_block(t->old, parent, node->name)
-                                                     : old_conf_find(t->old, parent, node->name);
+                const LegacyNode *last = node->is_block ? legacy_conf_find_block(t->old, parent, node->name)
+                                                        : legacy_conf_find(t->old, parent, node->name);
                 if (last != node)
                         plan_note(t->plan, node->line, "%s: line %u counts instead", node->name, last->line);
                 else
@@ -113,8 +113,8 @@ static void note_dropped(Translation *t) {
 }
 
 static int translate_all(Translation *t) {
-        const OldNode *daemon = translation_find_block(t, old_top(t->old), "fence_virtd"),
-                      *listener = translation_find(t, daemon, "listener");
+        const LegacyNode *daemon = translation_find_block(t, legacy_top(t->old), "fence_virtd"),
+                         *listener = translation_find(t, daemon, "listener");
 
         if (!listener)
                 return conf_refuse(t->error, t->path, daemon ? daemon->line : 0,
@@ -127,14 +127,14 @@ static int translate_all(Translation *t) {
         return r;
 }
 
-int translate(const char *path, const OldConf *old, Plan *ret, ConfError *ret_error) {
+int translate(const char *path, const LegacyConf *old, Plan *ret, ConfError *ret_error) {
         _cleanup_free_ bool *known = calloc(old->n, sizeof(bool));
         _cleanup_(plan_done) Plan plan = {};
         Translation t = { .path = path, .old = old, .known = known, .plan = &plan, .error = ret_error };
 
         if (!known)
                 return -ENOMEM;
-        known[OLD_TOP] = true;
+        known[LEGACY_TOP] = true;
         int r = translate_all(&t);
         if (r < 0)
                 return r;

@@ -13,4 +13,4 @@
 #define IMPORTED_CONF CONFDIR "/fence-virt.conf.d/imported.conf"
 
 /* -EBADMSG: nothing can be made of it, and *ret_error says why. `path` is for messages. */
-int translate(const char *path, const OldConf *old, Plan *ret, ConfError *ret_error);
+int translate(const char *path, const LegacyConf *old, Plan *ret, ConfError *ret_error);

@@ -4,14 +4,14 @@
 
 #include <string.h>
 
-static const OldNode *know(Translation *t, const OldNode *node) {
+static const LegacyNode *know(Translation *t, const LegacyNode *node) {
         if (node)
                 t->known[node - t->old->nodes] = true;
         return node;
 }
 
-const OldNode *translation_find(Translation *t, const OldNode *parent, const char *name) {
-        const OldNode *node = know(t, old_conf_find(t->old, parent, name));
+const LegacyNode *translation_find(Translation *t, const LegacyNode *parent, const char *name) {
+        const LegacyNode *node = know(t, legacy_conf_find(t->old, parent, name));
 
         if (!node || *node->value)
                 return node;
@@ -20,8 +20,8 @@ const OldNode *translation_find(Translation *t, const OldNode *parent, const cha
         return NULL;
 }
 
-const OldNode *translation_find_block(Translation *t, const OldNode *parent, const char *name) {
-        return know(t, old_conf_find_block(t->old, parent, name));
+const LegacyNode *translation_find_block(Translation *t, const LegacyNode *parent, const char *name) {
+        return know(t, legacy_conf_find_block(t->old, parent, name));
 }
 
 void translation_section(Translation *t, const char *name) {

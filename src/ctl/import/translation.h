@@ -9,7 +9,7 @@ enum { FILE_NAME_SIZE = 49 };
 
 typedef struct Translation {
         const char *path;
-        const OldConf *old;
+        const LegacyConf *old;
         bool *known; /* for each node: it was translated, or has its note */
         Plan *plan;
         ConfError *error;
@@ -17,10 +17,10 @@ typedef struct Translation {
         bool warned_of_case;
 } Translation;
 
-/* Like old_conf_find(). Whoever finds a setting translates it, or writes a note. An empty one gets its
+/* Like legacy_conf_find(). Whoever finds a setting translates it, or writes a note. An empty one gets its
  * note here, and counts as missing. */
-const OldNode *translation_find(Translation *t, const OldNode *parent, const char *name);
-const OldNode *translation_find_block(Translation *t, const OldNode *parent, const char *name);
+const LegacyNode *translation_find(Translation *t, const LegacyNode *parent, const char *name);
+const LegacyNode *translation_find_block(Translation *t, const LegacyNode *parent, const char *name);
 
 /* Begins a section of IMPORTED_CONF. */
 void translation_section(Translation *t, const char *name);
@@ -29,6 +29,6 @@ void translation_section(Translation *t, const char *name);
 void translation_file_name(const char *text, char ret[static FILE_NAME_SIZE]);
 
 /* All that a listener needs: addresses, hashes, the key. listener: its name in fence_virtd. */
-int translate_listener(Translation *t, const OldNode *listener);
+int translate_listener(Translation *t, const LegacyNode *listener);
 
 int translate_groups(Translation *t);

@@ -10,7 +10,7 @@
 
 /* The caller frees the text. */
 static char *import(const char *name) {
-        _cleanup_(old_conf_done) OldConf old = {};
+        _cleanup_(legacy_conf_done) LegacyConf old = {};
         _cleanup_(plan_done) Plan plan = {};
         ConfError error = {};
         char *output = NULL;
@@ -19,7 +19,7 @@ static char *import(const char *name) {
         FILE *f = open_memstream(&output, &size);
 
         cr_assert(f);
-        int r = old_conf_read(name, text, size, &old, &error);
+        int r = legacy_conf_read(name, text, size, &old, &error);
         if (r >= 0)
                 r = translate(name, &old, &plan, &error);
         cr_assert(r == 0 || r == -EBADMSG);

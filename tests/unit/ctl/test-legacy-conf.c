@@ -5,22 +5,22 @@
 
 #include "import/legacy-conf.h"
 
-static int read_text(const char *text, OldConf *ret, ConfError *ret_error) {
-        return old_conf_read("old", text, strlen(text), ret, ret_error);
+static int read_text(const char *text, LegacyConf *ret, ConfError *ret_error) {
+        return legacy_conf_read("old", text, strlen(text), ret, ret_error);
 }
 
 /* The value at a path of blocks, or NULL. */
-static const char *value_at(const OldConf *c, const char *outer, const char *inner, const char *name) {
-        const OldNode *block = old_conf_find_block(c, old_top(c), outer);
+static const char *value_at(const LegacyConf *c, const char *outer, const char *inner, const char *name) {
+        const LegacyNode *block = legacy_conf_find_block(c, legacy_top(c), outer);
 
         if (inner)
-                block = old_conf_find_block(c, block, inner);
-        const OldNode *setting = old_conf_find(c, block, name);
+                block = legacy_conf_find_block(c, block, inner);
+        const LegacyNode *setting = legacy_conf_find(c, block, name);
         return setting ? setting->value : NULL;
 }
 
 Test(old_conf, reads_what_fence_virtd_reads) {
-        _cleanup_(old_conf_done) OldConf c = {};
+        _cleanup_(legacy_conf_done) LegacyConf c = {};
         ConfError error = {};
 
         cr_assert_eq(read_text("# first # line\n"
@@ -32,14 +32,15 @@ Test(old_conf, reads_what_fence_virtd_reads) {
         cr_expect_str_eq(value_at(&c, "a", NULL, "a#b"), "#;{}");
         cr_expect_str_eq(value_at(&c, "A", "B", "y"), "4");
         cr_expect_str_eq(
-                old_conf_find_block(&c, old_conf_find_block(&c, old_top(&c), "a"), "b")->value, "of b");
-        cr_expect_eq(old_conf_find(&c, old_top(&c), "top")->line, 3);
+                legacy_conf_find_block(&c, legacy_conf_find_block(&c, legacy_top(&c), "a"), "b")->value,
+                "of b");
+        cr_expect_eq(legacy_conf_find(&c, legacy_top(&c), "top")->line, 3);
         cr_expect_null(value_at(&c, "a", "empty", "x"));
         cr_expect_null(value_at(&c, "missing", NULL, "top"));
 }
 
 Test(old_conf, a_setting_does_not_hide_a_block_of_its_name) {
-        _cleanup_(old_conf_done) OldConf c = {};
+        _cleanup_(legacy_conf_done) LegacyConf c = {};
         ConfError error;
 
         cr_assert_eq(read_text("tcp { port = \"1\"; } tcp = \"x\";", &c, &error), 0);
@@ -70,7 +71,7 @@ Test(old_conf, says_in_which_line_the_mistake_is) {
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
-                _cleanup_(old_conf_done) OldConf c = {};
+                _cleanup_(legacy_conf_done) LegacyConf c = {};
                 ConfError error = {};
 
                 cr_expect_eq(read_text(table[i].text, &c, &error), -EBADMSG, "%s", table[i].text);
@@ -88,7 +89,7 @@ Test(old_conf, reads_the_options_of_fence_xvmd_as_getopt_does) {
         };
 
         for (size_t i = 0; i < ELEMENTSOF(commands); i++) {
-                _cleanup_(old_conf_done) OldConf c = {};
+                _cleanup_(legacy_conf_done) LegacyConf c = {};
                 ConfError error = {};
 
                 cr_assert_eq(read_text(commands[i], &c, &error), 0, "%s: %s", commands[i], error.message);

@@ -15,7 +15,7 @@
 #define STRANGER "5ca1ab1e-0000-4000-8000-000000000000"
 
 /* Does the group have this text as uuid or ip? */
-static bool has(const OldConf *old, const OldNode *group, const char *name, const char *text) {
+static bool has(const LegacyConf *old, const LegacyNode *group, const char *name, const char *text) {
         for (size_t i = 1; i < old->n; i++)
                 if (&old->nodes[old->nodes[i].parent] == group &&
                         strcasecmp(old->nodes[i].name, name) == 0 &&
@@ -26,18 +26,18 @@ static bool has(const OldConf *old, const OldNode *group, const char *name, cons
 
 /* What fence_virtd 4.12 does with a request. source: address, CID, or the UUID of a domain on a serial
  * port. */
-static bool old_allows(const OldConf *old, const char *source, const char *target) {
-        const OldNode *groups = old_conf_find_block(old, old_top(old), "groups");
+static bool legacy_allows(const LegacyConf *old, const char *source, const char *target) {
+        const LegacyNode *groups = legacy_conf_find_block(old, legacy_top(old), "groups");
         bool any = false;
 
         for (size_t i = 1; groups && i < old->n; i++) {
-                const OldNode *group = &old->nodes[i];
+                const LegacyNode *group = &old->nodes[i];
 
                 if (&old->nodes[group->parent] != groups)
                         continue;
                 any = true;
                 if ((has(old, group, wire_is_uuid(source) ? "uuid" : "ip", source) ||
-                            old_conf_find(old, group, OLD_ANY_KEY)) &&
+                            legacy_conf_find(old, group, LEGACY_ANY_KEY)) &&
                         has(old, group, "uuid", target))
                         return true;
         }
@@ -87,7 +87,7 @@ static bool is_lost(const char *target) {
         return strpbrk(target, " ,") || strncmp(target, "metadata:", strlen("metadata:")) == 0;
 }
 
-static unsigned compare(const char *file, const OldConf *old, const Plan *plan) {
+static unsigned compare(const char *file, const LegacyConf *old, const Plan *plan) {
         _cleanup_(policy_unrefp) Policy *policy = new_policy(plan);
         static const char *const strangers[] = { "10.9.9.9", "2001:db8::9", "99", STRANGER };
         unsigned n = 0;
@@ -104,7 +104,7 @@ static unsigned compare(const char *file, const OldConf *old, const Plan *plan) 
                                 continue;
                         const PolicyDomain domain = { wire_is_uuid(target) ? "" : target,
                                 wire_is_uuid(target) ? target : "", "" };
-                        Verdict should = old_allows(old, source, target) ? VERDICT_ALLOW : VERDICT_DENY;
+                        Verdict should = legacy_allows(old, source, target) ? VERDICT_ALLOW : VERDICT_DENY;
                         cr_expect_eq(policy_check(policy, &requester, ACTION_OFF, &domain, NULL), should,
                                 "%s: %s -> %s", file, source, target);
                         n++;
@@ -129,13 +129,13 @@ static void check_settings(const char *file, const Plan *plan) {
 }
 
 static void compare_file(const char *name, void *userdata) {
-        _cleanup_(old_conf_done) OldConf old = {};
+        _cleanup_(legacy_conf_done) LegacyConf old = {};
         _cleanup_(plan_done) Plan plan = {};
         ConfError error;
         size_t size;
         _cleanup_free_ char *text = configuration_text(name, &size);
 
-        if (old_conf_read(name, text, size, &old, &error) < 0 || translate(name, &old, &plan, &error) < 0)
+        if (legacy_conf_read(name, text, size, &old, &error) < 0 || translate(name, &old, &plan, &error) < 0)
                 return;
         check_settings(name, &plan);
         *(unsigned *) userdata += compare(name, &old, &plan);
