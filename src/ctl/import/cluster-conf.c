@@ -44,7 +44,7 @@ static int add_once(LegacyReader *r, size_t block, const char *name, const char 
                 if (c->nodes[i].parent == block && strcmp(c->nodes[i].name, name) == 0 &&
                         c->nodes[i].value && strcmp(c->nodes[i].value, value) == 0)
                         return 0;
-        ssize_t i = legacy_add(r, block, piece_of(name), piece_of(value), line);
+        ssize_t i = legacy_add(r, block, string_view(name), string_view(value), line);
         return i < 0 ? (int) i : 0;
 }
 
@@ -124,9 +124,10 @@ static int read_guests(LegacyReader *r, const xmlNode *root) {
         int k = legacy_xvmd_begin(r, host ? "tcp" : "multicast", line, b);
         if (k >= 0 && host) /* one of the host's addresses, perhaps by name */
                 k = add_once(r, b[LEGACY_LISTENER], "address", "0.0.0.0", line);
-        ssize_t groups = k < 0 ? k : legacy_add(r, LEGACY_TOP, piece_of("groups"), (Piece){}, line);
-        ssize_t group =
-                groups < 0 ? groups : legacy_add(r, (size_t) groups, piece_of("group"), (Piece){}, line);
+        ssize_t groups = k < 0 ? k : legacy_add(r, LEGACY_TOP, string_view("groups"), (StringView){}, line);
+        ssize_t group = groups < 0
+                                ? groups
+                                : legacy_add(r, (size_t) groups, string_view("group"), (StringView){}, line);
         if (group < 0)
                 return (int) group;
         k = add_once(r, (size_t) group, "name", name ? name : "cluster", line);

@@ -22,7 +22,7 @@ int legacy_conf_read(
 
         while (blanks < size && text[blanks] && strchr(" \t\r\n", text[blanks]))
                 blanks++;
-        ssize_t r = legacy_add(&reader, LEGACY_TOP, piece_of(""), (Piece){}, 1);
+        ssize_t r = legacy_add(&reader, LEGACY_TOP, string_view(""), (StringView){}, 1);
         if (r >= 0)
                 r = blanks < size && text[blanks] == '<'       ? legacy_cluster_read(&reader, text, size)
                     : is_command(text + blanks, size - blanks) ? legacy_xvmd_read(&reader, text, size)

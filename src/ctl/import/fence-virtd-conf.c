@@ -20,7 +20,7 @@ typedef struct Lexer {
         const char *next, *end;
         unsigned line;
         Token token;
-        Piece piece; /* the token; a value without its quotes */
+        StringView view; /* the token; a value without its quotes */
 } Lexer;
 
 static int refuse(const Lexer *l, unsigned line, const char *why) {
@@ -32,7 +32,7 @@ static bool is_one_of(char c, const char *set) {
 }
 
 static bool is(const Lexer *l, char sign) {
-        return l->token == TOKEN_SIGN && *l->piece.text == sign;
+        return l->token == TOKEN_SIGN && *l->view.text == sign;
 }
 
 /* A comment begins where a word could begin: a#b is a word. */
@@ -57,7 +57,7 @@ static int next_value(Lexer *l) {
         if (l->next == l->end || *l->next == '\n')
                 return refuse(l, l->line, "the value has no quote at its end");
         l->token = TOKEN_VALUE;
-        l->piece = (Piece){ start, (size_t) (l->next++ - start) };
+        l->view = (StringView){ start, (size_t) (l->next++ - start) };
         return 0;
 }
 
@@ -75,13 +75,13 @@ static int next_token(Lexer *l) {
                 l->token = TOKEN_WORD;
         while (l->token == TOKEN_WORD && l->next < l->end && !is_one_of(*l->next, BLANKS "{}=;\""))
                 l->next++;
-        l->piece = (Piece){ start, (size_t) (l->next - start) };
+        l->view = (StringView){ start, (size_t) (l->next - start) };
         return 0;
 }
 
 /* Reads on from a name to the sign that ends the setting or begins the block. */
 static int read_node(Lexer *l, size_t *parent) {
-        Piece name = l->piece, value = {};
+        StringView name = l->view, value = {};
         unsigned line = l->line;
 
         int r = next_token(l);
@@ -89,7 +89,7 @@ static int read_node(Lexer *l, size_t *parent) {
                 r = next_token(l);
                 if (r >= 0 && l->token != TOKEN_VALUE)
                         return refuse(l, line, "write the value in quotes, as in port = \"1229\";");
-                value = l->piece;
+                value = l->view;
                 if (r >= 0)
                         r = next_token(l);
         }

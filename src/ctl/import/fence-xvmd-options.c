@@ -32,7 +32,7 @@ static const Setting settings[] = {
 };
 
 static int add(LegacyReader *r, size_t parent, const char *name, const char *value, unsigned line) {
-        ssize_t i = legacy_add(r, parent, piece_of(name), piece_of(value), line);
+        ssize_t i = legacy_add(r, parent, string_view(name), string_view(value), line);
 
         return i < 0 ? (int) i : 0;
 }
@@ -45,10 +45,11 @@ int legacy_xvmd_begin(LegacyReader *r, const char *listener, unsigned line, Lega
         };
 
         for (LegacySection i = 0; i < _LEGACY_SECTION_MAX; i++) {
-                ssize_t block = legacy_add(r, LEGACY_TOP, piece_of(blocks[i][0]), (Piece){}, line);
+                ssize_t block = legacy_add(r, LEGACY_TOP, string_view(blocks[i][0]), (StringView){}, line);
 
                 if (block >= 0 && blocks[i][1])
-                        block = legacy_add(r, (size_t) block, piece_of(blocks[i][1]), (Piece){}, line);
+                        block = legacy_add(
+                                r, (size_t) block, string_view(blocks[i][1]), (StringView){}, line);
                 if (block < 0)
                         return (int) block;
                 ret[i] = (size_t) block;

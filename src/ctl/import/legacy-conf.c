@@ -32,15 +32,15 @@ const LegacyNode *legacy_conf_find_block(const LegacyConf *c, const LegacyNode *
         return find(c, parent, name, true);
 }
 
-Piece piece_of(const char *text) {
-        return (Piece){ text, text ? strlen(text) : 0 };
+StringView string_view(const char *text) {
+        return (StringView){ text, text ? strlen(text) : 0 };
 }
 
-static bool is_printable(Piece p) {
+static bool is_printable(StringView p) {
         return !p.text || utf8_is_printable((const uint8_t *) p.text, p.size);
 }
 
-ssize_t legacy_add(LegacyReader *r, size_t parent, Piece name, Piece value, unsigned line) {
+ssize_t legacy_add(LegacyReader *r, size_t parent, StringView name, StringView value, unsigned line) {
         LegacyConf *c = &r->conf;
 
         if (!is_printable(name) || !is_printable(value))

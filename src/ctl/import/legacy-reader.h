@@ -12,16 +12,16 @@ typedef struct LegacyReader {
 } LegacyReader;
 
 /* A piece of a text, without NUL. */
-typedef struct Piece {
+typedef struct StringView {
         const char *text; /* NULL: none */
         size_t size;
-} Piece;
+} StringView;
 
-Piece piece_of(const char *text);
+StringView string_view(const char *text);
 
 /* Adds a setting to a block, or a block if `value` is none, and returns its number. -ENOMEM, or -EBADMSG
  * with the error. */
-ssize_t legacy_add(LegacyReader *r, size_t parent, Piece name, Piece value, unsigned line);
+ssize_t legacy_add(LegacyReader *r, size_t parent, StringView name, StringView value, unsigned line);
 
 /* The three kinds. 0, -ENOMEM, or -EBADMSG with the error. */
 int legacy_virtd_read(LegacyReader *r, const char *text, size_t size);
