@@ -6,7 +6,7 @@
 #include <pwd.h>
 #include <stdio.h>
 
-void history_say_ago(uint64_t usec, char ret[static AGO_SIZE]) {
+void history_format_ago(uint64_t usec, char ret[static AGO_SIZE]) {
         static const struct {
                 uint64_t sec;
                 const char *name;
@@ -50,5 +50,5 @@ void history_find_last(sd_journal *j, const char *const matches[], char ret[stat
                         return;
         if (sd_journal_seek_tail(j) >= 0 && sd_journal_previous(j) > 0 &&
                 sd_journal_get_realtime_usec(j, &then) >= 0)
-                history_say_ago(now > then ? now - then : 0, ret);
+                history_format_ago(now > then ? now - then : 0, ret);
 }

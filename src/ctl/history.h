@@ -14,4 +14,4 @@ enum { AGO_SIZE = 32 };
  * "-" if the journal has none. matches ends with NULL. */
 void history_find_last(sd_journal *j, const char *const matches[], char ret[static AGO_SIZE]);
 
-void history_say_ago(uint64_t usec, char ret[static AGO_SIZE]);
+void history_format_ago(uint64_t usec, char ret[static AGO_SIZE]);

@@ -80,16 +80,16 @@ static char *below_root(const Import *i, const char *path) {
 /* Is the copy there already? */
 static int compare_key(Import *i) {
         _cleanup_free_ char *path = below_root(i, i->plan.new_key);
-        uint8_t there[sizeof(i->key)];
+        uint8_t current[sizeof(i->key)];
 
         if (!path)
                 return -ENOMEM;
         _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
         if (fd < 0)
                 return errno == ENOENT ? 0 : log_error_errno(errno, "%s cannot be read: %m", path);
-        ssize_t n = read(fd, there, sizeof(there));
-        bool same = n == (ssize_t) i->n_key && memcmp(there, i->key, i->n_key) == 0;
-        OPENSSL_cleanse(there, sizeof(there));
+        ssize_t n = read(fd, current, sizeof(current));
+        bool same = n == (ssize_t) i->n_key && memcmp(current, i->key, i->n_key) == 0;
+        OPENSSL_cleanse(current, sizeof(current));
         if (!same) {
                 log_error("%s exists and is another key. Move it away, or rename it.", path);
                 return -EEXIST;
@@ -134,8 +134,8 @@ static int read_host(Import *i) {
 
                 if (!path)
                         return -ENOMEM;
-                file->there = read_text(path, &size);
-                if (!file->there && errno != ENOENT)
+                file->current = read_text(path, &size);
+                if (!file->current && errno != ENOENT)
                         return log_error_errno(errno, "%s cannot be read: %m", path);
         }
         return 0;
@@ -152,7 +152,7 @@ static int check_host(Import *i) {
         for (size_t k = 0; k < i->plan.n_files; k++) {
                 const PlanFile *file = &i->plan.files[k];
 
-                if (!file->there || strcmp(file->there, file->text) == 0)
+                if (!file->current || strcmp(file->current, file->text) == 0)
                         continue;
                 log_error(
                         "%s%s exists, and import never changes a file. Move it away, or change it yourself.",
@@ -185,13 +185,13 @@ static int write_plan(const Import *i) {
         for (size_t k = 0; k < i->plan.n_files && r >= 0; k++) {
                 const PlanFile *file = &i->plan.files[k];
 
-                if (!file->there)
+                if (!file->current)
                         r = write_file(i, file->path, file->text, strlen(file->text), 0644);
         }
         return r;
 }
 
-static void warn_of_host(const Import *i) {
+static void warn_about_host(const Import *i) {
         if (i->plan.interface && if_nametoindex(i->plan.interface) == 0)
                 log_warning(
                         "There is no interface %s now. fence_virtd then listened on all; fence-virt waits for it.",
@@ -213,7 +213,7 @@ static int import(Import *i) {
         (void) fflush(stdout);
         r = check_host(i);
         if (!*i->root)
-                warn_of_host(i);
+                warn_about_host(i);
         if (r < 0) {
                 log_error("Nothing was written.");
                 return r;

@@ -14,7 +14,7 @@
 typedef struct Member {
         char *group, *name;
         bool is_here, on;
-        char asked[AGO_SIZE], fenced[AGO_SIZE];
+        char requested[AGO_SIZE], fenced[AGO_SIZE];
 } Member;
 
 typedef struct Members {
@@ -64,7 +64,7 @@ static bool show_executor(sd_bus *bus, bool *ret_degraded) {
 
 static bool show_listeners(sd_bus *bus) {
         static const struct {
-                const char *unit, *way;
+                const char *unit, *transport;
         } listeners[] = {
                 { "fence-virt-listen@serial.socket", "by serial" },
                 { "fence-virt-listen@vsock.socket", "by vsock" },
@@ -79,7 +79,7 @@ static bool show_listeners(sd_bus *bus) {
                 _cleanup_free_ char *state = state_of(bus, listeners[i].unit);
 
                 if (state && strcmp(state, "active") == 0)
-                        printf("%s%s", n++ == 0 ? "Guests can ask " : ", ", listeners[i].way);
+                        printf("%s%s", n++ == 0 ? "Guests can ask " : ", ", listeners[i].transport);
         }
         (void) puts(n > 0 ? "."
                           : "No guest can ask. For channels, type: "
@@ -87,12 +87,12 @@ static bool show_listeners(sd_bus *bus) {
         return n > 0;
 }
 
-static void look_back(sd_journal *journal, const char *uuid, Member *m) {
-        char asked[80], fenced[80];
+static void load_history(sd_journal *journal, const char *uuid, Member *m) {
+        char requested[80], fenced[80];
 
-        (void) snprintf(asked, sizeof(asked), "FENCE_SOURCE_UUID=%s", uuid);
+        (void) snprintf(requested, sizeof(requested), "FENCE_SOURCE_UUID=%s", uuid);
         (void) snprintf(fenced, sizeof(fenced), "FENCE_TARGET_UUID=%s", uuid);
-        history_find_last(journal, (const char *const[]){ asked, NULL }, m->asked);
+        history_find_last(journal, (const char *const[]){ requested, NULL }, m->requested);
         history_find_last(journal,
                 (const char *const[]){ fenced, "FENCE_RESULT=off-proven", "FENCE_RESULT=rebooted", NULL },
                 m->fenced);
@@ -110,12 +110,12 @@ static int add_member(
                 .name = strdup(name),
                 .is_here = *uuid,
                 .on = on,
-                .asked = "-",
+                .requested = "-",
                 .fenced = "-" };
         if (!m->group || !m->name)
                 return -ENOMEM;
         if (*uuid)
-                look_back(journal, uuid, m);
+                load_history(journal, uuid, m);
         return 0;
 }
 
@@ -126,11 +126,11 @@ static int compare(const void *a, const void *b) {
         return r != 0 ? r : strcmp(x->name, y->name);
 }
 
-static int read_members(sd_bus_message *answer, sd_journal *journal, Members *all) {
+static int read_members(sd_bus_message *reply, sd_journal *journal, Members *all) {
         const char *group, *name, *uuid;
-        int on, r = sd_bus_message_enter_container(answer, 'a', "(sssb)");
+        int on, r = sd_bus_message_enter_container(reply, 'a', "(sssb)");
 
-        while (r >= 0 && (r = sd_bus_message_read(answer, "(sssb)", &group, &name, &uuid, &on)) > 0)
+        while (r >= 0 && (r = sd_bus_message_read(reply, "(sssb)", &group, &name, &uuid, &on)) > 0)
                 r = add_member(all, journal, group, name, uuid, on);
         if (r >= 0 && all->n > 0)
                 qsort(all->list, all->n, sizeof(*all->list), compare);
@@ -154,25 +154,25 @@ static void print_members(const Members *all) {
                         !m->is_here ? "not here"
                         : m->on     ? "on"
                                     : "off",
-                        m->asked, m->fenced);
+                        m->requested, m->fenced);
         }
 }
 
 static int show_members(sd_bus *bus) {
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *answer = NULL;
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
         _cleanup_(sd_bus_error_free) sd_bus_error error = SD_BUS_ERROR_NULL;
         _cleanup_(members_done) Members all = {};
         sd_journal *journal = NULL;
 
         int r = sd_bus_call_method(
-                bus, MANAGER_NAME, BUS_PATH, MANAGER_INTERFACE, "ListMembers", &error, &answer, "");
+                bus, MANAGER_NAME, BUS_PATH, MANAGER_INTERFACE, "ListMembers", &error, &reply, "");
         if (r < 0) {
                 log_error("The members of the groups are not known: %s", error.message ? error.message : "");
                 return r;
         }
         r = sd_journal_open(&journal, SD_JOURNAL_LOCAL_ONLY);
         if (r >= 0)
-                r = read_members(answer, journal, &all);
+                r = read_members(reply, journal, &all);
         sd_journal_close(journal);
         if (r < 0)
                 return log_error_errno(r, "The members of the groups cannot be shown: %m");
@@ -192,6 +192,6 @@ int verb_status(int argc, char *argv[]) {
                 log_error_errno(r, "The system bus does not answer: %m");
                 return EXIT_FAILURE;
         }
-        bool degraded, ready = show_executor(bus, &degraded), heard = show_listeners(bus);
-        return ready && show_members(bus) >= 0 && heard && !degraded ? EXIT_SUCCESS : EXIT_FAILURE;
+        bool degraded, ready = show_executor(bus, &degraded), listening = show_listeners(bus);
+        return ready && show_members(bus) >= 0 && listening && !degraded ? EXIT_SUCCESS : EXIT_FAILURE;
 }

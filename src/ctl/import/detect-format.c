@@ -18,14 +18,14 @@ static bool is_command(const char *text, size_t size) {
 int legacy_conf_read(
         const char *path, const char *text, size_t size, LegacyConf *ret, ConfError *ret_error) {
         LegacyReader reader = { .path = path, .error = ret_error };
-        size_t blanks = 0;
+        size_t indent = 0;
 
-        while (blanks < size && text[blanks] && strchr(" \t\r\n", text[blanks]))
-                blanks++;
+        while (indent < size && text[indent] && strchr(" \t\r\n", text[indent]))
+                indent++;
         ssize_t r = legacy_add(&reader, LEGACY_TOP, string_view(""), (StringView){}, 1);
         if (r >= 0)
-                r = blanks < size && text[blanks] == '<'       ? legacy_cluster_read(&reader, text, size)
-                    : is_command(text + blanks, size - blanks) ? legacy_xvmd_read(&reader, text, size)
+                r = indent < size && text[indent] == '<'       ? legacy_cluster_read(&reader, text, size)
+                    : is_command(text + indent, size - indent) ? legacy_xvmd_read(&reader, text, size)
                                                                : legacy_virtd_read(&reader, text, size);
         if (r < 0) {
                 legacy_conf_done(&reader.conf);

@@ -6,13 +6,13 @@
 
 #include <string.h>
 
-#define BLANKS " \t\r\n"
+#define WHITESPACE " \t\r\n"
 
 typedef enum Token {
         TOKEN_END,
         TOKEN_WORD,
         TOKEN_VALUE, /* in quotes */
-        TOKEN_SIGN, /* one of { } = ; */
+        TOKEN_PUNCTUATION, /* one of { } = ; */
 } Token;
 
 typedef struct Lexer {
@@ -32,12 +32,12 @@ static bool is_one_of(char c, const char *set) {
 }
 
 static bool is(const Lexer *l, char sign) {
-        return l->token == TOKEN_SIGN && *l->view.text == sign;
+        return l->token == TOKEN_PUNCTUATION && *l->view.text == sign;
 }
 
 /* A comment begins where a word could begin: a#b is a word. */
-static void skip_blanks(Lexer *l) {
-        while (l->next < l->end && (is_one_of(*l->next, BLANKS) || *l->next == '#')) {
+static void skip_whitespace(Lexer *l) {
+        while (l->next < l->end && (is_one_of(*l->next, WHITESPACE) || *l->next == '#')) {
                 if (*l->next == '#') {
                         const char *nl = memchr(l->next, '\n', (size_t) (l->end - l->next));
 
@@ -62,18 +62,18 @@ static int next_value(Lexer *l) {
 }
 
 static int next_token(Lexer *l) {
-        skip_blanks(l);
+        skip_whitespace(l);
         if (l->next < l->end && *l->next == '"')
                 return next_value(l);
         const char *start = l->next;
         if (l->next == l->end)
                 l->token = TOKEN_END;
         else if (is_one_of(*l->next, "{}=;")) {
-                l->token = TOKEN_SIGN;
+                l->token = TOKEN_PUNCTUATION;
                 l->next++;
         } else
                 l->token = TOKEN_WORD;
-        while (l->token == TOKEN_WORD && l->next < l->end && !is_one_of(*l->next, BLANKS "{}=;\""))
+        while (l->token == TOKEN_WORD && l->next < l->end && !is_one_of(*l->next, WHITESPACE "{}=;\""))
                 l->next++;
         l->view = (StringView){ start, (size_t) (l->next - start) };
         return 0;

@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#define BLANKS " \t\r\n"
+#define WHITESPACE " \t\r\n"
 
 typedef struct Setting {
         const char *attribute;
@@ -105,7 +105,7 @@ static int read_options(LegacyReader *r, const LegacyBlocks b, const char *word,
                         return conf_refuse(r->error, r->path, 1, "fence_xvmd has no option -%c", *option);
                 const char *value = "1";
                 if (s->has_value)
-                        value = option[1] ? option + 1 : strtok_r(NULL, BLANKS, save);
+                        value = option[1] ? option + 1 : strtok_r(NULL, WHITESPACE, save);
                 if (!value)
                         return conf_refuse(r->error, r->path, 1, "-%c needs a value", *option);
                 int k = legacy_xvmd_add(r, b, s->attribute, value, 1);
@@ -126,8 +126,8 @@ int legacy_xvmd_read(LegacyReader *r, const char *text, size_t size) {
         for (size_t i = 0; i < size; i++) /* /proc/PID/cmdline has a NUL behind each word */
                 words[i] = text[i] ? text[i] : ' ';
         int k = legacy_xvmd_begin(r, "multicast", 1, b);
-        (void) strtok_r(words, BLANKS, &save);
-        for (const char *word; k >= 0 && (word = strtok_r(NULL, BLANKS, &save));)
+        (void) strtok_r(words, WHITESPACE, &save);
+        for (const char *word; k >= 0 && (word = strtok_r(NULL, WHITESPACE, &save));)
                 k = *word == '-' ? read_options(r, b, word, &save, &local)
                                  : conf_refuse(r->error, r->path, 1, "fence_xvmd takes options only");
         return k < 0 ? k : legacy_xvmd_end(r, b, local, 1);

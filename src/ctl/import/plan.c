@@ -10,7 +10,7 @@ void plan_done(Plan *p) {
         for (size_t i = 0; i < p->n_files; i++) {
                 free(p->files[i].path);
                 free(p->files[i].text);
-                free(p->files[i].there);
+                free(p->files[i].current);
         }
         for (size_t i = 0; i < p->n_notes; i++)
                 free(p->notes[i].text);

@@ -7,7 +7,7 @@
 
 typedef struct PlanFile {
         char *path, *text;
-        char *there; /* what the file has now, for the report; NULL: there is no file */
+        char *current; /* what the file has now, for the report; NULL: there is no file */
 } PlanFile;
 
 typedef struct PlanNote {

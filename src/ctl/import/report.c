@@ -25,16 +25,16 @@ static size_t common_lines(const char *a, const char *b) {
 }
 
 static void print_file(FILE *f, const PlanFile *file) {
-        const char *there = file->there ? file->there : "";
-        size_t same = common_lines(there, file->text);
+        const char *current = file->current ? file->current : "";
+        size_t same = common_lines(current, file->text);
 
-        if (file->there && strcmp(there, file->text) == 0) {
+        if (file->current && strcmp(current, file->text) == 0) {
                 (void) fprintf(f, "%s is as it should be.\n\n", file->path);
                 return;
         }
-        (void) fprintf(f, "--- %s\n+++ %s\n", file->there ? file->path : "/dev/null", file->path);
-        print_lines(f, ' ', there, same);
-        print_lines(f, '-', there + same, strlen(there) - same);
+        (void) fprintf(f, "--- %s\n+++ %s\n", file->current ? file->path : "/dev/null", file->path);
+        print_lines(f, ' ', current, same);
+        print_lines(f, '-', current + same, strlen(current) - same);
         print_lines(f, '+', file->text + same, strlen(file->text) - same);
         (void) fputc('\n', f);
 }

@@ -46,8 +46,8 @@ static void add_member(Translation *t, Group *g, const LegacyNode *uuid) {
                         uuid->name, uuid->value);
                 return;
         }
-        if (!wire_is_uuid(uuid->value) && !t->warned_of_case) {
-                t->warned_of_case = true;
+        if (!wire_is_uuid(uuid->value) && !t->warned_about_case) {
+                t->warned_about_case = true;
                 plan_note(t->plan, uuid->line,
                         "%s: names count exactly as written; fence_virtd ignored upper and lower case. "
                         "Compare them with: virsh list --all --name",
@@ -109,7 +109,7 @@ static size_t for_each(Translation *t, Group *g, const char *name,
         for (size_t i = 0; i < t->old->n; i++)
                 if (is_child(t, i, g->block, name) && !t->old->nodes[i].is_block &&
                         *t->old->nodes[i].value) {
-                        t->known[i] = true;
+                        t->handled[i] = true;
                         n++;
                         if (add)
                                 add(t, g, &t->old->nodes[i]);
@@ -165,7 +165,7 @@ int translate_groups(Translation *t) {
 
                         if (r < 0)
                                 return r;
-                        t->known[i] = true;
+                        t->handled[i] = true;
                         n++;
                 }
         t->plan->allows_all = n == 0;

@@ -101,7 +101,7 @@ static void note_dropped(Translation *t) {
         for (size_t i = 1; i < t->old->n; i++) {
                 const LegacyNode *node = &t->old->nodes[i], *parent = &t->old->nodes[node->parent];
 
-                if (t->known[i] || !t->known[node->parent])
+                if (t->handled[i] || !t->handled[node->parent])
                         continue;
                 const LegacyNode *last = node->is_block ? legacy_conf_find_block(t->old, parent, node->name)
                                                         : legacy_conf_find(t->old, parent, node->name);
@@ -128,13 +128,13 @@ static int translate_all(Translation *t) {
 }
 
 int translate(const char *path, const LegacyConf *old, Plan *ret, ConfError *ret_error) {
-        _cleanup_free_ bool *known = calloc(old->n, sizeof(bool));
+        _cleanup_free_ bool *handled = calloc(old->n, sizeof(bool));
         _cleanup_(plan_done) Plan plan = {};
-        Translation t = { .path = path, .old = old, .known = known, .plan = &plan, .error = ret_error };
+        Translation t = { .path = path, .old = old, .handled = handled, .plan = &plan, .error = ret_error };
 
-        if (!known)
+        if (!handled)
                 return -ENOMEM;
-        known[LEGACY_TOP] = true;
+        handled[LEGACY_TOP] = true;
         int r = translate_all(&t);
         if (r < 0)
                 return r;

@@ -4,14 +4,14 @@
 
 #include <string.h>
 
-static const LegacyNode *know(Translation *t, const LegacyNode *node) {
+static const LegacyNode *mark_handled(Translation *t, const LegacyNode *node) {
         if (node)
-                t->known[node - t->old->nodes] = true;
+                t->handled[node - t->old->nodes] = true;
         return node;
 }
 
 const LegacyNode *translation_find(Translation *t, const LegacyNode *parent, const char *name) {
-        const LegacyNode *node = know(t, legacy_conf_find(t->old, parent, name));
+        const LegacyNode *node = mark_handled(t, legacy_conf_find(t->old, parent, name));
 
         if (!node || *node->value)
                 return node;
@@ -21,7 +21,7 @@ const LegacyNode *translation_find(Translation *t, const LegacyNode *parent, con
 }
 
 const LegacyNode *translation_find_block(Translation *t, const LegacyNode *parent, const char *name) {
-        return know(t, legacy_conf_find_block(t->old, parent, name));
+        return mark_handled(t, legacy_conf_find_block(t->old, parent, name));
 }
 
 void translation_section(Translation *t, const char *name) {

@@ -10,11 +10,11 @@ enum { FILE_NAME_SIZE = 49 };
 typedef struct Translation {
         const char *path;
         const LegacyConf *old;
-        bool *known; /* for each node: it was translated, or has its note */
+        bool *handled; /* for each node: it was translated, or has its note */
         Plan *plan;
         ConfError *error;
         char key[FILE_NAME_SIZE]; /* the name of the key: key:NAME */
-        bool warned_of_case;
+        bool warned_about_case;
 } Translation;
 
 /* Like legacy_conf_find(). Whoever finds a setting translates it, or writes a note. An empty one gets its

@@ -12,7 +12,7 @@
 #include "policy/settings.h"
 #include "scratch.h"
 
-#define STRANGER "5ca1ab1e-0000-4000-8000-000000000000"
+#define OUTSIDER "5ca1ab1e-0000-4000-8000-000000000000"
 
 /* Does the group have this text as uuid or ip? */
 static bool has(const LegacyConf *old, const LegacyNode *group, const char *name, const char *text) {
@@ -89,13 +89,13 @@ static bool is_lost(const char *target) {
 
 static unsigned compare(const char *file, const LegacyConf *old, const Plan *plan) {
         _cleanup_(policy_unrefp) Policy *policy = new_policy(plan);
-        static const char *const strangers[] = { "10.9.9.9", "2001:db8::9", "99", STRANGER };
+        static const char *const outsiders[] = { "10.9.9.9", "2001:db8::9", "99", OUTSIDER };
         unsigned n = 0;
 
-        for (size_t i = 0; i < old->n + ELEMENTSOF(strangers); i++)
+        for (size_t i = 0; i < old->n + ELEMENTSOF(outsiders); i++)
                 for (size_t k = 0; k <= old->n; k++) {
-                        const char *who = i < old->n ? old->nodes[i].value : strangers[i - old->n],
-                                   *target = k < old->n ? old->nodes[k].value : STRANGER;
+                        const char *who = i < old->n ? old->nodes[i].value : outsiders[i - old->n],
+                                   *target = k < old->n ? old->nodes[k].value : OUTSIDER;
                         char source[64];
                         Requester requester;
 
