@@ -60,10 +60,10 @@ int address_resolve(const char *host, uint16_t port, uint64_t deadline, Address 
                 return -errno;
         child = fork();
         if (child == 0) {
-                /* A static program must not load other modules: they belong to the guest's libc. */
+                /* A static binary must not load the NSS modules of the guest's libc. */
                 (void) __nss_configure_lookup("hosts", "files dns");
                 found.n = lookup(host, port, 0, found.addresses);
-                _exit(write(pipes[1], &found, sizeof(found)) < 0); /* the pipe has room */
+                _exit(write(pipes[1], &found, sizeof(found)) < 0); /* fits in the pipe buffer */
         }
         r = child < 0 ? -errno : 0;
         (void) close(pipes[1]);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Makes socket addresses from what users write, and connects to them. */
+/* Resolves host names and connects to socket addresses, with deadlines. */
 
 #include "base.h"
 
@@ -12,7 +12,7 @@
 
 enum {
         ADDRESSES_MAX = 16,
-        VSOCK_CID_HOST = 2, /* 0 is the hypervisor, 1 is this machine itself */
+        VSOCK_CID_HOST = 2, /* 0 is the hypervisor, 1 is loopback */
         VSOCK_PORT_UNSIGNED = 929,
         VSOCK_PORT_RESERVED_MAX = 1023, /* only root can listen on ports up to this one */
 };
@@ -27,10 +27,9 @@ typedef union Address {
 
 socklen_t address_size(const Address *a);
 
-/* Finds up to ADDRESSES_MAX addresses for "10.0.0.1", "fe80::1%eth0" or "host", in the order of the
- * resolver. getaddrinfo(3) has no time limit, so a child process looks up names and is killed at
- * the deadline. Returns the number of addresses, -ENOENT for an unknown name, -ETIMEDOUT, or
- * another negative errno. */
+/* Resolves "10.0.0.1", "fe80::1%eth0" or "host", keeping the resolver's order. getaddrinfo(3) has no timeout, so names
+ * are resolved in a child that is killed at the deadline. Returns the number of addresses, -ENOENT for an unknown name,
+ * -ETIMEDOUT, or another negative errno. */
 int address_resolve(const char *host, uint16_t port, uint64_t deadline, Address ret[static ADDRESSES_MAX]);
 
 Address address_vsock(unsigned cid, unsigned port);

@@ -54,7 +54,7 @@ static void accept_callback(Callbacks *c, const RequestSpec *spec) {
         int fd = accept4(c->listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
 
         if (fd < 0)
-                return; /* the caller has gone, or we lack resources: poll() reports the next one */
+                return; /* aborted connection or no resources: poll() reports the next one */
         if (s->fd >= 0)
                 drop(c, s, "too many callers");
         *s = (Callback){ .fd = fd };
@@ -64,7 +64,7 @@ static void accept_callback(Callbacks *c, const RequestSpec *spec) {
                 drop(c, s, "it does not listen");
 }
 
-/* True when this caller proved that it has the key. */
+/* Returns true once the peer has authenticated. */
 static bool read_proof(Callbacks *c, Callback *s, const Sent *sent) {
         ssize_t n = read(s->fd, s->proof + s->n, sizeof(s->proof) - s->n);
 
@@ -85,7 +85,7 @@ static bool read_proof(Callbacks *c, Callback *s, const Sent *sent) {
 
 bool callbacks_wait(Callbacks *c, const RequestSpec *spec, const Sent *sent, uint64_t until, int *ret_fd,
         Handshake *ret_client) {
-        /* Look at the clock each time: endless callers must not keep us from sending again. */
+        /* Check the time in each iteration, so that a connection flood cannot prevent retransmission. */
         while (now_monotonic() < until) {
                 struct pollfd fds[1 + CALLBACKS_MAX] = { { .fd = c->listener, .events = POLLIN } };
 

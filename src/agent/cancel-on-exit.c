@@ -7,7 +7,7 @@
 #include <signal.h>
 #include <sys/wait.h>
 
-/* Closes our output, among others: its reader must not wait for the child. */
+/* Also closes stdout and stderr: their reader must not have to wait for the child. */
 static void close_all_but(int a, int b) {
         unsigned low = (unsigned) (a < b ? a : b), high = (unsigned) (a < b ? b : a);
 

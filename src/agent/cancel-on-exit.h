@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Sends a last message to the host, even if this process is killed while it waits for an answer. A
- * child process stands by and sends the message then. Pacemaker sends SIGKILL to the process group
- * of an agent that takes too long, so the child has its own group. */
+/* Cancels a pending request from a child process, even if the agent is killed while it waits for the reply. Pacemaker
+ * sends SIGKILL to the process group of an agent that times out, so the child has its own group. */
 
 #include "base.h"
 
@@ -12,13 +11,12 @@
 typedef struct CancelOnExit {
         void (*cancel)(void *userdata);
         void *userdata;
-        pid_t child; /* negative: there is no child, so this process has to send the message */
-        int fd; /* a pipe to the child; when this process ends, it is closed */
+        pid_t child; /* negative: no child, so this process has to call cancel() */
+        int fd; /* pipe to the child, which sees EOF when this process exits */
 } CancelOnExit;
 
-/* say() is called at most once, in this process or the child. It must return soon, and may use no
- * descriptor except `fd`. */
+/* cancel() runs at most once, in this process or the child. It must return soon and use no descriptor but `fd`. */
 void cancel_on_exit_setup(CancelOnExit *w, int fd, void (*cancel)(void *userdata), void *userdata);
 
-/* If the message is needed, returns after say() has returned. Otherwise returns at once. */
+/* If `needed`, waits until cancel() has run. Otherwise returns at once. */
 void cancel_on_exit_finish(CancelOnExit *w, bool needed);

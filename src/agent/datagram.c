@@ -56,7 +56,7 @@ static int open_socket(const Address *source, unsigned ifindex) {
                 ready = setsockopt(fd, IPPROTO_IPV6, IPV6_MULTICAST_IF, &ifindex, sizeof(ifindex)) >= 0 &&
                         setsockopt(fd, IPPROTO_IPV6, IPV6_MULTICAST_HOPS, &ttl, sizeof(ttl)) >= 0;
         }
-        /* New hosts accept a datagram only from the address that the datagram names. */
+        /* fence-virt hosts require the source address to match the callback address in the packet. */
         if (!ready || bind(fd, &from.any, address_size(&from)) < 0)
                 return -errno;
         return TAKE(fd, -1);

@@ -13,16 +13,14 @@ enum {
         MULTICAST_TTL = 2,
 };
 
-/* Finds the local addresses that a host may be able to call, of all interfaces that are up. They
- * include 127.0.0.1, but not ::1, and no link-local IPv6 addresses, because the packet has no room
- * for their scope. Returns the number of addresses or negative errno. */
+/* Lists the possible callback addresses of all interfaces that are up. Includes 127.0.0.1, but neither ::1 nor
+ * link-local IPv6 addresses (the packet has no scope field). Returns their number or a negative errno. */
 int datagram_sources(int family, Address ret[static SOURCES_MAX], unsigned ret_ifindex[static SOURCES_MAX]);
 
 /* True if datagram_sources() may list this address for this family. */
 bool datagram_source_is_usable(const Address *a, int family);
 
-/* Sends a signed packet from `source`, through the interface of that address, and adds the packet
- * to *sent. Hosts call back to `source`. */
+/* Sends a signed packet from the callback address `source` through its interface, and adds it to *sent. */
 int datagram_send(const RequestSpec *spec, const Request *request, const Address *group,
         const Address *source, unsigned ifindex, Sent *sent);
 

@@ -12,15 +12,15 @@
 #include <sys/ioctl.h>
 
 #define VSOCK_DEVICE "/dev/vsock"
-/* A host is on the same machine, so it answers at once. */
+/* The host is on the same physical machine, so it replies at once. */
 #define VSOCK_USEC_MAX  USEC_PER_SEC
 #define DEVICE_USEC_MAX (2 * USEC_PER_SEC)
-/* But its fencing may be restarting just now. */
+/* Allows for a restart of the host's fencing services. */
 #define RESTART_USEC_MAX (10 * USEC_PER_SEC)
 
 enum { CID_GUEST_MIN = 3 };
 
-/* The port exists only for fencing, so it is the right way even if the host is away now. */
+/* The port exists only for fencing, so use it even if the host is not connected at the moment. */
 static bool detect_port(Options *o, uint64_t deadline) {
         char path[DEVICE_PATH_MAX];
 
@@ -30,7 +30,7 @@ static bool detect_port(Options *o, uint64_t deadline) {
         return true;
 }
 
-/* Most machines have a second serial port, but few have a host behind it. So ask. */
+/* Most guests have a second serial port, but few have a listener behind it, so probe it. */
 static bool detect_device_within(Options *o, uint64_t deadline, uint64_t limit_usec) {
         uint64_t now = now_monotonic(), half = (deadline > now ? deadline - now : 0) / 2;
         Options probe = *o;
@@ -52,7 +52,7 @@ static bool wait_for_device(Options *o, uint64_t deadline) {
         return detect_device_within(o, deadline, RESTART_USEC_MAX);
 }
 
-/* Without its own vsock device, a machine would reach itself, and any of its users could answer. */
+/* Without a vsock device the connection would loop back, and any local user could reply. */
 static bool is_vsock_guest(void) {
         _cleanup_close_ int fd = open(VSOCK_DEVICE, O_RDONLY | O_CLOEXEC);
         unsigned cid;
@@ -69,8 +69,8 @@ static bool host_accepts(unsigned port, uint64_t deadline) {
         return fd >= 0;
 }
 
-/* Older hosts only have the port for signed requests. Take this way even without a key: the request
- * then fails with a message that says what to do. */
+/* Older hosts listen only on the port for signed requests. Select vsock even without a key: the request then fails with
+ * a message that names the remedy. */
 static bool detect_vsock(Options *o, uint64_t deadline) {
         unsigned port = vsock_port(o, o->has_key_file);
 
@@ -81,7 +81,7 @@ static bool detect_vsock(Options *o, uint64_t deadline) {
         return true;
 }
 
-/* Nothing tells whether a host listens. A machine that has a key was given the key for this. */
+/* Multicast cannot be probed. Assume that a guest with a key is meant to use it. */
 static bool detect_multicast(Options *o, uint64_t deadline) {
         if (!o->has_key_file)
                 return false;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Finds a way to the host if no option names one. */
+/* Detects the transport if no option selects one. */
 
 #include "options.h"
 
@@ -10,15 +10,15 @@
 
 typedef struct TransportProbe {
         const char *name;
-        const char *missing; /* what this machine lacks if take() returns false, or NULL if that was said */
-        /* Sets the options as a user would, or returns false if this machine lacks the way. */
+        const char *missing; /* for the error message; NULL if an earlier probe covers it */
+        /* Sets the options that select the transport, or returns false if it is unavailable. */
         bool (*detect)(Options *o, uint64_t deadline);
 } TransportProbe;
 
-/* The documented order: virtio port, serial device, vsock, multicast. If there is none, a host may
- * still come back to the serial device. */
+/* In the documented order: virtio port, serial device, vsock, multicast, then the serial device with a longer
+ * timeout. */
 extern const TransportProbe discover_probes[];
 extern const size_t discover_n_probes;
 
-/* Takes the first way that this machine has. NULL if there is none; then *o is unchanged. */
+/* Returns the first probe that succeeds, or NULL with *o unchanged. */
 const TransportProbe *discover(const TransportProbe *probes, size_t n, Options *o, uint64_t deadline);

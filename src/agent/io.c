@@ -34,7 +34,7 @@ static int wait_for(int fd, short events, uint64_t deadline) {
 
         if (r <= 0)
                 return r < 0 ? r : -ETIMEDOUT;
-        /* A virtio port whose host is away reports POLLHUP at once, each time. */
+        /* A virtio port reports POLLHUP continuously while its host side is disconnected. */
         return p.revents & events ? 0 : -ECONNRESET;
 }
 
@@ -60,7 +60,7 @@ int io_write(int fd, const void *data, size_t size, uint64_t deadline) {
 }
 
 ssize_t io_read_some(int fd, void *buffer, size_t size, uint64_t deadline) {
-        /* Look at the clock also while data arrives: a serial line may never be silent. */
+        /* Check the deadline even while data arrives: a serial line may never go quiet. */
         while (now_monotonic() < deadline) {
                 ssize_t n = read(fd, buffer, size);
                 int r;
@@ -97,7 +97,7 @@ void io_keep_alive(int fd) {
         } options[] = {
                 { SOL_SOCKET, SO_KEEPALIVE, 1 }, { IPPROTO_TCP, TCP_KEEPIDLE, 1 },
                 { IPPROTO_TCP, TCP_KEEPINTVL, 1 },
-                { IPPROTO_TCP, TCP_KEEPCNT, 127 }, /* the maximum: wait for an absent host */
+                { IPPROTO_TCP, TCP_KEEPCNT, 127 }, /* the maximum, to outlast a host reboot */
         };
 
         for (size_t i = 0; i < ELEMENTSOF(options); i++)

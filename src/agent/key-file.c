@@ -48,15 +48,14 @@ int key_file_find(const KeySearchPath *search, char **ret) {
         return *ret ? 1 : -ENOMEM;
 }
 
-/* systemd sets the mode of credentials, and nobody can change it. */
+/* systemd sets the mode of credentials, and the user cannot change it. */
 static bool is_credential(const char *path) {
         static const char directory[] = "/run/credentials/";
 
         return strncmp(path, directory, strlen(directory)) == 0;
 }
 
-/* The hypervisor guarantees which machine is at the other end of a vsock, but not which user. Any
- * user of the host could take a free port that is not reserved for root. */
+/* vsock identifies the peer machine, but not the user: any user on the host can bind an unprivileged port. */
 static int check_keyless(const Options *o) {
         if (o->cid != VSOCK_CID_HOST)
                 return log_error_errno(ENOKEY,
@@ -71,7 +70,7 @@ static int check_keyless(const Options *o) {
         return 0;
 }
 
-/* Accepts a key that others may read: fence_xvm did, and dd makes key files with mode 0644. */
+/* Accepts a world-readable key, as Debian's fence_xvm does: dd creates key files with mode 0644. */
 int key_file_load(const Options *o, AuthKey **ret) {
         _cleanup_close_ int fd = open(o->key_file, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
         struct stat st;

@@ -6,8 +6,7 @@
 #include "auth.h"
 #include "options.h"
 
-/* The name of the credential (systemd.exec(5), systemd-creds(1)), and the directory for credentials
- * of the whole system. systemd also puts credentials there that the hypervisor passes by SMBIOS. */
+/* The credential's name (systemd.exec(5)), and the directory of system credentials, including those from SMBIOS. */
 #define KEY_CREDENTIAL         "fence-virt.key"
 #define KEY_SYSTEM_CREDENTIALS "/run/credentials/@system"
 
@@ -18,14 +17,12 @@ typedef struct KeySearchPath {
         const char *file;
 } KeySearchPath;
 
-/* The places of this process. One string belongs to the environment. */
+/* The search path of this process. service_credentials points into the environment. */
 KeySearchPath key_search_path(void);
 
-/* Finds the first file that exists, or whose absence cannot be confirmed. Does not check the key:
- * if the first key is invalid, the agent must fail and not use another key. Returns 1 and a path to
- * be freed, 0 if there is no file, or -ENOMEM. */
+/* Finds the first file that exists or cannot be shown to be absent. Does not validate it: an invalid key must be an
+ * error, not a reason to try the next. Returns 1 and a path to free, 0 if there is none, or -ENOMEM. */
 int key_file_find(const KeySearchPath *search, char **ret);
 
-/* Reads the key file that the options name, or logs why not. Returns 0 and leaves *ret alone if
- * there is no file and the chosen transport works without a key. */
+/* Loads o->key_file, logging errors. Returns 0 with *ret unchanged if it is absent and the transport needs no key. */
 int key_file_load(const Options *o, AuthKey **ret);

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* The fence agent, installed as fence_virt and fence_xvm. */
+
 #include "discover.h"
 #include "io.h"
 #include "key-file.h"
@@ -35,7 +37,7 @@ static void print_records(const ReplyParser *rp) {
                         rp->records[i].state == 1 ? "on" : "off");
 }
 
-/* Prints the answer, and returns the exit status. */
+/* Prints the result and returns the exit status. */
 static int report(const ReplyParser *rp) {
         static const struct {
                 int status;
@@ -58,7 +60,7 @@ static int report(const ReplyParser *rp) {
         return outcomes[rp->verdict].status;
 }
 
-/* Often the cluster's host map has a wrong name. Then the names that the host shows to this guest help. */
+/* A wrong name in pcmk_host_map is a common cause, so list the domains that this guest can see. */
 static void log_visible_domains(const Transport *t, const RequestSpec *spec) {
         _cleanup_(reply_parser_done) ReplyParser list = {};
         char names[512] = "";
@@ -79,7 +81,7 @@ static void log_visible_domains(const Transport *t, const RequestSpec *spec) {
                         n < sizeof(names) ? "" : "...");
 }
 
-/* The host says only "failed" or "denied", and has a record of the reason. */
+/* The reply is only "failed" or "denied"; the reason is in the host's journal. */
 static void log_hint(const Transport *t, const RequestSpec *spec) {
         bool has_target = action_has_target(spec->action);
 
@@ -90,8 +92,7 @@ static void log_hint(const Transport *t, const RequestSpec *spec) {
                 log_visible_domains(t, spec);
 }
 
-/* The default key file may be missing, because a device may be configured before its guests. A key
- * that was found must be valid, and a key that was named must also exist. */
+/* The default key may be absent (a device can be configured before its guests). Any other key must be valid. */
 static int validate(const Options *o) {
         _cleanup_(auth_key_freep) AuthKey *key = NULL;
         const Transport *t = transport_choose(o);
@@ -121,7 +122,7 @@ static int run_request(Options *o) {
         const Transport *t;
         RequestSpec spec;
 
-        /* Report mistakes at once, and not after the delay. */
+        /* Report configuration errors before the delay. */
         if (!transport_choose(o) && !discover(discover_probes, discover_n_probes, o, deadline)) {
                 log_no_transport(o);
                 return EXIT_NO_REPLY;
@@ -130,7 +131,7 @@ static int run_request(Options *o) {
         if (t->key != KEY_UNUSED && (options_check(o) > 0 || key_file_load(o, &key) < 0))
                 return EXIT_FAILURE;
         delay_began = now_monotonic();
-        /* If both halves of a cluster fence each other, the delay decides who wins. */
+        /* The delay decides the winner of a fence race. */
         if (action_changes_power(o->action))
                 (void) io_poll(NULL, 0, delay_began + o->delay_sec * USEC_PER_SEC);
         log_debug("Asking by %s: %s %s, for up to %u s", t->name, action_to_string(o->action),
@@ -173,7 +174,7 @@ static int run(Options *o) {
         return o->task == TASK_VALIDATE ? validate(o) : run_request(o);
 }
 
-/* Fails if the output was not written, for instance because its reader has gone. */
+/* Fails if the output could not be written, for instance to a closed pipe. */
 static int finish(int status) {
         if (fflush(stdout) == 0 && !ferror(stdout))
                 return status;

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-# One program under two names. libcrypto.a, if there is one, instead of the shared library: the agent needs three hash
-# functions of it, and loading the library takes longer than all that the agent does.
+# One program under two names. Prefer libcrypto.a: the agent needs only its digests, and loading the shared library
+# takes longer than the rest of a run.
 libcrypto_static = dependency('libcrypto', static: true, required: get_option('static-agent'))
 libcrypto_agent = libcrypto_static.found() ? libcrypto_static : libcrypto
 
@@ -13,7 +13,7 @@ libagent = static_library('agent', 'address.c', 'reply-parser.c', 'retry.c', 'ca
 agent_dep = declare_dependency(link_with: libagent, dependencies: [shared_dep, libcrypto_agent],
         include_directories: include_directories('.'))
 
-# One file for guests with any Linux. Sanitizers need the shared libraries.
+# A static binary runs on any distribution. Sanitizers need the shared libraries.
 agent_link_args = ['-static-pie']
 if get_option('b_sanitize') != 'none' or not libcrypto_static.found() or not cc.links(
                 'int main(void) { return 0; }', args: agent_link_args, name: 'static programs')

@@ -1,17 +1,16 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The table of options. Only options*.c, usage.c and their tests use it. */
+/* The option table, private to options*.c, usage.c and their tests. */
 
 #include "options.h"
 
-/* Rows that are not used are empty. */
+/* Unused rows are zero. */
 enum { OPTIONS_MAX = 24 };
 
 typedef struct OptionRow OptionRow;
 
-/* Sets an option, or logs what is wrong with `value` and returns a negative errno. `value` may be
- * NULL for an option without argument. */
+/* Sets an option, or logs an error and returns a negative errno. `value` may be NULL if it takes no argument. */
 typedef int OptionParser(const OptionRow *row, const char *value, Options *o);
 
 struct OptionRow {
@@ -32,7 +31,7 @@ struct OptionRow {
 
 extern const OptionRow option_rows[OPTIONS_MAX];
 
-/* Find an option of a program by its letter, or by its name or alias in upper or lower case. */
+/* Look up a program's option by letter, or case-insensitively by name or alias. */
 const OptionRow *option_by_letter(const Program *p, int letter);
 const OptionRow *option_by_name(const Program *p, const char *name);
 

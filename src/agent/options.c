@@ -63,7 +63,7 @@ static char *strip(char *s) {
         return s;
 }
 
-/* Names that Pacemaker and old cluster managers add, and that agents ignore. */
+/* Parameters that Pacemaker and older cluster managers add, and that agents ignore. */
 static bool is_ignored(const char *name) {
         static const char *const names[] = { "nodename", "self", "agent" };
 

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* What the agent is asked to do. The command line, standard input, the help and the metadata all
- * read one table in options-table.c. */
+/* The agent's options. Parsing, help and metadata are all driven by the table in options-table.c. */
 
 #include "action.h"
 #include "base.h"
@@ -55,17 +54,16 @@ const Program *program_by_path(const char *path);
 /* Sets every option to its default. */
 void options_init(Options *o, const Program *program);
 
-/* The functions that return `unsigned` log every mistake, and return the number of mistakes. */
+/* The functions that return `unsigned` log every error and return the number of errors. */
 unsigned options_parse_arguments(Options *o, int argc, char *argv[]);
 
-/* Reads lines of "name=value", and changes `text`. Unknown names are logged, but are no mistakes,
- * because Pacemaker adds names of its own. */
+/* Parses "name=value" lines in place. Unknown names are only logged, because Pacemaker adds its own. */
 unsigned options_parse_input(Options *o, char *text);
 
-/* Checks the options together, for instance whether the action needs a domain. */
+/* Checks combinations of options, for instance that an action has the domain it needs. */
 unsigned options_check(const Options *o);
 
-/* Print the help of -h, and the second half of it, which explains standard input. */
+/* Print the -h text, and only its second half, which describes standard input. */
 void options_print_usage(const Program *p, FILE *f);
 void options_print_input_usage(const Program *p, FILE *f);
 

@@ -64,12 +64,12 @@ static void complete(ReplyParser *rp, Verdict verdict) {
         rp->state = PARSER_COMPLETE;
 }
 
-/* fence_virtd's backend cpg ends a good list with REPLY_FAILURE. It knows no tags. */
+/* fence_virtd's cpg backend, which never sends a tag, terminates a valid list with REPLY_FAILURE. */
 static bool list_is_good(const ReplyParser *rp) {
         return rp->reply == REPLY_SUCCESS || (rp->reply == REPLY_FAILURE && !rp->tagged);
 }
 
-/* The answer has arrived completely, and its tag is right if it has one. */
+/* Called once the reply is complete and its tag, if any, is verified. */
 static void evaluate(ReplyParser *rp) {
         bool list = rp->action == ACTION_LIST;
 

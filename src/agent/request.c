@@ -13,7 +13,7 @@ int request_build(const RequestSpec *spec, Request *ret) {
                 r.flags |= WIRE_FLAG_FX2;
         if (spec->key && auth_key_is_fx2_only(spec->key))
                 r.hash = HASH_FX2;
-        if (o->target && spec->action != ACTION_LIST) /* a list is about no domain, nor is its record */
+        if (o->target && spec->action != ACTION_LIST) /* a list has no target, also in the journal */
                 memcpy(r.target, o->target, strnlen(o->target, WIRE_TARGET_MAX));
         if (spec->seqno)
                 memcpy(r.seqno, spec->seqno, sizeof(r.seqno));

@@ -6,24 +6,23 @@
 
 #include <string.h>
 
-/* An answer to a further question helps, but nobody needs it. */
+/* Follow-up requests are optional, so their timeout is short. */
 #define FOLLOW_UP_USEC_MAX (5 * USEC_PER_SEC)
 
-/* The pause between two tries doubles each time. */
+/* Exponential back-off between attempts. */
 #define PAUSE_USEC_MIN (100 * USEC_PER_MSEC)
 #define PAUSE_USEC_MAX USEC_PER_SEC
 
-/* If a host only hangs up for this long, it refuses. Orders get more time: somebody may be
- * upgrading the host. */
+/* How long to retry a host that keeps disconnecting. Power actions get longer, to outlast a host upgrade. */
 #define RETRY_POWER_USEC (5 * USEC_PER_SEC)
 #define RETRY_QUERY_USEC USEC_PER_SEC
-/* A host that refuses hangs up within this time. Later, it has worked on the request. */
+/* A host that rejects a request disconnects within this time. A later disconnect means that it was processing it. */
 #define REJECT_USEC USEC_PER_SEC
 
 typedef struct Backoff {
-        RetryClass retry; /* the same for all tries since `since` */
+        RetryClass retry; /* the same for all attempts since `since` */
         uint64_t since;
-        uint64_t pause; /* after the last try */
+        uint64_t pause; /* after the last attempt */
         bool logged;
 } Backoff;
 
@@ -33,7 +32,7 @@ static uint64_t retry_timeout(Action action, RetryClass retry) {
         return action_changes_power(action) ? RETRY_POWER_USEC : RETRY_QUERY_USEC;
 }
 
-/* Decides after a try that began at `began` and brought no answer. */
+/* Called after each attempt, which started at `began`. */
 static bool should_retry(Backoff *t, const RequestSpec *spec, const ReplyParser *rp, uint64_t began) {
         uint64_t now = now_monotonic();
         bool worked = (rp->retry == RETRY_DISCONNECTED || rp->retry == RETRY_IN_DOUBT) &&
@@ -61,7 +60,7 @@ static void wait_for_next(Backoff *t, const RequestSpec *spec, const ReplyParser
 }
 
 static void retry_loop(const Transport *t, const RequestSpec *spec, ReplyParser *ret) {
-        char lost[sizeof(ret->reason)] = ""; /* why a host that had the request did not answer */
+        char lost[sizeof(ret->reason)] = ""; /* the last error after a host may have received the request */
         bool fresh = true;
         RequestSpec again = *spec;
         Backoff backoff = {};
@@ -79,7 +78,7 @@ static void retry_loop(const Transport *t, const RequestSpec *spec, ReplyParser 
                 if (!should_retry(&backoff, spec, ret, began))
                         break;
                 wait_for_next(&backoff, spec, ret);
-                /* fence_virtd hangs up if it has just answered a request with the same number. */
+                /* fence_virtd disconnects if it has just answered a request with the same sequence number. */
                 fresh = ret->retry == RETRY_IN_DOUBT;
         }
         if (ret->retry != RETRY_NEVER && lost[0])

@@ -1,24 +1,20 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
+/* Retries requests while a host is rebooting or restarting its services. */
+
 #include "transport.h"
 
-/* Asks a host until it answers, or until the deadline. A host that boots or restarts its services
- * is back in a moment.
+/* Retries until the host replies or the deadline passes. The caller frees *ret with reply_parser_done().
  *
- * - "reboot" is sent again only if the host cannot have begun it, or will recognise the request.
- *   Otherwise the domain would reboot twice.
- * - A host that refuses a request hangs up each time. So a host that only hangs up is asked for a
- *   few seconds, and so is a host that cannot be reached if the question is about the host itself.
+ * - "reboot" is resent only if the host cannot have started it or will detect the duplicate.
+ * - A host rejects a request by disconnecting, so repeated disconnects are retried for a few seconds only. The same
+ *   limit applies to an unreachable host if the action has no target domain.
  *
- * After a successful "off" without a tag, the agent also asks for the status. If the domain is
- * still on, the "off" has failed: old hosts say "off" without proof. No other status counts,
- * because a host may forbid the question, or may no longer know the domain. An answer with a tag
- * comes from a new host, which gives proof. There, "on" could mean that somebody has rightly
- * started the domain again.
- *
- * The caller frees *ret with reply_parser_done(). */
+ * fence_virtd confirms "off" without proof, so an untagged success is followed by "status", and becomes a failure if
+ * the domain is still on. Other results are ignored: the host may deny "status" or no longer know the domain. A tagged
+ * reply comes from fence-virt, which has proof; there, "on" could be a legitimate restart. */
 void request_with_retry(const Transport *t, const RequestSpec *spec, ReplyParser *ret);
 
-/* Asks the same host once more, for up to five seconds. The caller frees *ret with reply_parser_done(). */
+/* Sends one more request, with a timeout of at most 5 s. The caller frees *ret with reply_parser_done(). */
 void request_follow_up(const Transport *t, const RequestSpec *spec, Action action, ReplyParser *ret);

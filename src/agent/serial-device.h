@@ -25,16 +25,14 @@ typedef struct SerialDevice {
 /* Parses a text like "115200,8N1". Returns 0 or -EINVAL. `ret` may be NULL. */
 int serial_line_parse(const char *text, SerialLine *ret);
 
-/* Finds the device of the virtio port with this name, for example /dev/vport1p1. `sysfs` is
- * VIRTIO_PORTS_DIR, except in tests. Returns 0 or -ENOENT. */
+/* Finds a virtio port's device, such as /dev/vport1p1, by name. `sysfs` is VIRTIO_PORTS_DIR. Returns 0 or -ENOENT. */
 int virtio_port_find(const char *sysfs, const char *name, char ret[static DEVICE_PATH_MAX]);
 
-/* Turns o->device into a path. o->device may be the name of a virtio port, a path in
- * /dev/virtio-ports (also without udev, which makes this directory), or the path of a device. */
+/* Resolves o->device: a virtio port name, a path in /dev/virtio-ports (works without udev), or a device path. */
 void serial_device_find(const Options *o, const char *sysfs, char ret[static DEVICE_PATH_MAX]);
 
-/* Opens o->device for this process alone, because two agents would read each other's answers.
- * Returns -EBUSY if another agent has it until the deadline. Makes a tty raw, and empties it. */
+/* Opens o->device exclusively, because two agents would read each other's replies. Returns -EBUSY if it stays in use
+ * until the deadline. Puts a tty in raw mode and flushes it. */
 int serial_device_open(const Options *o, uint64_t deadline, SerialDevice *ret);
 
 /* Discards unsent output, because close() would wait for it. */

@@ -4,14 +4,14 @@
 
 #include <string.h>
 
-/* The byte after a false magic whose end is the beginning of the real magic: "abbabba". */
+/* The byte that follows a false magic which overlaps the real one: "abbabba". */
 enum { SECOND_OF_MAGIC = 0x62 };
 
 void serial_reader_start(SerialReader *r, ReplyParser *parser) {
         *r = (SerialReader){ .parser = parser };
 }
 
-/* Looks at the last five bytes each time, so that no bytes in front of a magic can hide it. */
+/* Uses a sliding window of five bytes, so that preceding noise cannot hide the magic. */
 static void feed_frame(SerialReader *r, uint8_t byte) {
         uint8_t reply;
 

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Finds a host's answer in the bytes from a serial line. Anything may precede the magic, and lists
- * have no frame. Does no I/O. */
+/* Extracts the reply from a serial byte stream, skipping noise before the magic. List records are unframed. No I/O. */
 
 #include "reply-parser.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* "115200,8N1" */
+/* Parses serial line settings such as "115200,8N1". */
 
 #include "serial-device.h"
 

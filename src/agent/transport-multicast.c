@@ -13,9 +13,9 @@
 #define GROUP_V4 "225.0.0.12"
 #define GROUP_V6 "ff05::3:1"
 
-/* The host that runs the domain calls back at once. The other hosts wait for this time first. */
+/* The host that runs the domain calls back at once; other hosts delay their callback by this time. */
 #define REPLY_DELAY_USEC USEC_PER_SEC
-/* After a host without the domain has answered, other hosts are heard for this time. */
+/* How long to keep trying other hosts when one that lacks the domain has replied. */
 #define OTHERS_USEC (10 * USEC_PER_SEC)
 
 static void group_address(const Options *o, Address *ret) {
@@ -34,8 +34,7 @@ static void group_address(const Options *o, Address *ret) {
         *ret = a;
 }
 
-/* Waits while another agent uses the port. Another port will not do, because the guest's firewall
- * may block it. */
+/* Waits while another agent uses the port. The guest's firewall may block any other port. */
 static int listen_when_free(Callbacks *c, const RequestSpec *spec, int family) {
         int r;
 
@@ -57,7 +56,8 @@ static void fail_unanswered(const Callbacks *c, int send_error, ReplyParser *ret
                 reply_parser_fail(ret, VERDICT_FAILED, "Timed out waiting for response");
 }
 
-/* Asks until a host has answered. False if no host did; then *ret says why. */
+/* Retransmits until a host has authenticated, then reads its reply. Returns false, with the error in *ret, if none
+ * did. */
 static bool wait_for_host(const RequestSpec *spec, const Request *request, const Address *group, Sent *sent,
         ReplyParser *ret) {
         _cleanup_(callbacks_done) Callbacks callbacks;
@@ -85,7 +85,7 @@ static bool wait_for_host(const RequestSpec *spec, const Request *request, const
         return false;
 }
 
-/* After a refused order, the domain may still run on a host that is restarting its services. */
+/* After a delayed failure, the domain may still be running on a host that is restarting its services. */
 static bool may_be_elsewhere(const RequestSpec *spec, const ReplyParser *a, uint64_t began) {
         uint64_t now = now_monotonic();
 

@@ -10,14 +10,12 @@
 
 #include <string.h>
 
-/* If nothing arrives for this time, the line is silent. */
+/* The line is considered idle after this time without input. */
 #define QUIET_USEC (50 * USEC_PER_MSEC)
-/* A host that was restarted has forgotten our request. A host that works on the request recognises
- * the same frame. */
+/* A restarted host has lost the request; a host that is still processing it detects the duplicate frame. */
 #define RETRANSMIT_USEC  (2 * USEC_PER_SEC)
 #define CONNECT_USEC_MAX (4 * USEC_PER_SEC)
-/* The part of the timeout that is kept to withdraw a request. New hosts answer that within a tenth
- * of a second. */
+/* The part of the timeout reserved for cancelling the request. fence-virt hosts acknowledge within 100 ms. */
 #define CANCEL_USEC_MAX (500 * USEC_PER_MSEC)
 
 enum { N_NULL = 2 };
@@ -26,14 +24,13 @@ typedef struct SerialSession {
         int fd;
         uint64_t deadline;
         uint64_t retransmit_usec;
-        bool reconnects; /* a host that leaves may come back; never true for a socket */
-        bool disconnected; /* the kernel reports that nobody is at the other end */
+        bool reconnects; /* the host may reconnect after a hangup; never true for a socket */
+        bool disconnected; /* the kernel reports that the host side is not connected */
         bool got_reply; /* a reply of any kind has arrived */
-        bool synchronising; /* "null" was asked, which fails: other replies are older */
+        bool synchronising; /* "null" is pending and always fails, so any other reply is stale */
 } SerialSession;
 
-/* If this error says that the host is away, and the host may come back, waits for the host and
- * returns 0. Otherwise returns the error. A tty that was hung up fails with EIO. */
+/* Waits for the host to reconnect if `error` is a hangup (EIO on a tty) and it can. Otherwise returns `error`. */
 static int wait_for_host(SerialSession *s, int error) {
         if ((error != -ECONNRESET && error != -EIO) || !s->reconnects)
                 return error;
@@ -53,7 +50,7 @@ static int wait_for_host(SerialSession *s, int error) {
         return -ETIMEDOUT;
 }
 
-/* Discards input until the line is silent. */
+/* Discards input until the line is idle. */
 static int drain(SerialSession *s) {
         uint8_t buffer[512];
         ssize_t n;
@@ -92,7 +89,7 @@ static void feed_byte(const SerialSession *s, SerialReader *reader, uint8_t byte
         serial_reader_start(reader, rp);
 }
 
-/* Reads the answer. -ETIMEDOUT: it is time to ask again. */
+/* Returns -ETIMEDOUT when it is time to retransmit. */
 static int read_reply(SerialSession *s, SerialReader *reader) {
         uint64_t until = min_usec(s->deadline, now_monotonic() + s->retransmit_usec);
 
@@ -111,7 +108,7 @@ static int read_reply(SerialSession *s, SerialReader *reader) {
         return 0;
 }
 
-/* Sends a request and reads its answer. Asks again when the host has come back, or is silent. */
+/* Sends a request and reads the reply. Retransmits after a reconnect or a timeout. */
 static int exchange(SerialSession *s, const RequestSpec *spec, ReplyParser *ret) {
         uint8_t frame[WIRE_SERIAL_SIZE];
         SerialReader reader;
@@ -129,7 +126,7 @@ static int exchange(SerialSession *s, const RequestSpec *spec, ReplyParser *ret)
                 r = wait_for_host(s, r);
                 if (r < 0 && (r != -ETIMEDOUT || now_monotonic() >= s->deadline))
                         return r;
-                if (ret->state != PARSER_CODE) { /* half a list: the rest will not come */
+                if (ret->state != PARSER_CODE) { /* discard a partial list */
                         reply_parser_done(ret);
                         reply_parser_start(ret, spec->action);
                         serial_reader_start(&reader, ret);
@@ -138,8 +135,7 @@ static int exchange(SerialSession *s, const RequestSpec *spec, ReplyParser *ret)
         }
 }
 
-/* Asks "null". The request has a new number each time, because fence_virtd does not answer a
- * request that it has just answered. */
+/* Uses a new sequence number each time, because fence_virtd ignores a request that it has just answered. */
 static int send_null(SerialSession *s, const RequestSpec *spec) {
         const RequestSpec null = { .options = spec->options, .action = ACTION_NULL };
         ReplyParser parser;
@@ -152,11 +148,9 @@ static int send_null(SerialSession *s, const RequestSpec *spec) {
         return r;
 }
 
-/* Makes sure that no older answer is under way. A reply does not say which request it answers, and
- * a host that was stuck may still answer an earlier agent. So the agent asks "null" before it asks
- * about a domain. "null" fails at once, and hosts answer requests in order. The agent asks twice,
- * because the first failure may be an older answer. It waits for each answer, because a host may
- * drop the first request when the second one arrives. */
+/* Flushes stale replies. Replies carry no request ID, and a host that was stuck may still answer an earlier agent.
+ * Hosts reply in order and "null" fails at once, so it serves as a barrier. It is sent twice because the first failure
+ * may itself be stale, and one at a time because a new request may supersede a pending one. */
 static int synchronise(SerialSession *s, const RequestSpec *spec) {
         int r = drain(s);
 
@@ -189,8 +183,8 @@ typedef struct Cancellation {
         uint64_t limit_usec;
 } Cancellation;
 
-/* Hosts only serve the newest request of a line, so "null" withdraws the one before. Waits for the
- * answer: it shows that the request has arrived, and would confuse the next agent. */
+/* Hosts serve only the newest request on a line, so "null" cancels the previous one. Its reply confirms delivery, and
+ * must not be left for the next agent. */
 static void cancel_request(void *userdata) {
         const Cancellation *w = userdata;
         SerialSession s = { .fd = w->line->fd,
@@ -200,8 +194,7 @@ static void cancel_request(void *userdata) {
         (void) send_null(&s, w->spec);
 }
 
-/* The host does not notice when the agent ends. Without the withdrawal, the host could act long
- * after the agent has reported a failure. */
+/* The host cannot see the agent exit. Unless cancelled, it could act long after the agent has reported failure. */
 static int exchange_or_cancel(SerialSession *s, const RequestSpec *spec, ReplyParser *ret) {
         uint64_t now = now_monotonic(), left = s->deadline > now ? s->deadline - now : 0;
         Cancellation w = { .line = s, .spec = spec, .limit_usec = min_usec(left / 8, CANCEL_USEC_MAX) };
@@ -220,7 +213,7 @@ static void run_session(SerialSession *s, const RequestSpec *spec, ReplyParser *
         int r = synchronise(s, spec);
 
         if (r >= 0) {
-                retry = RETRY_IN_DOUBT; /* an old host would not recognise the same request */
+                retry = RETRY_IN_DOUBT; /* fence_virtd would not detect a duplicate */
                 r = action_changes_power(spec->action) ? exchange_or_cancel(s, spec, ret)
                                                        : exchange(s, spec, ret);
         }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* A serial line: a tty, a virtio port, or a TCP connection that ends at the hypervisor (VM
- * channel). There is no authentication, because the hypervisor decides who is at the other end. */
+/* Serial transport: a tty, a virtio port, or a TCP connection that terminates in the hypervisor (VM channel). It is not
+ * authenticated, because the hypervisor controls what is at the other end. */
 
 #include "reply-parser.h"
 #include "request.h"
@@ -10,10 +10,9 @@
 void device_request(const RequestSpec *spec, ReplyParser *ret);
 void channel_request(const RequestSpec *spec, ReplyParser *ret);
 
-/* Holds one conversation over an open line, which stays the caller's. Sends the same frame again
- * when the host was away and comes back, and whenever the host was silent for `retransmit_usec`. */
+/* Runs one session on `fd`, which stays open. Retransmits after a reconnect, or after `retransmit_usec` without
+ * input. */
 void serial_session(int fd, const RequestSpec *spec, uint64_t retransmit_usec, ReplyParser *ret);
 
-/* True if a host answers "null" on q->options->device before the deadline. Otherwise restores the
- * settings of a tty. */
+/* Returns true if a host replies to "null" on the device before the deadline. Otherwise restores the tty settings. */
 bool device_answers(const RequestSpec *spec);

@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-/* Long enough for three SYN packets: the kernel repeats them after one second and after three. */
+/* Long enough for three SYNs: the kernel retransmits after 1 s and 3 s. */
 #define CONNECT_USEC_MAX (4 * USEC_PER_SEC)
 
 int stream_start(const RequestSpec *spec, Handshake *ret) {
@@ -97,7 +97,7 @@ void stream_session_unsigned(int fd, const RequestSpec *spec, ReplyParser *ret) 
                         spec->options->key_file);
         else if (r < 0)
                 fail_no_reply(ret, r);
-        /* fence_virtd does not listen on this port. New hosts recognise the same request. */
+        /* Only fence-virt listens on VSOCK_PORT_UNSIGNED, and it detects duplicates. */
         if (r < 0)
                 ret->retry = vsock_port(spec->options, false) == VSOCK_PORT_UNSIGNED ? RETRY_DISCONNECTED
                                                                                      : RETRY_IN_DOUBT;
@@ -113,7 +113,7 @@ static void fail_handshake(ReplyParser *rp, int error) {
         else
                 reply_parser_fail(
                         rp, VERDICT_FAILED, "Lost the connection to the host: %s", strerror(-error));
-        rp->retry = RETRY_DISCONNECTED; /* hosts do not act before we have proved that we have the key */
+        rp->retry = RETRY_DISCONNECTED; /* hosts do not act before the guest has authenticated */
 }
 
 void stream_session(int fd, const RequestSpec *spec, ReplyParser *ret) {
@@ -144,7 +144,7 @@ void stream_session(int fd, const RequestSpec *spec, ReplyParser *ret) {
         stream_finish(fd, spec, &client, ret);
 }
 
-/* Tries one address after the other. Each gets an equal share of the time that is left. */
+/* Tries the addresses in order, giving each an equal share of the remaining time. */
 static int connect_any(const Address *addresses, int n, uint64_t deadline) {
         int r = -EHOSTUNREACH;
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Prints the help and the metadata. Their layout and order are those of fence_virt 4.12, because
- * scripts compare them. */
+/* Prints the help and the metadata, in the layout and order of fence_virt 4.12 because scripts compare them. */
 
 #include "options-table.h"
 
@@ -11,7 +10,7 @@ enum { HELP_WIDTH = 55 };
 
 #define REBOOT_NOTE "NOTE: reboot-action does not power on nodes that are powered off."
 
-/* Breaks the text into lines of HELP_WIDTH, padded with blanks. The text begins in column 24. */
+/* Wraps the text into space-padded lines of HELP_WIDTH that start in column 24. */
 static void print_text(const char *text, FILE *f) {
         for (bool first = true; *text; first = false) {
                 int n = (int) strlen(text);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Our agent as it would be if it had never heard of FX2, against the same host: what tools/bench holds FX2 against. Three
- * functions of it are exchanged by the linker (--wrap, see ld(1)). */
+/* The agent without FX2, the baseline against which tools/bench measures FX2. Replaces three functions with ld
+ * --wrap. */
 
 #include "handshake.h"
 #include "transport.h"
@@ -25,10 +25,10 @@ int __wrap_request_build(const RequestSpec *spec, Request *ret) {
 void __wrap_handshake_start(
         Handshake *c, const AuthKey *key, HashType hash, const uint8_t random[static WIRE_FX2_RANDOM_SIZE]) {
         __real_handshake_start(c, key, hash, random);
-        c->challenge[0] ^= 0xff; /* no sentinel, and not what begins a packet either */
+        c->challenge[0] ^= 0xff; /* neither the FX2 sentinel nor the start of a packet */
 }
 
-/* An old agent cannot know. */
+/* A v1 agent cannot detect the FX2 mark. */
 bool __wrap_auth_is_host_challenge(const AuthKey *k, const uint8_t challenge[static WIRE_CHALLENGE_SIZE]) {
         return false;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Parameters on standard input. Whatever they say, what is taken is within its limits. */
+/* Fuzzes the parameters on standard input. Accepted values must be within their limits. */
 
 #include "log.h"
 #include "options-table.h"

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* What a host sends after authentication, with a tag and without, and what a serial line brings. The first byte is the
- * question. */
+/* Fuzzes the reply parser with tagged, untagged and serial input. The first byte selects the action. */
 
 #include "handshake.h"
 #include "serial-reader.h"
@@ -23,7 +22,7 @@ static void check_answer(const ReplyParser *a) {
                         utf8_is_printable((const uint8_t *) a->records[i].uuid, strlen(a->records[i].uuid)));
 }
 
-/* As stream_finish() cuts it up. */
+/* Feeds the input in the same chunks as stream_finish(). */
 static void fuzz_stream(Action action, const uint8_t *data, size_t size) {
         size_t used = 0, want;
         ReplyParser a;
@@ -42,8 +41,8 @@ static void start_tagged(ReplyParser *a, const AuthKey *k, const Fx2Transcript *
         reply_parser_expect_tag(a, k, t);
 }
 
-/* With the tag in the data: nobody guesses one. With the right one: what is believed is what would be without FX2, and no
- * byte of it before. */
+/* A tag taken from the input never verifies. With the correct tag, the result equals the untagged one, and is not
+ * visible before the tag. */
 static void fuzz_tagged(const AuthKey *k, Action action, const uint8_t *data, size_t size) {
         static const Fx2Transcript transcript = { { 1 } };
         uint8_t right[WIRE_MAC_SIZE];
@@ -77,7 +76,7 @@ static void fuzz_tagged(const AuthKey *k, Action action, const uint8_t *data, si
                 check_answer(&a);
         }
         if (plain.listed &&
-                plain.reply == REPLY_FAILURE) /* so fence_virtd ends a list, which knows no tags */
+                plain.reply == REPLY_FAILURE) /* accepted only from fence_virtd, which sends no tag */
                 check(a.verdict == VERDICT_FAILED);
         else
                 check(a.state == plain.state && a.verdict == plain.verdict &&
@@ -98,7 +97,7 @@ static void fuzz_serial(Action action, const uint8_t *data, size_t size) {
         reply_parser_done(&a);
 }
 
-/* Nobody guesses a proof. */
+/* A proof taken from the input never verifies. */
 static void fuzz_proof(const AuthKey *k, const uint8_t proof[static HANDSHAKE_PROOF_SIZE]) {
         static const uint8_t random[WIRE_FX2_RANDOM_SIZE] = { 0xff }, packet[WIRE_PACKET_SIZE] = { 1 };
         Sent sent = {};

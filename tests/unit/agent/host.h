@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* A host for tests. It is the other end of a conversation, in a child process. */
+/* A fake host that runs the other end of a session in a child process. */
 
 #include "auth-fx2.h"
 #include "auth.h"
@@ -32,8 +32,7 @@ int fake_host_start(int fd, int other, const FakeHost *h);
 /* Waits for the child process and returns its exit status. */
 int fake_host_wait(int pid);
 
-/* The response of v1 to any challenge. Hosts without FX2 also answer our FX2 challenge like
- * this. */
+/* The v1 response to any challenge. Hosts without FX2 also answer an FX2 challenge like this. */
 void fake_v1_response(const AuthKey *k, HashType h, const uint8_t challenge[static WIRE_CHALLENGE_SIZE],
         uint8_t ret[static WIRE_MAC_SIZE]);
 
@@ -42,7 +41,7 @@ void fake_proof(const FakeHost *h, const uint8_t packet[static WIRE_PACKET_SIZE]
         const uint8_t challenge[static WIRE_CHALLENGE_SIZE],
         uint8_t ret[static WIRE_MAC_SIZE + WIRE_CHALLENGE_SIZE]);
 
-/* Makes a question with default options. */
+/* Builds a RequestSpec with default options. */
 void fake_spec(RequestSpec *q, Options *o, const AuthKey *key, Action action);
 
 /* Make a raw key, a key for FX2 only from the same bytes, and the file of the latter. */

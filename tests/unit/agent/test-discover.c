@@ -8,7 +8,7 @@
 #include "io.h"
 #include "transport.h"
 
-/* The ways that the machine has, and the ways that were tried. */
+/* The transports that are available, and those that were probed. */
 static bool has[3];
 static char probed[4];
 

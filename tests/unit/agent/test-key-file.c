@@ -30,7 +30,7 @@ static void tear_down(void) {
 
 TestSuite(key_file, .init = set_up, .fini = tear_down);
 
-/* The path in place 0, 1 or 2 of the documented order. */
+/* The path of entry 0, 1 or 2 of the search path. */
 static const char *path_of(int place, char ret[static 128]) {
         const char *const directories[] = { service, system_wide };
 
@@ -57,7 +57,7 @@ static const KeySearchPath *search(void) {
         return &p;
 }
 
-/* Returns the place whose file was found, or -1. */
+/* Returns the index of the entry that was found, or -1. */
 static int found(const KeySearchPath *p) {
         _cleanup_free_ char *path = NULL;
         char expected[128];
@@ -161,7 +161,7 @@ Test(key_file, only_vsock_goes_without_and_only_when_there_is_none) {
         cr_expect_null(k);
 }
 
-/* Without a key, the agent must not trust anybody but root of the host. */
+/* Without a key, the agent must trust only root on the host. */
 Test(key_file, vsock_goes_without_only_to_a_port_of_the_hosts_root) {
         static const struct {
                 unsigned cid, port;

@@ -9,7 +9,7 @@
 
 enum { ARGUMENTS_MAX = 40 };
 
-/* The words are separated by blanks. */
+/* The arguments are separated by spaces. */
 static unsigned parse(Options *o, const char *program, const char *words) {
         static char text[4096]; /* the options point into this text */
         char *argv[ARGUMENTS_MAX] = { (char[]){ "agent" } };

@@ -46,7 +46,7 @@ static int temporary(const char *text) {
         return fd;
 }
 
-/* Splits the text into argv: the name, then words separated by blanks. '' is an empty word. */
+/* Splits the text into argv at spaces. '' is an empty argument. */
 static void run(const char *words, const char *input, Run *ret) {
         char text[1024], *argv[ARGUMENTS_MAX] = {};
         int in = temporary(input), out = temporary(""), err = temporary(""), argc = 0, status;

@@ -7,7 +7,7 @@
 #include "io.h"
 #include "retry.h"
 
-/* The host's answers to "off" and to the status question that may follow. */
+/* The host's replies to "off" and to the "status" request that may follow. */
 static Verdict verdicts[2];
 static unsigned n_asked;
 static uint64_t deadlines[2];
@@ -79,7 +79,7 @@ Test(ask, the_second_question_has_the_deadline_of_the_first_or_less) {
         cr_expect_gt(deadlines[1], now);
 }
 
-/* A host that is lost again and again. The last loss repeats for all further tries. */
+/* A host that fails repeatedly. The last retry class applies to all further attempts. */
 static struct {
         RetryClass retries[8];
         size_t n, n_asked;

@@ -187,8 +187,8 @@ Test(transport_serial, a_device_that_another_agent_has_is_waited_for) {
         (void) close(host);
 }
 
-/* The following hosts leave and come back. Our end is the master of a pseudo-terminal. Like a
- * virtio port, it reports when nobody has the other end open. */
+/* The following hosts disconnect and reconnect. The agent's end is a pseudo-terminal master, which like a virtio port
+ * reports when the other end is closed. */
 
 static int come(const char *name) {
         int fd = open(name, O_RDWR | O_NOCTTY | O_NONBLOCK | O_CLOEXEC);

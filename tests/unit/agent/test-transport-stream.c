@@ -9,7 +9,7 @@
 #include "io.h"
 #include "transport-stream.h"
 
-/* Holds one conversation with this host, and returns the verdict. */
+/* Runs one session with this host, and returns the verdict. */
 static Verdict run_session(const AuthKey *key, Action action, const FakeHost *h, ReplyParser *ret) {
         int fds[2], pid;
         Options o;
@@ -95,8 +95,7 @@ Test(transport_stream, in_fx2_no_byte_can_be_another_and_none_be_missing) {
                 }
 }
 
-/* If a host hangs up anywhere, no answer counts. The verdict is "silent" only after the host's
- * proof. */
+/* A truncated reply is never accepted. The verdict is VERDICT_NO_REPLY only after the host's proof. */
 Test(transport_stream, believes_no_host_that_hangs_up_early) {
         static const uint8_t off = 0;
         static const size_t cuts[] = { 0, 1, WIRE_MAC_SIZE - 1, WIRE_MAC_SIZE, WIRE_MAC_SIZE + 1,
@@ -238,7 +237,7 @@ Test(transport_stream, vsock_has_another_port_without_a_key) {
         }
 }
 
-/* Holds one conversation without a key. The host sends these bytes and hangs up. */
+/* Runs one session without a key. The host sends these bytes and disconnects. */
 static Verdict run_session_unsigned(Action action, const uint8_t *answer, size_t n, ReplyParser *ret) {
         uint64_t deadline = now_monotonic() + 60 * USEC_PER_SEC;
         uint8_t packet[WIRE_PACKET_SIZE], extra;
