@@ -14,14 +14,14 @@ void history_format_ago(uint64_t usec, char ret[static AGO_SIZE]) {
         uint64_t sec = usec / USEC_PER_SEC;
         size_t i = 0;
 
-        /* up to twice the unit, the smaller one tells more */
+        /* Use the smaller unit up to twice the larger one, for precision. */
         while (i < ELEMENTSOF(units) - 1 && sec < 2 * units[i].sec)
                 i++;
         (void) snprintf(
                 ret, AGO_SIZE, "%llu %s ago", (unsigned long long) (sec / units[i].sec), units[i].name);
 }
 
-/* Records of the executor and its workers. Anybody may write what looks like one. */
+/* Matches only the users of the executor and its workers, because any user can log the same fields. */
 static int match_authors(sd_journal *j) {
         static const char *const users[] = { EXEC_USER, DELEGATE_USER, MANAGER_USER };
         int r = -ESRCH;

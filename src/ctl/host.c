@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* fence-virtctl host [NAME off|unknown|forget] */
+/* fence-virtctl host [NAME off|unknown|forget]: lists the peer hosts or sets the state of one. */
 
 #include "host-command.h"
 #include "log.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* fence-virtctl import: reads, translates, shows, and with --apply writes. See fence-virtctl(8). */
+/* fence-virtctl import: translates a legacy configuration, shows the result, and writes it with --apply. */
 
 #include "auth.h"
 #include "import/install-file.h"
@@ -77,7 +77,7 @@ static char *below_root(const Import *i, const char *path) {
         return asprintf(&full, "%s%s", i->root, path) < 0 ? NULL : full;
 }
 
-/* Is the copy there already? */
+/* Fails if the destination holds a different key. Clears n_key if it holds the same one. */
 static int compare_key(Import *i) {
         _cleanup_free_ char *path = below_root(i, i->plan.new_key);
         uint8_t current[sizeof(i->key)];
@@ -98,11 +98,11 @@ static int compare_key(Import *i) {
         return 0;
 }
 
-/* The key is checked now, because the executor does not start with a bad one. */
+/* Validates the key now, because the executor does not start with an invalid one. */
 static int read_key(Import *i) {
         _cleanup_free_ char *path = below_root(i, i->plan.legacy_key);
         _cleanup_(auth_key_freep) AuthKey *key = NULL;
-        mode_t forbidden = i->plan.new_key ? 0 : S_IRWXG | S_IRWXO; /* a copy gets a mode of its own */
+        mode_t forbidden = i->plan.new_key ? 0 : S_IRWXG | S_IRWXO; /* a copy gets its own mode */
 
         if (!path)
                 return -ENOMEM;
@@ -125,7 +125,7 @@ static int count_file(const char *path, const char *stem, void *userdata) {
         return 0;
 }
 
-/* Reads what the files of the plan have now. */
+/* Reads the current contents of the files in the plan. */
 static int read_host(Import *i) {
         for (size_t k = 0; k < i->plan.n_files; k++) {
                 PlanFile *file = &i->plan.files[k];
@@ -141,7 +141,7 @@ static int read_host(Import *i) {
         return 0;
 }
 
-/* Says every reason not to write. */
+/* Logs every conflict that prevents writing. */
 static int check_host(Import *i) {
         _cleanup_free_ char *groups = below_root(i, GROUPS_DIR);
         int r = i->plan.legacy_key ? read_key(i) : 0;
@@ -220,7 +220,7 @@ static int import(Import *i) {
         }
         if (i->apply)
                 r = write_plan(i);
-        /* The commands are for this host, and the files for another one. */
+        /* With --root, the commands would act on the wrong system. */
         if (r >= 0 && !(i->apply && *i->root))
                 report_next(stdout, &i->plan, i->apply);
         return r;

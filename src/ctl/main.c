@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* fence-virtctl: dispatches the verbs, and implements "check". */
+
 #include "log.h"
 #include "names.h"
 #include "verbs.h"
@@ -29,7 +31,7 @@ static int verb_check(int argc, char *argv[]) {
                 return EXIT_FAILURE;
         }
         if (waitpid(pid, &status, 0) < 0 || status != 0)
-                return EXIT_FAILURE; /* it said why */
+                return EXIT_FAILURE; /* fenced-exec has logged the error */
         (void) puts("The configuration in " CONFDIR " is valid.");
         return EXIT_SUCCESS;
 }

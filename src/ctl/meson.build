@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 ctl_inc = include_directories('.')
 
-# What reads and translates is pure, and a library of its own for tests and the fuzzer.
+# The parsers and the translation do no I/O. They are a library, so that the tests and the fuzzer can link them.
 libctl = static_library('ctl', 'import/cluster-conf.c', 'import/legacy-conf.c', 'import/detect-format.c', 'import/fence-virtd-conf.c', 'import/fence-xvmd-options.c', 'import/plan.c', 'import/report.c', 'import/translate.c', 'import/translate-groups.c',
         'import/translate-listener.c', 'import/translation.c',
         include_directories: ctl_inc, dependencies: [shared_dep, xml_dep])

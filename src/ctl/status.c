@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* fence-virtctl status: can guests be fenced now, who may fence whom, and when was that last done? */
+/* fence-virtctl status: shows readiness, the active listeners, and the group members with their recent activity. */
 
 #include "history.h"
 #include "log.h"
@@ -18,7 +18,7 @@ typedef struct Member {
 } Member;
 
 typedef struct Members {
-        Member *list; /* in the order of groups and names */
+        Member *list; /* sorted by group and name */
         size_t n;
 } Members;
 
@@ -30,7 +30,7 @@ static void members_done(Members *m) {
         free(m->list);
 }
 
-/* NULL: systemd does not answer. The caller frees the result. */
+/* Returns NULL if the query fails. The caller frees the result. */
 static char *unit_property(sd_bus *bus, const char *unit, const char *interface, const char *property) {
         _cleanup_free_ char *path = NULL;
         char *value = NULL;

@@ -3,15 +3,15 @@
 
 #include <stdbool.h>
 
-/* Each verb takes its own arguments, argv[0] being its name, and returns the exit status. */
+/* The verbs of fence-virtctl. Each gets its own name as argv[0] and returns the exit status. */
 
 enum {
-        EXIT_USAGE = 2, /* beside EXIT_SUCCESS and EXIT_FAILURE */
+        EXIT_USAGE = 2,
 };
 
 int verb_host(int argc, char *argv[]);
 int verb_import(int argc, char *argv[]);
 int verb_status(int argc, char *argv[]);
 
-/* Is the socket of the corosync or the AMQP transport active? */
+/* True if the socket of the corosync or AMQP transport exists. */
 bool has_peer_socket(void);

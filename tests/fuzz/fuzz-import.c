@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The configuration of an old host, of any kind. It is refused with a line and a printable sentence, or every file that
- * is made of it is one that fence-virt accepts. */
+/* Fuzzes the importer with all legacy formats. It must either fail with a printable message or generate only files that
+ * fence-virt accepts. */
 
 #include <stdio.h>
 #include <string.h>
@@ -17,7 +17,7 @@ static int parse_word(const char *value, void *target, const char **reason) {
         return *value && !strpbrk(value, " \t") ? 0 : -EINVAL;
 }
 
-/* Of a unit: an empty value resets the list, and ExecStart= has several words. */
+/* For unit files: an empty value resets a list, and ExecStart= has several words. */
 static int parse_any(const char *value, void *target, const char **reason) {
         return 0;
 }

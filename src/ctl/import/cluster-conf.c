@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* cluster.conf. On a host it may have <fence_xvmd>. Guests have <fencedevice agent="fence_xvm">, and
- * for each node the name of its domain: these may fence each other. */
+/* Reads cluster.conf. A host's may contain <fence_xvmd>. A guest cluster's has <fencedevice agent="fence_xvm"> and each
+ * node's domain name; those domains may fence each other. */
 
 #include "import/legacy-reader.h"
 
@@ -18,7 +18,7 @@ static bool is(const xmlNode *node, const char *name) {
         return node->type == XML_ELEMENT_NODE && strcmp((const char *) node->name, name) == 0;
 }
 
-/* The next node of the whole document, in its order. */
+/* Returns the next node in document order. */
 static xmlNode *next_node(const xmlNode *node) {
         if (node->type == XML_ELEMENT_NODE && node->children)
                 return node->children;
@@ -61,7 +61,7 @@ static int read_xvmd(LegacyReader *r, const xmlNode *xvmd) {
         return k < 0 ? k : legacy_xvmd_end(r, b, false, line);
 }
 
-/* Is this the <fencedevice> of an agent for virtual machines? */
+/* True for a <fencedevice> that uses fence_xvm or fence_virt. */
 static bool is_ours(const xmlNode *node) {
         _cleanup_(free_attributep) char *agent = is(node, "fencedevice") ? attribute(node, "agent") : NULL;
 
@@ -78,8 +78,7 @@ static const xmlNode *find_fencedevice(const xmlNode *root, const char *name) {
         return NULL;
 }
 
-/* What the host must know of the way to ask it. The rest is for the agent alone, and by tcp also the
- * hash of the challenge. */
+/* Copies the attributes that the listener needs. The others, and "auth" with TCP, concern only the agent. */
 static int read_fencedevice(LegacyReader *r, size_t listener, bool tcp, const xmlNode *device) {
         static const char *const names[][2] = {
                 { "multicast_address", "address" },
@@ -98,7 +97,7 @@ static int read_fencedevice(LegacyReader *r, size_t listener, bool tcp, const xm
         return k;
 }
 
-/* The domain of a node: the agents know three names for it. */
+/* Adds a node's domain, for which the agents accept three attribute names. */
 static int read_device(LegacyReader *r, size_t group, const xmlNode *device) {
         static const char *const names[] = { "domain", "port", "plug" };
 
@@ -122,7 +121,7 @@ static int read_guests(LegacyReader *r, const xmlNode *root) {
                         "there is neither <fence_xvmd> nor a fence device with the agent fence_xvm or fence_virt");
         host = attribute(first, "ipaddr");
         int k = legacy_xvmd_begin(r, host ? "tcp" : "multicast", line, b);
-        if (k >= 0 && host) /* one of the host's addresses, perhaps by name */
+        if (k >= 0 && host) /* ipaddr is only one of the host's addresses, and may be a name */
                 k = add_once(r, b[LEGACY_LISTENER], "address", "0.0.0.0", line);
         ssize_t groups = k < 0 ? k : legacy_add(r, LEGACY_TOP, string_view("groups"), (StringView){}, line);
         ssize_t group = groups < 0

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* Detects the format of a legacy configuration and calls its reader. */
+
 #include "import/legacy-reader.h"
 
 #include <string.h>
 
-/* Is the first word fence_xvmd, perhaps with its directory? */
+/* True if the first word is fence_xvmd, with or without a directory. */
 static bool is_command(const char *text, size_t size) {
         static const char name[] = "fence_xvmd";
         size_t n = 0;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* fence_virt.conf. What fence_virtd cannot read is an error here, too. */
+/* Parses fence_virt.conf, rejecting what fence_virtd rejects. */
 
 #include "import/legacy-reader.h"
 
@@ -35,7 +35,7 @@ static bool is(const Lexer *l, char sign) {
         return l->token == TOKEN_PUNCTUATION && *l->view.text == sign;
 }
 
-/* A comment begins where a word could begin: a#b is a word. */
+/* A comment starts only at the start of a token: a#b is a word. */
 static void skip_whitespace(Lexer *l) {
         while (l->next < l->end && (is_one_of(*l->next, WHITESPACE) || *l->next == '#')) {
                 if (*l->next == '#') {
@@ -48,7 +48,7 @@ static void skip_whitespace(Lexer *l) {
         }
 }
 
-/* fence_virtd would go on to the next quote, perhaps lines below. */
+/* Rejects an unterminated value, where fence_virtd would read on to the next quote on a later line. */
 static int next_value(Lexer *l) {
         const char *start = ++l->next;
 
@@ -79,7 +79,7 @@ static int next_token(Lexer *l) {
         return 0;
 }
 
-/* Reads on from a name to the sign that ends the setting or begins the block. */
+/* Parses from a name up to the ';' of a setting or the '{' of a block. */
 static int read_node(Lexer *l, size_t *parent) {
         StringView name = l->view, value = {};
         unsigned line = l->line;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* fence_xvmd, the daemon before fence_virtd. It took options, or the same as attributes of <fence_xvmd>
- * in cluster.conf. */
+/* Reads the settings of fence_xvmd, fence_virtd's predecessor, from its command line or from <fence_xvmd>
+ * attributes. */
 
 #include "import/legacy-reader.h"
 
@@ -67,7 +67,7 @@ int legacy_xvmd_add(
         return add(r, b[LEGACY_DAEMON], attribute, value, line);
 }
 
-/* fence_xvmd saw the family of an address by itself, and had another address for IPv6. */
+/* fence_xvmd derived the family from the address, and had a different IPv6 default address. */
 static int add_family(LegacyReader *r, const LegacyBlocks b, unsigned line) {
         const LegacyNode *listener = &r->conf.nodes[b[LEGACY_LISTENER]],
                          *address = legacy_conf_find(&r->conf, listener, "address"),
@@ -93,7 +93,7 @@ static const Setting *find_option(char option) {
         return NULL;
 }
 
-/* Reads a word of options, as getopt() does: "-LX", "-I" with the next word, or "-Ibr0". */
+/* Parses one argument as getopt() does: "-LX", "-I" with the next argument, or "-Ibr0". */
 static int read_options(LegacyReader *r, const LegacyBlocks b, const char *word, char **save, bool *local) {
         for (const char *option = word + 1; *option; option++) {
                 const Setting *s = find_option(*option);
@@ -123,7 +123,7 @@ int legacy_xvmd_read(LegacyReader *r, const char *text, size_t size) {
 
         if (!words)
                 return -ENOMEM;
-        for (size_t i = 0; i < size; i++) /* /proc/PID/cmdline has a NUL behind each word */
+        for (size_t i = 0; i < size; i++) /* /proc/PID/cmdline separates arguments with NUL */
                 words[i] = text[i] ? text[i] : ' ';
         int k = legacy_xvmd_begin(r, "multicast", 1, b);
         (void) strtok_r(words, WHITESPACE, &save);

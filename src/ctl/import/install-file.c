@@ -21,7 +21,7 @@ static int make_directories(char *path) {
         }
 }
 
-/* The mode comes last: until then nobody else can read a key. */
+/* Sets the mode last; until then the file is private. */
 static int fill(int fd, const struct stat *directory, const void *bytes, size_t size, mode_t mode) {
         int r = write_all(fd, bytes, size);
 
@@ -52,7 +52,7 @@ int install_file(const char *path, const void *bytes, size_t size, mode_t mode) 
         if (fd < 0)
                 return -errno;
         r = fill(fd, &st, bytes, size, mode);
-        if (r >= 0 && link(temporary, path) < 0) /* unlike rename(), this replaces nothing */
+        if (r >= 0 && link(temporary, path) < 0) /* unlike rename(), never replaces a file */
                 r = -errno;
         (void) unlink(temporary);
         return r < 0 ? r : fsync(dir) < 0 ? -errno : 0;

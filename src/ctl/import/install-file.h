@@ -5,6 +5,6 @@
 
 #include <sys/types.h>
 
-/* Makes a new file, whole or not at all. Never replaces one: -EEXIST. The file belongs to the owner of
- * its directory, which is made if it is missing. */
+/* Creates a file atomically, or fails with -EEXIST. Creates missing directories. The file gets its directory's
+ * owner. */
 int install_file(const char *path, const void *bytes, size_t size, mode_t mode);

@@ -1,25 +1,23 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The configuration of an old host, as a tree. fence_virt.conf has this form. The other two kinds
- * of configuration become the same tree, so only one vocabulary is translated (translate.h).
+/* A legacy configuration as a tree in the shape of fence_virt.conf. The other two formats are converted to the same
+ * tree, so that only one set of names needs translating (translate.h).
  *
  *   listeners {                       a block
- *           tcp { port = "1229"; }    a setting in a block in a block
+ *           tcp { port = "1229"; }    a setting in a nested block
  *   }
- *   group = "web" { uuid = "web1"; }  a block may have a value, too
- */
+ *   group = "web" { uuid = "web1"; }  a block may have a value, too */
 
 #include "base.h"
 #include "conf.h"
 
 enum {
-        LEGACY_TOP = 0, /* the file itself: the first node, a block without a name */
+        LEGACY_TOP = 0, /* the root node, an unnamed block */
         LEGACY_NODES_MAX = 65536,
 };
 
-/* A setting that fence_virt.conf cannot have, because of the blank. In a group: everybody who has
- * the key belongs to it. */
+/* Group setting that admits every holder of the key. The space keeps it from occurring in fence_virt.conf. */
 #define LEGACY_ANY_KEY "any key"
 
 typedef struct LegacyNode {
@@ -30,7 +28,7 @@ typedef struct LegacyNode {
 } LegacyNode;
 
 typedef struct LegacyConf {
-        LegacyNode *nodes; /* in the order of the file */
+        LegacyNode *nodes; /* in file order */
         size_t n, allocated;
 } LegacyConf;
 
@@ -40,11 +38,10 @@ static inline const LegacyNode *legacy_top(const LegacyConf *c) {
         return &c->nodes[LEGACY_TOP];
 }
 
-/* The setting, or the block, of this name that counts, or NULL. fence_virtd takes the last one, and
- * ignores upper and lower case. No parent has none. */
+/* Like fence_virtd, return the last case-insensitive match. Return NULL if there is none or `parent` is NULL. */
 const LegacyNode *legacy_conf_find(const LegacyConf *c, const LegacyNode *parent, const char *name);
 const LegacyNode *legacy_conf_find_block(const LegacyConf *c, const LegacyNode *parent, const char *name);
 
-/* Reads a configuration of any kind. "<" begins cluster.conf, and "fence_xvmd" a command line. `path`
- * is for messages. 0, -ENOMEM, or -EBADMSG with *ret_error. */
+/* Parses cluster.conf (starts with "<"), a fence_xvmd command line, or fence_virt.conf. `path` is for messages. Returns
+ * 0, -ENOMEM, or -EBADMSG with *ret_error. */
 int legacy_conf_read(const char *path, const char *text, size_t size, LegacyConf *ret, ConfError *ret_error);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* How a tree grows. For the files old-*.c only. */
+/* Builds the tree of legacy-conf.h. Private to the readers of the three formats. */
 
 #include "import/legacy-conf.h"
 
@@ -11,7 +11,7 @@ typedef struct LegacyReader {
         LegacyConf conf;
 } LegacyReader;
 
-/* A piece of a text, without NUL. */
+/* A string that need not be NUL-terminated. */
 typedef struct StringView {
         const char *text; /* NULL: none */
         size_t size;
@@ -19,11 +19,10 @@ typedef struct StringView {
 
 StringView string_view(const char *text);
 
-/* Adds a setting to a block, or a block if `value` is none, and returns its number. -ENOMEM, or -EBADMSG
- * with the error. */
+/* Adds a setting, or a block if value.text is NULL. Returns its index, -ENOMEM, or -EBADMSG with r->error. */
 ssize_t legacy_add(LegacyReader *r, size_t parent, StringView name, StringView value, unsigned line);
 
-/* The three kinds. 0, -ENOMEM, or -EBADMSG with the error. */
+/* One reader for each format. They return 0, -ENOMEM, or -EBADMSG with r->error. */
 int legacy_virtd_read(LegacyReader *r, const char *text, size_t size);
 int legacy_xvmd_read(LegacyReader *r, const char *text, size_t size);
 int legacy_cluster_read(LegacyReader *r, const char *text, size_t size);
@@ -44,5 +43,5 @@ int legacy_xvmd_begin(LegacyReader *r, const char *listener, unsigned line, Lega
 int legacy_xvmd_add(
         LegacyReader *r, const LegacyBlocks b, const char *attribute, const char *value, unsigned line);
 
-/* local: the host was in no cluster of hosts. */
+/* local: the host was not part of a host cluster. */
 int legacy_xvmd_end(LegacyReader *r, const LegacyBlocks b, bool local, unsigned line);

@@ -1,42 +1,43 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* What an import would do. Nothing here touches a file. */
+/* The files and notes that an import would produce. Does no I/O. */
 
 #include "base.h"
 
 typedef struct PlanFile {
         char *path, *text;
-        char *current; /* what the file has now, for the report; NULL: there is no file */
+        char *current; /* the contents on disk; NULL if the file does not exist */
 } PlanFile;
 
 typedef struct PlanNote {
-        unsigned line; /* of the old file */
+        unsigned line; /* in the legacy file */
         char *text;
 } PlanNote;
 
 typedef struct Plan {
         PlanFile *files;
         size_t n_files;
-        PlanNote *notes; /* in the order of their lines */
+        PlanNote *notes; /* sorted by line */
         size_t n_notes;
 
-        const char *transport; /* "tcp": its socket replaces fence_virtd */
-        bool allows_all; /* [Policy] Default=allow, which counts only without groups */
+        const char *transport; /* the listener that replaces fence_virtd, such as "tcp" */
+        bool allows_all; /* [Policy] Default=allow, which applies only without groups */
         char *legacy_key; /* the key file of fence_virtd; NULL: it needs none */
-        char *new_key; /* where its copy belongs; NULL: fence-virt uses the old file */
+        char *new_key; /* destination of the copy; NULL: the key is used in place */
         char *interface; /* the only one to listen on, or NULL */
 
-        bool out_of_memory; /* remembered here, so that the functions below need no result */
+        bool out_of_memory; /* sticky, so that the functions below need not return errors */
 } Plan;
 
 void plan_done(Plan *p);
 
-/* Appends to a file of the plan, or begins it. */
+/* Appends to a file of the plan, adding the file if necessary. A repeated import fails unless it generates identical
+ * text, so even the comments in these files must not change between releases. */
 void plan_write(Plan *p, const char *path, const char *format, ...) _printf_(3, 4);
 bool plan_has_file(const Plan *p, const char *path);
 
 void plan_note(Plan *p, unsigned line, const char *format, ...) _printf_(3, 4);
 
-/* Replaces *target by a new text. */
+/* Frees *target and sets it to the formatted string. */
 void plan_set(Plan *p, char **target, const char *format, ...) _printf_(3, 4);

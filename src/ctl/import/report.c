@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-/* Prints each line of n bytes behind a sign. */
+/* Prints each line of the first n bytes, prefixed with `sign`. */
 static void print_lines(FILE *f, char sign, const char *text, size_t n) {
         for (const char *end = text + n; text < end;) {
                 size_t length = strcspn(text, "\n");
@@ -14,7 +14,7 @@ static void print_lines(FILE *f, char sign, const char *text, size_t n) {
         }
 }
 
-/* The length of the first lines that both texts have. */
+/* Returns the length in bytes of the leading lines that both texts share. */
 static size_t common_lines(const char *a, const char *b) {
         size_t n = 0;
 

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
+/* Prints the result of an import. */
+
 #include "import/plan.h"
 
 #include <stdio.h>
 
-/* Shows the new files as a diff, and what became of the old lines. `file`: their name. */
+/* Prints the new files as a diff, then the notes on the legacy file, whose name is `file`. */
 void report_plan(FILE *f, const char *file, const Plan *p);
 
-/* What to type next. Starting the new socket stops fence_virtd. If anything fails, fence_virtd goes on. */
+/* Prints the next commands. Starting the new socket stops fence_virtd; on failure they start it again. */
 void report_next(FILE *f, const Plan *p, bool applied);

@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The rights. fence_virtd works like this:
+/* Translates fence_virtd's access rules:
  *
- *   - Without groups, everybody who has the key may do everything.
- *   - With groups, an address may fence what the groups with this ip = have as uuid =. A group without
- *     ip = gives nobody a right, except over serial ports: there its uuid = may fence each other.
- */
+ *   - Without groups, every holder of the key may do everything.
+ *   - With groups, an address may fence the "uuid" entries of the groups that list it as "ip". A group without
+ *     "ip" allows nothing, except over serial ports, where its "uuid" entries may fence each other. */
 
 #include "import/translation.h"
 #include "wire.h"
@@ -15,7 +14,7 @@
 #include <string.h>
 #include <strings.h>
 
-/* The settings of one group, in the order of the file. */
+/* A group that is being translated. */
 typedef struct Group {
         const LegacyNode *block;
         char path[sizeof(GROUPS_DIR) + FILE_NAME_SIZE + 16];
@@ -57,7 +56,7 @@ static void add_member(Translation *t, Group *g, const LegacyNode *uuid) {
         g->has_members = true;
 }
 
-/* fence_virtd compares this text with that of the requester's address or CID. */
+/* fence_virtd compares the requester's address or CID as text, so only the canonical form ever matched. */
 static bool find_source(const char *transport, const char *ip, char ret[static INET6_ADDRSTRLEN]) {
         struct in6_addr address;
 

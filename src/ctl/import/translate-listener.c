@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* Translates fence_virtd's listener settings into unit drop-ins, authentication settings and a key. */
+
 #include "import/translation.h"
 #include "wire.h"
 
@@ -27,7 +29,7 @@ static unsigned take_port(Translation *t, const LegacyNode *block) {
         return WIRE_PORT;
 }
 
-/* As ListenStream= wants it. ipv4, ipv6: what fence_virtd listens on without address =. */
+/* Formats the address for ListenStream=. ipv4, ipv6: fence_virtd's default addresses. */
 static int take_endpoint(Translation *t, const LegacyNode *block, const char *ipv4, const char *ipv6,
         char ret[static ENDPOINT_SIZE]) {
         const LegacyNode *family = translation_find(t, block, "family"),
@@ -38,7 +40,7 @@ static int take_endpoint(Translation *t, const LegacyNode *block, const char *ip
         struct in6_addr bytes;
 
         if (address && inet_pton(is_ipv6 ? AF_INET6 : AF_INET, address->value, &bytes) != 1) {
-                /* fence_virtd looks up names, but not those of groups */
+                /* fence_virtd resolves host names, but not for multicast groups */
                 if (strcmp(t->plan->transport, "tcp") == 0)
                         return conf_refuse(t->error, t->path, address->line,
                                 "\"%s\" is not an %s address; write it as a number", address->value,
@@ -60,7 +62,7 @@ static int take_endpoint(Translation *t, const LegacyNode *block, const char *ip
         return 0;
 }
 
-/* fence_virtd can do without a proof. fence-virt cannot, so a guest that sends none is left out. */
+/* fence_virtd can run without authentication. fence-virt cannot, so guests that use "none" are locked out. */
 static HashType take_hash(Translation *t, const LegacyNode *block, const char *name, const char *option) {
         const LegacyNode *hash = translation_find(t, block, name);
 
@@ -93,8 +95,7 @@ static void write_authentication(Translation *t, HashType packet, HashType chall
                         t->plan, IMPORTED_CONF, "MulticastChallenge=%s\n", hash_type_to_string(challenge));
 }
 
-/* fence-virt takes the key in /etc/cluster by itself, and calls it fence_xvm. A copy of another key
- * must not have that name. */
+/* fence-virt loads the key in /etc/cluster automatically as "fence_xvm", so a copied key needs a different name. */
 static void take_key(Translation *t, const LegacyNode *block) {
         const LegacyNode *file = translation_find(t, block, "key_file");
         const char *path = file ? file->value : LEGACY_KEY_PATH, *slash = strrchr(path, '/');
@@ -119,7 +120,7 @@ static void write_socket(Translation *t, const char *lines) {
         plan_write(t->plan, path, "%s", lines);
 }
 
-/* One transaction of systemd swaps the two daemons: two commands would leave a second without any. */
+/* Swaps the daemons in one systemd transaction; two commands would leave a gap without a listener. */
 static void write_conflict(Translation *t) {
         write_socket(t, "[Unit]\n"
                         "# Starting this socket stops fence_virtd: both use the same address.\n"
@@ -173,7 +174,7 @@ static int translate_multicast(Translation *t, const LegacyNode *listener, const
         return 0;
 }
 
-/* For streams, fence_virtd takes auth = for another hash =, and the challenge is always sha256. */
+/* For TCP and vsock, fence_virtd treats "auth" as an alias of "hash", and the challenge is always sha256. */
 static void take_stream_hash(Translation *t, const LegacyNode *block) {
         HashType hash = take_hash(t, block, "hash", "-c");
 

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <strings.h>
 
-/* Settings that no other function asks for, and why nobody misses them. */
+/* Settings without a counterpart, and why they are not needed. */
 static const struct {
         const char *block, *name, *why;
 } dropped[] = {
@@ -52,7 +52,7 @@ static bool translate_uri(Translation *t, const LegacyNode *uri) {
         return true;
 }
 
-/* fence_virtd takes uri, uri1, uri2 and so on, up to the first that is missing. */
+/* fence_virtd reads uri, uri1, uri2 and so on, up to the first gap. */
 static int translate_backend(Translation *t, const LegacyNode *daemon) {
         const LegacyNode *backend = translation_find(t, daemon, "backend"),
                          *backends = translation_find_block(t, legacy_top(t->old), "backends"),
@@ -79,7 +79,7 @@ static int translate_backend(Translation *t, const LegacyNode *daemon) {
                 n_usable += translate_uri(t, uri);
                 (void) snprintf(name, sizeof(name), "uri%u", i);
         }
-        /* Without any URI=, the domains of this host would count. */
+        /* Without any URI=, fence-virt would default to the domains of this host. */
         return i == 1 || n_usable > 0
                        ? 0
                        : conf_refuse(t->error, t->path, daemon->line,
@@ -96,7 +96,7 @@ static const char *why_dropped(const Translation *t, const LegacyNode *node) {
         return "fence_virtd did not use it";
 }
 
-/* A block that nobody asked for is dropped as a whole. */
+/* Adds a note for each unhandled node. An unhandled block gets one note for all its contents. */
 static void note_dropped(Translation *t) {
         for (size_t i = 1; i < t->old->n; i++) {
                 const LegacyNode *node = &t->old->nodes[i], *parent = &t->old->nodes[node->parent];

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Configurations as they are found on hosts, in tests/import, and what import says about them. After
- * a change that is meant, run this program with WRITE_EXPECTED=1, and look at git diff. */
+/* Compares the import of each configuration in tests/import with its .expected file. After an intended change, run this
+ * program with WRITE_EXPECTED=1 and review git diff. */
 
 #include "config.h"
 #include "configurations.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The real program, with a directory of the test's own for /. */
+/* Runs fence-virtctl with a scratch directory as --root. */
 
 #include <sys/wait.h>
 
@@ -25,7 +25,7 @@ static void set_up(void) {
 
 TestSuite(program, .init = set_up, .fini = scratch_tear_down);
 
-/* Returns the exit status. What the program says is in the file "output". */
+/* Returns the exit status. stdout and stderr go to the file "output". */
 static int run(const char *arguments) {
         char command[1024];
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Whatever fence_virtd allowed, the policy allows after the import, and nothing else. Everybody that a
- * configuration in tests/import names asks for every domain that it names, and so do strangers. */
+/* The imported policy must allow exactly what fence_virtd allowed. For each configuration in tests/import, every source
+ * that it names, and some that it does not, is checked against every domain that it names. */
 
 #include <arpa/inet.h>
 #include <strings.h>
@@ -61,7 +61,7 @@ static Policy *new_policy(const Plan *plan) {
         return p;
 }
 
-/* Returns false if the text is nobody who could ask over this transport. */
+/* Returns false if the text is not a valid requester for this transport. */
 static bool requester_of(const char *transport, const char *text, Requester *ret, char source[static 64]) {
         const char *reason;
         char words[128];
@@ -82,7 +82,7 @@ static bool requester_of(const char *transport, const char *text, Requester *ret
         return true;
 }
 
-/* Such a name cannot stand in Members=, and import says so. */
+/* Members= cannot express such a name, and import adds a note about it. */
 static bool is_lost(const char *target) {
         return strpbrk(target, " ,") || strncmp(target, "metadata:", strlen("metadata:")) == 0;
 }
