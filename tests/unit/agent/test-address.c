@@ -11,7 +11,7 @@ static uint64_t soon(void) {
         return now_monotonic() + 60 * USEC_PER_SEC;
 }
 
-Test(address, understands_numbers_of_both_families) {
+Test(address, parses_ipv4_and_ipv6) {
         static const struct {
                 const char *text;
                 int family;
@@ -54,7 +54,7 @@ Test(address, finds_names) {
                 cr_expect(a[i].any.sa_family == AF_INET || a[i].any.sa_family == AF_INET6);
 }
 
-Test(address, a_name_that_is_none_is_an_error) {
+Test(address, unknown_name_is_an_error) {
         uint64_t deadline = now_monotonic() + 3 * USEC_PER_SEC; /* if no name server answers */
         Address a[ADDRESSES_MAX];
 
@@ -69,7 +69,7 @@ Test(address, gives_up_at_the_deadline) {
         cr_expect_eq(address_resolve("localhost", 7, 0, a), -ETIMEDOUT);
 }
 
-Test(address, of_vsock_is_cid_and_port) {
+Test(address, vsock_address_has_cid_and_port) {
         Address a = address_vsock(4294967294U, 1229);
 
         cr_expect_eq(a.vsock.svm_family, AF_VSOCK);
@@ -81,7 +81,7 @@ Test(address, of_vsock_is_cid_and_port) {
         cr_expect_eq(address_size(&a), 0);
 }
 
-Test(address, connects_or_says_why_not) {
+Test(address, connects_or_returns_the_error) {
         socklen_t size = sizeof(struct sockaddr_in);
         Address a = { .v4 = { .sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK) } };
         int listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0), fd;

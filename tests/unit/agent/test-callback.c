@@ -81,7 +81,7 @@ static Verdict finish(int fd, const Handshake *c) {
         return a.verdict;
 }
 
-Test(callback, hears_a_host) {
+Test(callback, accepts_a_host) {
         _cleanup_close_ int fd = -1;
         int pid = host(key);
         Handshake c;
@@ -91,7 +91,7 @@ Test(callback, hears_a_host) {
         cr_expect_eq(fake_host_wait(pid), 0);
 }
 
-Test(callback, strangers_do_not_keep_the_host_from_being_heard) {
+Test(callback, unauthenticated_peers_do_not_block_the_host) {
         int fds[] = { impostor(0), impostor(1), impostor(HANDSHAKE_PROOF_SIZE - 1),
                 impostor(HANDSHAKE_PROOF_SIZE) };
         int bad_host = host(other_key), pid = host(key);
@@ -107,7 +107,7 @@ Test(callback, strangers_do_not_keep_the_host_from_being_heard) {
 }
 
 /* The host has received only one of several packets. */
-Test(callback, in_fx2_a_host_proves_itself_over_any_packet_that_was_sent) {
+Test(callback, fx2_proof_may_cover_any_sent_packet) {
         for (unsigned i = 0; i < 4; i++) {
                 uint8_t packet[WIRE_PACKET_SIZE] = { ACTION_OFF, (uint8_t) i };
                 FakeHost h =
@@ -135,7 +135,7 @@ Test(callback, in_fx2_a_host_proves_itself_over_any_packet_that_was_sent) {
         }
 }
 
-Test(callback, more_strangers_than_can_be_heard_do_not_either) {
+Test(callback, full_slots_do_not_block_the_host) {
         int fds[3 * CALLBACKS_MAX], pid;
         _cleanup_close_ int fd = -1;
         Handshake c;
@@ -153,7 +153,7 @@ Test(callback, more_strangers_than_can_be_heard_do_not_either) {
                 (void) close(fds[i]);
 }
 
-Test(callback, when_one_is_believed_the_others_are_hung_up_on) {
+Test(callback, closes_other_connections_after_authentication) {
         int waiting = impostor(0), pid = host(key);
         uint8_t buffer[2 * WIRE_CHALLENGE_SIZE];
         _cleanup_close_ int fd = -1;
@@ -167,7 +167,7 @@ Test(callback, when_one_is_believed_the_others_are_hung_up_on) {
         (void) close(waiting);
 }
 
-Test(callback, nobody_is_believed_at_the_deadline) {
+Test(callback, fails_at_the_deadline) {
         int fd = -1, pid = host(other_key);
         Handshake c;
 

@@ -28,7 +28,7 @@ static void pair(int fds[static 2]) {
         cr_assert_eq(socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, fds), 0);
 }
 
-Test(last_word, is_not_said_when_it_is_not_needed) {
+Test(cancel_on_exit, does_not_cancel_unless_needed) {
         CancelOnExit w;
         int fds[2];
 
@@ -40,7 +40,7 @@ Test(last_word, is_not_said_when_it_is_not_needed) {
         (void) close(fds[1]);
 }
 
-Test(last_word, is_said_once_when_it_is_needed) {
+Test(cancel_on_exit, cancels_once_if_needed) {
         CancelOnExit w;
         int fds[2];
 
@@ -61,7 +61,7 @@ Test(last_word, is_said_once_when_it_is_needed) {
 }
 
 /* The signals of Pacemaker, of service managers, and of terminals. */
-Test(last_word, is_said_when_the_process_group_is_killed_and_nobody_else_waits_for_that) {
+Test(cancel_on_exit, cancels_in_the_background_when_the_process_group_is_killed) {
         static const int signals[] = { SIGKILL, SIGTERM, SIGINT, SIGHUP };
 
         for (size_t i = 0; i < ELEMENTSOF(signals); i++) {
@@ -90,7 +90,7 @@ Test(last_word, is_said_when_the_process_group_is_killed_and_nobody_else_waits_f
                 cr_assert_eq(waitpid(pid, &status, 0), pid);
                 cr_expect_eq(WTERMSIG(status), signals[i]);
                 cr_expect_eq(next(fds[1]), 'w');
-                cr_expect_eq(next(output[0]), 0, "the output ends while the child still speaks");
+                cr_expect_eq(next(output[0]), 0, "the output is closed while the child is still cancelling");
                 cr_expect_eq(recv(fds[1], &(char){ 0 }, 1, MSG_DONTWAIT), -1);
                 (void) close(fds[1]);
                 (void) close(output[0]);

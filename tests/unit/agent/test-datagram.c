@@ -20,7 +20,7 @@ static Address address(const char *text) {
         return a;
 }
 
-Test(datagram, names_only_addresses_that_a_host_can_call) {
+Test(datagram, uses_only_valid_callback_addresses) {
         static const struct {
                 const char *text;
                 int family;
@@ -90,7 +90,7 @@ Test(datagram, comes_from_the_address_that_it_names_and_is_signed_afresh) {
         (void) close(fd);
 }
 
-Test(datagram, two_runs_have_two_numbers) {
+Test(datagram, each_request_has_its_own_seqno) {
         _cleanup_(auth_key_freep) AuthKey *k = fake_key(1);
         Request a, b;
         Options o;
@@ -102,7 +102,7 @@ Test(datagram, two_runs_have_two_numbers) {
         cr_expect_arr_neq(a.seqno, b.seqno, sizeof(a.seqno));
 }
 
-Test(datagram, says_that_it_speaks_fx2_and_by_its_kind_of_key_what_else) {
+Test(datagram, offers_fx2_and_selects_the_hash_by_key_type) {
         _cleanup_(auth_key_freep) AuthKey *raw = fake_key(1), *only = fake_fx2_key(1);
         const struct {
                 const AuthKey *key;

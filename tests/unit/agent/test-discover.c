@@ -34,7 +34,7 @@ static bool detect_2(Options *o, uint64_t deadline) {
 static const TransportProbe probes[] = { { "0", "no 0", detect_0 }, { "1", "no 1", detect_1 },
         { "2", "no 2", detect_2 } };
 
-Test(discover, the_first_way_that_is_there_is_taken_and_no_other_looked_at) {
+Test(discover, stops_at_the_first_available_transport) {
         static const struct {
                 bool has[3];
                 int taken;
@@ -71,7 +71,7 @@ Test(discover, the_order_is_the_documented_one) {
                 cr_expect_str_eq(discover_probes[i].name, names[i]);
 }
 
-Test(discover, multicast_is_for_who_has_a_key) {
+Test(discover, multicast_requires_a_key) {
         const TransportProbe *multicast = discover_probes + 3;
 
         for (unsigned has_key = 0; has_key < 2; has_key++) {

@@ -28,7 +28,7 @@ static void tear_down(void) {
         only = auth_key_free(only);
 }
 
-TestSuite(client_fx2, .init = set_up, .fini = tear_down);
+TestSuite(handshake_fx2, .init = set_up, .fini = tear_down);
 
 static bool prove(
         Handshake *c, const AuthKey *k, const FakeHost *h, const Sent *s, const uint8_t *packet, int flip) {
@@ -60,7 +60,7 @@ static AuthKey *vector_key(void) {
         return k;
 }
 
-Test(client_fx2, holds_the_conversations_of_the_vectors) {
+Test(handshake_fx2, matches_the_vectors) {
         _cleanup_(auth_key_freep) AuthKey *k = vector_key(), *k_only = NULL;
         struct {
                 const AuthKey *key;
@@ -90,7 +90,7 @@ Test(client_fx2, holds_the_conversations_of_the_vectors) {
         }
 }
 
-Test(client_fx2, takes_what_the_rules_allow_and_nothing_else) {
+Test(handshake_fx2, accepts_only_what_the_rules_allow) {
         const struct {
                 const AuthKey *ours, *theirs;
                 bool fx2;
@@ -117,7 +117,7 @@ Test(client_fx2, takes_what_the_rules_allow_and_nothing_else) {
         }
 }
 
-Test(client_fx2, refuses_every_bit_that_flips_in_proof_and_challenge) {
+Test(handshake_fx2, refuses_every_bit_that_flips_in_proof_and_challenge) {
         const AuthKey *const keys[] = { raw, only };
 
         for (size_t i = 0; i < ELEMENTSOF(keys); i++) {
@@ -133,7 +133,7 @@ Test(client_fx2, refuses_every_bit_that_flips_in_proof_and_challenge) {
 }
 
 /* If a bit of the packet or of our challenge flips, the host has not received what we sent. */
-Test(client_fx2, refuses_a_proof_over_anything_that_it_did_not_say) {
+Test(handshake_fx2, refuses_a_proof_over_a_different_transcript) {
         const FakeHost h = FAKE_HOST(.key = raw, .fx2 = true);
         uint8_t packet[WIRE_PACKET_SIZE], proof[HANDSHAKE_PROOF_SIZE];
         Handshake c;
@@ -153,7 +153,7 @@ Test(client_fx2, refuses_a_proof_over_anything_that_it_did_not_say) {
 
 /* A host that knows FX2 marks its challenges even in v1. If it speaks v1, an attacker has removed
  * our FX2 flag. */
-Test(client_fx2, is_not_talked_down_to_v1_by_who_is_between_two_new_ends) {
+Test(handshake_fx2, detects_a_downgrade_to_v1) {
         uint8_t proof[HANDSHAKE_PROOF_SIZE];
         Handshake c;
 
@@ -169,7 +169,7 @@ Test(client_fx2, is_not_talked_down_to_v1_by_who_is_between_two_new_ends) {
         cr_expect_not(c.fx2);
 }
 
-Test(client_fx2, answers_neither_its_own_challenge_nor_that_of_another_guest) {
+Test(handshake_fx2, answers_neither_its_own_challenge_nor_that_of_another_guest) {
         const FakeHost h = FAKE_HOST(.key = raw, .fx2 = true);
         const AuthKey *const keys[] = { raw, only };
         uint8_t proof[HANDSHAKE_PROOF_SIZE];
@@ -199,7 +199,7 @@ static void fill(Sent *s, unsigned n) {
         }
 }
 
-Test(client_fx2, finds_the_packet_among_those_that_it_sent) {
+Test(handshake_fx2, finds_the_packet_among_those_that_it_sent) {
         const FakeHost h = FAKE_HOST(.key = only, .fx2 = true);
 
         for (unsigned n = 0; n <= 3 * SENT_MAX; n += 1 + n / 3) {
@@ -219,13 +219,13 @@ Test(client_fx2, finds_the_packet_among_those_that_it_sent) {
         }
 }
 
-Test(client_fx2, a_host_is_heard_once_and_in_this_order_only) {
+Test(handshake_fx2, accepts_one_proof_and_only_after_start) {
         const FakeHost h = FAKE_HOST(.key = only, .fx2 = true);
         uint8_t proof[HANDSHAKE_PROOF_SIZE];
         Handshake c = {};
 
         fake_proof(&h, sent.packets[0], c.challenge, proof);
-        cr_expect_not(handshake_prove(&c, &sent, proof), "a cleared client believes somebody");
+        cr_expect_not(handshake_prove(&c, &sent, proof), "a zeroed handshake accepts a proof");
         cr_expect(prove(&c, only, &h, &sent, sent.packets[0], -1));
         fake_proof(&h, sent.packets[0], c.challenge, proof);
         cr_expect_not(handshake_prove(&c, &sent, proof), "twice");

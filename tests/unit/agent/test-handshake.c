@@ -31,7 +31,7 @@ static void start(const struct VectorHandshake *v, const AuthKey *k, Handshake *
         memcpy(proof + WIRE_MAC_SIZE, v->host_challenge, WIRE_CHALLENGE_SIZE);
 }
 
-Test(client, answers_every_captured_host_as_fence_virt_did) {
+Test(handshake, answers_every_captured_host_as_fence_virt_did) {
         for (size_t i = 0; i < ELEMENTSOF(vector_handshakes); i++) {
                 const struct VectorHandshake *v = vector_handshakes + i;
                 _cleanup_(auth_key_freep) AuthKey *k = vector_key(v->key);
@@ -47,7 +47,7 @@ Test(client, answers_every_captured_host_as_fence_virt_did) {
         }
 }
 
-Test(client, refuses_every_bit_that_flips_in_the_hosts_response) {
+Test(handshake, refuses_every_bit_that_flips_in_the_hosts_response) {
         static const uint8_t nothing[WIRE_MAC_SIZE] = {};
 
         for (size_t i = 0; i < ELEMENTSOF(vector_handshakes); i++) {
@@ -67,7 +67,7 @@ Test(client, refuses_every_bit_that_flips_in_the_hosts_response) {
         }
 }
 
-Test(client, every_bit_of_the_hosts_challenge_is_in_the_answer) {
+Test(handshake, every_bit_of_the_hosts_challenge_is_in_the_answer) {
         const struct VectorHandshake *v = vector_handshakes;
         _cleanup_(auth_key_freep) AuthKey *k = vector_key(v->key);
 
@@ -83,7 +83,7 @@ Test(client, every_bit_of_the_hosts_challenge_is_in_the_answer) {
         }
 }
 
-Test(client, refuses_every_bit_that_flips_in_its_own_challenge) {
+Test(handshake, refuses_every_bit_that_flips_in_its_own_challenge) {
         const struct VectorHandshake *v = vector_handshakes;
         _cleanup_(auth_key_freep) AuthKey *k = vector_key(v->key);
 
@@ -97,7 +97,7 @@ Test(client, refuses_every_bit_that_flips_in_its_own_challenge) {
         }
 }
 
-Test(client, does_not_answer_its_own_challenge) {
+Test(handshake, does_not_answer_its_own_challenge) {
         _cleanup_(auth_key_freep) AuthKey *k = vector_key(vector_handshakes[0].key);
         uint8_t proof[HANDSHAKE_PROOF_SIZE];
         Handshake c;
@@ -108,7 +108,7 @@ Test(client, does_not_answer_its_own_challenge) {
         cr_expect_eq(c.state, HANDSHAKE_REFUSED);
 }
 
-Test(client, does_not_sign_the_beginning_of_a_packet) {
+Test(handshake, does_not_sign_the_beginning_of_a_packet) {
         _cleanup_(auth_key_freep) AuthKey *k = vector_key(vector_packets[0].key);
 
         for (size_t i = 0; i < ELEMENTSOF(vector_packets); i++) {
@@ -124,7 +124,7 @@ Test(client, does_not_sign_the_beginning_of_a_packet) {
         }
 }
 
-Test(client, believes_nobody_with_another_key_or_another_hash) {
+Test(handshake, refuses_a_different_key_or_hash) {
         const struct VectorHandshake *v = vector_handshakes;
         _cleanup_(auth_key_freep) AuthKey *k = vector_key(v->key), *other = NULL;
         uint8_t proof[HANDSHAKE_PROOF_SIZE];
@@ -141,7 +141,7 @@ Test(client, believes_nobody_with_another_key_or_another_hash) {
         cr_expect_not(handshake_prove(&c, &nothing_sent, proof));
 }
 
-Test(client, hears_a_host_once) {
+Test(handshake, accepts_only_one_proof) {
         _cleanup_(auth_key_freep) AuthKey *k = vector_key(vector_handshakes[0].key);
         uint8_t proof[HANDSHAKE_PROOF_SIZE];
         Handshake c;
@@ -151,5 +151,5 @@ Test(client, hears_a_host_once) {
         cr_expect_not(handshake_prove(&c, &nothing_sent, proof));
         cr_expect_eq(c.state, HANDSHAKE_REFUSED);
         c = (Handshake){};
-        cr_expect_not(handshake_prove(&c, &nothing_sent, proof), "a cleared client believes somebody");
+        cr_expect_not(handshake_prove(&c, &nothing_sent, proof), "a zeroed handshake accepts a proof");
 }

@@ -35,7 +35,7 @@ Test(io, reads_what_comes_in_pieces) {
         cr_expect_str_eq(buffer, "abcde");
 }
 
-Test(io, an_end_before_the_last_byte_is_an_error) {
+Test(io, early_eof_is_an_error) {
         char buffer[3];
 
         cr_assert_eq(io_write(fds[0], "ab", 2, soon()), 0);
@@ -43,7 +43,7 @@ Test(io, an_end_before_the_last_byte_is_an_error) {
         cr_expect_eq(io_read(fds[1], buffer, 3, soon()), -ECONNRESET);
 }
 
-Test(io, silence_ends_at_the_deadline) {
+Test(io, read_times_out) {
         uint64_t begin = now_monotonic();
         char buffer[3];
 
@@ -55,7 +55,7 @@ Test(io, silence_ends_at_the_deadline) {
                 "a deadline that has passed, although there is something");
 }
 
-Test(io, a_peer_that_does_not_read_holds_nobody_longer_than_the_deadline) {
+Test(io, write_times_out) {
         static const uint8_t much[4 * 1024 * 1024];
 
         cr_expect_eq(io_write(fds[0], much, sizeof(much), now_monotonic() + 20 * USEC_PER_MSEC), -ETIMEDOUT);

@@ -73,7 +73,7 @@ static int found(const KeySearchPath *p) {
         return r;
 }
 
-Test(key_file, the_first_place_that_has_one_is_taken) {
+Test(key_file, uses_the_first_file_found) {
         char path[128];
 
         for (unsigned there = 0; there < 8; there++) {
@@ -88,7 +88,7 @@ Test(key_file, the_first_place_that_has_one_is_taken) {
         }
 }
 
-Test(key_file, a_place_that_does_not_exist_is_none) {
+Test(key_file, skips_missing_directories) {
         KeySearchPath p = { NULL, "/nonexistent", NULL };
 
         cr_expect_eq(found(&p), -1);
@@ -99,7 +99,7 @@ Test(key_file, a_place_that_does_not_exist_is_none) {
 }
 
 /* If the agent skipped an invalid file, it could use another key with fewer rights. */
-Test(key_file, whatever_is_there_is_never_passed_over) {
+Test(key_file, never_skips_an_invalid_file) {
         char path[128];
 
         put(1, "0123456789abcdef", 16, 0600);
@@ -111,14 +111,14 @@ Test(key_file, whatever_is_there_is_never_passed_over) {
         cr_expect_eq(found(search()), 0, "a link to nowhere");
         cr_assert_eq(unlink(path), 0);
         put(0, "", 0, 0);
-        cr_expect_eq(found(search()), 0, "an empty file that nobody may read");
+        cr_expect_eq(found(search()), 0, "an empty, unreadable file");
         cr_assert_eq(unlink(path), 0);
         cr_assert_eq(rmdir(service), 0);
         cr_assert_eq(symlink(file, service), 0);
         cr_expect_eq(found(search()), 0, "something below a file");
 }
 
-Test(key_file, the_places_are_the_documented_ones) {
+Test(key_file, search_path_is_as_documented) {
         KeySearchPath p;
 
         cr_assert_eq(unsetenv("CREDENTIALS_DIRECTORY"), 0);
@@ -149,7 +149,7 @@ static int load(const char *words, bool there, AuthKey **ret) {
         return load_for(tcp ? "h" : NULL, tcp ? 0 : 2, 1229, there, ret);
 }
 
-Test(key_file, only_vsock_goes_without_and_only_when_there_is_none) {
+Test(key_file, only_vsock_tolerates_an_absent_key) {
         AuthKey *k = NULL;
 
         cr_expect_eq(load("tcp", false, &k), -ENOENT);
@@ -162,7 +162,7 @@ Test(key_file, only_vsock_goes_without_and_only_when_there_is_none) {
 }
 
 /* Without a key, the agent must trust only root on the host. */
-Test(key_file, vsock_goes_without_only_to_a_port_of_the_hosts_root) {
+Test(key_file, keyless_vsock_requires_a_privileged_host_port) {
         static const struct {
                 unsigned cid, port;
                 int r;
@@ -194,7 +194,7 @@ Test(key_file, vsock_goes_without_only_to_a_port_of_the_hosts_root) {
         }
 }
 
-Test(key_file, knows_both_kinds_of_keys_and_refuses_what_is_neither) {
+Test(key_file, loads_raw_and_fx2_keys_and_refuses_others) {
         static const char raw[] = "0123456789abcdef",
                           only[] = "FENCE-FX2-KEY\nAAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=\n";
         AuthKey *k = NULL;

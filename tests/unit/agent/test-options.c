@@ -137,7 +137,7 @@ Test(options, every_action_in_the_help_is_taken) {
         }
 }
 
-Test(options, counts_the_mistakes_on_the_command_line) {
+Test(options, counts_command_line_errors) {
         static const struct {
                 const char *program, *words;
                 unsigned n_errors;
@@ -257,7 +257,7 @@ Test(options, standard_input_knows_the_old_names) {
         }
 }
 
-Test(options, an_unknown_name_on_standard_input_is_passed_over) {
+Test(options, ignores_unknown_names_on_standard_input) {
         Options o;
 
         cr_assert_eq(parse_input(&o, "fence_xvm", "foo=bar\nbaz\nserial_device=/dev/x\n=\nport=vm1\n"), 0);
@@ -265,7 +265,7 @@ Test(options, an_unknown_name_on_standard_input_is_passed_over) {
         cr_expect_null(o.device, "fence_xvm has no serial device");
 }
 
-Test(options, counts_the_mistakes_on_standard_input) {
+Test(options, counts_errors_on_standard_input) {
         static const struct {
                 const char *lines;
                 unsigned n_errors;
@@ -320,7 +320,7 @@ Test(options, a_domain_is_needed_where_one_is_acted_upon) {
         }
 }
 
-Test(options, no_transport_with_keys_goes_without_a_hash) {
+Test(options, keyed_transports_require_a_hash) {
         static const struct {
                 const char *program, *words;
                 unsigned n_errors;
@@ -353,7 +353,7 @@ Test(options, family_and_group_have_to_agree) {
         cr_expect_eq(options_check(&o), 0);
 }
 
-Test(options, decide_the_way_to_the_host) {
+Test(options, select_the_transport) {
         static const struct {
                 const char *program, *words, *transport;
         } table[] = {
@@ -378,7 +378,7 @@ Test(options, decide_the_way_to_the_host) {
 }
 
 /* The VM channel must not be a default, because anybody with its address could answer. */
-Test(options, say_when_no_way_was_chosen) {
+Test(options, select_no_transport_by_default) {
         static const struct {
                 const char *program, *words;
                 bool chosen;

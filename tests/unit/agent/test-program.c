@@ -77,7 +77,7 @@ static bool begins_with(const char *s, const char *prefix) {
 
 #define N63 "nnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnn"
 
-Test(program, says_its_mistakes_on_standard_error_and_how_it_is_used) {
+Test(program, prints_errors_and_usage_on_standard_error) {
         static const struct {
                 const char *words, *input, *err;
                 const char *usage; /* the beginning of the usage that follows */
@@ -174,7 +174,7 @@ Test(program, validates_without_a_host) {
         }
 }
 
-Test(program, asks_nobody_without_a_key) {
+Test(program, sends_nothing_without_a_key) {
         static const char *const table[] = { "fence_xvm -k /nonexistent -o off -n vm1",
                 "fence_xvm -k / -o off -n vm1", "fence_virt -T 127.0.0.1 -p 1 -k /dev/null -o off -n vm1",
                 "fence_virt -S 3 -k /nonexistent -o list" };
@@ -218,7 +218,7 @@ Test(program, a_bad_credential_is_an_error_unless_another_key_is_named) {
         cr_assert_eq(rmdir(directory), 0);
 }
 
-Test(program, a_serial_line_that_is_not_there_is_no_answer) {
+Test(program, missing_serial_line_means_no_reply) {
         Run r;
 
         run("fence_virt -D /dev/nosuch -t 3 -o status -H vm1", "", &r);
@@ -232,7 +232,7 @@ Test(program, a_serial_line_that_is_not_there_is_no_answer) {
                 r.err, "Failed to connect to 127.0.0.1:1: Connection refused\nUnknown response (-1)\n");
 }
 
-Test(program, refuses_input_that_is_no_text) {
+Test(program, refuses_binary_input) {
         static const char zeros[] = { 'a', 'c', 't', 'i', 'o', 'n', '=', 'l', 'i', 's', 't', '\n', 0, 'x' };
         char path[] = "/tmp/test-agent-XXXXXX", command[512];
         int fd = mkstemp(path);
@@ -247,7 +247,7 @@ Test(program, refuses_input_that_is_no_text) {
         cr_assert_eq(unlink(path), 0);
 }
 
-Test(program, a_list_that_could_not_be_written_is_no_success) {
+Test(program, fails_on_a_write_error) {
         char command[512];
 
         (void) snprintf(command, sizeof(command), "%s -o metadata >/dev/full 2>/dev/null", AGENT);
@@ -312,7 +312,7 @@ static void expect_answer(
         cr_expect_eq(fake_host_wait(pid), 0);
 }
 
-Test(program, the_exit_status_is_what_the_host_said) {
+Test(program, exit_status_follows_the_reply) {
         static const struct {
                 const char *words;
                 uint8_t replies[2];
@@ -355,7 +355,7 @@ Test(program, the_exit_status_is_what_the_host_said) {
         }
 }
 
-Test(program, a_guest_that_asks_for_a_wrong_name_hears_the_right_ones) {
+Test(program, lists_domains_after_a_wrong_name) {
         enum { LIST = 2 + 3 * WIRE_RECORD_SIZE };
         uint8_t list[LIST] = { REPLY_LIST }, denied = REPLY_DENIED;
         _cleanup_(auth_key_freep) AuthKey *k = fake_key(1);
@@ -372,7 +372,7 @@ Test(program, a_guest_that_asks_for_a_wrong_name_hears_the_right_ones) {
 }
 
 /* FX2 ignores the options for hashes. */
-Test(program, in_fx2_the_exit_status_is_what_the_host_said_and_proved) {
+Test(program, exit_status_follows_the_fx2_reply) {
         static const struct {
                 const char *words;
                 uint8_t reply;
@@ -399,7 +399,7 @@ Test(program, in_fx2_the_exit_status_is_what_the_host_said_and_proved) {
 }
 
 /* The last bytes of a reply or a list are wrong or missing. */
-Test(program, prints_nothing_of_an_answer_that_was_forged_or_cut) {
+Test(program, prints_nothing_of_a_forged_or_truncated_reply) {
         enum { LIST = 2 + 2 * WIRE_RECORD_SIZE };
         uint8_t list[LIST] = { REPLY_LIST }, off = REPLY_OFF, on = REPLY_SUCCESS;
         const struct {
@@ -438,7 +438,7 @@ Test(program, prints_nothing_of_an_answer_that_was_forged_or_cut) {
         }
 }
 
-Test(program, says_to_who_wants_to_know_that_an_answer_could_have_been_forged) {
+Test(program, debug_shows_whether_the_reply_is_authenticated) {
         _cleanup_(auth_key_freep) AuthKey *k = fake_key(1);
 
         for (unsigned fx2 = 0; fx2 < 2; fx2++) {

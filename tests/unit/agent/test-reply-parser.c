@@ -17,7 +17,7 @@ static size_t feed(ReplyParser *a, const uint8_t *bytes, size_t size) {
         return used;
 }
 
-Test(answer, believes_only_what_fits_the_question) {
+Test(reply_parser, accepts_only_codes_valid_for_the_action) {
         static const Verdict verdicts[UINT8_MAX] = {
                 ['s'] = VERDICT_SUCCESS,
                 ['f'] = VERDICT_FAILED,
@@ -58,7 +58,7 @@ Test(answer, believes_only_what_fits_the_question) {
                 }
 }
 
-Test(answer, reads_every_captured_list) {
+Test(reply_parser, reads_every_captured_list) {
         for (size_t i = 0; i < ELEMENTSOF(vector_lists); i++) {
                 const struct VectorList *v = vector_lists + i;
                 _cleanup_(reply_parser_done) ReplyParser a = {};
@@ -75,7 +75,7 @@ Test(answer, reads_every_captured_list) {
         }
 }
 
-Test(answer, a_list_that_is_cut_off_anywhere_is_no_answer) {
+Test(reply_parser, truncated_list_is_incomplete) {
         for (size_t i = 0; i < ELEMENTSOF(vector_lists); i++)
                 for (size_t size = 0; !vector_lists[i].serial && size < vector_lists[i].size; size++) {
                         _cleanup_(reply_parser_done) ReplyParser a = {};
@@ -87,7 +87,7 @@ Test(answer, a_list_that_is_cut_off_anywhere_is_no_answer) {
                 }
 }
 
-Test(answer, a_list_that_ends_with_an_error_is_none) {
+Test(reply_parser, refuses_a_list_that_ends_with_an_error) {
         static const uint8_t end[WIRE_RECORD_SIZE] = {}, bad[] = { 2, 3, 253, 255 };
 
         for (size_t i = 0; i < ELEMENTSOF(bad); i++) {
@@ -109,7 +109,7 @@ Test(answer, a_list_that_ends_with_an_error_is_none) {
         }
 }
 
-Test(answer, the_list_of_fence_virtd_and_cpg_ends_with_a_failure) {
+Test(reply_parser, the_list_of_fence_virtd_and_cpg_ends_with_a_failure) {
         static const uint8_t list = REPLY_LIST, end[WIRE_RECORD_SIZE] = {}, failure = REPLY_FAILURE;
         ReplyParser a;
 
@@ -120,10 +120,10 @@ Test(answer, the_list_of_fence_virtd_and_cpg_ends_with_a_failure) {
         cr_expect_eq(a.verdict, VERDICT_SUCCESS);
         reply_parser_start(&a, ACTION_LIST);
         reply_parser_feed(&a, &failure);
-        cr_expect_eq(a.verdict, VERDICT_FAILED, "that is no list");
+        cr_expect_eq(a.verdict, VERDICT_FAILED, "not a list");
 }
 
-Test(answer, a_damaged_record_breaks_the_list) {
+Test(reply_parser, a_damaged_record_breaks_the_list) {
         uint8_t list = REPLY_LIST, bytes[WIRE_RECORD_SIZE] = { 'a', 0, 'b' };
         ReplyParser a;
 
@@ -134,7 +134,7 @@ Test(answer, a_damaged_record_breaks_the_list) {
         cr_expect(a.reason[0]);
 }
 
-Test(answer, a_list_has_a_maximum) {
+Test(reply_parser, a_list_has_a_maximum) {
         uint8_t list = REPLY_LIST, bytes[WIRE_RECORD_SIZE];
         Record r = { .name = "vm1" };
         ReplyParser a;
@@ -150,7 +150,7 @@ Test(answer, a_list_has_a_maximum) {
         cr_expect_null(a.records);
 }
 
-Test(answer, what_comes_after_the_end_changes_nothing) {
+Test(reply_parser, what_comes_after_the_end_changes_nothing) {
         uint8_t no = REPLY_FAILURE, yes = REPLY_SUCCESS;
         ReplyParser a;
 
@@ -160,7 +160,7 @@ Test(answer, what_comes_after_the_end_changes_nothing) {
         cr_expect_eq(a.verdict, VERDICT_FAILED);
         a = (ReplyParser){};
         reply_parser_feed(&a, &yes);
-        cr_expect_eq(a.verdict, VERDICT_FAILED, "a cleared answer claims something");
+        cr_expect_eq(a.verdict, VERDICT_FAILED, "a zeroed parser reports success");
         cr_expect_eq(reply_parser_want(&a), 0);
 }
 
@@ -188,7 +188,7 @@ static void tear_down(void) {
         key = auth_key_free(key);
 }
 
-TestSuite(answer_fx2, .init = set_up, .fini = tear_down);
+TestSuite(reply_parser_fx2, .init = set_up, .fini = tear_down);
 
 static void add_tag(Tagged *t) {
         Fx2Tag tag;
@@ -246,7 +246,7 @@ static size_t answers(Tagged ret[static 16]) {
         return n;
 }
 
-Test(answer_fx2, believes_what_the_tag_covers) {
+Test(reply_parser_fx2, accepts_a_valid_tag) {
         Tagged t[16];
         size_t n = answers(t);
 
@@ -261,7 +261,7 @@ Test(answer_fx2, believes_what_the_tag_covers) {
         }
 }
 
-Test(answer_fx2, believes_nothing_before_the_last_byte_of_the_tag) {
+Test(reply_parser_fx2, accepts_nothing_before_the_tag_is_complete) {
         Tagged t[16];
         size_t n = answers(t);
 
@@ -276,7 +276,7 @@ Test(answer_fx2, believes_nothing_before_the_last_byte_of_the_tag) {
                 }
 }
 
-Test(answer_fx2, believes_nothing_when_any_bit_is_another) {
+Test(reply_parser_fx2, refuses_any_flipped_bit) {
         Tagged t[16];
         size_t n = answers(t);
 
@@ -295,7 +295,7 @@ Test(answer_fx2, believes_nothing_when_any_bit_is_another) {
 
 /* A tag only fits its own answer: not another reply, and not a list with a record less, a record
  * twice, or another order. */
-Test(answer_fx2, believes_nothing_that_was_put_together_of_several_answers) {
+Test(reply_parser_fx2, refuses_spliced_replies) {
         Tagged t[16], forged;
         size_t n = answers(t);
 
@@ -331,7 +331,7 @@ Test(answer_fx2, believes_nothing_that_was_put_together_of_several_answers) {
         }
 }
 
-Test(answer_fx2, a_tag_of_another_conversation_or_key_is_none) {
+Test(reply_parser_fx2, refuses_the_tag_of_another_session_or_key) {
         static const uint8_t other[64] = { 2 };
         AuthKey *k = NULL;
         ReplyParser a;
@@ -353,7 +353,7 @@ Test(answer_fx2, a_tag_of_another_conversation_or_key_is_none) {
 }
 
 /* An answer that does not fit is reported only if its tag is right. */
-Test(answer_fx2, what_does_not_fit_the_question_is_none_even_with_its_tag) {
+Test(reply_parser_fx2, refuses_an_invalid_code_with_a_valid_tag) {
         const Tagged table[] = { one_byte(ACTION_OFF, 2, VERDICT_FAILED),
                 one_byte(ACTION_OFF, REPLY_LIST, VERDICT_FAILED), one_byte(ACTION_LIST, 0, VERDICT_FAILED),
                 one_byte(ACTION_STATUS, 77, VERDICT_FAILED), list(1, 1), list(2, REPLY_LIST) };
@@ -372,7 +372,7 @@ Test(answer_fx2, what_does_not_fit_the_question_is_none_even_with_its_tag) {
         }
 }
 
-Test(answer_fx2, knows_the_tags_of_the_vectors) {
+Test(reply_parser_fx2, matches_the_vectors) {
         _cleanup_(auth_key_freep) AuthKey *k = NULL;
         ReplyParser a;
 

@@ -39,12 +39,12 @@ static Verdict run_request(Action action, Verdict first, Verdict second) {
         return a.verdict;
 }
 
-Test(ask, an_off_whose_domain_is_still_on_has_failed) {
+Test(retry, an_off_whose_domain_is_still_on_has_failed) {
         cr_expect_eq(run_request(ACTION_OFF, VERDICT_SUCCESS, VERDICT_SUCCESS), VERDICT_FAILED);
         cr_expect_eq(n_asked, 2);
 }
 
-Test(ask, nothing_but_a_contradiction_takes_an_off_back) {
+Test(retry, only_status_on_fails_an_off) {
         static const Verdict others[] = { VERDICT_OFF, VERDICT_FAILED, VERDICT_NO_REPLY, VERDICT_DENIED };
 
         for (size_t i = 0; i < ELEMENTSOF(others); i++) {
@@ -53,7 +53,7 @@ Test(ask, nothing_but_a_contradiction_takes_an_off_back) {
         }
 }
 
-Test(ask, the_status_is_asked_after_an_off_that_succeeded_only) {
+Test(retry, checks_status_only_after_a_successful_off) {
         for (Verdict v = 0; v < _VERDICT_MAX; v++)
                 for (Action a = 0; a < _ACTION_MAX; a++) {
                         if (a == ACTION_OFF && v == VERDICT_SUCCESS)
@@ -63,7 +63,7 @@ Test(ask, the_status_is_asked_after_an_off_that_succeeded_only) {
                 }
 }
 
-Test(ask, an_answer_that_cannot_be_forged_is_not_asked_for_again) {
+Test(retry, skips_the_status_check_after_a_tagged_reply) {
         tagged = true;
         cr_expect_eq(run_request(ACTION_OFF, VERDICT_SUCCESS, VERDICT_SUCCESS), VERDICT_SUCCESS);
         cr_expect_eq(n_asked, 1);
@@ -71,7 +71,7 @@ Test(ask, an_answer_that_cannot_be_forged_is_not_asked_for_again) {
         cr_expect_eq(n_asked, 1);
 }
 
-Test(ask, the_second_question_has_the_deadline_of_the_first_or_less) {
+Test(retry, follow_up_stays_within_the_deadline) {
         uint64_t now = now_monotonic();
 
         (void) run_request(ACTION_OFF, VERDICT_SUCCESS, VERDICT_OFF);
@@ -123,7 +123,7 @@ static unsigned ask_lost(
         return (unsigned) ((now_monotonic() - begin) / USEC_PER_MSEC);
 }
 
-Test(ask, a_host_that_boots_may_hang_up_before_it_is_ready) {
+Test(retry, a_host_that_boots_may_hang_up_before_it_is_ready) {
         static const RetryClass retries[] = { RETRY_UNREACHABLE, RETRY_UNREACHABLE, RETRY_UNREACHABLE,
                 RETRY_UNREACHABLE, RETRY_UNREACHABLE, RETRY_DISCONNECTED, RETRY_NEVER };
         RequestSpec q;
@@ -142,7 +142,7 @@ static bool same_number(size_t a, size_t b) {
         return memcmp(fault.seqnos[a], fault.seqnos[b], sizeof(fault.seqnos[0])) == 0;
 }
 
-Test(ask, a_host_that_was_lost_is_asked_the_same_again_until_it_answers) {
+Test(retry, repeats_the_same_request_after_a_disconnect) {
         static const Action actions[] = { ACTION_OFF, ACTION_REBOOT, ACTION_ON, ACTION_STATUS, ACTION_LIST };
         Verdict v;
 
@@ -154,14 +154,14 @@ Test(ask, a_host_that_was_lost_is_asked_the_same_again_until_it_answers) {
         }
 }
 
-Test(ask, an_answer_is_final) {
+Test(retry, an_answer_is_final) {
         Verdict v;
 
         (void) ask_lost(ACTION_OFF, RETRY_NEVER, RETRY_NEVER, RETRY_NEVER, 60000, &v);
         cr_expect_eq(fault.n_asked, 1);
 }
 
-Test(ask, a_host_that_may_reboot_twice_is_not_asked_for_it_twice) {
+Test(retry, does_not_repeat_a_reboot_in_doubt) {
         Verdict v;
 
         (void) ask_lost(ACTION_REBOOT, RETRY_UNREACHABLE, RETRY_IN_DOUBT, RETRY_NEVER, 60000, &v);
@@ -175,7 +175,7 @@ Test(ask, a_host_that_may_reboot_twice_is_not_asked_for_it_twice) {
         cr_expect_not(same_number(1, 2), "fence_virtd would hang up on the same number");
 }
 
-Test(ask, a_host_that_does_nothing_but_hang_up_has_refused) {
+Test(retry, gives_up_after_repeated_disconnects) {
         unsigned msec;
         Verdict v;
 
@@ -186,7 +186,7 @@ Test(ask, a_host_that_does_nothing_but_hang_up_has_refused) {
         cr_expect(v == VERDICT_FAILED && msec >= 4000 && msec < 20000, "%u ms", msec);
 }
 
-Test(ask, a_host_that_is_away_is_waited_for_unless_the_question_is_about_itself) {
+Test(retry, waits_for_an_unreachable_host_only_with_a_target) {
         unsigned msec;
         Verdict v;
 
@@ -196,7 +196,7 @@ Test(ask, a_host_that_is_away_is_waited_for_unless_the_question_is_about_itself)
         cr_expect(v == VERDICT_FAILED && msec >= 2500 && msec <= 4000, "%u ms", msec);
 }
 
-Test(ask, a_request_that_was_handed_over_once_may_have_been_carried_out) {
+Test(retry, a_delivered_request_may_have_been_executed) {
         Verdict v;
 
         (void) ask_lost(ACTION_OFF, RETRY_IN_DOUBT, RETRY_UNREACHABLE, RETRY_UNREACHABLE, 500, &v);

@@ -122,7 +122,7 @@ Test(serial_device, a_terminal_is_made_raw_and_emptied) {
         (void) close(host);
 }
 
-Test(serial_device, a_terminal_does_not_become_ours) {
+Test(serial_device, does_not_acquire_a_controlling_terminal) {
         int host, line;
         char name[128];
         pid_t pid;
@@ -145,7 +145,7 @@ Test(serial_device, a_terminal_does_not_become_ours) {
         (void) close(host);
 }
 
-Test(serial_device, what_is_no_terminal_is_left_as_it_is) {
+Test(serial_device, leaves_other_devices_unchanged) {
         char dir[] = "/tmp/test-agent-XXXXXX", path[64];
         SerialDevice d = { .fd = -1 };
         Options o;
@@ -163,7 +163,7 @@ Test(serial_device, what_is_no_terminal_is_left_as_it_is) {
         cr_expect_eq(serial_device_open(&o, now_monotonic() + 60 * USEC_PER_SEC, &d), -ENOENT);
 }
 
-Test(serial_device, a_device_that_another_has_is_waited_for) {
+Test(serial_device, waits_for_a_busy_device) {
         SerialDevice first = { .fd = -1 }, second = { .fd = -1 };
         int host, line;
         char name[128];

@@ -15,7 +15,7 @@ static void feed(ReplyParser *a, Action action, const void *bytes, size_t size) 
                 serial_reader_feed(&r, ((const uint8_t *) bytes)[i]);
 }
 
-Test(serial_reader, finds_the_reply_behind_anything) {
+Test(serial_reader, finds_the_reply_after_noise) {
         static const struct {
                 const char *noise;
                 size_t size;
@@ -42,7 +42,7 @@ Test(serial_reader, finds_the_reply_behind_anything) {
         }
 }
 
-Test(serial_reader, a_magic_that_begins_in_the_end_of_another_is_found) {
+Test(serial_reader, finds_an_overlapping_magic) {
         ReplyParser a;
 
         feed(&a, ACTION_STATUS, "abbabba\2", 8);
@@ -51,7 +51,7 @@ Test(serial_reader, a_magic_that_begins_in_the_end_of_another_is_found) {
         cr_expect_eq(a.verdict, VERDICT_OFF);
 }
 
-Test(serial_reader, nothing_less_than_the_magic_is_an_answer) {
+Test(serial_reader, requires_the_whole_magic) {
         for (size_t bit = 0; bit < 32; bit++) {
                 uint8_t bytes[WIRE_SERIAL_REPLY_SIZE];
                 ReplyParser a;
@@ -80,7 +80,7 @@ Test(serial_reader, reads_every_captured_list) {
         cr_expect_gt(n, 0);
 }
 
-Test(serial_reader, a_list_that_is_cut_off_anywhere_is_no_answer) {
+Test(serial_reader, truncated_list_is_incomplete) {
         for (size_t i = 0; i < ELEMENTSOF(vector_lists); i++)
                 for (size_t size = 0; vector_lists[i].serial && size < vector_lists[i].size; size++) {
                         _cleanup_(reply_parser_done) ReplyParser a = {};

@@ -4,7 +4,7 @@
 
 #include "serial-device.h"
 
-Test(serial_line, knows_the_usual_parameters) {
+Test(serial_settings, knows_the_usual_parameters) {
         static const struct {
                 const char *text;
                 speed_t speed;
@@ -25,7 +25,7 @@ Test(serial_line, knows_the_usual_parameters) {
         }
 }
 
-Test(serial_line, refuses_everything_else_and_leaves_the_result_alone) {
+Test(serial_settings, refuses_everything_else_and_leaves_the_result_alone) {
         static const char *const table[] = { "", "115200", "115200,", "115200,8", "115200,8N", "115200,8N1 ",
                 "115200,8N11", "115200,9N1", "115200,4N1", "115200,8X1", "115200,8N3", "115200,8N0",
                 "115201,8N1", "-9600,8N1", "+9600,8N1", " 9600,8N1", "0,8N1", "115200;8N1", "x,8N1",

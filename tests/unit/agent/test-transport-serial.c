@@ -84,7 +84,7 @@ static Verdict run_request(const Script *s, ReplyParser *ret) {
         return ret->verdict;
 }
 
-Test(transport_serial, asks_null_first_and_believes_what_follows) {
+Test(transport_serial, sends_null_before_the_request) {
         static const Reply replies[] = { REPLY_SUCCESS, REPLY_FAILURE, REPLY_DENIED };
         static const Verdict verdicts[] = { VERDICT_SUCCESS, VERDICT_FAILED, VERDICT_DENIED };
 
@@ -96,7 +96,7 @@ Test(transport_serial, asks_null_first_and_believes_what_follows) {
         }
 }
 
-Test(transport_serial, does_not_believe_a_reply_that_was_there_before_the_question) {
+Test(transport_serial, discards_a_buffered_reply) {
         Script s = { .stale = true, .replies = { REPLY_FAILURE, REPLY_FAILURE, REPLY_FAILURE }, .n = 3 };
         ReplyParser a;
 
@@ -104,7 +104,7 @@ Test(transport_serial, does_not_believe_a_reply_that_was_there_before_the_questi
 }
 
 /* A host that was stuck answers older requests first, then ours. */
-Test(transport_serial, does_not_believe_a_reply_to_an_older_question) {
+Test(transport_serial, discards_a_reply_to_an_older_request) {
         static const Reply late[][2] = { { REPLY_SUCCESS, REPLY_SUCCESS }, { REPLY_SUCCESS, REPLY_FAILURE },
                 { REPLY_FAILURE, REPLY_SUCCESS }, { REPLY_FAILURE, REPLY_FAILURE },
                 { REPLY_OFF, REPLY_LIST } };
@@ -120,7 +120,7 @@ Test(transport_serial, does_not_believe_a_reply_to_an_older_question) {
         }
 }
 
-Test(transport_serial, a_host_that_says_nothing_is_no_answer) {
+Test(transport_serial, unresponsive_host_times_out) {
         Script nothing = {}, half = { .replies = { REPLY_FAILURE }, .n = 1 },
                nulls = { .replies = { REPLY_FAILURE, REPLY_FAILURE }, .n = 2 };
         ReplyParser a;
@@ -134,7 +134,7 @@ Test(transport_serial, a_host_that_says_nothing_is_no_answer) {
         cr_expect_str_eq(a.reason, "No answer from the host in time");
 }
 
-Test(transport_serial, a_line_that_is_never_silent_is_left_at_the_deadline) {
+Test(transport_serial, noisy_line_times_out) {
         struct termios raw = { .c_cflag = CS8 | CREAD };
         int host, line;
         char name[128];
@@ -358,7 +358,7 @@ static void never_says_the_status(const char *name, int fd) {
                 _exit(19);
 }
 
-Test(transport_serial, withdraws_what_was_not_answered_if_it_could_still_do_harm) {
+Test(transport_serial, cancels_an_unanswered_power_action) {
         ReplyParser a;
 
         cr_expect_eq(ask_over(ACTION_OFF, works_on_it_for_ever, 60 * USEC_PER_SEC, 2 * USEC_PER_SEC, &a),
@@ -369,7 +369,7 @@ Test(transport_serial, withdraws_what_was_not_answered_if_it_could_still_do_harm
 }
 
 /* Pacemaker sends SIGKILL to the process group. */
-Test(transport_serial, withdraws_its_request_when_it_is_killed) {
+Test(transport_serial, cancels_its_request_when_killed) {
         struct termios raw = { .c_cflag = CS8 | CREAD };
         uint8_t frame[WIRE_SERIAL_SIZE];
         int host, line;
@@ -408,7 +408,7 @@ Test(transport_serial, waits_for_a_host_that_is_not_connected_yet) {
                 VERDICT_SUCCESS, "%s", a.reason);
 }
 
-Test(transport_serial, asks_a_host_that_was_restarted_the_same_again) {
+Test(transport_serial, retransmits_after_a_host_restart) {
         ReplyParser a;
 
         cr_expect_eq(
@@ -419,7 +419,7 @@ Test(transport_serial, asks_a_host_that_was_restarted_the_same_again) {
                 VERDICT_DENIED, "%s", a.reason);
 }
 
-Test(transport_serial, half_a_list_is_forgotten_when_it_is_asked_for_again) {
+Test(transport_serial, discards_a_partial_list_on_retransmission) {
         ReplyParser a;
 
         cr_expect_eq(
@@ -429,21 +429,21 @@ Test(transport_serial, half_a_list_is_forgotten_when_it_is_asked_for_again) {
         reply_parser_done(&a);
 }
 
-Test(transport_serial, says_that_nobody_is_connected) {
+Test(transport_serial, reports_a_disconnected_host) {
         ReplyParser a;
 
         cr_expect_eq(ask_over(ACTION_OFF, is_gone, USEC_PER_SEC, 300 * USEC_PER_MSEC, &a), VERDICT_NO_REPLY);
         cr_expect(strstr(a.reason, "Nobody is connected to this line: port."), "%s", a.reason);
 }
 
-Test(transport_serial, whoever_asks_null_hears_what_is_said) {
+Test(transport_serial, null_action_returns_the_hosts_reply) {
         ReplyParser a;
 
         cr_expect_eq(ask_over(ACTION_NULL, says_all_is_well, 60 * USEC_PER_SEC, 60 * USEC_PER_SEC, &a),
                 VERDICT_DENIED);
 }
 
-Test(transport_serial, a_device_that_only_ends_is_left_at_the_deadline) {
+Test(transport_serial, device_at_eof_times_out) {
         Options o;
         RequestSpec q;
         ReplyParser a;

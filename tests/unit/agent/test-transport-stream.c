@@ -27,7 +27,7 @@ static Verdict run_session(const AuthKey *key, Action action, const FakeHost *h,
         return ret->verdict;
 }
 
-Test(transport_stream, believes_a_host_that_holds_the_key) {
+Test(transport_stream, accepts_a_host_with_the_key) {
         static const struct {
                 Action action;
                 uint8_t reply;
@@ -59,7 +59,7 @@ Test(transport_stream, believes_a_host_that_holds_the_key) {
                 }
 }
 
-Test(transport_stream, a_key_for_fx2_only_believes_no_host_without_it) {
+Test(transport_stream, fx2_only_key_refuses_a_v1_host) {
         static const uint8_t off = 0;
         _cleanup_(auth_key_freep) AuthKey *only = fake_fx2_key(1);
         const FakeHost h = FAKE_HOST(.key = only, .has_packet = true, .answer = &off, .n_answer = 1);
@@ -70,7 +70,7 @@ Test(transport_stream, a_key_for_fx2_only_believes_no_host_without_it) {
 }
 
 /* Each byte that a host sends is wrong once. */
-Test(transport_stream, in_fx2_no_byte_can_be_another_and_none_be_missing) {
+Test(transport_stream, fx2_detects_any_changed_or_missing_byte) {
         static const uint8_t off = 0;
         _cleanup_(auth_key_freep) AuthKey *raw = fake_key(1), *only = fake_fx2_key(1);
         const AuthKey *const keys[] = { raw, only };
@@ -96,7 +96,7 @@ Test(transport_stream, in_fx2_no_byte_can_be_another_and_none_be_missing) {
 }
 
 /* A truncated reply is never accepted. The verdict is VERDICT_NO_REPLY only after the host's proof. */
-Test(transport_stream, believes_no_host_that_hangs_up_early) {
+Test(transport_stream, fails_on_an_early_disconnect) {
         static const uint8_t off = 0;
         static const size_t cuts[] = { 0, 1, WIRE_MAC_SIZE - 1, WIRE_MAC_SIZE, WIRE_MAC_SIZE + 1,
                 HANDSHAKE_PROOF_SIZE - 1, HANDSHAKE_PROOF_SIZE };
@@ -116,7 +116,7 @@ Test(transport_stream, believes_no_host_that_hangs_up_early) {
         }
 }
 
-Test(transport_stream, believes_no_host_with_another_key_or_hash) {
+Test(transport_stream, refuses_a_different_key_or_hash) {
         static const uint8_t off = 0;
         _cleanup_(auth_key_freep) AuthKey *k = fake_key(1), *other = fake_key(2);
         FakeHost impostor = FAKE_HOST(.key = other, .has_packet = true, .answer = &off, .n_answer = 1);
@@ -159,13 +159,13 @@ Test(transport_stream, reads_a_long_list_to_its_end) {
                         continue;
                 h.cut = SIZE_MAX;
                 h.flip = HANDSHAKE_PROOF_SIZE + 1 + 500 * WIRE_RECORD_SIZE;
-                cr_expect_eq(run_session(k, ACTION_LIST, &h, &a), VERDICT_FAILED, "a name that is another");
+                cr_expect_eq(run_session(k, ACTION_LIST, &h, &a), VERDICT_FAILED, "a modified name");
                 cr_expect(strstr(a.reason, "forged"), "%s", a.reason);
                 cr_expect_eq(a.n_records, 0);
         }
 }
 
-Test(transport_stream, a_silent_host_is_left_at_the_deadline) {
+Test(transport_stream, unresponsive_host_times_out) {
         _cleanup_(auth_key_freep) AuthKey *k = fake_key(1);
         int fds[2];
         Options o;
@@ -183,7 +183,7 @@ Test(transport_stream, a_silent_host_is_left_at_the_deadline) {
         (void) close(fds[1]);
 }
 
-Test(transport_stream, tcp_asks_a_host_by_its_address) {
+Test(transport_stream, tcp_connects_by_address) {
         static const uint8_t off = 0;
         _cleanup_(auth_key_freep) AuthKey *k = fake_key(1);
         FakeHost h = FAKE_HOST(.key = k, .has_packet = true, .answer = &off, .n_answer = 1);
@@ -302,7 +302,7 @@ Test(transport_stream, without_a_key_a_list_is_read_to_its_end) {
         reply_parser_done(&a);
 }
 
-Test(transport_stream, without_a_key_a_host_that_hangs_up_is_no_answer) {
+Test(transport_stream, without_a_key_a_disconnect_means_no_reply) {
         ReplyParser a;
 
         cr_expect_eq(run_session_unsigned(ACTION_OFF, NULL, 0, &a), VERDICT_NO_REPLY);

@@ -80,7 +80,7 @@ Test(usage, metadata_names_every_parameter_that_standard_input_takes) {
                                 continue;
                         (void) snprintf(tag, sizeof(tag), "<parameter name=\"%s\" ", row->name);
                         cr_expect(strstr(xml, tag), "%s: %s", names[i], row->name);
-                        cr_expect_null(strpbrk(row->text, "<>&\""), "%s is no XML", row->text);
+                        cr_expect_null(strpbrk(row->text, "<>&\""), "%s is not XML", row->text);
                 }
         }
 }

@@ -66,6 +66,6 @@ static void compare(const char *configuration, void *userdata) {
         cr_expect_str_eq(output, expected, "%s", configuration);
 }
 
-Test(import, says_what_becomes_of_every_known_configuration) {
+Test(import, output_matches_the_expected_files) {
         configurations_each(compare, NULL);
 }

@@ -19,7 +19,7 @@ static const char *value_at(const LegacyConf *c, const char *outer, const char *
         return setting ? setting->value : NULL;
 }
 
-Test(old_conf, reads_what_fence_virtd_reads) {
+Test(legacy_conf, reads_what_fence_virtd_reads) {
         _cleanup_(legacy_conf_done) LegacyConf c = {};
         ConfError error = {};
 
@@ -39,7 +39,7 @@ Test(old_conf, reads_what_fence_virtd_reads) {
         cr_expect_null(value_at(&c, "missing", NULL, "top"));
 }
 
-Test(old_conf, a_setting_does_not_hide_a_block_of_its_name) {
+Test(legacy_conf, a_setting_does_not_hide_a_block_of_its_name) {
         _cleanup_(legacy_conf_done) LegacyConf c = {};
         ConfError error;
 
@@ -47,7 +47,7 @@ Test(old_conf, a_setting_does_not_hide_a_block_of_its_name) {
         cr_expect_str_eq(value_at(&c, "tcp", NULL, "port"), "1");
 }
 
-Test(old_conf, says_in_which_line_the_mistake_is) {
+Test(legacy_conf, reports_the_line_of_an_error) {
         static const struct {
                 const char *text;
                 unsigned line;
@@ -81,7 +81,7 @@ Test(old_conf, says_in_which_line_the_mistake_is) {
         }
 }
 
-Test(old_conf, reads_the_options_of_fence_xvmd_as_getopt_does) {
+Test(legacy_conf, reads_the_options_of_fence_xvmd_as_getopt_does) {
         static const char *const commands[] = {
                 "fence_xvmd -L -X -I br0 -p 1230",
                 "/sbin/fence_xvmd -LXIbr0 -p1230\n",

@@ -101,7 +101,7 @@ Test(program, import_refuses_a_key_that_the_executor_would_refuse) {
         cr_expect_not(exists("etc"));
 }
 
-Test(program, import_does_not_rely_on_a_default_that_does_not_count) {
+Test(program, import_refuses_default_allow_if_groups_exist) {
         cr_assert_eq(run("import old.conf --apply --root=."), 0);
         cr_assert_eq(unlink(scratch_path(CONF)), 0);
         scratch_write("all.conf", old, (size_t) (strstr(old, "groups") - old), 0600);
@@ -115,7 +115,7 @@ Test(program, import_reads_standard_input) {
         cr_expect(has("output", "+Members=web1 web2\n"));
 }
 
-Test(program, the_exit_status_tells_a_wrong_command_line) {
+Test(program, exit_status_distinguishes_usage_errors) {
         static const struct {
                 const char *arguments, *output;
                 int status;

@@ -143,7 +143,7 @@ static void compare_file(const char *name, void *userdata) {
 
 TestSuite(rights, .init = scratch_set_up, .fini = scratch_tear_down);
 
-Test(rights, are_after_the_import_what_they_were_before) {
+Test(rights, are_preserved_by_the_import) {
         unsigned n = 0;
 
         configurations_each(compare_file, &n);
