@@ -2,12 +2,12 @@
 
 #include "key-file.h"
 #include "address.h"
+#include "file-io.h"
 #include "log.h"
 #include "names.h"
 #include "transport-stream.h"
 #include "transport.h"
 
-#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -72,11 +72,11 @@ static int check_keyless(const Options *o) {
 
 /* Accepts a world-readable key, as Debian's fence_xvm does: dd creates key files with mode 0644. */
 int key_file_load(const Options *o, AuthKey **ret) {
-        _cleanup_close_ int fd = open(o->key_file, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
+        _cleanup_close_ int fd = open_readonly(AT_FDCWD, o->key_file, 0);
         struct stat st;
         int r;
 
-        r = fd < 0 ? -errno : auth_key_load_fd(fd, 0, ret, NULL);
+        r = fd < 0 ? fd : auth_key_load_fd(fd, 0, ret, NULL);
         if (r == -ENOENT && !o->has_key_file && transport_choose(o)->key == KEY_UNLESS_ABSENT)
                 return check_keyless(o);
         if (r < 0)

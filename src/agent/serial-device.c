@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "serial-device.h"
+#include "file-io.h"
 #include "io.h"
 #include "log.h"
 
@@ -14,16 +15,10 @@
 
 static bool has_name(int sysfs, const char *port, const char *name) {
         char path[DEVICE_PATH_MAX], text[256];
-        _cleanup_close_ int fd = -1;
-        ssize_t n;
 
-        if ((size_t) snprintf(path, sizeof(path), "%s/name", port) >= sizeof(path))
+        if ((size_t) snprintf(path, sizeof(path), "%s/name", port) >= sizeof(path) ||
+                read_file_string(sysfs, path, 0, text, sizeof(text)) < 0)
                 return false;
-        fd = openat(sysfs, path, O_RDONLY | O_CLOEXEC);
-        n = fd < 0 ? -1 : read(fd, text, sizeof(text) - 1);
-        if (n < 0)
-                return false;
-        text[n] = 0;
         text[strcspn(text, "\n")] = 0;
         return *name && strcmp(text, name) == 0;
 }

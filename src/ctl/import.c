@@ -3,6 +3,7 @@
 /* fence-virtctl import: translates a legacy configuration, shows the result, and writes it with --apply. */
 
 #include "auth.h"
+#include "file-io.h"
 #include "import/install-file.h"
 #include "import/report.h"
 #include "import/translate.h"
@@ -10,7 +11,6 @@
 #include "names.h"
 #include "verbs.h"
 
-#include <fcntl.h>
 #include <getopt.h>
 #include <limits.h>
 #include <net/if.h>
@@ -84,12 +84,11 @@ static int compare_key(Import *i) {
 
         if (!path)
                 return -ENOMEM;
-        _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
-        if (fd < 0)
-                return errno == ENOENT ? 0 : log_error_errno(errno, "%s cannot be read: %m", path);
-        ssize_t n = read(fd, current, sizeof(current));
+        ssize_t n = read_file(AT_FDCWD, path, 0, current, sizeof(current));
         bool same = n == (ssize_t) i->n_key && memcmp(current, i->key, i->n_key) == 0;
         OPENSSL_cleanse(current, sizeof(current));
+        if (n < 0)
+                return n == -ENOENT ? 0 : log_error_errno((int) n, "%s cannot be read: %m", path);
         if (!same) {
                 log_error("%s exists and is another key. Move it away, or rename it.", path);
                 return -EEXIST;
@@ -106,8 +105,8 @@ static int read_key(Import *i) {
 
         if (!path)
                 return -ENOMEM;
-        _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
-        int r = fd < 0 ? -errno : auth_key_load_fd(fd, forbidden, &key, NULL);
+        _cleanup_close_ int fd = open_readonly(AT_FDCWD, path, 0);
+        int r = fd < 0 ? fd : auth_key_load_fd(fd, forbidden, &key, NULL);
         ssize_t n = r < 0 ? 0 : pread(fd, i->key, sizeof(i->key), 0);
         if (r < 0 || n < 0) {
                 log_error("%s: %s", path,

@@ -4,18 +4,12 @@
  * node's domain name; those domains may fence each other. */
 
 #include "import/legacy-reader.h"
+#include "xml.h"
 
-#include <libxml/parser.h>
 #include <string.h>
-
-DEFINE_CLEANUP(xmlDocPtr, xmlFreeDoc)
 
 static unsigned line_of(const xmlNode *node) {
         return (unsigned) xmlGetLineNo((xmlNode *) node);
-}
-
-static bool is(const xmlNode *node, const char *name) {
-        return node->type == XML_ELEMENT_NODE && strcmp((const char *) node->name, name) == 0;
 }
 
 /* Returns the next node in document order. */
@@ -63,7 +57,8 @@ static int read_xvmd(LegacyReader *r, const xmlNode *xvmd) {
 
 /* True for a <fencedevice> that uses fence_xvm or fence_virt. */
 static bool is_ours(const xmlNode *node) {
-        _cleanup_(free_attributep) char *agent = is(node, "fencedevice") ? attribute(node, "agent") : NULL;
+        _cleanup_(free_attributep) char *agent =
+                xml_is_element(node, "fencedevice") ? attribute(node, "agent") : NULL;
 
         return agent && (strcmp(agent, "fence_xvm") == 0 || strcmp(agent, "fence_virt") == 0);
 }
@@ -134,7 +129,7 @@ static int read_guests(LegacyReader *r, const xmlNode *root) {
                 k = add_once(r, (size_t) group, LEGACY_ANY_KEY, "yes", line);
         for (const xmlNode *node = root; node && k >= 0; node = next_node(node)) {
                 _cleanup_(free_attributep) char *device =
-                        is(node, "device") ? attribute(node, "name") : NULL;
+                        xml_is_element(node, "device") ? attribute(node, "name") : NULL;
 
                 if (is_ours(node))
                         k = read_fencedevice(r, b[LEGACY_LISTENER], host != NULL, node);
@@ -147,18 +142,17 @@ static int read_guests(LegacyReader *r, const xmlNode *root) {
 }
 
 int legacy_cluster_read(LegacyReader *r, const char *text, size_t size) {
-        _cleanup_(xmlFreeDocp) xmlDocPtr doc = xmlReadMemory(text, (int) size, r->path, NULL,
-                XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING | XML_PARSE_BIG_LINES);
+        _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml_parse(text, size);
         const xmlNode *root = doc ? xmlDocGetRootElement(doc) : NULL;
 
-        if (!root || !is(root, "cluster")) {
+        if (!xml_is_element(root, "cluster")) {
                 const xmlError *error = doc ? NULL : xmlGetLastError();
 
                 return conf_refuse(r->error, r->path, error && error->line > 0 ? (unsigned) error->line : 1,
                         "this is not valid XML with <cluster> as its root");
         }
         for (const xmlNode *node = root; node; node = next_node(node))
-                if (is(node, "fence_xvmd"))
+                if (xml_is_element(node, "fence_xvmd"))
                         return read_xvmd(r, node);
         return read_guests(r, root);
 }
