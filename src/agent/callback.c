@@ -43,7 +43,7 @@ int callbacks_listen(Callbacks *c, int family, uint16_t port) {
 }
 
 static void drop(Callbacks *c, Callback *s, const char *reason) {
-        log_debug("Call-back dropped: %s", reason);
+        log_debug("Callback dropped: %s", reason);
         c->n_refused++;
         c->reason = reason;
         s->fd = safe_close(s->fd);
@@ -56,12 +56,12 @@ static void accept_callback(Callbacks *c, const RequestSpec *spec) {
         if (fd < 0)
                 return; /* aborted connection or no resources: poll() reports the next one */
         if (s->fd >= 0)
-                drop(c, s, "too many callers");
+                drop(c, s, "too many connections");
         *s = (Callback){ .fd = fd };
         c->next = (c->next + 1) % CALLBACKS_MAX;
         if (stream_start(spec, &s->client) < 0 || send(fd, s->client.challenge, sizeof(s->client.challenge),
                                                           MSG_NOSIGNAL) != sizeof(s->client.challenge))
-                drop(c, s, "it does not listen");
+                drop(c, s, "failed to send the challenge");
 }
 
 /* Returns true once the peer has authenticated. */
@@ -71,7 +71,7 @@ static bool read_proof(Callbacks *c, Callback *s, const Sent *sent) {
         if (n < 0 && (errno == EAGAIN || errno == EINTR))
                 return false;
         if (n <= 0) {
-                drop(c, s, "it hung up");
+                drop(c, s, "connection closed");
                 return false;
         }
         s->n += (size_t) n;

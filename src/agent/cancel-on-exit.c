@@ -35,8 +35,8 @@ void cancel_on_exit_setup(CancelOnExit *w, int fd, void (*cancel)(void *userdata
 
         *w = (CancelOnExit){ .cancel = cancel, .userdata = userdata, .child = -1, .fd = -1 };
         if (pipe2(pipes, O_CLOEXEC) < 0) {
-                log_full_errno(LOG_DEBUG, errno,
-                        "Cannot create a pipe to tell the host if this process is killed: %m");
+                log_full_errno(
+                        LOG_DEBUG, errno, "Failed to create a pipe for the cancel-on-exit helper: %m");
                 return;
         }
         w->child = fork();
@@ -45,8 +45,7 @@ void cancel_on_exit_setup(CancelOnExit *w, int fd, void (*cancel)(void *userdata
                 wait_for_parent(w, pipes[0], fd);
         }
         if (w->child < 0)
-                log_full_errno(LOG_DEBUG, errno,
-                        "Cannot fork a child to tell the host if this process is killed: %m");
+                log_full_errno(LOG_DEBUG, errno, "Failed to fork the cancel-on-exit helper: %m");
         else
                 (void) setpgid(w->child, 0); /* the child does the same: either may be first */
         (void) close(pipes[0]);

@@ -91,10 +91,10 @@ static bool detect_multicast(Options *o, uint64_t deadline) {
 
 const TransportProbe discover_probes[] = {
         { "virtio port " DISCOVER_PORT, "no virtio port " DISCOVER_PORT, detect_port },
-        { "serial device " DISCOVER_DEVICE, "nobody behind " DISCOVER_DEVICE, detect_device },
+        { "serial device " DISCOVER_DEVICE, "no reply on " DISCOVER_DEVICE, detect_device },
         { "vsock", "no host on vsock", detect_vsock },
         { "multicast", "no key for multicast", detect_multicast },
-        { "serial device " DISCOVER_DEVICE " after all", NULL, wait_for_device },
+        { "serial device " DISCOVER_DEVICE " (retry)", NULL, wait_for_device },
 };
 
 const size_t discover_n_probes = ELEMENTSOF(discover_probes);
@@ -102,10 +102,10 @@ const size_t discover_n_probes = ELEMENTSOF(discover_probes);
 const TransportProbe *discover(const TransportProbe *probes, size_t n, Options *o, uint64_t deadline) {
         for (size_t i = 0; i < n; i++) {
                 if (probes[i].detect(o, deadline)) {
-                        log_debug("Taking %s", probes[i].name);
+                        log_debug("Using %s", probes[i].name);
                         return probes + i;
                 }
-                log_debug("Not taking %s: %s", probes[i].name, probes[i].missing ?: "still nobody there");
+                log_debug("Not using %s: %s", probes[i].name, probes[i].missing ?: "still no reply");
         }
         return NULL;
 }

@@ -40,27 +40,27 @@ static bool prove_v1(Handshake *c, const uint8_t proof[static HANDSHAKE_PROOF_SI
         const uint8_t *challenge = proof + WIRE_MAC_SIZE;
 
         if (auth_verify_response(c->key, c->hash, c->challenge, proof) < 0)
-                return refuse(c, "it does not hold our key, or uses another hash for challenges (auth)");
+                return refuse(c, "the host uses a different key or challenge hash (auth)");
         if (auth_is_host_challenge(c->key, challenge))
-                return refuse(c, "it speaks v1 for a host that knows FX2: somebody is in between");
+                return refuse(c, "v1 response from an FX2 host: possible downgrade attack");
         /* An attacker who relays a host's proof could make us sign a packet as the challenge. */
         if (wire_looks_like_packet(challenge))
-                return refuse(c, "it asked us to sign a request");
+                return refuse(c, "the host's challenge looks like a request");
         if (auth_respond(c->key, c->hash, challenge, c->response) < 0)
-                return refuse(c, "its challenge cannot be answered");
+                return refuse(c, "the host's challenge cannot be answered");
         c->state = HANDSHAKE_PROVED;
         return true;
 }
 
 bool handshake_prove(Handshake *c, const Sent *sent, const uint8_t proof[static HANDSHAKE_PROOF_SIZE]) {
         if (c->state != HANDSHAKE_PROOF)
-                return refuse(c, "the host was heard already");
+                return refuse(c, "the handshake is already finished");
         if (auth_equal(proof + WIRE_MAC_SIZE, c->challenge, sizeof(c->challenge)))
-                return refuse(c, "it sent our own challenge back");
+                return refuse(c, "the host reflected our own challenge");
         if (prove_fx2(c, sent, proof))
                 return true;
         if (auth_key_is_fx2_only(c->key))
                 return refuse(
-                        c, "it does not hold our key, or does not speak FX2, which this key is for only");
+                        c, "the key is FX2-only; the host has a different key or does not support FX2");
         return prove_v1(c, proof);
 }

@@ -63,10 +63,10 @@ static int check_keyless(const Options *o) {
                         o->cid, o->key_file);
         if (vsock_port(o, false) > VSOCK_PORT_RESERVED_MAX)
                 return log_error_errno(ENOKEY,
-                        "Without a key no host is believed on vsock port %u, where any of its users could answer; "
+                        "Refusing to use unprivileged vsock port %u without a key: any user on the host could reply; "
                         "use port %d, or copy the host's key to %s",
                         o->port, VSOCK_PORT_UNSIGNED, o->key_file);
-        log_debug("There is no %s; going on without a key", o->key_file);
+        log_debug("%s does not exist, continuing without a key", o->key_file);
         return 0;
 }
 
@@ -82,8 +82,7 @@ int key_file_load(const Options *o, AuthKey **ret) {
         if (r < 0)
                 return log_error_errno(
                         r, "Invalid key file: '%s' (%s)", o->key_file, auth_key_error_hint(r));
-        log_debug(
-                "The key is that of %s%s", o->key_file, auth_key_is_fx2_only(*ret) ? ", for FX2 only" : "");
+        log_debug("Using key %s%s", o->key_file, auth_key_is_fx2_only(*ret) ? " (FX2-only)" : "");
         if (fstat(fd, &st) >= 0 && st.st_mode & (S_IRWXG | S_IRWXO) && !is_credential(o->key_file) &&
                 (o->task == TASK_VALIDATE || o->debug > 0))
                 log_warning(

@@ -77,7 +77,7 @@ static void log_visible_domains(const Transport *t, const RequestSpec *spec) {
                         n += (size_t) snprintf(names + n, sizeof(names) - n, " %s", r->name);
         }
         if (n > 0)
-                log_error("This guest may ask about these domains only:%s%s", names,
+                log_error("This guest has access to these domains only:%s%s", names,
                         n < sizeof(names) ? "" : "...");
 }
 
@@ -85,7 +85,7 @@ static void log_visible_domains(const Transport *t, const RequestSpec *spec) {
 static void log_hint(const Transport *t, const RequestSpec *spec) {
         bool has_target = action_has_target(spec->action);
 
-        log_error("%s%s%s: to see why, type on the host: journalctl -t fence-virt",
+        log_error("%s%s%s: for the reason, run on the host: journalctl -t fence-virt",
                 action_to_string(spec->action), has_target ? " " : "",
                 has_target ? spec->options->target : "");
         if (has_target)
@@ -110,8 +110,8 @@ static void log_no_transport(const Options *o) {
                 if (discover_probes[i].missing)
                         n += (size_t) snprintf(text + n, sizeof(text) - n, "%s%s", i > 0 ? ", " : "",
                                 discover_probes[i].missing);
-        log_error("Found no way to the host: %s. Give this machine a virtio channel called " DISCOVER_PORT
-                  ", or copy the host's key to %s. A VM channel is used only if it is named: -A 10.0.2.179",
+        log_error("No transport to the host found: %s. Add a virtio channel named " DISCOVER_PORT
+                  ", or copy the host's key to %s. A VM channel must be selected explicitly: -A 10.0.2.179",
                 text, o->key_file);
 }
 
@@ -134,7 +134,7 @@ static int run_request(Options *o) {
         /* The delay decides the winner of a fence race. */
         if (action_changes_power(o->action))
                 (void) io_poll(NULL, 0, delay_began + o->delay_sec * USEC_PER_SEC);
-        log_debug("Asking by %s: %s %s, for up to %u s", t->name, action_to_string(o->action),
+        log_debug("Sending request over %s: %s %s, timeout %u s", t->name, action_to_string(o->action),
                 o->target ? o->target : "", o->timeout_sec);
         spec = (RequestSpec){ .options = o,
                 .key = key,

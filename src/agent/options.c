@@ -126,8 +126,7 @@ unsigned options_check(const Options *o) {
                 n_errors++;
         }
         if (t && t->key != KEY_UNUSED && (o->hash == HASH_NONE || o->auth == HASH_NONE)) {
-                log_error(
-                        "Unsupported hash: none (an answer that is not authenticated proves nothing; use sha256)");
+                log_error("Unsupported hash: none (replies must be authenticated; use sha256)");
                 n_errors++;
         }
         return n_errors;

@@ -85,7 +85,7 @@ static void evaluate(ReplyParser *rp) {
                 complete(rp, VERDICT_OFF);
         else
                 reply_parser_fail(rp, VERDICT_FAILED,
-                        "The host's answer (%u) does not fit the question (%s)", rp->reply,
+                        "The host's reply (%u) is not valid for the action (%s)", rp->reply,
                         action_to_string(rp->action));
 }
 
@@ -124,7 +124,7 @@ static void take_record(ReplyParser *rp, const uint8_t bytes[static WIRE_RECORD_
                 rp->state = PARSER_LIST_END;
         else if (k < 0)
                 reply_parser_fail(
-                        rp, VERDICT_FAILED, "Entry %zu of the host's list is damaged", rp->n_records + 1);
+                        rp, VERDICT_FAILED, "Entry %zu of the host's list is malformed", rp->n_records + 1);
         else if (rp->n_records >= REPLY_RECORDS_MAX)
                 reply_parser_fail(
                         rp, VERDICT_FAILED, "The host's list has more than %d entries", REPLY_RECORDS_MAX);
@@ -150,7 +150,7 @@ void reply_parser_feed(ReplyParser *rp, const uint8_t *bytes) {
                         evaluate(rp);
                 else
                         reply_parser_fail(rp, VERDICT_FAILED,
-                                "The answer is not the host's: it was forged, or cut, on its way");
+                                "The reply failed authentication: it was forged or truncated");
                 return;
         case PARSER_FAILED:
         case PARSER_COMPLETE:

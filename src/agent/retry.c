@@ -99,10 +99,11 @@ static void confirm_off(const Transport *t, const RequestSpec *off, ReplyParser 
 
         request_follow_up(t, off, ACTION_STATUS, &status);
         if (status.verdict == VERDICT_SUCCESS)
-                reply_parser_fail(
-                        ret, VERDICT_FAILED, "The host said that the domain is off, but its status is on");
+                reply_parser_fail(ret, VERDICT_FAILED,
+                        "The host reported success, but the domain's status is still on");
         else
-                log_debug("%s", status.verdict == VERDICT_OFF ? "Confirmed: it is off" : "Not confirmed");
+                log_debug("%s",
+                        status.verdict == VERDICT_OFF ? "Status confirmed as off" : "Status not confirmed");
 }
 
 void request_with_retry(const Transport *t, const RequestSpec *spec, ReplyParser *ret) {

@@ -104,13 +104,13 @@ void multicast_request(const RequestSpec *spec, ReplyParser *ret) {
         group_address(spec->options, &group);
         r = request_build(spec, &request);
         if (r < 0) {
-                reply_parser_fail(ret, VERDICT_FAILED, "Cannot make a request: %s", strerror(-r));
+                reply_parser_fail(ret, VERDICT_FAILED, "Failed to build the request: %s", strerror(-r));
                 return;
         }
         while (wait_for_host(spec, &request, &group, &sent, ret) && may_be_elsewhere(spec, ret, began)) {
                 if (refused.state != PARSER_COMPLETE)
                         log_info(
-                                "The host that answered does not have %s, or cannot do it. Asking whether another one can",
+                                "The host that replied does not have %s or failed to act on it. Trying other hosts",
                                 spec->options->target);
                 refused = *ret;
                 reply_parser_start(ret, spec->action);

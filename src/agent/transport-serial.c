@@ -35,7 +35,7 @@ static int wait_for_host(SerialSession *s, int error) {
         if ((error != -ECONNRESET && error != -EIO) || !s->reconnects)
                 return error;
         s->disconnected = true;
-        log_debug("Nobody is connected to the other end of the line; waiting");
+        log_debug("The host side of the line is not connected; waiting");
         while (io_pause(s->deadline)) {
                 struct pollfd p = { .fd = s->fd };
                 int r = io_poll(&p, 1, now_monotonic());
@@ -131,7 +131,7 @@ static int exchange(SerialSession *s, const RequestSpec *spec, ReplyParser *ret)
                         reply_parser_start(ret, spec->action);
                         serial_reader_start(&reader, ret);
                 }
-                log_debug("Asking again: %s", action_to_string(spec->action));
+                log_debug("Retransmitting: %s", action_to_string(spec->action));
         }
 }
 
@@ -165,13 +165,13 @@ static int synchronise(SerialSession *s, const RequestSpec *spec) {
 static void fail_session(const SerialSession *s, const RequestSpec *spec, int error, ReplyParser *ret) {
         if (error == -ETIMEDOUT && s->reconnects && (s->disconnected || !s->got_reply))
                 reply_parser_fail(ret, VERDICT_NO_REPLY,
-                        "Nobody %s this line: %s. On the host, fence-virt-listen@serial.socket must be running, "
-                        "and the XML of this machine connect the port to it",
-                        s->disconnected ? "is connected to" : "answers on", spec->options->device);
+                        "No %s on %s. On the host, check that fence-virt-listen@serial.socket is running "
+                        "and that the domain XML connects the port to it",
+                        s->disconnected ? "host connected" : "reply", spec->options->device);
         else if (error == -ETIMEDOUT)
                 reply_parser_fail(ret, VERDICT_NO_REPLY, "No answer from the host in time");
         else if (error == -ECONNRESET)
-                reply_parser_fail(ret, VERDICT_NO_REPLY, "The host hung up");
+                reply_parser_fail(ret, VERDICT_NO_REPLY, "The host closed the connection");
         else
                 reply_parser_fail(
                         ret, VERDICT_NO_REPLY, "Lost the connection to the host: %s", strerror(-error));
@@ -237,7 +237,7 @@ void device_request(const RequestSpec *spec, ReplyParser *ret) {
 
         if (r == -EBUSY)
                 reply_parser_fail(ret, VERDICT_NO_REPLY,
-                        "Cannot open serial device %s: it is busy, another program has it open",
+                        "Cannot open serial device %s: device is busy (in use by another program)",
                         spec->options->device);
         else if (r < 0)
                 reply_parser_fail(ret, VERDICT_NO_REPLY, "Cannot open serial device %s: %s",

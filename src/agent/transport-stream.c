@@ -27,16 +27,17 @@ static int make_packet(const RequestSpec *spec, WireKind kind, uint8_t ret[stati
 }
 
 static void fail_no_reply(ReplyParser *rp, int error) {
-        const char *none = rp->state == PARSER_CODE ? "without an answer" : "before its answer was complete";
+        const char *none = rp->state == PARSER_CODE ? "without a reply" : "before its reply was complete";
 
         if (error == -ETIMEDOUT)
                 reply_parser_fail(
-                        rp, VERDICT_NO_REPLY, "The host took the request, but did not answer in time");
+                        rp, VERDICT_NO_REPLY, "The host accepted the request, but did not reply in time");
         else if (error == -ECONNRESET)
-                reply_parser_fail(rp, VERDICT_NO_REPLY, "The host took the request, but hung up %s", none);
+                reply_parser_fail(
+                        rp, VERDICT_NO_REPLY, "The host accepted the request, but disconnected %s", none);
         else
                 reply_parser_fail(rp, VERDICT_NO_REPLY,
-                        "Lost the connection while waiting for the host's answer: %s", strerror(-error));
+                        "Lost the connection while waiting for the host's reply: %s", strerror(-error));
 }
 
 static int read_reply(int fd, uint64_t deadline, ReplyParser *ret) {
@@ -65,9 +66,8 @@ static int read_reply(int fd, uint64_t deadline, ReplyParser *ret) {
 void stream_finish(int fd, const RequestSpec *spec, const Handshake *c, ReplyParser *ret) {
         int r;
 
-        log_debug(
-                c->fx2 ? "The host proved to hold the key (FX2: its answer cannot be forged)"
-                       : "The host proved to hold the key (v1: whoever is in between can forge its answer)");
+        log_debug(c->fx2 ? "Host authenticated (FX2: the reply is authenticated too)"
+                         : "Host authenticated (v1: a man in the middle can forge the reply)");
         if (c->fx2)
                 reply_parser_expect_tag(ret, c->key, &c->transcript);
         r = io_write(fd, c->response, sizeof(c->response), spec->deadline);
@@ -84,7 +84,7 @@ void stream_session_unsigned(int fd, const RequestSpec *spec, ReplyParser *ret) 
         int r = make_packet(spec, WIRE_UNSIGNED, packet);
 
         if (r < 0) {
-                reply_parser_fail(ret, VERDICT_FAILED, "Cannot make a request: %s", strerror(-r));
+                reply_parser_fail(ret, VERDICT_FAILED, "Failed to build the request: %s", strerror(-r));
                 return;
         }
         r = io_write(fd, packet, sizeof(packet), spec->deadline);
@@ -92,8 +92,8 @@ void stream_session_unsigned(int fd, const RequestSpec *spec, ReplyParser *ret) 
                 r = read_reply(fd, spec->deadline, ret);
         if (r == -ECONNRESET || r == -EPIPE)
                 reply_parser_fail(ret, VERDICT_NO_REPLY,
-                        "The host hung up without an answer: it does not know this machine by its CID, or wants a "
-                        "key, and %s does not exist",
+                        "The host disconnected without a reply: this guest's CID is unknown, or a key is "
+                        "required and %s does not exist",
                         spec->options->key_file);
         else if (r < 0)
                 fail_no_reply(ret, r);
@@ -108,8 +108,7 @@ static void fail_handshake(ReplyParser *rp, int error) {
                 reply_parser_fail(rp, VERDICT_FAILED, "Timed out waiting for response");
         else if (error == -ECONNRESET || error == -EPIPE)
                 reply_parser_fail(rp, VERDICT_FAILED,
-                        "The host hung up instead of proving itself: another key, or a hash it does not accept, or the "
-                        "same request a moment ago");
+                        "The host disconnected during authentication: wrong key, hash not accepted, or duplicate request");
         else
                 reply_parser_fail(
                         rp, VERDICT_FAILED, "Lost the connection to the host: %s", strerror(-error));
@@ -125,7 +124,7 @@ void stream_session(int fd, const RequestSpec *spec, ReplyParser *ret) {
         if (r >= 0)
                 r = stream_start(spec, &client);
         if (r < 0) {
-                reply_parser_fail(ret, VERDICT_FAILED, "Cannot make a request: %s", strerror(-r));
+                reply_parser_fail(ret, VERDICT_FAILED, "Failed to build the request: %s", strerror(-r));
                 return;
         }
         sent_add(&sent, hello);
@@ -205,7 +204,7 @@ void vsock_request(const RequestSpec *spec, ReplyParser *ret) {
                         strerror(-fd));
         else
                 reply_parser_fail(ret, VERDICT_FAILED,
-                        "Nobody listens on vsock port %u of the host: %s. Start fence-virt-listen@vsock.socket there; "
+                        "Failed to connect to host vsock port %u: %s. Start fence-virt-listen@vsock.socket there; "
                         "if that has port %d only, update it, or copy its key to %s",
                         port, strerror(-fd), WIRE_PORT, o->key_file);
         ret->retry = retry_class_from_errno(fd);

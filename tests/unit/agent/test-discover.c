@@ -64,7 +64,7 @@ Test(discover, stops_at_the_first_available_transport) {
 
 Test(discover, the_order_is_the_documented_one) {
         static const char *const names[] = { "virtio port org.fencevirt.0", "serial device /dev/ttyS1",
-                "vsock", "multicast", "serial device /dev/ttyS1 after all" };
+                "vsock", "multicast", "serial device /dev/ttyS1 (retry)" };
 
         cr_assert_eq(discover_n_probes, ELEMENTSOF(names));
         for (size_t i = 0; i < ELEMENTSOF(names); i++)

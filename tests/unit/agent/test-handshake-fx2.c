@@ -100,8 +100,8 @@ Test(handshake_fx2, accepts_only_what_the_rules_allow) {
                 { raw, raw, false, NULL },
                 { only, only, true, NULL },
                 { only, raw, true, NULL }, /* the same bytes, so the proof is right */
-                { only, raw, false, "does not speak FX2" },
-                { only, only, false, "does not speak FX2" },
+                { only, raw, false, "does not support FX2" },
+                { only, only, false, "does not support FX2" },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
@@ -161,7 +161,7 @@ Test(handshake_fx2, detects_a_downgrade_to_v1) {
         fake_v1_response(raw, HASH_SHA256, c.challenge, proof);
         auth_host_challenge(raw, random_bytes_, proof + WIRE_MAC_SIZE);
         cr_expect_not(handshake_prove(&c, &sent, proof));
-        expect_refused(&c, "somebody is in between");
+        expect_refused(&c, "possible downgrade attack");
         /* other v1 challenges have random bytes where the mark would be */
         proof[HANDSHAKE_PROOF_SIZE - 1] ^= 1;
         handshake_start(&c, raw, HASH_SHA256, random_bytes_);

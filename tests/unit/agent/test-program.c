@@ -14,7 +14,7 @@
 
 enum { ARGUMENTS_MAX = 16, OUTPUT_MAX = 32768 };
 
-#define SEE_WHY ": to see why, type on the host: journalctl -t fence-virt\n"
+#define SEE_WHY ": for the reason, run on the host: journalctl -t fence-virt\n"
 
 typedef struct Run {
         int status;
@@ -104,7 +104,7 @@ Test(program, prints_errors_and_usage_on_standard_error) {
                         "Domain/UUID may not be specified more than once\n",
                         "  debug                 Specify (stdin)" },
                 { "fence_virt", "action=frob\nport=vm1\n", "Unsupported operation: frob\n", "  debug " },
-                { "fence_xvm -o list -c none", "", "Unsupported hash: none (", "an answer that is not" },
+                { "fence_xvm -o list -c none", "", "Unsupported hash: none (", "replies must be" },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
@@ -259,7 +259,7 @@ Test(program, debug_goes_to_standard_error) {
 
         run("fence_virt -d -D /dev/nosuch -o status -H vm1", "", &r);
         cr_expect_eq(r.status, 255);
-        cr_expect(strstr(r.err, "Asking by serial device: status vm1"), "%s", r.err);
+        cr_expect(strstr(r.err, "Sending request over serial device: status vm1"), "%s", r.err);
         cr_expect_str_empty(r.out);
 }
 
@@ -328,18 +328,18 @@ Test(program, exit_status_follows_the_reply) {
                 { "fence_virt -n vm1 -o off", { 0, 2 }, 2, 0, "", "" },
                 { "fence_virt -n vm1 -o off", { 0, 3 }, 2, 0, "", "" },
                 { "fence_virt -n vm1 -o off", { 0, 0 }, 2, 1, "",
-                        "The host said that the domain is off, but its status is on\nOperation failed\n" },
+                        "The host reported success, but the domain's status is still on\nOperation failed\n" },
                 { "fence_virt -n vm1 -o off", { 1 }, 1, 1, "", "Operation failed\noff vm1" SEE_WHY },
                 { "fence_virt -n vm1 -o off", { 2 }, 1, 1, "",
-                        "The host's answer (2) does not fit the question (off)\nOperation failed\n" },
+                        "The host's reply (2) is not valid for the action (off)\nOperation failed\n" },
                 { "fence_virt -n vm1 -o off", { 253 }, 1, 1, "",
-                        "The host's answer (253) does not fit the question (off)\nOperation failed\n" },
+                        "The host's reply (253) is not valid for the action (off)\nOperation failed\n" },
                 { "fence_virt -n vm1", { 0 }, 1, 0, "", "" },
                 { "fence_xvm -n vm1 -o on", { 0 }, 1, 0, "", "" },
                 { "fence_virt -o monitor", { 0 }, 1, 0, "", "" },
                 { "fence_virt -o null -n vm1", { 1 }, 1, 1, "", "Operation failed\n" },
                 { "fence_virt -o list", { 0 }, 1, 1, "",
-                        "The host's answer (0) does not fit the question (list)\nOperation failed\n" },
+                        "The host's reply (0) is not valid for the action (list)\nOperation failed\n" },
         };
 
         _cleanup_(auth_key_freep) AuthKey *k = fake_key(1);
@@ -367,7 +367,7 @@ Test(program, lists_domains_after_a_wrong_name) {
         cr_assert_eq(wire_encode_record(&web2, list + 1 + WIRE_RECORD_SIZE), 0);
         expect_answer(hosts, 2, "fence_virt -n wbe2 -o off", 3, "",
                 "Permission denied\noff wbe2" SEE_WHY
-                "This guest may ask about these domains only: web1 web2\n");
+                "This guest has access to these domains only: web1 web2\n");
         expect_answer(hosts, 2, "fence_virt -n web2 -o off", 3, "", "Permission denied\noff web2" SEE_WHY);
 }
 
@@ -386,7 +386,7 @@ Test(program, exit_status_follows_the_fx2_reply) {
                 { "fence_xvm -n vm1 -o off -C sha1", 0, 0, "", "" },
                 { "fence_virt -n vm1 -o off", 3, 3, "", "Permission denied\noff vm1" SEE_WHY },
                 { "fence_virt -n vm1 -o off", 2, 1, "",
-                        "The host's answer (2) does not fit the question (off)\nOperation failed\n" },
+                        "The host's reply (2) is not valid for the action (off)\nOperation failed\n" },
         };
         _cleanup_(auth_key_freep) AuthKey *k = fake_fx2_key(1);
 
@@ -433,7 +433,7 @@ Test(program, prints_nothing_of_a_forged_or_truncated_reply) {
                 run(words, "", &r);
                 cr_expect_eq(r.status, cut ? 255 : 1, "row %zu: %d", row, r.status);
                 cr_expect_str_empty(r.out, "row %zu", row);
-                cr_expect(strstr(r.err, cut ? "hung up" : "forged"), "row %zu: %s", row, r.err);
+                cr_expect(strstr(r.err, cut ? "disconnected" : "forged"), "row %zu: %s", row, r.err);
                 cr_expect_eq(fake_host_wait(pid), 0);
         }
 }
@@ -451,8 +451,8 @@ Test(program, debug_shows_whether_the_reply_is_authenticated) {
 
                 run(words, "", &r);
                 cr_expect_eq(r.status, 0);
-                cr_expect(strstr(r.err, fx2 ? "(FX2: its answer cannot be forged)"
-                                            : "(v1: whoever is in between can forge its answer)"),
+                cr_expect(strstr(r.err, fx2 ? "(FX2: the reply is authenticated too)"
+                                            : "(v1: a man in the middle can forge the reply)"),
                         "%s", r.err);
                 cr_expect_eq(fake_host_wait(pid), 0);
         }

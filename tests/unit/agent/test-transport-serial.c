@@ -126,7 +126,7 @@ Test(transport_serial, unresponsive_host_times_out) {
         ReplyParser a;
 
         cr_expect_eq(run_request(&nothing, &a), VERDICT_NO_REPLY);
-        cr_expect(strstr(a.reason, "Nobody answers on this line: /dev/pts/"), "%s", a.reason);
+        cr_expect(strstr(a.reason, "No reply on /dev/pts/"), "%s", a.reason);
         cr_expect(strstr(a.reason, "fence-virt-listen@serial.socket"), "%s", a.reason);
         cr_expect_eq(run_request(&half, &a), VERDICT_NO_REPLY);
         cr_expect_str_eq(a.reason, "No answer from the host in time");
@@ -433,7 +433,7 @@ Test(transport_serial, reports_a_disconnected_host) {
         ReplyParser a;
 
         cr_expect_eq(ask_over(ACTION_OFF, is_gone, USEC_PER_SEC, 300 * USEC_PER_MSEC, &a), VERDICT_NO_REPLY);
-        cr_expect(strstr(a.reason, "Nobody is connected to this line: port."), "%s", a.reason);
+        cr_expect(strstr(a.reason, "No host connected on port."), "%s", a.reason);
 }
 
 Test(transport_serial, null_action_returns_the_hosts_reply) {
@@ -454,7 +454,7 @@ Test(transport_serial, device_at_eof_times_out) {
         reply_parser_start(&a, ACTION_OFF);
         device_request(&q, &a);
         cr_expect_eq(a.verdict, VERDICT_NO_REPLY);
-        cr_expect(strstr(a.reason, "Nobody "), "%s", a.reason);
+        cr_expect(strstr(a.reason, "fence-virt-listen@serial.socket"), "%s", a.reason);
 }
 
 Test(transport_serial, a_probe_leaves_a_line_without_a_host_as_it_was) {

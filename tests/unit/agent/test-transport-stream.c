@@ -66,7 +66,7 @@ Test(transport_stream, fx2_only_key_refuses_a_v1_host) {
         ReplyParser a;
 
         cr_expect_eq(run_session(only, ACTION_OFF, &h, &a), VERDICT_FAILED);
-        cr_expect(strstr(a.reason, "does not speak FX2"), "%s", a.reason);
+        cr_expect(strstr(a.reason, "does not support FX2"), "%s", a.reason);
 }
 
 /* Each byte that a host sends is wrong once. */
@@ -153,7 +153,7 @@ Test(transport_stream, reads_a_long_list_to_its_end) {
                 h.cut = HANDSHAKE_PROOF_SIZE + SIZE - 1 + fx2 * WIRE_MAC_SIZE;
                 cr_expect_eq(
                         run_session(k, ACTION_LIST, &h, &a), VERDICT_NO_REPLY, "a list without its end");
-                cr_expect(strstr(a.reason, "before its answer was complete"), "%s", a.reason);
+                cr_expect(strstr(a.reason, "before its reply was complete"), "%s", a.reason);
                 cr_expect_eq(a.n_records, 0);
                 if (!fx2)
                         continue;
@@ -306,6 +306,6 @@ Test(transport_stream, without_a_key_a_disconnect_means_no_reply) {
         ReplyParser a;
 
         cr_expect_eq(run_session_unsigned(ACTION_OFF, NULL, 0, &a), VERDICT_NO_REPLY);
-        cr_expect(strstr(a.reason, "does not know this machine by its CID"), "%s", a.reason);
+        cr_expect(strstr(a.reason, "this guest's CID is unknown"), "%s", a.reason);
         cr_expect(strstr(a.reason, "fence_xvm.key does not exist"), "%s", a.reason);
 }
