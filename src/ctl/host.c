@@ -39,7 +39,7 @@ int verb_host(int argc, char *argv[]) {
         }
         int r = host_command(&command, has_peer_socket() ? TIMEOUT_SEC : 1, &reply);
         if (r < 0) {
-                log_error_errno(r, "Failed to ask " EXECUTOR_UNIT " about the hosts: %m. %s",
+                log_error_errno(r, "Failed to send the host command to " EXECUTOR_UNIT ": %m. %s",
                         r == -EACCES ? "Run this command as root."
                                      : "This needs the cluster or AMQP backend; see fence-virtctl status.");
                 return EXIT_FAILURE;

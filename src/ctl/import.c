@@ -60,7 +60,7 @@ static int read_plan(Import *i) {
 
         _cleanup_free_ char *text = read_text(i->file, &size);
         if (!text)
-                return log_error_errno(errno, "%s cannot be read: %m", i->file);
+                return log_error_errno(errno, "Failed to read %s: %m", i->file);
         int r = legacy_conf_read(i->file, text, size, &old, &error);
         if (r >= 0)
                 r = translate(i->file, &old, &i->plan, &error);
@@ -88,9 +88,9 @@ static int compare_key(Import *i) {
         bool same = n == (ssize_t) i->n_key && memcmp(current, i->key, i->n_key) == 0;
         OPENSSL_cleanse(current, sizeof(current));
         if (n < 0)
-                return n == -ENOENT ? 0 : log_error_errno((int) n, "%s cannot be read: %m", path);
+                return n == -ENOENT ? 0 : log_error_errno((int) n, "Failed to read %s: %m", path);
         if (!same) {
-                log_error("%s exists and is another key. Move it away, or rename it.", path);
+                log_error("%s exists and contains a different key. Move or rename it.", path);
                 return -EEXIST;
         }
         i->n_key = 0;
@@ -135,7 +135,7 @@ static int read_host(Import *i) {
                         return -ENOMEM;
                 file->current = read_text(path, &size);
                 if (!file->current && errno != ENOENT)
-                        return log_error_errno(errno, "%s cannot be read: %m", path);
+                        return log_error_errno(errno, "Failed to read %s: %m", path);
         }
         return 0;
 }
@@ -154,15 +154,14 @@ static int check_host(Import *i) {
                 if (!file->current || strcmp(file->current, file->text) == 0)
                         continue;
                 log_error(
-                        "%s%s exists, and import never changes a file. Move it away, or change it yourself.",
+                        "%s%s exists, and import never overwrites a file. Move it away or edit it manually.",
                         i->root, file->path);
                 r = -EEXIST;
         }
         if (i->plan.allows_all && conf_each_file(groups, ".conf", count_file, &n_groups) >= 0 &&
                 n_groups > 0) {
                 log_error(
-                        "%s has groups, and with groups Default=allow does not count. Write a group for the guests "
-                        "of %s instead.",
+                        "%s contains groups, so Default=allow has no effect. Define a group for the guests of %s instead.",
                         groups, i->file);
                 r = -EEXIST;
         }
@@ -193,7 +192,7 @@ static int write_plan(const Import *i) {
 static void warn_about_host(const Import *i) {
         if (i->plan.interface && if_nametoindex(i->plan.interface) == 0)
                 log_warning(
-                        "There is no interface %s now. fence_virtd then listened on all; fence-virt waits for it.",
+                        "Interface %s does not exist. fence-virt waits for it; fence_virtd used all interfaces.",
                         i->plan.interface);
         if (i->plan.new_key && access(LEGACY_KEY_PATH, F_OK) == 0)
                 log_warning("fence-virt accepts the key in " LEGACY_KEY_PATH
@@ -228,10 +227,10 @@ static int import(Import *i) {
 static void print_help(FILE *f) {
         (void) fputs(
                 "Usage: fence-virtctl import FILE [--apply]\n\n"
-                "Translates the configuration of an old host: fence_virt.conf, cluster.conf, or the command line\n"
+                "Translates a legacy host configuration: fence_virt.conf, cluster.conf, or the command line\n"
                 "of fence_xvmd. FILE may be - for standard input. Without --apply, nothing is written.\n\n"
                 "  --apply      write the new files; existing files are never changed\n"
-                "  --root=DIR   take DIR for /; nobody else may be able to write there\n",
+                "  --root=DIR   operate on DIR instead of /; other users must not have write access to it\n",
                 f);
 }
 

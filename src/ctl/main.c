@@ -37,12 +37,11 @@ static int verb_check(int argc, char *argv[]) {
 }
 
 static const Verb verbs[] = {
-        { "status", "", "Show what is ready, who may fence whom, and when that was last done", verb_status },
+        { "status", "", "Show readiness, listeners, groups and recent fencing", verb_status },
         { "check", "", "Check the configuration in " CONFDIR, verb_check },
         { "host", "[NAME VERB]", "List the other hosts, or mark one: off (no power), unknown, forget",
                 verb_host },
-        { "import", "FILE [--apply]", "Take over the configuration of fence_virtd or fence_xvmd",
-                verb_import },
+        { "import", "FILE [--apply]", "Import the configuration of fence_virtd or fence_xvmd", verb_import },
 };
 
 static void print_help(FILE *f) {
@@ -71,7 +70,7 @@ int main(int argc, char *argv[]) {
         for (size_t i = 0; i < ELEMENTSOF(verbs); i++)
                 if (strcmp(verb, verbs[i].name) == 0)
                         return verbs[i].run(argc - 1, argv + 1);
-        log_error("fence-virtctl knows no verb \"%s\".", verb);
+        log_error("Unknown verb \"%s\".", verb);
         print_help(stderr);
         return EXIT_USAGE;
 }

@@ -56,7 +56,7 @@ static bool show_executor(sd_bus *bus, bool *ret_degraded) {
                 (void) puts(text ? text : "");
         else
                 printf(STATUS_NOT_READY EXECUTOR_UNIT
-                        " is %s. To see why, type: systemctl status " EXECUTOR_UNIT "\n",
+                        " is %s. For details, run: systemctl status " EXECUTOR_UNIT "\n",
                         state ? state : "unknown");
         *ret_degraded = has_peer_socket() && (!text || strncmp(text, "Ready", strlen("Ready")) != 0);
         return ready;
@@ -66,12 +66,12 @@ static bool show_listeners(sd_bus *bus) {
         static const struct {
                 const char *unit, *transport;
         } listeners[] = {
-                { "fence-virt-listen@serial.socket", "by serial" },
-                { "fence-virt-listen@vsock.socket", "by vsock" },
-                { "fence-virt-listen@tcp.socket", "by tcp" },
-                { "fence-virt-listen@multicast.socket", "by multicast" },
-                { "fence-virt-cluster.socket", "through other hosts" },
-                { "fence-virt-amqp.socket", "through a broker" },
+                { "fence-virt-listen@serial.socket", "serial" },
+                { "fence-virt-listen@vsock.socket", "vsock" },
+                { "fence-virt-listen@tcp.socket", "tcp" },
+                { "fence-virt-listen@multicast.socket", "multicast" },
+                { "fence-virt-cluster.socket", "corosync" },
+                { "fence-virt-amqp.socket", "AMQP" },
         };
         unsigned n = 0;
 
@@ -79,10 +79,10 @@ static bool show_listeners(sd_bus *bus) {
                 _cleanup_free_ char *state = state_of(bus, listeners[i].unit);
 
                 if (state && strcmp(state, "active") == 0)
-                        printf("%s%s", n++ == 0 ? "Guests can ask " : ", ", listeners[i].transport);
+                        printf("%s%s", n++ == 0 ? "Accepting requests over " : ", ", listeners[i].transport);
         }
         (void) puts(n > 0 ? "."
-                          : "No guest can ask. For channels, type: "
+                          : "No listener is active. For channels, run: "
                             "systemctl enable --now fence-virt-listen@serial.socket");
         return n > 0;
 }
@@ -167,7 +167,7 @@ static int show_members(sd_bus *bus) {
         int r = sd_bus_call_method(
                 bus, MANAGER_NAME, BUS_PATH, MANAGER_INTERFACE, "ListMembers", &error, &reply, "");
         if (r < 0) {
-                log_error("The members of the groups are not known: %s", error.message ? error.message : "");
+                log_error("Failed to list group members: %s", error.message ? error.message : "");
                 return r;
         }
         r = sd_journal_open(&journal, SD_JOURNAL_LOCAL_ONLY);
@@ -175,7 +175,7 @@ static int show_members(sd_bus *bus) {
                 r = read_members(reply, journal, &all);
         sd_journal_close(journal);
         if (r < 0)
-                return log_error_errno(r, "The members of the groups cannot be shown: %m");
+                return log_error_errno(r, "Failed to show group members: %m");
         print_members(&all);
         return 0;
 }
@@ -189,7 +189,7 @@ int verb_status(int argc, char *argv[]) {
         }
         int r = sd_bus_open_system(&bus);
         if (r < 0) {
-                log_error_errno(r, "The system bus does not answer: %m");
+                log_error_errno(r, "Failed to connect to the system bus: %m");
                 return EXIT_FAILURE;
         }
         bool degraded, ready = show_executor(bus, &degraded), listening = show_listeners(bus);

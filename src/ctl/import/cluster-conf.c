@@ -137,7 +137,7 @@ static int read_guests(LegacyReader *r, const xmlNode *root) {
                         k = read_device(r, (size_t) group, node);
         }
         if (k >= 0 && !legacy_conf_find(&r->conf, &r->conf.nodes[group], "uuid"))
-                return conf_refuse(r->error, r->path, line, "no device names the domain of a node");
+                return conf_refuse(r->error, r->path, line, "no <device> specifies the domain of a node");
         return k < 0 ? k : legacy_xvmd_end(r, b, true, line);
 }
 

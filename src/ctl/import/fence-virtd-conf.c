@@ -55,7 +55,7 @@ static int next_value(Lexer *l) {
         while (l->next < l->end && !is_one_of(*l->next, "\"\n"))
                 l->next++;
         if (l->next == l->end || *l->next == '\n')
-                return refuse(l, l->line, "the value has no quote at its end");
+                return refuse(l, l->line, "missing closing quote");
         l->token = TOKEN_VALUE;
         l->view = (StringView){ start, (size_t) (l->next++ - start) };
         return 0;
@@ -98,7 +98,7 @@ static int read_node(Lexer *l, size_t *parent) {
         if (!is(l, '{') && !value.text)
                 return refuse(l, line, "a name must be followed by = or {");
         if (!is(l, '{') && !is(l, ';'))
-                return refuse(l, line, "the setting has no ; at its end");
+                return refuse(l, line, "missing ; after the setting");
         ssize_t i = legacy_add(l->reader, *parent, name, value, line);
         if (i < 0)
                 return (int) i;
@@ -120,8 +120,8 @@ int legacy_virtd_read(LegacyReader *reader, const char *text, size_t size) {
                 else if (is(&l, '}') && parent != LEGACY_TOP)
                         parent = reader->conf.nodes[parent].parent;
                 else
-                        return refuse(&l, l.line, "a name must stand here");
+                        return refuse(&l, l.line, "expected a name");
         if (r >= 0 && parent != LEGACY_TOP)
-                return refuse(&l, reader->conf.nodes[parent].line, "the block has no } at its end");
+                return refuse(&l, reader->conf.nodes[parent].line, "missing } at the end of the block");
         return r;
 }

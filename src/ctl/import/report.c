@@ -29,7 +29,7 @@ static void print_file(FILE *f, const PlanFile *file) {
         size_t same = common_lines(current, file->text);
 
         if (file->current && strcmp(current, file->text) == 0) {
-                (void) fprintf(f, "%s is as it should be.\n\n", file->path);
+                (void) fprintf(f, "%s is up to date.\n\n", file->path);
                 return;
         }
         (void) fprintf(f, "--- %s\n+++ %s\n", file->current ? file->path : "/dev/null", file->path);
@@ -43,12 +43,12 @@ void report_plan(FILE *f, const char *file, const Plan *p) {
         for (size_t i = 0; i < p->n_files; i++)
                 print_file(f, &p->files[i]);
         if (p->new_key)
-                (void) fprintf(f, "%s becomes a copy of %s.\n\n", p->new_key, p->legacy_key);
+                (void) fprintf(f, "%s will be a copy of %s.\n\n", p->new_key, p->legacy_key);
         if (p->allows_all)
                 (void) fprintf(f,
-                        "%s has no groups. So %s may fence every domain, and that stays so\n"
-                        "(Default=allow). To change it, write groups: see fence-virt-groups(5).\n\n",
-                        file, p->legacy_key ? "everybody who has the key" : "every guest with a channel");
+                        "%s defines no groups, so %s may fence every domain. This is preserved\n"
+                        "(Default=allow). To restrict it, define groups: see fence-virt-groups(5).\n\n",
+                        file, p->legacy_key ? "any holder of the key" : "every guest with a channel");
         for (size_t i = 0; i < p->n_notes; i++)
                 (void) fprintf(f, "%s:%u: %s\n", file, p->notes[i].line, p->notes[i].text);
         if (p->n_notes > 0)
@@ -61,7 +61,7 @@ void report_next(FILE *f, const Plan *p, bool applied) {
                 return;
         }
         (void) fprintf(f,
-                "Now type this. If anything fails, fence_virtd goes on:\n"
+                "Now run these commands. If a step fails, fence_virtd stays in service:\n"
                 "  fence-virtctl check && systemctl daemon-reload && systemctl restart fence-virt-exec.service &&\n"
                 "  systemctl enable --now fence-virt-listen@%s.socket && systemctl disable fence_virtd ||\n"
                 "  { systemctl disable fence-virt-listen@%s.socket; systemctl start fence_virtd; }\n",

@@ -41,14 +41,14 @@ static void choose_path(Translation *t, Group *g) {
 static void add_member(Translation *t, Group *g, const LegacyNode *uuid) {
         if (strpbrk(uuid->value, " ,\\") || strncmp(uuid->value, "metadata:", strlen("metadata:")) == 0) {
                 plan_note(t->plan, uuid->line,
-                        "%s: \"%s\" cannot stand in Members=; if a domain has this name, write its UUID there",
+                        "%s: \"%s\" is not valid in Members=; if a domain has this name, add its UUID instead",
                         uuid->name, uuid->value);
                 return;
         }
         if (!wire_is_uuid(uuid->value) && !t->warned_about_case) {
                 t->warned_about_case = true;
                 plan_note(t->plan, uuid->line,
-                        "%s: names count exactly as written; fence_virtd ignored upper and lower case. "
+                        "%s: names are case-sensitive, unlike in fence_virtd. "
                         "Compare them with: virsh list --all --name",
                         uuid->name);
         }
@@ -96,7 +96,7 @@ static void add_ip(Translation *t, Group *g, const LegacyNode *ip) {
                 add_source(t, g, source);
         else
                 plan_note(t->plan, ip->line,
-                        "%s: nobody can ask as \"%s\" over %s, so this line allows nothing", ip->name,
+                        "%s: \"%s\" matches no requester over %s, so this line allows nothing", ip->name,
                         ip->value, t->plan->transport);
 }
 
@@ -120,15 +120,15 @@ static void note_missing(Translation *t, const Group *g) {
         const char *transport = t->plan->transport;
 
         if (!g->has_members)
-                plan_note(t->plan, g->block->line, "group: it names no domain, and so allows nothing");
+                plan_note(t->plan, g->block->line, "group: lists no domain, so it allows nothing");
         else if (strcmp(transport, "serial") == 0 || strcmp(transport, "vsock") == 0)
                 plan_note(t->plan, g->block->line,
-                        "group: its domains may now fence each other over %s, however the group names them",
+                        "group: its domains may now fence each other over %s, whether listed by name or by UUID",
                         transport);
         else if (!g->has_sources)
                 plan_note(t->plan, g->block->line,
-                        "group: it has no ip =, so fence_virtd denies every request over %s, and fence-virt does the same. "
-                        "To allow everybody who has the key, add Sources=key:%s to %s",
+                        "group: without ip =, fence_virtd denies every request over %s, and so does fence-virt. "
+                        "To allow any holder of the key, add Sources=key:%s to %s",
                         transport, t->key, g->path);
 }
 
@@ -137,7 +137,7 @@ static int translate_group(Translation *t, const LegacyNode *block) {
 
         if (for_each(t, &g, "uuid", NULL) + for_each(t, &g, "ip", NULL) == 0)
                 return conf_refuse(t->error, t->path, block->line,
-                        "this group is empty, and fence_virtd ignores all groups above an empty one; remove it, and import again");
+                        "empty group, which makes fence_virtd ignore all groups above it; remove it and import again");
         choose_path(t, &g);
         (void) for_each(t, &g, "uuid", add_member);
         if (g.has_members) {

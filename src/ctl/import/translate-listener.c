@@ -24,7 +24,7 @@ static unsigned take_port(Translation *t, const LegacyNode *block) {
                 return WIRE_PORT;
         if (conf_parse_unsigned(port->value, &n, &reason) >= 0 && n > 0 && n <= UINT16_MAX)
                 return n;
-        plan_note(t->plan, port->line, "%s: \"%s\" is not a port; %d counts", port->name, port->value,
+        plan_note(t->plan, port->line, "%s: \"%s\" is not a valid port; using %d", port->name, port->value,
                 WIRE_PORT);
         return WIRE_PORT;
 }
@@ -43,15 +43,15 @@ static int take_endpoint(Translation *t, const LegacyNode *block, const char *ip
                 /* fence_virtd resolves host names, but not for multicast groups */
                 if (strcmp(t->plan->transport, "tcp") == 0)
                         return conf_refuse(t->error, t->path, address->line,
-                                "\"%s\" is not an %s address; write it as a number", address->value,
+                                "\"%s\" is not an %s address; use a numeric address", address->value,
                                 is_ipv6 ? "IPv6" : "IPv4");
-                plan_note(t->plan, address->line, "%s: \"%s\" is not an %s address; %s counts",
-                        address->name, address->value, is_ipv6 ? "IPv6" : "IPv4", text);
+                plan_note(t->plan, address->line, "%s: \"%s\" is not an %s address; using %s", address->name,
+                        address->value, is_ipv6 ? "IPv6" : "IPv4", text);
                 address = NULL;
         }
         if (address && is_ipv6 && IN6_IS_ADDR_MC_LINKLOCAL(&bytes))
                 return conf_refuse(t->error, t->path, address->line,
-                        "fence-virt cannot listen to the group %s of one link; use ff05::3:1 here and in the guests",
+                        "fence-virt does not support the link-local group %s; use ff05::3:1 here and in the guests",
                         address->value);
         if (address)
                 text = address->value;
@@ -72,12 +72,13 @@ static HashType take_hash(Translation *t, const LegacyNode *block, const char *n
                 if (strcasecmp(hash->value, hash_type_to_string(type)) == 0) {
                         if (type == HASH_NONE)
                                 plan_note(t->plan, hash->line,
-                                        "%s: every guest must prove that it has the key; remove \"%s none\" from "
+                                        "%s: fence-virt requires authentication; remove \"%s none\" from "
                                         "the guests' agents",
                                         hash->name, option);
                         return type;
                 }
-        plan_note(t->plan, hash->line, "%s: \"%s\" is not a hash; sha256 counts", hash->name, hash->value);
+        plan_note(t->plan, hash->line, "%s: \"%s\" is not a known hash; using sha256", hash->name,
+                hash->value);
         return HASH_SHA256;
 }
 
@@ -138,7 +139,7 @@ static void take_interface(Translation *t, const LegacyNode *block) {
         if (strcasecmp(interface->value, "none") == 0 || strlen(interface->value) >= IF_NAMESIZE ||
                 strpbrk(interface->value, " \"'\\%$*?[]{};/")) {
                 plan_note(t->plan, interface->line,
-                        "%s: \"%s\" is not an interface; fence-virt listens on all, as fence_virtd did",
+                        "%s: \"%s\" is not an interface name; listening on all interfaces, as fence_virtd did",
                         interface->name, interface->value);
                 return;
         }
@@ -209,7 +210,7 @@ static int translate_vsock(Translation *t, const LegacyNode *listener, const Leg
         take_stream_hash(t, block);
         if (translation_find_block(t, legacy_top(t->old), "groups"))
                 plan_note(t->plan, listener->line,
-                        "%s: over vsock, fence-virt also accepts guests without a key: their CID shows which domain asks",
+                        "%s: over vsock, fence-virt also accepts guests without a key: the CID identifies the domain",
                         listener->name);
         return 0;
 }
@@ -221,7 +222,7 @@ static int translate_serial(Translation *t, const LegacyNode *listener, const Le
                 plan_write(t->plan, CHANNELS_PATH, "[Channels]\nBindDirectory=%s\n", path->value);
         else
                 plan_note(t->plan, path ? path->line : listener->line,
-                        "%s: write the directory of the guests' sockets into " CHANNELS_PATH
+                        "%s: set the directory of the guests' sockets in " CHANNELS_PATH
                         ", see fence-virt-channels(5)",
                         path ? path->name : listener->name);
         return 0;

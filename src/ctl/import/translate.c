@@ -12,19 +12,19 @@ static const struct {
         const char *block, *name, *why;
 } dropped[] = {
         { "fence_virtd", "module_path", "fence-virt has no modules" },
-        { "fence_virtd", "debug", "the journal has a record of every request: journalctl -t fence-virt" },
+        { "fence_virtd", "debug", "every request is logged to the journal: journalctl -t fence-virt" },
         { "fence_virtd", "foreground", "systemd runs fence-virt" },
-        { "fence_virtd", "wait_for_init", "fence-virt waits for libvirt by itself" },
-        { "fence_virtd", "wait_for_backend", "fence-virt waits for libvirt by itself" },
-        { "fence_virtd", "name_mode", "fence-virt knows domains by name and by UUID" },
-        { "fence_virtd", "use_uuid", "fence-virt knows domains by name and by UUID" },
+        { "fence_virtd", "wait_for_init", "fence-virt always waits for libvirt" },
+        { "fence_virtd", "wait_for_backend", "fence-virt always waits for libvirt" },
+        { "fence_virtd", "name_mode", "fence-virt accepts both domain names and UUIDs" },
+        { "fence_virtd", "use_uuid", "fence-virt accepts both domain names and UUIDs" },
         { "fence_virtd", "log_facility", "fence-virt writes to the journal" },
         { "fence_virtd", "log_level", "fence-virt writes to the journal" },
-        { "cpg", "name_mode", "fence-virt knows domains by name and by UUID" },
-        { "checkpoint", "name_mode", "fence-virt knows domains by name and by UUID" },
+        { "cpg", "name_mode", "fence-virt accepts both domain names and UUIDs" },
+        { "checkpoint", "name_mode", "fence-virt accepts both domain names and UUIDs" },
         { "serial", "mode", "fence-virt serves serial ports and channels" },
-        { "serial", "uri", "fence-virt serves all domains of the libvirtd on this host" },
-        { "group", "device", "this device names no domain" },
+        { "serial", "uri", "fence-virt serves all domains of the local libvirtd" },
+        { "group", "device", "this device specifies no domain" },
 };
 
 /* Returns false if fence-virt cannot use it. */
@@ -33,21 +33,21 @@ static bool translate_uri(Translation *t, const LegacyNode *uri) {
 
         if (authority && authority[3] != '/') {
                 plan_note(t->plan, uri->line,
-                        "%s: fence-virt has no network to reach the libvirtd of another host; install it there, too",
+                        "%s: fence-virt has no network access to a remote libvirtd; install it on that host too",
                         uri->name);
                 return false;
         }
         if (strpbrk(uri->value, " \\")) {
                 plan_note(t->plan, uri->line,
-                        "%s: \"%s\" cannot stand in URI=, because of a blank or a backslash", uri->name,
+                        "%s: \"%s\" is not valid in URI=: it contains a space or a backslash", uri->name,
                         uri->value);
                 return false;
         }
         plan_write(t->plan, IMPORTED_CONF, "URI=%s\n", uri->value);
         if (strstr(uri->value, ":///session"))
                 plan_note(t->plan, uri->line,
-                        "%s: off and reboot fail for domains of a user's own libvirtd, because fence-virt "
-                        "cannot see their processes end",
+                        "%s: off and reboot fail for domains of a session libvirtd, because fence-virt "
+                        "cannot verify that their processes have exited",
                         uri->name);
         return true;
 }
@@ -61,11 +61,11 @@ static int translate_backend(Translation *t, const LegacyNode *daemon) {
 
         if (!backend)
                 return conf_refuse(t->error, t->path, daemon->line,
-                        "this block has no backend =, and then fence_virtd does not start");
+                        "missing backend = in this block; fence_virtd does not start without it");
         if (strcasecmp(backend->value, "libvirt") != 0) {
                 plan_note(t->plan, backend->line,
-                        "%s: to fence domains of the other hosts in " COROSYNC_CONF
-                        ", too, install fence-virt there, and type on every host: systemctl enable --now "
+                        "%s: to also fence domains on the other hosts in " COROSYNC_CONF
+                        ", install fence-virt there and run on every host: systemctl enable --now "
                         "fence-virt-cluster.socket",
                         backend->name);
                 block = translation_find_block(t, backends, backend->value);
@@ -83,7 +83,7 @@ static int translate_backend(Translation *t, const LegacyNode *daemon) {
         return i == 1 || n_usable > 0
                        ? 0
                        : conf_refuse(t->error, t->path, daemon->line,
-                                 "fence-virt can use no uri of this file; install it on the hosts that they name");
+                                 "no uri in this file is usable; install fence-virt on the hosts that they refer to");
 }
 
 static const char *why_dropped(const Translation *t, const LegacyNode *node) {
@@ -93,7 +93,7 @@ static const char *why_dropped(const Translation *t, const LegacyNode *node) {
                 if (strcasecmp(dropped[i].name, node->name) == 0 &&
                         strcasecmp(dropped[i].block, parent->name) == 0)
                         return dropped[i].why;
-        return "fence_virtd did not use it";
+        return "not used by fence_virtd";
 }
 
 /* Adds a note for each unhandled node. An unhandled block gets one note for all its contents. */
@@ -106,7 +106,7 @@ static void note_dropped(Translation *t) {
                 const LegacyNode *last = node->is_block ? legacy_conf_find_block(t->old, parent, node->name)
                                                         : legacy_conf_find(t->old, parent, node->name);
                 if (last != node)
-                        plan_note(t->plan, node->line, "%s: line %u counts instead", node->name, last->line);
+                        plan_note(t->plan, node->line, "%s: overridden by line %u", node->name, last->line);
                 else
                         plan_note(t->plan, node->line, "%s: %s", node->name, why_dropped(t, node));
         }
@@ -118,7 +118,7 @@ static int translate_all(Translation *t) {
 
         if (!listener)
                 return conf_refuse(t->error, t->path, daemon ? daemon->line : 0,
-                        "there is no fence_virtd { listener = ...; }, and then fence_virtd does not start");
+                        "missing fence_virtd { listener = ...; }; fence_virtd does not start without it");
         int r = translate_backend(t, daemon);
         if (r >= 0)
                 r = translate_listener(t, listener);

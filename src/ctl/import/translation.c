@@ -15,7 +15,7 @@ const LegacyNode *translation_find(Translation *t, const LegacyNode *parent, con
 
         if (!node || *node->value)
                 return node;
-        plan_note(t->plan, node->line, "%s: fence_virtd cannot read an empty value; the default counts",
+        plan_note(t->plan, node->line, "%s: fence_virtd cannot read an empty value; using the default",
                 node->name);
         return NULL;
 }

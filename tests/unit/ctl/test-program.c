@@ -72,7 +72,7 @@ Test(program, import_writes_only_with_apply) {
         cr_expect_eq(st.st_size, (off_t) strlen(key));
 
         cr_expect_eq(run("import old.conf --apply --root=."), 0, "a second time");
-        cr_expect(has("output", "web.conf is as it should be"));
+        cr_expect(has("output", "web.conf is up to date"));
 }
 
 Test(program, import_changes_no_file_that_exists) {
@@ -81,7 +81,7 @@ Test(program, import_changes_no_file_that_exists) {
         cr_assert_eq(unlink(scratch_path(CONF)), 0);
         cr_expect_eq(run("import old.conf --apply --root=."), 1);
         cr_expect(has("output", "-Members=web3\n+Members=web1 web2\n"));
-        cr_expect(has("output", "web.conf exists, and import never changes a file"));
+        cr_expect(has("output", "web.conf exists, and import never overwrites a file"));
         cr_expect(has(GROUP, "[Group]\nMembers=web3\n"));
         cr_expect_not(exists(CONF), "all or nothing");
 }
@@ -90,7 +90,7 @@ Test(program, import_keeps_a_key_that_exists) {
         cr_assert_eq(run("import old.conf --apply --root=."), 0);
         scratch_write("old.key", "another key of the same size...\n", strlen(key), 0600);
         cr_expect_eq(run("import old.conf --apply --root=."), 1);
-        cr_expect(has("output", "old.key exists and is another key"));
+        cr_expect(has("output", "old.key exists and contains a different key"));
         cr_expect(has(KEY, key));
 }
 
@@ -106,7 +106,7 @@ Test(program, import_refuses_default_allow_if_groups_exist) {
         cr_assert_eq(unlink(scratch_path(CONF)), 0);
         scratch_write("all.conf", old, (size_t) (strstr(old, "groups") - old), 0600);
         cr_expect_eq(run("import all.conf --apply --root=."), 1);
-        cr_expect(has("output", "with groups Default=allow does not count"));
+        cr_expect(has("output", "Default=allow has no effect"));
         cr_expect_not(exists(CONF));
 }
 
@@ -124,11 +124,11 @@ Test(program, exit_status_distinguishes_usage_errors) {
                 { "import --help", "--root=DIR", 0 },
                 { "--version", "fence-virtctl ", 0 },
                 { "status x", "takes no arguments", 2 },
-                { "improt x", "knows no verb \"improt\"", 2 },
+                { "improt x", "Unknown verb \"improt\"", 2 },
                 { "import", "Usage", 2 },
                 { "import --aply old.conf", "unrecognized", 2 },
                 { "check x", "takes no arguments", 2 },
-                { "import missing", "missing cannot be read", 1 },
+                { "import missing", "Failed to read missing", 1 },
                 { "import old.key", "old.key:1: ", 1 },
         };
 
