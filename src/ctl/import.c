@@ -32,36 +32,30 @@ static void import_done(Import *i) {
         OPENSSL_cleanse(i->key, sizeof(i->key));
 }
 
-/* Returns a text that the caller frees, or NULL with errno. */
-static char *read_text(const char *path, size_t *ret_size) {
-        _cleanup_free_ char *text = malloc(CONF_FILE_MAX + 1);
-        FILE *f = strcmp(path, "-") == 0 ? stdin : fopen(path, "re");
+/* Reads a file, or standard input for "-". Returns the length. Opens in blocking mode, so that pipes work. */
+static ssize_t read_text(const char *path, char **ret) {
+        if (strcmp(path, "-") == 0)
+                return read_all_alloc(STDIN_FILENO, CONF_FILE_MAX, ret);
+        _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY);
+        return fd < 0 ? -errno : read_all_alloc(fd, CONF_FILE_MAX, ret);
+}
 
-        if (!text || !f)
-                return NULL;
-        errno = 0;
-        *ret_size = fread(text, 1, CONF_FILE_MAX, f);
-        bool failed = ferror(f) != 0;
-        int error = errno;
-        if (f != stdin)
-                (void) fclose(f);
-        if (failed) {
-                errno = error;
-                return NULL;
-        }
-        text[*ret_size] = '\0';
-        return TAKE(text, NULL);
+static int log_read_error(ssize_t error, const char *path) {
+        if (error == -EFBIG)
+                return log_error_errno(
+                        EFBIG, "Failed to read %s: larger than %d bytes", path, CONF_FILE_MAX);
+        return log_error_errno((int) error, "Failed to read %s: %m", path);
 }
 
 static int read_plan(Import *i) {
         _cleanup_(legacy_conf_done) LegacyConf old = {};
         ConfError error = {};
-        size_t size = 0;
+        _cleanup_free_ char *text = NULL;
 
-        _cleanup_free_ char *text = read_text(i->file, &size);
-        if (!text)
-                return log_error_errno(errno, "Failed to read %s: %m", i->file);
-        int r = legacy_conf_read(i->file, text, size, &old, &error);
+        ssize_t size = read_text(i->file, &text);
+        if (size < 0)
+                return log_read_error(size, i->file);
+        int r = legacy_conf_read(i->file, text, (size_t) size, &old, &error);
         if (r >= 0)
                 r = translate(i->file, &old, &i->plan, &error);
         if (r == -EBADMSG)
@@ -88,7 +82,7 @@ static int compare_key(Import *i) {
         bool same = n == (ssize_t) i->n_key && memcmp(current, i->key, i->n_key) == 0;
         OPENSSL_cleanse(current, sizeof(current));
         if (n < 0)
-                return n == -ENOENT ? 0 : log_error_errno((int) n, "Failed to read %s: %m", path);
+                return n == -ENOENT ? 0 : log_read_error(n, path);
         if (!same) {
                 log_error("%s exists and contains a different key. Move or rename it.", path);
                 return -EEXIST;
@@ -129,13 +123,12 @@ static int read_host(Import *i) {
         for (size_t k = 0; k < i->plan.n_files; k++) {
                 PlanFile *file = &i->plan.files[k];
                 _cleanup_free_ char *path = below_root(i, file->path);
-                size_t size;
 
                 if (!path)
                         return -ENOMEM;
-                file->current = read_text(path, &size);
-                if (!file->current && errno != ENOENT)
-                        return log_error_errno(errno, "Failed to read %s: %m", path);
+                ssize_t n = read_text(path, &file->current);
+                if (n < 0 && n != -ENOENT)
+                        return log_read_error(n, path);
         }
         return 0;
 }

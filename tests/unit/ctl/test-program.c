@@ -115,6 +115,30 @@ Test(program, import_reads_standard_input) {
         cr_expect(has("output", "+Members=web1 web2\n"));
 }
 
+/* The groups come last: without them, a truncated file would be imported as Default=allow. */
+Test(program, import_refuses_input_beyond_the_size_limit) {
+        const size_t limit = (size_t) 4 * 1024 * 1024, head = (size_t) (strstr(old, "groups") - old),
+                     tail = strlen(old) - head;
+        _cleanup_free_ char *text = malloc(limit + tail);
+
+        cr_assert(text);
+        memset(text, ' ', limit);
+        memcpy(text, old, head);
+        memcpy(text + limit, old + head, tail);
+        scratch_write("large.conf", text, limit + tail, 0600);
+        cr_expect_eq(run("import large.conf --apply --root=."), 1);
+        cr_expect(has("output", "Failed to read large.conf: larger than 4194304 bytes"));
+        cr_expect_eq(run("import - --apply --root=. <large.conf"), 1);
+        cr_expect(has("output", "larger than 4194304 bytes"));
+        cr_expect_not(exists("etc"));
+
+        scratch_write("large.conf", text, limit + 1, 0600);
+        cr_expect_eq(run("import large.conf --root=."), 1);
+        cr_expect(has("output", "larger than 4194304 bytes"));
+        scratch_write("large.conf", text, limit, 0600);
+        cr_expect_eq(run("import large.conf --root=."), 0, "exactly the limit");
+}
+
 Test(program, exit_status_distinguishes_usage_errors) {
         static const struct {
                 const char *arguments, *output;
