@@ -10,7 +10,7 @@
 #define API     "/ovirt-engine/api"
 #define OLD_API "/api"
 
-/* An engine that needs longer than this for one call hangs. */
+/* An engine that takes longer for one call is considered hung. */
 #define PATIENCE_USEC (20 * USEC_PER_SEC)
 #define LOG_OUT_USEC  USEC_PER_SEC
 
@@ -34,7 +34,7 @@ static int call(Engine *e, Job *j, const char *path, const char *const *headers,
         e->received_usec = now_boottime();
         int r = http_call(e->http, &c, &e->answer);
         if (r == -ECANCELED) {
-                /* This process ends now. The engine ends the session by itself */
+                /* This process is about to exit. The engine expires the session. */
                 secret_cleanse(&e->login->token);
                 (void) job_fail(j, "The executor is gone; nothing was started");
         } else if (r < 0) {
@@ -50,7 +50,7 @@ static int refuse_user(Engine *e, Job *j, const char *why) {
         return -EACCES;
 }
 
-/* An engine 3.x wants user and password with each call. Sets e->is_old if this is one. */
+/* A 3.x engine needs basic authentication on each call. Sets e->is_old if this is one. */
 static int try_old_api(Engine *e, Job *j) {
         static const char *const headers[] = { "Accept: application/xml", "Version: 3", NULL };
 

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* One oVirt engine, asked on behalf of a job. When a function returns a negative errno, the answer
- * of the job is set. */
+/* Client for the oVirt engine's REST API. A function that returns a negative errno has set the job's result. */
 
 #include "http.h"
 #include "job.h"
@@ -10,37 +9,35 @@
 #include "settings.h"
 
 typedef struct Engine {
-        ConfError trouble; /* why there is no account */
+        ConfError trouble; /* why the settings could not be loaded */
         Account account;
         Http *http;
-        Login *login; /* who asks now: one of the account */
-        bool is_old; /* RHEV-M and oVirt 3.x: API 3, which has no tokens */
-        HttpAnswer answer; /* to the last call */
-        uint64_t received_usec; /* when that began: CLOCK_BOOTTIME */
+        Login *login; /* the login used for the current job */
+        bool is_old; /* RHEV-M or oVirt 3.x: API 3, no tokens */
+        HttpAnswer answer; /* of the last call */
+        uint64_t received_usec; /* start of the last call, CLOCK_BOOTTIME */
 } Engine;
 
-/* Calls the API: GET, or POST if there is a body. Logs in when necessary, and again when the engine
- * has forgotten that. Returns the HTTP status. Until the job is granted, the call ends when the
- * executor hangs up. -EIO: the engine may have got the call. -EACCES: it does not accept the user.
- * After any other error it has not got the call. */
+/* Sends a GET, or a POST if there is a body, and returns the HTTP status. Logs in first if necessary, and again if the
+ * session has expired. Until the job is granted, the call is cancelled when the executor disconnects. -EIO: the engine
+ * may have received the call; after any other error it has not. -EACCES: it rejects the user. */
 int engine_call(Engine *e, Job *j, const char *path, const char *body);
 
-/* Answers that the engine refuses, and why. Returns -EACCES. */
+/* Fails the job with the engine's last HTTP error and a hint. Returns -EACCES. */
 int engine_refuses(Engine *e, Job *j);
 
-/* Ends all sessions. */
 void engine_log_out(Engine *e);
 
 /* lookup.c */
 
-/* The machine with that UUID. 1, or 0 if the engine shows none: it may exist all the same. */
+/* Fetches a VM by UUID. Returns 1, or 0 if the user cannot see it, which does not prove that it does not exist. */
 int engine_look(Engine *e, Job *j, const char *uuid, Vm *ret);
 
 /* RESOLVE and LIST. */
 void engine_resolve(Engine *e, Job *j);
 void engine_list(Engine *e, Job *j);
 
-/* Sets name, UUID, power and state of the answer. */
+/* Sets the name, UUID, power and state in the job's result. */
 void engine_describe(Job *j, const Vm *vm);
 
 /* power.c: ACT. */

@@ -62,21 +62,21 @@ static bool prepare(Http *h, const HttpCall *c, struct curl_slist *headers) {
         return SET(CURLOPT_URL, c->url) && SET(CURLOPT_PROTOCOLS_STR, "https") && SET(CURLOPT_PROXY, "") &&
                SET(CURLOPT_FOLLOWLOCATION, 0L) && SET(CURLOPT_SSL_VERIFYPEER, 1L) &&
                SET(CURLOPT_SSL_VERIFYHOST, 2L) &&
-               /* with a CA of its own, the engine must have a certificate of that CA */
+               /* A configured CA replaces the system's trust store. */
                (!h->ca_file || (SET(CURLOPT_CAINFO, h->ca_file) && SET(CURLOPT_CAPATH, NULL))) &&
                SET(CURLOPT_HTTPHEADER, headers) && SET(CURLOPT_ERRORBUFFER, h->error) &&
                SET(CURLOPT_WRITEFUNCTION, on_body) && SET(CURLOPT_WRITEDATA, h) &&
                SET(CURLOPT_NOSIGNAL, 1L) &&
-               SET(CURLOPT_QUICK_EXIT, 1L) && /* does not wait for a name server that hangs */
+               SET(CURLOPT_QUICK_EXIT, 1L) && /* do not wait for a hung DNS lookup */
                (!c->token ||
                        (SET(CURLOPT_HTTPAUTH, CURLAUTH_BEARER) && SET(CURLOPT_XOAUTH2_BEARER, c->token))) &&
                (!c->user || (SET(CURLOPT_HTTPAUTH, CURLAUTH_BASIC) && SET(CURLOPT_USERNAME, c->user) &&
                                     SET(CURLOPT_PASSWORD, c->password))) &&
-               /* on an old connection, curl would repeat a call by itself */
+               /* On a reused connection, curl might resend the POST. */
                (!c->body || (SET(CURLOPT_POSTFIELDS, c->body) && SET(CURLOPT_FRESH_CONNECT, 1L)));
 }
 
-/* Until the transfer is over: 0, -ECANCELED or -ETIME. */
+/* Runs the transfer to completion. Returns 0, -ECANCELED, -ETIME or -EIO. */
 static int transfer(Http *h, const HttpCall *c) {
         struct curl_waitfd watch = { .fd = c->watch, .events = CURL_WAIT_POLLIN };
 
@@ -97,7 +97,7 @@ static int transfer(Http *h, const HttpCall *c) {
         }
 }
 
-/* Has the server seen nothing of a call that failed? */
+/* True for errors that occur before any part of the request is sent. */
 static bool was_not_sent(CURLcode code) {
         return code == CURLE_COULDNT_RESOLVE_HOST || code == CURLE_COULDNT_CONNECT ||
                code == CURLE_SSL_CONNECT_ERROR || code == CURLE_PEER_FAILED_VERIFICATION ||

@@ -8,14 +8,13 @@
 #include <strings.h>
 
 enum {
-        PAGE_SIZE = 100, /* machines; real engines write up to 20 KB for each */
+        PAGE_SIZE = 100, /* VMs; real engines send up to 20 KB for each */
 };
 
-/* What an operator has to know when the engine shows nothing. */
 #define NOTHING_SEEN \
         "Give the user a role of type \"user\" (UserRole) for the machines; an administrator needs Filter=no"
 
-/* A machine that may run must not be listed as off. */
+/* A VM that may be running must not be listed as off. */
 static uint8_t state_of(const Vm *vm) {
         return vm_power(vm) == POWER_OFF ? WORKER_STATE_SHUTOFF : WORKER_STATE_RUNNING;
 }
@@ -66,7 +65,7 @@ int engine_look(Engine *e, Job *j, const char *uuid, Vm *ret) {
         return 1;
 }
 
-/* Can this name stand in a search? Others might have a meaning there. */
+/* True if the name contains nothing that is special in the engine's search syntax. */
 static bool is_plain(const char *name) {
         static const char *const words[] = { "and", "or", "sortby", "asc", "desc", "page" };
 
@@ -77,14 +76,14 @@ static bool is_plain(const char *name) {
                strlen(name);
 }
 
-/* Calls `take` for each machine that may have this name, or for all if it is NULL. A machine may come
- * twice: pages shift while others are made. 0, or negative errno with the answer set. */
+/* Calls `take` for each VM that may have this name, or for all VMs if it is NULL. A VM may appear twice, because pages
+ * shift while VMs are created. On a negative errno the job's result is set. */
 static int each_vm(Engine *e, Job *j, const char *name, int (*take)(Job *j, const Vm *vm, void *userdata),
         void *userdata) {
         size_t n = PAGE_SIZE;
         int r = 0;
 
-        /* a page is enough for one name. With "sortby", the engine would ignore the name if the user has a filter */
+        /* One page is enough for a name. With "sortby", the engine ignores the name for a filtered user. */
         for (unsigned page = 1; r >= 0 && n >= PAGE_SIZE && (!name || page == 1); page++) {
                 char search[DOMAIN_NAME_SIZE + 64], escaped[3 * sizeof(search)], path[sizeof(escaped) + 64];
                 _cleanup_free_ Vm *vms = NULL;
@@ -94,7 +93,7 @@ static int each_vm(Engine *e, Job *j, const char *name, int (*take)(Job *j, cons
                 else
                         (void) snprintf(search, sizeof(search), "sortby name asc page %u", page);
                 (void) http_escape(search, escaped, sizeof(escaped));
-                /* in API 3, only the search may stand behind the question mark */
+                /* API 3 allows only the search in the query string. */
                 (void) snprintf(
                         path, sizeof(path), "/vms;case_sensitive=true;max=%d?search=%s", PAGE_SIZE, escaped);
                 r = engine_call(e, j, path, NULL);

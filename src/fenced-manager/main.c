@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Carries out orders through an oVirt engine. */
+/* Executes fence requests through an oVirt engine. */
 
 #include "manager.h"
 #include "serve-socket.h"

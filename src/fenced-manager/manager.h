@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The manager of an oVirt data center. Its open() takes the directory of credentials, and succeeds
- * without an account: then each job fails, and says what to write. */
+/* The oVirt backend. open() takes the credentials directory and succeeds even without valid settings; each job then
+ * fails with the configuration error. */
 
 #include "serve.h"
 

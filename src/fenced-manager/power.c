@@ -9,29 +9,29 @@
 #include <string.h>
 
 #define FENCE_RECORD_DIR "/run/fence-virt-manager" /* RuntimeDirectory= of the unit */
-#define PROOF            "engine" /* it says "down" */
+#define PROOF            "engine" /* it reports "down" */
 
 enum {
         LOOK_AGAIN_MSEC = 200,
-        TRY_AGAIN_MSEC = 1000, /* the engine writes an event for each order that it refuses */
+        TRY_AGAIN_MSEC = 1000, /* the engine logs an event for each rejected action */
 };
 
-/* An order that the engine has accepted may need longer than the requester waits. */
+/* An accepted action may take longer than the requester waits. */
 #define FINISH_USEC (60 * USEC_PER_SEC)
-/* Who starts a machine needs longer than this. */
+/* Starting a VM takes longer than this, so a more recent status is still valid. */
 #define OLD_USEC USEC_PER_SEC
-/* How long a machine that was killed for a reboot may need to start again. */
+/* Timeout for the start phase of a reboot. */
 #define START_USEC (60 * USEC_PER_SEC)
 
 typedef enum Taken {
-        TAKEN_NEVER = 0, /* the engine refuses for good */
-        TAKEN_NOT_YET, /* nothing was done; may be tried again */
-        TAKEN_PERHAPS, /* the engine may have the order */
+        TAKEN_NEVER = 0, /* permanent failure */
+        TAKEN_NOT_YET, /* no effect; may be retried */
+        TAKEN_PERHAPS, /* the engine may have received the action */
         TAKEN,
 } Taken;
 
-/* Gives the engine an order. Its answer proves nothing; see carry_out(). Without <async>false</async>
- * it comes as soon as the order was accepted. */
+/* Submits an action. Without <async>false</async> the engine responds as soon as it has accepted the action, so the
+ * response proves nothing; see change_power(). */
 static Taken give(Engine *e, Job *j, const char *verb) {
         const Requester *q = &j->request.request.requester;
         xmlChar *who = xmlEncodeSpecialChars(NULL, (const xmlChar *) (q->name[0] ? q->name : q->source));
@@ -42,7 +42,7 @@ static Taken give(Engine *e, Job *j, const char *verb) {
         (void) snprintf(body, sizeof(body), "<action><reason>fence-virt, asked by %s</reason></action>",
                 who ? (const char *) who : "");
         xmlFree(who);
-        if (e->is_old) /* it refuses elements that it does not know */
+        if (e->is_old) /* API 3 rejects unknown elements */
                 (void) snprintf(body, sizeof(body), "<action/>");
         r = engine_call(e, j, path, body);
         if (r < 0)
@@ -55,8 +55,8 @@ static Taken give(Engine *e, Job *j, const char *verb) {
         return r < 300 || r == 409 || r >= 500 ? TAKEN_NOT_YET : TAKEN_NEVER;
 }
 
-/* Gives the order until the engine accepts it, but not after the deadline. Then looks until the
- * machine is in the wanted state. On false the answer is set. */
+/* Submits the action until it is accepted or the deadline passes, and polls until the VM is in the wanted state. On
+ * false the job's result is set. */
 static bool carry_out(Engine *e, Job *j, const char *verb, VmState wanted, uint64_t deadline) {
         char why[WORKER_MESSAGE_SIZE] = "The deadline passed before the engine got the order";
         Taken taken = TAKEN_NOT_YET;
@@ -100,7 +100,7 @@ static bool start_again(void *state, Job *j) {
         return carry_out(state, j, "start", VM_RUNS, now_monotonic() + START_USEC);
 }
 
-/* False with the answer set. */
+/* On false the job's result is set. */
 static bool look(Engine *e, Job *j, Vm *ret) {
         int r = engine_look(e, j, j->request.request.uuid, ret);
 
@@ -114,7 +114,7 @@ static bool look(Engine *e, Job *j, Vm *ret) {
         return r > 0;
 }
 
-/* Is this a run that the order means? Otherwise the answer is set. */
+/* True if the request applies to the VM's current instance. Otherwise sets the job's result. */
 static bool is_meant(const Engine *e, Job *j, const Vm *vm) {
         if (vm_state(vm) == VM_DOWN) {
                 job_succeed(j, WORKER_ALREADY_OFF, PROOF);
@@ -123,7 +123,7 @@ static bool is_meant(const Engine *e, Job *j, const Vm *vm) {
         if (vm_power(vm) == POWER_OFF ||
                 !vm_began_after(vm, e->answer.date, e->received_usec, j->request.request.received_usec))
                 return true;
-        /* not "fenced": it may have gone on from saved memory */
+        /* Not "already fenced": it may have resumed from saved memory. */
         job_set_message(
                 j, "It was started after this order was given, and is spared. Fence it again if you must");
         j->result.result = WORKER_CANCELLED;
@@ -135,7 +135,7 @@ static void switch_off(Engine *e, Job *j, Vm *vm) {
 
         if (!is_meant(e, j, vm) || job_begin(j) < 0)
                 return;
-        /* the executor may have let us wait */
+        /* Waiting for the grant may have made the status stale. */
         if (now_boottime() > e->received_usec + OLD_USEC && (!look(e, j, vm) || !is_meant(e, j, vm)))
                 return;
         bool ran = vm_power(vm) != POWER_OFF;
@@ -155,7 +155,7 @@ static void switch_on(Engine *e, Job *j, const Vm *vm) {
         }
         if (job_begin(j) < 0)
                 return;
-        /* with its saved memory, it would take up work that others have taken over */
+        /* Discard the saved memory, or the VM would resume work that has failed over. */
         if ((state == VM_SLEEPS || state == VM_FALLS_ASLEEP) && !carry_out(e, j, "stop", VM_DOWN, deadline))
                 return;
         if (carry_out(e, j, "start", VM_RUNS, deadline))

@@ -10,7 +10,7 @@
 DEFINE_CLEANUP(xmlDocPtr, xmlFreeDoc)
 DEFINE_CLEANUP(xmlChar *, xmlFree)
 
-/* From VMStatus.java of ovirt-engine. Every other word is VM_UNKNOWN. */
+/* From VMStatus.java of ovirt-engine. Any other status is VM_UNKNOWN. */
 static const struct {
         const char *word;
         VmState state;
@@ -50,8 +50,8 @@ PowerState vm_power(const Vm *vm) {
         return powers[vm_state(vm)];
 }
 
-/* The engine's clock may differ from ours, so only the age of the run is used. The engine writes whole
- * seconds, and may have written the date a second ago. */
+/* The engine's clock may differ from ours, so only the uptime is used. The margin covers timestamps in whole seconds
+ * and a Date header that may be one second old. */
 bool vm_began_after(const Vm *vm, int64_t date, uint64_t call_usec, uint64_t fence_request_usec) {
         return vm->started > 0 && date >= vm->started &&
                call_usec > fence_request_usec + ((uint64_t) (date - vm->started) + 2) * USEC_PER_SEC;
@@ -69,7 +69,7 @@ static xmlNode *child(const xmlNode *parent, const char *name) {
         return NULL;
 }
 
-/* False, and "", if there is no such element, or its text does not fit. */
+/* Returns false and "" if the element is missing or its text does not fit. */
 static bool take_text(const xmlNode *n, char *ret, size_t size) {
         _cleanup_(xmlFreep) xmlChar *text = n ? xmlNodeGetContent(n) : NULL;
 
@@ -80,14 +80,14 @@ static bool take_text(const xmlNode *n, char *ret, size_t size) {
         return true;
 }
 
-/* In API 3 a status has its word in <state>. */
+/* API 3 nests the status in <state>. */
 static void take_status(const xmlNode *parent, char *ret, size_t size) {
         const xmlNode *status = child(parent, "status"), *state = child(status, "state");
 
         (void) take_text(state ? state : status, ret, size);
 }
 
-/* Like 2018-01-21T11:38:59.513+02:00; else 0. */
+/* Parses a time such as 2018-01-21T11:38:59.513+02:00. Returns 0 on failure. */
 static int64_t parse_time(const char *text) {
         struct tm tm = {};
         const char *rest = strptime(text, "%Y-%m-%dT%H:%M:%S", &tm);
@@ -117,7 +117,7 @@ static bool take_vm(const xmlNode *n, Vm *ret) {
         return true;
 }
 
-/* An engine never writes a DOCTYPE; a page of a web server has one. */
+/* Rejects a DOCTYPE: the engine never sends one, but a web server's error page does. */
 static xmlDoc *parse(const char *xml, size_t size) {
         _cleanup_(xmlFreeDocp) xmlDoc *doc = xmlReadMemory(xml, (int) size, "reply.xml", NULL,
                 XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);

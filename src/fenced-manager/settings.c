@@ -9,7 +9,7 @@
 
 #define HOST_CA_PATH "/etc/pki/vdsm/certs/cacert.pem" /* the engine's CA, on each of its hosts */
 
-/* The address may have been copied from a browser, or from the configuration of another client. */
+/* Accepts URLs copied from a browser or from another client's configuration. */
 static int parse_url(const char *value, void *target, const char **reason) {
         static const char scheme[] = "https://";
         static const char *const tails[] = { "", "/", "/ovirt-engine", "/ovirt-engine/", "/ovirt-engine/api",
@@ -19,7 +19,7 @@ static int parse_url(const char *value, void *target, const char **reason) {
 
         *reason = "say https://HOST, with the name that is in the engine's certificate";
         if (strchr(value, '@'))
-                return 0; /* an error would print it, perhaps with a password. So it counts as none */
+                return 0; /* treat as unset: an error would print the password in it */
         if (strncasecmp(value, scheme, n) != 0)
                 return -EINVAL;
         size_t host =
@@ -32,7 +32,7 @@ static int parse_url(const char *value, void *target, const char **reason) {
         return -EINVAL;
 }
 
-/* GROUP USER PASSWORD. As above, an error must not print the value. */
+/* Parses GROUP USER PASSWORD. Errors are deferred, because conf.c would print the value. */
 static int parse_group(const char *value, void *target, const char **reason) {
         Account *a = target;
         size_t n = strcspn(value, " \t"), user = n + strspn(value + n, " \t"),
@@ -62,7 +62,7 @@ static const ConfItem items[] = {
         { "Manager", "Filter", conf_parse_bool, offsetof(Account, filter), 0 },
 };
 
-/* The value of `key` in a file of other people, up to the first blank. False if there is none. Python writes None. */
+/* Extracts the first word of a value from one of oVirt's own files. Python's "None" counts as unset. */
 static bool find_value(const char *text, const char *key, char *ret, size_t size) {
         size_t n = strlen(key);
 
@@ -85,7 +85,7 @@ static bool find_value(const char *text, const char *key, char *ret, size_t size
         return false;
 }
 
-/* A host that was registered with an engine may know the engine's address. */
+/* A host that is registered with an engine may have its address on file. */
 static void find_url(const char *directory, char **ret) {
         static const struct {
                 const char *file, *host, *port;

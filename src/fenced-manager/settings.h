@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* How to reach the engine, and as whom: manager.conf. */
+/* Parses manager.conf: the engine's address and the logins. */
 
 #include "secret.h"
 
 /* A user of the engine. */
 typedef struct Login {
         struct Login *next;
-        char group[64]; /* carries out what this group allows; "": all the rest, and looks machines up */
+        char group[64]; /* used for this group's requests; "": all others, and lookups */
         char *user;
         Secret password;
         Secret token; /* "": not logged in */
@@ -16,17 +16,17 @@ typedef struct Login {
 
 typedef struct Account {
         char *url; /* "https://HOST" or "https://HOST:PORT" */
-        char *ca_file; /* what signs the engine's certificate; NULL: the system's certificates */
+        char *ca_file; /* NULL: the system's trust store */
         bool filter; /* the engine shows only what the user was given a role for */
-        bool bad_group; /* a line Group= cannot be read */
-        Login login; /* the first */
+        bool bad_group; /* a Group= line is malformed */
+        Login login; /* the default login, and head of the list */
 } Account;
 
-/* Who carries out what this group allows. */
+/* Returns the group's login, or the default one. */
 Login *account_login(Account *a, const char *group);
 
-/* Reads the credential manager.conf, and takes manager-ca.pem if there is one. 0, -ENOMEM, or -EBADMSG
- * with *ret_error, which tells the operator what to write. */
+/* Reads the credentials manager.conf and, if present, manager-ca.pem. Returns 0, -ENOMEM, or -EBADMSG with *ret_error
+ * set. */
 int account_read(const char *directory, Account *ret, ConfError *ret_error);
 
 void account_done(Account *a);

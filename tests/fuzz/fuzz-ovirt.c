@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* What an engine answers. A machine that is read has a UUID in lower case, and counts as off by three words only; no
- * answer is both a machine and an accepted order. */
+/* Fuzzes the parsers of engine responses. A parsed VM has a lower-case UUID and is off for only three statuses; no
+ * response is both a VM and an accepted action. */
 
 #include <ctype.h>
 #include <string.h>

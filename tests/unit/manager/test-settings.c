@@ -12,7 +12,7 @@ TestSuite(account, .init = scratch_set_up, .fini = scratch_tear_down);
 
 #define ABOUT "User=fence@internal\nPassword=se cret\n"
 
-/* The account, or the reason why there is none. */
+/* Parses the text as manager.conf, and formats the error. */
 static int read_text(const char *text, Account *ret, char why[static 600]) {
         ConfError error = {};
 
