@@ -15,7 +15,7 @@ static void mask(char *text, const char *secret, size_t n) {
                 memset(p, '*', n);
 }
 
-/* Masks the values of options in what an agent says, but for those that are no secret. */
+/* Masks option values in an agent's output, except booleans and those that are never secret. */
 static void mask_secrets(const Agent *a, char *text) {
         const char *end;
         bool is_switch;
@@ -30,13 +30,13 @@ static void mask_secrets(const Agent *a, char *text) {
                 if (option_is_harmless(line) ||
                         (n < sizeof(word) && conf_parse_bool(word, &is_switch, &reason) >= 0))
                         continue;
-                if (n > 2 && value[0] == '"' && end[-1] == '"') /* agents drop these */
+                if (n > 2 && value[0] == '"' && end[-1] == '"') /* agents strip the quotes */
                         mask(text, value + 1, n - 2);
                 mask(text, value, n);
         }
 }
 
-/* The first error, or the last line if no line is called an error. Cuts the text. */
+/* Returns the first ERROR line, or else the last line. Modifies the text. */
 static const char *find_reason(char *text) {
         static const char mark[] = "ERROR: ";
         char *error = strstr(text, mark);
@@ -90,7 +90,7 @@ int agent_ask(Delegate *d, Job *j, const Agent *a, const char *action, const cha
                 .deadline_usec = deadline_usec,
                 .watch = j->granted ? -1 : j->fd };
 
-        /* old agents call it a port */
+        /* Old agents call the plug "port". */
         (void) snprintf(path, sizeof(path), AGENTS_DIR "%s", a->name);
         (void) snprintf(input, sizeof(input), *plug ? "%saction=%s\nplug=%s\nport=%s\n" : "%saction=%s\n",
                 a->options, action, plug, plug);
@@ -105,7 +105,7 @@ int agent_ask(Delegate *d, Job *j, const Agent *a, const char *action, const cha
         return status;
 }
 
-/* An interpreter that cannot read its script ends with the same status. */
+/* Exit status 2 is not enough: an interpreter that cannot read its script also returns it. */
 static bool says_off(char *output) {
         size_t n = strlen(output);
 
@@ -114,7 +114,7 @@ static bool says_off(char *output) {
         return n >= 3 && strncasecmp(output + n - 3, "off", 3) == 0;
 }
 
-/* Some agents take every machine that they cannot find for off. */
+/* Some agents report any machine that they cannot find as off. True if this one does not. */
 static bool knows_machines(Delegate *d, Job *j, const Agent *a, uint64_t deadline_usec) {
         int status = agent_ask(d, j, a, "status", NOBODY, deadline_usec, NULL);
 

@@ -33,7 +33,7 @@ static void ping(Delegate *d, Job *j) {
         j->result.result = WORKER_OK;
 }
 
-/* A machine that may run must not be said to be off. */
+/* A machine that may be running must not be reported as off. */
 static uint8_t state_of(PowerState power) {
         return power == POWER_OFF ? WORKER_STATE_SHUTOFF : WORKER_STATE_RUNNING;
 }
@@ -42,7 +42,7 @@ static void resolve(Delegate *d, Job *j) {
         const Machine *m = map_find(d->map, j->request.target);
 
         if (!m) {
-                /* a requester who may not know this shall not learn it from the time that it takes */
+                /* Take as long as for a known machine, so that timing does not reveal which ones exist. */
                 (void) agent_ask(d, j, d->map->agents, "status", NOBODY, half_time(j), NULL);
                 j->result.result = WORKER_NOT_FOUND;
                 job_set_message(j, "It is not in " DELEGATE_CONF);
@@ -59,7 +59,7 @@ static void resolve(Delegate *d, Job *j) {
         memcpy(j->result.uuid, m->uuid, sizeof(j->result.uuid));
 }
 
-/* Does a line of "list-status" say so? They are like "101,web1,OFF". */
+/* Lines of "list-status" look like "101,web1,OFF". */
 static bool is_listed_off(const char *list, const char *plug) {
         size_t n = strlen(plug);
 
@@ -73,7 +73,7 @@ static bool is_listed_off(const char *list, const char *plug) {
         return false;
 }
 
-/* Names are known without the agents. One that does not answer leaves its machines as if they ran. */
+/* The names come from the map. If an agent fails, its machines are listed as running. */
 static void list(Delegate *d, Job *j) {
         const Map *map = d->map;
         uint32_t n = 0;
@@ -121,7 +121,7 @@ static void delegate_run(void *state, Job *j) {
                 steps[j->request.kind](d, j);
 }
 
-/* The service kills what is left. */
+/* On exit, systemd kills the remaining processes of the service. */
 static void delegate_rest(void *state) {
         const Delegate *d = state;
 

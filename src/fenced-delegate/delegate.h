@@ -1,24 +1,24 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Asks fence agents on behalf of a job. */
+/* The backend that delegates jobs to other fence agents. */
 
 #include "map.h"
 #include "serve.h"
 
 typedef struct Delegate {
-        ConfError trouble; /* why there is no map */
+        ConfError trouble; /* why the map could not be loaded */
         Map *map;
-        /* The last answer to RESOLVE. An order to kill that is older than this question needs no other answer */
+        /* The last RESOLVE result. A fence request received before that lookup can reuse it. */
         const Machine *seen;
-        uint64_t seen_usec; /* when it was asked: CLOCK_BOOTTIME */
+        uint64_t seen_usec; /* start of that lookup, CLOCK_BOOTTIME */
         PowerState seen_power;
-        bool in_vain; /* what the agent says is no proof, so to ask again does not help */
-        bool stuck; /* an agent does not die: this process must end, and its service kills all */
+        bool in_vain; /* the agent's status proves nothing, so do not retry */
+        bool stuck; /* an agent cannot be killed: exit, and leave it to systemd */
 } Delegate;
 
-/* Its open() takes the directory of credentials, and succeeds without a map: then each job fails, and says
- * what to write. */
+/* open() takes the credentials directory and succeeds even without a valid map; each job then fails with the
+ * configuration error. */
 extern const Backend backend_delegate;
 
 /* No platform has a machine of this name. */
@@ -26,17 +26,17 @@ extern const Backend backend_delegate;
 
 /* agent-call.c */
 
-/* Runs an agent until it ends, or until this time. Until the job is granted, also until the executor hangs
- * up. plug: "" for none. Returns the exit status: 0 is success, or on; 2 is off. Negative errno when there is
- * none. Unless it is 0, the message of the answer is set. ret_output: free() it; NULL if nobody wants it. */
+/* Runs an agent until it exits, the deadline passes, or the executor disconnects before the job is granted. plug may be
+ * "". Returns the exit status (0: success or on, 2: off) or a negative errno, and sets the job's message unless it is
+ * 0. ret_output is optional; the caller frees it. */
 int agent_ask(Delegate *d, Job *j, const Agent *a, const char *action, const char *plug,
         uint64_t deadline_usec, char **ret_output);
 
-/* Does the machine run? POWER_OFF is proof. ran: an agent has just said that it runs. On POWER_UNKNOWN, the
- * message of the answer is set. */
+/* Queries the power state. POWER_OFF is proof; POWER_UNKNOWN sets the job's message. ran: the agent has just reported
+ * the machine as on. */
 PowerState agent_look(Delegate *d, Job *j, const Machine *m, bool ran, uint64_t deadline_usec);
 
-/* Half of the time that is left, for a question whose answer is not worth all of it. */
+/* A deadline halfway to the job's, for calls that must leave time for others. */
 uint64_t half_time(const Job *j);
 
 /* power.c: ACT */

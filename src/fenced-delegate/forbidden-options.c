@@ -60,7 +60,7 @@ static const Objection options[] = {
         { "network_fencing", network },
 };
 
-/* Agents take '-' for '_' in the names of options. */
+/* Agents treat '-' and '_' in option names alike. */
 static bool is_same(const char *a, const char *b) {
         for (; *a && *a != '='; a++, b++)
                 if (*b != (*a == '-' ? '_' : *a))

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Carries out orders through fence agents. */
+/* Executes fence requests through other fence agents. */
 
 #include "delegate.h"
 #include "serve-socket.h"

@@ -17,7 +17,7 @@ static int refuse(const char **reason, const char *why) {
         return -EINVAL;
 }
 
-/* Each one begins another agent, and what follows is about that. */
+/* Each Agent= starts a new agent, to which the following settings apply. */
 static int parse_agent(const char *value, void *target, const char **reason) {
         size_t n = strlen(AGENTS_DIR);
         const char *name = strncmp(value, AGENTS_DIR, n) == 0 ? value + n : value, *why;
@@ -55,7 +55,7 @@ static int parse_option(const char *value, void *target, const char **reason) {
                 r = refuse(reason, "the options of this agent are too long");
         else if (r >= 0)
                 (void) snprintf(a->options + used, sizeof(a->options) - used, "%s\n", value);
-        /* the line is a copy in conf.c, which knows of no secrets, and an error would print it */
+        /* Wipe conf.c's copy of the value, which an error would also print. */
         explicit_bzero((char *) value + n_name, n - n_name);
         return r;
 }
@@ -83,8 +83,7 @@ static void make_uuid(const char *name, char ret[static DOMAIN_UUID_SIZE]) {
                 h[3], h[4], h[5], h[6], h[7], h[8], h[9], h[10], h[11], h[12], h[13], h[14], h[15]);
 }
 
-/* "NAME", or "NAME UUID". The UUID may also be the plug. Else the machine has none, and gets one that is always the
- * same. */
+/* Parses "NAME" or "NAME UUID". Without a UUID, uses the plug if that is one, or else derives one from the name. */
 static bool take_names(Machine *x, const char *names, size_t n) {
         const char *uuid = wire_is_uuid(x->plug) ? x->plug : NULL;
 
@@ -171,7 +170,7 @@ int map_new(const char *directory, Map **ret, ConfError *ret_error) {
                 return -ENOMEM;
         (void) snprintf(path, sizeof(path), "%s/delegate.conf", directory);
         int r = conf_parse_file(path, items, ELEMENTSOF(items), m, ret_error);
-        if (r == -EBADMSG) /* operators know the file by another name */
+        if (r == -EBADMSG) /* report the original path, not the credential's */
                 (void) snprintf(ret_error->path, sizeof(ret_error->path), "%s", DELEGATE_CONF);
         if (r >= 0 || r == -ENOENT)
                 r = check(m, ret_error);

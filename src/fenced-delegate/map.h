@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Which machines there are, and which fence agent is asked about each: delegate.conf. A machine that is
- * not there does not exist, and only what is written there is ever told to an agent. */
+/* Parses delegate.conf, which maps machines to fence agents. Unlisted machines do not exist, and agents only ever
+ * receive text from this file. */
 
 #include "conf.h"
 #include "fence-request.h"
@@ -19,7 +19,7 @@ enum {
 
 typedef struct Agent {
         char name[64]; /* like fence_pve */
-        char options[OPTIONS_SIZE]; /* lines "name=value", as agents read them. Has a password */
+        char options[OPTIONS_SIZE]; /* "name=value" lines for stdin; includes passwords */
         bool only_host; /* no other host runs its machines */
 } Agent;
 
@@ -36,8 +36,8 @@ typedef struct Map {
         Agent agents[AGENTS_MAX];
 } Map;
 
-/* Reads the credential delegate.conf. map_free() cleanses it. 0, -ENOMEM, or -EBADMSG with *ret_error, which
- * tells the operator what to write. */
+/* Reads the credential delegate.conf. Returns 0, -ENOMEM, or -EBADMSG with *ret_error set. map_free() wipes the
+ * options. */
 int map_new(const char *directory, Map **ret, ConfError *ret_error);
 Map *map_free(Map *m);
 DEFINE_CLEANUP(Map *, map_free)

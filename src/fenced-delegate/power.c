@@ -10,25 +10,25 @@
 #include <sys/file.h>
 
 #define FENCE_RECORD_DIR "/run/fence-virt-delegate" /* RuntimeDirectory= of the unit */
-#define PROOF            "agent" /* its "status" says off */
+#define PROOF            "agent" /* its "status" action reports off */
 
 enum { LOOK_AGAIN_MSEC = 500 };
 
-/* What was done in the last moment is seen after the deadline. */
+/* Extra time to verify an action that ran just before the deadline. */
 #define FINISH_USEC (10 * USEC_PER_SEC)
-/* How long a machine that was killed for a reboot may need to start again. */
+/* Timeout for the start phase of a reboot. */
 #define START_USEC (60 * USEC_PER_SEC)
 
 typedef struct Deed {
         Delegate *delegate;
         const Machine *machine;
-        bool ran; /* an agent has just said so */
+        bool ran; /* the agent has just reported it as on */
 } Deed;
 
-/* Lets the agent do it, again if it fails, but not after the deadline. Only "status" tells what has become of the
- * machine. On false the answer is set. */
+/* Runs the action, retrying until the deadline, and trusts only "status" for the outcome. On false the job's result is
+ * set. */
 static bool carry_out(const Deed *x, Job *j, const char *verb, PowerState wanted, uint64_t deadline) {
-        char why[WORKER_MESSAGE_SIZE] = ""; /* the first failure: the last one may be short of time */
+        char why[WORKER_MESSAGE_SIZE] = ""; /* the first failure; the last may be a mere timeout */
         bool done = false;
 
         for (;;) {
@@ -61,8 +61,8 @@ static bool start_again(void *state, Job *j) {
         return carry_out(state, j, "on", POWER_ON, now_monotonic() + START_USEC);
 }
 
-/* One order for a machine at a time, also if the executor of the other one is gone. An order that waits here in vain
- * is not granted any more. */
+/* Serializes operations on a machine, including those whose executor has exited. A request that waits here too long is
+ * no longer granted. */
 static int lock(const FenceRequest *o) {
         char path[128];
 

@@ -15,20 +15,20 @@
 #include <sys/prctl.h>
 #include <sys/wait.h>
 
-/* How long processes may need to die. One that waits for a disk in the kernel may need longer. */
+/* How long to wait for killed processes. One in uninterruptible disk sleep may take longer. */
 #define DIE_USEC (5 * USEC_PER_SEC)
-/* One that dies may leave children, which are to be killed, too. */
+/* A dying process may leave children, which must be killed too. */
 enum { LOOK_AGAIN_MSEC = 20 };
 
-/* At least 0, and 0 only when the time is over. */
+/* Rounds up, so that 0 means that the time has passed. */
 static int msec_until(uint64_t usec) {
         uint64_t t = now_monotonic(), left = usec > t ? (usec - t) / USEC_PER_MSEC + 1 : 0;
 
         return left < INT_MAX ? (int) left : INT_MAX;
 }
 
-/* Kills all children that this process has now. Returns one of them, or 0. Who loses its parent becomes a
- * child of this process (PR_SET_CHILD_SUBREAPER), so children of children get their turn. */
+/* Kills all current children and returns the PID of one, or 0. Orphans are reparented to this process
+ * (PR_SET_CHILD_SUBREAPER), so repeated calls reach all descendants. */
 static pid_t kill_children(void) {
         _cleanup_close_ int fd = open("/proc/thread-self/children", O_RDONLY | O_CLOEXEC);
         char text[4096];
@@ -38,7 +38,7 @@ static pid_t kill_children(void) {
         if (n <= 0)
                 return 0;
         text[n] = '\0';
-        /* a number that was cut off has no blank behind it */
+        /* A truncated PID has no trailing space and is skipped. */
         for (char *p = text, *end; (end = strchr(p, ' ')); p = end + 1) {
                 last = (pid_t) strtol(p, NULL, 10);
                 (void) kill(last, SIGKILL);
@@ -46,8 +46,7 @@ static pid_t kill_children(void) {
         return last;
 }
 
-/* Kills all that is left. Only the kernel's word that there is no child ends this: then there is no
- * descendant either. 0 or -EDEADLK. */
+/* Kills and reaps until ECHILD proves that no descendant is left. Returns 0 or -EDEADLK. */
 static int kill_all(void) {
         uint64_t end = now_monotonic() + DIE_USEC;
 
@@ -67,7 +66,7 @@ static int kill_all(void) {
         }
 }
 
-/* Reads what is there, so it does not wait. */
+/* fd must be readable, so that this does not block. */
 static int take(int fd, char *text, size_t *n) {
         ssize_t k = read(fd, text + *n, RUN_OUTPUT_MAX - *n);
 
@@ -75,7 +74,7 @@ static int take(int fd, char *text, size_t *n) {
         return *n == RUN_OUTPUT_MAX ? -EFBIG : 0;
 }
 
-/* Returns the process. It gets three descriptors and no other, and no signal is blocked for it. */
+/* The child inherits only these three descriptors, and has no signals blocked. */
 static int start(const Run *r, int input, int output, int errors, pid_t *ret) {
         char *const argv[] = { (char *) r->path, NULL };
         posix_spawn_file_actions_t files;
@@ -111,7 +110,7 @@ static int start(const Run *r, int input, int output, int errors, pid_t *ret) {
         return -e;
 }
 
-/* Waits until the program has ended, and reads what it writes meanwhile. 0 or negative errno. */
+/* Collects the program's output until it exits. Returns 0 or a negative errno. */
 static int attend(const Run *r, int pidfd, int output, int errors) {
         struct pollfd p[] = { { .fd = pidfd, .events = POLLIN }, { .fd = r->watch, .events = POLLIN },
                 { .fd = output, .events = POLLIN }, { .fd = errors, .events = POLLIN } };
@@ -145,7 +144,7 @@ static int run_in(const Run *r, int input, const int output[2], const int errors
                 return e;
         _cleanup_close_ int pidfd = pidfd_open(pid, 0);
         e = pidfd < 0 ? -errno : attend(r, pidfd, output[0], errors[0]);
-        /* its status, before kill_all() takes it */
+        /* Get the status before kill_all() reaps the child. */
         if (e == 0 && waitpid(pid, &status, WNOHANG) == pid)
                 e = WIFEXITED(status) ? WEXITSTATUS(status) : -EINTR;
         else if (e == 0)

@@ -1,27 +1,27 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Runs one program, to the end of everything that it has started. */
+/* Runs a program, captures its output, and kills everything that it leaves behind. */
 
 #include "base.h"
 
-enum { RUN_OUTPUT_MAX = 1024 * 1024 }; /* bytes, of each kind; more is a failure */
+enum { RUN_OUTPUT_MAX = 1024 * 1024 }; /* bytes per stream; more is an error */
 
 typedef struct Run {
         const char *path;
-        const char *input; /* is secret: the program reads it from stdin */
+        const char *input; /* passed on stdin; contains secrets */
         uint64_t deadline_usec; /* CLOCK_MONOTONIC */
-        int watch; /* the program is killed when this descriptor is readable; -1: none */
+        int watch; /* kills the program when readable; -1: none */
 
-        /* what it wrote, with a NUL behind it; empty it with run_done() */
+        /* NUL-terminated stdout and stderr; release with run_done(). */
         char *output, *errors;
 } Run;
 
-/* Returns the exit status. Negative errno when there is none: -ETIMEDOUT, -ECANCELED (`watch`), -EFBIG (too
- * much output), -EINTR (it was killed by somebody else), or it could not be started.
+/* Returns the exit status, or -ETIMEDOUT, -ECANCELED (`watch`), -EFBIG (too much output), -EINTR (killed by a signal),
+ * or the error from starting it.
  *
- * When this returns, no process is left that the program or its children began, wherever they hide from
- * it. -EDEADLK: one does not die. It will do nothing more once this process has ended, too. */
+ * On return no descendant is left, even one that has daemonized. The exception is -EDEADLK: a process cannot be killed,
+ * and the caller must exit to ensure that it does nothing more. */
 int run(Run *r);
 
 void run_done(Run *r);
