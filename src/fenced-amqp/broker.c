@@ -18,14 +18,14 @@
 
 #define EXCHANGE "fence-virt"
 #define ALL      "all"
-/* A message is worthless later, and a host that hangs must not fill the broker. */
+/* Old messages are useless, and a hung host must not fill the broker. */
 #define EXPIRATION_MSEC "30000"
-/* A broker that works says within a millisecond that it has a message. */
+/* A healthy broker confirms a message within a millisecond. */
 #define SILENCE_USEC (4 * USEC_PER_SEC)
 
 enum {
         CHANNEL = 1,
-        HEARTBEAT_SEC = 5, /* the broker drops the queue of a host that was silent for two of them */
+        HEARTBEAT_SEC = 5, /* the broker deletes the queue after two missed heartbeats */
         WAITING_MAX = 64, /* messages that the broker has not confirmed */
         QUEUE_MAX = 10000,
         FRAME_MAX = 131072,
@@ -35,10 +35,10 @@ static const struct timeval patience = { .tv_sec = 3 }, none = {};
 
 struct Broker {
         amqp_connection_state_t connection;
-        amqp_message_t message; /* whose bytes the caller has */
+        amqp_message_t message; /* backs the last BrokerNews */
         bool has_message, lost;
         uint64_t n_sent, n_confirmed;
-        uint64_t waits_usec; /* since then the broker has confirmed nothing, and should have */
+        uint64_t waits_usec; /* start of the wait for the next confirmation */
 };
 
 /* --- errors --- */
@@ -54,7 +54,7 @@ static int say_status(char *why, const char *what, int status) {
         return say(why, ENOTCONN, what, reason, strlen(reason));
 }
 
-/* The broker tells why it closes. */
+/* Reports the reply text of channel.close or connection.close. */
 static int say_closed(char *why, const char *what, const amqp_method_t *m) {
         const amqp_channel_close_t *channel = m->decoded;
         const amqp_connection_close_t *connection = m->decoded;
@@ -94,12 +94,11 @@ static int open_socket(Broker *b, const Account *a, struct amqp_connection_info 
 }
 
 static int log_in(Broker *b, const Account *a, const struct amqp_connection_info *at, char *why) {
-        amqp_rpc_reply_t r =
-                a->password.text[0]
-                        ? amqp_login(b->connection, at->vhost, 0, FRAME_MAX, HEARTBEAT_SEC,
-                                  AMQP_SASL_METHOD_PLAIN, a->user, a->password.text)
-                        : amqp_login(b->connection, at->vhost, 0, FRAME_MAX, HEARTBEAT_SEC,
-                                  AMQP_SASL_METHOD_EXTERNAL, a->name /* the certificate counts */);
+        amqp_rpc_reply_t r = a->password.text[0]
+                                     ? amqp_login(b->connection, at->vhost, 0, FRAME_MAX, HEARTBEAT_SEC,
+                                               AMQP_SASL_METHOD_PLAIN, a->user, a->password.text)
+                                     : amqp_login(b->connection, at->vhost, 0, FRAME_MAX, HEARTBEAT_SEC,
+                                               AMQP_SASL_METHOD_EXTERNAL, a->name /* ignored */);
 
         return check(why, "the broker refuses this user", r);
 }
@@ -236,13 +235,13 @@ int broker_send(Broker *b, uint32_t node, const void *bytes, size_t n) {
 }
 
 static void confirm(Broker *b, const amqp_basic_ack_t *ack) {
-        /* it may confirm a later one first; then the others follow at once */
+        /* Confirmations may be out of order, but the earlier ones then follow at once. */
         if (ack->delivery_tag > b->n_confirmed && ack->delivery_tag <= b->n_sent)
                 b->n_confirmed = ack->delivery_tag;
         b->waits_usec = now_monotonic();
 }
 
-/* The message that follows a method. */
+/* Reads the content that follows basic.deliver or basic.return. */
 static int read_message(Broker *b, char *why) {
         int r = check(why, "the broker sends half a message",
                 amqp_read_message(b->connection, CHANNEL, &b->message, 0));
@@ -251,7 +250,7 @@ static int read_message(Broker *b, char *why) {
         return r;
 }
 
-/* To whom was it? */
+/* The routing key identifies the unreachable node. */
 static int read_returned(Broker *b, const amqp_basic_return_t *method, BrokerNews *ret, char *why) {
         char key[16] = "";
         unsigned node = 0;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* One connection to a broker of AMQP 0-9-1. Each host has a queue that only this connection can read, and that vanishes with it. Two hosts
- * cannot have the same one. */
+/* A connection to an AMQP 0-9-1 broker. Each host has an exclusive auto-delete queue, so two hosts cannot share a
+ * name. */
 
 #include "settings.h"
 
@@ -11,32 +11,32 @@ typedef struct Broker Broker;
 typedef enum BrokerNewsKind {
         BROKER_QUIET,
         BROKER_MESSAGE, /* for this host */
-        BROKER_RETURNED, /* nobody has the queue to which we have sent a message */
-        BROKER_OTHER, /* ask again */
+        BROKER_RETURNED, /* a sent message was unroutable */
+        BROKER_OTHER, /* call broker_read() again */
 } BrokerNewsKind;
 
 typedef struct BrokerNews {
         BrokerNewsKind kind;
-        uint32_t node; /* RETURNED: of the host that is not there */
-        const uint8_t *bytes; /* MESSAGE; until the next call */
+        uint32_t node; /* RETURNED: the unreachable node */
+        const uint8_t *bytes; /* MESSAGE; valid until the next call */
         size_t n;
 } BrokerNews;
 
 enum { BROKER_WHY_SIZE = 200 };
 
-/* Blocks, for some seconds at most. -EADDRINUSE: another host has our name, or the broker has not noticed yet that we had lost the last
- * connection. Any error: why says more. */
+/* Blocks for a few seconds at most. Errors are described in `why`. -EADDRINUSE: another host uses our name, or the
+ * broker has not yet noticed that our previous connection was lost. */
 int broker_connect(const Account *a, Broker **ret, char why[static BROKER_WHY_SIZE]);
-/* Waits until the broker has taken all messages, if it still answers. */
+/* Flushes pending messages if the broker still responds. */
 Broker *broker_free(Broker *b);
 
 int broker_fd(const Broker *b);
-/* Call broker_read() then, even if there is nothing to read: milliseconds. */
+/* Milliseconds after which broker_read() must be called even without input. */
 int broker_patience(const Broker *b);
 
 /* node: 0 for all hosts. -errno: the connection is lost. */
 int broker_send(Broker *b, uint32_t node, const void *bytes, size_t n);
-/* Does not wait. -errno: the connection is lost, or the broker takes no messages; why says which. */
+/* Does not block. -errno: the connection is lost, or the broker has stopped confirming messages; see `why`. */
 int broker_read(Broker *b, BrokerNews *ret, char why[static BROKER_WHY_SIZE]);
-/* Is there room for more messages? Else call broker_read(). */
+/* False while too many messages are unconfirmed; call broker_read() then. */
 bool broker_is_ready(const Broker *b);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Carries messages between the executors of a site (link-protocol.h), through a broker of AMQP. It has no key, and does not understand messages.
+/* Relays opaque messages between the executors of a site (link-protocol.h) through an AMQP broker. It holds no key.
  *
- * One run serves one executor. When the broker is lost, the executor hears that all hosts are gone, and this process connects again. */
+ * One process serves one executor. If the broker is lost, it reports that all hosts have left, and reconnects. */
 
 #include "broker.h"
 #include "link.h"
@@ -18,26 +18,26 @@
 #include <sys/prctl.h>
 #include <sys/random.h>
 
-/* Between two attempts. All hosts of a site lose their broker at the same moment, and must not come back at the same moment. */
+/* Reconnect back-off. It is randomized, because all hosts lose the broker at the same moment. */
 enum { PAUSE_MIN_MSEC = 500, PAUSE_MAX_MSEC = 4000 };
-/* So long a broker may take to notice that we had lost the last connection. */
+/* How long the broker may take to notice that our previous connection was lost. */
 #define NOTICED_USEC (20 * USEC_PER_SEC)
 
 typedef struct Carrier {
         int executor;
         Account account;
         Broker *broker;
-        bool settled; /* the broker has taken a message */
+        bool settled; /* the broker has accepted a message */
         uint32_t self;
-        uint64_t incarnation; /* see Note */
+        uint64_t incarnation; /* see FrameHeader */
         Peers peers;
         unsigned pause_msec;
-        uint64_t taken_usec; /* since then another connection has our name; 0: no */
-        char why[BROKER_WHY_SIZE]; /* why there is no connection, as was logged */
+        uint64_t taken_usec; /* since when our name is in use; 0: it is not */
+        char why[BROKER_WHY_SIZE]; /* the last logged connection error */
         LinkPacket packet;
 } Carrier;
 
-/* 0, or a negative errno: the executor has missed something, so it has to begin anew. */
+/* After an error the executor has missed an event and must reconnect. */
 static int tell(const Carrier *c, LinkKind kind, uint32_t node, const void *message, size_t n) {
         int r = link_send(c->executor, kind, node, message, n);
 
@@ -46,7 +46,7 @@ static int tell(const Carrier *c, LinkKind kind, uint32_t node, const void *mess
 
 /* --- the broker --- */
 
-/* node: 0 for all. A connection that is lost is noticed when something is read. */
+/* node: 0 for all. A lost connection is detected by the next read. */
 static void send_frame(const Carrier *c, uint32_t node, FrameType kind, const void *message, size_t n) {
         const FrameHeader note = { .kind = kind, .node = c->self, .incarnation = c->incarnation };
         uint8_t frame[FRAME_HEADER_SIZE + LINK_MESSAGE_MAX];
@@ -88,7 +88,7 @@ static int read_note(Carrier *c, const uint8_t *bytes, size_t size) {
         case FRAME_LEAVE:
                 return peers_know(&c->peers, n.node, n.incarnation) ? lose(c, n.node) : 0;
         case FRAME_MESSAGE:
-                if (!peers_know(&c->peers, n.node, n.incarnation)) /* we took it for gone */
+                if (!peers_know(&c->peers, n.node, n.incarnation)) /* we had considered it lost */
                         return send_hello(c);
                 return size - FRAME_HEADER_SIZE > LINK_MESSAGE_MAX
                                ? 0
@@ -99,7 +99,7 @@ static int read_note(Carrier *c, const uint8_t *bytes, size_t size) {
         }
 }
 
-/* why: "" when there is a connection, and nobody was met yet. */
+/* Reports that no peer is reachable. why: "" if connected, but no peer has been discovered yet. */
 static int say_that_nobody_is_here(Carrier *c, const char *why) {
         if (strcmp(why, c->why) == 0)
                 return 0;
@@ -110,7 +110,7 @@ static int say_that_nobody_is_here(Carrier *c, const char *why) {
         return tell(c, LINK_LEFT, 0, why, strlen(why));
 }
 
-/* A broker that is full lets us in, but takes nothing. */
+/* A broker with a resource alarm accepts connections but no messages, so wait for its first event. */
 static int settle(Carrier *c) {
         if (c->settled)
                 return 0;
@@ -121,7 +121,7 @@ static int settle(Carrier *c) {
         return say_that_nobody_is_here(c, "");
 }
 
-/* All that the broker has to say. */
+/* Processes all pending events. */
 static int listen_to_broker(Carrier *c) {
         char why[BROKER_WHY_SIZE] = "";
         BrokerNews news;
@@ -176,7 +176,7 @@ static int connect_broker(Carrier *c) {
         return r == -EADDRINUSE ? say_taken(c) : say_that_nobody_is_here(c, why);
 }
 
-/* From half of the pause to all of it. */
+/* A random delay between half of the back-off and all of it. */
 static int pause_now(const Carrier *c) {
         unsigned random = 0;
 
@@ -187,7 +187,7 @@ static int pause_now(const Carrier *c) {
 
 /* --- the executor --- */
 
-/* 0: the executor has hung up. Without a broker, its messages have no receiver. */
+/* Returns 0 if the executor has disconnected. Without a broker, its messages are dropped. */
 static int listen_to_executor(Carrier *c) {
         ssize_t n = link_read(c->executor, &c->packet);
 
@@ -248,7 +248,7 @@ static int run(Carrier *c) {
 int main(void) {
         static Carrier c = { .pause_msec = PAUSE_MIN_MSEC };
 
-        /* No core has the password. librabbitmq and OpenSSL do not cleanse their copies */
+        /* Keep the password out of core dumps: librabbitmq and OpenSSL do not wipe their copies. */
         if (prctl(PR_SET_DUMPABLE, 0) < 0 || signal(SIGPIPE, SIG_IGN) == SIG_ERR)
                 return EXIT_FAILURE;
         return run(&c) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;

@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-/* Another version has another last byte, and does not understand us. */
+/* The last byte is the version. Different versions ignore each other. */
 static const uint8_t magic[3] = "FV\x01";
 
 void frame_header_write(const FrameHeader *n, uint8_t ret[static FRAME_HEADER_SIZE]) {

@@ -1,29 +1,29 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Who else is at the broker, which does not tell. So each host knocks at all others when it comes, and they answer. Pure. */
+/* Peer discovery. AMQP has no membership, so a host broadcasts a hello on connecting, and the others reply. No I/O. */
 
 #include "base.h"
 
 enum { PEERS_MAX = 64, FRAME_HEADER_SIZE = 16 };
 
 typedef enum FrameType {
-        FRAME_HELLO = 1, /* I am here. Who else? */
-        FRAME_HELLO_REPLY = 2, /* I am here, too */
+        FRAME_HELLO = 1,
+        FRAME_HELLO_REPLY = 2,
         FRAME_LEAVE = 3,
         FRAME_MESSAGE = 4, /* the message follows */
         _FRAME_TYPE_MAX,
 } FrameType;
 
-/* What each message begins with. */
+/* Precedes each message. */
 typedef struct FrameHeader {
         FrameType kind;
         uint32_t node; /* the sender */
-        uint64_t incarnation; /* random. With another one, the sender has lost whom it knew */
+        uint64_t incarnation; /* random; a new value means that the sender has lost its peer list */
 } FrameHeader;
 
 void frame_header_write(const FrameHeader *n, uint8_t ret[static FRAME_HEADER_SIZE]);
-/* -EBADMSG: these bytes are no note. */
+/* -EBADMSG if the header is invalid. */
 int frame_header_read(const uint8_t *bytes, size_t size, FrameHeader *ret);
 
 typedef struct Peers {
@@ -34,8 +34,8 @@ typedef struct Peers {
         } list[PEERS_MAX];
 } Peers;
 
-/* Returns true if this host was not there, or has begun a new life. False, too, if there are too many. */
+/* Returns true for a new peer or a new incarnation; false if it is known or the table is full. */
 bool peers_meet(Peers *p, uint32_t node, uint64_t incarnation);
 bool peers_know(const Peers *p, uint32_t node, uint64_t incarnation);
-/* Returns true if the host was there. */
+/* Returns true if the peer was known. */
 bool peers_lose(Peers *p, uint32_t node);

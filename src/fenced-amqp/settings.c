@@ -10,7 +10,7 @@
 
 #define SYSTEM_CA_PATH "/etc/ssl/certs/ca-certificates.crt"
 
-/* An URL with a password counts as none: an error would print it. */
+/* A URL with a password is treated as unset, because an error would print it. */
 static int parse_url(const char *value, void *target, const char **reason) {
         static const char scheme[] = "amqps://";
 
@@ -32,7 +32,7 @@ static const ConfItem items[] = {
         { "Amqp", "Name", secret_parse_text, offsetof(Account, name), 0 },
 };
 
-/* systemd makes a short file of a credential that is not there. */
+/* systemd substitutes a short placeholder for a missing credential. */
 static bool has_certificate(const char *path) {
         struct stat st;
 

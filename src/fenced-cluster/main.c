@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Carries messages between the executors of a cluster (link-protocol.h), through corosync. It has no key, and does not understand messages.
+/* Relays opaque messages between the executors of a cluster (link-protocol.h) through corosync. It holds no key.
  *
- * One run serves one executor. When that hangs up, this process ends, and corosync tells the other hosts. */
+ * One process serves one executor and exits when it disconnects; corosync then notifies the other hosts. */
 
 #include "link.h"
 #include "log.h"
@@ -12,7 +12,7 @@
 #include <poll.h>
 #include <string.h>
 
-enum { COROSYNC_MS = 1000, FULL_MS = 5 }; /* between two attempts */
+enum { COROSYNC_MS = 1000, FULL_MS = 5 }; /* retry intervals */
 
 typedef struct Carrier {
         int executor;
@@ -20,7 +20,7 @@ typedef struct Carrier {
         uint32_t self;
         LinkPacket packet; /* from the executor */
         size_t n_message; /* not sent yet; 0: none */
-        bool failed; /* the executor has missed something */
+        bool failed; /* the executor has missed an event */
 } Carrier;
 
 static void tell(Carrier *c, LinkKind kind, uint32_t node, const void *message, size_t n) {
@@ -34,7 +34,7 @@ static Carrier *carrier_of(cpg_handle_t corosync) {
         return c;
 }
 
-/* In corosync, a message has the number of its receiver in front. */
+/* Each CPG message starts with the destination's node ID. */
 static void on_deliver(cpg_handle_t corosync, const struct cpg_name *group, uint32_t node, uint32_t pid,
         void *message, size_t size) {
         Carrier *c = carrier_of(corosync);
@@ -54,7 +54,7 @@ static bool has_node(const struct cpg_address *list, size_t n, uint32_t node) {
         return false;
 }
 
-/* Who joins gets a list of all. A process that ends may leave after its successor has joined. */
+/* On joining, report all members. An exiting process may leave the group after its successor has joined. */
 static void on_change(cpg_handle_t corosync, const struct cpg_name *group, const struct cpg_address *members,
         size_t n_members, const struct cpg_address *left, size_t n_left, const struct cpg_address *joined,
         size_t n_joined) {
@@ -73,7 +73,7 @@ static void on_change(cpg_handle_t corosync, const struct cpg_name *group, const
                         tell(c, LINK_JOINED, joined[i].nodeid, NULL, 0);
 }
 
-/* 0: the executor has hung up meanwhile. */
+/* Returns 0 if the executor disconnects first. */
 static int wait_for_corosync(Carrier *c) {
         union {
                 cpg_model_data_t any;
@@ -86,7 +86,8 @@ static int wait_for_corosync(Carrier *c) {
         cs_error_t e;
 
         while ((e = cpg_model_initialize(&c->corosync, CPG_MODEL_V1, &model.any, c)) != CS_OK) {
-                if (e == CS_ERR_ACCESS) /* it was not told of us when it did not run yet */
+                if (e ==
+                        CS_ERR_ACCESS) /* corosync was down when ExecStartPre= tried to authorize this user */
                         return log_error_errno(EACCES, "corosync does not admit this user. Trying again");
                 if (!told)
                         log_warning("corosync does not run. Other hosts cannot be reached.");
@@ -109,7 +110,7 @@ static int join(Carrier *c) {
         return e == CS_OK ? 1 : log_error_errno(EPROTO, "corosync refuses us (%d)", (int) e);
 }
 
-/* 0: the executor has hung up. */
+/* Returns 0 if the executor has disconnected. */
 static int read_message(Carrier *c) {
         ssize_t n = link_read(c->executor, &c->packet);
 
@@ -144,7 +145,7 @@ static int carry(Carrier *c) {
                 if (c->failed)
                         return log_error_errno(ENOBUFS, "The executor does not listen");
                 if (fds[1].revents) {
-                        int r = c->n_message == 0 ? read_message(c) : 0; /* it has hung up */
+                        int r = c->n_message == 0 ? read_message(c) : 0; /* POLLHUP */
                         if (r <= 0)
                                 return r;
                 }
@@ -164,7 +165,7 @@ static int run(Carrier *c) {
         if (r <= 0)
                 return r;
         r = carry(c);
-        /* Waits until corosync has read all messages. When a process has ended, corosync reads no more of it. */
+        /* Flush: corosync discards the unread messages of a process that has exited. */
         if (r == 0)
                 (void) cpg_finalize(c->corosync);
         return r;

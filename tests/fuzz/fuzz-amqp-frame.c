@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* What a message from the broker begins with. What can be read is the same bytes when it is written again. */
+/* Fuzzes the AMQP frame header: a header that parses must serialize to the same bytes. */
 
 #include <string.h>
 

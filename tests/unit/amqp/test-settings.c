@@ -11,7 +11,7 @@ TestSuite(account, .init = scratch_set_up, .fini = scratch_tear_down);
 
 #define ABOUT "User=kvm1\nPassword=se cret\n"
 
-/* The account, or the reason why there is none. */
+/* Parses the text as amqp.conf, and formats the error. */
 static int read_text(const char *text, Account *ret, char why[static 600]) {
         ConfError error = {};
 
