@@ -6,7 +6,7 @@
 
 #define LIBVIRT_SAVE_DIR "/var/lib/libvirt/qemu/save"
 
-/* In these functions, fenceable is the result of gate_load(). They log their errors. */
+/* The verbs of fenced-gate. They log their errors. fenceable is the result of gate_load(). */
 
 /* Sets aside the managed save images of fenced domains, opens the gate, and starts the autostart domains that it held. override: without
  * the executor's permit. */

@@ -2,7 +2,7 @@
 
 #include "fence-history.h"
 
-/* So much later corosync may notice that a host has no power. Who stays longer was not switched off. */
+/* How long corosync may take to notice a power cut. A node that remains a member longer was not powered off. */
 #define NOTICED_USEC (30 * USEC_PER_SEC)
 
 static const NodeHistory *find(const FenceHistory *o, uint32_t node) {
@@ -62,8 +62,8 @@ bool history_hear(FenceHistory *o, const Fencing *f, uint64_t now_usec) {
         if (!h || !o->quorate || h->off)
                 return false;
         if (!h->settled && !f->pending) {
-                /* Start-up fencing can complete before the first poll. If this node requested it and no node has joined or left
- * since, the target cannot have been back. Pacemaker's times are whole seconds. */
+                /* Start-up fencing can complete before the first poll. If this node requested it and no node has joined
+                 * or left since, the target cannot have rejoined. Pacemaker's times are whole seconds. */
                 bool is_new = !h->is_member && h->left_usec == 0 && f->requested_here &&
                               now_usec + USEC_PER_SEC >= o->changed_usec + f->ago_usec;
 
@@ -71,7 +71,7 @@ bool history_hear(FenceHistory *o, const Fencing *f, uint64_t now_usec) {
                 h->n_old = f->n - is_new;
                 h->old_sec = f->last_sec;
         }
-        /* An event is judged once: a later change of the devices does not turn it into a power cut. */
+        /* An event is evaluated once: changing the devices later does not turn it into a power cut. */
         if (h->settled && f->rejection[0] && !f->manual) {
                 h->n_old = f->n;
                 h->old_sec = f->last_sec;

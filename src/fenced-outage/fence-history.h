@@ -1,25 +1,25 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Which hosts of the cluster are off? One that has left may still run its guests. It is off when it was fenced after we had seen it for the last
- * time. A fencing that was under way when the host came back, or that is in the history since then, says nothing about the host that is back: such
- * news can be late. And who is not part of the majority cannot know who is back.
+/* Decides which cluster nodes are off. A node that has left may still run its guests; it is off only if it was fenced
+ * after it was last a member. Fence events can be reported late, so one that was pending or already recorded when the
+ * node rejoined does not count. A partition without quorum cannot know which nodes have rejoined.
  *
- * A host that shuts down can say goodbye: no guest runs there any more, and none starts before the next boot. Then it is off as soon as it has left.
- * That is late news, too, if it was said before the host came for the last time. Pure. */
+ * A node may also send a shutdown notice: it runs no guest and will start none before its next boot. It is then off as
+ * soon as it has left, unless the notice predates its last join. No I/O. */
 
 #include "outage-protocol.h"
 
 enum { HISTORY_NODES_MAX = 64 };
 
-/* What the one who fences hosts says about one of them. */
+/* Pacemaker's view of one node. */
 typedef struct Fencing {
-        uint32_t node; /* corosync's number */
+        uint32_t node; /* corosync node ID */
         bool pending; /* it is being fenced */
-        bool off; /* it is taken for off */
-        uint32_t n; /* so often it was fenced */
-        int64_t last_sec; /* the last time. By the clock of the one who says so */
-        uint64_t ago_usec; /* the same */
+        bool off; /* offline and clean */
+        uint32_t n; /* number of successful fence events */
+        int64_t last_sec; /* time of the last one, on Pacemaker's clock */
+        uint64_t ago_usec; /* its age */
         bool manual; /* the last one was stonith_admin --confirm */
         bool requested_here; /* the last one, by this node */
         char rejection[REJECTION_SIZE]; /* see power-agents.h */
@@ -28,34 +28,34 @@ typedef struct Fencing {
 typedef struct NodeHistory {
         uint32_t node;
         bool is_member;
-        bool settled; /* since it came, there was a moment at which it was not being fenced */
+        bool settled; /* since it joined, it was seen with no fence pending */
         bool off;
-        bool left_in_peace; /* nobody will fence it */
-        uint32_t n_old; /* what had happened until then */
+        bool left_in_peace; /* Pacemaker will not fence it */
+        uint32_t n_old; /* with old_sec: the events that do not count */
         int64_t old_sec;
         uint64_t left_usec; /* CLOCK_BOOTTIME */
-        uint64_t came; /* in this ring. UINT64_MAX: it may have been back since we saw it */
-        uint64_t goodbye; /* said in this ring; 0: never */
+        uint64_t came; /* the ring it joined in; UINT64_MAX: it may have rejoined unnoticed */
+        uint64_t goodbye; /* the ring of its shutdown notice; 0: none */
 } NodeHistory;
 
 typedef struct FenceHistory {
         bool quorate;
-        uint64_t ring; /* of corosync. Each new one has a higher number. Set it before history_see() */
-        uint64_t changed_usec; /* when somebody came or went */
+        uint64_t ring; /* corosync's increasing ring number; set before history_see() */
+        uint64_t changed_usec; /* time of the last membership change */
         size_t n;
         NodeHistory list[HISTORY_NODES_MAX];
 } FenceHistory;
 
-/* Who is a member now, and whether these are the majority. */
+/* Records the current membership and quorum. */
 void history_see(FenceHistory *o, const uint32_t *members, size_t n, bool quorate, uint64_t now_usec);
 
 /* Returns true if this proves that the host is off. */
 bool history_hear(FenceHistory *o, const Fencing *f, uint64_t now_usec);
 
-/* This host has said goodbye in that ring. Returns true if it is off now: it may still be a member. */
+/* Records a shutdown notice sent in that ring. Returns true if the node is now off; a member is not. */
 bool history_hear_goodbye(FenceHistory *o, uint32_t node, uint64_t ring);
 
-/* These have come. Without this, history_see() would miss that a host was away for a moment. */
+/* Records joins. Without this, history_see() would miss a node that left and rejoined at once. */
 void history_meet(FenceHistory *o, const uint32_t *joined, size_t n);
 
 bool history_is_member(const FenceHistory *o, uint32_t node);
@@ -63,5 +63,5 @@ bool history_is_off(const FenceHistory *o, uint32_t node);
 /* It is not off, but may be fenced soon. */
 bool history_is_pending(const FenceHistory *o, uint32_t node);
 
-/* Is there anything that only history_hear() can tell? */
+/* True if a node's state depends on a further history_hear(). */
 bool history_wants_to_hear(const FenceHistory *o);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Reports corosync's membership to the executor, and which nodes Pacemaker has powered off (outage-protocol.h). It runs all the time,
- * because a fence counts only if no membership change was missed. */
+/* Reports corosync's membership to the executor, and which nodes Pacemaker has powered off (outage-protocol.h). It runs
+ * permanently, because a fence counts only if no membership change was missed. */
 
 #include "fence-history.h"
 #include "ipc-server.h"
@@ -17,7 +17,7 @@
 #include <systemd/sd-event.h>
 
 #define STATE_PATH "/run/fence-virt-outage/state"
-/* How long after somebody came or went is Pacemaker asked again? A tenth of that time, but within these limits. */
+/* Pacemaker's poll interval is a tenth of the time since the last membership change, within these limits. */
 #define ASK_LEAST_USEC USEC_PER_SEC
 #define ASK_MOST_USEC  (60 * USEC_PER_SEC)
 
@@ -25,11 +25,11 @@ typedef struct Watch {
         sd_event *event;
         quorum_handle_t corosync;
         State state;
-        bool is_first; /* nothing was heard of corosync yet */
+        bool is_first; /* no membership received yet */
         sd_event_source *corosync_io, *ask;
         int pacemaker; /* see pacemaker_ask() */
-        uint64_t asked_usec; /* the last time */
-        const char *trouble; /* why Pacemaker's answer was useless; NULL: it was not */
+        uint64_t asked_usec; /* time of the last poll */
+        const char *trouble; /* why the last poll was unusable, or NULL */
         Fencing nodes[HISTORY_NODES_MAX]; /* of the last poll */
         size_t n_nodes;
         OutageQuery site; /* the last query */
@@ -68,13 +68,13 @@ static void notify(Watch *w) {
         ipc_server_broadcast(&w->server, IPC_OUTAGE_REPLY, &reply, sizeof(reply));
 }
 
-/* --- who is off --- */
+/* --- Pacemaker --- */
 
 static void plan_to_ask(Watch *w) {
         uint64_t pause = (now_boottime() - w->state.history.changed_usec) / 10;
 
         pause = pause < ASK_LEAST_USEC ? ASK_LEAST_USEC : pause > ASK_MOST_USEC ? ASK_MOST_USEC : pause;
-        /* While all is well, the devices are still checked, to warn in time. */
+        /* Even with all nodes up, the fence devices are checked, to warn early. */
         (void) sd_event_source_set_time_relative(
                 w->ask, history_wants_to_hear(&w->state.history) ? pause : ASK_MOST_USEC);
         (void) sd_event_source_set_enabled(w->ask, SD_EVENT_ONESHOT);
@@ -83,7 +83,7 @@ static void plan_to_ask(Watch *w) {
 static void ask_pacemaker(Watch *w) {
         const char *trouble;
 
-        /* No event is judged before the executor has named the site's power agents. */
+        /* No event is evaluated before the executor has sent the site's power agents. */
         if (w->site.serial == 0 || !w->state.history.quorate)
                 return;
         w->n_nodes = pacemaker_ask(&w->pacemaker, &w->site, w->nodes, ELEMENTSOF(w->nodes), &trouble);
@@ -107,7 +107,7 @@ static int on_ask(sd_event_source *s, uint64_t usec, void *userdata) {
 
 /* --- corosync --- */
 
-/* Comes before on_members(). */
+/* Called before on_members(). */
 static void on_joined(quorum_handle_t corosync, struct quorum_ring_id ring, uint32_t n,
         const uint32_t *members, uint32_t n_joined, const uint32_t *joined, uint32_t n_left,
         const uint32_t *left) {
@@ -136,7 +136,7 @@ static void on_members(quorum_handle_t corosync, uint32_t quorate, struct quorum
         notify(w);
 }
 
-/* Hears everything that corosync has to say at this moment. When corosync ends, so do we. */
+/* Dispatches all pending corosync events. Exits the event loop if corosync is gone. */
 static int look(Watch *w) {
         int quorate;
 
@@ -172,7 +172,7 @@ static int connect_corosync(Watch *w) {
         return r < 0 ? r : sd_event_add_io(w->event, &w->corosync_io, fd, EPOLLIN, on_corosync, w);
 }
 
-/* --- who asks --- */
+/* --- clients --- */
 
 static int on_query(int fd, void *userdata) {
         Watch *w = userdata;

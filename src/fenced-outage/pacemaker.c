@@ -25,7 +25,7 @@ static const char *why_useless(xmlNodePtr status, const FenceDevices *devices) {
         return NULL;
 }
 
-/* 0: this is no such time. */
+/* Returns 0 unless the text is a valid UTC time. */
 static int64_t parse_time(const char *text) {
         struct tm tm = {};
         const char *end = strptime(text, "%Y-%m-%d %H:%M:%S", &tm);
@@ -96,7 +96,7 @@ static int call(void) {
         return TAKE(fd, -1);
 }
 
-/* Reads three texts, each with its NUL. */
+/* Reads three NUL-terminated documents. */
 static bool ask(int fd, char *buffer, size_t size, PacemakerOutput *ret) {
         const char *starts[4] = { buffer };
         size_t n = 0, n_texts = 0;

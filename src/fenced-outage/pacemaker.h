@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Pacemaker fences hosts, and keeps a history of that. */
+/* Reads node states and the fence history from Pacemaker. */
 
 #include "fence-history.h"
 
@@ -9,9 +9,9 @@ typedef struct PacemakerOutput {
         const char *status, *configuration, *registered; /* XML of crm_mon, cibadmin and stonith_admin */
 } PacemakerOutput;
 
-/* Returns the number of nodes, or 0 and why nothing can be concluded: *ret_why. No I/O. */
+/* Returns the number of nodes, or 0 with *ret_why set if the output is unusable. No I/O. */
 size_t pacemaker_parse(const PacemakerOutput *output, const OutageQuery *site, int64_t now_sec, Fencing *ret,
         size_t max, const char **ret_why);
 
-/* Asks Pacemaker through fence-virt-pacemaker@.service. *fd: a connection to that, or -1. */
+/* Queries Pacemaker through fence-virt-pacemaker@.service. *fd caches the connection and starts as -1. */
 size_t pacemaker_ask(int *fd, const OutageQuery *site, Fencing *ret, size_t max, const char **ret_why);

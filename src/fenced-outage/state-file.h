@@ -15,5 +15,5 @@ enum { STATE_VERSION = 2 };
 /* Replaces the file atomically. Logs a warning on failure. */
 void state_save(const char *path, const State *s);
 
-/* Restores s->outages only if the file is from the corosync ring that *s names: then no membership change was missed. */
+/* Restores s->history only if the file is from the corosync ring in *s, so that no membership change was missed. */
 void state_restore(const char *path, State *s);

@@ -8,7 +8,7 @@
 
 static const uint32_t all[] = { 1, 2, 3 };
 
-/* Host 3 is among us, and was fenced so often before. */
+/* Three members, each with n_before earlier fence events. */
 static FenceHistory together(uint32_t n_before) {
         FenceHistory o = {};
 
@@ -130,7 +130,7 @@ Test(history, startup_fencing_by_this_node_counts_at_the_first_poll) {
         }
 }
 
-/* Host 3 was there in this ring, and has left in the next one. */
+/* Node 3 was a member in this ring, and has left in the next one. */
 static FenceHistory apart(uint64_t ring) {
         FenceHistory o = { .ring = ring };
 
@@ -146,7 +146,7 @@ Test(history, a_host_that_has_said_goodbye_is_off_when_it_has_left) {
         history_see(&o, all, 3, true, 100 * SEC);
         cr_expect_not(history_hear_goodbye(&o, 3, 10));
         cr_expect_not(history_is_off(&o, 3), "it is still here");
-        o.ring = 11; /* somebody else comes or goes */
+        o.ring = 11; /* an unrelated membership change */
         history_see(&o, all, 3, true, 110 * SEC);
         o.ring = 12;
         history_see(&o, all, 2, true, 120 * SEC);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* What crm_mon of Pacemaker 2.1.5 said about three hosts, of which kvm3 had lost its power, without what nobody reads. */
+/* Abridged crm_mon output of Pacemaker 2.1.5 for three nodes, of which kvm3 had lost power. */
 
 #include <criterion/criterion.h>
 
