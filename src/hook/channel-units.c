@@ -28,8 +28,8 @@ static int start_or_stop(Systemd *s, const char *unit, bool wait, ArmFlags what)
         return what & ARM_STOP ? systemd_stop(s, unit) : systemd_start(s, unit, wait);
 }
 
-/* The path contains the domain's name. systemd 255 to 257 cannot show the listener a path with a
- * quote or a tab. The listener then gets a link without them. */
+/* The path contains the domain's name. systemd 255 to 257 cannot expose a path with a quote or a tab to the listener,
+ * so it gets a symlink instead. */
 static int follow_link(const Channels *c, size_t i, ArmFlags what, char ret[static SOCKET_PATH_SIZE]) {
         (void) snprintf(ret, SOCKET_PATH_SIZE, CHANNEL_DIR "/%s.%zu", c->uuid, i);
         if ((unlink(ret) < 0 && errno != ENOENT) ||

@@ -26,7 +26,7 @@ static void take_element(xmlTextReader *reader, const char *name, Status *s) {
 static int read_status(xmlTextReader *reader, Status *s) {
         int r;
 
-        do /* over comments */
+        do /* skip comments */
                 r = xmlTextReaderRead(reader);
         while (r == 1 && xmlTextReaderNodeType(reader) != XML_READER_TYPE_ELEMENT);
         if (r != 1 || strcmp((const char *) xmlTextReaderConstName(reader), "domstatus") != 0)
@@ -37,7 +37,7 @@ static int read_status(xmlTextReader *reader, Status *s) {
         while (r == 1 && xmlTextReaderDepth(reader) > 0) {
                 if (xmlTextReaderNodeType(reader) == XML_READER_TYPE_ELEMENT)
                         take_element(reader, (const char *) xmlTextReaderConstName(reader), s);
-                r = xmlTextReaderNext(reader); /* over what is in it */
+                r = xmlTextReaderNext(reader); /* skip its children */
         }
         return r == 1 && s->state[0] ? 0 : -EBADMSG;
 }
@@ -86,7 +86,7 @@ Aftermath status_aftermath(const Status *s) {
                 return is(s->state, "running") ? AFTERMATH_SETTLED : AFTERMATH_UNSETTLED;
         if (is(s->job, "start"))
                 return AFTERMATH_SETTLED;
-        if (!is(s->job, "migration out")) /* the libvirtd that migrated the guest may have died */
+        if (!is(s->job, "migration out")) /* the libvirtd that drove the migration may have died */
                 return is(s->state, "paused") && is(s->reason, "migration") ? AFTERMATH_FROZEN
                                                                             : AFTERMATH_SETTLED;
         for (size_t i = 0; i < ELEMENTSOF(copying); i++)

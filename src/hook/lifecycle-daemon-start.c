@@ -18,8 +18,8 @@
 
 enum { KEEP_SEC = 90 * 24 * 3600 };
 
-/* libvirt's driver holds a lock while it runs. Other daemons of libvirt, for instance virtnetworkd,
- * also call the hook when they start. Then the status of a domain is current. */
+/* Other libvirt daemons, such as virtnetworkd, also call the hook when they start. If the QEMU driver holds its lock,
+ * it is running and the status files are current. */
 static bool driver_is_at_work(void) {
         _cleanup_close_ int fd = open(LIBVIRT_STATUS_DIR "/driver.pid", O_RDONLY | O_CLOEXEC);
         struct flock lock = { .l_type = F_WRLCK, .l_whence = SEEK_SET };
@@ -38,7 +38,7 @@ static int read_uuid(const char *xml, size_t size, char ret[static WIRE_UUID_SIZ
 }
 
 typedef struct Search {
-        bool again; /* the second time, facts are written to disk, which may take too long */
+        bool again; /* second pass: sync the markers, which may exceed the time limit */
         bool found;
 } Search;
 
@@ -79,7 +79,7 @@ static bool is_old(int directory, const char *record) {
                st.st_mtim.tv_sec < time(NULL) - KEEP_SEC;
 }
 
-/* Recent records stay untouched: a touched record is a new one for migration_marker_stamp(). */
+/* Recent markers are not touched, because that would change their migration_marker_stamp(). */
 static int renew_record(const char *name, int fd, void *userdata) {
         int *directory = userdata;
         _cleanup_free_ char *xml = NULL;
@@ -94,7 +94,7 @@ static int renew_record(const char *name, int fd, void *userdata) {
         return r < 0 ? log_error_errno(r, "Domain %s: cannot keep what is known of it: %m", name) : 0;
 }
 
-/* True when there is an old record. Removes all old records if |remove|. */
+/* Returns whether there are expired markers, and optionally removes them. */
 static bool find_old(DIR *dir, bool remove) {
         struct dirent *entry;
         bool found = false;
@@ -109,7 +109,7 @@ static bool find_old(DIR *dir, bool remove) {
         return found;
 }
 
-/* Removes old records of transient domains. Those of defined domains are renewed before. */
+/* Removes the expired markers of transient domains, after renewing those of defined domains. */
 static int sweep(const char *directory) {
         DIR *dir = opendir(directory);
         int r = 0, fd;

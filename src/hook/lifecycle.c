@@ -41,7 +41,7 @@ static int read_status(const char *name, Status *ret) {
         return r < 0 ? log_error_errno(r, "Domain %s: cannot read its status: %m", name) : 0;
 }
 
-/* False without a log: libvirt can be set up not to write any. */
+/* False without a log: libvirt can be configured not to write one. */
 bool witness_open_migration(const char *name) {
         _cleanup_close_ int fd = open_file(LIBVIRT_LOG_DIR, name, ".log");
         _cleanup_free_ char *tail = malloc(LOG_TAIL_SIZE);
@@ -58,7 +58,7 @@ static int report(const char *name, int r) {
         return r < 0 ? log_error_errno(r, "Domain %s: cannot note what became of it: %m", name) : 0;
 }
 
-/* libvirt takes the domain for active already. So whoever claims it later sees that. */
+/* libvirt already reports the domain as active, so a host that takes the start lock later sees that. */
 int witness_prepare(const char *name, const char *uuid) {
         _cleanup_close_ int orders = open(INTENT_LOG_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
@@ -87,7 +87,7 @@ int witness_started(const char *name, const char *uuid) {
         if (status_is_started_afresh(&s))
                 return report(name, migration_marker_remove(
                                             &marker_paths, uuid, MARKER_OTHER_HOST | MARKER_SPLIT_BRAIN));
-        /* libvirt does not call the hook on arrival. witness_stopped() will see it. */
+        /* libvirt calls no hook when the migration completes; witness_stopped() learns the outcome. */
         r = migration_marker_write(&marker_paths, uuid, MARKER_OTHER_HOST,
                 "It came from another host; whether it arrived is not known.");
         if (r >= 0)
@@ -118,7 +118,7 @@ int witness_stopped(const char *name, const char *uuid) {
 
         if (why) {
                 r = migration_marker_write(&marker_paths, uuid, MARKER_OTHER_HOST | MARKER_DURABLE, why);
-                if (r < 0) /* needs no disk, and is equivalent if the domain does not run here */
+                if (r < 0) /* needs no disk, and is equivalent for a stopped domain */
                         (void) migration_marker_write(&marker_paths, uuid, MARKER_SPLIT_BRAIN, why);
         } else if (end != END_BEFORE_START)
                 r = migration_marker_remove(&marker_paths, uuid, MARKER_OTHER_HOST);

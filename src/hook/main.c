@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* libvirt's hook notes what becomes of a domain, and starts and stops the units of its channels. It
- * must never harm the domain. So it ends in time, and prints nothing, because libvirt may take the
- * output for XML. It does not call libvirt, which has locked the domain and waits. The exit status
- * tells 50-fence-virt whether everything was noted. */
+/* The libvirt hook: records domain lifecycle events, and starts and stops the channel units. To never harm the domain,
+ * it has a time limit and prints nothing, since libvirt may parse the output as XML. It must not call libvirt, which
+ * holds the domain's lock. The exit status tells 50-fence-virt whether everything was recorded. */
 
 #include "channel-units.h"
 #include "domain-files.h"
@@ -25,10 +24,10 @@
 #define AGAIN_PATH "/run/fence-virt/arm-again"
 
 enum {
-        EXIT_START_REFUSED = 3, /* 50-fence-virt knows these two */
+        EXIT_START_REFUSED = 3, /* 50-fence-virt tests for these two */
         EXIT_GATE_CLOSED = 4,
-        /* We delay the start of a domain by less than 2 s, even on a busy host. With a socket of
-         * its own, "prepare" and "started" share this time. Else "started" has all of it. */
+        /* A domain's start is delayed by less than 2 s, even on a busy host. If it has its own socket, "prepare" and
+         * "started" share this time; otherwise "started" has all of it. */
         PREPARE_MSEC = 1200,
         STARTED_MSEC = 300,
         ALONE_MSEC = 1500,
@@ -81,20 +80,20 @@ static void limit_time(uint64_t until_usec, void (*handler)(int number)) {
         (void) setitimer(ITIMER_REAL, &timer, NULL);
 }
 
-/* libvirt reads what a hook prints. So messages go to the journal directly. */
+/* libvirt reads the hook's output, so log directly to the journal. */
 static void send_output_to_journal(void) {
         _cleanup_close_ int null = open("/dev/null", O_RDWR | O_CLOEXEC), journal = -1;
         char stream[64];
         struct stat st;
 
         journal = sd_journal_stream_fd("fence-virt-hook", LOG_INFO, true);
-        (void) signal(SIGPIPE, SIG_IGN); /* from a journal that is restarted */
+        (void) signal(SIGPIPE, SIG_IGN); /* journald may restart */
         (void) dup2(null, STDOUT_FILENO);
         (void) dup2(journal >= 0 ? journal : null, STDERR_FILENO);
         if (journal >= 0 && fstat(journal, &st) >= 0) {
                 (void) snprintf(stream, sizeof(stream), "%llu:%llu", (unsigned long long) st.st_dev,
                         (unsigned long long) st.st_ino);
-                (void) setenv("JOURNAL_STREAM", stream, true); /* what log.c goes by */
+                (void) setenv("JOURNAL_STREAM", stream, true); /* read by log.c */
         }
 }
 
@@ -117,7 +116,7 @@ static int carry_out(const char *name, const Phase *phase, const Channels *c, ui
         return r <= 0 ? r : arm_channels(s, name, c, phase->what);
 }
 
-/* When systemd answers again, `--arm` starts everything that ought to run. */
+/* Triggers `--arm`, which starts the missing units once systemd responds again. */
 static void ask_again(const char *name) {
         _cleanup_close_ int fd = open(AGAIN_PATH, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
 
@@ -188,8 +187,8 @@ int main(int argc, char *argv[]) {
                 return EXIT_FAILURE;
         }
         if (geteuid() != 0)
-                return EXIT_SUCCESS; /* a user's own libvirtd, whose domains we do not serve */
-        (void) umask(0022); /* workers read our notes */
+                return EXIT_SUCCESS; /* a session libvirtd, whose domains are not served */
+        (void) umask(0022); /* workers read the markers */
         start_gate_mark_active();
         if (strcmp(argv[2], "start") == 0 && strcmp(argv[3], "-") == 0)
                 return daemon_hook() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;

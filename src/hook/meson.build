@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 hook_inc = include_directories('.')
 
-# What reads foreign bytes is pure, and a library of its own for the fuzzer.
+# The parser is a separate library, for the fuzzer.
 libhook_core = static_library('hook-core', 'domain-status.c', include_directories: hook_inc, dependencies: [shared_dep, xml_dep])
 hook_core_dep = declare_dependency(link_with: libhook_core, include_directories: hook_inc,
         dependencies: [shared_dep, xml_dep])
@@ -9,8 +9,8 @@ libhook = static_library('hook', 'channel-units.c', 'start-gate.c', 'lifecycle.c
         dependencies: [channel_dep, gate_dep, hook_core_dep, libsystemd])
 hook_dep = declare_dependency(link_with: libhook, dependencies: [channel_dep, gate_dep, hook_core_dep, libsystemd])
 
-# In sbin, because AppArmor's profile of libvirtd lets its children execute what is there (PUx), but nothing below
-# /usr/lib/fence-virt, also not through a link.
+# In sbin, because libvirtd's AppArmor profile lets its children execute programs there (PUx), but nothing below
+# /usr/lib/fence-virt, not even through a symlink.
 executable('fence-virt-hook', 'main.c', dependencies: hook_dep, install: true, install_dir: sbindir)
 to_root = []
 foreach component : libexecdir.strip('/').split('/')
@@ -19,7 +19,7 @@ endforeach
 install_symlink('fence-virt-hook', install_dir: libexecdir, pointing_to: '/'.join(to_root) + sbindir / 'fence-virt-hook')
 configure_file(input: '50-fence-virt.in', output: '50-fence-virt',
         configuration: {'SBINDIR': sbindir, 'ENDED_DIR': '/run/fence-virt-hook/ended'})
-# daemon: sees what a libvirtd that was restarted had left behind
+# The daemon hook inspects the state that the previous libvirtd left behind.
 foreach driver : ['daemon', 'qemu']
         install_data(meson.current_build_dir() / '50-fence-virt', install_mode: 'rwxr-xr-x',
                 install_dir: libvirt_confdir / 'hooks' / driver + '.d')

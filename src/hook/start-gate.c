@@ -14,8 +14,8 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 
-/* Pacemaker starts a domain as soon as it has fenced the peer, a moment before the gate opens. "virsh list" blocks while a hook waits,
- * so after one wait in vain the next starts are refused at once. */
+/* Pacemaker starts a domain as soon as it has fenced the peer, just before the gate opens. "virsh list" blocks while a
+ * hook waits, so after one timeout further starts are refused at once. */
 #define WAIT_USEC   (3 * USEC_PER_SEC)
 #define WAITED_PATH HOOK_RUN_DIR "/waited"
 enum { WAIT_INTERVAL_SEC = 10, POLL_MSEC = 50 };

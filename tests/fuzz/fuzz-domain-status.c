@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A domain's status and log: nothing in them has two meanings. */
+/* Fuzzes the parsers of a domain's status XML and log: their results must be consistent. */
 
 #include <string.h>
 

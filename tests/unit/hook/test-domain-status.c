@@ -152,7 +152,7 @@ Test(evidence, a_log_says_whether_a_guest_may_have_left_before_it_was_killed) {
                 { START MIGRATE END("saved"), true },
                 /* only a running guest can shut itself down */
                 { START MIGRATE SIGNAL END("shutdown"), false },
-                /* runs before the last one */
+                /* earlier instances */
                 { START MIGRATE END("migrated") START END("destroyed"), false },
                 { START END("shutdown") START MIGRATE END("destroyed"), true },
                 /* only part of a log */

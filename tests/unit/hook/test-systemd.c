@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A child process plays PID 1 on a socket of its own. */
+/* A child process acts as PID 1 on a private socket. */
 
 #include <criterion/criterion.h>
 #include <signal.h>
@@ -21,11 +21,11 @@
 enum { SOON = 300 * 1000, LATE = 60 * 1000 * 1000 }; /* microseconds */
 
 typedef enum Behaviour {
-        DEAF, /* accepts nobody */
+        DEAF, /* accepts no connection */
         MUTE, /* answers no call */
         DOES, /* every job is done */
         FAILS, /* every job fails */
-        NEVER_ENDS, /* no job ends */
+        NEVER_ENDS, /* no job completes */
         REFUSES, /* knows no unit */
 } Behaviour;
 
@@ -50,7 +50,7 @@ static int answer(sd_bus_message *m, void *userdata, sd_bus_error *error) {
                 return sd_bus_reply_method_errorf(m, "org.freedesktop.systemd1.NoSuchUnit", "not loaded");
         if (sd_bus_reply_method_return(m, "o", JOB) < 0 || *b == NEVER_ENDS)
                 return 1;
-        /* somebody else's job ends first */
+        /* An unrelated job completes first. */
         (void) sd_bus_emit_signal(bus, "/org/freedesktop/systemd1", "org.freedesktop.systemd1.Manager",
                 "JobRemoved", "uoss", 6U, "/org/freedesktop/systemd1/job/6", "other.service",
                 *b == DOES ? "failed" : "done");
