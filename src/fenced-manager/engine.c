@@ -36,16 +36,16 @@ static int call(Engine *e, Job *j, const char *path, const char *const *headers,
         if (r == -ECANCELED) {
                 /* This process is about to exit. The engine expires the session. */
                 secret_cleanse(&e->login->token);
-                (void) job_fail(j, "The executor is gone; nothing was started");
+                (void) job_fail(j, "Executor disconnected; nothing was done");
         } else if (r < 0) {
-                job_set_message(j, "Cannot ask the engine %.64s: %s", e->account.url, http_error(e->http));
+                job_set_message(j, "Cannot query engine %.64s: %s", e->account.url, http_error(e->http));
                 j->result.result = j->granted ? WORKER_FAILED : WORKER_UNREACHABLE;
         }
         return r;
 }
 
 static int refuse_user(Engine *e, Job *j, const char *why) {
-        (void) job_fail(j, "The engine does not let %.48s in. Check " MANAGER_CONF ". It says: %s",
+        (void) job_fail(j, "Login to the engine as %.48s failed. Check " MANAGER_CONF ". Reason: %s",
                 e->login->user, why);
         return -EACCES;
 }
@@ -88,8 +88,7 @@ static int log_in(Engine *e, Job *j) {
                 r = try_old_api(e, j);
                 if (r >= 0 && !e->is_old) {
                         (void) job_fail(j,
-                                "The engine gave no token, but HTTP status %ld. Is it running, and is Url= in " MANAGER_CONF
-                                " right?",
+                                "The engine returned no token (HTTP status %ld). Check that it is running, and Url= in " MANAGER_CONF,
                                 status);
                         r = -EAGAIN;
                 }
@@ -130,11 +129,11 @@ int engine_refuses(Engine *e, Job *j) {
                 long status;
                 const char *advice;
         } table[] = {
-                { 302, "Is Url= in " MANAGER_CONF " right?" },
-                { 401, "It does not accept the token that it gave to the user." },
-                { 403, "Give the user a role that may do this, such as UserRole." },
-                { 404, "Is Url= in " MANAGER_CONF " right, and has the user a role for the machine?" },
-                { 409, "The machine is busy, or its host does not answer." },
+                { 302, "Check Url= in " MANAGER_CONF "." },
+                { 401, "It rejects the token that it has just issued." },
+                { 403, "Give the user a role that permits it, such as UserRole." },
+                { 404, "Check Url= in " MANAGER_CONF ", and that the user has a role for the VM." },
+                { 409, "The VM is busy, or its host is unresponsive." },
                 { 503, "It may be starting." },
         };
         const char *advice = "See its engine.log.";
@@ -144,7 +143,7 @@ int engine_refuses(Engine *e, Job *j) {
                 if (table[i].status == e->answer.status)
                         advice = table[i].advice;
         (void) reply_is_accepted(e->answer.body, e->answer.size, why);
-        (void) job_fail(j, "The engine refuses this to %.48s (HTTP status %ld). %s %s", e->login->user,
+        (void) job_fail(j, "The engine refused a call by %.48s (HTTP %ld). %s %s", e->login->user,
                 e->answer.status, advice, why);
         return -EACCES;
 }

@@ -115,7 +115,7 @@ static int finish(Http *h, HttpAnswer *ret) {
                 (void) snprintf(h->error, sizeof(h->error), "%s", curl_easy_strerror(code));
         if (h->too_large)
                 (void) snprintf(
-                        h->error, sizeof(h->error), "its answer has more than %d bytes", HTTP_BODY_MAX);
+                        h->error, sizeof(h->error), "response has more than %d bytes", HTTP_BODY_MAX);
         if (code != CURLE_OK)
                 return was_not_sent(code) ? -EHOSTUNREACH : -EIO;
         h->body[h->size] = '\0';
@@ -147,12 +147,12 @@ int http_call(Http *h, const HttpCall *c, HttpAnswer *ret) {
                 (void) curl_multi_remove_handle(h->multi, h->easy);
         }
         if (r == -ETIME)
-                (void) snprintf(h->error, sizeof(h->error), "it did not answer in time");
+                (void) snprintf(h->error, sizeof(h->error), "no response in time");
         return r == -ETIME ? -EIO : r;
 }
 
 const char *http_error(const Http *h) {
-        return h->error[0] ? h->error : "no memory, or a part of libcurl is missing";
+        return h->error[0] ? h->error : "out of memory, or libcurl lacks a feature";
 }
 
 bool http_escape(const char *text, char *ret, size_t size) {

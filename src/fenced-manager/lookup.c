@@ -26,8 +26,8 @@ void engine_describe(Job *j, const Vm *vm) {
         j->result.state = state_of(vm);
         if (vm_state(vm) == VM_UNKNOWN)
                 job_set_message(j,
-                        "The engine does not know whether it runs (status \"%s\"), because its host does not answer. "
-                        "The engine must fence the host, or you confirm there that the host was rebooted",
+                        "The engine does not know the VM's state (status \"%s\"), because its host is unresponsive. "
+                        "Let the engine fence the host, or confirm there that the host was rebooted",
                         vm->status);
 }
 
@@ -35,8 +35,7 @@ static int read_vms(Engine *e, Job *j, Vm **ret, size_t *ret_n) {
         int r = reply_vms(e->answer.body, e->answer.size, ret, ret_n);
 
         if (r < 0)
-                (void) job_fail(
-                        j, "The engine's answer is not a list of machines. Is Url= in manager.conf right?");
+                (void) job_fail(j, "The engine's response is not a list of VMs. Check Url= in manager.conf");
         return r;
 }
 
@@ -57,8 +56,7 @@ int engine_look(Engine *e, Job *j, const char *uuid, Vm *ret) {
         if (r < 0 || (r = read_vms(e, j, &vms, &n)) < 0)
                 return r;
         if (n != 1 || strcasecmp(vms->id, uuid) != 0) {
-                (void) job_fail(
-                        j, "The engine was asked for the machine %s, and answers about another one", uuid);
+                (void) job_fail(j, "The engine returned a different VM than the requested %s", uuid);
                 return -EBADMSG;
         }
         *ret = *vms;
@@ -185,7 +183,7 @@ void engine_list(Engine *e, Job *j) {
 
         j->records = calloc(WORKER_DOMAINS_MAX, sizeof(*j->records));
         if (!j->records) {
-                (void) job_fail(j, "No memory for a list");
+                (void) job_fail(j, "Out of memory");
                 return;
         }
         if (each_vm(e, j, NULL, take_record, NULL) < 0) {

@@ -35,8 +35,7 @@ static void ping(Engine *e, Job *j) {
         if (r == 200 && reply_is_api(e->answer.body, e->answer.size))
                 j->result.result = WORKER_OK;
         else if (r == 200)
-                (void) job_fail(
-                        j, "The engine's answer is not that of its API. Is Url= in manager.conf right?");
+                (void) job_fail(j, "The response is not from the engine's API. Check Url= in manager.conf");
         else if (r >= 0)
                 (void) engine_refuses(e, j);
 }
@@ -52,8 +51,7 @@ static void manager_run(void *state, Job *j) {
         Engine *e = state;
 
         if (!steps[j->request.kind])
-                (void) job_fail(j, "A manager cannot do job %u: it finds, lists, stops and starts machines",
-                        j->request.kind);
+                (void) job_fail(j, "The oVirt backend cannot run jobs of type %u", j->request.kind);
         else if (e->trouble.path[0])
                 job_refuse(j, &e->trouble);
         else {

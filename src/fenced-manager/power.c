@@ -58,7 +58,7 @@ static Taken give(Engine *e, Job *j, const char *verb) {
 /* Submits the action until it is accepted or the deadline passes, and polls until the VM is in the wanted state. On
  * false the job's result is set. */
 static bool carry_out(Engine *e, Job *j, const char *verb, VmState wanted, uint64_t deadline) {
-        char why[WORKER_MESSAGE_SIZE] = "The deadline passed before the engine got the order";
+        char why[WORKER_MESSAGE_SIZE] = "Timed out before the engine received the request";
         Taken taken = TAKEN_NOT_YET;
         Vm vm = {};
 
@@ -78,8 +78,7 @@ static bool carry_out(Engine *e, Job *j, const char *verb, VmState wanted, uint6
                 if (r > 0 && vm_state(&vm) == wanted)
                         return true;
                 if (r == 0)
-                        (void) job_fail(
-                                j, "The engine does not show the machine any more, which is no proof");
+                        (void) job_fail(j, "The engine no longer shows the VM; its state is unconfirmed");
                 if (r == 0 || taken == TAKEN_NEVER)
                         return false;
                 if (now_monotonic() >= deadline + (taken > TAKEN_NOT_YET ? FINISH_USEC : 0)) {
@@ -88,7 +87,8 @@ static bool carry_out(Engine *e, Job *j, const char *verb, VmState wanted, uint6
                         else if (taken != TAKEN)
                                 (void) job_fail(j, "%s", why);
                         else if (r > 0)
-                                (void) job_fail(j, "The engine accepted to %s it, but still says \"%s\"",
+                                (void) job_fail(j,
+                                        "The engine accepted the %s action, but the status is still \"%s\"",
                                         verb, vm.status);
                         return false;
                 }
@@ -106,7 +106,7 @@ static bool look(Engine *e, Job *j, Vm *ret) {
 
         if (r == 0) {
                 j->result.result = WORKER_NOT_FOUND;
-                job_set_message(j, "The engine shows no machine %s; that is no proof that it does not run",
+                job_set_message(j, "The engine shows no VM %s, which does not prove that it is off",
                         j->request.request.uuid);
         }
         if (r > 0)
@@ -125,7 +125,7 @@ static bool is_meant(const Engine *e, Job *j, const Vm *vm) {
                 return true;
         /* Not "already fenced": it may have resumed from saved memory. */
         job_set_message(
-                j, "It was started after this order was given, and is spared. Fence it again if you must");
+                j, "The VM was started after this request and was not stopped. Fence it again if needed");
         j->result.result = WORKER_CANCELLED;
         return false;
 }

@@ -17,7 +17,7 @@ static int parse_url(const char *value, void *target, const char **reason) {
         size_t n = strlen(scheme);
         char **url = target;
 
-        *reason = "say https://HOST, with the name that is in the engine's certificate";
+        *reason = "expected https://HOST, with the name in the engine's certificate";
         if (strchr(value, '@'))
                 return 0; /* treat as unset: an error would print the password in it */
         if (strncasecmp(value, scheme, n) != 0)
@@ -114,7 +114,7 @@ static int complete(Account *a, const char *ca_path, ConfError *ret_error) {
                 a->bad_group |= !l->password.text[0];
         if (a->bad_group)
                 return conf_refuse(ret_error, MANAGER_CONF, 0,
-                        "has a line Group= that does not say: GROUP USER PASSWORD; see fenced-manager(8)");
+                        "has a malformed Group= line, expected GROUP USER PASSWORD; see fenced-manager(8)");
         if (!a->url || !a->login.user || !a->login.password.text[0])
                 return conf_refuse(ret_error, MANAGER_CONF, 0,
                         "does not say how to reach the oVirt engine. Write: [Manager], Url=https://HOST, User=, "

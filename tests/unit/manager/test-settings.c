@@ -79,7 +79,7 @@ Test(account, says_what_is_wrong_but_never_the_password) {
                 { "[Manager]\nUrl=https://engine.test\nUser=fence\nPassword=\n", "Password=" },
                 { "[Manager]\nUrl=https://fence:secret@engine.test\n" ABOUT, "Url=https://HOST" },
                 { "[Manager]\nUrl=http://engine.test\n" ABOUT,
-                        "manager.conf:2: Url=http://engine.test: say https://" },
+                        "manager.conf:2: Url=http://engine.test: expected https://" },
                 { "[Manager]\nUrl=https://\n" ABOUT, "manager.conf:2: Url=" },
                 { "[Manager]\nUrl=https://engine.test/other\n" ABOUT, "manager.conf:2: Url=" },
                 { "[Manager]\nPassword=secret\nPassword=secret\n", "given twice" },
