@@ -58,10 +58,10 @@ static void explain(Delegate *d, Job *j, const Agent *a, const char *action, int
                 int error;
                 const char *why;
         } table[] = {
-                { -ETIMEDOUT, "did not end in time, and was killed" },
-                { -ECANCELED, "was killed, because the executor is gone" },
-                { -EFBIG, "was killed, because it writes too much" },
-                { -EINTR, "was killed by somebody" },
+                { -ETIMEDOUT, "did not exit in time and was killed" },
+                { -ECANCELED, "was killed because the executor disconnected" },
+                { -EFBIG, "was killed for writing too much output" },
+                { -EINTR, "was killed by a signal" },
                 { -EDEADLK, "cannot be killed" },
                 { -ENOENT, "is not installed. Install fence-agents" },
         };
@@ -79,7 +79,7 @@ static void explain(Delegate *d, Job *j, const Agent *a, const char *action, int
         mask_secrets(a, errors);
         const char *reason = find_reason(errors);
         job_set_message(
-                j, "%s (%s) ended with %d%s%s", a->name, action, status, *reason ? ": " : "", reason);
+                j, "%s (%s) exited with %d%s%s", a->name, action, status, *reason ? ": " : "", reason);
 }
 
 int agent_ask(Delegate *d, Job *j, const Agent *a, const char *action, const char *plug,
@@ -121,8 +121,8 @@ static bool knows_machines(Delegate *d, Job *j, const Agent *a, uint64_t deadlin
         d->in_vain = status == 0 || status == SAYS_OFF;
         if (d->in_vain)
                 job_set_message(j,
-                        "%s says \"%s\" about a machine that does not exist, too. So that is no proof. Does the command "
-                        "that it uses exist there?",
+                        "%s also reports \"%s\" for a machine that does not exist, so its status proves nothing. "
+                        "Check that the command it runs is installed",
                         a->name, status == 0 ? "on" : "off");
         return status > 0 && !d->in_vain;
 }

@@ -45,7 +45,7 @@ static void resolve(Delegate *d, Job *j) {
                 /* Take as long as for a known machine, so that timing does not reveal which ones exist. */
                 (void) agent_ask(d, j, d->map->agents, "status", NOBODY, half_time(j), NULL);
                 j->result.result = WORKER_NOT_FOUND;
-                job_set_message(j, "It is not in " DELEGATE_CONF);
+                job_set_message(j, "Domain is not listed in " DELEGATE_CONF);
                 return;
         }
         d->seen_usec = now_boottime();
@@ -80,7 +80,7 @@ static void list(Delegate *d, Job *j) {
 
         j->records = calloc(map->n_machines, sizeof(*j->records));
         if (!j->records) {
-                (void) job_fail(j, "No memory for a list");
+                (void) job_fail(j, "Out of memory");
                 return;
         }
         for (const Agent *a = map->agents; a < map->agents + map->n_agents; a++) {
@@ -112,9 +112,7 @@ static void delegate_run(void *state, Job *j) {
         Delegate *d = state;
 
         if (!steps[j->request.kind])
-                (void) job_fail(j,
-                        "A fence agent cannot do job %u: it finds, lists, stops and starts machines",
-                        j->request.kind);
+                (void) job_fail(j, "The delegate backend cannot run jobs of type %u", j->request.kind);
         else if (d->trouble.path[0])
                 job_refuse(j, &d->trouble);
         else

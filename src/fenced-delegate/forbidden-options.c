@@ -8,11 +8,11 @@ typedef struct Objection {
         const char *name, *why;
 } Objection;
 
-static const char loop[] = "it would ask fence-virt again; name the agent of the platform",
-                  no_proof[] = "it does not switch machines off; name one that does",
+static const char loop[] = "it would call fence-virt again; use the platform's own agent",
+                  no_proof[] = "it does not switch machines off; use a power agent",
                   storage[] =
-                          "it cuts the way to disks, and the machine runs on; name one that switches it off",
-                  engine[] = "use Backend=ovirt, which knows machines apart and needs no agent";
+                          "it only cuts access to disks and leaves the machine running; use a power agent",
+                  engine[] = "use Backend=ovirt, which tells VMs apart and needs no agent";
 
 static const Objection agents[] = {
         { "fence_virt", loop },
@@ -38,7 +38,7 @@ static const Objection agents[] = {
         { "fence_rhevm", engine },
 };
 
-static const char ours[] = "fence-virt says this itself; remove the line",
+static const char ours[] = "fence-virt sets this itself; remove the line",
                   chatty[] = "it writes passwords to logs; remove the line",
                   missing[] = "a machine that is not found may still run; remove the line",
                   network[] = "a machine without a network still writes to its disks; remove the line";

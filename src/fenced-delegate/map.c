@@ -25,12 +25,12 @@ static int parse_agent(const char *value, void *target, const char **reason) {
 
         if (strncmp(name, "fence_", 6) != 0 || name[strspn(name, WORD)] ||
                 strlen(name) >= sizeof(m->agents->name))
-                return refuse(reason, "say the name of a fence agent in " AGENTS_DIR ", such as fence_pve");
+                return refuse(reason, "expected a fence agent in " AGENTS_DIR ", such as fence_pve");
         why = agent_objection(name);
         if (why)
                 return refuse(reason, why);
         if (m->n_agents == AGENTS_MAX)
-                return refuse(reason, "there are 32 agents already, and more are not allowed");
+                return refuse(reason, "at most 32 agents are allowed");
         (void) snprintf(m->agents[m->n_agents++].name, sizeof(m->agents->name), "%s", name);
         return 0;
 }
@@ -48,7 +48,7 @@ static int parse_option(const char *value, void *target, const char **reason) {
         int r = a ? 0 : -EINVAL;
 
         if (r >= 0 && (n_name == 0 || strspn(value, "-" WORD "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != n_name))
-                r = refuse(reason, "write Option=NAME=VALUE, with a name that the agent's man page has");
+                r = refuse(reason, "write Option=NAME=VALUE, with a name from the agent's man page");
         else if (r >= 0 && option_objection(value))
                 r = refuse(reason, option_objection(value));
         else if (r >= 0 && used + n + 2 > sizeof(a->options))
@@ -119,14 +119,13 @@ static int parse_domain(const char *value, void *target, const char **reason) {
         if (!a)
                 return -EINVAL;
         if (m->n_machines == MACHINES_MAX)
-                return refuse(reason, "there are 4096 domains already, and more are not allowed");
+                return refuse(reason, "at most 4096 domains are allowed");
         plug += plug ? 1 + strspn(plug + 1, " \t") : 0;
         if (!plug || !*plug || strlen(plug) >= sizeof(x->plug))
                 return refuse(
                         reason, "write Domain=NAME=PLUG, where PLUG is what the agent calls the machine");
         if (strpbrk(plug, ",\""))
-                return refuse(reason,
-                        "a fence agent would take what is behind a comma for another machine, and drop quotation marks");
+                return refuse(reason, "fence agents split a plug at a comma and strip quotation marks");
         *x = (Machine){ .agent = a };
         (void) snprintf(x->plug, sizeof(x->plug), "%s", plug);
         if (!take_names(x, value, strcspn(value, "=")))
@@ -150,7 +149,7 @@ static int check(const Map *m, ConfError *ret_error) {
         for (const Agent *a = m->agents; a < m->agents + m->n_agents; a++)
                 if (agent_sees_one_host(a->name) && !a->only_host)
                         return conf_refuse(ret_error, DELEGATE_CONF, 0,
-                                "%s asks one host only. If no other host can run these domains, write OnlyHost=yes. Else use "
+                                "%s queries only one host. Set OnlyHost=yes if no other host can run these domains, or use "
                                 "another agent",
                                 a->name);
         if (m->n_machines > 0)

@@ -45,11 +45,11 @@ static bool carry_out(const Deed *x, Job *j, const char *verb, PowerState wanted
                         return true;
                 if (x->delegate->stuck || x->delegate->in_vain || now_monotonic() >= deadline) {
                         if (!done)
-                                (void) job_fail(j, "%s",
-                                        why[0] ? why : "The deadline passed before the agent was asked");
+                                (void) job_fail(
+                                        j, "%s", why[0] ? why : "Timed out before the agent was run");
                         else if (power != POWER_UNKNOWN)
                                 (void) job_fail(j,
-                                        "%s says that it did \"%s\", but also that the machine is %s",
+                                        "%s reported success for \"%s\", but the machine is still %s",
                                         x->machine->agent->name, verb, power == POWER_ON ? "on" : "off");
                         return false;
                 }
@@ -102,11 +102,11 @@ void delegate_act(Delegate *d, Job *j) {
 
         if (turn < 0) {
                 errno = -turn;
-                (void) job_fail(j, "Cannot take turns with other orders in " FENCE_RECORD_DIR ": %m");
+                (void) job_fail(j, "Cannot lock the domain in " FENCE_RECORD_DIR ": %m");
         } else if (m)
                 act(d, j, m);
         else {
                 j->result.result = WORKER_NOT_FOUND;
-                job_set_message(j, "It is not in " DELEGATE_CONF " any more");
+                job_set_message(j, "Domain is no longer listed in " DELEGATE_CONF);
         }
 }
