@@ -79,7 +79,7 @@ static int open_socket(Broker *b, const Account *a, struct amqp_connection_info 
         amqp_socket_t *s = amqp_ssl_socket_new(b->connection);
 
         if (!s)
-                return say(why, ENOMEM, "there is no memory", "", 0);
+                return say(why, ENOMEM, "out of memory", "", 0);
         int r = amqp_ssl_socket_set_ssl_versions(s, AMQP_TLSv1_2, AMQP_TLSvLATEST);
         if (r == AMQP_STATUS_OK)
                 r = amqp_ssl_socket_set_cacert(s, a->ca_file);
@@ -100,7 +100,7 @@ static int log_in(Broker *b, const Account *a, const struct amqp_connection_info
                                      : amqp_login(b->connection, at->vhost, 0, FRAME_MAX, HEARTBEAT_SEC,
                                                AMQP_SASL_METHOD_EXTERNAL, a->name /* ignored */);
 
-        return check(why, "the broker refuses this user", r);
+        return check(why, "the broker refused the login", r);
 }
 
 static amqp_bytes_t text(const char *s) {
@@ -117,8 +117,7 @@ static int bind_queue(Broker *b, const char *queue, uint32_t node, char *why) {
         write_key(node, key);
         (void) amqp_queue_bind(
                 b->connection, CHANNEL, text(queue), text(EXCHANGE), text(key), amqp_empty_table);
-        return check(
-                why, "the broker refuses to fill the queue of this host", amqp_get_rpc_reply(b->connection));
+        return check(why, "queue.bind failed on the broker", amqp_get_rpc_reply(b->connection));
 }
 
 static int make_queue(Broker *b, const char *name, char *why) {
@@ -131,11 +130,11 @@ static int make_queue(Broker *b, const char *name, char *why) {
         (void) snprintf(queue, sizeof(queue), "fence-virt.%.200s", name);
         (void) amqp_exchange_declare(
                 c, CHANNEL, text(EXCHANGE), text("topic"), false, true, false, false, amqp_empty_table);
-        int r = check(why, "the broker refuses the exchange " EXCHANGE, amqp_get_rpc_reply(c));
+        int r = check(why, "exchange.declare failed for " EXCHANGE, amqp_get_rpc_reply(c));
         if (r < 0)
                 return r;
         (void) amqp_queue_declare(c, CHANNEL, text(queue), false, false, true, true, arguments);
-        r = check(why, "the broker refuses the queue of this host", amqp_get_rpc_reply(c));
+        r = check(why, "queue.declare failed on the broker", amqp_get_rpc_reply(c));
         if (r >= 0)
                 r = bind_queue(b, queue, node_number(name), why);
         if (r >= 0)
@@ -144,7 +143,7 @@ static int make_queue(Broker *b, const char *name, char *why) {
                 return r;
         (void) amqp_basic_consume(
                 c, CHANNEL, text(queue), amqp_empty_bytes, false, true, true, amqp_empty_table);
-        return check(why, "the broker refuses to empty the queue of this host", amqp_get_rpc_reply(c));
+        return check(why, "basic.consume failed on the broker", amqp_get_rpc_reply(c));
 }
 
 static int set_up(Broker *b, const Account *a, char *why) {
@@ -153,22 +152,22 @@ static int set_up(Broker *b, const Account *a, char *why) {
 
         (void) snprintf(url, sizeof(url), "%s", a->url);
         if (amqp_parse_url(url, &at) != AMQP_STATUS_OK)
-                return say(why, EINVAL, "this is no address of a broker", a->url, strlen(a->url));
+                return say(why, EINVAL, "invalid broker URL", a->url, strlen(a->url));
         b->connection = amqp_new_connection();
         if (!b->connection || amqp_set_handshake_timeout(b->connection, &patience) != AMQP_STATUS_OK ||
                 amqp_set_rpc_timeout(b->connection, &patience) != AMQP_STATUS_OK)
-                return say(why, ENOMEM, "there is no memory", "", 0);
+                return say(why, ENOMEM, "out of memory", "", 0);
         int r = open_socket(b, a, &at, why);
         if (r >= 0)
                 r = log_in(b, a, &at, why);
         if (r < 0)
                 return r;
         (void) amqp_channel_open(b->connection, CHANNEL);
-        r = check(why, "the broker refuses a channel", amqp_get_rpc_reply(b->connection));
+        r = check(why, "channel.open failed", amqp_get_rpc_reply(b->connection));
         if (r < 0)
                 return r;
         (void) amqp_confirm_select(b->connection, CHANNEL);
-        r = check(why, "the broker does not confirm messages", amqp_get_rpc_reply(b->connection));
+        r = check(why, "confirm.select failed on the broker", amqp_get_rpc_reply(b->connection));
         return r < 0 ? r : make_queue(b, a->name, why);
 }
 
@@ -190,7 +189,7 @@ Broker *broker_free(Broker *b) {
 int broker_connect(const Account *a, Broker **ret, char why[static BROKER_WHY_SIZE]) {
         Broker *b = calloc(1, sizeof(*b));
 
-        int r = b ? set_up(b, a, why) : say(why, ENOMEM, "there is no memory", "", 0);
+        int r = b ? set_up(b, a, why) : say(why, ENOMEM, "out of memory", "", 0);
         if (r < 0 && b) {
                 b->lost = true;
                 broker_free(b);
@@ -243,7 +242,7 @@ static void confirm(Broker *b, const amqp_basic_ack_t *ack) {
 
 /* Reads the content that follows basic.deliver or basic.return. */
 static int read_message(Broker *b, char *why) {
-        int r = check(why, "the broker sends half a message",
+        int r = check(why, "the broker sent a partial message",
                 amqp_read_message(b->connection, CHANNEL, &b->message, 0));
 
         b->has_message = r >= 0;
@@ -280,7 +279,7 @@ static int read_method(Broker *b, const amqp_method_t *m, BrokerNews *ret, char 
                                 .n = b->message.body.len };
                 return r;
         default:
-                return say_closed(why, "the broker has ended the connection", m);
+                return say_closed(why, "the broker closed the connection", m);
         }
 }
 
@@ -295,13 +294,13 @@ static int read_news(Broker *b, BrokerNews *ret, char *why) {
         if (r == AMQP_STATUS_OK)
                 return frame.frame_type == AMQP_FRAME_METHOD
                                ? read_method(b, &frame.payload.method, ret, why)
-                               : say(why, EPROTO, "the broker sends what nobody has asked for", "", 0);
+                               : say(why, EPROTO, "the broker sent an unexpected frame", "", 0);
         if (r != AMQP_STATUS_TIMEOUT)
-                return say_status(why, "the broker is gone", r);
+                return say_status(why, "the broker connection was lost", r);
         *ret = (BrokerNews){ .kind = BROKER_QUIET };
         return waits(b) && now_monotonic() > b->waits_usec + SILENCE_USEC
                        ? say(why, ETIMEDOUT,
-                                 "the broker takes no messages. It hangs, or its memory or disk is full", "",
+                                 "the broker accepts no messages: it is hung, or out of memory or disk", "",
                                  0)
                        : 0;
 }

@@ -41,7 +41,7 @@ typedef struct Carrier {
 static int tell(const Carrier *c, LinkKind kind, uint32_t node, const void *message, size_t n) {
         int r = link_send(c->executor, kind, node, message, n);
 
-        return r < 0 ? log_error_errno(r, "The executor does not listen: %m") : 0;
+        return r < 0 ? log_error_errno(r, "Cannot send to the executor: %m") : 0;
 }
 
 /* --- the broker --- */
@@ -160,7 +160,7 @@ static int say_taken(Carrier *c) {
         if (now < c->taken_usec + NOTICED_USEC)
                 return 0;
         (void) snprintf(why, sizeof(why),
-                "another host at the broker is called %.64s, too. Write another Name= to " AMQP_CONF,
+                "another host on the broker is named %.64s. Set a different Name= in " AMQP_CONF,
                 c->account.name);
         return say_that_nobody_is_here(c, why);
 }
@@ -207,7 +207,7 @@ static int carry(Carrier *c) {
                         fds[0].fd = -1;
                 int n = poll(fds, ELEMENTSOF(fds), c->broker ? broker_patience(c->broker) : pause_now(c));
                 if (n < 0 && errno != EINTR)
-                        return log_error_errno(errno, "Cannot wait: %m");
+                        return log_error_errno(errno, "poll() failed: %m");
                 int r = n > 0 && fds[0].revents ? listen_to_executor(c) : 1;
                 if (r <= 0)
                         return r;

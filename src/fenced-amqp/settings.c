@@ -14,9 +14,7 @@
 static int parse_url(const char *value, void *target, const char **reason) {
         static const char scheme[] = "amqps://";
 
-        *reason =
-                "say amqps://HOST, with the name that is in the broker's certificate; :PORT and /VHOST may "
-                "follow";
+        *reason = "expected amqps://HOST[:PORT][/VHOST], with the name in the broker's certificate";
         if (strchr(value, '@'))
                 return 0;
         if (strncmp(value, scheme, strlen(scheme)) != 0 || !value[strlen(scheme)])

@@ -88,9 +88,9 @@ static int wait_for_corosync(Carrier *c) {
         while ((e = cpg_model_initialize(&c->corosync, CPG_MODEL_V1, &model.any, c)) != CS_OK) {
                 if (e ==
                         CS_ERR_ACCESS) /* corosync was down when ExecStartPre= tried to authorize this user */
-                        return log_error_errno(EACCES, "corosync does not admit this user. Trying again");
+                        return log_error_errno(EACCES, "corosync denied access to this user, retrying");
                 if (!told)
-                        log_warning("corosync does not run. Other hosts cannot be reached.");
+                        log_warning("corosync is not running. Other hosts cannot be reached.");
                 told = true;
                 if (poll(&executor, 1, COROSYNC_MS) > 0)
                         return 0;
@@ -103,11 +103,13 @@ static int join(Carrier *c) {
         cs_error_t e;
 
         if (cpg_local_get(c->corosync, &c->self) != CS_OK)
-                return log_error_errno(EPROTO, "Cannot learn which node this is");
+                return log_error_errno(EPROTO, "Cannot get the local node ID from corosync");
         tell(c, LINK_SELF, c->self, NULL, 0);
         while ((e = cpg_join(c->corosync, &group)) == CS_ERR_TRY_AGAIN)
                 (void) poll(NULL, 0, FULL_MS);
-        return e == CS_OK ? 1 : log_error_errno(EPROTO, "corosync refuses us (%d)", (int) e);
+        return e == CS_OK ? 1
+                          : log_error_errno(
+                                    EPROTO, "Cannot join the corosync process group (error %d)", (int) e);
 }
 
 /* Returns 0 if the executor has disconnected. */
@@ -128,22 +130,24 @@ static int send_message(Carrier *c) {
         if (e == CS_ERR_TRY_AGAIN) /* its queue is full */
                 return 0;
         c->n_message = 0;
-        return e == CS_OK ? 0 : log_error_errno(EPROTO, "corosync does not take a letter (%d)", (int) e);
+        return e == CS_OK ? 0
+                          : log_error_errno(
+                                    EPROTO, "Cannot send a message through corosync (error %d)", (int) e);
 }
 
 static int carry(Carrier *c) {
         struct pollfd fds[] = { { .events = POLLIN }, { .fd = c->executor } };
 
         if (cpg_fd_get(c->corosync, &fds[0].fd) != CS_OK)
-                return log_error_errno(EPROTO, "Cannot listen to corosync");
+                return log_error_errno(EPROTO, "Cannot get the file descriptor of the corosync connection");
         for (;;) {
                 fds[1].events = c->n_message > 0 ? 0 : POLLIN;
                 if (poll(fds, ELEMENTSOF(fds), c->n_message > 0 ? FULL_MS : -1) < 0 && errno != EINTR)
-                        return log_error_errno(errno, "Cannot wait: %m");
+                        return log_error_errno(errno, "poll() failed: %m");
                 if (fds[0].revents && cpg_dispatch(c->corosync, CS_DISPATCH_ALL) != CS_OK)
-                        return log_error_errno(EPROTO, "corosync has ended");
+                        return log_error_errno(EPROTO, "Lost the connection to corosync");
                 if (c->failed)
-                        return log_error_errno(ENOBUFS, "The executor does not listen");
+                        return log_error_errno(ENOBUFS, "Cannot send to the executor");
                 if (fds[1].revents) {
                         int r = c->n_message == 0 ? read_message(c) : 0; /* POLLHUP */
                         if (r <= 0)
