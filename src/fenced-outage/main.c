@@ -92,8 +92,7 @@ static void ask_pacemaker(Watch *w) {
         w->trouble = trouble;
         for (size_t i = 0; i < w->n_nodes; i++)
                 if (history_hear(&w->state.history, &w->nodes[i], now_boottime()))
-                        log_notice(
-                                "Node %u of the cluster was switched off by Pacemaker.", w->nodes[i].node);
+                        log_notice("Node %u was switched off by Pacemaker.", w->nodes[i].node);
         state_save(STATE_PATH, &w->state);
         w->asked_usec = now_boottime();
         plan_to_ask(w);
@@ -144,7 +143,7 @@ static int look(Watch *w) {
                 quorum_dispatch(w->corosync, CS_DISPATCH_ALL) == CS_OK)
                 return 0;
         (void) sd_event_exit(w->event, -EPROTO);
-        return log_error_errno(EPROTO, "corosync has ended");
+        return log_error_errno(EPROTO, "Lost the connection to corosync");
 }
 
 static int on_corosync(sd_event_source *s, int fd, uint32_t events, void *userdata) {
@@ -164,10 +163,10 @@ static int connect_corosync(Watch *w) {
         if (quorum_model_initialize(&w->corosync, QUORUM_MODEL_V1, &model.any, &type, w) != CS_OK ||
                 quorum_fd_get(w->corosync, &fd) != CS_OK ||
                 quorum_trackstart(w->corosync, CS_TRACK_CURRENT | CS_TRACK_CHANGES) != CS_OK)
-                return log_error_errno(ENOTCONN, "corosync does not run, or does not admit this user");
+                return log_error_errno(ENOTCONN, "corosync is not running, or denies access to this user");
         if (type != QUORUM_SET)
                 return log_error_errno(EOPNOTSUPP,
-                        "corosync.conf names no quorum provider, so nobody knows which hosts are off");
+                        "corosync.conf has no quorum provider, so hosts cannot be confirmed as down");
         int r = look(w);
         return r < 0 ? r : sd_event_add_io(w->event, &w->corosync_io, fd, EPOLLIN, on_corosync, w);
 }
@@ -211,7 +210,7 @@ static int run(Watch *w) {
         if (r >= 0)
                 r = sd_event_source_set_enabled(w->ask, SD_EVENT_OFF);
         if (r < 0)
-                return log_error_errno(r, "Cannot make an event loop: %m");
+                return log_error_errno(r, "Cannot create the event loop: %m");
         if (sd_listen_fds(true) != 1)
                 return log_error_errno(ENOTCONN, "No socket was passed. Start fence-virt-outage.socket");
         r = connect_corosync(w);

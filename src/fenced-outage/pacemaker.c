@@ -17,11 +17,11 @@ enum { OUTPUT_MAX = 16 * 1024 * 1024 };
 
 static const char *why_useless(xmlNodePtr status, const FenceDevices *devices) {
         if (!xml_first(status, "summary", "") || !xml_first(devices->configuration, "resources", ""))
-                return "Pacemaker does not answer";
+                return "Pacemaker is not responding";
         if (!xml_first(status, "summary/current_dc[@with_quorum='true']", ""))
                 return "Pacemaker has no quorum";
         if (xml_first(status, "summary/cluster_options[@stonith-enabled='false']", ""))
-                return "Pacemaker does not fence hosts here (stonith-enabled=false)";
+                return "fencing is disabled in Pacemaker (stonith-enabled=false)";
         return NULL;
 }
 
@@ -116,7 +116,7 @@ size_t pacemaker_ask(int *fd, const OutageQuery *site, Fencing *ret, size_t max,
         _cleanup_free_ char *buffer = malloc(OUTPUT_MAX);
         PacemakerOutput output;
 
-        *ret_why = "Pacemaker cannot be asked";
+        *ret_why = "Pacemaker cannot be queried";
         if (*fd < 0)
                 *fd = call();
         if (*fd >= 0 && buffer && ask(*fd, buffer, OUTPUT_MAX, &output))

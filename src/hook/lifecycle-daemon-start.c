@@ -66,10 +66,10 @@ static int look_at_status(const char *name, int fd, void *userdata) {
                 r = migration_marker_write(&marker_paths, uuid,
                         MARKER_OTHER_HOST | (search->again ? MARKER_DURABLE : 0), UNSETTLED);
         if (search->again)
-                log_warning("Domain %s may run on two hosts: " UNSETTLED
+                log_warning("Domain %s may be running on two hosts: " UNSETTLED
                             " If it also runs on the other host, destroy it on one of them",
                         name);
-        return r < 0 ? log_error_errno(r, "Domain %s: cannot note what became of it: %m", name) : 0;
+        return r < 0 ? log_error_errno(r, "Domain %s: cannot record its migration state: %m", name) : 0;
 }
 
 static bool is_old(int directory, const char *record) {
@@ -91,7 +91,7 @@ static int renew_record(const char *name, int fd, void *userdata) {
                 r = read_uuid(xml, size, uuid);
         if (r >= 0 && is_old(*directory, uuid) && utimensat(*directory, uuid, NULL, AT_SYMLINK_NOFOLLOW) < 0)
                 r = -errno;
-        return r < 0 ? log_error_errno(r, "Domain %s: cannot keep what is known of it: %m", name) : 0;
+        return r < 0 ? log_error_errno(r, "Domain %s: cannot renew its migration marker: %m", name) : 0;
 }
 
 /* Returns whether there are expired markers, and optionally removes them. */

@@ -55,7 +55,7 @@ bool witness_open_migration(const char *name) {
 }
 
 static int report(const char *name, int r) {
-        return r < 0 ? log_error_errno(r, "Domain %s: cannot note what became of it: %m", name) : 0;
+        return r < 0 ? log_error_errno(r, "Domain %s: cannot record its migration state: %m", name) : 0;
 }
 
 /* libvirt already reports the domain as active, so a host that takes the start lock later sees that. */
@@ -64,7 +64,7 @@ int witness_prepare(const char *name, const char *uuid) {
 
         if (orders >= 0 && start_lock_is_held(orders, uuid))
                 return log_error_errno(EALREADY,
-                        "Domain %s is not started: another host is starting it for a request", name);
+                        "Not starting domain %s: another host is starting it for a fence request", name);
         return report(name, migration_marker_remove(&marker_paths, uuid, MARKER_STOPPED));
 }
 
@@ -127,6 +127,6 @@ int witness_stopped(const char *name, const char *uuid) {
         if (r >= 0 && (end == END_HERE || end == END_MIGRATED))
                 r = migration_marker_write(&marker_paths, uuid, MARKER_STOPPED, NULL);
         if (why && end != END_MIGRATED)
-                log_notice("Domain %s ended here, but may run on another host: %s", name, why);
+                log_notice("Domain %s stopped here, but may be running on another host: %s", name, why);
         return report(name, r);
 }
