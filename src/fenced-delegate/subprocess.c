@@ -30,14 +30,10 @@ static int msec_until(uint64_t usec) {
 /* Kills all current children and returns the PID of one, or 0. Orphans are reparented to this process
  * (PR_SET_CHILD_SUBREAPER), so repeated calls reach all descendants. */
 static pid_t kill_children(void) {
-        _cleanup_close_ int fd = open("/proc/thread-self/children", O_RDONLY | O_CLOEXEC);
         char text[4096];
-        ssize_t n = fd < 0 ? -1 : read(fd, text, sizeof(text) - 1);
         pid_t last = 0;
 
-        if (n <= 0)
-                return 0;
-        text[n] = '\0';
+        (void) read_file_string(AT_FDCWD, "/proc/thread-self/children", 0, text, sizeof(text));
         /* A truncated PID has no trailing space and is skipped. */
         for (char *p = text, *end; (end = strchr(p, ' ')); p = end + 1) {
                 last = (pid_t) strtol(p, NULL, 10);

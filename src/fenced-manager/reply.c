@@ -1,14 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "reply.h"
+#include "xml.h"
 
 #include <ctype.h>
-#include <libxml/parser.h>
 #include <stdio.h>
 #include <string.h>
-
-DEFINE_CLEANUP(xmlDocPtr, xmlFreeDoc)
-DEFINE_CLEANUP(xmlChar *, xmlFree)
 
 /* From VMStatus.java of ovirt-engine. Any other status is VM_UNKNOWN. */
 static const struct {
@@ -57,18 +54,6 @@ bool vm_began_after(const Vm *vm, int64_t date, uint64_t call_usec, uint64_t fen
                call_usec > fence_request_usec + ((uint64_t) (date - vm->started) + 2) * USEC_PER_SEC;
 }
 
-static bool is(const xmlNode *n, const char *name) {
-        return n && n->type == XML_ELEMENT_NODE && strcmp((const char *) n->name, name) == 0;
-}
-
-/* The first child element of that name. */
-static xmlNode *child(const xmlNode *parent, const char *name) {
-        for (xmlNode *n = parent ? parent->children : NULL; n; n = n->next)
-                if (is(n, name))
-                        return n;
-        return NULL;
-}
-
 /* Returns false and "" if the element is missing or its text does not fit. */
 static bool take_text(const xmlNode *n, char *ret, size_t size) {
         _cleanup_(xmlFreep) xmlChar *text = n ? xmlNodeGetContent(n) : NULL;
@@ -82,7 +67,7 @@ static bool take_text(const xmlNode *n, char *ret, size_t size) {
 
 /* API 3 nests the status in <state>. */
 static void take_status(const xmlNode *parent, char *ret, size_t size) {
-        const xmlNode *status = child(parent, "status"), *state = child(status, "state");
+        const xmlNode *status = xml_child(parent, "status"), *state = xml_child(status, "state");
 
         (void) take_text(state ? state : status, ret, size);
 }
@@ -109,9 +94,9 @@ static bool take_vm(const xmlNode *n, Vm *ret) {
                 return false;
         for (size_t i = 0; i < WIRE_UUID_SIZE; i++)
                 vm.id[i] = (char) tolower(id[i]);
-        (void) take_text(child(n, "name"), vm.name, sizeof(vm.name));
+        (void) take_text(xml_child(n, "name"), vm.name, sizeof(vm.name));
         take_status(n, vm.status, sizeof(vm.status));
-        if (take_text(child(n, "start_time"), time, sizeof(time)))
+        if (take_text(xml_child(n, "start_time"), time, sizeof(time)))
                 vm.started = parse_time(time);
         *ret = vm;
         return true;
@@ -119,8 +104,7 @@ static bool take_vm(const xmlNode *n, Vm *ret) {
 
 /* Rejects a DOCTYPE: the engine never sends one, but a web server's error page does. */
 static xmlDoc *parse(const char *xml, size_t size) {
-        _cleanup_(xmlFreeDocp) xmlDoc *doc = xmlReadMemory(xml, (int) size, "reply.xml", NULL,
-                XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
+        _cleanup_(xmlFreeDocp) xmlDoc *doc = xml_parse(xml, size);
 
         return doc && !doc->intSubset ? TAKE(doc, NULL) : NULL;
 }
@@ -128,20 +112,20 @@ static xmlDoc *parse(const char *xml, size_t size) {
 int reply_vms(const char *xml, size_t size, Vm **ret, size_t *ret_n) {
         _cleanup_(xmlFreeDocp) xmlDoc *doc = parse(xml, size);
         xmlNode *root = doc ? xmlDocGetRootElement(doc) : NULL,
-                *first = is(root, "vms") ? root->children : root;
+                *first = xml_is_element(root, "vms") ? root->children : root;
         _cleanup_free_ Vm *vms = NULL;
         size_t n = 0;
 
-        if (!is(root, "vms") && !is(root, "vm"))
+        if (!xml_is_element(root, "vms") && !xml_is_element(root, "vm"))
                 return -EBADMSG;
         for (xmlNode *i = first; i; i = i->next)
-                n += is(i, "vm");
+                n += xml_is_element(i, "vm");
         vms = calloc(n + 1, sizeof(*vms));
         if (!vms)
                 return -ENOMEM;
         n = 0;
         for (xmlNode *i = first; i; i = i->next)
-                if (is(i, "vm") && !take_vm(i, &vms[n++]))
+                if (xml_is_element(i, "vm") && !take_vm(i, &vms[n++]))
                         return -EBADMSG;
         *ret = TAKE(vms, NULL);
         *ret_n = n;
@@ -151,32 +135,32 @@ int reply_vms(const char *xml, size_t size, Vm **ret, size_t *ret_n) {
 bool reply_is_api(const char *xml, size_t size) {
         _cleanup_(xmlFreeDocp) xmlDoc *doc = parse(xml, size);
 
-        return doc && is(xmlDocGetRootElement(doc), "api");
+        return doc && xml_is_element(xmlDocGetRootElement(doc), "api");
 }
 
 /* API 4 has an element <major> instead of the attribute. */
 bool reply_is_old_api(const char *xml, size_t size) {
         _cleanup_(xmlFreeDocp) xmlDoc *doc = parse(xml, size);
         const xmlNode *root = doc ? xmlDocGetRootElement(doc) : NULL;
-        xmlNode *version = child(child(root, "product_info"), "version");
+        xmlNode *version = xml_child(xml_child(root, "product_info"), "version");
         _cleanup_(xmlFreep) xmlChar *major =
                 version ? xmlGetNoNsProp(version, (const xmlChar *) "major") : NULL;
 
-        return is(root, "api") && major && strcmp((const char *) major, "3") == 0;
+        return xml_is_element(root, "api") && major && strcmp((const char *) major, "3") == 0;
 }
 
 bool reply_is_accepted(const char *xml, size_t size, char ret[static REPLY_TEXT_SIZE]) {
         _cleanup_(xmlFreeDocp) xmlDoc *doc = parse(xml, size);
         const xmlNode *root = doc ? xmlDocGetRootElement(doc) : NULL,
-                      *fault = is(root, "fault") ? root : child(root, "fault");
+                      *fault = xml_is_element(root, "fault") ? root : xml_child(root, "fault");
         char status[32], text[4096];
 
-        if (!take_text(child(fault, "detail"), text, sizeof(text)))
-                (void) take_text(child(fault, "reason"), text, sizeof(text));
+        if (!take_text(xml_child(fault, "detail"), text, sizeof(text)))
+                (void) take_text(xml_child(fault, "reason"), text, sizeof(text));
         memcpy(ret, text, REPLY_TEXT_SIZE - 1);
         ret[REPLY_TEXT_SIZE - 1] = '\0';
         take_status(root, status, sizeof(status));
-        return is(root, "action") && !fault && strcmp(status, "failed") != 0;
+        return xml_is_element(root, "action") && !fault && strcmp(status, "failed") != 0;
 }
 
 /* The end of a JSON string that begins behind a quote, or NULL. */

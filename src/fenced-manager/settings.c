@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "settings.h"
+#include "file-io.h"
 #include "names.h"
 
 #include <stdio.h>
@@ -95,11 +96,11 @@ static void find_url(const char *directory, char **ret) {
         };
 
         for (size_t i = 0; !*ret && i < ELEMENTSOF(places); i++) {
-                char path[4096], text[16 * 1024] = "", host[256], port[8], url[300];
+                char path[4096], text[16 * 1024], host[256], port[8], url[300];
                 const char *reason;
 
                 (void) snprintf(path, sizeof(path), "%s/%s", directory, places[i].file);
-                if (secret_read(path, text, sizeof(text) - 1) == 0 ||
+                if (read_file_string(AT_FDCWD, path, 0, text, sizeof(text)) <= 0 ||
                         !find_value(text, places[i].host, host, sizeof(host)))
                         continue;
                 bool has_port = places[i].port[0] && find_value(text, places[i].port, port, sizeof(port));

@@ -3,12 +3,12 @@
 #include "lifecycle.h"
 #include "domain-files.h"
 #include "domain-status.h"
+#include "file-io.h"
 #include "log.h"
 #include "migration-state.h"
 #include "names.h"
 #include "start-lock.h"
 
-#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
@@ -19,13 +19,11 @@ enum { LOG_TAIL_SIZE = 1024 * 1024 }; /* an unfinished migration is at the end o
 
 static int open_file(const char *directory, const char *name, const char *suffix) {
         char path[PATH_MAX];
-        int fd;
 
         if (strchr(name, '/') ||
                 snprintf(path, sizeof(path), "%s/%s%s", directory, name, suffix) >= PATH_MAX)
                 return -EINVAL;
-        fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
-        return fd < 0 ? -errno : fd;
+        return open_readonly(AT_FDCWD, path, 0);
 }
 
 static int read_status(const char *name, Status *ret) {
