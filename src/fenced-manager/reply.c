@@ -4,8 +4,12 @@
 #include "xml.h"
 
 #include <ctype.h>
+#include <json.h>
 #include <stdio.h>
 #include <string.h>
+
+DEFINE_CLEANUP(json_object *, json_object_put)
+DEFINE_CLEANUP(json_tokener *, json_tokener_free)
 
 /* From VMStatus.java of ovirt-engine. Any other status is VM_UNKNOWN. */
 static const struct {
@@ -163,37 +167,36 @@ bool reply_is_accepted(const char *xml, size_t size, char ret[static REPLY_TEXT_
         return xml_is_element(root, "action") && !fault && strcmp(status, "failed") != 0;
 }
 
-/* The end of a JSON string that begins behind a quote, or NULL. */
-static const char *string_end(const char *s) {
-        for (; (uint8_t) *s >= ' ' && *s != '"'; s++)
-                if (*s == '\\' && !*++s)
-                        return NULL;
-        return *s == '"' ? s : NULL;
+/* json-c decodes escapes, and a line break in a token would inject an HTTP header. */
+static bool is_printable(const char *text, size_t n) {
+        for (size_t i = 0; i < n; i++)
+                if ((uint8_t) text[i] < ' ')
+                        return false;
+        return true;
 }
 
 bool reply_json_text(const char *json, const char *key, char *ret, size_t size) {
-        static const char blanks[] = " \t\r\n";
-        bool is_value = false, wanted = false;
-        const char *s = json + strspn(json, blanks), *end;
+        _cleanup_(json_tokener_freep) json_tokener *tokener = json_tokener_new();
+        json_object_iter member;
+        bool found = false;
 
-        if (*s != '{')
+        if (!tokener)
                 return false;
-        for (s++; *s && *s != '{' && *s != '[' && *s != '}'; s++) {
-                if (*s == ':' || *s == ',')
-                        is_value = *s == ':';
-                if (*s != '"')
+        json_tokener_set_flags(tokener, JSON_TOKENER_STRICT);
+        _cleanup_(json_object_putp) json_object *root = json_tokener_parse_ex(tokener, json, -1);
+        if (!json_object_is_type(root, json_type_object))
+                return false;
+        json_object_object_foreachC(root, member) {
+                if (!json_object_is_type(member.val, json_type_string))
                         continue;
-                end = string_end(++s);
-                if (!end)
-                        return false;
-                size_t n = (size_t) (end - s);
-                if (is_value && wanted && n < size) {
-                        memcpy(ret, s, n);
-                        ret[n] = '\0';
-                        return true;
+                char *text = (char *) json_object_get_string(member.val);
+                size_t n = (size_t) json_object_get_string_len(member.val);
+                if (strcmp(member.key, key) == 0 && n < size && is_printable(text, n)) {
+                        memcpy(ret, text, n + 1);
+                        found = true;
                 }
-                wanted = !is_value && n == strlen(key) && memcmp(s, key, n) == 0;
-                s = end;
+                /* Any member may be the token. json-c has no API to wipe the tokener's scratch buffer as well. */
+                explicit_bzero(text, n);
         }
-        return false;
+        return found;
 }

@@ -47,5 +47,5 @@ bool reply_is_old_api(const char *xml, size_t size);
  * fault's text, or "". */
 bool reply_is_accepted(const char *xml, size_t size, char ret[static REPLY_TEXT_SIZE]);
 
-/* Reads one text of a JSON object, as it is written there. False if it is missing or too long. */
+/* Copies a top-level string member of a JSON object. False if it is missing, too long or has control characters. */
 bool reply_json_text(const char *json, const char *key, char *ret, size_t size);

@@ -39,8 +39,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
                 check_vm(&vms[i]);
         check(!reply_is_accepted(text, size, why) || (r < 0 && !reply_is_api(text, size)));
         check(memchr(why, '\0', sizeof(why)));
-        if (reply_json_text(text, "access_token", token, sizeof(token)))
-                check(memmem(data, size, token, strlen(token)));
+        if (reply_json_text(text, "access_token", token, sizeof(token))) {
+                check(memmem(data, size, token, strlen(token)) || strchr(text, '\\'));
+                for (const char *c = token; *c; c++)
+                        check((unsigned char) *c >= ' ');
+        }
         free(vms);
         free(text);
         return 0;
