@@ -75,7 +75,7 @@ static int check(char *why, const char *what, amqp_rpc_reply_t r) {
 
 /* --- connecting --- */
 
-static int open_socket(Broker *b, const Account *a, struct amqp_connection_info *at, char *why) {
+static int open_socket(Broker *b, const Settings *a, struct amqp_connection_info *at, char *why) {
         amqp_socket_t *s = amqp_ssl_socket_new(b->connection);
 
         if (!s)
@@ -93,7 +93,7 @@ static int open_socket(Broker *b, const Account *a, struct amqp_connection_info 
         return r == AMQP_STATUS_OK ? 0 : say_status(why, "the broker cannot be reached", r);
 }
 
-static int log_in(Broker *b, const Account *a, const struct amqp_connection_info *at, char *why) {
+static int log_in(Broker *b, const Settings *a, const struct amqp_connection_info *at, char *why) {
         amqp_rpc_reply_t r = a->password.text[0]
                                      ? amqp_login(b->connection, at->vhost, 0, FRAME_MAX, HEARTBEAT_SEC,
                                                AMQP_SASL_METHOD_PLAIN, a->user, a->password.text)
@@ -146,7 +146,7 @@ static int make_queue(Broker *b, const char *name, char *why) {
         return check(why, "basic.consume failed on the broker", amqp_get_rpc_reply(c));
 }
 
-static int set_up(Broker *b, const Account *a, char *why) {
+static int set_up(Broker *b, const Settings *a, char *why) {
         struct amqp_connection_info at;
         char url[4096];
 
@@ -186,7 +186,7 @@ Broker *broker_free(Broker *b) {
         return NULL;
 }
 
-int broker_connect(const Account *a, Broker **ret, char why[static BROKER_WHY_SIZE]) {
+int broker_connect(const Settings *a, Broker **ret, char why[static BROKER_WHY_SIZE]) {
         Broker *b = calloc(1, sizeof(*b));
 
         int r = b ? set_up(b, a, why) : say(why, ENOMEM, "out of memory", "", 0);

@@ -25,7 +25,7 @@ enum { PAUSE_MIN_MSEC = 500, PAUSE_MAX_MSEC = 4000 };
 
 typedef struct Carrier {
         int executor;
-        Account account;
+        Settings settings;
         Broker *broker;
         bool settled; /* the broker has accepted a message */
         uint32_t self;
@@ -117,7 +117,7 @@ static int settle(Carrier *c) {
         c->settled = true;
         c->taken_usec = 0;
         c->pause_msec = PAUSE_MIN_MSEC;
-        log_info("Connected to %s as %s, node %u.", c->account.url, c->account.name, c->self);
+        log_info("Connected to %s as %s, node %u.", c->settings.url, c->settings.name, c->self);
         return say_that_nobody_is_here(c, "");
 }
 
@@ -161,14 +161,14 @@ static int say_taken(Carrier *c) {
                 return 0;
         (void) snprintf(why, sizeof(why),
                 "another host on the broker is named %.64s. Set a different Name= in " AMQP_CONF,
-                c->account.name);
+                c->settings.name);
         return say_that_nobody_is_here(c, why);
 }
 
 static int connect_broker(Carrier *c) {
         char why[BROKER_WHY_SIZE] = "";
 
-        int r = broker_connect(&c->account, &c->broker, why);
+        int r = broker_connect(&c->settings, &c->broker, why);
         plan_next(c);
         c->settled = false;
         if (r >= 0)
@@ -227,12 +227,12 @@ static int run(Carrier *c) {
         c->executor = link_accept("fence-virt-amqp.socket");
         if (c->executor < 0)
                 return c->executor;
-        int r = account_read(credentials ? credentials : "", &c->account, &e);
+        int r = settings_read(credentials ? credentials : "", &c->settings, &e);
         if (r < 0) {
                 log_error("%s:%u: %s", e.path, e.line, e.message);
                 return r;
         }
-        c->self = node_number(c->account.name);
+        c->self = node_number(c->settings.name);
         r = tell(c, LINK_SELF, c->self, NULL, 0);
         if (r >= 0)
                 r = connect_broker(c);
@@ -241,7 +241,7 @@ static int run(Carrier *c) {
         if (c->broker && r == 0)
                 send_frame(c, 0, FRAME_LEAVE, NULL, 0);
         c->broker = broker_free(c->broker);
-        account_done(&c->account);
+        settings_done(&c->settings);
         return r;
 }
 

@@ -23,11 +23,11 @@ static int parse_url(const char *value, void *target, const char **reason) {
 }
 
 static const ConfItem items[] = {
-        { "Amqp", "Url", parse_url, offsetof(Account, url), 0 },
-        { "Amqp", "User", secret_parse_text, offsetof(Account, user), 0 },
-        { "Amqp", "Password", secret_parse, offsetof(Account, password), 0 },
-        { "Amqp", "CaFile", secret_parse_text, offsetof(Account, ca_file), 0 },
-        { "Amqp", "Name", secret_parse_text, offsetof(Account, name), 0 },
+        { "Amqp", "Url", parse_url, offsetof(Settings, url), 0 },
+        { "Amqp", "User", secret_parse_text, offsetof(Settings, user), 0 },
+        { "Amqp", "Password", secret_parse, offsetof(Settings, password), 0 },
+        { "Amqp", "CaFile", secret_parse_text, offsetof(Settings, ca_file), 0 },
+        { "Amqp", "Name", secret_parse_text, offsetof(Settings, name), 0 },
 };
 
 /* systemd substitutes a short placeholder for a missing credential. */
@@ -37,7 +37,7 @@ static bool has_certificate(const char *path) {
         return stat(path, &st) >= 0 && st.st_size > 16;
 }
 
-static int complete(Account *a, ConfError *ret_error) {
+static int complete(Settings *a, ConfError *ret_error) {
         char name[HOST_NAME_MAX + 1] = "";
 
         if (!has_certificate(a->certificate))
@@ -54,8 +54,8 @@ static int complete(Account *a, ConfError *ret_error) {
         return 0;
 }
 
-int account_read(const char *directory, Account *ret, ConfError *ret_error) {
-        Account a = {};
+int settings_read(const char *directory, Settings *ret, ConfError *ret_error) {
+        Settings a = {};
         char path[4096];
 
         (void) snprintf(path, sizeof(path), "%s/amqp.conf", directory);
@@ -64,18 +64,18 @@ int account_read(const char *directory, Account *ret, ConfError *ret_error) {
         if (r >= 0)
                 r = complete(&a, ret_error);
         if (r < 0)
-                account_done(&a);
+                settings_done(&a);
         else
                 *ret = a;
         secret_cleanse(&a.password);
         return r;
 }
 
-void account_done(Account *a) {
+void settings_done(Settings *a) {
         free(a->url);
         free(a->user);
         free(a->name);
         free(a->ca_file);
         secret_cleanse(&a->password);
-        *a = (Account){};
+        *a = (Settings){};
 }

@@ -5,16 +5,16 @@
 
 #include "secret.h"
 
-typedef struct Account {
+typedef struct Settings {
         char *url; /* "amqps://HOST[:PORT][/VHOST]" */
         char *user;
         char *name; /* of this host in Hosts= */
         char *ca_file; /* verifies the broker's certificate */
         char certificate[4096]; /* path of the client certificate and key; "": none */
         Secret password;
-} Account;
+} Settings;
 
 /* Reads the credentials amqp.conf and amqp.pem. Returns 0, -ENOMEM, or -EBADMSG with *ret_error set. */
-int account_read(const char *directory, Account *ret, ConfError *ret_error);
+int settings_read(const char *directory, Settings *ret, ConfError *ret_error);
 
-void account_done(Account *a);
+void settings_done(Settings *a);

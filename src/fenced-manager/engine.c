@@ -30,7 +30,7 @@ static int call(Engine *e, Job *j, const char *path, const char *const *headers,
                 .watch = j->granted ? -1 : j->fd,
         };
 
-        (void) snprintf(url, sizeof(url), "%s%s", e->account.url, path);
+        (void) snprintf(url, sizeof(url), "%s%s", e->settings.url, path);
         e->received_usec = now_boottime();
         int r = http_call(e->http, &c, &e->answer);
         if (r == -ECANCELED) {
@@ -38,7 +38,7 @@ static int call(Engine *e, Job *j, const char *path, const char *const *headers,
                 secret_cleanse(&e->login->token);
                 (void) job_fail(j, "Executor disconnected; nothing was done");
         } else if (r < 0) {
-                job_set_message(j, "Cannot query engine %.64s: %s", e->account.url, http_error(e->http));
+                job_set_message(j, "Cannot query engine %.64s: %s", e->settings.url, http_error(e->http));
                 j->result.result = j->granted ? WORKER_FAILED : WORKER_UNREACHABLE;
         }
         return r;
@@ -109,7 +109,7 @@ int engine_call(Engine *e, Job *j, const char *path, const char *body) {
                         return r;
                 const char *const headers[] = { "Accept: application/xml",
                         e->is_old ? "Version: 3" : "Version: 4",
-                        e->account.filter ? "Filter: true" : "Filter: false", body ? correlation : NULL,
+                        e->settings.filter ? "Filter: true" : "Filter: false", body ? correlation : NULL,
                         "Content-Type: application/xml", NULL };
                 (void) snprintf(whole, sizeof(whole), "%s%s", e->is_old ? OLD_API : API, path);
                 r = call(e, j, whole, headers, body);
@@ -157,7 +157,7 @@ static void log_out(Engine *e, Login *l) {
                 .deadline_usec = now_monotonic() + LOG_OUT_USEC,
                 .watch = -1 };
 
-        (void) snprintf(url, sizeof(url), "%s/ovirt-engine/services/sso-logout", e->account.url);
+        (void) snprintf(url, sizeof(url), "%s/ovirt-engine/services/sso-logout", e->settings.url);
         (void) http_escape(l->token.text, token, sizeof(token));
         (void) snprintf(body, sizeof(body), "scope=&token=%s", token);
         (void) http_call(e->http, &c, &e->answer);
@@ -167,7 +167,7 @@ static void log_out(Engine *e, Login *l) {
 }
 
 void engine_log_out(Engine *e) {
-        for (Login *l = &e->account.login; l; l = l->next)
+        for (Login *l = &e->settings.login; l; l = l->next)
                 if (l->token.text[0])
                         log_out(e, l);
 }

@@ -10,7 +10,7 @@
 
 typedef struct Engine {
         ConfError trouble; /* why the settings could not be loaded */
-        Account account;
+        Settings settings;
         Http *http;
         Login *login; /* the login used for the current job */
         bool is_old; /* RHEV-M or oVirt 3.x: API 3, no tokens */

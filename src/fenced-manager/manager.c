@@ -11,16 +11,16 @@ static void manager_close(void *state) {
 
         engine_log_out(e);
         (void) http_free(e->http);
-        account_done(&e->account);
+        settings_done(&e->settings);
         free(e);
 }
 
 static int manager_open(const char *credentials, void **ret) {
         Engine *e = calloc(1, sizeof(*e));
-        int r = e ? account_read(credentials, &e->account, &e->trouble) : -ENOMEM;
+        int r = e ? settings_read(credentials, &e->settings, &e->trouble) : -ENOMEM;
 
         if (r >= 0)
-                r = http_new(e->account.ca_file, &e->http);
+                r = http_new(e->settings.ca_file, &e->http);
         if (r < 0 && r != -EBADMSG) {
                 free(e);
                 return r;
@@ -55,7 +55,7 @@ static void manager_run(void *state, Job *j) {
         else if (e->trouble.path[0])
                 job_refuse(j, &e->trouble);
         else {
-                e->login = account_login(&e->account, j->request.request.group);
+                e->login = settings_login(&e->settings, j->request.request.group);
                 steps[j->request.kind](e, j);
         }
 }

@@ -35,7 +35,7 @@ static int parse_url(const char *value, void *target, const char **reason) {
 
 /* Parses GROUP USER PASSWORD. Errors are deferred, because conf.c would print the value. */
 static int parse_group(const char *value, void *target, const char **reason) {
-        Account *a = target;
+        Settings *a = target;
         size_t n = strcspn(value, " \t"), user = n + strspn(value + n, " \t"),
                n_user = strcspn(value + user, " \t"),
                password = user + n_user + strspn(value + user + n_user, " \t");
@@ -55,12 +55,12 @@ static int parse_group(const char *value, void *target, const char **reason) {
 }
 
 static const ConfItem items[] = {
-        { "Manager", "Url", parse_url, offsetof(Account, url), 0 },
-        { "Manager", "User", secret_parse_text, offsetof(Account, login.user), 0 },
-        { "Manager", "Password", secret_parse, offsetof(Account, login.password), 0 },
+        { "Manager", "Url", parse_url, offsetof(Settings, url), 0 },
+        { "Manager", "User", secret_parse_text, offsetof(Settings, login.user), 0 },
+        { "Manager", "Password", secret_parse, offsetof(Settings, login.password), 0 },
         { "Manager", "Group", parse_group, 0, CONF_REPEATABLE },
-        { "Manager", "CaFile", secret_parse_text, offsetof(Account, ca_file), 0 },
-        { "Manager", "Filter", conf_parse_bool, offsetof(Account, filter), 0 },
+        { "Manager", "CaFile", secret_parse_text, offsetof(Settings, ca_file), 0 },
+        { "Manager", "Filter", conf_parse_bool, offsetof(Settings, filter), 0 },
 };
 
 /* Extracts the first word of a value from one of oVirt's own files. Python's "None" counts as unset. */
@@ -110,7 +110,7 @@ static void find_url(const char *directory, char **ret) {
         }
 }
 
-static int complete(Account *a, const char *ca_path, ConfError *ret_error) {
+static int complete(Settings *a, const char *ca_path, ConfError *ret_error) {
         for (const Login *l = a->login.next; l; l = l->next)
                 a->bad_group |= !l->password.text[0];
         if (a->bad_group)
@@ -131,8 +131,8 @@ static int complete(Account *a, const char *ca_path, ConfError *ret_error) {
         return a->ca_file ? 0 : -ENOMEM;
 }
 
-int account_read(const char *directory, Account *ret, ConfError *ret_error) {
-        Account a = { .filter = true };
+int settings_read(const char *directory, Settings *ret, ConfError *ret_error) {
+        Settings a = { .filter = true };
         char path[2][4096];
 
         (void) snprintf(path[0], sizeof(path[0]), "%s/manager.conf", directory);
@@ -143,21 +143,21 @@ int account_read(const char *directory, Account *ret, ConfError *ret_error) {
         if (r >= 0)
                 r = complete(&a, path[1], ret_error);
         if (r < 0)
-                account_done(&a);
+                settings_done(&a);
         else
                 *ret = a;
         secret_cleanse(&a.login.password);
         return r;
 }
 
-Login *account_login(Account *a, const char *group) {
+Login *settings_login(Settings *a, const char *group) {
         for (Login *l = a->login.next; l; l = l->next)
                 if (strcmp(l->group, group) == 0)
                         return l;
         return &a->login;
 }
 
-void account_done(Account *a) {
+void settings_done(Settings *a) {
         Login *next;
 
         for (Login *l = a->login.next; l; l = next) {

@@ -14,19 +14,19 @@ typedef struct Login {
         Secret token; /* "": not logged in */
 } Login;
 
-typedef struct Account {
+typedef struct Settings {
         char *url; /* "https://HOST" or "https://HOST:PORT" */
         char *ca_file; /* NULL: the system's trust store */
         bool filter; /* the engine shows only what the user was given a role for */
         bool bad_group; /* a Group= line is malformed */
         Login login; /* the default login, and head of the list */
-} Account;
+} Settings;
 
 /* Returns the group's login, or the default one. */
-Login *account_login(Account *a, const char *group);
+Login *settings_login(Settings *a, const char *group);
 
 /* Reads the credentials manager.conf and, if present, manager-ca.pem. Returns 0, -ENOMEM, or -EBADMSG with *ret_error
  * set. */
-int account_read(const char *directory, Account *ret, ConfError *ret_error);
+int settings_read(const char *directory, Settings *ret, ConfError *ret_error);
 
-void account_done(Account *a);
+void settings_done(Settings *a);

@@ -7,23 +7,23 @@
 #include "scratch.h"
 #include "settings.h"
 
-TestSuite(account, .init = scratch_set_up, .fini = scratch_tear_down);
+TestSuite(settings, .init = scratch_set_up, .fini = scratch_tear_down);
 
 #define ABOUT "User=kvm1\nPassword=se cret\n"
 
 /* Parses the text as amqp.conf, and formats the error. */
-static int read_text(const char *text, Account *ret, char why[static 600]) {
+static int read_text(const char *text, Settings *ret, char why[static 600]) {
         ConfError error = {};
 
         scratch_write_text("amqp.conf", text);
-        int r = account_read(scratch, ret, &error);
+        int r = settings_read(scratch, ret, &error);
         (void) snprintf(why, 600, "%s:%u: %s", error.path, error.line, error.message);
         return r;
 }
 
 Test(account, needs_an_address_and_a_password) {
         char why[600], hostname[65] = "";
-        Account a = {};
+        Settings a = {};
 
         cr_assert_eq(
                 read_text("[Amqp]\nUrl=amqps://mq.test:5671/fence-virt\n" ABOUT, &a, why), 0, "%s", why);
@@ -33,19 +33,19 @@ Test(account, needs_an_address_and_a_password) {
         cr_expect_str_empty(a.certificate);
         cr_assert_eq(gethostname(hostname, sizeof(hostname) - 1), 0);
         cr_expect_str_eq(a.name, hostname);
-        account_done(&a);
+        settings_done(&a);
         cr_expect_str_empty(a.password.text);
 }
 
 Test(account, or_an_address_and_a_certificate) {
         char why[600];
-        Account a = {};
+        Settings a = {};
 
         scratch_write_text("amqp.pem", "-----BEGIN CERTIFICATE-----\n...");
         cr_assert_eq(read_text("[Amqp]\nUrl=amqps://mq.test\nName=kvm7\n", &a, why), 0, "%s", why);
         cr_expect_str_eq(a.certificate, scratch_path("amqp.pem"));
         cr_expect_str_eq(a.name, "kvm7");
-        account_done(&a);
+        settings_done(&a);
         scratch_write_text("amqp.pem", "#");
         cr_expect_eq(
                 read_text("[Amqp]\nUrl=amqps://mq.test\n", &a, why), -EBADMSG, "systemd made that file");
@@ -68,7 +68,7 @@ Test(account, says_what_is_wrong_but_never_the_password) {
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
                 char why[600];
-                Account a = {};
+                Settings a = {};
 
                 cr_expect_eq(read_text(rows[i].text, &a, why), -EBADMSG, "%zu", i);
                 cr_expect(strstr(why, rows[i].why), "%zu: %s", i, why);

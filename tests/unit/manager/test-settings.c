@@ -8,16 +8,16 @@
 #include "scratch.h"
 #include "settings.h"
 
-TestSuite(account, .init = scratch_set_up, .fini = scratch_tear_down);
+TestSuite(settings, .init = scratch_set_up, .fini = scratch_tear_down);
 
 #define ABOUT "User=fence@internal\nPassword=se cret\n"
 
 /* Parses the text as manager.conf, and formats the error. */
-static int read_text(const char *text, Account *ret, char why[static 600]) {
+static int read_text(const char *text, Settings *ret, char why[static 600]) {
         ConfError error = {};
 
         scratch_write_text("manager.conf", text);
-        int r = account_read(scratch, ret, &error);
+        int r = settings_read(scratch, ret, &error);
         (void) snprintf(why, 600, "%s:%u: %s", error.path, error.line, error.message);
         return r;
 }
@@ -28,7 +28,7 @@ Test(account, takes_the_address_in_each_usual_form) {
 
         for (size_t i = 0; i < ELEMENTSOF(tails); i++) {
                 char text[256], why[600];
-                Account a = {};
+                Settings a = {};
 
                 (void) snprintf(
                         text, sizeof(text), "[Manager]\nUrl=https://engine.test:8443%s\n" ABOUT, tails[i]);
@@ -37,7 +37,7 @@ Test(account, takes_the_address_in_each_usual_form) {
                 cr_expect_str_eq(a.login.user, "fence@internal");
                 cr_expect_str_eq(a.login.password.text, "se cret");
                 cr_expect(a.filter);
-                account_done(&a);
+                settings_done(&a);
                 cr_expect_str_empty(a.login.password.text);
         }
 }
@@ -59,14 +59,14 @@ Test(account, takes_the_address_that_the_host_knows_if_the_file_names_none) {
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
                 char text[256], why[600];
-                Account a = {};
+                Settings a = {};
 
                 scratch_write_text("hosted-engine.conf", rows[i].hosted);
                 scratch_write_text("vdsm-reg.conf", rows[i].registered);
                 (void) snprintf(text, sizeof(text), "[Manager]\n%s" ABOUT, rows[i].own);
                 cr_expect_eq(read_text(text, &a, why), rows[i].url ? 0 : -EBADMSG, "%zu: %s", i, why);
                 cr_expect_str_eq(a.url ? a.url : "", rows[i].url ? rows[i].url : "", "%zu", i);
-                account_done(&a);
+                settings_done(&a);
         }
 }
 
@@ -93,7 +93,7 @@ Test(account, says_what_is_wrong_but_never_the_password) {
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
                 char why[600];
-                Account a = {};
+                Settings a = {};
 
                 cr_expect_eq(read_text(rows[i].text, &a, why), -EBADMSG, "%zu", i);
                 cr_expect_not_null(strstr(why, rows[i].why), "%s", why);
@@ -104,45 +104,45 @@ Test(account, says_what_is_wrong_but_never_the_password) {
 
 Test(account, has_a_user_for_each_group) {
         char why[600];
-        Account a = {};
+        Settings a = {};
 
         cr_assert_eq(read_text("[Manager]\nUrl=https://engine.test\nGroup=web web@internal  a b\n"
                                "Group=db\tdb@internal c\n" ABOUT,
                              &a, why),
                 0, "%s", why);
-        cr_expect_str_eq(account_login(&a, "web")->user, "web@internal");
-        cr_expect_str_eq(account_login(&a, "web")->password.text, "a b");
-        cr_expect_str_eq(account_login(&a, "db")->user, "db@internal");
-        cr_expect_eq(account_login(&a, "we"), &a.login);
-        cr_expect_eq(account_login(&a, ""), &a.login);
-        account_done(&a);
+        cr_expect_str_eq(settings_login(&a, "web")->user, "web@internal");
+        cr_expect_str_eq(settings_login(&a, "web")->password.text, "a b");
+        cr_expect_str_eq(settings_login(&a, "db")->user, "db@internal");
+        cr_expect_eq(settings_login(&a, "we"), &a.login);
+        cr_expect_eq(settings_login(&a, ""), &a.login);
+        settings_done(&a);
         cr_expect_null(a.login.next);
 }
 
 Test(account, refuses_a_password_that_does_not_fit) {
         char text[8192] = "[Manager]\nUrl=https://engine.test\nUser=fence\nPassword=", why[600];
         size_t n = strlen(text);
-        Account a = {};
+        Settings a = {};
 
         memset(text + n, 'x', sizeof(a.login.password.text));
         cr_expect_eq(read_text(text, &a, why), -EBADMSG);
         text[n + sizeof(a.login.password.text) - 1] = '\0';
         cr_assert_eq(read_text(text, &a, why), 0, "%s", why);
-        account_done(&a);
+        settings_done(&a);
 }
 
 Test(account, prefers_the_ca_of_the_file_then_that_of_the_credential) {
         static const char base[] = "[Manager]\nUrl=https://engine.test\n" ABOUT;
         char text[256], why[600];
-        Account a = {};
+        Settings a = {};
 
         scratch_write_text("manager-ca.pem", "x");
         cr_assert_eq(read_text(base, &a, why), 0, "%s", why);
         cr_expect_str_eq(a.ca_file, scratch_path("manager-ca.pem"));
-        account_done(&a);
+        settings_done(&a);
         (void) snprintf(text, sizeof(text), "%sCaFile=/etc/ca.pem\nFilter=no\n", base);
         cr_assert_eq(read_text(text, &a, why), 0, "%s", why);
         cr_expect_str_eq(a.ca_file, "/etc/ca.pem");
         cr_expect_not(a.filter);
-        account_done(&a);
+        settings_done(&a);
 }
