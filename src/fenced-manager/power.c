@@ -97,7 +97,7 @@ static bool carry_out(Engine *e, Job *j, const char *verb, VmState wanted, uint6
 }
 
 static bool start_again(void *state, Job *j) {
-        return carry_out(state, j, "start", VM_RUNS, now_monotonic() + START_USEC);
+        return carry_out(state, j, "start", VM_RUNNING, now_monotonic() + START_USEC);
 }
 
 /* On false the job's result is set. */
@@ -121,7 +121,7 @@ static bool is_meant(const Engine *e, Job *j, const Vm *vm) {
                 return false;
         }
         if (vm_power(vm) == POWER_OFF ||
-                !vm_began_after(vm, e->answer.date, e->received_usec, j->request.request.received_usec))
+                !vm_started_after(vm, e->answer.date, e->received_usec, j->request.request.received_usec))
                 return true;
         /* Not "already fenced": it may have resumed from saved memory. */
         job_set_message(
@@ -149,16 +149,16 @@ static void switch_on(Engine *e, Job *j, const Vm *vm) {
 
         if (state == VM_UNKNOWN)
                 return; /* the message is set */
-        if (state == VM_RUNS) {
+        if (state == VM_RUNNING) {
                 job_succeed(j, WORKER_ALREADY_ON, PROOF);
                 return;
         }
         if (job_begin(j) < 0)
                 return;
         /* Discard the saved memory, or the VM would resume work that has failed over. */
-        if ((state == VM_SLEEPS || state == VM_FALLS_ASLEEP) && !carry_out(e, j, "stop", VM_DOWN, deadline))
+        if ((state == VM_SUSPENDED || state == VM_SUSPENDING) && !carry_out(e, j, "stop", VM_DOWN, deadline))
                 return;
-        if (carry_out(e, j, "start", VM_RUNS, deadline))
+        if (carry_out(e, j, "start", VM_RUNNING, deadline))
                 job_succeed(j, WORKER_ON, PROOF);
 }
 

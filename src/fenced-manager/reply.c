@@ -16,17 +16,17 @@ static const struct {
         const char *word;
         VmState state;
 } statuses[] = {
-        { "up", VM_RUNS },
-        { "powering_up", VM_RUNS },
-        { "powering_down", VM_RUNS },
-        { "paused", VM_RUNS },
-        { "migrating", VM_RUNS },
-        { "not_responding", VM_RUNS },
-        { "reboot_in_progress", VM_RUNS },
-        { "wait_for_launch", VM_COMES },
-        { "restoring_state", VM_COMES },
-        { "saving_state", VM_FALLS_ASLEEP },
-        { "suspended", VM_SLEEPS },
+        { "up", VM_RUNNING },
+        { "powering_up", VM_RUNNING },
+        { "powering_down", VM_RUNNING },
+        { "paused", VM_RUNNING },
+        { "migrating", VM_RUNNING },
+        { "not_responding", VM_RUNNING },
+        { "reboot_in_progress", VM_RUNNING },
+        { "wait_for_launch", VM_STARTING },
+        { "restoring_state", VM_STARTING },
+        { "saving_state", VM_SUSPENDING },
+        { "suspended", VM_SUSPENDED },
         { "image_locked", VM_LOCKED },
         { "down", VM_DOWN },
 };
@@ -40,10 +40,10 @@ VmState vm_state(const Vm *vm) {
 
 PowerState vm_power(const Vm *vm) {
         static const PowerState powers[_VM_STATE_MAX] = {
-                [VM_RUNS] = POWER_ON,
-                [VM_COMES] = POWER_ON,
-                [VM_FALLS_ASLEEP] = POWER_ON,
-                [VM_SLEEPS] = POWER_OFF,
+                [VM_RUNNING] = POWER_ON,
+                [VM_STARTING] = POWER_ON,
+                [VM_SUSPENDING] = POWER_ON,
+                [VM_SUSPENDED] = POWER_OFF,
                 [VM_LOCKED] = POWER_OFF,
                 [VM_DOWN] = POWER_OFF,
         };
@@ -53,7 +53,7 @@ PowerState vm_power(const Vm *vm) {
 
 /* The engine's clock may differ from ours, so only the uptime is used. The margin covers timestamps in whole seconds
  * and a Date header that may be one second old. */
-bool vm_began_after(const Vm *vm, int64_t date, uint64_t call_usec, uint64_t fence_request_usec) {
+bool vm_started_after(const Vm *vm, int64_t date, uint64_t call_usec, uint64_t fence_request_usec) {
         return vm->started > 0 && date >= vm->started &&
                call_usec > fence_request_usec + ((uint64_t) (date - vm->started) + 2) * USEC_PER_SEC;
 }

@@ -18,10 +18,10 @@ typedef struct Vm {
 
 typedef enum VmState {
         VM_UNKNOWN = 0, /* its host is unresponsive, or the status is missing or unrecognized */
-        VM_RUNS,
-        VM_COMES,
-        VM_FALLS_ASLEEP, /* its memory is being saved */
-        VM_SLEEPS, /* off, but would resume from saved memory */
+        VM_RUNNING,
+        VM_STARTING,
+        VM_SUSPENDING, /* its memory is being saved */
+        VM_SUSPENDED, /* off, but would resume from saved memory */
         VM_LOCKED, /* off, but may have saved memory */
         VM_DOWN, /* the only state that proves a fence */
         _VM_STATE_MAX,
@@ -32,7 +32,7 @@ PowerState vm_power(const Vm *vm);
 
 /* True only if the VM certainly started after fence_request_usec. call_usec is the start of the call that returned the
  * VM (both CLOCK_BOOTTIME), and `date` is the Date header of its response. */
-bool vm_began_after(const Vm *vm, int64_t date, uint64_t call_usec, uint64_t fence_request_usec);
+bool vm_started_after(const Vm *vm, int64_t date, uint64_t call_usec, uint64_t fence_request_usec);
 
 /* Parses a <vm> or <vms> document; -EBADMSG for anything else. The caller frees *ret. */
 int reply_vms(const char *xml, size_t size, Vm **ret, size_t *ret_n);

@@ -22,7 +22,7 @@ static void check_vm(const Vm *vm) {
         for (size_t i = 0; i < ELEMENTSOF(off); i++)
                 is_off = is_off || strcmp(vm->status, off[i]) == 0;
         check((vm_power(vm) == POWER_OFF) == is_off);
-        (void) vm_began_after(vm, INT64_MAX, UINT64_MAX, 0);
+        (void) vm_started_after(vm, INT64_MAX, UINT64_MAX, 0);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {

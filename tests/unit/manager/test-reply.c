@@ -27,17 +27,17 @@ Test(reply, knows_what_each_status_means) {
                 PowerState power;
         } rows[] = {
 #define ROW(word, state, power) { THREE(word), FOUR(word), state, power }
-                ROW("up", VM_RUNS, POWER_ON),
-                ROW("powering_up", VM_RUNS, POWER_ON),
-                ROW("powering_down", VM_RUNS, POWER_ON),
-                ROW("paused", VM_RUNS, POWER_ON),
-                ROW("migrating", VM_RUNS, POWER_ON),
-                ROW("reboot_in_progress", VM_RUNS, POWER_ON),
-                ROW("not_responding", VM_RUNS, POWER_ON),
-                ROW("wait_for_launch", VM_COMES, POWER_ON),
-                ROW("restoring_state", VM_COMES, POWER_ON),
-                ROW("saving_state", VM_FALLS_ASLEEP, POWER_ON),
-                ROW("suspended", VM_SLEEPS, POWER_OFF),
+                ROW("up", VM_RUNNING, POWER_ON),
+                ROW("powering_up", VM_RUNNING, POWER_ON),
+                ROW("powering_down", VM_RUNNING, POWER_ON),
+                ROW("paused", VM_RUNNING, POWER_ON),
+                ROW("migrating", VM_RUNNING, POWER_ON),
+                ROW("reboot_in_progress", VM_RUNNING, POWER_ON),
+                ROW("not_responding", VM_RUNNING, POWER_ON),
+                ROW("wait_for_launch", VM_STARTING, POWER_ON),
+                ROW("restoring_state", VM_STARTING, POWER_ON),
+                ROW("saving_state", VM_SUSPENDING, POWER_ON),
+                ROW("suspended", VM_SUSPENDED, POWER_OFF),
                 ROW("image_locked", VM_LOCKED, POWER_OFF),
                 ROW("down", VM_DOWN, POWER_OFF),
                 ROW("unknown", VM_UNKNOWN, POWER_UNKNOWN),
@@ -170,7 +170,7 @@ Test(reply, knows_a_run_that_began_after_the_order) {
 
                 (void) snprintf(xml, sizeof(xml), VM("<start_time>%s</start_time>"), rows[i].start_time);
                 Vm vm = read_one(xml);
-                cr_expect_eq(vm_began_after(&vm, rows[i].date, 1000 * USEC_PER_SEC,
+                cr_expect_eq(vm_started_after(&vm, rows[i].date, 1000 * USEC_PER_SEC,
                                      rows[i].fence_request_sec * USEC_PER_SEC),
                         rows[i].is, "%zu", i);
         }
