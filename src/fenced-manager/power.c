@@ -23,16 +23,16 @@ enum {
 /* Timeout for the start phase of a reboot. */
 #define START_USEC (60 * USEC_PER_SEC)
 
-typedef enum Taken {
-        TAKEN_NEVER = 0, /* permanent failure */
-        TAKEN_NOT_YET, /* no effect; may be retried */
-        TAKEN_PERHAPS, /* the engine may have received the action */
-        TAKEN,
-} Taken;
+typedef enum SubmitStatus {
+        SUBMIT_REJECTED = 0, /* permanent failure */
+        SUBMIT_RETRY, /* no effect; may be retried */
+        SUBMIT_UNKNOWN, /* the engine may have received the action */
+        SUBMIT_ACCEPTED,
+} SubmitStatus;
 
 /* Submits an action. Without <async>false</async> the engine responds as soon as it has accepted the action, so the
  * response proves nothing; see change_power(). */
-static Taken give(Engine *e, Job *j, const char *verb) {
+static SubmitStatus submit(Engine *e, Job *j, const char *verb) {
         const Requester *q = &j->request.request.requester;
         xmlChar *who = xmlEncodeSpecialChars(NULL, (const xmlChar *) (q->name[0] ? q->name : q->source));
         char path[64], body[1024], why[REPLY_TEXT_SIZE];
@@ -46,20 +46,20 @@ static Taken give(Engine *e, Job *j, const char *verb) {
                 (void) snprintf(body, sizeof(body), "<action/>");
         r = engine_call(e, j, path, body);
         if (r < 0)
-                return r == -EIO ? TAKEN_PERHAPS : r == -EACCES ? TAKEN_NEVER : TAKEN_NOT_YET;
+                return r == -EIO ? SUBMIT_UNKNOWN : r == -EACCES ? SUBMIT_REJECTED : SUBMIT_RETRY;
         if (r < 300 && reply_is_accepted(e->answer.body, e->answer.size, why))
-                return TAKEN;
+                return SUBMIT_ACCEPTED;
         (void) engine_refuses(e, j);
         if (r == 502 || r == 504) /* a proxy gave up waiting for the engine */
-                return TAKEN_PERHAPS;
-        return r < 300 || r == 409 || r >= 500 ? TAKEN_NOT_YET : TAKEN_NEVER;
+                return SUBMIT_UNKNOWN;
+        return r < 300 || r == 409 || r >= 500 ? SUBMIT_RETRY : SUBMIT_REJECTED;
 }
 
 /* Submits the action until it is accepted or the deadline passes, and polls until the VM is in the wanted state. On
  * false the job's result is set. */
 static bool carry_out(Engine *e, Job *j, const char *verb, VmState wanted, uint64_t deadline) {
         char why[WORKER_MESSAGE_SIZE] = "Timed out before the engine received the request";
-        Taken taken = TAKEN_NOT_YET;
+        SubmitStatus submitted = SUBMIT_RETRY;
         Vm vm = {};
 
         j->request.deadline_usec = deadline + FINISH_USEC;
@@ -67,11 +67,11 @@ static bool carry_out(Engine *e, Job *j, const char *verb, VmState wanted, uint6
                 bool late = now_monotonic() >= deadline;
                 int r;
 
-                if (!late && taken != TAKEN) {
-                        Taken answer = give(e, j, verb);
+                if (!late && submitted != SUBMIT_ACCEPTED) {
+                        SubmitStatus answer = submit(e, j, verb);
 
-                        if (answer == TAKEN_NEVER || answer > taken)
-                                taken = answer;
+                        if (answer == SUBMIT_REJECTED || answer > submitted)
+                                submitted = answer;
                         memcpy(why, j->result.message, sizeof(why));
                 }
                 r = engine_look(e, j, j->request.request.uuid, &vm);
@@ -79,12 +79,12 @@ static bool carry_out(Engine *e, Job *j, const char *verb, VmState wanted, uint6
                         return true;
                 if (r == 0)
                         (void) job_fail(j, "The engine no longer shows the VM; its state is unconfirmed");
-                if (r == 0 || taken == TAKEN_NEVER)
+                if (r == 0 || submitted == SUBMIT_REJECTED)
                         return false;
-                if (now_monotonic() >= deadline + (taken > TAKEN_NOT_YET ? FINISH_USEC : 0)) {
+                if (now_monotonic() >= deadline + (submitted > SUBMIT_RETRY ? FINISH_USEC : 0)) {
                         if (r > 0 && vm_state(&vm) == VM_UNKNOWN)
                                 engine_describe(j, &vm);
-                        else if (taken != TAKEN)
+                        else if (submitted != SUBMIT_ACCEPTED)
                                 (void) job_fail(j, "%s", why);
                         else if (r > 0)
                                 (void) job_fail(j,
@@ -92,7 +92,7 @@ static bool carry_out(Engine *e, Job *j, const char *verb, VmState wanted, uint6
                                         verb, vm.status);
                         return false;
                 }
-                (void) poll(NULL, 0, taken == TAKEN ? LOOK_AGAIN_MSEC : TRY_AGAIN_MSEC);
+                (void) poll(NULL, 0, submitted == SUBMIT_ACCEPTED ? LOOK_AGAIN_MSEC : TRY_AGAIN_MSEC);
         }
 }
 
