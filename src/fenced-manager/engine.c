@@ -32,7 +32,7 @@ static int call(Engine *e, Job *j, const char *path, const char *const *headers,
 
         (void) snprintf(url, sizeof(url), "%s%s", e->settings.url, path);
         e->received_usec = now_boottime();
-        int r = http_call(e->http, &c, &e->answer);
+        int r = http_call(e->http, &c, &e->response);
         if (r == -ECANCELED) {
                 /* This process is about to exit. The engine expires the session. */
                 secret_cleanse(&e->login->token);
@@ -56,9 +56,10 @@ static int try_old_api(Engine *e, Job *j) {
 
         e->is_old = true;
         int r = call(e, j, OLD_API, headers, NULL);
-        if (r >= 0 && e->answer.status == 401)
+        if (r >= 0 && e->response.status == 401)
                 r = refuse_user(e, j, "Unauthorized");
-        e->is_old = r >= 0 && e->answer.status == 200 && reply_is_old_api(e->answer.body, e->answer.size);
+        e->is_old =
+                r >= 0 && e->response.status == 200 && reply_is_old_api(e->response.body, e->response.size);
         return r;
 }
 
@@ -78,12 +79,12 @@ static int log_in(Engine *e, Job *j) {
         explicit_bzero(body, sizeof(body));
         if (r < 0)
                 return r;
-        if (reply_json_text(e->answer.body, "error_description", why, sizeof(why)) ||
-                reply_json_text(e->answer.body, "error", why, sizeof(why))) {
+        if (reply_json_text(e->response.body, "error_description", why, sizeof(why)) ||
+                reply_json_text(e->response.body, "error", why, sizeof(why))) {
                 r = refuse_user(e, j, why);
-        } else if (!reply_json_text(e->answer.body, "access_token", e->login->token.text,
+        } else if (!reply_json_text(e->response.body, "access_token", e->login->token.text,
                            sizeof(e->login->token.text))) {
-                long status = e->answer.status;
+                long status = e->response.status;
 
                 r = try_old_api(e, j);
                 if (r >= 0 && !e->is_old) {
@@ -93,7 +94,7 @@ static int log_in(Engine *e, Job *j) {
                         r = -EAGAIN;
                 }
         }
-        explicit_bzero(e->answer.body, e->answer.size);
+        explicit_bzero(e->response.body, e->response.size);
         return r;
 }
 
@@ -115,16 +116,16 @@ int engine_call(Engine *e, Job *j, const char *path, const char *body) {
                 r = call(e, j, whole, headers, body);
                 if (r < 0)
                         return r;
-                if (e->answer.status != 401)
-                        return (int) e->answer.status;
+                if (e->response.status != 401)
+                        return (int) e->response.status;
                 secret_cleanse(&e->login->token);
                 e->is_old = false;
                 if (again)
-                        return engine_refuses(e, j);
+                        return engine_fail_http(e, j);
         }
 }
 
-int engine_refuses(Engine *e, Job *j) {
+int engine_fail_http(Engine *e, Job *j) {
         static const struct {
                 long status;
                 const char *advice;
@@ -140,11 +141,11 @@ int engine_refuses(Engine *e, Job *j) {
         char why[REPLY_TEXT_SIZE];
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++)
-                if (table[i].status == e->answer.status)
+                if (table[i].status == e->response.status)
                         advice = table[i].advice;
-        (void) reply_is_accepted(e->answer.body, e->answer.size, why);
+        (void) reply_is_accepted(e->response.body, e->response.size, why);
         (void) job_fail(j, "The engine refused a call by %.48s (HTTP %ld). %s %s", e->login->user,
-                e->answer.status, advice, why);
+                e->response.status, advice, why);
         return -EACCES;
 }
 
@@ -160,7 +161,7 @@ static void log_out(Engine *e, Login *l) {
         (void) snprintf(url, sizeof(url), "%s/ovirt-engine/services/sso-logout", e->settings.url);
         (void) http_escape(l->token.text, token, sizeof(token));
         (void) snprintf(body, sizeof(body), "scope=&token=%s", token);
-        (void) http_call(e->http, &c, &e->answer);
+        (void) http_call(e->http, &c, &e->response);
         explicit_bzero(token, sizeof(token));
         explicit_bzero(body, sizeof(body));
         secret_cleanse(&l->token);

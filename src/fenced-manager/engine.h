@@ -14,7 +14,7 @@ typedef struct Engine {
         Http *http;
         Login *login; /* the login used for the current job */
         bool is_old; /* RHEV-M or oVirt 3.x: API 3, no tokens */
-        HttpAnswer answer; /* of the last call */
+        HttpResponse response; /* of the last call */
         uint64_t received_usec; /* start of the last call, CLOCK_BOOTTIME */
 } Engine;
 
@@ -24,7 +24,7 @@ typedef struct Engine {
 int engine_call(Engine *e, Job *j, const char *path, const char *body);
 
 /* Fails the job with the engine's last HTTP error and a hint. Returns -EACCES. */
-int engine_refuses(Engine *e, Job *j);
+int engine_fail_http(Engine *e, Job *j);
 
 void engine_log_out(Engine *e);
 

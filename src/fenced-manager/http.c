@@ -104,12 +104,12 @@ static bool was_not_sent(CURLcode code) {
                code == CURLE_SSL_CACERT_BADFILE;
 }
 
-static int finish(Http *h, HttpAnswer *ret) {
+static int finish(Http *h, HttpResponse *ret) {
         int left;
         const CURLMsg *m = curl_multi_info_read(h->multi, &left);
         CURLcode code = m ? m->data.result : CURLE_FAILED_INIT;
         struct curl_header *date;
-        HttpAnswer a = { .date = -1, .body = h->body, .size = h->size };
+        HttpResponse a = { .date = -1, .body = h->body, .size = h->size };
 
         if (code != CURLE_OK && !h->error[0])
                 (void) snprintf(h->error, sizeof(h->error), "%s", curl_easy_strerror(code));
@@ -126,7 +126,7 @@ static int finish(Http *h, HttpAnswer *ret) {
         return 0;
 }
 
-int http_call(Http *h, const HttpCall *c, HttpAnswer *ret) {
+int http_call(Http *h, const HttpCall *c, HttpResponse *ret) {
         _cleanup_(curl_slist_free_allp) struct curl_slist *headers = NULL;
         int r = -ENOMEM;
 

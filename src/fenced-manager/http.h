@@ -20,12 +20,12 @@ typedef struct HttpCall {
         int watch; /* cancels the call when readable; -1: none */
 } HttpCall;
 
-typedef struct HttpAnswer {
+typedef struct HttpResponse {
         long status;
         int64_t date; /* Date header in seconds since the epoch; -1: none */
         char *body; /* NUL-terminated; valid until the next call */
         size_t size;
-} HttpAnswer;
+} HttpResponse;
 
 /* ca_file: NULL for the system's certificates. Must stay valid. */
 int http_new(const char *ca_file, Http **ret);
@@ -34,7 +34,7 @@ DEFINE_CLEANUP(Http *, http_free)
 
 /* Returns 0 for any HTTP status, or -ECANCELED if `watch` became readable. http_error() describes the other errors:
  * -EHOSTUNREACH if the request was never sent, -EIO if the server may have received it. */
-int http_call(Http *h, const HttpCall *c, HttpAnswer *ret);
+int http_call(Http *h, const HttpCall *c, HttpResponse *ret);
 const char *http_error(const Http *h);
 
 /* Percent-encodes text for a query or form. Returns false if it does not fit. */

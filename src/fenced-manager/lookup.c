@@ -32,7 +32,7 @@ void engine_describe(Job *j, const Vm *vm) {
 }
 
 static int read_vms(Engine *e, Job *j, Vm **ret, size_t *ret_n) {
-        int r = reply_vms(e->answer.body, e->answer.size, ret, ret_n);
+        int r = reply_vms(e->response.body, e->response.size, ret, ret_n);
 
         if (r < 0)
                 (void) job_fail(j, "The engine's response is not a list of VMs. Check Url= in manager.conf");
@@ -52,7 +52,7 @@ int engine_look(Engine *e, Job *j, const char *uuid, Vm *ret) {
         if (r == 404)
                 return 0;
         if (r >= 0 && r != 200)
-                return engine_refuses(e, j);
+                return engine_fail_http(e, j);
         if (r < 0 || (r = read_vms(e, j, &vms, &n)) < 0)
                 return r;
         if (n != 1 || strcasecmp(vms->id, uuid) != 0) {
@@ -96,7 +96,7 @@ static int each_vm(Engine *e, Job *j, const char *name, int (*take)(Job *j, cons
                         path, sizeof(path), "/vms;case_sensitive=true;max=%d?search=%s", PAGE_SIZE, escaped);
                 r = engine_call(e, j, path, NULL);
                 if (r >= 0 && r != 200)
-                        r = engine_refuses(e, j);
+                        r = engine_fail_http(e, j);
                 if (r < 0 || (r = read_vms(e, j, &vms, &n)) < 0)
                         return r;
                 for (size_t i = 0; r >= 0 && i < n; i++)

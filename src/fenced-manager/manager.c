@@ -32,12 +32,12 @@ static int manager_open(const char *credentials, void **ret) {
 static void ping(Engine *e, Job *j) {
         int r = engine_call(e, j, "", NULL);
 
-        if (r == 200 && reply_is_api(e->answer.body, e->answer.size))
+        if (r == 200 && reply_is_api(e->response.body, e->response.size))
                 j->result.result = WORKER_OK;
         else if (r == 200)
                 (void) job_fail(j, "The response is not from the engine's API. Check Url= in manager.conf");
         else if (r >= 0)
-                (void) engine_refuses(e, j);
+                (void) engine_fail_http(e, j);
 }
 
 static void (*const steps[_WORKER_JOB_MAX])(Engine *e, Job *j) = {

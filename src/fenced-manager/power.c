@@ -47,9 +47,9 @@ static SubmitStatus submit(Engine *e, Job *j, const char *verb) {
         r = engine_call(e, j, path, body);
         if (r < 0)
                 return r == -EIO ? SUBMIT_UNKNOWN : r == -EACCES ? SUBMIT_REJECTED : SUBMIT_RETRY;
-        if (r < 300 && reply_is_accepted(e->answer.body, e->answer.size, why))
+        if (r < 300 && reply_is_accepted(e->response.body, e->response.size, why))
                 return SUBMIT_ACCEPTED;
-        (void) engine_refuses(e, j);
+        (void) engine_fail_http(e, j);
         if (r == 502 || r == 504) /* a proxy gave up waiting for the engine */
                 return SUBMIT_UNKNOWN;
         return r < 300 || r == 409 || r >= 500 ? SUBMIT_RETRY : SUBMIT_REJECTED;
@@ -68,10 +68,10 @@ static bool carry_out(Engine *e, Job *j, const char *verb, VmState wanted, uint6
                 int r;
 
                 if (!late && submitted != SUBMIT_ACCEPTED) {
-                        SubmitStatus answer = submit(e, j, verb);
+                        SubmitStatus response = submit(e, j, verb);
 
-                        if (answer == SUBMIT_REJECTED || answer > submitted)
-                                submitted = answer;
+                        if (response == SUBMIT_REJECTED || response > submitted)
+                                submitted = response;
                         memcpy(why, j->result.message, sizeof(why));
                 }
                 r = engine_look(e, j, j->request.request.uuid, &vm);
@@ -121,7 +121,7 @@ static bool is_meant(const Engine *e, Job *j, const Vm *vm) {
                 return false;
         }
         if (vm_power(vm) == POWER_OFF ||
-                !vm_started_after(vm, e->answer.date, e->received_usec, j->request.request.received_usec))
+                !vm_started_after(vm, e->response.date, e->received_usec, j->request.request.received_usec))
                 return true;
         /* Not "already fenced": it may have resumed from saved memory. */
         job_set_message(
