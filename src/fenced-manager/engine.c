@@ -6,9 +6,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#define SSO     "/ovirt-engine/sso/oauth/token"
-#define API     "/ovirt-engine/api"
-#define OLD_API "/api"
+#define SSO        "/ovirt-engine/sso/oauth/token"
+#define API        "/ovirt-engine/api"
+#define LEGACY_API "/api"
 
 /* An engine that takes longer for one call is considered hung. */
 #define PATIENCE_USEC (20 * USEC_PER_SEC)
@@ -24,7 +24,7 @@ static int call(Engine *e, Job *j, const char *path, const char *const *headers,
                 .body = body,
                 .headers = headers,
                 .token = e->login->token.text[0] ? e->login->token.text : NULL,
-                .user = e->is_old ? e->login->user : NULL,
+                .user = e->is_legacy ? e->login->user : NULL,
                 .password = e->login->password.text,
                 .deadline_usec = j->request.deadline_usec < latest ? j->request.deadline_usec : latest,
                 .watch = j->granted ? -1 : j->fd,
@@ -50,16 +50,16 @@ static int refuse_user(Engine *e, Job *j, const char *why) {
         return -EACCES;
 }
 
-/* A 3.x engine needs basic authentication on each call. Sets e->is_old if this is one. */
-static int try_old_api(Engine *e, Job *j) {
+/* A 3.x engine needs basic authentication on each call. Sets e->is_legacy if this is one. */
+static int try_legacy_api(Engine *e, Job *j) {
         static const char *const headers[] = { "Accept: application/xml", "Version: 3", NULL };
 
-        e->is_old = true;
-        int r = call(e, j, OLD_API, headers, NULL);
+        e->is_legacy = true;
+        int r = call(e, j, LEGACY_API, headers, NULL);
         if (r >= 0 && e->response.status == 401)
                 r = refuse_user(e, j, "Unauthorized");
-        e->is_old =
-                r >= 0 && e->response.status == 200 && reply_is_old_api(e->response.body, e->response.size);
+        e->is_legacy = r >= 0 && e->response.status == 200 &&
+                       reply_is_legacy_api(e->response.body, e->response.size);
         return r;
 }
 
@@ -86,8 +86,8 @@ static int log_in(Engine *e, Job *j) {
                            sizeof(e->login->token.text))) {
                 long status = e->response.status;
 
-                r = try_old_api(e, j);
-                if (r >= 0 && !e->is_old) {
+                r = try_legacy_api(e, j);
+                if (r >= 0 && !e->is_legacy) {
                         (void) job_fail(j,
                                 "The engine returned no token (HTTP status %ld). Check that it is running, and Url= in " MANAGER_CONF,
                                 status);
@@ -104,22 +104,22 @@ int engine_call(Engine *e, Job *j, const char *path, const char *body) {
         audit_id_text(j->request.request.id, id);
         (void) snprintf(correlation, sizeof(correlation), "Correlation-Id: %s", id);
         for (bool again = false;; again = true) {
-                int r = e->login->token.text[0] || e->is_old ? 0 : log_in(e, j);
+                int r = e->login->token.text[0] || e->is_legacy ? 0 : log_in(e, j);
 
                 if (r < 0)
                         return r;
                 const char *const headers[] = { "Accept: application/xml",
-                        e->is_old ? "Version: 3" : "Version: 4",
+                        e->is_legacy ? "Version: 3" : "Version: 4",
                         e->settings.filter ? "Filter: true" : "Filter: false", body ? correlation : NULL,
                         "Content-Type: application/xml", NULL };
-                (void) snprintf(whole, sizeof(whole), "%s%s", e->is_old ? OLD_API : API, path);
+                (void) snprintf(whole, sizeof(whole), "%s%s", e->is_legacy ? LEGACY_API : API, path);
                 r = call(e, j, whole, headers, body);
                 if (r < 0)
                         return r;
                 if (e->response.status != 401)
                         return (int) e->response.status;
                 secret_cleanse(&e->login->token);
-                e->is_old = false;
+                e->is_legacy = false;
                 if (again)
                         return engine_fail_http(e, j);
         }

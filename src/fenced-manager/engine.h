@@ -13,7 +13,7 @@ typedef struct Engine {
         Settings settings;
         Http *http;
         Login *login; /* the login used for the current job */
-        bool is_old; /* RHEV-M or oVirt 3.x: API 3, no tokens */
+        bool is_legacy; /* RHEV-M or oVirt 3.x: API 3, no tokens */
         HttpResponse response; /* of the last call */
         uint64_t received_usec; /* start of the last call, CLOCK_BOOTTIME */
 } Engine;

@@ -42,7 +42,7 @@ static SubmitStatus submit(Engine *e, Job *j, const char *verb) {
         (void) snprintf(body, sizeof(body), "<action><reason>fence-virt, asked by %s</reason></action>",
                 who ? (const char *) who : "");
         xmlFree(who);
-        if (e->is_old) /* API 3 rejects unknown elements */
+        if (e->is_legacy) /* API 3 rejects unknown elements */
                 (void) snprintf(body, sizeof(body), "<action/>");
         r = engine_call(e, j, path, body);
         if (r < 0)

@@ -143,7 +143,7 @@ bool reply_is_api(const char *xml, size_t size) {
 }
 
 /* API 4 has an element <major> instead of the attribute. */
-bool reply_is_old_api(const char *xml, size_t size) {
+bool reply_is_legacy_api(const char *xml, size_t size) {
         _cleanup_(xmlFreeDocp) xmlDoc *doc = parse(xml, size);
         const xmlNode *root = doc ? xmlDocGetRootElement(doc) : NULL;
         xmlNode *version = xml_child(xml_child(root, "product_info"), "version");

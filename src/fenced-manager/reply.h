@@ -41,7 +41,7 @@ int reply_vms(const char *xml, size_t size, Vm **ret, size_t *ret_n);
 bool reply_is_api(const char *xml, size_t size);
 
 /* True for the entry point document of a 3.x engine, which lacks API 4. */
-bool reply_is_old_api(const char *xml, size_t size);
+bool reply_is_legacy_api(const char *xml, size_t size);
 
 /* True for an <action> that has no fault and has not failed; the HTTP status alone does not tell. ret receives the
  * fault's text, or "". */

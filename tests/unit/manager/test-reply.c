@@ -65,7 +65,7 @@ Test(reply, knows_what_each_status_means) {
 Test(reply, knows_the_api_of_an_engine_3) {
         static const struct {
                 const char *xml;
-                bool is_api, is_old;
+                bool is_api, is_legacy;
         } rows[] = {
                 { "<api><product_info><version major='3' minor='6'/></product_info></api>", true, true },
                 { "<api><product_info><version major='4' minor='0'/></product_info></api>", true, false },
@@ -78,7 +78,8 @@ Test(reply, knows_the_api_of_an_engine_3) {
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
                 cr_expect_eq(reply_is_api(rows[i].xml, strlen(rows[i].xml)), rows[i].is_api, "%zu", i);
-                cr_expect_eq(reply_is_old_api(rows[i].xml, strlen(rows[i].xml)), rows[i].is_old, "%zu", i);
+                cr_expect_eq(
+                        reply_is_legacy_api(rows[i].xml, strlen(rows[i].xml)), rows[i].is_legacy, "%zu", i);
         }
 }
 
