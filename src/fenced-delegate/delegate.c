@@ -14,7 +14,7 @@ static void delegate_close(void *state) {
 
 static int delegate_open(const char *credentials, void **ret) {
         Delegate *d = calloc(1, sizeof(*d));
-        int r = d ? map_new(credentials, &d->map, &d->trouble) : -ENOMEM;
+        int r = d ? map_new(credentials, &d->map, &d->conf_error) : -ENOMEM;
 
         if (r < 0 && r != -EBADMSG) {
                 free(d);
@@ -113,8 +113,8 @@ static void delegate_run(void *state, Job *j) {
 
         if (!steps[j->request.kind])
                 (void) job_fail(j, "The delegate backend cannot run jobs of type %u", j->request.kind);
-        else if (d->trouble.path[0])
-                job_refuse(j, &d->trouble);
+        else if (d->conf_error.path[0])
+                job_refuse(j, &d->conf_error);
         else
                 steps[j->request.kind](d, j);
 }

@@ -7,7 +7,7 @@
 #include "serve.h"
 
 typedef struct Delegate {
-        ConfError trouble; /* why the map could not be loaded */
+        ConfError conf_error; /* why the map could not be loaded */
         Map *map;
         /* The last RESOLVE result. A fence request received before that lookup can reuse it. */
         const Machine *seen;

@@ -12,7 +12,7 @@
 #define FENCE_RECORD_DIR "/run/fence-virt-delegate" /* RuntimeDirectory= of the unit */
 #define PROOF            "agent" /* its "status" action reports off */
 
-enum { LOOK_AGAIN_MSEC = 500 };
+enum { POLL_MSEC = 500 };
 
 /* Extra time to verify an action that ran just before the deadline. */
 #define FINISH_USEC (10 * USEC_PER_SEC)
@@ -27,7 +27,7 @@ typedef struct Deed {
 
 /* Runs the action, retrying until the deadline, and trusts only "status" for the outcome. On false the job's result is
  * set. */
-static bool carry_out(const Deed *x, Job *j, const char *verb, PowerState wanted, uint64_t deadline) {
+static bool change_power(const Deed *x, Job *j, const char *verb, PowerState wanted, uint64_t deadline) {
         char why[WORKER_MESSAGE_SIZE] = ""; /* the first failure; the last may be a mere timeout */
         bool done = false;
 
@@ -53,12 +53,12 @@ static bool carry_out(const Deed *x, Job *j, const char *verb, PowerState wanted
                                         x->machine->agent->name, verb, power == POWER_ON ? "on" : "off");
                         return false;
                 }
-                (void) poll(NULL, 0, LOOK_AGAIN_MSEC);
+                (void) poll(NULL, 0, POLL_MSEC);
         }
 }
 
 static bool start_again(void *state, Job *j) {
-        return carry_out(state, j, "on", POWER_ON, now_monotonic() + START_USEC);
+        return change_power(state, j, "on", POWER_ON, now_monotonic() + START_USEC);
 }
 
 /* Serializes operations on a machine, including those whose executor has exited. A request that waits here too long is
@@ -89,9 +89,9 @@ static void act(Delegate *d, Job *j, const Machine *m) {
         x.ran = power == POWER_ON;
         if (d->stuck || job_begin(j) < 0)
                 return;
-        if (on && carry_out(&x, j, "on", POWER_ON, deadline))
+        if (on && change_power(&x, j, "on", POWER_ON, deadline))
                 job_succeed(j, WORKER_ON, PROOF);
-        else if (!on && carry_out(&x, j, "off", POWER_OFF, deadline))
+        else if (!on && change_power(&x, j, "off", POWER_OFF, deadline))
                 fence_record_complete(FENCE_RECORD_DIR, j, true, PROOF, start_again, &x);
         job_record(j);
 }

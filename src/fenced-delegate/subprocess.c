@@ -18,7 +18,7 @@
 /* How long to wait for killed processes. One in uninterruptible disk sleep may take longer. */
 #define DIE_USEC (5 * USEC_PER_SEC)
 /* A dying process may leave children, which must be killed too. */
-enum { LOOK_AGAIN_MSEC = 20 };
+enum { POLL_MSEC = 20 };
 
 /* Rounds up, so that 0 means that the time has passed. */
 static int msec_until(uint64_t usec) {
@@ -58,7 +58,7 @@ static int kill_all(void) {
                 child = kill_children();
                 _cleanup_close_ int pidfd = child > 0 ? pidfd_open(child, 0) : -1;
                 struct pollfd p = { .fd = pidfd, .events = POLLIN };
-                (void) poll(&p, 1, child > 0 && pidfd < 0 ? 0 : LOOK_AGAIN_MSEC);
+                (void) poll(&p, 1, child > 0 && pidfd < 0 ? 0 : POLL_MSEC);
         }
 }
 

@@ -9,7 +9,7 @@
 #include "settings.h"
 
 typedef struct Engine {
-        ConfError trouble; /* why the settings could not be loaded */
+        ConfError conf_error; /* why the settings could not be loaded */
         Settings settings;
         Http *http;
         Login *login; /* the login used for the current job */
@@ -31,7 +31,7 @@ void engine_log_out(Engine *e);
 /* lookup.c */
 
 /* Fetches a VM by UUID. Returns 1, or 0 if the user cannot see it, which does not prove that it does not exist. */
-int engine_look(Engine *e, Job *j, const char *uuid, Vm *ret);
+int engine_get_vm(Engine *e, Job *j, const char *uuid, Vm *ret);
 
 /* RESOLVE and LIST. */
 void engine_resolve(Engine *e, Job *j);

@@ -11,7 +11,7 @@ enum {
         PAGE_SIZE = 100, /* VMs; real engines send up to 20 KB for each */
 };
 
-#define NOTHING_SEEN \
+#define PERMISSION_HINT \
         "Give the user a role of type \"user\" (UserRole) for the machines; an administrator needs Filter=no"
 
 /* A VM that may be running must not be listed as off. */
@@ -39,7 +39,7 @@ static int read_vms(Engine *e, Job *j, Vm **ret, size_t *ret_n) {
         return r;
 }
 
-int engine_look(Engine *e, Job *j, const char *uuid, Vm *ret) {
+int engine_get_vm(Engine *e, Job *j, const char *uuid, Vm *ret) {
         _cleanup_free_ Vm *vms = NULL;
         char path[64];
         size_t n;
@@ -134,7 +134,7 @@ void engine_resolve(Engine *e, Job *j) {
         int r = each_vm(e, j, is_plain(target) ? target : NULL, take_named, &named);
 
         if (r >= 0 && is_uuid)
-                r = engine_look(e, j, target, &vm);
+                r = engine_get_vm(e, j, target, &vm);
         else if (r >= 0) {
                 r = named.found;
                 vm = named.vm;
@@ -143,7 +143,7 @@ void engine_resolve(Engine *e, Job *j) {
                 return;
         if (r == 0) {
                 j->result.result = WORKER_NOT_FOUND;
-                job_set_message(j, "The engine shows no such machine. " NOTHING_SEEN);
+                job_set_message(j, "The engine shows no such machine. " PERMISSION_HINT);
         } else if (is_uuid && named.found && strcmp(named.vm.id, vm.id) != 0) {
                 j->result.result = WORKER_AMBIGUOUS;
                 job_set_message(j, "%s is the UUID of one machine and the name of another", target);
@@ -197,5 +197,5 @@ void engine_list(Engine *e, Job *j) {
         j->result.n_records = n;
         j->result.result = WORKER_OK;
         if (n == 0)
-                job_set_message(j, "The engine shows no machine. " NOTHING_SEEN);
+                job_set_message(j, "The engine shows no machine. " PERMISSION_HINT);
 }

@@ -17,7 +17,7 @@ static void manager_close(void *state) {
 
 static int manager_open(const char *credentials, void **ret) {
         Engine *e = calloc(1, sizeof(*e));
-        int r = e ? settings_read(credentials, &e->settings, &e->trouble) : -ENOMEM;
+        int r = e ? settings_read(credentials, &e->settings, &e->conf_error) : -ENOMEM;
 
         if (r >= 0)
                 r = http_new(e->settings.ca_file, &e->http);
@@ -52,8 +52,8 @@ static void manager_run(void *state, Job *j) {
 
         if (!steps[j->request.kind])
                 (void) job_fail(j, "The oVirt backend cannot run jobs of type %u", j->request.kind);
-        else if (e->trouble.path[0])
-                job_refuse(j, &e->trouble);
+        else if (e->conf_error.path[0])
+                job_refuse(j, &e->conf_error);
         else {
                 e->login = settings_login(&e->settings, j->request.request.group);
                 steps[j->request.kind](e, j);

@@ -12,14 +12,14 @@
 #define PROOF            "engine" /* it reports "down" */
 
 enum {
-        LOOK_AGAIN_MSEC = 200,
-        TRY_AGAIN_MSEC = 1000, /* the engine logs an event for each rejected action */
+        POLL_MSEC = 200,
+        RETRY_MSEC = 1000, /* the engine logs an event for each rejected action */
 };
 
 /* An accepted action may take longer than the requester waits. */
 #define FINISH_USEC (60 * USEC_PER_SEC)
 /* Starting a VM takes longer than this, so a more recent status is still valid. */
-#define OLD_USEC USEC_PER_SEC
+#define STATUS_MAX_AGE_USEC USEC_PER_SEC
 /* Timeout for the start phase of a reboot. */
 #define START_USEC (60 * USEC_PER_SEC)
 
@@ -57,7 +57,7 @@ static SubmitStatus submit(Engine *e, Job *j, const char *verb) {
 
 /* Submits the action until it is accepted or the deadline passes, and polls until the VM is in the wanted state. On
  * false the job's result is set. */
-static bool carry_out(Engine *e, Job *j, const char *verb, VmState wanted, uint64_t deadline) {
+static bool change_power(Engine *e, Job *j, const char *verb, VmState wanted, uint64_t deadline) {
         char why[WORKER_MESSAGE_SIZE] = "Timed out before the engine received the request";
         SubmitStatus submitted = SUBMIT_RETRY;
         Vm vm = {};
@@ -74,7 +74,7 @@ static bool carry_out(Engine *e, Job *j, const char *verb, VmState wanted, uint6
                                 submitted = response;
                         memcpy(why, j->result.message, sizeof(why));
                 }
-                r = engine_look(e, j, j->request.request.uuid, &vm);
+                r = engine_get_vm(e, j, j->request.request.uuid, &vm);
                 if (r > 0 && vm_state(&vm) == wanted)
                         return true;
                 if (r == 0)
@@ -92,17 +92,17 @@ static bool carry_out(Engine *e, Job *j, const char *verb, VmState wanted, uint6
                                         verb, vm.status);
                         return false;
                 }
-                (void) poll(NULL, 0, submitted == SUBMIT_ACCEPTED ? LOOK_AGAIN_MSEC : TRY_AGAIN_MSEC);
+                (void) poll(NULL, 0, submitted == SUBMIT_ACCEPTED ? POLL_MSEC : RETRY_MSEC);
         }
 }
 
 static bool start_again(void *state, Job *j) {
-        return carry_out(state, j, "start", VM_RUNNING, now_monotonic() + START_USEC);
+        return change_power(state, j, "start", VM_RUNNING, now_monotonic() + START_USEC);
 }
 
 /* On false the job's result is set. */
-static bool look(Engine *e, Job *j, Vm *ret) {
-        int r = engine_look(e, j, j->request.request.uuid, ret);
+static bool refresh_vm(Engine *e, Job *j, Vm *ret) {
+        int r = engine_get_vm(e, j, j->request.request.uuid, ret);
 
         if (r == 0) {
                 j->result.result = WORKER_NOT_FOUND;
@@ -115,7 +115,7 @@ static bool look(Engine *e, Job *j, Vm *ret) {
 }
 
 /* True if the request applies to the VM's current instance. Otherwise sets the job's result. */
-static bool is_meant(const Engine *e, Job *j, const Vm *vm) {
+static bool request_applies(const Engine *e, Job *j, const Vm *vm) {
         if (vm_state(vm) == VM_DOWN) {
                 job_succeed(j, WORKER_ALREADY_OFF, PROOF);
                 return false;
@@ -133,13 +133,14 @@ static bool is_meant(const Engine *e, Job *j, const Vm *vm) {
 static void switch_off(Engine *e, Job *j, Vm *vm) {
         uint64_t deadline = j->request.deadline_usec; /* job_begin() changes it */
 
-        if (!is_meant(e, j, vm) || job_begin(j) < 0)
+        if (!request_applies(e, j, vm) || job_begin(j) < 0)
                 return;
         /* Waiting for the grant may have made the status stale. */
-        if (now_boottime() > e->received_usec + OLD_USEC && (!look(e, j, vm) || !is_meant(e, j, vm)))
+        if (now_boottime() > e->received_usec + STATUS_MAX_AGE_USEC &&
+                (!refresh_vm(e, j, vm) || !request_applies(e, j, vm)))
                 return;
         bool ran = vm_power(vm) != POWER_OFF;
-        if (carry_out(e, j, "stop", VM_DOWN, deadline))
+        if (change_power(e, j, "stop", VM_DOWN, deadline))
                 fence_record_complete(FENCE_RECORD_DIR, j, ran, PROOF, start_again, e);
 }
 
@@ -156,9 +157,10 @@ static void switch_on(Engine *e, Job *j, const Vm *vm) {
         if (job_begin(j) < 0)
                 return;
         /* Discard the saved memory, or the VM would resume work that has failed over. */
-        if ((state == VM_SUSPENDED || state == VM_SUSPENDING) && !carry_out(e, j, "stop", VM_DOWN, deadline))
+        if ((state == VM_SUSPENDED || state == VM_SUSPENDING) &&
+                !change_power(e, j, "stop", VM_DOWN, deadline))
                 return;
-        if (carry_out(e, j, "start", VM_RUNNING, deadline))
+        if (change_power(e, j, "start", VM_RUNNING, deadline))
                 job_succeed(j, WORKER_ON, PROOF);
 }
 
@@ -168,7 +170,7 @@ void engine_act(Engine *e, Job *j) {
 
         if (o->action != ACTION_ON && fence_record_satisfies(FENCE_RECORD_DIR, j, PROOF))
                 return;
-        if (!look(e, j, &vm))
+        if (!refresh_vm(e, j, &vm))
                 return;
         if (o->action == ACTION_ON)
                 switch_on(e, j, &vm);
