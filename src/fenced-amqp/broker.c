@@ -21,7 +21,7 @@
 /* Old messages are useless, and a hung host must not fill the broker. */
 #define EXPIRATION_MSEC "30000"
 /* A healthy broker confirms a message within a millisecond. */
-#define SILENCE_USEC (4 * USEC_PER_SEC)
+#define CONFIRM_TIMEOUT_USEC (4 * USEC_PER_SEC)
 
 enum {
         CHANNEL = 1,
@@ -31,7 +31,7 @@ enum {
         FRAME_MAX = 131072,
 };
 
-static const struct timeval patience = { .tv_sec = 3 }, none = {};
+static const struct timeval io_timeout = { .tv_sec = 3 }, none = {};
 
 struct Broker {
         amqp_connection_state_t connection;
@@ -89,7 +89,7 @@ static int open_socket(Broker *b, const Settings *a, struct amqp_connection_info
                 r = amqp_ssl_socket_set_key(s, a->certificate, a->certificate);
         if (r != AMQP_STATUS_OK)
                 return say_status(why, AMQP_CERTIFICATE, r);
-        r = amqp_socket_open_noblock(s, at->host, at->port, &patience);
+        r = amqp_socket_open_noblock(s, at->host, at->port, &io_timeout);
         return r == AMQP_STATUS_OK ? 0 : say_status(why, "the broker cannot be reached", r);
 }
 
@@ -154,8 +154,8 @@ static int set_up(Broker *b, const Settings *a, char *why) {
         if (amqp_parse_url(url, &at) != AMQP_STATUS_OK)
                 return say(why, EINVAL, "invalid broker URL", a->url, strlen(a->url));
         b->connection = amqp_new_connection();
-        if (!b->connection || amqp_set_handshake_timeout(b->connection, &patience) != AMQP_STATUS_OK ||
-                amqp_set_rpc_timeout(b->connection, &patience) != AMQP_STATUS_OK)
+        if (!b->connection || amqp_set_handshake_timeout(b->connection, &io_timeout) != AMQP_STATUS_OK ||
+                amqp_set_rpc_timeout(b->connection, &io_timeout) != AMQP_STATUS_OK)
                 return say(why, ENOMEM, "out of memory", "", 0);
         int r = open_socket(b, a, &at, why);
         if (r >= 0)
@@ -209,8 +209,8 @@ static bool waits(const Broker *b) {
 }
 
 /* librabbitmq sends heartbeats only when it is called. */
-int broker_patience(const Broker *b) {
-        return waits(b) ? (int) (SILENCE_USEC / USEC_PER_MSEC) : HEARTBEAT_SEC * 1000 / 2;
+int broker_poll_timeout(const Broker *b) {
+        return waits(b) ? (int) (CONFIRM_TIMEOUT_USEC / USEC_PER_MSEC) : HEARTBEAT_SEC * 1000 / 2;
 }
 
 bool broker_is_ready(const Broker *b) {
@@ -298,7 +298,7 @@ static int read_news(Broker *b, BrokerNews *ret, char *why) {
         if (r != AMQP_STATUS_TIMEOUT)
                 return say_status(why, "the broker connection was lost", r);
         *ret = (BrokerNews){ .kind = BROKER_QUIET };
-        return waits(b) && now_monotonic() > b->waits_usec + SILENCE_USEC
+        return waits(b) && now_monotonic() > b->waits_usec + CONFIRM_TIMEOUT_USEC
                        ? say(why, ETIMEDOUT,
                                  "the broker accepts no messages: it is hung, or out of memory or disk", "",
                                  0)

@@ -32,7 +32,7 @@ Broker *broker_free(Broker *b);
 
 int broker_fd(const Broker *b);
 /* Milliseconds after which broker_read() must be called even without input. */
-int broker_patience(const Broker *b);
+int broker_poll_timeout(const Broker *b);
 
 /* node: 0 for all hosts. -errno: the connection is lost. */
 int broker_send(Broker *b, uint32_t node, const void *bytes, size_t n);

@@ -205,7 +205,8 @@ static int carry(Carrier *c) {
 
                 if (c->broker && !broker_is_ready(c->broker))
                         fds[0].fd = -1;
-                int n = poll(fds, ELEMENTSOF(fds), c->broker ? broker_patience(c->broker) : pause_now(c));
+                int n = poll(
+                        fds, ELEMENTSOF(fds), c->broker ? broker_poll_timeout(c->broker) : pause_now(c));
                 if (n < 0 && errno != EINTR)
                         return log_error_errno(errno, "poll() failed: %m");
                 int r = n > 0 && fds[0].revents ? listen_to_executor(c) : 1;

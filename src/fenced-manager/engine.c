@@ -11,13 +11,13 @@
 #define LEGACY_API "/api"
 
 /* An engine that takes longer for one call is considered hung. */
-#define PATIENCE_USEC (20 * USEC_PER_SEC)
-#define LOG_OUT_USEC  USEC_PER_SEC
+#define CALL_TIMEOUT_USEC (20 * USEC_PER_SEC)
+#define LOG_OUT_USEC      USEC_PER_SEC
 
 enum { URL_SIZE = 2048 };
 
 static int call(Engine *e, Job *j, const char *path, const char *const *headers, const char *body) {
-        uint64_t latest = now_monotonic() + PATIENCE_USEC;
+        uint64_t latest = now_monotonic() + CALL_TIMEOUT_USEC;
         char url[URL_SIZE];
         HttpCall c = {
                 .url = url,

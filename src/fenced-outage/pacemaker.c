@@ -11,7 +11,7 @@
 #include <time.h>
 
 /* Pacemaker may hang. */
-static const struct timeval patience = { .tv_sec = 6 };
+static const struct timeval io_timeout = { .tv_sec = 6 };
 
 enum { OUTPUT_MAX = 16 * 1024 * 1024 };
 
@@ -91,7 +91,7 @@ size_t pacemaker_parse(const PacemakerOutput *output, const OutageQuery *site, i
 static int call(void) {
         _cleanup_close_ int fd = unix_connect(PACEMAKER_SOCKET_PATH, SOCK_STREAM);
 
-        if (fd >= 0 && setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience)) < 0)
+        if (fd >= 0 && setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &io_timeout, sizeof(io_timeout)) < 0)
                 return -errno;
         return TAKE(fd, -1);
 }
