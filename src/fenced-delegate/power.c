@@ -19,15 +19,16 @@ enum { POLL_MSEC = 500 };
 /* Timeout for the start phase of a reboot. */
 #define START_USEC (60 * USEC_PER_SEC)
 
-typedef struct Deed {
+typedef struct PowerOperation {
         Delegate *delegate;
         const Machine *machine;
         bool ran; /* the agent has just reported it as on */
-} Deed;
+} PowerOperation;
 
 /* Runs the action, retrying until the deadline, and trusts only "status" for the outcome. On false the job's result is
  * set. */
-static bool change_power(const Deed *x, Job *j, const char *verb, PowerState wanted, uint64_t deadline) {
+static bool change_power(
+        const PowerOperation *x, Job *j, const char *verb, PowerState wanted, uint64_t deadline) {
         char why[WORKER_MESSAGE_SIZE] = ""; /* the first failure; the last may be a mere timeout */
         bool done = false;
 
@@ -76,7 +77,7 @@ static int lock(const FenceRequest *o) {
 static void act(Delegate *d, Job *j, const Machine *m) {
         uint64_t deadline = j->request.deadline_usec; /* job_begin() changes it */
         bool on = j->request.request.action == ACTION_ON;
-        Deed x = { .delegate = d, .machine = m };
+        PowerOperation x = { .delegate = d, .machine = m };
 
         if (!on && fence_record_satisfies(FENCE_RECORD_DIR, j, PROOF))
                 return;
@@ -98,10 +99,10 @@ static void act(Delegate *d, Job *j, const Machine *m) {
 
 void delegate_act(Delegate *d, Job *j) {
         const Machine *m = map_find(d->map, j->request.request.uuid);
-        _cleanup_close_ int turn = lock(&j->request.request);
+        _cleanup_close_ int lock_fd = lock(&j->request.request);
 
-        if (turn < 0) {
-                errno = -turn;
+        if (lock_fd < 0) {
+                errno = -lock_fd;
                 (void) job_fail(j, "Cannot lock the domain in " FENCE_RECORD_DIR ": %m");
         } else if (m)
                 act(d, j, m);
