@@ -4,9 +4,9 @@
 
 #include <string.h>
 
-typedef struct Objection {
+typedef struct Forbidden {
         const char *name, *why;
-} Objection;
+} Forbidden;
 
 static const char loop[] = "it would call fence-virt again; use the platform's own agent",
                   no_proof[] = "it does not switch machines off; use a power agent",
@@ -14,7 +14,7 @@ static const char loop[] = "it would call fence-virt again; use the platform's o
                           "it only cuts access to disks and leaves the machine running; use a power agent",
                   engine[] = "use Backend=ovirt, which tells VMs apart and needs no agent";
 
-static const Objection agents[] = {
+static const Forbidden agents[] = {
         { "fence_virt", loop },
         { "fence_virtd", loop },
         { "fence_xvm", loop },
@@ -39,11 +39,11 @@ static const Objection agents[] = {
 };
 
 static const char ours[] = "fence-virt sets this itself; remove the line",
-                  chatty[] = "it writes passwords to logs; remove the line",
+                  leaks_secrets[] = "it writes passwords to logs; remove the line",
                   missing[] = "a machine that is not found may still run; remove the line",
                   network[] = "a machine without a network still writes to its disks; remove the line";
 
-static const Objection options[] = {
+static const Forbidden options[] = {
         { "action", ours },
         { "nodename", ours },
         { "option", ours },
@@ -52,10 +52,10 @@ static const Objection options[] = {
         { "port", ours },
         { "uuid", ours },
         { "separator", ours },
-        { "debug", chatty },
-        { "debug_file", chatty },
-        { "verbose", chatty },
-        { "verbose_level", chatty },
+        { "debug", leaks_secrets },
+        { "debug_file", leaks_secrets },
+        { "verbose", leaks_secrets },
+        { "verbose_level", leaks_secrets },
         { "missing_as_off", missing },
         { "network_fencing", network },
 };
@@ -68,14 +68,14 @@ static bool is_same(const char *a, const char *b) {
         return !*b;
 }
 
-static const char *find(const Objection *list, size_t n, const char *name) {
+static const char *find(const Forbidden *list, size_t n, const char *name) {
         for (size_t i = 0; i < n; i++)
                 if (is_same(name, list[i].name))
                         return list[i].why;
         return NULL;
 }
 
-const char *agent_objection(const char *name) {
+const char *agent_forbidden_reason(const char *name) {
         return find(agents, ELEMENTSOF(agents), name);
 }
 
@@ -83,7 +83,7 @@ bool agent_sees_one_host(const char *name) {
         return strcmp(name, "fence_virsh") == 0 || strcmp(name, "fence_vbox") == 0;
 }
 
-const char *option_objection(const char *name) {
+const char *option_forbidden_reason(const char *name) {
         return find(options, ELEMENTSOF(options), name);
 }
 

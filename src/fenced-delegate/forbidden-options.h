@@ -6,13 +6,13 @@
 #include "base.h"
 
 /* Returns why the agent is forbidden (a static string), or NULL. */
-const char *agent_objection(const char *name);
+const char *agent_forbidden_reason(const char *name);
 
 /* True if the agent queries a single host, so that "off" proves nothing if another host can run the machine. */
 bool agent_sees_one_host(const char *name);
 
 /* Returns why the option is forbidden, or NULL. `name` may end at a '='. */
-const char *option_objection(const char *name);
+const char *option_forbidden_reason(const char *name);
 
 /* True if the option's value is never secret and may be logged. */
 bool option_is_harmless(const char *name);

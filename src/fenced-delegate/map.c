@@ -26,7 +26,7 @@ static int parse_agent(const char *value, void *target, const char **reason) {
         if (strncmp(name, "fence_", 6) != 0 || name[strspn(name, WORD)] ||
                 strlen(name) >= sizeof(m->agents->name))
                 return refuse(reason, "expected a fence agent in " AGENTS_DIR ", such as fence_pve");
-        why = agent_objection(name);
+        why = agent_forbidden_reason(name);
         if (why)
                 return refuse(reason, why);
         if (m->n_agents == AGENTS_MAX)
@@ -49,8 +49,8 @@ static int parse_option(const char *value, void *target, const char **reason) {
 
         if (r >= 0 && (n_name == 0 || strspn(value, "-" WORD "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != n_name))
                 r = refuse(reason, "write Option=NAME=VALUE, with a name from the agent's man page");
-        else if (r >= 0 && option_objection(value))
-                r = refuse(reason, option_objection(value));
+        else if (r >= 0 && option_forbidden_reason(value))
+                r = refuse(reason, option_forbidden_reason(value));
         else if (r >= 0 && used + n + 2 > sizeof(a->options))
                 r = refuse(reason, "the options of this agent are too long");
         else if (r >= 0)
