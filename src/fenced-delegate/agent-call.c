@@ -85,7 +85,7 @@ static void explain(Delegate *d, Job *j, const Agent *a, const char *action, int
 int agent_ask(Delegate *d, Job *j, const Agent *a, const char *action, const char *plug,
         uint64_t deadline_usec, char **ret_output) {
         char path[128], input[OPTIONS_SIZE + 2 * PLUG_SIZE + 64];
-        Run r = { .path = path,
+        Subprocess r = { .path = path,
                 .input = input,
                 .deadline_usec = deadline_usec,
                 .watch = j->granted ? -1 : j->fd };
@@ -94,14 +94,14 @@ int agent_ask(Delegate *d, Job *j, const Agent *a, const char *action, const cha
         (void) snprintf(path, sizeof(path), AGENTS_DIR "%s", a->name);
         (void) snprintf(input, sizeof(input), *plug ? "%saction=%s\nplug=%s\nport=%s\n" : "%saction=%s\n",
                 a->options, action, plug, plug);
-        int status = run(&r);
+        int status = subprocess_run(&r);
         explicit_bzero(input, sizeof(input));
         d->stuck = d->stuck || status == -EDEADLK;
         if (status != 0)
                 explain(d, j, a, action, status, r.errors ? r.errors : (char *) "");
         if (ret_output && status >= 0)
                 *ret_output = TAKE(r.output, NULL);
-        run_done(&r);
+        subprocess_done(&r);
         return status;
 }
 

@@ -16,7 +16,7 @@
 #include <sys/wait.h>
 
 /* How long to wait for killed processes. One in uninterruptible disk sleep may take longer. */
-#define DIE_USEC (5 * USEC_PER_SEC)
+#define KILL_TIMEOUT_USEC (5 * USEC_PER_SEC)
 /* A dying process may leave children, which must be killed too. */
 enum { POLL_MSEC = 20 };
 
@@ -44,7 +44,7 @@ static pid_t kill_children(void) {
 
 /* Kills and reaps until ECHILD proves that no descendant is left. Returns 0 or -EDEADLK. */
 static int kill_all(void) {
-        uint64_t end = now_monotonic() + DIE_USEC;
+        uint64_t end = now_monotonic() + KILL_TIMEOUT_USEC;
 
         for (;;) {
                 pid_t child;
@@ -63,15 +63,15 @@ static int kill_all(void) {
 }
 
 /* fd must be readable, so that this does not block. */
-static int take(int fd, char *text, size_t *n) {
-        ssize_t k = read(fd, text + *n, RUN_OUTPUT_MAX - *n);
+static int read_output(int fd, char *text, size_t *n) {
+        ssize_t k = read(fd, text + *n, SUBPROCESS_OUTPUT_MAX - *n);
 
         *n += k > 0 ? (size_t) k : 0;
-        return *n == RUN_OUTPUT_MAX ? -EFBIG : 0;
+        return *n == SUBPROCESS_OUTPUT_MAX ? -EFBIG : 0;
 }
 
 /* The child inherits only these three descriptors, and has no signals blocked. */
-static int start(const Run *r, int input, int output, int errors, pid_t *ret) {
+static int start(const Subprocess *r, int input, int output, int errors, pid_t *ret) {
         char *const argv[] = { (char *) r->path, NULL };
         posix_spawn_file_actions_t files;
         posix_spawnattr_t how;
@@ -107,7 +107,7 @@ static int start(const Run *r, int input, int output, int errors, pid_t *ret) {
 }
 
 /* Collects the program's output until it exits. Returns 0 or a negative errno. */
-static int attend(const Run *r, int pidfd, int output, int errors) {
+static int wait_for_exit(const Subprocess *r, int pidfd, int output, int errors) {
         struct pollfd p[] = { { .fd = pidfd, .events = POLLIN }, { .fd = r->watch, .events = POLLIN },
                 { .fd = output, .events = POLLIN }, { .fd = errors, .events = POLLIN } };
         char *const texts[] = { r->output, r->errors };
@@ -126,20 +126,20 @@ static int attend(const Run *r, int pidfd, int output, int errors) {
                 ended = p[0].revents;
                 for (size_t i = 0; i < 2; i++)
                         for (struct pollfd *from = &p[2 + i]; from->revents; (void) poll(from, 1, 0))
-                                if (take(from->fd, texts[i], &n[i]) < 0)
+                                if (read_output(from->fd, texts[i], &n[i]) < 0)
                                         return -EFBIG;
         }
         return 0;
 }
 
-static int run_in(const Run *r, int input, const int output[2], const int errors[2]) {
+static int spawn_and_wait(const Subprocess *r, int input, const int output[2], const int errors[2]) {
         pid_t pid;
         int status, e = start(r, input, output[1], errors[1], &pid);
 
         if (e < 0)
                 return e;
         _cleanup_close_ int pidfd = pidfd_open(pid, 0);
-        e = pidfd < 0 ? -errno : attend(r, pidfd, output[0], errors[0]);
+        e = pidfd < 0 ? -errno : wait_for_exit(r, pidfd, output[0], errors[0]);
         /* Get the status before kill_all() reaps the child. */
         if (e == 0 && waitpid(pid, &status, WNOHANG) == pid)
                 e = WIFEXITED(status) ? WEXITSTATUS(status) : -EINTR;
@@ -149,12 +149,12 @@ static int run_in(const Run *r, int input, const int output[2], const int errors
         return killed < 0 ? killed : e;
 }
 
-int run(Run *r) {
+int subprocess_run(Subprocess *r) {
         _cleanup_close_ int input = memfd_create("input", MFD_CLOEXEC);
         int output[2], errors[2] = { -1, -1 };
 
-        r->output = calloc(RUN_OUTPUT_MAX + 1, 1);
-        r->errors = calloc(RUN_OUTPUT_MAX + 1, 1);
+        r->output = calloc(SUBPROCESS_OUTPUT_MAX + 1, 1);
+        r->errors = calloc(SUBPROCESS_OUTPUT_MAX + 1, 1);
         if (!r->output || !r->errors)
                 return -ENOMEM;
         if (input < 0 || prctl(PR_SET_CHILD_SUBREAPER, 1) < 0 || pipe2(output, O_CLOEXEC) < 0)
@@ -163,7 +163,7 @@ int run(Run *r) {
         if (e >= 0 && (lseek(input, 0, SEEK_SET) < 0 || pipe2(errors, O_CLOEXEC) < 0))
                 e = -errno;
         if (e >= 0)
-                e = run_in(r, input, output, errors);
+                e = spawn_and_wait(r, input, output, errors);
         for (size_t i = 0; i < 2; i++) {
                 (void) safe_close(output[i]);
                 (void) safe_close(errors[i]);
@@ -171,7 +171,7 @@ int run(Run *r) {
         return e;
 }
 
-void run_done(Run *r) {
+void subprocess_done(Subprocess *r) {
         char *texts[] = { TAKE(r->output, NULL), TAKE(r->errors, NULL) };
 
         for (size_t i = 0; i < ELEMENTSOF(texts); i++) {

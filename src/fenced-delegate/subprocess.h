@@ -5,23 +5,23 @@
 
 #include "base.h"
 
-enum { RUN_OUTPUT_MAX = 1024 * 1024 }; /* bytes per stream; more is an error */
+enum { SUBPROCESS_OUTPUT_MAX = 1024 * 1024 }; /* bytes per stream; more is an error */
 
-typedef struct Run {
+typedef struct Subprocess {
         const char *path;
         const char *input; /* passed on stdin; contains secrets */
         uint64_t deadline_usec; /* CLOCK_MONOTONIC */
         int watch; /* kills the program when readable; -1: none */
 
-        /* NUL-terminated stdout and stderr; release with run_done(). */
+        /* NUL-terminated stdout and stderr; release with subprocess_done(). */
         char *output, *errors;
-} Run;
+} Subprocess;
 
 /* Returns the exit status, or -ETIMEDOUT, -ECANCELED (`watch`), -EFBIG (too much output), -EINTR (killed by a signal),
  * or the error from starting it.
  *
  * On return no descendant is left, even one that has daemonized. The exception is -EDEADLK: a process cannot be killed,
  * and the caller must exit to ensure that it does nothing more. */
-int run(Run *r);
+int subprocess_run(Subprocess *r);
 
-void run_done(Run *r);
+void subprocess_done(Subprocess *r);
