@@ -8,7 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
-enum { SAYS_OFF = 2 };
+enum { EXIT_STATUS_OFF = 2 };
 
 static void mask(char *text, const char *secret, size_t n) {
         for (char *p = text; n > 0 && (p = memmem(p, strlen(p), secret, n)); p += n)
@@ -82,7 +82,7 @@ static void explain(Delegate *d, Job *j, const Agent *a, const char *action, int
                 j, "%s (%s) exited with %d%s%s", a->name, action, status, *reason ? ": " : "", reason);
 }
 
-int agent_ask(Delegate *d, Job *j, const Agent *a, const char *action, const char *plug,
+int agent_call(Delegate *d, Job *j, const Agent *a, const char *action, const char *plug,
         uint64_t deadline_usec, char **ret_output) {
         char path[128], input[OPTIONS_SIZE + 2 * PLUG_SIZE + 64];
         Subprocess r = { .path = path,
@@ -106,7 +106,7 @@ int agent_ask(Delegate *d, Job *j, const Agent *a, const char *action, const cha
 }
 
 /* Exit status 2 is not enough: an interpreter that cannot read its script also returns it. */
-static bool says_off(char *output) {
+static bool output_is_off(char *output) {
         size_t n = strlen(output);
 
         while (n > 0 && strchr("\r\n ", output[n - 1]))
@@ -115,28 +115,28 @@ static bool says_off(char *output) {
 }
 
 /* Some agents report any machine that they cannot find as off. True if this one does not. */
-static bool knows_machines(Delegate *d, Job *j, const Agent *a, uint64_t deadline_usec) {
-        int status = agent_ask(d, j, a, "status", NOBODY, deadline_usec, NULL);
+static bool detects_missing_machines(Delegate *d, Job *j, const Agent *a, uint64_t deadline_usec) {
+        int status = agent_call(d, j, a, "status", NONEXISTENT_PLUG, deadline_usec, NULL);
 
-        d->in_vain = status == 0 || status == SAYS_OFF;
-        if (d->in_vain)
+        d->unreliable = status == 0 || status == EXIT_STATUS_OFF;
+        if (d->unreliable)
                 job_set_message(j,
                         "%s also reports \"%s\" for a machine that does not exist, so its status proves nothing. "
                         "Check that the command it runs is installed",
                         a->name, status == 0 ? "on" : "off");
-        return status > 0 && !d->in_vain;
+        return status > 0 && !d->unreliable;
 }
 
-PowerState agent_look(Delegate *d, Job *j, const Machine *m, bool ran, uint64_t deadline_usec) {
+PowerState agent_get_power(Delegate *d, Job *j, const Machine *m, bool ran, uint64_t deadline_usec) {
         _cleanup_free_ char *output = NULL;
-        int status = agent_ask(d, j, m->agent, "status", m->plug, deadline_usec, &output);
+        int status = agent_call(d, j, m->agent, "status", m->plug, deadline_usec, &output);
 
-        d->in_vain = false;
+        d->unreliable = false;
         if (status == 0)
                 return POWER_ON;
-        if (status != SAYS_OFF || !says_off(output))
+        if (status != EXIT_STATUS_OFF || !output_is_off(output))
                 return POWER_UNKNOWN;
-        if (!ran && !knows_machines(d, j, m->agent, deadline_usec))
+        if (!ran && !detects_missing_machines(d, j, m->agent, deadline_usec))
                 return POWER_UNKNOWN;
         j->result.message[0] = '\0';
         return POWER_OFF;

@@ -26,7 +26,7 @@ static int delegate_open(const char *credentials, void **ret) {
 
 static void ping(Delegate *d, Job *j) {
         for (const Agent *a = d->map->agents; a < d->map->agents + d->map->n_agents; a++)
-                if (agent_ask(d, j, a, "monitor", "", half_time(j), NULL) != 0) {
+                if (agent_call(d, j, a, "monitor", "", half_time(j), NULL) != 0) {
                         j->result.result = WORKER_UNREACHABLE;
                         return;
                 }
@@ -43,13 +43,13 @@ static void resolve(Delegate *d, Job *j) {
 
         if (!m) {
                 /* Take as long as for a known machine, so that timing does not reveal which ones exist. */
-                (void) agent_ask(d, j, d->map->agents, "status", NOBODY, half_time(j), NULL);
+                (void) agent_call(d, j, d->map->agents, "status", NONEXISTENT_PLUG, half_time(j), NULL);
                 j->result.result = WORKER_NOT_FOUND;
                 job_set_message(j, "Domain is not listed in " DELEGATE_CONF);
                 return;
         }
         d->seen_usec = now_boottime();
-        PowerState power = agent_look(d, j, m, false, half_time(j));
+        PowerState power = agent_get_power(d, j, m, false, half_time(j));
         d->seen = power == POWER_UNKNOWN ? NULL : m;
         d->seen_power = power;
         j->result.result = WORKER_FOUND;
@@ -85,7 +85,7 @@ static void list(Delegate *d, Job *j) {
         }
         for (const Agent *a = map->agents; a < map->agents + map->n_agents; a++) {
                 _cleanup_free_ char *output = NULL;
-                int status = agent_ask(d, j, a, "list-status", "", half_time(j), &output);
+                int status = agent_call(d, j, a, "list-status", "", half_time(j), &output);
 
                 for (const Machine *m = map->machines; m < map->machines + map->n_machines; m++) {
                         if (m->agent != a)

@@ -13,7 +13,7 @@ typedef struct Delegate {
         const Machine *seen;
         uint64_t seen_usec; /* start of that lookup, CLOCK_BOOTTIME */
         PowerState seen_power;
-        bool in_vain; /* the agent's status proves nothing, so do not retry */
+        bool unreliable; /* the agent's status proves nothing, so do not retry */
         bool stuck; /* an agent cannot be killed: exit, and leave it to systemd */
 } Delegate;
 
@@ -22,19 +22,19 @@ typedef struct Delegate {
 extern const Backend backend_delegate;
 
 /* No platform has a machine of this name. */
-#define NOBODY "fence-virt-asks-for-a-machine-that-does-not-exist"
+#define NONEXISTENT_PLUG "fence-virt-asks-for-a-machine-that-does-not-exist"
 
 /* agent-call.c */
 
 /* Runs an agent until it exits, the deadline passes, or the executor disconnects before the job is granted. plug may be
  * "". Returns the exit status (0: success or on, 2: off) or a negative errno, and sets the job's message unless it is
  * 0. ret_output is optional; the caller frees it. */
-int agent_ask(Delegate *d, Job *j, const Agent *a, const char *action, const char *plug,
+int agent_call(Delegate *d, Job *j, const Agent *a, const char *action, const char *plug,
         uint64_t deadline_usec, char **ret_output);
 
 /* Queries the power state. POWER_OFF is proof; POWER_UNKNOWN sets the job's message. ran: the agent has just reported
  * the machine as on. */
-PowerState agent_look(Delegate *d, Job *j, const Machine *m, bool ran, uint64_t deadline_usec);
+PowerState agent_get_power(Delegate *d, Job *j, const Machine *m, bool ran, uint64_t deadline_usec);
 
 /* A deadline halfway to the job's, for calls that must leave time for others. */
 uint64_t half_time(const Job *j);

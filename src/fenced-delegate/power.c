@@ -34,17 +34,17 @@ static bool change_power(
 
         for (;;) {
                 if (!done && now_monotonic() < deadline) {
-                        done = agent_ask(x->delegate, j, x->machine->agent, verb, x->machine->plug, deadline,
-                                       NULL) == 0;
+                        done = agent_call(x->delegate, j, x->machine->agent, verb, x->machine->plug,
+                                       deadline, NULL) == 0;
                         if (!done && !why[0])
                                 memcpy(why, j->result.message, sizeof(why));
                 }
                 PowerState power = x->delegate->stuck ? POWER_UNKNOWN
-                                                      : agent_look(x->delegate, j, x->machine, x->ran,
+                                                      : agent_get_power(x->delegate, j, x->machine, x->ran,
                                                                 deadline + FINISH_USEC);
                 if (power == wanted)
                         return true;
-                if (x->delegate->stuck || x->delegate->in_vain || now_monotonic() >= deadline) {
+                if (x->delegate->stuck || x->delegate->unreliable || now_monotonic() >= deadline) {
                         if (!done)
                                 (void) job_fail(
                                         j, "%s", why[0] ? why : "Timed out before the agent was run");
@@ -82,7 +82,7 @@ static void act(Delegate *d, Job *j, const Machine *m) {
         if (!on && fence_record_satisfies(FENCE_RECORD_DIR, j, PROOF))
                 return;
         bool known = TAKE(d->seen, NULL) == m && !on && d->seen_usec > j->request.request.received_usec;
-        PowerState power = known ? d->seen_power : agent_look(d, j, m, false, half_time(j));
+        PowerState power = known ? d->seen_power : agent_get_power(d, j, m, false, half_time(j));
         if (power == (on ? POWER_ON : POWER_OFF)) {
                 job_succeed(j, on ? WORKER_ALREADY_ON : WORKER_ALREADY_OFF, PROOF);
                 return;
