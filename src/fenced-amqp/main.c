@@ -23,7 +23,7 @@ enum { PAUSE_MIN_MSEC = 500, PAUSE_MAX_MSEC = 4000 };
 /* How long the broker may take to notice that our previous connection was lost. */
 #define NOTICED_USEC (20 * USEC_PER_SEC)
 
-typedef struct Carrier {
+typedef struct Relay {
         int executor;
         Settings settings;
         Broker *broker;
@@ -35,10 +35,10 @@ typedef struct Carrier {
         uint64_t taken_usec; /* since when our name is in use; 0: it is not */
         char why[BROKER_WHY_SIZE]; /* the last logged connection error */
         LinkPacket packet;
-} Carrier;
+} Relay;
 
 /* After an error the executor has missed an event and must reconnect. */
-static int tell(const Carrier *c, LinkKind kind, uint32_t node, const void *message, size_t n) {
+static int notify_executor(const Relay *c, LinkKind kind, uint32_t node, const void *message, size_t n) {
         int r = link_send(c->executor, kind, node, message, n);
 
         return r < 0 ? log_error_errno(r, "Cannot send to the executor: %m") : 0;
@@ -47,7 +47,7 @@ static int tell(const Carrier *c, LinkKind kind, uint32_t node, const void *mess
 /* --- the broker --- */
 
 /* node: 0 for all. A lost connection is detected by the next read. */
-static void send_frame(const Carrier *c, uint32_t node, FrameType kind, const void *message, size_t n) {
+static void send_frame(const Relay *c, uint32_t node, FrameType kind, const void *message, size_t n) {
         const FrameHeader note = { .kind = kind, .node = c->self, .incarnation = c->incarnation };
         uint8_t frame[FRAME_HEADER_SIZE + LINK_MESSAGE_MAX];
 
@@ -57,22 +57,24 @@ static void send_frame(const Carrier *c, uint32_t node, FrameType kind, const vo
         (void) broker_send(c->broker, node, frame, FRAME_HEADER_SIZE + n);
 }
 
-static int send_hello(Carrier *c) {
+static int send_hello(Relay *c) {
         if (getrandom(&c->incarnation, sizeof(c->incarnation), 0) != sizeof(c->incarnation))
                 return log_error_errno(errno, "Cannot get random bytes: %m");
         send_frame(c, 0, FRAME_HELLO, NULL, 0);
         return 0;
 }
 
-static int meet(Carrier *c, const FrameHeader *n) {
-        return peers_meet(&c->peers, n->node, n->incarnation) ? tell(c, LINK_JOINED, n->node, NULL, 0) : 0;
+static int meet(Relay *c, const FrameHeader *n) {
+        return peers_meet(&c->peers, n->node, n->incarnation)
+                       ? notify_executor(c, LINK_JOINED, n->node, NULL, 0)
+                       : 0;
 }
 
-static int lose(Carrier *c, uint32_t node) {
-        return peers_lose(&c->peers, node) ? tell(c, LINK_LEFT, node, NULL, 0) : 0;
+static int lose(Relay *c, uint32_t node) {
+        return peers_lose(&c->peers, node) ? notify_executor(c, LINK_LEFT, node, NULL, 0) : 0;
 }
 
-static int read_note(Carrier *c, const uint8_t *bytes, size_t size) {
+static int read_note(Relay *c, const uint8_t *bytes, size_t size) {
         FrameHeader n;
         int r;
 
@@ -92,7 +94,7 @@ static int read_note(Carrier *c, const uint8_t *bytes, size_t size) {
                         return send_hello(c);
                 return size - FRAME_HEADER_SIZE > LINK_MESSAGE_MAX
                                ? 0
-                               : tell(c, LINK_MESSAGE, n.node, bytes + FRAME_HEADER_SIZE,
+                               : notify_executor(c, LINK_MESSAGE, n.node, bytes + FRAME_HEADER_SIZE,
                                          size - FRAME_HEADER_SIZE);
         default:
                 return 0;
@@ -100,18 +102,18 @@ static int read_note(Carrier *c, const uint8_t *bytes, size_t size) {
 }
 
 /* Reports that no peer is reachable. why: "" if connected, but no peer has been discovered yet. */
-static int say_that_nobody_is_here(Carrier *c, const char *why) {
+static int say_that_nobody_is_here(Relay *c, const char *why) {
         if (strcmp(why, c->why) == 0)
                 return 0;
         if (why[0])
                 log_warning("Guests on other hosts cannot be fenced: %s.", why);
         (void) snprintf(c->why, sizeof(c->why), "%s", why);
         c->peers.n = 0;
-        return tell(c, LINK_LEFT, 0, why, strlen(why));
+        return notify_executor(c, LINK_LEFT, 0, why, strlen(why));
 }
 
 /* A broker with a resource alarm accepts connections but no messages, so wait for its first event. */
-static int settle(Carrier *c) {
+static int settle(Relay *c) {
         if (c->settled)
                 return 0;
         c->settled = true;
@@ -122,7 +124,7 @@ static int settle(Carrier *c) {
 }
 
 /* Processes all pending events. */
-static int listen_to_broker(Carrier *c) {
+static int listen_to_broker(Relay *c) {
         char why[BROKER_WHY_SIZE] = "";
         BrokerNews news;
 
@@ -146,11 +148,11 @@ static int listen_to_broker(Carrier *c) {
 
 /* --- connecting --- */
 
-static void plan_next(Carrier *c) {
+static void plan_next(Relay *c) {
         c->pause_msec = c->pause_msec < PAUSE_MAX_MSEC / 2 ? c->pause_msec * 2 : PAUSE_MAX_MSEC;
 }
 
-static int say_taken(Carrier *c) {
+static int say_taken(Relay *c) {
         uint64_t now = now_monotonic();
         char why[BROKER_WHY_SIZE];
 
@@ -165,7 +167,7 @@ static int say_taken(Carrier *c) {
         return say_that_nobody_is_here(c, why);
 }
 
-static int connect_broker(Carrier *c) {
+static int connect_broker(Relay *c) {
         char why[BROKER_WHY_SIZE] = "";
 
         int r = broker_connect(&c->settings, &c->broker, why);
@@ -177,7 +179,7 @@ static int connect_broker(Carrier *c) {
 }
 
 /* A random delay between half of the back-off and all of it. */
-static int pause_now(const Carrier *c) {
+static int pause_now(const Relay *c) {
         unsigned random = 0;
 
         if (getrandom(&random, sizeof(random), 0) < 0)
@@ -188,7 +190,7 @@ static int pause_now(const Carrier *c) {
 /* --- the executor --- */
 
 /* Returns 0 if the executor has disconnected. Without a broker, its messages are dropped. */
-static int listen_to_executor(Carrier *c) {
+static int listen_to_executor(Relay *c) {
         ssize_t n = link_read(c->executor, &c->packet);
 
         if (n <= 0)
@@ -198,7 +200,7 @@ static int listen_to_executor(Carrier *c) {
         return 1;
 }
 
-static int carry(Carrier *c) {
+static int relay_loop(Relay *c) {
         for (;;) {
                 struct pollfd fds[] = { { .fd = c->executor, .events = POLLIN },
                         { .fd = c->broker ? broker_fd(c->broker) : -1, .events = POLLIN } };
@@ -221,7 +223,7 @@ static int carry(Carrier *c) {
         }
 }
 
-static int run(Carrier *c) {
+static int run(Relay *c) {
         const char *credentials = getenv("CREDENTIALS_DIRECTORY");
         ConfError e = {};
 
@@ -234,11 +236,11 @@ static int run(Carrier *c) {
                 return r;
         }
         c->self = node_number(c->settings.name);
-        r = tell(c, LINK_SELF, c->self, NULL, 0);
+        r = notify_executor(c, LINK_SELF, c->self, NULL, 0);
         if (r >= 0)
                 r = connect_broker(c);
         if (r >= 0)
-                r = carry(c);
+                r = relay_loop(c);
         if (c->broker && r == 0)
                 send_frame(c, 0, FRAME_LEAVE, NULL, 0);
         c->broker = broker_free(c->broker);
@@ -247,7 +249,7 @@ static int run(Carrier *c) {
 }
 
 int main(void) {
-        static Carrier c = { .pause_msec = PAUSE_MIN_MSEC };
+        static Relay c = { .pause_msec = PAUSE_MIN_MSEC };
 
         /* Keep the password out of core dumps: librabbitmq and OpenSSL do not wipe their copies. */
         if (prctl(PR_SET_DUMPABLE, 0) < 0 || signal(SIGPIPE, SIG_IGN) == SIG_ERR)

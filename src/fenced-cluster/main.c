@@ -14,20 +14,20 @@
 
 enum { COROSYNC_MS = 1000, FULL_MS = 5 }; /* retry intervals */
 
-typedef struct Carrier {
+typedef struct Relay {
         int executor;
         cpg_handle_t corosync;
         uint32_t self;
         LinkPacket packet; /* from the executor */
         size_t n_message; /* not sent yet; 0: none */
         bool failed; /* the executor has missed an event */
-} Carrier;
+} Relay;
 
-static void tell(Carrier *c, LinkKind kind, uint32_t node, const void *message, size_t n) {
+static void notify_executor(Relay *c, LinkKind kind, uint32_t node, const void *message, size_t n) {
         c->failed = c->failed || link_send(c->executor, kind, node, message, n) < 0;
 }
 
-static Carrier *carrier_of(cpg_handle_t corosync) {
+static Relay *relay_of(cpg_handle_t corosync) {
         void *c = NULL;
 
         (void) cpg_context_get(corosync, &c);
@@ -37,14 +37,14 @@ static Carrier *carrier_of(cpg_handle_t corosync) {
 /* Each CPG message starts with the destination's node ID. */
 static void on_deliver(cpg_handle_t corosync, const struct cpg_name *group, uint32_t node, uint32_t pid,
         void *message, size_t size) {
-        Carrier *c = carrier_of(corosync);
+        Relay *c = relay_of(corosync);
         uint32_t to;
 
         if (size <= sizeof(to) || size > sizeof(to) + LINK_MESSAGE_MAX)
                 return;
         memcpy(&to, message, sizeof(to));
         if (le32toh(to) == c->self)
-                tell(c, LINK_MESSAGE, node, (char *) message + sizeof(to), size - sizeof(to));
+                notify_executor(c, LINK_MESSAGE, node, (char *) message + sizeof(to), size - sizeof(to));
 }
 
 static bool has_node(const struct cpg_address *list, size_t n, uint32_t node) {
@@ -58,23 +58,23 @@ static bool has_node(const struct cpg_address *list, size_t n, uint32_t node) {
 static void on_change(cpg_handle_t corosync, const struct cpg_name *group, const struct cpg_address *members,
         size_t n_members, const struct cpg_address *left, size_t n_left, const struct cpg_address *joined,
         size_t n_joined) {
-        Carrier *c = carrier_of(corosync);
+        Relay *c = relay_of(corosync);
         bool is_first = has_node(joined, n_joined, c->self);
 
         for (size_t i = 0; i < n_left; i++)
                 if (!has_node(members, n_members, left[i].nodeid))
-                        tell(c, LINK_LEFT, left[i].nodeid, NULL, 0);
+                        notify_executor(c, LINK_LEFT, left[i].nodeid, NULL, 0);
         if (is_first) {
                 joined = members;
                 n_joined = n_members;
         }
         for (size_t i = 0; i < n_joined; i++)
                 if (joined[i].nodeid != c->self)
-                        tell(c, LINK_JOINED, joined[i].nodeid, NULL, 0);
+                        notify_executor(c, LINK_JOINED, joined[i].nodeid, NULL, 0);
 }
 
 /* Returns 0 if the executor disconnects first. */
-static int wait_for_corosync(Carrier *c) {
+static int wait_for_corosync(Relay *c) {
         union {
                 cpg_model_data_t any;
                 cpg_model_v1_data_t v1;
@@ -82,29 +82,29 @@ static int wait_for_corosync(Carrier *c) {
                 .v1 = { .model = CPG_MODEL_V1, .cpg_deliver_fn = on_deliver, .cpg_confchg_fn = on_change }
         };
         struct pollfd executor = { .fd = c->executor };
-        bool told = false;
+        bool logged = false;
         cs_error_t e;
 
         while ((e = cpg_model_initialize(&c->corosync, CPG_MODEL_V1, &model.any, c)) != CS_OK) {
                 if (e ==
                         CS_ERR_ACCESS) /* corosync was down when ExecStartPre= tried to authorize this user */
                         return log_error_errno(EACCES, "corosync denied access to this user, retrying");
-                if (!told)
+                if (!logged)
                         log_warning("corosync is not running. Other hosts cannot be reached.");
-                told = true;
+                logged = true;
                 if (poll(&executor, 1, COROSYNC_MS) > 0)
                         return 0;
         }
         return 1;
 }
 
-static int join(Carrier *c) {
+static int join(Relay *c) {
         static const struct cpg_name group = { .length = 14, .value = "fenced-cluster" };
         cs_error_t e;
 
         if (cpg_local_get(c->corosync, &c->self) != CS_OK)
                 return log_error_errno(EPROTO, "Cannot get the local node ID from corosync");
-        tell(c, LINK_SELF, c->self, NULL, 0);
+        notify_executor(c, LINK_SELF, c->self, NULL, 0);
         while ((e = cpg_join(c->corosync, &group)) == CS_ERR_TRY_AGAIN)
                 (void) poll(NULL, 0, FULL_MS);
         return e == CS_OK ? 1
@@ -113,7 +113,7 @@ static int join(Carrier *c) {
 }
 
 /* Returns 0 if the executor has disconnected. */
-static int read_message(Carrier *c) {
+static int read_message(Relay *c) {
         ssize_t n = link_read(c->executor, &c->packet);
 
         if (n <= 0)
@@ -122,7 +122,7 @@ static int read_message(Carrier *c) {
         return 1;
 }
 
-static int send_message(Carrier *c) {
+static int send_message(Relay *c) {
         uint32_t to = htole32(c->packet.header.node);
         const struct iovec parts[] = { { &to, sizeof(to) }, { c->packet.message, c->n_message } };
 
@@ -135,7 +135,7 @@ static int send_message(Carrier *c) {
                                     EPROTO, "Cannot send a message through corosync (error %d)", (int) e);
 }
 
-static int carry(Carrier *c) {
+static int relay_loop(Relay *c) {
         struct pollfd fds[] = { { .events = POLLIN }, { .fd = c->executor } };
 
         if (cpg_fd_get(c->corosync, &fds[0].fd) != CS_OK)
@@ -159,7 +159,7 @@ static int carry(Carrier *c) {
         }
 }
 
-static int run(Carrier *c) {
+static int run(Relay *c) {
         c->executor = link_accept("fence-virt-cluster.socket");
         if (c->executor < 0)
                 return c->executor;
@@ -168,7 +168,7 @@ static int run(Carrier *c) {
                 r = join(c);
         if (r <= 0)
                 return r;
-        r = carry(c);
+        r = relay_loop(c);
         /* Flush: corosync discards the unread messages of a process that has exited. */
         if (r == 0)
                 (void) cpg_finalize(c->corosync);
@@ -176,7 +176,7 @@ static int run(Carrier *c) {
 }
 
 int main(void) {
-        Carrier c = {};
+        Relay c = {};
 
         return run(&c) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
 }
