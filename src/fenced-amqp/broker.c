@@ -35,7 +35,7 @@ static const struct timeval io_timeout = { .tv_sec = 3 }, none = {};
 
 struct Broker {
         amqp_connection_state_t connection;
-        amqp_message_t message; /* backs the last BrokerNews */
+        amqp_message_t message; /* backs the last BrokerEvent */
         bool has_message, lost;
         uint64_t n_sent, n_confirmed;
         uint64_t waits_usec; /* start of the wait for the next confirmation */
@@ -250,21 +250,21 @@ static int read_message(Broker *b, char *why) {
 }
 
 /* The routing key identifies the unreachable node. */
-static int read_returned(Broker *b, const amqp_basic_return_t *method, BrokerNews *ret, char *why) {
+static int read_returned(Broker *b, const amqp_basic_return_t *method, BrokerEvent *ret, char *why) {
         char key[16] = "";
         unsigned node = 0;
 
         if (method->routing_key.len < sizeof(key))
                 memcpy(key, method->routing_key.bytes, method->routing_key.len);
         if (sscanf(key, "to.%8x", &node) == 1)
-                *ret = (BrokerNews){ .kind = BROKER_RETURNED, .node = node };
+                *ret = (BrokerEvent){ .kind = BROKER_RETURNED, .node = node };
         return read_message(b, why);
 }
 
-static int read_method(Broker *b, const amqp_method_t *m, BrokerNews *ret, char *why) {
+static int read_method(Broker *b, const amqp_method_t *m, BrokerEvent *ret, char *why) {
         int r;
 
-        *ret = (BrokerNews){ .kind = BROKER_OTHER };
+        *ret = (BrokerEvent){ .kind = BROKER_OTHER };
         switch (m->id) {
         case AMQP_BASIC_ACK_METHOD:
                 confirm(b, m->decoded);
@@ -274,7 +274,7 @@ static int read_method(Broker *b, const amqp_method_t *m, BrokerNews *ret, char 
         case AMQP_BASIC_DELIVER_METHOD:
                 r = read_message(b, why);
                 if (r >= 0)
-                        *ret = (BrokerNews){ .kind = BROKER_MESSAGE,
+                        *ret = (BrokerEvent){ .kind = BROKER_MESSAGE,
                                 .bytes = b->message.body.bytes,
                                 .n = b->message.body.len };
                 return r;
@@ -283,7 +283,7 @@ static int read_method(Broker *b, const amqp_method_t *m, BrokerNews *ret, char 
         }
 }
 
-static int read_news(Broker *b, BrokerNews *ret, char *why) {
+static int read_event(Broker *b, BrokerEvent *ret, char *why) {
         amqp_frame_t frame;
 
         if (b->has_message)
@@ -297,7 +297,7 @@ static int read_news(Broker *b, BrokerNews *ret, char *why) {
                                : say(why, EPROTO, "the broker sent an unexpected frame", "", 0);
         if (r != AMQP_STATUS_TIMEOUT)
                 return say_status(why, "the broker connection was lost", r);
-        *ret = (BrokerNews){ .kind = BROKER_QUIET };
+        *ret = (BrokerEvent){ .kind = BROKER_IDLE };
         return waits(b) && now_monotonic() > b->waits_usec + CONFIRM_TIMEOUT_USEC
                        ? say(why, ETIMEDOUT,
                                  "the broker accepts no messages: it is hung, or out of memory or disk", "",
@@ -305,8 +305,8 @@ static int read_news(Broker *b, BrokerNews *ret, char *why) {
                        : 0;
 }
 
-int broker_read(Broker *b, BrokerNews *ret, char why[static BROKER_WHY_SIZE]) {
-        int r = read_news(b, ret, why);
+int broker_read(Broker *b, BrokerEvent *ret, char why[static BROKER_WHY_SIZE]) {
+        int r = read_event(b, ret, why);
 
         b->lost = r < 0;
         return r;

@@ -8,19 +8,19 @@
 
 typedef struct Broker Broker;
 
-typedef enum BrokerNewsKind {
-        BROKER_QUIET,
+typedef enum BrokerEventKind {
+        BROKER_IDLE,
         BROKER_MESSAGE, /* for this host */
         BROKER_RETURNED, /* a sent message was unroutable */
         BROKER_OTHER, /* call broker_read() again */
-} BrokerNewsKind;
+} BrokerEventKind;
 
-typedef struct BrokerNews {
-        BrokerNewsKind kind;
+typedef struct BrokerEvent {
+        BrokerEventKind kind;
         uint32_t node; /* RETURNED: the unreachable node */
         const uint8_t *bytes; /* MESSAGE; valid until the next call */
         size_t n;
-} BrokerNews;
+} BrokerEvent;
 
 enum { BROKER_WHY_SIZE = 200 };
 
@@ -37,6 +37,6 @@ int broker_poll_timeout(const Broker *b);
 /* node: 0 for all hosts. -errno: the connection is lost. */
 int broker_send(Broker *b, uint32_t node, const void *bytes, size_t n);
 /* Does not block. -errno: the connection is lost, or the broker has stopped confirming messages; see `why`. */
-int broker_read(Broker *b, BrokerNews *ret, char why[static BROKER_WHY_SIZE]);
+int broker_read(Broker *b, BrokerEvent *ret, char why[static BROKER_WHY_SIZE]);
 /* False while too many messages are unconfirmed; call broker_read() then. */
 bool broker_is_ready(const Broker *b);

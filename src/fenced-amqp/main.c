@@ -124,23 +124,23 @@ static int settle(Relay *c) {
 }
 
 /* Processes all pending events. */
-static int listen_to_broker(Relay *c) {
+static int process_broker(Relay *c) {
         char why[BROKER_WHY_SIZE] = "";
-        BrokerNews news;
+        BrokerEvent event;
 
         for (;;) {
-                int r = broker_read(c->broker, &news, why);
+                int r = broker_read(c->broker, &event, why);
                 if (r < 0) {
                         c->broker = broker_free(c->broker);
                         return say_that_nobody_is_here(c, why);
                 }
-                if (news.kind == BROKER_QUIET)
+                if (event.kind == BROKER_IDLE)
                         return 0;
                 r = settle(c);
-                if (r >= 0 && news.kind == BROKER_MESSAGE)
-                        r = read_note(c, news.bytes, news.n);
-                else if (r >= 0 && news.kind == BROKER_RETURNED)
-                        r = lose(c, news.node);
+                if (r >= 0 && event.kind == BROKER_MESSAGE)
+                        r = read_note(c, event.bytes, event.n);
+                else if (r >= 0 && event.kind == BROKER_RETURNED)
+                        r = lose(c, event.node);
                 if (r < 0)
                         return r;
         }
@@ -190,7 +190,7 @@ static int pause_now(const Relay *c) {
 /* --- the executor --- */
 
 /* Returns 0 if the executor has disconnected. Without a broker, its messages are dropped. */
-static int listen_to_executor(Relay *c) {
+static int process_executor(Relay *c) {
         ssize_t n = link_read(c->executor, &c->packet);
 
         if (n <= 0)
@@ -211,11 +211,11 @@ static int relay_loop(Relay *c) {
                         fds, ELEMENTSOF(fds), c->broker ? broker_poll_timeout(c->broker) : pause_now(c));
                 if (n < 0 && errno != EINTR)
                         return log_error_errno(errno, "poll() failed: %m");
-                int r = n > 0 && fds[0].revents ? listen_to_executor(c) : 1;
+                int r = n > 0 && fds[0].revents ? process_executor(c) : 1;
                 if (r <= 0)
                         return r;
                 if (c->broker)
-                        r = listen_to_broker(c);
+                        r = process_broker(c);
                 else if (n == 0)
                         r = connect_broker(c);
                 if (r < 0)
