@@ -38,39 +38,41 @@ struct Broker {
         amqp_message_t message; /* backs the last BrokerEvent */
         bool has_message, lost;
         uint64_t n_sent, n_confirmed;
-        uint64_t waits_usec; /* start of the wait for the next confirmation */
+        uint64_t unconfirmed_usec; /* start of the wait for the next confirmation */
 };
 
 /* --- errors --- */
 
-static int say(char *why, int error, const char *what, const char *reason, size_t n) {
+static int set_error(char *why, int error, const char *what, const char *reason, size_t n) {
         (void) snprintf(why, BROKER_WHY_SIZE, "%s%s%.*s", what, n > 0 ? ": " : "", (int) n, reason);
         return -error;
 }
 
-static int say_status(char *why, const char *what, int status) {
+static int set_status_error(char *why, const char *what, int status) {
         const char *reason = amqp_error_string2(status);
 
-        return say(why, ENOTCONN, what, reason, strlen(reason));
+        return set_error(why, ENOTCONN, what, reason, strlen(reason));
 }
 
 /* Reports the reply text of channel.close or connection.close. */
-static int say_closed(char *why, const char *what, const amqp_method_t *m) {
+static int set_close_error(char *why, const char *what, const amqp_method_t *m) {
         const amqp_channel_close_t *channel = m->decoded;
         const amqp_connection_close_t *connection = m->decoded;
         bool is_channel = m->id == AMQP_CHANNEL_CLOSE_METHOD;
 
         if (!is_channel && m->id != AMQP_CONNECTION_CLOSE_METHOD)
-                return say(why, ENOTCONN, what, "", 0);
+                return set_error(why, ENOTCONN, what, "", 0);
         const amqp_bytes_t *text = is_channel ? &channel->reply_text : &connection->reply_text;
-        return say(why, is_channel && channel->reply_code == AMQP_RESOURCE_LOCKED ? EADDRINUSE : ENOTCONN,
-                what, text->bytes, text->len);
+        return set_error(why,
+                is_channel && channel->reply_code == AMQP_RESOURCE_LOCKED ? EADDRINUSE : ENOTCONN, what,
+                text->bytes, text->len);
 }
 
 static int check(char *why, const char *what, amqp_rpc_reply_t r) {
-        return r.reply_type == AMQP_RESPONSE_NORMAL             ? 0
-               : r.reply_type == AMQP_RESPONSE_SERVER_EXCEPTION ? say_closed(why, what, &r.reply)
-                                                                : say_status(why, what, r.library_error);
+        return r.reply_type == AMQP_RESPONSE_NORMAL ? 0
+               : r.reply_type == AMQP_RESPONSE_SERVER_EXCEPTION
+                       ? set_close_error(why, what, &r.reply)
+                       : set_status_error(why, what, r.library_error);
 }
 
 /* --- connecting --- */
@@ -79,18 +81,18 @@ static int open_socket(Broker *b, const Settings *a, struct amqp_connection_info
         amqp_socket_t *s = amqp_ssl_socket_new(b->connection);
 
         if (!s)
-                return say(why, ENOMEM, "out of memory", "", 0);
+                return set_error(why, ENOMEM, "out of memory", "", 0);
         int r = amqp_ssl_socket_set_ssl_versions(s, AMQP_TLSv1_2, AMQP_TLSvLATEST);
         if (r == AMQP_STATUS_OK)
                 r = amqp_ssl_socket_set_cacert(s, a->ca_file);
         if (r != AMQP_STATUS_OK)
-                return say_status(why, a->ca_file, r);
+                return set_status_error(why, a->ca_file, r);
         if (a->certificate[0])
                 r = amqp_ssl_socket_set_key(s, a->certificate, a->certificate);
         if (r != AMQP_STATUS_OK)
-                return say_status(why, AMQP_CERTIFICATE, r);
+                return set_status_error(why, AMQP_CERTIFICATE, r);
         r = amqp_socket_open_noblock(s, at->host, at->port, &io_timeout);
-        return r == AMQP_STATUS_OK ? 0 : say_status(why, "the broker cannot be reached", r);
+        return r == AMQP_STATUS_OK ? 0 : set_status_error(why, "the broker cannot be reached", r);
 }
 
 static int log_in(Broker *b, const Settings *a, const struct amqp_connection_info *at, char *why) {
@@ -152,11 +154,11 @@ static int set_up(Broker *b, const Settings *a, char *why) {
 
         (void) snprintf(url, sizeof(url), "%s", a->url);
         if (amqp_parse_url(url, &at) != AMQP_STATUS_OK)
-                return say(why, EINVAL, "invalid broker URL", a->url, strlen(a->url));
+                return set_error(why, EINVAL, "invalid broker URL", a->url, strlen(a->url));
         b->connection = amqp_new_connection();
         if (!b->connection || amqp_set_handshake_timeout(b->connection, &io_timeout) != AMQP_STATUS_OK ||
                 amqp_set_rpc_timeout(b->connection, &io_timeout) != AMQP_STATUS_OK)
-                return say(why, ENOMEM, "out of memory", "", 0);
+                return set_error(why, ENOMEM, "out of memory", "", 0);
         int r = open_socket(b, a, &at, why);
         if (r >= 0)
                 r = log_in(b, a, &at, why);
@@ -189,7 +191,7 @@ Broker *broker_free(Broker *b) {
 int broker_connect(const Settings *a, Broker **ret, char why[static BROKER_WHY_SIZE]) {
         Broker *b = calloc(1, sizeof(*b));
 
-        int r = b ? set_up(b, a, why) : say(why, ENOMEM, "out of memory", "", 0);
+        int r = b ? set_up(b, a, why) : set_error(why, ENOMEM, "out of memory", "", 0);
         if (r < 0 && b) {
                 b->lost = true;
                 broker_free(b);
@@ -204,13 +206,13 @@ int broker_fd(const Broker *b) {
         return amqp_get_sockfd(b->connection);
 }
 
-static bool waits(const Broker *b) {
+static bool has_unconfirmed(const Broker *b) {
         return b->n_sent > b->n_confirmed;
 }
 
 /* librabbitmq sends heartbeats only when it is called. */
 int broker_poll_timeout(const Broker *b) {
-        return waits(b) ? (int) (CONFIRM_TIMEOUT_USEC / USEC_PER_MSEC) : HEARTBEAT_SEC * 1000 / 2;
+        return has_unconfirmed(b) ? (int) (CONFIRM_TIMEOUT_USEC / USEC_PER_MSEC) : HEARTBEAT_SEC * 1000 / 2;
 }
 
 bool broker_is_ready(const Broker *b) {
@@ -227,8 +229,8 @@ int broker_send(Broker *b, uint32_t node, const void *bytes, size_t n) {
         write_key(node, key);
         int r = amqp_basic_publish(b->connection, CHANNEL, text(EXCHANGE), text(key), true, false,
                 &properties, (amqp_bytes_t){ .len = n, .bytes = (void *) bytes });
-        if (!waits(b))
-                b->waits_usec = now_monotonic();
+        if (!has_unconfirmed(b))
+                b->unconfirmed_usec = now_monotonic();
         b->n_sent++;
         return r == AMQP_STATUS_OK ? 0 : -ENOTCONN;
 }
@@ -237,7 +239,7 @@ static void confirm(Broker *b, const amqp_basic_ack_t *ack) {
         /* Confirmations may be out of order, but the earlier ones then follow at once. */
         if (ack->delivery_tag > b->n_confirmed && ack->delivery_tag <= b->n_sent)
                 b->n_confirmed = ack->delivery_tag;
-        b->waits_usec = now_monotonic();
+        b->unconfirmed_usec = now_monotonic();
 }
 
 /* Reads the content that follows basic.deliver or basic.return. */
@@ -279,7 +281,7 @@ static int read_method(Broker *b, const amqp_method_t *m, BrokerEvent *ret, char
                                 .n = b->message.body.len };
                 return r;
         default:
-                return say_closed(why, "the broker closed the connection", m);
+                return set_close_error(why, "the broker closed the connection", m);
         }
 }
 
@@ -294,12 +296,12 @@ static int read_event(Broker *b, BrokerEvent *ret, char *why) {
         if (r == AMQP_STATUS_OK)
                 return frame.frame_type == AMQP_FRAME_METHOD
                                ? read_method(b, &frame.payload.method, ret, why)
-                               : say(why, EPROTO, "the broker sent an unexpected frame", "", 0);
+                               : set_error(why, EPROTO, "the broker sent an unexpected frame", "", 0);
         if (r != AMQP_STATUS_TIMEOUT)
-                return say_status(why, "the broker connection was lost", r);
+                return set_status_error(why, "the broker connection was lost", r);
         *ret = (BrokerEvent){ .kind = BROKER_IDLE };
-        return waits(b) && now_monotonic() > b->waits_usec + CONFIRM_TIMEOUT_USEC
-                       ? say(why, ETIMEDOUT,
+        return has_unconfirmed(b) && now_monotonic() > b->unconfirmed_usec + CONFIRM_TIMEOUT_USEC
+                       ? set_error(why, ETIMEDOUT,
                                  "the broker accepts no messages: it is hung, or out of memory or disk", "",
                                  0)
                        : 0;

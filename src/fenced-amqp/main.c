@@ -19,20 +19,20 @@
 #include <sys/random.h>
 
 /* Reconnect back-off. It is randomized, because all hosts lose the broker at the same moment. */
-enum { PAUSE_MIN_MSEC = 500, PAUSE_MAX_MSEC = 4000 };
+enum { BACKOFF_MIN_MSEC = 500, BACKOFF_MAX_MSEC = 4000 };
 /* How long the broker may take to notice that our previous connection was lost. */
-#define NOTICED_USEC (20 * USEC_PER_SEC)
+#define CONFLICT_GRACE_USEC (20 * USEC_PER_SEC)
 
 typedef struct Relay {
         int executor;
         Settings settings;
         Broker *broker;
-        bool settled; /* the broker has accepted a message */
+        bool established; /* the broker has accepted a message */
         uint32_t self;
         uint64_t incarnation; /* see FrameHeader */
         Peers peers;
-        unsigned pause_msec;
-        uint64_t taken_usec; /* since when our name is in use; 0: it is not */
+        unsigned backoff_msec;
+        uint64_t conflict_usec; /* since when our name is in use; 0: it is not */
         char why[BROKER_WHY_SIZE]; /* the last logged connection error */
         LinkPacket packet;
 } Relay;
@@ -102,7 +102,7 @@ static int read_note(Relay *c, const uint8_t *bytes, size_t size) {
 }
 
 /* Reports that no peer is reachable. why: "" if connected, but no peer has been discovered yet. */
-static int say_that_nobody_is_here(Relay *c, const char *why) {
+static int report_no_peers(Relay *c, const char *why) {
         if (strcmp(why, c->why) == 0)
                 return 0;
         if (why[0])
@@ -113,14 +113,14 @@ static int say_that_nobody_is_here(Relay *c, const char *why) {
 }
 
 /* A broker with a resource alarm accepts connections but no messages, so wait for its first event. */
-static int settle(Relay *c) {
-        if (c->settled)
+static int mark_established(Relay *c) {
+        if (c->established)
                 return 0;
-        c->settled = true;
-        c->taken_usec = 0;
-        c->pause_msec = PAUSE_MIN_MSEC;
+        c->established = true;
+        c->conflict_usec = 0;
+        c->backoff_msec = BACKOFF_MIN_MSEC;
         log_info("Connected to %s as %s, node %u.", c->settings.url, c->settings.name, c->self);
-        return say_that_nobody_is_here(c, "");
+        return report_no_peers(c, "");
 }
 
 /* Processes all pending events. */
@@ -132,11 +132,11 @@ static int process_broker(Relay *c) {
                 int r = broker_read(c->broker, &event, why);
                 if (r < 0) {
                         c->broker = broker_free(c->broker);
-                        return say_that_nobody_is_here(c, why);
+                        return report_no_peers(c, why);
                 }
                 if (event.kind == BROKER_IDLE)
                         return 0;
-                r = settle(c);
+                r = mark_established(c);
                 if (r >= 0 && event.kind == BROKER_MESSAGE)
                         r = read_note(c, event.bytes, event.n);
                 else if (r >= 0 && event.kind == BROKER_RETURNED)
@@ -148,43 +148,43 @@ static int process_broker(Relay *c) {
 
 /* --- connecting --- */
 
-static void plan_next(Relay *c) {
-        c->pause_msec = c->pause_msec < PAUSE_MAX_MSEC / 2 ? c->pause_msec * 2 : PAUSE_MAX_MSEC;
+static void increase_backoff(Relay *c) {
+        c->backoff_msec = c->backoff_msec < BACKOFF_MAX_MSEC / 2 ? c->backoff_msec * 2 : BACKOFF_MAX_MSEC;
 }
 
-static int say_taken(Relay *c) {
+static int report_name_conflict(Relay *c) {
         uint64_t now = now_monotonic();
         char why[BROKER_WHY_SIZE];
 
-        if (c->taken_usec == 0)
-                c->taken_usec = now;
-        c->pause_msec = PAUSE_MIN_MSEC;
-        if (now < c->taken_usec + NOTICED_USEC)
+        if (c->conflict_usec == 0)
+                c->conflict_usec = now;
+        c->backoff_msec = BACKOFF_MIN_MSEC;
+        if (now < c->conflict_usec + CONFLICT_GRACE_USEC)
                 return 0;
         (void) snprintf(why, sizeof(why),
                 "another host on the broker is named %.64s. Set a different Name= in " AMQP_CONF,
                 c->settings.name);
-        return say_that_nobody_is_here(c, why);
+        return report_no_peers(c, why);
 }
 
 static int connect_broker(Relay *c) {
         char why[BROKER_WHY_SIZE] = "";
 
         int r = broker_connect(&c->settings, &c->broker, why);
-        plan_next(c);
-        c->settled = false;
+        increase_backoff(c);
+        c->established = false;
         if (r >= 0)
                 return send_hello(c);
-        return r == -EADDRINUSE ? say_taken(c) : say_that_nobody_is_here(c, why);
+        return r == -EADDRINUSE ? report_name_conflict(c) : report_no_peers(c, why);
 }
 
 /* A random delay between half of the back-off and all of it. */
-static int pause_now(const Relay *c) {
+static int jittered_backoff(const Relay *c) {
         unsigned random = 0;
 
         if (getrandom(&random, sizeof(random), 0) < 0)
                 random = 0;
-        return (int) (c->pause_msec / 2 + random % (c->pause_msec / 2 + 1));
+        return (int) (c->backoff_msec / 2 + random % (c->backoff_msec / 2 + 1));
 }
 
 /* --- the executor --- */
@@ -207,8 +207,8 @@ static int relay_loop(Relay *c) {
 
                 if (c->broker && !broker_is_ready(c->broker))
                         fds[0].fd = -1;
-                int n = poll(
-                        fds, ELEMENTSOF(fds), c->broker ? broker_poll_timeout(c->broker) : pause_now(c));
+                int n = poll(fds, ELEMENTSOF(fds),
+                        c->broker ? broker_poll_timeout(c->broker) : jittered_backoff(c));
                 if (n < 0 && errno != EINTR)
                         return log_error_errno(errno, "poll() failed: %m");
                 int r = n > 0 && fds[0].revents ? process_executor(c) : 1;
@@ -249,7 +249,7 @@ static int run(Relay *c) {
 }
 
 int main(void) {
-        static Relay c = { .pause_msec = PAUSE_MIN_MSEC };
+        static Relay c = { .backoff_msec = BACKOFF_MIN_MSEC };
 
         /* Keep the password out of core dumps: librabbitmq and OpenSSL do not wipe their copies. */
         if (prctl(PR_SET_DUMPABLE, 0) < 0 || signal(SIGPIPE, SIG_IGN) == SIG_ERR)
