@@ -3,7 +3,7 @@
 #include "fence-history.h"
 
 /* How long corosync may take to notice a power cut. A node that remains a member longer was not powered off. */
-#define NOTICED_USEC (30 * USEC_PER_SEC)
+#define DETECTION_USEC (30 * USEC_PER_SEC)
 
 static const NodeHistory *find(const FenceHistory *o, uint32_t node) {
         for (size_t i = 0; i < o->n; i++)
@@ -78,7 +78,7 @@ bool history_hear(FenceHistory *o, const Fencing *f, uint64_t now_usec) {
         }
         h->off = h->settled && !h->is_member && f->off &&
                  (f->last_sec > h->old_sec || (f->last_sec == h->old_sec && f->n > h->n_old)) &&
-                 now_usec + NOTICED_USEC >= h->left_usec + f->ago_usec;
+                 now_usec + DETECTION_USEC >= h->left_usec + f->ago_usec;
         h->left_in_peace = f->off && !f->pending;
         return h->off;
 }

@@ -18,18 +18,18 @@
 
 #define STATE_PATH "/run/fence-virt-outage/state"
 /* Pacemaker's poll interval is a tenth of the time since the last membership change, within these limits. */
-#define ASK_LEAST_USEC USEC_PER_SEC
-#define ASK_MOST_USEC  (60 * USEC_PER_SEC)
+#define POLL_MIN_USEC USEC_PER_SEC
+#define POLL_MAX_USEC (60 * USEC_PER_SEC)
 
 typedef struct Watch {
         sd_event *event;
         quorum_handle_t corosync;
         State state;
         bool is_first; /* no membership received yet */
-        sd_event_source *corosync_io, *ask;
-        int pacemaker; /* see pacemaker_ask() */
-        uint64_t asked_usec; /* time of the last poll */
-        const char *trouble; /* why the last poll was unusable, or NULL */
+        sd_event_source *corosync_io, *poll_timer;
+        int pacemaker; /* see pacemaker_query() */
+        uint64_t polled_usec; /* time of the last poll */
+        const char *poll_error; /* why the last poll was unusable, or NULL */
         Fencing nodes[HISTORY_NODES_MAX]; /* of the last poll */
         size_t n_nodes;
         OutageQuery site; /* the last query */
@@ -50,7 +50,7 @@ static void make_reply(const Watch *w, uint64_t serial, OutageReply *ret) {
                         ret->nodes[i].kind = OUTAGE_MEMBER;
                 else if (history_is_off(history, node))
                         ret->nodes[i].kind = OUTAGE_FENCED;
-                else if (history_is_pending(history, node) && !w->trouble)
+                else if (history_is_pending(history, node) && !w->poll_error)
                         ret->nodes[i].kind = OUTAGE_PENDING;
                 for (size_t k = 0; k < w->n_nodes; k++)
                         if (w->nodes[k].node == node)
@@ -70,37 +70,37 @@ static void notify(Watch *w) {
 
 /* --- Pacemaker --- */
 
-static void plan_to_ask(Watch *w) {
+static void schedule_poll(Watch *w) {
         uint64_t pause = (now_boottime() - w->state.history.changed_usec) / 10;
 
-        pause = pause < ASK_LEAST_USEC ? ASK_LEAST_USEC : pause > ASK_MOST_USEC ? ASK_MOST_USEC : pause;
+        pause = pause < POLL_MIN_USEC ? POLL_MIN_USEC : pause > POLL_MAX_USEC ? POLL_MAX_USEC : pause;
         /* Even with all nodes up, the fence devices are checked, to warn early. */
         (void) sd_event_source_set_time_relative(
-                w->ask, history_wants_to_hear(&w->state.history) ? pause : ASK_MOST_USEC);
-        (void) sd_event_source_set_enabled(w->ask, SD_EVENT_ONESHOT);
+                w->poll_timer, history_wants_to_hear(&w->state.history) ? pause : POLL_MAX_USEC);
+        (void) sd_event_source_set_enabled(w->poll_timer, SD_EVENT_ONESHOT);
 }
 
-static void ask_pacemaker(Watch *w) {
-        const char *trouble;
+static void poll_pacemaker(Watch *w) {
+        const char *poll_error;
 
         /* No event is evaluated before the executor has sent the site's power agents. */
         if (w->site.serial == 0 || !w->state.history.quorate)
                 return;
-        w->n_nodes = pacemaker_ask(&w->pacemaker, &w->site, w->nodes, ELEMENTSOF(w->nodes), &trouble);
-        if (trouble && trouble != w->trouble)
-                log_notice("A lost host must be confirmed manually: %s.", trouble);
-        w->trouble = trouble;
+        w->n_nodes = pacemaker_query(&w->pacemaker, &w->site, w->nodes, ELEMENTSOF(w->nodes), &poll_error);
+        if (poll_error && poll_error != w->poll_error)
+                log_notice("A lost host must be confirmed manually: %s.", poll_error);
+        w->poll_error = poll_error;
         for (size_t i = 0; i < w->n_nodes; i++)
                 if (history_hear(&w->state.history, &w->nodes[i], now_boottime()))
                         log_notice("Node %u was switched off by Pacemaker.", w->nodes[i].node);
         state_save(STATE_PATH, &w->state);
-        w->asked_usec = now_boottime();
-        plan_to_ask(w);
+        w->polled_usec = now_boottime();
+        schedule_poll(w);
         notify(w);
 }
 
-static int on_ask(sd_event_source *s, uint64_t usec, void *userdata) {
-        ask_pacemaker(userdata);
+static int on_poll_timer(sd_event_source *s, uint64_t usec, void *userdata) {
+        poll_pacemaker(userdata);
         return 0;
 }
 
@@ -131,12 +131,12 @@ static void on_members(quorum_handle_t corosync, uint32_t quorate, struct quorum
         history_see(&w->state.history, members, n, quorate, now_boottime());
 
         state_save(STATE_PATH, &w->state);
-        plan_to_ask(w);
+        schedule_poll(w);
         notify(w);
 }
 
 /* Dispatches all pending corosync events. Exits the event loop if corosync is gone. */
-static int look(Watch *w) {
+static int dispatch_corosync(Watch *w) {
         int quorate;
 
         if (quorum_getquorate(w->corosync, &quorate) == CS_OK &&
@@ -147,7 +147,7 @@ static int look(Watch *w) {
 }
 
 static int on_corosync(sd_event_source *s, int fd, uint32_t events, void *userdata) {
-        return look(userdata);
+        return dispatch_corosync(userdata);
 }
 
 static int connect_corosync(Watch *w) {
@@ -167,7 +167,7 @@ static int connect_corosync(Watch *w) {
         if (type != QUORUM_SET)
                 return log_error_errno(EOPNOTSUPP,
                         "corosync.conf has no quorum provider, so hosts cannot be confirmed as down");
-        int r = look(w);
+        int r = dispatch_corosync(w);
         return r < 0 ? r : sd_event_add_io(w->event, &w->corosync_io, fd, EPOLLIN, on_corosync, w);
 }
 
@@ -183,9 +183,9 @@ static int on_query(int fd, void *userdata) {
                 return r;
         q.power_agents[sizeof(q.power_agents) - 1] = '\0';
         bool due = w->site.serial == 0 || strcmp(q.power_agents, w->site.power_agents) != 0 ||
-                   (q.urgent && now_boottime() > w->asked_usec + ASK_LEAST_USEC);
+                   (q.urgent && now_boottime() > w->polled_usec + POLL_MIN_USEC);
         w->site = q;
-        r = look(w);
+        r = dispatch_corosync(w);
         if (r < 0)
                 return r;
         if (q.shutdown_ring > 0) {
@@ -194,8 +194,8 @@ static int on_query(int fd, void *userdata) {
         }
         /* After the reply, because Pacemaker may be slow. */
         if (due) {
-                (void) sd_event_source_set_time(w->ask, 0);
-                (void) sd_event_source_set_enabled(w->ask, SD_EVENT_ONESHOT);
+                (void) sd_event_source_set_time(w->poll_timer, 0);
+                (void) sd_event_source_set_enabled(w->poll_timer, SD_EVENT_ONESHOT);
         }
         make_reply(w, q.serial, &reply);
         return ipc_send(fd, IPC_FRAMED, IPC_OUTAGE_REPLY, &reply, sizeof(reply), MSG_DONTWAIT);
@@ -205,10 +205,10 @@ static int run(Watch *w) {
         int r = sd_event_new(&w->event);
 
         if (r >= 0)
-                r = sd_event_add_time(
-                        w->event, &w->ask, CLOCK_BOOTTIME, UINT64_MAX, 100 * USEC_PER_MSEC, on_ask, w);
+                r = sd_event_add_time(w->event, &w->poll_timer, CLOCK_BOOTTIME, UINT64_MAX,
+                        100 * USEC_PER_MSEC, on_poll_timer, w);
         if (r >= 0)
-                r = sd_event_source_set_enabled(w->ask, SD_EVENT_OFF);
+                r = sd_event_source_set_enabled(w->poll_timer, SD_EVENT_OFF);
         if (r < 0)
                 return log_error_errno(r, "Cannot create the event loop: %m");
         if (sd_listen_fds(true) != 1)

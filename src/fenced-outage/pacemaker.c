@@ -15,7 +15,7 @@ static const struct timeval io_timeout = { .tv_sec = 6 };
 
 enum { OUTPUT_MAX = 16 * 1024 * 1024 };
 
-static const char *why_useless(xmlNodePtr status, const FenceDevices *devices) {
+static const char *why_unusable(xmlNodePtr status, const FenceDevices *devices) {
         if (!xml_first(status, "summary", "") || !xml_first(devices->configuration, "resources", ""))
                 return "Pacemaker is not responding";
         if (!xml_first(status, "summary/current_dc[@with_quorum='true']", ""))
@@ -65,7 +65,7 @@ size_t pacemaker_parse(const PacemakerOutput *output, const OutageQuery *site, i
         char local_id[16];
         size_t n = 0;
 
-        *ret_why = why_useless(status, &devices);
+        *ret_why = why_unusable(status, &devices);
         if (*ret_why)
                 return 0;
         (void) snprintf(local_id, sizeof(local_id), "%u", site->local_node);
@@ -88,7 +88,7 @@ size_t pacemaker_parse(const PacemakerOutput *output, const OutageQuery *site, i
         return n;
 }
 
-static int call(void) {
+static int connect_helper(void) {
         _cleanup_close_ int fd = unix_connect(PACEMAKER_SOCKET_PATH, SOCK_STREAM);
 
         if (fd >= 0 && setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &io_timeout, sizeof(io_timeout)) < 0)
@@ -97,7 +97,7 @@ static int call(void) {
 }
 
 /* Reads three NUL-terminated documents. */
-static bool ask(int fd, char *buffer, size_t size, PacemakerOutput *ret) {
+static bool read_output(int fd, char *buffer, size_t size, PacemakerOutput *ret) {
         const char *starts[4] = { buffer };
         size_t n = 0, n_texts = 0;
         ssize_t r;
@@ -112,14 +112,14 @@ static bool ask(int fd, char *buffer, size_t size, PacemakerOutput *ret) {
         return n_texts == 3;
 }
 
-size_t pacemaker_ask(int *fd, const OutageQuery *site, Fencing *ret, size_t max, const char **ret_why) {
+size_t pacemaker_query(int *fd, const OutageQuery *site, Fencing *ret, size_t max, const char **ret_why) {
         _cleanup_free_ char *buffer = malloc(OUTPUT_MAX);
         PacemakerOutput output;
 
         *ret_why = "Pacemaker cannot be queried";
         if (*fd < 0)
-                *fd = call();
-        if (*fd >= 0 && buffer && ask(*fd, buffer, OUTPUT_MAX, &output))
+                *fd = connect_helper();
+        if (*fd >= 0 && buffer && read_output(*fd, buffer, OUTPUT_MAX, &output))
                 return pacemaker_parse(&output, site, time(NULL), ret, max, ret_why);
         *fd = safe_close(*fd);
         return 0;

@@ -14,4 +14,4 @@ size_t pacemaker_parse(const PacemakerOutput *output, const OutageQuery *site, i
         size_t max, const char **ret_why);
 
 /* Queries Pacemaker through fence-virt-pacemaker@.service. *fd caches the connection and starts as -1. */
-size_t pacemaker_ask(int *fd, const OutageQuery *site, Fencing *ret, size_t max, const char **ret_why);
+size_t pacemaker_query(int *fd, const OutageQuery *site, Fencing *ret, size_t max, const char **ret_why);
