@@ -20,7 +20,7 @@ enum { KEEP_SEC = 90 * 24 * 3600 };
 
 /* Other libvirt daemons, such as virtnetworkd, also call the hook when they start. If the QEMU driver holds its lock,
  * it is running and the status files are current. */
-static bool driver_is_at_work(void) {
+static bool driver_is_running(void) {
         _cleanup_close_ int fd = open(LIBVIRT_STATUS_DIR "/driver.pid", O_RDONLY | O_CLOEXEC);
         struct flock lock = { .l_type = F_WRLCK, .l_whence = SEEK_SET };
 
@@ -42,7 +42,7 @@ typedef struct Search {
         bool found;
 } Search;
 
-static int look_at_status(const char *name, int fd, void *userdata) {
+static int check_status(const char *name, int fd, void *userdata) {
         Search *search = userdata;
         _cleanup_free_ char *xml = NULL;
         char uuid[WIRE_UUID_SIZE + 1];
@@ -54,7 +54,7 @@ static int look_at_status(const char *name, int fd, void *userdata) {
         if (r >= 0)
                 r = status_parse(xml, size, &s);
         a = r >= 0 ? status_aftermath(&s) : AFTERMATH_UNSETTLED;
-        if (a == AFTERMATH_SETTLED || (a == AFTERMATH_FROZEN && !witness_open_migration(name)))
+        if (a == AFTERMATH_SETTLED || (a == AFTERMATH_FROZEN && !lifecycle_has_open_migration(name)))
                 return 0;
         if (r >= 0)
                 r = read_uuid(xml, size, uuid);
@@ -126,16 +126,16 @@ static int sweep(const char *directory) {
         return r;
 }
 
-int witness_daemon_start(void) {
+int lifecycle_daemon_start(void) {
         Search search = {};
         int r, k;
 
-        if (driver_is_at_work())
+        if (driver_is_running())
                 return 0;
-        r = domain_files_each(LIBVIRT_STATUS_DIR, look_at_status, &search);
+        r = domain_files_each(LIBVIRT_STATUS_DIR, check_status, &search);
         search.again = true;
         if (search.found)
-                r = domain_files_each(LIBVIRT_STATUS_DIR, look_at_status, &search);
+                r = domain_files_each(LIBVIRT_STATUS_DIR, check_status, &search);
         k = sweep(HOOK_STATE_DIR);
         if (k >= 0)
                 k = sweep(HOOK_STATE_DIR "/moved");

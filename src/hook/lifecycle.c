@@ -40,7 +40,7 @@ static int read_status(const char *name, Status *ret) {
 }
 
 /* False without a log: libvirt can be configured not to write one. */
-bool witness_open_migration(const char *name) {
+bool lifecycle_has_open_migration(const char *name) {
         _cleanup_close_ int fd = open_file(LIBVIRT_LOG_DIR, name, ".log");
         _cleanup_free_ char *tail = malloc(LOG_TAIL_SIZE);
         off_t end = fd >= 0 ? lseek(fd, 0, SEEK_END) : 0;
@@ -57,26 +57,27 @@ static int report(const char *name, int r) {
 }
 
 /* libvirt already reports the domain as active, so a host that takes the start lock later sees that. */
-int witness_prepare(const char *name, const char *uuid) {
-        _cleanup_close_ int orders = open(INTENT_LOG_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+int lifecycle_prepare(const char *name, const char *uuid) {
+        _cleanup_close_ int intent_dir = open(INTENT_LOG_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
-        if (orders >= 0 && start_lock_is_held(orders, uuid))
+        if (intent_dir >= 0 && start_lock_is_held(intent_dir, uuid))
                 return log_error_errno(EALREADY,
                         "Not starting domain %s: another host is starting it for a fence request", name);
         return report(name, migration_marker_remove(&marker_paths, uuid, MARKER_STOPPED));
 }
 
-int witness_migrate(const char *name, const char *uuid) {
-        _cleanup_close_ int orders = open(INTENT_LOG_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC | O_NOFOLLOW);
+int lifecycle_migrate(const char *name, const char *uuid) {
+        _cleanup_close_ int intent_dir =
+                open(INTENT_LOG_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC | O_NOFOLLOW);
         char lock[64];
 
         (void) snprintf(lock, sizeof(lock), "%.36s" START_LOCK_SUFFIX, uuid);
-        if (orders >= 0)
-                (void) unlinkat(orders, lock, 0);
+        if (intent_dir >= 0)
+                (void) unlinkat(intent_dir, lock, 0);
         return 0;
 }
 
-int witness_started(const char *name, const char *uuid) {
+int lifecycle_started(const char *name, const char *uuid) {
         Status s;
         int r = read_status(name, &s);
 
@@ -85,7 +86,7 @@ int witness_started(const char *name, const char *uuid) {
         if (status_is_started_afresh(&s))
                 return report(name, migration_marker_remove(
                                             &marker_paths, uuid, MARKER_OTHER_HOST | MARKER_SPLIT_BRAIN));
-        /* libvirt calls no hook when the migration completes; witness_stopped() learns the outcome. */
+        /* libvirt calls no hook when the migration completes; lifecycle_stopped() learns the outcome. */
         r = migration_marker_write(&marker_paths, uuid, MARKER_OTHER_HOST,
                 "It came from another host; whether it arrived is not known.");
         if (r >= 0)
@@ -94,7 +95,7 @@ int witness_started(const char *name, const char *uuid) {
 }
 
 /* Why the guest may run on another host, or NULL. */
-static const char *why_elsewhere(const char *name, const char *uuid, End end) {
+static const char *why_on_other_host(const char *name, const char *uuid, End end) {
         uint64_t usec;
 
         if (end == END_MIGRATED)
@@ -103,15 +104,15 @@ static const char *why_elsewhere(const char *name, const char *uuid, End end) {
                 return "It came from another host, and did not arrive.";
         if (migration_state_read(&marker_paths, uuid, &usec) == MIGRATION_SPLIT_BRAIN)
                 return "libvirtd did not run when its migration to another host ended.";
-        if (witness_open_migration(name))
+        if (lifecycle_has_open_migration(name))
                 return "It was killed after a migration to another host had begun, which may have succeeded.";
         return NULL;
 }
 
-int witness_stopped(const char *name, const char *uuid) {
+int lifecycle_stopped(const char *name, const char *uuid) {
         Status s;
         End end = read_status(name, &s) < 0 ? END_BEFORE_START : status_end(&s);
-        const char *why = why_elsewhere(name, uuid, end);
+        const char *why = why_on_other_host(name, uuid, end);
         int r = 0;
 
         if (why) {

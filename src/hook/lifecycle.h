@@ -6,17 +6,17 @@
 
 #include "base.h"
 
-/* libvirt does not touch the domain until these return. witness_prepare() returns -EALREADY if another host is starting
+/* libvirt does not touch the domain until these return. lifecycle_prepare() returns -EALREADY if another host is starting
  * the domain (start-lock.h). */
-int witness_prepare(const char *name, const char *uuid);
-int witness_started(const char *name, const char *uuid);
-int witness_stopped(const char *name, const char *uuid);
+int lifecycle_prepare(const char *name, const char *uuid);
+int lifecycle_started(const char *name, const char *uuid);
+int lifecycle_stopped(const char *name, const char *uuid);
 
 /* Called when libvirtd starts, while the status files are still its predecessor's. Also removes expired markers. */
-int witness_daemon_start(void);
+int lifecycle_daemon_start(void);
 
 /* log_has_open_migration() for the domain's log. */
-bool witness_open_migration(const char *name);
+bool lifecycle_has_open_migration(const char *name);
 
 /* An incoming migration. The domain is running, so its start lock is released. */
-int witness_migrate(const char *name, const char *uuid);
+int lifecycle_migrate(const char *name, const char *uuid);

@@ -37,17 +37,17 @@ enum {
 
 typedef struct Phase {
         const char *operation, *suboperation;
-        int (*witness)(const char *name, const char *uuid); /* or NULL */
+        int (*record)(const char *name, const char *uuid); /* or NULL */
         ArmFlags what;
         unsigned msec, msec_without_socket;
 } Phase;
 
 static const Phase phases[] = {
-        { "migrate", "begin", witness_migrate, 0, ALONE_MSEC, ALONE_MSEC },
-        { "prepare", "begin", witness_prepare, ARM_SOCKETS, PREPARE_MSEC, 0 },
-        { "started", "begin", witness_started, ARM_SOCKETS | ARM_DIALS, STARTED_MSEC, ALONE_MSEC },
+        { "migrate", "begin", lifecycle_migrate, 0, ALONE_MSEC, ALONE_MSEC },
+        { "prepare", "begin", lifecycle_prepare, ARM_SOCKETS, PREPARE_MSEC, 0 },
+        { "started", "begin", lifecycle_started, ARM_SOCKETS | ARM_DIALS, STARTED_MSEC, ALONE_MSEC },
         { "reconnect", "begin", NULL, ARM_SOCKETS | ARM_DIALS, ALONE_MSEC, ALONE_MSEC },
-        { "stopped", "end", witness_stopped, 0, ALONE_MSEC, ALONE_MSEC },
+        { "stopped", "end", lifecycle_stopped, 0, ALONE_MSEC, ALONE_MSEC },
         { "release", "end", NULL, ARM_SOCKETS | ARM_DIALS | ARM_STOP, ALONE_MSEC, ALONE_MSEC },
 };
 
@@ -148,7 +148,7 @@ static int hook(const char *name, const Phase *phase) {
         r = xml ? arm_parse(&conf, name, xml, size, &c) : arm_read(&conf, name, STDIN_FILENO, &c);
         if (r < 0)
                 return r;
-        r = phase->witness ? phase->witness(name, c.uuid) : 0;
+        r = phase->record ? phase->record(name, c.uuid) : 0;
         if (r == -EALREADY)
                 return r;
         if (c.unserved && phase->what & ARM_DIALS && !(phase->what & ARM_STOP))
@@ -165,7 +165,7 @@ static int hook(const char *name, const Phase *phase) {
 static int daemon_hook(void) {
         limit_time(now_monotonic() + ALONE_MSEC * USEC_PER_MSEC, on_alarm_too_early);
         send_output_to_journal();
-        return witness_daemon_start();
+        return lifecycle_daemon_start();
 }
 
 static int arm_all(void) {
