@@ -78,21 +78,21 @@ End status_end(const Status *s) {
         return s->has_job ? END_HERE : END_UNSEEN;
 }
 
-Aftermath status_aftermath(const Status *s) {
+RestartState status_restart_state(const Status *s) {
         /* In these phases the other host has not been told to run the guest, and never will be. */
         static const char *const copying[] = { "none", "begin3", "perform2", "perform3" };
 
         if (is(s->job, "migration in"))
-                return is(s->state, "running") ? AFTERMATH_SETTLED : AFTERMATH_UNSETTLED;
+                return is(s->state, "running") ? RESTART_SETTLED : RESTART_UNSETTLED;
         if (is(s->job, "start"))
-                return AFTERMATH_SETTLED;
+                return RESTART_SETTLED;
         if (!is(s->job, "migration out")) /* the libvirtd that drove the migration may have died */
-                return is(s->state, "paused") && is(s->reason, "migration") ? AFTERMATH_FROZEN
-                                                                            : AFTERMATH_SETTLED;
+                return is(s->state, "paused") && is(s->reason, "migration") ? RESTART_FROZEN
+                                                                            : RESTART_SETTLED;
         for (size_t i = 0; i < ELEMENTSOF(copying); i++)
                 if (is(s->phase, copying[i]))
-                        return AFTERMATH_SETTLED;
-        return AFTERMATH_UNSETTLED;
+                        return RESTART_SETTLED;
+        return RESTART_UNSETTLED;
 }
 
 static const char *find_last(const char *p, const char *end, const char *wanted) {

@@ -31,13 +31,13 @@ typedef enum End {
 End status_end(const Status *s);
 
 /* For the status that an earlier libvirtd left behind. */
-typedef enum Aftermath {
-        AFTERMATH_SETTLED = 0,
-        AFTERMATH_UNSETTLED, /* two hosts have the guest's memory, and either may run the guest */
-        AFTERMATH_FROZEN, /* UNSETTLED if log_has_open_migration(), else a restored guest */
-} Aftermath;
+typedef enum RestartState {
+        RESTART_SETTLED = 0,
+        RESTART_UNSETTLED, /* two hosts have the guest's memory, and either may run the guest */
+        RESTART_FROZEN, /* UNSETTLED if log_has_open_migration(), else a restored guest */
+} RestartState;
 
-Aftermath status_aftermath(const Status *s);
+RestartState status_restart_state(const Status *s);
 
 /* True if the last instance began an outgoing migration and did not shut down afterwards. libvirt logs "destroyed" even
  * if the guest continues on the destination. The tail of the log is sufficient. */

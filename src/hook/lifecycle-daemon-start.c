@@ -47,14 +47,14 @@ static int check_status(const char *name, int fd, void *userdata) {
         _cleanup_free_ char *xml = NULL;
         char uuid[WIRE_UUID_SIZE + 1];
         size_t size = 0;
-        Aftermath a;
+        RestartState a;
         Status s;
         int r = domain_file_read(fd, &xml, &size);
 
         if (r >= 0)
                 r = status_parse(xml, size, &s);
-        a = r >= 0 ? status_aftermath(&s) : AFTERMATH_UNSETTLED;
-        if (a == AFTERMATH_SETTLED || (a == AFTERMATH_FROZEN && !lifecycle_has_open_migration(name)))
+        a = r >= 0 ? status_restart_state(&s) : RESTART_UNSETTLED;
+        if (a == RESTART_SETTLED || (a == RESTART_FROZEN && !lifecycle_has_open_migration(name)))
                 return 0;
         if (r >= 0)
                 r = read_uuid(xml, size, uuid);

@@ -21,7 +21,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
                         memchr(s.reason, '\0', sizeof(s.reason)));
                 check(memchr(s.job, '\0', sizeof(s.job)) && memchr(s.phase, '\0', sizeof(s.phase)));
                 check(!status_is_started_afresh(&s) || status_end(&s) == END_BEFORE_START);
-                check(!status_is_started_afresh(&s) || status_aftermath(&s) == AFTERMATH_SETTLED);
+                check(!status_is_started_afresh(&s) || status_restart_state(&s) == RESTART_SETTLED);
         }
         check(!log_has_open_migration(text, size) || memmem(text, size, ": initiating migration\n", 23));
         return 0;

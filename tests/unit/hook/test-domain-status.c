@@ -75,44 +75,44 @@ Test(evidence, a_status_says_where_a_guest_came_from) {
 Test(evidence, a_status_says_whether_a_migration_was_settled) {
         static const struct {
                 const char *what, *attributes, *elements;
-                Aftermath want;
+                RestartState want;
         } table[] = {
-                { "it runs", "state='running' reason='booted'", "", AFTERMATH_SETTLED },
-                { "it has arrived", "state='running' reason='migrated'", DEVICES, AFTERMATH_SETTLED },
-                { "paused by its user", "state='paused' reason='user'", "", AFTERMATH_SETTLED },
+                { "it runs", "state='running' reason='booted'", "", RESTART_SETTLED },
+                { "it has arrived", "state='running' reason='migrated'", DEVICES, RESTART_SETTLED },
+                { "paused by its user", "state='paused' reason='user'", "", RESTART_SETTLED },
                 { "being restored", "state='paused' reason='migration'", JOB("async='start'"),
-                        AFTERMATH_SETTLED },
-                { "being saved", "state='paused' reason='save'", JOB("async='save'"), AFTERMATH_SETTLED },
+                        RESTART_SETTLED },
+                { "being saved", "state='paused' reason='save'", JOB("async='save'"), RESTART_SETTLED },
                 { "about to be copied", "state='running' reason='booted'",
-                        JOB("async='migration out' phase='begin3'"), AFTERMATH_SETTLED },
+                        JOB("async='migration out' phase='begin3'"), RESTART_SETTLED },
                 { "being copied", "state='running' reason='booted'",
-                        JOB("async='migration out' phase='perform3'"), AFTERMATH_SETTLED },
+                        JOB("async='migration out' phase='perform3'"), RESTART_SETTLED },
                 { "switching over", "state='paused' reason='migration'",
-                        JOB("async='migration out' phase='perform3'"), AFTERMATH_SETTLED },
+                        JOB("async='migration out' phase='perform3'"), RESTART_SETTLED },
                 { "copied", "state='paused' reason='migration'",
-                        JOB("async='migration out' phase='perform3_done'"), AFTERMATH_UNSETTLED },
+                        JOB("async='migration out' phase='perform3_done'"), RESTART_UNSETTLED },
                 { "copied, and libvirtd ended in good order", "state='paused' reason='migration'",
-                        JOB("async='migration out' phase='confirm3_cancelled'"), AFTERMATH_UNSETTLED },
+                        JOB("async='migration out' phase='confirm3_cancelled'"), RESTART_UNSETTLED },
                 { "gone", "state='paused' reason='migration'", JOB("async='migration out' phase='confirm3'"),
-                        AFTERMATH_UNSETTLED },
+                        RESTART_UNSETTLED },
                 { "torn apart", "state='paused' reason='postcopy failed'",
-                        JOB("async='migration out' phase='postcopy_failed'"), AFTERMATH_UNSETTLED },
+                        JOB("async='migration out' phase='postcopy_failed'"), RESTART_UNSETTLED },
                 { "in a phase to come", "state='paused' reason='migration'",
-                        JOB("async='migration out' phase='perform9'"), AFTERMATH_UNSETTLED },
+                        JOB("async='migration out' phase='perform9'"), RESTART_UNSETTLED },
                 { "frozen, for whoever migrated it died", "state='paused' reason='migration'", "",
-                        AFTERMATH_FROZEN },
+                        RESTART_FROZEN },
                 { "the same, with another job", "state='paused' reason='migration'",
-                        "<job type='modify' async='none'/>", AFTERMATH_FROZEN },
+                        "<job type='modify' async='none'/>", RESTART_FROZEN },
                 { "waiting for its memory", "state='paused' reason='migration'",
-                        JOB("async='migration in' phase='prepare'"), AFTERMATH_UNSETTLED },
+                        JOB("async='migration in' phase='prepare'"), RESTART_UNSETTLED },
                 { "about to go on here", "state='running' reason='migrated'",
-                        JOB("async='migration in' phase='finish3'"), AFTERMATH_SETTLED },
+                        JOB("async='migration in' phase='finish3'"), RESTART_SETTLED },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 Status s = parse(table[i].attributes, table[i].elements);
 
-                cr_expect_eq(status_aftermath(&s), table[i].want, "%s", table[i].what);
+                cr_expect_eq(status_restart_state(&s), table[i].want, "%s", table[i].what);
         }
 }
 
