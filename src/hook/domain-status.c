@@ -64,18 +64,18 @@ static bool is(const char *value, const char *wanted) {
         return strcmp(value, wanted) == 0;
 }
 
-bool status_is_started_afresh(const Status *s) {
+bool status_is_local_start(const Status *s) {
         return is(s->job, "start");
 }
 
-End status_end(const Status *s) {
+StopKind status_stop_kind(const Status *s) {
         if (is(s->job, "migration out"))
-                return END_MIGRATED;
+                return STOP_MIGRATED;
         if (is(s->job, "migration in"))
-                return END_BEFORE_ARRIVAL;
+                return STOP_BEFORE_ARRIVAL;
         if (!s->complete || is(s->job, "start"))
-                return END_BEFORE_START;
-        return s->has_job ? END_HERE : END_UNSEEN;
+                return STOP_BEFORE_START;
+        return s->has_job ? STOP_HERE : STOP_UNSEEN;
 }
 
 RestartState status_restart_state(const Status *s) {

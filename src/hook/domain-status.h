@@ -17,18 +17,18 @@ typedef struct Status {
 int status_parse(const char *xml, size_t size, Status *ret);
 
 /* For the hook's "started". False for an incoming migration. */
-bool status_is_started_afresh(const Status *s);
+bool status_is_local_start(const Status *s);
 
-typedef enum End {
-        END_BEFORE_START = 0, /* the guest never ran; existing markers remain valid */
-        END_BEFORE_ARRIVAL, /* an incoming migration failed; the guest runs on the source */
-        END_MIGRATED, /* the guest runs on another host */
-        END_HERE, /* the guest ran here until now, unless log_has_open_migration() */
-        END_UNSEEN, /* as END_HERE, but it stopped earlier, while libvirtd was down */
-} End;
+typedef enum StopKind {
+        STOP_BEFORE_START = 0, /* the guest never ran; existing markers remain valid */
+        STOP_BEFORE_ARRIVAL, /* an incoming migration failed; the guest runs on the source */
+        STOP_MIGRATED, /* the guest runs on another host */
+        STOP_HERE, /* the guest ran here until now, unless log_has_open_migration() */
+        STOP_UNSEEN, /* as STOP_HERE, but it stopped earlier, while libvirtd was down */
+} StopKind;
 
 /* For the hook's "stopped". */
-End status_end(const Status *s);
+StopKind status_stop_kind(const Status *s);
 
 /* For the status that an earlier libvirtd left behind. */
 typedef enum RestartState {

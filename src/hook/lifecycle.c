@@ -83,7 +83,7 @@ int lifecycle_started(const char *name, const char *uuid) {
 
         if (r < 0)
                 return r;
-        if (status_is_started_afresh(&s))
+        if (status_is_local_start(&s))
                 return report(name, migration_marker_remove(
                                             &marker_paths, uuid, MARKER_OTHER_HOST | MARKER_SPLIT_BRAIN));
         /* libvirt calls no hook when the migration completes; lifecycle_stopped() learns the outcome. */
@@ -95,12 +95,12 @@ int lifecycle_started(const char *name, const char *uuid) {
 }
 
 /* Why the guest may run on another host, or NULL. */
-static const char *why_on_other_host(const char *name, const char *uuid, End end) {
+static const char *why_on_other_host(const char *name, const char *uuid, StopKind end) {
         uint64_t usec;
 
-        if (end == END_MIGRATED)
+        if (end == STOP_MIGRATED)
                 return "It went to another host.";
-        if (end == END_BEFORE_ARRIVAL)
+        if (end == STOP_BEFORE_ARRIVAL)
                 return "It came from another host, and did not arrive.";
         if (migration_state_read(&marker_paths, uuid, &usec) == MIGRATION_SPLIT_BRAIN)
                 return "libvirtd did not run when its migration to another host ended.";
@@ -111,7 +111,7 @@ static const char *why_on_other_host(const char *name, const char *uuid, End end
 
 int lifecycle_stopped(const char *name, const char *uuid) {
         Status s;
-        End end = read_status(name, &s) < 0 ? END_BEFORE_START : status_end(&s);
+        StopKind end = read_status(name, &s) < 0 ? STOP_BEFORE_START : status_stop_kind(&s);
         const char *why = why_on_other_host(name, uuid, end);
         int r = 0;
 
@@ -119,13 +119,13 @@ int lifecycle_stopped(const char *name, const char *uuid) {
                 r = migration_marker_write(&marker_paths, uuid, MARKER_OTHER_HOST | MARKER_DURABLE, why);
                 if (r < 0) /* needs no disk, and is equivalent for a stopped domain */
                         (void) migration_marker_write(&marker_paths, uuid, MARKER_SPLIT_BRAIN, why);
-        } else if (end != END_BEFORE_START)
+        } else if (end != STOP_BEFORE_START)
                 r = migration_marker_remove(&marker_paths, uuid, MARKER_OTHER_HOST);
         if (r >= 0)
                 r = migration_marker_remove(&marker_paths, uuid, MARKER_SPLIT_BRAIN);
-        if (r >= 0 && (end == END_HERE || end == END_MIGRATED))
+        if (r >= 0 && (end == STOP_HERE || end == STOP_MIGRATED))
                 r = migration_marker_write(&marker_paths, uuid, MARKER_STOPPED, NULL);
-        if (why && end != END_MIGRATED)
+        if (why && end != STOP_MIGRATED)
                 log_notice("Domain %s stopped here, but may be running on another host: %s", name, why);
         return report(name, r);
 }

@@ -20,8 +20,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
                 check(s.state[0] && memchr(s.state, '\0', sizeof(s.state)) &&
                         memchr(s.reason, '\0', sizeof(s.reason)));
                 check(memchr(s.job, '\0', sizeof(s.job)) && memchr(s.phase, '\0', sizeof(s.phase)));
-                check(!status_is_started_afresh(&s) || status_end(&s) == END_BEFORE_START);
-                check(!status_is_started_afresh(&s) || status_restart_state(&s) == RESTART_SETTLED);
+                check(!status_is_local_start(&s) || status_stop_kind(&s) == STOP_BEFORE_START);
+                check(!status_is_local_start(&s) || status_restart_state(&s) == RESTART_SETTLED);
         }
         check(!log_has_open_migration(text, size) || memmem(text, size, ": initiating migration\n", 23));
         return 0;

@@ -30,34 +30,34 @@ static Status parse(const char *attributes, const char *elements) {
 Test(evidence, a_status_says_how_a_run_ended) {
         static const struct {
                 const char *what, *attributes, *elements;
-                End want;
+                StopKind want;
         } table[] = {
                 { "destroyed", "state='shutdown' reason='unknown'",
-                        "<job type='destroy' async='none'/>" DEVICES, END_HERE },
+                        "<job type='destroy' async='none'/>" DEVICES, STOP_HERE },
                 { "QEMU was killed", "state='running' reason='booted'",
-                        "<job type='destroy' async='none'/>" DEVICES, END_HERE },
-                { "saved", "state='paused' reason='save'", JOB("async='save'") DEVICES, END_HERE },
+                        "<job type='destroy' async='none'/>" DEVICES, STOP_HERE },
+                { "saved", "state='paused' reason='save'", JOB("async='save'") DEVICES, STOP_HERE },
                 { "migrated", "state='paused' reason='migration'",
-                        JOB("async='migration out' phase='confirm3'") DEVICES, END_MIGRATED },
+                        JOB("async='migration out' phase='confirm3'") DEVICES, STOP_MIGRATED },
                 { "arrival cancelled", "state='shutdown' reason='unknown'",
-                        JOB("async='migration in' phase='finish3'"), END_BEFORE_ARRIVAL },
+                        JOB("async='migration in' phase='finish3'"), STOP_BEFORE_ARRIVAL },
                 { "arrived, but cancelled", "state='paused' reason='migration'",
-                        JOB("async='migration in' phase='finish3'") DEVICES, END_BEFORE_ARRIVAL },
+                        JOB("async='migration in' phase='finish3'") DEVICES, STOP_BEFORE_ARRIVAL },
                 { "whoever migrated it here died", "state='shutdown' reason='unknown'",
-                        "<job type='destroy' async='none'/>", END_BEFORE_START },
+                        "<job type='destroy' async='none'/>", STOP_BEFORE_START },
                 { "its source was destroyed", "state='paused' reason='migration'",
-                        "<job type='destroy' async='none'/>", END_BEFORE_START },
+                        "<job type='destroy' async='none'/>", STOP_BEFORE_START },
                 { "QEMU did not start", "state='paused' reason='starting up'", JOB("async='start'"),
-                        END_BEFORE_START },
+                        STOP_BEFORE_START },
                 { "the guest was not started", "state='paused' reason='starting up'",
-                        JOB("async='start'") DEVICES, END_BEFORE_START },
-                { "QEMU ended without libvirtd", "state='running' reason='booted'", DEVICES, END_UNSEEN },
+                        JOB("async='start'") DEVICES, STOP_BEFORE_START },
+                { "QEMU ended without libvirtd", "state='running' reason='booted'", DEVICES, STOP_UNSEEN },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 Status s = parse(table[i].attributes, table[i].elements);
 
-                cr_expect_eq(status_end(&s), table[i].want, "%s", table[i].what);
+                cr_expect_eq(status_stop_kind(&s), table[i].want, "%s", table[i].what);
         }
 }
 
@@ -65,11 +65,11 @@ Test(evidence, a_status_says_where_a_guest_came_from) {
         Status s;
 
         s = parse("state='running' reason='booted'", JOB("async='start'") DEVICES);
-        cr_expect(status_is_started_afresh(&s), "started");
+        cr_expect(status_is_local_start(&s), "started");
         s = parse("state='paused' reason='migration'", JOB("async='start'") DEVICES);
-        cr_expect(status_is_started_afresh(&s), "restored");
+        cr_expect(status_is_local_start(&s), "restored");
         s = parse("state='paused' reason='migration'", JOB("async='migration in' phase='prepare'"));
-        cr_expect_not(status_is_started_afresh(&s), "migrated");
+        cr_expect_not(status_is_local_start(&s), "migrated");
 }
 
 Test(evidence, a_status_says_whether_a_migration_was_settled) {
