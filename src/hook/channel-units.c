@@ -7,7 +7,8 @@
 #include <stdio.h>
 #include <string.h>
 
-int arm_parse(const ChannelsConf *conf, const char *name, const char *xml, size_t size, Channels *ret) {
+int channel_units_parse(
+        const ChannelsConf *conf, const char *name, const char *xml, size_t size, Channels *ret) {
         const char *reason = NULL;
         int r = channels_parse(xml, size, conf->bind_directories, ret, &reason);
         if (r == -EBADMSG)
@@ -15,30 +16,31 @@ int arm_parse(const ChannelsConf *conf, const char *name, const char *xml, size_
         return r < 0 ? log_error_errno(r, "Domain %s: cannot read its XML: %m", name) : 0;
 }
 
-int arm_read(const ChannelsConf *conf, const char *name, int fd, Channels *ret) {
+int channel_units_read(const ChannelsConf *conf, const char *name, int fd, Channels *ret) {
         _cleanup_free_ char *xml = NULL;
         size_t size = 0;
         int r = domain_file_read(fd, &xml, &size);
 
         return r < 0 ? log_error_errno(r, "Domain %s: cannot read its XML: %m", name)
-                     : arm_parse(conf, name, xml, size, ret);
+                     : channel_units_parse(conf, name, xml, size, ret);
 }
 
-static int start_or_stop(Systemd *s, const char *unit, bool wait, ArmFlags what) {
-        return what & ARM_STOP ? systemd_stop(s, unit) : systemd_start(s, unit, wait);
+static int start_or_stop(Systemd *s, const char *unit, bool wait, ChannelUnitFlags what) {
+        return what & UNITS_STOP ? systemd_stop(s, unit) : systemd_start(s, unit, wait);
 }
 
 /* The path contains the domain's name. systemd 255 to 257 cannot expose a path with a quote or a tab to the listener,
  * so it gets a symlink instead. */
-static int follow_link(const Channels *c, size_t i, ArmFlags what, char ret[static SOCKET_PATH_SIZE]) {
+static int follow_link(
+        const Channels *c, size_t i, ChannelUnitFlags what, char ret[static SOCKET_PATH_SIZE]) {
         (void) snprintf(ret, SOCKET_PATH_SIZE, CHANNEL_DIR "/%s.%zu", c->uuid, i);
         if ((unlink(ret) < 0 && errno != ENOENT) ||
-                (!(what & ARM_STOP) && symlink(c->binds.paths[i], ret) < 0))
+                (!(what & UNITS_STOP) && symlink(c->binds.paths[i], ret) < 0))
                 return log_error_errno(errno, "Cannot update the link %s to %s: %m", ret, c->binds.paths[i]);
         return 0;
 }
 
-static int dial(Systemd *s, const Channels *c, size_t i, ArmFlags what) {
+static int apply_dial_unit(Systemd *s, const Channels *c, size_t i, ChannelUnitFlags what) {
         char unit[UNIT_NAME_SIZE], link[SOCKET_PATH_SIZE];
         const char *path = c->binds.paths[i];
         int r = 0;
@@ -56,44 +58,44 @@ static int first_error(int r, int k) {
         return r < 0 ? r : k;
 }
 
-int arm_channels(Systemd *s, const char *name, const Channels *c, ArmFlags what) {
+int channel_units_apply(Systemd *s, const char *name, const Channels *c, ChannelUnitFlags what) {
         char unit[UNIT_NAME_SIZE];
         int r = 0;
 
-        if (c->own_socket && what & ARM_SOCKETS) {
+        if (c->own_socket && what & UNITS_SOCKET) {
                 unit_name_vm(c->uuid, ".socket", unit);
                 r = start_or_stop(s, unit, true, what);
         }
-        if (c->own_socket && what & ARM_STOP) {
+        if (c->own_socket && what & UNITS_STOP) {
                 unit_name_vm(c->uuid, ".service", unit);
                 r = first_error(r, systemd_stop(s, unit));
         }
-        for (size_t i = 0; i < c->binds.n && what & ARM_DIALS; i++)
-                r = first_error(r, dial(s, c, i, what));
+        for (size_t i = 0; i < c->binds.n && what & UNITS_DIAL; i++)
+                r = first_error(r, apply_dial_unit(s, c, i, what));
         if (r < 0)
                 log_error("Domain %s: cannot %s the listeners of its fence channels", name,
-                        what & ARM_STOP ? "stop" : "start");
+                        what & UNITS_STOP ? "stop" : "start");
         return r;
 }
 
-typedef struct Arming {
+typedef struct StartContext {
         Systemd *systemd;
         const ChannelsConf *conf;
-} Arming;
+} StartContext;
 
-static int arm_file(const char *name, int fd, void *userdata) {
-        const Arming *a = userdata;
+static int start_for_domain(const char *name, int fd, void *userdata) {
+        const StartContext *a = userdata;
         Channels c = {};
-        int r = arm_read(a->conf, name, fd, &c);
+        int r = channel_units_read(a->conf, name, fd, &c);
 
         if (r < 0)
                 return r;
         if (c.unserved)
                 log_warning("Domain %s: a fence channel is not served: %s", name, c.unserved);
-        return arm_channels(a->systemd, name, &c, ARM_SOCKETS | ARM_DIALS);
+        return channel_units_apply(a->systemd, name, &c, UNITS_SOCKET | UNITS_DIAL);
 }
 
-int arm_directory(const ChannelsConf *conf, const char *directory, uint64_t deadline_usec) {
+int channel_units_start_all(const ChannelsConf *conf, const char *directory, uint64_t deadline_usec) {
         _cleanup_(systemd_freep) Systemd *s = NULL;
         int r = systemd_connect(SYSTEMD_SOCKET, deadline_usec, &s);
 
@@ -101,5 +103,5 @@ int arm_directory(const ChannelsConf *conf, const char *directory, uint64_t dead
                 r = systemd_is_active(s, SERIAL_SOCKET_UNIT);
         if (r <= 0)
                 return r;
-        return domain_files_each(directory, arm_file, &(Arming){ .systemd = s, .conf = conf });
+        return domain_files_each(directory, start_for_domain, &(StartContext){ .systemd = s, .conf = conf });
 }

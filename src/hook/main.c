@@ -31,24 +31,24 @@ enum {
         PREPARE_MSEC = 1200,
         STARTED_MSEC = 300,
         ALONE_MSEC = 1500,
-        GRACE_MSEC = 50, /* for ask_again() */
-        ARM_MSEC = 20000,
+        GRACE_MSEC = 50, /* for request_retry() */
+        START_ALL_MSEC = 20000,
 };
 
 typedef struct Phase {
         const char *operation, *suboperation;
         int (*record)(const char *name, const char *uuid); /* or NULL */
-        ArmFlags what;
+        ChannelUnitFlags what;
         unsigned msec, msec_without_socket;
 } Phase;
 
 static const Phase phases[] = {
         { "migrate", "begin", lifecycle_migrate, 0, ALONE_MSEC, ALONE_MSEC },
-        { "prepare", "begin", lifecycle_prepare, ARM_SOCKETS, PREPARE_MSEC, 0 },
-        { "started", "begin", lifecycle_started, ARM_SOCKETS | ARM_DIALS, STARTED_MSEC, ALONE_MSEC },
-        { "reconnect", "begin", NULL, ARM_SOCKETS | ARM_DIALS, ALONE_MSEC, ALONE_MSEC },
+        { "prepare", "begin", lifecycle_prepare, UNITS_SOCKET, PREPARE_MSEC, 0 },
+        { "started", "begin", lifecycle_started, UNITS_SOCKET | UNITS_DIAL, STARTED_MSEC, ALONE_MSEC },
+        { "reconnect", "begin", NULL, UNITS_SOCKET | UNITS_DIAL, ALONE_MSEC, ALONE_MSEC },
         { "stopped", "end", lifecycle_stopped, 0, ALONE_MSEC, ALONE_MSEC },
-        { "release", "end", NULL, ARM_SOCKETS | ARM_DIALS | ARM_STOP, ALONE_MSEC, ALONE_MSEC },
+        { "release", "end", NULL, UNITS_SOCKET | UNITS_DIAL | UNITS_STOP, ALONE_MSEC, ALONE_MSEC },
 };
 
 static const Phase *find_phase(const char *operation, const char *suboperation) {
@@ -107,17 +107,17 @@ static void load_conf(ChannelsConf *ret) {
                 log_error_errno(r, "Cannot read %s: %m. This file is ignored", CHANNELS_PATH);
 }
 
-static int carry_out(const char *name, const Phase *phase, const Channels *c, uint64_t deadline_usec) {
+static int update_units(const char *name, const Phase *phase, const Channels *c, uint64_t deadline_usec) {
         _cleanup_(systemd_freep) Systemd *s = NULL;
         int r = systemd_connect(SYSTEMD_SOCKET, deadline_usec, &s);
 
         if (r >= 0)
-                r = phase->what & ARM_STOP ? 1 : systemd_is_active(s, SERIAL_SOCKET_UNIT);
-        return r <= 0 ? r : arm_channels(s, name, c, phase->what);
+                r = phase->what & UNITS_STOP ? 1 : systemd_is_active(s, SERIAL_SOCKET_UNIT);
+        return r <= 0 ? r : channel_units_apply(s, name, c, phase->what);
 }
 
 /* Triggers `--arm`, which starts the missing units once systemd responds again. */
-static void ask_again(const char *name) {
+static void request_retry(const char *name) {
         _cleanup_close_ int fd = open(AGAIN_PATH, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
 
         log_error("Domain %s: its fence channels are not served%s", name,
@@ -125,7 +125,7 @@ static void ask_again(const char *name) {
 }
 
 static bool concerns(const Phase *phase, const Channels *c) {
-        return (c->own_socket && phase->what & ARM_SOCKETS) || (c->binds.n > 0 && phase->what & ARM_DIALS);
+        return (c->own_socket && phase->what & UNITS_SOCKET) || (c->binds.n > 0 && phase->what & UNITS_DIAL);
 }
 
 static int hook(const char *name, const Phase *phase) {
@@ -145,20 +145,21 @@ static int hook(const char *name, const Phase *phase) {
         limit_time(start + (phase->msec + GRACE_MSEC) * USEC_PER_MSEC, on_alarm_too_early);
         send_output_to_journal();
         load_conf(&conf);
-        r = xml ? arm_parse(&conf, name, xml, size, &c) : arm_read(&conf, name, STDIN_FILENO, &c);
+        r = xml ? channel_units_parse(&conf, name, xml, size, &c)
+                : channel_units_read(&conf, name, STDIN_FILENO, &c);
         if (r < 0)
                 return r;
         r = phase->record ? phase->record(name, c.uuid) : 0;
         if (r == -EALREADY)
                 return r;
-        if (c.unserved && phase->what & ARM_DIALS && !(phase->what & ARM_STOP))
+        if (c.unserved && phase->what & UNITS_DIAL && !(phase->what & UNITS_STOP))
                 log_warning("Domain %s: a fence channel is not served: %s", name, c.unserved);
         if (!concerns(phase, &c))
                 return r;
         deadline = start + (c.own_socket ? phase->msec : phase->msec_without_socket) * USEC_PER_MSEC;
         limit_time(deadline + GRACE_MSEC * USEC_PER_MSEC, r < 0 ? on_alarm_too_early : on_alarm);
-        if (carry_out(name, phase, &c, deadline) < 0 && !(phase->what & ARM_STOP))
-                ask_again(name);
+        if (update_units(name, phase, &c, deadline) < 0 && !(phase->what & UNITS_STOP))
+                request_retry(name);
         return r;
 }
 
@@ -168,20 +169,21 @@ static int daemon_hook(void) {
         return lifecycle_daemon_start();
 }
 
-static int arm_all(void) {
+static int start_all_channels(void) {
         _cleanup_(channels_conf_done) ChannelsConf conf = {};
 
         if (unlink(AGAIN_PATH) < 0 && errno != ENOENT)
                 log_warning_errno(errno, "Cannot remove %s: %m", AGAIN_PATH);
         load_conf(&conf);
-        return arm_directory(&conf, LIBVIRT_STATUS_DIR, now_monotonic() + ARM_MSEC * USEC_PER_MSEC);
+        return channel_units_start_all(
+                &conf, LIBVIRT_STATUS_DIR, now_monotonic() + START_ALL_MSEC * USEC_PER_MSEC);
 }
 
 int main(int argc, char *argv[]) {
         const Phase *phase;
 
         if (argc == 2 && strcmp(argv[1], "--arm") == 0)
-                return arm_all() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+                return start_all_channels() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
         if (argc < 4) {
                 log_error("Expected --arm, or libvirt's arguments: DOMAIN OPERATION SUBOPERATION EXTRA");
                 return EXIT_FAILURE;
