@@ -6,7 +6,7 @@
 #include "node-number.h"
 #include "peers.h"
 
-Test(peers, a_note_is_read_as_it_was_written) {
+Test(peers, a_frame_header_round_trips) {
         const FrameHeader n = {
                 .kind = FRAME_HELLO_REPLY, .node = 0x89abcdef, .incarnation = 0x0123456789abcdef
         };
@@ -20,9 +20,9 @@ Test(peers, a_note_is_read_as_it_was_written) {
         cr_expect_eq(read.incarnation, n.incarnation);
 }
 
-Test(peers, whatever_is_no_note_is_refused) {
+Test(peers, invalid_frame_headers_are_rejected) {
         const FrameHeader n = { .kind = FRAME_MESSAGE, .node = 1, .incarnation = 2 },
-                          nobody = { .kind = FRAME_HELLO };
+                          no_node = { .kind = FRAME_HELLO };
         uint8_t bytes[FRAME_HEADER_SIZE];
         FrameHeader read = { .node = 77 };
 
@@ -37,12 +37,12 @@ Test(peers, whatever_is_no_note_is_refused) {
         cr_expect_eq(frame_header_read(bytes, sizeof(bytes), &read), -EBADMSG);
         bytes[3] = _FRAME_TYPE_MAX;
         cr_expect_eq(frame_header_read(bytes, sizeof(bytes), &read), -EBADMSG);
-        frame_header_write(&nobody, bytes);
-        cr_expect_eq(frame_header_read(bytes, sizeof(bytes), &read), -EBADMSG, "of nobody");
+        frame_header_write(&no_node, bytes);
+        cr_expect_eq(frame_header_read(bytes, sizeof(bytes), &read), -EBADMSG, "node 0");
         cr_expect_eq(read.node, 77, "nothing was read");
 }
 
-Test(peers, who_has_begun_a_new_incarnation_is_met_again) {
+Test(peers, a_new_incarnation_counts_as_a_join) {
         Peers p = {};
 
         cr_expect(peers_meet(&p, 1, 10));
@@ -53,7 +53,7 @@ Test(peers, who_has_begun_a_new_incarnation_is_met_again) {
         cr_expect_eq(p.n, 1);
 }
 
-Test(peers, who_is_gone_is_not_known) {
+Test(peers, a_removed_peer_is_unknown) {
         Peers p = {};
 
         cr_expect_not(peers_lose(&p, 1));
@@ -72,7 +72,7 @@ Test(peers, there_is_a_limit) {
         for (uint32_t i = 1; i <= PEERS_MAX; i++)
                 cr_expect(peers_meet(&p, i, 1));
         cr_expect_not(peers_meet(&p, PEERS_MAX + 1, 1));
-        cr_expect(peers_meet(&p, 5, 2), "who is known already can have a new life");
+        cr_expect(peers_meet(&p, 5, 2), "a known peer can have a new incarnation");
 }
 
 Test(peers, each_host_computes_the_same_number_of_a_name) {

@@ -21,7 +21,7 @@ static int read_text(const char *text, Settings *ret, char why[static 600]) {
         return r;
 }
 
-Test(account, needs_an_address_and_a_password) {
+Test(settings, needs_an_address_and_a_password) {
         char why[600], hostname[65] = "";
         Settings a = {};
 
@@ -37,7 +37,7 @@ Test(account, needs_an_address_and_a_password) {
         cr_expect_str_empty(a.password.text);
 }
 
-Test(account, or_an_address_and_a_certificate) {
+Test(settings, or_an_address_and_a_certificate) {
         char why[600];
         Settings a = {};
 
@@ -51,7 +51,7 @@ Test(account, or_an_address_and_a_certificate) {
                 read_text("[Amqp]\nUrl=amqps://mq.test\n", &a, why), -EBADMSG, "systemd made that file");
 }
 
-Test(account, says_what_is_wrong_but_never_the_password) {
+Test(settings, says_what_is_wrong_but_never_the_password) {
         static const struct {
                 const char *text, *why;
         } rows[] = {

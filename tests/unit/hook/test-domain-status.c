@@ -27,7 +27,7 @@ static Status parse(const char *attributes, const char *elements) {
         return s;
 }
 
-Test(evidence, a_status_says_how_a_run_ended) {
+Test(domain_status, shows_how_a_domain_stopped) {
         static const struct {
                 const char *what, *attributes, *elements;
                 StopKind want;
@@ -43,7 +43,7 @@ Test(evidence, a_status_says_how_a_run_ended) {
                         JOB("async='migration in' phase='finish3'"), STOP_BEFORE_ARRIVAL },
                 { "arrived, but cancelled", "state='paused' reason='migration'",
                         JOB("async='migration in' phase='finish3'") DEVICES, STOP_BEFORE_ARRIVAL },
-                { "whoever migrated it here died", "state='shutdown' reason='unknown'",
+                { "the migrating client died", "state='shutdown' reason='unknown'",
                         "<job type='destroy' async='none'/>", STOP_BEFORE_START },
                 { "its source was destroyed", "state='paused' reason='migration'",
                         "<job type='destroy' async='none'/>", STOP_BEFORE_START },
@@ -61,7 +61,7 @@ Test(evidence, a_status_says_how_a_run_ended) {
         }
 }
 
-Test(evidence, a_status_says_where_a_guest_came_from) {
+Test(domain_status, distinguishes_a_start_from_an_incoming_migration) {
         Status s;
 
         s = parse("state='running' reason='booted'", JOB("async='start'") DEVICES);
@@ -72,7 +72,7 @@ Test(evidence, a_status_says_where_a_guest_came_from) {
         cr_expect_not(status_is_local_start(&s), "migrated");
 }
 
-Test(evidence, a_status_says_whether_a_migration_was_settled) {
+Test(domain_status, shows_whether_a_migration_was_settled) {
         static const struct {
                 const char *what, *attributes, *elements;
                 RestartState want;
@@ -91,21 +91,21 @@ Test(evidence, a_status_says_whether_a_migration_was_settled) {
                         JOB("async='migration out' phase='perform3'"), RESTART_SETTLED },
                 { "copied", "state='paused' reason='migration'",
                         JOB("async='migration out' phase='perform3_done'"), RESTART_UNSETTLED },
-                { "copied, and libvirtd ended in good order", "state='paused' reason='migration'",
+                { "copied, and libvirtd exited cleanly", "state='paused' reason='migration'",
                         JOB("async='migration out' phase='confirm3_cancelled'"), RESTART_UNSETTLED },
                 { "gone", "state='paused' reason='migration'", JOB("async='migration out' phase='confirm3'"),
                         RESTART_UNSETTLED },
-                { "torn apart", "state='paused' reason='postcopy failed'",
+                { "post-copy failed", "state='paused' reason='postcopy failed'",
                         JOB("async='migration out' phase='postcopy_failed'"), RESTART_UNSETTLED },
-                { "in a phase to come", "state='paused' reason='migration'",
+                { "in an unknown phase", "state='paused' reason='migration'",
                         JOB("async='migration out' phase='perform9'"), RESTART_UNSETTLED },
-                { "frozen, for whoever migrated it died", "state='paused' reason='migration'", "",
+                { "paused, because the migrating client died", "state='paused' reason='migration'", "",
                         RESTART_FROZEN },
                 { "the same, with another job", "state='paused' reason='migration'",
                         "<job type='modify' async='none'/>", RESTART_FROZEN },
                 { "waiting for its memory", "state='paused' reason='migration'",
                         JOB("async='migration in' phase='prepare'"), RESTART_UNSETTLED },
-                { "about to go on here", "state='running' reason='migrated'",
+                { "about to resume here", "state='running' reason='migrated'",
                         JOB("async='migration in' phase='finish3'"), RESTART_SETTLED },
         };
 
@@ -116,7 +116,7 @@ Test(evidence, a_status_says_whether_a_migration_was_settled) {
         }
 }
 
-Test(evidence, what_is_no_status_is_refused) {
+Test(domain_status, an_invalid_status_is_rejected) {
         static const char *const table[] = {
                 "",
                 "domstatus",
@@ -139,7 +139,7 @@ Test(evidence, what_is_no_status_is_refused) {
 #define SIGNAL   "2026-12-17T08:10:10.730705Z qemu-system-x86_64: terminating on signal 15 from pid 831\n"
 #define END(why) "2026-12-17 08:10:10.931+0000: shutting down, reason=" why "\n"
 
-Test(evidence, a_log_says_whether_a_guest_may_have_left_before_it_was_killed) {
+Test(domain_status, the_log_shows_an_unfinished_migration) {
         static const struct {
                 const char *log;
                 bool want;

@@ -21,11 +21,11 @@
 enum { SOON = 300 * 1000, LATE = 60 * 1000 * 1000 }; /* microseconds */
 
 typedef enum Behaviour {
-        DEAF, /* accepts no connection */
-        MUTE, /* answers no call */
-        DOES, /* every job is done */
+        NO_ACCEPT, /* accepts no connection */
+        NO_REPLY, /* answers no call */
+        SUCCEEDS, /* every job is done */
         FAILS, /* every job fails */
-        NEVER_ENDS, /* no job completes */
+        HANGS, /* no job completes */
         REFUSES, /* knows no unit */
 } Behaviour;
 
@@ -37,10 +37,10 @@ static int answer(sd_bus_message *m, void *userdata, sd_bus_error *error) {
         sd_bus *bus = sd_bus_message_get_bus(m);
         const char *unit, *mode;
 
-        if (*b == MUTE)
+        if (*b == NO_REPLY)
                 return 1;
         if (sd_bus_message_is_method_call(m, "org.freedesktop.DBus.Properties", "Get"))
-                return sd_bus_reply_method_return(m, "v", "s", *b == DOES ? "active" : "inactive");
+                return sd_bus_reply_method_return(m, "v", "s", *b == SUCCEEDS ? "active" : "inactive");
         if (!sd_bus_message_is_method_call(m, "org.freedesktop.systemd1.Manager", NULL))
                 return 0;
         if (sd_bus_message_read(m, "ss", &unit, &mode) < 0 || strcmp(unit, UNIT) != 0 ||
@@ -48,18 +48,18 @@ static int answer(sd_bus_message *m, void *userdata, sd_bus_error *error) {
                 return sd_bus_reply_method_errorf(m, SD_BUS_ERROR_INVALID_ARGS, "unexpected");
         if (*b == REFUSES)
                 return sd_bus_reply_method_errorf(m, "org.freedesktop.systemd1.NoSuchUnit", "not loaded");
-        if (sd_bus_reply_method_return(m, "o", JOB) < 0 || *b == NEVER_ENDS)
+        if (sd_bus_reply_method_return(m, "o", JOB) < 0 || *b == HANGS)
                 return 1;
         /* An unrelated job completes first. */
         (void) sd_bus_emit_signal(bus, "/org/freedesktop/systemd1", "org.freedesktop.systemd1.Manager",
                 "JobRemoved", "uoss", 6U, "/org/freedesktop/systemd1/job/6", "other.service",
-                *b == DOES ? "failed" : "done");
+                *b == SUCCEEDS ? "failed" : "done");
         (void) sd_bus_emit_signal(bus, "/org/freedesktop/systemd1", "org.freedesktop.systemd1.Manager",
-                "JobRemoved", "uoss", 7U, JOB, UNIT, *b == DOES ? "done" : "failed");
+                "JobRemoved", "uoss", 7U, JOB, UNIT, *b == SUCCEEDS ? "done" : "failed");
         return 1;
 }
 
-static void play(int listener, Behaviour b) {
+static void serve(int listener, Behaviour b) {
         sd_bus *bus = NULL;
         int fd = accept(listener, NULL, NULL);
 
@@ -91,8 +91,8 @@ static void start_fake(Behaviour b) {
         child = fork();
         cr_assert_geq(child, 0);
         if (child == 0) {
-                if (b != DEAF)
-                        play(listener, b);
+                if (b != NO_ACCEPT)
+                        serve(listener, b);
                 for (;;)
                         (void) pause();
         }
@@ -123,20 +123,20 @@ static Systemd *connect_to(Behaviour b, uint64_t usec) {
 }
 
 /* By default, sd-bus waits for 90 s. */
-Test(systemd, a_greeting_without_an_answer_ends_at_the_deadline) {
+Test(systemd, an_unanswered_handshake_times_out) {
         Systemd *s = NULL;
         uint64_t start = now_monotonic();
 
-        start_fake(DEAF);
+        start_fake(NO_ACCEPT);
         cr_expect_eq(systemd_connect(path, start + SOON, &s), -ETIMEDOUT);
         cr_expect_geq(now_monotonic() - start, SOON);
         cr_expect_lt(now_monotonic() - start, LATE);
         cr_expect_null(s);
 }
 
-Test(systemd, calls_without_an_answer_end_at_the_one_deadline) {
+Test(systemd, unanswered_calls_share_one_deadline) {
         uint64_t start = now_monotonic();
-        _cleanup_(systemd_freep) Systemd *s = connect_to(MUTE, 3 * SOON);
+        _cleanup_(systemd_freep) Systemd *s = connect_to(NO_REPLY, 3 * SOON);
 
         cr_expect_eq(systemd_is_active(s, UNIT), -ETIMEDOUT);
         cr_expect_geq(now_monotonic() - start, 3 * SOON);
@@ -147,7 +147,7 @@ Test(systemd, calls_without_an_answer_end_at_the_one_deadline) {
 
 Test(systemd, a_job_that_does_not_end_is_waited_for_up_to_the_deadline) {
         uint64_t start = now_monotonic();
-        _cleanup_(systemd_freep) Systemd *s = connect_to(NEVER_ENDS, 3 * SOON);
+        _cleanup_(systemd_freep) Systemd *s = connect_to(HANGS, 3 * SOON);
 
         cr_expect_eq(systemd_start(s, UNIT, false), 0);
         cr_expect_eq(systemd_start(s, UNIT, true), -ETIMEDOUT);
@@ -156,7 +156,7 @@ Test(systemd, a_job_that_does_not_end_is_waited_for_up_to_the_deadline) {
 }
 
 Test(systemd, a_unit_is_started_and_stopped) {
-        _cleanup_(systemd_freep) Systemd *s = connect_to(DOES, LATE);
+        _cleanup_(systemd_freep) Systemd *s = connect_to(SUCCEEDS, LATE);
 
         cr_expect_eq(systemd_is_active(s, UNIT), 1);
         cr_expect_eq(systemd_start(s, UNIT, true), 0);
@@ -165,7 +165,7 @@ Test(systemd, a_unit_is_started_and_stopped) {
         cr_expect_eq(systemd_start(s, UNIT, true), 0);
 }
 
-Test(systemd, a_job_that_fails_is_a_failure_for_who_waits) {
+Test(systemd, a_failed_job_is_an_error_only_when_waited_for) {
         _cleanup_(systemd_freep) Systemd *s = connect_to(FAILS, LATE);
 
         cr_expect_eq(systemd_is_active(s, UNIT), 0);
@@ -173,7 +173,7 @@ Test(systemd, a_job_that_fails_is_a_failure_for_who_waits) {
         cr_expect_eq(systemd_start(s, UNIT, false), 0);
 }
 
-Test(systemd, what_is_not_there_is_stopped_but_cannot_be_started) {
+Test(systemd, a_missing_unit_can_be_stopped_but_not_started) {
         _cleanup_(systemd_freep) Systemd *s = connect_to(REFUSES, LATE);
 
         cr_expect_eq(systemd_stop(s, UNIT), 0);
@@ -181,7 +181,7 @@ Test(systemd, what_is_not_there_is_stopped_but_cannot_be_started) {
         cr_expect_eq(systemd_start(s, "other.socket", true), -EINVAL);
 }
 
-Test(systemd, without_a_socket_nobody_is_waited_for) {
+Test(systemd, a_missing_socket_fails_at_once) {
         Systemd *s = NULL;
         uint64_t start = now_monotonic();
 

@@ -5,7 +5,7 @@
 
 #include "http.h"
 
-Test(http, escapes_all_that_could_have_a_meaning) {
+Test(http, escapes_reserved_characters) {
         static const struct {
                 const char *text, *escaped;
         } rows[] = {
@@ -24,7 +24,7 @@ Test(http, escapes_all_that_could_have_a_meaning) {
         }
 }
 
-Test(http, does_not_cut_what_it_escapes) {
+Test(http, escaping_never_truncates) {
         for (size_t size = 0; size < 16; size++) {
                 char got[16] = "";
 

@@ -62,7 +62,7 @@ Test(reply, knows_what_each_status_means) {
         }
 }
 
-Test(reply, knows_the_api_of_an_engine_3) {
+Test(reply, detects_the_legacy_api) {
         static const struct {
                 const char *xml;
                 bool is_api, is_legacy;
@@ -90,7 +90,7 @@ Test(reply, reads_names_as_they_are) {
         cr_expect_str_eq(vm.id, ID);
 }
 
-Test(reply, refuses_what_is_no_machine) {
+Test(reply, rejects_documents_that_are_not_vms) {
         static const char *const texts[] = {
                 "",
                 "vm",
@@ -149,7 +149,7 @@ Test(reply, reads_the_replies_of_real_engines) {
 }
 
 /* 2018-01-21T11:38:59.513+02:00 is 1516527539. */
-Test(reply, knows_a_run_that_began_after_the_order) {
+Test(reply, detects_a_start_after_the_request) {
         static const struct {
                 const char *start_time;
                 int64_t date;
@@ -179,7 +179,7 @@ Test(reply, knows_a_run_that_began_after_the_order) {
 
 #define FAULT "<fault><reason>Operation Failed</reason><detail>[VM is not running.]</detail></fault>"
 
-Test(reply, knows_whether_an_order_was_accepted) {
+Test(reply, detects_whether_an_action_was_accepted) {
         static const struct {
                 const char *xml, *why;
                 bool is;
@@ -208,7 +208,7 @@ Test(reply, knows_whether_an_order_was_accepted) {
         }
 }
 
-Test(reply, finds_a_text_in_json) {
+Test(reply, finds_a_string_member_in_json) {
         static const struct {
                 const char *json, *token;
         } rows[] = {

@@ -22,7 +22,7 @@ static int read_text(const char *text, Settings *ret, char why[static 600]) {
         return r;
 }
 
-Test(account, takes_the_address_in_each_usual_form) {
+Test(settings, takes_the_address_in_each_usual_form) {
         static const char *const tails[] = { "", "/", "/ovirt-engine", "/ovirt-engine/",
                 "/ovirt-engine/api" };
 
@@ -42,7 +42,7 @@ Test(account, takes_the_address_in_each_usual_form) {
         }
 }
 
-Test(account, takes_the_address_that_the_host_knows_if_the_file_names_none) {
+Test(settings, takes_the_address_that_the_host_knows_if_the_file_names_none) {
         static const struct {
                 const char *hosted, *registered, *own, *url;
         } rows[] = {
@@ -70,7 +70,7 @@ Test(account, takes_the_address_that_the_host_knows_if_the_file_names_none) {
         }
 }
 
-Test(account, says_what_is_wrong_but_never_the_password) {
+Test(settings, says_what_is_wrong_but_never_the_password) {
         static const struct {
                 const char *text, *why;
         } rows[] = {
@@ -102,7 +102,7 @@ Test(account, says_what_is_wrong_but_never_the_password) {
         }
 }
 
-Test(account, has_a_user_for_each_group) {
+Test(settings, has_a_user_for_each_group) {
         char why[600];
         Settings a = {};
 
@@ -119,7 +119,7 @@ Test(account, has_a_user_for_each_group) {
         cr_expect_null(a.login.next);
 }
 
-Test(account, refuses_a_password_that_does_not_fit) {
+Test(settings, refuses_a_password_that_does_not_fit) {
         char text[8192] = "[Manager]\nUrl=https://engine.test\nUser=fence\nPassword=", why[600];
         size_t n = strlen(text);
         Settings a = {};
@@ -131,7 +131,7 @@ Test(account, refuses_a_password_that_does_not_fit) {
         settings_done(&a);
 }
 
-Test(account, prefers_the_ca_of_the_file_then_that_of_the_credential) {
+Test(settings, prefers_the_ca_of_the_file_then_that_of_the_credential) {
         static const char base[] = "[Manager]\nUrl=https://engine.test\n" ABOUT;
         char text[256], why[600];
         Settings a = {};

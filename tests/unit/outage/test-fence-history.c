@@ -9,7 +9,7 @@
 static const uint32_t all[] = { 1, 2, 3 };
 
 /* Three members, each with n_before earlier fence events. */
-static FenceHistory together(uint32_t n_before) {
+static FenceHistory all_members(uint32_t n_before) {
         FenceHistory o = {};
 
         history_see(&o, all, 3, true, 100 * SEC);
@@ -19,21 +19,22 @@ static FenceHistory together(uint32_t n_before) {
         return o;
 }
 
-static bool hears(FenceHistory *o, Fencing f, uint64_t now_sec) {
+static bool record_fence(FenceHistory *o, Fencing f, uint64_t now_sec) {
         f.node = 3;
         return history_hear(o, &f, now_sec * SEC);
 }
 
-Test(history, a_host_that_is_fenced_after_it_has_left_is_off_until_it_is_back) {
-        FenceHistory o = together(0);
+Test(fence_history, a_host_that_is_fenced_after_it_has_left_is_off_until_it_is_back) {
+        FenceHistory o = all_members(0);
 
         history_see(&o, all, 2, true, 200 * SEC);
         cr_expect(history_wants_to_hear(&o));
-        cr_expect_not(hears(&o, (Fencing){}, 201), "nobody fences it");
-        cr_expect_not(hears(&o, (Fencing){ .pending = true }, 202), "it is being fenced");
-        cr_expect_not(hears(&o, (Fencing){ .n = 1, .last_sec = 1000 }, 203), "it may run all the same");
+        cr_expect_not(record_fence(&o, (Fencing){}, 201), "no fence event");
+        cr_expect_not(record_fence(&o, (Fencing){ .pending = true }, 202), "it is being fenced");
+        cr_expect_not(
+                record_fence(&o, (Fencing){ .n = 1, .last_sec = 1000 }, 203), "it may run all the same");
         cr_expect_not(history_is_off(&o, 3));
-        cr_expect(hears(&o, (Fencing){ .off = true, .n = 1, .last_sec = 1000 }, 204));
+        cr_expect(record_fence(&o, (Fencing){ .off = true, .n = 1, .last_sec = 1000 }, 204));
         cr_expect(history_is_off(&o, 3));
         cr_expect_not(history_wants_to_hear(&o));
 
@@ -42,84 +43,85 @@ Test(history, a_host_that_is_fenced_after_it_has_left_is_off_until_it_is_back) {
         cr_expect(history_is_member(&o, 3));
 }
 
-Test(history, an_old_fencing_says_nothing) {
-        FenceHistory o = together(2);
+Test(fence_history, an_old_fence_event_does_not_count) {
+        FenceHistory o = all_members(2);
 
         history_see(&o, all, 2, true, 200 * SEC);
-        cr_expect_not(hears(&o, (Fencing){ .off = true, .n = 2, .last_sec = 2 }, 201));
-        cr_expect(
-                hears(&o, (Fencing){ .off = true, .n = 3, .last_sec = 2 }, 202), "one more within a second");
+        cr_expect_not(record_fence(&o, (Fencing){ .off = true, .n = 2, .last_sec = 2 }, 201));
+        cr_expect(record_fence(&o, (Fencing){ .off = true, .n = 3, .last_sec = 2 }, 202),
+                "one more within a second");
 }
 
-Test(history, a_fencing_that_is_reported_after_the_host_is_back_says_nothing) {
-        FenceHistory o = together(0);
+Test(fence_history, a_fence_reported_after_the_rejoin_does_not_count) {
+        FenceHistory o = all_members(0);
 
         history_see(&o, all, 2, true, 200 * SEC);
-        cr_expect_not(hears(&o, (Fencing){ .pending = true }, 201));
+        cr_expect_not(record_fence(&o, (Fencing){ .pending = true }, 201));
         history_see(&o, all, 3, true, 210 * SEC);
-        cr_expect_not(hears(&o, (Fencing){ .pending = true }, 211));
+        cr_expect_not(record_fence(&o, (Fencing){ .pending = true }, 211));
         history_see(&o, all, 2, true, 220 * SEC);
-        cr_expect_not(hears(&o, (Fencing){ .off = true, .n = 1, .last_sec = 1000 }, 221));
-        cr_expect_not(hears(&o, (Fencing){ .off = true, .n = 1, .last_sec = 1000 }, 222));
-        cr_expect(hears(&o, (Fencing){ .off = true, .n = 2, .last_sec = 1010 }, 230), "the next one does");
+        cr_expect_not(record_fence(&o, (Fencing){ .off = true, .n = 1, .last_sec = 1000 }, 221));
+        cr_expect_not(record_fence(&o, (Fencing){ .off = true, .n = 1, .last_sec = 1000 }, 222));
+        cr_expect(record_fence(&o, (Fencing){ .off = true, .n = 2, .last_sec = 1010 }, 230),
+                "the next one does");
 }
 
-Test(history, who_stays_long_after_a_fencing_was_not_switched_off) {
-        FenceHistory o = together(0);
+Test(fence_history, a_node_that_stays_long_after_a_fence_was_not_powered_off) {
+        FenceHistory o = all_members(0);
         const Fencing f = { .off = true, .n = 1, .last_sec = 1000, .ago_usec = 40 * SEC };
 
         history_see(&o, all, 2, true, 200 * SEC);
-        cr_expect_not(hears(&o, f, 201));
-        o = together(0);
+        cr_expect_not(record_fence(&o, f, 201));
+        o = all_members(0);
         history_see(&o, all, 2, true, 200 * SEC);
-        cr_expect(hears(&o, f, 215), "it may take a while before corosync notices");
+        cr_expect(record_fence(&o, f, 215), "it may take a while before corosync notices");
 }
 
-Test(history, without_the_majority_nobody_is_off) {
+Test(fence_history, without_quorum_no_node_is_off) {
         const Fencing f = { .off = true, .n = 1, .last_sec = 1000 };
-        FenceHistory o = together(0);
+        FenceHistory o = all_members(0);
 
         history_see(&o, all, 1, false, 200 * SEC);
-        cr_expect_not(hears(&o, f, 201));
+        cr_expect_not(record_fence(&o, f, 201));
         cr_expect_not(history_wants_to_hear(&o));
         history_see(&o, all, 2, true, 210 * SEC);
-        cr_expect_not(hears(&o, f, 211), "it may have been back, and left again");
+        cr_expect_not(record_fence(&o, f, 211), "it may have been back, and left again");
         history_see(&o, all, 1, true, 220 * SEC);
-        cr_expect(hears(&o, (Fencing){ .off = true, .n = 2, .last_sec = 1010 }, 221));
+        cr_expect(record_fence(&o, (Fencing){ .off = true, .n = 2, .last_sec = 1010 }, 221));
         history_see(&o, all, 1, false, 230 * SEC);
         cr_expect_not(history_is_off(&o, 3));
 }
 
-Test(history, a_host_that_was_never_seen_can_be_off) {
+Test(fence_history, a_host_that_was_never_seen_can_be_off) {
         FenceHistory o = {};
 
         history_see(&o, all, 2, true, 100 * SEC);
-        cr_expect_not(
-                hears(&o, (Fencing){ .off = true, .n = 1, .last_sec = 10 }, 101), "who knows since when");
-        cr_expect(hears(&o, (Fencing){ .off = true, .n = 2, .last_sec = 20 }, 110));
+        cr_expect_not(record_fence(&o, (Fencing){ .off = true, .n = 1, .last_sec = 10 }, 101),
+                "the event may be old");
+        cr_expect(record_fence(&o, (Fencing){ .off = true, .n = 2, .last_sec = 20 }, 110));
 }
 
-Test(history, an_event_is_judged_once) {
-        FenceHistory o = together(0);
+Test(fence_history, an_event_is_evaluated_once) {
+        FenceHistory o = all_members(0);
 
         history_see(&o, all, 2, true, 200 * SEC);
-        cr_expect_not(
-                hears(&o, (Fencing){ .off = true, .n = 1, .last_sec = 1000, .rejection = "null" }, 201));
-        cr_expect_not(hears(&o, (Fencing){ .off = true, .n = 1, .last_sec = 1000 }, 202),
+        cr_expect_not(record_fence(
+                &o, (Fencing){ .off = true, .n = 1, .last_sec = 1000, .rejection = "null" }, 201));
+        cr_expect_not(record_fence(&o, (Fencing){ .off = true, .n = 1, .last_sec = 1000 }, 202),
                 "the device was deleted");
-        cr_expect(hears(&o,
+        cr_expect(record_fence(&o,
                 (Fencing){ .off = true, .n = 2, .last_sec = 1005, .manual = true, .rejection = "null" },
                 205));
-        (void) hears(&o, (Fencing){ .rejection = "null" }, 206);
+        (void) record_fence(&o, (Fencing){ .rejection = "null" }, 206);
         cr_expect(history_is_off(&o, 3), "although the history was cleaned up");
 }
 
-Test(history, startup_fencing_by_this_node_counts_at_the_first_poll) {
+Test(fence_history, startup_fencing_by_this_node_counts_at_the_first_poll) {
         for (uint64_t ago = 5; ago <= 15; ago += 10) {
                 FenceHistory o = {};
 
                 history_see(&o, all, 2, true, 100 * SEC);
-                cr_expect_eq(hears(&o,
+                cr_expect_eq(record_fence(&o,
                                      (Fencing){ .off = true,
                                              .n = 1,
                                              .last_sec = 10,
@@ -131,7 +133,7 @@ Test(history, startup_fencing_by_this_node_counts_at_the_first_poll) {
 }
 
 /* Node 3 was a member in this ring, and has left in the next one. */
-static FenceHistory apart(uint64_t ring) {
+static FenceHistory after_leaving(uint64_t ring) {
         FenceHistory o = { .ring = ring };
 
         history_see(&o, all, 3, true, 100 * SEC);
@@ -140,7 +142,7 @@ static FenceHistory apart(uint64_t ring) {
         return o;
 }
 
-Test(history, a_host_that_has_said_goodbye_is_off_when_it_has_left) {
+Test(fence_history, a_node_that_sent_a_shutdown_notice_is_off_once_it_has_left) {
         FenceHistory o = { .ring = 10 };
 
         history_see(&o, all, 3, true, 100 * SEC);
@@ -151,26 +153,26 @@ Test(history, a_host_that_has_said_goodbye_is_off_when_it_has_left) {
         o.ring = 12;
         history_see(&o, all, 2, true, 120 * SEC);
         cr_expect(history_is_off(&o, 3));
-        cr_expect_not(history_hear_goodbye(&o, 3, 10), "that is no news");
+        cr_expect_not(history_hear_goodbye(&o, 3, 10), "already known");
         cr_expect_not(history_is_off(&o, 2));
         o.ring = 13;
         history_see(&o, all, 3, true, 130 * SEC);
         cr_expect_not(history_is_off(&o, 3));
         o.ring = 14;
         history_see(&o, all, 2, true, 140 * SEC);
-        cr_expect_not(history_is_off(&o, 3), "this time it said nothing");
+        cr_expect_not(history_is_off(&o, 3), "no notice this time");
 }
 
-Test(history, a_goodbye_can_arrive_when_the_host_has_left) {
-        FenceHistory o = apart(10);
+Test(fence_history, a_shutdown_notice_can_arrive_after_the_node_has_left) {
+        FenceHistory o = after_leaving(10);
 
-        cr_expect_not(history_is_off(&o, 3), "only its corosync may have ended");
+        cr_expect_not(history_is_off(&o, 3), "only its corosync may have stopped");
         cr_expect(history_hear_goodbye(&o, 3, 10));
         cr_expect(history_is_off(&o, 3));
 }
 
-Test(history, a_goodbye_that_arrives_when_the_host_is_back_says_nothing) {
-        FenceHistory o = apart(10);
+Test(fence_history, a_shutdown_notice_after_the_rejoin_does_not_count) {
+        FenceHistory o = after_leaving(10);
 
         o.ring = 12;
         history_see(&o, all, 3, true, 210 * SEC);
@@ -181,7 +183,7 @@ Test(history, a_goodbye_that_arrives_when_the_host_is_back_says_nothing) {
         cr_expect_not(history_hear_goodbye(&o, 3, 10));
 }
 
-Test(history, a_host_can_be_back_before_it_was_missed) {
+Test(fence_history, a_node_can_rejoin_before_its_absence_is_seen) {
         FenceHistory o = { .ring = 10 };
 
         history_see(&o, all, 3, true, 100 * SEC);
@@ -195,7 +197,7 @@ Test(history, a_host_can_be_back_before_it_was_missed) {
         cr_expect_not(history_is_off(&o, 3));
 }
 
-Test(history, without_the_majority_a_goodbye_says_nothing) {
+Test(fence_history, without_quorum_a_shutdown_notice_does_not_count) {
         FenceHistory o = { .ring = 10 };
 
         history_see(&o, all, 3, true, 100 * SEC);
@@ -207,10 +209,10 @@ Test(history, without_the_majority_a_goodbye_says_nothing) {
         history_see(&o, all, 2, true, 120 * SEC);
         cr_expect_not(history_is_off(&o, 3), "the others may have seen it again");
         cr_expect_not(history_hear_goodbye(&o, 3, 10));
-        cr_expect_not(history_hear_goodbye(&o, 4, 10), "nobody has ever seen it");
+        cr_expect_not(history_hear_goodbye(&o, 4, 10), "unknown node");
 }
 
-Test(history, there_is_room_for_so_many_hosts) {
+Test(fence_history, the_number_of_nodes_is_limited) {
         uint32_t many[HISTORY_NODES_MAX + 1];
         FenceHistory o = {};
 

@@ -44,7 +44,7 @@ static Fencing read_events(const char *node, const char *events) {
         return f[1];
 }
 
-Test(pacemaker, tells_whom_it_has_fenced) {
+Test(pacemaker, reports_fenced_nodes) {
         Fencing f = read_events(NODE, DONE);
 
         cr_expect(f.off);
@@ -83,7 +83,7 @@ Test(pacemaker, a_host_that_ought_to_be_fenced_is_not_off) {
                               .off);
 }
 
-Test(pacemaker, says_why_it_is_of_no_use) {
+Test(pacemaker, reports_why_the_output_is_unusable) {
         static const struct {
                 const char *quorum, *options, *device, *why;
         } cases[] = {
