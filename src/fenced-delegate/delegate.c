@@ -130,7 +130,7 @@ static void delegate_rest(void *state) {
 const Backend backend_delegate = {
         .name = "fence agents",
         .open = delegate_open,
-        .subprocess_run = delegate_run,
+        .run = delegate_run,
         .rest = delegate_rest,
         .close = delegate_close,
 };
