@@ -48,10 +48,10 @@ static int notify_executor(const Relay *c, LinkKind kind, uint32_t node, const v
 
 /* node: 0 for all. A lost connection is detected by the next read. */
 static void send_frame(const Relay *c, uint32_t node, FrameType kind, const void *message, size_t n) {
-        const FrameHeader note = { .kind = kind, .node = c->self, .incarnation = c->incarnation };
+        const FrameHeader frame_header = { .kind = kind, .node = c->self, .incarnation = c->incarnation };
         uint8_t frame[FRAME_HEADER_SIZE + LINK_MESSAGE_MAX];
 
-        frame_header_write(&note, frame);
+        frame_header_write(&frame_header, frame);
         if (n > 0)
                 memcpy(frame + FRAME_HEADER_SIZE, message, n);
         (void) broker_send(c->broker, node, frame, FRAME_HEADER_SIZE + n);
@@ -64,17 +64,17 @@ static int send_hello(Relay *c) {
         return 0;
 }
 
-static int meet(Relay *c, const FrameHeader *n) {
-        return peers_meet(&c->peers, n->node, n->incarnation)
+static int add_peer(Relay *c, const FrameHeader *n) {
+        return peers_add(&c->peers, n->node, n->incarnation)
                        ? notify_executor(c, LINK_JOINED, n->node, NULL, 0)
                        : 0;
 }
 
-static int lose(Relay *c, uint32_t node) {
-        return peers_lose(&c->peers, node) ? notify_executor(c, LINK_LEFT, node, NULL, 0) : 0;
+static int remove_peer(Relay *c, uint32_t node) {
+        return peers_remove(&c->peers, node) ? notify_executor(c, LINK_LEFT, node, NULL, 0) : 0;
 }
 
-static int read_note(Relay *c, const uint8_t *bytes, size_t size) {
+static int process_frame(Relay *c, const uint8_t *bytes, size_t size) {
         FrameHeader n;
         int r;
 
@@ -82,15 +82,15 @@ static int read_note(Relay *c, const uint8_t *bytes, size_t size) {
                 return 0;
         switch (n.kind) {
         case FRAME_HELLO:
-                r = meet(c, &n);
+                r = add_peer(c, &n);
                 send_frame(c, n.node, FRAME_HELLO_REPLY, NULL, 0);
                 return r;
         case FRAME_HELLO_REPLY:
-                return meet(c, &n);
+                return add_peer(c, &n);
         case FRAME_LEAVE:
-                return peers_know(&c->peers, n.node, n.incarnation) ? lose(c, n.node) : 0;
+                return peers_contains(&c->peers, n.node, n.incarnation) ? remove_peer(c, n.node) : 0;
         case FRAME_MESSAGE:
-                if (!peers_know(&c->peers, n.node, n.incarnation)) /* we had considered it lost */
+                if (!peers_contains(&c->peers, n.node, n.incarnation)) /* we had considered it lost */
                         return send_hello(c);
                 return size - FRAME_HEADER_SIZE > LINK_MESSAGE_MAX
                                ? 0
@@ -138,9 +138,9 @@ static int process_broker(Relay *c) {
                         return 0;
                 r = mark_established(c);
                 if (r >= 0 && event.kind == BROKER_MESSAGE)
-                        r = read_note(c, event.bytes, event.n);
+                        r = process_frame(c, event.bytes, event.n);
                 else if (r >= 0 && event.kind == BROKER_RETURNED)
-                        r = lose(c, event.node);
+                        r = remove_peer(c, event.node);
                 if (r < 0)
                         return r;
         }

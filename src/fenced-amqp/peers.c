@@ -37,16 +37,16 @@ static size_t find(const Peers *p, uint32_t node) {
         return i;
 }
 
-bool peers_know(const Peers *p, uint32_t node, uint64_t incarnation) {
+bool peers_contains(const Peers *p, uint32_t node, uint64_t incarnation) {
         size_t i = find(p, node);
 
         return i < p->n && p->list[i].incarnation == incarnation;
 }
 
-bool peers_meet(Peers *p, uint32_t node, uint64_t incarnation) {
+bool peers_add(Peers *p, uint32_t node, uint64_t incarnation) {
         size_t i = find(p, node);
 
-        if (i == PEERS_MAX || peers_know(p, node, incarnation))
+        if (i == PEERS_MAX || peers_contains(p, node, incarnation))
                 return false;
         p->n += i == p->n;
         p->list[i].node = node;
@@ -54,7 +54,7 @@ bool peers_meet(Peers *p, uint32_t node, uint64_t incarnation) {
         return true;
 }
 
-bool peers_lose(Peers *p, uint32_t node) {
+bool peers_remove(Peers *p, uint32_t node) {
         size_t i = find(p, node);
 
         if (i == p->n)

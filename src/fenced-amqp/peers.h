@@ -35,7 +35,7 @@ typedef struct Peers {
 } Peers;
 
 /* Returns true for a new peer or a new incarnation; false if it is known or the table is full. */
-bool peers_meet(Peers *p, uint32_t node, uint64_t incarnation);
-bool peers_know(const Peers *p, uint32_t node, uint64_t incarnation);
+bool peers_add(Peers *p, uint32_t node, uint64_t incarnation);
+bool peers_contains(const Peers *p, uint32_t node, uint64_t incarnation);
 /* Returns true if the peer was known. */
-bool peers_lose(Peers *p, uint32_t node);
+bool peers_remove(Peers *p, uint32_t node);

@@ -45,34 +45,34 @@ Test(peers, invalid_frame_headers_are_rejected) {
 Test(peers, a_new_incarnation_counts_as_a_join) {
         Peers p = {};
 
-        cr_expect(peers_meet(&p, 1, 10));
-        cr_expect_not(peers_meet(&p, 1, 10));
-        cr_expect(peers_know(&p, 1, 10));
-        cr_expect(peers_meet(&p, 1, 11));
-        cr_expect_not(peers_know(&p, 1, 10));
+        cr_expect(peers_add(&p, 1, 10));
+        cr_expect_not(peers_add(&p, 1, 10));
+        cr_expect(peers_contains(&p, 1, 10));
+        cr_expect(peers_add(&p, 1, 11));
+        cr_expect_not(peers_contains(&p, 1, 10));
         cr_expect_eq(p.n, 1);
 }
 
 Test(peers, a_removed_peer_is_unknown) {
         Peers p = {};
 
-        cr_expect_not(peers_lose(&p, 1));
+        cr_expect_not(peers_remove(&p, 1));
         for (uint32_t i = 1; i <= 3; i++)
-                cr_expect(peers_meet(&p, i, i));
-        cr_expect(peers_lose(&p, 1));
-        cr_expect_not(peers_lose(&p, 1));
-        cr_expect_not(peers_know(&p, 1, 1));
-        cr_expect(peers_know(&p, 2, 2));
-        cr_expect(peers_know(&p, 3, 3));
+                cr_expect(peers_add(&p, i, i));
+        cr_expect(peers_remove(&p, 1));
+        cr_expect_not(peers_remove(&p, 1));
+        cr_expect_not(peers_contains(&p, 1, 1));
+        cr_expect(peers_contains(&p, 2, 2));
+        cr_expect(peers_contains(&p, 3, 3));
 }
 
 Test(peers, there_is_a_limit) {
         Peers p = {};
 
         for (uint32_t i = 1; i <= PEERS_MAX; i++)
-                cr_expect(peers_meet(&p, i, 1));
-        cr_expect_not(peers_meet(&p, PEERS_MAX + 1, 1));
-        cr_expect(peers_meet(&p, 5, 2), "a known peer can have a new incarnation");
+                cr_expect(peers_add(&p, i, 1));
+        cr_expect_not(peers_add(&p, PEERS_MAX + 1, 1));
+        cr_expect(peers_add(&p, 5, 2), "a known peer can have a new incarnation");
 }
 
 Test(peers, each_host_computes_the_same_number_of_a_name) {
