@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* Runs a fence agent and interprets its exit status and output. */
+
 #include "delegate.h"
 #include "forbidden-options.h"
 #include "subprocess.h"

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* Powers a machine off or on through its fence agent, and verifies the result. */
+
 #include "delegate.h"
 #include "fence-record.h"
 

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* Announces maintenance once no fenceable domain is running on this host. */
+
 #include "domain-files.h"
 #include "host-command.h"
 #include "log.h"

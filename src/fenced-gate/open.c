@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* Opens the start gate, and starts the autostart domains that it held. */
+
 #include "change.h"
 #include "domain-files.h"
 #include "log.h"

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* Finds and lists the engine's VMs. */
+
 #include "engine.h"
 
 #include <ctype.h>

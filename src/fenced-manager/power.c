@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* Stops and starts a VM through the engine, and waits for its status to confirm that. */
+
 #include "engine.h"
 #include "fence-record.h"
 

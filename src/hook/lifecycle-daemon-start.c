@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* When libvirtd starts, records the migrations that its predecessor left unfinished, and expires old markers. */
+
 #include "channel.h"
 #include "domain-files.h"
 #include "domain-status.h"
