@@ -4,16 +4,13 @@
 
 #include "file-io.h"
 
-#include <fcntl.h>
-#include <libgen.h>
-#include <limits.h>
 #include <string.h>
 #include <sys/stat.h>
 
 enum { TEXT_FILE_MAX = 256 * 1024 * 1024 };
 
 int text_file_read(const char *path, char **ret) {
-        _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY);
+        _cleanup_close_ int fd = open_readonly(AT_FDCWD, path, O_NOFOLLOW);
         struct stat st;
 
         if (fd < 0 || fstat(fd, &st) < 0)
@@ -23,27 +20,16 @@ int text_file_read(const char *path, char **ret) {
         _cleanup_free_ char *text = calloc(1, (size_t) st.st_size + 1);
         if (!text)
                 return -ENOMEM;
-        if (read(fd, text, (size_t) st.st_size) != st.st_size || strlen(text) != (size_t) st.st_size)
+        if (read_all(fd, text, (size_t) st.st_size) != st.st_size || strlen(text) != (size_t) st.st_size)
                 return -EBADMSG;
         *ret = TAKE(text, NULL);
         return 0;
 }
 
 int text_file_write(const char *path, const char *text, bool durable) {
-        char draft[PATH_MAX];
+        const FileContents c = { .bytes = text, .size = strlen(text), .durable = durable };
 
-        (void) snprintf(draft, sizeof(draft), "%s~", path);
-        (void) unlink(draft);
-        _cleanup_close_ int fd = open(draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600), directory = -1;
-        int r = fd < 0 ? -errno : write_all(fd, text, strlen(text));
-        if (r < 0)
-                return r;
-        if ((durable && fsync(fd) < 0) || rename(draft, path) < 0)
-                return -errno;
-        if (!durable)
-                return 0;
-        directory = open(dirname(draft), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-        return directory < 0 || fsync(directory) < 0 ? -errno : 0;
+        return write_file_atomic(path, &c);
 }
 
 int text_stream_close(FILE *f) {

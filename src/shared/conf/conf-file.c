@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "conf.h"
+#include "file-io.h"
 
 #include <dirent.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -11,7 +11,6 @@
 static int read_conf(const char *path, int fd, char **ret, size_t *ret_size, ConfError *ret_error) {
         _cleanup_free_ char *text = NULL;
         struct stat st;
-        size_t n = 0;
 
         if (fstat(fd, &st) < 0)
                 return conf_refuse(ret_error, path, 0, "cannot be read: %m");
@@ -22,13 +21,10 @@ static int read_conf(const char *path, int fd, char **ret, size_t *ret_size, Con
         text = malloc((size_t) st.st_size + 1);
         if (!text)
                 return -ENOMEM;
-        for (ssize_t k = 1; k != 0 && n < (size_t) st.st_size;) {
-                k = read(fd, text + n, (size_t) st.st_size - n);
-                if (k < 0 && errno != EINTR)
-                        return conf_refuse(ret_error, path, 0, "cannot be read: %m");
-                n += k > 0 ? (size_t) k : 0;
-        }
-        *ret_size = n;
+        ssize_t n = read_all(fd, text, (size_t) st.st_size);
+        if (n < 0)
+                return conf_refuse(ret_error, path, 0, "cannot be read: %s", strerror((int) -n));
+        *ret_size = (size_t) n;
         *ret = TAKE(text, NULL);
         return 0;
 }

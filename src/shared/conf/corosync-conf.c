@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "corosync-conf.h"
+#include "file-io.h"
 
 #include <arpa/inet.h>
 #include <ctype.h>
-#include <fcntl.h>
 #include <fnmatch.h>
 #include <stdio.h>
 #include <string.h>
 
-enum { CONF_SIZE_MAX = 1 << 18, DEPTH_MAX = 8 };
+enum { CONF_SIZE_MAX = (1 << 18) - 2, DEPTH_MAX = 8 };
 
 /* corosync also takes the byte 0xa0 for white space. */
 #define SPACE        " \t\r\xa0"
@@ -178,31 +178,14 @@ const char *nodes_parse(const char *text, Nodes *ret, CorosyncKey *ret_key, unsi
         return p.depth > 0 ? "a } is missing at the end" : clear_high_bits(&p);
 }
 
-static int read_text(const char *path, char **ret) {
-        _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
-        _cleanup_free_ char *text = calloc(1, CONF_SIZE_MAX);
-        size_t n = 0;
-        ssize_t r;
-
-        if (fd < 0 || !text)
-                return -errno;
-        while ((r = read(fd, text + n, CONF_SIZE_MAX - 1 - n)) > 0)
-                n += (size_t) r;
-        if (r < 0)
-                return -errno;
-        if (n == CONF_SIZE_MAX - 1 || strlen(text) < n)
-                return -EFBIG;
-        *ret = TAKE(text, NULL);
-        return 0;
-}
-
 int nodes_read(const char *path, Nodes *ret, CorosyncKey *ret_key, ConfError *ret_error) {
         _cleanup_free_ char *text = NULL;
         unsigned line;
 
-        int r = read_text(path, &text);
-        if (r < 0 || !text) {
-                errno = -r;
+        _cleanup_close_ int fd = open_readonly(AT_FDCWD, path, 0);
+        ssize_t n = fd < 0 ? fd : read_all_alloc(fd, CONF_SIZE_MAX, &text);
+        if (!text || strlen(text) < (size_t) n) {
+                errno = n < 0 ? (int) -n : EFBIG;
                 return conf_refuse(
                         ret_error, path, 0, "Backend=cluster needs this file, and it cannot be read: %m");
         }

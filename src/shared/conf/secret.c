@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "secret.h"
+#include "file-io.h"
 
-#include <fcntl.h>
 #include <string.h>
 
 void secret_cleanse(Secret *s) {
@@ -32,8 +32,7 @@ int secret_parse_text(const char *value, void *target, const char **reason) {
 }
 
 size_t secret_read(const char *path, char *buffer, size_t size) {
-        _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
-        ssize_t n = fd < 0 ? -1 : read(fd, buffer, size);
+        ssize_t n = read_file(AT_FDCWD, path, 0, buffer, size);
 
         return n < 0 ? 0 : (size_t) n;
 }

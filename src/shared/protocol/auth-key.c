@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "auth-key.h"
+#include "file-io.h"
 
-#include <fcntl.h>
 #include <openssl/crypto.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -118,18 +118,6 @@ AuthKey *auth_key_free(AuthKey *k) {
                 OPENSSL_cleanse(k, sizeof(*k));
         free(k);
         return NULL;
-}
-
-static ssize_t read_all(int fd, uint8_t *buffer, size_t size) {
-        size_t n = 0;
-
-        for (ssize_t k = 1; k != 0 && n < size;) {
-                k = read(fd, buffer + n, size - n);
-                if (k < 0 && errno != EINTR)
-                        return -errno;
-                n += k > 0 ? (size_t) k : 0;
-        }
-        return (ssize_t) n;
 }
 
 bool auth_key_same_bytes(const AuthKey *a, const AuthKey *b) {

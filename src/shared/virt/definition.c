@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "change.h"
+#include "file-io.h"
 #include "wire.h"
 
 #include <dirent.h>
-#include <fcntl.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <time.h>
@@ -42,7 +42,7 @@ int definition_keep(const char *directory, const char *uuid, const char *xml) {
         fd = openat(dir, uuid, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
         if (fd < 0)
                 return -errno;
-        if (size <= SIZE_MAX_XML && write(fd, xml, size) == (ssize_t) size)
+        if (size <= SIZE_MAX_XML && write_all(fd, xml, size) >= 0)
                 return 0;
         (void) unlinkat(dir, uuid, 0);
         return -EIO;
@@ -55,9 +55,9 @@ char *definition_find(const char *directory, const char *uuid) {
 
         if (dir < 0 || !is_fresh(dir, uuid))
                 return NULL;
-        fd = openat(dir, uuid, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
+        fd = open_readonly(dir, uuid, O_NOFOLLOW);
         if (fd < 0 || fstat(fd, &st) < 0 || st.st_size <= 0 || st.st_size > SIZE_MAX_XML)
                 return NULL;
         xml = calloc(1, (size_t) st.st_size + 1);
-        return xml && read(fd, xml, (size_t) st.st_size) == st.st_size ? TAKE(xml, NULL) : NULL;
+        return xml && read_all(fd, xml, (size_t) st.st_size) == st.st_size ? TAKE(xml, NULL) : NULL;
 }

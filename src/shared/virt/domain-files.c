@@ -2,27 +2,20 @@
 
 #include "domain-files.h"
 #include "channel.h"
+#include "file-io.h"
 #include "log.h"
 
 #include <dirent.h>
-#include <fcntl.h>
 #include <string.h>
 
 int domain_file_read(int fd, char **ret, size_t *ret_size) {
         _cleanup_free_ char *xml = malloc(DOMAIN_XML_MAX + 1);
-        size_t n = 0;
-        ssize_t k;
+        ssize_t n = xml ? read_all(fd, xml, DOMAIN_XML_MAX + 1) : -ENOMEM;
 
-        if (!xml)
-                return -ENOMEM;
-        do {
-                k = read(fd, xml + n, DOMAIN_XML_MAX + 1 - n);
-                if (k < 0 && errno != EINTR)
-                        return -errno;
-                n += k > 0 ? (size_t) k : 0;
-        } while (k != 0 && n <= DOMAIN_XML_MAX);
+        if (n < 0)
+                return (int) n;
         *ret = TAKE(xml, NULL);
-        *ret_size = n;
+        *ret_size = (size_t) n;
         return 0;
 }
 
@@ -41,11 +34,11 @@ int domain_files_each(
 
                 if (!suffix || suffix == name || strcmp(suffix, ".xml") != 0)
                         continue;
-                fd = openat(dirfd(dir), name, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
-                if (fd < 0 && errno == ENOENT) /* the domain has just ended */
+                fd = open_readonly(dirfd(dir), name, 0);
+                if (fd == -ENOENT) /* the domain has just ended */
                         continue;
                 *suffix = '\0';
-                k = fd < 0 ? log_error_errno(errno, "Domain %s: cannot open its XML: %m", name)
+                k = fd < 0 ? log_error_errno(fd, "Domain %s: cannot open its XML: %m", name)
                            : each(name, fd, userdata);
                 r = r < 0 ? r : k;
         }

@@ -4,14 +4,9 @@
 
 #include "text-file.h"
 #include "wire.h"
+#include "xml.h"
 
-#include <libxml/parser.h>
-#include <libxml/xpath.h>
 #include <string.h>
-
-DEFINE_CLEANUP(xmlDocPtr, xmlFreeDoc)
-DEFINE_CLEANUP(xmlXPathContextPtr, xmlXPathFreeContext)
-DEFINE_CLEANUP(xmlXPathObjectPtr, xmlXPathFreeObject)
 
 #define DOMAIN "(/domain|/domstatus/domain)"
 
@@ -50,8 +45,7 @@ static bool is_listed(
 }
 
 GateDomain gate_match(const char *fenceable, const char *name, const char *xml, size_t size) {
-        _cleanup_(xmlFreeDocp) xmlDocPtr doc = xmlReadMemory(xml, (int) size, "domain.xml", NULL,
-                XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
+        _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml_parse(xml, size);
         _cleanup_free_ char *uuid =
                 find_text(doc, "translate(normalize-space(" DOMAIN "/uuid), 'ABCDEF', 'abcdef')");
         _cleanup_free_ char *labels =

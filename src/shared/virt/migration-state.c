@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "migration-state.h"
+#include "file-io.h"
 #include "names.h"
 #include "wire.h"
 
-#include <fcntl.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
@@ -72,20 +72,14 @@ static int identify_hook(const char *script, char ret[static RECORD_SIZE]) {
 /* 0: the end is not known, or the hook has changed since. */
 static uint64_t read_end(const MarkerPaths *p, const char *uuid) {
         char path[PATH_MAX], record[RECORD_SIZE], want[RECORD_SIZE], hook[RECORD_SIZE];
-        _cleanup_close_ int fd = -1;
-        uint64_t usec;
-        ssize_t n;
 
-        if (make_path(p, uuid, MARKER_STOPPED, path) < 0)
+        if (make_path(p, uuid, MARKER_STOPPED, path) < 0 ||
+                read_file_string(AT_FDCWD, path, O_NOFOLLOW, record, sizeof(record)) <= 0 ||
+                identify_hook(p->script, hook) < 0)
                 return 0;
-        fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
-        n = fd >= 0 ? read(fd, record, sizeof(record) - 1) : -1;
-        if (n <= 0 || identify_hook(p->script, hook) < 0)
-                return 0;
-        record[n] = '\0';
-        usec = strtoull(record, NULL, 10);
-        n = snprintf(want, sizeof(want), "%" PRIu64 "%s\n", usec, hook);
-        return n < (ssize_t) sizeof(want) && strcmp(record, want) == 0 && usec <= now_boottime() ? usec : 0;
+        uint64_t usec = strtoull(record, NULL, 10);
+        int n = snprintf(want, sizeof(want), "%" PRIu64 "%s\n", usec, hook);
+        return n < (int) sizeof(want) && strcmp(record, want) == 0 && usec <= now_boottime() ? usec : 0;
 }
 
 /* True if in doubt: these facts only forbid. */

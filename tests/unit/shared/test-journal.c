@@ -5,7 +5,6 @@
 
 #include <sys/socket.h>
 #include <sys/un.h>
-#include <time.h>
 
 TestSuite(journal, .init = scratch_set_up, .fini = scratch_tear_down, .timeout = 60);
 
@@ -77,13 +76,6 @@ Test(journal, takes_32_fields_and_neither_more_nor_none) {
         cr_expect_eq(recv(fd, &byte, 1, 0), 1);
 }
 
-static uint64_t now_usec(void) {
-        struct timespec t;
-
-        cr_assert_eq(clock_gettime(CLOCK_MONOTONIC, &t), 0);
-        return (uint64_t) t.tv_sec * USEC_PER_SEC + (uint64_t) t.tv_nsec / 1000;
-}
-
 /* sd_journal_sendv() would wait for ever here. */
 Test(journal, a_journald_that_does_not_read_is_waited_for_once_and_not_again_until_it_does) {
         _cleanup_close_ int fd = bind_socket();
@@ -93,10 +85,10 @@ Test(journal, a_journald_that_does_not_read_is_waited_for_once_and_not_again_unt
         int r = 0;
 
         cr_assert_eq(journal_new(scratch_path("socket"), &j), 0);
-        before = now_usec();
+        before = now_monotonic();
         for (unsigned i = 0; r == 0 && i < 1000000; i++)
                 r = send_text(j, "MESSAGE=nobody reads");
-        waited = now_usec() - before;
+        waited = now_monotonic() - before;
         cr_expect_eq(r, -EAGAIN);
         cr_expect_geq(waited, JOURNAL_TIMEOUT_USEC / 2, "%llu", (unsigned long long) waited);
 

@@ -8,7 +8,6 @@
 #include <string.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
-#include <time.h>
 
 #include "migration-state.h"
 
@@ -55,13 +54,6 @@ static void tear_down(void) {
 }
 
 TestSuite(whereabouts, .init = set_up, .fini = tear_down);
-
-static uint64_t now(void) {
-        struct timespec t;
-
-        (void) clock_gettime(CLOCK_BOOTTIME, &t);
-        return (uint64_t) t.tv_sec * USEC_PER_SEC + (uint64_t) t.tv_nsec / 1000;
-}
 
 static void expect(const char *what, MigrationState want, bool timed) {
         uint64_t usec = 1;
@@ -117,12 +109,12 @@ Test(whereabouts, a_domain_that_was_elsewhere_has_moved_for_good) {
 }
 
 Test(whereabouts, an_end_has_the_time_at_which_it_was_noted) {
-        uint64_t before = now(), usec = 0;
+        uint64_t before = now_boottime(), usec = 0;
 
         cr_assert_eq(migration_marker_write(&paths, UUID, MARKER_STOPPED, NULL), 0);
         cr_assert_eq(migration_state_read(&paths, UUID, &usec), MIGRATION_STOPPED_HERE);
         cr_expect_geq(usec, before);
-        cr_expect_leq(usec, now());
+        cr_expect_leq(usec, now_boottime());
 }
 
 static void replace_script(void) {
@@ -173,7 +165,7 @@ Test(whereabouts, an_end_is_forgotten_when_the_hook_may_have_been_away) {
                 cr_assert_eq(migration_marker_write(&paths, UUID, MARKER_STOPPED, NULL), 0);
                 expect("untouched", MIGRATION_STOPPED_HERE, true);
                 /* file systems stamp with the time of the last tick */
-                for (uint64_t t = now(); now() < t + 20 * USEC_PER_MSEC;)
+                for (uint64_t t = now_boottime(); now_boottime() < t + 20 * USEC_PER_MSEC;)
                         ;
                 table[i].happens();
                 expect(table[i].what, MIGRATION_UNKNOWN, false);
