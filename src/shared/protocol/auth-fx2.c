@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* As in auth.c. */
-#define OPENSSL_SUPPRESS_DEPRECATED
-
 #include "auth-fx2.h"
 #include "auth-key.h"
 
@@ -43,21 +40,29 @@ bool fx2_verify_guest_proof(
 }
 
 void fx2_tag_begin(const AuthKey *k, const Fx2Transcript *t, Fx2Tag *ret) {
-        auth_hmac_begin(k->result_key, sizeof(k->result_key), &ret->inner, ret->block);
+        ret->hmac = auth_hmac_new(k->result_key, sizeof(k->result_key));
         fx2_tag_add(ret, t->bytes, sizeof(t->bytes));
 }
 
 void fx2_tag_add(Fx2Tag *g, const void *bytes, size_t size) {
-        SHA512_Update(&g->inner, bytes, size);
+        if (size > 0 && (!g->hmac || EVP_MAC_update(g->hmac, bytes, size) != 1))
+                abort();
+}
+
+void fx2_tag_done(Fx2Tag *g) {
+        EVP_MAC_CTX_free(TAKE(g->hmac, NULL));
 }
 
 void fx2_tag_end(Fx2Tag *g, uint8_t ret[static WIRE_MAC_SIZE]) {
-        auth_hmac_end(&g->inner, g->block, ret);
+        if (!auth_hmac_final(g->hmac, ret))
+                abort();
+        fx2_tag_done(g);
 }
 
 bool fx2_tag_verify(Fx2Tag *g, const uint8_t tag[static WIRE_MAC_SIZE]) {
         uint8_t mac[WIRE_MAC_SIZE];
+        bool valid = auth_hmac_final(g->hmac, mac) && auth_matches(mac, tag);
 
-        fx2_tag_end(g, mac);
-        return auth_matches(mac, tag);
+        fx2_tag_done(g);
+        return valid;
 }

@@ -6,7 +6,7 @@
 
 #include "auth.h"
 
-#include <openssl/sha.h>
+#include <openssl/types.h>
 
 /* What both sides have seen: the packet, the guest's challenge, the host's challenge. */
 typedef struct Fx2Transcript {
@@ -27,14 +27,15 @@ void fx2_guest_proof(const AuthKey *k, const Fx2Transcript *t, uint8_t ret[stati
 bool fx2_verify_guest_proof(
         const AuthKey *k, const Fx2Transcript *t, const uint8_t proof[static WIRE_MAC_SIZE]);
 
-/* T: the tag of the host's answer, whose bytes may come in pieces. Begin, add each piece, and end
- * once, either by making the tag or by verifying one. The end cleanses the Fx2Tag. */
+/* T: the MAC of the host's reply, computed incrementally. fx2_tag_begin() allocates, so do not copy an Fx2Tag.
+ * fx2_tag_end() and fx2_tag_verify() wipe and free it. After that, adding bytes aborts and verifying fails. */
 typedef struct Fx2Tag {
-        SHA512_CTX inner;
-        uint8_t block[SHA512_CBLOCK]; /* key ^ opad */
+        EVP_MAC_CTX *hmac;
 } Fx2Tag;
 
 void fx2_tag_begin(const AuthKey *k, const Fx2Transcript *t, Fx2Tag *ret);
 void fx2_tag_add(Fx2Tag *g, const void *bytes, size_t size);
 void fx2_tag_end(Fx2Tag *g, uint8_t ret[static WIRE_MAC_SIZE]);
 bool fx2_tag_verify(Fx2Tag *g, const uint8_t tag[static WIRE_MAC_SIZE]);
+/* Frees an abandoned tag. Does nothing for one that is zeroed or already freed. */
+void fx2_tag_done(Fx2Tag *g);

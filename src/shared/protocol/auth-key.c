@@ -3,31 +3,46 @@
 #include "auth-key.h"
 #include "file-io.h"
 
+#include <openssl/core_names.h>
 #include <openssl/crypto.h>
+#include <openssl/kdf.h>
 #include <string.h>
 #include <sys/stat.h>
 
+DEFINE_CLEANUP(EVP_KDF *, EVP_KDF_free)
+DEFINE_CLEANUP(EVP_KDF_CTX *, EVP_KDF_CTX_free)
+
 /* HKDF (RFC 5869) with SHA-512: each purpose has a key of its own, of 64 bytes. */
-static void derive(AuthKey *k) {
+static int derive(AuthKey *k) {
         static const char salt[] = "fence-fx2";
         const struct {
-                const char *info; /* with HKDF's counter behind it */
+                const char *info;
                 uint8_t *key;
         } purposes[] = {
-                { "fx2 tag\x01", k->tag_key },
-                { "fx2 host\x01", k->host_key },
-                { "fx2 guest\x01", k->guest_key },
-                { "fx2 result\x01", k->result_key },
-                { "fx2 packet\x01", k->packet_key },
-                { "hosts letter\x01", k->message_key },
+                { "fx2 tag", k->tag_key },
+                { "fx2 host", k->host_key },
+                { "fx2 guest", k->guest_key },
+                { "fx2 result", k->result_key },
+                { "fx2 packet", k->packet_key },
+                { "hosts letter", k->message_key },
         };
-        uint8_t prk[64];
+        _cleanup_(EVP_KDF_freep) EVP_KDF *kdf = EVP_KDF_fetch(NULL, "HKDF", NULL);
 
-        auth_hmac_sha512(salt, strlen(salt), k->bytes, k->size, prk);
-        for (size_t i = 0; i < ELEMENTSOF(purposes); i++)
-                auth_hmac_sha512(
-                        prk, sizeof(prk), purposes[i].info, strlen(purposes[i].info), purposes[i].key);
-        OPENSSL_cleanse(prk, sizeof(prk));
+        for (size_t i = 0; i < ELEMENTSOF(purposes); i++) {
+                const char *info = purposes[i].info;
+                const OSSL_PARAM params[] = {
+                        OSSL_PARAM_construct_utf8_string(OSSL_KDF_PARAM_DIGEST, (char *) "SHA512", 0),
+                        OSSL_PARAM_construct_octet_string(OSSL_KDF_PARAM_KEY, k->bytes, k->size),
+                        OSSL_PARAM_construct_octet_string(OSSL_KDF_PARAM_SALT, (char *) salt, strlen(salt)),
+                        OSSL_PARAM_construct_octet_string(OSSL_KDF_PARAM_INFO, (char *) info, strlen(info)),
+                        OSSL_PARAM_END,
+                };
+                _cleanup_(EVP_KDF_CTX_freep) EVP_KDF_CTX *c = kdf ? EVP_KDF_CTX_new(kdf) : NULL;
+
+                if (!c || EVP_KDF_derive(c, purposes[i].key, 64, params) != 1)
+                        return -EOPNOTSUPP;
+        }
+        return 0;
 }
 
 /* A stranger can extend the v1 MAC if a block of the hash has room for key and packet. */
@@ -100,9 +115,10 @@ int auth_key_new(const void *bytes, size_t size, AuthKey **ret, unsigned *ret_wa
         if (!k)
                 return -ENOMEM;
         int r = take_bytes(k, bytes, size);
+        if (r >= 0)
+                r = auth_has_algorithms() ? derive(k) : -EOPNOTSUPP;
         if (r < 0)
                 return r;
-        derive(k);
         if (ret_warnings)
                 *ret_warnings = k->fx2_only ? 0 : questionable(size);
         *ret = TAKE(k, NULL);
@@ -156,6 +172,8 @@ const char *auth_key_error_hint(int error) {
                         "others may access the file; chmod 0600 it, and make a new key if they have read it",
                 [EBADMSG] = "this is not a valid FX2 key; make one with: fence-virt-keygen --fx2",
                 [EMSGSIZE] = "a key has 16 to 4096 bytes; make one with: fence-virt-keygen",
+                [EOPNOTSUPP] =
+                        "OpenSSL does not provide SHA-2, HMAC or HKDF; check the providers in openssl.cnf",
         };
         size_t i = (size_t) abs(error);
 

@@ -5,7 +5,7 @@
 
 #include "auth.h"
 
-#include <openssl/sha.h>
+#include <openssl/evp.h>
 
 struct AuthKey {
         bool fx2_only;
@@ -15,14 +15,16 @@ struct AuthKey {
         uint8_t bytes[AUTH_KEY_MAX];
 };
 
-/* HMAC-SHA-512 (RFC 2104). */
+/* True if OpenSSL provides SHA-256 and HMAC-SHA-512, which the functions that abort on failure need. */
+bool auth_has_algorithms(void);
+
+/* HMAC-SHA-512 (RFC 2104). Aborts on failure. */
 void auth_hmac_sha512(
         const void *key, size_t n_key, const void *data, size_t n_data, uint8_t ret[static 64]);
 
-/* The same in pieces: begin, call SHA512_Update() with *ret_inner, end. The end cleanses both. */
-void auth_hmac_begin(
-        const void *key, size_t n_key, SHA512_CTX *ret_inner, uint8_t ret_block[static SHA512_CBLOCK]);
-void auth_hmac_end(SHA512_CTX *inner, uint8_t block[static SHA512_CBLOCK], uint8_t ret[static 64]);
+/* The same in steps, with EVP_MAC_update() in between. NULL or false on failure. The caller frees the context. */
+EVP_MAC_CTX *auth_hmac_new(const void *key, size_t n_key);
+bool auth_hmac_final(EVP_MAC_CTX *c, uint8_t ret[static 64]);
 
 /* True when the MACs are equal. Cleanses the expected one: it would make a forged message valid. */
 bool auth_matches(uint8_t expected[static WIRE_MAC_SIZE], const uint8_t given[static WIRE_MAC_SIZE]);

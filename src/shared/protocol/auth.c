@@ -1,19 +1,18 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* These SHA functions are deprecated, but fast. Their successor, EVP, loads OpenSSL's providers,
- * which takes longer than all else that an agent does, and Pacemaker runs an agent for every
- * monitor. */
-#define OPENSSL_SUPPRESS_DEPRECATED
-
 #include "auth.h"
 #include "auth-key.h"
 
+#include <openssl/core_names.h>
 #include <openssl/crypto.h>
-#include <openssl/sha.h>
 #include <string.h>
 #include <sys/random.h>
 
 enum { TAG_SIZE = 32 };
+
+DEFINE_CLEANUP(EVP_MAC *, EVP_MAC_free)
+DEFINE_CLEANUP(EVP_MAC_CTX *, EVP_MAC_CTX_free)
+DEFINE_CLEANUP(EVP_MD_CTX *, EVP_MD_CTX_free)
 
 bool auth_equal(const void *a, const void *b, size_t size) {
         return CRYPTO_memcmp(a, b, size) == 0;
@@ -35,52 +34,88 @@ int random_bytes(void *buffer, size_t size) {
         return 0;
 }
 
-void auth_sha256(const void *data, size_t size, uint8_t ret[static 32]) {
-        SHA256_CTX c;
+/* Algorithms are fetched once and kept until exit, since a fetch costs more than hashing a packet. Not thread-safe. */
+static const EVP_MD *get_digest(HashType h) {
+        static const char *const names[_HASH_MAX] = {
+                [HASH_SHA1] = "SHA1", [HASH_SHA256] = "SHA256", [HASH_SHA512] = "SHA512"
+        };
+        static EVP_MD *digests[_HASH_MAX];
 
-        SHA256_Init(&c);
-        SHA256_Update(&c, data, size);
-        SHA256_Final(ret, &c);
+        if (!digests[h])
+                digests[h] = EVP_MD_fetch(NULL, names[h], NULL);
+        return digests[h];
 }
 
-/* The v1 MAC: H(key || message), padded with zeros. A key for FX2 only never makes one. */
+/* Copying this context avoids fetching HMAC and its digest. Some versions of OpenSSL copy only keyed contexts. */
+static const EVP_MAC_CTX *get_hmac_template(void) {
+        static const uint8_t placeholder[64] = {};
+        static EVP_MAC_CTX *template;
+
+        if (template)
+                return template;
+        const OSSL_PARAM params[] = {
+                OSSL_PARAM_construct_utf8_string(OSSL_MAC_PARAM_DIGEST, (char *) "SHA512", 0), OSSL_PARAM_END
+        };
+        _cleanup_(EVP_MAC_freep) EVP_MAC *mac = EVP_MAC_fetch(NULL, "HMAC", NULL);
+        _cleanup_(EVP_MAC_CTX_freep) EVP_MAC_CTX *c = mac ? EVP_MAC_CTX_new(mac) : NULL;
+        if (c && EVP_MAC_init(c, placeholder, sizeof(placeholder), params) == 1)
+                template = TAKE(c, NULL);
+        return template;
+}
+
+bool auth_has_algorithms(void) {
+        return get_digest(HASH_SHA256) && get_hmac_template();
+}
+
+EVP_MAC_CTX *auth_hmac_new(const void *key, size_t n_key) {
+        const EVP_MAC_CTX *template = get_hmac_template();
+        _cleanup_(EVP_MAC_CTX_freep) EVP_MAC_CTX *c = template ? EVP_MAC_CTX_dup(template) : NULL;
+
+        /* Without a key, EVP_MAC_init() would keep the placeholder. */
+        return c && key && EVP_MAC_init(c, key, n_key, NULL) == 1 ? TAKE(c, NULL) : NULL;
+}
+
+bool auth_hmac_final(EVP_MAC_CTX *c, uint8_t ret[static 64]) {
+        size_t n;
+
+        return c && EVP_MAC_final(c, ret, &n, 64) == 1 && n == 64;
+}
+
+static bool hmac(const void *key, size_t n_key, const void *data, size_t n_data, uint8_t ret[static 64]) {
+        _cleanup_(EVP_MAC_CTX_freep) EVP_MAC_CTX *c = auth_hmac_new(key, n_key);
+
+        return c && EVP_MAC_update(c, data, n_data) == 1 && auth_hmac_final(c, ret);
+}
+
+void auth_hmac_sha512(
+        const void *key, size_t n_key, const void *data, size_t n_data, uint8_t ret[static 64]) {
+        if (!hmac(key, n_key, data, n_data, ret))
+                abort();
+}
+
+void auth_sha256(const void *data, size_t size, uint8_t ret[static 32]) {
+        const EVP_MD *digest = get_digest(HASH_SHA256);
+
+        if (!digest || EVP_Digest(data, size, ret, NULL, digest, NULL) != 1)
+                abort();
+}
+
+/* The v1 MAC: H(key || message), padded with zeros. Never computed with an FX2-only key. */
 static int prefix_mac(
         HashType h, const AuthKey *k, const void *message, size_t n, uint8_t ret[static WIRE_MAC_SIZE]) {
         uint8_t mac[WIRE_MAC_SIZE] = {};
-        union {
-                SHA_CTX sha1;
-                SHA256_CTX sha256;
-                SHA512_CTX sha512;
-        } c;
 
-        if (k->fx2_only)
+        if (k->fx2_only || h == HASH_NONE || (unsigned) h >= _HASH_MAX)
                 return -EINVAL;
-        switch (h) {
-        case HASH_SHA1:
-                SHA1_Init(&c.sha1);
-                SHA1_Update(&c.sha1, k->bytes, k->size);
-                SHA1_Update(&c.sha1, message, n);
-                SHA1_Final(mac, &c.sha1);
-                break;
-        case HASH_SHA256:
-                SHA256_Init(&c.sha256);
-                SHA256_Update(&c.sha256, k->bytes, k->size);
-                SHA256_Update(&c.sha256, message, n);
-                SHA256_Final(mac, &c.sha256);
-                break;
-        case HASH_SHA512:
-                SHA512_Init(&c.sha512);
-                SHA512_Update(&c.sha512, k->bytes, k->size);
-                SHA512_Update(&c.sha512, message, n);
-                SHA512_Final(mac, &c.sha512);
-                break;
-        default:
-                return -EINVAL;
-        }
-        OPENSSL_cleanse(&c, sizeof(c));
-        memcpy(ret, mac, sizeof(mac));
+        const EVP_MD *digest = get_digest(h);
+        _cleanup_(EVP_MD_CTX_freep) EVP_MD_CTX *c = EVP_MD_CTX_new();
+        bool ok = digest && c && EVP_DigestInit_ex2(c, digest, NULL) == 1 &&
+                  EVP_DigestUpdate(c, k->bytes, k->size) == 1 && EVP_DigestUpdate(c, message, n) == 1 &&
+                  EVP_DigestFinal_ex(c, mac, NULL) == 1;
+        if (ok)
+                memcpy(ret, mac, sizeof(mac));
         OPENSSL_cleanse(mac, sizeof(mac));
-        return 0;
+        return ok ? 0 : -EOPNOTSUPP;
 }
 
 static int packet_mac(
@@ -92,8 +127,7 @@ static int packet_mac(
                 return prefix_mac((HashType) packet[1], k, message, sizeof(message), ret);
         if (!k->fx2_only)
                 return -EINVAL;
-        auth_hmac_sha512(k->packet_key, sizeof(k->packet_key), message, sizeof(message), ret);
-        return 0;
+        return hmac(k->packet_key, sizeof(k->packet_key), message, sizeof(message), ret) ? 0 : -EOPNOTSUPP;
 }
 
 bool auth_matches(uint8_t expected[static WIRE_MAC_SIZE], const uint8_t given[static WIRE_MAC_SIZE]) {
@@ -128,53 +162,13 @@ int auth_verify_response(const AuthKey *k, HashType h, const uint8_t challenge[s
         return r >= 0 && auth_matches(mac, response) ? 0 : -EBADMSG;
 }
 
-void auth_hmac_begin(
-        const void *key, size_t n_key, SHA512_CTX *ret_inner, uint8_t ret_block[static SHA512_CBLOCK]) {
-        memset(ret_block, 0, SHA512_CBLOCK);
-        if (n_key > SHA512_CBLOCK) {
-                SHA512_Init(ret_inner);
-                SHA512_Update(ret_inner, key, n_key);
-                SHA512_Final(ret_block, ret_inner);
-        } else
-                memcpy(ret_block, key, n_key);
-        for (size_t i = 0; i < SHA512_CBLOCK; i++)
-                ret_block[i] ^= 0x36;
-        SHA512_Init(ret_inner);
-        SHA512_Update(ret_inner, ret_block, SHA512_CBLOCK);
-        for (size_t i = 0; i < SHA512_CBLOCK; i++)
-                ret_block[i] ^= 0x36 ^ 0x5c;
-}
-
-void auth_hmac_end(SHA512_CTX *inner, uint8_t block[static SHA512_CBLOCK], uint8_t ret[static 64]) {
-        uint8_t digest[SHA512_DIGEST_LENGTH];
-
-        SHA512_Final(digest, inner);
-        SHA512_Init(inner);
-        SHA512_Update(inner, block, SHA512_CBLOCK);
-        SHA512_Update(inner, digest, sizeof(digest));
-        SHA512_Final(ret, inner);
-        OPENSSL_cleanse(digest, sizeof(digest));
-        OPENSSL_cleanse(block, SHA512_CBLOCK);
-        OPENSSL_cleanse(inner, sizeof(*inner));
-}
-
-void auth_hmac_sha512(
-        const void *key, size_t n_key, const void *data, size_t n_data, uint8_t ret[static 64]) {
-        uint8_t block[SHA512_CBLOCK];
-        SHA512_CTX c;
-
-        auth_hmac_begin(key, n_key, &c, block);
-        SHA512_Update(&c, data, n_data);
-        auth_hmac_end(&c, block, ret);
-}
-
 void auth_peer_mac(const AuthKey *k, const void *data, size_t size, uint8_t ret[static 64]) {
         auth_hmac_sha512(k->message_key, sizeof(k->message_key), data, size, ret);
 }
 
 void auth_host_challenge(
         const AuthKey *k, const uint8_t random[static 32], uint8_t ret[static WIRE_CHALLENGE_SIZE]) {
-        uint8_t tag[SHA512_DIGEST_LENGTH];
+        uint8_t tag[64];
 
         auth_hmac_sha512(k->tag_key, sizeof(k->tag_key), random, 32, tag);
         memcpy(ret, random, 32);
@@ -182,7 +176,7 @@ void auth_host_challenge(
 }
 
 bool auth_is_host_challenge(const AuthKey *k, const uint8_t challenge[static WIRE_CHALLENGE_SIZE]) {
-        uint8_t tag[SHA512_DIGEST_LENGTH];
+        uint8_t tag[64];
 
         auth_hmac_sha512(k->tag_key, sizeof(k->tag_key), challenge, 32, tag);
         return auth_equal(tag, challenge + 32, TAG_SIZE);

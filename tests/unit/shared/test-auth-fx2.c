@@ -174,6 +174,26 @@ Test(auth_fx2, tags_an_answer_in_pieces_as_it_does_the_whole) {
         }
 }
 
+Test(auth_fx2, a_tag_can_be_freed_in_any_state) {
+        _cleanup_(auth_key_freep) AuthKey *k = new_key();
+        Fx2Transcript t = transcript();
+        Fx2Tag tag = {};
+
+        fx2_tag_done(&tag);
+        fx2_tag_begin(k, &t, &tag);
+        fx2_tag_add(&tag, vector_fx2.body, 1);
+        fx2_tag_done(&tag);
+        fx2_tag_done(&tag);
+        fx2_tag_add(&tag, vector_fx2.body, 0);
+        cr_expect_not(fx2_tag_verify(&tag, vector_fx2.result_tag));
+
+        fx2_tag_begin(k, &t, &tag);
+        fx2_tag_add(&tag, vector_fx2.body, 1);
+        cr_expect(fx2_tag_verify(&tag, vector_fx2.result_tag));
+        cr_expect_null(tag.hmac);
+        fx2_tag_done(&tag);
+}
+
 Test(auth_fx2, signs_packets_with_a_key_for_fx2_only_and_no_other) {
         _cleanup_(auth_key_freep) AuthKey *only = new_fx2_only_key(), *raw = new_key();
         uint8_t packet[WIRE_PACKET_SIZE];

@@ -196,7 +196,7 @@ Test(auth_key, keys_of_another_size_are_refused_without_a_trace) {
 }
 
 Test(auth_key, every_error_of_loading_comes_with_what_to_do) {
-        static const int errors[] = { ENOENT, EACCES, EISDIR, EINVAL, EPERM, EBADMSG, EMSGSIZE };
+        static const int errors[] = { ENOENT, EACCES, EISDIR, EINVAL, EPERM, EBADMSG, EMSGSIZE, EOPNOTSUPP };
 
         for (size_t i = 0; i < ELEMENTSOF(errors); i++) {
                 const char *hint = auth_key_error_hint(-errors[i]);

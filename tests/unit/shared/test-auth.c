@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include <criterion/criterion.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/prctl.h>
 
 #include "auth-key.h"
 #include "auth.h"
@@ -285,4 +287,47 @@ Test(auth, random_bytes_fills_all_of_it_and_never_twice_alike) {
                 zeros += a[i] == 0;
         cr_expect_lt(zeros, 80, "16 zeros are expected, %u found", zeros);
         cr_assert_eq(random_bytes(a, 0), 0);
+}
+
+/* Each test is a new process, so no algorithm has been fetched yet. */
+static void disable_algorithms(void) {
+        cr_assert_eq(prctl(PR_SET_DUMPABLE, 0), 0); /* no core file from abort() */
+        cr_assert_eq(EVP_set_default_properties(NULL, "provider=nonexistent"), 1);
+}
+
+TestSuite(auth_no_algorithms, .init = disable_algorithms);
+
+Test(auth_no_algorithms, no_key_is_created) {
+        AuthKey *k = NULL;
+
+        cr_expect_eq(auth_key_new("0123456789abcdef", 16, &k, NULL), -EOPNOTSUPP);
+        cr_expect_null(k);
+}
+
+Test(auth_no_algorithms, nothing_is_signed_and_a_zero_mac_does_not_verify) {
+        static const uint8_t types[] = { HASH_SHA1, HASH_SHA256, HASH_SHA512, HASH_FX2 }, zeros[64] = {};
+        _cleanup_(auth_key_freep) AuthKey *k = key_by_name("key32");
+        uint8_t response[WIRE_MAC_SIZE];
+
+        cr_expect_eq(auth_respond(k, HASH_SHA256, zeros, response), -EOPNOTSUPP);
+        cr_expect_eq(auth_verify_response(k, HASH_SHA256, zeros, zeros), -EBADMSG);
+        for (size_t i = 0; i < ELEMENTSOF(types); i++) {
+                uint8_t packet[WIRE_PACKET_SIZE] = { ACTION_LIST, types[i] };
+
+                k->fx2_only = types[i] == HASH_FX2;
+                cr_expect_eq(auth_verify_packet(k, packet), -EBADMSG, "type %u", types[i]);
+                cr_expect_eq(auth_sign_packet(k, packet), -EOPNOTSUPP, "type %u", types[i]);
+        }
+}
+
+Test(auth_no_algorithms, hmac_aborts, .signal = SIGABRT) {
+        uint8_t mac[64];
+
+        auth_hmac_sha512("key", 3, "data", 4, mac);
+}
+
+Test(auth_no_algorithms, sha256_aborts, .signal = SIGABRT) {
+        uint8_t digest[32];
+
+        auth_sha256("data", 4, digest);
 }
