@@ -15,6 +15,7 @@ shared_tests = {
         'conf-value': [shared_dep],
         'corosync-conf': [shared_dep],
         'daemon-uri': [shared_dep],
+        'file-io': [shared_dep],
         'suggestion': [shared_dep],
         'ipc': [shared_dep],
         'journal': [audit_dep],
@@ -35,6 +36,7 @@ if want_host
                 'channel': [channel_dep],
                 'channels-conf': [channel_dep],
                 'unit-name': [channel_dep],
+                'xml': [shared_dep, xml_dep],
         }
 endif
 # Criterion finds its cases by their section, which --gc-sections takes for garbage.
