@@ -16,7 +16,7 @@ struct Journal {
 };
 
 int journal_new(const char *socket_path, Journal **ret) {
-        static const struct timeval patience = { .tv_usec = JOURNAL_TIMEOUT_USEC };
+        static const struct timeval send_timeout = { .tv_usec = JOURNAL_TIMEOUT_USEC };
         static const int buffer = SEND_BUFFER;
         _cleanup_(journal_freep) Journal *j = NULL;
 
@@ -28,7 +28,8 @@ int journal_new(const char *socket_path, Journal **ret) {
         j->address.sun_family = AF_UNIX;
         memcpy(j->address.sun_path, socket_path, strlen(socket_path));
         j->fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-        if (j->fd < 0 || setsockopt(j->fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof(patience)) < 0 ||
+        if (j->fd < 0 ||
+                setsockopt(j->fd, SOL_SOCKET, SO_SNDTIMEO, &send_timeout, sizeof(send_timeout)) < 0 ||
                 setsockopt(j->fd, SOL_SOCKET, SO_SNDBUF, &buffer, sizeof(buffer)) < 0)
                 return -errno;
         *ret = TAKE(j, NULL);

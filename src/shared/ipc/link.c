@@ -7,13 +7,13 @@
 #include <sys/uio.h>
 #include <systemd/sd-daemon.h>
 
-static const struct timeval patience = { .tv_sec = 2 };
+static const struct timeval send_timeout = { .tv_sec = 2 };
 
 int link_accept(const char *unit) {
         if (sd_listen_fds(true) != 1)
                 return log_error_errno(ENOTCONN, "No socket was passed. Start %s", unit);
         _cleanup_close_ int fd = accept4(SD_LISTEN_FDS_START, NULL, NULL, SOCK_CLOEXEC);
-        if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof(patience)) < 0)
+        if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &send_timeout, sizeof(send_timeout)) < 0)
                 return log_error_errno(errno, "Cannot accept the executor: %m");
         return TAKE(fd, -1);
 }
