@@ -27,7 +27,7 @@ static bool stderr_is_journal(void) {
 }
 
 /* Never waits: when journald hangs, the line is lost. */
-static void say(const char *line, size_t size) {
+static void write_line(const char *line, size_t size) {
         if (send(STDERR_FILENO, line, size, MSG_DONTWAIT | MSG_NOSIGNAL) < 0 && errno == ENOTSOCK &&
                 write(STDERR_FILENO, line, size) < 0) {
                 /* nowhere left to say it */
@@ -48,7 +48,7 @@ _printf_(3, 0) static void log_internal(int level, int error, const char *format
                 n = sizeof(line) - 2;
         utf8_make_printable(line, (size_t) n);
         line[n++] = '\n';
-        say(line, (size_t) n);
+        write_line(line, (size_t) n);
         errno = saved;
 }
 

@@ -76,12 +76,12 @@ void channels_take(Channels *c, const Port *p, char *const *bind_directories) {
 }
 
 /* After a restart libvirtd says blank for tab, because it has read its own XML. */
-static bool is_same(const char *said, const char *path) {
-        while (*said && (*said == *path || (*said == ' ' && *path == '\t'))) {
-                said++;
+static bool is_same(const char *reported, const char *path) {
+        while (*reported && (*reported == *path || (*reported == ' ' && *path == '\t'))) {
+                reported++;
                 path++;
         }
-        return *said == *path;
+        return *reported == *path;
 }
 
 static bool has(const Sockets *s, const char *path) {

@@ -65,7 +65,7 @@ int job_read(int fd, Job *ret) {
         return 1;
 }
 
-_printf_(2, 0) static void say(Job *j, const char *format, va_list ap) {
+_printf_(2, 0) static void format_message(Job *j, const char *format, va_list ap) {
         char *m = j->result.message;
 
         if (vsnprintf(m, sizeof(j->result.message), format, ap) < 0)
@@ -78,7 +78,7 @@ void job_set_message(Job *j, const char *format, ...) {
         va_list ap;
 
         va_start(ap, format);
-        say(j, format, ap);
+        format_message(j, format, ap);
         va_end(ap);
 }
 
@@ -87,7 +87,7 @@ int job_fail(Job *j, const char *format, ...) {
 
         j->result.result = WORKER_FAILED;
         va_start(ap, format);
-        say(j, format, ap);
+        format_message(j, format, ap);
         va_end(ap);
         return 0;
 }
