@@ -8,13 +8,13 @@
 #include <string.h>
 
 ChangeReply change_refuse(int error, const char *format, ...) {
-        ChangeReply a = { .error = error };
+        ChangeReply reply = { .error = error };
         va_list ap;
 
         va_start(ap, format);
-        (void) vsnprintf(a.message, sizeof(a.message), format, ap);
+        (void) vsnprintf(reply.message, sizeof(reply.message), format, ap);
         va_end(ap);
-        return a;
+        return reply;
 }
 
 ChangeReply change_libvirt_failed(void) {
@@ -25,7 +25,7 @@ ChangeReply change_libvirt_failed(void) {
                        : change_refuse(VIR_ERR_INTERNAL_ERROR, "no reason given");
 }
 
-static ChangeReply answer(int r) {
+static ChangeReply make_reply(int r) {
         return r < 0 ? change_libvirt_failed() : (ChangeReply){};
 }
 
@@ -48,7 +48,7 @@ static void keep_definition(virDomainPtr d, const char *directory, const char *u
 }
 
 /* Only a migration may be stopped, not a backup or a dump. */
-static ChangeReply stay(virDomainPtr d) {
+static ChangeReply abort_migration(virDomainPtr d) {
         int type = VIR_DOMAIN_JOB_NONE, n = 0, operation = VIR_DOMAIN_JOB_OPERATION_UNKNOWN;
         virTypedParameterPtr parameters = NULL;
 
@@ -58,28 +58,28 @@ static ChangeReply stay(virDomainPtr d) {
         virTypedParamsFree(parameters, n);
         if (type == VIR_DOMAIN_JOB_NONE || operation != VIR_DOMAIN_JOB_OPERATION_MIGRATION_OUT)
                 return change_refuse(VIR_ERR_OPERATION_INVALID, "It is not leaving for another host");
-        return answer(virDomainAbortJob(d));
+        return make_reply(virDomainAbortJob(d));
 }
 
 /* FORCE_BOOT discards saved memory, in which the guest would not know that it was fenced. Drivers
  * without this flag refuse it. Then a normal start will do if no memory is saved. */
 static ChangeReply start(virDomainPtr d) {
-        ChangeReply a = answer(virDomainCreateWithFlags(d, VIR_DOMAIN_START_FORCE_BOOT));
+        ChangeReply reply = make_reply(virDomainCreateWithFlags(d, VIR_DOMAIN_START_FORCE_BOOT));
 
-        if ((a.error != VIR_ERR_INVALID_ARG && a.error != VIR_ERR_NO_SUPPORT) ||
+        if ((reply.error != VIR_ERR_INVALID_ARG && reply.error != VIR_ERR_NO_SUPPORT) ||
                 virDomainHasManagedSaveImage(d, 0) > 0)
-                return a;
-        return answer(virDomainCreateWithFlags(d, 0));
+                return reply;
+        return make_reply(virDomainCreateWithFlags(d, 0));
 }
 
 /* No saved memory is a success: somebody may just have started the domain from it. */
-static ChangeReply forget(virDomainPtr d) {
-        ChangeReply a = answer(virDomainManagedSaveRemove(d, 0));
+static ChangeReply remove_managed_save(virDomainPtr d) {
+        ChangeReply reply = make_reply(virDomainManagedSaveRemove(d, 0));
 
-        return a.error != 0 && virDomainHasManagedSaveImage(d, 0) == 0 ? (ChangeReply){} : a;
+        return reply.error != 0 && virDomainHasManagedSaveImage(d, 0) == 0 ? (ChangeReply){} : reply;
 }
 
-static ChangeReply start_forgotten(virConnectPtr c, const char *directory, const char *uuid) {
+static ChangeReply start_transient(virConnectPtr c, const char *directory, const char *uuid) {
         _cleanup_free_ char *xml = directory ? definition_find(directory, uuid) : NULL;
         _cleanup_domain_ virDomainPtr d = NULL;
 
@@ -88,28 +88,28 @@ static ChangeReply start_forgotten(virConnectPtr c, const char *directory, const
                         VIR_ERR_NO_DOMAIN, "libvirt has forgotten it, and no definition of it was kept");
         d = virDomainCreateXML(c, xml, 0);
         explicit_bzero(xml, strlen(xml));
-        return answer(d ? 0 : -1);
+        return make_reply(d ? 0 : -1);
 }
 
 ChangeReply change_domain(virConnectPtr c, const char *directory, ChangeKind kind, const char *uuid) {
         _cleanup_domain_ virDomainPtr d = virDomainLookupByUUIDString(c, uuid);
 
         if (!d) {
-                ChangeReply a = change_libvirt_failed();
-                return kind == CHANGE_START && a.error == VIR_ERR_NO_DOMAIN
-                               ? start_forgotten(c, directory, uuid)
-                               : a;
+                ChangeReply reply = change_libvirt_failed();
+                return kind == CHANGE_START && reply.error == VIR_ERR_NO_DOMAIN
+                               ? start_transient(c, directory, uuid)
+                               : reply;
         }
         switch (kind) {
         case CHANGE_KILL_FOR_REBOOT:
                 keep_definition(d, directory, uuid);
-                return answer(virDomainDestroyFlags(d, 0));
+                return make_reply(virDomainDestroyFlags(d, 0));
         case CHANGE_KILL:
-                return answer(virDomainDestroyFlags(d, 0));
+                return make_reply(virDomainDestroyFlags(d, 0));
         case CHANGE_ABORT_MIGRATION:
-                return stay(d);
+                return abort_migration(d);
         case CHANGE_REMOVE_MANAGED_SAVE:
-                return forget(d);
+                return remove_managed_save(d);
         case CHANGE_START:
                 return start(d);
         default:
