@@ -24,18 +24,18 @@ const MarkerPaths marker_paths = {
 };
 
 static int make_path(
-        const MarkerPaths *p, const char *uuid, MigrationMarker fact, char ret[static PATH_MAX]) {
+        const MarkerPaths *p, const char *uuid, MigrationMarker marker, char ret[static PATH_MAX]) {
         int n;
 
         if (!wire_is_uuid(uuid))
                 return -EINVAL;
-        if (fact & MARKER_OTHER_HOST)
+        if (marker & MARKER_OTHER_HOST)
                 n = snprintf(ret, PATH_MAX, "%s/%s", p->state, uuid);
-        else if (fact & MARKER_MIGRATED)
+        else if (marker & MARKER_MIGRATED)
                 n = snprintf(ret, PATH_MAX, "%s/moved/%s", p->state, uuid);
         else
-                n = snprintf(ret, PATH_MAX, "%s/%s/%s", p->run, fact & MARKER_SPLIT_BRAIN ? "torn" : "ended",
-                        uuid);
+                n = snprintf(ret, PATH_MAX, "%s/%s/%s", p->run,
+                        marker & MARKER_SPLIT_BRAIN ? "torn" : "ended", uuid);
         return n < PATH_MAX ? 0 : -ENAMETOOLONG;
 }
 
@@ -70,7 +70,7 @@ static int identify_hook(const char *script, char ret[static RECORD_SIZE]) {
 }
 
 /* 0: the end is not known, or the hook has changed since. */
-static uint64_t read_end(const MarkerPaths *p, const char *uuid) {
+static uint64_t read_stop_time(const MarkerPaths *p, const char *uuid) {
         char path[PATH_MAX], record[RECORD_SIZE], want[RECORD_SIZE], hook[RECORD_SIZE];
 
         if (make_path(p, uuid, MARKER_STOPPED, path) < 0 ||
@@ -83,23 +83,23 @@ static uint64_t read_end(const MarkerPaths *p, const char *uuid) {
 }
 
 /* True if in doubt: these facts only forbid. */
-static bool is_noted(const MarkerPaths *p, const char *uuid, MigrationMarker fact) {
+static bool marker_exists(const MarkerPaths *p, const char *uuid, MigrationMarker marker) {
         char path[PATH_MAX];
 
-        return make_path(p, uuid, fact, path) < 0 || access(path, F_OK) == 0 || errno != ENOENT;
+        return make_path(p, uuid, marker, path) < 0 || access(path, F_OK) == 0 || errno != ENOENT;
 }
 
 MigrationState migration_state_read(const MarkerPaths *p, const char *uuid, uint64_t *ret_usec) {
-        *ret_usec = read_end(p, uuid);
-        if (is_noted(p, uuid, MARKER_SPLIT_BRAIN))
+        *ret_usec = read_stop_time(p, uuid);
+        if (marker_exists(p, uuid, MARKER_SPLIT_BRAIN))
                 return MIGRATION_SPLIT_BRAIN;
-        if (is_noted(p, uuid, MARKER_OTHER_HOST))
+        if (marker_exists(p, uuid, MARKER_OTHER_HOST))
                 return MIGRATION_OTHER_HOST;
         return *ret_usec > 0 ? MIGRATION_STOPPED_HERE : MIGRATION_UNKNOWN;
 }
 
 bool migration_state_has_migrated(const MarkerPaths *p, const char *uuid) {
-        return is_noted(p, uuid, MARKER_MIGRATED);
+        return marker_exists(p, uuid, MARKER_MIGRATED);
 }
 
 int migration_marker_stamp(const MarkerPaths *p, const char *uuid, char ret[static MARKER_STAMP_SIZE]) {
@@ -141,13 +141,13 @@ static int create(const char *path) {
 }
 
 /* Syncs the file and its name. */
-static int make_lasting(int fd, const char *directory) {
+static int sync_marker(int fd, const char *directory) {
         _cleanup_close_ int dir = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
         return fsync(fd) < 0 || dir < 0 || fsync(dir) < 0 ? -errno : 0;
 }
 
-static int note_end(const MarkerPaths *p, const char *path) {
+static int write_stop_marker(const MarkerPaths *p, const char *path) {
         char record[RECORD_SIZE], hook[RECORD_SIZE];
         int r = identify_hook(p->script, hook);
 
@@ -159,33 +159,34 @@ static int note_end(const MarkerPaths *p, const char *path) {
         _cleanup_close_ int fd = create(path);
         if (fd < 0)
                 return fd;
-        return write(fd, record, (size_t) n) < 0 ? -errno : 0; /* read_end() needs all of it */
+        return write(fd, record, (size_t) n) < 0 ? -errno : 0; /* read_stop_time() needs all of it */
 }
 
-int migration_marker_write(const MarkerPaths *p, const char *uuid, MigrationMarker fact, const char *text) {
+int migration_marker_write(
+        const MarkerPaths *p, const char *uuid, MigrationMarker marker, const char *text) {
         char path[PATH_MAX];
-        int r = make_path(p, uuid, fact, path);
+        int r = make_path(p, uuid, marker, path);
 
         if (r < 0)
                 return r;
-        if (fact & MARKER_STOPPED)
-                return note_end(p, path);
+        if (marker & MARKER_STOPPED)
+                return write_stop_marker(p, path);
         _cleanup_close_ int fd = create(path);
         if (fd < 0)
                 return fd;
         /* The file says it all, even an empty one on a full disk. */
         (void) dprintf(fd, "%s\n", text);
-        return fact & MARKER_DURABLE ? make_lasting(fd, p->state) : 0;
+        return marker & MARKER_DURABLE ? sync_marker(fd, p->state) : 0;
 }
 
 /* That it was elsewhere is kept in another place, if the disk has room for that. */
-static int forget(const MarkerPaths *p, const char *uuid, MigrationMarker fact) {
+static int remove_marker(const MarkerPaths *p, const char *uuid, MigrationMarker marker) {
         char path[PATH_MAX], moved[PATH_MAX];
-        int r = make_path(p, uuid, fact, path);
+        int r = make_path(p, uuid, marker, path);
 
         if (r < 0)
                 return r;
-        if (fact == MARKER_OTHER_HOST && access(path, F_OK) == 0 &&
+        if (marker == MARKER_OTHER_HOST && access(path, F_OK) == 0 &&
                 make_path(p, uuid, MARKER_MIGRATED, moved) >= 0) {
                 make_directories(moved);
                 if (rename(path, moved) == 0)
@@ -194,12 +195,12 @@ static int forget(const MarkerPaths *p, const char *uuid, MigrationMarker fact) 
         return unlink(path) < 0 ? -errno : 0;
 }
 
-int migration_marker_remove(const MarkerPaths *p, const char *uuid, MigrationMarker facts) {
+int migration_marker_remove(const MarkerPaths *p, const char *uuid, MigrationMarker markers) {
         static const MigrationMarker each[] = { MARKER_OTHER_HOST, MARKER_SPLIT_BRAIN, MARKER_STOPPED };
         int r = 0;
 
         for (size_t i = 0; i < ELEMENTSOF(each); i++) {
-                int k = facts & each[i] ? forget(p, uuid, each[i]) : -ENOENT;
+                int k = markers & each[i] ? remove_marker(p, uuid, each[i]) : -ENOENT;
 
                 if (k < 0 && k != -ENOENT && r >= 0)
                         r = k;

@@ -49,5 +49,5 @@ typedef enum MigrationMarker {
 } MigrationMarker;
 
 /* For the hook, whose umask must let others read. text: one line; not used with MARKER_STOPPED. */
-int migration_marker_write(const MarkerPaths *p, const char *uuid, MigrationMarker fact, const char *text);
-int migration_marker_remove(const MarkerPaths *p, const char *uuid, MigrationMarker facts);
+int migration_marker_write(const MarkerPaths *p, const char *uuid, MigrationMarker marker, const char *text);
+int migration_marker_remove(const MarkerPaths *p, const char *uuid, MigrationMarker markers);

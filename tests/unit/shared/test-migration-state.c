@@ -64,7 +64,7 @@ static void expect(const char *what, MigrationState want, bool timed) {
 
 Test(whereabouts, facts_add_up_to_one_answer) {
         static const struct {
-                MigrationMarker facts;
+                MigrationMarker markers;
                 MigrationState want;
                 bool timed;
         } table[] = {
@@ -80,7 +80,7 @@ Test(whereabouts, facts_add_up_to_one_answer) {
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 for (size_t j = 0; j < ELEMENTSOF(each); j++)
-                        if (table[i].facts & each[j])
+                        if (table[i].markers & each[j])
                                 cr_assert_eq(migration_marker_write(&paths, UUID, each[j], "why"), 0);
                 (void) snprintf(what, sizeof(what), "row %zu", i);
                 expect(what, table[i].want, table[i].timed);
