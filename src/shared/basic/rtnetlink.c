@@ -58,7 +58,7 @@ int rtnetlink_drain(int fd) {
         return errno == EAGAIN ? 0 : -errno;
 }
 
-int rtnetlink_call(int fd, const struct nlmsghdr *request, void *answer, size_t *ret_size) {
+int rtnetlink_call(int fd, const struct nlmsghdr *request, void *reply, size_t *ret_size) {
         static const NetlinkAddress kernel = { .nl = { .nl_family = AF_NETLINK } };
         NetlinkAddress from = {};
         ssize_t n;
@@ -73,7 +73,7 @@ int rtnetlink_call(int fd, const struct nlmsghdr *request, void *answer, size_t 
         do {
                 socklen_t length = sizeof(from);
 
-                n = recvfrom(fd, answer, RTNETLINK_BUFFER_SIZE, MSG_DONTWAIT, &from.sa, &length);
+                n = recvfrom(fd, reply, RTNETLINK_BUFFER_SIZE, MSG_DONTWAIT, &from.sa, &length);
                 if (n < 0 && errno != EINTR)
                         return -errno;
         } while (n < 0 || from.nl.nl_pid != 0); /* only the kernel is believed */
@@ -81,20 +81,20 @@ int rtnetlink_call(int fd, const struct nlmsghdr *request, void *answer, size_t 
         return 0;
 }
 
-const struct nlmsghdr *rtnetlink_next(RtnetlinkBytes *piece) {
-        const struct nlmsghdr *h = (const struct nlmsghdr *) piece->first;
+const struct nlmsghdr *rtnetlink_next(RtnetlinkBytes *chunk) {
+        const struct nlmsghdr *h = (const struct nlmsghdr *) chunk->first;
 
-        if (!NLMSG_OK(h, piece->size))
+        if (!NLMSG_OK(h, chunk->size))
                 return NULL;
         /* NLMSG_NEXT() would count below zero when the last message is not padded. */
-        size_t n = NLMSG_ALIGN(h->nlmsg_len) < piece->size ? NLMSG_ALIGN(h->nlmsg_len) : piece->size;
-        *piece = (RtnetlinkBytes){ piece->first + n, piece->size - n };
+        size_t n = NLMSG_ALIGN(h->nlmsg_len) < chunk->size ? NLMSG_ALIGN(h->nlmsg_len) : chunk->size;
+        *chunk = (RtnetlinkBytes){ chunk->first + n, chunk->size - n };
         return h;
 }
 
 int rtnetlink_reply(
-        const void *answer, size_t size, uint16_t type, size_t fixed_size, RtnetlinkBytes *ret_attributes) {
-        const struct nlmsghdr *h = answer;
+        const void *reply, size_t size, uint16_t type, size_t fixed_size, RtnetlinkBytes *ret_attributes) {
+        const struct nlmsghdr *h = reply;
         const struct nlmsgerr *e = NLMSG_DATA(h);
 
         if (!NLMSG_OK(h, size))
@@ -103,7 +103,7 @@ int rtnetlink_reply(
                 return e->error;
         if (h->nlmsg_type != type || h->nlmsg_len < NLMSG_SPACE(fixed_size))
                 return -EBADMSG;
-        *ret_attributes = (RtnetlinkBytes){ (const uint8_t *) answer + NLMSG_SPACE(fixed_size),
+        *ret_attributes = (RtnetlinkBytes){ (const uint8_t *) reply + NLMSG_SPACE(fixed_size),
                 h->nlmsg_len - NLMSG_SPACE(fixed_size) };
         return 0;
 }
@@ -133,21 +133,21 @@ bool rtnetlink_interface_name(RtnetlinkBytes attributes, char ret[static IFNAMSI
 }
 
 int rtnetlink_route_type(int fd, int family, const uint8_t *address, uint32_t scope, unsigned *ret_type) {
-        _cleanup_free_ void *answer = NULL;
+        _cleanup_free_ void *reply = NULL;
         RtnetlinkRequest request;
         RtnetlinkBytes attributes;
         size_t size;
 
         if (family != AF_INET && family != AF_INET6)
                 return -EAFNOSUPPORT;
-        answer = malloc(RTNETLINK_BUFFER_SIZE);
-        if (!answer)
+        reply = malloc(RTNETLINK_BUFFER_SIZE);
+        if (!reply)
                 return -ENOMEM;
         rtnetlink_request_route(&request, family, address, scope);
-        int r = rtnetlink_call(fd, &request.h, answer, &size);
+        int r = rtnetlink_call(fd, &request.h, reply, &size);
         if (r >= 0)
-                r = rtnetlink_reply(answer, size, RTM_NEWROUTE, sizeof(struct rtmsg), &attributes);
+                r = rtnetlink_reply(reply, size, RTM_NEWROUTE, sizeof(struct rtmsg), &attributes);
         if (r >= 0)
-                *ret_type = ((const struct rtmsg *) NLMSG_DATA(answer))->rtm_type;
+                *ret_type = ((const struct rtmsg *) NLMSG_DATA(reply))->rtm_type;
         return r;
 }

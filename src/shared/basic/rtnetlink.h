@@ -42,15 +42,15 @@ int rtnetlink_drain(int fd);
 
 /* Sends a question and reads the first piece of its answer, at most RTNETLINK_BUFFER_SIZE bytes.
  * With question NULL: reads the next piece. 0 or a negative errno. */
-int rtnetlink_call(int fd, const struct nlmsghdr *request, void *answer, size_t *ret_size);
+int rtnetlink_call(int fd, const struct nlmsghdr *request, void *reply, size_t *ret_size);
 
 /* Takes the first message off a piece. NULL: no complete message is left. */
-const struct nlmsghdr *rtnetlink_next(RtnetlinkBytes *piece);
+const struct nlmsghdr *rtnetlink_next(RtnetlinkBytes *chunk);
 
 /* The attributes of an answer, which begins with a message of this type. Returns the kernel's error
  * if the kernel answered with one, and -EBADMSG for any other message. */
 int rtnetlink_reply(
-        const void *answer, size_t size, uint16_t type, size_t fixed_size, RtnetlinkBytes *ret_attributes);
+        const void *reply, size_t size, uint16_t type, size_t fixed_size, RtnetlinkBytes *ret_attributes);
 
 /* The value of an attribute, which may consist of attributes. Missing: first is NULL. */
 RtnetlinkBytes rtnetlink_find(RtnetlinkBytes attributes, uint16_t type);

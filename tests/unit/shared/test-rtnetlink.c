@@ -79,10 +79,10 @@ Test(rtnetlink, takes_what_it_can_out_of_bytes_that_end_early) {
         rtnetlink_append(&q.h, IFLA_MAP | NLA_F_NESTED, second, 9); /* padded with 3 bytes */
         for (uint32_t size = 0; size <= q.h.nlmsg_len; size++) {
                 RtnetlinkRequest cut = q;
-                RtnetlinkBytes piece = { cut.bytes, size };
+                RtnetlinkBytes chunk = { cut.bytes, size };
 
-                cr_expect_eq(rtnetlink_next(&piece) != NULL, size == q.h.nlmsg_len, "%u", size);
-                cr_expect_eq(piece.size, size == q.h.nlmsg_len ? 0 : size);
+                cr_expect_eq(rtnetlink_next(&chunk) != NULL, size == q.h.nlmsg_len, "%u", size);
+                cr_expect_eq(chunk.size, size == q.h.nlmsg_len ? 0 : size);
                 cut.h.nlmsg_len = size;
                 if (rtnetlink_reply(&cut, size, RTM_NEWLINK, sizeof(struct ifinfomsg), &all) < 0) {
                         cr_expect_lt(size, NLMSG_SPACE(sizeof(struct ifinfomsg)));
