@@ -8,9 +8,9 @@ const char *requester_uuid(const Requester *r) {
         return r->likely_uuid[0] ? r->likely_uuid : r->uuid;
 }
 
-void fence_request_audit(Audit *a, const FenceRequest *o, AuditKind kind, const char *decision,
+void fence_request_audit(Audit *a, const FenceRequest *f, AuditKind kind, const char *decision,
         const char *reason, const char *result, const char *proof) {
-        const Requester *q = &o->requester;
+        const Requester *q = &f->requester;
         uint64_t now = now_boottime();
         AuditRecord r = {
                 .kind = kind,
@@ -22,18 +22,18 @@ void fence_request_audit(Audit *a, const FenceRequest *o, AuditKind kind, const 
                 .key = q->key,
                 .key_file = q->key_file,
                 .protocol = q->protocol,
-                .action = action_to_string((Action) o->action),
-                .target = o->name[0] ? o->name : o->target,
-                .target_uuid = o->uuid,
+                .action = action_to_string((Action) f->action),
+                .target = f->name[0] ? f->name : f->target,
+                .target_uuid = f->uuid,
                 .decision = decision,
                 .reason = reason,
                 .result = result,
-                .backend = o->backend,
+                .backend = f->backend,
                 .proof = proof,
-                .unproven = kind == AUDIT_CANCELLED && o->deadline_usec == 0,
-                .duration_usec = now - o->received_usec,
+                .unproven = kind == AUDIT_CANCELLED && f->deadline_usec == 0,
+                .duration_usec = now - f->received_usec,
         };
 
-        memcpy(r.request_id, o->id, sizeof(r.request_id));
+        memcpy(r.request_id, f->id, sizeof(r.request_id));
         audit_write(a, &r, now);
 }

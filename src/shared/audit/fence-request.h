@@ -66,5 +66,5 @@ typedef struct FenceRequest {
 const char *requester_uuid(const Requester *r);
 
 /* Writes one record about an order. Texts may be NULL. */
-void fence_request_audit(Audit *a, const FenceRequest *o, AuditKind kind, const char *decision,
+void fence_request_audit(Audit *a, const FenceRequest *f, AuditKind kind, const char *decision,
         const char *reason, const char *result, const char *proof);

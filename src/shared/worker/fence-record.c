@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-static int open_kill(const char *directory, const FenceRequest *request, int flags) {
+static int open_record(const char *directory, const FenceRequest *request, int flags) {
         char path[256];
 
         (void) snprintf(path, sizeof(path), "%s/%s", directory, request->uuid);
@@ -15,7 +15,7 @@ static int open_kill(const char *directory, const FenceRequest *request, int fla
 }
 
 void fence_record_write(const char *directory, const FenceRequest *request) {
-        _cleanup_close_ int fd = open_kill(directory, request, O_WRONLY | O_CREAT);
+        _cleanup_close_ int fd = open_record(directory, request, O_WRONLY | O_CREAT);
         FenceRecord k = { .dead_usec = now_boottime() };
 
         memcpy(k.id, request->id, sizeof(k.id));
@@ -26,7 +26,7 @@ void fence_record_write(const char *directory, const FenceRequest *request) {
 }
 
 bool fence_record_find(const char *directory, const FenceRequest *request, FenceRecord *ret) {
-        _cleanup_close_ int fd = open_kill(directory, request, O_RDONLY);
+        _cleanup_close_ int fd = open_record(directory, request, O_RDONLY);
         FenceRecord k;
 
         if (fd < 0 || pread(fd, &k, sizeof(k), 0) != sizeof(k))

@@ -124,10 +124,10 @@ static bool requester_is_valid(const Requester *r) {
                IS_TEXT(r->port) && IS_TEXT(r->likely_uuid) && IS_TEXT(r->filter);
 }
 
-static bool fence_request_is_valid(const FenceRequest *o) {
-        return o->action < _ACTION_MAX && action_changes_power((Action) o->action) && IS_TEXT(o->uuid) &&
-               wire_is_uuid(o->uuid) && IS_TEXT(o->target) && IS_TEXT(o->name) && IS_TEXT(o->backend) &&
-               IS_TEXT(o->group) && requester_is_valid(&o->requester);
+static bool fence_request_is_valid(const FenceRequest *f) {
+        return f->action < _ACTION_MAX && action_changes_power((Action) f->action) && IS_TEXT(f->uuid) &&
+               wire_is_uuid(f->uuid) && IS_TEXT(f->target) && IS_TEXT(f->name) && IS_TEXT(f->backend) &&
+               IS_TEXT(f->group) && requester_is_valid(&f->requester);
 }
 
 static bool target_is_valid(const WorkerJob *r) {
