@@ -138,8 +138,7 @@ static void append_part(char *s, const char **separator, const char *label, cons
 
 /* "192.168.122.11 (key default, tcp) off web2: off-proven in 0.31 s" */
 static void compose(const AuditRecord *r, uint64_t suppressed, uint64_t lost, char ret[static MESSAGE_MAX]) {
-        bool known = is_given(r->source_uuid),
-             carried_out = r->kind == AUDIT_DONE || r->kind == AUDIT_FAILED;
+        bool known = is_given(r->source_uuid), executed = r->kind == AUDIT_DONE || r->kind == AUDIT_FAILED;
         const char *separator = "";
 
         *ret = '\0';
@@ -159,8 +158,7 @@ static void compose(const AuditRecord *r, uint64_t suppressed, uint64_t lost, ch
         separator = " ";
         append_part(ret, &separator, "", is_given(r->target) ? r->target : r->target_uuid);
         separator = ": ";
-        append_part(
-                ret, &separator, "", carried_out && is_given(r->result) ? r->result : kinds[r->kind].word);
+        append_part(ret, &separator, "", executed && is_given(r->result) ? r->result : kinds[r->kind].word);
         if (r->duration_usec > 0 && kinds[r->kind].before_duration)
                 append(ret, MESSAGE_MAX, " %s %llu.%02llu s", kinds[r->kind].before_duration,
                         (unsigned long long) (r->duration_usec / USEC_PER_SEC),

@@ -46,7 +46,7 @@ static int derive(AuthKey *k) {
 }
 
 /* A stranger can extend the v1 MAC if a block of the hash has room for key and packet. */
-static unsigned questionable(size_t size) {
+static unsigned size_warnings(size_t size) {
         bool extensible = (size % 64 >= 16 && size % 64 <= 55) || (size % 128 >= 16 && size % 128 <= 47);
 
         return (size < AUTH_KEY_RECOMMENDED ? AUTH_KEY_SHORT : 0) |
@@ -91,7 +91,7 @@ static int decode_base64(const uint8_t *text, size_t n_text, uint8_t *ret, size_
 }
 
 /* A file that begins with AUTH_KEY_FX2 is never a raw key: a raw key would make v1 values. */
-static int take_bytes(AuthKey *k, const uint8_t *bytes, size_t size) {
+static int parse_key(AuthKey *k, const uint8_t *bytes, size_t size) {
         const size_t n_line = strlen(AUTH_KEY_FX2);
 
         k->fx2_only = size >= n_line && memcmp(bytes, AUTH_KEY_FX2, n_line) == 0;
@@ -114,13 +114,13 @@ int auth_key_new(const void *bytes, size_t size, AuthKey **ret, unsigned *ret_wa
         k = calloc(1, sizeof(*k));
         if (!k)
                 return -ENOMEM;
-        int r = take_bytes(k, bytes, size);
+        int r = parse_key(k, bytes, size);
         if (r >= 0)
                 r = auth_has_algorithms() ? derive(k) : -EOPNOTSUPP;
         if (r < 0)
                 return r;
         if (ret_warnings)
-                *ret_warnings = k->fx2_only ? 0 : questionable(size);
+                *ret_warnings = k->fx2_only ? 0 : size_warnings(size);
         *ret = TAKE(k, NULL);
         return 0;
 }

@@ -13,4 +13,4 @@ typedef struct Port {
 } Port;
 
 /* Adds the port if it is for fencing. c->uuid must be set. */
-void channels_take(Channels *c, const Port *p, char *const *bind_directories);
+void channels_add_port(Channels *c, const Port *p, char *const *bind_directories);

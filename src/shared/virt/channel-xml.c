@@ -44,7 +44,7 @@ static void read_device(const xmlNode *device, char *const *bind_directories, Ch
         const char *path = get(source, "path");
         if (path)
                 p.path_error = path_normalize(path, strlen(path), p.path);
-        channels_take(c, &p, bind_directories);
+        channels_add_port(c, &p, bind_directories);
 }
 
 static bool read_uuid(const xmlNode *n, char ret[static WIRE_UUID_SIZE + 1]) {

@@ -13,7 +13,7 @@ static const char *below(const char *path, const char *directory) {
 }
 
 /* True if the operator gave the port to fencing, by its name or by its directory. */
-static bool is_given(const Port *p, char *const *bind_directories) {
+static bool is_fence_port(const Port *p, char *const *bind_directories) {
         for (char *const *d = bind_directories; d && *d; d++) {
                 const char *name = below(p->path, *d);
 
@@ -34,7 +34,7 @@ static void add(Channels *c, Sockets *s, const char *path) {
                 (void) snprintf(s->paths[s->n++], SOCKET_PATH_SIZE, "%s", path);
 }
 
-static void take_connect(Channels *c, const char *path, bool given) {
+static void add_connect_port(Channels *c, const char *path, bool for_fencing) {
         char own[SOCKET_PATH_SIZE];
 
         (void) snprintf(own, sizeof(own), CHANNEL_VM_DIR "/%s.sock", c->uuid);
@@ -45,23 +45,23 @@ static void take_connect(Channels *c, const char *path, bool given) {
                               "in lower case";
                 return;
         }
-        if (given || below(path, CHANNEL_DIR))
+        if (for_fencing || below(path, CHANNEL_DIR))
                 add(c, &c->connects, path);
 }
 
-static void take_bind(Channels *c, const char *path, bool given) {
+static void add_bind_port(Channels *c, const char *path, bool for_fencing) {
         char unit[UNIT_NAME_SIZE];
 
         if (below(path, CHANNEL_DIR))
                 c->unserved = "systemd makes the sockets below " CHANNEL_DIR ": change mode='bind' to "
                               "mode='connect'";
-        else if (given && unit_name_dial(path, unit) < 0)
+        else if (for_fencing && unit_name_dial(path, unit) < 0)
                 c->unserved = "the path of a channel is too long for the name of a unit";
-        else if (given)
+        else if (for_fencing)
                 add(c, &c->binds, path);
 }
 
-void channels_take(Channels *c, const Port *p, char *const *bind_directories) {
+void channels_add_port(Channels *c, const Port *p, char *const *bind_directories) {
         if (!p->is_unix || (!p->connects && !p->binds))
                 return;
         if (p->path_error < 0) {
@@ -70,9 +70,9 @@ void channels_take(Channels *c, const Port *p, char *const *bind_directories) {
                 return;
         }
         if (p->connects)
-                take_connect(c, p->path, is_given(p, bind_directories));
+                add_connect_port(c, p->path, is_fence_port(p, bind_directories));
         else
-                take_bind(c, p->path, is_given(p, bind_directories));
+                add_bind_port(c, p->path, is_fence_port(p, bind_directories));
 }
 
 /* After a restart libvirtd says blank for tab, because it has read its own XML. */

@@ -12,7 +12,7 @@ static bool is(const char *text, size_t n, const char *what) {
 }
 
 /* Only libvirt has sockets there. A program that pretends to be libvirt could say what we start. */
-static bool is_libvirts(const char *path, size_t n) {
+static bool is_libvirt_socket(const char *path, size_t n) {
         static const char *const directories[] = { "/run/libvirt/", "/var/run/libvirt/" };
         size_t k = 0;
 
@@ -38,7 +38,8 @@ static bool parse_parameters(const char *p, DaemonUri *u) {
                 if (strncmp(p, SOCKET_PARAMETER, strlen(SOCKET_PARAMETER)) == 0) {
                         p += strlen(SOCKET_PARAMETER);
                         n -= strlen(SOCKET_PARAMETER);
-                        if (u->socket[0] || !is_libvirts(p, n) || !copy(u->socket, sizeof(u->socket), p, n))
+                        if (u->socket[0] || !is_libvirt_socket(p, n) ||
+                                !copy(u->socket, sizeof(u->socket), p, n))
                                 return false;
                 } else if (strncmp(p, "mode=", strlen("mode=")) != 0)
                         return false;

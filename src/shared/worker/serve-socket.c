@@ -12,7 +12,7 @@ typedef struct Served {
         void *state;
 } Served;
 
-static void hold_off(int how) {
+static void mask_sigterm(int how) {
         sigset_t stop;
 
         (void) sigemptyset(&stop);
@@ -23,7 +23,7 @@ static void hold_off(int how) {
 static void run(void *state, Job *j) {
         Served *s = state;
 
-        hold_off(SIG_BLOCK);
+        mask_sigterm(SIG_BLOCK);
         s->backend->run(s->state, j);
 }
 
@@ -31,7 +31,7 @@ static void rest(void *state) {
         Served *s = state;
 
         s->backend->rest(s->state);
-        hold_off(SIG_UNBLOCK);
+        mask_sigterm(SIG_UNBLOCK);
 }
 
 int serve_socket(const Backend *b, const char *socket_unit) {
