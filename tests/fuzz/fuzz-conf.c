@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A configuration file, by a table with every kind of value. It is taken, or refused with a line of the file and a
- * printable sentence; what is taken alone is not changed by a comment before it. */
+/* Fuzzes the configuration parser with every value type. Input is accepted, or rejected with a valid line number and a
+ * printable message. A leading comment does not change the result. */
 
 #include <stdio.h>
 #include <string.h>

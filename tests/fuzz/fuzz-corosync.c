@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* corosync.conf: it is refused with a line of the file, or each node has a number of its own and a name. */
+/* Fuzzes the corosync.conf parser. Errors have a valid line number, and each node has a unique ID and a name. */
 
 #include <string.h>
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A domain's XML. What is taken has a UUID in lower case and claims only paths that become names of units, each once;
- * without the configured directories it claims no more than with them. What is refused says why. */
+/* Fuzzes channels_parse(). An accepted domain has a lower-case UUID and unique socket paths that are valid in unit
+ * names. Bind directories only add channels. A rejection has a reason. */
 
 #include <ctype.h>
 #include <string.h>

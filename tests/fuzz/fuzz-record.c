@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A record of a list. What is decoded may be printed, and is encoded and decoded to itself; only zeros are the end. */
+/* Fuzzes the list record decoder. Decoded records are printable and round-trip; only all zeros end the list. */
 
 #include <string.h>
 

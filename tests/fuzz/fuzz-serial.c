@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A frame from a guest, or the five bytes of a host. What is decoded is the only frame of its meaning. */
+/* Fuzzes the decoders of serial requests and replies. Whatever decodes must encode to the same bytes. */
 
 #include <string.h>
 

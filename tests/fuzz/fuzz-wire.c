@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A packet, behind a byte that says over what it came. Whatever is decoded is the only packet of its meaning, is a
- * prefix that is never signed as a challenge (if its MAC is one of v1), and is authenticated by its own MAC alone, of the
- * kind of key that its hash belongs to. */
+/* Fuzzes the packet decoder; the first byte selects the transport. A decoded packet is canonical, is never signed as a
+ * challenge (if it has a v1 MAC), and verifies only with its own MAC and the kind of key that suits its hash type. */
 
 #include <string.h>
 #include <sys/socket.h>

@@ -17,7 +17,7 @@ enum {
         REASON_SIZE = 96,
 };
 
-/* How many records with one reason were written. */
+/* Rate limit state for one reason. */
 typedef struct Limit {
         char reason[REASON_SIZE];
         uint64_t since_usec;
@@ -80,7 +80,7 @@ static bool is_given(const char *s) {
         return s && *s;
 }
 
-/* Appends as much as there is room for. */
+/* Appends, truncating if necessary. */
 _printf_(3, 4) static void append(char *s, size_t size, const char *format, ...) {
         size_t n = strlen(s);
         va_list ap;
@@ -210,7 +210,7 @@ static void fill(const AuditRecord *r, uint64_t suppressed, uint64_t lost, Field
         add_number(f, "FENCE_LOST", lost);
 }
 
-/* A reason has a limit of its own for as long as one is free. */
+/* Each reason gets its own rate limit while slots are free; the rest share the first slot. */
 static Limit *limit_of(Audit *a, const char *reason, uint64_t now_usec) {
         Limit *unused = NULL;
         char key[REASON_SIZE];

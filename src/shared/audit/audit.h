@@ -10,21 +10,20 @@
 #include <sys/uio.h>
 
 typedef enum AuditKind {
-        AUDIT_DONE, /* the action was carried out, or the question answered */
-        AUDIT_FAILED, /* allowed, but not carried out; the guest was told so */
-        AUDIT_DENIED, /* policy said no */
-        AUDIT_REFUSED, /* not authenticated, malformed, or replayed; the guest got no answer */
-        AUDIT_CANCELLED, /* the requester hung up, or the deadline passed, before it began */
-        AUDIT_STORM, /* too many fences per minute. Each one that is held back is also denied */
+        AUDIT_DONE, /* the action was executed, or the query answered */
+        AUDIT_FAILED, /* allowed, but failed; the guest gets a failure reply */
+        AUDIT_DENIED, /* rejected by policy */
+        AUDIT_REFUSED, /* unauthenticated, malformed or replayed; the guest gets no reply */
+        AUDIT_CANCELLED, /* the requester disconnected, or the deadline passed, before execution */
+        AUDIT_STORM, /* fence rate limit exceeded. Each throttled request is also denied */
         _AUDIT_KIND_MAX,
 } AuditKind;
 
-/* How operators see the id of a request: FENCE_REQUEST_ID. */
+/* Formats a request ID as in FENCE_REQUEST_ID. */
 enum { AUDIT_ID_SIZE = 2 * 16 + 1 };
 void audit_id_text(const uint8_t id[static 16], char ret[static AUDIT_ID_SIZE]);
 
-/* NULL, "" and 0 leave the field out. A text is cut at AUDIT_VALUE_MAX bytes, and has '?' for each
- * byte that is not printable. */
+/* NULL, "" and 0 omit the field. Strings are truncated to AUDIT_VALUE_MAX bytes; unprintable bytes become '?'. */
 enum { AUDIT_VALUE_MAX = 255 };
 typedef struct AuditRecord {
         AuditKind kind;
@@ -45,26 +44,25 @@ typedef struct AuditRecord {
         const char *result; /* FENCE_RESULT: off-proven, already-off, on, status-on, failed, ... */
         const char *backend; /* FENCE_BACKEND: libvirt */
         const char *proof; /* FENCE_PROOF: pidfd, state */
-        bool unproven; /* nobody proved who asked: limited like AUDIT_REFUSED */
+        bool unproven; /* the requester is not authenticated: rate-limited like AUDIT_REFUSED */
         uint64_t duration_usec; /* FENCE_DURATION_USEC: from Open to the decision */
 } AuditRecord;
 
 typedef struct Audit Audit;
 
-/* Writes one record, with fields "NAME=value" that have no line end. 0 or negative errno. */
+/* Writes one record of "NAME=value" fields without newlines. Returns 0 or a negative errno. */
 typedef int (*AuditSink)(const struct iovec *fields, int n, void *userdata);
 
-/* sink NULL: the journal. */
+/* Records go to the journal if sink is NULL. */
 int audit_new(AuditSink sink, void *userdata, Audit **ret);
 Audit *audit_free(Audit *a);
 DEFINE_CLEANUP(Audit *, audit_free)
 
-/* A record that cannot be written is counted, and the next one tells the number in FENCE_LOST.
+/* Records that cannot be written are counted in FENCE_LOST of the next one.
  *
- * Any stranger can cause AUDIT_REFUSED and unproven records, so there are at most AUDIT_BURST of
- * them for each reason in AUDIT_INTERVAL_USEC. FENCE_SUPPRESSED tells how many were left out. Only
- * the beginning of a reason counts, and reasons beyond AUDIT_REASONS_MAX share one limit. now_usec:
- * any clock that is not set back. */
+ * Unauthenticated clients can cause AUDIT_REFUSED and unproven records, so these are limited to AUDIT_BURST per reason
+ * and AUDIT_INTERVAL_USEC; FENCE_SUPPRESSED counts the dropped ones. Reasons are compared by prefix, and those beyond
+ * AUDIT_REASONS_MAX share one limit. now_usec may come from any monotonic clock. */
 enum { AUDIT_BURST = 10, AUDIT_REASONS_MAX = 32 };
 #define AUDIT_INTERVAL_USEC (10 * USEC_PER_SEC)
 void audit_write(Audit *a, const AuditRecord *r, uint64_t now_usec);

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* An order is what one requester wants done to one domain. Whoever has proof of the requester can
- * make, keep and pass on orders. An order is about the run of the domain at the time when it was
- * asked for, never about a later run. */
+/* A fence request: one power action by one authenticated requester on one domain. Only code that has authenticated the
+ * requester may create, store or forward one. It applies to the instance of the domain that was running when the
+ * request was received, never to a later one. */
 
 #include "action.h"
 #include "audit.h"
@@ -12,18 +12,18 @@
 
 enum { DOMAIN_NAME_SIZE = 256, DOMAIN_UUID_SIZE = 37, DOMAIN_LABELS_SIZE = 128 };
 
-/* The proven requester. A text is "" if it is not known. */
+/* The authenticated requester. Unknown strings are "". */
 typedef struct Requester {
         char transport[16]; /* of the listener: tcp, multicast, ... */
         char source[64]; /* printable: an address, "cid:N", or the requester's domain */
 
         int32_t family; /* AF_INET, AF_INET6, AF_VSOCK, AF_UNIX; AF_UNSPEC: not known */
         uint8_t address[16]; /* AF_INET: the first 4 bytes */
-        /* of an IPv6 link-local address; with multicast the one that the listener names */
+        /* scope of an IPv6 link-local address; for multicast, the interface reported by the listener */
         uint32_t interface;
         uint32_t cid; /* AF_VSOCK */
 
-        char key[64]; /* the name of the key that signed */
+        char key[64]; /* name of the key that authenticated the request */
         char key_file[72];
         char protocol[4];
 
@@ -32,10 +32,10 @@ typedef struct Requester {
         char name[64];
         char labels[DOMAIN_LABELS_SIZE];
 
-        char unknown[160]; /* why nobody can say now which domain asks: the order will fail */
+        char unknown[160]; /* why the requester's domain cannot be identified; the request will fail */
 
-        /* for the record only: the port of the bridge, and if spoofing is possible there, the
-         * domain at that port and the reason */
+        /* for the audit record only: the bridge port and, if it permits spoofing, the domain attached to it and the
+         * filter status */
         char port[16];
         char likely_uuid[DOMAIN_UUID_SIZE];
         char filter[8];
@@ -45,19 +45,19 @@ typedef struct FenceRequest {
         uint8_t id[16]; /* FENCE_REQUEST_ID */
         uint8_t idempotency_key[16]; /* the same when an agent repeats its request */
         uint64_t received_usec; /* CLOCK_BOOTTIME, like /proc/PID/stat */
-        uint64_t deadline_usec; /* CLOCK_MONOTONIC; 0: the requester is not proven yet */
+        uint64_t deadline_usec; /* CLOCK_MONOTONIC; 0: the requester is not authenticated yet */
         uint32_t action; /* Action */
-        /* on: it may have run on other hosts. Whoever lets the order begin has proof that it runs on none of them.
- * off: remove a managed save image although other hosts could run the domain; the caller proves that none does.
- * reboot: the inventory lists the domain on another host */
+        /* on: the domain may have run on other hosts; the grant confirms that it is running on none of them.
+         * off: remove a managed save image although other hosts could run the domain; the caller proves that none does.
+         * reboot: the inventory lists the domain on another host. */
         uint32_t exclusive;
         char target[WIRE_TARGET_MAX + 1]; /* as the requester wrote it */
 
-        /* the domain that this means */
+        /* the resolved target */
         char uuid[DOMAIN_UUID_SIZE];
         char name[DOMAIN_NAME_SIZE];
         char backend[16];
-        char group[64]; /* that allows it; "": Default=allow */
+        char group[64]; /* the group that allows the request; "": Default=allow */
 
         Requester requester;
 } FenceRequest;
@@ -65,6 +65,6 @@ typedef struct FenceRequest {
 /* The UUID of the requester's domain, even if it is only likely. */
 const char *requester_uuid(const Requester *r);
 
-/* Writes one record about an order. Texts may be NULL. */
+/* Writes one audit record for a request. Strings may be NULL. */
 void fence_request_audit(Audit *a, const FenceRequest *f, AuditKind kind, const char *decision,
         const char *reason, const char *result, const char *proof);

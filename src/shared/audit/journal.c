@@ -7,7 +7,7 @@
 #include <sys/time.h>
 #include <sys/un.h>
 
-enum { SEND_BUFFER = 8 * 1024 * 1024 }; /* for a burst; the kernel takes less if it allows less */
+enum { SEND_BUFFER = 8 * 1024 * 1024 }; /* for bursts; the kernel may cap it */
 
 struct Journal {
         int fd;
@@ -43,7 +43,7 @@ Journal *journal_free(Journal *j) {
         return NULL;
 }
 
-/* Each record has the address, because a new journald has a new socket. */
+/* The socket is not connected, because a restarted journald has a new one. */
 int journal_send(const struct iovec *fields, int n, void *userdata) {
         static char line_end[] = "\n";
         Journal *j = userdata;

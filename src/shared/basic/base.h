@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* All macros of this project: cleanup attributes own, and TAKE hands over. */
+/* Basic macros, clocks and cleanup helpers. A variable with a cleanup attribute owns its value; TAKE() moves it. */
 
 #include <errno.h>
 #include <stdbool.h>

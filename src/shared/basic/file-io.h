@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Reads and writes whole files. All functions continue after EINTR and after a partial transfer, and return a negative errno on failure. */
+/* Reads and writes whole files. All functions handle EINTR and partial transfers, and fail with a negative errno. */
 
 #include "base.h"
 
@@ -20,7 +20,7 @@ ssize_t read_file(int dir, const char *path, int flags, void *buffer, size_t siz
 /* The same for at most size - 1 bytes, followed by a NUL. The buffer is "" on failure. */
 ssize_t read_file_string(int dir, const char *path, int flags, char *buffer, size_t size);
 
-/* Reads until end of file into a NUL-terminated buffer, which the caller frees. Returns its length, or -EFBIG beyond max bytes. */
+/* Reads until end of file into a new NUL-terminated buffer. Returns its length, or -EFBIG beyond max bytes. */
 ssize_t read_all_alloc(int fd, size_t max, char **ret);
 
 int write_all(int fd, const void *buffer, size_t size);

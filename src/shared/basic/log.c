@@ -9,7 +9,7 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 
-/* The only global state. main() sets it once. */
+/* Set once by main(). */
 static int max_level = LOG_INFO;
 
 void log_set_max_level(int level) {
@@ -26,11 +26,11 @@ static bool stderr_is_journal(void) {
                st.st_dev == device && st.st_ino == inode;
 }
 
-/* Never waits: when journald hangs, the line is lost. */
+/* Never blocks: the line is dropped if journald hangs. */
 static void write_line(const char *line, size_t size) {
         if (send(STDERR_FILENO, line, size, MSG_DONTWAIT | MSG_NOSIGNAL) < 0 && errno == ENOTSOCK &&
                 write(STDERR_FILENO, line, size) < 0) {
-                /* nowhere left to say it */
+                /* there is nowhere to report this */
         }
 }
 

@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Messages to stderr, with the <N> prefix of sd-daemon(3) if stderr is the journal. Decisions about
- * requests go to audit.h. */
+/* Logs to stderr, with the <N> prefix of sd-daemon(3) if that is the journal. For request decisions, see audit.h. */
 
 #include "base.h"
 
 #include <syslog.h>
 
-/* Writes one line, with '?' for all that is not printable: nobody can forge a line. Keeps errno. */
+/* Writes one line. Unprintable bytes become '?', which prevents log injection. Preserves errno. */
 void log_full(int level, const char *format, ...) _printf_(2, 3);
 
 /* The same with |error| for %m. Returns -|error|. */

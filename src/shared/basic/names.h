@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Names on which several programs agree: paths, users, and the bus. */
+/* Paths, user names and D-Bus names shared by several programs. */
 
 #include "config.h"
 
@@ -17,7 +17,7 @@
 #define EXEC_SOCKET_PATH     EXEC_SOCKET_DIR "/" EXEC_SOCKET_NAME
 #define STATE_DIR            "/var/lib/fence-virt"
 #define EXECUTOR_UNIT        "fence-virt-exec.service"
-#define STATUS_NOT_READY     "Not ready: " /* begins its STATUS= when it cannot start */
+#define STATUS_NOT_READY     "Not ready: " /* prefix of its STATUS= when it cannot start */
 #define PACEMAKER_SOCKET_PATH \
         "/run/fence-virt/pacemaker.sock" /* fence-virt-pacemaker@.service writes to it */
 #define EXEC_RUN_DIR         "/run/fence-virt-exec"
@@ -27,20 +27,20 @@
 #define CLUSTER_ENABLED_PATH ENABLED_DIR "/fence-virt-cluster.socket"
 #define REPLAY_RUN_PATH      "/run/fence-virt-exec/replay" /* the executor's RuntimeDirectory= */
 #define INTENT_LOG_DIR       "/run/fence-virt-exec/orders" /* fenced-worker/intent-file.h */
-#define UNDELIVERED_SUFFIX   ".unheard" /* suffix there: nobody has heard yet of this kill */
+#define UNDELIVERED_SUFFIX   ".unheard" /* there: the result was not delivered yet */
 #define STALE_MARKER_DIR     STATE_DIR "/refuted" /* fenced-worker/stale-marker.h */
 #define REPLAY_STATE_PATH    STATE_DIR "/replay"
-#define LAST_GOOD_CONF_DIR   STATE_DIR "/accepted" /* a copy of CONFDIR, made when it was valid last */
-#define CHANNELS_PATH        CONFDIR "/channels.conf" /* the hook's */
-#define AMQP_CONF            CONFDIR "/amqp.conf" /* fenced-amqp's; has a password */
-#define AMQP_KEY             CONFDIR "/keys/amqp.key" /* of letters between hosts */
-#define AMQP_CERTIFICATE     CONFDIR "/amqp.pem" /* the same: a certificate and its key */
-#define DELEGATE_CONF        CONFDIR "/delegate.conf" /* fenced-delegate's; has passwords */
-#define MANAGER_CONF         CONFDIR "/manager.conf" /* fenced-manager's; has a password */
+#define LAST_GOOD_CONF_DIR   STATE_DIR "/accepted" /* last valid copy of CONFDIR */
+#define CHANNELS_PATH        CONFDIR "/channels.conf" /* read by the hook */
+#define AMQP_CONF            CONFDIR "/amqp.conf" /* contains a password */
+#define AMQP_KEY             CONFDIR "/keys/amqp.key" /* authenticates peer messages */
+#define AMQP_CERTIFICATE     CONFDIR "/amqp.pem" /* a certificate and its key */
+#define DELEGATE_CONF        CONFDIR "/delegate.conf" /* contains passwords */
+#define MANAGER_CONF         CONFDIR "/manager.conf" /* contains a password */
 #define LEGACY_KEY_PATH      "/etc/cluster/fence_xvm.key"
 
-/* What libvirt's hook has seen (migration-state.h). Not in STATE_DIR, where fence-virt could plant
- * links for root to follow. */
+/* The hook's markers (migration-state.h). Not in STATE_DIR, where the user fence-virt could plant symlinks for root to
+ * follow. */
 #define HOOK_STATE_DIR "/var/lib/fence-virt-hook"
 #define HOOK_RUN_DIR   "/run/fence-virt-hook"
 /* Namespace of our element in a domain's metadata. */
@@ -55,35 +55,30 @@
 /* The private bus between listeners and executor.
  *
  *   Open   (h peer, a{sv} origin) -> (t session)
- *          peer: the accepted connection, where the request can be read next: 176 bytes, 74 for serial.
- *          origin: "transport" (s: "tcp", "serial", "vsock"). vsock also accepts packets without hash,
- *          for which the CID alone vouches. For serial and vsock the answer waits until the executor has
- *          found the domain that asks.
+ *          peer: the accepted connection, with the request still unread: 176 bytes, 74 for serial.
+ *          origin: "transport" (s: "tcp", "serial", "vsock"). vsock also accepts packets without a hash, authenticated
+ *          by the CID alone. For serial and vsock, returns once the executor has identified the requester's domain.
  *   OpenDatagram (ay packet, h socket, a{sv} origin) -> (t session, h call)
- *          The same for "multicast". packet: 176 bytes. socket: the UDP socket. origin: also "source"
- *          (ay: 4 or 16 address bytes) and "ifindex" (u). call: fenced-callback sends the connection to
- *          the guest there (callback-protocol.h).
+ *          The same for "multicast". packet: 176 bytes. socket: the UDP socket. origin: also "source" (ay: 4 or 16
+ *          address bytes) and "ifindex" (u). call: delivers the connection to the guest (callback-protocol.h).
  *   Prove  (t session, ay guest_challenge) -> (ay response, ay challenge)
  *          64 bytes each.
  *   Commit (t session, h peer) -> (ay reply)
- *          peer: the accepted connection, or for multicast the one to the guest. reply: every byte for
- *          the guest. Needs no Prove for serial, nor for a packet without hash.
+ *          peer: the accepted connection, or for multicast the one to the guest. reply: all bytes to send to the guest.
+ *          Needs no Prove for serial, nor for a packet without a hash.
  *   Abort  (t session) -> ()
- *          The guest hung up. Ignored for an unknown session.
+ *          The guest has disconnected. Ignored for an unknown session.
  *   Report (y reason, h evidence, a{sv} origin) -> ()
- *          A RefusalReason for the audit. Nothing else depends on it.
+ *          Reports a RefusalReason, for the audit log only.
  *
- * The executor reads the request, and the guest's response to the challenge, from the guest's
- * connection itself: a listener cannot fake them. They must wait there when Open and Commit are
- * called. A datagram has no connection, but it is signed.
+ * The executor reads the request and the guest's response from the guest's connection itself, so that a listener cannot
+ * forge them. They must be readable when Open and Commit are called. A datagram has no connection, but has a MAC.
  *
- * Each call may be made once for each session, in this order. A session ends with the bus
- * connection that opened it. After Commit the executor watches the peer, and cancels what has not
- * begun when it hangs up.
+ * Each method may be called once per session, in this order. A session ends with the bus connection that opened it.
+ * After Commit the executor watches the peer; if that disconnects, a request that has not started is cancelled.
  *
- * After any error the listener closes the connection to the guest without an answer.
- * BUS_ERROR_REFUSED: the guest is refused. BUS_ERROR_DUPLICATE: another conversation has this
- * request already. Others: we failed. */
+ * After any error the listener closes the guest's connection without a reply. BUS_ERROR_REFUSED: the guest is refused.
+ * BUS_ERROR_DUPLICATE: another session already has this request. Any other error is an internal failure. */
 #define BUS_PATH            "/org/fencevirt1"
 #define BUS_INTERFACE       "org.fencevirt1.Session"
 #define BUS_ERROR_REFUSED   "org.fencevirt1.Error.Refused"
@@ -91,8 +86,7 @@
 #define BUS_ERROR_BUSY      "org.fencevirt1.Error.Busy"
 #define BUS_ERROR_UNREACHED "org.fencevirt1.Error.Unreached"
 
-/* The management interface on the system bus, for root and those whom polkit allows:
- * org.fencevirt1(5).
+/* The management interface on the system bus, for root and users authorized by polkit; see org.fencevirt1(5).
  *
  *   Explain (s requester, s action, s target) -> (b allowed, s group, s reason, s name, s uuid) */
 #define MANAGER_NAME          "org.fencevirt1"
@@ -103,14 +97,14 @@
 #define ORIGIN_SOURCE    "source"
 #define ORIGIN_IFINDEX   "ifindex"
 
-/* Why a listener refused a request by its form alone. The values cross the bus; bus-session.c in
- * fenced-exec has a sentence for each. */
+/* Why a listener rejected a request before authentication. The values are sent over the bus; bus-session.c in
+ * fenced-exec has a message for each. */
 typedef enum RefusalReason {
         REFUSED_SIZE = 1, /* not exactly one packet */
         REFUSED_SYNTAX, /* not canonical, see wire.h */
-        REFUSED_NOT_TO_GROUP, /* a datagram sent to an address of the host instead of the group */
+        REFUSED_NOT_TO_GROUP, /* a datagram sent to a host address instead of the multicast group */
         REFUSED_INTERFACE, /* a datagram from an interface that is not served */
-        REFUSED_CALLBACK_ADDRESS, /* the address to call is not the sender's, or is the host's */
+        REFUSED_CALLBACK_ADDRESS, /* the callback address is not the sender's, or is the host's */
         REFUSED_CALLBACK_PORT, /* a port below 1024 that is not 1229 */
         _REFUSAL_REASON_MAX,
 } RefusalReason;

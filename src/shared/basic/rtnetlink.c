@@ -63,7 +63,7 @@ int rtnetlink_call(int fd, const struct nlmsghdr *request, void *reply, size_t *
         NetlinkAddress from = {};
         ssize_t n;
 
-        /* A process that died before it read its answer has left that answer in the socket. */
+        /* A process that died before reading its reply has left it in the socket. */
         int r = request ? rtnetlink_drain(fd) : 0;
         if (r < 0)
                 return r;
@@ -76,7 +76,7 @@ int rtnetlink_call(int fd, const struct nlmsghdr *request, void *reply, size_t *
                 n = recvfrom(fd, reply, RTNETLINK_BUFFER_SIZE, MSG_DONTWAIT, &from.sa, &length);
                 if (n < 0 && errno != EINTR)
                         return -errno;
-        } while (n < 0 || from.nl.nl_pid != 0); /* only the kernel is believed */
+        } while (n < 0 || from.nl.nl_pid != 0); /* trust only the kernel */
         *ret_size = (size_t) n;
         return 0;
 }
@@ -86,7 +86,7 @@ const struct nlmsghdr *rtnetlink_next(RtnetlinkBytes *chunk) {
 
         if (!NLMSG_OK(h, chunk->size))
                 return NULL;
-        /* NLMSG_NEXT() would count below zero when the last message is not padded. */
+        /* NLMSG_NEXT() would underflow if the last message is not padded. */
         size_t n = NLMSG_ALIGN(h->nlmsg_len) < chunk->size ? NLMSG_ALIGN(h->nlmsg_len) : chunk->size;
         *chunk = (RtnetlinkBytes){ chunk->first + n, chunk->size - n };
         return h;
@@ -116,7 +116,7 @@ RtnetlinkBytes rtnetlink_find(RtnetlinkBytes attributes, uint16_t type) {
                         break;
                 if ((a->rta_type & NLA_TYPE_MASK) == type)
                         return (RtnetlinkBytes){ RTA_DATA(a), RTA_PAYLOAD(a) };
-                at += RTA_ALIGN(a->rta_len); /* RTA_NEXT() would count below zero, too */
+                at += RTA_ALIGN(a->rta_len); /* RTA_NEXT() would underflow, too */
         }
         return (RtnetlinkBytes){};
 }

@@ -10,8 +10,8 @@
 
 DEFINE_CLEANUP(FILE *, fclose)
 
-/* The caller frees *ret. Does not follow a link, since root reads files of the executor. -EBADMSG: not a regular file, larger than
- * 256 MiB, or with a NUL byte. */
+/* The caller frees *ret. Does not follow a symlink, since root reads the executor's files. -EBADMSG: not a regular
+ * file, larger than 256 MiB, or contains a NUL. */
 int text_file_read(const char *path, char **ret);
 
 /* Replaces the file atomically, with mode 0600. durable: it is on disk when this returns. */
@@ -20,7 +20,7 @@ int text_file_write(const char *path, const char *text, bool durable);
 /* Closes a stream of open_memstream(). -ENOMEM if it lost any output. */
 int text_stream_close(FILE *f);
 
-/* Does the text have a line that consists of the prefix and the value? */
+/* True if a line consists of exactly the prefix and the value. */
 bool text_has_line(const char *text, const char *prefix, const char *value);
 
 /* Parses a decimal number and the space after it, and advances *p. */

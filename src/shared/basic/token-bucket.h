@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* A token bucket: it holds `burst` tokens, and `per_second` tokens flow in until it is full. All it
- * has to remember is when it will be full: each token taken delays that by the time of one
- * token. */
+/* A token bucket of `burst` tokens, refilled at `per_second`. Its only state is the time at which it will be full,
+ * which each token taken postpones by one refill interval. */
 
 #include "base.h"
 

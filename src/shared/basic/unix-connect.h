@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Connects to the unix socket of another program. type: SOCK_SEQPACKET..., perhaps with SOCK_NONBLOCK.
- * Returns the descriptor, or a negative errno. */
+/* Connects to an AF_UNIX socket. type is as for socket(2). Returns the descriptor, or a negative errno. */
 int unix_connect(const char *path, int type);

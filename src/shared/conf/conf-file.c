@@ -29,7 +29,7 @@ static int read_conf(const char *path, int fd, char **ret, size_t *ret_size, Con
         return 0;
 }
 
-/* Somebody wanted a dangling link to lead to a file, so it does not count as "no file". */
+/* A dangling symlink is a configuration error, not a missing file. */
 static bool is_symlink(const char *path) {
         struct stat st;
         bool yes = lstat(path, &st) == 0 && S_ISLNK(st.st_mode);

@@ -12,7 +12,7 @@ typedef struct Parser {
         const ConfItem *items;
         size_t n_items;
         void *userdata;
-        bool *seen; /* for each item: this file has it already */
+        bool *seen; /* per item: already assigned in this file */
         ConfError *error;
         unsigned line;
         const char *section; /* that of an item; NULL before the first section */
@@ -28,7 +28,7 @@ int conf_refuse(ConfError *ret_error, const char *path, unsigned line, const cha
         (void) vsnprintf(ret_error->message, sizeof(ret_error->message), format, ap);
         va_end(ap);
         (void) snprintf(ret_error->path, sizeof(ret_error->path), "%s", path);
-        /* It quotes the file, perhaps only half of a character. */
+        /* The message quotes the file, and may be truncated within a character. */
         utf8_make_printable(ret_error->message, strlen(ret_error->message));
         return -EBADMSG;
 }
@@ -37,7 +37,7 @@ static bool is_blank(char c) {
         return c == ' ' || c == '\t';
 }
 
-/* Cuts blanks off both ends, in place. */
+/* Strips leading and trailing whitespace in place. */
 static char *strip(char *s) {
         while (is_blank(*s))
                 s++;
@@ -122,8 +122,8 @@ static int parse_line(Parser *p, char *line) {
         return *line == '[' ? parse_section(p, line) : parse_assignment(p, line);
 }
 
-/* The length of the first character of a text, or 0 if it is invalid. The only valid control
- * characters are tabs and line ends. A lone CR is no line end here, but it is in some editors. */
+/* Returns the length of the first character, or 0 if it is invalid. Tabs and line endings are the only valid control
+ * characters. A lone CR is rejected, because some editors show it as a line break. */
 static size_t text_next(const char *text, size_t n) {
         const uint8_t *c = (const uint8_t *) text;
         size_t length = utf8_char_length(c, n);

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Parses files with the syntax of unit files: [Section], Key=value, comments (# or ;) on lines of
- * their own, and a backslash that joins lines. A file counts as a whole or not at all: every
- * mistake in it is an error with file and line. (Why not libeconf: HACKING.md, "Dependencies".) */
+/* Parses files in unit file syntax: [Section], Key=value, full-line comments (# or ;) and backslash continuation. Any
+ * error rejects the whole file and names the line. libeconf is not used because it splits long lines. */
 
 #include "base.h"
 
@@ -23,8 +22,8 @@ typedef struct ConfError {
 int conf_refuse(ConfError *ret_error, const char *path, unsigned line, const char *format, ...)
         _printf_(4, 5);
 
-/* Parses a value, which has no blanks at its ends. 0 or negative errno. May point *reason at a
- * sentence that says which values are valid, and that is static or lives in the target. */
+/* Parses a value that is stripped of whitespace. Returns 0 or a negative errno. May point *reason at a description of
+ * the valid values, which must be static or stored in the target. */
 typedef int (*ConfParser)(const char *value, void *target, const char **reason);
 
 typedef enum ConfFlags {
@@ -39,8 +38,8 @@ typedef struct ConfItem {
         ConfFlags flags;
 } ConfItem;
 
-/* Parses a text; `path` is for messages. 0, -ENOMEM, or -EBADMSG with *ret_error. After an error
- * the userdata is half filled: parse into a fresh object. */
+/* Parses a buffer; `path` is for messages. Returns 0, -ENOMEM, or -EBADMSG with *ret_error. An error leaves userdata
+ * partially filled, so parse into a fresh object. */
 int conf_parse(const char *path, const char *text, size_t size, const ConfItem *items, size_t n_items,
         void *userdata, ConfError *ret_error);
 
@@ -62,7 +61,7 @@ int conf_parse_unsigned(const char *value, void *target /* unsigned */, const ch
  * ms, s, or min. */
 int conf_parse_sec(const char *value, void *target /* uint64_t */, const char **reason);
 
-/* Appends words to a list that ends with NULL. An empty value empties the list. */
+/* Appends words to a NULL-terminated list. An empty value resets the list. */
 int conf_parse_words(const char *value, void *target /* char ** */, const char **reason);
 
 char **strv_free(char **l);

@@ -11,7 +11,7 @@
 
 enum { CONF_SIZE_MAX = (1 << 18) - 2, DEPTH_MAX = 8 };
 
-/* corosync also takes the byte 0xa0 for white space. */
+/* corosync also treats the byte 0xa0 as whitespace. */
 #define SPACE        " \t\r\xa0"
 #define NODE_SECTION "nodelist.node."
 
@@ -103,7 +103,7 @@ static const char *read_value(Parser *p, const char *key, const char *value) {
         if (strcmp(p->path, NODE_SECTION) == 0)
                 return read_node_value(&p->node, key, value);
         (void) snprintf(path, sizeof(path), "%s%s", p->path, key);
-        /* Never skip what corosync may take for a node. */
+        /* Never ignore something that corosync may treat as a node. */
         if (fnmatch("nodelist.*nodeid", path, 0) == 0 || fnmatch("nodelist.*ring[0-7]_addr", path, 0) == 0)
                 return "this key is outside of a node section; write each node as node { ... }";
         if (strcmp(path, "totem.clear_node_high_bit") == 0)

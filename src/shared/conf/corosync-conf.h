@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The nodes in corosync.conf. */
+/* Reads the node list and the key settings from corosync.conf. */
 
 #include "conf.h"
 
@@ -25,15 +25,15 @@ typedef struct CorosyncKey {
         char file[COROSYNC_LINE_SIZE], text[COROSYNC_LINE_SIZE];
 } CorosyncKey;
 
-/* Needs zeroed memory. ret_key may be NULL. -EBADMSG: *ret_error says what to do. */
+/* The outputs must be zeroed. ret_key may be NULL. Fails with -EBADMSG and *ret_error. */
 int nodes_read(const char *path, Nodes *ret, CorosyncKey *ret_key, ConfError *ret_error);
 
-/* The same for the text of the file. Returns NULL, or why it cannot be used; *ret_line: the line. Pure. */
+/* The same for the file's contents, without I/O. Returns NULL, or an error message for line *ret_line. */
 const char *nodes_parse(const char *text, Nodes *ret, CorosyncKey *ret_key, unsigned *ret_line);
 
 /* Returns the ID of the node with this name, address or ID, or 0. */
 uint32_t nodes_find(const Nodes *all, const char *text);
 /* Accepts "2" and "node 2". 0 for anything else. */
 uint32_t node_id_parse(const char *text);
-/* Can it appear in a shell command without quotes? */
+/* True if the name needs no quoting in a shell command. */
 bool node_name_is_plain(const char *name);

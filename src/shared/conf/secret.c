@@ -9,14 +9,14 @@ void secret_cleanse(Secret *s) {
         explicit_bzero(s, sizeof(*s));
 }
 
-/* An error would print the value, so a password that is too long counts as none. */
+/* An error message would quote the value, so an overlong password is treated as unset. */
 int secret_parse(const char *value, void *target, const char **reason) {
         Secret *s = target;
         size_t n = strlen(value);
 
         if (n < sizeof(s->text))
                 memcpy(s->text, value, n + 1);
-        /* the line is a copy in conf.c, which knows of no secrets */
+        /* conf.c does not wipe its copy of the line */
         explicit_bzero((char *) value, n);
         return 0;
 }

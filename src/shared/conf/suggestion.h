@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* "Did you mean …?" */
+/* Finds the closest name for a "Did you mean ...?" hint. */
 
 #include "base.h"
 
@@ -9,8 +9,8 @@ enum { SUGGESTION_SIZE = 64 };
 
 typedef struct Suggestion {
         char name[SUGGESTION_SIZE]; /* the closest one, "" if none is close */
-        unsigned distance; /* letters left out, added, replaced or exchanged with the next one */
+        unsigned distance; /* edit distance, with transpositions */
 } Suggestion;
 
-/* Takes the name if it is closer to what was written than the one before. Begin with a zeroed guess. */
+/* Keeps the name if it is the closest to `written` so far. Start with a zeroed Suggestion. */
 void suggestion_consider(Suggestion *g, const char *written, const char *name);

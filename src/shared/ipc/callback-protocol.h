@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The multicast listener has no network, so fenced-callback connects to guests for it. Each call
- * has a SOCK_SEQPACKET connection of its own. The executor sends a CallbackRequest, and hands its
- * end of the connection to the listener. fenced-callback sends a CallbackReply there. */
+/* Protocol of fenced-callback, which connects to guests for the multicast listener, since that has no network access.
+ * Each callback uses its own SOCK_SEQPACKET connection: the executor sends a CallbackRequest and passes its end to the
+ * listener, which receives the CallbackReply. */
 
 #include "ipc.h"
 

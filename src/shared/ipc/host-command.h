@@ -11,7 +11,7 @@ typedef enum HostVerb {
         HOST_UNKNOWN,
         HOST_FORGET,
         HOST_LEAVE, /* enter maintenance. The caller holds the lock of gate.h until it has the reply */
-        HOST_SETTLED, /* EAGAIN while a connected peer has not acknowledged our state, or the gate is about to open */
+        HOST_SETTLED, /* EAGAIN until connected peers have acknowledged our state, or while the gate is opening */
 } HostVerb;
 
 typedef enum LeaveFlags {
@@ -32,5 +32,5 @@ typedef struct HostReply {
 static_assert(sizeof(HostCommand) == 264, "see IPC_VERSION");
 static_assert(sizeof(HostReply) == 16384, "see IPC_VERSION");
 
-/* Repeats the command until the timeout while the executor is not listening, or replies EAGAIN. Negative errno: there is no reply. */
+/* Retries until the timeout while the executor is not listening or replies EAGAIN. Negative errno: no reply. */
 int host_command(const HostCommand *command, unsigned timeout_sec, HostReply *ret);

@@ -16,7 +16,7 @@ typedef struct IpcServer {
         sd_event_source *accepting, *clients[IPC_CLIENTS_MAX];
 } IpcServer;
 
-/* Takes over the socket if it succeeds. */
+/* Takes ownership of the socket on success. */
 int ipc_server_start(IpcServer *s, sd_event *event, int listening);
 void ipc_server_done(IpcServer *s);
 /* Disconnects the clients that cannot take the message. */

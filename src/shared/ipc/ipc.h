@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The header of all messages between the programs of one host (*-protocol.h). During an upgrade, a running program can
- * meet one of the next release, and must not misread its structs. */
+/* The header of all messages between the programs of one host (*-protocol.h). During an upgrade, a running program may
+ * talk to one of the next release, and must not misread its structs. */
 
 #include "base.h"
 

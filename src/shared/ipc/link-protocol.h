@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Between the executor and fenced-cluster, which knows the other hosts of the cluster and carries messages
- * to their executors. The executor connects. Each SOCK_SEQPACKET message is a LinkHeader, with LINK_MESSAGE
- * and the message behind it.
+/* Protocol between the executor and a relay (fenced-cluster or fenced-amqp), which tracks the other hosts and forwards
+ * messages to their executors. The executor connects. Each SOCK_SEQPACKET packet is a LinkHeader, followed by the peer
+ * message for LINK_MESSAGE.
  *
- * fenced-cluster says LINK_SELF first, then LINK_JOINED for each other node. fenced-amqp does the same. When the executor hangs up, the
- * other hosts hear LINK_LEFT. If it misses something, fenced-cluster hangs up, and it has to begin anew. */
+ * The relay sends LINK_SELF first, then LINK_JOINED for each other node. When the executor disconnects, the other hosts
+ * receive LINK_LEFT. If a packet cannot be delivered to it, the relay disconnects and the executor starts over. */
 
 #include "ipc.h"
 
@@ -15,7 +15,7 @@ enum { LINK_MESSAGE_MAX = 60000, LINK_REASON_SIZE = 200 };
 typedef enum LinkKind {
         LINK_SELF = 1, /* `node` is this host */
         LINK_JOINED, /* the executor of this node can be reached */
-        LINK_LEFT, /* `node` 0: nobody can be reached; the reason may follow, as a text */
+        LINK_LEFT, /* `node` 0: no peer is reachable; a reason string may follow */
         LINK_MESSAGE, /* to or from this node */
         _LINK_MAX,
 } LinkKind;
@@ -23,7 +23,7 @@ typedef enum LinkKind {
 typedef struct LinkHeader {
         IpcHeader ipc;
         uint32_t kind; /* LinkKind */
-        uint32_t node; /* corosync's number */
+        uint32_t node; /* corosync node ID, or node_number() */
 } LinkHeader;
 
 static_assert(sizeof(LinkHeader) == 16, "see IPC_VERSION");

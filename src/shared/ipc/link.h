@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The side of link-protocol.h that carries messages. */
+/* The relay's side of link-protocol.h. */
 
 #include "link-protocol.h"
 
@@ -10,12 +10,12 @@ typedef struct LinkPacket {
         uint8_t message[LINK_MESSAGE_MAX];
 } LinkPacket;
 
-/* Accepts the executor at the socket that systemd has passed. It may take two seconds to read what it is told. Returns a descriptor, or a
- * negative errno after a message. */
+/* Accepts the executor on the socket passed by systemd, with a send timeout of two seconds. Returns a descriptor, or
+ * logs and returns a negative errno. */
 int link_accept(const char *unit);
 
-/* Negative errno: the executor has missed something. */
+/* A negative errno means that the executor has missed a packet. */
 int link_send(int executor, LinkKind kind, uint32_t node, const void *message, size_t n);
 
-/* The size of the message; 0: the executor has hung up. -EINTR, -EAGAIN: try again. */
+/* Returns the size of the message, or 0 if the executor has disconnected. Retry on -EINTR and -EAGAIN. */
 ssize_t link_read(int executor, LinkPacket *ret);

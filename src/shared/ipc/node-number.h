@@ -3,5 +3,5 @@
 
 #include "base.h"
 
-/* The number of a host that has only a name (LinkHeader.node). The same on every host, and never 0. */
+/* Derives LinkHeader.node for a host that has only a name. The same on every host, and never 0. */
 uint32_t node_number(const char *name);

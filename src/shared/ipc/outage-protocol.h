@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Between the executor and fenced-outage, over SOCK_SEQPACKET: corosync's membership, and which nodes Pacemaker has powered off. Each
- * query gets one reply. When something changes, fenced-outage sends a reply with serial 0, and the executor queries again. */
+/* Protocol between the executor and fenced-outage, over SOCK_SEQPACKET: corosync's membership, and which nodes
+ * Pacemaker has powered off. Each query gets one reply. On a change, fenced-outage sends a reply with serial 0, and the
+ * executor queries again. */
 
 #include "ipc.h"
 

@@ -1,26 +1,28 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
+/* Fence actions and power states. */
+
 #include "base.h"
 
-/* What a guest may ask for. The values cross the wire. */
+/* The actions that a guest can request. The values are part of the wire protocol. */
 typedef enum Action {
         ACTION_NULL = 0,
         ACTION_OFF = 1,
         ACTION_REBOOT = 2,
         ACTION_ON = 3,
         ACTION_STATUS = 4,
-        ACTION_MONITOR = 5, /* does the fence device itself work? */
+        ACTION_MONITOR = 5, /* checks the fence device itself */
         ACTION_LIST = 6,
         _ACTION_MAX,
 } Action;
 
-/* Whether a domain runs. Zero claims nothing, so a cleared struct never says "fenced". */
+/* Zero is unknown, so that a cleared struct never means "fenced". */
 typedef enum PowerState {
         POWER_UNKNOWN = 0,
         POWER_ON = 1,
-        POWER_OFF = 2, /* it runs nowhere */
-        POWER_NOT_HERE = 3, /* it does not run on this host, but may run on another one */
+        POWER_OFF = 2, /* not running on any host */
+        POWER_NOT_HERE = 3, /* not running on this host, but possibly on another */
 } PowerState;
 
 /* "off", "reboot", ...; NULL for an unknown value. Static storage. */

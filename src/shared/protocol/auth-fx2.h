@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* FX2: mutual authentication, after which nobody can forge the answer (docs/fx2.md). Pure. Every
- * proof is an HMAC-SHA-512 over the transcript, with a key for that purpose alone. */
+/* FX2: mutual authentication and an authenticated reply (docs/fx2.md). No I/O. Each proof is an HMAC-SHA-512 over the
+ * transcript, with its own derived key. If OpenSSL fails, these functions abort or verification fails. */
 
 #include "auth.h"
 

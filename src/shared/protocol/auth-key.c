@@ -12,7 +12,8 @@
 DEFINE_CLEANUP(EVP_KDF *, EVP_KDF_free)
 DEFINE_CLEANUP(EVP_KDF_CTX *, EVP_KDF_CTX_free)
 
-/* HKDF (RFC 5869) with SHA-512: each purpose has a key of its own, of 64 bytes. */
+/* Derives a separate 64-byte key for each purpose, with HKDF-SHA-512 (RFC 5869). The labels are part of the
+ * protocol. */
 static int derive(AuthKey *k) {
         static const char salt[] = "fence-fx2";
         const struct {
@@ -45,7 +46,7 @@ static int derive(AuthKey *k) {
         return 0;
 }
 
-/* A stranger can extend the v1 MAC if a block of the hash has room for key and packet. */
+/* The v1 MAC is open to length extension if the key's last hash block leaves space for the start of a packet. */
 static unsigned size_warnings(size_t size) {
         bool extensible = (size % 64 >= 16 && size % 64 <= 55) || (size % 128 >= 16 && size % 128 <= 47);
 
@@ -60,7 +61,7 @@ static int base64_value(uint8_t c) {
         return p ? (int) (p - alphabet) : -1;
 }
 
-/* RFC 4648, with padding, in lines of any length. Each key has exactly one valid text. */
+/* RFC 4648, with padding, in lines of any length. Accepts only the canonical encoding. */
 static int decode_base64(const uint8_t *text, size_t n_text, uint8_t *ret, size_t *ret_size) {
         unsigned n_values = 0, n_padding = 0;
         uint32_t bits = 0;
@@ -90,7 +91,7 @@ static int decode_base64(const uint8_t *text, size_t n_text, uint8_t *ret, size_
         return 0;
 }
 
-/* A file that begins with AUTH_KEY_FX2 is never a raw key: a raw key would make v1 values. */
+/* A file that starts with AUTH_KEY_FX2 is never used as a raw key, which would compute v1 MACs. */
 static int parse_key(AuthKey *k, const uint8_t *bytes, size_t size) {
         const size_t n_line = strlen(AUTH_KEY_FX2);
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* What a key consists of. Only for auth*.c and their tests. */
+/* The layout of AuthKey and the HMAC primitives. Only for auth*.c and tests. */
 
 #include "auth.h"
 
@@ -26,5 +26,5 @@ void auth_hmac_sha512(
 EVP_MAC_CTX *auth_hmac_new(const void *key, size_t n_key);
 bool auth_hmac_final(EVP_MAC_CTX *c, uint8_t ret[static 64]);
 
-/* True when the MACs are equal. Cleanses the expected one: it would make a forged message valid. */
+/* Compares two MACs, then wipes the expected one, which would validate a forged message. */
 bool auth_matches(uint8_t expected[static WIRE_MAC_SIZE], const uint8_t given[static WIRE_MAC_SIZE]);

@@ -197,7 +197,7 @@ int wire_encode_record(const Record *r, uint8_t ret[static WIRE_RECORD_SIZE]) {
         return 0;
 }
 
-/* The length of a name without a last character that was cut in two at WIRE_TARGET_MAX. */
+/* Returns the length of a name without a last character that was truncated at WIRE_TARGET_MAX. */
 static size_t without_half_character(const uint8_t *name, size_t n) {
         size_t lead = n;
 
@@ -228,7 +228,7 @@ int wire_decode_record(const uint8_t bytes[static WIRE_RECORD_SIZE], Record *ret
         n_name = without_half_character(name, n_name);
         memcpy(r.name, name, n_name);
         memcpy(r.uuid, uuid, n_uuid);
-        utf8_make_printable(r.name, n_name); /* these end on a terminal */
+        utf8_make_printable(r.name, n_name); /* names are printed to a terminal */
         *ret = r;
         return 1;
 }
@@ -285,7 +285,7 @@ bool wire_is_uuid(const char *s) {
                 bool hex = (s[i] >= '0' && s[i] <= '9') || (s[i] >= 'a' && s[i] <= 'f') ||
                            (s[i] >= 'A' && s[i] <= 'F');
 
-                if (dash ? s[i] != '-' : !hex) /* a NUL is neither: the loop ends with the text */
+                if (dash ? s[i] != '-' : !hex) /* also stops at a NUL */
                         return false;
         }
         return s[WIRE_UUID_SIZE] == '\0';

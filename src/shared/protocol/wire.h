@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The wire protocol of fence_virt. Pure. Decoders accept only what is canonical: the exact size,
- * names of printable UTF-8, and zeros wherever a field is not used. For anything else they return
- * -EBADMSG, and leave *ret untouched. */
+/* Encodes and decodes the wire protocol of fence_virt. No I/O. Decoders accept only the canonical form: exact size,
+ * names in printable UTF-8, and zeros in unused fields. Otherwise they return -EBADMSG and leave *ret untouched. */
 
 #include "action.h"
 #include "base.h"
@@ -12,7 +11,7 @@
 enum {
         WIRE_PORT = 1229,
         WIRE_PACKET_SIZE = 176, /* request over multicast, tcp and vsock */
-        WIRE_MAC_OFFSET = 112, /* the MAC is made of what precedes it, and 64 zero bytes */
+        WIRE_MAC_OFFSET = 112, /* the MAC covers the preceding bytes and 64 zero bytes */
         WIRE_MAC_SIZE = 64, /* shorter MACs are followed by zeros */
         WIRE_CHALLENGE_SIZE = 64,
         WIRE_FX2_RANDOM_SIZE = 56,
@@ -43,7 +42,7 @@ typedef enum HashType {
 
 typedef enum WireKind {
         WIRE_STREAM, /* tcp, vsock: all address fields are zero */
-        WIRE_MULTICAST, /* the packet says where to call back */
+        WIRE_MULTICAST, /* the packet has the callback address */
         WIRE_UNSIGNED, /* vsock: like WIRE_STREAM, without hash, random bytes and MAC */
         _WIRE_KIND_MAX,
 } WireKind;
@@ -59,8 +58,8 @@ typedef struct Request {
         uint8_t flags;
         char target[WIRE_TARGET_MAX + 1]; /* "" for actions that need none */
         uint8_t random[6];
-        uint8_t seqno[4]; /* an agent that repeats a request repeats this */
-        int family; /* to call back: AF_INET or AF_INET6, else AF_UNSPEC */
+        uint8_t seqno[4]; /* the same in a repeated request */
+        int family; /* of the callback address: AF_INET or AF_INET6, else AF_UNSPEC */
         uint8_t address[16]; /* network order; AF_INET: the first 4 bytes */
         uint16_t port; /* host order; never 0 with WIRE_MULTICAST */
 } Request;
@@ -71,14 +70,14 @@ typedef struct Record {
         uint8_t state; /* virDomainState; agents print "on" only for 1 (running) */
 } Record;
 
-/* Accepts known flags, and the hash types SHA-1, SHA-256, SHA-512 and FX2. WIRE_UNSIGNED must have
- * HASH_NONE. Does not look at the MAC. */
+/* Accepts known flags, and the hash types SHA-1, SHA-256, SHA-512 and FX2. WIRE_UNSIGNED requires HASH_NONE. Does not
+ * verify the MAC. */
 int wire_decode_packet(const uint8_t packet[static WIRE_PACKET_SIZE], WireKind kind, Request *ret);
 
 /* Leaves the MAC zero. -EINVAL if the packet could not be decoded. */
 int wire_encode_packet(const Request *r, WireKind kind, uint8_t ret[static WIRE_PACKET_SIZE]);
 
-/* True if the hash type is "none". Looks at nothing else. */
+/* True if the hash type is "none". Checks nothing else. */
 bool wire_is_unsigned(const uint8_t packet[static WIRE_PACKET_SIZE]);
 
 /* A serial request has an action, flags, a target, and seqno. The other fields are zero. */
@@ -95,20 +94,20 @@ int wire_encode_record(const Record *r, uint8_t ret[static WIRE_RECORD_SIZE]);
  * leaves uninitialised. Names are made printable. */
 int wire_decode_record(const uint8_t bytes[static WIRE_RECORD_SIZE], Record *ret);
 
-/* True if this could be the beginning of a packet. A host that signed it would sign a request. */
+/* True if the challenge could be the start of a packet, so that responding to it would help to forge a request. */
 bool wire_looks_like_packet(const uint8_t challenge[static WIRE_CHALLENGE_SIZE]);
 
 /* True for 1 to 63 printable bytes. */
 bool wire_target_is_valid(const char *s);
 
-/* True for the usual text of 36 characters, in either case. */
+/* True for the canonical 36-character form, in either case. */
 bool wire_is_uuid(const char *s);
 
 /* "none", "sha1", "sha256", "sha512", or NULL. Static storage. */
 const char *hash_type_to_string(HashType h);
 int hash_type_from_string(const char *s, HashType *ret);
 
-/* A guest's challenge in FX2: a fixed beginning and random bytes. No v1 MAC is ever made of it. */
+/* Builds an FX2 guest challenge: a fixed prefix and random bytes. No v1 MAC is ever computed over it. */
 void wire_fx2_challenge(
         const uint8_t random[static WIRE_FX2_RANDOM_SIZE], uint8_t ret[static WIRE_CHALLENGE_SIZE]);
 bool wire_is_fx2_challenge(const uint8_t challenge[static WIRE_CHALLENGE_SIZE]);

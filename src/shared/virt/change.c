@@ -29,7 +29,7 @@ static ChangeReply make_reply(int r) {
         return r < 0 ? change_libvirt_failed() : (ChangeReply){};
 }
 
-/* If this fails, the domain is killed all the same: better it stays off than that it runs. */
+/* Failure is not fatal: the domain is killed anyway, since staying off is safer than running on. */
 static void keep_definition(virDomainPtr d, const char *directory, const char *uuid) {
         _cleanup_free_ char *xml = NULL;
         int r = -EIO;
@@ -47,7 +47,7 @@ static void keep_definition(virDomainPtr d, const char *directory, const char *u
                         uuid);
 }
 
-/* Only a migration may be stopped, not a backup or a dump. */
+/* Aborts only a migration, not a backup or a dump. */
 static ChangeReply abort_migration(virDomainPtr d) {
         int type = VIR_DOMAIN_JOB_NONE, n = 0, operation = VIR_DOMAIN_JOB_OPERATION_UNKNOWN;
         virTypedParameterPtr parameters = NULL;
@@ -61,8 +61,8 @@ static ChangeReply abort_migration(virDomainPtr d) {
         return make_reply(virDomainAbortJob(d));
 }
 
-/* FORCE_BOOT discards saved memory, in which the guest would not know that it was fenced. Drivers
- * without this flag refuse it. Then a normal start will do if no memory is saved. */
+/* FORCE_BOOT discards the managed save image, from which the guest would resume unaware that it was fenced. Some
+ * drivers reject the flag; a normal start will do if there is no image. */
 static ChangeReply start(virDomainPtr d) {
         ChangeReply reply = make_reply(virDomainCreateWithFlags(d, VIR_DOMAIN_START_FORCE_BOOT));
 
@@ -72,7 +72,7 @@ static ChangeReply start(virDomainPtr d) {
         return make_reply(virDomainCreateWithFlags(d, 0));
 }
 
-/* No saved memory is a success: somebody may just have started the domain from it. */
+/* A missing image is a success: the domain may just have been restored from it. */
 static ChangeReply remove_managed_save(virDomainPtr d) {
         ChangeReply reply = make_reply(virDomainManagedSaveRemove(d, 0));
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Changes domains: for fenced-change on this host, and for workers on other hosts. */
+/* Executes the changes of change-protocol.h: in fenced-change for this host, and in workers for remote libvirt
+ * hosts. */
 
 #include "change-protocol.h"
 
@@ -15,15 +16,15 @@ static inline void libvirt_domain_freep(virDomainPtr *d) {
 
 #define _cleanup_domain_ _cleanup_(libvirt_domain_freep)
 
-/* An answer with an error of ours, or with libvirt's last error. */
+/* Return an error reply, with the given message or libvirt's last error. */
 ChangeReply change_refuse(int error, const char *format, ...) _printf_(2, 3);
 ChangeReply change_libvirt_failed(void);
 
-/* Does any change of a domain. directory: where definitions are kept; NULL: nowhere. */
+/* directory: where the definitions of transient domains are saved, or NULL. */
 ChangeReply change_domain(virConnectPtr c, const char *directory, ChangeKind kind, const char *uuid);
 
-/* definition.c keeps definitions of domains that libvirt forgets when they are killed. They contain
- * passwords of displays. Only root may write to the directory: what is in it gets started. */
+/* definition.c saves the definitions of transient domains across a reboot. They contain display passwords. Only root
+ * may write to the directory, since the domains in it get started. */
 
 /* Also deletes old definitions. 0 or negative errno. */
 int definition_keep(const char *directory, const char *uuid, const char *xml);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* channel-xml.c reads the ports of a domain, and channel.c picks those for fencing. */
+/* Internal interface: channel-xml.c parses a domain's ports, and channel.c selects those for fencing. */
 
 #include "channel.h"
 

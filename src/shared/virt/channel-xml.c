@@ -57,7 +57,7 @@ static bool read_uuid(const xmlNode *n, char ret[static WIRE_UUID_SIZE + 1]) {
         return valid;
 }
 
-/* Returns NULL, or what is wrong. */
+/* Returns NULL, or an error message. */
 static const char *read_root(const xmlNode *root, char *const *bind_directories, Channels *ret) {
         const xmlNode *domain = is_element(root, "domstatus") ? root->children : root;
 
@@ -79,12 +79,12 @@ static const char *read_root(const xmlNode *root, char *const *bind_directories,
         return ret->uuid[0] ? NULL : "there is no domain with a UUID";
 }
 
-/* Called before anything in the document type is read, which could define entities. */
+/* Stops the parser before it reads a DTD, which could define entities. */
 static void on_doctype(void *ctxt, const xmlChar *name, const xmlChar *external, const xmlChar *system) {
         xmlStopParser(ctxt);
 }
 
-/* libvirt does not escape the tabs in a path, and XML would take them for blanks. */
+/* libvirt does not escape tabs in a path, and the XML parser would normalize them to spaces. */
 static char *escape_tabs(const char *xml, size_t size, size_t *ret_size) {
         static const char tab[] = "&#9;";
         char *copy, *to;

@@ -12,7 +12,7 @@ static const char *below(const char *path, const char *directory) {
         return strncmp(path, directory, n) == 0 && path[n] == '/' ? path + n + 1 : NULL;
 }
 
-/* True if the operator gave the port to fencing, by its name or by its directory. */
+/* True if the port's name or directory assigns it to fencing. */
 static bool is_fence_port(const Port *p, char *const *bind_directories) {
         for (char *const *d = bind_directories; d && *d; d++) {
                 const char *name = below(p->path, *d);
@@ -75,7 +75,7 @@ void channels_add_port(Channels *c, const Port *p, char *const *bind_directories
                 add_bind_port(c, p->path, is_fence_port(p, bind_directories));
 }
 
-/* After a restart libvirtd says blank for tab, because it has read its own XML. */
+/* A restarted libvirtd reports a tab as a space, because it has parsed its own XML. */
 static bool is_same(const char *reported, const char *path) {
         while (*reported && (*reported == *path || (*reported == ' ' && *path == '\t'))) {
                 reported++;

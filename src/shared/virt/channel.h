@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Finds the channels of a domain that are for fencing, in its XML. The hook has them served, and a
- * worker identifies the domain that asks by them. Pure. */
+/* Finds the fence channels in a domain's XML. The hook starts units for them, and workers use them to identify the
+ * requester. No I/O. */
 
 #include "base.h"
 #include "unit-name.h"
@@ -14,7 +14,7 @@ enum {
 };
 
 #define CHANNEL_NAME   "org.fencevirt.0"
-#define CHANNEL_DIR    "/run/fence-virt" /* only root makes sockets there */
+#define CHANNEL_DIR    "/run/fence-virt" /* only root creates sockets there */
 #define CHANNEL_VM_DIR CHANNEL_DIR "/vm"
 
 typedef struct Sockets {
@@ -42,5 +42,5 @@ typedef struct Channels {
 int channels_parse(
         const char *xml, size_t size, char *const *bind_directories, Channels *ret, const char **ret_reason);
 
-/* True if one of them has this socket. path: as the kernel tells it. */
+/* True if one of the channels uses this socket. path: as reported by the kernel. */
 bool channels_have(const Channels *c, const char *path);

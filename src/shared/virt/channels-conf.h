@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* /etc/fence-virt/channels.conf, see fence-virt-channels(5). */
+/* Loads /etc/fence-virt/channels.conf; see fence-virt-channels(5). */
 
 #include "base.h"
 #include "conf.h"

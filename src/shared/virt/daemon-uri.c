@@ -11,7 +11,7 @@ static bool is(const char *text, size_t n, const char *what) {
         return n == strlen(what) && memcmp(text, what, n) == 0;
 }
 
-/* Only libvirt has sockets there. A program that pretends to be libvirt could say what we start. */
+/* Only libvirt creates sockets there. A program posing as libvirt could control what we start. */
 static bool is_libvirt_socket(const char *path, size_t n) {
         static const char *const directories[] = { "/run/libvirt/", "/var/run/libvirt/" };
         size_t k = 0;
@@ -60,7 +60,7 @@ bool daemon_uri_parse(const char *uri, DaemonUri *ret) {
         if (transport == authority ? strcmp(u.driver, "test") == 0
                                    : !is(transport, (size_t) (authority - transport), "+unix"))
                 return false;
-        /* The test driver would take any other path for a file with domains. */
+        /* The test driver would load any other path as a file of domains. */
         n = strcspn(path, "?");
         if ((!is(path, n, "/") && !is(path, n, "/system") && !is(path, n, "/default")) ||
                 (path[n] && !parse_parameters(path + n + 1, &u)))

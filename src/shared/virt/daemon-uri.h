@@ -18,6 +18,6 @@ bool daemon_uri_parse(const char *uri, DaemonUri *ret);
 /* The path of the daemon's socket. Like libvirt, prefers the driver's own daemon to libvirtd. */
 void daemon_uri_socket(const DaemonUri *u, char ret[static DAEMON_SOCKET_SIZE]);
 
-/* The URI for a read-only connection to the same daemon: libvirt does not adapt a socket that the
- * URI names. The caller frees the result. NULL: no memory. */
+/* Returns the URI for a read-only connection to the same daemon, since libvirt does not add "-ro" to an explicit
+ * socket. The caller frees the result. NULL if out of memory. */
 char *daemon_uri_read_only(const char *uri);

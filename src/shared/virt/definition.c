@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 #include <time.h>
 
-/* If a reboot takes longer, the guest could run elsewhere by then, and is not started again. */
+/* If a reboot takes longer, the domain may be running on another host by then, so it is not restarted. */
 enum { KEEP_SEC = 600, SIZE_MAX_XML = 4 * 1024 * 1024 };
 
 DEFINE_CLEANUP(DIR *, closedir)

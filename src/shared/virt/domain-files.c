@@ -35,7 +35,7 @@ int domain_files_each(
                 if (!suffix || suffix == name || strcmp(suffix, ".xml") != 0)
                         continue;
                 fd = open_readonly(dirfd(dir), name, 0);
-                if (fd == -ENOENT) /* the domain has just ended */
+                if (fd == -ENOENT) /* the domain has just stopped */
                         continue;
                 *suffix = '\0';
                 k = fd < 0 ? log_error_errno(fd, "Domain %s: cannot open its XML: %m", name)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* libvirt's files about domains, NAME.xml. */
+/* Reads libvirt's definition and status files, NAME.xml. */
 
 #include "base.h"
 #include "names.h"

@@ -6,12 +6,14 @@
 #include "base.h"
 #include "names.h"
 
-/* Belongs to the executor. fenced-gate locks it with flock() while it looks for running domains, and the gate counts as closed meanwhile. */
+/* Owned by the executor. The gate counts as closed while fenced-gate holds flock() on it to scan for running
+ * domains. */
 #define GATE_DIR    "/run/fence-virt-gate"
 #define GATE_OPEN   "open"
-#define GATE_REASON "reason" /* why it is closed, and the way out */
+#define GATE_REASON "reason" /* why it is closed, and the remedy */
 #define GATE_FINAL  "final" /* it stays closed until the next boot */
-/* fenced-gate renames this to GATE_OPEN. Lines: "fenced HASH" or "fenced all", and "running UUID" for domains on other hosts. */
+/* fenced-gate renames this to GATE_OPEN. Lines: "fenced HASH" or "fenced all", and "running UUID" for domains on other
+ * hosts. */
 #define GATE_PERMIT "permit"
 /* In STATE_DIR. Lines: "all", "member WORD" and "never WORD", with the words of Members= and Never=. */
 #define GATE_FENCEABLE "fenceable"

@@ -13,7 +13,7 @@
 #include <time.h>
 
 enum {
-        RECORD_SIZE = 512, /* of an end, with its NUL */
+        RECORD_SIZE = 512, /* of a stop marker, with its NUL */
         HOOK_LEVELS = 3, /* hooks/qemu.d/script */
 };
 
@@ -49,8 +49,7 @@ static bool go_up(char *path) {
         return true;
 }
 
-/* Identifies the hook by the script and the directories above it. Any change of one of them shows
- * here, even if it was undone. */
+/* Fingerprints the hook script and its parent directories. Any change to them shows in the ctime, even if undone. */
 static int identify_hook(const char *script, char ret[static RECORD_SIZE]) {
         char path[PATH_MAX];
         size_t n = 0;
@@ -69,7 +68,7 @@ static int identify_hook(const char *script, char ret[static RECORD_SIZE]) {
         return 0;
 }
 
-/* 0: the end is not known, or the hook has changed since. */
+/* Returns 0 if the stop time is unknown, or the hook has changed since. */
 static uint64_t read_stop_time(const MarkerPaths *p, const char *uuid) {
         char path[PATH_MAX], record[RECORD_SIZE], want[RECORD_SIZE], hook[RECORD_SIZE];
 
@@ -82,7 +81,7 @@ static uint64_t read_stop_time(const MarkerPaths *p, const char *uuid) {
         return n < (int) sizeof(want) && strcmp(record, want) == 0 && usec <= now_boottime() ? usec : 0;
 }
 
-/* True if in doubt: these facts only forbid. */
+/* True if in doubt, which is safe because these markers only restrict. */
 static bool marker_exists(const MarkerPaths *p, const char *uuid, MigrationMarker marker) {
         char path[PATH_MAX];
 
@@ -116,7 +115,7 @@ int migration_marker_stamp(const MarkerPaths *p, const char *uuid, char ret[stat
         return 0;
 }
 
-/* Makes the directory of a path, and the one above it. */
+/* Creates the parent and grandparent directories of a path. */
 static void make_directories(const char *path) {
         char directory[PATH_MAX], above[PATH_MAX];
 
@@ -140,7 +139,7 @@ static int create(const char *path) {
         return fd < 0 ? -errno : fd;
 }
 
-/* Syncs the file and its name. */
+/* Syncs the file and its directory entry. */
 static int sync_marker(int fd, const char *directory) {
         _cleanup_close_ int dir = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
@@ -159,7 +158,7 @@ static int write_stop_marker(const MarkerPaths *p, const char *path) {
         _cleanup_close_ int fd = create(path);
         if (fd < 0)
                 return fd;
-        return write(fd, record, (size_t) n) < 0 ? -errno : 0; /* read_stop_time() needs all of it */
+        return write(fd, record, (size_t) n) < 0 ? -errno : 0; /* readers reject a partial write */
 }
 
 int migration_marker_write(
@@ -174,12 +173,12 @@ int migration_marker_write(
         _cleanup_close_ int fd = create(path);
         if (fd < 0)
                 return fd;
-        /* The file says it all, even an empty one on a full disk. */
+        /* Only the file's existence matters, so a full disk is not an error. */
         (void) dprintf(fd, "%s\n", text);
         return marker & MARKER_DURABLE ? sync_marker(fd, p->state) : 0;
 }
 
-/* That it was elsewhere is kept in another place, if the disk has room for that. */
+/* MARKER_OTHER_HOST becomes MARKER_MIGRATED, disk space permitting. */
 static int remove_marker(const MarkerPaths *p, const char *uuid, MigrationMarker marker) {
         char path[PATH_MAX], moved[PATH_MAX];
         int r = make_path(p, uuid, marker, path);

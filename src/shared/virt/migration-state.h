@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* What libvirt's hook saw of a domain last. The hook writes as root, and workers read. Each fact is
- * a file named after the domain's UUID. Its text is for people, except for the time of an end:
+/* Markers for the last lifecycle event that libvirt's hook saw of a domain. The hook writes them as root, and workers
+ * read them. Each is a file named after the UUID. Its contents are informational, except for the stop time:
  *
- *   state/UUID        the domain may run on another host. Stays until it is started afresh here
- *   state/moved/UUID  that was so before. The other host may still have a copy of its disks
- *   run/torn/UUID     it also runs here, and should not
- *   run/ended/UUID    its last run here ended, and the hook has worked ever since */
+ *   state/UUID        the domain may be running on another host. Stays until it is booted here
+ *   state/moved/UUID  that was the case earlier. The other host may still have a copy of its disks
+ *   run/torn/UUID     split brain: it is also running here
+ *   run/ended/UUID    its last instance here has stopped, and the hook has been in place ever since */
 
 #include "base.h"
 
@@ -20,23 +20,23 @@ extern const MarkerPaths marker_paths; /* those of names.h */
 
 typedef enum MigrationState {
         MIGRATION_UNKNOWN = 0,
-        MIGRATION_OTHER_HOST, /* it went to another host, or never arrived from one; may run there */
-        MIGRATION_SPLIT_BRAIN, /* the same, and it runs here, too. Means LEFT once it has ended here */
-        MIGRATION_STOPPED_HERE, /* it ended here, and did not leave */
+        MIGRATION_OTHER_HOST, /* it migrated out, or never finished migrating in; may be running there */
+        MIGRATION_SPLIT_BRAIN, /* the same, and it is running here too. Means OTHER_HOST once stopped here */
+        MIGRATION_STOPPED_HERE, /* it stopped here, and did not migrate */
 } MigrationState;
 
-/* Ask this about domains that do not run here. About a domain that does, only TORN is reliable:
- * after a migration to this host it is LEFT until it ends.
+/* Meant for domains that are not running here. For a running domain only SPLIT_BRAIN is reliable: after an incoming
+ * migration the state is OTHER_HOST until it stops.
  *
- * *ret_usec: when its last run here ended (CLOCK_BOOTTIME). 0: not known, for instance after a boot
- * or a failure of the hook. Always known with ENDED. */
+ * *ret_usec: when its last instance here stopped (CLOCK_BOOTTIME), or 0 if unknown, for example after a host reboot or
+ * a hook failure. Always known with STOPPED_HERE. */
 MigrationState migration_state_read(const MarkerPaths *p, const char *uuid, uint64_t *ret_usec);
 
-/* Was the domain ever on another host, or on its way? Then that host may start it from its copy of the disks,
- * even if the disks are on no shared storage. */
+/* True if the domain was ever on another host, or migrating. That host may then start it from its own copy of the
+ * disks, even without shared storage. */
 bool migration_state_has_migrated(const MarkerPaths *p, const char *uuid);
 
-/* Identifies the file that says LEFT: a later file has another stamp. -ENOENT: no such file. */
+/* Identifies the current MARKER_OTHER_HOST file: a later one has a different stamp. -ENOENT if there is none. */
 enum { MARKER_STAMP_SIZE = 80 };
 int migration_marker_stamp(const MarkerPaths *p, const char *uuid, char ret[static MARKER_STAMP_SIZE]);
 
@@ -45,7 +45,7 @@ typedef enum MigrationMarker {
         MARKER_SPLIT_BRAIN = 1 << 1,
         MARKER_STOPPED = 1 << 2,
         MARKER_DURABLE = 1 << 3, /* with MARKER_OTHER_HOST: on disk when this returns */
-        MARKER_MIGRATED = 1 << 4, /* what becomes of MARKER_OTHER_HOST when it is forgotten */
+        MARKER_MIGRATED = 1 << 4, /* replaces MARKER_OTHER_HOST when that is removed */
 } MigrationMarker;
 
 /* For the hook, whose umask must let others read. text: one line; not used with MARKER_STOPPED. */

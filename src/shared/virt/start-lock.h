@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* When a host is about to start a domain that others could start, too, each of them notes a claim. For some seconds nobody can start the
- * domain there: libvirt's hook sees to that. Then the domain runs, and everybody can see where. */
+/* The start lock. Before a host starts a domain that other hosts could start too, each of them creates a lock file, and
+ * libvirt's hook refuses to start the domain there for a few seconds. By then it is running, and lookups find it. */
 
 #include "base.h"
 
-#define START_LOCK_SUFFIX ".claimed" /* of a file beside that of the domain, in INTENT_LOG_DIR */
+#define START_LOCK_SUFFIX ".claimed" /* appended to the UUID, in INTENT_LOG_DIR */
 #define START_LOCK_USEC   (10 * USEC_PER_SEC)
 
 /* dir: a descriptor of INTENT_LOG_DIR. */

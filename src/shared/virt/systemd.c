@@ -70,7 +70,7 @@ int systemd_connect(const char *socket_path, uint64_t deadline_usec, Systemd **r
         return 0;
 }
 
-/* The next call ends at the deadline. */
+/* Makes the next call time out at the deadline. */
 static int limit_call(Systemd *s) {
         uint64_t left = time_left(s);
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Starts and stops units through PID 1's private socket, which needs no dbus-daemon. Only root may.
- * Everything ends at the deadline (CLOCK_MONOTONIC) with -ETIMEDOUT. Failures are logged. */
+/* Starts and stops units through PID 1's private socket, which needs root but no dbus-daemon. All calls fail with
+ * -ETIMEDOUT at the deadline (CLOCK_MONOTONIC). Failures are logged. */
 
 #include "base.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Paths of sockets, and the names of the units that serve them. Pure. */
+/* Normalizes socket paths and builds the names of the units that serve them. No I/O. */
 
 #include "base.h"
 

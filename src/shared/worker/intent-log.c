@@ -8,7 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
-/* The file may have been cut, or written by another version. Checks that every text in it ends. */
+/* The file may be truncated, or from another version. Checks that its strings are terminated. */
 static bool is_valid(const IntentRecord *b, ssize_t size) {
         const FenceRequest *o = &b->request;
 

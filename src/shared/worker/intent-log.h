@@ -1,25 +1,25 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The record at the start of each file in INTENT_LOG_DIR. Workers write it (fenced-worker/intent-file.h); the executor only reads. */
+/* The record at the start of each file in INTENT_LOG_DIR. Workers write it (fenced-worker/intent-file.h); the executor
+ * only reads it. */
 
 #include "worker-protocol.h"
 
-/* Changes whenever Begun does. Files of other versions are ignored. */
+/* Change this whenever IntentRecord changes. Files of other versions are ignored. */
 #define INTENT_LOG_VERSION "fence-virt 6"
 
-/* One run of a domain, identified by its QEMU process. The start time tells it from a later process
- * with the same pid. Zero for none. */
+/* One instance of a domain, identified by its QEMU process. The start time guards against PID reuse. Zero for none. */
 typedef struct DomainInstance {
         int32_t pid;
         uint64_t started_usec; /* CLOCK_BOOTTIME */
 } DomainInstance;
 
 typedef enum IntentPhase {
-        INTENT_NONE = 0, /* no order yet */
+        INTENT_NONE = 0, /* no operation yet */
         INTENT_KILL, /* `run` is being killed */
         INTENT_START, /* the domain is being started */
-        INTENT_COMPLETED, /* the record is written */
+        INTENT_COMPLETED, /* the audit record is written */
 } IntentPhase;
 
 typedef struct IntentRecord {
@@ -30,13 +30,13 @@ typedef struct IntentRecord {
         DomainInstance run;
         char labels[WORKER_LABELS_SIZE];
         char proof[32];
-        /* CLOCK_BOOTTIME: when the last death by an order was proven; 0: never */
+        /* CLOCK_BOOTTIME: when the last kill was verified; 0: never */
         uint64_t dead_usec;
-        uint8_t dead_for[16]; /* the id of that order */
-        uint8_t dead_idempotency_key[16]; /* and its question */
-        bool started; /* by an order, since that death */
+        uint8_t dead_for[16]; /* the ID of the request that caused it */
+        uint8_t dead_idempotency_key[16]; /* of that request */
+        bool started; /* by a request, since that kill */
         bool only_here; /* no other host can run the domain */
-        /* nobody heard the answer: a file, which the executor removes when somebody did */
+        /* the result has not reached a requester: mirrors a file that the executor removes on delivery */
         bool undelivered;
         WorkerEvent result; /* INTENT_COMPLETED */
 } IntentRecord;
@@ -46,5 +46,5 @@ void intent_log_read(int fd, IntentRecord *ret);
 
 typedef enum RequesterState { REQUESTER_ALIVE = 0, REQUESTER_BEING_FENCED, REQUESTER_FENCED } RequesterState;
 
-/* What has become of the domain that sent this request. Also covers the operations of an earlier executor. */
+/* Tells whether the requester's own domain is being fenced or has been, also by an earlier executor process. */
 RequesterState intent_log_requester_state(const char *directory, const FenceRequest *request);

@@ -14,7 +14,7 @@ void job_reset(Job *j) {
         j->result = (WorkerEvent){ .kind = WORKER_EVENT_RESULT, .id = j->request.id };
 }
 
-/* 1, or 0 when the executor hung up before the first byte. */
+/* Returns 1, or 0 if the executor disconnected before the first byte. */
 static int receive_all(int fd, void *data, size_t size) {
         size_t n = 0;
 
@@ -70,7 +70,7 @@ _printf_(2, 0) static void format_message(Job *j, const char *format, va_list ap
 
         if (vsnprintf(m, sizeof(j->result.message), format, ap) < 0)
                 m[0] = '\0';
-        /* The field may end within a character, which is then not printable either. */
+        /* Also replaces a character that was truncated. */
         utf8_make_printable(m, strlen(m));
 }
 
@@ -191,8 +191,7 @@ static int send_all(int fd, const void *data, size_t size) {
         return 0;
 }
 
-/* The executor's answer, 0 or 1. Negative errno when the executor is gone. */
-/* Returns `granted` of the reply. */
+/* Returns `granted` of the executor's reply, or a negative errno if the executor has exited. */
 static int exchange(Job *j, WorkerEventKind what, PowerState power) {
         WorkerEvent e = { .kind = what, .id = j->request.id, .power = power };
         WorkerGrant grant;

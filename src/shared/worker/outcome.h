@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* What a worker's result means for the guest, and for the audit. Pure. */
+/* Maps a worker's result to the guest's reply and the audit record. */
 
 #include "action.h"
 #include "audit.h"
@@ -15,12 +15,12 @@ typedef struct Outcome {
         const char *result; /* FENCE_RESULT; static storage */
 } Outcome;
 
-/* Off and reboot succeed only if the domain was off already, or its death was proven. A result that
- * does not fit the action is a failure. */
+/* Off and reboot succeed only if the domain was already off, or its termination was verified. A result that does not
+ * match the action is a failure. */
 Outcome outcome_of_operation(Action action, WorkerResult result);
 
 /* An unknown power state is a failure, neither on nor off. */
 Outcome outcome_of_status(PowerState power);
 
-/* Writes the record of an order that was allowed. */
+/* Writes the audit record of an allowed request. */
 void outcome_record(Audit *a, const FenceRequest *request, const WorkerEvent *result);

@@ -45,7 +45,7 @@ int serve_socket(const Backend *b, const char *socket_unit) {
                 log_error("There is no connection. %s starts this program", socket_unit);
                 return EXIT_FAILURE;
         }
-        /* No core has the password. Libraries do not cleanse their copies */
+        /* Keep the password out of core dumps: libraries do not wipe their copies. */
         if (prctl(PR_SET_DUMPABLE, 0) < 0 || signal(SIGPIPE, SIG_IGN) == SIG_ERR) {
                 (void) log_error_errno(errno, "Cannot set up this process: %m");
                 return EXIT_FAILURE;

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Workers that systemd starts, one process for each connection of the executor (Accept=yes). They have
- * secrets, and leave no core. */
+/* Runs a socket-activated worker, one process per executor connection (Accept=yes). These hold secrets, so core dumps
+ * are disabled. */
 
 #include "serve.h"
 
-/* Is all that main() does. backend->open() gets the directory of credentials. Returns the exit status.
- * systemd may stop the process, but not within a job. */
+/* The whole of main(); returns the exit status. backend->open() gets the credentials directory. SIGTERM is blocked
+ * during a job. */
 int serve_socket(const Backend *b, const char *socket_unit);

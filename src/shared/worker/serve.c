@@ -19,7 +19,7 @@ int serve(const Backend *b, void *state, Audit *audit, int (*rejoin)(void)) {
                 job_done(&j);
                 b->rest(state);
                 if (r == -EPIPE || (r < 0 && j.granted))
-                        return 0; /* the executor is gone; what it had granted is finished and recorded */
+                        return 0; /* the executor has exited; granted jobs are finished and recorded */
                 if (r < 0)
                         return log_error_errno(
                                 r, "Cannot answer job %llu: %m", (unsigned long long) j.request.id);

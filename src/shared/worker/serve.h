@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The main loop of a worker. Calls of its backend may block: each worker is a process of its own
- * with one connection, and the executor kills it or hangs up at the deadline. So backends need no
- * event loop and no thread. */
+/* The main loop of a worker. Backend calls may block, and need no event loop or thread: each worker is a separate
+ * process with one connection, and the executor kills or disconnects it at the deadline. */
 
 #include "base.h"
 #include "job.h"
@@ -11,14 +10,14 @@
 typedef struct Backend {
         const char *name;
 
-        /* Makes *ret, without connecting. `uri` stays valid until close(). 0 or negative errno. */
+        /* Allocates *ret, without connecting. `uri` stays valid until close(). Returns 0 or a negative errno. */
         int (*open)(const char *uri, void **ret);
 
-        /* Does a job that job_check() accepted, and sets its result. Success needs proof. Connects
-         * when necessary, again if the connection breaks. Never starts anything twice. */
+        /* Runs a job that job_check() accepted, and sets its result. Success requires proof. Connects and reconnects as
+         * needed, but never starts an operation twice. */
         void (*run)(void *state, Job *job);
 
-        /* Called when the answer is out, for work that nobody should wait for. */
+        /* Called after the result is sent, for work that must not delay it. */
         void (*rest)(void *state);
 
         void (*close)(void *state);
@@ -26,7 +25,6 @@ typedef struct Backend {
         int (*report_events)(void *state);
 } Backend;
 
-/* Does jobs from WORKER_FD until the executor hangs up. After a job that was granted, `rejoin` binds
- * the process to the executor again, or says with a negative errno that the executor is gone. NULL:
- * there is nothing to bind. 0 or negative errno, which is logged. */
+/* Runs jobs from WORKER_FD until the executor disconnects. After a granted job, the optional `rejoin` ties the process
+ * to the executor's lifetime again, or fails if that has exited. Returns 0, or logs and returns a negative errno. */
 int serve(const Backend *b, void *state, Audit *audit, int (*rejoin)(void));

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* What migration_state_read() says of a domain, for scripts: whereabouts UUID. "timed" follows when it
- * knows when the last run ended. */
+/* Prints migration_state_read() for scripts: migration-state UUID. Appends "timed" if the stop time is known. */
 
 #include <stdio.h>
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* A directory of one test's own. */
+/* A private temporary directory for each test. */
 
 #include <criterion/criterion.h>
 #include <dirent.h>

@@ -9,7 +9,7 @@
 #include "log.h"
 #include "wire.h"
 
-/* The last record, each field followed by a line end, behind a line end. */
+/* The last record, with a newline before and after each field. */
 typedef struct Capture {
         char text[16384];
         unsigned n;
@@ -272,7 +272,7 @@ Test(audit, reasons_beyond_the_table_share_one_limit_and_take_places_that_are_fr
         cr_expect_eq(c.n, AUDIT_REASONS_MAX + 2 * AUDIT_BURST + 1, "a place was free again");
 }
 
-/* Only what could not be told yet keeps a place. */
+/* A slot is kept only while it has an unreported count. */
 Test(audit, a_count_that_has_not_been_said_is_not_forgotten_for_another_reason) {
         Capture c = {};
         _cleanup_(audit_freep) Audit *a = new_audit(&c);

@@ -20,8 +20,7 @@ static void from_hex(const char *hex, uint8_t *ret, size_t size) {
         }
 }
 
-/* The vectors have a key of 7 bytes, which auth_key_new() refuses: what a MAC is does not depend on
- * that. */
+/* Bypasses auth_key_new(), which would reject the 7-byte key of the vectors. */
 static AuthKey *key_by_name(const char *name) {
         AuthKey *k = calloc(1, sizeof(*k));
 
@@ -196,7 +195,7 @@ Test(auth, never_takes_the_challenge_of_a_real_guest_for_its_own) {
         }
 }
 
-/* RFC 4231, section 4; where the RFC repeats a byte, so does the row. */
+/* RFC 4231, section 4. NULL stands for a repetition of key_byte or data_byte. */
 static const struct {
         uint8_t key_byte;
         size_t n_key;

@@ -125,7 +125,7 @@ Test(channel, each_form_is_found_where_it_is_ours) {
                 { SERIAL("connect", OWN) CHANNEL_BIND("/tmp/a", "org.fencevirt.0")
                                 SERIAL("bind", "/run/cluster/fence/b"),
                         true, { "/tmp/a", "/run/cluster/fence/b" }, NULL },
-                /* what is elsewhere does not count */
+                /* devices outside <devices> or in other namespaces are ignored */
                 { "<x>" SERIAL("connect", OWN) "</x>", false, {}, NULL },
                 { "<x:serial xmlns:x='urn:x' type='unix'><source mode='connect' path='" OWN "'/></x:serial>",
                         false, {}, NULL },

@@ -219,7 +219,7 @@ Test(conf, a_file_over_the_maximum_is_refused) {
         cr_expect_eq(error.line, 0);
 }
 
-/* What is quoted from the file can be long, and is cut: also in the middle of a character. */
+/* Long quotes from the file are truncated, possibly within a character. */
 Test(conf, messages_are_printable_and_say_what_is_allowed_whatever_is_quoted) {
         for (size_t shift = 0; shift < 4; shift++) {
                 char text[512] = "[Group]\n";

@@ -92,7 +92,7 @@ Test(journal, a_journald_that_does_not_read_is_waited_for_once_and_not_again_unt
         cr_expect_eq(r, -EAGAIN);
         cr_expect_geq(waited, JOURNAL_TIMEOUT_USEC / 2, "%llu", (unsigned long long) waited);
 
-        /* a thousand times the patience would be over 100 s, more than this test may take */
+        /* 1000 timeouts would take 100 s, longer than this test may run */
         for (unsigned i = 0; i < 1000; i++)
                 cr_expect_eq(send_text(j, "MESSAGE=nobody reads"), -EAGAIN);
 

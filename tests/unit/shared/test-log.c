@@ -9,7 +9,7 @@
 
 #include "log.h"
 
-/* What the function under test writes to stderr, which is a file in memory for a moment. */
+/* Captures stderr in a memfd. */
 typedef struct Capture {
         int saved, file;
         char text[8192];
@@ -34,8 +34,7 @@ static const char *capture_end(Capture *c) {
         return c->text;
 }
 
-/* As systemd sets it for a service whose stderr is the journal; an offset of 1 is that of another
- * file. */
+/* Sets $JOURNAL_STREAM as systemd does. A non-zero offset makes it refer to a different file. */
 static void set_journal_stream(unsigned offset) {
         char value[64];
         struct stat st;

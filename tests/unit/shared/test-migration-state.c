@@ -164,7 +164,7 @@ Test(whereabouts, an_end_is_forgotten_when_the_hook_may_have_been_away) {
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 cr_assert_eq(migration_marker_write(&paths, UUID, MARKER_STOPPED, NULL), 0);
                 expect("untouched", MIGRATION_STOPPED_HERE, true);
-                /* file systems stamp with the time of the last tick */
+                /* file timestamps have the resolution of a kernel tick */
                 for (uint64_t t = now_boottime(); now_boottime() < t + 20 * USEC_PER_MSEC;)
                         ;
                 table[i].happens();

@@ -4,14 +4,14 @@
 
 #include "outcome.h"
 
-/* The only pairs that are a success; everything else is not, whatever is added to the enums. */
+/* The only successful combinations, whatever is added to the enums. */
 static const struct {
         Action action;
         WorkerResult result;
         const char *text;
 } successes[] = {
         { ACTION_OFF, WORKER_OFF_PROVEN, "off-proven" },
-        { ACTION_REBOOT, WORKER_OFF_PROVEN, "off-proven" }, /* somebody else wants it to stay off */
+        { ACTION_REBOOT, WORKER_OFF_PROVEN, "off-proven" }, /* another request wants it to stay off */
         { ACTION_OFF, WORKER_ALREADY_OFF, "already-off" },
         { ACTION_OFF, WORKER_ALREADY_FENCED, "already-fenced" },
         { ACTION_REBOOT, WORKER_ALREADY_FENCED, "already-fenced" },

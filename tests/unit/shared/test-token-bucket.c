@@ -4,7 +4,7 @@
 
 #include "token-bucket.h"
 
-/* Asks n times at one moment. Returns how many tokens there were. */
+/* Tries to take n tokens at once. Returns how many it got. */
 static unsigned take(Bucket *b, Rate rate, uint64_t now, unsigned n) {
         unsigned got = 0;
 

@@ -5,7 +5,7 @@
 
 #include "wire.h"
 
-/* The encodings of one code point by the definition, for the test alone; 0 for surrogates. */
+/* Reference UTF-8 encoder. Returns 0 for surrogates. */
 static size_t encode(uint32_t c, uint8_t ret[static 4]) {
         if (c >= 0xd800 && c <= 0xdfff)
                 return 0;

@@ -13,7 +13,7 @@ static const Record example = {
         .state = 1,
 };
 
-/* Decodes what the host of 4.12 sent behind the reply byte; the number of records. */
+/* Decodes a list captured from fence_virtd 4.12. Returns the number of records. */
 static size_t read_list(const struct VectorList *v) {
         size_t at = v->serial ? WIRE_SERIAL_REPLY_SIZE : 1, n = 0;
         Record r;
@@ -74,8 +74,7 @@ Test(wire_record, never_encodes_the_end_of_the_list) {
         cr_expect_eq(wire_encode_record(&only_name, bytes), 0);
 }
 
-/* A flipped bit is refused, or is read as something else, or is one of the three bytes that 4.12
- * leaves to chance. */
+/* A flipped bit is rejected or changes the record, except in the three bytes that 4.12 leaves uninitialised. */
 Test(wire_record, sees_every_bit_of_a_record_that_flips) {
         for (size_t bit = 0; bit < WIRE_RECORD_SIZE * 8; bit++) {
                 bool noise = bit / 8 == 63 || bit / 8 == 127 || bit / 8 == 129;

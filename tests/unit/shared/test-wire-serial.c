@@ -22,8 +22,7 @@ Test(wire_serial, decodes_every_captured_frame_and_encodes_it_to_the_same_bytes)
         }
 }
 
-/* Whatever one bit changes, the frame is refused, or what it says is encoded to exactly these bytes
- * again: no two frames mean the same, and nothing in a frame means nothing. */
+/* With any bit flipped, the frame is rejected or encodes to the same bytes again: the encoding is canonical. */
 Test(wire_serial, sees_every_single_bit_that_flips) {
         for (size_t i = 0; i < ELEMENTSOF(vector_frames); i++)
                 for (size_t bit = 0; bit < WIRE_SERIAL_SIZE * 8; bit++) {

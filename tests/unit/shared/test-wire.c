@@ -118,8 +118,7 @@ Test(wire, reads_the_callback_in_the_byte_order_of_the_guest) {
         cr_expect_geq(n_big, 3);
 }
 
-/* One bit of one vector: refused without a trace in *ret, or the changed meaning is encoded to
- * exactly these bytes. */
+/* With this bit flipped, the packet is rejected and *ret untouched, or it encodes to the same bytes again. */
 static void check_flipped(const struct VectorPacket *v, size_t bit) {
         uint8_t packet[WIRE_PACKET_SIZE], back[WIRE_PACKET_SIZE];
         Request original, r, untouched;
@@ -288,7 +287,7 @@ Test(wire, encodes_from_zeroed_memory_and_leaves_the_mac_zero) {
         cr_expect_arr_eq(packet + OFF_ADDRESS + 16, zeros, 12);
 }
 
-/* H3: the host would otherwise sign, as a challenge, the beginning of a packet. */
+/* Packet forgery through the challenge: the host would otherwise sign the start of a packet. */
 Test(wire, every_packet_looks_like_a_packet_and_no_captured_challenge_does) {
         for (size_t i = 0; i < ELEMENTSOF(vector_packets); i++)
                 cr_expect(wire_looks_like_packet(vector_packets[i].packet), "%s", vector_packets[i].name);
@@ -350,7 +349,7 @@ Test(wire, an_unsigned_packet_is_one_only_where_the_hypervisor_vouches) {
         cr_expect_eq(wire_decode_packet(packet, WIRE_STREAM, &back), -EBADMSG);
         cr_expect_eq(wire_decode_packet(packet, WIRE_MULTICAST, &back), -EBADMSG);
 
-        /* nothing signed where nothing is verified: random bytes and MAC are zero */
+        /* an unsigned packet must have zero random bytes and MAC */
         for (size_t i = 98; i < WIRE_PACKET_SIZE; i++) {
                 if (i >= 104 && i < 108)
                         continue; /* seqno */
