@@ -52,7 +52,7 @@ static const struct {
         [AUDIT_DENIED] = { MESSAGE_ID_DENIED, LOG_WARNING, LOG_WARNING, "denied", NULL },
         [AUDIT_REFUSED] = { MESSAGE_ID_REFUSED, LOG_WARNING, LOG_WARNING, "refused", NULL },
         [AUDIT_CANCELLED] = { MESSAGE_ID_CANCELLED, LOG_WARNING, LOG_WARNING, "cancelled", "after" },
-        [AUDIT_STORM] = { MESSAGE_ID_STORM, LOG_CRIT, LOG_CRIT, "held back", NULL },
+        [AUDIT_STORM] = { MESSAGE_ID_STORM, LOG_CRIT, LOG_CRIT, "throttled", NULL },
 };
 
 int audit_new(AuditSink sink, void *userdata, Audit **ret) {
@@ -145,7 +145,7 @@ static void compose(const AuditRecord *r, uint64_t suppressed, uint64_t lost, ch
         append_part(ret, &separator, "",
                 known                 ? r->source_uuid
                 : is_given(r->source) ? r->source
-                                      : "somebody");
+                                      : "unknown client");
         separator = " (";
         append_part(ret, &separator, "key ", r->key);
         append_part(ret, &separator, "", known ? r->source : NULL);
@@ -167,10 +167,10 @@ static void compose(const AuditRecord *r, uint64_t suppressed, uint64_t lost, ch
         if (r->kind != AUDIT_DONE)
                 append_part(ret, &separator, "", r->reason);
         if (suppressed > 0)
-                append(ret, MESSAGE_MAX, "; %llu more like it were left out",
+                append(ret, MESSAGE_MAX, "; %llu similar records suppressed",
                         (unsigned long long) suppressed);
         if (lost > 0)
-                append(ret, MESSAGE_MAX, "; %llu records before it were lost", (unsigned long long) lost);
+                append(ret, MESSAGE_MAX, "; %llu earlier records were lost", (unsigned long long) lost);
 }
 
 static void fill(const AuditRecord *r, uint64_t suppressed, uint64_t lost, Fields *f) {
@@ -254,8 +254,8 @@ void audit_write(Audit *a, const AuditRecord *r, uint64_t now_usec) {
         int k = a->sink(f.iov, f.n, a->userdata);
         if (k < 0) {
                 if (a->lost++ == 0)
-                        log_warning_errno(
-                                k, "Cannot write an audit record: %m; the next one says how many were lost");
+                        log_warning_errno(k,
+                                "Cannot write an audit record: %m; the next record will count the lost ones");
                 return;
         }
         a->lost = 0;

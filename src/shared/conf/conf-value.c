@@ -15,7 +15,7 @@ int conf_parse_bool(const char *value, void *target, const char **reason) {
                                 *(bool *) target = k == 1;
                                 return 0;
                         }
-        *reason = "say yes or no";
+        *reason = "expected yes or no";
         return -EINVAL;
 }
 
@@ -66,7 +66,7 @@ int conf_parse_sec(const char *value, void *target, const char **reason) {
         size_t whole = strspn(value, "0123456789"), fraction = 0;
         uint64_t n = 0, scale = 1;
 
-        *reason = "say a number of seconds, as in 5, 0.5, 500ms or 2min";
+        *reason = "expected a number of seconds, as in 5, 0.5, 500ms or 2min";
         if (whole == 0 || whole > 9)
                 return -EINVAL;
         if (value[whole] == '.')
@@ -96,7 +96,7 @@ int conf_parse_unsigned(const char *value, void *target, const char **reason) {
         size_t digits = strspn(value, "0123456789");
 
         if (digits == 0 || digits > 9 || value[digits] != '\0') {
-                *reason = "say a number";
+                *reason = "expected a number";
                 return -EINVAL;
         }
         *(unsigned *) target = (unsigned) strtoul(value, NULL, 10);

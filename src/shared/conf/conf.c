@@ -70,8 +70,8 @@ static int parse_section(Parser *p, char *line) {
         size_t n = strlen(line);
 
         if (n < 3 || line[n - 1] != ']')
-                return conf_refuse(
-                        p->error, p->path, p->line, "a section is a name in brackets on a line of its own");
+                return conf_refuse(p->error, p->path, p->line,
+                        "invalid section header; expected [Name] on a line of its own");
         line[n - 1] = '\0';
         for (size_t i = 0; i < p->n_items; i++)
                 if (strcmp(p->items[i].section, line + 1) == 0) {
@@ -88,13 +88,13 @@ static int parse_assignment(Parser *p, char *line) {
 
         if (!eq)
                 return conf_refuse(
-                        p->error, p->path, p->line, "neither a [Section], nor Key=value, nor a comment");
+                        p->error, p->path, p->line, "expected a [Section], Key=value or a comment");
         *eq = '\0';
         key = strip(line);
         value = strip(eq + 1);
         if (!p->section)
                 return conf_refuse(p->error, p->path, p->line,
-                        "%.*s= stands before the first section; begin with one of: %s", NAME_SHOWN, key,
+                        "%.*s= is outside of any section; begin with one of: %s", NAME_SHOWN, key,
                         known_names(p, NULL, names));
         for (size_t i = 0; i < p->n_items; i++) {
                 const ConfItem *item = p->items + i;
@@ -140,7 +140,7 @@ static int check_text(Parser *p, const char *text, size_t size) {
                 n = text_next(text + i, size - i);
                 if (n == 0)
                         return conf_refuse(p->error, p->path, p->line,
-                                "this line is not text in UTF-8, or has control characters");
+                                "this line is not valid UTF-8, or has control characters");
                 p->line += text[i] == '\n';
         }
         p->line = 1;

@@ -92,7 +92,7 @@ static const char *read_node_value(Node *n, const char *key, const char *value) 
         else if (strcmp(key, "nodeid") == 0) {
                 n->id = node_id_parse(value);
                 if (n->id == 0)
-                        return "a nodeid is a number above 0";
+                        return "nodeid must be a positive number";
         }
         return NULL;
 }
@@ -125,13 +125,13 @@ static const char *read_line(Parser *p, char *line) {
                 const char *why = strcmp(p->path, NODE_SECTION) == 0 ? end_node(p) : NULL;
 
                 if (p->depth == 0)
-                        return "this } closes nothing";
+                        return "unmatched }";
                 p->path[p->starts[--p->depth]] = '\0';
                 return why;
         }
         if (line[n - 1] == '{') {
                 if (p->depth == DEPTH_MAX || used + n >= sizeof(p->path))
-                        return "there are too many { within each other";
+                        return "sections are nested too deeply";
                 p->starts[p->depth++] = used;
                 (void) snprintf(p->path + used, sizeof(p->path) - used, "%s.", strip(line, SPACE ":{"));
                 return NULL;

@@ -24,7 +24,7 @@ int secret_parse(const char *value, void *target, const char **reason) {
 int secret_parse_text(const char *value, void *target, const char **reason) {
         char **text = target;
 
-        *reason = "say something";
+        *reason = "the value must not be empty";
         if (!*value)
                 return -EINVAL;
         *text = strdup(value);

@@ -165,7 +165,7 @@ int auth_key_load_fd(int fd, mode_t forbidden, AuthKey **ret, unsigned *ret_warn
 
 const char *auth_key_error_hint(int error) {
         static const char *const hints[] = {
-                [ENOENT] = "the file does not exist; copy the key of the other side to it, with mode 0600",
+                [ENOENT] = "the file does not exist; copy the shared key to this path, with mode 0600",
                 [EACCES] = "this user may not read the file; make the user its owner, with mode 0600",
                 [EISDIR] = "this is a directory; a key is a regular file of 16 to 4096 bytes",
                 [EINVAL] = "this is not a regular file; a key is a regular file of 16 to 4096 bytes",

@@ -43,7 +43,7 @@ static void keep_definition(virDomainPtr d, const char *directory, const char *u
         }
         if (r < 0)
                 log_warning_errno(r,
-                        "Cannot keep the definition of domain %s, so it will stay off after the reboot: %m",
+                        "Cannot save the definition of domain %s, so it will stay off after the reboot: %m",
                         uuid);
 }
 
@@ -57,7 +57,7 @@ static ChangeReply abort_migration(virDomainPtr d) {
         (void) virTypedParamsGetInt(parameters, n, VIR_DOMAIN_JOB_OPERATION, &operation);
         virTypedParamsFree(parameters, n);
         if (type == VIR_DOMAIN_JOB_NONE || operation != VIR_DOMAIN_JOB_OPERATION_MIGRATION_OUT)
-                return change_refuse(VIR_ERR_OPERATION_INVALID, "It is not leaving for another host");
+                return change_refuse(VIR_ERR_OPERATION_INVALID, "No outgoing migration is active");
         return make_reply(virDomainAbortJob(d));
 }
 
@@ -85,7 +85,7 @@ static ChangeReply start_transient(virConnectPtr c, const char *directory, const
 
         if (!xml)
                 return change_refuse(
-                        VIR_ERR_NO_DOMAIN, "libvirt has forgotten it, and no definition of it was kept");
+                        VIR_ERR_NO_DOMAIN, "the domain is undefined, and no definition was saved");
         d = virDomainCreateXML(c, xml, 0);
         explicit_bzero(xml, strlen(xml));
         return make_reply(d ? 0 : -1);
@@ -113,6 +113,6 @@ ChangeReply change_domain(virConnectPtr c, const char *directory, ChangeKind kin
         case CHANGE_START:
                 return start(d);
         default:
-                return change_refuse(VIR_ERR_INVALID_ARG, "There is no such change");
+                return change_refuse(VIR_ERR_INVALID_ARG, "Unknown request type");
         }
 }

@@ -53,10 +53,10 @@ static void add_bind_port(Channels *c, const char *path, bool for_fencing) {
         char unit[UNIT_NAME_SIZE];
 
         if (below(path, CHANNEL_DIR))
-                c->unserved = "systemd makes the sockets below " CHANNEL_DIR ": change mode='bind' to "
+                c->unserved = "systemd creates the sockets below " CHANNEL_DIR ": change mode='bind' to "
                               "mode='connect'";
         else if (for_fencing && unit_name_dial(path, unit) < 0)
-                c->unserved = "the path of a channel is too long for the name of a unit";
+                c->unserved = "its path is too long for a unit name";
         else if (for_fencing)
                 add(c, &c->binds, path);
 }
@@ -66,7 +66,7 @@ void channels_add_port(Channels *c, const Port *p, char *const *bind_directories
                 return;
         if (p->path_error < 0) {
                 if (p->binds && p->named && p->path_error != -ENOENT)
-                        c->unserved = "no socket can have the path of a channel";
+                        c->unserved = "its path is not a valid socket path";
                 return;
         }
         if (p->connects)

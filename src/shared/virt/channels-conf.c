@@ -16,14 +16,14 @@ static int parse_directory(const char *value, void *target, const char **reason)
                 return 0;
         }
         if (path_normalize(value, strlen(value), directory) < 0) {
-                *reason = "say an absolute path without \"..\", in which a socket can be bound";
+                *reason = "expected an absolute path without \"..\", short enough for a socket";
                 return -EINVAL;
         }
         for (; *directories && (*directories)[n]; n++)
                 if (strcmp((*directories)[n], directory) == 0)
                         return 0;
         if (n >= DIRECTORIES_MAX) {
-                *reason = "64 directories are the limit";
+                *reason = "at most 64 directories are allowed";
                 return -EINVAL;
         }
         grown = reallocarray(*directories, n + 2, sizeof(*grown));

@@ -88,8 +88,8 @@ int systemd_is_active(Systemd *s, const char *unit) {
                 r = sd_bus_get_property_string(
                         s->bus, NULL, path, "org.freedesktop.systemd1.Unit", "ActiveState", &error, &state);
         if (r < 0)
-                return log_error_errno(r, "Cannot ask systemd whether %s is active: %s", unit,
-                        error.message ?: strerror(-r));
+                return log_error_errno(
+                        r, "Failed to query the state of %s: %s", unit, error.message ?: strerror(-r));
         return strcmp(state, "active") == 0;
 }
 
@@ -127,9 +127,9 @@ int systemd_start(Systemd *s, const char *unit, bool wait) {
         while (r >= 0 && s->job_result[0] == '\0')
                 r = step(s);
         if (r < 0)
-                return log_error_errno(r, "Cannot see whether %s starts: %m", unit);
+                return log_error_errno(r, "Failed to wait for %s to start: %m", unit);
         if (strcmp(s->job_result, "done") != 0)
-                return log_error_errno(EIO, "%s does not start: %s", unit, s->job_result);
+                return log_error_errno(EIO, "Failed to start %s: %s", unit, s->job_result);
         return 0;
 }
 

@@ -21,8 +21,8 @@ void fence_record_write(const char *directory, const FenceRequest *request) {
         memcpy(k.id, request->id, sizeof(k.id));
         memcpy(k.idempotency_key, request->idempotency_key, sizeof(k.idempotency_key));
         if (fd < 0 || pwrite(fd, &k, sizeof(k), 0) != sizeof(k))
-                log_warning("Cannot write to %s. If the request for %s is repeated, it is fenced twice",
-                        directory, request->uuid);
+                log_warning("Cannot write to %s. A repeated request would fence %s again", directory,
+                        request->uuid);
 }
 
 bool fence_record_find(const char *directory, const FenceRequest *request, FenceRecord *ret) {
@@ -45,7 +45,7 @@ bool fence_record_satisfies(const char *directory, Job *j, const char *proof) {
                 return false;
         audit_id_text(k.id, id);
         job_succeed(j, WORKER_ALREADY_FENCED, proof);
-        job_set_message(j, "It was killed for the request %s", id);
+        job_set_message(j, "Already killed for the request %s", id);
         return true;
 }
 
@@ -58,7 +58,7 @@ void fence_record_complete(const char *directory, Job *j, bool ran, const char *
         if (!ran || j->request.request.action != ACTION_REBOOT)
                 return;
         if (!job_may_start_again(j)) {
-                job_set_message(j, "It stays off, since somebody else wants it off");
+                job_set_message(j, "Not restarted: another request wants it off");
                 return;
         }
         if (start(state, j)) {
@@ -67,5 +67,5 @@ void fence_record_complete(const char *directory, Job *j, bool ran, const char *
         }
         memcpy(why, j->result.message, sizeof(why));
         job_succeed(j, WORKER_OFF_START_FAILED, proof);
-        job_set_message(j, "It was off, and did not start again: %.200s", why);
+        job_set_message(j, "Powered off, but failed to restart: %.200s", why);
 }

@@ -162,14 +162,14 @@ bool job_check(Job *j) {
         if (r->kind < WORKER_JOB_PING || r->kind >= _WORKER_JOB_MAX)
                 (void) job_fail(j, "Malformed job: unknown kind %u", r->kind);
         else if (r->kind == WORKER_JOB_ACT ? !fence_request_is_valid(&r->request) : r->request.action != 0)
-                (void) job_fail(j, "Malformed job: the order does not fit kind %u", r->kind);
+                (void) job_fail(j, "Malformed job: invalid request for kind %u", r->kind);
         else if (r->subject != 0 && r->kind != WORKER_JOB_IDENTIFY_PROCESS &&
                  r->kind != WORKER_JOB_IDENTIFY_CID)
-                (void) job_fail(j, "Malformed job: a subject does not fit kind %u", r->kind);
+                (void) job_fail(j, "Malformed job: unexpected subject for kind %u", r->kind);
         else if (r->flags & ~(uint32_t) _WORKER_JOB_FLAGS_ALL)
                 (void) job_fail(j, "Malformed job: unknown flags %#x", r->flags);
         else if (!target_is_valid(r) || !domain_is_valid(r))
-                (void) job_fail(j, "Malformed job: the target does not fit kind %u", r->kind);
+                (void) job_fail(j, "Malformed job: invalid target for kind %u", r->kind);
         else if (now_monotonic() >= r->deadline_usec)
                 (void) job_fail(j, "The deadline had passed before the job began; nothing was started");
         else
@@ -222,7 +222,7 @@ int job_begin(Job *j) {
         int r = j->fd < 0 ? 1 : ask(j, WORKER_EVENT_READY);
         if (r <= 0) {
                 (void) job_fail(j, "%s; nothing was started",
-                        r == 0 ? "It was not granted" : "The executor is gone");
+                        r == 0 ? "The grant was refused" : "The executor exited");
                 return r == 0 ? -EPERM : r;
         }
         (void) prctl(PR_SET_PDEATHSIG, 0);
@@ -232,7 +232,7 @@ int job_begin(Job *j) {
 }
 
 bool job_wait_for_others(Job *j) {
-        return ask(j, WORKER_EVENT_READY) > 0 || (job_fail(j, "The executor is gone"), false);
+        return ask(j, WORKER_EVENT_READY) > 0 || (job_fail(j, "The executor exited"), false);
 }
 
 Restart job_ask_restart(Job *j, bool needs_lock) {

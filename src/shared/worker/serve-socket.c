@@ -42,7 +42,7 @@ int serve_socket(const Backend *b, const char *socket_unit) {
         int type, r;
 
         if (getsockopt(WORKER_FD, SOL_SOCKET, SO_TYPE, &type, &(socklen_t){ sizeof(type) }) < 0) {
-                log_error("There is no connection. %s starts this program", socket_unit);
+                log_error("No socket was passed. This program must be started by %s", socket_unit);
                 return EXIT_FAILURE;
         }
         /* Keep the password out of core dumps: libraries do not wipe their copies. */

@@ -21,8 +21,8 @@ int serve(const Backend *b, void *state, Audit *audit, int (*rejoin)(void)) {
                 if (r == -EPIPE || (r < 0 && j.granted))
                         return 0; /* the executor has exited; granted jobs are finished and recorded */
                 if (r < 0)
-                        return log_error_errno(
-                                r, "Cannot answer job %llu: %m", (unsigned long long) j.request.id);
+                        return log_error_errno(r, "Cannot send the result of job %llu: %m",
+                                (unsigned long long) j.request.id);
                 if (j.granted && rejoin && rejoin() < 0)
                         return 0;
         }

@@ -99,7 +99,7 @@ Test(audit, what_is_not_known_is_left_out) {
         const AuditRecord r = { .kind = AUDIT_REFUSED, .source = "" };
 
         audit_write(a, &r, 0);
-        cr_expect_str_eq(c.text, "\nMESSAGE=somebody: refused\nMESSAGE_ID=" MESSAGE_ID_REFUSED
+        cr_expect_str_eq(c.text, "\nMESSAGE=unknown client: refused\nMESSAGE_ID=" MESSAGE_ID_REFUSED
                                  "\nPRIORITY=4\nSYSLOG_IDENTIFIER=fence-virt\n");
 }
 
@@ -137,7 +137,7 @@ Test(audit, kind_and_action_decide_identifier_priority_and_sentence) {
                         "4" },
                 { { AUDIT_STORM, .source = "10.0.0.1", .key = "web", .action = "off", .target = "web2",
                           .reason = "too many", .duration_usec = 5 },
-                        "10.0.0.1 (key web) off web2: held back: too many", MESSAGE_ID_STORM, "2" },
+                        "10.0.0.1 (key web) off web2: throttled: too many", MESSAGE_ID_STORM, "2" },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
@@ -218,7 +218,7 @@ Test(audit, refusals_of_one_reason_are_limited_and_what_was_left_out_is_said) {
         refuse(a, "one", start + AUDIT_INTERVAL_USEC);
         cr_expect_eq(c.n, AUDIT_BURST + 2);
         cr_expect(has(&c, "FENCE_SUPPRESSED=91"), "%s", c.text);
-        cr_expect(has(&c, "MESSAGE=10.0.0.1: refused: one; 91 more like it were left out"), "%s", c.text);
+        cr_expect(has(&c, "MESSAGE=10.0.0.1: refused: one; 91 similar records suppressed"), "%s", c.text);
         refuse(a, "one", start + AUDIT_INTERVAL_USEC + 1);
         cr_expect_null(strstr(c.text, "FENCE_SUPPRESSED"), "it is said once");
 }
@@ -299,7 +299,7 @@ Test(audit, records_that_could_not_be_written_are_counted_and_said_with_the_next
         c.error = 0;
         audit_write(a, &r, 0);
         cr_expect(has(&c, "FENCE_LOST=3"), "%s", c.text);
-        cr_expect(has(&c, "MESSAGE=10.0.0.1 list: done; 3 records before it were lost"), "%s", c.text);
+        cr_expect(has(&c, "MESSAGE=10.0.0.1 list: done; 3 earlier records were lost"), "%s", c.text);
         audit_write(a, &r, 0);
         cr_expect_null(strstr(c.text, "FENCE_LOST"), "it is said once");
 }

@@ -104,8 +104,8 @@ Test(channel, each_form_is_found_where_it_is_ours) {
                 { "<serial type='unix'><source mode='bind' path='/tmp/a'/><target type='virtio' "
                   "name='org.fencevirt.0'/></serial>",
                         false, {}, NULL },
-                { CHANNEL_BIND("tmp/a", "org.fencevirt.0"), false, {}, "no socket can have" },
-                { CHANNEL_BIND("/tmp/../a", "org.fencevirt.0"), false, {}, "no socket can have" },
+                { CHANNEL_BIND("tmp/a", "org.fencevirt.0"), false, {}, "not a valid socket path" },
+                { CHANNEL_BIND("/tmp/../a", "org.fencevirt.0"), false, {}, "not a valid socket path" },
                 { CHANNEL_BIND("/---------------------------------------------------------------",
                           "org.fencevirt.0"),
                         false, {}, "too long" },

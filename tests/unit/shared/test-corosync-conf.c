@@ -31,15 +31,15 @@ Test(corosync_conf, says_where_a_mistake_is) {
                 unsigned line;
         } rows[] = {
                 { "nodelist {\n node {\n name: a\n }\n}\n", "this node has no nodeid; give it one", 4 },
-                { "nodelist {\n node {\n nodeid: x\n }\n}\n", "a nodeid is a number above 0", 3 },
+                { "nodelist {\n node {\n nodeid: x\n }\n}\n", "nodeid must be a positive number", 3 },
                 { "nodelist {\n node {\n nodeid: 1\n }\n node {\n nodeid: 1\n }\n}\n",
                         "another node has the same nodeid", 7 },
                 { "nodelist {\n node {\n nodeid: 1\n }\n", "a } is missing at the end", 5 },
                 { "nodelist {\n host {\n nodeid: 1\n }\n}\n",
                         "this key is outside of a node section; write each node as node { ... }", 3 },
-                { "}\n", "this } closes nothing", 1 },
+                { "}\n", "unmatched }", 1 },
                 { "totem {\n version\n}\n", "this line has no colon", 2 },
-                { "a{\na{\na{\na{\na{\na{\na{\na{\na{\n", "there are too many { within each other", 9 },
+                { "a{\na{\na{\na{\na{\na{\na{\na{\na{\n", "sections are nested too deeply", 9 },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
