@@ -20,7 +20,7 @@ static const struct {
         { ACTION_LIST, "list", 6, false, false },
 };
 
-Test(action, every_action_has_its_wire_value_its_name_and_its_nature) {
+Test(action, every_action_has_its_wire_value_name_and_properties) {
         cr_assert_eq(ELEMENTSOF(table), (size_t) _ACTION_MAX);
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 Action a;
@@ -34,7 +34,7 @@ Test(action, every_action_has_its_wire_value_its_name_and_its_nature) {
         }
 }
 
-Test(action, a_value_that_is_none_has_no_name_and_no_nature) {
+Test(action, an_invalid_value_has_no_name_or_properties) {
         static const Action none[] = { (Action) _ACTION_MAX, (Action) 8, (Action) 0x99, (Action) -1 };
 
         for (size_t i = 0; i < ELEMENTSOF(none); i++) {

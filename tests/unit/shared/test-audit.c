@@ -93,7 +93,7 @@ Test(audit, a_record_has_every_field_that_is_known_and_is_written_in_order) {
                 "FENCE_DURATION_USEC=314159\n");
 }
 
-Test(audit, what_is_not_known_is_left_out) {
+Test(audit, unknown_fields_are_omitted) {
         Capture c = {};
         _cleanup_(audit_freep) Audit *a = new_audit(&c);
         const AuditRecord r = { .kind = AUDIT_REFUSED, .source = "" };
@@ -103,7 +103,7 @@ Test(audit, what_is_not_known_is_left_out) {
                                  "\nPRIORITY=4\nSYSLOG_IDENTIFIER=fence-virt\n");
 }
 
-Test(audit, kind_and_action_decide_identifier_priority_and_sentence) {
+Test(audit, kind_and_action_determine_id_priority_and_message) {
         static const struct {
                 AuditRecord record;
                 const char *message, *id, *priority;
@@ -155,7 +155,7 @@ Test(audit, kind_and_action_decide_identifier_priority_and_sentence) {
         }
 }
 
-Test(audit, nobody_can_forge_a_field_or_a_line) {
+Test(audit, fields_and_lines_cannot_be_injected) {
         Capture c = {};
         _cleanup_(audit_freep) Audit *a = new_audit(&c);
         const AuditRecord r = {
@@ -201,7 +201,7 @@ static void refuse(Audit *a, const char *reason, uint64_t now_usec) {
         audit_write(a, &r, now_usec);
 }
 
-Test(audit, refusals_of_one_reason_are_limited_and_what_was_left_out_is_said) {
+Test(audit, refusals_are_rate_limited_per_reason_and_counted) {
         Capture c = {};
         _cleanup_(audit_freep) Audit *a = new_audit(&c);
         const uint64_t start = 77 * USEC_PER_SEC;
@@ -220,10 +220,10 @@ Test(audit, refusals_of_one_reason_are_limited_and_what_was_left_out_is_said) {
         cr_expect(has(&c, "FENCE_SUPPRESSED=91"), "%s", c.text);
         cr_expect(has(&c, "MESSAGE=10.0.0.1: refused: one; 91 similar records suppressed"), "%s", c.text);
         refuse(a, "one", start + AUDIT_INTERVAL_USEC + 1);
-        cr_expect_null(strstr(c.text, "FENCE_SUPPRESSED"), "it is said once");
+        cr_expect_null(strstr(c.text, "FENCE_SUPPRESSED"), "reported only once");
 }
 
-Test(audit, what_was_given_up_before_it_was_proven_who_asks_is_limited_too) {
+Test(audit, unauthenticated_cancellations_are_rate_limited) {
         const AuditRecord r = { .kind = AUDIT_CANCELLED, .reason = "one", .unproven = true };
         Capture c = {};
         _cleanup_(audit_freep) Audit *a = new_audit(&c);
@@ -250,7 +250,7 @@ Test(audit, nothing_but_refusals_is_limited) {
         cr_expect_eq(c.n, 100 * ELEMENTSOF(table));
 }
 
-Test(audit, reasons_beyond_the_table_share_one_limit_and_take_places_that_are_free_again) {
+Test(audit, excess_reasons_share_one_limit_and_reuse_free_slots) {
         Capture c = {};
         _cleanup_(audit_freep) Audit *a = new_audit(&c);
         char reason[32];
@@ -269,11 +269,11 @@ Test(audit, reasons_beyond_the_table_share_one_limit_and_take_places_that_are_fr
         cr_expect_eq(c.n, AUDIT_REASONS_MAX + AUDIT_BURST + 1, "those in the table keep their own");
         for (unsigned i = 0; i < AUDIT_BURST + 1; i++)
                 refuse(a, "more 77", 1 + AUDIT_INTERVAL_USEC);
-        cr_expect_eq(c.n, AUDIT_REASONS_MAX + 2 * AUDIT_BURST + 1, "a place was free again");
+        cr_expect_eq(c.n, AUDIT_REASONS_MAX + 2 * AUDIT_BURST + 1, "a slot was free again");
 }
 
 /* A slot is kept only while it has an unreported count. */
-Test(audit, a_count_that_has_not_been_said_is_not_forgotten_for_another_reason) {
+Test(audit, a_slot_with_an_unreported_count_is_not_reused) {
         Capture c = {};
         _cleanup_(audit_freep) Audit *a = new_audit(&c);
         char reason[32];
@@ -288,7 +288,7 @@ Test(audit, a_count_that_has_not_been_said_is_not_forgotten_for_another_reason) 
         cr_expect(has(&c, "FENCE_SUPPRESSED=5"), "%s", c.text);
 }
 
-Test(audit, records_that_could_not_be_written_are_counted_and_said_with_the_next) {
+Test(audit, lost_records_are_counted_in_the_next_one) {
         Capture c = { .error = -EAGAIN };
         _cleanup_(audit_freep) Audit *a = new_audit(&c);
         const AuditRecord r = { .kind = AUDIT_DONE, .source = "10.0.0.1", .action = "list" };
@@ -301,10 +301,10 @@ Test(audit, records_that_could_not_be_written_are_counted_and_said_with_the_next
         cr_expect(has(&c, "FENCE_LOST=3"), "%s", c.text);
         cr_expect(has(&c, "MESSAGE=10.0.0.1 list: done; 3 earlier records were lost"), "%s", c.text);
         audit_write(a, &r, 0);
-        cr_expect_null(strstr(c.text, "FENCE_LOST"), "it is said once");
+        cr_expect_null(strstr(c.text, "FENCE_LOST"), "reported only once");
 }
 
-Test(audit, a_lost_record_takes_no_count_of_suppressed_ones_with_it) {
+Test(audit, a_lost_record_preserves_the_suppressed_count) {
         Capture c = {};
         _cleanup_(audit_freep) Audit *a = new_audit(&c);
 
@@ -318,7 +318,7 @@ Test(audit, a_lost_record_takes_no_count_of_suppressed_ones_with_it) {
         cr_expect(has(&c, "FENCE_LOST=1"), "%s", c.text);
 }
 
-Test(audit, without_a_sink_there_is_the_journal_and_free_takes_null) {
+Test(audit, the_default_sink_is_the_journal_and_free_accepts_null) {
         Audit *a = NULL;
 
         cr_assert_eq(audit_new(NULL, NULL, &a), 0);

@@ -40,7 +40,7 @@ Test(auth_fx2, derives_a_key_for_each_purpose) {
         cr_expect_arr_eq(k->result_key, vector_fx2.k_result, sizeof(k->result_key));
 }
 
-Test(auth_fx2, computes_the_whole_conversation_of_the_vectors) {
+Test(auth_fx2, computes_the_handshake_of_the_vectors) {
         _cleanup_(auth_key_freep) AuthKey *k = new_key();
         Fx2Transcript t = transcript();
         uint8_t challenge[WIRE_CHALLENGE_SIZE], mac[WIRE_MAC_SIZE];
@@ -62,7 +62,7 @@ Test(auth_fx2, computes_the_whole_conversation_of_the_vectors) {
         cr_expect(fx2_verify_guest_proof(k, &t, vector_fx2.guest_proof));
 }
 
-Test(auth_fx2, computes_the_conversation_of_a_key_for_fx2_only) {
+Test(auth_fx2, computes_the_handshake_of_an_fx2_only_key) {
         _cleanup_(auth_key_freep) AuthKey *k = new_fx2_only_key();
         uint8_t packet[WIRE_PACKET_SIZE], mac[WIRE_MAC_SIZE];
         Fx2Transcript t;
@@ -87,7 +87,7 @@ Test(auth_fx2, computes_the_conversation_of_a_key_for_fx2_only) {
         cr_expect(fx2_tag_verify(&tag, vector_fx2.only_list_result_tag));
 }
 
-Test(auth_fx2, takes_the_proof_of_one_end_for_that_of_no_other) {
+Test(auth_fx2, proofs_are_not_interchangeable) {
         _cleanup_(auth_key_freep) AuthKey *k = new_key();
         Fx2Transcript t = transcript();
         Fx2Tag tag;
@@ -98,7 +98,7 @@ Test(auth_fx2, takes_the_proof_of_one_end_for_that_of_no_other) {
         cr_expect_not(fx2_tag_verify(&tag, vector_fx2.host_proof), "an answer without a byte");
 }
 
-Test(auth_fx2, believes_nothing_about_a_transcript_with_any_bit_flipped) {
+Test(auth_fx2, rejects_a_transcript_with_any_bit_flipped) {
         _cleanup_(auth_key_freep) AuthKey *k = new_key();
         Fx2Transcript t = transcript();
 
@@ -115,7 +115,7 @@ Test(auth_fx2, believes_nothing_about_a_transcript_with_any_bit_flipped) {
         }
 }
 
-Test(auth_fx2, believes_no_proof_and_no_tag_with_any_bit_flipped) {
+Test(auth_fx2, rejects_proofs_and_tags_with_any_bit_flipped) {
         _cleanup_(auth_key_freep) AuthKey *k = new_key();
         Fx2Transcript t = transcript();
 
@@ -138,7 +138,7 @@ Test(auth_fx2, believes_no_proof_and_no_tag_with_any_bit_flipped) {
         }
 }
 
-Test(auth_fx2, believes_another_answer_of_no_length) {
+Test(auth_fx2, a_tag_verifies_only_its_own_reply) {
         _cleanup_(auth_key_freep) AuthKey *k = new_key();
         Fx2Transcript t = transcript();
         uint8_t body[2] = {};
@@ -155,7 +155,7 @@ Test(auth_fx2, believes_another_answer_of_no_length) {
                 }
 }
 
-Test(auth_fx2, tags_an_answer_in_pieces_as_it_does_the_whole) {
+Test(auth_fx2, an_incremental_tag_equals_the_one_shot_tag) {
         _cleanup_(auth_key_freep) AuthKey *k = new_key();
         Fx2Transcript t = transcript();
         uint8_t body[1000], whole[WIRE_MAC_SIZE];
@@ -211,7 +211,7 @@ Test(auth_fx2, signs_packets_with_a_key_for_fx2_only_and_no_other) {
         }
 }
 
-Test(auth_fx2, believes_no_packet_of_an_fx2_key_with_any_bit_flipped) {
+Test(auth_fx2, rejects_an_fx2_packet_with_any_bit_flipped) {
         _cleanup_(auth_key_freep) AuthKey *k = new_fx2_only_key();
         uint8_t packet[WIRE_PACKET_SIZE];
 
@@ -240,7 +240,7 @@ Test(auth_fx2, computes_no_v1_value_from_a_key_for_fx2_only) {
         }
 }
 
-Test(auth_fx2, gives_no_v1_answer_to_a_challenge_of_fx2) {
+Test(auth_fx2, gives_no_v1_response_to_an_fx2_challenge) {
         _cleanup_(auth_key_freep) AuthKey *k = new_key();
         uint8_t response[WIRE_MAC_SIZE], near[WIRE_CHALLENGE_SIZE];
 

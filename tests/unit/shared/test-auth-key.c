@@ -99,7 +99,7 @@ Test(auth_key, the_newline_at_the_end_of_the_file_belongs_to_the_key) {
         cr_expect_eq(auth_verify_packet(without, packet), -EBADMSG);
 }
 
-Test(auth_key, refuses_a_file_that_anybody_but_its_owner_may_touch) {
+Test(auth_key, refuses_a_file_accessible_to_group_or_others) {
         static const struct {
                 mode_t mode;
                 int result;
@@ -140,7 +140,7 @@ Test(auth_key, takes_regular_files_only_and_does_not_wait_for_others, .timeout =
         cr_expect_eq(load("/dev/zero", &k, &warnings), -EINVAL);
 }
 
-Test(auth_key, judges_what_a_link_leads_to) {
+Test(auth_key, checks_the_target_of_a_symlink) {
         _cleanup_(auth_key_freep) AuthKey *k = NULL;
         unsigned warnings;
 
@@ -152,7 +152,7 @@ Test(auth_key, judges_what_a_link_leads_to) {
         cr_expect_eq(load("link", &k, &warnings), 0);
 }
 
-Test(auth_key, warns_of_short_keys_and_of_lengths_that_fool_old_hosts) {
+Test(auth_key, warns_of_short_keys_and_length_extension) {
         static const struct {
                 size_t size;
                 unsigned warnings;
@@ -180,7 +180,7 @@ Test(auth_key, warns_of_short_keys_and_of_lengths_that_fool_old_hosts) {
         }
 }
 
-Test(auth_key, keys_of_another_size_are_refused_without_a_trace) {
+Test(auth_key, an_invalid_size_leaves_the_outputs_untouched) {
         static const size_t sizes[] = { 0, 15, 4097, SIZE_MAX };
         static const uint8_t bytes[AUTH_KEY_MAX + 1] = {};
 
@@ -195,7 +195,7 @@ Test(auth_key, keys_of_another_size_are_refused_without_a_trace) {
         cr_expect_null(auth_key_free(NULL));
 }
 
-Test(auth_key, every_error_of_loading_comes_with_what_to_do) {
+Test(auth_key, every_load_error_has_a_hint) {
         static const int errors[] = { ENOENT, EACCES, EISDIR, EINVAL, EPERM, EBADMSG, EMSGSIZE, EOPNOTSUPP };
 
         for (size_t i = 0; i < ELEMENTSOF(errors); i++) {
@@ -255,7 +255,7 @@ Test(auth_key, keys_are_equal_when_all_their_bytes_are) {
 
 #define BASE64_32 "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8="
 
-Test(auth_key, a_file_that_begins_like_one_for_fx2_is_one_or_nothing) {
+Test(auth_key, a_file_with_the_fx2_header_is_never_a_raw_key) {
         static const struct {
                 const char *file;
                 size_t size; /* of the key; 0: refused */

@@ -143,7 +143,7 @@ Test(auth, refuses_every_response_and_every_challenge_with_any_single_bit_flippe
         }
 }
 
-Test(auth, neither_gives_nor_takes_an_answer_without_a_hash) {
+Test(auth, neither_computes_nor_accepts_a_response_without_a_hash) {
         static const HashType types[] = { HASH_NONE, _HASH_MAX, (HashType) 0x102, (HashType) -1 };
         static const uint8_t challenge[WIRE_CHALLENGE_SIZE] = {}, zeros[WIRE_MAC_SIZE] = {};
         _cleanup_(auth_key_freep) AuthKey *k = new_key(1);
@@ -275,7 +275,7 @@ Test(auth, equal_means_every_byte) {
         cr_expect(auth_equal("", "", 0));
 }
 
-Test(auth, random_bytes_fills_all_of_it_and_never_twice_alike) {
+Test(auth, random_bytes_fills_the_buffer_with_fresh_bytes) {
         uint8_t a[4096] = {}, b[4096] = {};
         unsigned zeros = 0;
 

@@ -60,14 +60,14 @@ Test(change, kills_and_starts) {
         cr_expect_neq(change(CHANGE_START, WEB), 0, "it runs");
 }
 
-Test(change, what_libvirt_forgets_is_started_only_when_it_was_killed_for_that) {
+Test(change, a_transient_domain_cannot_be_started_after_a_plain_kill) {
         cr_expect_eq(change(CHANGE_KILL, TRANSIENT), 0);
         cr_expect_eq(runs(TRANSIENT), -1);
         cr_expect_eq(change(CHANGE_START, TRANSIENT), VIR_ERR_NO_DOMAIN);
         cr_expect_eq(change(CHANGE_START, UNKNOWN), VIR_ERR_NO_DOMAIN);
 }
 
-Test(change, what_was_killed_for_a_reboot_comes_back_as_it_was) {
+Test(change, a_transient_domain_is_restarted_from_its_saved_definition) {
         struct stat st;
 
         cr_expect_eq(change(CHANGE_KILL_FOR_REBOOT, TRANSIENT), 0);
@@ -81,18 +81,18 @@ Test(change, what_was_killed_for_a_reboot_comes_back_as_it_was) {
         cr_expect_neq(stat(scratch_path("kept/" WEB), &st), 0, "libvirt knows this one");
 }
 
-Test(change, other_jobs_than_migrations_are_not_stopped) {
+Test(change, only_migration_jobs_are_aborted) {
         cr_expect_neq(change(CHANGE_ABORT_MIGRATION, WEB), 0);
         cr_expect_eq(runs(WEB), 1);
 }
 
-Test(change, nothing_else_is_a_change) {
+Test(change, invalid_kinds_and_unknown_domains_are_rejected) {
         cr_expect_eq(change(CHANGE_CONNECT, WEB), VIR_ERR_INVALID_ARG);
         cr_expect_eq(change((ChangeKind) 99, WEB), VIR_ERR_INVALID_ARG);
         cr_expect_eq(change(CHANGE_KILL, UNKNOWN), VIR_ERR_NO_DOMAIN);
 }
 
-Test(change, a_definition_is_forgotten_when_nobody_comes_for_it) {
+Test(change, a_saved_definition_expires) {
         const struct timespec old[2] = { { .tv_sec = time(NULL) - 3600 }, { .tv_sec = time(NULL) - 3600 } };
         const char *kept = scratch_path("kept");
 

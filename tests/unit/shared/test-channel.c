@@ -53,7 +53,7 @@ static int parse(const char *xml, Channels *ret, const char **ret_reason) {
         return channels_parse(xml, strlen(xml), directories, ret, ret_reason);
 }
 
-Test(channel, each_form_is_found_where_it_is_ours) {
+Test(channel, fence_channels_are_recognised_in_every_form) {
         static const struct {
                 const char *devices;
                 bool own_socket;
@@ -161,7 +161,7 @@ Test(channel, each_form_is_found_where_it_is_ours) {
         }
 }
 
-Test(channel, without_directories_only_names_are_claimed) {
+Test(channel, without_directories_channels_match_only_by_name) {
         _cleanup_free_ char *xml =
                 domain(SERIAL("bind", "/run/cluster/fence/a") CHANNEL_BIND("/tmp/a", "org.fencevirt.0"));
         const char *reason;
@@ -172,7 +172,7 @@ Test(channel, without_directories_only_names_are_claimed) {
         cr_expect_str_eq(c.binds.paths[0], "/tmp/a");
 }
 
-Test(channel, only_a_socket_that_was_given_to_fencing_says_who_asks) {
+Test(channel, only_a_fence_channel_identifies_the_requester) {
         static const struct {
                 const char *device, *path;
                 bool has;
@@ -211,7 +211,7 @@ Test(channel, only_a_socket_that_was_given_to_fencing_says_who_asks) {
         }
 }
 
-Test(channel, a_tab_in_a_path_is_one_until_libvirtd_was_restarted) {
+Test(channel, a_tab_in_a_path_matches_before_and_after_a_libvirtd_restart) {
         static const char *const devices[] = { CHANNEL("bind", "/run/a\tb c", "org.fencevirt.0"),
                 CHANNEL("bind", "/run/a b c", "org.fencevirt.0") };
 
@@ -261,7 +261,7 @@ Test(channel, a_uuid_in_upper_case_is_the_same_one) {
         cr_expect(c.own_socket);
 }
 
-Test(channel, takes_16_paths_and_says_so_of_the_next) {
+Test(channel, accepts_16_paths_and_reports_the_17th) {
         char devices[8192] = "";
         const char *reason;
         Channels c;
@@ -359,7 +359,7 @@ static char *nested(unsigned depth) {
         return xml;
 }
 
-Test(channel, elements_may_not_be_nested_without_end) {
+Test(channel, nesting_depth_is_limited) {
         _cleanup_free_ char *deep = nested(250), *bomb = nested(100000);
         const char *reason;
         Channels c;

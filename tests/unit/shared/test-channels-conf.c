@@ -31,7 +31,7 @@ static int load(const char *text, ChannelsConf *ret, ConfError *ret_error) {
         return channels_conf_load(path, ret, ret_error);
 }
 
-Test(channels_conf, without_a_file_no_directory_is_claimed) {
+Test(channels_conf, a_missing_file_means_no_directories) {
         ChannelsConf c = {};
         ConfError error;
 

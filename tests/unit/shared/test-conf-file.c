@@ -70,7 +70,7 @@ Test(conf_file, reads_a_file_and_names_it_in_errors) {
         cr_expect_eq(parse("a.conf", &e, &error), 0);
 }
 
-Test(conf_file, a_file_that_does_not_exist_is_no_refusal) {
+Test(conf_file, a_missing_file_returns_enoent) {
         ConfError error = { .line = 77 };
         Example e = {};
 
@@ -80,7 +80,7 @@ Test(conf_file, a_file_that_does_not_exist_is_no_refusal) {
 }
 
 /* A FIFO would make open() wait for a writer. */
-Test(conf_file, what_is_no_regular_file_is_refused_at_once, .timeout = 10) {
+Test(conf_file, a_non_regular_file_is_refused_without_blocking, .timeout = 10) {
         ConfError error = {};
         Example e = {};
 
@@ -132,7 +132,7 @@ static int see(const char *path, const char *stem, void *userdata) {
         return s->stop_at && strcmp(stem, s->stop_at) == 0 ? -EBADMSG : 77;
 }
 
-Test(conf_file, each_file_is_seen_in_the_order_of_bytes_and_nothing_else_is) {
+Test(conf_file, matching_files_are_visited_in_byte_order) {
         static const char *const names[] = { "z.conf", "a.conf", "B.conf", "9-b.conf", "10-a.conf",
                 ".hidden.conf", ".conf", "a.conf~", "aconf", "a.config", "a.conf.bak" };
         Seen s = {};
@@ -147,7 +147,7 @@ Test(conf_file, each_file_is_seen_in_the_order_of_bytes_and_nothing_else_is) {
         cr_expect_str_eq(s.text, "10-a 9-b B ");
 }
 
-Test(conf_file, what_is_no_file_is_seen_too_so_that_it_can_be_refused) {
+Test(conf_file, non_regular_files_are_visited_too) {
         Seen s = {};
 
         cr_assert_eq(mkdir(in_directory("directory.conf"), 0700), 0);
@@ -156,7 +156,7 @@ Test(conf_file, what_is_no_file_is_seen_too_so_that_it_can_be_refused) {
         cr_expect_str_eq(s.text, "a directory ");
 }
 
-Test(conf_file, a_missing_directory_is_an_empty_one_and_a_file_is_none) {
+Test(conf_file, a_missing_directory_is_empty_and_a_file_is_an_error) {
         Seen s = {};
 
         cr_expect_eq(conf_each_file(in_directory("nothing"), ".conf", see, &s), 0);

@@ -120,7 +120,7 @@ Test(conf_value, a_number_has_one_to_nine_digits_and_nothing_else) {
         }
 }
 
-Test(conf_value, confirmations_are_appended_and_an_empty_value_resets_them) {
+Test(conf_value, words_are_appended_and_an_empty_value_resets_them) {
         static const struct {
                 const char *value;
                 const char *expected[6];

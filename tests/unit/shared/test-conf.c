@@ -131,7 +131,7 @@ static const struct {
         { "[Group]\nText=a\n\n# x\xe9", 4, "not valid UTF-8" },
 };
 
-Test(conf, refuses_the_whole_file_with_the_line_and_what_would_be_right) {
+Test(conf, errors_name_the_line_and_the_expected_input) {
         for (size_t i = 0; i < ELEMENTSOF(refused); i++) {
                 _cleanup_(example_done) Example e = {};
                 ConfError error = {};
@@ -240,7 +240,7 @@ static int parse_nothing(const char *value, void *target, const char **reason) {
         return strcmp(value, "memory") == 0 ? -ENOMEM : -ERANGE;
 }
 
-Test(conf, a_refusal_without_a_reason_is_still_a_sentence_and_no_memory_is_no_refusal) {
+Test(conf, a_parser_error_has_a_default_reason_and_enomem_is_passed_on) {
         static const ConfItem row[] = { { "A", "B", parse_nothing } };
         ConfError error = {};
         char target;

@@ -25,7 +25,7 @@ Test(corosync_conf, reads_the_nodes_of_corosync) {
         cr_expect_str_eq(c.list[1].name, "kvm3");
 }
 
-Test(corosync_conf, says_where_a_mistake_is) {
+Test(corosync_conf, errors_name_the_line) {
         static const struct {
                 const char *text, *why;
                 unsigned line;

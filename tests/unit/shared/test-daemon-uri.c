@@ -4,7 +4,7 @@
 
 #include "daemon-uri.h"
 
-Test(daemon_uri, leads_to_a_daemon_of_this_host) {
+Test(daemon_uri, accepts_local_system_daemons) {
         static const struct {
                 const char *uri, *driver, *socket, *read_only;
         } table[] = {
@@ -31,7 +31,7 @@ Test(daemon_uri, leads_to_a_daemon_of_this_host) {
         }
 }
 
-Test(daemon_uri, every_other_uri_is_none) {
+Test(daemon_uri, rejects_all_other_uris) {
         static const char *const table[] = {
                 "",
                 "qemu",

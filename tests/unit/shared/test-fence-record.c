@@ -6,7 +6,7 @@
 #include "fence-record.h"
 #include "scratch.h"
 
-TestSuite(kills, .init = scratch_set_up, .fini = scratch_tear_down);
+TestSuite(fence_record, .init = scratch_set_up, .fini = scratch_tear_down);
 
 static FenceRequest request(uint8_t idempotency_key, uint64_t received_usec) {
         return (FenceRequest){ .id = { 7 },
@@ -15,7 +15,7 @@ static FenceRequest request(uint8_t idempotency_key, uint64_t received_usec) {
                 .uuid = "one" };
 }
 
-Test(kills, end_the_run_that_an_older_order_means) {
+Test(fence_record, satisfies_older_and_repeated_requests) {
         FenceRequest first = request(1, now_boottime()), older = request(2, first.received_usec - 1),
                      other = older;
         FenceRecord k;
@@ -26,12 +26,12 @@ Test(kills, end_the_run_that_an_older_order_means) {
         FenceRequest newer = request(2, now_boottime() + 1), again = request(1, now_boottime() + 1);
         cr_expect(fence_record_find(scratch, &older, &k));
         cr_expect_eq(k.id[0], 7);
-        cr_expect(fence_record_find(scratch, &again, &k), "the same question");
+        cr_expect(fence_record_find(scratch, &again, &k), "the same idempotency key");
         cr_expect_not(fence_record_find(scratch, &newer, &k));
         cr_expect_not(fence_record_find(scratch, &other, &k));
 }
 
-Test(kills, are_not_believed_when_their_file_was_cut) {
+Test(fence_record, a_truncated_record_is_ignored) {
         FenceRequest o = request(1, 0);
         FenceRecord k;
 
@@ -40,7 +40,7 @@ Test(kills, are_not_believed_when_their_file_was_cut) {
         cr_expect_not(fence_record_find(scratch, &o, &k));
 }
 
-Test(kills, are_forgotten_without_a_directory) {
+Test(fence_record, nothing_is_recorded_without_the_directory) {
         FenceRequest o = request(1, 0);
         FenceRecord k;
 

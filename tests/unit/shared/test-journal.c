@@ -60,7 +60,7 @@ Test(journal, a_field_cannot_smuggle_in_another) {
         cr_expect_eq(errno, EAGAIN);
 }
 
-Test(journal, takes_32_fields_and_neither_more_nor_none) {
+Test(journal, accepts_1_to_32_fields) {
         _cleanup_close_ int fd = bind_socket();
         _cleanup_(journal_freep) Journal *j = NULL;
         struct iovec fields[JOURNAL_FIELDS_MAX + 1];
@@ -77,7 +77,7 @@ Test(journal, takes_32_fields_and_neither_more_nor_none) {
 }
 
 /* sd_journal_sendv() would wait for ever here. */
-Test(journal, a_journald_that_does_not_read_is_waited_for_once_and_not_again_until_it_does) {
+Test(journal, blocks_only_once_while_journald_hangs) {
         _cleanup_close_ int fd = bind_socket();
         _cleanup_(journal_freep) Journal *j = NULL;
         uint64_t before, waited;
@@ -102,7 +102,7 @@ Test(journal, a_journald_that_does_not_read_is_waited_for_once_and_not_again_unt
         expect_received(fd, "MESSAGE=here\n");
 }
 
-Test(journal, without_journald_a_record_is_an_error_and_with_a_new_one_it_is_none) {
+Test(journal, fails_without_journald_and_recovers_after_its_restart) {
         _cleanup_(journal_freep) Journal *j = NULL;
         int fd;
 
@@ -119,7 +119,7 @@ Test(journal, without_journald_a_record_is_an_error_and_with_a_new_one_it_is_non
         fd = safe_close(fd);
 }
 
-Test(journal, a_path_that_fits_no_address_is_refused) {
+Test(journal, an_overlong_socket_path_is_refused) {
         Journal *j = NULL;
         char path[200];
 

@@ -45,7 +45,7 @@ static void set_journal_stream(unsigned offset) {
         cr_assert_eq(setenv("JOURNAL_STREAM", value, 1), 0);
 }
 
-Test(log, writes_one_line_without_a_prefix_when_stderr_is_no_journal) {
+Test(log, omits_the_level_when_stderr_is_not_the_journal) {
         Capture c;
 
         capture_start(&c);
@@ -66,7 +66,7 @@ Test(log, writes_the_level_when_stderr_is_the_journal) {
         cr_expect_str_eq(capture_end(&c), "<3>a\n<4>b\n<5>c\n<6>d\n");
 }
 
-Test(log, does_not_believe_a_journal_stream_that_is_of_another_file_or_no_number) {
+Test(log, ignores_a_foreign_or_malformed_journal_stream) {
         static const char *const values[] = { "", "1", "1:", ":", "x:y", "0:0" };
 
         for (size_t i = 0; i < ELEMENTSOF(values); i++) {
@@ -95,7 +95,7 @@ Test(log, drops_what_is_above_the_maximum_level) {
         cr_expect_str_eq(capture_end(&c), "but now\nthis still\n");
 }
 
-Test(log, nobody_can_forge_a_line_or_move_the_cursor) {
+Test(log, newlines_and_escape_sequences_are_replaced) {
         Capture c;
 
         capture_start(&c);
@@ -120,7 +120,7 @@ Test(log, a_line_that_is_too_long_is_cut_and_still_a_line) {
         cr_expect_str_eq(text + strspn(text, "x"), "\nnext\n");
 }
 
-Test(log, errno_is_in_the_message_and_afterwards_as_it_was) {
+Test(log, errno_is_formatted_and_preserved) {
         Capture c;
 
         capture_start(&c);

@@ -13,7 +13,7 @@
 
 #define UUID "6ee9d9e2-43a5-4e8c-a0f6-f4f9bd2e3a11"
 
-static char directory[] = "/tmp/test-whereabouts-XXXXXX";
+static char directory[] = "/tmp/test-migration-state-XXXXXX";
 static char state[64], run[64], script[64];
 static const MarkerPaths paths = { .state = state, .run = run, .script = script };
 
@@ -53,7 +53,7 @@ static void tear_down(void) {
         cr_expect_eq(nftw(directory, remove_one, 8, FTW_DEPTH | FTW_PHYS), 0);
 }
 
-TestSuite(whereabouts, .init = set_up, .fini = tear_down);
+TestSuite(migration_state, .init = set_up, .fini = tear_down);
 
 static void expect(const char *what, MigrationState want, bool timed) {
         uint64_t usec = 1;
@@ -62,7 +62,7 @@ static void expect(const char *what, MigrationState want, bool timed) {
         cr_expect_eq(usec > 0, timed, "%s", what);
 }
 
-Test(whereabouts, facts_add_up_to_one_answer) {
+Test(migration_state, markers_combine_to_one_state) {
         static const struct {
                 MigrationMarker markers;
                 MigrationState want;
@@ -87,11 +87,11 @@ Test(whereabouts, facts_add_up_to_one_answer) {
                 cr_assert_eq(migration_marker_remove(
                                      &paths, UUID, MARKER_OTHER_HOST | MARKER_SPLIT_BRAIN | MARKER_STOPPED),
                         0);
-                expect("forgotten", MIGRATION_UNKNOWN, false);
+                expect("removed", MIGRATION_UNKNOWN, false);
         }
 }
 
-Test(whereabouts, a_domain_that_was_elsewhere_has_moved_for_good) {
+Test(migration_state, the_migrated_marker_is_permanent) {
         cr_assert_eq(migration_marker_remove(
                              &paths, UUID, MARKER_OTHER_HOST | MARKER_SPLIT_BRAIN | MARKER_STOPPED),
                 0);
@@ -104,11 +104,11 @@ Test(whereabouts, a_domain_that_was_elsewhere_has_moved_for_good) {
                                      &paths, UUID, MARKER_OTHER_HOST | MARKER_SPLIT_BRAIN | MARKER_STOPPED),
                         0);
                 cr_expect(migration_state_has_migrated(&paths, UUID));
-                expect("forgotten", MIGRATION_UNKNOWN, false);
+                expect("removed", MIGRATION_UNKNOWN, false);
         }
 }
 
-Test(whereabouts, an_end_has_the_time_at_which_it_was_noted) {
+Test(migration_state, a_stop_marker_records_the_time) {
         uint64_t before = now_boottime(), usec = 0;
 
         cr_assert_eq(migration_marker_write(&paths, UUID, MARKER_STOPPED, NULL), 0);
@@ -148,7 +148,7 @@ static void remove_script(void) {
         cr_assert_eq(unlink(script), 0);
 }
 
-Test(whereabouts, an_end_is_forgotten_when_the_hook_may_have_been_away) {
+Test(migration_state, a_stop_marker_is_invalid_after_the_hook_has_changed) {
         static const struct {
                 const char *what;
                 void (*happens)(void);
@@ -171,10 +171,10 @@ Test(whereabouts, an_end_is_forgotten_when_the_hook_may_have_been_away) {
                 expect(table[i].what, MIGRATION_UNKNOWN, false);
         }
         cr_expect_eq(migration_marker_write(&paths, UUID, MARKER_STOPPED, NULL), -ENOENT,
-                "without a hook nobody sees an end");
+                "a stop marker needs the hook");
 }
 
-Test(whereabouts, an_end_that_is_not_understood_is_none) {
+Test(migration_state, a_malformed_stop_marker_is_ignored) {
         char path[256], record[512] = {}, changed[600];
         int fd;
 
@@ -199,7 +199,7 @@ Test(whereabouts, an_end_that_is_not_understood_is_none) {
         expect("as it was", MIGRATION_STOPPED_HERE, true);
 }
 
-Test(whereabouts, what_forbids_holds_when_it_cannot_be_written_or_read) {
+Test(migration_state, restrictive_markers_hold_on_io_errors) {
         const struct rlimit nothing = { 0, RLIM_INFINITY };
         struct rlimit before;
 
@@ -217,7 +217,7 @@ Test(whereabouts, what_forbids_holds_when_it_cannot_be_written_or_read) {
         expect("nothing can be read", MIGRATION_OTHER_HOST, false);
 }
 
-Test(whereabouts, everybody_can_read_and_only_the_hook_can_write) {
+Test(migration_state, markers_are_world_readable_and_owner_writable) {
         static const char *const directories[] = { "state", "run", "run/torn", "run/ended" };
         static const char *const files[] = { "state/" UUID, "run/torn/" UUID, "run/ended/" UUID };
         struct stat st;
@@ -235,7 +235,7 @@ Test(whereabouts, everybody_can_read_and_only_the_hook_can_write) {
         }
 }
 
-Test(whereabouts, only_uuids_name_files) {
+Test(migration_state, only_uuids_name_files) {
         static const char *const names[] = { "", ".", "..", "../state", UUID "0", UUID "/x" };
         uint64_t usec = 1;
 

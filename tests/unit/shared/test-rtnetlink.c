@@ -49,7 +49,7 @@ Test(rtnetlink, tells_own_addresses_from_others) {
         cr_expect_eq(route_type(fd, "127.255.255.255"), RTN_BROADCAST);
 }
 
-Test(rtnetlink, has_no_route_to_what_is_no_address) {
+Test(rtnetlink, rejects_an_unsupported_address_family) {
         _cleanup_close_ int fd = rtnetlink_socket(NETLINK_ROUTE, 0);
         const uint8_t address[16] = {};
         unsigned type = 77;
@@ -58,7 +58,7 @@ Test(rtnetlink, has_no_route_to_what_is_no_address) {
         cr_expect_eq(type, 77);
 }
 
-Test(rtnetlink, does_not_take_what_was_left_for_the_answer) {
+Test(rtnetlink, discards_a_stale_reply) {
         _cleanup_close_ int fd = rtnetlink_socket(NETLINK_ROUTE, 0);
         RtnetlinkRequest dump;
 
@@ -69,7 +69,7 @@ Test(rtnetlink, does_not_take_what_was_left_for_the_answer) {
         cr_expect_eq(route_type(fd, "127.0.0.1"), RTN_LOCAL);
 }
 
-Test(rtnetlink, takes_what_it_can_out_of_bytes_that_end_early) {
+Test(rtnetlink, handles_truncated_messages) {
         const uint32_t first = 4711, second[] = { 1, 2, 3 };
         RtnetlinkRequest q;
         RtnetlinkBytes all;

@@ -4,7 +4,7 @@
 
 #include "suggestion.h"
 
-Test(guess, finds_what_was_meant) {
+Test(suggestion, finds_what_was_meant) {
         static const char *const names[] = { "web1", "web2", "db1", "database-server" };
         static const struct {
                 const char *written, *meant;
@@ -29,7 +29,7 @@ Test(guess, finds_what_was_meant) {
         }
 }
 
-Test(guess, ignores_what_is_too_long) {
+Test(suggestion, ignores_what_is_too_long) {
         char name[SUGGESTION_SIZE + 1] = "";
         Suggestion g = {};
 

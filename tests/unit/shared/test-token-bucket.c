@@ -13,7 +13,7 @@ static unsigned take(Bucket *b, Rate rate, uint64_t now, unsigned n) {
         return got;
 }
 
-Test(bucket, a_burst_is_there_at_once_and_then_the_rate) {
+Test(token_bucket, allows_a_burst_and_then_the_rate) {
         static const struct {
                 Rate rate;
                 uint64_t pause;
@@ -41,7 +41,7 @@ Test(bucket, a_burst_is_there_at_once_and_then_the_rate) {
         }
 }
 
-Test(bucket, what_was_refused_costs_nothing) {
+Test(token_bucket, a_refused_call_takes_no_token) {
         Bucket b = {};
         Rate rate = { 10, 1 };
 
@@ -52,13 +52,13 @@ Test(bucket, what_was_refused_costs_nothing) {
         cr_expect(bucket_take(&b, rate, 1100000));
 }
 
-Test(bucket, no_rate_is_no_limit) {
+Test(token_bucket, no_rate_is_no_limit) {
         Bucket b = {};
 
         cr_expect_eq(take(&b, (Rate){ 0, 1 }, 5, 100000), 100000);
 }
 
-Test(bucket, a_rate_that_is_changed_holds_at_once) {
+Test(token_bucket, a_changed_rate_applies_immediately) {
         Bucket b = {};
 
         cr_expect_eq(take(&b, (Rate){ 1, 1000 }, 1000000, 2000), 1000);

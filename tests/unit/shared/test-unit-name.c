@@ -5,7 +5,7 @@
 
 #include "unit-name.h"
 
-Test(unit_name, a_path_is_written_in_one_way_only) {
+Test(unit_name, paths_are_normalized) {
         static const struct {
                 const char *path, *want;
         } table[] = {
@@ -31,7 +31,7 @@ Test(unit_name, a_path_is_written_in_one_way_only) {
         }
 }
 
-Test(unit_name, what_is_no_path_of_a_socket_is_refused) {
+Test(unit_name, invalid_socket_paths_are_refused) {
         static const char *const table[] = { "", "/", "//", "/.", "run/a", "./a", "/run/../a", "/..",
                 "/run/.." };
         char path[SOCKET_PATH_SIZE] = "untouched", long_path[SOCKET_PATH_SIZE + 1];
@@ -74,7 +74,7 @@ Test(unit_name, a_path_becomes_an_instance_as_systemd_escape_makes_it) {
         }
 }
 
-Test(unit_name, a_path_that_escaped_is_too_long_is_refused) {
+Test(unit_name, a_path_that_is_too_long_when_escaped_is_refused) {
         char path[SOCKET_PATH_SIZE] = "/", unit[UNIT_NAME_SIZE] = "untouched";
         size_t n = 0;
 

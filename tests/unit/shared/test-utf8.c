@@ -42,7 +42,7 @@ static bool is_layout(uint32_t c) {
         return false;
 }
 
-Test(wire_text, takes_every_scalar_value_in_its_shortest_form_only_when_it_is_whole) {
+Test(utf8, takes_every_scalar_value_in_its_shortest_form_only_when_it_is_whole) {
         for (uint32_t c = 0; c <= 0x10ffff; c++) {
                 uint8_t bytes[4];
                 size_t n = encode(c, bytes);
@@ -61,7 +61,7 @@ Test(wire_text, takes_every_scalar_value_in_its_shortest_form_only_when_it_is_wh
 
 /* All two-byte strings, and so every overlong form of ASCII: 2^16 of them, of which 30 * 64 are
  * UTF-8. */
-Test(wire_text, takes_1920_of_the_two_byte_strings_as_one_character) {
+Test(utf8, takes_1920_of_the_two_byte_strings_as_one_character) {
         unsigned n = 0;
 
         for (unsigned i = 0; i < 0x10000; i++) {
@@ -72,7 +72,7 @@ Test(wire_text, takes_1920_of_the_two_byte_strings_as_one_character) {
         cr_expect_eq(n, 1920);
 }
 
-Test(wire_text, refuses_what_is_not_utf8) {
+Test(utf8, refuses_what_is_not_utf8) {
         static const struct {
                 const char *bytes, *what;
         } table[] = {
@@ -98,7 +98,7 @@ Test(wire_text, refuses_what_is_not_utf8) {
                 cr_expect(!wire_target_is_valid(table[i].bytes), "%s is taken", table[i].what);
 }
 
-Test(wire_text, takes_names_of_1_to_63_printable_bytes) {
+Test(utf8, takes_names_of_1_to_63_printable_bytes) {
         static const struct {
                 const char *name;
                 bool valid;
@@ -118,7 +118,7 @@ Test(wire_text, takes_names_of_1_to_63_printable_bytes) {
                 cr_expect_eq(wire_target_is_valid(table[i].name), table[i].valid, "%s", table[i].name);
 }
 
-Test(wire_text, replaces_byte_by_byte_what_is_not_printable) {
+Test(utf8, replaces_byte_by_byte_what_is_not_printable) {
         static const struct {
                 const char *in, *out;
         } table[] = {
@@ -145,7 +145,7 @@ Test(wire_text, replaces_byte_by_byte_what_is_not_printable) {
         }
 }
 
-Test(wire_text, knows_the_canonical_text_of_a_uuid) {
+Test(utf8, knows_the_canonical_text_of_a_uuid) {
         static const char uuid[] = "4dea22b3-1D52-d8f3-2516-782e98ab3fa0";
         char s[sizeof(uuid) + 1];
 

@@ -40,7 +40,7 @@ static size_t read_list(const struct VectorList *v) {
         return n;
 }
 
-Test(wire_record, reads_every_captured_list_with_the_noise_of_its_host) {
+Test(wire_record, reads_captured_lists_despite_uninitialised_bytes) {
         for (size_t i = 0; i < ELEMENTSOF(vector_lists); i++) {
                 size_t n = strcmp(vector_lists[i].name, "exchange-vsock-list") == 0 ? 2 : 3;
 

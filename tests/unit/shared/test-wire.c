@@ -337,7 +337,7 @@ Test(wire, hash_types_have_the_names_of_the_options) {
         cr_expect_null(hash_type_to_string((HashType) -1));
 }
 
-Test(wire, an_unsigned_packet_is_one_only_where_the_hypervisor_vouches) {
+Test(wire, an_unsigned_packet_decodes_only_as_wire_unsigned) {
         Request r = { .action = ACTION_OFF, .hash = HASH_NONE, .target = "vm1", .seqno = { 1, 2, 3, 4 } },
                 back;
         uint8_t packet[WIRE_PACKET_SIZE];
