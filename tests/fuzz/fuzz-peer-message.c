@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The body of a letter from another host. The first byte says what is expected. What can be read is the same bytes when it is
- * written again. */
+/* Fuzzes the body of a peer message. The first byte selects the layout. Whatever decodes must encode to the same bytes
+ * again. */
 
 #include <string.h>
 

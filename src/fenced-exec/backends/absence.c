@@ -8,25 +8,25 @@
 typedef struct Look {
         Absence *absence;
         Backend *backend;
-        Task *task; /* NULL once it has looked twice */
-        bool ready; /* it has looked once */
+        Task *task; /* NULL after the second check */
+        bool ready; /* the first check is done */
 } Look;
 
 struct Absence {
         Backends *all;
-        Absence *next; /* that waits */
-        sd_event_source *late; /* it has waited too long; NULL: it is under way */
+        Absence *next; /* in Backends.waiting */
+        sd_event_source *late; /* expires while the proof is queued; NULL once it runs */
         uint64_t deadline_usec;
         bool needs_reply;
-        bool claims; /* it is to be started, */
-        const Backend *there; /* and here */
+        bool claims; /* also take the start lock */
+        const Backend *there; /* the backend that will start the domain */
         AbsenceReady ready;
         AbsenceDone done;
         void *userdata;
         size_t n, n_ready, n_done;
         bool goes_on;
         Look looks[BACKENDS_MAX];
-        size_t n_uuids; /* left to look for */
+        size_t n_uuids; /* still to be checked */
         char uuids[][WORKER_UUID_SIZE];
 };
 
@@ -50,7 +50,7 @@ static void stop_waiting(Absence *a) {
         a->late = sd_event_source_disable_unref(a->late);
 }
 
-/* If it cannot begin, it fails when it has waited too long. */
+/* A proof that cannot start stays queued until its deadline. */
 static void begin_next(Backends *all) {
         Absence *a = all->waiting;
 
@@ -107,7 +107,7 @@ static void on_ready(Task *t, void *userdata) {
 
 static void on_done(Task *t, const WorkerEvent *event, const WorkerRecord *records, void *userdata);
 
-/* For the last of the UUIDs. */
+/* Submits a probe for the last remaining UUID to every backend. */
 static int look(Absence *a) {
         static const TaskHandler handler = { .done = on_done, .ready = on_ready };
         const TaskRequest request = { .kind = WORKER_JOB_ABSENCE,
@@ -126,7 +126,7 @@ static int look(Absence *a) {
         return r;
 }
 
-/* All others have waited for this one. */
+/* Returns the first probe that is not ready, which the others are waiting for. */
 static const Look *find_last(const Absence *a) {
         const Look *l = a->looks;
 
@@ -135,7 +135,7 @@ static const Look *find_last(const Absence *a) {
         return l;
 }
 
-/* Who answers before all were ready has not looked twice. */
+/* A result without a grant proves nothing: that backend has not made its second check. */
 static void on_done(Task *t, const WorkerEvent *event, const WorkerRecord *records, void *userdata) {
         Look *l = userdata;
         Absence *a = l->absence;
@@ -177,7 +177,7 @@ static void wait_for_others(Absence *a) {
         *p = a;
 }
 
-/* Takes over what is in `like`. */
+/* Allocates a proof from the template `like`. */
 static int make(const Absence *like, const char (*uuids)[WORKER_UUID_SIZE], Absence **ret) {
         Absence *a = calloc(1, sizeof(*a) + like->n_uuids * sizeof(*uuids));
         Backends *all = like->all;

@@ -1,13 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* A backend knows some domains and can change them. Each backend answers four kinds of task: are
- * you there (PING), which domains have you (LIST), where is this domain (RESOLVE), and do this to
- * it (ACT). Some can do more, for instance say which domain is at a channel. How they do it stays
- * in their folder.
+/* The interface of a backend, which manages a set of domains. Every backend supports the tasks PING, LIST, RESOLVE
+ * (look up a domain) and ACT (change its power state). Some support more, such as IDENTIFY.
  *
- * A task changes nothing before it is granted. A task that was granted is finished, whatever
- * happens. */
+ * A task changes nothing before it is granted. Once granted, it always runs to completion. */
 
 #include "base.h"
 #include "worker-protocol.h"
@@ -19,34 +16,34 @@ typedef struct Task Task;
 
 typedef struct TaskRequest {
         WorkerJobKind kind;
-        /* CLOCK_MONOTONIC. A task that was not granted by then fails */
+        /* CLOCK_MONOTONIC. The task fails unless it is granted by then */
         uint64_t deadline_usec;
         const FenceRequest *request; /* ACT */
         const char *target; /* RESOLVE, IDENTIFY; NULL for none */
         uint64_t subject; /* IDENTIFY */
-        const char *domain; /* IDENTIFY: the UUID that it was the last time; NULL for none */
-        bool granted; /* ACT by another host: it may begin at once */
+        const char *domain; /* IDENTIFY: the UUID found last time; NULL for none */
+        bool granted; /* ACT on a peer: may start at once */
         bool labels;
-        /* ABSENCE: the domain is about to be started somewhere else. Nobody may start it here meanwhile */
+        /* ABSENCE: take the start lock, because the domain is about to be started elsewhere */
         bool claims;
-        bool needs_reply; /* ABSENCE: it is not enough that the host is down */
+        bool needs_reply; /* ABSENCE: the host must reply; being down is not enough */
 } TaskRequest;
 
 typedef struct TaskHandler {
-        /* Called once. The task and the records are gone when this returns. */
+        /* Called once. The task and the records are freed when this returns. */
         void (*done)(Task *t, const WorkerEvent *result, const WorkerRecord *records, void *userdata);
-        /* The backend does not answer any more, and the task still waits. May be NULL. */
+        /* The backend has become unresponsive while the task is pending. May be NULL. */
         void (*unresponsive)(Task *t, void *userdata);
         /* ACT: the task waits for task_grant(). */
         void (*ready)(Task *t, void *userdata);
-        /* ACT reboot: the domain is dead. The task waits for task_restart(). power: see WORKER_EVENT_DEAD */
+        /* ACT reboot: the domain was terminated, and the task waits for task_restart(). power: see WORKER_EVENT_DEAD */
         void (*dead)(Task *t, PowerState power, void *userdata);
 } TaskHandler;
 
 typedef struct BackendType {
         const char *name; /* FENCE_BACKEND */
-        uint32_t can; /* 1 << WorkerJobKind, for each kind that it answers */
-        bool decides_again; /* it is another host: what it was told may still wait there */
+        uint32_t can; /* 1 << WorkerJobKind for each supported kind */
+        bool decides_again; /* another host, which authorizes and queues requests itself: a granted task may still wait there */
         int (*submit)(Backend *b, const TaskRequest *request, Task **ret);
         void (*grant)(Task *t);
         void (*restart)(Task *t, Restart restart);
@@ -55,25 +52,24 @@ typedef struct BackendType {
         void (*free)(Backend *b);
 } BackendType;
 
-/* The first member of each backend. Others may read it. */
+/* The first member of each backend. Read-only for other modules. */
 struct Backend {
         const BackendType *type;
         unsigned n_ref;
         sd_event *event;
         char *address; /* for messages */
-        bool unresponsive; /* it has tasks, but does not answer */
-        uint32_t node; /* of another host, else 0 */
-        uint64_t back_usec; /* when a silent one should be back after a restart */
-        char remedy[200]; /* what to do when it does not answer. Other hosts only */
-        bool off; /* it was certainly off when that was asked last. Other hosts only */
+        bool unresponsive; /* has tasks, but does not respond */
+        uint32_t node; /* node ID of a peer, otherwise 0 */
+        uint64_t back_usec; /* if unresponsive: by when a restart should be over */
+        char remedy[200]; /* peers only: advice for the operator if it is unresponsive */
+        bool off; /* peers only: known to be down at the last update */
         char last_error[WORKER_MESSAGE_SIZE]; /* why the last task failed to reach it, or "" */
 };
 
-/* The first member of each backend's task. The backend frees the task when it is over, and drops
- * the task's reference to itself. */
+/* The first member of each backend's task. The backend frees a finished task and drops its reference. */
 struct Task {
         Backend *backend; /* holds a reference */
-        const TaskHandler *handler; /* NULL: nobody listens */
+        const TaskHandler *handler; /* NULL: cancelled or finished */
         void *userdata;
         bool granted;
 };
@@ -84,23 +80,21 @@ Backend *backend_ref(Backend *b);
 Backend *backend_unref(Backend *b);
 DEFINE_CLEANUP(Backend *, backend_unref)
 
-/* Never calls the handler before it returns. -EBUSY: too many tasks wait. -EOPNOTSUPP: the backend
- * cannot do this. */
+/* Never calls the handler before it returns. -EBUSY: the queue is full. -EOPNOTSUPP: unsupported kind of task. */
 int task_new(Backend *b, const TaskRequest *request, const TaskHandler *handler, void *userdata, Task **ret);
 
-/* The task may change the domain now. */
+/* Allows the task to change the domain. */
 void task_grant(Task *t);
 void task_restart(Task *t, Restart restart);
 
-/* Nobody waits for the task any more. It goes on without keeping others waiting. Another host drops it, if it has not begun. */
+/* Nothing waits for the task any more. It continues without delaying others; a peer drops it unless it has started. */
 void task_let_wait(Task *t);
 
-/* The handler is not called any more. Unless the task was granted, nothing happens. Takes NULL,
- * returns NULL. */
+/* The handler is no longer called. A task that was not granted has no effect. Accepts NULL, returns NULL. */
 Task *task_cancel(Task *t);
 
-/* CLOCK_MONOTONIC in microseconds, as this round of the event loop has it. */
+/* CLOCK_MONOTONIC in microseconds, as of the current event loop iteration. */
 uint64_t event_now(sd_event *event);
 
-/* The timer goes off once, at this time. */
+/* Arms the timer to fire once at this time. */
 void event_arm(sd_event_source *timer, uint64_t at_usec);

@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Where a target was found, and as which domain, the last time that every backend had answered.
+/* Caches on which backend, and as which domain, a target was found by the last lookup that all backends answered.
  *
- * A request then need not wait for a backend that has stopped answering (resolve.h), as long as the
- * target is still that domain. And policy knows whom a request is about when nobody can tell. It
- * never decides what a name means. Pure. */
+ * While the target is still that domain, a request need not wait for an unresponsive backend (resolve.h). The policy
+ * also uses the entry when a lookup fails. The cache never decides what a name refers to. No I/O. */
 
 #include "backends/backend.h"
 #include "backends/resolve.h"
@@ -23,12 +22,12 @@ typedef struct LocationCache {
         Place *slots[LOCATION_CACHE_SIZE];
 } LocationCache;
 
-/* Forgets what was in the same slot. */
+/* Evicts any entry in the same slot. */
 void location_cache_store(
         LocationCache *m, const char *target, const Backend *backend, const Lookup *domain);
 
 void location_cache_forget(LocationCache *m, const char *target);
 void location_cache_clear(LocationCache *m);
 
-/* May be NULL. Valid until memory changes. */
+/* NULL on a miss. Valid until the cache is modified. */
 const Place *location_cache_find(const LocationCache *m, const char *target);

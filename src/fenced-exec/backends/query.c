@@ -10,7 +10,7 @@
 typedef struct Part {
         Query *query;
         Backend *backend;
-        Task *task; /* NULL once it was answered */
+        Task *task; /* NULL once answered */
 } Part;
 
 struct Query {
@@ -21,16 +21,16 @@ struct Query {
         size_t n, n_answered;
         Part parts[BACKENDS_MAX];
         Lookup lookups[BACKENDS_MAX];
-        char remembered[WORKER_UUID_SIZE]; /* the domain found the last time, or "" */
+        char remembered[WORKER_UUID_SIZE]; /* UUID from the location cache, or "" */
         bool patient, waits_for_all;
         bool by_uuid; /* the target is a UUID */
-        bool is_partial; /* not every backend was asked */
-        bool asks_hosts; /* these are all waited for: a domain can move between them, and has run twice */
+        bool is_partial; /* only one backend was queried */
+        bool asks_hosts; /* then all backends are awaited: a domain can migrate, or run on two hosts */
         sd_event_source *timer, *patience;
         WorkerRecord *records;
         size_t n_records;
         char last_error[WORKER_MESSAGE_SIZE];
-        bool is_lost; /* the trouble is that a backend does not answer. Nothing is more important */
+        bool is_lost; /* last_error names an unreachable backend, which takes precedence */
 };
 
 Query *query_free(Query *q) {
@@ -77,7 +77,7 @@ static int on_patience(sd_event_source *source, uint64_t usec, void *userdata) {
         return 0;
 }
 
-/* May a silent backend be back soon? */
+/* Returns true, and arms a timer, if an unresponsive backend may return soon. */
 static bool waits_for_silent(Query *q) {
         uint64_t until = 0;
 
@@ -96,7 +96,7 @@ static void say_silent(Query *q, const Backend *b) {
                 is_known ? ":" : "", is_known ? b->last_error : "does not answer");
 }
 
-/* It was silent before it was asked. */
+/* For a backend that was already unresponsive when the query began. */
 static void say_who_is_silent(Query *q) {
         for (size_t i = 0; i < q->n && !q->is_lost; i++)
                 if (q->lookups[i].kind == LOOKUP_PENDING && q->lookups[i].unresponsive) {
@@ -125,9 +125,8 @@ static void check_resolve(Query *q) {
         finish(q, &result);
 }
 
-/* A list does not wait for silent backends once another one has answered: it claims nothing about
- * domains that it does not name. A ping succeeds only when every backend answers, so it ends with
- * the first that does not. */
+/* LIST does not wait for unresponsive backends once another has answered, since a list says nothing about domains that
+ * it omits. PING succeeds only if every backend answers, so it ends with the first failure. */
 static void check_others(Query *q) {
         size_t n_pending = 0, n_bad = 0;
 
@@ -172,7 +171,7 @@ static int check_after(Query *q, uint64_t usec) {
                                   q->event, &q->timer, CLOCK_MONOTONIC, usec, USEC_PER_MSEC, on_timer, q);
 }
 
-/* Is the domain where it was the last time? Another domain of that name does not count. */
+/* Checks whether the domain is at its cached location. A different domain of the same name does not count. */
 static void recognise(Query *q, Lookup *s) {
         s->was_here = s->was_here && strcasecmp(s->uuid, q->remembered) == 0;
         if (!s->was_here || q->asks_hosts)
@@ -180,7 +179,7 @@ static void recognise(Query *q, Lookup *s) {
         if (q->by_uuid)
                 s->remembered = true;
         else
-                (void) check_after(q, QUERY_GRACE_USEC); /* if that fails, the others are waited for */
+                (void) check_after(q, QUERY_GRACE_USEC); /* on failure, all backends are awaited */
 }
 
 static int keep_records(Query *q, const WorkerRecord *records, size_t n) {
@@ -199,7 +198,7 @@ static LookupKind kind_of(Query *q, const WorkerEvent *e, const WorkerRecord *re
         case WORKER_OK:
         case WORKER_FOUND:
                 if (finds_one(q) != (e->result == WORKER_FOUND))
-                        return LOOKUP_UNREACHABLE; /* no answer to this question */
+                        return LOOKUP_UNREACHABLE; /* wrong result for this kind of query */
                 if (e->n_records > 0 && keep_records(q, records, e->n_records) < 0)
                         return LOOKUP_UNREACHABLE;
                 return LOOKUP_FOUND;
@@ -280,18 +279,20 @@ static int make(const Backends *all, const Backend *only, const TaskRequest *req
                         continue;
                 *part = (Part){ .query = q, .backend = backend_ref(b) };
                 q->event = b->event;
-                q->lookups[q->n++] =
-                        (Lookup){ .unresponsive = b->unresponsive &&
-                                                  !(b->off && finds_one(q)), /* "down" answers at once */
-                                .node = b->node,
-                                .other_host = b->type->decides_again,
-                                .was_here = place && b == place->backend };
+                q->lookups[q->n++] = (Lookup){
+                        .unresponsive =
+                                b->unresponsive &&
+                                !(b->off && finds_one(q)), /* a host that is down is answered for at once */
+                        .node = b->node,
+                        .other_host = b->type->decides_again,
+                        .was_here = place && b == place->backend
+                };
                 all_silent = all_silent && b->unresponsive;
                 r = task_new(b, request, &handler, part, &part->task);
                 if (r < 0)
                         return r;
         }
-        /* nobody will answer, so nobody need wait */
+        /* No backend will answer, so do not wait. */
         if (r >= 0 && all_silent && finds_one(q))
                 r = check_after(q, 0);
         if (r < 0)

@@ -5,9 +5,9 @@
 #include <strings.h>
 
 typedef struct Tally {
-        size_t pending; /* that may still answer */
-        size_t missing; /* silent or unreachable */
-        size_t missing_hosts; /* the same, for other hosts */
+        size_t pending; /* may still answer */
+        size_t missing; /* unresponsive or unreachable */
+        size_t missing_hosts; /* likewise, for peers */
         size_t best; /* index */
         size_t found;
         size_t running, arriving;
@@ -23,26 +23,26 @@ static bool may_run(const Lookup *a) {
         return a->power == POWER_ON || a->power == POWER_UNKNOWN;
 }
 
-/* Where is it most of all? To kill a domain where it runs stops its migration, so the host where it arrives
- * comes second. "Off" is certain; POWER_NOT_HERE may run on a host that nobody asked. */
+/* Killing a domain where it runs aborts its migration, so the source ranks above the destination. POWER_OFF is
+ * definite, whereas a domain with POWER_NOT_HERE may run on a host that was not queried. */
 static int rank(const Lookup *a) {
         return may_run(a) ? 3 - a->migration : a->power == POWER_NOT_HERE;
 }
 
-/* A migration can copy local disks, too. Then each host where the domain was can run it. */
+/* A migration can also copy local disks, after which every host that had the domain can run it. */
 bool resolve_is_off(const Lookup *a) {
         return a->power == POWER_OFF && !a->migration;
 }
 
-/* The hosts of a cluster may all know a domain that only one of them can run. Its word is certain, unless any
- * host has seen the domain move. The host that it left last comes first, and does not start it. */
+/* Several hosts may define a domain that only one of them can run. That host's "off" is definite unless any host has
+ * seen the domain migrate. Then the host that it left last ranks first, and refuses to start it. */
 static int rank_off(const Lookup *a) {
         if (a->migration)
                 return a->power == POWER_NOT_HERE ? 3 : 2;
         return a->power == POWER_OFF;
 }
 
-/* If several hosts can run the domain, it belongs where it ran. */
+/* If several hosts can run the domain, prefers the one where it last ran. */
 static bool is_better(const Lookup *a, const Lookup *best) {
         if (!may_run(a) && !may_run(best) && a->saved != best->saved && !same_domain(a, best))
                 return a->saved;
@@ -98,8 +98,8 @@ static Tally count(const Lookup *lookups, size_t n) {
         return t;
 }
 
-/* Each host of a cluster may have a domain of this name with a UUID of its own. Then the one that runs is
- * meant. If none runs, all must be off. */
+/* Each host may define this name with its own UUID. Then the running domain is the target; if none runs, all must be
+ * off. */
 static bool is_ambiguous(const Lookup *lookups, size_t n, const Lookup *best) {
         for (size_t i = 0; i < n; i++) {
                 const Lookup *a = &lookups[i];
@@ -121,8 +121,7 @@ ResolveOutcome resolve_decide(const Lookup *lookups, size_t n, size_t *ret_index
                 return RESOLVE_TWICE;
         }
 
-        /* It runs where it was found the last time, when everybody had answered: nobody else needs
-         * to be waited for. */
+        /* The domain runs at its cached location, so the other backends need not be awaited. */
         bool settled = t.found == 1 && lookups[t.best].remembered && lookups[t.best].power == POWER_ON &&
                        !lookups[t.best].migration;
 

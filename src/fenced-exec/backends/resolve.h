@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Where is the domain? All backends are asked at once. After each answer, this decides whether
- * enough is known. Pure. */
+/* Merges the backends' results of a parallel lookup, and decides after each one whether enough is known. No I/O. */
 
 #include "action.h"
 #include "base.h"
@@ -12,7 +11,7 @@ typedef enum LookupKind {
         LOOKUP_PENDING = 0,
         LOOKUP_UNREACHABLE, /* no answer, or an error */
         LOOKUP_NOT_FOUND,
-        LOOKUP_AMBIGUOUS, /* the text is the UUID of one domain and the name of another */
+        LOOKUP_AMBIGUOUS, /* the target is the UUID of one domain and the name of another */
         LOOKUP_FOUND,
 } LookupKind;
 
@@ -30,12 +29,12 @@ typedef struct Lookup {
         uint32_t node; /* see Backend */
         Listed listed;
         bool saved; /* it has a managed save image there */
-        bool unresponsive; /* pending, and its backend has stopped answering at all */
-        bool other_host; /* the answer is that of another host */
-        bool was_here; /* the last time that every backend answered */
-        bool remembered; /* the same, and no other backend needs to be waited for */
+        bool unresponsive; /* pending, and its backend is unresponsive */
+        bool other_host; /* the backend is a peer */
+        bool was_here; /* the backend is the cached location */
+        bool remembered; /* likewise, and the other backends need not be awaited */
         PowerState power;
-        bool migration; /* it may be arriving from another host, and run there; or, not running, was there before */
+        bool migration; /* possibly an incoming migration that still runs on the source; if not running, it ran elsewhere before */
         char name[WORKER_NAME_SIZE];
         char uuid[WORKER_UUID_SIZE];
         char labels[WORKER_LABELS_SIZE];
@@ -49,21 +48,21 @@ typedef enum ResolveOutcome {
         RESOLVE_WAIT = 0,
         RESOLVE_UNREACHABLE, /* not found, but not every backend answered */
         RESOLVE_NOT_FOUND, /* every backend answered */
-        RESOLVE_AMBIGUOUS, /* several domains fit */
-        RESOLVE_TWICE, /* one domain runs in two places: it migrates, or worse */
+        RESOLVE_AMBIGUOUS, /* several domains match */
+        RESOLVE_TWICE, /* one domain runs on two backends: a migration, or split brain */
         RESOLVE_FOUND,
 } ResolveOutcome;
 
-/* *ret_index: with FOUND and TWICE. When several backends know the domain, that is where it runs. A
- * domain that is off here may run at a backend that has not answered: that is
- * RESOLVE_UNREACHABLE. But other hosts need not answer if resolve_is_off(). */
+/* Sets *ret_index for FOUND and TWICE; if several backends know the domain, to the one that runs it. A domain that is
+ * off on one backend may run on another that has not answered, which yields RESOLVE_UNREACHABLE. Peers, however, need
+ * not answer if resolve_is_off(). */
 ResolveOutcome resolve_decide(const Lookup *lookups, size_t n, size_t *ret_index);
 
-/* Is it off, and can no other host run it? */
+/* True if the domain is off and no other host can run it. */
 bool resolve_is_off(const Lookup *a);
 
-/* True when every backend has answered, so that the place may be remembered. */
+/* True if every backend has answered, so that the location may be cached. */
 bool resolve_is_certain(const Lookup *lookups, size_t n);
 
-/* One sentence for the record. Static storage. */
+/* A static string for the audit record. */
 const char *resolve_outcome_reason(ResolveOutcome o);

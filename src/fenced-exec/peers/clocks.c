@@ -2,7 +2,7 @@
 
 #include "peers/clocks.h"
 
-/* So long a comparison counts. */
+/* Lifetime of the measured bounds. */
 #define COMPARED_USEC (60 * USEC_PER_SEC)
 
 void clocks_compare(
@@ -18,7 +18,7 @@ void clocks_compare(
                 c->compared_usec = now_usec;
 }
 
-/* 0: before that host has booted. */
+/* Returns 0 for a time before the peer booted. */
 static uint64_t shift(uint64_t usec, int64_t ahead) {
         int64_t theirs = (int64_t) usec + ahead;
 

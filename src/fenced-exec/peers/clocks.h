@@ -1,31 +1,31 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* How far is another host's CLOCK_BOOTTIME ahead of ours? Messages tell, and fast ones tell more. Pure. */
+/* Bounds the offset between a peer's CLOCK_BOOTTIME and ours. Faster round trips give tighter bounds. No I/O. */
 
 #include "base.h"
 
 typedef struct Clocks {
-        int64_t ahead_least, ahead_most; /* theirs minus ours is between these two */
-        uint64_t compared_usec; /* since when that counts; 0: not known */
+        int64_t ahead_least, ahead_most; /* bounds of the peer's clock minus ours */
+        uint64_t compared_usec; /* when the first of these measurements was made; 0: none */
 } Clocks;
 
-/* By our clock, a question left at sent_usec, and its answer came now. By theirs, the question came at
- * arrived_usec, and the answer left at answered_usec. */
+/* Adds one round trip. A query was sent at sent_usec and its reply received at now_usec by our clock; the peer received
+ * it at arrived_usec and replied at answered_usec by its clock. */
 void clocks_compare(
         Clocks *c, uint64_t sent_usec, uint64_t arrived_usec, uint64_t answered_usec, uint64_t now_usec);
 
-/* What their clock showed at this time of ours: not later than that, and not earlier. */
+/* The lower and upper bound of the peer's clock at this local time. */
 uint64_t clocks_earliest(const Clocks *c, uint64_t usec);
 uint64_t clocks_latest(const Clocks *c, uint64_t usec);
 
-/* Goes with an order to another host. The order is worthless when that host has counted the time that is left,
- * from the moment when the order was written. So a delay only shortens it. */
+/* Limits the lifetime of a forwarded request. The peer counts the remaining time from when the request was sent, so a
+ * delay in transit can only shorten it. */
 typedef struct Lease {
-        uint64_t incarnation; /* of the executor there. Another one does not know what the order is about */
-        uint64_t written_usec; /* by the clock there, at the earliest */
+        uint64_t incarnation; /* of the peer's executor; the lease is void after a restart */
+        uint64_t written_usec; /* lower bound, by the peer's clock */
         uint64_t left_usec;
 } Lease;
 
-/* That host may begin until then. 0: never. */
+/* The latest time at which the peer may start the request. 0: never. */
 uint64_t lease_deadline(const Lease *t, uint64_t incarnation);

@@ -13,7 +13,7 @@
 const ClusterKind cluster_corosync = { .nodes = COROSYNC_CONF, .common = COROSYNC_KEY };
 const ClusterKind cluster_amqp = { .nodes = "[Amqp] Hosts=", .common = AMQP_KEY ", the same [Amqp] Hosts=" };
 
-/* Everybody may know this, but not the machine id itself (machine-id(5)). */
+/* Derives an application-specific host ID, because the machine ID itself is confidential (machine-id(5)). */
 static int identify(Cluster *c, ConfError *ret_error) {
         static const sd_id128_t ours =
                 SD_ID128_MAKE(5f, 2c, 81, 0b, 7d, 6e, 4a, 31, 9c, 55, 1e, 40, b3, 92, d7, 68);
@@ -26,7 +26,7 @@ static int identify(Cluster *c, ConfError *ret_error) {
                         ret_error, "/etc/machine-id", 0, "hosts that ask each other need this file: %m");
         }
         memcpy(c->me.bytes, id.bytes, sizeof(c->me.bytes));
-        /* The sandbox hides the kernel's own file of it. */
+        /* The sandbox hides the kernel's boot_id file. */
         if (sd_id128_from_string(getenv("BOOT_ID") ? getenv("BOOT_ID") : "", &id) >= 0)
                 c->boot = id.qwords[0];
         return 0;
@@ -82,7 +82,7 @@ static int take_names(char *const *names, Nodes *ret, ConfError *ret_error) {
         return 0;
 }
 
-/* The key of messages is made of the hosts' names, too: a host that does not know of another one would take the guests there for off. */
+/* The message key also depends on the host names: a host that is unaware of a peer would report its guests as off. */
 static int make_key(const AuthKey *key, const Nodes *nodes, AuthKey **ret) {
         char names[NODES_MAX][sizeof(nodes->list->name)] = {};
         uint8_t secret[64];

@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The hosts that ask each other, and the key of their messages: what corosync's configuration says, or [Amqp] Hosts=. */
+/* Loads the list of hosts and the key for peer messages, from corosync's configuration or from [Amqp] Hosts=. */
 
 #include "auth.h"
 #include "corosync-conf.h"
 #include "peers/message.h"
 
-/* For messages. */
+/* Text for log and error messages. */
 typedef struct ClusterKind {
-        const char *nodes; /* where the hosts are named */
-        const char *common; /* what all hosts must have in common */
+        const char *nodes; /* where the hosts are configured */
+        const char *common; /* what must be identical on all hosts */
 } ClusterKind;
 
 extern const ClusterKind cluster_corosync, cluster_amqp;
@@ -18,22 +18,22 @@ extern const ClusterKind cluster_corosync, cluster_amqp;
 typedef struct Cluster {
         const ClusterKind *kind;
         HostId me;
-        uint64_t boot; /* of this host; another one after each boot */
-        AuthKey *key; /* NULL: nobody can be believed */
+        uint64_t boot; /* boot ID of this host */
+        AuthKey *key; /* NULL: no peer can be authenticated */
         Nodes nodes;
 } Cluster;
 
-/* Reads the file, and the key in the directory of credentials. Without such a directory there is no key:
- * that is how a configuration is checked. -EBADMSG: *ret_error says what to do. */
+/* Reads the file, and the key from the credentials directory. That is NULL when only checking a configuration, and no
+ * key is loaded then. -EBADMSG: see *ret_error. */
 int cluster_load(const char *path, const char *credentials, Cluster **ret, ConfError *ret_error);
-/* The same for hosts that have only names. key: what they have in common; NULL: there is none. Hosts that do not agree about the list do not
- * believe each other. */
+/* The same for AMQP, where hosts have only names. key: the shared key, or NULL. Hosts with different lists cannot
+ * authenticate each other. */
 int cluster_load_amqp(char *const *names, const AuthKey *key, Cluster **ret, ConfError *ret_error);
 Cluster *cluster_free(Cluster *c);
 DEFINE_CLEANUP(Cluster *, cluster_free)
 
-/* For an invalid node list: only the stored and the live hosts count. NULL: no memory. */
+/* For an invalid node list: only the stored and the live hosts count. NULL if out of memory. */
 Cluster *cluster_without_nodes(const ClusterKind *kind, const char *credentials);
 
-/* Are transport and key the same? */
+/* True if transport and key are the same. */
 bool cluster_has_same_link(const Cluster *a, const Cluster *b);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Shared by host.c and host-write.c. */
+/* The state of a Host, shared by host.c and host-write.c. */
 
 #include "peers/host.h"
 #include "peers/layout.h"
@@ -18,16 +18,16 @@ struct Host {
 
         uint64_t connect_timeout_usec;
         LIST_HEAD(, HostTask) tasks;
-        sd_event_source *watch; /* looks for signs of life while there are tasks */
-        bool pinged; /* and nothing was heard since */
-        uint64_t return_usec; /* it may need until then to come back by itself */
+        sd_event_source *watch; /* pings the peer while there are tasks */
+        bool pinged; /* and has sent nothing since */
+        uint64_t return_usec; /* by when it should have recovered without fencing */
 
-        bool here; /* the rest is known */
+        bool here; /* HELLO was received, and the following fields are valid */
         HostId id;
-        uint64_t boot, incarnation, last_usec; /* from the head of its last message */
+        uint64_t boot, incarnation, last_usec; /* from the header of its last message */
         int version;
         int64_t offset_usec;
-        Clocks clocks; /* its clock, and ours */
+        Clocks clocks;
 };
 
 static inline const Layout *record_layout_of(const Host *h) {

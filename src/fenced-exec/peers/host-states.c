@@ -130,7 +130,7 @@ static bool has_majority(const HostStates *s) {
         return s->n == 1 || 2 * n > s->n + 1;
 }
 
-/* Could the peer's gate not have opened without our knowledge? */
+/* True if the peer's gate cannot have opened without our knowledge. */
 static bool can_last(const HostStates *s, const HostState *h) {
         return h->record.gate == GATE_QUORUM ? s->quorate : h->record.gate == GATE_HOOK && has_majority(s);
 }

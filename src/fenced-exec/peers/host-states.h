@@ -68,7 +68,7 @@ typedef struct HostState {
 } HostState;
 
 typedef struct HostStates {
-        HostRecord own; /* node is 0 until the transport tells it */
+        HostRecord own; /* node is 0 until the transport reports it */
         bool gate_open;
         bool quorate; /* according to corosync; matters only for peers with GATE_QUORUM */
         FencedSet fenced; /* what the peers reported off while this host was down */

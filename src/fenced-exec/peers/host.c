@@ -5,33 +5,33 @@
 #include <stdio.h>
 #include <string.h>
 
-/* An executor answers a ping at once, however long its hypervisors take. */
+/* An executor answers a ping at once, however slow its hypervisors are. */
 #define SILENCE_USEC USEC_PER_SEC
-/* So long corosync may take to notice that a host has died. */
+/* Time that corosync may need to detect a failed host. */
 #define NOTICED_USEC (15 * USEC_PER_SEC)
-/* How long a restart of an executor, or of corosync's ring, may take. */
+/* Time allowed for a restart of an executor, or for corosync to form a new ring. */
 #define RETURN_USEC (5 * USEC_PER_SEC)
 
-/* The host has begun, and its time is over. If nothing is heard for so long, nothing will be. */
+/* How long after its deadline the result of a granted request is still awaited. */
 #define LATE_USEC (60 * USEC_PER_SEC)
 
 enum {
 
-        RECORDS_STEP = 256, /* room for so many is made at once */
+        RECORDS_STEP = 256, /* allocation increment */
 };
 
-/* The host was asked something, or has an order. */
+/* A query or fence request sent to the peer. */
 typedef struct HostTask {
         Task task;
         bool is_order;
-        bool is_ready; /* waits to be granted */
+        bool is_ready; /* waits for the grant */
         bool told_silent;
         bool needs_reply; /* see TaskRequest */
         uint64_t number;
-        uint64_t sent_usec; /* CLOCK_BOOTTIME; 0: it waits for the host */
+        uint64_t sent_usec; /* CLOCK_BOOTTIME; 0: not sent yet */
         uint64_t deadline_usec; /* CLOCK_MONOTONIC */
         sd_event_source *timer;
-        PeerQuery query; /* unless it is an order */
+        PeerQuery query; /* unless is_request */
         WorkerRecord *records;
         uint32_t n_records;
         LIST_ENTRY(HostTask) entry;
@@ -65,7 +65,7 @@ void host_configure(Host *h, const char *name, uint64_t connect_timeout_usec) {
         h->connect_timeout_usec = connect_timeout_usec < SILENCE_USEC ? connect_timeout_usec : SILENCE_USEC;
 }
 
-/* --- what the host is asked --- */
+/* Outgoing queries and requests */
 
 static void task_free(HostTask *t) {
         Backend *b = t->task.backend;
@@ -85,7 +85,7 @@ static void finish(HostTask *t, const WorkerEvent *event) {
         task_free(t);
 }
 
-/* What becomes of a task when the host says nothing more. */
+/* Fails a task for which no result will arrive. */
 static void give_up(HostTask *t, const char *why) {
         bool told = t->is_order && t->task.granted && t->sent_usec > 0;
         WorkerEvent e = { .kind = WORKER_EVENT_RESULT,
@@ -109,7 +109,7 @@ static void write_word(const HostTask *t, MessageType kind) {
         host_write((Host *) t->task.backend, kind, &call, NULL, NULL);
 }
 
-/* What was granted is finished and recorded there. */
+/* A granted task is not cancelled: the peer completes and records it. */
 static void withdraw(const HostTask *t) {
         if (can_be_granted(t) && !t->task.granted)
                 write_word(t, MESSAGE_CANCEL);
@@ -126,7 +126,7 @@ static int on_timer(sd_event_source *s, uint64_t usec, void *userdata) {
         return 0;
 }
 
-/* A handler may end any task, so the search starts again after each call. */
+/* A handler may free any task, so the scan restarts after each call. */
 static void fall_silent(Host *h, uint64_t patience_usec) {
         HostTask *t;
 
@@ -166,7 +166,7 @@ static void watch(Host *h) {
         }
 }
 
-/* Not by the clock of the event loop: that stands still while a busy host gets no further. */
+/* Does not use the event loop's cached time, which lags behind on a busy host. */
 static uint64_t time_left(uint64_t deadline_usec) {
         uint64_t now = now_monotonic();
 
@@ -182,8 +182,8 @@ static void send_question(Host *h, HostTask *t) {
         event_arm(t->timer, t->deadline_usec);
 }
 
-/* The deadline is never too late there. The time of the request is never too early: else a run that was
- * there already would be taken for a later one, and spared. */
+/* In the peer's clock, the deadline is rounded down and the time of receipt is rounded up. Otherwise an instance that
+ * was already running could be mistaken for a later one and spared. */
 static void send_order(Host *h, HostTask *t, const TaskRequest *request) {
         const HostCall call = { .number = t->number };
         ForwardedRequest p = { .granted = request->granted, .request = *request->request };
@@ -215,7 +215,7 @@ static void check_down(const Host *h) {
         (void) sd_event_source_set_enabled(h->answer_down, SD_EVENT_ONESHOT);
 }
 
-/* A question waits for a host that may come back. An order does not: what is known of the host is old. */
+/* A query waits for a peer that may return. A fence request does not, because its lookup would be outdated. */
 static int host_submit(Backend *b, const TaskRequest *request, Task **ret) {
         Host *h = (Host *) b;
         HostTask *t = calloc(1, sizeof(*t));
@@ -265,7 +265,7 @@ static void host_grant(Task *task) {
                 check_down(h);
 }
 
-/* It is dropped there, unless it has begun. */
+/* The peer drops the request unless it has started. */
 static void host_let_wait(Task *t) {
         write_word((const HostTask *) t, MESSAGE_CANCEL);
 }
@@ -291,7 +291,7 @@ static const BackendType other = { .name = "host",
         .cancel = host_cancel,
         .free = host_free };
 
-/* --- what the host says --- */
+/* Incoming replies */
 
 static bool add_record(HostTask *t, PeerMessage *l) {
         if (t->n_records % RECORDS_STEP == 0) {
@@ -374,14 +374,14 @@ bool host_receive(Host *h, const MessageHeader *head, PeerMessage *l) {
         return true;
 }
 
-/* --- whether it is there --- */
+/* Connection state */
 
 bool host_send_hello(Host *h, const MessageHeader *head, int version) {
         HostTask *t;
 
         if (head->boot == h->boot && head->clock_usec <= h->last_usec)
                 return false;
-        host_lose(h); /* if it was there before, it has started again */
+        host_lose(h); /* if it was connected, its executor has restarted */
         h->here = true;
         h->id = head->from;
         h->version = version;
@@ -397,7 +397,7 @@ bool host_send_hello(Host *h, const MessageHeader *head, int version) {
         return true;
 }
 
-/* What the host has answered already is over. */
+/* Fails the tasks that cannot be resent: fence requests, and proofs that were partly answered. */
 static void end_half_done(Host *h) {
         HostTask *t;
 
@@ -446,7 +446,7 @@ static void answer_down(Host *h, HostTask *t) {
                 finish(t, &(WorkerEvent){ .kind = WORKER_EVENT_RESULT, .result = WORKER_NOT_FOUND });
 }
 
-/* One task at a time, because a handler may end any other. */
+/* One task at a time, because a handler may free any other. */
 static int on_answer_down(sd_event_source *s, void *userdata) {
         Host *h = userdata;
         HostTask *t;
@@ -500,7 +500,7 @@ void host_set_this(Host *h, bool is_this) {
         h->backend.type = is_this ? &this : &other;
         h->backend.unresponsive = !is_this;
         h->backend.last_error[0] = '\0';
-        while (is_this && (t = LIST_FIRST(&h->tasks))) /* others have been asked for this host */
+        while (is_this && (t = LIST_FIRST(&h->tasks))) /* the local backends answer for this host */
                 finish(t,
                         &(WorkerEvent){ .kind = WORKER_EVENT_RESULT,
                                 .result = t->query.kind == WORKER_JOB_LIST ? WORKER_OK : WORKER_NOT_FOUND });
@@ -528,7 +528,7 @@ int host_new(sd_event *event, PeerLink *link, const HostOwner *owner, void *user
         h->owner = owner;
         h->userdata = userdata;
         h->backend.node = node;
-        h->backend.unresponsive = true; /* until it says hello */
+        h->backend.unresponsive = true; /* until its HELLO */
 
         h->return_usec = h->backend.back_usec = event_now(event) + (link ? RETURN_USEC : 0);
         *ret = h;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Another host of the cluster, as a backend. It is asked for its domains, and gets orders for those that
- * run there. It decides again by its own policy, and proves what it says. */
+/* A peer as a backend. It answers queries about its domains and executes the fence requests forwarded to it. It
+ * authorizes them again by its own policy, and proves each result itself. */
 
 #include "backends/backend.h"
 #include "peers/host-states.h"
@@ -28,37 +28,36 @@ Backend *host_backend(Host *h);
 uint32_t host_node(const Host *h);
 int host_version(const Host *h); /* of the peer protocol; 0 before the first HELLO */
 int64_t host_clock_offset(const Host *h); /* its clock minus ours, at least */
-const HostId *host_id(const Host *h); /* NULL: it is not there */
+const HostId *host_id(const Host *h); /* NULL if it is not connected */
 
-/* Without any sign of life for so long, or for a second, the host is silent. */
+/* The peer is unresponsive after this timeout without a message, or after one second at most. */
 void host_configure(Host *h, const char *name, uint64_t connect_timeout_usec);
 
-/* Is it this host? Then it is not asked. */
+/* Marks the backend as standing for the local host, which excludes it from queries. */
 void host_set_this(Host *h, bool is_this);
 
-/* Its executor says hello, and is asked what waits for it. Returns false when the message is an old one. */
+/* Handles the peer's HELLO and sends the pending queries. Returns false for an outdated or replayed message. */
 bool host_send_hello(Host *h, const MessageHeader *head, int version);
-/* Its executor cannot be reached any more. It may come back, so questions wait for a while. */
+/* The peer's executor has become unreachable. Queries wait for a while, since it may return. */
 void host_lose(Host *h);
-/* Why it cannot be reached; "": that is not known. */
+/* Sets why the peer is unreachable; "" if unknown. */
 void host_explain(Host *h, const char *last_error);
 /* fencing_pending: queries wait until their deadline for the host to be fenced. */
 void host_set_state(Host *h, bool down, bool fencing_pending);
-/* It never comes back. */
+/* Disconnects the peer permanently and fails all its tasks. */
 void host_lose_link(Host *h);
 
-/* Is the message a new one of the executor that said hello? */
+/* Accepts a message only if it comes from the executor that sent HELLO and is newer than its last message. */
 bool host_has_written(Host *h, const MessageHeader *head);
-/* True if the message belongs to something that the host was asked. Else it is the host that asks, or the
- * message is worthless. */
+/* True if the message belongs to one of our tasks. Otherwise it belongs to an inbound request, or is stale. */
 bool host_receive(Host *h, const MessageHeader *head, PeerMessage *l);
 
-/* What a message is about. An answer says when the question came. */
+/* Identifies the exchange that a message belongs to. A reply includes the arrival time of the query. */
 typedef struct HostCall {
         uint64_t number, arrived_usec;
 } HostCall;
 
-/* layout: NULL for a message that says nothing more. */
+/* layout: NULL for a message without a body. */
 void host_write(Host *h, MessageType kind, const HostCall *call, const Layout *layout, const void *object);
 void host_write_report(Host *h, MessageType kind, const HostCall *call, const HostReport *report);
 /* READY includes our report, so that the transport cannot deliver the one and drop the other. */

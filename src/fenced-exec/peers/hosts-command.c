@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Serves host-command.h. */
+/* Executes the commands of host-command.h, from fence-virtctl and fenced-gate. */
 
 #include "gate.h"
 #include "host-command.h"
@@ -85,7 +85,7 @@ static int refuse_running(const Peer *p, FILE *f) {
                 peer_state(p)->name, p->all->paths->outage ? "in the cluster" : "connected to the broker");
 }
 
-/* Does the peer have a domain that can be fenced from here, but that its gate does not hold? */
+/* True if the peer has a domain that can be fenced from here, but that its gate does not hold. */
 static bool has_ungated_member(const Peer *p) {
         const Dispatcher *d = p->all->dispatcher;
 

@@ -178,7 +178,7 @@ const char *hosts_gate_close(Hosts *all) {
         bool was_open = unlinkat(dir, GATE_OPEN, 0) >= 0;
         if (!was_open && errno != ENOENT)
                 return "the start gate cannot be closed";
-        /* If fenced-gate has released its lock, a domain may have started since it looked. */
+        /* If fenced-gate has released its lock, a domain may have started since its check. */
         if (flock(dir, LOCK_SH | LOCK_NB) >= 0) {
                 if (was_open)
                         (void) write_file(all->paths, GATE_OPEN, "");

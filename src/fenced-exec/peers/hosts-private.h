@@ -49,7 +49,8 @@ struct Hosts {
         Host *unlisted;
         bool overflow;
         bool has_ignored; /* the executor of a voting-only node has joined */
-        uint32_t unlisted_nodes[NODES_MAX]; /* at the broker, which is not trusted to add hosts for good */
+        uint32_t unlisted_nodes
+                [NODES_MAX]; /* reported by the broker, which is not trusted to add hosts permanently */
         size_t n_unlisted;
         Logged unlisted_logged;
 

@@ -108,7 +108,7 @@ static int add_peer(Hosts *all, const HostState *s) {
 }
 
 void hosts_remove_peers(Hosts *all) {
-        /* First for all of them, because ending one peer's tasks can start tasks on the next. */
+        /* Disown all of them first, because ending one peer's tasks can start tasks on the next. */
         for (size_t i = 0; i < all->n; i++)
                 if (!peer_state(all->peers[i]))
                         host_disown(all->peers[i]->host);
@@ -277,7 +277,7 @@ void hosts_update(Hosts *all) {
                         hosts_send_report(all->peers[i], !s->synced);
                 waiting = waiting || (s->connected && !s->synced);
         }
-        prune(all); /* after the reports, which pass "forgotten" on */
+        prune(all); /* after the reports, which propagate "forgotten" */
         /* On a fixed grid, so that frequent updates cannot postpone the tick. */
         event_arm(all->tick, waiting || !all->states.gate_open ? (now / RETRY_USEC + 1) * RETRY_USEC
                                                                : all->heartbeat_usec);

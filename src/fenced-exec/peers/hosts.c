@@ -178,7 +178,7 @@ void hosts_domain_changed(Hosts *all, const WorkerRecord *record) {
                 hosts_changed(all);
                 return;
         }
-        /* An event has no labels. The list that follows has. */
+        /* An event has no labels; they arrive with the next list. */
         WorkerRecord event = *record;
         event.ungated = !policy_uses_labels(policy) &&
                         !policy_is_fenceable(policy, &(PolicyDomain){ record->name, record->uuid, "" });

@@ -10,11 +10,11 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Longer than any guest waits. */
+/* Longer than any guest's timeout. */
 #define QUESTION_USEC_MAX (60 * USEC_PER_SEC)
-/* So long an order may keep the domain busy before the other host says that it may begin. */
+/* How long a request may block its domain while it waits for the forwarding host's grant. */
 #define PERMIT_USEC (3 * USEC_PER_SEC)
-/* Lifetime of a grant, from when the forwarding host wrote it. Later the requester may be gone, and the cancellation lost. */
+/* Lifetime of a grant from when it was sent. Later the requester may be gone, and the cancellation lost. */
 #define GRANT_USEC USEC_PER_SEC
 
 struct InboundRequest {
@@ -162,7 +162,7 @@ static int ask_here(InboundRequest *f, PeerMessage *l) {
         }
 }
 
-/* When the request ended without an operation: the same order was carried out a moment ago, or is refused. */
+/* Synthesizes an event if the request ended without an operation: its reply was cached, or it was refused. */
 static WorkerEvent event_of(const RequestResult *result) {
         WorkerEvent e = {};
 
@@ -193,7 +193,7 @@ static void withdraw(InboundRequest *f, const char *reason) {
         inbound_free(f);
 }
 
-/* The other host waits for the end of what has begun. */
+/* A request that has started is not cancelled: the peer waits for its result. */
 static void on_recalled(InboundRequest *f) {
         if (f->context && request_has_started(f->context))
                 return;
@@ -290,7 +290,7 @@ void inbound_requests_receive(InboundRequests *all, Host *from, const MessageHea
                 on_recalled(f);
 }
 
-/* To withdraw one can end others, so the search starts again. */
+/* Cancelling one request can free others, so the scan restarts. */
 void inbound_requests_drop(InboundRequests *all, const Host *h) {
         InboundRequest *f;
 

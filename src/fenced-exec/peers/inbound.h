@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* An inbound request is what another host wants of this one: a question about its domains, or an order for one of
- * them. The other host has proven who asks. This one decides again, by its own policy. */
+/* Serves the queries and forwarded fence requests of peers. The peer has authenticated the requester; this host
+ * authorizes the request again by its own policy. */
 
 #include "peers/host.h"
 #include "request/context.h"
@@ -20,10 +20,10 @@ typedef struct InboundRequests {
         size_t n;
 } InboundRequests;
 
-/* A QUERY or REQUEST, or a message that follows one. */
+/* Handles a QUERY or REQUEST, or the GRANT or CANCEL that follows one. */
 void inbound_requests_receive(InboundRequests *all, Host *from, const MessageHeader *head, PeerMessage *l);
-/* The host has become unreachable. */
+/* Cancels the requests of a peer that has become unreachable. */
 void inbound_requests_drop(InboundRequests *all, const Host *h);
 
-/* What has begun is finished and recorded all the same. */
+/* Operations that have started are still completed and recorded. */
 void inbound_requests_done(InboundRequests *all);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Keeps one host's part of the inventory current: lists its domains when asked to, and again until that succeeds. */
+/* Keeps one host's part of the inventory current: lists its domains on request, and retries until that succeeds. */
 
 #include "request/context.h"
 

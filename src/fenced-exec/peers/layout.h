@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* What is in messages, field by field. Numbers are little-endian, and texts have their length in front. */
+/* The wire layouts of the structs in peer messages. Numbers are little-endian, and strings are length-prefixed. */
 
 #include "fence-request.h"
 #include "peers/clocks.h"
@@ -33,22 +33,23 @@ struct Layout {
         { fields, ELEMENTSOF(fields) }
 
 typedef struct PeerQuery {
-        uint32_t kind; /* WorkerJobKind: RESOLVE, LIST */
+        uint32_t kind; /* WorkerJobKind: RESOLVE, LIST, ABSENCE */
         uint32_t labels, claims;
-        uint64_t left_usec; /* how long the asker waits */
+        uint64_t left_usec; /* the sender's remaining timeout */
         char target[WORKER_NAME_SIZE];
 } PeerQuery;
 
 typedef struct ForwardedRequest {
         Lease lease;
-        uint32_t granted; /* it may begin without another word */
-        /* order.deadline_usec means nothing here. order.received_usec is by the clock of the receiver */
+        uint32_t granted; /* it may start without a separate GRANT */
+        /* request.deadline_usec is not transmitted. request.received_usec is by the receiver's clock */
         FenceRequest request;
 } ForwardedRequest;
 
 typedef struct ShutdownNotice {
-        uint32_t node; /* corosync's number of the host that says so */
-        uint64_t ring; /* of corosync, in which it was true. In a later ring the host may be back */
+        uint32_t node; /* corosync node ID of the sender */
+        uint64_t
+                ring; /* the corosync ring that the notice applies to; the host may be back in a later one */
 } ShutdownNotice;
 
 extern const Layout shutdown_layout, query_layout, forwarded_request_layout, event_layout, record_layout;

@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-/* Names the layout of the header. The protocol version is negotiated: see negotiation.h. */
+/* Identifies the header layout. The protocol version is negotiated: see negotiation.h. */
 static const uint8_t magic[8] = "FVHOST1";
 
 static const Field head_fields[] = {

@@ -23,6 +23,6 @@ void outage_client_done(OutageClient *c);
 
 /* Discards the reply that may be in transit, and queries again. */
 void outage_client_refresh(OutageClient *c);
-/* Has Pacemaker polled now, unless a query is in transit. */
+/* Makes fenced-outage poll Pacemaker now, unless a query is in transit. */
 void outage_client_poll(OutageClient *c);
 void outage_client_report_shutdown(OutageClient *c, uint32_t node, uint64_t ring);

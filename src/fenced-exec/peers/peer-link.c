@@ -11,13 +11,13 @@
 #include <sys/socket.h>
 #include <sys/uio.h>
 
-/* How long after fenced-cluster has ended it is called again. */
+/* Delay before reconnecting to the relay. */
 #define AGAIN_USEC USEC_PER_SEC
 
 enum {
-        WAITING_MAX = 256, /* messages that fenced-cluster has not taken yet */
+        WAITING_MAX = 256, /* messages queued for the relay */
         MESSAGES_PER_WAKEUP = 64,
-        CLOSE_MSEC = 1000, /* so long fenced-cluster may take for one step */
+        CLOSE_MSEC = 1000, /* timeout of each read in peer_link_close() */
 };
 
 typedef struct Packet {
@@ -40,7 +40,7 @@ struct PeerLink {
         void *userdata;
         HostId me;
         uint64_t boot, incarnation;
-        uint64_t last_usec; /* the clock in the last message */
+        uint64_t last_usec; /* timestamp of the last message */
         int fd; /* -1: not connected */
         sd_event_source *io, *again;
         STAILQ_HEAD(, Waiting) waiting;
@@ -76,7 +76,7 @@ static void lose(PeerLink *p) {
         p->handler->changed(LINK_LEFT, 0, p->userdata);
 }
 
-/* Returns what sendmsg() does. */
+/* Returns the result of sendmsg(). */
 static ssize_t send_now(const PeerLink *p, const LinkHeader *header, const void *bytes, size_t n) {
         struct iovec parts[] = { { (void *) header, sizeof(*header) }, { (void *) bytes, n } };
         const struct msghdr m = { .msg_iov = parts, .msg_iovlen = ELEMENTSOF(parts) };
@@ -121,7 +121,7 @@ static void hear_who_is_there(PeerLink *p, const LinkHeader *header, const PeerM
         p->handler->changed((LinkKind) header->kind, header->node, p->userdata);
 }
 
-/* Returns 0 when there is nothing more. */
+/* Returns 0 if no message is pending. */
 static int receive(PeerLink *p) {
         Packet packet;
 
@@ -133,7 +133,7 @@ static int receive(PeerLink *p) {
         if (n < 0)
                 return errno == EAGAIN ? 0 : -errno;
         if (link_check(&packet.header, (size_t) n) < 0 || m.msg_flags & MSG_TRUNC)
-                return -ECONNRESET; /* or it has ended */
+                return -ECONNRESET; /* also at end of file */
         packet.message.n = (size_t) n - sizeof(packet.header);
         if (packet.header.kind == LINK_MESSAGE)
                 read_message(p, packet.header.node, &packet.message);
@@ -242,10 +242,10 @@ void peer_link_send(PeerLink *p, uint32_t node, PeerMessage *l) {
         if (p->n_waiting > 0 || send_now(p, &header, l->bytes, l->n) < 0)
                 r = p->n_waiting > 0 || errno == EAGAIN ? keep(p, &header, l) : -errno;
         if (r < 0)
-                (void) shutdown(p->fd, SHUT_RDWR); /* the event loop will find that it has ended */
+                (void) shutdown(p->fd, SHUT_RDWR); /* the event loop handles the disconnect */
 }
 
-/* fenced-cluster reads to the end, gives everything to corosync, and hangs up. */
+/* The relay reads to end of file, forwards everything, and closes the connection. */
 void peer_link_close(PeerLink *p) {
         struct pollfd link = { .fd = p->fd, .events = POLLIN };
         char byte;

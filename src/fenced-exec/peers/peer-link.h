@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Seals messages and gives them to fenced-cluster, which takes them to other hosts. */
+/* Exchanges authenticated messages with the peers through the relay, fenced-cluster or fenced-amqp. */
 
 #include "peers/cluster.h"
 #include "peers/message.h"
@@ -11,15 +11,15 @@
 typedef struct PeerLink PeerLink;
 
 typedef struct PeerLinkHandler {
-        /* fenced-cluster says who is there. LINK_LEFT for node 0: nobody can be reached */
+        /* A membership event. LINK_LEFT for node 0: all peers are unreachable */
         void (*changed)(LinkKind what, uint32_t node, void *userdata);
-        /* Somebody with the key has written this, to us or to everybody */
+        /* An authenticated message, addressed to this host or broadcast */
         void (*message)(uint32_t node, const MessageHeader *head, PeerMessage *l, void *userdata);
         /* A message was dropped: -EBADMSG or -EPROTONOSUPPORT, as from message_open() */
         void (*rejected)(uint32_t node, int error, void *userdata);
 } PeerLinkHandler;
 
-/* Connects to fenced-cluster at this path, and again when it ends. Borrows path and cluster. */
+/* Connects to the relay at this path, and reconnects after a disconnect. Borrows path and cluster. */
 int peer_link_new(sd_event *event, const char *path, const Cluster *cluster, const PeerLinkHandler *handler,
         void *userdata, PeerLink **ret);
 PeerLink *peer_link_free(PeerLink *p);
@@ -28,15 +28,15 @@ DEFINE_CLEANUP(PeerLink *, peer_link_free)
 /* Of this executor. See MessageHeader. */
 uint64_t peer_link_incarnation(const PeerLink *p);
 
-/* Why nobody can be reached; "": somebody can, or the reason is not known. */
+/* Why all peers are unreachable; "" if they are not, or if the reason is unknown. */
 const char *peer_link_last_error(const PeerLink *p);
 
-/* Starts a message. The sender is filled in. */
+/* Starts a message and fills in the sender's fields. */
 void peer_link_begin(PeerLink *p, const MessageHeader *head, PeerMessage *ret);
-/* Seals and sends. A message that cannot be sent ends the connection to fenced-cluster: then all hosts are
- * gone and come back, and nobody has missed something without knowing it. */
+/* Signs and sends a message. A failure closes the connection to the relay, so that all peers leave and rejoin and no
+ * message is lost unnoticed. */
 void peer_link_send(PeerLink *p, uint32_t node, PeerMessage *l);
-/* Waits until corosync has taken all messages. Nothing can be sent any more. */
+/* Waits until the relay has forwarded all messages. Nothing can be sent afterwards. */
 void peer_link_close(PeerLink *p);
 /* Reconnects to the transport, so that all peers leave and join again. */
 void peer_link_reset(const PeerLink *p);

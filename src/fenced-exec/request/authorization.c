@@ -29,7 +29,7 @@ Verdict authorize_target(const Policy *p, const Requester *requester, Action act
                 return VERDICT_ALLOW;
         Reason other = {};
 
-        /* a refusal gives the reason for the text, which is what the requester asked for */
+        /* A denial keeps the reason for the target as written, which is what the requester asked for. */
         if (found->remembered) {
                 d = domain_of(&found->remembered->domain);
                 if (policy_check(p, requester, action, &d, &other) == VERDICT_ALLOW) {

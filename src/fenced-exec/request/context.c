@@ -9,9 +9,9 @@
 #include <string.h>
 #include <strings.h>
 
-/* All hosts must answer at once, and have done so a moment ago. */
+/* Short, because all hosts must answer together and have just answered the lookup. */
 #define ABSENCE_USEC (3 * USEC_PER_SEC)
-/* The host that is to start a domain does not wait longer (PERMIT_USEC). */
+/* The host that will start the domain waits for its grant only briefly (GRANT_WAIT_USEC). */
 #define ELSEWHERE_USEC (2 * USEC_PER_SEC)
 
 enum { NAMESAKES_MAX = 16 };
@@ -90,7 +90,7 @@ static Namesakes find_namesakes(const RequestContext *e) {
         return found;
 }
 
-/* Covers every domain that has or had this name: it may have been renamed, or defined again. */
+/* Covers every domain that has or had this name: it may have been renamed or redefined. */
 static void prove(RequestContext *e, const QueryResult *seen) {
         char uuids[1 + BACKENDS_MAX + NAMESAKES_MAX][DOMAIN_UUID_SIZE];
         size_t n_known = inventory_uuids(&e->all->inventory, e->request.target, uuids, NAMESAKES_MAX),
@@ -152,7 +152,7 @@ static void on_startable(void *userdata) {
                 waiter_grant(e->waiter, UINT64_MAX);
 }
 
-/* The brake on fence storms. The answer is a failure, not "denied": the requester may ask again. */
+/* Applies the fence rate limit. The reply is a failure rather than a denial, because the requester may retry. */
 static bool is_held_back(RequestContext *e) {
         Dispatcher *all = e->all;
         uint64_t now = event_now(all->event);
@@ -201,7 +201,7 @@ static void operate(RequestContext *e, Backend *b) {
                 waiter_settle(e->waiter);
 }
 
-/* The policy when the order was made and the policy in force now must both allow it. */
+/* Both the policy at the time of the request and the current policy must allow it. */
 static Verdict judge(const RequestContext *e, const LookupResult *found, Reason *ret_why) {
         const Policy *now = e->all->rules.policy;
         Action action = (Action) e->request.action;
@@ -212,9 +212,8 @@ static Verdict judge(const RequestContext *e, const LookupResult *found, Reason 
                        : authorize_target(now, &e->request.requester, action, found, ret_why);
 }
 
-/* A backend may not answer questions about a domain while it kills the domain. So an order to
- * switch it off can still wait for the lookup when a reboot asks whether to start the domain
- * again. */
+/* A backend may not answer queries about a domain while killing it. So an off request can still be waiting for its
+ * lookup when a reboot decides whether to restart the domain. */
 static bool wants_off(const RequestContext *e, const FenceRequest *o) {
         const char *target = e->request.target;
         const Place *place = location_cache_find(&e->where->memory, target);
@@ -244,8 +243,8 @@ static bool is_wanted_off(const FenceRequest *o, void *userdata) {
         return false;
 }
 
-/* The requests that a dead domain has left, and that still look for their target. The search starts again
- * after each, since an answer can end others. */
+/* Fails the requests of a terminated domain that have no operation yet. The scan restarts after each, since a reply can
+ * free other requests. */
 static void on_died(const char *uuid, void *userdata) {
         const Dispatcher *all = userdata;
         RequestContext *e;
@@ -290,7 +289,7 @@ static Step decide(RequestContext *e, const QueryResult *result, const Place *kn
                 memcpy(e->request.name, known->domain.name, sizeof(e->request.name));
                 memcpy(e->request.uuid, known->domain.uuid, sizeof(e->request.uuid));
                 l.known = !inventory_is_undefined(
-                        inventory, &known->domain); /* else it may run as another domain */
+                        inventory, &known->domain); /* otherwise it may run under another name */
         }
         memcpy(lookups, result->lookups, l.n * sizeof(*lookups));
         if (e->decision.has_peers &&
@@ -312,7 +311,7 @@ static void on_resolved(const QueryResult *result, void *userdata) {
         Place known;
 
         e->query = NULL;
-        remember(e, result); /* before anybody asks whether the requester may know */
+        remember(e, result); /* before authorization, which uses the cache */
         LookupResult found = lookup_result_of(result, e->request.target, &e->where->memory);
         if (!found.domain && !found.remembered &&
                 inventory_find(&e->all->inventory, e->request.target, &known))
@@ -352,7 +351,7 @@ static void on_resolved(const QueryResult *result, void *userdata) {
         }
 }
 
-/* That it runs is true whatever other hosts would say, unless they know another domain of that name. */
+/* "Running" holds whatever other hosts would reply, unless they have a different domain of that name. */
 static void on_there(const QueryResult *result, void *userdata) {
         bool runs = result->outcome == RESOLVE_FOUND && result->domain->power == POWER_ON &&
                     !result->domain->migration;
@@ -420,8 +419,8 @@ static int begin(RequestContext *e) {
                 request_record_denial(e, why.text);
                 return request_reply_at(e, REPLY_DENIED, e->began_usec);
         }
-        /* fence_virtd answers failure. Agents ask this first, to synchronise a line. No record: it
-         * would bury those of decisions. */
+        /* fence_virtd replies with failure. Agents send this first to synchronize a serial line. It is not recorded, so
+         * that it does not bury the audit records of real decisions. */
         if (action == ACTION_NULL)
                 return request_reply_at(e, REPLY_FAILURE, e->began_usec);
         if (ask_first(e) >= 0 || ask(e) >= 0)
@@ -430,7 +429,7 @@ static int begin(RequestContext *e) {
         return request_reply_at(e, REPLY_FAILURE, e->began_usec);
 }
 
-/* Takes over what is in `like`. */
+/* Allocates a request from the template `like`. */
 static int make(const RequestContext *like, RequestContext **ret) {
         _cleanup_(request_freep) RequestContext *e = calloc(1, sizeof(*e));
 

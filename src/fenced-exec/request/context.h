@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* A request carries out one order, from the policy to the answer. It does not matter who brought
- * the order: a guest, another host or an operator. Each request leaves one record. */
+/* Executes one request, from authorization to the reply, whether it comes from a guest, a peer or an operator. Each
+ * request produces one audit record. */
 
 #include "backends/backends.h"
 #include "policy/settings.h"
@@ -12,19 +12,19 @@
 
 #include <sys/queue.h>
 
-/* Denials go out on this grid. A lookup takes longer when the domain exists, and timing must not
- * reveal that. */
+/* Denials are delayed to a multiple of this. A lookup takes longer if the domain exists, and timing must not reveal
+ * that. */
 #define REQUEST_GRID_USEC (50 * USEC_PER_MSEC)
 
 typedef struct RequestContext RequestContext;
 
-/* What all requests share. */
+/* The state shared by all requests. */
 typedef struct Dispatcher {
         sd_event *event;
         Audit *audit;
-        Backends backends; /* what guests' orders are about */
-        Backends here; /* those of this host alone. What other hosts ask is about these */
-        Inventory inventory; /* without other hosts: none */
+        Backends backends; /* all backends, for requests from guests */
+        Backends here; /* the local backends only, for requests from peers */
+        Inventory inventory; /* empty without peers */
         Rules rules;
         Operations *operations;
         FenceLimit *fence_limit;
@@ -32,9 +32,9 @@ typedef struct Dispatcher {
         LIST_HEAD(, RequestContext) list;
 } Dispatcher;
 
-/* Takes over the audit. Needs zeroed memory. Backends and rules come with the configuration. */
+/* Takes over the audit. *all must be zeroed. Backends and rules are set when the configuration is loaded. */
 int dispatcher_init(Dispatcher *all, sd_event *event, Audit *audit);
-/* When no request is left. */
+/* Call this when no request is left. */
 void dispatcher_done(Dispatcher *all);
 
 typedef struct RequestResult {
@@ -42,37 +42,33 @@ typedef struct RequestResult {
         const Record *records; /* REPLY_LIST */
         size_t n_records;
         const FenceRequest *request; /* with the domain, when one was found */
-        const WorkerEvent *event; /* what the operation said; NULL if there was none to speak of */
+        const WorkerEvent *event; /* result of the operation; NULL if there was none */
         const char *reason; /* why it failed without an operation; may be NULL */
 } RequestResult;
 
-/* Called once. The request is gone when this returns. Returns true when the requester has the
- * answer. */
+/* Called once. The request is freed when this returns. Returns true if the reply was delivered. */
 typedef bool (*RequestDone)(const RequestResult *result, void *userdata);
 
-/* Copies the order. then: the policy when the order was made. That policy and the one in force now
- * must both allow it. Never calls back before it returns. -ENOMEM. */
+/* Copies the request. then: the policy at the time of the request; both it and the current policy must allow it. Never
+ * invokes the callback before it returns. Fails with -ENOMEM. */
 int request_new(Dispatcher *all, const FenceRequest *request, Policy *then, RequestDone done, void *userdata,
         RequestContext **ret);
 
-/* The same for an order that another host has passed on. It is about domains of this host only. Nothing
- * changes before request_grant(): `ready` says that it waits for that. NULL: it may begin. */
+/* The same for a request forwarded by a peer, which applies to local domains only. `ready` is called when it waits for
+ * request_grant(), and nothing changes before that. If `ready` is NULL, it needs no grant. */
 int request_new_forwarded(Dispatcher *all, const FenceRequest *request, RequestDone done,
         OperationReady ready, void *userdata, RequestContext **ret);
 /* See waiter_grant(). */
 void request_grant(RequestContext *e, uint64_t expiry_usec);
 
-/* True once the domain may have changed. From then on the order is finished and recorded, also when
- * nobody waits. */
+/* True once the domain may have changed. The request is then completed and recorded even without a requester. */
 bool request_has_started(const RequestContext *e);
 
-/* The requester is gone, and the order has begun. But another host that was told to begin may still wait. Then it
- * drops the order. */
+/* The requester has disconnected after the grant. A peer that has not started the request yet drops it. */
 void request_revoke(const RequestContext *e);
 
-/* The requester is gone. If nothing has begun, the order is recorded as cancelled, for this
- * reason. */
+/* The requester has disconnected before the request started. Records it as cancelled for this reason. */
 RequestContext *request_cancel(RequestContext *e, const char *reason);
 
-/* Records nothing. What has begun goes on. Takes NULL, returns NULL. */
+/* Writes no record. An operation that has started continues. Accepts NULL, returns NULL. */
 RequestContext *request_free(RequestContext *e);

@@ -24,7 +24,7 @@ static bool can_retry(Decision *d, uint64_t now_usec) {
                d->retry_usec < d->deadline_usec;
 }
 
-/* Returns the first backend without an answer that is listed at least like this, or l->n. */
+/* Returns the first backend without an answer whose `listed` is at least this, or l->n. */
 static size_t find_missing(const Located *l, Listed at_least) {
         for (size_t i = 0; i < l->n; i++)
                 if (lookup_is_missing(&l->lookups[i]) && l->lookups[i].listed >= at_least)
@@ -40,7 +40,7 @@ static bool is_off_by_disks(const Located *l) {
                 if (other != owner && (other->other_host || owner->other_host) &&
                         (other->kind == LOOKUP_FOUND || other->listed != LISTED_NOT))
                         return false;
-        /* A namesake that no host lists any more is still looked for, but does not make an unrelated host necessary. */
+        /* A same-name domain that no host lists any more is still looked for, but not on an unrelated missing host. */
         return resolve_is_off(owner) &&
                (l->namesakes == NAMESAKES_NONE ||
                        (l->namesakes == NAMESAKES_GONE && find_missing(l, LISTED_NOT) < l->n));
@@ -110,7 +110,7 @@ static Step on_duplicate(Decision *d, const Located *l, uint64_t now_usec) {
         return d->action == ACTION_OFF ? operate(d, l->index) : enter(d, STEP_FAIL_AMBIGUOUS);
 }
 
-/* At the deadline, Pacemaker is still fencing the missing host. */
+/* A lookup that ends at the deadline does not suffice: Pacemaker is still fencing the missing host. */
 static bool termination_suffices(const Decision *d, const Located *l, uint64_t now_usec) {
         return !d->needs_proof && find_missing(l, LISTED_NOT) < l->n &&
                find_missing(l, LISTED_RUNNING) == l->n && now_usec < d->deadline_usec;

@@ -30,7 +30,7 @@ typedef struct Inventory {
         const Backends *where; /* NULL without peers: nothing is recorded then */
         KnownDomain *list; /* sorted by UUID, name and node */
         size_t n;
-        uint32_t complete[BACKENDS_MAX]; /* the nodes that have sent a whole list */
+        uint32_t complete[BACKENDS_MAX]; /* the nodes that have sent a complete list */
         size_t n_complete;
         uint64_t serial;
         bool changed; /* since it was saved */
@@ -40,7 +40,7 @@ void inventory_done(Inventory *c);
 
 /* Adds or updates an entry; copies the strings. If that fails, the node's list no longer counts as complete. */
 int inventory_put(Inventory *c, const KnownDomain *d);
-/* A whole list of one node. serial: c->serial when it was requested; later updates take precedence. */
+/* Applies a complete list of one node. serial: c->serial when it was requested; later updates take precedence. */
 void inventory_replace(Inventory *c, uint32_t node, const WorkerRecord *records, size_t n, uint64_t serial);
 /* A lifecycle event. A state of 0 means that the definition was added or removed. */
 void inventory_event(Inventory *c, uint32_t node, const WorkerRecord *record);

@@ -41,7 +41,7 @@ const char *list_labels_of(const WorkerRecord *records, size_t n, size_t i) {
         return i + 1 < n && records[i + 1].state == WORKER_STATE_LABELS ? records[i + 1].name : "";
 }
 
-/* A domain may be known to several hosts. It runs on one of them. */
+/* Merges the entries of a domain that several hosts define. It is running if any of them runs it. */
 static size_t merge(Record *list, size_t n) {
         size_t k = 0;
 

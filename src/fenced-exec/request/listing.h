@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The domains that a requester may see. Pure. */
+/* Builds the list of domains that a requester may see. No I/O. */
 
 #include "base.h"
 #include "policy/policy.h"
@@ -11,21 +11,19 @@
 /* The number of domains. Some records hold only the labels of a domain. */
 size_t list_count(const WorkerRecord *records, size_t n);
 
-/* The labels of the domain records[i]. They are in a record behind it. */
+/* The labels of the domain records[i], which are in the following record. */
 const char *list_labels_of(const WorkerRecord *records, size_t n, size_t i);
 
-/* The domains that both policies let the requester list. Sorted as agents expect (ignoring case),
- * names cut to 63 bytes between characters. The caller frees *ret; NULL for an empty list.
- * -ENOMEM. */
+/* The domains that both policies let the requester list, sorted case-insensitively as agents expect, with names
+ * truncated to 63 bytes at a character boundary. The caller frees *ret, which is NULL for an empty list. */
 int list_build(const WorkerRecord *records, size_t n, const Policy *opened, const Policy *policy,
         const Requester *requester, Record **ret, size_t *ret_n);
 
-/* All names, sorted, for list_has_name(). The caller frees the result. NULL: no memory. */
+/* All names, sorted, for list_has_name(). The caller frees the result. NULL if out of memory. */
 const char **list_sort_names(const WorkerRecord *records, size_t n);
 bool list_has_name(const char *const *names, size_t n, const char *name);
 
-/* The names of the wanted domains, once each, with commas. "and others" stands for those that do
- * not fit. */
+/* Joins the distinct names of the wanted domains with commas. "and others" replaces those that do not fit. */
 void list_names(const WorkerRecord *records, size_t n,
         bool (*wanted)(const WorkerRecord *record, const char *labels, void *userdata), void *userdata,
         char *ret, size_t size);

@@ -18,9 +18,9 @@ typedef struct Operation Operation;
 struct Waiter {
         Operation *operation;
         OperationDone done;
-        OperationReady ready; /* NULL: the operation may begin */
-        bool told; /* that it could */
-        uint64_t grant_expiry_usec; /* despite `ready`, it may begin until then (CLOCK_BOOTTIME) */
+        OperationReady ready; /* NULL: this waiter needs no grant */
+        bool told; /* `ready` was called */
+        uint64_t grant_expiry_usec; /* with `ready`: the operation may start until then (CLOCK_BOOTTIME) */
         void *userdata;
         LIST_ENTRY(Waiter) entry;
 };
@@ -31,8 +31,8 @@ struct Operation {
         FenceRequest request;
         bool labels;
         Task *task; /* NULL: waits for another operation on the same domain */
-        bool asks; /* waits to be granted */
-        bool recalled; /* nobody wants it any more, and another host was told */
+        bool asks; /* the task waits for its grant */
+        bool recalled; /* no longer wanted, and the peer was sent a cancellation */
         sd_event_source *deadline, *poll;
         RestartLock restart;
         LIST_HEAD(, Waiter) waiters;
@@ -106,7 +106,7 @@ static bool is_for(const Operation *op, const char *uuid) {
         return strcasecmp(op->request.uuid, uuid) == 0;
 }
 
-/* Another host has a queue of its own. */
+/* A peer serializes its operations itself. */
 static bool is_queued_for(const Operation *op, const char *uuid) {
         return is_for(op, uuid) && !op->backend->type->decides_again;
 }
@@ -119,15 +119,15 @@ static bool kills(const Operation *op) {
         return op->request.action == ACTION_OFF || op->request.action == ACTION_REBOOT;
 }
 
-/* Two domains on different hosts fence each other, and both hosts have told the other one to begin. Then the
- * domain with the lower UUID lives. */
+/* Tie-breaker for two domains on different hosts that fence each other when both requests are already granted: the
+ * domain with the lower UUID survives. */
 static bool goes_first(const Operation *op, const Operation *other) {
         return other->backend->type->decides_again && is_from(other, op->request.uuid) &&
                strcasecmp(requester_uuid(&op->request.requester),
                        requester_uuid(&other->request.requester)) < 0;
 }
 
-/* Is the domain that asks being killed? */
+/* True if the requester is being fenced itself. */
 static bool is_being_fenced(const Operation *op) {
         const Operation *other;
 
@@ -161,7 +161,7 @@ static bool is_permitted(const Operation *op) {
         return false;
 }
 
-/* Begins the operation if everybody agrees. */
+/* Grants the task, unless its requester is being fenced or no waiter permits it yet. */
 static void try_to_grant(Operation *op) {
         Waiter *w;
 
@@ -257,7 +257,7 @@ static Operation *find_request_of(const Operations *o, const char *uuid) {
         return NULL;
 }
 
-/* Another host was told to begin, but may not have begun. Then it drops the order, and says so. */
+/* Cancels a granted request on a peer, which drops it and replies if it has not started yet. */
 static void recall(Operation *op) {
         if (!op->backend->type->decides_again || !is_granted(op))
                 return;
@@ -265,7 +265,7 @@ static void recall(Operation *op) {
         task_let_wait(op->task);
 }
 
-/* The domain has died, and its own orders with it. */
+/* Cancels the requests that a terminated domain had made. */
 static void drop_requests_of(Operations *o, const char *uuid) {
         Operation *op;
 
@@ -277,7 +277,7 @@ static void drop_requests_of(Operations *o, const char *uuid) {
         o->died(uuid, o->userdata);
 }
 
-/* Their requesters are alive after all: the kill failed. */
+/* Resumes the operations that were blocked because their requester was being fenced, in case that failed. */
 static void grant_others(Operations *o) {
         Operation *op;
 
@@ -321,7 +321,7 @@ static int run(Operation *op) {
         return task_new(op->backend, &request, &handler, op, &op->task);
 }
 
-/* Begins the oldest operation of this domain, unless another one is at work. */
+/* Starts the oldest operation on this domain, unless it is already running. */
 static void run_next(Operations *o, const char *uuid) {
         Operation *op;
 
@@ -332,7 +332,7 @@ static void run_next(Operations *o, const char *uuid) {
                 fail(op, WORKER_FAILED, "too many jobs are waiting");
 }
 
-/* What was granted goes on. Whoever does it writes the record when it ends. */
+/* A granted operation continues past the deadline. Whoever executes it writes the record when it ends. */
 static void answer_late(Operation *op) {
         WorkerEvent late = { .kind = WORKER_EVENT_RESULT, .result = WORKER_UNFINISHED };
         bool elsewhere = op->backend->type->decides_again;
@@ -351,7 +351,7 @@ static int on_deadline(sd_event_source *s, uint64_t usec, void *userdata) {
                 fail(op, WORKER_FAILED, "the deadline passed while something else was done to this domain");
         else if (is_granted(op))
                 answer_late(op);
-        /* else the task has the same deadline, and tells more */
+        /* Otherwise the task expires at the same deadline, with a more specific error. */
         return 0;
 }
 
@@ -472,7 +472,7 @@ Waiter *waiter_free(Waiter *w) {
         LIST_REMOVE(w, entry);
         free(w);
 
-        /* nobody waits, and nothing has happened: nothing may happen later */
+        /* Without a waiter, an operation that was not granted must never run. */
         if (LIST_EMPTY(&op->waiters) && !is_granted(op)) {
                 Operations *o = op->all;
                 char uuid[DOMAIN_UUID_SIZE];

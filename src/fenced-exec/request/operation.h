@@ -1,15 +1,14 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Operations change domains: for each domain one at a time, first come, first served. A repeated
- * question joins the operation that it began.
+/* Runs the operations that change domains, one at a time for each domain and in order of arrival. A retransmitted
+ * request joins its existing operation.
  *
- * When nobody waits for an operation any more, and it was not granted, it is cancelled. Once it is
- * granted, it is finished and recorded, whatever happens.
+ * An operation that loses its last waiter before the grant is cancelled. Once granted, it is always completed and
+ * recorded.
  *
- * Of two domains that fence each other one lives. What a domain asks for is not granted while that
- * domain is being killed, and is dropped when it has died. When one requester wants a reboot and
- * another one wants the same domain off, it stays off. */
+ * Of two domains that fence each other, one survives: a domain's request is not granted while that domain is being
+ * fenced, and is dropped once it is terminated. If reboot and off requests for a domain overlap, it stays off. */
 
 #include "request/inventory.h"
 
@@ -18,49 +17,48 @@ enum { OPERATIONS_MAX = 512 };
 typedef struct Operations Operations;
 typedef struct Waiter Waiter;
 
-/* The waiter is gone when this returns. result->recorded: the record is written already. */
+/* The waiter is freed when this returns. result->recorded: the audit record is already written. */
 typedef void (*OperationDone)(const WorkerEvent *result, void *userdata);
 
-/* Does another order that is still on its way want this order's domain off? */
+/* True if a request that has no operation yet wants this request's domain off. */
 typedef bool (*OperationWantedOff)(const FenceRequest *o, void *userdata);
 
-/* The domain has died. What it asked for, and what has no operation yet, is not wanted any more. */
+/* The domain was terminated, so its requests that have no operation yet must be cancelled. */
 typedef void (*OperationDied)(const char *uuid, void *userdata);
 
 /* audit: borrowed, for records that no worker could write. where, inventory: borrowed, for the start lock of a reboot. intent_log: its directory. */
 int operations_new(Audit *audit, Backends *where, const Inventory *inventory, const char *intent_log,
         OperationWantedOff wanted_off, OperationDied died, void *userdata, Operations **ret);
-/* Cancels what was not granted. Workers finish the rest. */
+/* Cancels the operations that were not granted. Workers complete the rest. */
 Operations *operations_free(Operations *o);
 DEFINE_CLEANUP(Operations *, operations_free)
 
-/* Called when the operation could begin, if nobody else waits for it. */
+/* Called when the operation is ready to start, unless another waiter has already permitted it. */
 typedef void (*OperationReady)(void *userdata);
 
-/* Joins the operation of the same question, or begins one. The first order sets the deadline.
- * labels: policy needs those of the domain. ready: this waiter has to ask somebody first, and the operation does
- * not begin before waiter_grant(). NULL: it may begin. -EBUSY: there are OPERATIONS_MAX already. */
+/* Joins the operation with the same idempotency key, or creates one. The first request sets the deadline. labels: the
+ * policy needs the domain's labels. ready: if set, this waiter does not permit the start before waiter_grant(). -EBUSY:
+ * OPERATIONS_MAX is reached. */
 int operation_join(Operations *o, const FenceRequest *request, Backend *b, bool labels, OperationReady ready,
         OperationDone done, void *userdata, Waiter **ret);
-/* Follows operation_join(). The operation may be waiting for this waiter already. */
+/* Call this after operation_join(): the operation may already be waiting for this waiter. */
 void waiter_settle(Waiter *w);
-/* The operation may begin until this time (CLOCK_BOOTTIME). */
+/* Allows the operation to start until this time (CLOCK_BOOTTIME). */
 void waiter_grant(Waiter *w, uint64_t expiry_usec);
 
-/* True when operation_join() would join one. */
+/* True if operation_join() would join an existing operation. */
 bool operation_exists(const Operations *o, const FenceRequest *request);
 
-/* True when somebody waits for an operation of this question. */
+/* True if an operation with this idempotency key has a waiter. */
 bool operation_is_awaited(const Operations *o, const FenceRequest *request);
 
-/* Which one is to do it? */
 const Backend *waiter_backend(const Waiter *w);
 
 /* True once the domain may have changed. */
 bool waiter_started(const Waiter *w);
 
-/* The requester is gone. If nobody else waits, and the host that was told to begin has not begun, nothing happens. */
+/* The requester has disconnected. If this is the only waiter, a peer that has not started the request drops it. */
 void waiter_revoke(const Waiter *w);
 
-/* Does not call back. Takes NULL, returns NULL. */
+/* Invokes no callback. Accepts NULL, returns NULL. */
 Waiter *waiter_free(Waiter *w);

@@ -5,10 +5,10 @@
 
 #include <dirent.h>
 
-/* One order can take long, so several workers share them. */
+/* One operation can take long, so several workers share them. */
 enum { WORKERS = 4 };
 
-/* So often it is checked whether workers of the earlier executor are done. */
+/* Interval for checking whether the workers of the previous executor have finished. */
 #define AGAIN_USEC USEC_PER_SEC
 
 struct Recovery {

@@ -13,7 +13,7 @@ void reply_cache_add(
         r->next = (r->next + 1) % REPLY_CACHE_MAX;
 }
 
-/* From the newest to the first that is too old. */
+/* Scans from the newest entry to the first expired one. */
 const ReplyCacheEntry *reply_cache_find(
         const ReplyCache *r, const FenceRequest *request, uint64_t now_usec) {
         for (size_t i = 1; i <= REPLY_CACHE_MAX; i++) {

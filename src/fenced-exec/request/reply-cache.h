@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The answers of the last ten seconds. A guest that asks the same question again gets the same
- * answer. Refusals and denials are not kept: otherwise a stranger could spoil the request of
- * another. Pure. */
+/* Caches the replies of the last ten seconds, so that a retransmitted request gets the same reply. Rejections and
+ * denials are not cached, or an unauthorized client could spoil another client's request. No I/O. */
 
 #include "fence-request.h"
 
@@ -12,9 +11,9 @@ enum { REPLY_CACHE_MAX = 1024 };
 #define REPLY_CACHE_USEC (10 * USEC_PER_SEC)
 
 typedef struct ReplyCacheEntry {
-        uint8_t idempotency_key[16]; /* of the order */
+        uint8_t idempotency_key[16];
         uint64_t usec; /* when it was answered, CLOCK_MONOTONIC; 0: no entry */
-        bool delivered; /* the requester was still there */
+        bool delivered; /* the requester was still connected */
         Reply reply;
 } ReplyCacheEntry;
 
@@ -26,5 +25,5 @@ typedef struct ReplyCache {
 void reply_cache_add(
         ReplyCache *r, const FenceRequest *request, Reply reply, bool delivered, uint64_t now_usec);
 
-/* NULL when there is no entry that is young enough. Valid until the next reply_cache_add(). */
+/* NULL if there is no unexpired entry. Valid until the next reply_cache_add(). */
 const ReplyCacheEntry *reply_cache_find(const ReplyCache *r, const FenceRequest *request, uint64_t now_usec);

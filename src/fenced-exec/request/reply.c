@@ -44,7 +44,7 @@ RequestContext *request_cancel(RequestContext *e, const char *reason) {
         return request_free(e);
 }
 
-/* An answer is kept only when the order changed a domain. Any other answer is stale at once. */
+/* Only replies to power operations are cached. Any other reply is stale at once. */
 void request_reply_with(RequestContext *e, RequestResult *result) {
         result->request = &e->request;
         bool delivered = e->done(result, e->userdata);
@@ -76,7 +76,7 @@ void request_fail(RequestContext *e, const char *reason, const char *result) {
         request_reply_with(e, &(RequestResult){ .reply = REPLY_FAILURE, .reason = reason });
 }
 
-/* There is no copy of the domain left, or never was. */
+/* No instance of the domain is left, or none was running. */
 void request_reply_off(RequestContext *e) {
         static const WorkerEvent off = { .result = WORKER_ALREADY_OFF,
                 .power = POWER_OFF,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* How requests end: with one answer and one record. For context.c only. */
+/* Finishes a request with one reply and one audit record. Private to context.c. */
 
 #include "backends/absence.h"
 #include "backends/query.h"
@@ -10,11 +10,11 @@
 
 struct RequestContext {
         Dispatcher *all;
-        Backends *where; /* is the domain? */
+        Backends *where; /* the backends to search */
         FenceRequest request;
         Policy *then;
         RequestDone done;
-        OperationReady ready; /* NULL: the domain may be changed */
+        OperationReady ready; /* NULL: needs no grant */
         void *userdata;
         uint64_t began_usec; /* CLOCK_MONOTONIC */
         Decision decision;
@@ -23,12 +23,12 @@ struct RequestContext {
 
         Waiter *waiter;
         Absence *absence; /* the proof, or the start lock */
-        sd_event_source *later; /* the record is written, and `reply` goes out later */
+        sd_event_source *later; /* the record is written, and `reply` is delayed */
         sd_event_source *retry;
         Reply reply;
 
-        WorkerEvent killed; /* what was said when a copy of it died */
-        bool allowed; /* a repeated question gets the same answer */
+        WorkerEvent killed; /* result of terminating one instance */
+        bool allowed; /* authorized, so the reply may be cached */
         LIST_ENTRY(RequestContext) entry;
 };
 
@@ -38,10 +38,10 @@ void request_record(const RequestContext *e, AuditKind kind, const char *decisio
         const char *result, const char *proof);
 void request_record_denial(const RequestContext *e, const char *reason);
 
-/* Each of these ends the request, which is gone when they return. */
+/* Each of these finishes and frees the request. */
 void request_reply(RequestContext *e, Reply reply);
 void request_reply_with(RequestContext *e, RequestResult *result);
-/* Leaves a record, too. */
+/* These also write the audit record. */
 void request_fail(RequestContext *e, const char *reason, const char *result);
 
 void request_reply_off(RequestContext *e);
@@ -49,11 +49,11 @@ void request_reply_status(RequestContext *e, const QueryResult *result, const ch
 void request_reply_not_found(RequestContext *e, const Place *known);
 void request_fail_unreachable(RequestContext *e, const QueryResult *result);
 
-/* The request goes on until then. usec: CLOCK_MONOTONIC. Negative errno: there will be no answer. */
+/* Replies at usec (CLOCK_MONOTONIC). Returns a negative errno if that cannot be scheduled. */
 int request_reply_at(RequestContext *e, Reply reply, uint64_t usec);
-/* Leaves a record, and answers on the grid. */
+/* Writes the audit record, and replies at the next multiple of REQUEST_GRID_USEC. */
 void request_deny_in_time(RequestContext *e, const char *reason);
 
-/* They answer questions about no particular domain. */
+/* Query callbacks for the requests without a target. */
 void request_on_pinged(const QueryResult *result, void *userdata);
 void request_on_listed(const QueryResult *result, void *userdata);

@@ -18,7 +18,7 @@ typedef struct FakeTask {
         char target[DOMAIN_NAME_SIZE];
         FenceRequest request;
         WorkerResult rebooted; /* once the executor has decided */
-        unsigned n_begun; /* when the domain was looked at first */
+        unsigned n_begun; /* at the first check */
 } FakeTask;
 
 static FakeDomain *find(const Backend *b, const char *target) {
@@ -29,7 +29,7 @@ static FakeDomain *find(const Backend *b, const char *target) {
         return d->name ? d : NULL;
 }
 
-/* Like the file that a worker has of each domain. */
+/* Models the worker's lock file for each domain. */
 static bool hold(FakeTask *t) {
         FakeDomain *d = find(t->task.backend, t->target);
 
@@ -75,7 +75,7 @@ static WorkerResult change(FakeTask *t, FakeDomain *d) {
         return WORKER_UNFINISHED; /* until fake_restart() */
 }
 
-/* Returns true when that is all for now. */
+/* Returns true if the task now waits for its grant. */
 static bool look(FakeTask *t, const FakeDomain *d, WorkerEvent *e) {
         unsigned n_begun = d ? d->n_begun : 0;
         bool runs = d && d->power == POWER_ON;
@@ -97,7 +97,7 @@ static int on_later(sd_event_source *s, void *userdata) {
         const FakeDomain *target = find(b, t->target);
         bool already_on = t->request.action == ACTION_ON && target && target->power == POWER_ON;
         if (t->kind == WORKER_JOB_ACT && !t->task.granted && !already_on) {
-                if (!hold(t)) { /* it waits, and everybody else goes first */
+                if (!hold(t)) { /* retry after all other events */
                         cr_assert_geq(sd_event_source_set_priority(s, SD_EVENT_PRIORITY_IDLE), 0);
                         return sd_event_source_set_enabled(s, SD_EVENT_ONESHOT);
                 }

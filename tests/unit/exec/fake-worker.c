@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Stands in for fenced-worker in the tests of the executor, where it must hang, die, stop or lie at a given moment. The
- * URI says how it is: fake:good, fake:other (has no vm1..vm5, but "elsewhere"), fake:down, fake:silent, fake:broken; a
- * directory may follow ("fake:good:/tmp/x"), where "acts" collects one line per ACT that took effect, and as long as "down"
- * is there it is. What a target does:
+/* Replaces fenced-worker in the executor's tests, and hangs, dies, stops or misbehaves on demand. The URI selects the
+ * mode: fake:good, fake:other (has "elsewhere" instead of vm1..vm5), fake:down, fake:silent or fake:broken. A directory
+ * may follow ("fake:good:/tmp/x"): the file "acts" there gets a line for each ACT that took effect, and the backend is
+ * unreachable while the file "down" exists. Targets:
  *
- *   vm1..vm4 run, vm5 is off; their UUIDs end in the number; vm4 and vm5 have the label "red", if it is asked for
- *   hang     never answers; die: killed by itself; stop: stops itself; ambiguous...: is
- *   slow     (UUID ends in 9) ACT begins, then waits for the file "go" in the directory
- *   waiting  (UUID ends in 8) ACT waits for "go" before it asks whether it may begin
- *   mortal   (UUID ends in 7) the first worker that acts on it dies when it has begun
- *   (UUID ends in 6) the first worker that acts on it dies before it asks whether it may begin
+ *   vm1..vm4 run, vm5 is off; their UUIDs end in the number; vm4 and vm5 have the label "red" if labels are requested
+ *   hang     never answers; die: kills itself; stop: stops itself; ambiguous...: is reported as ambiguous
+ *   slow     (UUID ends in 9) ACT starts, then waits for the file "go" in the directory
+ *   waiting  (UUID ends in 8) ACT waits for "go" before it requests the grant
+ *   mortal   (UUID ends in 7) the first worker that acts on it dies after the grant
+ *   (UUID ends in 6) the first worker that acts on it dies before it requests the grant
  *   vnetN is a port of vmN with a filter, tapN one without */
 
 #include <signal.h>
@@ -72,7 +72,7 @@ static WorkerEvent event_for(const WorkerJob *j, WorkerEventKind kind, WorkerRes
         return (WorkerEvent){ .kind = kind, .result = result, .id = j->id };
 }
 
-/* Ends with the executor, which may have died before prctl(). */
+/* Exits with the executor, which may have died before prctl(). */
 static _Noreturn void hang(void) {
         char byte;
 
@@ -89,7 +89,7 @@ static void wait_for_go(void) {
                 (void) nanosleep(&(struct timespec){ .tv_nsec = 5 * 1000 * 1000 }, NULL);
 }
 
-/* Writes a line to a file of the directory; true when it was there before. */
+/* Appends a line to a file in the directory. Returns true if the file already existed. */
 static bool note(const char *name, const WorkerJob *j) {
         char path[512];
         bool before;
@@ -187,7 +187,7 @@ static void list(const WorkerJob *j) {
         }
 }
 
-/* A socket path that ends in "vmN.sock" belongs to that domain, whoever the process is; CID N+2 does, too. */
+/* Domain vmN owns a socket path that ends in "vmN.sock", regardless of the process, and the CID N+2. */
 static void identify(const WorkerJob *j) {
         WorkerEvent e = event_for(j, WORKER_EVENT_RESULT, WORKER_NOT_FOUND);
         const char *name = strrchr(j->target, '/');

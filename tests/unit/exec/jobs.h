@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Jobs for a backend with workers, and what became of them. */
+/* Submits jobs to a worker-based backend and collects their results. */
 
 #include <stdio.h>
 

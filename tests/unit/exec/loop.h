@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* For tests that run an event loop: wait for the event, with a limit that only a hang reaches. */
+/* Runs an event loop in tests until a condition holds, with a timeout that only a hang reaches. */
 
 #include <criterion/criterion.h>
 #include <signal.h>
@@ -17,7 +17,7 @@ static inline uint64_t loop_now(void) {
         return (uint64_t) t.tv_sec * USEC_PER_SEC + (uint64_t) t.tv_nsec / 1000;
 }
 
-/* Children are waited for by the loop, so SIGCHLD must be blocked. */
+/* The loop reaps children, so SIGCHLD must be blocked. */
 static inline sd_event *loop_new(void) {
         sd_event *e = NULL;
         sigset_t mask;

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* libvirtd accepts a limited number of connections, and strangers can hold all of them. Then new
- * workers cannot connect, and fenced-change has to make room. */
+/* libvirtd accepts a limited number of connections (max_clients), and unprivileged clients can hold all of them. New
+ * workers then cannot connect until fenced-change frees a slot. */
 
 #include "backends/backend.h"
 
-/* Asks fenced-change for room. When there is room, libvirt itself answers: queue_on_activity(). *ret stays NULL when the URI
- * means no daemon of this host. */
+/* Asks fenced-change for a slot. Success shows that libvirt responds, so it calls queue_on_activity(). *ret stays NULL
+ * if the URI does not name a local daemon. */
 void client_slots_request(Backend *b, sd_event_source **ret);

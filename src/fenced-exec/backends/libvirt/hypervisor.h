@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* One libvirt URI as a backend. Its workers are processes of fenced-worker. */
+/* The backend for one libvirt URI. Its workers are fenced-worker processes. */
 
 #include "backends/workers/queue.h"
 

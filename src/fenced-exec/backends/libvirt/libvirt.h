@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Makes a backend of each libvirt URI in the settings. */
+/* Creates a backend for each libvirt URI in the settings. */
 
 #include "backends/backends.h"
 #include "policy/settings.h"

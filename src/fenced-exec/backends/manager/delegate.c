@@ -4,7 +4,7 @@
 #include "backends/workers/queue.h"
 #include "backends/workers/service.h"
 
-/* Longer than any request: that one agent is quiet says nothing about other platforms, so nobody may fail for it. */
+/* Longer than any request: one slow agent says nothing about other platforms, so their requests must not fail. */
 #define QUIET_USEC (3600 * USEC_PER_SEC)
 
 int delegate_new(sd_event *event, const char *socket_path, const Settings *s, Backend **ret) {

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The manager of oVirt as a backend. Its workers are processes of fenced-manager, one for each connection to its socket.
- * systemd starts them outside of our sandbox: they have a network, and the password. */
+/* The backend for an oVirt engine. Its workers are fenced-manager processes, one for each connection to its socket.
+ * systemd starts them outside the executor's sandbox, with network access and the password. */
 
 #include "backends/backends.h"
 #include "policy/settings.h"
 
-/* Borrows the path of the socket. */
+/* Borrows the socket path. */
 int ovirt_new(sd_event *event, const char *socket_path, const Settings *s, Backend **ret);

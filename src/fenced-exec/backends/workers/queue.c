@@ -8,7 +8,7 @@
 #include <string.h>
 #include <sys/queue.h>
 
-/* How long a restart of what workers talk to may take. */
+/* Time allowed for a restart of the service that the workers connect to. */
 #define RESTART_USEC (5 * USEC_PER_SEC)
 
 enum { ATTEMPTS_MAX = 2, ATTEMPTS_TO_FINISH_MAX = 5 };
@@ -22,7 +22,7 @@ typedef struct Job {
         sd_event_source *deadline;
         WorkerJob message;
         uint64_t given_usec; /* when the worker got the job */
-        bool late; /* takes long: neither the job nor its worker counts for the limits */
+        bool late; /* overdue: the job and its worker no longer count against the limits */
         bool told_silent, awaits_restart;
         unsigned attempts;
         TAILQ_ENTRY(Job) entry; /* of `waiting` or `active` */
@@ -41,7 +41,7 @@ struct Slot {
 
 struct Queue {
         Backend backend;
-        BackendType type; /* of this backend */
+        BackendType type;
         const QueueKind *kind;
         const char *path;
         unsigned workers_max;
@@ -50,8 +50,8 @@ struct Queue {
 
         JobList waiting, active;
         size_t n_jobs;
-        LIST_HEAD(, Slot) slots; /* the last used first: surplus workers stay idle */
-        unsigned n_slots, n_acting; /* without late jobs */
+        LIST_HEAD(, Slot) slots; /* most recently used first, so that surplus workers stay idle */
+        unsigned n_slots, n_acting; /* excluding late jobs */
         uint64_t next_id;
         sd_event_source *dispatch; /* starts jobs, always from the event loop */
         sd_event_source *idle;
@@ -59,7 +59,7 @@ struct Queue {
         uint64_t heard_usec;
         Job *ping;
         sd_event_source *silence;
-        sd_event_source *room; /* see make_room() of the kind */
+        sd_event_source *room; /* see QueueKind.free_slot */
 };
 
 static Queue *queue_of(const Job *j) {
@@ -80,12 +80,12 @@ static void slot_free(Slot *s) {
         free(s);
 }
 
-/* It waits for a grant, and its worker with it. */
+/* True if the job blocks its worker while it waits for a grant. */
 static bool job_acts(const Job *j) {
         return j->message.kind == WORKER_JOB_ACT || j->message.kind == WORKER_JOB_ABSENCE;
 }
 
-/* Separates a job from its worker. The caller decides what becomes of both. */
+/* Separates a job from its worker. The caller disposes of both. */
 static void job_detach(Job *j) {
         Queue *q = queue_of(j);
 
@@ -98,7 +98,7 @@ static void job_detach(Job *j) {
         wake(q);
 }
 
-/* Takes a job out of its list. If a worker has the job, the worker is killed. */
+/* Removes a job from its list, and kills its worker if it has one. */
 static void job_withdraw(Job *j) {
         if (j->slot) {
                 slot_free(j->slot);
@@ -134,7 +134,7 @@ static void job_fail(Job *j, WorkerResult result, const char *why) {
         job_finish(j, &e, NULL);
 }
 
-/* Other jobs will fare no better: the status line says so. */
+/* Also sets the backend's last error for the status line, because other jobs will fail in the same way. */
 static void job_fail_for_all(Job *j, const char *why) {
         Backend *b = j->task.backend;
 
@@ -142,14 +142,14 @@ static void job_fail_for_all(Job *j, const char *why) {
         job_fail(j, WORKER_FAILED, why);
 }
 
-/* What one worker has not seen begin, another one has not either: ABSENCE is not tried again. */
+/* ABSENCE is not retried: a new worker cannot know whether the domain was started since the first check. */
 static unsigned attempts_max(const Job *j) {
         return j->message.kind == WORKER_JOB_ABSENCE ? 1
                : j->task.granted                     ? ATTEMPTS_TO_FINISH_MAX
                                                      : ATTEMPTS_MAX;
 }
 
-/* The worker of a job is gone. Another worker finishes a granted job, even if nobody listens. */
+/* Requeues the job of a lost worker. A granted job is completed even if it has no handler any more. */
 static void job_worker_lost(Job *j, const char *why) {
         Queue *q = queue_of(j);
 
@@ -162,7 +162,7 @@ static void job_worker_lost(Job *j, const char *why) {
                 job_fail_for_all(j, why);
 }
 
-/* When sending fails, the worker is lost, and on_worker_lost() will be called. */
+/* If sending fails, the worker is lost and on_worker_lost() follows. */
 static void answer_worker(const Job *j, uint32_t granted) {
         const WorkerGrant grant = { .id = j->message.id, .granted = granted };
 
@@ -279,9 +279,8 @@ static int slot_new(Queue *q, Slot **ret) {
         return 0;
 }
 
-/* Finds an idle worker, or starts one. 0 and NULL when all workers are busy; a ping still gets a
- * new worker then. A job whose worker was lost gets a new one in place of an idle one: the idle
- * ones may have stopped, too, without our knowing yet. */
+/* Finds an idle worker or spawns one. Returns 0 and NULL if all are busy, except for a ping. A job whose worker was
+ * lost replaces an idle worker with a new one, since the idle ones may also have stopped unnoticed. */
 static int find_slot(Queue *q, const Job *j, Slot **ret) {
         LIST_FOREACH(*ret, &q->slots, entry)
                 if (!(*ret)->job)
@@ -316,7 +315,7 @@ static bool dispatch_one(Queue *q, Job *j, uint64_t now) {
         if (job_acts(j))
                 q->n_acting++;
         if (sd_event_source_get_enabled(q->silence, NULL) == 0) {
-                q->heard_usec = now; /* the silence begins with this question */
+                q->heard_usec = now; /* the timeout counts from this job */
                 event_arm(q->silence, now + q->connect_timeout_usec / 2);
         }
         if (worker_send(s->worker, IPC_WORKER_JOB, &j->message, sizeof(j->message)) < 0) {
@@ -328,7 +327,7 @@ static bool dispatch_one(Queue *q, Job *j, uint64_t now) {
         return true;
 }
 
-/* Keeps a quarter of the workers for jobs that only read. */
+/* Reserves a quarter of the workers for read-only jobs. */
 static int on_dispatch(sd_event_source *source, void *userdata) {
         Queue *q = userdata;
         unsigned acting_max = q->workers_max - (q->workers_max + 3) / 4;
@@ -424,12 +423,12 @@ static void queue_cancel(Task *t) {
         Job *j = (Job *) t;
 
         if (t->granted || (j->slot && !job_acts(j)))
-                return; /* the worker finishes the job, and nobody hears of the result */
+                return; /* the worker finishes the job, and the result is discarded */
         job_withdraw(j);
         job_free(j);
 }
 
-/* A handler may end any job, so the search starts again after each call. */
+/* A handler may free any job, so the scan restarts after each call. */
 static void tell_silence(JobList *list) {
         Job *j;
 
@@ -455,7 +454,7 @@ static void become_silent(Queue *q, uint64_t now) {
 
 static void on_pinged(Task *t, const WorkerEvent *result, const WorkerRecord *records, void *userdata) {}
 
-/* Finds out whether the backend hangs, or only the domain of a job. */
+/* Tests whether the backend hangs, or only the domain of one job. */
 static void ping(Queue *q, uint64_t now) {
         static const TaskHandler handler = { .done = on_pinged };
         const TaskRequest request = { .kind = WORKER_JOB_PING,
@@ -466,7 +465,7 @@ static void ping(Queue *q, uint64_t now) {
                 q->ping = (Job *) t;
 }
 
-/* Makes room for connections as long as a worker has had its job since before this time. */
+/* Requests a connection slot while any worker has had its job since before_usec. */
 static void make_room(Queue *q, uint64_t before_usec) {
         const Job *j = TAILQ_FIRST(&q->active); /* the oldest */
 
@@ -476,8 +475,7 @@ static void make_room(Queue *q, uint64_t before_usec) {
                 q->kind->make_room(&q->backend, &q->room);
 }
 
-/* When nothing was heard for half of the connect time-out, there is a ping. When nothing was
- * heard for the other half either, the backend is silent. */
+/* Pings the backend after half the connect timeout without activity, and marks it unresponsive after all of it. */
 static int on_silence(sd_event_source *source, uint64_t usec, void *userdata) {
         Queue *q = userdata;
         uint64_t now = event_now(q->backend.event), half = q->connect_timeout_usec / 2;
@@ -485,7 +483,7 @@ static int on_silence(sd_event_source *source, uint64_t usec, void *userdata) {
 
         make_room(q, now - half);
         if (TAILQ_EMPTY(&q->active)) {
-                q->backend.unresponsive = false; /* unknown: the next job will tell */
+                q->backend.unresponsive = false; /* unknown until the next job */
                 return 0;
         }
         event_arm(q->silence, (quiet < half ? q->heard_usec : now) + half);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Workers outside of the executor's sandbox: systemd starts one for each connection to a socket. They may have a
- * network, and a password. */
+/* Workers outside the executor's sandbox, which systemd starts for each connection to a socket. They may have network
+ * access and credentials. */
 
 #include "worker-protocol.h"
 
@@ -12,5 +12,5 @@ enum {
                       1U << WORKER_JOB_ACT,
 };
 
-/* For QueueKind. Does not wait: when systemd does not accept, the backend is silent. */
+/* QueueKind.spawn. Does not block: if systemd does not accept the connection, the backend becomes unresponsive. */
 int service_spawn(const char *path, const char *address, int *ret_fd, pid_t *ret_pid);

@@ -12,19 +12,18 @@ enum { READ_CHUNK = 256 * 1024 };
 
 struct Worker {
         sd_event_source *io;
-        sd_event_source *child; /* NULL: the process is not ours */
+        sd_event_source *child; /* NULL if the process is not our child */
         const WorkerOwner *owner; /* NULL once abandoned */
         void *userdata;
         IpcHeader header;
-        WorkerEvent event; /* is read together with the header */
+        WorkerEvent event; /* read together with the header */
         WorkerRecord *records; /* of `event`, or NULL */
-        uint8_t *next; /* where the next byte that arrives belongs */
+        uint8_t *next; /* destination of the next received byte */
         size_t missing; /* bytes of the event, or of its records */
         int fd;
 };
 
-/* A Worker with a process lives as long as the event source that waits for the process. The event loop owns that
- * source after worker_abandon(). */
+/* A Worker with a process lives as long as its child event source, which the event loop owns after worker_abandon(). */
 static void worker_destroy(void *userdata) {
         Worker *w = userdata;
 
@@ -79,7 +78,7 @@ static void expect_event(Worker *w) {
 
 static void deliver(Worker *w) {
         _cleanup_free_ WorkerRecord *records = TAKE(w->records, NULL);
-        WorkerEvent event = w->event, *e = &event; /* the owner may abandon *w, and read on */
+        WorkerEvent event = w->event, *e = &event; /* a copy, because the owner may abandon *w */
 
         expect_event(w);
         terminate(e->name, sizeof(e->name));
@@ -107,7 +106,7 @@ static int on_io(sd_event_source *s, int fd, uint32_t revents, void *userdata) {
         }
         w->next += n;
         w->missing -= (size_t) n;
-        /* As soon as the header is there: the event of another version may be shorter. */
+        /* Check the header as soon as it is complete: another version's event may be shorter. */
         if (!w->records && w->missing <= sizeof(w->event) &&
                 ipc_check(&w->header, IPC_WORKER_EVENT, sizeof(w->event)) < 0) {
                 worker_lost(w, "the worker uses a different protocol version");
@@ -156,8 +155,7 @@ int worker_new(sd_event *event, int fd, pid_t pid, const WorkerOwner *owner, voi
         return 0;
 }
 
-/* The buffer of the socket is empty, since a worker has one job at a time. So a short write means
- * that the worker is broken. */
+/* A worker has one job at a time, so the socket buffer is empty and a short write means that the worker is broken. */
 int worker_send(Worker *w, IpcType type, const void *message, size_t size) {
         return ipc_send(w->fd, IPC_FRAMED, type, message, size, MSG_DONTWAIT) < 0 ? -EIO : 0;
 }
@@ -172,8 +170,7 @@ void worker_abandon(Worker *w) {
         w->owner = NULL;
         sd_event_source_set_enabled(w->io, SD_EVENT_OFF);
         w->fd = safe_close(w->fd);
-        /* The process has not been reaped, or *w would be gone. So the pid still means this
-         * process. */
+        /* The process has not been reaped, or *w would be freed, so the PID cannot have been reused. */
         if (sd_event_source_get_child_pid(w->child, &pid) >= 0)
                 (void) kill(pid, SIGKILL);
         (void) sd_event_source_set_floating(w->child, true);

@@ -24,7 +24,7 @@ static void on_done(const char *why, void *userdata) {
         (void) snprintf(o->why, sizeof(o->why), "%s", why ? why : "");
 }
 
-/* Another host asks, and hangs before it says that all have looked. */
+/* A peer requests the proof, and hangs before it grants the second check. */
 Test(absence, who_waits_in_vain_for_the_word_to_go_on_gives_up) {
         FakeDomain domains[] = { { "web1", VM, POWER_NOT_HERE }, {} };
         sd_event *event = loop_new();

@@ -34,7 +34,7 @@ static Backend *start_patient(const char *uri, unsigned workers, uint64_t connec
         return h;
 }
 
-/* Only the one that never answers is given up soon. */
+/* Only the backend that never answers gets a short timeout. */
 static Backend *start(const char *uri, unsigned workers) {
         bool answers = strcmp(uri, "fake:silent") != 0;
 
@@ -210,7 +210,7 @@ static void on_queried(const QueryResult *result, void *userdata) {
         strncpy(f->last_error, result->last_error, sizeof(f->last_error) - 1);
 }
 
-/* remembered: where the target was last seen, or NULL. */
+/* remembered: the target's cached location, or NULL. */
 static Found start_query(
         Backend **list, size_t n, WorkerJobKind kind, const char *target, const Place *remembered) {
         Backends all = { .n = n };

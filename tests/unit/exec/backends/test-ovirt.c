@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Workers that are not ours: they are at the other end of a connection, and end with it. test-hypervisor.c has what all
- * workers have in common. */
+/* Tests socket-activated workers, which are not our children and exit when their connection closes. test-hypervisor.c
+ * covers what all workers have in common. */
 
 #include <fcntl.h>
 #include <string.h>
@@ -14,7 +14,7 @@
 #define VM1     "00000000-0000-4000-8000-000000000001"
 #define DOOMED  "00000000-0000-4000-8000-000000000006" /* its first worker dies before the grant */
 #define MORTAL  "00000000-0000-4000-8000-000000000007" /* its first worker dies after the grant */
-#define WAITING "00000000-0000-4000-8000-000000000008" /* does not even ask before "go" */
+#define WAITING "00000000-0000-4000-8000-000000000008" /* does not request the grant before "go" exists */
 
 typedef struct Fixture {
         char directory[32], path[64], uri[64], acts[64];
@@ -47,7 +47,7 @@ static void end(Fixture *f) {
         cr_assert_eq(system(command), 0);
 }
 
-/* Whatever is left of the workers, or "". */
+/* The PIDs of the remaining workers, or "". */
 static const char *children(void) {
         static char pids[256];
         char path[64];

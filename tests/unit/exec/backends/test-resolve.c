@@ -9,11 +9,10 @@
 #define A "00000000-0000-4000-8000-00000000000a"
 #define B "00000000-0000-4000-8000-00000000000b"
 
-/* One character per hypervisor: '.' pending, 's' silent, 'x' unreachable, 'n' not found, '?' ambiguous, 'R' domain A runs,
- * 'o' domain A is off, 'u' domain A in an unknown state, 'B' domain B runs, 'b' domain B is off, 'M' domain A runs here,
- * where it was the last time, 'X' another host that is unreachable, 'h' domain A does not run here, but may run on a host that nobody asked. On another host of the cluster: 'O' domain A is off, 'Z' domain A
- * may run elsewhere, 'H' domain B may run elsewhere, 'K' domain B runs,
- * 'L' domain A has left, 'D' domain A is off, but was on another host before */
+/* One character for each backend: '.' pending, 's' unresponsive, 'x' unreachable, 'n' not found, '?' ambiguous, 'R' A
+ * runs, 'o' A is off, 'u' A is in an unknown state, 'B' B runs, 'b' B is off, 'M' A runs at its cached location, 'h' A
+ * may run on a host that was not queried. On a peer: 'X' unreachable, 'O' A is off, 'Z' A may run elsewhere, 'H' B may
+ * run elsewhere, 'K' B runs, 'L' A has migrated away, 'D' A is off, but ran on another host before. */
 static Lookup answer_of(char c) {
         Lookup a = {};
 
@@ -70,7 +69,7 @@ static const struct {
         { ".M", RESOLVE_FOUND, 1, false },
         { "n.", RESOLVE_WAIT, 0, false },
         { "nn", RESOLVE_NOT_FOUND, 0, true },
-        /* somebody does not answer: what runs here runs here, but off here is not off */
+        /* a backend does not answer: "running" still holds, but "off" does not */
         { "xR", RESOLVE_FOUND, 1, false },
         { "sR", RESOLVE_FOUND, 1, false },
         { "xo", RESOLVE_UNREACHABLE, 0, false },
@@ -79,7 +78,7 @@ static const struct {
         { "nx", RESOLVE_UNREACHABLE, 0, false },
         { "sn", RESOLVE_UNREACHABLE, 0, false },
         { "xu", RESOLVE_FOUND, 1, false },
-        /* one domain in several places */
+        /* one domain on several backends */
         { "oR", RESOLVE_FOUND, 1, true },
         { "Ro", RESOLVE_FOUND, 0, true },
         { "oo", RESOLVE_FOUND, 0, true },
@@ -87,7 +86,7 @@ static const struct {
         { "RR", RESOLVE_TWICE, 0, true },
         { "Ru", RESOLVE_TWICE, 0, true },
         { "uu", RESOLVE_TWICE, 0, true },
-        /* off here is not off if it may run on a host that nobody asked */
+        /* not off if it may run on a host that was not queried */
         { "h", RESOLVE_FOUND, 0, true },
         { "ho", RESOLVE_FOUND, 0, true },
         { "oh", RESOLVE_FOUND, 1, true },
@@ -95,7 +94,7 @@ static const struct {
         { "Rh", RESOLVE_FOUND, 0, true },
         { "uh", RESOLVE_FOUND, 0, true },
         { "xh", RESOLVE_UNREACHABLE, 0, false },
-        /* another host does not answer: only what it can run may be there */
+        /* a peer does not answer: this matters only if it could run the domain */
         { "X", RESOLVE_UNREACHABLE, 0, false },
         { "Xn", RESOLVE_UNREACHABLE, 0, false },
         { "XR", RESOLVE_FOUND, 1, false },
@@ -103,7 +102,7 @@ static const struct {
         { "Xox", RESOLVE_UNREACHABLE, 0, false },
         { "Xh", RESOLVE_UNREACHABLE, 0, false },
         { "Xho", RESOLVE_UNREACHABLE, 0, false },
-        /* another host says that only it can run the domain, or that any host can */
+        /* a peer reports that only it can run the domain, or that any host can */
         { "hO", RESOLVE_FOUND, 1, true },
         { "oZ", RESOLVE_FOUND, 0, true },
         { "ZO", RESOLVE_FOUND, 1, true },
@@ -111,18 +110,18 @@ static const struct {
         { "hOX", RESOLVE_FOUND, 1, false },
         { "OLX", RESOLVE_UNREACHABLE, 0, false },
         { "LOX", RESOLVE_UNREACHABLE, 0, false },
-        /* it has moved with its disks: any host that had them can run it */
+        /* migrated with its disks: any host that had them can run it */
         { "D", RESOLVE_FOUND, 0, true },
         { "DX", RESOLVE_UNREACHABLE, 0, false },
         { "ODX", RESOLVE_UNREACHABLE, 0, false },
         { "DL", RESOLVE_FOUND, 1, true },
         { "LD", RESOLVE_FOUND, 0, true },
         { "DR", RESOLVE_FOUND, 1, true },
-        /* two domains fit */
+        /* two domains match */
         { "RB", RESOLVE_AMBIGUOUS, 0, true },
         { "ob", RESOLVE_AMBIGUOUS, 0, true },
         { "Rb", RESOLVE_AMBIGUOUS, 0, true },
-        /* the other one is on another host of the cluster: one that runs is meant */
+        /* the second domain is on a peer: the running one is the target */
         { "RH", RESOLVE_FOUND, 0, true },
         { "hK", RESOLVE_FOUND, 1, true },
         { "hH", RESOLVE_FOUND, 0, true },
@@ -147,7 +146,7 @@ Test(resolve, every_combination_of_lookups_has_its_outcome) {
         }
 }
 
-/* Exhaustive over three hypervisors: off is only ever claimed when nobody could be running it. */
+/* Exhaustive over three backends: off is reported only if none of them could be running the domain. */
 Test(resolve, a_domain_is_never_off_while_one_does_not_answer) {
         static const char messages[] = ".sxn?RouBbMh";
 

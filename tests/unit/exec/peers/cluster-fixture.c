@@ -41,7 +41,7 @@ static void deliver(ClusterFixture *t, Packet *p, size_t n) {
                         send(t->members[to - 1].relay, p, n, MSG_NOSIGNAL) == (ssize_t) n || errno == EPIPE);
 }
 
-/* Delivers what was kept, and keeps messages of the next kind. */
+/* Delivers the held messages, and holds those of the next kind. */
 void go_on(ClusterFixture *t, MessageType next) {
         size_t n = TAKE(t->n_kept, 0);
 
@@ -112,7 +112,7 @@ static Cluster *cluster_new(uint8_t machine, const char *key) {
         return c;
 }
 
-/* id: of the machine. */
+/* id: the machine ID. */
 void move_in(ClusterFixture *t, uint32_t node, uint8_t id, const char *key, PolicyDefault policy) {
         static const char *const names[] = { "web1", "web2", "web3" }, *const uuids[] = { VM("1"), VM("2"),
                 VM("3") };
@@ -275,7 +275,7 @@ static bool on_done(const RequestResult *result, void *userdata) {
         return true;
 }
 
-/* from: the member that is asked, by the guest that runs there. */
+/* from: the member whose guest sends the request. */
 void request_at(
         ClusterFixture *t, size_t from, Action action, const char *target, uint64_t usec, Outcome *o) {
         static uint8_t last;

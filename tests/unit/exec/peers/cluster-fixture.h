@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Three hosts in one process, each with a domain, a postman who can keep messages back, and somebody who knows which hosts are off. */
+/* Three hosts in one process, each with a domain, plus a fake relay that can hold messages and a fake fenced-outage. */
 
 #include "fake-backend.h"
 
@@ -11,7 +11,7 @@
 
 #define VM(last) "00000000-0000-4000-8000-00000000000" last
 
-enum { HOSTS = 3, KIND_OFFSET = 8 /* in a message */ };
+enum { HOSTS = 3, KIND_OFFSET = 8 /* of the type in a message */ };
 
 typedef struct ClusterFixture ClusterFixture;
 
@@ -21,14 +21,14 @@ typedef struct Member {
         Dispatcher dispatcher;
 
         Hosts *hosts;
-        FakeDomain domains[4]; /* the last one is the end */
-        char record[2048]; /* the last one */
+        FakeDomain domains[4]; /* with a terminating entry */
+        char record[2048]; /* the last audit record */
         unsigned n_records;
 
         char path[64], directory[64];
         HostsPaths paths;
-        int listening, relay; /* the postman's end; -1: not connected */
-        bool deaf; /* what is for it gets lost */
+        int listening, relay; /* the relay's end; -1: not connected */
+        bool deaf; /* messages to it are dropped */
         sd_event_source *accepting, *reading;
 } Member;
 
@@ -41,14 +41,14 @@ struct ClusterFixture {
         sd_event *event;
         char directory[32];
         Member members[HOSTS];
-        int host_state; /* somebody listens, who knows which hosts are off */
+        int host_state; /* listening socket of the fake fenced-outage */
         char host_state_path[64];
         OutageKind host_states[HOSTS + 1]; /* by node */
         int askers[16];
         size_t n_askers, n_asked; /* urgent queries */
-        OutageQuery goodbye; /* the last one that was told there */
+        OutageQuery goodbye; /* the last one reported to fenced-outage */
         size_t n_goodbyes;
-        MessageType kept_kind; /* the postman keeps messages of this kind */
+        MessageType kept_kind; /* the relay holds messages of this kind */
         Packet kept[2];
         size_t kept_sizes[2], n_kept;
 };
@@ -60,7 +60,7 @@ typedef struct Outcome {
         RequestContext *context;
 } Outcome;
 
-extern const char secret[]; /* of the cluster */
+extern const char secret[]; /* the cluster key */
 
 void go_on(ClusterFixture *t, MessageType next);
 void let_go(ClusterFixture *t);
@@ -80,7 +80,7 @@ void leave(ClusterFixture *t);
 void request_at(
         ClusterFixture *t, size_t from, Action action, const char *target, uint64_t usec, Outcome *o);
 void request(ClusterFixture *t, Action action, const char *target, uint64_t usec, Outcome *o);
-/* Returns when the postman has kept a message of this kind. */
+/* Returns once the relay holds a message of this kind. */
 void request_and_keep(ClusterFixture *t, MessageType kind, Action action, const char *target, Outcome *o);
 Reply ask(ClusterFixture *t, Action action, const char *target);
 void expect_record(const Member *m, const char *field);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* What is said of a guest, depending on where it is and on who has answered. The guest is web2, and the first host is asked. */
+/* Tests the reply for each location of a domain and each state of the hosts. The target is web2, and the first host
+ * gets the request. */
 
 #include "cluster-fixture.h"
 
@@ -12,7 +13,7 @@ typedef enum SecondHost { UP, LOST, FENCED } SecondHost;
 
 typedef struct Situation {
         const char *name;
-        FakeDomain here, there, third; /* on each of the hosts; all zero: not known there */
+        FakeDomain here, there, third; /* on each host; all zero: not defined there */
         SecondHost second_host;
         Reply replies[ELEMENTSOF(actions)];
         bool was_transient;
@@ -31,9 +32,9 @@ typedef struct Situation {
 #define MOVED                                    \
         {                                        \
                 "web2", VM("2"), POWER_OFF, true \
-        } /* the same, but it was on another host, which may have its disks */
+        } /* the same, but it migrated from a host that may still have its disks */
 #define OTHER \
-        { "web2", VM("7"), POWER_NOT_HERE } /* another domain of that name */
+        { "web2", VM("7"), POWER_NOT_HERE } /* a different domain of the same name */
 
 static const Situation situations[] = {
         /*                                                                        off  reboot on   status */
@@ -62,7 +63,7 @@ static const Situation situations[] = {
                 { NO, NO, NO, NO } },
 };
 
-/* h1 has seen the guest before, on the second host. */
+/* The first host has seen the guest on the second one before. */
 static void set_up(ClusterFixture *t, const Situation *s) {
         Member *m = t->members;
 

@@ -6,14 +6,14 @@
 
 #define SEC USEC_PER_SEC
 
-/* Their clock is 100 s ahead. */
+/* The peer's clock is 100 s ahead. */
 Test(clocks, fast_messages_tell_more) {
         Clocks c = {};
 
         clocks_compare(&c, 1000, 100 * SEC + 1500, 100 * SEC + 1600, 2100); /* 500 us each way */
         cr_expect_eq(clocks_earliest(&c, 5000), 100 * SEC + 4500);
         cr_expect_eq(clocks_latest(&c, 5000), 100 * SEC + 5500);
-        clocks_compare(&c, 3000, 100 * SEC + 3100, 100 * SEC + 3200, 3900); /* there 100, back 700 */
+        clocks_compare(&c, 3000, 100 * SEC + 3100, 100 * SEC + 3200, 3900); /* 100 us out, 700 us back */
         cr_expect_eq(clocks_earliest(&c, 5000), 100 * SEC + 4500);
         cr_expect_eq(clocks_latest(&c, 5000), 100 * SEC + 5100);
         clocks_compare(&c, 70 * SEC, 170 * SEC + 900, 170 * SEC + 900, 70 * SEC + 1800);

@@ -70,7 +70,7 @@ Test(inbound, nothing_is_off_before_every_host_has_said_so) {
         leave(&t);
 }
 
-/* It was never seen running: each host was asked before it came there. */
+/* No lookup sees it running: each host is queried before the guest migrates there. */
 Test(inbound, a_guest_that_moves_while_all_are_asked_is_not_off) {
         Outcome o;
         ClusterFixture t;
@@ -79,8 +79,8 @@ Test(inbound, a_guest_that_moves_while_all_are_asked_is_not_off) {
         FakeDomain *there = &t.members[1].domains[1];
         t.kept_kind = MESSAGE_READY;
         request(&t, ACTION_OFF, "spare", LOOP_LIMIT_USEC, &o);
-        loop_until(t.event, t.n_kept == 2); /* they have looked */
-        there->n_begun++; /* it comes, and leaves */
+        loop_until(t.event, t.n_kept == 2); /* the first checks are done */
+        there->n_begun++; /* it migrates in and out */
         t.kept_kind = MESSAGE_GRANT;
         go_on(&t, MESSAGE_RESULT);
         loop_until(t.event, t.n_kept > 0);
@@ -140,7 +140,7 @@ Test(inbound, whether_a_guest_runs_is_asked_first_where_it_was) {
         leave(&t);
 }
 
-/* Tells what migrations look like: the same domain here and there. */
+/* During a migration, the same domain runs on two hosts. */
 Test(inbound, a_guest_that_migrates_is_followed) {
         Outcome o;
         ClusterFixture t;
@@ -152,7 +152,7 @@ Test(inbound, a_guest_that_migrates_is_followed) {
         request_and_keep(&t, MESSAGE_RESULT, ACTION_OFF, "web1", &o);
         let_go(&t);
         cr_expect_not(o.done);
-        from->power = POWER_NOT_HERE; /* it has arrived */
+        from->power = POWER_NOT_HERE; /* the migration completes */
         loop_until(t.event, o.done);
         cr_expect_eq(o.reply, REPLY_SUCCESS);
         cr_expect_eq(to->power, POWER_OFF);
@@ -178,7 +178,7 @@ Test(inbound, a_guest_that_leaves_when_it_is_killed_is_killed_where_it_arrives) 
         leave(&t);
 }
 
-/* libvirt has woken up the copy that a migration left behind. */
+/* libvirt has resumed the instance that a migration left behind. */
 Test(inbound, of_two_copies_both_die) {
         Outcome o;
         ClusterFixture t;
@@ -196,7 +196,7 @@ Test(inbound, of_two_copies_both_die) {
         leave(&t);
 }
 
-/* Its disks are there, and it was restored from a file. That looks like a migration. And it had another UUID once. */
+/* The domain has local disks and was restored from a file, which looks like a migration. It once had another UUID. */
 Test(inbound, a_death_that_was_seen_is_enough_when_another_host_is_silent) {
         ClusterFixture t;
 
@@ -211,7 +211,7 @@ Test(inbound, a_death_that_was_seen_is_enough_when_another_host_is_silent) {
         leave(&t);
 }
 
-/* An administrator has started it on both hosts. It may as well migrate, so this takes a while. */
+/* An administrator has started it on both hosts. That looks like a migration at first, so this takes a while. */
 static void start_twice(Action action) {
         ClusterFixture t;
 
@@ -265,7 +265,7 @@ Test(inbound, of_two_guests_that_fence_each_other_one_lives) {
         leave(&t);
 }
 
-/* Each host has told the other one to begin, and neither knows of the other's order yet. */
+/* Both hosts have granted their request, and neither has received the other's yet. */
 Test(inbound, one_lives_also_when_both_orders_cross) {
         Outcome a, b;
         ClusterFixture t;
@@ -314,7 +314,7 @@ Test(inbound, a_question_waits_for_a_host_that_restarts) {
         leave(&t);
 }
 
-/* Agents ask again as soon as the executor is back. It has not heard of anybody yet. */
+/* Agents retry as soon as the executor is back, before it has heard from any peer. */
 Test(inbound, an_executor_that_has_just_started_waits_for_the_others) {
         Outcome o;
         ClusterFixture t;
@@ -325,7 +325,7 @@ Test(inbound, an_executor_that_has_just_started_waits_for_the_others) {
         cr_assert_geq(sd_event_source_set_enabled(t.members[0].accepting, SD_EVENT_OFF), 0);
         size_t n = t.n_asked;
         request(&t, ACTION_OFF, "web2", LOOP_LIMIT_USEC, &o);
-        loop_until(t.event, t.n_asked > n); /* nobody knows whether they are off */
+        loop_until(t.event, t.n_asked > n); /* the peers' states are unknown */
         for (unsigned i = 0; i < 20; i++)
                 cr_assert_geq(sd_event_run(t.event, 0), 0);
         cr_expect_not(o.done);
@@ -335,7 +335,7 @@ Test(inbound, an_executor_that_has_just_started_waits_for_the_others) {
         leave(&t);
 }
 
-/* Their clocks are the same here, so the other host must get nearly the time at which the guest asked. */
+/* The hosts share a clock here, so the peer must get nearly the time of the guest's request. */
 Test(inbound, the_other_host_knows_when_the_guest_asked) {
         Outcome o;
         ClusterFixture t;
@@ -344,7 +344,7 @@ Test(inbound, the_other_host_knows_when_the_guest_asked) {
         request_and_keep(&t, MESSAGE_REQUEST, ACTION_OFF, "web2", &o);
         uint64_t begin = now_monotonic();
         t.members[1].deaf = true; /* after a ping, it would drop the older request as a replay */
-        loop_until(t.event, now_monotonic() > begin + USEC_PER_SEC); /* the order takes its time */
+        loop_until(t.event, now_monotonic() > begin + USEC_PER_SEC); /* the request is delayed */
         t.members[1].deaf = false;
         let_go(&t);
         loop_until(t.event, o.done);
@@ -356,7 +356,7 @@ Test(inbound, the_other_host_knows_when_the_guest_asked) {
         leave(&t);
 }
 
-/* The other host was told to begin, but something else is done to the guest there. */
+/* The request is granted, but another operation holds the domain on the peer. */
 static void request_in_vain(ClusterFixture *t, Outcome *o) {
         static Task other;
 
@@ -423,7 +423,7 @@ Test(inbound, an_order_that_was_under_way_for_too_long_is_worthless) {
 
         found(&t);
         t.kept_kind = MESSAGE_REQUEST;
-        /* A busy machine may need more time to send the order at all. */
+        /* A busy machine may need more time to send the request at all. */
         for (uint64_t usec = 300 * USEC_PER_MSEC; t.n_kept == 0; usec *= 2) {
                 cr_assert_lt(usec, LOOP_LIMIT_USEC);
                 request(&t, ACTION_OFF, "web2", usec, &o);

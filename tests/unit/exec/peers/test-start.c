@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A guest that any host can run is started on one of them, and never on two. */
+/* Tests that a guest which any host can run is started on one host, and never on two. */
 
 #include "cluster-fixture.h"
 
-/* Each host has it, and it runs on none. */
+/* Every host defines the domain, and none runs it. */
 static void share(ClusterFixture *t) {
         found(t);
         t->members[2].domains[2] = (FakeDomain){ "spare", VM("9"), POWER_NOT_HERE };
@@ -70,7 +70,7 @@ Test(start, two_hosts_that_are_asked_at_once_start_it_once) {
         leave(&t);
 }
 
-/* Somebody else starts it after the first host has looked. */
+/* The domain is started by other means after the first check. */
 Test(start, nobody_starts_what_begins_to_run_meanwhile) {
         Outcome o;
         ClusterFixture t;
@@ -91,7 +91,7 @@ Test(start, nobody_starts_what_begins_to_run_meanwhile) {
         leave(&t);
 }
 
-/* It may start the guest by itself when it boots. */
+/* That host may autostart the guest when it boots. */
 Test(start, a_host_that_is_off_must_be_back_first) {
         ClusterFixture t;
 

@@ -16,18 +16,21 @@ static const Lookup lookups[] = {
         ['x'] = { .kind = LOOKUP_UNREACHABLE },
         ['?'] = { .kind = LOOKUP_AMBIGUOUS },
         ['A'] = { .kind = LOOKUP_FOUND, .name = "web1", .uuid = UUID_A }, /* a member, by its UUID */
-        ['B'] = { .kind = LOOKUP_FOUND, .name = "web1", .uuid = UUID_B, .labels = "blue" }, /* none */
+        ['B'] = { .kind = LOOKUP_FOUND,
+                .name = "web1",
+                .uuid = UUID_B,
+                .labels = "blue" }, /* not a member */
         ['C'] = { .kind = LOOKUP_FOUND, .name = "moved", .uuid = UUID_B },
         ['N'] = { .kind = LOOKUP_FOUND, .name = "named", .uuid = UUID_B },
         ['L'] = { .kind = LOOKUP_FOUND, .name = "web1", .uuid = UUID_B, .labels = "red" },
 };
 
-/* The requester may act on A, on what is called "named", and on what is labelled "red". */
+/* The requester may act on A, on the domain "named", and on domains labelled "red". */
 static const struct {
         const char *text;
         char remembered; /* 0 for nothing */
         ResolveOutcome outcome;
-        const char *lookups; /* the first one is that which was found */
+        const char *lookups; /* the first is the one found */
         Verdict verdict;
 } table[] = {
         { "web1", 0, RESOLVE_FOUND, "A", VERDICT_ALLOW },
@@ -35,17 +38,17 @@ static const struct {
         { "web1", 0, RESOLVE_FOUND, "B", VERDICT_DENY },
         { "web1", 0, RESOLVE_FOUND, "L", VERDICT_ALLOW },
         { UUID_B, 0, RESOLVE_FOUND, "N", VERDICT_ALLOW },
-        /* what was found is what counts, not what was asked for or found once */
+        /* the domain that was found counts, not the text or the cached domain */
         { "named", 0, RESOLVE_FOUND, "C", VERDICT_DENY },
         { "web1", 'A', RESOLVE_FOUND, "B", VERDICT_DENY },
         { "web1", 'B', RESOLVE_FOUND, "A", VERDICT_ALLOW },
         { "web1", 0, RESOLVE_FOUND, "BA", VERDICT_DENY },
-        /* found nowhere: who might not touch it learns no more than of one that exists */
+        /* not found: an unauthorized requester gets the same verdict as for an existing domain */
         { "named", 0, RESOLVE_NOT_FOUND, "nn", VERDICT_ALLOW },
         { UUID_A, 0, RESOLVE_NOT_FOUND, "n", VERDICT_ALLOW },
         { "web1", 0, RESOLVE_NOT_FOUND, "n", VERDICT_DENY },
         { UUID_B, 0, RESOLVE_NOT_FOUND, "n", VERDICT_DENY },
-        /* somebody does not answer */
+        /* a backend does not answer */
         { "named", 0, RESOLVE_UNREACHABLE, "xn", VERDICT_ALLOW },
         { "web1", 0, RESOLVE_UNREACHABLE, "xn", VERDICT_DENY },
         { "web1", 'A', RESOLVE_UNREACHABLE, "xn", VERDICT_ALLOW },
@@ -55,7 +58,7 @@ static const struct {
         { UUID_B, 'N', RESOLVE_UNREACHABLE, "x", VERDICT_ALLOW },
         { "web1", 0, RESOLVE_UNREACHABLE, "xA", VERDICT_ALLOW }, /* off here, and perhaps running there */
         { "web1", 0, RESOLVE_UNREACHABLE, "xB", VERDICT_DENY },
-        /* several */
+        /* several domains match */
         { "web1", 0, RESOLVE_AMBIGUOUS, "BA", VERDICT_ALLOW },
         { "web1", 0, RESOLVE_AMBIGUOUS, "BC", VERDICT_DENY },
         { "named", 0, RESOLVE_AMBIGUOUS, "??", VERDICT_ALLOW },

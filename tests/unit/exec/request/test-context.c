@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* An order needs neither a guest nor a bus, and no particular backend: another host or an operator can make one. */
+/* Tests that a request needs no guest, bus or particular backend, so that a peer or an operator can also make one. */
 
 #include <stdio.h>
 #include <string.h>
@@ -16,7 +16,7 @@ typedef struct Scene {
         sd_event *event;
         Dispatcher dispatcher;
         FakeDomain here[3], there[2];
-        char record[2048]; /* the last one, a line for each field */
+        char record[2048]; /* the last audit record, one field on each line */
         unsigned n_records;
 } Scene;
 

@@ -13,9 +13,9 @@
 #define VM1     "00000000-0000-4000-8000-000000000001"
 #define VM2     "00000000-0000-4000-8000-000000000002"
 #define VM3     "00000000-0000-4000-8000-000000000003"
-#define MORTAL  "00000000-0000-4000-8000-000000000007" /* its first worker dies when it has begun */
-#define WAITING "00000000-0000-4000-8000-000000000008" /* does not even ask before "go" */
-#define SLOW    "00000000-0000-4000-8000-000000000009" /* has begun, but is not done before "go" */
+#define MORTAL  "00000000-0000-4000-8000-000000000007" /* its first worker dies after the grant */
+#define WAITING "00000000-0000-4000-8000-000000000008" /* does not request the grant before "go" exists */
+#define SLOW    "00000000-0000-4000-8000-000000000009" /* starts, but does not finish before "go" exists */
 
 typedef struct Fixture {
         char directory[32];
@@ -104,7 +104,7 @@ static void on_done(const WorkerEvent *result, void *userdata) {
         a->waiter = NULL;
 }
 
-/* from: the domain that asks, or "". */
+/* from: the requester's UUID, or "". */
 static void request(Fixture *f, uint8_t idempotency_key, const char *from, Action action, const char *uuid,
         uint64_t usec, Asker *a) {
         FenceRequest o = { .idempotency_key = { idempotency_key },
@@ -257,7 +257,7 @@ Test(operation, of_two_domains_that_fence_each_other_one_lives) {
         Asker a, b;
 
         fixture_start(&f);
-        request(&f, 1, VM1, ACTION_OFF, SLOW, LOOP_LIMIT_USEC, &a); /* vm1 shoots first */
+        request(&f, 1, VM1, ACTION_OFF, SLOW, LOOP_LIMIT_USEC, &a); /* vm1 fences first */
         loop_until(f.event, waiter_started(a.waiter));
         request(&f, 2, SLOW, ACTION_OFF, VM1, LOOP_LIMIT_USEC, &b);
         request(&f, 3, VM2, ACTION_OFF, VM3, LOOP_LIMIT_USEC, &(Asker){});
@@ -285,7 +285,7 @@ Test(operation, a_domain_that_one_wants_rebooted_and_another_off_stays_off) {
         request(&f, 3, "", ACTION_REBOOT, SLOW, LOOP_LIMIT_USEC, &reboot);
         loop_until(f.event, reboot.n);
         cr_expect_eq(reboot.result.result, WORKER_REBOOTED);
-        f.wanted_off = SLOW; /* by somebody for whom it is still looked for */
+        f.wanted_off = SLOW; /* by a request that is still in its lookup */
         request(&f, 4, "", ACTION_REBOOT, SLOW, LOOP_LIMIT_USEC, &reboot);
         loop_until(f.event, reboot.n);
         cr_expect_eq(reboot.result.result, WORKER_OFF_PROVEN);
