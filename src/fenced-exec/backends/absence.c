@@ -165,7 +165,7 @@ static void on_done(Task *t, const WorkerEvent *event, const WorkerRecord *recor
 }
 
 static int on_late(sd_event_source *s, uint64_t usec, void *userdata) {
-        finish(userdata, "too many guests are looked for at once");
+        finish(userdata, "too many concurrent domain lookups");
         return 0;
 }
 

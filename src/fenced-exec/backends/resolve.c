@@ -149,8 +149,8 @@ const char *resolve_outcome_reason(ResolveOutcome o) {
                 [RESOLVE_WAIT] = "no hypervisor answered in time",
                 [RESOLVE_UNREACHABLE] = "a hypervisor does not answer, so the domain may be there",
                 [RESOLVE_NOT_FOUND] = "no such domain",
-                [RESOLVE_AMBIGUOUS] = "several domains fit this target",
-                [RESOLVE_TWICE] = "it runs in two places, or migrates",
+                [RESOLVE_AMBIGUOUS] = "several domains match this target",
+                [RESOLVE_TWICE] = "the domain is migrating, or running on two hosts",
                 [RESOLVE_FOUND] = "found",
         };
 

@@ -23,7 +23,7 @@ static int identify(Cluster *c, ConfError *ret_error) {
         if (r < 0) {
                 errno = -r;
                 return conf_refuse(
-                        ret_error, "/etc/machine-id", 0, "hosts that ask each other need this file: %m");
+                        ret_error, "/etc/machine-id", 0, "a backend with several hosts needs this file: %m");
         }
         memcpy(c->me.bytes, id.bytes, sizeof(c->me.bytes));
         /* The sandbox hides the kernel's boot_id file. */
@@ -64,20 +64,21 @@ static int take_names(char *const *names, Nodes *ret, ConfError *ret_error) {
 
                 if (ret->n == NODES_MAX || strlen(names[i]) >= sizeof(n->name))
                         return conf_refuse(ret_error, cluster_amqp.nodes, 0,
-                                "takes up to %d names of up to %zu letters", NODES_MAX, sizeof(n->name) - 1);
+                                "takes up to %d names of up to %zu characters", NODES_MAX,
+                                sizeof(n->name) - 1);
                 n->id = node_number(names[i]);
                 (void) snprintf(n->name, sizeof(n->name), "%s", names[i]);
                 for (size_t k = 0; k < ret->n; k++)
                         if (ret->list[k].id == n->id)
                                 return conf_refuse(ret_error, cluster_amqp.nodes, 0,
-                                        "%s and %s are the same host; give each host another name",
+                                        "%s and %s are the same host; give each host a unique name",
                                         ret->list[k].name, n->name);
                 ret->n++;
         }
         if (ret->n < 2)
                 return conf_refuse(ret_error, cluster_amqp.nodes, 0,
-                        "Backend=amqp needs the names of all hosts on which guests may run. Write to fence-virt.conf: "
-                        "[Amqp], and on the next line Hosts=, with the hostname of each");
+                        "Backend=amqp needs the names of all hosts on which guests may run. In fence-virt.conf, "
+                        "list their hostnames in Hosts= of the [Amqp] section");
         qsort(ret->list, ret->n, sizeof(*ret->list), compare);
         return 0;
 }

@@ -95,7 +95,7 @@ static void give_up(HostTask *t, const char *why) {
 
         (void) snprintf(e.message, sizeof(e.message), "%.100s%s%s%s",
                 t->is_order ? t->task.backend->address : "", t->is_order ? " " : "", why,
-                told ? " after it was told to begin; its own journal tells what became of this" : "");
+                told ? " after the request was granted; see its journal for the result" : "");
         finish(t, &e);
 }
 
@@ -309,7 +309,7 @@ static bool add_record(HostTask *t, PeerMessage *l) {
 static void take_records(HostTask *t, PeerMessage *l) {
         while (!message_is_read(l))
                 if (!add_record(t, l)) {
-                        give_up(t, "sent a list that cannot be read");
+                        give_up(t, "sent a malformed domain list");
                         return;
                 }
 }
@@ -318,7 +318,7 @@ static void take_result(HostTask *t, PeerMessage *l) {
         WorkerEvent e = { .kind = WORKER_EVENT_RESULT }, said;
 
         if (!message_get(l, &event_layout, &e) || e.n_records != t->n_records) {
-                give_up(t, "sent an answer that cannot be read");
+                give_up(t, "sent a malformed reply");
                 return;
         }
         if (t->query.kind == WORKER_JOB_LIST)
@@ -432,14 +432,14 @@ static void answer_down(Host *h, HostTask *t) {
         bool absence = t->query.kind == WORKER_JOB_ABSENCE;
 
         if (!h->owner->is_down(h->userdata))
-                give_up(t, "may run again");
+                give_up(t, "may be running again");
         else if (absence && !t->task.granted)
                 become_ready(t);
         else if (absence && !h->owner->record_off(t->query.target, h->userdata)) {
                 char why[WORKER_MESSAGE_SIZE];
 
                 (void) snprintf(why, sizeof(why),
-                        "its start gate does not hold this domain, which its groups lack. %.180s",
+                        "its start gate does not hold this domain, which is in no group there. %.180s",
                         h->backend.remedy);
                 give_up(t, why);
         } else

@@ -81,7 +81,7 @@ static int refuse_running(const Peer *p, FILE *f) {
         /* The broker notices a dead host when a message cannot be delivered. */
         host_write(p->host, MESSAGE_PING, &(HostCall){}, NULL, NULL);
         return say(f, EBUSY,
-                "Nothing was done: %s is %s, so it is running. If it has just lost power, try again in half a minute.",
+                "Command refused: %s is %s, so it is running. If it has just lost power, try again in half a minute.",
                 peer_state(p)->name, p->all->paths->outage ? "in the cluster" : "connected to the broker");
 }
 
@@ -162,7 +162,7 @@ static int change(Hosts *all, const HostCommand *c, FILE *f) {
         if (all->ring == 0 && event_now(all->dispatcher->event) < all->started_usec + STARTUP_USEC)
                 return say(f, EAGAIN, "The executor is still starting. Try again.");
         if (!p && nodes_find(&all->cluster->nodes, c->name) != 0)
-                return say(f, EINVAL, "Nothing was done: %s is this host, or a voting-only node.", c->name);
+                return say(f, EINVAL, "Command refused: %s is this host, or a voting-only node.", c->name);
         if (!p)
                 return say(f, ENOENT, "%s has no host \"%s\". To list the hosts, run: fence-virtctl host",
                         all->cluster->kind->nodes, c->name);
@@ -176,7 +176,8 @@ static int change(Hosts *all, const HostCommand *c, FILE *f) {
 
                 if (other != p && !b->off &&
                         (b->unresponsive || host_version(other->host) < PEER_VERSION_STATES))
-                        (void) fprintf(f, "\n%s was not told. If it is running, run the same command there.",
+                        (void) fprintf(f,
+                                "\n%s was not notified. If it is running, run the same command there.",
                                 b->address);
         }
         return error;

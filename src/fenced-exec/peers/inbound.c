@@ -173,7 +173,7 @@ static WorkerEvent event_of(const RequestResult *result) {
         (void) snprintf(e.message, sizeof(e.message), "%s",
                 result->reason                  ? result->reason
                 : result->reply == REPLY_DENIED ? "the groups of this host do not allow it"
-                                                : "it was refused; the journal there says why");
+                                                : "request refused; see the journal there");
         return e;
 }
 
@@ -198,8 +198,8 @@ static void on_recalled(InboundRequest *f) {
         if (f->context && request_has_started(f->context))
                 return;
         if (f->context)
-                refuse(f->host, &f->call, WORKER_CANCELLED, "it was withdrawn before it was begun");
-        withdraw(f, "the host that passed it on has withdrawn it");
+                refuse(f->host, &f->call, WORKER_CANCELLED, "request cancelled before it started");
+        withdraw(f, "the forwarding host cancelled the request");
 }
 
 static int on_late(sd_event_source *s, uint64_t usec, void *userdata) {
@@ -224,7 +224,7 @@ static void on_ready(void *userdata) {
         f->permit = sd_event_source_disable_unref(f->permit);
         if (sd_event_add_time_relative(f->all->dispatcher->event, &f->permit, CLOCK_MONOTONIC, PERMIT_USEC,
                     USEC_PER_MSEC, on_late, f) < 0)
-                log_warning("There is no memory for a timer.");
+                log_warning("Failed to add the grant timer of a forwarded request.");
 }
 
 /* A grant was written no earlier than we asked for it, and a known time after the request. */
@@ -257,7 +257,7 @@ static void begin(InboundRequests *all, Host *from, const MessageHeader *head, P
         InboundRequest *f = all->n < INBOUND_REQUESTS_MAX ? calloc(1, sizeof(*f)) : NULL;
 
         if (!f) {
-                refuse(from, &call, WORKER_UNREACHABLE, "it is busy with other requests");
+                refuse(from, &call, WORKER_UNREACHABLE, "too many pending requests");
                 return;
         }
         *f = (InboundRequest){ .all = all, .host = from, .call = call };
@@ -268,9 +268,9 @@ static void begin(InboundRequests *all, Host *from, const MessageHeader *head, P
         if (r >= 0)
                 return;
         refuse(from, &call, head->kind == MESSAGE_REQUEST ? WORKER_CANCELLED : WORKER_UNREACHABLE,
-                r == -ETIME     ? "the order came too late"
-                : r == -EBADMSG ? "the letter makes no sense"
-                                : "it is busy with other requests");
+                r == -ETIME     ? "the request expired in transit"
+                : r == -EBADMSG ? "malformed peer message"
+                                : "too many pending requests");
         inbound_free(f);
 }
 
@@ -299,7 +299,7 @@ void inbound_requests_drop(InboundRequests *all, const Host *h) {
                         if (f->host == h)
                                 break;
                 if (f)
-                        withdraw(f, "the host that passed it on cannot be reached any more");
+                        withdraw(f, "the forwarding host is no longer reachable");
         } while (f);
 }
 

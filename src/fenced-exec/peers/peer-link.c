@@ -236,7 +236,7 @@ void peer_link_send(PeerLink *p, uint32_t node, PeerMessage *l) {
 
         int r = message_sign(l, p->cluster->key);
         if (r < 0)
-                log_error_errno(r, "Cannot write to node %u of the cluster: %m", node);
+                log_error_errno(r, "Failed to encode a message for node %u: %m", node);
         if (r < 0 || p->fd < 0)
                 return;
         if (p->n_waiting > 0 || send_now(p, &header, l->bytes, l->n) < 0)

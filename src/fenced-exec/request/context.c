@@ -58,7 +58,7 @@ static void execute(RequestContext *e, Step step, const char *why) {
         else if (step == STEP_REPLY_OFF)
                 request_reply_off(e);
         else
-                request_fail(e, why ? why : "it cannot be proven that the domain runs nowhere", "failed");
+                request_fail(e, why ? why : "cannot prove that the domain runs on no host", "failed");
         if (r < 0)
                 request_fail(e, too_many, "failed");
 }
@@ -196,7 +196,7 @@ static void operate(RequestContext *e, Backend *b) {
                                                                      : NULL;
         if (operation_join(e->all->operations, &e->request, b, wants_labels(e), ready, on_operated, e,
                     &e->waiter) < 0)
-                request_fail(e, "too many operations are under way", "failed");
+                request_fail(e, "too many operations are in progress", "failed");
         else
                 waiter_settle(e->waiter);
 }
@@ -256,8 +256,8 @@ static void on_died(const char *uuid, void *userdata) {
                                 strcasecmp(requester_uuid(&e->request.requester), uuid) == 0)
                                 break;
                 if (e)
-                        request_fail(e, "the domain that asked was fenced itself before this was begun",
-                                "cancelled");
+                        request_fail(
+                                e, "the requester was fenced before the operation started", "cancelled");
         } while (e);
 }
 

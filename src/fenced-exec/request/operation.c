@@ -230,7 +230,7 @@ static void fail(Operation *op, WorkerResult result, const char *why) {
         operation_end(op, &e);
 }
 
-static const char requester_fenced[] = "The domain that asked was fenced itself before this was begun";
+static const char requester_fenced[] = "The requester was fenced before the operation started";
 
 static int on_poll(sd_event_source *s, uint64_t usec, void *userdata) {
         Operation *op = userdata;
@@ -338,8 +338,9 @@ static void answer_late(Operation *op) {
         bool elsewhere = op->backend->type->decides_again;
 
         (void) snprintf(late.message, sizeof(late.message),
-                "%.100s did not %s in time. Another record will tell how it ended",
-                elsewhere ? op->backend->address : "It has begun, but", elsewhere ? "answer" : "end");
+                "%.100s did not %s in time. A later record will show the result",
+                elsewhere ? op->backend->address : "The operation has started, but",
+                elsewhere ? "answer" : "finish");
         task_let_wait(op->task);
         answer(op, &late);
 }
@@ -348,7 +349,7 @@ static int on_deadline(sd_event_source *s, uint64_t usec, void *userdata) {
         Operation *op = userdata;
 
         if (!op->task)
-                fail(op, WORKER_FAILED, "the deadline passed while something else was done to this domain");
+                fail(op, WORKER_FAILED, "the deadline passed during another operation on this domain");
         else if (is_granted(op))
                 answer_late(op);
         /* Otherwise the task expires at the same deadline, with a more specific error. */

@@ -104,10 +104,9 @@ void request_reply_status(RequestContext *e, const QueryResult *result, const ch
 
 void request_reply_not_found(RequestContext *e, const Place *known) {
         static const WorkerEvent event = { .result = WORKER_NOT_FOUND };
-        const char *reason =
-                known && inventory_is_undefined(&e->all->inventory, &known->domain)
-                        ? "no host has this domain any more: somebody has undefined or renamed it"
-                        : resolve_outcome_reason(RESOLVE_NOT_FOUND);
+        const char *reason = known && inventory_is_undefined(&e->all->inventory, &known->domain)
+                                     ? "no host has this domain any more: it was undefined or renamed"
+                                     : resolve_outcome_reason(RESOLVE_NOT_FOUND);
 
         /* With peers, another host may have it a moment later. */
         if (e->request.action == ACTION_STATUS && e->all->rules.settings->status_unknown_is_off &&
@@ -134,7 +133,7 @@ void request_fail_unreachable(RequestContext *e, const QueryResult *result) {
         }
         query_describe(&named, sentence);
         (void) snprintf(reason, sizeof(reason), "%s%s%s%s",
-                e->decision.killed ? "It was killed, but another copy may run: " : "", sentence,
+                e->decision.killed ? "Killed, but a duplicate may be running: " : "", sentence,
                 b->remedy[0] ? ". " : "", b->remedy);
         request_fail(e, reason, e->decision.killed ? "failed" : "unreachable");
 }
@@ -177,7 +176,7 @@ void request_on_listed(const QueryResult *result, void *userdata) {
         completed = inventory_complete(&e->all->inventory, &list);
         if (list_build(list.records, list.n_records, e->then, e->all->rules.policy, &e->request.requester,
                     &records, &n) < 0) {
-                request_fail(e, "the list could not be made", "failed");
+                request_fail(e, "failed to build the domain list", "failed");
                 return;
         }
         (void) snprintf(reason, sizeof(reason), "%zu of %zu domains are shown%s%s", n,

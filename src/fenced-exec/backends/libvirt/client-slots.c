@@ -45,5 +45,6 @@ void client_slots_request(Backend *b, sd_event_source **ret) {
         int r = ask(b, ret);
 
         if (r < 0)
-                log_full_errno(LOG_DEBUG, r, "Cannot ask fenced-change for room at %s: %m", b->address);
+                log_full_errno(LOG_DEBUG, r,
+                        "Failed to request a connection slot for %s from fenced-change: %m", b->address);
 }

@@ -10,7 +10,7 @@
 int delegate_new(sd_event *event, const char *socket_path, const Settings *s, Backend **ret) {
         static const QueueKind kind = { .name = "delegate",
                 .can = SERVICE_CAN,
-                .absent = "fence-virt-delegate.socket does not run",
+                .absent = "fence-virt-delegate.socket is not running",
                 .silence = "no fence agent answers",
                 .spawn = service_spawn };
         Settings patient = *s;

@@ -5,8 +5,8 @@
 #include "backends/workers/service.h"
 
 int ovirt_new(sd_event *event, const char *socket_path, const Settings *s, Backend **ret) {
-        static const char absent[] = "fence-virt-manager.socket does not run",
-                          silence[] = "the manager does not answer";
+        static const char absent[] = "fence-virt-manager.socket is not running",
+                          silence[] = "the engine does not answer";
         static const QueueKind ovirt = { "ovirt", SERVICE_CAN, absent, silence, service_spawn, NULL },
                                rhevm = { "rhevm", SERVICE_CAN, absent, silence, service_spawn, NULL };
         bool is_rhevm = s->backend == BACKEND_RHEVM;

@@ -221,8 +221,7 @@ static void on_worker_event(
         Job *j = s->job;
 
         if (!j || event->id != j->message.id) {
-                log_warning("A worker for %s answered for a job that it does not have. It will be replaced.",
-                        q->backend.address);
+                log_warning("A worker for %s replied to an unknown job, replacing it.", q->backend.address);
                 slot_free(s);
                 if (j)
                         job_worker_lost(j, "the worker broke the protocol");
@@ -271,7 +270,7 @@ static int slot_new(Queue *q, Slot **ret) {
                 r = worker_new(q->backend.event, fd, pid, &worker_owner, s, &s->worker);
         if (r < 0) {
                 free(s);
-                return log_error_errno(r, "Cannot get a worker for %s: %m", q->backend.address);
+                return log_error_errno(r, "Failed to spawn a worker for %s: %m", q->backend.address);
         }
         LIST_INSERT_HEAD(&q->slots, s, entry);
         q->n_slots++;
@@ -322,7 +321,7 @@ static bool dispatch_one(Queue *q, Job *j, uint64_t now) {
                 if (s->idle_since_usec > 0)
                         j->attempts--; /* the worker died before this job */
                 slot_free(s);
-                job_worker_lost(j, "the worker does not take jobs");
+                job_worker_lost(j, "failed to send the job to the worker");
         }
         return true;
 }

@@ -154,7 +154,7 @@ Test(ovirt, one_that_is_absent_fails_the_job_at_once_and_says_what_is_missing) {
         ask(f.backend, WORKER_JOB_RESOLVE, "vm1", LOOP_LIMIT_USEC, &o);
         loop_until(f.event, o.n);
         cr_expect_eq(o.event.result, WORKER_FAILED);
-        cr_expect_str_eq(f.backend->last_error, "fence-virt-manager.socket does not run");
+        cr_expect_str_eq(f.backend->last_error, "fence-virt-manager.socket is not running");
         f.manager = fake_manager_new(f.event, f.path, "fake:good");
         ask(f.backend, WORKER_JOB_RESOLVE, "vm1", LOOP_LIMIT_USEC, &o);
         loop_until(f.event, o.n);

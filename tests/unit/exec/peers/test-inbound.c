@@ -370,7 +370,7 @@ static void request_in_vain(ClusterFixture *t, Outcome *o) {
 static void expect_nothing(ClusterFixture *t, const Outcome *o) {
         loop_until(t->event, o->done);
         cr_expect_eq(o->reply, REPLY_FAILURE);
-        expect_record(&t->members[0], "withdrawn before it was begun");
+        expect_record(&t->members[0], "cancelled before it started");
         expect_record(&t->members[1], "FENCE_RESULT=cancelled\n");
         t->members[1].domains[0].holder = NULL;
         cr_expect_eq(t->members[1].hosts->inbound.n, 0);
@@ -412,7 +412,7 @@ Test(inbound, who_has_hung_up_fences_nobody_with_an_order_that_is_still_under_wa
         let_go(&t);
         loop_until(t.event, o.done);
         cr_expect_eq(o.reply, REPLY_FAILURE);
-        expect_record(&t.members[0], "withdrawn before it was begun");
+        expect_record(&t.members[0], "cancelled before it started");
         cr_expect_eq(t.members[1].domains[0].power, POWER_ON);
         leave(&t);
 }
@@ -432,7 +432,7 @@ Test(inbound, an_order_that_was_under_way_for_too_long_is_worthless) {
         }
         expect_record(&t.members[0], "kvm2 did not answer in time");
         let_go(&t);
-        loop_until(t.event, strstr(t.members[0].record, "the order came too late"));
+        loop_until(t.event, strstr(t.members[0].record, "the request expired in transit"));
         cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_SUCCESS, "it lives");
         cr_expect_eq(t.members[1].n_records, 0);
         leave(&t);
@@ -447,7 +447,7 @@ Test(inbound, a_host_that_is_lost_leaves_no_success_behind) {
         move_out(&t.members[1]);
         loop_until(t.event, o.done);
         cr_expect_eq(o.reply, REPLY_FAILURE);
-        expect_record(&t.members[0], "after it was told to begin");
+        expect_record(&t.members[0], "after the request was granted");
         t.kept_kind = 0;
         move_in(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
         leave(&t);
