@@ -12,8 +12,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#define COPY_DIR  "/run/fence-virt-key"
-#define COPY_PATH COPY_DIR "/corosync.authkey"
+#define COPY_PATH "/run/fence-virt-key/corosync.authkey"
 #define MISSING \
         "Backend=cluster needs this key; make it with corosync-keygen, copy it to every host, and restart fence-virt-exec.service"
 
@@ -38,8 +37,7 @@ static int read_original(Secret *s, ConfError *ret_error) {
                 return 0;
         }
         const char *path = s->conf.file[0] ? s->conf.file : COROSYNC_KEY;
-        _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
-        ssize_t n = fd < 0 ? -1 : read(fd, s->bytes, sizeof(s->bytes));
+        ssize_t n = read_file(AT_FDCWD, path, 0, s->bytes, sizeof(s->bytes));
         if (n <= 0)
                 return conf_refuse(ret_error, path, 0, MISSING);
         s->size = (size_t) n;
@@ -54,16 +52,11 @@ int cluster_key_check(ConfError *ret_error) {
 
 int cluster_key_copy(void) {
         _cleanup_(secret_done) Secret s = {};
-        struct stat directory;
 
         if (read_original(&s, &(ConfError){}) < 0)
                 return 0;
-        _cleanup_close_ int fd =
-                open(COPY_PATH "~", O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
-        int r = fd < 0 ? -errno : write_all(fd, s.bytes, s.size);
-        if (r >= 0 && (stat(COPY_DIR, &directory) < 0 || fchown(fd, 0, directory.st_gid) < 0 ||
-                              fchmod(fd, 0640) < 0 || rename(COPY_PATH "~", COPY_PATH) < 0))
-                r = -errno;
+        int r = write_file_atomic(
+                COPY_PATH, &(FileContents){ .bytes = s.bytes, .size = s.size, .group_readable = true });
         return r < 0 ? log_error_errno(r, "Failed to write " COPY_PATH ": %m") : 0;
 }
 
