@@ -10,13 +10,6 @@
 
 #include "base.h"
 
-static inline uint64_t loop_now(void) {
-        struct timespec t;
-
-        clock_gettime(CLOCK_MONOTONIC, &t);
-        return (uint64_t) t.tv_sec * USEC_PER_SEC + (uint64_t) t.tv_nsec / 1000;
-}
-
 /* The loop reaps children, so SIGCHLD must be blocked. */
 static inline sd_event *loop_new(void) {
         sd_event *e = NULL;
