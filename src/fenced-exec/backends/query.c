@@ -78,7 +78,7 @@ static int on_patience(sd_event_source *source, uint64_t usec, void *userdata) {
 }
 
 /* Returns true, and arms a timer, if an unresponsive backend may return soon. */
-static bool waits_for_silent(Query *q) {
+static bool waits_for_unresponsive(Query *q) {
         uint64_t until = 0;
 
         for (size_t i = 0; q->patient && i < q->n; i++)
@@ -89,7 +89,7 @@ static bool waits_for_silent(Query *q) {
                                                       until, USEC_PER_MSEC, on_patience, q) >= 0;
 }
 
-static void say_silent(Query *q, const Backend *b) {
+static void set_unresponsive_error(Query *q, const Backend *b) {
         bool is_known = b->last_error[0];
 
         (void) snprintf(q->last_error, sizeof(q->last_error), "%.120s%s %.120s", b->address,
@@ -97,11 +97,11 @@ static void say_silent(Query *q, const Backend *b) {
 }
 
 /* For a backend that was already unresponsive when the query began. */
-static void say_who_is_silent(Query *q) {
+static void report_unresponsive(Query *q) {
         for (size_t i = 0; i < q->n && !q->is_lost; i++)
                 if (q->lookups[i].kind == LOOKUP_PENDING && q->lookups[i].unresponsive) {
                         q->is_lost = true;
-                        say_silent(q, q->parts[i].backend);
+                        set_unresponsive_error(q, q->parts[i].backend);
                 }
 }
 
@@ -112,10 +112,10 @@ static void check_resolve(Query *q) {
 
         if (result.outcome == RESOLVE_WAIT ||
                 ((result.outcome == RESOLVE_UNREACHABLE || (q->waits_for_all && !runs)) &&
-                        waits_for_silent(q)))
+                        waits_for_unresponsive(q)))
                 return;
         if (result.outcome == RESOLVE_UNREACHABLE || q->waits_for_all)
-                say_who_is_silent(q);
+                report_unresponsive(q);
         if (result.outcome == RESOLVE_FOUND || result.outcome == RESOLVE_TWICE) {
                 result.backend = q->parts[index].backend;
                 result.domain = &q->lookups[index];
@@ -239,25 +239,25 @@ static void on_done(Task *t, const WorkerEvent *event, const WorkerRecord *recor
         check(q);
 }
 
-static void on_silent(Task *t, void *userdata) {
+static void on_unresponsive(Task *t, void *userdata) {
         Part *part = userdata;
         Query *q = part->query;
 
         q->lookups[part - q->parts].unresponsive = true;
         q->is_lost = true;
-        say_silent(q, part->backend);
+        set_unresponsive_error(q, part->backend);
         check(q);
 }
 
 /* only: NULL for all. */
 static int make(const Backends *all, const Backend *only, const TaskRequest *request, bool patient,
         QueryDone done, void *userdata, Query **ret) {
-        static const TaskHandler handler = { .done = on_done, .unresponsive = on_silent };
+        static const TaskHandler handler = { .done = on_done, .unresponsive = on_unresponsive };
         const Place *place = request->kind == WORKER_JOB_RESOLVE
                                      ? location_cache_find(&all->memory, request->target)
                                      : NULL;
         _cleanup_(query_freep) Query *q = calloc(1, sizeof(*q));
-        bool all_silent = true;
+        bool all_unresponsive = true;
         int r = -EOPNOTSUPP;
 
         if (!q)
@@ -287,13 +287,13 @@ static int make(const Backends *all, const Backend *only, const TaskRequest *req
                         .other_host = b->type->decides_again,
                         .was_here = place && b == place->backend
                 };
-                all_silent = all_silent && b->unresponsive;
+                all_unresponsive = all_unresponsive && b->unresponsive;
                 r = task_new(b, request, &handler, part, &part->task);
                 if (r < 0)
                         return r;
         }
         /* No backend will answer, so do not wait. */
-        if (r >= 0 && all_silent && finds_one(q))
+        if (r >= 0 && all_unresponsive && finds_one(q))
                 r = check_after(q, 0);
         if (r < 0)
                 return r;

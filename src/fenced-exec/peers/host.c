@@ -6,7 +6,7 @@
 #include <string.h>
 
 /* An executor answers a ping at once, however slow its hypervisors are. */
-#define SILENCE_USEC USEC_PER_SEC
+#define PING_TIMEOUT_USEC USEC_PER_SEC
 /* Time that corosync may need to detect a failed host. */
 #define NOTICED_USEC (15 * USEC_PER_SEC)
 /* Time allowed for a restart of an executor, or for corosync to form a new ring. */
@@ -25,7 +25,7 @@ typedef struct HostTask {
         Task task;
         bool is_order;
         bool is_ready; /* waits for the grant */
-        bool told_silent;
+        bool told_unresponsive;
         bool needs_reply; /* see TaskRequest */
         uint64_t number;
         uint64_t sent_usec; /* CLOCK_BOOTTIME; 0: not sent yet */
@@ -62,7 +62,8 @@ void host_configure(Host *h, const char *name, uint64_t connect_timeout_usec) {
 
         if (copy)
                 free(TAKE(h->backend.address, copy));
-        h->connect_timeout_usec = connect_timeout_usec < SILENCE_USEC ? connect_timeout_usec : SILENCE_USEC;
+        h->connect_timeout_usec =
+                connect_timeout_usec < PING_TIMEOUT_USEC ? connect_timeout_usec : PING_TIMEOUT_USEC;
 }
 
 /* Outgoing queries and requests */
@@ -127,18 +128,18 @@ static int on_timer(sd_event_source *s, uint64_t usec, void *userdata) {
 }
 
 /* A handler may free any task, so the scan restarts after each call. */
-static void fall_silent(Host *h, uint64_t patience_usec) {
+static void mark_unresponsive(Host *h, uint64_t patience_usec) {
         HostTask *t;
 
         h->backend.unresponsive = true;
         h->return_usec = h->backend.back_usec = event_now(h->backend.event) + patience_usec;
         do {
                 LIST_FOREACH(t, &h->tasks, entry)
-                        if (!t->told_silent)
+                        if (!t->told_unresponsive)
                                 break;
                 if (!t)
                         return;
-                t->told_silent = true;
+                t->told_unresponsive = true;
                 if (t->task.handler->unresponsive)
                         t->task.handler->unresponsive(&t->task, t->task.userdata);
         } while (t);
@@ -150,7 +151,7 @@ static int on_watch(sd_event_source *s, uint64_t usec, void *userdata) {
         if (!h->here || LIST_EMPTY(&h->tasks))
                 return 0;
         if (h->pinged && !h->backend.unresponsive)
-                fall_silent(h, NOTICED_USEC);
+                mark_unresponsive(h, NOTICED_USEC);
         host_write(h, MESSAGE_PING, &(HostCall){}, NULL, NULL);
         h->pinged = true;
         event_arm(h->watch, event_now(h->backend.event) + h->connect_timeout_usec / 2);
@@ -223,7 +224,7 @@ static int host_submit(Backend *b, const TaskRequest *request, Task **ret) {
         if (!t)
                 return -ENOMEM;
         *t = (HostTask){ .is_order = request->kind == WORKER_JOB_ACT,
-                .told_silent = b->unresponsive,
+                .told_unresponsive = b->unresponsive,
                 .needs_reply = request->needs_reply,
                 .deadline_usec = request->deadline_usec,
                 .query = { .kind = request->kind, .labels = request->labels, .claims = request->claims } };
@@ -416,7 +417,7 @@ void host_lose(Host *h) {
         h->here = false;
         h->clocks = (Clocks){};
         end_half_done(h);
-        fall_silent(h, RETURN_USEC);
+        mark_unresponsive(h, RETURN_USEC);
         LIST_FOREACH(t, &h->tasks, entry) {
                 t->sent_usec = t->n_records = 0;
                 wait_for_host(h, t);

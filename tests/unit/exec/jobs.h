@@ -25,7 +25,7 @@ static inline void on_done(Task *j, const WorkerEvent *result, const WorkerRecor
         o->job = NULL;
 }
 
-static inline void on_silent(Task *j, void *userdata) {
+static inline void on_unresponsive(Task *j, void *userdata) {
         Outcome *o = userdata;
 
         o->unresponsive++;
@@ -35,7 +35,7 @@ static inline void on_ready(Task *j, void *userdata) {
         task_grant(j);
 }
 
-static const TaskHandler handler = { .done = on_done, .unresponsive = on_silent, .ready = on_ready };
+static const TaskHandler handler = { .done = on_done, .unresponsive = on_unresponsive, .ready = on_ready };
 
 /* target: for ACT a UUID, else a name */
 static inline void ask(Backend *h, WorkerJobKind kind, const char *target, uint64_t usec, Outcome *o) {

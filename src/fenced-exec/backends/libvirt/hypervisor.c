@@ -57,8 +57,8 @@ static int spawn(const char *path, const char *uri, int *ret_fd, pid_t *ret_pid)
 int hypervisor_new(sd_event *event, const char *worker_path, const char *uri, Backend **ret) {
         static const QueueKind kind = { .name = "libvirt",
                 .can = UINT32_MAX,
-                .absent = "no worker process could be started",
-                .silence = "libvirt does not answer",
+                .spawn_error = "no worker process could be started",
+                .unresponsive_error = "libvirt does not answer",
                 .spawn = spawn,
                 .make_room = client_slots_request };
 

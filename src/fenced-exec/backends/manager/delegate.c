@@ -10,8 +10,8 @@
 int delegate_new(sd_event *event, const char *socket_path, const Settings *s, Backend **ret) {
         static const QueueKind kind = { .name = "delegate",
                 .can = SERVICE_CAN,
-                .absent = "fence-virt-delegate.socket is not running",
-                .silence = "no fence agent answers",
+                .spawn_error = "fence-virt-delegate.socket is not running",
+                .unresponsive_error = "no fence agent answers",
                 .spawn = service_spawn };
         Settings patient = *s;
         int r = queue_new(event, &kind, socket_path, "Fence agents", ret);

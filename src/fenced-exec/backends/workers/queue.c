@@ -23,7 +23,7 @@ typedef struct Job {
         WorkerJob message;
         uint64_t given_usec; /* when the worker got the job */
         bool late; /* overdue: the job and its worker no longer count against the limits */
-        bool told_silent, awaits_restart;
+        bool told_unresponsive, awaits_restart;
         unsigned attempts;
         TAILQ_ENTRY(Job) entry; /* of `waiting` or `active` */
 } Job;
@@ -56,9 +56,9 @@ struct Queue {
         sd_event_source *dispatch; /* starts jobs, always from the event loop */
         sd_event_source *idle;
 
-        uint64_t heard_usec;
+        uint64_t activity_usec;
         Job *ping;
-        sd_event_source *silence;
+        sd_event_source *watchdog;
         sd_event_source *room; /* see QueueKind.free_slot */
 };
 
@@ -210,7 +210,7 @@ static void on_question(Job *j, const WorkerEvent *event) {
 }
 
 void queue_on_activity(Backend *b) {
-        ((Queue *) b)->heard_usec = event_now(b->event);
+        ((Queue *) b)->activity_usec = event_now(b->event);
         b->unresponsive = false;
 }
 
@@ -232,7 +232,7 @@ static void on_worker_event(
                 on_question(j, event);
                 return;
         }
-        s->idle_since_usec = q->heard_usec;
+        s->idle_since_usec = q->activity_usec;
         LIST_REMOVE(s, entry);
         LIST_INSERT_HEAD(&q->slots, s, entry);
         if (j->late)
@@ -302,7 +302,7 @@ static bool dispatch_one(Queue *q, Job *j, uint64_t now) {
                 return false;
         TAILQ_REMOVE(&q->waiting, j, entry);
         if (r < 0) {
-                job_fail_for_all(j, q->kind->absent);
+                job_fail_for_all(j, q->kind->spawn_error);
                 return true;
         }
         TAILQ_INSERT_TAIL(&q->active, j, entry);
@@ -313,9 +313,9 @@ static bool dispatch_one(Queue *q, Job *j, uint64_t now) {
         j->attempts++;
         if (job_acts(j))
                 q->n_acting++;
-        if (sd_event_source_get_enabled(q->silence, NULL) == 0) {
-                q->heard_usec = now; /* the timeout counts from this job */
-                event_arm(q->silence, now + q->connect_timeout_usec / 2);
+        if (sd_event_source_get_enabled(q->watchdog, NULL) == 0) {
+                q->activity_usec = now; /* the timeout counts from this job */
+                event_arm(q->watchdog, now + q->connect_timeout_usec / 2);
         }
         if (worker_send(s->worker, IPC_WORKER_JOB, &j->message, sizeof(j->message)) < 0) {
                 if (s->idle_since_usec > 0)
@@ -371,7 +371,7 @@ static int on_deadline(sd_event_source *source, uint64_t usec, void *userdata) {
 
         job_withdraw(j);
         job_fail(j, unresponsive ? WORKER_UNREACHABLE : WORKER_FAILED,
-                unresponsive ? q->kind->silence : "the deadline passed");
+                unresponsive ? q->kind->unresponsive_error : "the deadline passed");
         return 0;
 }
 
@@ -428,27 +428,27 @@ static void queue_cancel(Task *t) {
 }
 
 /* A handler may free any job, so the scan restarts after each call. */
-static void tell_silence(JobList *list) {
+static void notify_unresponsive(JobList *list) {
         Job *j;
 
         do {
                 TAILQ_FOREACH(j, list, entry)
-                        if (j->task.handler && j->task.handler->unresponsive && !j->told_silent)
+                        if (j->task.handler && j->task.handler->unresponsive && !j->told_unresponsive)
                                 break;
                 if (j) {
-                        j->told_silent = true;
+                        j->told_unresponsive = true;
                         j->task.handler->unresponsive(&j->task, j->task.userdata);
                 }
         } while (j);
 }
 
-static void become_silent(Queue *q, uint64_t now) {
+static void mark_unresponsive(Queue *q, uint64_t now) {
         q->backend.unresponsive = true;
         q->backend.back_usec = now + RESTART_USEC;
         log_warning("%s: %s. Requests for its domains wait until their deadlines.", q->backend.address,
-                q->kind->silence);
-        tell_silence(&q->active);
-        tell_silence(&q->waiting);
+                q->kind->unresponsive_error);
+        notify_unresponsive(&q->active);
+        notify_unresponsive(&q->waiting);
 }
 
 static void on_pinged(Task *t, const WorkerEvent *result, const WorkerRecord *records, void *userdata) {}
@@ -475,22 +475,22 @@ static void make_room(Queue *q, uint64_t before_usec) {
 }
 
 /* Pings the backend after half the connect timeout without activity, and marks it unresponsive after all of it. */
-static int on_silence(sd_event_source *source, uint64_t usec, void *userdata) {
+static int on_watchdog(sd_event_source *source, uint64_t usec, void *userdata) {
         Queue *q = userdata;
         uint64_t now = event_now(q->backend.event), half = q->connect_timeout_usec / 2;
-        uint64_t quiet = now - q->heard_usec;
+        uint64_t quiet = now - q->activity_usec;
 
         make_room(q, now - half);
         if (TAILQ_EMPTY(&q->active)) {
                 q->backend.unresponsive = false; /* unknown until the next job */
                 return 0;
         }
-        event_arm(q->silence, (quiet < half ? q->heard_usec : now) + half);
+        event_arm(q->watchdog, (quiet < half ? q->activity_usec : now) + half);
         backend_ref(&q->backend);
         if (quiet >= half && !q->ping)
                 ping(q, now);
         else if (quiet >= q->connect_timeout_usec && !q->backend.unresponsive && q->ping->slot)
-                become_silent(q, now);
+                mark_unresponsive(q, now);
         backend_unref(&q->backend);
         return 0;
 }
@@ -502,7 +502,7 @@ static void queue_free(Backend *b) {
         while (!LIST_EMPTY(&q->slots))
                 slot_free(LIST_FIRST(&q->slots));
         sd_event_source_disable_unref(q->dispatch);
-        sd_event_source_disable_unref(q->silence);
+        sd_event_source_disable_unref(q->watchdog);
         sd_event_source_disable_unref(q->idle);
         sd_event_source_disable_unref(q->room);
         free(q);
@@ -530,15 +530,15 @@ int queue_new(sd_event *event, const QueueKind *kind, const char *path, const ch
         if (r >= 0)
                 r = sd_event_add_defer(event, &q->dispatch, on_dispatch, q);
         if (r >= 0)
-                r = sd_event_add_time(
-                        event, &q->silence, CLOCK_MONOTONIC, UINT64_MAX, 10 * USEC_PER_MSEC, on_silence, q);
+                r = sd_event_add_time(event, &q->watchdog, CLOCK_MONOTONIC, UINT64_MAX, 10 * USEC_PER_MSEC,
+                        on_watchdog, q);
         if (r >= 0)
                 r = sd_event_add_time(
                         event, &q->idle, CLOCK_MONOTONIC, UINT64_MAX, 5 * USEC_PER_SEC, on_idle, q);
         if (r < 0)
                 return r;
         (void) sd_event_source_set_enabled(q->dispatch, SD_EVENT_OFF);
-        (void) sd_event_source_set_enabled(q->silence, SD_EVENT_OFF);
+        (void) sd_event_source_set_enabled(q->watchdog, SD_EVENT_OFF);
         (void) sd_event_source_set_enabled(q->idle, SD_EVENT_OFF);
         *ret = TAKE(b, NULL);
         return 0;
