@@ -12,7 +12,7 @@
 #include <sys/epoll.h>
 #include <sys/socket.h>
 
-static int on_room(sd_event_source *s, int fd, uint32_t revents, void *userdata) {
+static int on_reply(sd_event_source *s, int fd, uint32_t revents, void *userdata) {
         ChangeReply a;
 
         if (ipc_recv(fd, IPC_CHANGE_REPLY, &a, sizeof(a), 0, NULL) < 0)
@@ -34,7 +34,7 @@ static int ask(Backend *b, sd_event_source **ret) {
                 return fd;
         int r = ipc_send(fd, IPC_FRAMED, IPC_CHANGE_REQUEST, &q, sizeof(q), 0);
         if (r >= 0)
-                r = sd_event_add_io(b->event, ret, fd, EPOLLIN, on_room, b);
+                r = sd_event_add_io(b->event, ret, fd, EPOLLIN, on_reply, b);
         if (r < 0)
                 return r;
         TAKE(fd, -1);

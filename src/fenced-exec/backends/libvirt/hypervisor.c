@@ -60,7 +60,7 @@ int hypervisor_new(sd_event *event, const char *worker_path, const char *uri, Ba
                 .spawn_error = "no worker process could be started",
                 .unresponsive_error = "libvirt does not answer",
                 .spawn = spawn,
-                .make_room = client_slots_request };
+                .free_slot = client_slots_request };
 
         return queue_new(event, &kind, worker_path, uri, ret);
 }

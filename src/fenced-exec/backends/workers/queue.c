@@ -59,7 +59,7 @@ struct Queue {
         uint64_t activity_usec;
         Job *ping;
         sd_event_source *watchdog;
-        sd_event_source *room; /* see QueueKind.free_slot */
+        sd_event_source *slot_request; /* see QueueKind.free_slot */
 };
 
 static Queue *queue_of(const Job *j) {
@@ -465,13 +465,13 @@ static void ping(Queue *q, uint64_t now) {
 }
 
 /* Requests a connection slot while any worker has had its job since before_usec. */
-static void make_room(Queue *q, uint64_t before_usec) {
+static void request_slot(Queue *q, uint64_t before_usec) {
         const Job *j = TAILQ_FIRST(&q->active); /* the oldest */
 
         if (!j || j->given_usec > before_usec)
-                q->room = sd_event_source_disable_unref(q->room);
-        else if (!q->room && q->kind->make_room)
-                q->kind->make_room(&q->backend, &q->room);
+                q->slot_request = sd_event_source_disable_unref(q->slot_request);
+        else if (!q->slot_request && q->kind->free_slot)
+                q->kind->free_slot(&q->backend, &q->slot_request);
 }
 
 /* Pings the backend after half the connect timeout without activity, and marks it unresponsive after all of it. */
@@ -480,7 +480,7 @@ static int on_watchdog(sd_event_source *source, uint64_t usec, void *userdata) {
         uint64_t now = event_now(q->backend.event), half = q->connect_timeout_usec / 2;
         uint64_t quiet = now - q->activity_usec;
 
-        make_room(q, now - half);
+        request_slot(q, now - half);
         if (TAILQ_EMPTY(&q->active)) {
                 q->backend.unresponsive = false; /* unknown until the next job */
                 return 0;
@@ -504,7 +504,7 @@ static void queue_free(Backend *b) {
         sd_event_source_disable_unref(q->dispatch);
         sd_event_source_disable_unref(q->watchdog);
         sd_event_source_disable_unref(q->idle);
-        sd_event_source_disable_unref(q->room);
+        sd_event_source_disable_unref(q->slot_request);
         free(q);
 }
 

@@ -26,7 +26,7 @@ typedef struct QueueKind {
         int (*spawn)(const char *path, const char *address, int *ret_fd, pid_t *ret_pid);
         /* Optional. Frees a connection slot for workers that cannot connect, and calls queue_on_activity() on success.
          * *ret is unreferenced once no worker is waiting */
-        void (*make_room)(Backend *b, sd_event_source **ret);
+        void (*free_slot)(Backend *b, sd_event_source **ret);
 } QueueKind;
 
 /* Borrows the kind and the path. Call queue_configure() before the first job. */
