@@ -26,11 +26,11 @@ struct Query {
         bool by_uuid; /* the target is a UUID */
         bool is_partial; /* only one backend was queried */
         bool asks_hosts; /* then all backends are awaited: a domain can migrate, or run on two hosts */
-        sd_event_source *timer, *patience;
+        sd_event_source *timer, *recovery_timer;
         WorkerRecord *records;
         size_t n_records;
         char last_error[WORKER_MESSAGE_SIZE];
-        bool is_lost; /* last_error names an unreachable backend, which takes precedence */
+        bool has_unreachable; /* last_error names an unreachable backend, which takes precedence */
 };
 
 Query *query_free(Query *q) {
@@ -41,7 +41,7 @@ Query *query_free(Query *q) {
                 backend_unref(q->parts[i].backend);
         }
         sd_event_source_disable_unref(q->timer);
-        sd_event_source_disable_unref(q->patience);
+        sd_event_source_disable_unref(q->recovery_timer);
         free(q->records);
         free(q);
         return NULL;
@@ -64,15 +64,15 @@ static void finish(Query *q, QueryResult *result) {
 }
 
 void query_describe(const QueryResult *result, char ret[static QUERY_SENTENCE_SIZE]) {
-        bool is_trouble = result->outcome == RESOLVE_UNREACHABLE && result->last_error[0];
+        bool has_error = result->outcome == RESOLVE_UNREACHABLE && result->last_error[0];
 
-        (void) snprintf(ret, QUERY_SENTENCE_SIZE, "%s%s%s", is_trouble ? result->last_error : "",
-                is_trouble ? "; " : "", resolve_outcome_reason(result->outcome));
+        (void) snprintf(ret, QUERY_SENTENCE_SIZE, "%s%s%s", has_error ? result->last_error : "",
+                has_error ? "; " : "", resolve_outcome_reason(result->outcome));
 }
 
 static void check(Query *q);
 
-static int on_patience(sd_event_source *source, uint64_t usec, void *userdata) {
+static int on_recovery_timer(sd_event_source *source, uint64_t usec, void *userdata) {
         check(userdata);
         return 0;
 }
@@ -84,9 +84,10 @@ static bool waits_for_unresponsive(Query *q) {
         for (size_t i = 0; q->patient && i < q->n; i++)
                 if (q->lookups[i].kind == LOOKUP_PENDING && q->parts[i].backend->back_usec > until)
                         until = q->parts[i].backend->back_usec;
-        q->patience = sd_event_source_disable_unref(q->patience);
-        return until > event_now(q->event) && sd_event_add_time(q->event, &q->patience, CLOCK_MONOTONIC,
-                                                      until, USEC_PER_MSEC, on_patience, q) >= 0;
+        q->recovery_timer = sd_event_source_disable_unref(q->recovery_timer);
+        return until > event_now(q->event) &&
+               sd_event_add_time(q->event, &q->recovery_timer, CLOCK_MONOTONIC, until, USEC_PER_MSEC,
+                       on_recovery_timer, q) >= 0;
 }
 
 static void set_unresponsive_error(Query *q, const Backend *b) {
@@ -98,9 +99,9 @@ static void set_unresponsive_error(Query *q, const Backend *b) {
 
 /* For a backend that was already unresponsive when the query began. */
 static void report_unresponsive(Query *q) {
-        for (size_t i = 0; i < q->n && !q->is_lost; i++)
+        for (size_t i = 0; i < q->n && !q->has_unreachable; i++)
                 if (q->lookups[i].kind == LOOKUP_PENDING && q->lookups[i].unresponsive) {
-                        q->is_lost = true;
+                        q->has_unreachable = true;
                         set_unresponsive_error(q, q->parts[i].backend);
                 }
 }
@@ -218,13 +219,13 @@ static void on_done(Task *t, const WorkerEvent *event, const WorkerRecord *recor
 
         part->task = NULL;
         s->kind = kind_of(q, event, records);
-        q->is_lost = q->is_lost || s->kind == LOOKUP_UNREACHABLE;
+        q->has_unreachable = q->has_unreachable || s->kind == LOOKUP_UNREACHABLE;
         if (s->kind == LOOKUP_UNREACHABLE)
                 (void) snprintf(q->last_error, sizeof(q->last_error), "%.120s: %.120s",
                         part->backend->address, event->message[0] ? event->message : "no answer");
         else {
                 q->n_answered++;
-                if (s->kind != LOOKUP_AMBIGUOUS && event->message[0] && !q->is_lost)
+                if (s->kind != LOOKUP_AMBIGUOUS && event->message[0] && !q->has_unreachable)
                         (void) snprintf(q->last_error, sizeof(q->last_error), "%s", event->message);
         }
         if (s->kind == LOOKUP_FOUND) {
@@ -244,7 +245,7 @@ static void on_unresponsive(Task *t, void *userdata) {
         Query *q = part->query;
 
         q->lookups[part - q->parts].unresponsive = true;
-        q->is_lost = true;
+        q->has_unreachable = true;
         set_unresponsive_error(q, part->backend);
         check(q);
 }
