@@ -31,7 +31,7 @@ void location_cache_store(
         m->slots[i] = p;
 }
 
-void location_cache_forget(LocationCache *m, const char *target) {
+void location_cache_remove(LocationCache *m, const char *target) {
         if (location_cache_find(m, target))
                 drop(m, slot_of(target));
 }

@@ -26,7 +26,7 @@ typedef struct LocationCache {
 void location_cache_store(
         LocationCache *m, const char *target, const Backend *backend, const Lookup *domain);
 
-void location_cache_forget(LocationCache *m, const char *target);
+void location_cache_remove(LocationCache *m, const char *target);
 void location_cache_clear(LocationCache *m);
 
 /* NULL on a miss. Valid until the cache is modified. */

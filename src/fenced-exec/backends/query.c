@@ -21,7 +21,7 @@ struct Query {
         size_t n, n_answered;
         Part parts[BACKENDS_MAX];
         Lookup lookups[BACKENDS_MAX];
-        char remembered[WORKER_UUID_SIZE]; /* UUID from the location cache, or "" */
+        char cached[WORKER_UUID_SIZE]; /* UUID from the location cache, or "" */
         bool patient, waits_for_all;
         bool by_uuid; /* the target is a UUID */
         bool is_partial; /* only one backend was queried */
@@ -160,7 +160,7 @@ static int on_timer(sd_event_source *source, uint64_t usec, void *userdata) {
         Query *q = userdata;
 
         for (size_t i = 0; i < q->n; i++)
-                q->lookups[i].remembered =
+                q->lookups[i].cached =
                         !q->asks_hosts && q->lookups[i].was_here && q->lookups[i].kind == LOOKUP_FOUND;
         check(q);
         return 0;
@@ -174,11 +174,11 @@ static int check_after(Query *q, uint64_t usec) {
 
 /* Checks whether the domain is at its cached location. A different domain of the same name does not count. */
 static void recognise(Query *q, Lookup *s) {
-        s->was_here = s->was_here && strcasecmp(s->uuid, q->remembered) == 0;
+        s->was_here = s->was_here && strcasecmp(s->uuid, q->cached) == 0;
         if (!s->was_here || q->asks_hosts)
                 return;
         if (q->by_uuid)
-                s->remembered = true;
+                s->cached = true;
         else
                 (void) check_after(q, QUERY_GRACE_USEC); /* on failure, all backends are awaited */
 }
@@ -271,7 +271,7 @@ static int make(const Backends *all, const Backend *only, const TaskRequest *req
         q->by_uuid = request->target && wire_is_uuid(request->target);
         q->asks_hosts = backends_have_peers(all);
         if (place)
-                memcpy(q->remembered, place->domain.uuid, sizeof(q->remembered));
+                memcpy(q->cached, place->domain.uuid, sizeof(q->cached));
         for (size_t i = 0; i < all->n; i++) {
                 Backend *b = all->list[i];
                 Part *part = &q->parts[q->n];

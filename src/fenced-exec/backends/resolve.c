@@ -122,7 +122,7 @@ ResolveOutcome resolve_decide(const Lookup *lookups, size_t n, size_t *ret_index
         }
 
         /* The domain runs at its cached location, so the other backends need not be awaited. */
-        bool settled = t.found == 1 && lookups[t.best].remembered && lookups[t.best].power == POWER_ON &&
+        bool settled = t.found == 1 && lookups[t.best].cached && lookups[t.best].power == POWER_ON &&
                        !lookups[t.best].migration;
 
         if (t.pending > 0 && !settled)

@@ -32,7 +32,7 @@ typedef struct Lookup {
         bool unresponsive; /* pending, and its backend is unresponsive */
         bool other_host; /* the backend is a peer */
         bool was_here; /* the backend is the cached location */
-        bool remembered; /* likewise, and the other backends need not be awaited */
+        bool cached; /* likewise, and the other backends need not be awaited */
         PowerState power;
         bool migration; /* possibly an incoming migration that still runs on the source; if not running, it ran elsewhere before */
         char name[WORKER_NAME_SIZE];

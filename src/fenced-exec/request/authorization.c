@@ -30,8 +30,8 @@ Verdict authorize_target(const Policy *p, const Requester *requester, Action act
         Reason other = {};
 
         /* A denial keeps the reason for the target as written, which is what the requester asked for. */
-        if (found->remembered) {
-                d = domain_of(&found->remembered->domain);
+        if (found->cached) {
+                d = domain_of(&found->cached->domain);
                 if (policy_check(p, requester, action, &d, &other) == VERDICT_ALLOW) {
                         *ret_reason = other;
                         return VERDICT_ALLOW;

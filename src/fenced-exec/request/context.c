@@ -261,12 +261,12 @@ static void on_died(const char *uuid, void *userdata) {
         } while (e);
 }
 
-static void remember(RequestContext *e, const QueryResult *result) {
+static void record_lookup(RequestContext *e, const QueryResult *result) {
         LocationCache *m = &e->where->memory;
 
         if (result->outcome == RESOLVE_AMBIGUOUS || result->outcome == RESOLVE_TWICE ||
                 result->outcome == RESOLVE_NOT_FOUND)
-                location_cache_forget(m, e->request.target);
+                location_cache_remove(m, e->request.target);
         if (!result->domain)
                 return;
         memcpy(e->request.name, result->domain->name, sizeof(e->request.name));
@@ -274,7 +274,8 @@ static void remember(RequestContext *e, const QueryResult *result) {
         (void) snprintf(e->request.backend, sizeof(e->request.backend), "%s", result->backend->type->name);
         for (size_t i = 0; i < result->n_asked; i++)
                 if (result->lookups[i].kind == LOOKUP_FOUND)
-                        inventory_note(&e->all->inventory, &result->lookups[i], e->inventory_serial);
+                        inventory_record_lookup(
+                                &e->all->inventory, &result->lookups[i], e->inventory_serial);
         if (result->certain)
                 location_cache_store(m, e->request.target, result->backend, result->domain);
 }
@@ -311,11 +312,10 @@ static void on_resolved(const QueryResult *result, void *userdata) {
         Place known;
 
         e->query = NULL;
-        remember(e, result); /* before authorization, which uses the cache */
+        record_lookup(e, result); /* before authorization, which uses the cache */
         LookupResult found = lookup_result_of(result, e->request.target, &e->where->memory);
-        if (!found.domain && !found.remembered &&
-                inventory_find(&e->all->inventory, e->request.target, &known))
-                found.remembered = &known;
+        if (!found.domain && !found.cached && inventory_find(&e->all->inventory, e->request.target, &known))
+                found.cached = &known;
         if (!authorized && judge(e, &found, &why) != VERDICT_ALLOW) {
                 request_deny_in_time(e, why.text);
                 return;
@@ -325,7 +325,7 @@ static void on_resolved(const QueryResult *result, void *userdata) {
                 memcpy(e->request.group, why.group, sizeof(e->request.group));
         }
 
-        Step step = decide(e, result, authorized ? NULL : found.remembered);
+        Step step = decide(e, result, authorized ? NULL : found.cached);
         switch (step) {
         case STEP_OPERATE:
 
@@ -338,7 +338,7 @@ static void on_resolved(const QueryResult *result, void *userdata) {
                 request_reply_status(e, result, why.text);
                 break;
         case STEP_FAIL_NOT_FOUND:
-                request_reply_not_found(e, found.remembered);
+                request_reply_not_found(e, found.cached);
                 break;
         case STEP_FAIL_UNREACHABLE:
                 request_fail_unreachable(e, result);
@@ -359,7 +359,7 @@ static void on_there(const QueryResult *result, void *userdata) {
 
         e->query = NULL;
         if (runs)
-                remember(e, result);
+                record_lookup(e, result);
         if (runs && find_namesakes(e) == NAMESAKES_NONE)
                 on_resolved(result, e);
         else if (ask(e) < 0)

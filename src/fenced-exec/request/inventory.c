@@ -177,7 +177,7 @@ void inventory_event(Inventory *c, uint32_t node, const WorkerRecord *record) {
         (void) inventory_put(c, &d);
 }
 
-void inventory_note(Inventory *c, const Lookup *domain, uint64_t serial) {
+void inventory_record_lookup(Inventory *c, const Lookup *domain, uint64_t serial) {
         if (!c->where)
                 return;
         KnownDomain d = entry(domain->node, domain->uuid, domain->name, domain->labels, ++c->serial);

@@ -45,7 +45,7 @@ void inventory_replace(Inventory *c, uint32_t node, const WorkerRecord *records,
 /* A lifecycle event. A state of 0 means that the definition was added or removed. */
 void inventory_event(Inventory *c, uint32_t node, const WorkerRecord *record);
 /* The result of a lookup that began at this serial. */
-void inventory_note(Inventory *c, const Lookup *domain, uint64_t serial);
+void inventory_record_lookup(Inventory *c, const Lookup *domain, uint64_t serial);
 /* Removes these flags from the node's entries. */
 void inventory_clear(Inventory *c, uint32_t node, DomainFlags flags);
 

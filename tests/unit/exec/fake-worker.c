@@ -90,7 +90,7 @@ static void wait_for_go(void) {
 }
 
 /* Appends a line to a file in the directory. Returns true if the file already existed. */
-static bool note(const char *name, const WorkerJob *j) {
+static bool append_line(const char *name, const WorkerJob *j) {
         char path[512];
         bool before;
 
@@ -152,15 +152,15 @@ static void act(const WorkerJob *j) {
 
         if (last == '8')
                 wait_for_go();
-        if (last == '6' && !note("died", j))
+        if (last == '6' && !append_line("died", j))
                 (void) raise(SIGKILL);
         if (!ask(j, WORKER_EVENT_READY))
                 exit(1);
         if (last == '9')
                 wait_for_go();
-        if (last == '7' && !note("died", j))
+        if (last == '7' && !append_line("died", j))
                 (void) raise(SIGKILL);
-        (void) note("acts", j);
+        (void) append_line("acts", j);
         if (j->request.action == ACTION_REBOOT && ask(j, WORKER_EVENT_DEAD))
                 e.result = WORKER_REBOOTED;
         (void) snprintf(e.proof, sizeof(e.proof), "fake");

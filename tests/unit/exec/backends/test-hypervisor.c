@@ -212,14 +212,14 @@ static void on_queried(const QueryResult *result, void *userdata) {
 
 /* remembered: the target's cached location, or NULL. */
 static Found start_query(
-        Backend **list, size_t n, WorkerJobKind kind, const char *target, const Place *remembered) {
+        Backend **list, size_t n, WorkerJobKind kind, const char *target, const Place *cached) {
         Backends all = { .n = n };
         Query *q = NULL;
         Found f = {};
 
         memcpy(all.list, list, n * sizeof(*list));
-        if (remembered)
-                location_cache_store(&all.memory, target, remembered->backend, &remembered->domain);
+        if (cached)
+                location_cache_store(&all.memory, target, cached->backend, &cached->domain);
         TaskRequest r = {
                 .kind = kind, .target = target, .deadline_usec = now_monotonic() + LOOP_LIMIT_USEC
         };

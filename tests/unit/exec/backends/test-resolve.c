@@ -42,7 +42,7 @@ static Lookup answer_of(char c) {
                           : c == 'u'          ? POWER_UNKNOWN
                           : strchr("hHZL", c) ? POWER_NOT_HERE
                                               : POWER_ON;
-                a.remembered = c == 'M';
+                a.cached = c == 'M';
                 a.migration = strchr("LD", c);
                 (void) snprintf(a.uuid, sizeof(a.uuid), "%s", strchr("bBHK", c) ? B : A);
         }

@@ -202,7 +202,8 @@ Test(inbound, a_death_that_was_seen_is_enough_when_another_host_is_silent) {
 
         found(&t);
         t.members[1].domains[0].arrived = true;
-        inventory_note(&t.members[0].dispatcher.inventory, &(Lookup){ .name = "web2", .uuid = VM("7") }, 0);
+        inventory_record_lookup(
+                &t.members[0].dispatcher.inventory, &(Lookup){ .name = "web2", .uuid = VM("7") }, 0);
         move_out(&t.members[2]);
         loop_until(t.event, n_known(&t.members[0]) == 1);
         cr_expect_eq(ask(&t, ACTION_OFF, "web2"), REPLY_SUCCESS, "%s", t.members[0].record);

@@ -28,7 +28,7 @@ static const Lookup lookups[] = {
 /* The requester may act on A, on the domain "named", and on domains labelled "red". */
 static const struct {
         const char *text;
-        char remembered; /* 0 for nothing */
+        char cached; /* 0 for nothing */
         ResolveOutcome outcome;
         const char *lookups; /* the first is the one found */
         Verdict verdict;
@@ -81,7 +81,7 @@ static Policy *policy(void) {
 static Verdict ask(const Policy *p, size_t row, const char *key, Action action, Reason *ret_reason) {
         const char *messages = table[row].lookups;
         Lookup list[4] = {};
-        Place place = { .domain = lookups[(unsigned char) table[row].remembered] };
+        Place place = { .domain = lookups[(unsigned char) table[row].cached] };
         LookupResult found = { .text = table[row].text, .outcome = table[row].outcome, .lookups = list };
         Requester who = {};
 
@@ -89,7 +89,7 @@ static Verdict ask(const Policy *p, size_t row, const char *key, Action action, 
                 list[found.n_lookups] = lookups[(unsigned char) messages[found.n_lookups]];
         if (found.outcome == RESOLVE_FOUND)
                 found.domain = &list[0];
-        found.remembered = table[row].remembered ? &place : NULL;
+        found.cached = table[row].cached ? &place : NULL;
         (void) snprintf(who.key, sizeof(who.key), "%s", key);
         return authorize_target(p, &who, action, &found, ret_reason);
 }

@@ -127,12 +127,12 @@ Test(inventory, a_name_can_have_meant_several_domains) {
         Place p;
 
         list(1);
-        inventory_note(&c, &(Lookup){ .name = "web1", .uuid = VM("1"), .node = 3 }, c.serial);
+        inventory_record_lookup(&c, &(Lookup){ .name = "web1", .uuid = VM("1"), .node = 3 }, c.serial);
         cr_expect_eq(inventory_uuids(&c, "web1", uuids, 4), 1);
-        inventory_note(&c, &(Lookup){ .name = "web1", .uuid = VM("2") }, c.serial);
+        inventory_record_lookup(&c, &(Lookup){ .name = "web1", .uuid = VM("2") }, c.serial);
         cr_assert(inventory_find(&c, "web1", &p));
         cr_expect_str_eq(p.domain.uuid, VM("2"), "the last one");
-        inventory_note(&c, &(Lookup){ .name = "new", .uuid = VM("2") }, c.serial);
+        inventory_record_lookup(&c, &(Lookup){ .name = "new", .uuid = VM("2") }, c.serial);
         cr_expect_eq(inventory_uuids(&c, "web1", uuids, 4), 2, "it was renamed");
         cr_expect_eq(inventory_uuids(&c, "web1", uuids, 1), 1);
 }

@@ -58,8 +58,8 @@ Test(memory, remembers_where_a_target_was_and_as_which_domain_and_nothing_else) 
         cr_expect_null(location_cache_find(m, "vm3"));
         location_cache_store(m, "vm1", b, &second);
         cr_expect_str_eq(location_cache_find(m, "vm1")->domain.uuid, "2");
-        location_cache_forget(m, "vm3");
-        location_cache_forget(m, "vm1");
+        location_cache_remove(m, "vm3");
+        location_cache_remove(m, "vm1");
         cr_expect_null(location_cache_find(m, "vm1"));
         location_cache_clear(m);
         cr_expect_null(location_cache_find(m, "vm2"));
