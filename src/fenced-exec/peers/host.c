@@ -23,7 +23,7 @@ enum {
 /* A query or fence request sent to the peer. */
 typedef struct HostTask {
         Task task;
-        bool is_order;
+        bool is_request;
         bool is_ready; /* waits for the grant */
         bool told_unresponsive;
         bool needs_reply; /* see TaskRequest */
@@ -88,23 +88,23 @@ static void finish(HostTask *t, const WorkerEvent *event) {
 
 /* Fails a task for which no result will arrive. */
 static void give_up(HostTask *t, const char *why) {
-        bool told = t->is_order && t->task.granted && t->sent_usec > 0;
+        bool told = t->is_request && t->task.granted && t->sent_usec > 0;
         WorkerEvent e = { .kind = WORKER_EVENT_RESULT,
-                .result = !t->is_order ? WORKER_UNREACHABLE
-                          : told       ? WORKER_FAILED
-                                       : WORKER_CANCELLED };
+                .result = !t->is_request ? WORKER_UNREACHABLE
+                          : told         ? WORKER_FAILED
+                                         : WORKER_CANCELLED };
 
         (void) snprintf(e.message, sizeof(e.message), "%.100s%s%s%s",
-                t->is_order ? t->task.backend->address : "", t->is_order ? " " : "", why,
+                t->is_request ? t->task.backend->address : "", t->is_request ? " " : "", why,
                 told ? " after the request was granted; see its journal for the result" : "");
         finish(t, &e);
 }
 
 static bool can_be_granted(const HostTask *t) {
-        return t->is_order || t->query.kind == WORKER_JOB_ABSENCE;
+        return t->is_request || t->query.kind == WORKER_JOB_ABSENCE;
 }
 
-static void write_word(const HostTask *t, MessageType kind) {
+static void write_control(const HostTask *t, MessageType kind) {
         const HostCall call = { .number = t->number };
 
         host_write((Host *) t->task.backend, kind, &call, NULL, NULL);
@@ -113,7 +113,7 @@ static void write_word(const HostTask *t, MessageType kind) {
 /* A granted task is not cancelled: the peer completes and records it. */
 static void withdraw(const HostTask *t) {
         if (can_be_granted(t) && !t->task.granted)
-                write_word(t, MESSAGE_CANCEL);
+                write_control(t, MESSAGE_CANCEL);
 }
 
 static int on_timer(sd_event_source *s, uint64_t usec, void *userdata) {
@@ -185,7 +185,7 @@ static void send_question(Host *h, HostTask *t) {
 
 /* In the peer's clock, the deadline is rounded down and the time of receipt is rounded up. Otherwise an instance that
  * was already running could be mistaken for a later one and spared. */
-static void send_order(Host *h, HostTask *t, const TaskRequest *request) {
+static void send_request(Host *h, HostTask *t, const TaskRequest *request) {
         const HostCall call = { .number = t->number };
         ForwardedRequest p = { .granted = request->granted, .request = *request->request };
 
@@ -199,7 +199,7 @@ static void send_order(Host *h, HostTask *t, const TaskRequest *request) {
 
 /* A host that is down has no running domains. */
 static bool is_answered_by_down(const HostTask *t) {
-        return !t->is_order && !t->needs_reply && t->query.kind != WORKER_JOB_LIST;
+        return !t->is_request && !t->needs_reply && t->query.kind != WORKER_JOB_LIST;
 }
 
 static uint64_t wait_limit(const Host *h, const HostTask *t) {
@@ -223,7 +223,7 @@ static int host_submit(Backend *b, const TaskRequest *request, Task **ret) {
 
         if (!t)
                 return -ENOMEM;
-        *t = (HostTask){ .is_order = request->kind == WORKER_JOB_ACT,
+        *t = (HostTask){ .is_request = request->kind == WORKER_JOB_ACT,
                 .told_unresponsive = b->unresponsive,
                 .needs_reply = request->needs_reply,
                 .deadline_usec = request->deadline_usec,
@@ -233,7 +233,7 @@ static int host_submit(Backend *b, const TaskRequest *request, Task **ret) {
         int r = random_bytes(&t->number, sizeof(t->number));
         if (!h->here && h->owner && !b->off && request->kind == WORKER_JOB_RESOLVE)
                 h->owner->needed(h->userdata);
-        uint64_t patience = t->is_order ? 0 : wait_limit(h, t);
+        uint64_t patience = t->is_request ? 0 : wait_limit(h, t);
         if (r >= 0)
                 r = sd_event_add_time(b->event, &t->timer, CLOCK_MONOTONIC,
                         patience < t->deadline_usec ? patience : t->deadline_usec, USEC_PER_MSEC, on_timer,
@@ -243,10 +243,10 @@ static int host_submit(Backend *b, const TaskRequest *request, Task **ret) {
                 return r;
         }
         LIST_INSERT_HEAD(&h->tasks, t, entry);
-        if (h->here && !t->is_order)
+        if (h->here && !t->is_request)
                 send_question(h, t);
         else if (h->here && h->clocks.compared_usec > 0)
-                send_order(h, t, request);
+                send_request(h, t, request);
         else if (b->off)
                 check_down(h);
         watch(h);
@@ -258,17 +258,17 @@ static void host_grant(Task *task) {
         HostTask *t = (HostTask *) task;
         Host *h = (Host *) task->backend;
 
-        if (t->is_order)
+        if (t->is_request)
                 event_arm(t->timer, t->deadline_usec + LATE_USEC);
         if (h->here)
-                write_word(t, MESSAGE_GRANT);
+                write_control(t, MESSAGE_GRANT);
         else
                 check_down(h);
 }
 
 /* The peer drops the request unless it has started. */
 static void host_let_wait(Task *t) {
-        write_word((const HostTask *) t, MESSAGE_CANCEL);
+        write_control((const HostTask *) t, MESSAGE_CANCEL);
 }
 
 static void host_cancel(Task *task) {
@@ -325,7 +325,7 @@ static void take_result(HostTask *t, PeerMessage *l) {
         if (t->query.kind == WORKER_JOB_LIST)
                 host_explain((Host *) t->task.backend, e.result == WORKER_OK ? "" : e.message);
         said = e;
-        if (t->is_order)
+        if (t->is_request)
                 (void) snprintf(e.message, sizeof(e.message), "on %.100s%s%.140s", t->task.backend->address,
                         said.message[0] ? ": " : "", said.message);
         finish(t, &e);
@@ -404,7 +404,7 @@ static void end_half_done(Host *h) {
 
         do {
                 LIST_FOREACH(t, &h->tasks, entry)
-                        if (t->is_order || t->is_ready)
+                        if (t->is_request || t->is_ready)
                                 break;
                 if (t)
                         give_up(t, "cannot be reached any more");
@@ -470,7 +470,7 @@ void host_set_state(Host *h, bool down, bool fencing_pending) {
         h->backend.off = down;
         h->backend.back_usec = fencing_pending && !down ? UINT64_MAX : h->return_usec;
         LIST_FOREACH(t, &h->tasks, entry)
-                if (!t->is_order)
+                if (!t->is_request)
                         wait_for_host(h, t);
         check_down(h);
 }

@@ -234,7 +234,7 @@ static void on_grant(const InboundRequest *f, const MessageHeader *head) {
         request_grant(f->context, (written > f->ready_usec ? written : f->ready_usec) + GRANT_USEC);
 }
 
-static int carry_out(InboundRequest *f, const MessageHeader *head, PeerMessage *l) {
+static int execute(InboundRequest *f, const MessageHeader *head, PeerMessage *l) {
         Dispatcher *e = f->all->dispatcher;
         ForwardedRequest p = {};
 
@@ -264,7 +264,7 @@ static void begin(InboundRequests *all, Host *from, const MessageHeader *head, P
         backend_ref(host_backend(from));
         LIST_INSERT_HEAD(&all->list, f, entry);
         all->n++;
-        int r = head->kind == MESSAGE_REQUEST ? carry_out(f, head, l) : ask_here(f, l);
+        int r = head->kind == MESSAGE_REQUEST ? execute(f, head, l) : ask_here(f, l);
         if (r >= 0)
                 return;
         refuse(from, &call, head->kind == MESSAGE_REQUEST ? WORKER_CANCELLED : WORKER_UNREACHABLE,

@@ -55,7 +55,7 @@ static int on_timer(sd_event_source *s, uint64_t usec, void *userdata) {
         return 0;
 }
 
-static bool has_orders(const char *path) {
+static bool has_intents(const char *path) {
         const struct dirent *e;
         DIR *dir = opendir(path);
         bool any = false;
@@ -74,7 +74,7 @@ int recovery_new(Dispatcher *dispatcher, Recovery **ret) {
         r->dispatcher = dispatcher;
         int k = sd_event_add_time_relative(
                 dispatcher->event, &r->timer, CLOCK_MONOTONIC, 0, 10 * USEC_PER_MSEC, on_timer, r);
-        if (k >= 0 && !has_orders(INTENT_LOG_DIR))
+        if (k >= 0 && !has_intents(INTENT_LOG_DIR))
                 k = sd_event_source_set_enabled(r->timer, SD_EVENT_OFF);
         if (k < 0)
                 return k;

@@ -22,7 +22,7 @@ static const MessageHeader head = { .kind = MESSAGE_REQUEST,
         .clock_usec = 99,
         .number = UINT64_MAX };
 
-static ForwardedRequest some_order(void) {
+static ForwardedRequest some_request(void) {
         return (ForwardedRequest){ .lease = { 7, 8, 9 },
                 .granted = 1,
                 .request = { .id = { 1 },
@@ -47,8 +47,8 @@ static ForwardedRequest some_order(void) {
                                 .filter = "none" } } };
 }
 
-static void write_order(PeerMessage *l, const AuthKey *key) {
-        const ForwardedRequest p = some_order();
+static void write_request(PeerMessage *l, const AuthKey *key) {
+        const ForwardedRequest p = some_request();
 
         message_begin(l, &head);
         message_put(l, &forwarded_request_layout, &p);
@@ -56,13 +56,13 @@ static void write_order(PeerMessage *l, const AuthKey *key) {
 }
 
 Test(message, brings_all_that_was_put_in) {
-        const ForwardedRequest sent = some_order();
+        const ForwardedRequest sent = some_request();
         ForwardedRequest came = {};
         MessageHeader h = {};
         PeerMessage l;
         AuthKey *key = key_new(secret);
 
-        write_order(&l, key);
+        write_request(&l, key);
         cr_assert_eq(message_open(&l, key, &h), 0);
         cr_expect_eq(memcmp(&h, &head, sizeof(h)), 0);
         cr_assert(message_get(&l, &forwarded_request_layout, &came));
@@ -77,7 +77,7 @@ Test(message, no_bit_can_be_changed_and_no_byte_left_out) {
         MessageHeader h;
         PeerMessage l, copy;
 
-        write_order(&l, key);
+        write_request(&l, key);
         for (size_t i = 0; i < l.n; i++) {
                 copy = l;
                 copy.bytes[i] ^= (uint8_t) (1 << i % 8);

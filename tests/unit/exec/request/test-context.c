@@ -67,7 +67,7 @@ static bool on_done(const RequestResult *result, void *userdata) {
         return true;
 }
 
-static Outcome carry_out(Scene *s, Action action, const char *target) {
+static Outcome execute(Scene *s, Action action, const char *target) {
         static uint8_t number;
         FenceRequest request = { .idempotency_key = { ++number },
                 .received_usec = now_boottime(),
@@ -106,7 +106,7 @@ Test(context, carries_out_what_anybody_orders_with_any_backend) {
 
         set_up(&s);
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
-                Outcome o = carry_out(&s, rows[i].action, rows[i].target);
+                Outcome o = execute(&s, rows[i].action, rows[i].target);
                 char result[64];
 
                 (void) snprintf(result, sizeof(result), "FENCE_RESULT=%s\n", rows[i].result);
