@@ -13,7 +13,7 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 typedef union Object {
-        PeerQuery question;
+        PeerQuery query;
         ForwardedRequest request;
         WorkerEvent event;
         WorkerRecord record;

@@ -174,7 +174,7 @@ static uint64_t time_left(uint64_t deadline_usec) {
         return deadline_usec > now ? deadline_usec - now : 0;
 }
 
-static void send_question(Host *h, HostTask *t) {
+static void send_query(Host *h, HostTask *t) {
         const HostCall call = { .number = t->number };
 
         t->sent_usec = now_boottime();
@@ -244,7 +244,7 @@ static int host_submit(Backend *b, const TaskRequest *request, Task **ret) {
         }
         LIST_INSERT_HEAD(&h->tasks, t, entry);
         if (h->here && !t->is_request)
-                send_question(h, t);
+                send_query(h, t);
         else if (h->here && h->clocks.compared_usec > 0)
                 send_request(h, t, request);
         else if (b->off)
@@ -393,7 +393,7 @@ bool host_send_hello(Host *h, const MessageHeader *head, int version) {
         h->backend.unresponsive = h->backend.off = false;
         h->backend.last_error[0] = '\0';
         LIST_FOREACH(t, &h->tasks, entry)
-                send_question(h, t);
+                send_query(h, t);
         watch(h);
         return true;
 }

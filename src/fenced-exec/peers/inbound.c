@@ -11,7 +11,7 @@
 #include <string.h>
 
 /* Longer than any guest's timeout. */
-#define QUESTION_USEC_MAX (60 * USEC_PER_SEC)
+#define QUERY_USEC_MAX (60 * USEC_PER_SEC)
 /* How long a request may block its domain while it waits for the forwarding host's grant. */
 #define PERMIT_USEC (3 * USEC_PER_SEC)
 /* Lifetime of a grant from when it was sent. Later the requester may be gone, and the cancellation lost. */
@@ -138,7 +138,7 @@ static int look_here(InboundRequest *f, const TaskRequest *request) {
                 here, uuid, 1, request->deadline_usec, on_absence_ready, on_absence, f, &f->absence);
 }
 
-static int ask_here(InboundRequest *f, PeerMessage *l) {
+static int query_local(InboundRequest *f, PeerMessage *l) {
         const Dispatcher *e = f->all->dispatcher;
         uint64_t now = event_now(e->event);
         PeerQuery q;
@@ -149,7 +149,7 @@ static int ask_here(InboundRequest *f, PeerMessage *l) {
                 .target = q.kind == WORKER_JOB_LIST ? NULL : q.target,
                 .labels = q.labels || (q.kind == WORKER_JOB_LIST && policy_uses_labels(e->rules.policy)),
                 .claims = q.claims,
-                .deadline_usec = now + (q.left_usec < QUESTION_USEC_MAX ? q.left_usec : QUESTION_USEC_MAX) };
+                .deadline_usec = now + (q.left_usec < QUERY_USEC_MAX ? q.left_usec : QUERY_USEC_MAX) };
         switch (q.kind) {
         case WORKER_JOB_RESOLVE:
                 return query_new(&e->here, &request, false, on_resolved, f, &f->query);
@@ -264,7 +264,7 @@ static void begin(InboundRequests *all, Host *from, const MessageHeader *head, P
         backend_ref(host_backend(from));
         LIST_INSERT_HEAD(&all->list, f, entry);
         all->n++;
-        int r = head->kind == MESSAGE_REQUEST ? execute(f, head, l) : ask_here(f, l);
+        int r = head->kind == MESSAGE_REQUEST ? execute(f, head, l) : query_local(f, l);
         if (r >= 0)
                 return;
         refuse(from, &call, head->kind == MESSAGE_REQUEST ? WORKER_CANCELLED : WORKER_UNREACHABLE,

@@ -366,7 +366,7 @@ static void on_there(const QueryResult *result, void *userdata) {
                 request_fail(e, too_many, "failed");
 }
 
-static TaskRequest question_of(const RequestContext *e) {
+static TaskRequest query_of(const RequestContext *e) {
         bool pings = e->request.action == ACTION_MONITOR, lists = e->request.action == ACTION_LIST;
 
         return (TaskRequest){ .kind = pings   ? WORKER_JOB_PING
@@ -380,7 +380,7 @@ static TaskRequest question_of(const RequestContext *e) {
 }
 
 static int ask_first(RequestContext *e) {
-        const TaskRequest request = question_of(e);
+        const TaskRequest request = query_of(e);
 
         e->inventory_serial = e->all->inventory.serial;
         return e->request.action == ACTION_STATUS && backends_have_peers(e->where)
@@ -389,7 +389,7 @@ static int ask_first(RequestContext *e) {
 }
 
 static int ask(RequestContext *e) {
-        const TaskRequest request = question_of(e);
+        const TaskRequest request = query_of(e);
 
         (void) snprintf(e->request.backend, sizeof(e->request.backend), "%s", e->where->list[0]->type->name);
         e->inventory_serial = e->all->inventory.serial;

@@ -195,7 +195,7 @@ static void queue_restart(Task *t, Restart restart) {
                 answer_worker((Job *) t, restart);
 }
 
-static void on_question(Job *j, const WorkerEvent *event) {
+static void on_grant_request(Job *j, const WorkerEvent *event) {
         Task *t = &j->task;
 
         j->awaits_restart = event->kind == WORKER_EVENT_DEAD;
@@ -229,7 +229,7 @@ static void on_worker_event(
         }
         queue_on_activity(&q->backend);
         if (event->kind != WORKER_EVENT_RESULT) {
-                on_question(j, event);
+                on_grant_request(j, event);
                 return;
         }
         s->idle_since_usec = q->activity_usec;

@@ -166,7 +166,7 @@ size_t n_known(const Member *m) {
         return n;
 }
 
-static int on_question(sd_event_source *s, int fd, uint32_t events, void *userdata) {
+static int on_query(sd_event_source *s, int fd, uint32_t events, void *userdata) {
         ClusterFixture *t = userdata;
         OutageQuery q;
 
@@ -191,7 +191,7 @@ static int on_asker(sd_event_source *s, int fd, uint32_t events, void *userdata)
         cr_assert_geq(asker, 0);
         cr_assert_lt(t->n_askers, ELEMENTSOF(t->askers));
         t->askers[t->n_askers++] = asker;
-        return sd_event_add_io(t->event, NULL, asker, EPOLLIN, on_question, userdata);
+        return sd_event_add_io(t->event, NULL, asker, EPOLLIN, on_query, userdata);
 }
 
 static void open_host_state(ClusterFixture *t) {
