@@ -13,7 +13,7 @@
 /* Longer than any guest's timeout. */
 #define QUERY_USEC_MAX (60 * USEC_PER_SEC)
 /* How long a request may block its domain while it waits for the forwarding host's grant. */
-#define PERMIT_USEC (3 * USEC_PER_SEC)
+#define GRANT_WAIT_USEC (3 * USEC_PER_SEC)
 /* Lifetime of a grant from when it was sent. Later the requester may be gone, and the cancellation lost. */
 #define GRANT_USEC USEC_PER_SEC
 
@@ -28,7 +28,7 @@ struct InboundRequest {
         uint64_t sent_usec,
                 sent_peer_usec; /* when the request was sent: by our clock at the earliest, and by the peer's */
         uint64_t ready_usec; /* when we asked for a grant */
-        sd_event_source *permit; /* ends the wait for that grant */
+        sd_event_source *grant_timer; /* ends the wait for that grant */
         LIST_ENTRY(InboundRequest) entry;
 };
 
@@ -38,7 +38,7 @@ static void inbound_free(InboundRequest *f) {
         query_free(f->query);
         absence_free(f->absence);
         request_free(f->context);
-        sd_event_source_disable_unref(f->permit);
+        sd_event_source_disable_unref(f->grant_timer);
         backend_unref(host_backend(f->host));
         free(f);
 }
@@ -202,7 +202,7 @@ static void on_recalled(InboundRequest *f) {
         withdraw(f, "the forwarding host cancelled the request");
 }
 
-static int on_late(sd_event_source *s, uint64_t usec, void *userdata) {
+static int on_grant_timeout(sd_event_source *s, uint64_t usec, void *userdata) {
         static const char reason[] = "the grant of the forwarding host expired or did not arrive";
         InboundRequest *f = userdata;
 
@@ -221,9 +221,9 @@ static void on_ready(void *userdata) {
                 return;
         f->ready_usec = now_boottime();
         host_write_ready(f->host, &f->call);
-        f->permit = sd_event_source_disable_unref(f->permit);
-        if (sd_event_add_time_relative(f->all->dispatcher->event, &f->permit, CLOCK_MONOTONIC, PERMIT_USEC,
-                    USEC_PER_MSEC, on_late, f) < 0)
+        f->grant_timer = sd_event_source_disable_unref(f->grant_timer);
+        if (sd_event_add_time_relative(f->all->dispatcher->event, &f->grant_timer, CLOCK_MONOTONIC,
+                    GRANT_WAIT_USEC, USEC_PER_MSEC, on_grant_timeout, f) < 0)
                 log_warning("Failed to add the grant timer of a forwarded request.");
 }
 

@@ -12,7 +12,7 @@
 /* Short, because all hosts must answer together and have just answered the lookup. */
 #define ABSENCE_USEC (3 * USEC_PER_SEC)
 /* The host that will start the domain waits for its grant only briefly (GRANT_WAIT_USEC). */
-#define ELSEWHERE_USEC (2 * USEC_PER_SEC)
+#define START_LOCK_TIMEOUT_USEC (2 * USEC_PER_SEC)
 
 enum { NAMESAKES_MAX = 16 };
 
@@ -147,8 +147,8 @@ static void on_startable(void *userdata) {
         const LockSet set = inventory_lock_set(&e->all->inventory, &e->request);
 
         if (absence_new_locked(e->where, waiter_backend(e->waiter), set.uuids, set.n,
-                    e->decision.lock == START_LOCK_ALL_HOSTS, deadline_within(e, ELSEWHERE_USEC), NULL,
-                    on_locked, e, &e->absence) == -EOPNOTSUPP)
+                    e->decision.lock == START_LOCK_ALL_HOSTS, deadline_within(e, START_LOCK_TIMEOUT_USEC),
+                    NULL, on_locked, e, &e->absence) == -EOPNOTSUPP)
                 waiter_grant(e->waiter, UINT64_MAX);
 }
 
