@@ -111,7 +111,7 @@ static void write_control(const HostTask *t, MessageType kind) {
 }
 
 /* A granted task is not cancelled: the peer completes and records it. */
-static void withdraw(const HostTask *t) {
+static void send_cancel(const HostTask *t) {
         if (can_be_granted(t) && !t->task.granted)
                 write_control(t, MESSAGE_CANCEL);
 }
@@ -120,7 +120,7 @@ static int on_timer(sd_event_source *s, uint64_t usec, void *userdata) {
         HostTask *t = userdata;
         const char *last_error = t->task.backend->last_error;
 
-        withdraw(t);
+        send_cancel(t);
         give_up(t, t->sent_usec > 0 ? "did not answer in time"
                    : last_error[0]  ? last_error
                                     : "cannot be reached");
@@ -272,7 +272,7 @@ static void host_let_wait(Task *t) {
 }
 
 static void host_cancel(Task *task) {
-        withdraw((HostTask *) task);
+        send_cancel((HostTask *) task);
         task_free((HostTask *) task);
 }
 

@@ -187,19 +187,19 @@ static bool on_done(const RequestResult *result, void *userdata) {
         return true;
 }
 
-static void withdraw(InboundRequest *f, const char *reason) {
+static void cancel(InboundRequest *f, const char *reason) {
         if (f->context && !request_has_started(f->context))
                 f->context = request_cancel(f->context, reason);
         inbound_free(f);
 }
 
 /* A request that has started is not cancelled: the peer waits for its result. */
-static void on_recalled(InboundRequest *f) {
+static void on_cancel(InboundRequest *f) {
         if (f->context && request_has_started(f->context))
                 return;
         if (f->context)
                 refuse(f->host, &f->call, WORKER_CANCELLED, "request cancelled before it started");
-        withdraw(f, "the forwarding host cancelled the request");
+        cancel(f, "the forwarding host cancelled the request");
 }
 
 static int on_grant_timeout(sd_event_source *s, uint64_t usec, void *userdata) {
@@ -209,7 +209,7 @@ static int on_grant_timeout(sd_event_source *s, uint64_t usec, void *userdata) {
         if (request_has_started(f->context))
                 return 0;
         refuse(f->host, &f->call, WORKER_CANCELLED, reason);
-        withdraw(f, reason);
+        cancel(f, reason);
         return 0;
 }
 
@@ -287,7 +287,7 @@ void inbound_requests_receive(InboundRequests *all, Host *from, const MessageHea
         else if (f && f->context && head->kind == MESSAGE_GRANT)
                 on_grant(f, head);
         else if (f && head->kind == MESSAGE_CANCEL)
-                on_recalled(f);
+                on_cancel(f);
 }
 
 /* Cancelling one request can free others, so the scan restarts. */
@@ -299,7 +299,7 @@ void inbound_requests_drop(InboundRequests *all, const Host *h) {
                         if (f->host == h)
                                 break;
                 if (f)
-                        withdraw(f, "the forwarding host is no longer reachable");
+                        cancel(f, "the forwarding host is no longer reachable");
         } while (f);
 }
 

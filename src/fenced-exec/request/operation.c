@@ -32,7 +32,7 @@ struct Operation {
         bool labels;
         Task *task; /* NULL: waits for another operation on the same domain */
         bool asks; /* the task waits for its grant */
-        bool recalled; /* no longer wanted, and the peer was sent a cancellation */
+        bool revoked; /* no longer wanted, and the peer was sent a cancellation */
         sd_event_source *deadline, *poll;
         RestartLock restart;
         LIST_HEAD(, Waiter) waiters;
@@ -167,7 +167,7 @@ static void try_to_grant(Operation *op) {
 
         if (!op->asks || is_being_fenced(op))
                 return;
-        if (op->recalled) {
+        if (op->revoked) {
                 op->asks = false;
                 task_let_wait(op->task);
                 return;
@@ -243,7 +243,7 @@ static int on_poll(sd_event_source *s, uint64_t usec, void *userdata) {
         return 0;
 }
 
-static bool is_death(const WorkerEvent *result) {
+static bool is_termination(const WorkerEvent *result) {
         return result->result == WORKER_OFF_PROVEN || result->result == WORKER_REBOOTED ||
                result->result == WORKER_OFF_START_FAILED;
 }
@@ -258,10 +258,10 @@ static Operation *find_request_of(const Operations *o, const char *uuid) {
 }
 
 /* Cancels a granted request on a peer, which drops it and replies if it has not started yet. */
-static void recall(Operation *op) {
+static void revoke_on_peer(Operation *op) {
         if (!op->backend->type->decides_again || !is_granted(op))
                 return;
-        op->recalled = true;
+        op->revoked = true;
         task_let_wait(op->task);
 }
 
@@ -271,7 +271,7 @@ static void drop_requests_of(Operations *o, const char *uuid) {
 
         TAILQ_FOREACH(op, &o->list, entry)
                 if (is_from(op, uuid))
-                        recall(op);
+                        revoke_on_peer(op);
         while ((op = find_request_of(o, uuid)))
                 fail(op, WORKER_CANCELLED, requester_fenced);
         o->died(uuid, o->userdata);
@@ -289,7 +289,7 @@ static void run_next(Operations *o, const char *uuid);
 
 static void operation_end(Operation *op, const WorkerEvent *result) {
         Operations *o = op->all;
-        bool died = kills(op) && is_death(result);
+        bool died = kills(op) && is_termination(result);
         char uuid[DOMAIN_UUID_SIZE];
 
         memcpy(uuid, op->request.uuid, sizeof(uuid));
@@ -381,7 +381,7 @@ static bool domain_is_busy(const Operations *o, const char *uuid) {
 
 static void join(Operation *op, Waiter *w) {
         w->operation = op;
-        op->recalled = false;
+        op->revoked = false;
         LIST_INSERT_HEAD(&op->waiters, w, entry);
 }
 
@@ -463,7 +463,7 @@ bool waiter_started(const Waiter *w) {
 
 void waiter_revoke(const Waiter *w) {
         if (!LIST_NEXT(w, entry) && LIST_FIRST(&w->operation->waiters) == w)
-                recall(w->operation);
+                revoke_on_peer(w->operation);
 }
 
 Waiter *waiter_free(Waiter *w) {

@@ -99,7 +99,7 @@ static void job_detach(Job *j) {
 }
 
 /* Removes a job from its list, and kills its worker if it has one. */
-static void job_withdraw(Job *j) {
+static void job_dequeue(Job *j) {
         if (j->slot) {
                 slot_free(j->slot);
                 job_detach(j);
@@ -369,7 +369,7 @@ static int on_deadline(sd_event_source *source, uint64_t usec, void *userdata) {
         const Queue *q = queue_of(j);
         bool unresponsive = q->backend.unresponsive;
 
-        job_withdraw(j);
+        job_dequeue(j);
         job_fail(j, unresponsive ? WORKER_UNREACHABLE : WORKER_FAILED,
                 unresponsive ? q->kind->unresponsive_error : "the deadline passed");
         return 0;
@@ -423,7 +423,7 @@ static void queue_cancel(Task *t) {
 
         if (t->granted || (j->slot && !job_acts(j)))
                 return; /* the worker finishes the job, and the result is discarded */
-        job_withdraw(j);
+        job_dequeue(j);
         job_free(j);
 }
 
