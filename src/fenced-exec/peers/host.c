@@ -316,7 +316,7 @@ static void take_records(HostTask *t, PeerMessage *l) {
 }
 
 static void take_result(HostTask *t, PeerMessage *l) {
-        WorkerEvent e = { .kind = WORKER_EVENT_RESULT }, said;
+        WorkerEvent e = { .kind = WORKER_EVENT_RESULT }, received;
 
         if (!message_get(l, &event_layout, &e) || e.n_records != t->n_records) {
                 give_up(t, "sent a malformed reply");
@@ -324,10 +324,10 @@ static void take_result(HostTask *t, PeerMessage *l) {
         }
         if (t->query.kind == WORKER_JOB_LIST)
                 host_explain((Host *) t->task.backend, e.result == WORKER_OK ? "" : e.message);
-        said = e;
+        received = e;
         if (t->is_request)
                 (void) snprintf(e.message, sizeof(e.message), "on %.100s%s%.140s", t->task.backend->address,
-                        said.message[0] ? ": " : "", said.message);
+                        received.message[0] ? ": " : "", received.message);
         finish(t, &e);
 }
 

@@ -18,7 +18,7 @@
 /* Until then, a running peer may not have been noticed. */
 #define STARTUP_USEC (3 * USEC_PER_SEC)
 
-static _printf_(3, 4) int say(FILE *f, int error, const char *format, ...) {
+static _printf_(3, 4) int print_reply(FILE *f, int error, const char *format, ...) {
         va_list ap;
 
         va_start(ap, format);
@@ -80,7 +80,7 @@ static int list(const Hosts *all, FILE *f) {
 static int refuse_running(const Peer *p, FILE *f) {
         /* The broker notices a dead host when a message cannot be delivered. */
         host_write(p->host, MESSAGE_PING, &(HostCall){}, NULL, NULL);
-        return say(f, EBUSY,
+        return print_reply(f, EBUSY,
                 "Command refused: %s is %s, so it is running. If it has just lost power, try again in half a minute.",
                 peer_state(p)->name, p->all->paths->outage ? "in the cluster" : "connected to the broker");
 }
@@ -131,11 +131,11 @@ static int forget(Peer *p, FILE *f) {
         HostState *s = peer_state(p);
 
         if (s->configured)
-                return say(f, EEXIST, "Cannot forget %s: remove it from %s first.", s->name,
+                return print_reply(f, EEXIST, "Cannot forget %s: remove it from %s first.", s->name,
                         p->all->cluster->kind->nodes);
         if (host_states_forget(s) < 0)
                 return refuse_running(p, f);
-        return say(f, 0, "Forgot %s. Its guests count as off from now on.", s->name);
+        return print_reply(f, 0, "Forgot %s. Its guests count as off from now on.", s->name);
 }
 
 static int withdraw(Peer *p, FILE *f) {
@@ -143,7 +143,7 @@ static int withdraw(Peer *p, FILE *f) {
 
         host_states_withdraw(s);
         s->fence_used = true; /* also a verdict of Pacemaker that could not be applied yet */
-        return say(f, 0, "%s does not count as down any more.", s->name);
+        return print_reply(f, 0, "%s does not count as down any more.", s->name);
 }
 
 static Peer *find_by_name(const Hosts *all, const char *name) {
@@ -160,11 +160,13 @@ static int change(Hosts *all, const HostCommand *c, FILE *f) {
         Peer *p = find_by_name(all, c->name);
 
         if (all->ring == 0 && event_now(all->dispatcher->event) < all->started_usec + STARTUP_USEC)
-                return say(f, EAGAIN, "The executor is still starting. Try again.");
+                return print_reply(f, EAGAIN, "The executor is still starting. Try again.");
         if (!p && nodes_find(&all->cluster->nodes, c->name) != 0)
-                return say(f, EINVAL, "Command refused: %s is this host, or a voting-only node.", c->name);
+                return print_reply(
+                        f, EINVAL, "Command refused: %s is this host, or a voting-only node.", c->name);
         if (!p)
-                return say(f, ENOENT, "%s has no host \"%s\". To list the hosts, run: fence-virtctl host",
+                return print_reply(f, ENOENT,
+                        "%s has no host \"%s\". To list the hosts, run: fence-virtctl host",
                         all->cluster->kind->nodes, c->name);
         int error = c->verb == HOST_OFF      ? confirm(p, f)
                     : c->verb == HOST_FORGET ? forget(p, f)
@@ -202,10 +204,10 @@ static int leave(Hosts *all, uint32_t flags, FILE *f) {
         for (size_t i = 0; i < all->states.n; i++)
                 connected = connected || all->states.peers[i].connected;
         if (!all->paths->outage && !(flags & LEAVE_SHUTDOWN))
-                return say(f, EINVAL, "the AMQP backend does not depend on corosync");
+                return print_reply(f, EINVAL, "the AMQP backend does not depend on corosync");
         const char *why = connected ? hosts_gate_close(all) : "no other host is connected";
         if (why)
-                return say(f, EINVAL, "%s", why);
+                return print_reply(f, EINVAL, "%s", why);
         if (flags == (LEAVE_SHUTDOWN | LEAVE_EMPTY) && all->ring > 0)
                 notify_older_peers(all);
         return 0;
@@ -232,7 +234,7 @@ static int execute(Hosts *all, const HostCommand *c, FILE *f) {
         case HOST_SETTLED:
                 return check_settled(all);
         default:
-                return say(f, EOPNOTSUPP,
+                return print_reply(f, EOPNOTSUPP,
                         "Unknown command. Restart " EXECUTOR_UNIT " to complete the upgrade.");
         }
 }

@@ -153,7 +153,7 @@ static void on_startable(void *userdata) {
 }
 
 /* Applies the fence rate limit. The reply is a failure rather than a denial, because the requester may retry. */
-static bool is_held_back(RequestContext *e) {
+static bool is_rate_limited(RequestContext *e) {
         Dispatcher *all = e->all;
         uint64_t now = event_now(all->event);
 
@@ -183,7 +183,7 @@ static void operate(RequestContext *e, Backend *b) {
                 request_reply_with(e, &(RequestResult){ .reply = reply_cache->reply, .reason = reason });
                 return;
         }
-        if (is_held_back(e))
+        if (is_rate_limited(e))
                 return;
         /* A forwarded off or on keeps what the forwarding host has decided. */
         if (e->request.action == ACTION_REBOOT)
@@ -202,7 +202,7 @@ static void operate(RequestContext *e, Backend *b) {
 }
 
 /* Both the policy at the time of the request and the current policy must allow it. */
-static Verdict judge(const RequestContext *e, const LookupResult *found, Reason *ret_why) {
+static Verdict authorize(const RequestContext *e, const LookupResult *found, Reason *ret_why) {
         const Policy *now = e->all->rules.policy;
         Action action = (Action) e->request.action;
         Verdict v = authorize_target(e->then, &e->request.requester, action, found, ret_why);
@@ -230,7 +230,7 @@ static bool wants_off(const RequestContext *e, const FenceRequest *o) {
                 memcpy(domain.name, o->name, sizeof(domain.name));
                 memcpy(domain.uuid, o->uuid, sizeof(domain.uuid));
         }
-        return judge(e, &found, &why) == VERDICT_ALLOW;
+        return authorize(e, &found, &why) == VERDICT_ALLOW;
 }
 
 static bool is_wanted_off(const FenceRequest *o, void *userdata) {
@@ -316,7 +316,7 @@ static void on_resolved(const QueryResult *result, void *userdata) {
         LookupResult found = lookup_result_of(result, e->request.target, &e->where->memory);
         if (!found.domain && !found.cached && inventory_find(&e->all->inventory, e->request.target, &known))
                 found.cached = &known;
-        if (!authorized && judge(e, &found, &why) != VERDICT_ALLOW) {
+        if (!authorized && authorize(e, &found, &why) != VERDICT_ALLOW) {
                 request_deny_in_time(e, why.text);
                 return;
         }

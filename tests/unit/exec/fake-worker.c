@@ -58,7 +58,7 @@ static void set_labels(const WorkerJob *j, size_t i, char ret[static WORKER_LABE
                 (void) snprintf(ret, WORKER_LABELS_SIZE, "%s", domains[i].labels);
 }
 
-static void say(const void *p, size_t size) {
+static void send_bytes(const void *p, size_t size) {
         if (send(WORKER_FD, p, size, MSG_NOSIGNAL) != (ssize_t) size)
                 exit(0);
 }
@@ -178,11 +178,11 @@ static void list(const WorkerJob *j) {
 
                 (void) snprintf(r.name, sizeof(r.name), "%s", domains[i].name);
                 (void) snprintf(r.uuid, sizeof(r.uuid), UUID_BASE "%c", domains[i].last);
-                say(&r, sizeof(r));
+                send_bytes(&r, sizeof(r));
                 if (has_labels(j, i)) {
                         r = (WorkerRecord){ .state = WORKER_STATE_LABELS };
                         (void) snprintf(r.name, sizeof(r.name), "%s", domains[i].labels);
-                        say(&r, sizeof(r));
+                        send_bytes(&r, sizeof(r));
                 }
         }
 }
@@ -236,7 +236,7 @@ static void identify_port(const WorkerJob *j) {
                 WorkerRecord r = {};
 
                 (void) snprintf(r.port, sizeof(r.port), "vnet%u", i);
-                say(&r, sizeof(r));
+                send_bytes(&r, sizeof(r));
         }
 }
 
@@ -251,7 +251,7 @@ static void list_ports(const WorkerJob *j) {
                 (void) snprintf(r.name, sizeof(r.name), "vm%u", i);
                 (void) snprintf(r.uuid, sizeof(r.uuid), UUID_BASE "%u", i);
                 (void) snprintf(r.port, sizeof(r.port), i == 2 ? "tap%u" : "vnet%u", i);
-                say(&r, sizeof(r));
+                send_bytes(&r, sizeof(r));
         }
 }
 
