@@ -22,7 +22,7 @@ struct Host {
         bool pinged; /* and has sent nothing since */
         uint64_t return_usec; /* by when it should have recovered without fencing */
 
-        bool here; /* HELLO was received, and the following fields are valid */
+        bool connected; /* HELLO was received, and the following fields are valid */
         HostId id;
         uint64_t boot, incarnation, last_usec; /* from the header of its last message */
         int version;

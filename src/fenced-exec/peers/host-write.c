@@ -16,7 +16,7 @@ void host_write(Host *h, MessageType kind, const HostCall *call, const Layout *l
         const MessageHeader head = head_of(h, kind, call);
         PeerMessage l;
 
-        if (!h->link || !h->here)
+        if (!h->link || !h->connected)
                 return;
         peer_link_begin(h->link, &head, &l);
         if (layout)
@@ -28,7 +28,7 @@ void host_write_report(Host *h, MessageType kind, const HostCall *call, const Ho
         const MessageHeader head = head_of(h, kind, call);
         PeerMessage m;
 
-        if (!h->link || !h->here)
+        if (!h->link || !h->connected)
                 return;
         peer_link_begin(h->link, &head, &m);
         message_put_report(&m, report);
@@ -50,7 +50,7 @@ void host_write_list(Host *h, const HostCall *call, const WorkerRecord *records,
         const MessageHeader head = head_of(h, MESSAGE_RECORDS, call);
         PeerMessage l;
 
-        for (size_t i = 0; i < n && h->link && h->here;) {
+        for (size_t i = 0; i < n && h->link && h->connected;) {
                 peer_link_begin(h->link, &head, &l);
                 for (size_t end = i + RECORDS_PER_MESSAGE; i < n && i < end; i++)
                         message_put(&l, record_layout_of(h), &records[i]);

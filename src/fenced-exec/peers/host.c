@@ -46,7 +46,7 @@ uint32_t host_node(const Host *h) {
 }
 
 const HostId *host_id(const Host *h) {
-        return h->here ? &h->id : NULL;
+        return h->connected ? &h->id : NULL;
 }
 
 int host_version(const Host *h) {
@@ -148,7 +148,7 @@ static void mark_unresponsive(Host *h, uint64_t patience_usec) {
 static int on_watch(sd_event_source *s, uint64_t usec, void *userdata) {
         Host *h = userdata;
 
-        if (!h->here || LIST_EMPTY(&h->tasks))
+        if (!h->connected || LIST_EMPTY(&h->tasks))
                 return 0;
         if (h->pinged && !h->backend.unresponsive)
                 mark_unresponsive(h, NOTICED_USEC);
@@ -231,7 +231,7 @@ static int host_submit(Backend *b, const TaskRequest *request, Task **ret) {
         if (request->target)
                 (void) snprintf(t->query.target, sizeof(t->query.target), "%s", request->target);
         int r = random_bytes(&t->number, sizeof(t->number));
-        if (!h->here && h->owner && !b->off && request->kind == WORKER_JOB_RESOLVE)
+        if (!h->connected && h->owner && !b->off && request->kind == WORKER_JOB_RESOLVE)
                 h->owner->needed(h->userdata);
         uint64_t patience = t->is_request ? 0 : wait_limit(h, t);
         if (r >= 0)
@@ -243,9 +243,9 @@ static int host_submit(Backend *b, const TaskRequest *request, Task **ret) {
                 return r;
         }
         LIST_INSERT_HEAD(&h->tasks, t, entry);
-        if (h->here && !t->is_request)
+        if (h->connected && !t->is_request)
                 send_query(h, t);
-        else if (h->here && h->clocks.compared_usec > 0)
+        else if (h->connected && h->clocks.compared_usec > 0)
                 send_request(h, t, request);
         else if (b->off)
                 check_down(h);
@@ -260,7 +260,7 @@ static void host_grant(Task *task) {
 
         if (t->is_request)
                 event_arm(t->timer, t->deadline_usec + LATE_USEC);
-        if (h->here)
+        if (h->connected)
                 write_control(t, MESSAGE_GRANT);
         else
                 check_down(h);
@@ -332,7 +332,7 @@ static void take_result(HostTask *t, PeerMessage *l) {
 }
 
 bool host_has_written(Host *h, const MessageHeader *head) {
-        if (!h->here || h->incarnation != head->incarnation ||
+        if (!h->connected || h->incarnation != head->incarnation ||
                 memcmp(&h->id, &head->from, sizeof(h->id)) != 0 || head->clock_usec <= h->last_usec)
                 return false;
         h->last_usec = head->clock_usec;
@@ -377,13 +377,13 @@ bool host_receive(Host *h, const MessageHeader *head, PeerMessage *l) {
 
 /* Connection state */
 
-bool host_send_hello(Host *h, const MessageHeader *head, int version) {
+bool host_receive_hello(Host *h, const MessageHeader *head, int version) {
         HostTask *t;
 
         if (head->boot == h->boot && head->clock_usec <= h->last_usec)
                 return false;
         host_lose(h); /* if it was connected, its executor has restarted */
-        h->here = true;
+        h->connected = true;
         h->id = head->from;
         h->version = version;
         h->offset_usec = (int64_t) (head->clock_usec - now_boottime());
@@ -414,7 +414,7 @@ static void end_half_done(Host *h) {
 void host_lose(Host *h) {
         HostTask *t;
 
-        h->here = false;
+        h->connected = false;
         h->clocks = (Clocks){};
         end_half_done(h);
         mark_unresponsive(h, RETURN_USEC);
@@ -453,7 +453,7 @@ static int on_answer_down(sd_event_source *s, void *userdata) {
         HostTask *t;
 
         LIST_FOREACH(t, &h->tasks, entry)
-                if (h->owner && !h->here && is_answered_by_down(t) &&
+                if (h->owner && !h->connected && is_answered_by_down(t) &&
                         (t->is_ready ? t->task.granted : h->backend.off)) {
                         check_down(h);
                         answer_down(h, t);
@@ -465,7 +465,7 @@ static int on_answer_down(sd_event_source *s, void *userdata) {
 void host_set_state(Host *h, bool down, bool fencing_pending) {
         HostTask *t;
 
-        if (h->here)
+        if (h->connected)
                 return;
         h->backend.off = down;
         h->backend.back_usec = fencing_pending && !down ? UINT64_MAX : h->return_usec;

@@ -37,7 +37,7 @@ void host_configure(Host *h, const char *name, uint64_t connect_timeout_usec);
 void host_set_this(Host *h, bool is_this);
 
 /* Handles the peer's HELLO and sends the pending queries. Returns false for an outdated or replayed message. */
-bool host_send_hello(Host *h, const MessageHeader *head, int version);
+bool host_receive_hello(Host *h, const MessageHeader *head, int version);
 /* The peer's executor has become unreachable. Queries wait for a while, since it may return. */
 void host_lose(Host *h);
 /* Sets why the peer is unreachable; "" if unknown. */

@@ -175,7 +175,7 @@ static void on_hello(Peer *p, const MessageHeader *head, PeerMessage *m) {
                 on_rejected(s->record.node, version, p->all);
                 return;
         }
-        if (!host_send_hello(p->host, head, version))
+        if (!host_receive_hello(p->host, head, version))
                 return;
         if (version > p->logged.version) {
                 log_info("Using peer protocol version %d with %s.", version, s->name);

@@ -12,7 +12,7 @@
 #include <sys/uio.h>
 
 /* Delay before reconnecting to the relay. */
-#define AGAIN_USEC USEC_PER_SEC
+#define RECONNECT_USEC USEC_PER_SEC
 
 enum {
         WAITING_MAX = 256, /* messages queued for the relay */
@@ -42,7 +42,7 @@ struct PeerLink {
         uint64_t boot, incarnation;
         uint64_t last_usec; /* timestamp of the last message */
         int fd; /* -1: not connected */
-        sd_event_source *io, *again;
+        sd_event_source *io, *reconnect;
         STAILQ_HEAD(, Waiting) waiting;
         size_t n_waiting;
         char last_error[LINK_REASON_SIZE];
@@ -56,7 +56,7 @@ const char *peer_link_last_error(const PeerLink *p) {
         return p->last_error;
 }
 
-static void hang_up(PeerLink *p) {
+static void disconnect(PeerLink *p) {
         Waiting *w;
 
         while ((w = STAILQ_FIRST(&p->waiting))) {
@@ -69,9 +69,9 @@ static void hang_up(PeerLink *p) {
 }
 
 static void lose(PeerLink *p) {
-        hang_up(p);
-        (void) sd_event_source_set_time_relative(p->again, AGAIN_USEC);
-        (void) sd_event_source_set_enabled(p->again, SD_EVENT_ONESHOT);
+        disconnect(p);
+        (void) sd_event_source_set_time_relative(p->reconnect, RECONNECT_USEC);
+        (void) sd_event_source_set_enabled(p->reconnect, SD_EVENT_ONESHOT);
         p->last_error[0] = '\0';
         p->handler->changed(LINK_LEFT, 0, p->userdata);
 }
@@ -98,7 +98,7 @@ static int send_waiting(PeerLink *p) {
 }
 
 static void read_message(PeerLink *p, uint32_t node, PeerMessage *l) {
-        static const HostId everybody = {};
+        static const HostId broadcast = {};
         MessageHeader head;
 
         int r = message_open(l, p->cluster->key, &head);
@@ -107,11 +107,11 @@ static void read_message(PeerLink *p, uint32_t node, PeerMessage *l) {
         if (r < 0)
                 p->handler->rejected(node, r, p->userdata);
         else if (memcmp(&head.to, &p->me, sizeof(p->me)) == 0 ||
-                 (head.kind == MESSAGE_HELLO && memcmp(&head.to, &everybody, sizeof(everybody)) == 0))
+                 (head.kind == MESSAGE_HELLO && memcmp(&head.to, &broadcast, sizeof(broadcast)) == 0))
                 p->handler->message(node, &head, l, p->userdata);
 }
 
-static void hear_who_is_there(PeerLink *p, const LinkHeader *header, const PeerMessage *reason) {
+static void on_membership(PeerLink *p, const LinkHeader *header, const PeerMessage *reason) {
         bool is_all = header->kind == LINK_LEFT && header->node == 0;
 
         if (header->kind == 0 || header->kind >= LINK_MESSAGE || (header->node == 0 && !is_all))
@@ -138,7 +138,7 @@ static int receive(PeerLink *p) {
         if (packet.header.kind == LINK_MESSAGE)
                 read_message(p, packet.header.node, &packet.message);
         else
-                hear_who_is_there(p, &packet.header, &packet.message);
+                on_membership(p, &packet.header, &packet.message);
         return 1;
 }
 
@@ -156,17 +156,17 @@ static int on_io(sd_event_source *s, int fd, uint32_t events, void *userdata) {
         return 0;
 }
 
-static int call(PeerLink *p) {
+static int connect_relay(PeerLink *p) {
         p->fd = unix_connect(p->path, SOCK_SEQPACKET | SOCK_NONBLOCK);
         if (p->fd < 0)
                 return p->fd;
         return sd_event_add_io(p->event, &p->io, p->fd, EPOLLIN, on_io, p);
 }
 
-static int on_again(sd_event_source *s, uint64_t usec, void *userdata) {
+static int on_reconnect(sd_event_source *s, uint64_t usec, void *userdata) {
         PeerLink *p = userdata;
 
-        if (call(p) < 0)
+        if (connect_relay(p) < 0)
                 lose(p);
         return 0;
 }
@@ -174,8 +174,8 @@ static int on_again(sd_event_source *s, uint64_t usec, void *userdata) {
 PeerLink *peer_link_free(PeerLink *p) {
         if (!p)
                 return NULL;
-        hang_up(p);
-        sd_event_source_disable_unref(p->again);
+        disconnect(p);
+        sd_event_source_disable_unref(p->reconnect);
         sd_event_unref(p->event);
         free(p);
         return NULL;
@@ -199,7 +199,7 @@ int peer_link_new(sd_event *event, const char *path, const Cluster *cluster, con
         int r = random_bytes(&p->incarnation, sizeof(p->incarnation));
         if (r >= 0)
                 r = sd_event_add_time_relative(
-                        event, &p->again, CLOCK_MONOTONIC, 0, USEC_PER_MSEC, on_again, p);
+                        event, &p->reconnect, CLOCK_MONOTONIC, 0, USEC_PER_MSEC, on_reconnect, p);
         if (r < 0)
                 return r;
         *ret = TAKE(p, NULL);
@@ -218,7 +218,7 @@ void peer_link_begin(PeerLink *p, const MessageHeader *head, PeerMessage *ret) {
         message_begin(ret, &h);
 }
 
-static int keep(PeerLink *p, const LinkHeader *header, const PeerMessage *l) {
+static int enqueue(PeerLink *p, const LinkHeader *header, const PeerMessage *l) {
         Waiting *w = p->n_waiting < WAITING_MAX ? malloc(sizeof(*w) + l->n) : NULL;
 
         if (!w)
@@ -240,7 +240,7 @@ void peer_link_send(PeerLink *p, uint32_t node, PeerMessage *l) {
         if (r < 0 || p->fd < 0)
                 return;
         if (p->n_waiting > 0 || send_now(p, &header, l->bytes, l->n) < 0)
-                r = p->n_waiting > 0 || errno == EAGAIN ? keep(p, &header, l) : -errno;
+                r = p->n_waiting > 0 || errno == EAGAIN ? enqueue(p, &header, l) : -errno;
         if (r < 0)
                 (void) shutdown(p->fd, SHUT_RDWR); /* the event loop handles the disconnect */
 }
