@@ -18,7 +18,7 @@ typedef struct FakeTask {
         char target[DOMAIN_NAME_SIZE];
         FenceRequest request;
         WorkerResult rebooted; /* once the executor has decided */
-        unsigned n_begun; /* at the first check */
+        unsigned n_starts; /* at the first check */
 } FakeTask;
 
 static FakeDomain *find(const Backend *b, const char *target) {
@@ -61,12 +61,12 @@ static WorkerResult change(FakeTask *t, FakeDomain *d) {
                 return WORKER_FAILED;
         if (t->request.action == ACTION_ON) {
                 d->power = POWER_ON;
-                d->n_begun += !was_on;
+                d->n_starts += !was_on;
                 return was_on ? WORKER_ALREADY_ON : WORKER_ON;
         }
-        if (d->leaves_for) {
+        if (d->migrates_to) {
                 d->power = POWER_NOT_HERE;
-                TAKE(d->leaves_for, NULL)->power = POWER_ON;
+                TAKE(d->migrates_to, NULL)->power = POWER_ON;
                 return WORKER_FAILED;
         }
         d->power = POWER_OFF;
@@ -77,11 +77,11 @@ static WorkerResult change(FakeTask *t, FakeDomain *d) {
 
 /* Returns true if the task now waits for its grant. */
 static bool look(FakeTask *t, const FakeDomain *d, WorkerEvent *e) {
-        unsigned n_begun = d ? d->n_begun : 0;
+        unsigned n_starts = d ? d->n_starts : 0;
         bool runs = d && d->power == POWER_ON;
 
-        e->result = runs || (t->task.granted && n_begun != t->n_begun) ? WORKER_FAILED : WORKER_NOT_FOUND;
-        t->n_begun = n_begun;
+        e->result = runs || (t->task.granted && n_starts != t->n_starts) ? WORKER_FAILED : WORKER_NOT_FOUND;
+        t->n_starts = n_starts;
         if (runs || t->task.granted)
                 return false;
         t->task.handler->ready(&t->task, t->task.userdata);

@@ -10,8 +10,8 @@ typedef struct FakeDomain {
         PowerState power;
         bool arrived; /* by migration from another host */
         bool transient;
-        unsigned n_begun; /* ABSENCE detects a change */
-        struct FakeDomain *leaves_for; /* migrates there at the moment when it is killed */
+        unsigned n_starts; /* ABSENCE detects a change */
+        struct FakeDomain *migrates_to; /* migrates there at the moment when it is killed */
         const Task *holder; /* the task that has locked the domain for a proof or an operation */
 } FakeDomain;
 

@@ -25,7 +25,7 @@ static void tear_down(void) {
 TestSuite(hypervisor, .init = set_up, .fini = tear_down);
 TestSuite(query, .init = set_up, .fini = tear_down);
 
-static Backend *start_patient(const char *uri, unsigned workers, uint64_t connect_timeout_usec) {
+static Backend *start_with_timeout(const char *uri, unsigned workers, uint64_t connect_timeout_usec) {
         const Settings s = { .workers_max = workers, .connect_timeout_usec = connect_timeout_usec };
         Backend *h = NULL;
 
@@ -38,7 +38,7 @@ static Backend *start_patient(const char *uri, unsigned workers, uint64_t connec
 static Backend *start(const char *uri, unsigned workers) {
         bool answers = strcmp(uri, "fake:silent") != 0;
 
-        return start_patient(uri, workers, answers ? LOOP_LIMIT_USEC : 200 * USEC_PER_MSEC);
+        return start_with_timeout(uri, workers, answers ? LOOP_LIMIT_USEC : 200 * USEC_PER_MSEC);
 }
 
 Test(hypervisor, carries_every_kind_of_job_to_a_worker_and_back) {
@@ -151,8 +151,9 @@ Test(hypervisor, a_worker_that_cannot_be_started_fails_the_job_at_once) {
 }
 
 Test(hypervisor, one_that_never_answers_is_silent_and_one_slow_domain_is_not) {
-        _cleanup_(backend_unrefp) Backend *unresponsive = start_patient("fake:silent", 2, 2 * USEC_PER_SEC);
-        _cleanup_(backend_unrefp) Backend *slow = start_patient("fake:good", 2, 2 * USEC_PER_SEC);
+        _cleanup_(backend_unrefp) Backend *unresponsive =
+                start_with_timeout("fake:silent", 2, 2 * USEC_PER_SEC);
+        _cleanup_(backend_unrefp) Backend *slow = start_with_timeout("fake:good", 2, 2 * USEC_PER_SEC);
         Outcome a, b;
 
         ask(unresponsive, WORKER_JOB_RESOLVE, "vm1", LOOP_LIMIT_USEC, &a);
@@ -290,8 +291,9 @@ Test(query, waits_for_the_others_when_another_domain_bears_the_name_now) {
 }
 
 Test(query, waits_a_moment_for_who_could_make_a_name_ambiguous) {
-        _cleanup_(backend_unrefp) Backend *good = start_patient("fake:good", 2, LOOP_LIMIT_USEC);
-        _cleanup_(backend_unrefp) Backend *unresponsive = start_patient("fake:silent", 2, LOOP_LIMIT_USEC);
+        _cleanup_(backend_unrefp) Backend *good = start_with_timeout("fake:good", 2, LOOP_LIMIT_USEC);
+        _cleanup_(backend_unrefp) Backend *unresponsive =
+                start_with_timeout("fake:silent", 2, LOOP_LIMIT_USEC);
         Backend *both[] = { unresponsive, good };
         const Place place = { .backend = good, .domain.uuid = VM1 };
 

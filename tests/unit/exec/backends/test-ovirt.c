@@ -11,10 +11,10 @@
 #include "fake-manager.h"
 #include "jobs.h"
 
-#define VM1     "00000000-0000-4000-8000-000000000001"
-#define DOOMED  "00000000-0000-4000-8000-000000000006" /* its first worker dies before the grant */
-#define MORTAL  "00000000-0000-4000-8000-000000000007" /* its first worker dies after the grant */
-#define WAITING "00000000-0000-4000-8000-000000000008" /* does not request the grant before "go" exists */
+#define VM1        "00000000-0000-4000-8000-000000000001"
+#define DIES_EARLY "00000000-0000-4000-8000-000000000006" /* its first worker dies before the grant */
+#define MORTAL     "00000000-0000-4000-8000-000000000007" /* its first worker dies after the grant */
+#define WAITING    "00000000-0000-4000-8000-000000000008" /* does not request the grant before "go" exists */
 
 typedef struct Fixture {
         char directory[32], path[64], uri[64], acts[64];
@@ -101,7 +101,7 @@ Test(ovirt, cannot_say_who_asks_on_this_host) {
 }
 
 Test(ovirt, a_worker_that_dies_is_replaced_before_and_after_the_grant) {
-        static const char *const targets[] = { DOOMED, MORTAL };
+        static const char *const targets[] = { DIES_EARLY, MORTAL };
 
         for (size_t i = 0; i < ELEMENTSOF(targets); i++) {
                 Outcome o;

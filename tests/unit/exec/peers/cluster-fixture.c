@@ -42,16 +42,16 @@ static void deliver(ClusterFixture *t, Packet *p, size_t n) {
 }
 
 /* Delivers the held messages, and holds those of the next kind. */
-void go_on(ClusterFixture *t, MessageType next) {
-        size_t n = TAKE(t->n_kept, 0);
+void release_and_hold(ClusterFixture *t, MessageType next) {
+        size_t n = TAKE(t->n_held, 0);
 
-        t->kept_kind = next;
+        t->held_kind = next;
         for (size_t i = 0; i < n; i++)
-                deliver(t, &t->kept[i], t->kept_sizes[i]);
+                deliver(t, &t->held[i], t->held_sizes[i]);
 }
 
-void let_go(ClusterFixture *t) {
-        go_on(t, 0);
+void release(ClusterFixture *t) {
+        release_and_hold(t, 0);
 }
 
 void hang_up(Member *m) {
@@ -72,10 +72,10 @@ static int on_message(sd_event_source *s, int fd, uint32_t events, void *userdat
                 return 0;
         }
         p.header.node |= m->node << 16;
-        if (t->kept_kind && p.message[KIND_OFFSET] == t->kept_kind) {
-                cr_assert_lt(t->n_kept, ELEMENTSOF(t->kept));
-                t->kept[t->n_kept] = p;
-                t->kept_sizes[t->n_kept++] = (size_t) n;
+        if (t->held_kind && p.message[KIND_OFFSET] == t->held_kind) {
+                cr_assert_lt(t->n_held, ELEMENTSOF(t->held));
+                t->held[t->n_held] = p;
+                t->held_sizes[t->n_held++] = (size_t) n;
         } else
                 deliver(t, &p, (size_t) n);
         return 0;
@@ -113,7 +113,7 @@ static Cluster *cluster_new(uint8_t machine, const char *key) {
 }
 
 /* id: the machine ID. */
-void move_in(ClusterFixture *t, uint32_t node, uint8_t id, const char *key, PolicyDefault policy) {
+void start_host(ClusterFixture *t, uint32_t node, uint8_t id, const char *key, PolicyDefault policy) {
         static const char *const names[] = { "web1", "web2", "web3" }, *const uuids[] = { VM("1"), VM("2"),
                 VM("3") };
         Member *m = &t->members[node - 1];
@@ -149,7 +149,7 @@ void move_in(ClusterFixture *t, uint32_t node, uint8_t id, const char *key, Poli
         hosts_configure(m->hosts);
 }
 
-void move_out(Member *m) {
+void stop_host(Member *m) {
         m->hosts = hosts_free(m->hosts);
         dispatcher_done(&m->dispatcher);
         hang_up(m);
@@ -173,8 +173,8 @@ static int on_query(sd_event_source *s, int fd, uint32_t events, void *userdata)
         if (ipc_recv(fd, IPC_OUTAGE_QUERY, &q, sizeof(q), 0, NULL) < 0)
                 return sd_event_source_set_enabled(s, SD_EVENT_OFF);
         if (q.shutdown_ring > 0) {
-                t->goodbye = q;
-                t->n_goodbyes++;
+                t->shutdown_notice = q;
+                t->n_shutdown_notices++;
         }
         OutageReply reply = { .serial = q.serial, .ring = 1, .quorate = 1, .n = HOSTS };
         for (uint32_t node = 1; node <= HOSTS; node++)
@@ -184,14 +184,14 @@ static int on_query(sd_event_source *s, int fd, uint32_t events, void *userdata)
         return 0;
 }
 
-static int on_asker(sd_event_source *s, int fd, uint32_t events, void *userdata) {
+static int on_client(sd_event_source *s, int fd, uint32_t events, void *userdata) {
         ClusterFixture *t = userdata;
-        int asker = accept4(fd, NULL, NULL, SOCK_CLOEXEC);
+        int client = accept4(fd, NULL, NULL, SOCK_CLOEXEC);
 
-        cr_assert_geq(asker, 0);
-        cr_assert_lt(t->n_askers, ELEMENTSOF(t->askers));
-        t->askers[t->n_askers++] = asker;
-        return sd_event_add_io(t->event, NULL, asker, EPOLLIN, on_query, userdata);
+        cr_assert_geq(client, 0);
+        cr_assert_lt(t->n_clients, ELEMENTSOF(t->clients));
+        t->clients[t->n_clients++] = client;
+        return sd_event_add_io(t->event, NULL, client, EPOLLIN, on_query, userdata);
 }
 
 static void open_host_state(ClusterFixture *t) {
@@ -202,7 +202,7 @@ static void open_host_state(ClusterFixture *t) {
         t->host_state = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
         cr_assert_eq(bind(t->host_state, (const void *) &sa, sizeof(sa)), 0);
         cr_assert_eq(listen(t->host_state, HOSTS), 0);
-        cr_assert_geq(sd_event_add_io(t->event, NULL, t->host_state, EPOLLIN, on_asker, t), 0);
+        cr_assert_geq(sd_event_add_io(t->event, NULL, t->host_state, EPOLLIN, on_client, t), 0);
 }
 
 static bool is_settled(const Hosts *all) {
@@ -232,8 +232,8 @@ void allow_all(Member *m) {
 
 void set_outage(ClusterFixture *t, uint32_t node, OutageKind kind) {
         t->host_states[node] = kind;
-        for (size_t i = 0; i < t->n_askers; i++)
-                (void) ipc_send(t->askers[i], IPC_FRAMED, IPC_OUTAGE_REPLY, &(OutageReply){},
+        for (size_t i = 0; i < t->n_clients; i++)
+                (void) ipc_send(t->clients[i], IPC_FRAMED, IPC_OUTAGE_REPLY, &(OutageReply){},
                         sizeof(OutageReply), 0);
         settle(t);
 }
@@ -244,12 +244,12 @@ void switch_off(ClusterFixture *t, uint32_t node) {
 
 const char secret[] = "0123456789abcdef0123456789abcdef";
 
-void found(ClusterFixture *t) {
+void fixture_start(ClusterFixture *t) {
         *t = (ClusterFixture){ .event = loop_new(), .directory = "/tmp/test-favour-XXXXXX" };
         cr_assert_not_null(mkdtemp(t->directory));
         open_host_state(t);
         for (uint32_t node = 1; node <= HOSTS; node++)
-                move_in(t, node, (uint8_t) node, secret,
+                start_host(t, node, (uint8_t) node, secret,
                         node == 3 ? POLICY_DEFAULT_DENY : POLICY_DEFAULT_ALLOW);
         for (size_t i = 0; i < HOSTS; i++)
                 loop_until(t->event, n_known(&t->members[i]) == HOSTS - 1);
@@ -260,10 +260,10 @@ static int remove_file(const char *path, const struct stat *st, int type, struct
         return remove(path);
 }
 
-void leave(ClusterFixture *t) {
+void fixture_stop(ClusterFixture *t) {
         for (size_t i = 0; i < HOSTS; i++)
                 if (t->members[i].hosts)
-                        move_out(&t->members[i]);
+                        stop_host(&t->members[i]);
         cr_expect_eq(nftw(t->directory, remove_file, 4, FTW_DEPTH | FTW_PHYS), 0);
         sd_event_unref(t->event);
 }
@@ -299,10 +299,10 @@ void request(ClusterFixture *t, Action action, const char *target, uint64_t usec
         request_at(t, 0, action, target, usec, o);
 }
 
-void request_and_keep(ClusterFixture *t, MessageType kind, Action action, const char *target, Outcome *o) {
-        t->kept_kind = kind;
+void request_and_hold(ClusterFixture *t, MessageType kind, Action action, const char *target, Outcome *o) {
+        t->held_kind = kind;
         request(t, action, target, LOOP_LIMIT_USEC, o);
-        loop_until(t->event, t->n_kept > 0);
+        loop_until(t->event, t->n_held > 0);
 }
 
 Reply ask(ClusterFixture *t, Action action, const char *target) {

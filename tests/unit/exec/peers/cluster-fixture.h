@@ -44,13 +44,13 @@ struct ClusterFixture {
         int host_state; /* listening socket of the fake fenced-outage */
         char host_state_path[64];
         OutageKind host_states[HOSTS + 1]; /* by node */
-        int askers[16];
-        size_t n_askers, n_asked; /* urgent queries */
-        OutageQuery goodbye; /* the last one reported to fenced-outage */
-        size_t n_goodbyes;
-        MessageType kept_kind; /* the relay holds messages of this kind */
-        Packet kept[2];
-        size_t kept_sizes[2], n_kept;
+        int clients[16];
+        size_t n_clients, n_asked; /* urgent queries */
+        OutageQuery shutdown_notice; /* the last one reported to fenced-outage */
+        size_t n_shutdown_notices;
+        MessageType held_kind; /* the relay holds messages of this kind */
+        Packet held[2];
+        size_t held_sizes[2], n_held;
 };
 
 typedef struct Outcome {
@@ -62,11 +62,11 @@ typedef struct Outcome {
 
 extern const char secret[]; /* the cluster key */
 
-void go_on(ClusterFixture *t, MessageType next);
-void let_go(ClusterFixture *t);
+void release_and_hold(ClusterFixture *t, MessageType next);
+void release(ClusterFixture *t);
 void hang_up(Member *m);
-void move_in(ClusterFixture *t, uint32_t node, uint8_t id, const char *key, PolicyDefault policy);
-void move_out(Member *m);
+void start_host(ClusterFixture *t, uint32_t node, uint8_t id, const char *key, PolicyDefault policy);
+void stop_host(Member *m);
 size_t n_known(const Member *m);
 /* What fenced-outage reports from now on. */
 void set_outage(ClusterFixture *t, uint32_t node, OutageKind kind);
@@ -75,12 +75,12 @@ void switch_off(ClusterFixture *t, uint32_t node);
 void settle(ClusterFixture *t);
 /* Makes this host allow every request. */
 void allow_all(Member *m);
-void found(ClusterFixture *t);
-void leave(ClusterFixture *t);
+void fixture_start(ClusterFixture *t);
+void fixture_stop(ClusterFixture *t);
 void request_at(
         ClusterFixture *t, size_t from, Action action, const char *target, uint64_t usec, Outcome *o);
 void request(ClusterFixture *t, Action action, const char *target, uint64_t usec, Outcome *o);
 /* Returns once the relay holds a message of this kind. */
-void request_and_keep(ClusterFixture *t, MessageType kind, Action action, const char *target, Outcome *o);
+void request_and_hold(ClusterFixture *t, MessageType kind, Action action, const char *target, Outcome *o);
 Reply ask(ClusterFixture *t, Action action, const char *target);
 void expect_record(const Member *m, const char *field);

@@ -77,7 +77,7 @@ static void set_up(ClusterFixture *t, const Situation *s) {
                 settle(t);
         }
         if (s->second_host) {
-                move_out(&m[1]);
+                stop_host(&m[1]);
                 loop_until(t->event, n_known(&m[0]) == 1);
                 if (s->second_host == FENCED)
                         switch_off(t, 2);
@@ -90,14 +90,14 @@ static void set_up(ClusterFixture *t, const Situation *s) {
 static void check(const Situation *s, size_t i) {
         ClusterFixture t;
 
-        found(&t);
+        fixture_start(&t);
         set_up(&t, s);
         Reply r = ask(&t, actions[i], "web2");
         cr_expect_eq(r, s->replies[i], "%s: %s is answered with %d\n%s", s->name,
                 action_to_string(actions[i]), (int) r, t.members[0].record);
         if (s->second_host)
-                move_in(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
-        leave(&t);
+                start_host(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
+        fixture_stop(&t);
 }
 
 /* One test for each cell, so that their waits for a lost host overlap. */

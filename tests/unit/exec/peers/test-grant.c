@@ -17,11 +17,11 @@ static void outlast_grant(ClusterFixture *t) {
 
 /* The grant inside the request expires, and kvm2 asks for a new one. Returns with that one held in transit. */
 static void hold_second_grant(ClusterFixture *t, Outcome *o) {
-        found(t);
-        request_and_keep(t, MESSAGE_REQUEST, ACTION_OFF, "web2", o);
+        fixture_start(t);
+        request_and_hold(t, MESSAGE_REQUEST, ACTION_OFF, "web2", o);
         outlast_grant(t);
-        go_on(t, MESSAGE_GRANT);
-        loop_until(t->event, t->n_kept > 0);
+        release_and_hold(t, MESSAGE_GRANT);
+        loop_until(t->event, t->n_held > 0);
         cr_assert_eq(t->members[1].domains[0].power, POWER_ON);
 }
 
@@ -30,11 +30,11 @@ Test(grant, a_delayed_request_begins_with_a_new_grant) {
         ClusterFixture t;
 
         hold_second_grant(&t, &o);
-        let_go(&t);
+        release(&t);
         loop_until(t.event, o.done);
         cr_expect_eq(o.reply, REPLY_SUCCESS);
         cr_expect_eq(t.members[1].domains[0].power, POWER_OFF);
-        leave(&t);
+        fixture_stop(&t);
 }
 
 Test(grant, expires_in_transit) {
@@ -44,12 +44,12 @@ Test(grant, expires_in_transit) {
         hold_second_grant(&t, &o);
         request_revoke(o.context); /* the requester disconnects, and the cancellation is lost */
         outlast_grant(&t);
-        let_go(&t);
+        release(&t);
         loop_until(t.event, o.done);
         cr_expect_eq(o.reply, REPLY_FAILURE);
         cr_expect_eq(t.members[1].domains[0].power, POWER_ON);
         expect_record(&t.members[1], "FENCE_RESULT=cancelled\n");
-        leave(&t);
+        fixture_stop(&t);
 }
 
 static void on_ready(void *userdata) {
@@ -73,12 +73,12 @@ Test(grant, expires_while_the_requester_is_being_fenced) {
         Outcome o;
         ClusterFixture t;
 
-        found(&t);
+        fixture_start(&t);
         cr_assert_eq(request_new_forwarded(&t.members[0].dispatcher, &request, on_done, on_ready,
                              &n_callbacks, &forwarded),
                 0);
         loop_until(t.event, n_callbacks == 1);
-        request_and_keep(&t, MESSAGE_REQUEST, ACTION_OFF, "web2", &o);
+        request_and_hold(&t, MESSAGE_REQUEST, ACTION_OFF, "web2", &o);
         request_grant(forwarded, now_boottime() + USEC_PER_SEC);
         outlast_grant(&t);
         hang_up(&t.members[1]); /* fencing the requester fails */
@@ -88,5 +88,5 @@ Test(grant, expires_while_the_requester_is_being_fenced) {
         request_grant(forwarded, UINT64_MAX);
         loop_until(t.event, n_callbacks == 2);
         cr_expect_eq(t.members[0].domains[0].power, POWER_OFF, "only the grant was missing");
-        leave(&t);
+        fixture_stop(&t);
 }

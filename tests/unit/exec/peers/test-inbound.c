@@ -7,7 +7,7 @@
 Test(inbound, a_guest_is_fenced_where_it_runs) {
         ClusterFixture t;
 
-        found(&t);
+        fixture_start(&t);
         cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_SUCCESS);
         cr_expect_eq(t.members[1].n_records, 0, "a question leaves no record there");
         cr_expect_eq(ask(&t, ACTION_OFF, "web2"), REPLY_SUCCESS);
@@ -22,52 +22,52 @@ Test(inbound, a_guest_is_fenced_where_it_runs) {
         cr_expect_eq(ask(&t, ACTION_ON, VM("2")), REPLY_SUCCESS);
         cr_expect_eq(ask(&t, ACTION_REBOOT, VM("2")), REPLY_SUCCESS);
         cr_expect_eq(t.members[1].domains[0].power, POWER_ON);
-        leave(&t);
+        fixture_stop(&t);
 }
 
 Test(inbound, a_list_has_each_domain_of_the_cluster_once) {
         Outcome o;
         ClusterFixture t;
 
-        found(&t);
+        fixture_start(&t);
         request(&t, ACTION_LIST, "", LOOP_LIMIT_USEC, &o);
         loop_until(t.event, o.done);
         cr_expect_eq(o.n_records, 4, "%zu: three that run, and the spare one", o.n_records);
         cr_expect_eq(inventory_count(&t.members[0].dispatcher.inventory, 2, NULL, DOMAIN_RUNNING), 1);
-        leave(&t);
+        fixture_stop(&t);
 }
 
 Test(inbound, the_host_that_has_the_guest_decides_again) {
         ClusterFixture t;
 
-        found(&t);
+        fixture_start(&t);
         cr_expect_eq(ask(&t, ACTION_OFF, "web3"), REPLY_FAILURE);
         cr_expect_eq(t.members[2].domains[0].power, POWER_ON);
         expect_record(&t.members[2], "FENCE_RESULT=denied\n");
         expect_record(&t.members[0], "the groups of this host do not allow it");
-        leave(&t);
+        fixture_stop(&t);
 }
 
 Test(inbound, nothing_is_off_before_every_host_has_said_so) {
         ClusterFixture t;
 
-        found(&t);
+        fixture_start(&t);
         cr_expect_eq(ask(&t, ACTION_STATUS, "nosuch"), REPLY_FAILURE);
         expect_record(&t.members[0], "FENCE_RESULT=not-found\n");
         cr_expect_eq(ask(&t, ACTION_STATUS, "spare"), REPLY_OFF);
         expect_record(&t.members[0], "FENCE_PROOF=absence\n");
         cr_expect_eq(ask(&t, ACTION_OFF, "spare"), REPLY_SUCCESS);
 
-        move_out(&t.members[1]);
+        stop_host(&t.members[1]);
         loop_until(t.event, n_known(&t.members[0]) == 1);
         cr_expect_eq(ask(&t, ACTION_STATUS, "nosuch"), REPLY_FAILURE);
         expect_record(&t.members[0], "FENCE_RESULT=unreachable\n");
         cr_expect_eq(ask(&t, ACTION_STATUS, "web1"), REPLY_SUCCESS, "it runs here");
         cr_expect_eq(ask(&t, ACTION_OFF, "web1"), REPLY_SUCCESS);
-        move_in(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
+        start_host(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
         loop_until(t.event, n_known(&t.members[0]) == 2);
         cr_expect_eq(ask(&t, ACTION_OFF, "web2"), REPLY_SUCCESS, "it is back");
-        leave(&t);
+        fixture_stop(&t);
 }
 
 /* No lookup sees it running: each host is queried before the guest migrates there. */
@@ -75,31 +75,31 @@ Test(inbound, a_guest_that_moves_while_all_are_asked_is_not_off) {
         Outcome o;
         ClusterFixture t;
 
-        found(&t);
+        fixture_start(&t);
         FakeDomain *there = &t.members[1].domains[1];
-        t.kept_kind = MESSAGE_READY;
+        t.held_kind = MESSAGE_READY;
         request(&t, ACTION_OFF, "spare", LOOP_LIMIT_USEC, &o);
-        loop_until(t.event, t.n_kept == 2); /* the first checks are done */
-        there->n_begun++; /* it migrates in and out */
-        t.kept_kind = MESSAGE_GRANT;
-        go_on(&t, MESSAGE_RESULT);
-        loop_until(t.event, t.n_kept > 0);
+        loop_until(t.event, t.n_held == 2); /* the first checks are done */
+        there->n_starts++; /* it migrates in and out */
+        t.held_kind = MESSAGE_GRANT;
+        release_and_hold(&t, MESSAGE_RESULT);
+        loop_until(t.event, t.n_held > 0);
         cr_expect_not(o.done);
         there->power = POWER_ON; /* it is back */
-        let_go(&t);
+        release(&t);
         loop_until(t.event, o.done);
         cr_expect_eq(o.reply, REPLY_SUCCESS);
         cr_expect_eq(there->power, POWER_OFF, "found, and killed");
-        leave(&t);
+        fixture_stop(&t);
 }
 
 Test(inbound, a_guest_of_a_host_that_is_off_is_off) {
         Outcome o;
         ClusterFixture t;
 
-        found(&t);
+        fixture_start(&t);
         cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_SUCCESS);
-        move_out(&t.members[1]);
+        stop_host(&t.members[1]);
         loop_until(t.event, n_known(&t.members[0]) == 1);
         cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_FAILURE, "it may run on");
         set_outage(&t, 2, OUTAGE_PENDING);
@@ -116,20 +116,20 @@ Test(inbound, a_guest_of_a_host_that_is_off_is_off) {
         cr_expect_eq(ask(&t, ACTION_OFF, "nosuch"), REPLY_FAILURE, "nobody has ever seen it");
         set_outage(&t, 2, OUTAGE_MEMBER);
         cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_FAILURE, "it may be back");
-        move_in(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
-        leave(&t);
+        start_host(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
+        fixture_stop(&t);
 }
 
 Test(inbound, whether_a_guest_runs_is_asked_first_where_it_was) {
         Outcome o;
         ClusterFixture t;
 
-        found(&t);
+        fixture_start(&t);
         FakeDomain *there = &t.members[1].domains[0], *here = &t.members[0].domains[2];
         cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_SUCCESS);
-        request_and_keep(&t, MESSAGE_QUERY, ACTION_STATUS, "web2", &o);
-        cr_expect_eq(t.n_kept, 1, "nobody else");
-        let_go(&t);
+        request_and_hold(&t, MESSAGE_QUERY, ACTION_STATUS, "web2", &o);
+        cr_expect_eq(t.n_held, 1, "nobody else");
+        release(&t);
         loop_until(t.event, o.done);
         cr_expect_eq(o.reply, REPLY_SUCCESS);
         there->power = POWER_NOT_HERE;
@@ -137,7 +137,7 @@ Test(inbound, whether_a_guest_runs_is_asked_first_where_it_was) {
         cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_SUCCESS, "it has moved");
         here->power = POWER_NOT_HERE;
         cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_OFF, "it runs nowhere");
-        leave(&t);
+        fixture_stop(&t);
 }
 
 /* During a migration, the same domain runs on two hosts. */
@@ -145,37 +145,37 @@ Test(inbound, a_guest_that_migrates_is_followed) {
         Outcome o;
         ClusterFixture t;
 
-        found(&t);
+        fixture_start(&t);
         FakeDomain *from = &t.members[0].domains[0], *to = &t.members[1].domains[0];
         to->name = from->name;
         to->uuid = from->uuid;
-        request_and_keep(&t, MESSAGE_RESULT, ACTION_OFF, "web1", &o);
-        let_go(&t);
+        request_and_hold(&t, MESSAGE_RESULT, ACTION_OFF, "web1", &o);
+        release(&t);
         cr_expect_not(o.done);
         from->power = POWER_NOT_HERE; /* the migration completes */
         loop_until(t.event, o.done);
         cr_expect_eq(o.reply, REPLY_SUCCESS);
         cr_expect_eq(to->power, POWER_OFF);
-        leave(&t);
+        fixture_stop(&t);
 }
 
 Test(inbound, a_guest_that_leaves_when_it_is_killed_is_killed_where_it_arrives) {
         static const Action actions[] = { ACTION_OFF, ACTION_REBOOT };
         ClusterFixture t;
 
-        found(&t);
+        fixture_start(&t);
         for (size_t i = 0; i < 2 * ELEMENTSOF(actions); i++) {
                 FakeDomain *from = &t.members[i / 2].domains[0], *to = &t.members[1 - i / 2].domains[2];
                 Action action = actions[i % 2];
 
                 from->power = POWER_ON;
                 *to = (FakeDomain){ from->name, from->uuid, POWER_NOT_HERE };
-                from->leaves_for = to;
+                from->migrates_to = to;
                 cr_expect_eq(ask(&t, action, from->name), REPLY_SUCCESS, "%s", t.members[0].record);
                 cr_expect_eq(to->power, action == ACTION_OFF ? POWER_OFF : POWER_ON);
                 to->power = POWER_NOT_HERE;
         }
-        leave(&t);
+        fixture_stop(&t);
 }
 
 /* libvirt has resumed the instance that a migration left behind. */
@@ -183,46 +183,46 @@ Test(inbound, of_two_copies_both_die) {
         Outcome o;
         ClusterFixture t;
 
-        found(&t);
+        fixture_start(&t);
         FakeDomain *copy = &t.members[0].domains[2];
         t.members[1].domains[0].arrived = true;
-        request_and_keep(&t, MESSAGE_REQUEST, ACTION_OFF, "web2", &o);
+        request_and_hold(&t, MESSAGE_REQUEST, ACTION_OFF, "web2", &o);
         *copy = (FakeDomain){ "web2", VM("2"), POWER_ON };
-        let_go(&t);
+        release(&t);
         loop_until(t.event, o.done);
         cr_expect_eq(o.reply, REPLY_SUCCESS);
         cr_expect_eq(t.members[1].domains[0].power, POWER_OFF);
         cr_expect_eq(copy->power, POWER_OFF);
-        leave(&t);
+        fixture_stop(&t);
 }
 
 /* The domain has local disks and was restored from a file, which looks like a migration. It once had another UUID. */
 Test(inbound, a_death_that_was_seen_is_enough_when_another_host_is_silent) {
         ClusterFixture t;
 
-        found(&t);
+        fixture_start(&t);
         t.members[1].domains[0].arrived = true;
         inventory_record_lookup(
                 &t.members[0].dispatcher.inventory, &(Lookup){ .name = "web2", .uuid = VM("7") }, 0);
-        move_out(&t.members[2]);
+        stop_host(&t.members[2]);
         loop_until(t.event, n_known(&t.members[0]) == 1);
         cr_expect_eq(ask(&t, ACTION_OFF, "web2"), REPLY_SUCCESS, "%s", t.members[0].record);
         cr_expect_eq(t.members[1].domains[0].power, POWER_OFF);
-        move_in(&t, 3, 3, secret, POLICY_DEFAULT_DENY);
-        leave(&t);
+        start_host(&t, 3, 3, secret, POLICY_DEFAULT_DENY);
+        fixture_stop(&t);
 }
 
 /* An administrator has started it on both hosts. That looks like a migration at first, so this takes a while. */
 static void start_twice(Action action) {
         ClusterFixture t;
 
-        found(&t);
+        fixture_start(&t);
         FakeDomain *other = &t.members[0].domains[2];
         *other = (FakeDomain){ "web2", VM("2"), POWER_ON };
         cr_expect_eq(ask(&t, action, "web2"), REPLY_SUCCESS);
         cr_expect_eq(t.members[1].domains[0].power, POWER_OFF);
         cr_expect_eq(other->power, POWER_OFF);
-        leave(&t);
+        fixture_stop(&t);
 }
 
 Test(inbound, of_two_runs_both_die) {
@@ -236,21 +236,21 @@ Test(inbound, of_two_runs_none_starts_again) {
 Test(inbound, a_stale_namesake_does_not_answer_for_a_guest_that_cannot_be_seen) {
         ClusterFixture t;
 
-        found(&t);
+        fixture_start(&t);
         t.members[0].domains[2] = (FakeDomain){ "web2", VM("7"), POWER_OFF };
         cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_SUCCESS, "the one that runs is meant");
-        move_out(&t.members[1]);
+        stop_host(&t.members[1]);
         loop_until(t.event, n_known(&t.members[0]) == 1);
         cr_expect_eq(ask(&t, ACTION_OFF, "web2"), REPLY_FAILURE);
-        move_in(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
-        leave(&t);
+        start_host(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
+        fixture_stop(&t);
 }
 
 Test(inbound, of_two_guests_that_fence_each_other_one_lives) {
         Outcome a, b;
         ClusterFixture t;
 
-        found(&t);
+        fixture_start(&t);
         for (unsigned i = 0; i < 20; i++) {
                 PowerState *powers[] = { &t.members[0].domains[0].power, &t.members[1].domains[0].power };
 
@@ -263,7 +263,7 @@ Test(inbound, of_two_guests_that_fence_each_other_one_lives) {
                 cr_expect_neq(*powers[0], *powers[1], "round %u", i);
                 cr_expect_neq(a.reply, b.reply, "round %u", i);
         }
-        leave(&t);
+        fixture_stop(&t);
 }
 
 /* Both hosts have granted their request, and neither has received the other's yet. */
@@ -271,25 +271,25 @@ Test(inbound, one_lives_also_when_both_orders_cross) {
         Outcome a, b;
         ClusterFixture t;
 
-        found(&t);
-        t.kept_kind = MESSAGE_REQUEST;
+        fixture_start(&t);
+        t.held_kind = MESSAGE_REQUEST;
         request_at(&t, 0, ACTION_OFF, "web2", LOOP_LIMIT_USEC, &a);
         request_at(&t, 1, ACTION_OFF, "web1", LOOP_LIMIT_USEC, &b);
-        loop_until(t.event, t.n_kept == 2);
-        let_go(&t);
+        loop_until(t.event, t.n_held == 2);
+        release(&t);
         loop_until(t.event, a.done && b.done);
         cr_expect_eq(t.members[0].domains[0].power, POWER_ON, "the lower UUID lives");
         cr_expect_eq(t.members[1].domains[0].power, POWER_OFF);
         cr_expect_eq(a.reply, REPLY_SUCCESS);
         cr_expect_eq(b.reply, REPLY_FAILURE);
-        leave(&t);
+        fixture_stop(&t);
 }
 
 Test(inbound, a_deaf_host_delays_no_other_one) {
         uint64_t begin;
         ClusterFixture t;
 
-        found(&t);
+        fixture_start(&t);
         t.members[1].deaf = true;
         begin = now_monotonic();
         cr_expect_eq(ask(&t, ACTION_STATUS, "web1"), REPLY_SUCCESS);
@@ -298,21 +298,21 @@ Test(inbound, a_deaf_host_delays_no_other_one) {
         expect_record(&t.members[0], "FENCE_RESULT=unreachable\n");
         t.members[1].deaf = false;
         cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_SUCCESS);
-        leave(&t);
+        fixture_stop(&t);
 }
 
 Test(inbound, a_question_waits_for_a_host_that_restarts) {
         Outcome o;
         ClusterFixture t;
 
-        found(&t);
-        move_out(&t.members[1]);
+        fixture_start(&t);
+        stop_host(&t.members[1]);
         loop_until(t.event, n_known(&t.members[0]) == 1);
         request(&t, ACTION_OFF, "web2", LOOP_LIMIT_USEC, &o);
-        move_in(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
+        start_host(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
         loop_until(t.event, o.done);
         cr_expect_eq(o.reply, REPLY_SUCCESS);
-        leave(&t);
+        fixture_stop(&t);
 }
 
 /* Agents retry as soon as the executor is back, before it has heard from any peer. */
@@ -320,9 +320,9 @@ Test(inbound, an_executor_that_has_just_started_waits_for_the_others) {
         Outcome o;
         ClusterFixture t;
 
-        found(&t);
-        move_out(&t.members[0]);
-        move_in(&t, 1, 1, secret, POLICY_DEFAULT_ALLOW);
+        fixture_start(&t);
+        stop_host(&t.members[0]);
+        start_host(&t, 1, 1, secret, POLICY_DEFAULT_ALLOW);
         cr_assert_geq(sd_event_source_set_enabled(t.members[0].accepting, SD_EVENT_OFF), 0);
         size_t n = t.n_asked;
         request(&t, ACTION_OFF, "web2", LOOP_LIMIT_USEC, &o);
@@ -333,7 +333,7 @@ Test(inbound, an_executor_that_has_just_started_waits_for_the_others) {
         cr_assert_geq(sd_event_source_set_enabled(t.members[0].accepting, SD_EVENT_ON), 0);
         loop_until(t.event, o.done);
         cr_expect_eq(o.reply, REPLY_SUCCESS, "%s", t.members[0].record);
-        leave(&t);
+        fixture_stop(&t);
 }
 
 /* The hosts share a clock here, so the peer must get nearly the time of the guest's request. */
@@ -341,27 +341,27 @@ Test(inbound, the_other_host_knows_when_the_guest_asked) {
         Outcome o;
         ClusterFixture t;
 
-        found(&t);
-        request_and_keep(&t, MESSAGE_REQUEST, ACTION_OFF, "web2", &o);
+        fixture_start(&t);
+        request_and_hold(&t, MESSAGE_REQUEST, ACTION_OFF, "web2", &o);
         uint64_t begin = now_monotonic();
         t.members[1].deaf = true; /* after a ping, it would drop the older request as a replay */
         loop_until(t.event, now_monotonic() > begin + USEC_PER_SEC); /* the request is delayed */
         t.members[1].deaf = false;
-        let_go(&t);
+        release(&t);
         loop_until(t.event, o.done);
         cr_expect_eq(o.reply, REPLY_SUCCESS);
         cr_expect_eq(ask(&t, ACTION_ON, "web2"), REPLY_SUCCESS);
         const char *field = strstr(t.members[1].record, "FENCE_DURATION_USEC=");
         cr_assert_not_null(field);
         cr_expect_lt(strtoull(strchr(field, '=') + 1, NULL, 10), LOOP_LIMIT_USEC, "%s", field);
-        leave(&t);
+        fixture_stop(&t);
 }
 
 /* The request is granted, but another operation holds the domain on the peer. */
-static void request_in_vain(ClusterFixture *t, Outcome *o) {
+static void request_blocked(ClusterFixture *t, Outcome *o) {
         static Task other;
 
-        found(t);
+        fixture_start(t);
         t->members[1].domains[0].holder = &other;
         request(t, ACTION_OFF, "web2", LOOP_LIMIT_USEC, o);
         loop_until(t->event, !LIST_EMPTY(&t->members[1].dispatcher.list));
@@ -376,14 +376,14 @@ static void expect_nothing(ClusterFixture *t, const Outcome *o) {
         t->members[1].domains[0].holder = NULL;
         cr_expect_eq(t->members[1].hosts->inbound.n, 0);
         cr_expect_eq(t->members[1].domains[0].power, POWER_ON);
-        leave(t);
+        fixture_stop(t);
 }
 
 Test(inbound, who_has_hung_up_fences_nobody) {
         Outcome o;
         ClusterFixture t;
 
-        request_in_vain(&t, &o);
+        request_blocked(&t, &o);
         request_revoke(o.context);
         expect_nothing(&t, &o);
 }
@@ -392,7 +392,7 @@ Test(inbound, who_has_died_fences_nobody) {
         Outcome o, own;
         ClusterFixture t;
 
-        request_in_vain(&t, &o);
+        request_blocked(&t, &o);
         request(&t, ACTION_OFF, "web1", LOOP_LIMIT_USEC, &own);
         loop_until(t.event, own.done);
         cr_expect_eq(own.reply, REPLY_SUCCESS);
@@ -403,73 +403,73 @@ Test(inbound, who_has_hung_up_fences_nobody_with_an_order_that_is_still_under_wa
         Outcome o;
         ClusterFixture t;
 
-        found(&t);
-        request_and_keep(&t, MESSAGE_REQUEST, ACTION_OFF, "web2", &o);
+        fixture_start(&t);
+        request_and_hold(&t, MESSAGE_REQUEST, ACTION_OFF, "web2", &o);
         uint64_t begin = now_monotonic();
         t.members[1].deaf = true;
         request_revoke(o.context);
         loop_until(t.event, now_monotonic() > begin + 2 * USEC_PER_SEC);
         t.members[1].deaf = false;
-        let_go(&t);
+        release(&t);
         loop_until(t.event, o.done);
         cr_expect_eq(o.reply, REPLY_FAILURE);
         expect_record(&t.members[0], "cancelled before it started");
         cr_expect_eq(t.members[1].domains[0].power, POWER_ON);
-        leave(&t);
+        fixture_stop(&t);
 }
 
 Test(inbound, an_order_that_was_under_way_for_too_long_is_worthless) {
         Outcome o;
         ClusterFixture t;
 
-        found(&t);
-        t.kept_kind = MESSAGE_REQUEST;
+        fixture_start(&t);
+        t.held_kind = MESSAGE_REQUEST;
         /* A busy machine may need more time to send the request at all. */
-        for (uint64_t usec = 300 * USEC_PER_MSEC; t.n_kept == 0; usec *= 2) {
+        for (uint64_t usec = 300 * USEC_PER_MSEC; t.n_held == 0; usec *= 2) {
                 cr_assert_lt(usec, LOOP_LIMIT_USEC);
                 request(&t, ACTION_OFF, "web2", usec, &o);
                 loop_until(t.event, o.done);
                 cr_expect_eq(o.reply, REPLY_FAILURE);
         }
         expect_record(&t.members[0], "kvm2 did not answer in time");
-        let_go(&t);
+        release(&t);
         loop_until(t.event, strstr(t.members[0].record, "the request expired in transit"));
         cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_SUCCESS, "it lives");
         cr_expect_eq(t.members[1].n_records, 0);
-        leave(&t);
+        fixture_stop(&t);
 }
 
 Test(inbound, a_host_that_is_lost_leaves_no_success_behind) {
         Outcome o;
         ClusterFixture t;
 
-        found(&t);
-        request_and_keep(&t, MESSAGE_REQUEST, ACTION_OFF, "web2", &o);
-        move_out(&t.members[1]);
+        fixture_start(&t);
+        request_and_hold(&t, MESSAGE_REQUEST, ACTION_OFF, "web2", &o);
+        stop_host(&t.members[1]);
         loop_until(t.event, o.done);
         cr_expect_eq(o.reply, REPLY_FAILURE);
         expect_record(&t.members[0], "after the request was granted");
-        t.kept_kind = 0;
-        move_in(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
-        leave(&t);
+        t.held_kind = 0;
+        start_host(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
+        fixture_stop(&t);
 }
 
 Test(inbound, strangers_and_clones_are_not_believed) {
         ClusterFixture t;
 
-        found(&t);
-        move_out(&t.members[1]);
-        move_in(&t, 2, 2, "another key, which is long enough", POLICY_DEFAULT_ALLOW);
+        fixture_start(&t);
+        stop_host(&t.members[1]);
+        start_host(&t, 2, 2, "another key, which is long enough", POLICY_DEFAULT_ALLOW);
         loop_until(t.event, t.members[1].relay >= 0 && n_known(&t.members[0]) == 1);
         cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_FAILURE);
         expect_record(&t.members[0], "FENCE_RESULT=unreachable\n");
 
-        move_out(&t.members[1]);
-        move_in(&t, 2, 1, secret, POLICY_DEFAULT_ALLOW);
+        stop_host(&t.members[1]);
+        start_host(&t, 2, 1, secret, POLICY_DEFAULT_ALLOW);
         loop_until(t.event, n_known(&t.members[2]) == 1);
         cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_FAILURE);
         expect_record(&t.members[0], "FENCE_RESULT=unreachable\n");
-        leave(&t);
+        fixture_stop(&t);
 }
 
 Test(inbound, whoever_carries_messages_can_say_why_nobody_can_be_reached) {
@@ -480,7 +480,7 @@ Test(inbound, whoever_carries_messages_can_say_why_nobody_can_be_reached) {
         Outcome o = {};
         ClusterFixture t;
 
-        found(&t);
+        fixture_start(&t);
         cr_assert_eq(send(t.members[0].relay, &gone, sizeof(gone.header) + sizeof(gone.reason), 0),
                 sizeof(gone.header) + sizeof(gone.reason));
         loop_until(t.event, n_known(&t.members[0]) == 0);
@@ -490,5 +490,5 @@ Test(inbound, whoever_carries_messages_can_say_why_nobody_can_be_reached) {
         cr_expect(strstr(t.members[0].record, "kvm2: the broker is full") ||
                           strstr(t.members[0].record, "kvm3: the broker is full"),
                 "%s", t.members[0].record);
-        leave(&t);
+        fixture_stop(&t);
 }

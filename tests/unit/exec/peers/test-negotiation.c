@@ -55,8 +55,8 @@ Test(negotiation, a_wrong_version_and_a_wrong_key_are_told_apart) {
         PeerMessage m;
         ClusterFixture t;
 
-        found(&t);
-        move_out(&t.members[1]);
+        fixture_start(&t);
+        stop_host(&t.members[1]);
         loop_until(t.event, n_known(&t.members[0]) == 1);
         const char *cause = host_backend(hosts_find(t.members[0].hosts, 2)->host)->last_error;
 
@@ -79,6 +79,6 @@ Test(negotiation, a_wrong_version_and_a_wrong_key_are_told_apart) {
         deliver_from_kvm2(&t, &m, secret);
         loop_until(t.event, n_known(&t.members[0]) == 2);
         cr_expect_str_empty(cause);
-        move_in(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
-        leave(&t);
+        start_host(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
+        fixture_stop(&t);
 }

@@ -18,20 +18,20 @@ static void send_shutdown(ClusterFixture *t, uint32_t node) {
 Test(shutdown, an_older_host_speaks_for_itself_only) {
         ClusterFixture t;
 
-        found(&t);
+        fixture_start(&t);
         send_shutdown(&t, 3);
-        cr_expect_eq(t.n_goodbyes, 0);
+        cr_expect_eq(t.n_shutdown_notices, 0);
         send_shutdown(&t, 2);
-        cr_expect_eq(t.n_goodbyes, 1);
-        cr_expect_eq(t.goodbye.shutdown_node, 2);
-        cr_expect_eq(t.goodbye.shutdown_ring, 0x1f);
-        leave(&t);
+        cr_expect_eq(t.n_shutdown_notices, 1);
+        cr_expect_eq(t.shutdown_notice.shutdown_node, 2);
+        cr_expect_eq(t.shutdown_notice.shutdown_ring, 0x1f);
+        fixture_stop(&t);
 }
 
 Test(shutdown, all_hosts_learn_of_maintenance_and_keep_it_across_a_restart) {
         ClusterFixture t;
 
-        found(&t);
+        fixture_start(&t);
         Member *m = &t.members[1];
         _cleanup_close_ int lock = open(m->directory, O_RDONLY | O_CLOEXEC);
         cr_assert_eq(flock(lock, LOCK_EX), 0);
@@ -39,25 +39,25 @@ Test(shutdown, all_hosts_learn_of_maintenance_and_keep_it_across_a_restart) {
         hosts_update(m->hosts);
         cr_expect(strstr(hosts_gate_reason(m->hosts), "maintenance"));
         settle(&t);
-        move_out(m);
+        stop_host(m);
         for (uint32_t node = 1; node <= 3; node += 2)
-                move_out(&t.members[node - 1]);
+                stop_host(&t.members[node - 1]);
         for (uint32_t node = 1; node <= 3; node += 2)
-                move_in(&t, node, (uint8_t) node, secret, POLICY_DEFAULT_ALLOW);
+                start_host(&t, node, (uint8_t) node, secret, POLICY_DEFAULT_ALLOW);
         for (size_t i = 0; i < 3; i += 2)
                 loop_until(t.event, host_backend(hosts_find(t.members[i].hosts, 2)->host)->off);
         cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_OFF, "%s", t.members[0].record);
-        leave(&t);
+        fixture_stop(&t);
 }
 
 Test(shutdown, maintenance_is_refused_once_domains_can_start_again) {
         ClusterFixture t;
 
-        found(&t);
+        fixture_start(&t);
         Hosts *hosts = t.members[1].hosts;
         cr_expect_str_eq(hosts_gate_close(hosts), "the command arrived too late");
         hosts_update(hosts);
         cr_expect(hosts->states.gate_open);
         cr_expect_eq(hosts->states.own.evidence, EVIDENCE_NONE);
-        leave(&t);
+        fixture_stop(&t);
 }

@@ -6,7 +6,7 @@
 
 /* Every host defines the domain, and none runs it. */
 static void share(ClusterFixture *t) {
-        found(t);
+        fixture_start(t);
         t->members[2].domains[2] = (FakeDomain){ "spare", VM("9"), POWER_NOT_HERE };
 }
 
@@ -29,7 +29,7 @@ Test(start, a_guest_that_runs_nowhere_is_started_once) {
         cr_expect_eq(n_running(&t), 1);
         cr_expect_eq(ask(&t, ACTION_OFF, "spare"), REPLY_SUCCESS);
         cr_expect_eq(n_running(&t), 0);
-        leave(&t);
+        fixture_stop(&t);
 }
 
 Test(start, it_starts_where_it_was_killed) {
@@ -45,7 +45,7 @@ Test(start, it_starts_where_it_was_killed) {
         cr_expect_eq(ask(&t, ACTION_STATUS, "spare"), REPLY_OFF);
         cr_expect_eq(ask(&t, ACTION_ON, "spare"), REPLY_SUCCESS);
         cr_expect_eq(t.members[1].domains[1].power, POWER_ON, "%s", t.members[0].record);
-        leave(&t);
+        fixture_stop(&t);
 }
 
 Test(start, two_hosts_that_are_asked_at_once_start_it_once) {
@@ -67,7 +67,7 @@ Test(start, two_hosts_that_are_asked_at_once_start_it_once) {
                 cr_expect_eq(n_running(&t), 1, "round %u", i);
                 cr_expect_eq(ask(&t, ACTION_OFF, "spare"), REPLY_SUCCESS);
         }
-        leave(&t);
+        fixture_stop(&t);
 }
 
 /* The domain is started by other means after the first check. */
@@ -76,19 +76,19 @@ Test(start, nobody_starts_what_begins_to_run_meanwhile) {
         ClusterFixture t;
 
         share(&t);
-        request_and_keep(&t, MESSAGE_READY, ACTION_ON, "spare", &o);
+        request_and_hold(&t, MESSAGE_READY, ACTION_ON, "spare", &o);
         for (size_t i = 1; i < HOSTS; i++)
                 if (t.members[i].domains[1].holder) {
                         t.members[i].domains[1].power = POWER_ON;
                         break;
                 }
-        let_go(&t);
+        release(&t);
         while (!o.done) {
                 cr_assert_eq(n_running(&t), 1);
                 cr_assert_geq(sd_event_run(t.event, USEC_PER_SEC), 0);
         }
         cr_expect_eq(o.reply, REPLY_SUCCESS, "it runs");
-        leave(&t);
+        fixture_stop(&t);
 }
 
 /* That host may autostart the guest when it boots. */
@@ -97,17 +97,17 @@ Test(start, a_host_that_is_off_must_be_back_first) {
 
         share(&t);
         allow_all(&t.members[2]);
-        move_out(&t.members[2]);
+        stop_host(&t.members[2]);
         loop_until(t.event, n_known(&t.members[0]) == 1);
         switch_off(&t, 3);
         cr_expect_eq(ask(&t, ACTION_STATUS, "spare"), REPLY_OFF);
         cr_expect_eq(ask(&t, ACTION_ON, "spare"), REPLY_FAILURE);
         cr_expect_eq(n_running(&t), 0);
         expect_record(&t.members[0], "kvm3");
-        move_in(&t, 3, 3, secret, POLICY_DEFAULT_ALLOW);
+        start_host(&t, 3, 3, secret, POLICY_DEFAULT_ALLOW);
         loop_until(t.event, n_known(&t.members[0]) == 2);
         cr_expect_eq(ask(&t, ACTION_ON, "spare"), REPLY_SUCCESS);
-        leave(&t);
+        fixture_stop(&t);
 }
 
 Test(start, a_reboot_does_not_start_what_another_host_has_started_meanwhile) {
@@ -116,46 +116,46 @@ Test(start, a_reboot_does_not_start_what_another_host_has_started_meanwhile) {
 
         share(&t);
         t.members[0].domains[1].power = POWER_ON;
-        request_and_keep(&t, MESSAGE_GRANT, ACTION_REBOOT, "spare", &o);
+        request_and_hold(&t, MESSAGE_GRANT, ACTION_REBOOT, "spare", &o);
         cr_expect_eq(n_running(&t), 0, "the start waits for the lock");
         t.members[1].domains[1].power = POWER_ON;
-        let_go(&t);
+        release(&t);
         loop_until(t.event, o.done);
         cr_expect_eq(o.reply, REPLY_SUCCESS);
         cr_expect_eq(n_running(&t), 1);
         expect_record(&t.members[0], "FENCE_RESULT=off-start-failed\n");
-        leave(&t);
+        fixture_stop(&t);
 }
 
 Test(start, down_does_not_cover_a_domain_that_the_gate_of_that_host_lets_start) {
         ClusterFixture t;
 
-        found(&t); /* the groups of kvm3 are empty */
-        move_out(&t.members[2]);
+        fixture_start(&t); /* the groups of kvm3 are empty */
+        stop_host(&t.members[2]);
         switch_off(&t, 3);
         cr_expect_eq(ask(&t, ACTION_OFF, "web3"), REPLY_FAILURE);
         expect_record(&t.members[0], "its start gate does not hold this domain");
         expect_record(&t.members[0], "fence-virtctl host kvm3 off");
-        leave(&t);
+        fixture_stop(&t);
 }
 
 Test(start, a_copy_that_runs_here_under_another_name_vetoes_local_disks) {
         ClusterFixture t;
 
-        found(&t);
+        fixture_start(&t);
         t.members[1].domains[0].power = POWER_OFF;
         t.members[0].domains[2] = (FakeDomain){ "renamed", VM("2"), POWER_ON };
         hosts_domain_changed(t.members[0].hosts, NULL);
         settle(&t);
         cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_FAILURE);
-        leave(&t);
+        fixture_stop(&t);
 }
 
 Test(start, a_domain_that_was_defined_again_does_not_depend_on_an_unrelated_host) {
         ClusterFixture t;
 
-        found(&t);
-        move_out(&t.members[2]);
+        fixture_start(&t);
+        stop_host(&t.members[2]);
         t.members[0].domains[0] = (FakeDomain){ "web1", VM("7"), POWER_OFF };
         hosts_domain_changed(t.members[0].hosts, NULL);
         settle(&t);
@@ -164,5 +164,5 @@ Test(start, a_domain_that_was_defined_again_does_not_depend_on_an_unrelated_host
         hosts_domain_changed(t.members[0].hosts, NULL);
         settle(&t);
         cr_expect_eq(ask(&t, ACTION_STATUS, "web1"), REPLY_FAILURE, "unless the old one still exists");
-        leave(&t);
+        fixture_stop(&t);
 }

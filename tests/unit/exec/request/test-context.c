@@ -12,16 +12,16 @@
 
 #define VM(last) "00000000-0000-4000-8000-00000000000" last
 
-typedef struct Scene {
+typedef struct Fixture {
         sd_event *event;
         Dispatcher dispatcher;
         FakeDomain here[3], there[2];
         char record[2048]; /* the last audit record, one field on each line */
         unsigned n_records;
-} Scene;
+} Fixture;
 
 static int capture(const struct iovec *fields, int n, void *userdata) {
-        Scene *s = userdata;
+        Fixture *s = userdata;
         size_t used = 0;
 
         for (int i = 0; i < n; i++)
@@ -31,11 +31,11 @@ static int capture(const struct iovec *fields, int n, void *userdata) {
         return 0;
 }
 
-static void set_up(Scene *s) {
+static void set_up(Fixture *s) {
         ConfError e = {};
         Audit *audit;
 
-        *s = (Scene){ .event = loop_new(),
+        *s = (Fixture){ .event = loop_new(),
                 .here = { { "web1", VM("1"), POWER_ON }, { "web2", VM("2"), POWER_OFF } },
                 .there = { { "db1", VM("3"), POWER_ON } } };
         Backend *both[] = { fake_backend_new(s->event, s->here), fake_backend_new(s->event, s->there) };
@@ -47,7 +47,7 @@ static void set_up(Scene *s) {
                 policy_load("/nonexistent", POLICY_DEFAULT_ALLOW, NULL, &s->dispatcher.rules.policy, &e), 0);
 }
 
-static void tear_down(Scene *s) {
+static void tear_down(Fixture *s) {
         dispatcher_done(&s->dispatcher);
         sd_event_unref(s->event);
 }
@@ -67,7 +67,7 @@ static bool on_done(const RequestResult *result, void *userdata) {
         return true;
 }
 
-static Outcome execute(Scene *s, Action action, const char *target) {
+static Outcome execute(Fixture *s, Action action, const char *target) {
         static uint8_t number;
         FenceRequest request = { .idempotency_key = { ++number },
                 .received_usec = now_boottime(),
@@ -102,7 +102,7 @@ Test(context, carries_out_what_anybody_orders_with_any_backend) {
                 { ACTION_REBOOT, VM("3"), VM("3"), REPLY_SUCCESS, "rebooted" },
                 { ACTION_OFF, "nosuch", "", REPLY_FAILURE, "not-found" },
         };
-        Scene s;
+        Fixture s;
 
         set_up(&s);
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
@@ -127,7 +127,7 @@ static void on_nothing(const QueryResult *result, void *userdata) {}
 Test(context, no_backend_is_asked_what_it_cannot_answer) {
         const TaskRequest request = { .kind = WORKER_JOB_IDENTIFY_CID, .subject = 3 };
         Query *q;
-        Scene s;
+        Fixture s;
 
         set_up(&s);
         cr_expect_eq(query_new(&s.dispatcher.backends, &request, false, on_nothing, NULL, &q), -EOPNOTSUPP);

@@ -27,11 +27,11 @@ typedef struct Fixture {
         const char *wanted_off; /* a UUID */
 } Fixture;
 
-typedef struct Asker {
+typedef struct Client {
         unsigned n;
         WorkerEvent result;
         Waiter *waiter;
-} Asker;
+} Client;
 
 static int count_record(const struct iovec *fields, int n, void *userdata) {
         ++*(unsigned *) userdata;
@@ -97,7 +97,7 @@ static unsigned n_acts(const Fixture *f) {
 }
 
 static void on_done(const WorkerEvent *result, void *userdata) {
-        Asker *a = userdata;
+        Client *a = userdata;
 
         a->n++;
         a->result = *result;
@@ -106,25 +106,25 @@ static void on_done(const WorkerEvent *result, void *userdata) {
 
 /* from: the requester's UUID, or "". */
 static void request(Fixture *f, uint8_t idempotency_key, const char *from, Action action, const char *uuid,
-        uint64_t usec, Asker *a) {
+        uint64_t usec, Client *a) {
         FenceRequest o = { .idempotency_key = { idempotency_key },
                 .action = action,
                 .deadline_usec = now_monotonic() + usec };
 
         (void) snprintf(o.uuid, sizeof(o.uuid), "%s", uuid);
         (void) snprintf(o.requester.uuid, sizeof(o.requester.uuid), "%s", from);
-        *a = (Asker){};
+        *a = (Client){};
         cr_assert_eq(
                 operation_join(f->operations, &o, f->hypervisor, false, NULL, on_done, a, &a->waiter), 0);
 }
 
-static void ask(Fixture *f, uint8_t idempotency_key, const char *uuid, Asker *a) {
+static void ask(Fixture *f, uint8_t idempotency_key, const char *uuid, Client *a) {
         request(f, idempotency_key, "", ACTION_OFF, uuid, LOOP_LIMIT_USEC, a);
 }
 
 Test(operation, a_retransmission_joins_and_hears_the_same) {
         Fixture f;
-        Asker a, b;
+        Client a, b;
         const FenceRequest first = { .idempotency_key = { 1 } };
 
         fixture_start(&f);
@@ -143,7 +143,7 @@ Test(operation, a_retransmission_joins_and_hears_the_same) {
 
 Test(operation, one_domain_is_acted_on_by_one_at_a_time_and_others_do_not_wait) {
         Fixture f;
-        Asker a, b, other;
+        Client a, b, other;
 
         fixture_start(&f);
         ask(&f, 1, SLOW, &a);
@@ -161,7 +161,7 @@ Test(operation, one_domain_is_acted_on_by_one_at_a_time_and_others_do_not_wait) 
 
 Test(operation, what_nobody_waits_for_does_not_happen) {
         Fixture f;
-        Asker a, queued, other;
+        Client a, queued, other;
 
         fixture_start(&f);
         ask(&f, 1, WAITING, &a); /* at a worker, not granted */
@@ -180,7 +180,7 @@ Test(operation, what_nobody_waits_for_does_not_happen) {
 
 Test(operation, when_the_first_leaves_the_next_for_that_domain_begins) {
         Fixture f;
-        Asker a, b;
+        Client a, b;
 
         fixture_start(&f);
         ask(&f, 1, WAITING, &a);
@@ -195,7 +195,7 @@ Test(operation, when_the_first_leaves_the_next_for_that_domain_begins) {
 
 Test(operation, what_has_begun_goes_on_without_its_requester_and_is_recorded) {
         Fixture f;
-        Asker a;
+        Client a;
 
         fixture_start(&f);
         ask(&f, 1, SLOW, &a);
@@ -210,7 +210,7 @@ Test(operation, what_has_begun_goes_on_without_its_requester_and_is_recorded) {
 
 Test(operation, one_that_misses_its_deadline_fails_and_is_not_done_later) {
         Fixture f;
-        Asker a, queued, b;
+        Client a, queued, b;
 
         fixture_start(&f);
         request(&f, 1, "", ACTION_OFF, WAITING, 200 * USEC_PER_MSEC, &a);
@@ -227,7 +227,7 @@ Test(operation, one_that_misses_its_deadline_fails_and_is_not_done_later) {
 
 Test(operation, one_that_has_begun_is_finished_after_its_deadline) {
         Fixture f;
-        Asker a;
+        Client a;
 
         fixture_start(&f);
         request(&f, 1, "", ACTION_OFF, SLOW, 500 * USEC_PER_MSEC, &a);
@@ -242,7 +242,7 @@ Test(operation, one_that_has_begun_is_finished_after_its_deadline) {
 
 Test(operation, one_whose_worker_died_is_finished_by_another) {
         Fixture f;
-        Asker a;
+        Client a;
 
         fixture_start(&f);
         ask(&f, 1, MORTAL, &a);
@@ -254,13 +254,13 @@ Test(operation, one_whose_worker_died_is_finished_by_another) {
 
 Test(operation, of_two_domains_that_fence_each_other_one_lives) {
         Fixture f;
-        Asker a, b;
+        Client a, b;
 
         fixture_start(&f);
         request(&f, 1, VM1, ACTION_OFF, SLOW, LOOP_LIMIT_USEC, &a); /* vm1 fences first */
         loop_until(f.event, waiter_started(a.waiter));
         request(&f, 2, SLOW, ACTION_OFF, VM1, LOOP_LIMIT_USEC, &b);
-        request(&f, 3, VM2, ACTION_OFF, VM3, LOOP_LIMIT_USEC, &(Asker){});
+        request(&f, 3, VM2, ACTION_OFF, VM3, LOOP_LIMIT_USEC, &(Client){});
         loop_until(f.event, n_acts(&f) == 1); /* others are not held up */
         cr_expect_not(waiter_started(b.waiter));
         touch_go(&f);
@@ -273,7 +273,7 @@ Test(operation, of_two_domains_that_fence_each_other_one_lives) {
 
 Test(operation, a_domain_that_one_wants_rebooted_and_another_off_stays_off) {
         Fixture f;
-        Asker reboot, off;
+        Client reboot, off;
 
         fixture_start(&f);
         request(&f, 1, "", ACTION_REBOOT, SLOW, LOOP_LIMIT_USEC, &reboot);
@@ -305,7 +305,7 @@ static void write_intent(const Fixture *f, IntentPhase phase, uint64_t dead_usec
 Test(operation, a_requester_that_an_earlier_executor_is_fencing_waits_for_the_result) {
         for (uint64_t dead_usec = 0; dead_usec <= 1; dead_usec++) {
                 Fixture f;
-                Asker a, other;
+                Client a, other;
 
                 fixture_start(&f);
                 write_intent(&f, INTENT_KILL, 0);
