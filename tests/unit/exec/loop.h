@@ -24,11 +24,11 @@ static inline sd_event *loop_new(void) {
 
 #define LOOP_LIMIT_USEC (30 * USEC_PER_SEC)
 
-#define loop_until(event, condition)                                                               \
-        do {                                                                                       \
-                uint64_t _end = now_monotonic() + LOOP_LIMIT_USEC;                                 \
-                while (!(condition)) {                                                             \
-                        cr_assert_lt(now_monotonic(), _end, "waited in vain for: %s", #condition); \
-                        cr_assert_geq(sd_event_run(event, 100 * USEC_PER_MSEC), 0);                \
-                }                                                                                  \
+#define loop_until(event, condition)                                                                  \
+        do {                                                                                          \
+                uint64_t _end = now_monotonic() + LOOP_LIMIT_USEC;                                    \
+                while (!(condition)) {                                                                \
+                        cr_assert_lt(now_monotonic(), _end, "timed out waiting for: %s", #condition); \
+                        cr_assert_geq(sd_event_run(event, 100 * USEC_PER_MSEC), 0);                   \
+                }                                                                                     \
         } while (0)

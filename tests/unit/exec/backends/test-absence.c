@@ -25,7 +25,7 @@ static void on_done(const char *why, void *userdata) {
 }
 
 /* A peer requests the proof, and hangs before it grants the second check. */
-Test(absence, who_waits_in_vain_for_the_word_to_go_on_gives_up) {
+Test(absence, fails_at_the_deadline_without_a_grant) {
         FakeDomain domains[] = { { "web1", VM, POWER_NOT_HERE }, {} };
         sd_event *event = loop_new();
         const char uuids[1][WORKER_UUID_SIZE] = { VM };

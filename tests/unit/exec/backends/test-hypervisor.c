@@ -41,7 +41,7 @@ static Backend *start(const char *uri, unsigned workers) {
         return start_with_timeout(uri, workers, answers ? LOOP_LIMIT_USEC : 200 * USEC_PER_MSEC);
 }
 
-Test(hypervisor, carries_every_kind_of_job_to_a_worker_and_back) {
+Test(hypervisor, passes_every_kind_of_job_to_a_worker_and_back) {
         _cleanup_(backend_unrefp) Backend *h = start("fake:good", 4);
         Outcome ping, resolve, list, act;
 
@@ -60,7 +60,7 @@ Test(hypervisor, carries_every_kind_of_job_to_a_worker_and_back) {
         cr_expect_eq(act.event.result, WORKER_OFF_PROVEN);
 }
 
-Test(hypervisor, a_job_that_hangs_is_failed_at_its_deadline_and_delays_nobody) {
+Test(hypervisor, a_hanging_job_fails_at_its_deadline_and_delays_no_other) {
         _cleanup_(backend_unrefp) Backend *h = start("fake:good", 2);
         Outcome hang, good;
 
@@ -129,7 +129,7 @@ Test(hypervisor, workers_that_died_while_they_were_idle_cost_a_job_nothing) {
         cr_expect_eq(o[0].event.result, WORKER_FOUND, "%s", o[0].event.message);
 }
 
-Test(hypervisor, a_worker_that_talks_nonsense_is_replaced_and_believed_nothing) {
+Test(hypervisor, a_worker_that_sends_invalid_events_fails_the_job) {
         _cleanup_(backend_unrefp) Backend *h = start("fake:broken", 2);
         Outcome o;
 
@@ -150,7 +150,7 @@ Test(hypervisor, a_worker_that_cannot_be_started_fails_the_job_at_once) {
         cr_expect_eq(o.event.result, WORKER_FAILED);
 }
 
-Test(hypervisor, one_that_never_answers_is_silent_and_one_slow_domain_is_not) {
+Test(hypervisor, a_hung_backend_is_unresponsive_but_one_slow_domain_is_not) {
         _cleanup_(backend_unrefp) Backend *unresponsive =
                 start_with_timeout("fake:silent", 2, 2 * USEC_PER_SEC);
         _cleanup_(backend_unrefp) Backend *slow = start_with_timeout("fake:good", 2, 2 * USEC_PER_SEC);
@@ -167,7 +167,7 @@ Test(hypervisor, one_that_never_answers_is_silent_and_one_slow_domain_is_not) {
         task_cancel(b.job);
 }
 
-Test(hypervisor, jobs_that_wait_for_a_worker_hear_of_the_silence_too) {
+Test(hypervisor, queued_jobs_are_notified_of_an_unresponsive_backend) {
         _cleanup_(backend_unrefp) Backend *unresponsive = start("fake:silent", 2);
         Outcome outcomes[6];
 
@@ -182,7 +182,7 @@ Test(hypervisor, jobs_that_wait_for_a_worker_hear_of_the_silence_too) {
                 task_cancel(outcomes[i].job);
 }
 
-Test(hypervisor, a_queue_has_an_end) {
+Test(hypervisor, the_queue_is_bounded) {
         _cleanup_(backend_unrefp) Backend *h = start("fake:silent", 2);
         Task *jobs[QUEUE_MAX], *more = NULL;
 
@@ -246,7 +246,7 @@ Test(query, finds_a_domain_wherever_it_is) {
         cr_expect_eq(f.result.outcome, RESOLVE_NOT_FOUND);
 }
 
-Test(query, one_that_is_down_hides_nothing_and_claims_nothing) {
+Test(query, an_unreachable_backend_hides_no_domain_and_proves_nothing) {
         _cleanup_(backend_unrefp) Backend *good = start("fake:good", 2);
         _cleanup_(backend_unrefp) Backend *down = start("fake:down", 2);
         Backend *both[] = { down, good };
@@ -265,7 +265,7 @@ Test(query, one_that_is_down_hides_nothing_and_claims_nothing) {
         cr_expect_str_eq(down->last_error, "it is down");
 }
 
-Test(query, does_not_wait_for_one_that_is_silent_when_it_need_not) {
+Test(query, does_not_wait_needlessly_for_an_unresponsive_backend) {
         _cleanup_(backend_unrefp) Backend *good = start("fake:good", 2);
         _cleanup_(backend_unrefp) Backend *unresponsive = start("fake:silent", 2);
         Backend *both[] = { unresponsive, good };
@@ -290,7 +290,7 @@ Test(query, waits_for_the_others_when_another_domain_bears_the_name_now) {
         cr_expect(unresponsive->unresponsive, "it was given the time to answer");
 }
 
-Test(query, waits_a_moment_for_who_could_make_a_name_ambiguous) {
+Test(query, waits_briefly_for_a_backend_that_could_make_a_name_ambiguous) {
         _cleanup_(backend_unrefp) Backend *good = start_with_timeout("fake:good", 2, LOOP_LIMIT_USEC);
         _cleanup_(backend_unrefp) Backend *unresponsive =
                 start_with_timeout("fake:silent", 2, LOOP_LIMIT_USEC);
@@ -301,10 +301,10 @@ Test(query, waits_a_moment_for_who_could_make_a_name_ambiguous) {
         Found f = start_query(both, 2, WORKER_JOB_RESOLVE, "vm1", &place);
         cr_expect_eq(f.result.outcome, RESOLVE_FOUND);
         cr_expect_geq(now_monotonic() - begin, QUERY_GRACE_USEC);
-        cr_expect_not(unresponsive->unresponsive, "it was found before anybody could know");
+        cr_expect_not(unresponsive->unresponsive, "it was found before the connect timeout");
 }
 
-Test(query, ends_at_once_when_everybody_is_silent_already) {
+Test(query, ends_at_once_if_all_backends_are_unresponsive) {
         _cleanup_(backend_unrefp) Backend *unresponsive = start("fake:silent", 3);
         Backend *list[] = { unresponsive };
 
@@ -317,7 +317,7 @@ Test(query, ends_at_once_when_everybody_is_silent_already) {
         cr_expect_lt(now_monotonic() - begin, LOOP_LIMIT_USEC / 2, "long before its deadline");
 }
 
-Test(query, waits_for_one_that_is_silent_when_an_audit_depends_on_it) {
+Test(query, waits_for_an_unresponsive_backend_if_the_result_depends_on_it) {
         _cleanup_(backend_unrefp) Backend *good = start("fake:good", 2);
         _cleanup_(backend_unrefp) Backend *unresponsive = start("fake:silent", 3);
         const Backends both = { .list = { unresponsive, good }, .n = 2 };

@@ -65,7 +65,7 @@ static off_t size_of_acts(const Fixture *f) {
         return stat(f->acts, &st) < 0 ? 0 : st.st_size;
 }
 
-Test(ovirt, answers_the_four_questions_of_a_backend) {
+Test(ovirt, supports_the_four_basic_tasks) {
         Outcome ping, resolve, list, act;
         Fixture f;
 
@@ -83,7 +83,7 @@ Test(ovirt, answers_the_four_questions_of_a_backend) {
         end(&f);
 }
 
-Test(ovirt, cannot_say_who_asks_on_this_host) {
+Test(ovirt, rejects_tasks_that_need_a_local_hypervisor) {
         static const WorkerJobKind kinds[] = { WORKER_JOB_IDENTIFY_PROCESS, WORKER_JOB_IDENTIFY_CID,
                 WORKER_JOB_IDENTIFY_PORT, WORKER_JOB_LIST_PORTS, WORKER_JOB_FINISH, WORKER_JOB_LIST_SHARED,
                 WORKER_JOB_ABSENCE };
@@ -116,7 +116,7 @@ Test(ovirt, a_worker_that_dies_is_replaced_before_and_after_the_grant) {
         }
 }
 
-Test(ovirt, an_order_that_is_cancelled_before_the_grant_changes_nothing) {
+Test(ovirt, a_request_cancelled_before_the_grant_changes_nothing) {
         char go[64];
         Outcome o;
         Fixture f;
@@ -133,7 +133,7 @@ Test(ovirt, an_order_that_is_cancelled_before_the_grant_changes_nothing) {
         end(&f);
 }
 
-Test(ovirt, one_that_hangs_is_silent_after_the_connect_time_out) {
+Test(ovirt, a_hung_worker_is_unresponsive_after_the_connect_timeout) {
         Outcome o;
         Fixture f;
 
@@ -146,7 +146,7 @@ Test(ovirt, one_that_hangs_is_silent_after_the_connect_time_out) {
         end(&f);
 }
 
-Test(ovirt, one_that_is_absent_fails_the_job_at_once_and_says_what_is_missing) {
+Test(ovirt, a_missing_socket_fails_the_job_at_once_and_is_named) {
         Outcome o;
         Fixture f;
 
@@ -163,7 +163,7 @@ Test(ovirt, one_that_is_absent_fails_the_job_at_once_and_says_what_is_missing) {
         end(&f);
 }
 
-Test(ovirt, one_that_lies_is_believed_nothing) {
+Test(ovirt, an_invalid_event_fails_the_job) {
         Outcome o;
         Fixture f;
 

@@ -147,7 +147,7 @@ Test(resolve, every_combination_of_lookups_has_its_outcome) {
 }
 
 /* Exhaustive over three backends: off is reported only if none of them could be running the domain. */
-Test(resolve, a_domain_is_never_off_while_one_does_not_answer) {
+Test(resolve, a_domain_is_never_off_while_a_backend_does_not_answer) {
         static const char messages[] = ".sxn?RouBbMh";
 
         for (const char *a = messages; *a; a++)

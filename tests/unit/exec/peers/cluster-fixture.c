@@ -245,7 +245,7 @@ void switch_off(ClusterFixture *t, uint32_t node) {
 const char secret[] = "0123456789abcdef0123456789abcdef";
 
 void fixture_start(ClusterFixture *t) {
-        *t = (ClusterFixture){ .event = loop_new(), .directory = "/tmp/test-favour-XXXXXX" };
+        *t = (ClusterFixture){ .event = loop_new(), .directory = "/tmp/test-peers-XXXXXX" };
         cr_assert_not_null(mkdtemp(t->directory));
         open_host_state(t);
         for (uint32_t node = 1; node <= HOSTS; node++)

@@ -7,7 +7,7 @@
 #define SEC USEC_PER_SEC
 
 /* The peer's clock is 100 s ahead. */
-Test(clocks, fast_messages_tell_more) {
+Test(clocks, faster_round_trips_tighten_the_bounds) {
         Clocks c = {};
 
         clocks_compare(&c, 1000, 100 * SEC + 1500, 100 * SEC + 1600, 2100); /* 500 us each way */
@@ -18,7 +18,7 @@ Test(clocks, fast_messages_tell_more) {
         cr_expect_eq(clocks_latest(&c, 5000), 100 * SEC + 5100);
         clocks_compare(&c, 70 * SEC, 170 * SEC + 900, 170 * SEC + 900, 70 * SEC + 1800);
         cr_expect_eq(
-                clocks_latest(&c, 5000), 100 * SEC + 5900, "clocks drift: the old letters do not count");
+                clocks_latest(&c, 5000), 100 * SEC + 5900, "clocks drift: old measurements do not count");
 }
 
 Test(clocks, there_is_no_time_before_the_host_has_booted) {
@@ -28,7 +28,7 @@ Test(clocks, there_is_no_time_before_the_host_has_booted) {
         cr_expect_eq(clocks_latest(&c, 50 * SEC), 0);
 }
 
-Test(clocks, a_delay_only_shortens_an_order) {
+Test(clocks, a_delay_only_shortens_a_lease) {
         Lease t = { .incarnation = 7, .written_usec = 500000, .left_usec = 300 };
 
         cr_expect_eq(lease_deadline(&t, 7), 500300);

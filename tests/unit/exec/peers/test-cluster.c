@@ -35,7 +35,7 @@ static Cluster *load(const char *const *names, const AuthKey *key, ConfError *re
         return c;
 }
 
-Test(cluster, hosts_that_do_not_agree_who_they_are_have_different_keys) {
+Test(cluster, different_host_lists_yield_different_keys) {
         static const char *const two[] = { "kvm1", "kvm2", NULL }, *const same[] = { "kvm2", "kvm1", NULL },
                                  *const three[] = { "kvm1", "kvm2", "kvm3", NULL };
         _cleanup_(auth_key_freep) AuthKey *key = NULL;

@@ -17,7 +17,7 @@ static int parse(size_t size, HostStates *ret) {
         return host_states_parse(text, ret);
 }
 
-Test(file, version_1_is_read_and_written) {
+Test(host_states_file, version_1_is_read_and_written) {
         _cleanup_free_ char *text = NULL;
         HostStates s;
 
@@ -29,14 +29,14 @@ Test(file, version_1_is_read_and_written) {
         cr_expect_str_eq(text, version_1);
 }
 
-Test(file, every_truncation_is_refused) {
+Test(host_states_file, every_truncation_is_refused) {
         HostStates s;
 
         for (size_t size = 0; size < strlen(version_1); size++)
                 cr_expect_eq(parse(size, &s), -EBADMSG, "%zu bytes", size);
 }
 
-Test(report, has_the_layout_of_the_specification) {
+Test(host_states_file, has_the_layout_of_the_specification) {
         static const uint8_t expected[112] = { [0] = 1,
                 [8] = 9,
                 [16] = 1,

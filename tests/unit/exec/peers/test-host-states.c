@@ -65,7 +65,7 @@ static void site(uint32_t n, GateKind gate) {
         }
 }
 
-Test(states, a_running_host_cannot_be_confirmed_or_forgotten) {
+Test(host_states, a_running_host_cannot_be_confirmed_or_forgotten) {
         site(2, GATE_HOOK);
         cr_expect_eq(host_states_confirm(&hosts[1], peer(1, 2), NOW), -EBUSY);
         isolate(2);
@@ -74,7 +74,7 @@ Test(states, a_running_host_cannot_be_confirmed_or_forgotten) {
         cr_expect_eq(host_states_forget(peer(1, 2)), -EBUSY);
 }
 
-Test(states, down_lasts_until_the_host_returns) {
+Test(host_states, down_lasts_until_the_host_returns) {
         site(2, GATE_HOOK);
         isolate(2);
         cr_expect_not(is_down(1, 2, NOW));
@@ -88,7 +88,7 @@ Test(states, down_lasts_until_the_host_returns) {
         cr_expect_not(is_down(1, 2, NOW));
 }
 
-Test(states, without_a_gate_only_a_confirmation_counts_and_it_expires) {
+Test(host_states, without_a_gate_only_a_confirmation_counts_and_it_expires) {
         site(2, GATE_NONE);
         isolate(2);
         host_states_set_fenced(&hosts[1], peer(1, 2), true);
@@ -98,7 +98,7 @@ Test(states, without_a_gate_only_a_confirmation_counts_and_it_expires) {
         cr_expect_not(is_down(1, 2, LATER));
 }
 
-Test(states, a_host_that_boots_alone_needs_one_confirmation) {
+Test(host_states, a_host_that_boots_alone_needs_one_confirmation) {
         site(2, GATE_HOOK);
         isolate(2);
         confirm(1, 2);
@@ -108,7 +108,7 @@ Test(states, a_host_that_boots_alone_needs_one_confirmation) {
         cr_expect_eq(admission(1), ADMISSION_REST_DOWN);
 }
 
-Test(states, peers_learn_confirmations_and_withdrawals) {
+Test(host_states, peers_learn_confirmations_and_withdrawals) {
         site(3, GATE_HOOK);
         isolate(3);
         confirm(1, 3);
@@ -122,7 +122,7 @@ Test(states, peers_learn_confirmations_and_withdrawals) {
         cr_expect_not(is_down(1, 3, NOW) || is_down(2, 3, NOW));
 }
 
-Test(states, a_withdrawn_fence_is_not_applied_again) {
+Test(host_states, a_withdrawn_fence_is_not_applied_again) {
         site(2, GATE_HOOK);
         isolate(2);
         host_states_set_fenced(&hosts[1], peer(1, 2), true);
@@ -132,7 +132,7 @@ Test(states, a_withdrawn_fence_is_not_applied_again) {
         cr_expect_not(is_down(1, 2, NOW));
 }
 
-Test(states, a_majority_admits_a_host_and_the_minority_does_not_miss_it) {
+Test(host_states, a_majority_admits_a_host_and_the_minority_does_not_miss_it) {
         site(3, GATE_HOOK);
         isolate(3);
         confirm(1, 3);
@@ -146,7 +146,7 @@ Test(states, a_majority_admits_a_host_and_the_minority_does_not_miss_it) {
         cr_expect_not(is_down(1, 3, NOW));
 }
 
-Test(states, confirmations_in_a_minority_expire_unless_a_majority_returns) {
+Test(host_states, confirmations_in_a_minority_expire_unless_a_majority_returns) {
         site(3, GATE_HOOK);
         boot(1);
         isolate(2);
@@ -160,7 +160,7 @@ Test(states, confirmations_in_a_minority_expire_unless_a_majority_returns) {
         cr_expect(is_down(1, 3, LATER));
 }
 
-Test(states, a_report_from_an_earlier_epoch_does_not_open_the_gate) {
+Test(host_states, a_report_from_an_earlier_epoch_does_not_open_the_gate) {
         HostReport late;
 
         site(2, GATE_HOOK);
@@ -171,7 +171,7 @@ Test(states, a_report_from_an_earlier_epoch_does_not_open_the_gate) {
         cr_expect_eq(admission(1), ADMISSION_NONE);
 }
 
-Test(states, a_reinstalled_host_overtakes_its_old_epoch) {
+Test(host_states, a_reinstalled_host_overtakes_its_old_epoch) {
         site(2, GATE_HOOK);
         boot(2);
         meet(1, 2);
@@ -182,7 +182,7 @@ Test(states, a_reinstalled_host_overtakes_its_old_epoch) {
         cr_expect_eq(peer(1, 2)->record.boot, hosts[2].own.boot);
 }
 
-Test(states, an_older_release_counts_as_down_only_with_quorum) {
+Test(host_states, an_older_release_counts_as_down_only_with_quorum) {
         site(2, GATE_QUORUM);
         isolate(2);
         hosts[1].quorate = true;
@@ -192,7 +192,7 @@ Test(states, an_older_release_counts_as_down_only_with_quorum) {
         cr_expect_not(is_down(1, 2, NOW));
 }
 
-Test(states, a_returning_host_learns_which_domains_were_reported_off) {
+Test(host_states, a_returning_host_learns_which_domains_were_reported_off) {
         site(2, GATE_HOOK);
         host_states_record_off(peer(1, 2), "a");
         host_states_record_off(peer(1, 2), "a");
@@ -210,7 +210,7 @@ Test(states, a_returning_host_learns_which_domains_were_reported_off) {
         cr_expect_eq(hosts[2].fenced.n, FENCED_MAX + 1);
 }
 
-Test(states, a_host_that_is_added_again_restores_no_guest) {
+Test(host_states, a_host_that_is_added_again_restores_no_guest) {
         site(2, GATE_HOOK);
         boot(2);
         host_states_remove(&hosts[1], peer(1, 2));
@@ -219,7 +219,7 @@ Test(states, a_host_that_is_added_again_restores_no_guest) {
         cr_expect_eq(hosts[2].fenced.n, FENCED_MAX + 1);
 }
 
-Test(states, the_set_shrinks_only_on_purpose) {
+Test(host_states, the_set_shrinks_only_on_purpose) {
         site(2, GATE_HOOK);
         HostState *h = peer(1, 2);
         cr_expect_not(host_states_may_remove(&hosts[1], h, false, NOW), "connected");

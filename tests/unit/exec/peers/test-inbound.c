@@ -9,7 +9,7 @@ Test(inbound, a_guest_is_fenced_where_it_runs) {
 
         fixture_start(&t);
         cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_SUCCESS);
-        cr_expect_eq(t.members[1].n_records, 0, "a question leaves no record there");
+        cr_expect_eq(t.members[1].n_records, 0, "a query leaves no record there");
         cr_expect_eq(ask(&t, ACTION_OFF, "web2"), REPLY_SUCCESS);
         cr_expect_eq(t.members[1].domains[0].power, POWER_OFF);
         for (size_t i = 0; i < 2; i++) {
@@ -37,7 +37,7 @@ Test(inbound, a_list_has_each_domain_of_the_cluster_once) {
         fixture_stop(&t);
 }
 
-Test(inbound, the_host_that_has_the_guest_decides_again) {
+Test(inbound, the_owning_host_authorizes_again) {
         ClusterFixture t;
 
         fixture_start(&t);
@@ -113,7 +113,7 @@ Test(inbound, a_guest_of_a_host_that_is_off_is_off) {
         cr_expect_eq(inventory_count(&t.members[0].dispatcher.inventory, 2, NULL, DOMAIN_RUNNING), 0);
         expect_record(&t.members[0], "FENCE_TARGET_UUID=" VM("2") "\n");
         cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_OFF);
-        cr_expect_eq(ask(&t, ACTION_OFF, "nosuch"), REPLY_FAILURE, "nobody has ever seen it");
+        cr_expect_eq(ask(&t, ACTION_OFF, "nosuch"), REPLY_FAILURE, "no host has ever listed it");
         set_outage(&t, 2, OUTAGE_MEMBER);
         cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_FAILURE, "it may be back");
         start_host(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
@@ -128,7 +128,7 @@ Test(inbound, whether_a_guest_runs_is_asked_first_where_it_was) {
         FakeDomain *there = &t.members[1].domains[0], *here = &t.members[0].domains[2];
         cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_SUCCESS);
         request_and_hold(&t, MESSAGE_QUERY, ACTION_STATUS, "web2", &o);
-        cr_expect_eq(t.n_held, 1, "nobody else");
+        cr_expect_eq(t.n_held, 1, "no other host is queried");
         release(&t);
         loop_until(t.event, o.done);
         cr_expect_eq(o.reply, REPLY_SUCCESS);
@@ -159,7 +159,7 @@ Test(inbound, a_guest_that_migrates_is_followed) {
         fixture_stop(&t);
 }
 
-Test(inbound, a_guest_that_leaves_when_it_is_killed_is_killed_where_it_arrives) {
+Test(inbound, a_guest_that_migrates_during_the_kill_is_killed_at_the_destination) {
         static const Action actions[] = { ACTION_OFF, ACTION_REBOOT };
         ClusterFixture t;
 
@@ -179,7 +179,7 @@ Test(inbound, a_guest_that_leaves_when_it_is_killed_is_killed_where_it_arrives) 
 }
 
 /* libvirt has resumed the instance that a migration left behind. */
-Test(inbound, of_two_copies_both_die) {
+Test(inbound, a_duplicate_left_by_a_migration_is_killed_too) {
         Outcome o;
         ClusterFixture t;
 
@@ -197,7 +197,7 @@ Test(inbound, of_two_copies_both_die) {
 }
 
 /* The domain has local disks and was restored from a file, which looks like a migration. It once had another UUID. */
-Test(inbound, a_death_that_was_seen_is_enough_when_another_host_is_silent) {
+Test(inbound, a_proven_termination_suffices_if_an_unrelated_host_is_unresponsive) {
         ClusterFixture t;
 
         fixture_start(&t);
@@ -225,11 +225,11 @@ static void start_twice(Action action) {
         fixture_stop(&t);
 }
 
-Test(inbound, of_two_runs_both_die) {
+Test(inbound, off_kills_both_instances) {
         start_twice(ACTION_OFF);
 }
 
-Test(inbound, of_two_runs_none_starts_again) {
+Test(inbound, reboot_restarts_neither_of_two_instances) {
         start_twice(ACTION_REBOOT);
 }
 
@@ -267,7 +267,7 @@ Test(inbound, of_two_guests_that_fence_each_other_one_lives) {
 }
 
 /* Both hosts have granted their request, and neither has received the other's yet. */
-Test(inbound, one_lives_also_when_both_orders_cross) {
+Test(inbound, one_guest_survives_when_both_requests_cross) {
         Outcome a, b;
         ClusterFixture t;
 
@@ -285,7 +285,7 @@ Test(inbound, one_lives_also_when_both_orders_cross) {
         fixture_stop(&t);
 }
 
-Test(inbound, a_deaf_host_delays_no_other_one) {
+Test(inbound, an_unresponsive_host_delays_no_other) {
         uint64_t begin;
         ClusterFixture t;
 
@@ -301,7 +301,7 @@ Test(inbound, a_deaf_host_delays_no_other_one) {
         fixture_stop(&t);
 }
 
-Test(inbound, a_question_waits_for_a_host_that_restarts) {
+Test(inbound, a_query_waits_for_a_host_that_restarts) {
         Outcome o;
         ClusterFixture t;
 
@@ -379,7 +379,7 @@ static void expect_nothing(ClusterFixture *t, const Outcome *o) {
         fixture_stop(t);
 }
 
-Test(inbound, who_has_hung_up_fences_nobody) {
+Test(inbound, a_disconnect_cancels_a_forwarded_request) {
         Outcome o;
         ClusterFixture t;
 
@@ -388,7 +388,7 @@ Test(inbound, who_has_hung_up_fences_nobody) {
         expect_nothing(&t, &o);
 }
 
-Test(inbound, who_has_died_fences_nobody) {
+Test(inbound, fencing_the_requester_cancels_a_forwarded_request) {
         Outcome o, own;
         ClusterFixture t;
 
@@ -399,7 +399,7 @@ Test(inbound, who_has_died_fences_nobody) {
         expect_nothing(&t, &o);
 }
 
-Test(inbound, who_has_hung_up_fences_nobody_with_an_order_that_is_still_under_way) {
+Test(inbound, a_disconnect_cancels_a_request_in_transit) {
         Outcome o;
         ClusterFixture t;
 
@@ -418,7 +418,7 @@ Test(inbound, who_has_hung_up_fences_nobody_with_an_order_that_is_still_under_wa
         fixture_stop(&t);
 }
 
-Test(inbound, an_order_that_was_under_way_for_too_long_is_worthless) {
+Test(inbound, a_request_expires_in_transit) {
         Outcome o;
         ClusterFixture t;
 
@@ -454,7 +454,7 @@ Test(inbound, a_host_that_is_lost_leaves_no_success_behind) {
         fixture_stop(&t);
 }
 
-Test(inbound, strangers_and_clones_are_not_believed) {
+Test(inbound, hosts_with_a_wrong_key_or_a_cloned_machine_id_are_rejected) {
         ClusterFixture t;
 
         fixture_start(&t);
@@ -472,7 +472,7 @@ Test(inbound, strangers_and_clones_are_not_believed) {
         fixture_stop(&t);
 }
 
-Test(inbound, whoever_carries_messages_can_say_why_nobody_can_be_reached) {
+Test(inbound, the_relay_reports_why_the_peers_are_unreachable) {
         const struct {
                 LinkHeader header;
                 char reason[18];

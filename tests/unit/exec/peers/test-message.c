@@ -55,7 +55,7 @@ static void write_request(PeerMessage *l, const AuthKey *key) {
         cr_assert_eq(message_sign(l, key), 0);
 }
 
-Test(message, brings_all_that_was_put_in) {
+Test(message, round_trip_preserves_all_fields) {
         const ForwardedRequest sent = some_request();
         ForwardedRequest came = {};
         MessageHeader h = {};
@@ -109,7 +109,7 @@ Test(message, values_out_of_range_are_refused) {
         auth_key_free(key);
 }
 
-Test(message, too_much_does_not_fit) {
+Test(message, an_oversized_message_is_refused) {
         AuthKey *key = key_new(secret);
         WorkerRecord r = { .state = 1 };
         PeerMessage l;

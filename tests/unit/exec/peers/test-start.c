@@ -71,7 +71,7 @@ Test(start, two_hosts_that_are_asked_at_once_start_it_once) {
 }
 
 /* The domain is started by other means after the first check. */
-Test(start, nobody_starts_what_begins_to_run_meanwhile) {
+Test(start, a_guest_that_starts_meanwhile_is_not_started_again) {
         Outcome o;
         ClusterFixture t;
 
@@ -139,7 +139,7 @@ Test(start, down_does_not_cover_a_domain_that_the_gate_of_that_host_lets_start) 
         fixture_stop(&t);
 }
 
-Test(start, a_copy_that_runs_here_under_another_name_vetoes_local_disks) {
+Test(start, an_instance_under_another_name_vetoes_local_disks) {
         ClusterFixture t;
 
         fixture_start(&t);

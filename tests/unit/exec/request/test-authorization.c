@@ -94,7 +94,7 @@ static Verdict ask(const Policy *p, size_t row, const char *key, Action action, 
         return authorize_target(p, &who, action, &found, ret_reason);
 }
 
-Test(ruling, whoever_may_not_touch_a_domain_is_denied_whatever_became_of_the_lookup) {
+Test(authorization, an_unauthorized_requester_is_denied_for_every_lookup_result) {
         _cleanup_(policy_unrefp) Policy *p = policy();
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
@@ -102,12 +102,13 @@ Test(ruling, whoever_may_not_touch_a_domain_is_denied_whatever_became_of_the_loo
 
                 cr_expect_eq(ask(p, i, "k", ACTION_OFF, &why), table[i].verdict, "row %zu: %s", i, why.text);
                 cr_expect_str_eq(why.group, table[i].verdict == VERDICT_ALLOW ? "g" : "", "row %zu", i);
-                cr_expect_eq(ask(p, i, "other", ACTION_OFF, &why), VERDICT_DENY, "row %zu, a stranger", i);
+                cr_expect_eq(
+                        ask(p, i, "other", ACTION_OFF, &why), VERDICT_DENY, "row %zu, a different key", i);
                 cr_expect_eq(ask(p, i, "k", ACTION_ON, &why), VERDICT_DENY, "row %zu, another action", i);
         }
 }
 
-Test(ruling, a_refusal_names_what_was_asked_for) {
+Test(authorization, a_refusal_names_what_was_asked_for) {
         _cleanup_(policy_unrefp) Policy *p = policy();
         Reason why = {};
 

@@ -84,7 +84,7 @@ static Outcome execute(Fixture *s, Action action, const char *target) {
         return o;
 }
 
-Test(context, carries_out_what_anybody_orders_with_any_backend) {
+Test(context, executes_every_action_on_any_backend) {
         static const struct {
                 Action action;
                 const char *target, *uuid;
@@ -113,7 +113,7 @@ Test(context, carries_out_what_anybody_orders_with_any_backend) {
                 cr_expect_eq(o.reply, rows[i].reply, "row %zu", i);
                 cr_expect_str_eq(o.uuid, rows[i].uuid, "row %zu", i);
                 cr_expect_eq(o.n_records, rows[i].reply == REPLY_LIST ? 3 : 0, "row %zu", i);
-                cr_expect_eq(s.n_records, i + 1, "one record for each order");
+                cr_expect_eq(s.n_records, i + 1, "one record for each request");
                 cr_expect_not_null(strstr(s.record, result), "row %zu: %s", i, s.record);
                 cr_expect_not_null(strstr(s.record, "FENCE_BACKEND=fake\n"), "row %zu", i);
         }

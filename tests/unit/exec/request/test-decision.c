@@ -28,7 +28,7 @@ static Step locate(Decision *d, Lookup here, Lookup there) {
         return decision_located(d, &l, 0);
 }
 
-Test(decision, local_disks_suffice_only_if_the_silent_peer_was_listed_without_the_domain) {
+Test(decision, local_disks_suffice_only_if_the_missing_peer_was_listed_without_the_domain) {
         for (Listed listed = LISTED_NOT; listed <= LISTED_RUNNING; listed++) {
                 Decision d = request(ACTION_STATUS);
 
@@ -42,7 +42,7 @@ Test(decision, local_disks_suffice_only_if_the_silent_peer_was_listed_without_th
         }
 }
 
-Test(decision, a_kill_is_not_enough_if_a_silent_peer_was_running_the_domain) {
+Test(decision, a_kill_is_not_enough_if_an_unresponsive_peer_was_running_the_domain) {
         Decision d = request(ACTION_REBOOT);
 
         cr_expect_eq(locate(&d, running, unresponsive(LISTED_RUNNING)), STEP_OPERATE);

@@ -137,7 +137,7 @@ Test(inventory, a_name_can_have_meant_several_domains) {
         cr_expect_eq(inventory_uuids(&c, "web1", uuids, 1), 1);
 }
 
-Test(inventory, a_list_includes_the_domains_of_a_silent_host) {
+Test(inventory, a_list_includes_the_domains_of_an_unresponsive_host) {
         Lookup lookup = { .kind = LOOKUP_FOUND, .node = 2 };
         QueryResult result = { .lookups = &lookup, .n_asked = 1 }, later = result;
 

@@ -96,7 +96,7 @@ static bool has_wanted_label(const WorkerRecord *r, const char *labels, void *us
         return strcmp(labels, userdata) == 0;
 }
 
-Test(listing, names_are_given_in_a_line_that_ends) {
+Test(listing, names_are_joined_and_truncated) {
         WorkerRecord in[] = { record("web1", '1'), record("db", '2'), { .state = WORKER_STATE_LABELS },
                 record("web2", '3'), record("web2", '4') };
         char names[64], *label = in[2].name;

@@ -122,7 +122,7 @@ static void ask(Fixture *f, uint8_t idempotency_key, const char *uuid, Client *a
         request(f, idempotency_key, "", ACTION_OFF, uuid, LOOP_LIMIT_USEC, a);
 }
 
-Test(operation, a_retransmission_joins_and_hears_the_same) {
+Test(operation, a_retransmission_joins_and_gets_the_same_result) {
         Fixture f;
         Client a, b;
         const FenceRequest first = { .idempotency_key = { 1 } };
@@ -159,7 +159,7 @@ Test(operation, one_domain_is_acted_on_by_one_at_a_time_and_others_do_not_wait) 
         fixture_end(&f);
 }
 
-Test(operation, what_nobody_waits_for_does_not_happen) {
+Test(operation, is_cancelled_without_a_waiter) {
         Fixture f;
         Client a, queued, other;
 
@@ -178,7 +178,7 @@ Test(operation, what_nobody_waits_for_does_not_happen) {
         fixture_end(&f);
 }
 
-Test(operation, when_the_first_leaves_the_next_for_that_domain_begins) {
+Test(operation, cancelling_one_starts_the_next_for_that_domain) {
         Fixture f;
         Client a, b;
 
@@ -193,7 +193,7 @@ Test(operation, when_the_first_leaves_the_next_for_that_domain_begins) {
         fixture_end(&f);
 }
 
-Test(operation, what_has_begun_goes_on_without_its_requester_and_is_recorded) {
+Test(operation, once_started_continues_without_its_requester_and_is_recorded) {
         Fixture f;
         Client a;
 
@@ -225,7 +225,7 @@ Test(operation, one_that_misses_its_deadline_fails_and_is_not_done_later) {
         fixture_end(&f);
 }
 
-Test(operation, one_that_has_begun_is_finished_after_its_deadline) {
+Test(operation, once_started_is_finished_after_its_deadline) {
         Fixture f;
         Client a;
 
@@ -233,7 +233,7 @@ Test(operation, one_that_has_begun_is_finished_after_its_deadline) {
         request(&f, 1, "", ACTION_OFF, SLOW, 500 * USEC_PER_MSEC, &a);
         loop_until(f.event, a.n);
         cr_expect_eq(a.result.result, WORKER_UNFINISHED);
-        cr_expect_eq(f.n_records, 0, "who waited records that");
+        cr_expect_eq(f.n_records, 0, "the waiter records that");
         touch_go(&f);
         loop_until(f.event, f.n_records == 1);
         cr_expect_eq(n_acts(&f), 1);

@@ -9,7 +9,7 @@
 
 static const FenceRequest one = { .idempotency_key = { 1 } }, other = { .idempotency_key = { 2 } };
 
-Test(recent, an_answer_is_remembered_for_ten_seconds) {
+Test(reply_cache, a_reply_is_cached_for_ten_seconds) {
         ReplyCache *r = calloc(1, sizeof(*r));
         uint64_t t = 100 * USEC_PER_SEC;
 
@@ -23,7 +23,7 @@ Test(recent, an_answer_is_remembered_for_ten_seconds) {
         free(r);
 }
 
-Test(recent, the_newest_answer_counts_and_the_oldest_is_forgotten) {
+Test(reply_cache, the_newest_reply_counts_and_the_oldest_is_evicted) {
         ReplyCache *r = calloc(1, sizeof(*r));
         uint64_t t = 100 * USEC_PER_SEC;
 
@@ -38,7 +38,7 @@ Test(recent, the_newest_answer_counts_and_the_oldest_is_forgotten) {
         free(r);
 }
 
-Test(memory, remembers_where_a_target_was_and_as_which_domain_and_nothing_else) {
+Test(location_cache, stores_the_backend_and_domain_of_a_target) {
         LocationCache *m = calloc(1, sizeof(*m));
         static const char somewhere[2];
         const Backend *a = (const void *) &somewhere[0], *b = (const void *) &somewhere[1];
@@ -66,7 +66,7 @@ Test(memory, remembers_where_a_target_was_and_as_which_domain_and_nothing_else) 
         free(m);
 }
 
-Test(memory, forgets_what_has_to_give_way) {
+Test(location_cache, evicts_on_a_collision) {
         LocationCache *m = calloc(1, sizeof(*m));
         const Lookup domain = { .kind = LOOKUP_FOUND };
         unsigned n = 0;
