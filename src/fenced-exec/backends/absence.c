@@ -5,12 +5,12 @@
 #include <stdio.h>
 #include <string.h>
 
-typedef struct Look {
+typedef struct Probe {
         Absence *absence;
         Backend *backend;
         Task *task; /* NULL after the second check */
         bool ready; /* the first check is done */
-} Look;
+} Probe;
 
 struct Absence {
         Backends *all;
@@ -24,17 +24,17 @@ struct Absence {
         AbsenceDone done;
         void *userdata;
         size_t n, n_ready, n_done;
-        bool goes_on;
-        Look looks[BACKENDS_MAX];
+        bool continued;
+        Probe probes[BACKENDS_MAX];
         size_t n_uuids; /* still to be checked */
         char uuids[][WORKER_UUID_SIZE];
 };
 
-static int look(Absence *a);
+static int start_probes(Absence *a);
 
 static void cancel(Absence *a) {
         for (size_t i = 0; i < a->n; i++)
-                a->looks[i].task = task_cancel(a->looks[i].task);
+                a->probes[i].task = task_cancel(a->probes[i].task);
 }
 
 static bool is_busy(const Backends *all) {
@@ -56,7 +56,7 @@ static void begin_next(Backends *all) {
 
         if (!a || is_busy(all))
                 return;
-        if (look(a) >= 0) {
+        if (start_probes(a) >= 0) {
                 stop_waiting(a);
                 all->n_absences++;
         } else
@@ -69,7 +69,7 @@ Absence *absence_free(Absence *a) {
         Backends *all = a->all;
         cancel(a);
         for (size_t i = 0; i < a->n; i++)
-                backend_unref(a->looks[i].backend);
+                backend_unref(a->probes[i].backend);
         if (a->late)
                 stop_waiting(a);
         else
@@ -84,16 +84,16 @@ static void finish(Absence *a, const char *why) {
         absence_free(a);
 }
 
-void absence_go_on(Absence *a) {
-        if (a->n_ready < a->n || a->goes_on)
+void absence_continue(Absence *a) {
+        if (a->n_ready < a->n || a->continued)
                 return;
-        a->goes_on = true;
+        a->continued = true;
         for (size_t i = 0; i < a->n; i++)
-                task_grant(a->looks[i].task);
+                task_grant(a->probes[i].task);
 }
 
 static void on_ready(Task *t, void *userdata) {
-        Look *l = userdata;
+        Probe *l = userdata;
         Absence *a = l->absence;
 
         l->ready = true;
@@ -102,13 +102,13 @@ static void on_ready(Task *t, void *userdata) {
         if (a->ready)
                 a->ready(a->userdata);
         else
-                absence_go_on(a);
+                absence_continue(a);
 }
 
 static void on_done(Task *t, const WorkerEvent *event, const WorkerRecord *records, void *userdata);
 
 /* Submits a probe for the last remaining UUID to every backend. */
-static int look(Absence *a) {
+static int start_probes(Absence *a) {
         static const TaskHandler handler = { .done = on_done, .ready = on_ready };
         const TaskRequest request = { .kind = WORKER_JOB_ABSENCE,
                 .target = a->uuids[a->n_uuids - 1],
@@ -118,17 +118,17 @@ static int look(Absence *a) {
         int r = 0;
 
         a->n_ready = a->n_done = 0;
-        a->goes_on = false;
+        a->continued = false;
         for (size_t i = 0; i < a->n; i++)
-                a->looks[i].ready = false;
+                a->probes[i].ready = false;
         for (size_t i = 0; i < a->n && r >= 0; i++)
-                r = task_new(a->looks[i].backend, &request, &handler, &a->looks[i], &a->looks[i].task);
+                r = task_new(a->probes[i].backend, &request, &handler, &a->probes[i], &a->probes[i].task);
         return r;
 }
 
 /* Returns the first probe that is not ready, which the others are waiting for. */
-static const Look *find_last(const Absence *a) {
-        const Look *l = a->looks;
+static const Probe *find_last(const Absence *a) {
+        const Probe *l = a->probes;
 
         while (l->ready)
                 l++;
@@ -137,7 +137,7 @@ static const Look *find_last(const Absence *a) {
 
 /* A result without a grant proves nothing: that backend has not made its second check. */
 static void on_done(Task *t, const WorkerEvent *event, const WorkerRecord *records, void *userdata) {
-        Look *l = userdata;
+        Probe *l = userdata;
         Absence *a = l->absence;
         char why[WORKER_MESSAGE_SIZE + 128];
 
@@ -159,7 +159,7 @@ static void on_done(Task *t, const WorkerEvent *event, const WorkerRecord *recor
                 a->n_uuids--;
                 if (a->n_uuids == 0)
                         finish(a, NULL);
-                else if (look(a) < 0)
+                else if (start_probes(a) < 0)
                         finish(a, "the hosts are busy with other requests");
         }
 }
@@ -189,14 +189,14 @@ static int make(const Absence *like, const char (*uuids)[WORKER_UUID_SIZE], Abse
         memcpy(a->uuids, uuids, a->n_uuids * sizeof(*uuids));
         for (size_t i = 0; i < all->n; i++)
                 if (all->list[i] != a->there && all->list[i]->type->can & 1U << WORKER_JOB_ABSENCE)
-                        a->looks[a->n++] = (Look){ .absence = a, .backend = backend_ref(all->list[i]) };
+                        a->probes[a->n++] = (Probe){ .absence = a, .backend = backend_ref(all->list[i]) };
         if (a->n > 0 && is_busy(all) && !a->ready) {
                 r = sd_event_add_time(all->list[0]->event, &a->late, CLOCK_MONOTONIC, a->deadline_usec,
                         USEC_PER_MSEC, on_late, a);
                 if (r >= 0)
                         wait_for_others(a);
         } else
-                r = a->n > 0 ? look(a) : -EOPNOTSUPP;
+                r = a->n > 0 ? start_probes(a) : -EOPNOTSUPP;
         if (!a->late)
                 all->n_absences++;
         if (r < 0) {

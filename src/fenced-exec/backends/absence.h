@@ -22,7 +22,7 @@ enum { ABSENCES_MAX = 12 /* summed over all hosts */ };
  * callback before it returns. Fails with -EBUSY or -ENOMEM. */
 int absence_new(Backends *all, const char (*uuids)[WORKER_UUID_SIZE], size_t n, uint64_t deadline_usec,
         AbsenceReady ready, AbsenceDone done, void *userdata, Absence **ret);
-void absence_go_on(Absence *a);
+void absence_continue(Absence *a);
 
 /* Also takes the start lock for some seconds, on every UUID that the domain has on any host. there: the backend that
  * will start it, which is skipped; NULL for a peer. needs_reply: see TaskRequest. -EOPNOTSUPP: no other backend. */

@@ -123,7 +123,7 @@ static void on_absence(const char *why, void *userdata) {
         inbound_free(f);
 }
 
-static int look_here(InboundRequest *f, const TaskRequest *request) {
+static int prove_absence(InboundRequest *f, const TaskRequest *request) {
         Backends *here = &f->all->dispatcher->here;
         char uuid[1][WORKER_UUID_SIZE];
 
@@ -156,7 +156,7 @@ static int query_local(InboundRequest *f, PeerMessage *l) {
         case WORKER_JOB_LIST:
                 return query_new(&e->here, &request, false, on_listed, f, &f->query);
         case WORKER_JOB_ABSENCE:
-                return look_here(f, &request);
+                return prove_absence(f, &request);
         default:
                 return -EBADMSG;
         }
@@ -283,7 +283,7 @@ void inbound_requests_receive(InboundRequests *all, Host *from, const MessageHea
         if (!f && (head->kind == MESSAGE_QUERY || head->kind == MESSAGE_REQUEST))
                 begin(all, from, head, l);
         else if (f && f->absence && head->kind == MESSAGE_GRANT)
-                absence_go_on(f->absence);
+                absence_continue(f->absence);
         else if (f && f->context && head->kind == MESSAGE_GRANT)
                 on_grant(f, head);
         else if (f && head->kind == MESSAGE_CANCEL)

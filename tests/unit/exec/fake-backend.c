@@ -76,7 +76,7 @@ static WorkerResult change(FakeTask *t, FakeDomain *d) {
 }
 
 /* Returns true if the task now waits for its grant. */
-static bool look(FakeTask *t, const FakeDomain *d, WorkerEvent *e) {
+static bool probe(FakeTask *t, const FakeDomain *d, WorkerEvent *e) {
         unsigned n_starts = d ? d->n_starts : 0;
         bool runs = d && d->power == POWER_ON;
 
@@ -105,7 +105,7 @@ static int on_later(sd_event_source *s, void *userdata) {
                 return 0;
         }
         if (t->kind == WORKER_JOB_ABSENCE) {
-                if (hold(t) && look(t, find(b, t->target), &e))
+                if (hold(t) && probe(t, find(b, t->target), &e))
                         return 0;
         } else if (t->kind == WORKER_JOB_LIST)
                 for (const FakeDomain *d = ((const FakeBackend *) b)->domains; d->name; d++) {
