@@ -82,8 +82,8 @@ static bool waits_for_unresponsive(Query *q) {
         uint64_t until = 0;
 
         for (size_t i = 0; q->patient && i < q->n; i++)
-                if (q->lookups[i].kind == LOOKUP_PENDING && q->parts[i].backend->back_usec > until)
-                        until = q->parts[i].backend->back_usec;
+                if (q->lookups[i].kind == LOOKUP_PENDING && q->parts[i].backend->recovery_usec > until)
+                        until = q->parts[i].backend->recovery_usec;
         q->recovery_timer = sd_event_source_disable_unref(q->recovery_timer);
         return until > event_now(q->event) &&
                sd_event_add_time(q->event, &q->recovery_timer, CLOCK_MONOTONIC, until, USEC_PER_MSEC,

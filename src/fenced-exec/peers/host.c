@@ -8,7 +8,7 @@
 /* An executor answers a ping at once, however slow its hypervisors are. */
 #define PING_TIMEOUT_USEC USEC_PER_SEC
 /* Time that corosync may need to detect a failed host. */
-#define NOTICED_USEC (15 * USEC_PER_SEC)
+#define FAILURE_DETECTION_USEC (15 * USEC_PER_SEC)
 /* Time allowed for a restart of an executor, or for corosync to form a new ring. */
 #define RETURN_USEC (5 * USEC_PER_SEC)
 
@@ -128,11 +128,11 @@ static int on_timer(sd_event_source *s, uint64_t usec, void *userdata) {
 }
 
 /* A handler may free any task, so the scan restarts after each call. */
-static void mark_unresponsive(Host *h, uint64_t patience_usec) {
+static void mark_unresponsive(Host *h, uint64_t timeout_usec) {
         HostTask *t;
 
         h->backend.unresponsive = true;
-        h->return_usec = h->backend.back_usec = event_now(h->backend.event) + patience_usec;
+        h->return_usec = h->backend.recovery_usec = event_now(h->backend.event) + timeout_usec;
         do {
                 LIST_FOREACH(t, &h->tasks, entry)
                         if (!t->told_unresponsive)
@@ -151,7 +151,7 @@ static int on_watch(sd_event_source *s, uint64_t usec, void *userdata) {
         if (!h->connected || LIST_EMPTY(&h->tasks))
                 return 0;
         if (h->pinged && !h->backend.unresponsive)
-                mark_unresponsive(h, NOTICED_USEC);
+                mark_unresponsive(h, FAILURE_DETECTION_USEC);
         host_write(h, MESSAGE_PING, &(HostCall){}, NULL, NULL);
         h->pinged = true;
         event_arm(h->watch, event_now(h->backend.event) + h->connect_timeout_usec / 2);
@@ -203,7 +203,7 @@ static bool is_answered_by_down(const HostTask *t) {
 }
 
 static uint64_t wait_limit(const Host *h, const HostTask *t) {
-        return h->backend.off && is_answered_by_down(t) ? UINT64_MAX : h->backend.back_usec;
+        return h->backend.off && is_answered_by_down(t) ? UINT64_MAX : h->backend.recovery_usec;
 }
 
 static void wait_for_host(const Host *h, const HostTask *t) {
@@ -233,11 +233,11 @@ static int host_submit(Backend *b, const TaskRequest *request, Task **ret) {
         int r = random_bytes(&t->number, sizeof(t->number));
         if (!h->connected && h->owner && !b->off && request->kind == WORKER_JOB_RESOLVE)
                 h->owner->needed(h->userdata);
-        uint64_t patience = t->is_request ? 0 : wait_limit(h, t);
+        uint64_t limit_usec = t->is_request ? 0 : wait_limit(h, t);
         if (r >= 0)
                 r = sd_event_add_time(b->event, &t->timer, CLOCK_MONOTONIC,
-                        patience < t->deadline_usec ? patience : t->deadline_usec, USEC_PER_MSEC, on_timer,
-                        t);
+                        limit_usec < t->deadline_usec ? limit_usec : t->deadline_usec, USEC_PER_MSEC,
+                        on_timer, t);
         if (r < 0) {
                 free(t);
                 return r;
@@ -468,7 +468,7 @@ void host_set_state(Host *h, bool down, bool fencing_pending) {
         if (h->connected)
                 return;
         h->backend.off = down;
-        h->backend.back_usec = fencing_pending && !down ? UINT64_MAX : h->return_usec;
+        h->backend.recovery_usec = fencing_pending && !down ? UINT64_MAX : h->return_usec;
         LIST_FOREACH(t, &h->tasks, entry)
                 if (!t->is_request)
                         wait_for_host(h, t);
@@ -486,7 +486,7 @@ void host_lose_link(Host *h) {
 
         host_disown(h);
         host_lose(h);
-        h->backend.back_usec = 0;
+        h->backend.recovery_usec = 0;
         while ((t = LIST_FIRST(&h->tasks)))
                 give_up(t, "cannot be reached any more");
 }
@@ -531,7 +531,7 @@ int host_new(sd_event *event, PeerLink *link, const HostOwner *owner, void *user
         h->backend.node = node;
         h->backend.unresponsive = true; /* until its HELLO */
 
-        h->return_usec = h->backend.back_usec = event_now(event) + (link ? RETURN_USEC : 0);
+        h->return_usec = h->backend.recovery_usec = event_now(event) + (link ? RETURN_USEC : 0);
         *ret = h;
         b = NULL;
         return 0;

@@ -5,7 +5,7 @@
 #include "backends/workers/service.h"
 
 /* Longer than any request: one slow agent says nothing about other platforms, so their requests must not fail. */
-#define QUIET_USEC (3600 * USEC_PER_SEC)
+#define CONNECT_TIMEOUT_USEC (3600 * USEC_PER_SEC)
 
 int delegate_new(sd_event *event, const char *socket_path, const Settings *s, Backend **ret) {
         static const QueueKind kind = { .name = "delegate",
@@ -13,11 +13,11 @@ int delegate_new(sd_event *event, const char *socket_path, const Settings *s, Ba
                 .spawn_error = "fence-virt-delegate.socket is not running",
                 .unresponsive_error = "no fence agent answers",
                 .spawn = service_spawn };
-        Settings patient = *s;
+        Settings settings = *s;
         int r = queue_new(event, &kind, socket_path, "Fence agents", ret);
 
-        patient.connect_timeout_usec = QUIET_USEC;
+        settings.connect_timeout_usec = CONNECT_TIMEOUT_USEC;
         if (r >= 0)
-                queue_configure(*ret, &patient);
+                queue_configure(*ret, &settings);
         return r;
 }

@@ -444,7 +444,7 @@ static void notify_unresponsive(JobList *list) {
 
 static void mark_unresponsive(Queue *q, uint64_t now) {
         q->backend.unresponsive = true;
-        q->backend.back_usec = now + RESTART_USEC;
+        q->backend.recovery_usec = now + RESTART_USEC;
         log_warning("%s: %s. Requests for its domains wait until their deadlines.", q->backend.address,
                 q->kind->unresponsive_error);
         notify_unresponsive(&q->active);
