@@ -5,12 +5,10 @@
 #include "backends/workers/service.h"
 
 int ovirt_new(sd_event *event, const char *socket_path, const Settings *s, Backend **ret) {
-        static const char spawn_error[] = "fence-virt-manager.socket is not running",
-                          unresponsive_error[] = "the engine does not answer";
-        static const QueueKind ovirt = { "ovirt", SERVICE_CAN, spawn_error, unresponsive_error,
-                service_spawn, NULL },
-                               rhevm = { "rhevm", SERVICE_CAN, spawn_error, unresponsive_error,
-                                       service_spawn, NULL };
+        static const char no_socket[] = "fence-virt-manager.socket is not running",
+                          no_answer[] = "the engine does not answer";
+        static const QueueKind ovirt = { "ovirt", SERVICE_CAN, no_socket, no_answer, service_spawn, NULL },
+                               rhevm = { "rhevm", SERVICE_CAN, no_socket, no_answer, service_spawn, NULL };
         bool is_rhevm = s->backend == BACKEND_RHEVM;
         int r = queue_new(
                 event, is_rhevm ? &rhevm : &ovirt, socket_path, is_rhevm ? "RHEV-M" : "oVirt", ret);

@@ -20,8 +20,7 @@ enum { QUEUE_MAX = 4096 }; /* jobs, including active ones */
 typedef struct QueueKind {
         const char *name; /* see BackendType */
         uint32_t can;
-        const char *spawn_error,
-                *unresponsive_error; /* messages: no worker is available; the backend is unresponsive */
+        const char *spawn_error, *unresponsive_error; /* for the audit record */
         /* Returns a new worker's socket, and its PID if it is our child; or a negative errno */
         int (*spawn)(const char *path, const char *address, int *ret_fd, pid_t *ret_pid);
         /* Optional. Frees a connection slot for workers that cannot connect, and calls queue_on_activity() on success.
