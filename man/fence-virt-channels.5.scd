@@ -11,44 +11,43 @@ _/etc/fence-virt/channels.conf_
 
 # DESCRIPTION
 
-A guest can ask for fencing over a _channel_: a serial port or a virtio channel. It needs no network and no key. The
-kernel tells the host which QEMU process is at the other end, and so which domain asks. *fence-virt-groups*(5) says what
-the domain may do.
+A guest can send fence requests over a _channel_, that is, a serial port or a virtio channel, without a network or key. The
+host identifies the requesting domain by the QEMU process at the other end, and applies *fence-virt-groups*(5).
 
-On the host:
+On the host, run:
 
 ```
 systemctl enable --now fence-virt-listen@serial.socket
 ```
 
-Then give each domain one of the forms below. If you do not know which, use the first, or under SELinux the second. Save
+Then add a channel to each domain, in one of the forms below. If in doubt, use the first, or under SELinux the second. Save
 the XML as _channel.xml_, and run:
 
 ```
 virsh attach-device web1 channel.xml --persistent
 ```
 
-In the guest, *fence_virt -o list* shows whether it works.
+Test it in the guest with *fence_virt -o list*.
 
-The examples are virtio channels. For a serial port, write _<serial>_ instead of _<channel>_, and leave out _<target>_. An
-agent on a serial port notices only by the time-out that no host is there.
+The examples show virtio channels. For a serial port, replace _<channel>_ with _<serial>_ and omit _<target>_. On a serial
+port, the agent detects a missing host only by timeout.
 
 [[ *Form*
-:[ *For whom*
-:[ *Needs*
-|  one socket for all
-:  new set-ups
+:[ *Use for*
+:[ *Requires*
+|  shared socket
+:  new installations
 :  nothing else
-|  one socket for each domain
+|  per-domain socket
 :  hosts with SELinux
 :  the hook
 |  QEMU listens
-:  domains of a fence_virtd set-up
+:  domains set up for fence_virtd
 :  the hook
 
-The hook, *fence-virt-hook*(8), is installed with fence-virt. libvirtd finds it when it starts.
+*fence-virt-hook*(8) is installed with fence-virt; libvirtd detects it at startup.
 
-## One socket for all domains
+## Shared socket
 
 ```
 <channel type='unix'>
@@ -60,14 +59,12 @@ The hook, *fence-virt-hook*(8), is installed with fence-virt. libvirtd finds it 
 </channel>
 ```
 
-*relabel='no'* is required. Without it, libvirt gives the socket to root when the first domain ends, and the other
-domains cannot connect again. Under SELinux, add the same line for _model='selinux'_, and a policy that lets QEMU
-connect.
+*relabel='no'* is required. Otherwise libvirt gives the socket to root when the first domain stops, and the other domains
+cannot reconnect. Under SELinux, add the same line with _model='selinux'_, and a policy that allows QEMU to connect.
 
-*<reconnect>* is required, too. With it, a domain can start while the listener is down, and connects again when the
-listener is back.
+*<reconnect>* is also required. It lets a domain start while the listener is down, and reconnect when it returns.
 
-## One socket for each domain
+## Per-domain socket
 
 ```
 <channel type='unix'>
@@ -78,11 +75,11 @@ listener is back.
 </channel>
 ```
 
-Name the socket after the domain's own UUID, in lower case: *virsh domuuid web1* prints it. When the domain starts, the hook
-starts _fence-virt-vm@UUID.socket_, and stops it when the domain has ended. So attach this form with _--config_ instead of
-_--persistent_, and then shut the domain down and start it.
+Name the socket after the domain's UUID, in lower case, as printed by *virsh domuuid web1*. The hook starts and stops
+_fence-virt-vm@UUID.socket_ with the domain. Therefore attach this form with _--config_ instead of _--persistent_, then shut
+the domain down and start it.
 
-The hook does this only while fence-virt-listen@serial.socket is active. Without it, libvirt refuses to start the domain,
+The hook does this only while fence-virt-listen@serial.socket is active. Otherwise libvirt refuses to start the domain,
 unless the XML has *relabel='no'* as above.
 
 ## QEMU listens
@@ -94,11 +91,11 @@ unless the XML has *relabel='no'* as above.
 </channel>
 ```
 
-When the domain has started, _fence-virt-dial@.service_ connects to every virtio channel with this name, wherever its
-socket is. Without a path, libvirt chooses one.
+Once the domain has started, _fence-virt-dial@.service_ connects to every virtio channel of this name, wherever its socket
+is. If no path is given, libvirt chooses one.
 
-For serial ports, and channels with another name, *channels.conf* must name the directory of the socket. Domains that
-fence_virtd served have such sockets in the directory that _path_ in _fence_virt.conf_ names:
+For serial ports and channels with a different name, *channels.conf* must list the socket's directory. For domains set up for
+fence_virtd, this is _path_ in _fence_virt.conf_:
 
 ```
 <serial type='unix'>
@@ -106,10 +103,10 @@ fence_virtd served have such sockets in the directory that _path_ in _fence_virt
 </serial>
 ```
 
-fence-virt connects to every socket in such a directory, so put only fence channels there. The group libvirt-qemu must be
-allowed to write to the sockets, as it is with libvirt's defaults.
+fence-virt connects to every socket in such a directory, so use it for fence channels only. The sockets must be writable by
+the group libvirt-qemu, which is libvirt's default.
 
-*Never let QEMU listen below* _/run/fence-virt_: libvirt removes what is there. fence-virt does not serve such channels.
+*Never let QEMU listen below* _/run/fence-virt_: libvirt removes what is there. Such channels are not served.
 
 ## vsock
 
@@ -119,42 +116,40 @@ allowed to write to the sockets, as it is with libvirt's defaults.
 </vsock>
 ```
 
-The guest connects to CID 2, where fence-virt-listen@vsock.socket listens. The host knows the domain by the CID that
-libvirt gave it. If the guest has a key, the request is signed as well. The host needs the kernel module _vhost\_vsock_.
+The guest connects to fence-virt-listen@vsock.socket at CID 2, and is identified by the CID that libvirt assigned to it. If
+the guest has a key, it also signs the request. The host needs the kernel module _vhost\_vsock_.
 
-The guest connects to port 1229 if it has a key, and to port 929 if it has none. The socket unit opens both. Only root
-can listen on port 929, so no other user of the host can answer "fenced" while the unit is stopped.
+The guest uses port 1229 with a key, and port 929 without; the socket unit listens on both. Only root can bind port 929, so
+no other user can forge replies while the unit is stopped.
 
-# WHO ASKS
+# REQUESTER IDENTIFICATION
 
-The host believes that a request comes from a domain if it came by one of these sockets of the domain's QEMU:
+A request is attributed to a domain if it arrives through one of these sockets of its QEMU process:
 
 - a virtio channel named _org.fencevirt.0_
-- a serial port or channel that connects to a socket below _/run/fence-virt_
-- a serial port or channel whose socket lies in a directory that *channels.conf* names
+- a serial port or channel connected to a socket below _/run/fence-virt_
+- a serial port or channel whose socket is in a directory listed in *channels.conf*
 
-No other socket of QEMU counts, for example a console or the guest agent's. The record in the journal then says _the
-socket is no fence channel of the domain_.
+Requests through other sockets, such as a console or the guest agent, are rejected, and the reason is logged.
 
-You may move the shared socket out of _/run/fence-virt_ (_ListenStream=_ in fence-virt-listen@serial.socket). Then add its
-new directory to *channels.conf*. Channels named _org.fencevirt.0_ do not need that.
+If you move the shared socket out of _/run/fence-virt_ (_ListenStream=_ in fence-virt-listen@serial.socket), add its new
+directory to *channels.conf*. This is not needed for channels named _org.fencevirt.0_.
 
 # APPARMOR AND SELINUX
 
-libvirt's AppArmor driver lets QEMU use every unix socket that the domain's XML names, in all forms. A path below
-_/etc_, _/usr_ or _/lib_ makes the domain fail.
+libvirt's AppArmor driver allows QEMU to use every UNIX socket in the domain XML, in all forms. With a path below _/etc_,
+_/usr_ or _/lib_, the domain fails to start.
 
-Under SELinux, use one socket for each domain: it gets the domain's label. The shared socket needs *relabel='no'* for
-both models, and a policy that lets svirt\_t connect to it.
+Under SELinux, use per-domain sockets, which get the domain's label. The shared socket needs *relabel='no'* for both models,
+and a policy that allows svirt\_t to connect to it.
 
 # CONFIGURATION
 
-_/etc/fence-virt/channels.conf_ is optional. The syntax is that of unit files, see *systemd.syntax*(7). The user
-fence-virt must be able to read the file (mode 0644). A file with a mistake counts as empty, and _journalctl -t
-fence-virt-hook_ says where the mistake is.
+_/etc/fence-virt/channels.conf_ is optional, and uses the syntax of unit files, see *systemd.syntax*(7). It must be readable
+by the user fence-virt (mode 0644). An invalid file is treated as empty; _journalctl -t fence-virt-hook_ shows the error.
 
-The hook reads the file each time it runs, and the executor for each request over a channel. After a change, run this
-for domains that run already:
+The hook reads the file on every invocation, and the executor for every channel request. To apply a change to running
+domains, run:
 
 ```
 systemctl start fence-virt-arm.service
@@ -163,9 +158,8 @@ systemctl start fence-virt-arm.service
 ## [Channels]
 
 *BindDirectory=*
-	A directory for sockets that QEMU listens on, an absolute path. fence-virt connects to sockets directly in it,
-	not to those in subdirectories. _/var/run_ means _/run_. May be given up to 64 times; an empty value resets the
-	list. Default: none.
+	The absolute path of a directory with sockets that QEMU listens on. Subdirectories are not searched. _/var/run_ is
+	equivalent to _/run_. May be specified up to 64 times; an empty value resets the list. Default: none.
 
 # EXAMPLE
 

@@ -2,7 +2,7 @@ fence-virt-groups(5)
 
 # NAME
 
-fence-virt-groups - who may fence whom
+fence-virt-groups - access policy for fence requests
 
 # SYNOPSIS
 
@@ -10,83 +10,83 @@ _/etc/fence-virt/groups.d/NAME.conf_
 
 # DESCRIPTION
 
-Write one file per group, usually one per guest cluster. _Members=_ are the domains that may be fenced, _Sources=_ says who
-may do it, and _Actions=_ which actions. Nothing else is allowed. _Default=allow_ in *fence-virt.conf*(5) allows everything, but
-only while there is no group at all.
+Each file defines one group, usually a guest cluster: the domains that may be fenced (_Members=_), the permitted requesters
+(_Sources=_) and the permitted actions (_Actions=_). Everything else is denied. _Default=allow_ in *fence-virt.conf*(5)
+applies only while no group exists.
 
-After a change, run *systemctl reload fence-virt-exec*. If any file has a mistake, the reload fails, and names file and
-line. What was valid before stays in force. A file without members is an error.
+After a change, run *systemctl reload fence-virt-exec*. If any file is invalid, the reload fails, reporting file and line,
+and the previous configuration stays in effect. A group without members is an error.
 
 # [Group]
 
 *Members=*
-	The domains, separated by blanks. Required; may be given several times. Each domain is one of:
+	A space-separated list of domains. Required; may be repeated. Each entry is one of:
 
-	A UUID, ignoring case: this very domain, even after a rename. A word that looks like a UUID is never a name.
+	A UUID, case-insensitive: this domain, even after a rename. An entry in UUID format is never treated as a name.
 
-	A name, exactly: the domain that has this name when a guest asks. After a rename, the next domain with this name
-	is the member. *If others may name domains, use UUIDs.*
+	A name, matched exactly: the domain that has this name at the time of the request. After a rename, the next domain to
+	take the name becomes the member. *Use UUIDs if untrusted users can name domains.*
 
-	_metadata:LABEL_: every domain that has this label in its libvirt metadata, see *METADATA*. The name of a domain
-	never counts as a label.
+	_metadata:LABEL_: every domain with this label in its libvirt metadata, see *METADATA*. Domain names never match as
+	labels.
 
-	The guest may ask by name or by UUID, whatever this file uses.
+	Requests may use the name or the UUID, regardless of the form used here.
 
 *Sources=*
-	Who may fence the members, separated by blanks. May be given several times. One match is enough:
+	A space-separated list of requesters that may fence the members. May be repeated. One matching entry suffices:
 
-	_key:NAME_: the request was signed with _/etc/fence-virt/keys/NAME.key_ or _NAME.next.key_.
+	_key:NAME_: the request is signed with _/etc/fence-virt/keys/NAME.key_ or _NAME.next.key_.
 
-	_192.168.122.11_, _192.168.122.0/24_, _2001:db8::/64_: the requester's address, as the kernel reports it. The
-	request needs a valid key as well. A neighbour on the same network can take over an address, so prefer
-	_key:NAME_. _192.168.122.5/24_ is an error: write the network, _192.168.122.0/24_.
+	_192.168.122.11_, _192.168.122.0/24_, _2001:db8::/64_: the requester's address, as reported by the kernel. A valid
+	key is still required. Addresses can be spoofed on the local network, so prefer _key:NAME_. A prefix with host bits
+	set, such as _192.168.122.5/24_, is an error.
 
 	_cid:N_: the requester's vsock context identifier.
 
-	A UUID: the domain that asks. The host must know for certain which domain that is. It does if the domain asks by
-	serial port, virtio channel or vsock. It also does on a Linux bridge where every port has libvirt's filter
-	_clean-traffic_, see _LocalGuestsOnly=_ in *fence-virt.conf*(5).
+	A UUID: the requesting domain, if it is reliably identified. This is the case on serial ports, virtio channels and
+	vsock, and on a Linux bridge whose ports all have libvirt's _clean-traffic_ filter, see _LocalGuestsOnly=_ in
+	*fence-virt.conf*(5).
 
-	Wherever the host knows the domain for certain, the members may fence each other without an entry. So a cluster
-	on channels needs no _Sources=_.
+	Reliably identified members may fence each other without an entry, so a cluster that uses channels needs no
+	_Sources=_.
 
 *Actions=*
-	Any of _off on reboot status list_. Default: all of them. _monitor_ needs no entry: it succeeds if the requester
-	may switch off or reboot at least one domain. So the cluster sees at once that a fence device has no rights.
+	Any of _off on reboot status list_. Default: all. _monitor_ needs no entry: it succeeds if the requester may power
+	off or reboot at least one domain, so that the cluster immediately detects a fence device without permissions.
 
-There may be 4096 groups, and 65536 members and sources in all groups and _Never=_ together.
+The limits are 4096 groups, and 65536 members and sources in all groups and _Never=_ combined.
 
-# WHAT IS DECIDED, AND WHEN
+# EVALUATION
 
-If _Never=_ in *fence-virt.conf*(5) names a domain, nobody can switch it off or reboot it, whatever the groups say.
+_Never=_ in *fence-virt.conf*(5) overrides all groups for _off_ and _reboot_.
 
-The executor asks the policy twice: when a request comes in, and again when the requester has proven who it is and the
-target is known. If you reload in between, both the old and the new policy must allow the request.
+The policy is checked when a request arrives, and again once the requester is authenticated and the target resolved. If it is
+reloaded in between, both the old and the new policy must allow the request.
 
-If a target could mean two domains, the request is refused. Examples: a domain's name is the UUID of another domain,
-several hypervisors have a domain of this name, or a domain runs in two places.
+Requests with an ambiguous target are rejected, for example if one domain's name is another's UUID, several hypervisors have
+a domain of that name, or the domain is running in two places.
 
-The action is done to the UUID that was looked up. If the domain is renamed meanwhile, it is still the target. A new
-domain under the old name is not.
+The action applies to the resolved UUID. A domain renamed in the meantime remains the target; a new domain with the old name
+does not become it.
 
-A requester that may not do an action to a target hears "denied" (exit status 3 of the agent). It hears the same if the
-target does not exist, is ambiguous, or cannot be looked up. Only a requester that may do the action hears of a failure
-(exit status 1). Denials are delayed to the next 50 ms, so their time does not reveal whether the domain exists.
-Lists show only what the requester may list.
+An unauthorized requester receives "denied" (exit status 3 of the agent), also if the target does not exist, is ambiguous or
+cannot be looked up. Only authorized requesters see failures (exit status 1). Denials are delayed to the next multiple of 50
+ms, so their timing can reveal whether a domain exists only if the lookup is slower than that. Lists contain only domains
+that the requester may list.
 
-While a hypervisor is down, a guest that asks by name may hear "denied" although _Members=_ has the domain's UUID or
-label. That happens if the executor has not looked up this name since it started.
+While a hypervisor is down, a request by name may be denied although _Members=_ has the domain's UUID or label, if the
+executor has not resolved that name since it started.
 
 # METADATA
 
-Labels are part of a domain's definition and move with it. *Anybody who may change a domain in libvirt can give it
-labels, and with them the rights of a member.* Set labels like this:
+Labels are part of a domain's definition and migrate with it. *Any user who can modify a domain in libvirt can label it, and
+so make it a member.* To set labels, run:
 
 ```
 virsh metadata web1 https://fence-virt.org/xmlns/libvirt/1 --key fence --live --config --set '<labels>web db</labels>'
 ```
 
-Or write them into the domain's XML:
+Or add them to the domain XML:
 
 ```
 <metadata>
@@ -94,12 +94,11 @@ Or write them into the domain's XML:
 </metadata>
 ```
 
-Separate labels by white space. A label has 1 to 63 bytes, all labels together up to 127. An element that is longer, or
-contains anything but text, is ignored. For a running domain the live labels count (_--live_), for a domain that is off
-the stored ones (_--config_).
+Labels are separated by whitespace. Each has 1 to 63 bytes, and all together at most 127. An element that is longer, or
+contains anything but text, is ignored. The live labels (_--live_) apply to a running domain, otherwise the persistent ones
+(_--config_).
 
-Labels cost time if a group or _Never=_ has a _metadata:_ word: one more call to libvirt for an action, and *one for
-each domain in a list*.
+Using _metadata:_ in any group or in _Never=_ costs one additional libvirt call per action, and *one per domain for a list*.
 
 # EXAMPLE
 

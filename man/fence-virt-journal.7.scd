@@ -2,7 +2,7 @@ fence-virt-journal(7)
 
 # NAME
 
-fence-virt-journal - the audit records of fence-virt
+fence-virt-journal - audit records of fence-virt
 
 # SYNOPSIS
 
@@ -11,115 +11,126 @@ fence-virt-journal - the audit records of fence-virt
 
 # DESCRIPTION
 
-The executor, *fenced-exec*(8), writes one structured record for every decision about a request, refusals included.
-(_null_ requests decide nothing and have no record. Agents use them to test a serial line.) *journalctl -x* shows for
-each kind of record what it means and what to do.
+Every decision about a request, including refusals, is logged as a structured record. _null_ requests, which probe a serial
+line, are not. *journalctl -x* explains each record.
 
-Any stranger can cause refusals. So records of refused requests, and of requests that were given up before the requester
-was proven, are limited to 10 per reason in 10 seconds. The next record for the same reason says in _FENCE_SUPPRESSED_
-how many were left out.
+Records of requests refused, or abandoned before authentication, are limited to 10 per reason in 10 seconds. If the journal
+blocks, a record is dropped after 100 ms, so that fencing continues.
 
-Every user of the host can write records that look like fence-virt's. To see only what the executor,
-*fenced-manager*(8) and *fenced-delegate*(8) wrote, run:
+Any local user can imitate these records. To select those of *fenced-exec*(8), *fenced-manager*(8) and *fenced-delegate*(8),
+run:
 
 ```
 journalctl -t fence-virt _UID=$(id -u fence-virt) _UID=$(id -u fence-virt-manager) _UID=$(id -u fence-virt-delegate)
 ```
 
-A journal that hangs does not delay fencing. The executor gives a record up after 100 ms, and the next record says in
-_FENCE_LOST_ how many are missing.
-
 # FIELDS
 
-A field without a value is left out.
+Empty fields are omitted.
 
 *FENCE_REQUEST_ID*
-	128 random bits in hexadecimal, one number per request.
+	A random 128-bit request ID, in hexadecimal.
 
 *FENCE_LISTENER*
 	_tcp_, _multicast_, _serial_ or _vsock_.
 
 *FENCE_SOURCE*
-	The requester's address, as the kernel reports it. On channels, the name of its domain.
+	The requester's address, as reported by the kernel; on channels, its domain name.
 
 *FENCE_SOURCE_UUID*
-	UUID of the domain that asked, if the channel or the port of the bridge proves it.
+	The requesting domain, if identified by channel or bridge port.
 
 *FENCE_SOURCE_PORT*
-	The port of the Linux bridge that the request came from, with _LocalGuestsOnly=yes_, see *fence-virt.conf*(5).
+	The requester's bridge port, with _LocalGuestsOnly=yes_, see *fence-virt.conf*(5).
 
 *FENCE_SOURCE_FILTER*
-	It is not certain which domain asked, so only the key counted. _none_: the port has no filter _clean-traffic_.
-	_partial_: it has the filter, but other ports of the bridge have none. To change that, give all domains on the
-	bridge the filter.
+	The requesting domain is uncertain, so only the key counted: its port (_none_) or another port of the bridge
+	(_partial_) lacks the _clean-traffic_ filter.
 
-*FENCE_KEY*
-	Name of the key that signed the request: _default_ for _keys/default.key_ and _keys/default.next.key_.
-
-*FENCE_KEY_FILE*
-	Which of the two files it was: _default_ or _default.next_. Shows who still uses the old key, see
-	*fence-virt-keys*(5).
+*FENCE_KEY*, *FENCE_KEY_FILE*
+	The signing key's name (_web_) and file (_web_ or _web.next_), see *fence-virt-keys*(5).
 
 *FENCE_PROTOCOL*
-	_fx2_ or _v1_. With _v1_, the answer could have been forged on its way to the guest. Absent if no key was used.
+	_fx2_ or _v1_, if a key was used. _v1_ replies can be forged in transit.
 
 *FENCE_ACTION*
 	_off_, _on_, _reboot_, _status_, _list_ or _monitor_.
 
 *FENCE_TARGET*, *FENCE_TARGET_UUID*
-	The domain, by name and by UUID.
+	The target's name and UUID.
 
 *FENCE_DECISION*
-	_allow_, _deny_ (by policy) or _refuse_ (not authenticated, malformed or replayed).
+	_allow_, _deny_ (policy or fence rate limit) or _refuse_ (unauthenticated, malformed, replayed or over a request
+	limit).
 
-*FENCE_REASON*
-	One sentence.
-
-*FENCE_RESULT*
-	What became of the request: _off-proven_, _already-off_, _on_, _already-on_, _rebooted_, _off-start-failed_,
-	_failed_, ...
-
-	_already-fenced_: the domain was killed for another request that waited at the same time, or for a request whose
-	answer was lost. _FENCE_REASON_ names that request. So there is exactly one record _off-proven_, _rebooted_,
-	_off-start-failed_ or _on_ each time that fence-virt kills or starts a domain.
-
-	_unfinished_: the requester's time was over before the domain was dead, and the requester heard a failure. The work
-	goes on. A second record with the same _FENCE_REQUEST_ID_ tells how it ended.
+*FENCE_RESULT*, *FENCE_REASON*
+	The outcome (see RESULTS; absent from refusals and storm records), and an explanation in words.
 
 *FENCE_PROOF*
-	The proof of death. _pidfd_: the kernel reported the exit of the QEMU process. _no-process_: the domain was off,
-	and no QEMU process has its UUID. _state_: the hypervisor said so, for drivers without a process for each
-	domain. _engine_: the manager of oVirt said so. _agent_: the fence
-	agent said so when it was asked for the status. _absence_: at the same moment, every host of the cluster had no such process, or was off.
+	How the domain was confirmed off. _pidfd_: the kernel reported the exit of QEMU. _no-process_: the domain was off,
+	and no QEMU process has its UUID. _state_: reported by libvirt, for remote QEMU and other
+	drivers.
+	_engine_: reported by the oVirt engine. _agent_: reported by the fence agent's status action. _absence_: at one point
+	in time, every host had no such process or was down.
 
 *FENCE_BACKEND*
-	_libvirt_, _ovirt_ or _rhevm_ for the manager of oVirt, RHEV or RHV, or _delegate_ for a fence agent. With _host_, another host of the cluster has done it. Its own journal has a record with the same
-	_FENCE_REQUEST_ID_, see _Backend=_ in *fence-virt.conf*(5).
+	_libvirt_, _ovirt_, _rhevm_, _delegate_, or _host_ for a request forwarded to another host; see _Backend=_ in
+	*fence-virt.conf*(5).
 
 *FENCE_DURATION_USEC*
-	From the arrival of the request to its answer, in microseconds.
+	Microseconds from request to reply.
 
-*FENCE_SUPPRESSED*
-	How many records for the same reason were left out before this one.
+*FENCE_SUPPRESSED*, *FENCE_LOST*
+	The number of preceding records that were rate-limited (same reason) or could not be written (any kind).
 
-*FENCE_LOST*
-	How many records of any kind could not be written before this one.
+# RESULTS
 
-# KINDS
+_off-proven_, _on_, _rebooted_, _off-start-failed_
+	Success; with the last, the domain is off but failed to restart.
+	The executing
+	host logs one such record per operation. A forwarding host logs another, with the same _FENCE_REQUEST_ID_ and
+	_FENCE_BACKEND=host_.
 
-Each kind of record has its own _MESSAGE_ID_, for alerting: done, failed, denied, refused, cancelled, and storm. A storm
-record says that a limit of fences per minute was reached, see [Limits] in *fence-virt.conf*(5). It is written once a
-minute. *journalctl --list-catalog | grep fence-virt* lists the identifiers.
+_already-off_, _already-on_
+	Success: the domain was already in that state.
+
+_already-fenced_
+	Success: the domain was destroyed for a concurrent request, or one whose reply was lost. _FENCE_REASON_ names it.
+
+_repeated_
+	A retransmitted request received the cached reply.
+
+_status-on_, _status-off_, _status-unknown_
+	The result of _status_; the last is a failure.
+
+_listed_, _ok_
+	_list_ or _monitor_ succeeded.
+
+_not-found_, _ambiguous_, _unreachable_, _failed_
+	Failure: no such domain, several matching domains, an unresponsive backend or host, or any other error.
+
+_unfinished_
+	The request timed out and failed, but the operation continues. A second record with the same _FENCE_REQUEST_ID_ has
+	the outcome.
+
+_denied_, _cancelled_
+	The request was denied, or cancelled before the operation started.
+
+# MESSAGE IDS
+
+Each kind of record has its own _MESSAGE_ID_: done, failed, denied, refused, cancelled and storm. A storm record is logged
+once a minute while a fence rate limit is exceeded, see [Limits] in *fence-virt.conf*(5). *journalctl --list-catalog | grep
+fence-virt* lists them.
 
 # EXAMPLES
 
-Who killed web2, and when?
+Show who fenced web2:
 
 ```
 journalctl -t fence-virt FENCE_TARGET=web2 FENCE_RESULT=off-proven FENCE_RESULT=rebooted
 ```
 
-Everything that was denied or refused today:
+Show today's denied and refused requests:
 
 ```
 journalctl -t fence-virt --since today FENCE_DECISION=deny FENCE_DECISION=refuse

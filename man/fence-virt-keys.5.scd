@@ -2,7 +2,7 @@ fence-virt-keys(5)
 
 # NAME
 
-fence-virt-keys - the keys that guests and host share
+fence-virt-keys - keys shared between guests and host
 
 # SYNOPSIS
 
@@ -12,84 +12,83 @@ _/etc/fence-virt/keys/NAME.next.key_++
 
 # DESCRIPTION
 
-Guests that ask over a network need a key. It shows the host that the request comes from the cluster. Use one key per
-guest cluster: everybody who has a key can impersonate everybody else who has it, including the host.
+Requests over a network are authenticated with a shared key. Use one key per guest cluster: any holder of a key can
+impersonate all others, including the host.
 
-Make a key with *fence-virt-keygen*(8) on the host, and copy it to _/etc/cluster/fence_xvm.key_ (mode 0600) in each
-guest. (If a guest has an agent of fence_virtd, leave out _--fx2_.)
+Generate a key on the host with *fence-virt-keygen*(8), and copy it to _/etc/cluster/fence_xvm.key_ (mode 0600) in each
+guest. Omit _--fx2_ if a guest uses a legacy agent, that is, one from fence_virtd.
 
 ```
 fence-virt-keygen --fx2 /etc/fence-virt/keys/web.key
 systemctl reload fence-virt-exec
 ```
 
-The name of the file is the name of the key: _web.key_ is _key:web_ in *fence-virt-groups*(5). A name has 1 to 63 bytes
-and no blanks. There may be 64 names.
+Keys are named after their files: _web.key_ is _key:web_ in *fence-virt-groups*(5). A name has 1 to 63 bytes and no
+whitespace. Up to 64 names are supported.
 
-A key file must be a regular file that belongs to the user fence-virt, with mode 0600. To install an existing key, also one
-from another host:
+A key file must be a regular file owned by the user fence-virt, with mode 0600. To install an existing key, for example from
+another host:
 
 ```
 install -m 0600 -o fence-virt -g fence-virt web.key /etc/fence-virt/keys/
 ```
 
-If a key file is bad, the message of the executor, *fenced-exec*(8), names the file. What was valid before stays in
-force, see *fence-virt.conf*(5).
+If a key file is invalid, *fenced-exec*(8) logs its name, and the last valid configuration stays in effect, see
+*fence-virt.conf*(5).
 
-The host also accepts the key in _/etc/cluster/fence_xvm.key_ on the host, under the name _fence_xvm_: fence_virtd had it
-there. If the host has no key at all, *fence-virt-keygen.service* makes _default.key_, a raw key for old agents.
+fence_virtd's key on the host, _/etc/cluster/fence_xvm.key_, is also accepted, under the name _fence_xvm_. If no key exists,
+*fence-virt-keygen.service* generates _default.key_, a raw key for legacy agents.
 
 # FX2
 
-The protocol of fence_virtd, here called v1, authenticates the request but not the answer. So anybody on the path
-between guest and host can fake the answer "this machine is off". FX2 is fence-virt's own protocol. It authenticates the
-answer, too. _docs/fx2.md_ in the source specifies it. The key decides which protocol is spoken:
+fence_virtd's protocol, here called v1, authenticates the request but not the reply, so an on-path attacker can forge a
+report that a machine is off. fence-virt's protocol FX2, specified in _docs/fx2.md_ in the source, authenticates both. The
+key determines the protocol:
 
-[[ *Key file*
-:[ *Bytes*
+[[ *Key type*
+:[ *Contents*
 :[ *Protocol*
 |  FX2-only key
-:  the line _FENCE-FX2-KEY_, then base64 of at least 32 bytes
+:  the line _FENCE-FX2-KEY_, then at least 32 bytes in base64
 :  FX2
 |  raw key
-:  any others, 16 to 4096, exactly as they are, including a newline at the end
-:  FX2 with fence-virt's agent, v1 with fence_virtd's agents
+:  any other 16 to 4096 bytes, used verbatim, including a trailing newline
+:  FX2 with fence-virt's agent, v1 with legacy agents
 
-*Only an FX2-only key guarantees that answers are authentic.* With a raw key, an attacker can fake an answer as soon as one
-old agent or one old host has the same key. So use a raw key only for old agents, and while you replace them. At start,
-the executor logs which keys still allow v1. *[Authentication] MinimumHash=fx2*, see *fence-virt.conf*(5), refuses v1 with
-any key.
+*Only an FX2-only key guarantees authentic replies.* With a raw key, replies can be forged as long as any legacy agent or
+host has the same key, so use one only until these are replaced. At startup, the executor logs which keys still allow v1.
+_MinimumHash=fx2_ in *fence-virt.conf*(5) refuses v1 for all keys.
 
-Do not make an FX2-only key from the bytes of a raw key: the executor refuses both. If two files of the same kind have the
-same bytes, they are one key, under the first name in alphabetical order.
+Do not create an FX2-only key from the bytes of a raw key: the executor rejects both. Identical files of the same type count
+as one key, under the alphabetically first name.
 
-A raw key should have 64 or 128 bytes. The executor warns about short keys, and about lengths that let a stranger extend a
-recorded request to fence_virtd.
+A raw key should have 64 or 128 bytes. The executor warns about short keys, and about lengths that permit length extension
+attacks on fence_virtd.
 
-# A NEW KEY WITHOUT A GAP
+# KEY ROTATION
 
-_NAME.next.key_ is a second key with the same name: its holders are _key:NAME_ as well. The two keys may be of different
-kinds, so this is also the way from v1 to FX2.
+_NAME.next.key_ is a second key that also matches _key:NAME_. The two keys may differ in type, so rotation also migrates from
+v1 to FX2 without interruption.
 
-. Make the new key on one host: *fence-virt-keygen --fx2 /etc/fence-virt/keys/web.next.key*. Copy it to all hosts that
-  the guests ask, and give it to the user fence-virt there, as above.
-. On every host: *systemctl reload fence-virt-exec.service*.
-. In one guest after the other, replace the old key by the new one.
-. See who still uses the old key, _web.key_: *journalctl -t fence-virt FENCE_KEY_FILE=web*.
-. On every host: *mv /etc/fence-virt/keys/web.next.key /etc/fence-virt/keys/web.key*, and reload. Now the old key is
-  worthless.
+. Generate the new key on one host: *fence-virt-keygen --fx2 /etc/fence-virt/keys/web.next.key*. Install it as above on all
+  hosts that the guests use.
+. On every host, run *systemctl reload fence-virt-exec.service*.
+. Replace the key in one guest after another.
+. Check for remaining users of _web.key_: *journalctl -t fence-virt FENCE_KEY_FILE=web*.
+. On every host, run *mv /etc/fence-virt/keys/web.next.key /etc/fence-virt/keys/web.key* and reload. This revokes the old
+  key.
 
-A request that has begun continues with the key that it began with.
+A request in progress keeps the key that it started with.
 
 # CREDENTIALS
 
-Keys may also be credentials of the service, see *systemd.exec*(5): every credential whose name ends in _.key_ is a key.
-So you can keep keys encrypted, for this machine or its TPM:
+Every credential of the service whose name ends in _.key_ is also a key, see *systemd.exec*(5). This allows storing keys
+encrypted for this machine or its TPM:
 
 ```
 fence-virt-keygen --fx2 web.key
 systemd-creds encrypt --name=web.key web.key /etc/fence-virt/web.cred
-shred -u web.key            # when the guests have it
+shred -u web.key            # after copying it to the guests
 ```
 
 _/etc/systemd/system/fence-virt-exec.service.d/keys.conf_:
@@ -107,25 +106,25 @@ systemctl daemon-reload
 systemctl restart fence-virt-exec.service
 ```
 
-systemd 252 reads credentials only when a service starts, so each change needs a restart, not a reload. New requests
-wait meanwhile. A request that had begun is reported to its guest as failed, never as successful, and Pacemaker asks
-again. To replace a credential, add _web.next.key_ as a second one and restart. Later replace the first one and restart.
+systemd 252 reads credentials only at service start, so changes require a restart, not a reload. New requests wait meanwhile.
+Requests in progress are reported as failed, never as successful, and Pacemaker retries them. To rotate a credential, add
+_web.next.key_ and restart; later replace the first one and restart again.
 
-If all your keys are credentials, run *systemctl mask fence-virt-keygen.service*. That service looks only for files, and
-would make a key.
+If all keys are credentials, run *systemctl mask fence-virt-keygen.service*, which checks only for files and would generate a
+key.
 
 # IN THE GUEST
 
-The agent, *fence_virt*(8), uses the file that *-k* names. Without *-k*, it uses the first of these files that exists:
+Unless *-k* is given, the agent, *fence_virt*(8), uses the first of these files that exists:
 
 . _$CREDENTIALS_DIRECTORY/fence-virt.key_
 . _/run/credentials/@system/fence-virt.key_
-. _/etc/cluster/fence_xvm.key_, as fence_xvm always did
+. _/etc/cluster/fence_xvm.key_, the traditional location
 
-If the first file found is unreadable or no valid key, the agent fails. It does not try the next one: an old key may
-protect less. Only root can read the first two.
+If that file is unreadable or invalid, the agent fails instead of falling back to a possibly weaker key. Only root can read
+the first two.
 
-The first file is a credential of the service that starts the agent. For Pacemaker, write
+The first is a credential of the service that runs the agent. For Pacemaker, create
 _/etc/systemd/system/pacemaker.service.d/fence-virt.conf_:
 
 ```
@@ -133,14 +132,14 @@ _/etc/systemd/system/pacemaker.service.d/fence-virt.conf_:
 LoadCredential=fence-virt.key:/etc/fence-virt/agent.key
 ```
 
-With _LoadCredentialEncrypted=_, the file is useless on another machine. Make it with *systemd-creds*(1):
+_LoadCredentialEncrypted=_ makes the file unusable on other machines. Encrypt it with *systemd-creds*(1):
 
 ```
 systemd-creds encrypt --name=fence-virt.key web.key /etc/fence-virt/agent.key
 ```
 
-The second file comes from the hypervisor, so you need not change anything inside the guest. systemd 252 or newer reads
-it from the SMBIOS strings of type 11 when the guest boots. Add to the domain's XML:
+The second is supplied by the hypervisor, and needs no change in the guest: systemd 252 or newer reads it from SMBIOS type 11
+strings at boot. Add to the domain XML:
 
 ```
 <os>
@@ -154,8 +153,8 @@ it from the SMBIOS strings of type 11 when the guest boots. Add to the domain's 
 </sysinfo>
 ```
 
-Replace _BASE64_ by the output of *base64 -w 0 web.key*, even if the key file is base64 already. Then shut the guest
-down and start it. Anybody who may read the XML on the host, or is root in the guest, has the key.
+Replace _BASE64_ with the output of *base64 -w 0 web.key*, even if the key file is already in base64. Then shut the guest
+down and start it. The key is exposed to root in the guest and to any user who can read the XML on the host.
 
 # SEE ALSO
 

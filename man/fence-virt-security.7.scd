@@ -2,153 +2,144 @@ fence-virt-security(7)
 
 # NAME
 
-fence-virt-security - what each attacker can still do
+fence-virt-security - threat model of fence-virt
 
 # DESCRIPTION
 
-An attacker who makes a host say "fenced" about a running machine destroys data. An attacker who can have machines
-killed stops the business. An attacker who can block fencing does both in the end. This page says for each attacker what
-fence-virt prevents, and what it does not.
+Having a running machine reported as fenced corrupts data, unauthorized fencing causes outages, and blocked fencing
+eventually does both. This page lists what each kind of attacker can and cannot do, with default settings unless noted.
 
-It describes fence-virt with its default settings, except where a setting is named. _FX2_ is fence-virt's own protocol,
-_v1_ that of fence_virtd. With an FX2-only key, only FX2 is spoken. With a raw key, new programs speak FX2, and old
-programs speak v1. See *fence-virt-keys*(5).
+_FX2_ is fence-virt's protocol, _v1_ that of fence_virtd. An FX2-only key permits only FX2. With a raw key, fence-virt uses
+FX2 and legacy programs use v1. See *fence-virt-keys*(5).
 
-Tests try what an attacker cannot do, on hosts with a real systemd. Their names are in brackets: _lab/attack_ is
-_tests/lab/attack_ in the source.
+Names in parentheses are the tests that verify a statement, on hosts running systemd: _lab/attack_ is _tests/lab/attack_ in
+the source.
 
-# A STRANGER ON THE GUESTS' NETWORK
+# UNAUTHENTICATED CLIENT ON THE GUEST NETWORK
 
-The stranger has no key, can send to the host, and sees multicast.
+This attacker has no key, can send to the host, and receives multicast traffic.
 
 *Cannot*
 
-- act, list, ask, or learn whether a name exists. The host answers nothing and calls nobody back before it has verified
-  the packet's key, and that the packet is new. (_lab/attack_)
-- use a recorded packet. The host remembers the last 65536 packets, also after a restart and after an orderly reboot.
-  After a power cut, it does not know the packets since its last orderly stop. Only v1 packets can then be used again.
-  (_lab/attack, lab/replay_)
-- have a challenge answered. A fence-virt host answers no challenge of a fence-virt host, and none that could be the
-  beginning of a packet. (_lab/attack_)
-- answer in place of the host, even to a guest that lost its key. Without a key, the agent asks only over a virtio port,
-  a serial line or vsock, where no network is in between, or over the VM channel, if you name it. (_lab/keyless,
-  guest/vsock_)
+- perform any action or query, or learn whether a name exists. The host neither replies nor connects back until it has
+  verified that the packet is authentic and new. (_lab/attack_)
+- replay a packet. The host remembers the last 65536 packets across restarts and clean reboots. After a power failure, v1
+  packets received since the last clean stop can be replayed. (_lab/attack, lab/replay_)
+- use the host as a signing oracle. A fence-virt host answers neither a fence-virt host's challenge nor one that could be the
+  start of a packet. (_lab/attack_)
+- impersonate the host, even to a guest that has lost its key. Without a key, the agent uses only a virtio port, a serial
+  line, vsock, or an explicitly configured VM channel. (_lab/keyless, guest/vsock_)
 
 *Can*
 
-- read names, actions and answers: nothing is encrypted.
-- delay others on the same transport. A listener has 512 places. One address gets 128 of them until it has sent a whole
-  request, for three seconds each. Many addresses can take all. Channels and other transports are not affected.
+- read names, actions and replies: nothing is encrypted.
+- delay other clients of the same transport. A listener has 512 connection slots. One address can hold 128 of them, for three
+  seconds each, without completing a request; many addresses can hold all. Channels and other transports are unaffected.
 - flood the network.
-- answer a guest's multicast request. The guest drops the answer, and has lost one of 16 places for a moment.
+- answer a guest's multicast request. The guest discards the reply, which briefly occupies one of its 16 connection slots.
 
-The journal has a record for each refusal: ten for each reason in ten seconds, the rest is counted.
+Refusals are logged with a rate limit, see *fence-virt-journal*(7).
 
-With _LocalGuestsOnly=yes_, the host ignores everybody from another network, another host or behind a router, with or
-without a key (_guest/local_). It keeps out strangers on the same bridge only if every port of the bridge has the
-filter, see *A GUEST BEHIND ANOTHER'S ADDRESS*.
+With _LocalGuestsOnly=yes_, the host ignores clients on other networks, on other hosts and behind routers, with or without a
+key (_guest/local_). Clients on the same bridge are excluded only if every port is filtered, see *ADDRESS SPOOFING*.
 
-# A MAN IN THE MIDDLE
+# MAN IN THE MIDDLE
 
-This attacker reads, drops, delays, changes and invents everything between guest and host.
+This attacker can read, drop, delay, modify and inject traffic between guest and host.
 
-*With FX2, cannot* forge an answer, replace the request in a conversation, or use one conversation for another. Each
-change ends in a failure. (_lab/mitm, interop/fx2_)
+*With FX2, cannot* forge a reply, replace the request within a session, or use one session for another. Any modification
+causes a failure. (_lab/mitm, interop/fx2_)
 
 *With FX2, can*
 
-- block a fence by dropping the request, or hide it by dropping the answer. So "failed" never means "not done", and the
-  cluster asks again.
-- hold a request back for some seconds (a conversation has ten). Then the host carries it out after the guest has given
-  up.
-- choose the host, if several hosts share a key and each has a domain of that name. A UUID as target prevents this.
-- over multicast, have a guest called back in vain. Then the host does not call that guest for two seconds.
+- block fencing by dropping the request, or conceal it by dropping the reply. A failure therefore never implies that nothing
+  was done, and the cluster retries.
+- delay a request within the session timeout of ten seconds, so that it is executed after the guest has given up.
+- select the host, if several hosts share a key and each has a domain of the requested name. Specifying the target by UUID
+  prevents this.
+- over multicast, cause a failed callback, which suspends callbacks to that guest for two seconds.
 
 *With v1, can*
 
-- tell the guest "success" while the machine runs.
-- record and withhold an action, and have it carried out in place of a later *status*.
+- report success to the guest while the target is running.
+- withhold an action and have it executed in place of a later *status*.
 
-v1 is spoken if one end is fence_virtd or an old agent, and the key is raw. fence-virt cannot repair v1: it
-authenticates neither the answer nor the connection between packet and answer. And while one old host or old guest has
-the same raw key, the attacker can use it to speak v1 with new programs. A second, FX2-only key does not change that.
-You are safe when the raw key is deleted on the hosts.
+v1 is used if the key is raw and one side is fence_virtd or a legacy agent. It cannot be fixed: it neither authenticates the
+reply nor binds it to the request. While any legacy host or guest has the raw key, the attacker can use that machine to speak
+v1 with fence-virt. Adding an FX2-only key does not help until the raw key is deleted on the hosts.
 
-Remedy: use FX2-only keys. Or set _MinimumHash=fx2_ on the hosts, and give the key to no old host. Or use channels,
-which have no path to attack.
+To prevent this, use FX2-only keys; or set _MinimumHash=fx2_ and keep the key off legacy hosts; or use channels, which have
+no network path.
 
-# A GUEST THAT HOLDS A KEY
+# GUEST WITH A KEY
 
-This attacker is root in such a guest. If the key is in the domain's <sysinfo>, it is also anybody who may read the
-domain's XML.
+This attacker is root in a guest that has a key or, if the key is in <sysinfo>, can read the domain XML.
 
 *Can*
 
-- do everything that the policy allows to the key, to every member of the groups that name the key.
-- impersonate any other holder of the key, and the host towards them.
-- fence slowly. The limits (_[Limits]_ in *fence-virt.conf*(5)) end a storm (_lab/limits_), not a slow series. Two wild
-  keys can use up what the host may fence in a minute, so that a third waits.
-- cost as much CPU as a whole transport may, with many addresses. Over multicast, where addresses can be forged, use up
-  the share of another holder of its key.
-- take another guest's address. If that address is a source of a group, this is enough. So use keys or domains as
+- perform every action that the policy grants to the key, on all members of its groups.
+- impersonate other holders of the key, and impersonate the host to them.
+- fence at a low rate. _[Limits]_ in *fence-virt.conf*(5) stops only fence storms (_lab/limits_). Two misused keys can
+  exhaust the host's per-minute limit, delaying a third.
+- consume a whole transport's CPU share by using many addresses. Over multicast, it can spoof the address of another holder
+  of its key and exhaust that holder's rate limit.
+- take over another guest's address, and with it the rights of a group that lists this address. Prefer keys or domains as
   sources.
 
 *Cannot*
 
-- act on, list, or learn the names of domains that its key has no right to. The host gives the same answer for forbidden
-  and for missing domains, though perhaps not in the same time. (_lab/clusters_)
-- fence what _Never=_ names. (_lab/explain_)
+- act on, list, or learn the names of domains outside its groups. Forbidden and nonexistent domains get the same reply,
+  although a slow lookup may show in its timing, see *fence-virt-groups*(5). (_lab/clusters_)
+- fence a domain listed in _Never=_. (_lab/explain_)
 
-Only _LocalGuestsOnly=_ and the address tell holders of one key apart. So give each guest cluster its own key. A stolen
-key is valid until you remove it and reload the executor, also while you replace it by a new one.
+Holders of one key are distinguished only by address and by _LocalGuestsOnly=_, so give each guest cluster its own key. A
+stolen key remains valid, also during key rotation, until it is removed and the executor is reloaded.
 
-# A GUEST BEHIND ANOTHER'S ADDRESS
+# ADDRESS SPOOFING
 
-_LocalGuestsOnly=_ finds the domain by address, neighbour table and bridge port. A guest cannot choose its port, but it
-can claim any address.
+_LocalGuestsOnly=_ identifies the domain by address, neighbour table and bridge port. A guest cannot choose its port, but can
+claim any address.
 
-If one port of the bridge (of a domain, a container or the uplink) does not have libvirt's filter _clean-traffic_, an
-attacker there *can* impersonate a silent neighbour. Silent is a guest that hangs, or whose firewall drops packets. That
-neighbour's own filter does not help. The attacker needs a key, and gets the rights of that key. The record names the
-neighbour, with _FENCE_SOURCE_FILTER=none_ or _partial_.
+If any port of the bridge (a domain, a container or the uplink) lacks libvirt's _clean-traffic_ filter, an attacker on that
+port *can* impersonate a neighbour that is hung or whose firewall drops packets. The neighbour's own filter does not prevent
+this. The attacker needs a key, and gets that key's rights. The audit record names the neighbour, with
+_FENCE_SOURCE_FILTER=none_ or _partial_.
 
-The attacker *cannot* get the neighbour's rights as a domain: they count only while every port of the bridge has the
-filter, with the address given. Then nobody can claim the address at all. (_guest/local_)
+The attacker *cannot* obtain the rights of the neighbour's domain. These apply only while every port has the filter with a
+fixed address, which makes spoofing impossible. (_guest/local_)
 
-# A GUEST ON A CHANNEL
+# GUEST ON A CHANNEL
 
-This guest has a serial port or virtio channel and no key.
+This attacker has a serial port or virtio channel, and no key.
 
-*Cannot* be taken for another domain: the kernel names the process at the other end, and libvirt the domain in it
-(_guest/identity_). Cannot delay others: the host limits what it reads (_guest/flood_).
+*Cannot* impersonate another domain: the kernel identifies the peer process, and libvirt its domain (_guest/identity_).
+Cannot delay other guests: the host limits how much it reads (_guest/flood_).
 
-*Can* do what the policy allows to its domain. A name in the policy means the domain that has this name now. If others
-may name domains, write UUIDs.
+*Can* do what the policy grants to its domain. A name in the policy refers to the domain that currently has it; use UUIDs if
+untrusted users can name domains.
 
-*A guest that has broken out of its QEMU* can connect to any socket of the channels, because all QEMU processes have one
-user. The host still recognises its process. It *can* stop the listener that all guests share, with a descriptor that
-takes long to close. It can also kill the other QEMU processes, unless SELinux or AppArmor confine it.
+*A guest that has escaped from QEMU* can connect to any channel socket, because all QEMU processes run as one user, but is
+still identified by its process. It *can* stall the shared listener by passing a file descriptor that blocks on close. It can
+also kill other QEMU processes, unless confined by SELinux or AppArmor.
 
-# A LISTENER THAT WAS TAKEN OVER
+# COMPROMISED LISTENER
 
-A listener runs as the user of its transport. It has no network of its own, no key, no way to libvirt, and cannot start
-programs. It sees programs, the executor, systemd and the sockets that it was given, but no file of the host
-(_lab/captive_).
+A listener runs as the user of its transport, without network, keys or access to libvirt, and cannot execute programs. It
+sees only programs, the executor, systemd and the sockets passed to it (_lab/captive_).
 
 *Can*
 
-- read, drop, delay and change what goes through it, as a man in the middle can, for its own transport. With v1, that
-  includes false answers to its guests.
-- on channels, hold back a request, and pass it on when the guest no longer waits for it.
-- claim that a datagram came from another address or interface. (The packet must still be signed, and the call-back must
-  reach the guest.)
-- keep the executor busy: with two connections, 512 conversations, and messages of at most 4 KiB.
-- keep other listeners from passing sockets on, if it is the listener of one domain. These listeners share a user.
-- use its sockets to reach others on s390x and ppc64le.
-- with a holder of a key, and by multicast, get a connection to a port from 1024 up of a neighbour; with
-  _LocalGuestsOnly=no_, of any machine. If a service there repeats what it hears, that machine counts as the requester.
-- spoil the sockets of its transport for the next listener: shut a listening socket down, or use up what a socket may
-  join. Then the units are active, but no guest is heard. Restart them all:
+- act as a man in the middle on its own transport. With v1, this includes forging replies.
+- on channels, withhold a request and submit it after the guest has given up.
+- falsify the source address or interface of a datagram. The packet must still be signed, and the callback must reach the
+  guest.
+- load the executor with two connections, 512 sessions, and messages of up to 4 KiB.
+- if it is a per-domain listener, prevent the other per-domain listeners from passing sockets, because they share a user.
+- on s390x and ppc64le, use its sockets to reach other machines.
+- over multicast, together with a key holder, obtain a connection to port 1024 or above of a neighbour (of any machine with
+  _LocalGuestsOnly=no_). If the service there echoes its input, that machine counts as the requester.
+- disable its transport's sockets for its successor, by shutting down a listening socket or exhausting multicast memberships.
+  The units stay active, but receive no requests. To recover, run:
 
 ```
 systemctl restart fence-virt.target
@@ -156,72 +147,67 @@ systemctl restart fence-virt.target
 
 *Cannot*
 
-- invent a request: the executor reads it from the guest's own connection, and a datagram is signed. (_lab/impostor_)
-- speak for a domain whose channel it does not hold. A connection to QEMU's console or guest agent is not a channel.
+- fabricate a request: the executor reads it from the guest's own connection, and datagrams are signed. (_lab/impostor_)
+- act for a domain whose channel it does not hold. QEMU's console and guest agent sockets are not channels.
   (_lab/impostor-channel_)
-- read a key, touch the conversations of other listeners, or make the executor use more memory than these limits allow.
+- read keys, interfere with other listeners' sessions, or make the executor use more memory than these limits allow.
   (_lab/impostor_)
 - reach libvirt's sockets (_lab/rights_), or another guest's channel, guest agent or console (_lab/impostor-channel_).
-- reach anybody by its sockets. It may drop a guest's connection, but cannot connect it to somebody else.
-  (_lab/captive_)
-- have anybody called back who has not signed a request, pass one guest's answer off as another's, or make the executor
-  wait when it closes a connection. (_lab/captive_)
+- reach other machines through its sockets. It can drop a guest's connection, but not redirect it. (_lab/captive_)
+- trigger a callback without a signed request, substitute one guest's response for another's, or make the executor block
+  while closing a connection. (_lab/captive_)
 
-# A USER OF THE HOST
+# UNPRIVILEGED USER ON THE HOST
 
 *Cannot*
 
-- connect to the executor's socket or to the channels (mode 0660), or read keys (0600). (_lab/units_)
-- find a key, a MAC or a challenge in the journal. (_lab/impostor_)
-- answer guests in place of the host while the listener for vsock is stopped. Guests without a key ask at port 929,
-  which only root can open. Guests with a key believe only holders of the key. (_guest/vsock_)
+- connect to the executor or channel sockets (mode 0660), or read keys (0600). (_lab/units_)
+- find keys, MACs or challenges in the journal. (_lab/impostor_)
+- impersonate the host while the vsock listener is stopped. Guests without a key use port 929, which only root can bind;
+  guests with a key authenticate the host. (_guest/vsock_)
 
 *Can*
 
-- write records to the journal that look like fence-virt's. Only the executor's records have the field
-  _\_SYSTEMD\_UNIT=fence-virt-exec.service_, which nobody can forge.
-- ask _Explain_ on the system bus, if polkit allows it, and send the executor other messages there. The executor reads
-  them when it has nothing else to do.
-- connect over tcp and vsock like any stranger (CID 1 and 2 are refused).
-- kill machines without fence-virt, as a member of the group _libvirt_ or with other access to qemu:///system.
-- take all connections that libvirt accepts, which keeps even root out. The executor notices that, and
-  *fenced-change*(8) makes room. That takes half of _ConnectTimeoutSec=_. (_lab/rights_)
-- stop libvirtd itself, with a socket that takes long to close. Then nothing is fenced, and the journal says that
-  libvirt does not answer.
+- write journal entries that resemble audit records. Genuine records come from the executor and its workers, fenced-manager
+  or fenced-delegate; *fence-virt-journal*(7) shows how to select them by a field that cannot be forged.
+- call _Explain_ on the system bus if polkit allows it, and send other messages there. The executor processes them only when
+  idle.
+- connect over TCP and vsock as an unauthenticated client (CIDs 1 and 2 are refused).
+- destroy domains directly, as a member of the group _libvirt_ or with other access to qemu:///system.
+- exhaust libvirt's connection slots, locking out even root. After half of _ConnectTimeoutSec=_, *fenced-change*(8) frees
+  slots. (_lab/rights_)
+- stall libvirtd with a socket that blocks on close. Fencing then fails, and the journal reports libvirt as unresponsive.
 
-# SOMEBODY WHO CONTROLS THE BROKER
+# COMPROMISED BROKER
 
-This concerns only hosts that ask each other through a broker, see *fenced-amqp*(8). An attacker who controls the broker, or has taken over fenced-amqp, sees
-which guests are asked about and fenced. He *can*:
+This applies only to the AMQP backend. An attacker who controls the broker or *fenced-amqp*(8) sees which guests are queried
+and fenced, and *can* block messages between hosts, so that fencing a guest on another host fails.
 
-- keep hosts from hearing each other. Then to fence a guest on another host fails.
+The attacker *cannot* fence a guest, have a guest reported as off, or replay a request: each message is authenticated, and
+accepted once, before its deadline. Fencing within a host is unaffected. (_lab/broker-attack_, _lab/broker-trouble_)
 
-He *cannot* fence a guest, make anybody believe that a guest is off, or have an old order carried out: letters have a seal, and each one counts once,
-until its deadline. Guests on the same host fence each other as before. (_lab/broker-attack_, _lab/broker-trouble_)
+# COMPROMISED EXECUTOR
 
-# THE EXECUTOR ITSELF
+This attacker has the keys and the policy, and through *fenced-change*(8) *can* destroy and start every local domain, remove
+managed save images and abort migrations. The attacker *cannot* define or modify a domain, write files through libvirt, or
+talk to QEMU. (_lab/rights_)
 
-An attacker who takes over the executor has the keys and the policy. Through *fenced-change*(8), the attacker *can* kill
-and start every domain of this host, drop saved memory and stop migrations. The attacker *cannot* define or change a
-domain, write a file through libvirt, or speak to a QEMU. (_lab/rights_)
+The executor has no network access. It parses fixed-size guest packets, D-Bus and netlink messages, and peer messages of up
+to 60,000 bytes. Only workers use libvirt and parse its XML. They run as the same user, and could falsely report a domain as
+off.
 
-The executor parses only packets of fixed size, and has no network. Workers handle libvirt's XML and library. They run
-as the same user, and could lie about a death.
+# OUT OF SCOPE
 
-# WHAT FENCE-VIRT DOES NOT PREVENT
+Attacks by root on the host, by libvirtd, or between QEMU processes, and configuration errors such as overly broad groups.
+*fence_virt -o list* shows what a guest may list, and Explain in *org.fencevirt1*(5) shows why.
 
-Attacks by root on the host, by libvirtd, and by one QEMU process on another one. Mistakes of the administrator: a group
-with too many members allows what it says. Run *fence_virt -o list* in a guest to see what that guest may list. Explain,
-see *org.fencevirt1*(5), says why.
+# RECOMMENDATIONS
 
-# WHAT YOU SHOULD DO
-
-. Use channels where you can: they need no key and no network.
-. Otherwise use one FX2-only key for each cluster. Replace it when an attacker had access to a guest, see
-  *fence-virt-keys*(5).
-. If others may name domains, write members as UUIDs. Protect what must never be fenced with _Never=_.
-. Use multicast only with clean-traffic on every port of the bridge, and tcp only on an address that only guests reach.
-. Read *journalctl -t fence-virt -p warning* now and then. It shows refusals.
+. Prefer channels, which need neither key nor network.
+. Otherwise use one FX2-only key per cluster, and rotate it after a guest was compromised, see *fence-virt-keys*(5).
+. If untrusted users can name domains, list members by UUID. Protect critical domains with _Never=_.
+. Use multicast only with clean-traffic on every bridge port, and TCP only on an address that only guests can reach.
+. Review refusals regularly with *journalctl -t fence-virt -p warning*.
 
 # SEE ALSO
 

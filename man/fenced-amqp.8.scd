@@ -2,7 +2,7 @@ fenced-amqp(8)
 
 # NAME
 
-fenced-amqp - carry letters to the other hosts of a site, through a broker
+fenced-amqp - AMQP transport between hosts
 
 # SYNOPSIS
 
@@ -11,20 +11,19 @@ _/usr/lib/fence-virt/fenced-amqp_
 
 # DESCRIPTION
 
-Guests can fence guests that run on other hosts, see _Backend=_ in *fence-virt.conf*(5). The executors of all
-hosts, *fenced-exec*(8), then ask each other where a guest runs, and send the order to the host that has it. If the hosts are
-nodes of a corosync cluster, *fenced-cluster*(8) carries these letters. If they are not, but there is a broker that speaks AMQP 0-9-1, such as
-RabbitMQ, fenced-amqp carries them.
+To fence a guest on another host, the executors (*fenced-exec*(8)) query each other for its location, and forward the request
+to that host; see _Backend=_ in *fence-virt.conf*(5). fenced-amqp relays these messages through an AMQP 0-9-1 broker, such as
+RabbitMQ. For hosts in a corosync cluster, use *fenced-cluster*(8) instead.
 
-Each letter has a seal that only hosts with the same _/etc/fence-virt/keys/amqp.key_ and the same _Hosts=_ can make. fenced-amqp
-cannot read that key. An attacker who controls the broker, or fenced-amqp, can drop and delay letters. Then orders fail. He cannot
-give orders, and he cannot make anybody believe that a guest is off.
+Each message carries a MAC that depends on _/etc/fence-virt/keys/amqp.key_ and _Hosts=_. fenced-amqp cannot read the key. An
+attacker who controls the broker or fenced-amqp can drop or delay messages, so that fencing fails, but cannot forge requests
+or have a guest reported as off.
 
-# SETTING IT UP
+# SETUP
 
-Here the broker runs on _mq.example.com_, and the hosts are called _kvm1_, _kvm2_ and _kvm3_. Work as root.
+In this example, the broker runs on _mq.example.com_, and the hosts are _kvm1_, _kvm2_ and _kvm3_. Run all commands as root.
 
-*1. On the broker's host*, install RabbitMQ, and give it a certificate:
+*1. On the broker host*, install RabbitMQ and create a certificate:
 
 ```
 apt install rabbitmq-server
@@ -41,7 +40,7 @@ END
 systemctl restart rabbitmq-server
 ```
 
-*2. Still there*, make a place and a user for fence-virt. Choose a password of your own:
+*2. On the broker host*, create a virtual host and a user, with a password of your choice:
 
 ```
 rabbitmqctl add_vhost fence-virt
@@ -49,8 +48,8 @@ rabbitmqctl add_user fence-virt PASSWORD
 rabbitmqctl set_permissions -p fence-virt fence-virt '^fence-virt' '^fence-virt' '^fence-virt'
 ```
 
-*3. On kvm1*, copy _certificate.pem_ to _/etc/fence-virt/amqp-ca.pem_. Then say where the broker is, and name every host on which guests may
-run, as _hostname_ prints it there:
+*3. On kvm1*, copy _certificate.pem_ to _/etc/fence-virt/amqp-ca.pem_. Then configure the broker, and list every host that
+may run guests, as _hostname_ prints it there:
 
 ```
 install -m 0600 /dev/null /etc/fence-virt/amqp.conf
@@ -68,68 +67,68 @@ END
 fence-virt-keygen --fx2 /etc/fence-virt/keys/amqp.key
 ```
 
-*4. Still on kvm1*, copy these files to each of the other hosts:
+*4. On kvm1*, copy these files to each of the other hosts:
 
 ```
 tar -C /etc/fence-virt -c amqp.conf amqp-ca.pem fence-virt.conf.d/hosts.conf keys/amqp.key |
         ssh kvm2 tar -C /etc/fence-virt -x
 ```
 
-*5. On every host*, write the same groups, see *fence-virt-groups*(5), and type:
+*5. On every host*, configure the same groups, see *fence-virt-groups*(5), and run:
 
 ```
 systemctl enable --now fence-virt-amqp.socket
 ```
 
-*fence-virtctl*(8) says _Ready_ when all hosts hear each other. Else it says which host does not answer, and
-_journalctl -u fence-virt-amqp_ says more. If the executor's log speaks of a node that is not in _Hosts=_, look for that number in the log of
-fence-virt-amqp on each host: the name of that host is missing in _Hosts=_, or is written in another way.
+*fence-virtctl*(8) shows _Ready_ once all hosts are connected, and otherwise names the unresponsive host; see _journalctl -u
+fence-virt-amqp_ for details. If the executor logs a node that is not in _Hosts=_, search each host's fence-virt-amqp log for
+that node number: the host's name is missing from _Hosts=_, or spelled differently.
 
 # SETTINGS
 
-These are in the section _[Amqp]_ of _/etc/fence-virt/amqp.conf_. After a change, type _systemctl restart fence-virt-amqp_ and
-_systemctl reload fence-virt-exec_.
+These belong in the _[Amqp]_ section of _/etc/fence-virt/amqp.conf_. After a change, run _systemctl restart fence-virt-amqp_
+and _systemctl reload fence-virt-exec_.
 
 _Url=_
-	The address of the broker: _amqps://HOST_, perhaps with _:PORT_ (default: 5671) and _/VHOST_. Use the name that is in the broker's
-	certificate. The connection always uses TLS.
+	The broker's address: _amqps://HOST_, optionally with _:PORT_ (default: 5671) and _/VHOST_. The name must match the
+	broker's certificate. TLS is always used.
 
 _User=_, _Password=_
-	As whom fenced-amqp logs in. With a certificate, you need neither, see below.
+	The login credentials. Not needed with a client certificate, see below.
 
 _CaFile=_
-	A file with the certificate authority that signed the broker's certificate. It must be readable for everybody. Default: the authorities that
-	the system trusts.
+	A world-readable file with the CA that signed the broker's certificate. Default: the system trust store.
 
 _Name=_
-	The name of this host in _Hosts=_. Default: its hostname.
+	This host's name in _Hosts=_. Default: the hostname.
 
-# WHEN A HOST DOES NOT ANSWER
+# HOST FAILURE
 
-A guest that runs on no host is off when every host has said so or is down. A host that shuts down cleanly tells the others. If one dies, the
-broker cannot know whether its guests are still running, so fencing them fails. Make sure that the host has no power, then type on one host:
+A guest that is not running is confirmed off once every host has reported so or is down. A host that shuts down cleanly
+notifies the others. If a host fails, its guests may still be running, so fencing them fails. Make sure that the host is
+powered off, then run on one host:
 
 ```
 fence-virtctl host kvm3 off
 ```
 
-See *fence-virtctl*(8). If this must work unattended, use corosync and Pacemaker for the hosts; see *fenced-cluster*(8).
+See *fence-virtctl*(8). For unattended recovery, run corosync and Pacemaker on the hosts; see *fenced-cluster*(8).
 
-After a boot, a host holds back its fenceable guests until it has reached the others through the broker; see *fenced-gate*(8). So do not run
-the broker in a fenceable guest.
+After booting, a host does not start fenceable guests until it has reached the others through the broker; see
+*fenced-gate*(8). Therefore do not run the broker in a fenceable guest.
 
-To remove a host, shut it down, remove it from _Hosts=_ on every host, and type _systemctl reload fence-virt-exec_ there. Until all hosts have the
-same list, the log says that messages failed authentication, and only guests on the same host can be fenced.
+To remove a host, shut it down, remove it from _Hosts=_ on every host, and run _systemctl reload fence-virt-exec_ there.
+Until the lists match, messages fail authentication, and only guests on the same host can be fenced.
 
-# WHEN THE BROKER DOES NOT ANSWER
+# BROKER FAILURE
 
-Guests are fenced as before by guests on the same host. Other requests fail, and their record in the journal says what is wrong with the broker.
-fenced-amqp connects again by itself, some seconds after the broker is back.
+Fencing within a host is unaffected. Other requests fail, and their audit records describe the broker error. fenced-amqp
+reconnects automatically within seconds of the broker's return.
 
-# A CERTIFICATE INSTEAD OF A PASSWORD
+# CLIENT CERTIFICATES
 
-Here _hosts-ca.pem_ is the certificate authority that signs the certificates of your hosts, and the certificate of kvm3 has the common name _kvm3_.
-On the broker's host, type:
+In this example, _hosts-ca.pem_ is the CA that signs the host certificates, and kvm3's certificate has the common name
+_kvm3_. On the broker host, run:
 
 ```
 rabbitmq-plugins enable rabbitmq_auth_mechanism_ssl
@@ -146,7 +145,8 @@ rabbitmqctl clear_password kvm3
 rabbitmqctl set_permissions -p fence-virt kvm3 '^fence-virt' '^fence-virt' '^fence-virt'
 ```
 
-On kvm3, remove _User=_ and _Password=_ from _amqp.conf_, and write the certificate and its key into a file that nobody else can read:
+On kvm3, remove _User=_ and _Password=_ from _amqp.conf_, and store the certificate and its key in a file readable only by
+root:
 
 ```
 install -m 0600 /dev/null /etc/fence-virt/amqp.pem

@@ -2,7 +2,7 @@ fenced-callback(8)
 
 # NAME
 
-fenced-callback - call guests back for the multicast listener
+fenced-callback - connect back to guests for the multicast listener
 
 # SYNOPSIS
 
@@ -11,31 +11,29 @@ _/usr/lib/fence-virt/fenced-callback_ [--allow-local]
 
 # DESCRIPTION
 
-A guest that asks by multicast expects a call back by TCP. The listener that reads its datagrams, *fenced-listen*(8),
-has no network. So the executor, *fenced-exec*(8), first verifies the request. Then it asks fenced-callback, which
-connects a socket to the guest and passes it to the listener. fenced-callback never reads from the socket.
+A guest that sends a multicast request expects a TCP connection from the host, but *fenced-listen*(8) has no network access.
+After verifying the request, *fenced-exec*(8) has fenced-callback connect to the guest and pass the socket to the listener.
+fenced-callback never reads from it.
 
-So only guests are called that have signed a request and may ask by multicast. With _LocalGuestsOnly=yes_, the default,
-these are the guests of this host, see *fence-virt.conf*(5).
+Callbacks therefore go only to guests that signed a request and may use multicast: by default, local guests, see
+_LocalGuestsOnly=_ in *fence-virt.conf*(5).
 
-You need not enable anything: fence-virt-listen@multicast.service starts the socket /run/fence-virt/callback.sock. Only
-the user fence-virt may use it. The first call starts the service, which runs as the user fence-virt-callback and ends
-after 30 seconds without a call.
+fence-virt-listen@multicast.service starts the socket _/run/fence-virt/callback.sock_ automatically. Only the user fence-virt
+may connect. The service is socket-activated, runs as the user fence-virt-callback, and exits after 30 idle seconds.
 
-For every caller, these limits hold:
+These restrictions apply to every client:
 
-- fenced-callback calls only unicast addresses of other machines, no multicast, broadcast or loopback address, and no
-  address of this host.
-- It calls no port below 1024.
-- It makes up to 512 calls at once, as many as the listener has conversations, and then 1000 per second.
+- Only unicast addresses of other machines are allowed: no multicast, broadcast, loopback or local addresses.
+- Ports below 1024 are refused.
+- Callbacks are limited to a burst of 512, the listener's session limit, and then 1000 per second.
 
-It logs a warning for each call that it refuses, because the listener should have refused the request already.
+Each refused callback is logged as a warning, since the listener should already have refused the request.
 
 # OPTIONS
 
 *--allow-local*
-	Also call this host's own addresses. For tests, and for hosts that are clients as well. The listener needs the
-	same option. For 127.0.0.1 and ::1, remove _IPAddressDeny=_ from the unit:
+	Also connect to this host's own addresses, for tests and for hosts that are also clients. The listener needs the same
+	option. For 127.0.0.1 and ::1, also reset _IPAddressDeny=_:
 
 ```
 systemctl edit fence-virt-callback.service

@@ -2,7 +2,7 @@ fenced-change(8)
 
 # NAME
 
-fenced-change - change domains for fence workers
+fenced-change - privileged libvirt helper for fence workers
 
 # SYNOPSIS
 
@@ -11,53 +11,51 @@ _/usr/lib/fence-virt/fenced-change_
 
 # DESCRIPTION
 
-A user who may change domains through libvirt can make libvirt write any file of the host, and so is as good as root. So
-the executor and its workers, see *fenced-exec*(8), may only look at domains, like every user of the host. For changes
-they ask fenced-change. It runs as root, takes the UUID of a domain, and does one of these:
+Write access to libvirt allows writing any file on the host, and is equivalent to root. *fenced-exec*(8) and its workers
+therefore have read-only access, like any local user, and leave changes to fenced-change. It runs as root, takes a domain
+UUID, and performs one of these operations:
 
-- kill the domain
-- start it, without its saved memory
-- delete the memory that libvirt saved when it suspended the domain
-- stop its migration to another host. Other jobs of libvirt, such as a backup, go on.
+- destroy the domain
+- start it, discarding its managed save image
+- remove its managed save image
+- abort its outgoing migration. Other libvirt jobs, such as backups, continue.
 
-libvirt forgets a transient domain when it ends. So before fenced-change kills such a domain for a reboot, it takes the
-definition from libvirt and keeps it in _/run/fence-virt-change_ for up to ten minutes. It starts the domain from this
-definition, and accepts a definition from nobody else.
+libvirt discards a transient domain when it stops. Before destroying one for a reboot, fenced-change saves its definition
+from libvirt in _/run/fence-virt-change_, for up to ten minutes, and restarts it from there. Definitions from other sources
+are never accepted.
 
-You need not enable anything: fence-virt-exec.service starts the socket _/run/fence-virt/change.sock_, and starts it
-again if somebody stops it. Only the user fence-virt and root may connect. Each worker that changes something has its
-own fenced-change process, which ends with the worker. If you mask the socket, status and list work, but every order
-fails with "Nothing was done".
+fence-virt-exec.service starts the socket _/run/fence-virt/change.sock_ automatically, and restarts it if stopped. Only the
+user fence-virt and root may connect. Each worker that makes a change gets its own fenced-change process, which exits with
+the worker. If the socket is masked, status and list work, but all power actions fail.
 
-# WHICH HYPERVISORS
+# SUPPORTED HYPERVISORS
 
-fenced-change works for daemons of this host that run as root, such as _qemu:///system_. If _URI=_ in
-*fence-virt.conf*(5) names a socket (_?socket=_), the socket must lie in _/run/libvirt_. Workers change all other
-domains themselves, with the rights that the URI gives them (on this host, those of the user fence-virt).
+fenced-change handles local daemons that run as root, such as _qemu:///system_. A socket given in _URI=_ (_?socket=_, see
+*fence-virt.conf*(5)) must be in _/run/libvirt_. For all other URIs, workers make changes themselves, with the privileges
+that the URI provides (locally, those of the user fence-virt).
 
-# WHEN LIBVIRT TAKES NO CONNECTIONS
+# CONNECTION SLOTS
 
-Every user of the host may connect to libvirt's sockets. libvirt takes no new connection, not even from root, while 20
-connections have not said who they are, or while there are 5000. So a single user can lock everybody out, and a restart
-of libvirtd does not help.
+Any local user may connect to libvirt's sockets. libvirt accepts no new connection, even from root, while it has 20
+unauthenticated connections or 5000 in total. A single user can thus lock out all others, and restarting libvirtd does not
+help.
 
-If a job of the executor hangs for half of _ConnectTimeoutSec=_, fenced-change checks by libvirt's administration socket
-(only for root) whether libvirt is full. If so:
+If an executor job blocks for half of _ConnectTimeoutSec=_, fenced-change checks through libvirt's root-only admin socket
+whether a limit has been reached. If so:
 
-. It lets more connections in until the job is done.
-. Then it ends the connections that never said a word. libvirtd logs "No identity information available for client" for
-  each of them.
-. If that is not enough, it ends the connections of the user who has most, but never those of root.
+. It raises the limits until the job is done.
+. It then closes connections that never sent anything. libvirtd logs "No identity information available for client" for each.
+. If that is not enough, it closes the connections of the non-root user who has the most.
 
-The journal has a warning with the number.
+A warning with the number of connections is logged.
 
-# WHEN LIBVIRT WANTS A PASSWORD
+# LIBVIRT AUTHENTICATION
 
-Where an oVirt engine manages the host, its agent vdsm locks libvirt (_auth_unix_rw="sasl"_ in libvirtd.conf). Everybody may still look
-at domains, but even root needs a password to change them. Leave it so, and let the engine carry out the requests, see
-*fenced-manager*(8): it would start highly available guests again that others stop.
+On hosts managed by an oVirt engine, vdsm locks libvirt (_auth_unix_rw="sasl"_ in libvirtd.conf): read-only access remains
+open, but even root needs a password for changes. Keep this, and fence through the engine (*fenced-manager*(8)), which would
+restart highly available guests stopped by other means.
 
-If you want _Backend=libvirt_ there all the same, write the password to _/etc/libvirt/auth.conf_, which only root may read:
+To use _Backend=libvirt_ regardless, put the password in _/etc/libvirt/auth.conf_, readable only by root:
 
 ```
 [credentials-vdsm]
@@ -68,13 +66,12 @@ password=...
 credentials=vdsm
 ```
 
-vdsm keeps the password in _/etc/pki/vdsm/keys/libvirt_password_.
+vdsm stores the password in _/etc/pki/vdsm/keys/libvirt_password_.
 
 # POLKIT
 
-If libvirt's own access control is on (_access_drivers = [ "polkit" ]_ in libvirtd.conf), the workers need permission to
-look at domains. The installed file _/usr/share/polkit-1/rules.d/50-fence-virt.rules_ gives it to them. You need not do
-anything.
+If libvirt's access control is enabled (_access_drivers = [ "polkit" ]_ in libvirtd.conf), workers need permission to read
+domains. The installed _/usr/share/polkit-1/rules.d/50-fence-virt.rules_ grants it.
 
 # SEE ALSO
 

@@ -11,22 +11,22 @@ _/usr/lib/fence-virt/fenced-delegate_
 
 # DESCRIPTION
 
-Fence agents are programs that switch machines off and on: _fence_pve_ for Proxmox VE, _fence_openstack_, _fence_vmware_rest_ and
-many others. On Debian, they are in the package fence-agents. With fenced-delegate, a guest on such a platform can fence other guests. The
-guest asks this host, as always. The host decides, and lets the agent do the work.
+fenced-delegate lets guests fence each other on any platform that has a fence agent, such as _fence_pve_ (Proxmox VE),
+_fence_openstack_ or _fence_vmware_rest_, from Debian's package fence-agents. Guests send requests to this host as usual; the
+host authorizes them and runs the agent.
 
-systemd starts one fenced-delegate for each connection of the executor, see *fenced-exec*(8). Only fenced-delegate has the passwords, and
-only fenced-delegate runs agents. Guests never get either.
+systemd starts one instance per connection from *fenced-exec*(8). Only fenced-delegate has the passwords and runs agents;
+guests have access to neither.
 
-# SETTING IT UP
+# SETUP
 
-Make a file that nobody else can read:
+Create a file readable only by root:
 
 ```
 install -m 0600 /dev/null /etc/fence-virt/delegate.conf
 ```
 
-Write into the file which agent to use, its options, and the domains:
+Configure the agent, its options and the domains in it:
 
 ```
 [Delegate]
@@ -39,67 +39,66 @@ Domain=web1=101
 Domain=web2=102
 ```
 
-Then let the executor take it:
+Then reload the executor:
 
 ```
 systemctl reload fence-virt-exec
 ```
 
-fenced-delegate reads the file whenever the executor connects. If something is missing or wrong, each request fails, and the
-journal says what to write.
+The file is read whenever the executor connects. If it is incomplete or invalid, every request fails, and the journal says
+what to correct.
 
 # SETTINGS
 
 _Agent=_
-	The name of a fence agent in /usr/sbin. The lines that follow are about this agent. For a second platform, or a second account, write
-	_Agent=_ again below them.
+	The name of a fence agent in /usr/sbin. Subsequent lines apply to this agent. Repeat _Agent=_ for another platform or
+	account.
 
-	Some agents are refused: those that ask fence-virt again (_fence_virt_, _fence_xvm_), that only cut the way to disks (_fence_scsi_,
-	_fence_mpath_), or that switch nothing off (_fence_dummy_, _fence_kdump_). For oVirt, use *fenced-manager*(8).
+	Agents are rejected if they call back into fence-virt (_fence_virt_, _fence_xvm_), only block storage access
+	(_fence_scsi_, _fence_mpath_), or power nothing off (_fence_dummy_, _fence_kdump_). For oVirt, use
+	*fenced-manager*(8).
 
 _Option=NAME=VALUE_
-	An option of the agent, one on each line. The agent's man page lists the names under "STDIN PARAMETERS". If the value has a
-	quotation mark at both ends, the agent drops them. A backslash must not be the last character. The action and the
-	machine are no options: fenced-delegate tells them to the agent.
+	One agent option per line, as listed under "STDIN PARAMETERS" in the agent's man page. The agent strips enclosing
+	quotes from the value, which must not end in a backslash. Do not set the action or the machine; fenced-delegate
+	supplies them.
 
-	If the agent needs a file, such as the key for ssh, make the file readable for the user _fence-virt-delegate_, outside of /home and
-	/root.
+	Files that the agent needs, such as an SSH key, must be readable by the user _fence-virt-delegate_, and outside /home
+	and /root.
 
 _Domain=NAME=PLUG_
-	A domain that guests may name, and what the agent calls that machine. A domain that is not in this file does not exist. A plug cannot
-	contain a comma, because agents take what follows for another machine.
+	Maps a domain name to the agent's identifier for the machine. Unlisted domains are treated as nonexistent. PLUG must
+	not contain a comma, which agents treat as a separator.
 
-	If the domain has a UUID that guests or libvirt know, write it behind the name: _Domain=web1 6f0d1c9e-...=101_. If PLUG is a UUID, it
-	is also the UUID of the domain. Otherwise the platform tells none. Then fence-virt makes one from the name, so that records of one
-	domain can be found. It is the same as *uuidgen --sha1 --namespace @dns --name web1* prints.
+	If guests or libvirt know the domain by a UUID, add it after the name: _Domain=web1 6f0d1c9e-...=101_. A PLUG that is
+	a UUID also serves as the domain's UUID. Otherwise one is derived from the name, as by *uuidgen --sha1 --namespace
+	@dns --name web1*, so that the domain's records can be found.
 
-	When two guests fence each other, only one shall die. For guests that ask over a channel, over vsock, or from a port of a bridge,
-	this works if their UUIDs here are those of libvirt.
+	When two guests fence each other, one survives only if both are identified (by channel, vsock or bridge port) and
+	their UUIDs here match libvirt's.
 
 _OnlyHost=_
-	_yes_: no other host can run the domains of this agent. _fence_virsh_ and _fence_vbox_ ask one host, and call a machine "off" that
-	has left for another. So they are refused without this line.
+	_yes_ declares that no other host can run this agent's domains. Required for _fence_virsh_ and _fence_vbox_, which
+	query a single host and report a migrated machine as off.
 
-# WHEN A MACHINE COUNTS AS OFF
+# CONFIRMING POWER-OFF
 
-"The agent reports success" is no proof. After each order to switch a machine off, fenced-delegate asks the agent for the status of the
-machine. The request succeeds only if this status is off. A reboot consists of "off", this proof, and "on".
+The agent's success is not taken as proof. After each power-off, fenced-delegate queries the machine's status, and the
+request succeeds only if it is off. A reboot consists of "off", this check, and "on".
 
-If a machine was off from the beginning, fenced-delegate also asks for the status of a machine that does not exist. The agent must fail
-then. Some agents say "off" instead, and would say that about any machine that they cannot find. This also happens when _fence_virsh_ finds
-no virsh on the other host.
+If the machine was already off, fenced-delegate also queries a nonexistent machine, for which the agent must fail. Some
+agents report every machine that they cannot find as off, as _fence_virsh_ does when virsh is missing on the remote host.
 
-So the proof is the word of the platform. If the platform calls a machine "off" because it has lost the host, that is wrong, and fence-virt
-cannot know better. Ask the maker of the platform before you rely on it.
+The proof therefore rests on the platform's report. If the platform reports a machine as off merely because its host is
+unreachable, fence-virt cannot detect this. Check with the vendor before relying on it.
 
-An agent that does not end in time is killed with everything that it has started, and the request fails. The platform may still carry out
-what it was told before.
+An agent that times out is killed with all its child processes, and the request fails. The platform may still execute what
+was already submitted.
 
-# WHICH RUN IS FENCED
+# RESTARTED MACHINES
 
-Agents do not tell when a machine was started. So if somebody else starts a machine after a guest asked to fence it, the new run may be fenced.
-What fence-virt itself has killed and started again is spared: a request from before that, or a repeated one, hears that the machine was
-fenced.
+Agents do not report start times, so a machine that is started by other means after the request was made may be fenced. A
+machine that fence-virt itself has rebooted is spared: earlier and repeated requests are told that it was fenced.
 
 # SEE ALSO
 

@@ -2,7 +2,7 @@ fenced-exec(8)
 
 # NAME
 
-fenced-exec, fenced-worker - authenticate, authorise and carry out fence requests
+fenced-exec, fenced-worker - authenticate, authorize and execute fence requests
 
 # SYNOPSIS
 
@@ -13,116 +13,111 @@ _/usr/lib/fence-virt/fenced-worker_ --backend=libvirt --uri=_URI_
 
 # DESCRIPTION
 
-*fenced-exec*, the executor, holds the keys, the policy and the operations. Listeners, see *fenced-listen*(8), bring it
-requests over the private socket _/run/fence-virt/exec.sock_. The executor starts at boot, or with the first request. It
-runs as the user fence-virt without any capability. Its settings are in *fence-virt.conf*(5), *fence-virt-groups*(5) and
+*fenced-exec*, the executor, holds the keys and the policy, and manages operations. It receives requests from
+*fenced-listen*(8) on the private socket _/run/fence-virt/exec.sock_. It starts at boot or on the first request, and runs as
+the user fence-virt without capabilities. For its configuration, see *fence-virt.conf*(5), *fence-virt-groups*(5) and
 *fence-virt-keys*(5).
 
-*fenced-worker* makes the calls to libvirt, because these can block. The executor starts workers on demand; do not start
-them yourself. Each worker has one connection to one hypervisor and does one job at a time. An idle worker ends after a
-minute. A worker that passes its deadline or is stopped is killed and replaced. Workers only look at the domains of this
-host; *fenced-change*(8) kills and starts them.
+*fenced-worker* makes the libvirt calls, which can block. The executor spawns workers on demand; do not start them manually.
+Each worker has one hypervisor connection, runs one job at a time, and exits after an idle minute. A worker that misses its
+deadline or is stopped is killed and replaced. Workers have read-only access to local domains; *fenced-change*(8) destroys
+and starts them.
 
-The executor handles a request in this order:
+A request is processed in this order:
 
-. Check its form, its key, that it is new, and the limits (see [Limits] in *fence-virt.conf*(5)).
-. On channels, and with _LocalGuestsOnly=_, find the domain that asks.
-. Ask the policy about the requester. Then do the challenge and response.
-. Look up the UUID of the target. Ask the policy about the target, and the brake on a fence storm.
-. Carry out the operation, one per domain at a time, and prove its result.
-. Write the audit record, then answer.
+. Check its syntax, key and freshness, and the request limits (see [Limits] in *fence-virt.conf*(5)).
+. On channels and with _LocalGuestsOnly=_, identify the requesting domain.
+. Check the policy for the requester, then perform the challenge-response.
+. Resolve the target's UUID. Check the policy for the target, and the fence rate limits.
+. Execute the operation, one per domain at a time, and verify its result.
+. Write the audit record, then reply.
 
-A repeated request joins the first one and gets the same answer. If the guest hangs up before the work starts, the
+A repeated request joins the original and gets the same reply. If the guest disconnects before the operation starts, the
 request is cancelled.
 
-# SEVERAL REQUESTS AT ONCE
+# CONCURRENT REQUESTS
 
-A request is about the domain as it ran when the guest asked, never about a later run. So two requests to reboot a
-domain reboot it once. If one guest wants a domain rebooted and another wants it off, it stays off.
+A request applies to the instance of the domain that was running when it was made, never to a later one. Two concurrent
+reboot requests thus cause one reboot. If _reboot_ and _off_ coincide, the domain stays off.
 
-If two domains fence each other at the same moment, one of them lives. While a domain is being killed, its own requests
-wait. They are dropped when the domain has died. (By tcp with a shared key, nobody knows which domain asks.)
+If two domains fence each other simultaneously, one survives: a domain's own requests are held while it is being destroyed,
+and dropped afterwards. This requires that the requesting domain is known, which it is not over TCP with only a shared key.
 
 # RESTARTS
 
-A worker asks the executor before it changes a domain. From then on it finishes its work and writes the record, even if
-the executor is stopped, restarted or killed. systemd then logs a "left-over process": that is the worker. If the worker
-dies as well, the next worker finishes the work, with the help of _/run/fence-virt-exec/orders_. The guest hears a
-failure, and may ask again.
+A worker obtains a grant from the executor before changing a domain. It then completes the operation and writes the record,
+even if the executor is stopped, restarted or killed; systemd logs it as a "left-over process". If the worker dies too, its
+successor completes the operation from the intent log in _/run/fence-virt-exec/orders_. The guest sees a failure and may
+retry.
 
 # UPGRADES
 
-_/usr/lib/fence-virt/restart-units_ completes an upgrade. The package runs it; after an installation from source, run it as root.
-It reloads systemd, and restarts the running services and those sockets whose [Socket] section has changed since its last run,
-as recorded in _/var/lib/fence-virt-sockets_. It does not compare drop-ins. The other sockets stay open, so their requests wait.
+_/usr/lib/fence-virt/restart-units_ completes an upgrade. The package runs it; after installing from source, run it as root.
+It reloads systemd, and restarts the running services and those sockets whose [Socket] section has changed since its last
+run, as recorded in _/var/lib/fence-virt-sockets_. Drop-ins are not compared. The other sockets stay open, so their requests
+are queued.
 
-A log message about a _local protocol version_ means that programs of two releases are running on this host: run _restart-units_.
-One about an _incompatible peer protocol version_ means that the releases of two hosts are too far apart: upgrade the older one.
+A log message about a _local protocol version_ means that programs from two releases are running on this host: run
+_restart-units_. One about an _incompatible peer protocol version_ means that the releases of two hosts are too far apart:
+upgrade the older one.
 
-# REPLAYS
+# REPLAY PROTECTION
 
-The executor remembers the last 65536 packets with a valid key (by their SHA-256), and accepts none of them twice. The
-list is in _/run/fence-virt-exec/replay_, that is, in memory. So no request waits for a disk, and the list survives a
-restart or a crash of the executor.
+The executor stores the SHA-256 hashes of the last 65536 authenticated packets, and rejects duplicates. The list is kept in
+memory, in _/run/fence-virt-exec/replay_, so it causes no disk I/O and survives executor restarts and crashes.
 
-When the executor stops in an orderly way, also at a shutdown of the host, it writes a copy to
-_/var/lib/fence-virt/replay_. It waits up to ten seconds for the disk, and reads the copy at its first start after a
-boot. After a power cut, packets since the last orderly stop are unknown and could be used once more. In FX2 that has no
-effect, see *fence-virt-keys*(5).
+On a clean stop, including host shutdown, the executor copies the list to _/var/lib/fence-virt/replay_, waiting up to ten
+seconds for the disk. It reads the copy on its first start after boot. After a power failure, packets received since the last
+clean stop can be replayed once. This has no effect with FX2, see *fence-virt-keys*(5).
 
-If a file is damaged or foreign, the executor logs that, renames it to _NAME.bad_, and reads the other file, or begins
-with an empty list. You may delete both files; then the list is lost.
+A corrupt or foreign file is logged and renamed to _NAME.bad_; the executor then uses the other file or an empty list.
+Deleting both files discards the list.
 
 # LISTENERS
 
-Listeners parse what strangers send, so one may be taken over. To protect the others, each transport has its own user,
-in the group fence-virt-listen. Only this group and root may connect to the executor.
+Listeners parse untrusted input and may be compromised. To isolate them, each transport has its own user, in the group
+fence-virt-listen. Only this group and root may connect to the executor.
 
-A listener process may have 2 connections and 512 requests under way; all together may have 4096. The executor drops a
-listener that sends anything but calls of at most 4 KiB with at most one descriptor, or that leaves 2048 answers or 64
-MiB unread. The journal of the service then has a warning ("Dropping the listener with pid ..."). systemd starts the
-listener again if it ends.
+Each listener process is limited to 2 connections and 512 pending requests, and all together to 4096 requests. The executor
+disconnects a listener, with a warning, if it sends anything but method calls of at most 4 KiB with at most one file
+descriptor, or leaves 2048 replies or 64 MiB unread. systemd restarts the listener if it exits.
 
-# PROOF OF DEATH
+# CONFIRMING TERMINATION
 
-libvirt 9.0 can report success for a process that lives. So for QEMU on this host, the worker opens a pidfd on the QEMU
-process *before* it has the domain killed, and answers only when the kernel reports the exit. libvirt's pid file names
-the process. If the process cannot be found, _off_ fails and nothing is killed. For other drivers, the proof is the
-domain's state, asked again from a hypervisor that answers.
+libvirt 9.0 can report success while the process is still running. For local QEMU domains, the worker therefore opens a pidfd
+on the process in libvirt's PID file *before* having the domain destroyed, and replies only after the kernel reports its
+exit. If the process cannot be found, _off_ fails and nothing is destroyed. For other drivers, the proof is the domain state,
+queried again from a responsive hypervisor.
 
-If libvirt says that a domain is off already, the worker checks that no process of this host has the domain's UUID
-(_-uuid_ among its arguments). If there is one, the status is "on", _on_ does not start a second one, and _off_ waits
-for the end of the first.
+If libvirt reports a domain as already off, the worker checks that no local process has its UUID as _-uuid_ argument. If one
+does, the status is "on", _on_ does not start a second instance, and _off_ waits for the process to exit.
 
-Before a worker has a domain killed, it has the domain's migration stopped, and it watches libvirt's events until the
-domain is dead. So a guest that leaves for another host at that moment is not reported as off. WHAT FENCED MEANS in
-*fence-virt*(7) lists all cases.
+Before destroying a domain, the worker has its migration aborted, and monitors libvirt events until it has terminated. A
+guest that migrates away at that moment is thus not reported as off. WHAT FENCED MEANS in *fence-virt*(7) lists all cases.
 
-_reboot_ is _off_ with proof, then a start. If the start fails, the request still succeeds, because the node is fenced.
-The record then says _off-start-failed_. A domain that was off stays off.
+_reboot_ is a confirmed _off_ followed by a start. If the start fails, the request still succeeds, since the node is fenced,
+and the result is _off-start-failed_. A domain that was off stays off.
 
 # STATUS
 
-*systemctl status fence-virt-exec.service* says what is wrong, if anything: no key, a hypervisor that does not answer, a
-bad file at the last reload, or files that have changed since they were loaded. A refusal says that, too.
+*systemctl status fence-virt-exec.service* reports problems: a missing key, an unresponsive hypervisor, an invalid file at
+the last reload, or files changed since they were loaded. Denial records also mention changed files.
 
-*systemctl reload fence-virt-exec.service* reads settings, policy and keys again. If anything is bad, the reload fails,
-and all old settings, policy and keys stay in force, also after a restart: _/var/lib/fence-virt/accepted_ has a copy of
-the last valid files. (Credentials are not copied. A key that you remove does not come back.) *fenced-exec --check* only
-says what is wrong. If your keys are credentials of the service, restart it instead, see
-*fence-virt-keys*(5).
+*systemctl reload fence-virt-exec.service* rereads settings, policy and keys. On any error, the reload fails and the last
+valid configuration stays in effect, even after a restart, from its copy in _/var/lib/fence-virt/accepted_. Credentials are
+not copied, and removed keys are not restored. *fenced-exec --check* only reports errors. Keys passed as credentials require
+a restart, see *fence-virt-keys*(5).
 
-To ask why a request is allowed or denied, use the system bus, see *org.fencevirt1*(5).
+To find out why a request is allowed or denied, see *org.fencevirt1*(5).
 
 # SIGNALS
 
 *SIGHUP*
-	Reload.
+	Reload the configuration.
 
 *SIGTERM*
-	End. Workers finish what they have begun, but the guests that asked for it hear no answer.
+	Exit. Workers complete operations in progress, but the requesters receive no reply.
 
 # SEE ALSO
 
-*fence-virt*(7), *fence-virt.conf*(5), *fenced-change*(8), *fenced-listen*(8), *fence-virt-journal*(7),
-*org.fencevirt1*(5)
+*fence-virt*(7), *fence-virt.conf*(5), *fenced-change*(8), *fenced-listen*(8), *fence-virt-journal*(7), *org.fencevirt1*(5)

@@ -2,7 +2,7 @@ fenced-gate(8)
 
 # NAME
 
-fenced-gate - hold back fenceable guests while other hosts may treat this host as down
+fenced-gate - block fenceable guests from starting while other hosts may treat this host as down
 
 # SYNOPSIS
 
@@ -13,55 +13,64 @@ _/usr/lib/fence-virt/fenced-gate_
 
 # DESCRIPTION
 
-While a host is down, the other hosts report its guests as off. So after a boot or maintenance, it must not start them before the others have
-noticed that it is back. Until then its _start gate_ is closed: libvirt's hook refuses to start, restore or receive a fenceable domain, within
-three seconds, and names the missing host and the way out. A domain is fenceable if a group or _Default=allow_ permits off or reboot, and
-_Never=_ does not protect it. libvirt itself, running domains and all other domains are not affected.
+While a host is down, the other hosts report its guests as off. After a boot or maintenance, it must therefore not start them
+until the others know that it is back. Until then its _start gate_ is closed: within three seconds, the libvirt hook refuses
+to start, restore or receive a fenceable domain, naming the missing host and the remedy. A domain is fenceable if a group or
+_Default=allow_ permits off or reboot, and _Never=_ does not protect it. libvirt itself, running domains and all other
+domains are unaffected.
 
-The gate opens when every other host has acknowledged this one or is down, or when more than half of the hosts, this one included, have
-acknowledged it. corosync's quorum is not used. If a missing host is powered off, confirm that with *fence-virtctl host* _NAME_ *off*.
+The gate opens when every other host has acknowledged this one or is down, or when more than half of the hosts, including
+this one, have acknowledged it. corosync's quorum is not used. If a missing host is powered off, confirm that with
+*fence-virtctl host* _NAME_ *off*.
 
-A host has a gate while fence-virt-cluster.socket or fence-virt-amqp.socket is _enabled_. The other hosts rely on it if, in addition, the hook
-is installed and every _URI=_ is the local QEMU driver. If they cannot, their status warns, a fence by Pacemaker does not count, and a
-confirmation expires after ten minutes.
+A host has a gate while fence-virt-cluster.socket or fence-virt-amqp.socket is _enabled_. The other hosts rely on it if, in
+addition, the hook is installed and every _URI=_ is the local QEMU driver. Otherwise their status shows a warning, fencing by
+Pacemaker does not count, and manual confirmations expire after ten minutes.
 
 # WHEN THE GATE OPENS
 
-A guest that was reported off meanwhile must not resume. Its managed save image is renamed to _/var/lib/libvirt/qemu/save/NAME.fenced_,
-replacing an earlier one; delete it when you no longer need it. This applies to the images of all fenceable domains if the gate opens
-without an acknowledgement from every host, if this host is new to one of them, or if more than 64 domains were reported off.
+A guest that was reported off in the meantime must not resume. Its managed save image is renamed to
+_/var/lib/libvirt/qemu/save/NAME.fenced_, replacing any earlier one; delete it when no longer needed. This applies to the
+images of all fenceable domains if the gate opens without an acknowledgement from every host, if this host is new to one of
+them, or if more than 64 domains were reported off.
 
-Then the autostart domains that were refused are started, unless they were last seen running on another host. Starts that libvirt-guests or
-Pacemaker attempted are not repeated.
+Autostart domains that were refused are then started, unless they were last seen running on another host. Starts attempted by
+libvirt-guests or Pacemaker are not repeated.
 
 # MAINTENANCE
 
-When corosync is stopped or the host shuts down, fence-virt-leave.service waits for Pacemaker and libvirt-guests to stop. If no fenceable domain
-is running then, it closes the gate and tells the connected hosts, which treat this one as down once it has left. Otherwise its journal
-says why not.
+When corosync is stopped or the host shuts down, fence-virt-leave.service waits for Pacemaker and libvirt-guests to stop. If
+no fenceable domain is then running, it closes the gate and notifies the connected hosts, which treat this one as down once
+it has left. Otherwise it logs the reason.
 
 # OVERRIDE
 
-To open the gate of kvm2 without the other hosts, first run *fence-virtctl host kvm2 unknown* on each of them that is running. Then, on kvm2:
+To open the gate of kvm2 without the other hosts, first run *fence-virtctl host kvm2 unknown* on those that are running.
+Then run
+on kvm2:
 
 ```
 systemctl stop fence-virt-seen
 ```
 
-This needs no other service of fence-virt. If that unit is not active, start it first. *touch /run/fence-virt-gate/open* works without any of our
-programs, but neither sets images aside nor starts held domains.
+This needs no other fence-virt service. If the unit is inactive, start it first. *touch /run/fence-virt-gate/open* works
+without any fence-virt program, but neither renames managed save images nor starts refused domains.
 
-# WHAT IS ASSUMED
+# ASSUMPTIONS
 
 If one of these does not hold, a running guest can be reported off, or started twice:
 
-- A manual confirmation is true, and a power agent does what it reports.
-- Nobody overrides, disables or breaks a gate while another host treats that host as down. A hook that crashes lets domains start.
+- Manual confirmations are true, and power agents do what they report.
+- A gate is not overridden, disabled or broken while another host treats its host as down. A crashing hook lets domains
+  start.
 - While a host is unreachable, no guest is copied to it, and no second instance of a running guest is started on it.
-- A host that was removed, forgotten or declared voting-only runs no fenceable guest. Hosts are added and removed one at a time.
-- A guest is not started on a returning host just while a request starts it on another: the start lock binds only hosts that are up.
-- libvirt begins a start within the ten seconds of its start lock, and no other host defines the name with a new UUID meanwhile.
-- _/var/lib/fence-virt_ keeps what is written to it. The status warns if the host states cannot be written.
+- A host that was removed, forgotten or declared voting-only runs no fenceable guest. Hosts are added and removed one at a
+  time.
+- A guest is not started on a returning host while a request starts it on another: the start lock binds only hosts that are
+  up.
+- libvirt begins a start within the ten seconds of its start lock, and no other host defines the name with a new UUID
+  meanwhile.
+- _/var/lib/fence-virt_ is persistent. The status shows a warning if the host states cannot be written.
 
 # SEE ALSO
 

@@ -14,14 +14,15 @@ _/usr/lib/fence-virt/fenced-listen_ --transport=_NAME_ [OPTIONS...]
 
 # DESCRIPTION
 
-A listener takes requests from guests and hands them to the executor, *fenced-exec*(8). To let guests ask, enable a
-socket:
+A listener receives requests from guests and passes them to the executor, *fenced-exec*(8). Enable one socket unit per
+transport:
 
 ```
 systemctl enable --now fence-virt-listen@tcp.socket
 ```
 
-Listeners read no configuration. Their addresses are in the socket units. For example, to listen on one address only:
+Listeners have no configuration file; their addresses are set in the socket units. For example, to listen on a single
+address:
 
 ```
 systemctl edit fence-virt-listen@tcp.socket
@@ -30,34 +31,33 @@ systemctl edit fence-virt-listen@tcp.socket
     ListenStream=192.168.122.1:1229
 ```
 
-An empty _ListenDatagram=_ in fence-virt-listen@multicast.socket also removes its two _ListenNetlink=_ lines. Write them
-again.
+An empty _ListenDatagram=_ in fence-virt-listen@multicast.socket also resets its two _ListenNetlink=_ lines, which must then
+be repeated.
 
 # TRANSPORTS
 
 *tcp*
-	Port 1229, all addresses, IPv4 and IPv6. The service ends when it is idle. The next connection starts it again.
+	Port 1229 on all IPv4 and IPv6 addresses. The service exits when idle, and is started again by the next connection.
 
 *multicast*
-	Groups 225.0.0.12 and ff05::3:1, port 1229. The guest's datagram names the TCP port for the call back. The host
-	calls only the address that the datagram came from, and never itself. Guests need port 1229/tcp open.
+	Groups 225.0.0.12 and ff05::3:1, port 1229. The datagram specifies the TCP port for the callback. The host connects
+	only to the datagram's source address, and never to itself. Guests must have port 1229/tcp open.
 
-	The service keeps running, to join the groups on interfaces that appear later, for example a bridge that libvirt
-	starts. It follows interfaces by two rtnetlink sockets from systemd. When the executor has verified a request,
+	The service keeps running in order to join the groups on new interfaces, such as bridges started by libvirt. It
+	monitors interfaces through two rtnetlink sockets passed by systemd. Once the executor has verified a request,
 	*fenced-callback*(8) connects to the guest.
 
 *serial*
-	Channels, see *fence-virt-channels*(5): serial ports and virtio channels. QEMU connects to
-	_/run/fence-virt/serial.sock_ or to a socket for one domain, or it listens itself (*--connect*=). There is no
-	key: the process at the other end shows who asks. The service ends when no channel has been connected for a
-	while. QEMU stays connected as long as it runs.
+	Serial ports and virtio channels, see *fence-virt-channels*(5). QEMU connects to _/run/fence-virt/serial.sock_ or a
+	per-domain socket, or listens itself (*--connect*=). No key is used: the peer process identifies the requester. The
+	service exits once no channel has been connected for the idle timeout. QEMU stays connected while it is running.
 
 *vsock*
-	Ports 1229 and 929, otherwise as tcp. A packet without hash is accepted as well: then only the CID says who
-	asks, and the policy decides whether that is enough. Only guests, with CID 3 and above, may connect.
+	Ports 1229 and 929, otherwise like tcp. Unsigned packets are accepted too; the CID alone then identifies the
+	requester, subject to the policy. Only guests (CID 3 and above) may connect.
 
-	Guests without a key use port 929, see *fence-virt-channels*(5). Keep that port if you change the unit. Both
-	ports take the same requests.
+	Guests without a key use port 929, see *fence-virt-channels*(5), so keep it when changing the unit. Both ports accept
+	the same requests.
 
 # OPTIONS
 
@@ -65,29 +65,28 @@ again.
 	_tcp_, _multicast_, _serial_ or _vsock_.
 
 *--connect*=_PATH_
-	serial: connect to the socket that QEMU listens on (_mode='bind'_), instead of listening. Needs no socket unit.
+	serial: instead of listening, connect to a socket that QEMU listens on (_mode='bind'_). Needs no socket unit.
 
-	If QEMU does not answer, or the connection ends, the listener tries again, first after 0.1 seconds, later every
-	2 seconds. It ends when the socket is removed. If the executor refuses a request, the listener closes the
-	connection, because another process may have the socket by now.
+	If the connection fails or is closed, the listener retries, backing off from 0.1 to 2 seconds. It exits when the
+	socket is removed. If the executor refuses a request, the listener closes the connection, since another process may
+	now own the socket.
 
 *--interface*=_PATTERN_
-	multicast: join only on interfaces with this name. Shell patterns work; repeatable. Default: every interface
-	that is up and can do multicast, except the loopback one. The listener never joins on ports of a bridge or bond,
-	because what they receive arrives on the bridge. _BindToDevice=_ in the socket unit works as well, and the
-	kernel enforces it.
+	multicast: join only on interfaces matching this shell pattern. May be repeated. Default: every multicast-capable
+	interface that is up, except loopback. Bridge and bond ports are never joined, since their traffic arrives on the
+	master interface. _BindToDevice=_ in the socket unit also works, and is enforced by the kernel.
 
 *--allow-local*
-	For tests, and for hosts that are clients as well.
+	For tests, and for hosts that are also clients.
 
-	multicast: accept requests from this host's own addresses, and join on the loopback interface.
-	fence-virt-callback.service needs the option as well, see *fenced-callback*(8).
+	multicast: accept requests from this host's own addresses, and join on the loopback interface. *fenced-callback*(8)
+	needs the same option.
 
-	vsock: accept requests from CIDs 0 to 2, for tests by _vsock\_loopback_. The executor still has to find a
-	running domain that has this CID.
+	vsock: accept requests from CIDs 0 to 2, for tests with _vsock\_loopback_. The executor still requires a running
+	domain with that CID.
 
 *--idle*=_SECONDS_
-	tcp, serial, vsock: end after so long without a peer. Default: 30. 0: never.
+	tcp, serial, vsock: exit after this long without a connection. 0 disables the timeout. Default: 30.
 
 Set options with *systemctl edit fence-virt-listen@multicast.service*:
 
@@ -99,49 +98,44 @@ ExecStart=/usr/lib/fence-virt/fenced-listen --transport=multicast --interface=vi
 
 # CHANNELS
 
-A channel is a stream of bytes without an end, and bytes may be read long after they were written. So these rules hold:
+A channel is an unframed byte stream, and data may be read long after it was written. These rules therefore apply:
 
-- The listener finds a request by its first four bytes, whatever comes before. The request must be complete within 1
-  second.
-- It serves one request at a time. The same request again (action, target and sequence number) is a repetition. The
-  listener ignores it while it serves the first, and until 1 second after its answer was read.
-- Any other request replaces the one before, which is cancelled unless its work has begun. Only the last request gets an
-  answer, because an answer does not say which request it belongs to. _null_ requests all get an answer, because these
-  are alike.
-- An agent that gives up sends a _null_ request, which only replaces its request.
-- After a request without an answer, the next one is served 0.1 seconds later at the earliest.
-- While an answer has not been read, the listener reads nothing. After 10 seconds it closes the channel, and QEMU
-  connects it again.
-- A refused request gets no answer, and the channel stays open.
+- A request is recognized by its first four bytes, regardless of preceding data, and must be complete within 1 second.
+- One request is served at a time. A retransmission (same action, target and sequence number) is ignored while the original
+  is being served, and until 1 second after its reply was read.
+- Any other request supersedes the previous one, which is cancelled unless its operation has started. Only the last request
+  gets a reply, since replies do not identify their request. All _null_ requests get one, since these replies are identical.
+- An agent that gives up sends a _null_ request, which only supersedes its pending request.
+- After an unanswered request, the next is served no sooner than 0.1 seconds later.
+- No input is read while a reply is unread. After 10 seconds, the listener closes the channel, and QEMU reconnects.
+- A refused request gets no reply, and the channel stays open.
 
 # LIMITS
 
-A listener has 512 conversations at once, 128 of them per address without a complete packet. Over a limit, it closes the
-oldest silent conversation, then the oldest that does not go on talking, then the oldest that does not read its list. So
-silent peers keep nobody out.
+A listener handles 512 concurrent sessions, and 128 per address without a complete packet. At a limit, it evicts the oldest
+session that has sent nothing, then the oldest that has stalled, then the oldest that is not reading its list. Idle
+connections thus cannot lock out other clients.
 
-A packet must arrive within 3 seconds, and the guest's last word within 10. Nothing that a peer sends extends that. An
-answer must be read within 10 seconds.
+The packet must arrive within 3 seconds, and the guest's final message within 10; partial input does not extend these
+timeouts. A reply must be read within 10 seconds.
 
-There are 512 channels at most, 8 of them per process; more are closed at once. Bytes that are not a request are thrown
-away, and reported to the audit once in 10 seconds per channel.
+At most 512 channels are served, 8 per process; further ones are closed immediately. Invalid data is discarded, and audited
+once per channel in 10 seconds.
 
-A guest must accept a call back within 3 seconds. If not, the host does not call it for 2 seconds.
+A guest must accept a callback within 3 seconds; otherwise callbacks to it are suspended for 2 seconds.
 
 # SANDBOX
 
-A listener runs in a tight sandbox. It has no key, cannot compute a MAC, and does not link libvirt. It runs as the user
-of its transport (fence-virt-tcp, for example; fence-virt-listen for the socket of one domain), in the group
-fence-virt-listen.
+A listener has no keys, cannot compute MACs, and does not link libvirt. It runs as the user of its transport (such as
+fence-virt-tcp; fence-virt-listen for per-domain sockets), in the group fence-virt-listen.
 
-The sockets that systemd passes belong to the host's network. So before it reads a guest's first byte, a listener gives
-up reaching others by them. A filter of its own (*seccomp*(2)) lets *connect*(2) use only addresses of 11 bytes. That is
-the size of the executor's address; network addresses are longer. Sockets for datagrams are shut down for sending. Two
-exceptions:
+The sockets passed by systemd belong to the host's network namespace. Before reading any guest input, the listener therefore
+installs a *seccomp*(2) filter that restricts *connect*(2) to addresses of 11 bytes, the size of the executor's address;
+network addresses are longer. Datagram sockets are shut down for sending. There are two exceptions:
 
-- The listener of one channel (*--connect*=) keeps *connect*(2), because it has no such socket.
-- On machines with *socketcall*(2) (s390x, ppc64le), a listener that was taken over can bypass this filter, and
-  _RestrictAddressFamilies=_ as well.
+- A single-channel listener (*--connect*=) keeps *connect*(2), since it has no such socket.
+- On architectures with *socketcall*(2) (s390x, ppc64le), a compromised listener can bypass both this filter and
+  _RestrictAddressFamilies=_.
 
 # SEE ALSO
 

@@ -11,25 +11,27 @@ _/usr/lib/fence-virt/fenced-manager_
 
 # DESCRIPTION
 
-On hosts of oVirt, RHEV and Red Hat Virtualization, a central manager starts and stops all virtual machines: the engine.
-fenced-manager asks the engine where a machine is, whether it runs, and to stop or start it. So a guest can be fenced on
-whatever host it runs. Engines of version 4 (oVirt, RHV) and 3 (oVirt, RHEV) will do; fenced-manager finds out which it is.
+In oVirt, RHEV and Red Hat Virtualization, a central _engine_ manages all virtual machines. fenced-manager has the engine
+look up, stop and start them, so that a guest can be fenced on any host. Engine versions 4 (oVirt, RHV) and 3 (oVirt, RHEV)
+are detected automatically.
 
-systemd starts one fenced-manager for each connection of the executor, see *fenced-exec*(8). Only fenced-manager has the
-password, and only fenced-manager talks to the engine.
+*oVirt and RHEV-M support was tested only against a simulated engine and recorded replies*, not against a live engine.
 
-# SETTING IT UP
+systemd starts one instance per connection from *fenced-exec*(8). Only fenced-manager has the password and connects to the
+engine.
 
-First, at the engine, make a user for fencing. Give the user the role _UserRole_ on each virtual machine that may be fenced, and
-on no others. Such a user may stop and start these machines.
+# SETUP
 
-Then, on the host, make a file that nobody else can read:
+In the engine, create a user for fencing. Give it the role _UserRole_, which permits stopping and starting, on exactly those
+virtual machines that may be fenced.
+
+On the host, create a file readable only by root:
 
 ```
 install -m 0600 /dev/null /etc/fence-virt/manager.conf
 ```
 
-Write this into the file:
+Add the connection settings:
 
 ```
 [Manager]
@@ -38,51 +40,49 @@ User=fence@internal
 Password=...
 ```
 
-Hosts that carry the engine as a guest ("hosted engine"), and RHEV-H, know the address of the engine. There you may leave _Url=_ out.
+_Url=_ may be omitted on hosted-engine hosts and on RHEV-H, which know the engine's address.
 
-On oVirt Node, RHVH and RHEV-H, and on other hosts that an engine manages, this is all. Elsewhere, the file also makes the executor use the
-engine. To let it see a new file, type:
+Hosts managed by an engine, including oVirt Node, RHVH and RHEV-H, need nothing more. Elsewhere, the file's presence selects
+this backend, see _Backend=_ in *fence-virt.conf*(5). To apply a new file and check that the engine responds, run:
 
 ```
 systemctl reload fence-virt-exec
 fence-virtctl
 ```
 
-The second command says whether the engine answers. See also _Backend=_ in *fence-virt.conf*(5).
-
-fenced-manager reads the file whenever the executor connects. If something is missing or wrong, each request fails, and the
-journal says what to write.
+The file is read whenever the executor connects. If it is incomplete or invalid, every request fails, and the journal says
+what to correct. For connection errors, see _journalctl -u 'fence-virt-manager@\*'_.
 
 # SETTINGS
 
 _Url=_
-	The address of the engine. Use the name that is in the engine's certificate. Only https is possible. By default, this is what
-	the host says: _fqdn=_ in _/etc/ovirt-hosted-engine/hosted-engine.conf_, or _vdc_host_name=_ and _vdc_host_port=_ in
+	The engine's HTTPS address. The name must match its certificate. Default: _fqdn=_ in
+	_/etc/ovirt-hosted-engine/hosted-engine.conf_, or _vdc_host_name=_ and _vdc_host_port=_ in
 	_/etc/vdsm-reg/vdsm-reg.conf_.
 
 _User=_
-	The name of the user with its profile, as in _fence@internal_.
+	The user name with its profile, as in _fence@internal_.
 
 _Password=_
-	Everything behind the equals sign, without blanks at both ends. A backslash must not be the last character.
+	The rest of the line, without surrounding whitespace. Must not end in a backslash.
 
 _Group=_
-	A group, a user, and the user's password, with blanks between them. What this group allows is then done as this user, see "ONE USER FOR
-	EACH GROUP". The line may be repeated.
+	A group, a user and that user's password, separated by spaces. Requests allowed by the group are executed as this
+	user, see PER-GROUP USERS. May be repeated.
 
 _CaFile=_
-	A file with the certificate authority that signed the engine's certificate. It must be readable for everybody. By default,
-	this is the first of these that exists: the credential _manager-ca.pem_, _/etc/pki/vdsm/certs/cacert.pem_ (on each host of an
-	engine), the authorities that the system trusts. If the engine's web certificate was replaced, name the new authority here.
+	A world-readable file with the CA that signed the engine's certificate. Defaults to the first that exists of: the
+	credential _manager-ca.pem_, _/etc/pki/vdsm/certs/cacert.pem_ (present on managed hosts), and the system trust store.
+	Set this if the engine's web certificate was replaced.
 
 _Filter=_
-	With _yes_, the default, the engine shows only machines for which the user has a role of the type "user". With _no_, it shows all
-	machines, but only to administrators.
+	If _yes_, the default, the engine shows only machines on which the user has a role of type "user". If _no_, it shows
+	all machines, but only to administrators.
 
-# ONE USER FOR EACH GROUP
+# PER-GROUP USERS
 
-If several clusters of guests run on your hosts, the engine can also keep them apart. Make a user for each of them, with _UserRole_ on the
-machines of that cluster only, and write a line for each:
+The engine can additionally isolate guest clusters from each other. Create one user per cluster, with _UserRole_ on only its
+machines, and add a line for each:
 
 ```
 [Manager]
@@ -93,38 +93,39 @@ Group=web fence-web@internal PASSWORD
 Group=db fence-db@internal PASSWORD
 ```
 
-What _groups.d/web.conf_ allows is then done as fence-web@internal. If a group file is wrong, the engine refuses.
+Requests allowed by _groups.d/web.conf_ are then executed as fence-web@internal, so the engine rejects what a wrong group
+file would allow.
 
-The user in _User=_ looks up and lists the machines, and so must see all of them. It acts for groups without a line. If each group has
-one, give this user a role of the type "user" that may neither stop nor start machines.
+The _User=_ account looks up and lists machines, and so must see all of them. It also acts for groups without a line. If
+every group has one, give this account a role of type "user" that can neither stop nor start machines.
 
-# WHEN NO MACHINE IS FOUND
+# ROLES
 
-"The engine shows no machine" means that the user has no role for any machine, or the wrong type of role:
+If the engine returns no machines, the user has no role on any machine, or a role of the wrong type:
 
-- _UserRole_ and _UserVmManager_ also count when you give them on a cluster or a data center.
-- Give _UserVmRunTimeManager_ and _UserInstanceManager_ on the machine itself.
-- _PowerUserRole_ may not stop machines.
-- Roles of administrators, such as _SuperUser_, count only with _Filter=no_.
+- _UserRole_ and _UserVmManager_ may also be assigned on a cluster or data center.
+- _UserVmRunTimeManager_ and _UserInstanceManager_ must be assigned on the machine itself.
+- _PowerUserRole_ cannot stop machines.
+- Administrator roles, such as _SuperUser_, apply only with _Filter=no_.
 
-# WHEN A MACHINE COUNTS AS OFF
+# CONFIRMING POWER-OFF
 
-An order to fence succeeds only when the engine says that the machine is _down_. The engine's answer to the order itself is no proof.
-If the machine was suspended, the engine also drops its saved memory: otherwise the guest would wake up as it was.
+Fencing succeeds only once the engine reports the machine as _down_; its reply to the stop request is not taken as proof. For
+a suspended machine, the engine also discards the saved state, so that the guest cannot resume.
 
-If the host of a machine does not answer, the engine says _unknown_. The machine may still run, so to fence it fails. This ends when
-the engine has fenced the host (Power Management), or when you choose "Confirm 'Host has been Rebooted'" at the engine. Confirm
-it only if the host has no power or has booted again.
+If a machine's host is unresponsive, the engine reports _unknown_. The machine may still be running, so fencing fails until
+the engine has fenced the host (Power Management), or you select "Confirm 'Host has been Rebooted'" in the engine. Do so only
+if the host is powered off or has rebooted.
 
-While a machine is being saved or its disks are locked, the engine refuses to stop it. fenced-manager then tries again until the requester's
-time is over.
+The engine refuses to stop a machine that is being saved or has locked disks. fenced-manager retries until the request times
+out.
 
-# WHICH RUN IS FENCED
+# RESTARTED MACHINES
 
-If a machine was started after somebody asked to fence it, that run is spared, and the request fails. The engine tells the time of a start in
-whole seconds. So a run that began within two seconds after the request can be fenced, too.
+A machine that was started after the request was made is spared, and the request fails. The engine reports start times in
+whole seconds, so an instance started within two seconds after the request may still be fenced.
 
-If the engine hangs when it gets an order, it may carry out the order later, although the requester heard that fencing failed.
+An engine that hangs on receiving a request may execute it later, although the requester was told that fencing failed.
 
 # SEE ALSO
 

@@ -11,27 +11,30 @@ _/usr/lib/fence-virt/fenced-outage_
 
 # DESCRIPTION
 
-A dead host and a partitioned one both fail to answer, but the guests of the second are still running. fenced-outage follows corosync's
-membership and Pacemaker's fence history, and tells the executor when a host was powered off after it was last a member. The guests of that
-host then count as off until it rejoins. A request that arrives earlier waits for Pacemaker. fence-virt-cluster.socket starts the service.
+A failed host and a partitioned one are both unresponsive, but the latter's guests are still running. fenced-outage monitors
+corosync membership and Pacemaker's fence history, and notifies the executor when a host was powered off after it was last a
+member. That host's guests then count as off until it rejoins. Requests that arrive earlier wait for Pacemaker.
+fence-virt-cluster.socket starts the service.
 
-This needs quorum, and a start gate on the fenced host; see *fenced-gate*(8). Otherwise, and without Pacemaker, confirm a lost host with
-*fence-virtctl host* _NAME_ *off*. *stonith_admin --confirm* counts as a fence, whatever devices exist.
+This requires quorum, and a start gate on the fenced host; see *fenced-gate*(8). Otherwise, and without Pacemaker, confirm a
+lost host with *fence-virtctl host* _NAME_ *off*. *stonith_admin --confirm* counts as a fence regardless of the configured
+devices.
 
 # WHICH FENCES COUNT
 
-Pacemaker does not record which device fenced a node. So a fence counts only if every way to fence that node cuts its power:
+Pacemaker does not record which device fenced a node. A fence therefore counts only if every method of fencing that node cuts
+its power:
 
 - If the node has fencing levels in the CIB, each level must include a power agent. Other devices in the same level, such as
-  *fence_heuristics_ping*, do no harm.
-- Otherwise every device must use a power agent, including disabled ones, unless its _pcmk_host_list_ or _pcmk_host_map_ leaves the node out.
-  No device may be registered outside the CIB. Watchdog fencing without a device counts.
+  *fence_heuristics_ping*, are harmless.
+- Otherwise every device, including disabled ones, must use a power agent, unless its _pcmk_host_list_ or _pcmk_host_map_
+  excludes the node. No device may be registered outside the CIB. Watchdog fencing without a device counts.
 
-A device does not count if it sets _network_fencing_ or _missing_as_off_, or maps off or reboot to another action. Each fence is judged once,
-against the configuration at the time when it is first seen. The devices are also checked every minute, and *fence-virtctl* warns if a
-fence would not count.
+A device does not count if it sets _network_fencing_ or _missing_as_off_, or maps off or reboot to another action. Each fence
+is evaluated once, against the configuration when it is first seen. Devices are also checked every minute, and
+*fence-virtctl* warns if a fence would not count.
 
-These are power agents, with the prefix "fence\_":
+The known power agents are, with the prefix "fence\_":
 
 ```
 alom amt amt_ws apc apc_snmp bladecenter cdu cisco_ucs cyberpower_ssh
@@ -53,7 +56,8 @@ external/rackpdu external/riloe external/sbd external/libvirt
 external/vcenter
 ```
 
-Add others with _PowerAgents=_ in *fence-virt.conf*(5). Never add one that only cuts a host off from its storage or its network.
+Add others with _PowerAgents=_ in *fence-virt.conf*(5). Never add an agent that only cuts a host off from storage or the
+network.
 
 # SEE ALSO
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-# page -> further names under which `man` finds it
+# Each page, with its aliases.
 pages = {
         'fence-virt.7': [],
         'fence-virt-journal.7': [],
