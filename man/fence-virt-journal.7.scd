@@ -68,10 +68,9 @@ Empty fields are omitted.
 
 *FENCE_PROOF*
 	How the domain was confirmed off. _pidfd_: the kernel reported the exit of QEMU. _no-process_: the domain was off,
-	and no QEMU process has its UUID. _state_: reported by libvirt, for remote QEMU and other
-	drivers.
-	_engine_: reported by the oVirt engine. _agent_: reported by the fence agent's status action. _absence_: at one point
-	in time, every host had no such process or was down.
+	and no QEMU process has its UUID. _state_: reported by libvirt, for remote QEMU and other drivers. _engine_: reported by
+	the oVirt engine. _agent_: reported by the fence agent's status action. _absence_: at one point in time,
+	every host had no such process or was down.
 
 *FENCE_BACKEND*
 	_libvirt_, _ovirt_, _rhevm_, _delegate_, or _host_ for a request forwarded to another host; see _Backend=_ in
@@ -86,10 +85,8 @@ Empty fields are omitted.
 # RESULTS
 
 _off-proven_, _on_, _rebooted_, _off-start-failed_
-	Success; with the last, the domain is off but failed to restart.
-	The executing
-	host logs one such record per operation. A forwarding host logs another, with the same _FENCE_REQUEST_ID_ and
-	_FENCE_BACKEND=host_.
+	Success; with the last, the domain is off but failed to restart. The executing host logs one such record per
+	operation. A forwarding host logs another, with the same _FENCE_REQUEST_ID_ and _FENCE_BACKEND=host_.
 
 _already-off_, _already-on_
 	Success: the domain was already in that state.

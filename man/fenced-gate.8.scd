@@ -46,8 +46,7 @@ it has left. Otherwise it logs the reason.
 # OVERRIDE
 
 To open the gate of kvm2 without the other hosts, first run *fence-virtctl host kvm2 unknown* on those that are running.
-Then run
-on kvm2:
+Then run on kvm2:
 
 ```
 systemctl stop fence-virt-seen
