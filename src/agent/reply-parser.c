@@ -19,7 +19,7 @@ void reply_parser_done(ReplyParser *rp) {
         free(rp->records);
         rp->records = NULL;
         rp->n_records = rp->n_allocated = 0;
-        explicit_bzero(&rp->tag, sizeof(rp->tag));
+        fx2_tag_done(&rp->tag);
 }
 
 void reply_parser_fail(ReplyParser *rp, Verdict verdict, const char *format, ...) {

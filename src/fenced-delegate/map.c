@@ -5,7 +5,7 @@
 #include "wire.h"
 
 #include <ctype.h>
-#include <openssl/sha.h>
+#include <openssl/evp.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -70,12 +70,13 @@ static int parse_only_host(const char *value, void *target, const char **reason)
 static void make_uuid(const char *name, char ret[static DOMAIN_UUID_SIZE]) {
         static const uint8_t dns[] = { 0x6b, 0xa7, 0xb8, 0x10, 0x9d, 0xad, 0x11, 0xd1, 0x80, 0xb4, 0x00,
                 0xc0, 0x4f, 0xd4, 0x30, 0xc8 };
-        uint8_t text[sizeof(dns) + DOMAIN_NAME_SIZE], h[SHA_DIGEST_LENGTH] = {};
+        uint8_t text[sizeof(dns) + DOMAIN_NAME_SIZE], h[EVP_MAX_MD_SIZE] = {};
         size_t n = strlen(name);
 
         memcpy(text, dns, sizeof(dns));
         memcpy(text + sizeof(dns), name, n);
-        (void) SHA1(text, sizeof(dns) + n, h);
+        if (EVP_Digest(text, sizeof(dns) + n, h, NULL, EVP_sha1(), NULL) != 1)
+                abort(); /* all machines would get the same UUID */
         h[6] = (h[6] & 0x0f) | 0x50;
         h[8] = (h[8] & 0x3f) | 0x80;
         (void) snprintf(ret, DOMAIN_UUID_SIZE,

@@ -28,7 +28,7 @@ WAITS = 1.9        # the shortest time-out in the contract is two seconds
 WORKS = 10.0       # what a busy machine may need to start the processes that change a domain; tools/bench has the times
 NEVER = 12.0       # more than any row without its own time-out may take
 # Our agent says this when a host gave no reason. It is not in the contract.
-HINT = re.compile(r'^([a-z]+( \S+)?: to see why, type on the host: |This guest may ask about these domains only: ).*\n', re.MULTILINE)
+HINT = re.compile(r'^([a-z]+( \S+)?: for the reason, run on the host: |This guest has access to these domains only: ).*\n', re.MULTILINE)
 FIELDS = ('rc', 'stdout', 'stderr', 'pace')
 
 

@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#define OPENSSL_SUPPRESS_DEPRECATED
-
 #include "host.h"
 
-#include <openssl/sha.h>
+#include <openssl/evp.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -58,12 +56,9 @@ void fake_v1_response(const AuthKey *k, HashType h, const uint8_t challenge[stat
         memcpy(message, k->bytes, k->size);
         memcpy(message + k->size, challenge, WIRE_CHALLENGE_SIZE);
         memset(ret, 0, WIRE_MAC_SIZE);
-        if (h == HASH_SHA1)
-                (void) SHA1(message, n, ret);
-        else if (h == HASH_SHA256)
-                (void) SHA256(message, n, ret);
-        else
-                (void) SHA512(message, n, ret);
+        const EVP_MD *digest = h == HASH_SHA1 ? EVP_sha1() : h == HASH_SHA256 ? EVP_sha256() : EVP_sha512();
+        if (EVP_Digest(message, n, ret, NULL, digest, NULL) != 1)
+                abort();
 }
 
 void fake_proof(const FakeHost *h, const uint8_t packet[static WIRE_PACKET_SIZE],

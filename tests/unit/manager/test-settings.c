@@ -85,7 +85,7 @@ Test(settings, says_what_is_wrong_but_never_the_password) {
                 { "[Manager]\nPassword=secret\nPassword=secret\n", "given twice" },
                 { "[Manager]\nPassword secret\n", "manager.conf:2: " },
                 { "[Manager]\nUser=\n", "manager.conf:2: User=" },
-                { "[Manager]\nFilter=perhaps\n", "say yes or no" },
+                { "[Manager]\nFilter=perhaps\n", "expected yes or no" },
                 { "[Manager]\nUrl=https://engine.test\nGroup=secret\n" ABOUT, "GROUP USER PASSWORD" },
                 { "[Manager]\nUrl=https://engine.test\nGroup=web secret\n" ABOUT, "GROUP USER PASSWORD" },
                 { "[Manager]\nUrl=https://engine.test\nGroup=\n" ABOUT, "GROUP USER PASSWORD" },

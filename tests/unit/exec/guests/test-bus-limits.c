@@ -76,7 +76,7 @@ Test(bus_limits, a_fence_storm_is_throttled_and_logged_once) {
                 cr_expect(audited(f, "FENCE_DECISION=deny\n"));
                 cr_expect(audited(f, name), "%s", name);
                 cr_expect_eq(f->n_audit, 4, "one record for the denial, one for the storm");
-                cr_expect_not_null(strstr(f->audit[2], "held back"));
+                cr_expect_not_null(strstr(f->audit[2], "throttled"));
                 cr_expect_eq(request(f, ACTION_REBOOT, "vm1"), REPLY_FAILURE);
                 cr_expect_eq(f->n_audit, 5, "the storm is recorded once");
                 cr_expect_eq(request(f, ACTION_ON, "vm5"), REPLY_SUCCESS, "on is never throttled");

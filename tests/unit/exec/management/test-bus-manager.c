@@ -120,7 +120,7 @@ Test(bus_manager, explains_what_would_become_of_a_request) {
                         VM("3") },
                 { "key:web", "off", "nosuch", false, "", "nosuch is not in any of the requester's groups",
                         "", "" },
-                { "key:web", "off", "ambiguous", true, "web", "several domains fit this target", "", "" },
+                { "key:web", "off", "ambiguous", true, "web", "several domains match this target", "", "" },
                 { "key:web", "list", "", true, "web", "group web allows list to its members", "", "" },
                 { "key:web", "list", "vm1", true, "web", "group web allows list", "vm1", VM("1") },
                 { "key:web", "monitor", "", true, "web", "group web allows off to its members", "", "" },
