@@ -103,7 +103,7 @@ static int check_twice(Libvirt *l, Job *j) {
 
         if (r <= 0)
                 return r;
-        if (!job_wait_for_others(j))
+        if (!job_wait_for_peers(j))
                 return 0;
         r = is_absent(l, j);
         /* a retry would not cover the same interval */

@@ -103,7 +103,7 @@ bool libvirt_is_shared(const Libvirt *l, virDomainPtr d);
 
 /* libvirt-absence.c */
 
-/* Sets WORKER_NOT_FOUND if the domain was not running here before, during or after job_wait_for_others(). */
+/* Sets WORKER_NOT_FOUND if the domain was not running here before, during or after job_wait_for_peers(). */
 int libvirt_absence(Libvirt *l, Job *j);
 
 /* libvirt-migration.c */

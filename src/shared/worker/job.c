@@ -231,7 +231,7 @@ int job_begin(Job *j) {
         return 0;
 }
 
-bool job_wait_for_others(Job *j) {
+bool job_wait_for_peers(Job *j) {
         return ask(j, WORKER_EVENT_READY) > 0 || (job_fail(j, "The executor exited"), false);
 }
 

@@ -44,7 +44,7 @@ bool job_check(Job *j);
 int job_begin(Job *j);
 
 /* Waits until the other hosts have reached the same point. On false the result is set. */
-bool job_wait_for_others(Job *j);
+bool job_wait_for_peers(Job *j);
 
 /* Asks whether a domain that was killed for a reboot may be restarted. True if the executor has exited. */
 bool job_may_start_again(Job *j);
