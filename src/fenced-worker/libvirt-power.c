@@ -249,7 +249,7 @@ static int after_termination(Libvirt *l, Job *j, IntentFile *f) {
 static int reply_already_fenced(Job *j, const IntentRecord *b) {
         char id[AUDIT_ID_SIZE];
 
-        audit_id_text(b->dead_for, id);
+        audit_id_text(b->dead_request_id, id);
         (void) succeed(j, WORKER_ALREADY_FENCED);
         job_set_message(j, "The domain was destroyed for request %s", id);
         memcpy(j->result.proof, b->proof, sizeof(j->result.proof));

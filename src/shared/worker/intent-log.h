@@ -32,7 +32,7 @@ typedef struct IntentRecord {
         char proof[32];
         /* CLOCK_BOOTTIME: when the last kill was verified; 0: never */
         uint64_t dead_usec;
-        uint8_t dead_for[16]; /* the ID of the request that caused it */
+        uint8_t dead_request_id[16]; /* the ID of the request that caused it */
         uint8_t dead_idempotency_key[16]; /* of that request */
         bool started; /* by a request, since that kill */
         bool only_here; /* no other host can run the domain */

@@ -22,7 +22,7 @@ Test(state, an_unfinished_reboot_is_read_from_the_intent_log) {
         cr_expect_eq(b->phase, INTENT_START);
         cr_expect_arr_eq((const char *) &b->request, (const char *) &sample_request, sizeof(sample_request));
         cr_expect_arr_eq((const char *) &b->result, (const char *) &sample_result, sizeof(sample_result));
-        cr_expect_arr_eq(b->dead_for, sample_request.id, sizeof(b->dead_for));
+        cr_expect_arr_eq(b->dead_request_id, sample_request.id, sizeof(b->dead_request_id));
         cr_expect(b->run.pid == 4711 && b->run.started_usec == 5000000);
         cr_expect(b->only_here && b->undelivered && !b->started);
         cr_expect_str_eq(b->labels, "a b");
