@@ -131,6 +131,6 @@ const Backend backend_delegate = {
         .name = "fence agents",
         .open = delegate_open,
         .run = delegate_run,
-        .rest = delegate_rest,
+        .idle = delegate_rest,
         .close = delegate_close,
 };

@@ -66,6 +66,6 @@ const Backend backend_manager = {
         .name = "manager",
         .open = manager_open,
         .run = manager_run,
-        .rest = manager_rest,
+        .idle = manager_rest,
         .close = manager_close,
 };

@@ -81,7 +81,7 @@ const Backend backend_libvirt = {
         .name = "libvirt",
         .open = backend_open,
         .run = backend_run,
-        .rest = free_listed,
+        .idle = free_listed,
         .report_events = libvirt_report_events,
         .close = backend_close,
 };

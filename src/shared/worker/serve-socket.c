@@ -27,15 +27,15 @@ static void run(void *state, Job *j) {
         s->backend->run(s->state, j);
 }
 
-static void rest(void *state) {
+static void idle(void *state) {
         Served *s = state;
 
-        s->backend->rest(s->state);
+        s->backend->idle(s->state);
         mask_sigterm(SIG_UNBLOCK);
 }
 
 int serve_socket(const Backend *b, const char *socket_unit) {
-        static const Backend served = { .run = run, .rest = rest };
+        static const Backend served = { .run = run, .idle = idle };
         _cleanup_(audit_freep) Audit *audit = NULL;
         const char *credentials = getenv("CREDENTIALS_DIRECTORY");
         Served s = { .backend = b };

@@ -17,7 +17,7 @@ int serve(const Backend *b, void *state, Audit *audit, int (*rejoin)(void)) {
                         b->run(state, &j);
                 r = job_send_result(&j);
                 job_done(&j);
-                b->rest(state);
+                b->idle(state);
                 if (r == -EPIPE || (r < 0 && j.granted))
                         return 0; /* the executor has exited; granted jobs are finished and recorded */
                 if (r < 0)

@@ -18,7 +18,7 @@ typedef struct Backend {
         void (*run)(void *state, Job *job);
 
         /* Called after the result is sent, for work that must not delay it. */
-        void (*rest)(void *state);
+        void (*idle)(void *state);
 
         void (*close)(void *state);
         /* Reports lifecycle events instead of serving jobs. May be NULL. */
