@@ -22,11 +22,11 @@ static void drop(LocationCache *m, size_t slot) {
 void location_cache_store(
         LocationCache *m, const char *target, const Backend *backend, const Lookup *domain) {
         size_t i = slot_of(target);
-        Place *p = m->slots[i] ? m->slots[i] : malloc(sizeof(*p));
+        CachedLocation *p = m->slots[i] ? m->slots[i] : malloc(sizeof(*p));
 
         if (!p)
                 return;
-        *p = (Place){ .backend = backend, .domain = *domain };
+        *p = (CachedLocation){ .backend = backend, .domain = *domain };
         (void) snprintf(p->target, sizeof(p->target), "%s", target);
         m->slots[i] = p;
 }
@@ -41,8 +41,8 @@ void location_cache_clear(LocationCache *m) {
                 drop(m, i);
 }
 
-const Place *location_cache_find(const LocationCache *m, const char *target) {
-        const Place *p = m->slots[slot_of(target)];
+const CachedLocation *location_cache_find(const LocationCache *m, const char *target) {
+        const CachedLocation *p = m->slots[slot_of(target)];
 
         return p && strcmp(p->target, target) == 0 ? p : NULL;
 }

@@ -12,14 +12,14 @@
 
 enum { LOCATION_CACHE_SIZE = 1024 };
 
-typedef struct Place {
+typedef struct CachedLocation {
         char target[WIRE_TARGET_MAX + 1];
         const Backend *backend; /* for comparison only */
         Lookup domain;
-} Place;
+} CachedLocation;
 
 typedef struct LocationCache {
-        Place *slots[LOCATION_CACHE_SIZE];
+        CachedLocation *slots[LOCATION_CACHE_SIZE];
 } LocationCache;
 
 /* Evicts any entry in the same slot. */
@@ -30,4 +30,4 @@ void location_cache_remove(LocationCache *m, const char *target);
 void location_cache_clear(LocationCache *m);
 
 /* NULL on a miss. Valid until the cache is modified. */
-const Place *location_cache_find(const LocationCache *m, const char *target);
+const CachedLocation *location_cache_find(const LocationCache *m, const char *target);

@@ -254,9 +254,9 @@ static void on_unresponsive(Task *t, void *userdata) {
 static int make(const Backends *all, const Backend *only, const TaskRequest *request, bool patient,
         QueryDone done, void *userdata, Query **ret) {
         static const TaskHandler handler = { .done = on_done, .unresponsive = on_unresponsive };
-        const Place *place = request->kind == WORKER_JOB_RESOLVE
-                                     ? location_cache_find(&all->memory, request->target)
-                                     : NULL;
+        const CachedLocation *place = request->kind == WORKER_JOB_RESOLVE
+                                              ? location_cache_find(&all->memory, request->target)
+                                              : NULL;
         _cleanup_(query_freep) Query *q = calloc(1, sizeof(*q));
         bool all_unresponsive = true;
         int r = -EOPNOTSUPP;
@@ -313,7 +313,7 @@ void query_wait_for_all(Query *q) {
 
 int query_new_there(
         const Backends *all, const TaskRequest *request, QueryDone done, void *userdata, Query **ret) {
-        const Place *place = location_cache_find(&all->memory, request->target);
+        const CachedLocation *place = location_cache_find(&all->memory, request->target);
 
         return place ? make(all, place->backend, request, false, done, userdata, ret) : -ENOENT;
 }

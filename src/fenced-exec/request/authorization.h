@@ -12,7 +12,7 @@ typedef struct LookupResult {
         const Lookup *domain; /* RESOLVE_FOUND */
         const Lookup *lookups; /* of all backends */
         size_t n_lookups;
-        const Place *cached; /* cached location of the same text, or NULL */
+        const CachedLocation *cached; /* cached location of the same text, or NULL */
 } LookupResult;
 
 /* The result borrows from all arguments. */

@@ -216,7 +216,7 @@ static Verdict authorize(const RequestContext *e, const LookupResult *found, Rea
  * lookup when a reboot decides whether to restart the domain. */
 static bool wants_off(const RequestContext *e, const FenceRequest *o) {
         const char *target = e->request.target;
-        const Place *place = location_cache_find(&e->where->memory, target);
+        const CachedLocation *place = location_cache_find(&e->where->memory, target);
         Lookup domain = { .kind = LOOKUP_FOUND };
         const LookupResult found = { .text = target, .outcome = RESOLVE_FOUND, .domain = &domain };
         Reason why = {};
@@ -280,7 +280,7 @@ static void record_lookup(RequestContext *e, const QueryResult *result) {
                 location_cache_store(m, e->request.target, result->backend, result->domain);
 }
 
-static Step decide(RequestContext *e, const QueryResult *result, const Place *known) {
+static Step decide(RequestContext *e, const QueryResult *result, const CachedLocation *known) {
         const Inventory *inventory = &e->all->inventory;
         Lookup lookups[BACKENDS_MAX];
         Located l = { result->outcome, lookups, result->n_asked,
@@ -309,7 +309,7 @@ static void on_resolved(const QueryResult *result, void *userdata) {
         /* Nothing more is done or revealed unless another instance was found. */
         bool authorized = e->decision.step == STEP_VERIFY && !result->domain;
         Reason why = {};
-        Place known;
+        CachedLocation known;
 
         e->query = NULL;
         record_lookup(e, result); /* before authorization, which uses the cache */

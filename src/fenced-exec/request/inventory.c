@@ -299,7 +299,7 @@ static bool is_newer(const KnownDomain *a, const KnownDomain *b) {
         return a->seen_sec != b->seen_sec ? a->seen_sec > b->seen_sec : a->serial > b->serial;
 }
 
-bool inventory_find(const Inventory *c, const char *text, Place *ret) {
+bool inventory_find(const Inventory *c, const char *text, CachedLocation *ret) {
         const KnownDomain *found = NULL;
 
         for (size_t i = 0; i < c->n; i++)
@@ -307,7 +307,7 @@ bool inventory_find(const Inventory *c, const char *text, Place *ret) {
                         found = &c->list[i];
         if (!found)
                 return false;
-        *ret = (Place){ .domain = { .kind = LOOKUP_FOUND, .power = POWER_NOT_HERE } };
+        *ret = (CachedLocation){ .domain = { .kind = LOOKUP_FOUND, .power = POWER_NOT_HERE } };
         (void) snprintf(ret->target, sizeof(ret->target), "%s", text);
         (void) snprintf(ret->domain.name, sizeof(ret->domain.name), "%s", found->name);
         memcpy(ret->domain.uuid, found->uuid, sizeof(ret->domain.uuid));

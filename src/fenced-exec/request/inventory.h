@@ -61,7 +61,7 @@ bool inventory_is_on_peer(const Inventory *c, const char *name, const char *uuid
 /* Appends the domains of the hosts that are missing from an answer to LIST. The caller frees the result, which the list borrows. */
 WorkerRecord *inventory_complete(const Inventory *c, QueryResult *list);
 /* The domain that had this name or UUID last. */
-bool inventory_find(const Inventory *c, const char *text, Place *ret);
+bool inventory_find(const Inventory *c, const char *text, CachedLocation *ret);
 /* For a domain that no host reports: false if it was transient, or belongs to a host that is unresponsive or was removed. */
 bool inventory_is_undefined(const Inventory *c, const Lookup *domain);
 /* Finds up to `max` UUIDs that have had this name. */

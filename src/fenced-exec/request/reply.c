@@ -102,7 +102,7 @@ void request_reply_status(RequestContext *e, const QueryResult *result, const ch
         request_reply(e, o.reply);
 }
 
-void request_reply_not_found(RequestContext *e, const Place *known) {
+void request_reply_not_found(RequestContext *e, const CachedLocation *known) {
         static const WorkerEvent event = { .result = WORKER_NOT_FOUND };
         const char *reason = known && inventory_is_undefined(&e->all->inventory, &known->domain)
                                      ? "no host has this domain any more: it was undefined or renamed"

@@ -25,7 +25,7 @@ Test(state, packets_in_the_replay_file_stay_refused) {
 Test(state, the_domain_inventory_is_restored) {
 
         Inventory c = {};
-        Place found;
+        CachedLocation found;
 
         golden_install("state/census", "census");
 

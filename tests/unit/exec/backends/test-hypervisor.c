@@ -213,7 +213,7 @@ static void on_queried(const QueryResult *result, void *userdata) {
 
 /* remembered: the target's cached location, or NULL. */
 static Found start_query(
-        Backend **list, size_t n, WorkerJobKind kind, const char *target, const Place *cached) {
+        Backend **list, size_t n, WorkerJobKind kind, const char *target, const CachedLocation *cached) {
         Backends all = { .n = n };
         Query *q = NULL;
         Found f = {};
@@ -269,7 +269,7 @@ Test(query, does_not_wait_needlessly_for_an_unresponsive_backend) {
         _cleanup_(backend_unrefp) Backend *good = start("fake:good", 2);
         _cleanup_(backend_unrefp) Backend *unresponsive = start("fake:silent", 2);
         Backend *both[] = { unresponsive, good };
-        const Place place = { .backend = good, .domain.uuid = VM1 };
+        const CachedLocation place = { .backend = good, .domain.uuid = VM1 };
 
         Found f = start_query(both, 2, WORKER_JOB_RESOLVE, "vm1", &place);
         cr_expect_eq(f.result.outcome, RESOLVE_FOUND);
@@ -283,7 +283,8 @@ Test(query, waits_for_the_others_when_another_domain_bears_the_name_now) {
         _cleanup_(backend_unrefp) Backend *good = start("fake:good", 2);
         _cleanup_(backend_unrefp) Backend *unresponsive = start("fake:silent", 2);
         Backend *both[] = { unresponsive, good };
-        const Place place = { .backend = good, .domain.uuid = "00000000-0000-4000-8000-000000000002" };
+        const CachedLocation place = { .backend = good,
+                .domain.uuid = "00000000-0000-4000-8000-000000000002" };
 
         Found f = start_query(both, 2, WORKER_JOB_RESOLVE, "vm1", &place);
         cr_expect_eq(f.result.outcome, RESOLVE_FOUND);
@@ -295,7 +296,7 @@ Test(query, waits_briefly_for_a_backend_that_could_make_a_name_ambiguous) {
         _cleanup_(backend_unrefp) Backend *unresponsive =
                 start_with_timeout("fake:silent", 2, LOOP_LIMIT_USEC);
         Backend *both[] = { unresponsive, good };
-        const Place place = { .backend = good, .domain.uuid = VM1 };
+        const CachedLocation place = { .backend = good, .domain.uuid = VM1 };
 
         uint64_t begin = now_monotonic();
         Found f = start_query(both, 2, WORKER_JOB_RESOLVE, "vm1", &place);

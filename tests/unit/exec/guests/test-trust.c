@@ -167,7 +167,7 @@ Test(trust, the_policy_at_open_and_the_policy_at_commit_must_allow) {
 
 Test(trust, a_domain_of_that_name_made_anew_is_another_one) {
         Fixture *f = fixture();
-        const Place *place;
+        const CachedLocation *place;
 
         set_policy(f, "", "[Group]\nMembers=" VM("1") "\nSources=key:web\n");
         cr_expect_eq(request(f, ACTION_STATUS, "vm1"), REPLY_SUCCESS);

@@ -81,7 +81,7 @@ static Policy *policy(void) {
 static Verdict ask(const Policy *p, size_t row, const char *key, Action action, Reason *ret_reason) {
         const char *messages = table[row].lookups;
         Lookup list[4] = {};
-        Place place = { .domain = lookups[(unsigned char) table[row].cached] };
+        CachedLocation place = { .domain = lookups[(unsigned char) table[row].cached] };
         LookupResult found = { .text = table[row].text, .outcome = table[row].outcome, .lookups = list };
         Requester who = {};
 

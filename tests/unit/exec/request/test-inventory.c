@@ -33,7 +33,7 @@ static Listed listed(const char *name, const char *uuid) {
 }
 
 static bool is_undefined(const char *text) {
-        Place p;
+        CachedLocation p;
 
         cr_assert(inventory_find(&c, text, &p), "%s", text);
         return inventory_is_undefined(&c, &p.domain);
@@ -78,7 +78,7 @@ Test(inventory, a_late_list_does_not_undo_an_event) {
 }
 
 Test(inventory, only_entries_that_a_host_no_longer_lists_expire) {
-        Place p;
+        CachedLocation p;
 
         list(4);
         list(2);
@@ -103,7 +103,7 @@ Test(inventory, knows_which_domains_were_undefined) {
 
 Test(inventory, a_restart_loses_nothing_and_a_truncated_file_vetoes) {
         struct stat st;
-        Place p;
+        CachedLocation p;
 
         list(4);
         cr_assert_eq(inventory_save(&c, scratch_path("inventory")), 0);
@@ -124,7 +124,7 @@ Test(inventory, a_restart_loses_nothing_and_a_truncated_file_vetoes) {
 
 Test(inventory, a_name_can_have_meant_several_domains) {
         char uuids[4][WORKER_UUID_SIZE];
-        Place p;
+        CachedLocation p;
 
         list(1);
         inventory_record_lookup(&c, &(Lookup){ .name = "web1", .uuid = VM("1"), .node = 3 }, c.serial);
