@@ -254,9 +254,9 @@ static void on_unresponsive(Task *t, void *userdata) {
 static int make(const Backends *all, const Backend *only, const TaskRequest *request, bool patient,
         QueryDone done, void *userdata, Query **ret) {
         static const TaskHandler handler = { .done = on_done, .unresponsive = on_unresponsive };
-        const CachedLocation *place = request->kind == WORKER_JOB_RESOLVE
-                                              ? location_cache_find(&all->memory, request->target)
-                                              : NULL;
+        const CachedLocation *location = request->kind == WORKER_JOB_RESOLVE
+                                                 ? location_cache_find(&all->memory, request->target)
+                                                 : NULL;
         _cleanup_(query_freep) Query *q = calloc(1, sizeof(*q));
         bool all_unresponsive = true;
         int r = -EOPNOTSUPP;
@@ -270,8 +270,8 @@ static int make(const Backends *all, const Backend *only, const TaskRequest *req
         q->userdata = userdata;
         q->by_uuid = request->target && wire_is_uuid(request->target);
         q->asks_hosts = backends_have_peers(all);
-        if (place)
-                memcpy(q->cached, place->domain.uuid, sizeof(q->cached));
+        if (location)
+                memcpy(q->cached, location->domain.uuid, sizeof(q->cached));
         for (size_t i = 0; i < all->n; i++) {
                 Backend *b = all->list[i];
                 Part *part = &q->parts[q->n];
@@ -286,7 +286,7 @@ static int make(const Backends *all, const Backend *only, const TaskRequest *req
                                 !(b->off && finds_one(q)), /* a host that is down is answered for at once */
                         .node = b->node,
                         .other_host = b->type->decides_again,
-                        .was_here = place && b == place->backend
+                        .was_here = location && b == location->backend
                 };
                 all_unresponsive = all_unresponsive && b->unresponsive;
                 r = task_new(b, request, &handler, part, &part->task);
@@ -313,7 +313,7 @@ void query_wait_for_all(Query *q) {
 
 int query_new_there(
         const Backends *all, const TaskRequest *request, QueryDone done, void *userdata, Query **ret) {
-        const CachedLocation *place = location_cache_find(&all->memory, request->target);
+        const CachedLocation *location = location_cache_find(&all->memory, request->target);
 
-        return place ? make(all, place->backend, request, false, done, userdata, ret) : -ENOENT;
+        return location ? make(all, location->backend, request, false, done, userdata, ret) : -ENOENT;
 }

@@ -216,7 +216,7 @@ static Verdict authorize(const RequestContext *e, const LookupResult *found, Rea
  * lookup when a reboot decides whether to restart the domain. */
 static bool wants_off(const RequestContext *e, const FenceRequest *o) {
         const char *target = e->request.target;
-        const CachedLocation *place = location_cache_find(&e->where->memory, target);
+        const CachedLocation *location = location_cache_find(&e->where->memory, target);
         Lookup domain = { .kind = LOOKUP_FOUND };
         const LookupResult found = { .text = target, .outcome = RESOLVE_FOUND, .domain = &domain };
         Reason why = {};
@@ -224,8 +224,8 @@ static bool wants_off(const RequestContext *e, const FenceRequest *o) {
         if (!e->query || e->request.action != ACTION_OFF ||
                 (strcasecmp(target, o->uuid) != 0 && strcmp(target, o->name) != 0))
                 return false;
-        if (place && strcasecmp(place->domain.uuid, o->uuid) == 0)
-                domain = place->domain;
+        if (location && strcasecmp(location->domain.uuid, o->uuid) == 0)
+                domain = location->domain;
         else {
                 memcpy(domain.name, o->name, sizeof(domain.name));
                 memcpy(domain.uuid, o->uuid, sizeof(domain.uuid));

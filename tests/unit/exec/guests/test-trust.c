@@ -167,16 +167,16 @@ Test(trust, the_policy_at_open_and_the_policy_at_commit_must_allow) {
 
 Test(trust, a_domain_of_that_name_made_anew_is_another_one) {
         Fixture *f = fixture();
-        const CachedLocation *place;
+        const CachedLocation *location;
 
         set_policy(f, "", "[Group]\nMembers=" VM("1") "\nSources=key:web\n");
         cr_expect_eq(request(f, ACTION_STATUS, "vm1"), REPLY_SUCCESS);
-        place = location_cache_find(&f->manager->dispatcher.backends.memory, "vm1");
-        cr_assert_not_null(place);
-        cr_expect_str_eq(place->domain.uuid, VM("1"));
+        location = location_cache_find(&f->manager->dispatcher.backends.memory, "vm1");
+        cr_assert_not_null(location);
+        cr_expect_str_eq(location->domain.uuid, VM("1"));
 
         /* a cached name grants nothing once it is known to refer to a different domain */
-        Lookup other = place->domain;
+        Lookup other = location->domain;
         memcpy(other.uuid, VM("3"), sizeof(other.uuid));
         set_policy(f, "", "[Group]\nMembers=" VM("3") "\nSources=key:web\n");
         location_cache_store(&f->manager->dispatcher.backends.memory, "vm1",

@@ -81,7 +81,7 @@ static Policy *policy(void) {
 static Verdict ask(const Policy *p, size_t row, const char *key, Action action, Reason *ret_reason) {
         const char *messages = table[row].lookups;
         Lookup list[4] = {};
-        CachedLocation place = { .domain = lookups[(unsigned char) table[row].cached] };
+        CachedLocation location = { .domain = lookups[(unsigned char) table[row].cached] };
         LookupResult found = { .text = table[row].text, .outcome = table[row].outcome, .lookups = list };
         Requester who = {};
 
@@ -89,7 +89,7 @@ static Verdict ask(const Policy *p, size_t row, const char *key, Action action, 
                 list[found.n_lookups] = lookups[(unsigned char) messages[found.n_lookups]];
         if (found.outcome == RESOLVE_FOUND)
                 found.domain = &list[0];
-        found.cached = table[row].cached ? &place : NULL;
+        found.cached = table[row].cached ? &location : NULL;
         (void) snprintf(who.key, sizeof(who.key), "%s", key);
         return authorize_target(p, &who, action, &found, ret_reason);
 }
