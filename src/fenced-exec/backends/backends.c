@@ -8,7 +8,7 @@ void backends_replace(Backends *all, Backend *const *list, size_t n) {
         for (size_t i = 0; i < n; i++)
                 all->list[i] = list[i];
         all->n = n;
-        location_cache_clear(&all->memory);
+        location_cache_clear(&all->locations);
 }
 
 bool backends_have_peers(const Backends *all) {

@@ -11,7 +11,7 @@ enum { BACKENDS_MAX = 49 }; /* 16 URIs, 32 hosts, and a placeholder for unlisted
 typedef struct Backends {
         Backend *list[BACKENDS_MAX];
         size_t n;
-        LocationCache memory;
+        LocationCache locations;
         unsigned n_absences; /* running proofs, see absence.h */
         struct Absence *waiting; /* queued proofs */
 } Backends;

@@ -255,7 +255,7 @@ static int make(const Backends *all, const Backend *only, const TaskRequest *req
         QueryDone done, void *userdata, Query **ret) {
         static const TaskHandler handler = { .done = on_done, .unresponsive = on_unresponsive };
         const CachedLocation *location = request->kind == WORKER_JOB_RESOLVE
-                                                 ? location_cache_find(&all->memory, request->target)
+                                                 ? location_cache_find(&all->locations, request->target)
                                                  : NULL;
         _cleanup_(query_freep) Query *q = calloc(1, sizeof(*q));
         bool all_unresponsive = true;
@@ -313,7 +313,7 @@ void query_wait_for_all(Query *q) {
 
 int query_new_there(
         const Backends *all, const TaskRequest *request, QueryDone done, void *userdata, Query **ret) {
-        const CachedLocation *location = location_cache_find(&all->memory, request->target);
+        const CachedLocation *location = location_cache_find(&all->locations, request->target);
 
         return location ? make(all, location->backend, request, false, done, userdata, ret) : -ENOENT;
 }

@@ -23,7 +23,7 @@ static int on_delay_elapsed(sd_event_source *s, uint64_t usec, void *userdata) {
 static void on_resolved(const QueryResult *result, void *userdata) {
         MulticastDelay *t = userdata;
         const FenceRequest *o = t->request;
-        const LookupResult found = lookup_result_of(result, o->target, &t->where->memory);
+        const LookupResult found = lookup_result_of(result, o->target, &t->where->locations);
         Reason why;
 
         t->query = NULL;

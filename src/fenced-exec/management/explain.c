@@ -97,7 +97,7 @@ static void look_up(Explain *e, const char *target, QueryDone done) {
 static void on_resolved(const QueryResult *result, void *userdata) {
         Explain *e = userdata;
         const Dispatcher *all = e->all->dispatcher;
-        const LookupResult found = lookup_result_of(result, e->target, &all->backends.memory);
+        const LookupResult found = lookup_result_of(result, e->target, &all->backends.locations);
         char last_error[QUERY_SENTENCE_SIZE];
         Reason why = {};
 

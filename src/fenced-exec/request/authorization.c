@@ -11,9 +11,9 @@ static PolicyDomain domain_of_text(const char *text) {
         return wire_is_uuid(text) ? (PolicyDomain){ "", text, "" } : (PolicyDomain){ text, "", "" };
 }
 
-LookupResult lookup_result_of(const QueryResult *result, const char *text, const LocationCache *memory) {
+LookupResult lookup_result_of(const QueryResult *result, const char *text, const LocationCache *locations) {
         return (LookupResult){ text, result->outcome, result->domain, result->lookups, result->n_asked,
-                location_cache_find(memory, text) };
+                location_cache_find(locations, text) };
 }
 
 Verdict authorize_target(const Policy *p, const Requester *requester, Action action,

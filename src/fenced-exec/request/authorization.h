@@ -16,7 +16,7 @@ typedef struct LookupResult {
 } LookupResult;
 
 /* The result borrows from all arguments. */
-LookupResult lookup_result_of(const QueryResult *result, const char *text, const LocationCache *memory);
+LookupResult lookup_result_of(const QueryResult *result, const char *text, const LocationCache *locations);
 
 /* Checks the policy for the domain that was found.
  *

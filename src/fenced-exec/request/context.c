@@ -216,7 +216,7 @@ static Verdict authorize(const RequestContext *e, const LookupResult *found, Rea
  * lookup when a reboot decides whether to restart the domain. */
 static bool wants_off(const RequestContext *e, const FenceRequest *o) {
         const char *target = e->request.target;
-        const CachedLocation *location = location_cache_find(&e->where->memory, target);
+        const CachedLocation *location = location_cache_find(&e->where->locations, target);
         Lookup domain = { .kind = LOOKUP_FOUND };
         const LookupResult found = { .text = target, .outcome = RESOLVE_FOUND, .domain = &domain };
         Reason why = {};
@@ -262,7 +262,7 @@ static void on_died(const char *uuid, void *userdata) {
 }
 
 static void record_lookup(RequestContext *e, const QueryResult *result) {
-        LocationCache *m = &e->where->memory;
+        LocationCache *m = &e->where->locations;
 
         if (result->outcome == RESOLVE_AMBIGUOUS || result->outcome == RESOLVE_TWICE ||
                 result->outcome == RESOLVE_NOT_FOUND)
@@ -313,7 +313,7 @@ static void on_resolved(const QueryResult *result, void *userdata) {
 
         e->query = NULL;
         record_lookup(e, result); /* before authorization, which uses the cache */
-        LookupResult found = lookup_result_of(result, e->request.target, &e->where->memory);
+        LookupResult found = lookup_result_of(result, e->request.target, &e->where->locations);
         if (!found.domain && !found.cached && inventory_find(&e->all->inventory, e->request.target, &known))
                 found.cached = &known;
         if (!authorized && authorize(e, &found, &why) != VERDICT_ALLOW) {

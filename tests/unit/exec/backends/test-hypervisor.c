@@ -220,13 +220,13 @@ static Found start_query(
 
         memcpy(all.list, list, n * sizeof(*list));
         if (cached)
-                location_cache_store(&all.memory, target, cached->backend, &cached->domain);
+                location_cache_store(&all.locations, target, cached->backend, &cached->domain);
         TaskRequest r = {
                 .kind = kind, .target = target, .deadline_usec = now_monotonic() + LOOP_LIMIT_USEC
         };
         cr_assert_eq(query_new(&all, &r, false, on_queried, &f, &q), 0);
         loop_until(event, f.n);
-        location_cache_clear(&all.memory);
+        location_cache_clear(&all.locations);
         return f;
 }
 

@@ -171,7 +171,7 @@ Test(trust, a_domain_of_that_name_made_anew_is_another_one) {
 
         set_policy(f, "", "[Group]\nMembers=" VM("1") "\nSources=key:web\n");
         cr_expect_eq(request(f, ACTION_STATUS, "vm1"), REPLY_SUCCESS);
-        location = location_cache_find(&f->manager->dispatcher.backends.memory, "vm1");
+        location = location_cache_find(&f->manager->dispatcher.backends.locations, "vm1");
         cr_assert_not_null(location);
         cr_expect_str_eq(location->domain.uuid, VM("1"));
 
@@ -179,7 +179,7 @@ Test(trust, a_domain_of_that_name_made_anew_is_another_one) {
         Lookup other = location->domain;
         memcpy(other.uuid, VM("3"), sizeof(other.uuid));
         set_policy(f, "", "[Group]\nMembers=" VM("3") "\nSources=key:web\n");
-        location_cache_store(&f->manager->dispatcher.backends.memory, "vm1",
+        location_cache_store(&f->manager->dispatcher.backends.locations, "vm1",
                 f->manager->dispatcher.backends.list[0], &other);
         cr_expect_eq(request(f, ACTION_OFF, "vm1"), REPLY_DENIED);
         cr_expect_eq(n_acts(f), 0);
@@ -190,14 +190,14 @@ Test(trust, ambiguous_or_deleted_domains_leave_the_cache) {
         Fixture *f = fixture();
         const Lookup a = { .kind = LOOKUP_FOUND, .name = "ambiguous", .uuid = VM("1"), .power = POWER_ON };
 
-        location_cache_store(&f->manager->dispatcher.backends.memory, "ambiguous",
+        location_cache_store(&f->manager->dispatcher.backends.locations, "ambiguous",
                 f->manager->dispatcher.backends.list[0], &a);
-        location_cache_store(&f->manager->dispatcher.backends.memory, "nosuch",
+        location_cache_store(&f->manager->dispatcher.backends.locations, "nosuch",
                 f->manager->dispatcher.backends.list[0], &a);
         cr_expect_eq(request(f, ACTION_OFF, "ambiguous"), REPLY_FAILURE);
         cr_expect_eq(request(f, ACTION_OFF, "nosuch"), REPLY_DENIED);
-        cr_expect_null(location_cache_find(&f->manager->dispatcher.backends.memory, "ambiguous"));
-        cr_expect_null(location_cache_find(&f->manager->dispatcher.backends.memory, "nosuch"));
+        cr_expect_null(location_cache_find(&f->manager->dispatcher.backends.locations, "ambiguous"));
+        cr_expect_null(location_cache_find(&f->manager->dispatcher.backends.locations, "nosuch"));
         fixture_end(f);
 }
 

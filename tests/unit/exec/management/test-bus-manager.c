@@ -148,7 +148,7 @@ Test(bus_manager, explains_what_would_become_of_a_request) {
         }
         cr_expect_eq(n_acts(s.f), 0);
         cr_expect_eq(s.f->n_audit, 0);
-        cr_expect_null(location_cache_find(&s.f->manager->dispatcher.backends.memory, "vm1"));
+        cr_expect_null(location_cache_find(&s.f->manager->dispatcher.backends.locations, "vm1"));
         tear_down(&s);
 }
 
