@@ -162,7 +162,7 @@ static void look_free(Backend *b) {
 void backends_open(World *w, Host *h) {
         static const BackendType type = { .name = "host",
                 .can = 1U << WORKER_JOB_ABSENCE,
-                .decides_again = true,
+                .is_peer = true,
                 .submit = look_submit,
                 .grant = look_grant,
                 .cancel = look_cancel,

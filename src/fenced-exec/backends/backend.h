@@ -43,7 +43,7 @@ typedef struct TaskHandler {
 typedef struct BackendType {
         const char *name; /* FENCE_BACKEND */
         uint32_t can; /* 1 << WorkerJobKind for each supported kind */
-        bool decides_again; /* another host, which authorizes and queues requests itself: a granted task may still wait there */
+        bool is_peer; /* another host, which authorizes and queues requests itself: a granted task may still wait there */
         int (*submit)(Backend *b, const TaskRequest *request, Task **ret);
         void (*grant)(Task *t);
         void (*restart)(Task *t, Restart restart);

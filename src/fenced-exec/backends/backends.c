@@ -13,7 +13,7 @@ void backends_replace(Backends *all, Backend *const *list, size_t n) {
 
 bool backends_have_peers(const Backends *all) {
         for (size_t i = 0; i < all->n; i++)
-                if (all->list[i]->type->decides_again)
+                if (all->list[i]->type->is_peer)
                         return true;
         return false;
 }

@@ -285,7 +285,7 @@ static int make(const Backends *all, const Backend *only, const TaskRequest *req
                                 b->unresponsive &&
                                 !(b->off && finds_one(q)), /* a host that is down is answered for at once */
                         .node = b->node,
-                        .other_host = b->type->decides_again,
+                        .other_host = b->type->is_peer,
                         .was_here = location && b == location->backend
                 };
                 all_unresponsive = all_unresponsive && b->unresponsive;

@@ -283,7 +283,7 @@ static void host_free(Backend *b) {
 }
 
 static const BackendType other = { .name = "host",
-        .decides_again = true,
+        .is_peer = true,
         .can = 1U << WORKER_JOB_LIST | 1U << WORKER_JOB_RESOLVE | 1U << WORKER_JOB_ACT |
                1U << WORKER_JOB_ABSENCE,
         .submit = host_submit,
@@ -492,7 +492,7 @@ void host_lose_link(Host *h) {
 }
 
 void host_set_this(Host *h, bool is_this) {
-        static const BackendType this = { .name = "host", .decides_again = true, .free = host_free };
+        static const BackendType this = { .name = "host", .is_peer = true, .free = host_free };
         HostTask *t;
 
         if (!is_this == (h->backend.type == &other))

@@ -187,8 +187,8 @@ static void operate(RequestContext *e, Backend *b) {
                 return;
         /* A forwarded off or on keeps what the forwarding host has decided. */
         if (e->request.action == ACTION_REBOOT)
-                e->request.exclusive = !b->type->decides_again && inventory_is_on_peer(&e->all->inventory,
-                                                                          e->request.name, e->request.uuid);
+                e->request.exclusive = !b->type->is_peer && inventory_is_on_peer(&e->all->inventory,
+                                                                    e->request.name, e->request.uuid);
         else if (e->decision.has_peers)
                 e->request.exclusive = e->decision.discards || e->decision.lock != START_LOCK_NONE;
         OperationReady ready = e->ready                              ? on_ready

@@ -247,7 +247,7 @@ bool inventory_is_on_peer(const Inventory *c, const char *name, const char *uuid
         size_t n = 0;
 
         for (size_t i = 0; c->where && i < c->where->n; i++)
-                if (c->where->list[i]->type->decides_again && c->where->list[i]->type->can != 0)
+                if (c->where->list[i]->type->is_peer && c->where->list[i]->type->can != 0)
                         peers[n++] = (Lookup){ .other_host = true, .node = c->where->list[i]->node };
         inventory_annotate(c, name, uuid, peers, n);
         for (size_t i = 0; i < n; i++)

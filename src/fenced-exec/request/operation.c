@@ -108,7 +108,7 @@ static bool is_for(const Operation *op, const char *uuid) {
 
 /* A peer serializes its operations itself. */
 static bool is_queued_for(const Operation *op, const char *uuid) {
-        return is_for(op, uuid) && !op->backend->type->decides_again;
+        return is_for(op, uuid) && !op->backend->type->is_peer;
 }
 
 static bool is_from(const Operation *op, const char *uuid) {
@@ -122,7 +122,7 @@ static bool kills(const Operation *op) {
 /* Tie-breaker for two domains on different hosts that fence each other when both requests are already granted: the
  * domain with the lower UUID survives. */
 static bool goes_first(const Operation *op, const Operation *other) {
-        return other->backend->type->decides_again && is_from(other, op->request.uuid) &&
+        return other->backend->type->is_peer && is_from(other, op->request.uuid) &&
                strcasecmp(requester_uuid(&op->request.requester),
                        requester_uuid(&other->request.requester)) < 0;
 }
@@ -259,7 +259,7 @@ static Operation *find_request_of(const Operations *o, const char *uuid) {
 
 /* Cancels a granted request on a peer, which drops it and replies if it has not started yet. */
 static void revoke_on_peer(Operation *op) {
-        if (!op->backend->type->decides_again || !is_granted(op))
+        if (!op->backend->type->is_peer || !is_granted(op))
                 return;
         op->revoked = true;
         task_let_wait(op->task);
@@ -314,7 +314,7 @@ static int run(Operation *op) {
         static const TaskHandler handler = { .done = on_done, .ready = on_ready, .dead = on_dead };
         const TaskRequest request = { .kind = WORKER_JOB_ACT,
                 .request = &op->request,
-                .granted = op->backend->type->decides_again && is_permitted(op) && !is_being_fenced(op),
+                .granted = op->backend->type->is_peer && is_permitted(op) && !is_being_fenced(op),
                 .labels = op->labels,
                 .deadline_usec = op->request.deadline_usec };
 
@@ -335,7 +335,7 @@ static void run_next(Operations *o, const char *uuid) {
 /* A granted operation continues past the deadline. Whoever executes it writes the record when it ends. */
 static void answer_late(Operation *op) {
         WorkerEvent late = { .kind = WORKER_EVENT_RESULT, .result = WORKER_UNFINISHED };
-        bool elsewhere = op->backend->type->decides_again;
+        bool elsewhere = op->backend->type->is_peer;
 
         (void) snprintf(late.message, sizeof(late.message),
                 "%.100s did not %s in time. A later record will show the result",
@@ -406,7 +406,7 @@ static int begin(Operations *o, const FenceRequest *request, Backend *b, bool la
         if (r >= 0)
                 r = sd_event_add_time(
                         b->event, &op->poll, CLOCK_MONOTONIC, UINT64_MAX, USEC_PER_MSEC, on_poll, op);
-        if (r >= 0 && (!busy || b->type->decides_again))
+        if (r >= 0 && (!busy || b->type->is_peer))
                 r = run(op);
         if (r < 0)
                 operation_free(op);
