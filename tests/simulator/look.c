@@ -136,7 +136,7 @@ static int look_submit(Backend *b, const TaskRequest *request, Task **ret) {
         if (l->number)
                 return -EBUSY;
         *l = (Look){ .task.backend = b,
-                .locks = request->claims,
+                .locks = request->lock_start,
                 .needs_reply = request->needs_reply,
                 .number = ++r->world->number,
                 .domain = &r->world->domains[strtoul(request->target, NULL, 10)],

@@ -18,7 +18,7 @@ struct Absence {
         sd_event_source *late; /* expires while the proof is queued; NULL once it runs */
         uint64_t deadline_usec;
         bool needs_reply;
-        bool claims; /* also take the start lock */
+        bool lock_start; /* also take the start lock */
         const Backend *there; /* the backend that will start the domain */
         AbsenceReady ready;
         AbsenceDone done;
@@ -113,7 +113,7 @@ static int start_probes(Absence *a) {
         const TaskRequest request = { .kind = WORKER_JOB_ABSENCE,
                 .target = a->uuids[a->n_uuids - 1],
                 .deadline_usec = a->deadline_usec,
-                .claims = a->claims,
+                .lock_start = a->lock_start,
                 .needs_reply = a->needs_reply };
         int r = 0;
 
@@ -223,7 +223,7 @@ int absence_new_locked(Backends *all, const Backend *there, const char (*uuids)[
         bool needs_reply, uint64_t deadline_usec, AbsenceReady ready, AbsenceDone done, void *userdata,
         Absence **ret) {
         const Absence like = { .all = all,
-                .claims = true,
+                .lock_start = true,
                 .needs_reply = needs_reply,
                 .there = there,
                 .ready = ready,

@@ -25,7 +25,7 @@ typedef struct TaskRequest {
         bool granted; /* ACT on a peer: may start at once */
         bool labels;
         /* ABSENCE: take the start lock, because the domain is about to be started elsewhere */
-        bool claims;
+        bool lock_start;
         bool needs_reply; /* ABSENCE: the host must reply; being down is not enough */
 } TaskRequest;
 

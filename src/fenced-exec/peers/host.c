@@ -227,7 +227,9 @@ static int host_submit(Backend *b, const TaskRequest *request, Task **ret) {
                 .told_unresponsive = b->unresponsive,
                 .needs_reply = request->needs_reply,
                 .deadline_usec = request->deadline_usec,
-                .query = { .kind = request->kind, .labels = request->labels, .claims = request->claims } };
+                .query = { .kind = request->kind,
+                        .labels = request->labels,
+                        .lock_start = request->lock_start } };
         if (request->target)
                 (void) snprintf(t->query.target, sizeof(t->query.target), "%s", request->target);
         int r = random_bytes(&t->number, sizeof(t->number));

@@ -130,7 +130,7 @@ static int prove_absence(InboundRequest *f, const TaskRequest *request) {
         if (!wire_is_uuid(request->target))
                 return -EBADMSG;
         memcpy(uuid[0], request->target, sizeof(uuid[0]));
-        if (request->claims)
+        if (request->lock_start)
                 return absence_new_locked(here, NULL, uuid, 1, false, request->deadline_usec,
                         on_absence_ready, on_absence, f, &f->absence);
 
@@ -148,7 +148,7 @@ static int query_local(InboundRequest *f, PeerMessage *l) {
         const TaskRequest request = { .kind = (WorkerJobKind) q.kind,
                 .target = q.kind == WORKER_JOB_LIST ? NULL : q.target,
                 .labels = q.labels || (q.kind == WORKER_JOB_LIST && policy_uses_labels(e->rules.policy)),
-                .claims = q.claims,
+                .lock_start = q.lock_start,
                 .deadline_usec = now + (q.left_usec < QUERY_USEC_MAX ? q.left_usec : QUERY_USEC_MAX) };
         switch (q.kind) {
         case WORKER_JOB_RESOLVE:

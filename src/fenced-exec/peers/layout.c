@@ -11,7 +11,7 @@ const Layout shutdown_layout = LAYOUT(shutdown_fields);
 static const Field query_fields[] = {
         NUMBER(PeerQuery, kind, _WORKER_JOB_MAX - 1),
         NUMBER(PeerQuery, labels, 1),
-        NUMBER(PeerQuery, claims, 1),
+        NUMBER(PeerQuery, lock_start, 1),
         NUMBER(PeerQuery, left_usec, UINT64_MAX),
         TEXT(PeerQuery, target),
 };

@@ -34,7 +34,7 @@ struct Layout {
 
 typedef struct PeerQuery {
         uint32_t kind; /* WorkerJobKind: RESOLVE, LIST, ABSENCE */
-        uint32_t labels, claims;
+        uint32_t labels, lock_start;
         uint64_t left_usec; /* the sender's remaining timeout */
         char target[WORKER_NAME_SIZE];
 } PeerQuery;

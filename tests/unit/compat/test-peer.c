@@ -53,7 +53,7 @@ Test(peer, messages_without_a_body) {
 
 Test(peer, messages_with_a_body) {
         const PeerQuery query = {
-                .kind = WORKER_JOB_ABSENCE, .claims = 1, .left_usec = 5000000, .target = SAMPLE_UUID(1)
+                .kind = WORKER_JOB_ABSENCE, .lock_start = 1, .left_usec = 5000000, .target = SAMPLE_UUID(1)
         };
         const ForwardedRequest request = { .lease = { .incarnation = 7, .written_usec = 8, .left_usec = 9 },
                 .granted = 1,

@@ -394,7 +394,7 @@ static int queue_submit(Backend *b, const TaskRequest *request, Task **ret) {
                 .flags = (request->labels ? WORKER_JOB_LABELS : 0) |
                          (q->only_host ? WORKER_JOB_ONLY_HOST : 0) |
                          (q->has_peers ? WORKER_JOB_HAS_PEERS : 0) |
-                         (request->claims ? WORKER_JOB_LOCK_START : 0),
+                         (request->lock_start ? WORKER_JOB_LOCK_START : 0),
                 .ended_here_usec = q->ended_here_usec,
         };
         if (request->request)
