@@ -87,7 +87,7 @@ static void on_report(World *w, Host *from, Host *to, const void *message) {
         const Report *r = message;
         HostState *s = peer_of(to, from);
 
-        /* As host_has_written() does. */
+        /* As host_accept_message() does. */
         if (!s || !s->connected || r->number <= to->last_report[from->number])
                 return;
         to->last_report[from->number] = r->number;

@@ -159,7 +159,7 @@ static void take_answer(World *w, Case *r, const Host *from, const Answer *a) {
 
         if (s->kind != LOOKUP_PENDING)
                 return;
-        if (r->host->boots[from->number] != from->boot) /* host_lose() forgets them */
+        if (r->host->boots[from->number] != from->boot) /* host_disconnect() forgets them */
                 r->host->clocks[from->number] = (Clocks){};
         r->host->boots[from->number] = from->boot;
         clocks_compare(&r->host->clocks[from->number], r->sent, a->when, a->when, local_clock(w, r->host));

@@ -333,7 +333,7 @@ static void take_result(HostTask *t, PeerMessage *l) {
         finish(t, &e);
 }
 
-bool host_has_written(Host *h, const MessageHeader *head) {
+bool host_accept_message(Host *h, const MessageHeader *head) {
         if (!h->connected || h->incarnation != head->incarnation ||
                 memcmp(&h->id, &head->from, sizeof(h->id)) != 0 || head->clock_usec <= h->last_usec)
                 return false;
@@ -384,7 +384,7 @@ bool host_receive_hello(Host *h, const MessageHeader *head, int version) {
 
         if (head->boot == h->boot && head->clock_usec <= h->last_usec)
                 return false;
-        host_lose(h); /* if it was connected, its executor has restarted */
+        host_disconnect(h); /* if it was connected, its executor has restarted */
         h->connected = true;
         h->id = head->from;
         h->version = version;
@@ -413,7 +413,7 @@ static void end_half_done(Host *h) {
         } while (t);
 }
 
-void host_lose(Host *h) {
+void host_disconnect(Host *h) {
         HostTask *t;
 
         h->connected = false;
@@ -483,11 +483,11 @@ void host_disown(Host *h) {
         h->backend.off = false;
 }
 
-void host_lose_link(Host *h) {
+void host_disconnect_permanently(Host *h) {
         HostTask *t;
 
         host_disown(h);
-        host_lose(h);
+        host_disconnect(h);
         h->backend.recovery_usec = 0;
         while ((t = LIST_FIRST(&h->tasks)))
                 give_up(t, "cannot be reached any more");
@@ -499,7 +499,7 @@ void host_set_this(Host *h, bool is_this) {
 
         if (!is_this == (h->backend.type == &other))
                 return;
-        host_lose(h);
+        host_disconnect(h);
         h->backend.type = is_this ? &this : &other;
         h->backend.unresponsive = !is_this;
         h->backend.last_error[0] = '\0';

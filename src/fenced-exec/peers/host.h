@@ -39,16 +39,16 @@ void host_set_this(Host *h, bool is_this);
 /* Handles the peer's HELLO and sends the pending queries. Returns false for an outdated or replayed message. */
 bool host_receive_hello(Host *h, const MessageHeader *head, int version);
 /* The peer's executor has become unreachable. Queries wait for a while, since it may return. */
-void host_lose(Host *h);
+void host_disconnect(Host *h);
 /* Sets why the peer is unreachable; "" if unknown. */
 void host_explain(Host *h, const char *last_error);
 /* fencing_pending: queries wait until their deadline for the host to be fenced. */
 void host_set_state(Host *h, bool down, bool fencing_pending);
 /* Disconnects the peer permanently and fails all its tasks. */
-void host_lose_link(Host *h);
+void host_disconnect_permanently(Host *h);
 
 /* Accepts a message only if it comes from the executor that sent HELLO and is newer than its last message. */
-bool host_has_written(Host *h, const MessageHeader *head);
+bool host_accept_message(Host *h, const MessageHeader *head);
 /* True if the message belongs to one of our tasks. Otherwise it belongs to an inbound request, or is stale. */
 bool host_receive(Host *h, const MessageHeader *head, PeerMessage *l);
 

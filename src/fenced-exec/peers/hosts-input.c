@@ -49,7 +49,7 @@ static void lose(Peer *p) {
         host_states_disconnect(peer_state(p));
         p->has_replied = false;
         inventory_sync_cancel(&p->inventory);
-        host_lose(p->host);
+        host_disconnect(p->host);
         inbound_requests_drop(&p->all->inbound, p->host);
 }
 
@@ -236,7 +236,7 @@ static void on_message(uint32_t node, const MessageHeader *head, PeerMessage *m,
         Peer *p = hosts_find(userdata, node);
         ShutdownNotice notice;
 
-        if (!p || (head->kind != MESSAGE_HELLO && !host_has_written(p->host, head)))
+        if (!p || (head->kind != MESSAGE_HELLO && !host_accept_message(p->host, head)))
                 return;
         switch (head->kind) {
         case MESSAGE_HELLO:

@@ -79,7 +79,7 @@ static bool record_off(const char *uuid, void *userdata) {
 static void peer_free(Peer *p) {
         inventory_sync_done(&p->inventory);
         if (p->host) {
-                host_lose_link(p->host);
+                host_disconnect_permanently(p->host);
                 inbound_requests_drop(&p->all->inbound, p->host);
                 backend_unref(host_backend(p->host));
         }
