@@ -32,7 +32,8 @@ static bool has_said_goodbye(const NodeHistory *h) {
         return h->goodbye > 0 && h->goodbye >= h->came;
 }
 
-void history_see(FenceHistory *o, const uint32_t *members, size_t n, bool quorate, uint64_t now_usec) {
+void history_set_members(
+        FenceHistory *o, const uint32_t *members, size_t n, bool quorate, uint64_t now_usec) {
         for (size_t i = 0; i < n; i++)
                 (void) get(o, members[i]);
         for (size_t i = 0; i < o->n; i++) {
@@ -56,7 +57,7 @@ void history_see(FenceHistory *o, const uint32_t *members, size_t n, bool quorat
         o->changed_usec = now_usec;
 }
 
-bool history_hear(FenceHistory *o, const Fencing *f, uint64_t now_usec) {
+bool history_record_fence(FenceHistory *o, const Fencing *f, uint64_t now_usec) {
         NodeHistory *h = get(o, f->node);
 
         if (!h || !o->quorate || h->off)
@@ -93,7 +94,7 @@ bool history_hear_goodbye(FenceHistory *o, uint32_t node, uint64_t ring) {
         return h->off;
 }
 
-void history_meet(FenceHistory *o, const uint32_t *joined, size_t n) {
+void history_record_joins(FenceHistory *o, const uint32_t *joined, size_t n) {
         for (size_t i = 0; i < o->n; i++)
                 if (is_among(joined, n, o->list[i].node))
                         o->list[i].is_member = false;
@@ -117,7 +118,7 @@ bool history_is_pending(const FenceHistory *o, uint32_t node) {
         return o->quorate && !(h && (h->is_member || h->off || h->left_in_peace));
 }
 
-bool history_wants_to_hear(const FenceHistory *o) {
+bool history_needs_poll(const FenceHistory *o) {
         for (size_t i = 0; i < o->n && o->quorate; i++)
                 if (!o->list[i].settled || (!o->list[i].is_member && !o->list[i].off))
                         return true;

@@ -40,28 +40,29 @@ typedef struct NodeHistory {
 
 typedef struct FenceHistory {
         bool quorate;
-        uint64_t ring; /* corosync's increasing ring number; set before history_see() */
+        uint64_t ring; /* corosync's increasing ring number; set before history_set_members() */
         uint64_t changed_usec; /* time of the last membership change */
         size_t n;
         NodeHistory list[HISTORY_NODES_MAX];
 } FenceHistory;
 
 /* Records the current membership and quorum. */
-void history_see(FenceHistory *o, const uint32_t *members, size_t n, bool quorate, uint64_t now_usec);
+void history_set_members(
+        FenceHistory *o, const uint32_t *members, size_t n, bool quorate, uint64_t now_usec);
 
 /* Returns true if this proves that the host is off. */
-bool history_hear(FenceHistory *o, const Fencing *f, uint64_t now_usec);
+bool history_record_fence(FenceHistory *o, const Fencing *f, uint64_t now_usec);
 
 /* Records a shutdown notice sent in that ring. Returns true if the node is now off; a member is not. */
 bool history_hear_goodbye(FenceHistory *o, uint32_t node, uint64_t ring);
 
-/* Records joins. Without this, history_see() would miss a node that left and rejoined at once. */
-void history_meet(FenceHistory *o, const uint32_t *joined, size_t n);
+/* Records joins. Without this, history_set_members() would miss a node that left and rejoined at once. */
+void history_record_joins(FenceHistory *o, const uint32_t *joined, size_t n);
 
 bool history_is_member(const FenceHistory *o, uint32_t node);
 bool history_is_off(const FenceHistory *o, uint32_t node);
 /* It is not off, but may be fenced soon. */
 bool history_is_pending(const FenceHistory *o, uint32_t node);
 
-/* True if a node's state depends on a further history_hear(). */
-bool history_wants_to_hear(const FenceHistory *o);
+/* True if a node's state depends on a further history_record_fence(). */
+bool history_needs_poll(const FenceHistory *o);

@@ -76,7 +76,7 @@ static void schedule_poll(Watch *w) {
         pause = pause < POLL_MIN_USEC ? POLL_MIN_USEC : pause > POLL_MAX_USEC ? POLL_MAX_USEC : pause;
         /* Even with all nodes up, the fence devices are checked, to warn early. */
         (void) sd_event_source_set_time_relative(
-                w->poll_timer, history_wants_to_hear(&w->state.history) ? pause : POLL_MAX_USEC);
+                w->poll_timer, history_needs_poll(&w->state.history) ? pause : POLL_MAX_USEC);
         (void) sd_event_source_set_enabled(w->poll_timer, SD_EVENT_ONESHOT);
 }
 
@@ -91,7 +91,7 @@ static void poll_pacemaker(Watch *w) {
                 log_notice("A lost host must be confirmed manually: %s.", poll_error);
         w->poll_error = poll_error;
         for (size_t i = 0; i < w->n_nodes; i++)
-                if (history_hear(&w->state.history, &w->nodes[i], now_boottime()))
+                if (history_record_fence(&w->state.history, &w->nodes[i], now_boottime()))
                         log_notice("Node %u was switched off by Pacemaker.", w->nodes[i].node);
         state_save(STATE_PATH, &w->state);
         w->polled_usec = now_boottime();
@@ -113,7 +113,7 @@ static void on_joined(quorum_handle_t corosync, struct quorum_ring_id ring, uint
         const void *context = NULL;
 
         (void) quorum_context_get(corosync, &context);
-        history_meet(&((Watch *) context)->state.history, joined, n_joined);
+        history_record_joins(&((Watch *) context)->state.history, joined, n_joined);
 }
 
 static void on_members(quorum_handle_t corosync, uint32_t quorate, struct quorum_ring_id ring, uint32_t n,
@@ -128,7 +128,7 @@ static void on_members(quorum_handle_t corosync, uint32_t quorate, struct quorum
                 state_restore(STATE_PATH, &w->state);
         w->is_first = false;
 
-        history_see(&w->state.history, members, n, quorate, now_boottime());
+        history_set_members(&w->state.history, members, n, quorate, now_boottime());
 
         state_save(STATE_PATH, &w->state);
         schedule_poll(w);

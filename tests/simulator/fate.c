@@ -85,7 +85,7 @@ static void on_ring(void *userdata, void *data) {
                 return;
         bool quorate = has_quorum(w, h, r->n);
         h->history.ring = r->number;
-        history_see(&h->history, r->members, r->n, quorate, local_clock(w, h));
+        history_set_members(&h->history, r->members, r->n, quorate, local_clock(w, h));
         if (w->old_peers && quorate && !h->seen)
                 add(w, between(w->events, 100 * MSEC, SEC), on_libvirt, h);
         h->seen = h->seen || quorate;
@@ -235,7 +235,7 @@ void fence_hosts(World *w) {
 void ask_pacemaker(World *w) {
         Host *h = &w->hosts[chance(w->events, w->n_hosts)];
 
-        if (!h->powered || !w->fences[h->number].is_member || !history_wants_to_hear(&h->history))
+        if (!h->powered || !w->fences[h->number].is_member || !history_needs_poll(&h->history))
                 return;
         for (unsigned i = 0; i < w->n_hosts; i++) {
                 const Fence *f = &w->fences[i];
@@ -245,7 +245,7 @@ void ask_pacemaker(World *w) {
                 news.rejection[0] = w->hosts[i].has_power_agent ? 0 : '!';
                 news.off = !f->is_member && !f->unclean;
                 news.ago_usec = events_now(w->events) - (uint64_t) news.last_sec * SEC;
-                if (history_hear(&h->history, &news, local_clock(w, h)))
+                if (history_record_fence(&h->history, &news, local_clock(w, h)))
                         tell(w, NULL, h, "learns that another host is off");
         }
         peers_update(w, h);

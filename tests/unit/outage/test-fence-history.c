@@ -12,23 +12,23 @@ static const uint32_t all[] = { 1, 2, 3 };
 static FenceHistory all_members(uint32_t n_before) {
         FenceHistory o = {};
 
-        history_see(&o, all, 3, true, 100 * SEC);
+        history_set_members(&o, all, 3, true, 100 * SEC);
         for (uint32_t node = 1; node <= 3; node++)
-                cr_assert_not(history_hear(
+                cr_assert_not(history_record_fence(
                         &o, &(Fencing){ .node = node, .n = n_before, .last_sec = n_before }, 101 * SEC));
         return o;
 }
 
 static bool record_fence(FenceHistory *o, Fencing f, uint64_t now_sec) {
         f.node = 3;
-        return history_hear(o, &f, now_sec * SEC);
+        return history_record_fence(o, &f, now_sec * SEC);
 }
 
 Test(fence_history, a_host_that_is_fenced_after_it_has_left_is_off_until_it_is_back) {
         FenceHistory o = all_members(0);
 
-        history_see(&o, all, 2, true, 200 * SEC);
-        cr_expect(history_wants_to_hear(&o));
+        history_set_members(&o, all, 2, true, 200 * SEC);
+        cr_expect(history_needs_poll(&o));
         cr_expect_not(record_fence(&o, (Fencing){}, 201), "no fence event");
         cr_expect_not(record_fence(&o, (Fencing){ .pending = true }, 202), "it is being fenced");
         cr_expect_not(
@@ -36,9 +36,9 @@ Test(fence_history, a_host_that_is_fenced_after_it_has_left_is_off_until_it_is_b
         cr_expect_not(history_is_off(&o, 3));
         cr_expect(record_fence(&o, (Fencing){ .off = true, .n = 1, .last_sec = 1000 }, 204));
         cr_expect(history_is_off(&o, 3));
-        cr_expect_not(history_wants_to_hear(&o));
+        cr_expect_not(history_needs_poll(&o));
 
-        history_see(&o, all, 3, true, 300 * SEC);
+        history_set_members(&o, all, 3, true, 300 * SEC);
         cr_expect_not(history_is_off(&o, 3));
         cr_expect(history_is_member(&o, 3));
 }
@@ -46,7 +46,7 @@ Test(fence_history, a_host_that_is_fenced_after_it_has_left_is_off_until_it_is_b
 Test(fence_history, an_old_fence_event_does_not_count) {
         FenceHistory o = all_members(2);
 
-        history_see(&o, all, 2, true, 200 * SEC);
+        history_set_members(&o, all, 2, true, 200 * SEC);
         cr_expect_not(record_fence(&o, (Fencing){ .off = true, .n = 2, .last_sec = 2 }, 201));
         cr_expect(record_fence(&o, (Fencing){ .off = true, .n = 3, .last_sec = 2 }, 202),
                 "one more within a second");
@@ -55,11 +55,11 @@ Test(fence_history, an_old_fence_event_does_not_count) {
 Test(fence_history, a_fence_reported_after_the_rejoin_does_not_count) {
         FenceHistory o = all_members(0);
 
-        history_see(&o, all, 2, true, 200 * SEC);
+        history_set_members(&o, all, 2, true, 200 * SEC);
         cr_expect_not(record_fence(&o, (Fencing){ .pending = true }, 201));
-        history_see(&o, all, 3, true, 210 * SEC);
+        history_set_members(&o, all, 3, true, 210 * SEC);
         cr_expect_not(record_fence(&o, (Fencing){ .pending = true }, 211));
-        history_see(&o, all, 2, true, 220 * SEC);
+        history_set_members(&o, all, 2, true, 220 * SEC);
         cr_expect_not(record_fence(&o, (Fencing){ .off = true, .n = 1, .last_sec = 1000 }, 221));
         cr_expect_not(record_fence(&o, (Fencing){ .off = true, .n = 1, .last_sec = 1000 }, 222));
         cr_expect(record_fence(&o, (Fencing){ .off = true, .n = 2, .last_sec = 1010 }, 230),
@@ -70,10 +70,10 @@ Test(fence_history, a_node_that_stays_long_after_a_fence_was_not_powered_off) {
         FenceHistory o = all_members(0);
         const Fencing f = { .off = true, .n = 1, .last_sec = 1000, .ago_usec = 40 * SEC };
 
-        history_see(&o, all, 2, true, 200 * SEC);
+        history_set_members(&o, all, 2, true, 200 * SEC);
         cr_expect_not(record_fence(&o, f, 201));
         o = all_members(0);
-        history_see(&o, all, 2, true, 200 * SEC);
+        history_set_members(&o, all, 2, true, 200 * SEC);
         cr_expect(record_fence(&o, f, 215), "it may take a while before corosync notices");
 }
 
@@ -81,21 +81,21 @@ Test(fence_history, without_quorum_no_node_is_off) {
         const Fencing f = { .off = true, .n = 1, .last_sec = 1000 };
         FenceHistory o = all_members(0);
 
-        history_see(&o, all, 1, false, 200 * SEC);
+        history_set_members(&o, all, 1, false, 200 * SEC);
         cr_expect_not(record_fence(&o, f, 201));
-        cr_expect_not(history_wants_to_hear(&o));
-        history_see(&o, all, 2, true, 210 * SEC);
+        cr_expect_not(history_needs_poll(&o));
+        history_set_members(&o, all, 2, true, 210 * SEC);
         cr_expect_not(record_fence(&o, f, 211), "it may have been back, and left again");
-        history_see(&o, all, 1, true, 220 * SEC);
+        history_set_members(&o, all, 1, true, 220 * SEC);
         cr_expect(record_fence(&o, (Fencing){ .off = true, .n = 2, .last_sec = 1010 }, 221));
-        history_see(&o, all, 1, false, 230 * SEC);
+        history_set_members(&o, all, 1, false, 230 * SEC);
         cr_expect_not(history_is_off(&o, 3));
 }
 
 Test(fence_history, a_host_that_was_never_seen_can_be_off) {
         FenceHistory o = {};
 
-        history_see(&o, all, 2, true, 100 * SEC);
+        history_set_members(&o, all, 2, true, 100 * SEC);
         cr_expect_not(record_fence(&o, (Fencing){ .off = true, .n = 1, .last_sec = 10 }, 101),
                 "the event may be old");
         cr_expect(record_fence(&o, (Fencing){ .off = true, .n = 2, .last_sec = 20 }, 110));
@@ -104,7 +104,7 @@ Test(fence_history, a_host_that_was_never_seen_can_be_off) {
 Test(fence_history, an_event_is_evaluated_once) {
         FenceHistory o = all_members(0);
 
-        history_see(&o, all, 2, true, 200 * SEC);
+        history_set_members(&o, all, 2, true, 200 * SEC);
         cr_expect_not(record_fence(
                 &o, (Fencing){ .off = true, .n = 1, .last_sec = 1000, .rejection = "null" }, 201));
         cr_expect_not(record_fence(&o, (Fencing){ .off = true, .n = 1, .last_sec = 1000 }, 202),
@@ -120,7 +120,7 @@ Test(fence_history, startup_fencing_by_this_node_counts_at_the_first_poll) {
         for (uint64_t ago = 5; ago <= 15; ago += 10) {
                 FenceHistory o = {};
 
-                history_see(&o, all, 2, true, 100 * SEC);
+                history_set_members(&o, all, 2, true, 100 * SEC);
                 cr_expect_eq(record_fence(&o,
                                      (Fencing){ .off = true,
                                              .n = 1,
@@ -136,30 +136,30 @@ Test(fence_history, startup_fencing_by_this_node_counts_at_the_first_poll) {
 static FenceHistory after_leaving(uint64_t ring) {
         FenceHistory o = { .ring = ring };
 
-        history_see(&o, all, 3, true, 100 * SEC);
+        history_set_members(&o, all, 3, true, 100 * SEC);
         o.ring++;
-        history_see(&o, all, 2, true, 200 * SEC);
+        history_set_members(&o, all, 2, true, 200 * SEC);
         return o;
 }
 
 Test(fence_history, a_node_that_sent_a_shutdown_notice_is_off_once_it_has_left) {
         FenceHistory o = { .ring = 10 };
 
-        history_see(&o, all, 3, true, 100 * SEC);
+        history_set_members(&o, all, 3, true, 100 * SEC);
         cr_expect_not(history_hear_goodbye(&o, 3, 10));
         cr_expect_not(history_is_off(&o, 3), "it is still here");
         o.ring = 11; /* an unrelated membership change */
-        history_see(&o, all, 3, true, 110 * SEC);
+        history_set_members(&o, all, 3, true, 110 * SEC);
         o.ring = 12;
-        history_see(&o, all, 2, true, 120 * SEC);
+        history_set_members(&o, all, 2, true, 120 * SEC);
         cr_expect(history_is_off(&o, 3));
         cr_expect_not(history_hear_goodbye(&o, 3, 10), "already known");
         cr_expect_not(history_is_off(&o, 2));
         o.ring = 13;
-        history_see(&o, all, 3, true, 130 * SEC);
+        history_set_members(&o, all, 3, true, 130 * SEC);
         cr_expect_not(history_is_off(&o, 3));
         o.ring = 14;
-        history_see(&o, all, 2, true, 140 * SEC);
+        history_set_members(&o, all, 2, true, 140 * SEC);
         cr_expect_not(history_is_off(&o, 3), "no notice this time");
 }
 
@@ -175,10 +175,10 @@ Test(fence_history, a_shutdown_notice_after_the_rejoin_does_not_count) {
         FenceHistory o = after_leaving(10);
 
         o.ring = 12;
-        history_see(&o, all, 3, true, 210 * SEC);
+        history_set_members(&o, all, 3, true, 210 * SEC);
         cr_expect_not(history_hear_goodbye(&o, 3, 10));
         o.ring = 13;
-        history_see(&o, all, 2, true, 220 * SEC);
+        history_set_members(&o, all, 2, true, 220 * SEC);
         cr_expect_not(history_is_off(&o, 3));
         cr_expect_not(history_hear_goodbye(&o, 3, 10));
 }
@@ -186,27 +186,27 @@ Test(fence_history, a_shutdown_notice_after_the_rejoin_does_not_count) {
 Test(fence_history, a_node_can_rejoin_before_its_absence_is_seen) {
         FenceHistory o = { .ring = 10 };
 
-        history_see(&o, all, 3, true, 100 * SEC);
+        history_set_members(&o, all, 3, true, 100 * SEC);
         (void) history_hear_goodbye(&o, 3, 10);
-        history_meet(&o, &all[2], 1);
+        history_record_joins(&o, &all[2], 1);
         o.ring = 11;
-        history_see(&o, all, 3, true, 110 * SEC);
+        history_set_members(&o, all, 3, true, 110 * SEC);
         cr_expect(history_is_member(&o, 3));
         o.ring = 12;
-        history_see(&o, all, 2, true, 120 * SEC);
+        history_set_members(&o, all, 2, true, 120 * SEC);
         cr_expect_not(history_is_off(&o, 3));
 }
 
 Test(fence_history, without_quorum_a_shutdown_notice_does_not_count) {
         FenceHistory o = { .ring = 10 };
 
-        history_see(&o, all, 3, true, 100 * SEC);
+        history_set_members(&o, all, 3, true, 100 * SEC);
         (void) history_hear_goodbye(&o, 3, 10);
         o.ring = 11;
-        history_see(&o, all, 1, false, 110 * SEC);
+        history_set_members(&o, all, 1, false, 110 * SEC);
         cr_expect_not(history_is_off(&o, 3));
         o.ring = 20;
-        history_see(&o, all, 2, true, 120 * SEC);
+        history_set_members(&o, all, 2, true, 120 * SEC);
         cr_expect_not(history_is_off(&o, 3), "the others may have seen it again");
         cr_expect_not(history_hear_goodbye(&o, 3, 10));
         cr_expect_not(history_hear_goodbye(&o, 4, 10), "unknown node");
@@ -218,10 +218,10 @@ Test(fence_history, the_number_of_nodes_is_limited) {
 
         for (uint32_t i = 0; i < ELEMENTSOF(many); i++)
                 many[i] = i + 1;
-        history_see(&o, many, ELEMENTSOF(many), true, SEC);
+        history_set_members(&o, many, ELEMENTSOF(many), true, SEC);
         cr_expect_eq(o.n, HISTORY_NODES_MAX);
         cr_expect(history_is_member(&o, HISTORY_NODES_MAX));
         cr_expect_not(history_is_off(&o, HISTORY_NODES_MAX + 1));
-        cr_expect_not(
-                history_hear(&o, &(Fencing){ .node = HISTORY_NODES_MAX + 1, .off = true, .n = 1 }, SEC));
+        cr_expect_not(history_record_fence(
+                &o, &(Fencing){ .node = HISTORY_NODES_MAX + 1, .off = true, .n = 1 }, SEC));
 }
