@@ -28,7 +28,7 @@ static bool is_among(const uint32_t *members, size_t n, uint32_t node) {
         return false;
 }
 
-static bool has_said_goodbye(const NodeHistory *h) {
+static bool has_shutdown_notice(const NodeHistory *h) {
         return h->goodbye > 0 && h->goodbye >= h->came;
 }
 
@@ -42,7 +42,7 @@ void history_set_members(
 
                 if (h->is_member && !is_member) {
                         h->left_usec = now_usec;
-                        h->left_in_peace = false;
+                        h->left_cleanly = false;
                 }
                 if (is_member && !h->is_member)
                         h->came = o->ring;
@@ -50,7 +50,7 @@ void history_set_members(
                         h->came = UINT64_MAX;
                 if ((is_member && !h->is_member) || !quorate)
                         h->settled = false;
-                h->off = !is_member && quorate && (h->off || has_said_goodbye(h));
+                h->off = !is_member && quorate && (h->off || has_shutdown_notice(h));
                 h->is_member = is_member;
         }
         o->quorate = quorate;
@@ -80,17 +80,17 @@ bool history_record_fence(FenceHistory *o, const Fencing *f, uint64_t now_usec) 
         h->off = h->settled && !h->is_member && f->off &&
                  (f->last_sec > h->old_sec || (f->last_sec == h->old_sec && f->n > h->n_old)) &&
                  now_usec + DETECTION_USEC >= h->left_usec + f->ago_usec;
-        h->left_in_peace = f->off && !f->pending;
+        h->left_cleanly = f->off && !f->pending;
         return h->off;
 }
 
-bool history_hear_goodbye(FenceHistory *o, uint32_t node, uint64_t ring) {
+bool history_record_shutdown(FenceHistory *o, uint32_t node, uint64_t ring) {
         NodeHistory *h = (NodeHistory *) find(o, node);
 
         if (!h || h->off)
                 return false;
         h->goodbye = ring;
-        h->off = !h->is_member && o->quorate && has_said_goodbye(h);
+        h->off = !h->is_member && o->quorate && has_shutdown_notice(h);
         return h->off;
 }
 
@@ -115,7 +115,7 @@ bool history_is_off(const FenceHistory *o, uint32_t node) {
 bool history_is_pending(const FenceHistory *o, uint32_t node) {
         const NodeHistory *h = find(o, node);
 
-        return o->quorate && !(h && (h->is_member || h->off || h->left_in_peace));
+        return o->quorate && !(h && (h->is_member || h->off || h->left_cleanly));
 }
 
 bool history_needs_poll(const FenceHistory *o) {

@@ -30,7 +30,7 @@ typedef struct NodeHistory {
         bool is_member;
         bool settled; /* since it joined, it was seen with no fence pending */
         bool off;
-        bool left_in_peace; /* Pacemaker will not fence it */
+        bool left_cleanly; /* Pacemaker will not fence it */
         uint32_t n_old; /* with old_sec: the events that do not count */
         int64_t old_sec;
         uint64_t left_usec; /* CLOCK_BOOTTIME */
@@ -54,7 +54,7 @@ void history_set_members(
 bool history_record_fence(FenceHistory *o, const Fencing *f, uint64_t now_usec);
 
 /* Records a shutdown notice sent in that ring. Returns true if the node is now off; a member is not. */
-bool history_hear_goodbye(FenceHistory *o, uint32_t node, uint64_t ring);
+bool history_record_shutdown(FenceHistory *o, uint32_t node, uint64_t ring);
 
 /* Records joins. Without this, history_set_members() would miss a node that left and rejoined at once. */
 void history_record_joins(FenceHistory *o, const uint32_t *joined, size_t n);

@@ -189,7 +189,7 @@ static int on_query(int fd, void *userdata) {
         if (r < 0)
                 return r;
         if (q.shutdown_ring > 0) {
-                (void) history_hear_goodbye(&w->state.history, q.shutdown_node, q.shutdown_ring);
+                (void) history_record_shutdown(&w->state.history, q.shutdown_node, q.shutdown_ring);
                 state_save(STATE_PATH, &w->state);
         }
         /* After the reply, because Pacemaker may be slow. */

@@ -255,7 +255,7 @@ static void on_goodbye(void *userdata, void *data) {
         const ShutdownNotice *g = data;
         Host *h = g->to.host;
 
-        if (h->powered && h->boot == g->to.boot && history_hear_goodbye(&h->history, g->node, g->ring))
+        if (h->powered && h->boot == g->to.boot && history_record_shutdown(&h->history, g->node, g->ring))
                 tell(userdata, NULL, h, "hears that another host is off");
 }
 

@@ -146,14 +146,14 @@ Test(fence_history, a_node_that_sent_a_shutdown_notice_is_off_once_it_has_left) 
         FenceHistory o = { .ring = 10 };
 
         history_set_members(&o, all, 3, true, 100 * SEC);
-        cr_expect_not(history_hear_goodbye(&o, 3, 10));
+        cr_expect_not(history_record_shutdown(&o, 3, 10));
         cr_expect_not(history_is_off(&o, 3), "it is still here");
         o.ring = 11; /* an unrelated membership change */
         history_set_members(&o, all, 3, true, 110 * SEC);
         o.ring = 12;
         history_set_members(&o, all, 2, true, 120 * SEC);
         cr_expect(history_is_off(&o, 3));
-        cr_expect_not(history_hear_goodbye(&o, 3, 10), "already known");
+        cr_expect_not(history_record_shutdown(&o, 3, 10), "already known");
         cr_expect_not(history_is_off(&o, 2));
         o.ring = 13;
         history_set_members(&o, all, 3, true, 130 * SEC);
@@ -167,7 +167,7 @@ Test(fence_history, a_shutdown_notice_can_arrive_after_the_node_has_left) {
         FenceHistory o = after_leaving(10);
 
         cr_expect_not(history_is_off(&o, 3), "only its corosync may have stopped");
-        cr_expect(history_hear_goodbye(&o, 3, 10));
+        cr_expect(history_record_shutdown(&o, 3, 10));
         cr_expect(history_is_off(&o, 3));
 }
 
@@ -176,18 +176,18 @@ Test(fence_history, a_shutdown_notice_after_the_rejoin_does_not_count) {
 
         o.ring = 12;
         history_set_members(&o, all, 3, true, 210 * SEC);
-        cr_expect_not(history_hear_goodbye(&o, 3, 10));
+        cr_expect_not(history_record_shutdown(&o, 3, 10));
         o.ring = 13;
         history_set_members(&o, all, 2, true, 220 * SEC);
         cr_expect_not(history_is_off(&o, 3));
-        cr_expect_not(history_hear_goodbye(&o, 3, 10));
+        cr_expect_not(history_record_shutdown(&o, 3, 10));
 }
 
 Test(fence_history, a_node_can_rejoin_before_its_absence_is_seen) {
         FenceHistory o = { .ring = 10 };
 
         history_set_members(&o, all, 3, true, 100 * SEC);
-        (void) history_hear_goodbye(&o, 3, 10);
+        (void) history_record_shutdown(&o, 3, 10);
         history_record_joins(&o, &all[2], 1);
         o.ring = 11;
         history_set_members(&o, all, 3, true, 110 * SEC);
@@ -201,15 +201,15 @@ Test(fence_history, without_quorum_a_shutdown_notice_does_not_count) {
         FenceHistory o = { .ring = 10 };
 
         history_set_members(&o, all, 3, true, 100 * SEC);
-        (void) history_hear_goodbye(&o, 3, 10);
+        (void) history_record_shutdown(&o, 3, 10);
         o.ring = 11;
         history_set_members(&o, all, 1, false, 110 * SEC);
         cr_expect_not(history_is_off(&o, 3));
         o.ring = 20;
         history_set_members(&o, all, 2, true, 120 * SEC);
         cr_expect_not(history_is_off(&o, 3), "the others may have seen it again");
-        cr_expect_not(history_hear_goodbye(&o, 3, 10));
-        cr_expect_not(history_hear_goodbye(&o, 4, 10), "unknown node");
+        cr_expect_not(history_record_shutdown(&o, 3, 10));
+        cr_expect_not(history_record_shutdown(&o, 4, 10), "unknown node");
 }
 
 Test(fence_history, the_number_of_nodes_is_limited) {
