@@ -17,7 +17,7 @@ static NodeHistory *get(FenceHistory *o, uint32_t node) {
 
         if (h || o->n == HISTORY_NODES_MAX)
                 return h;
-        o->list[o->n] = (NodeHistory){ .node = node, .came = UINT64_MAX };
+        o->list[o->n] = (NodeHistory){ .node = node, .joined_ring = UINT64_MAX };
         return &o->list[o->n++];
 }
 
@@ -29,7 +29,7 @@ static bool is_among(const uint32_t *members, size_t n, uint32_t node) {
 }
 
 static bool has_shutdown_notice(const NodeHistory *h) {
-        return h->goodbye > 0 && h->goodbye >= h->came;
+        return h->shutdown_ring > 0 && h->shutdown_ring >= h->joined_ring;
 }
 
 void history_set_members(
@@ -45,9 +45,9 @@ void history_set_members(
                         h->left_cleanly = false;
                 }
                 if (is_member && !h->is_member)
-                        h->came = o->ring;
+                        h->joined_ring = o->ring;
                 else if (!is_member && !quorate)
-                        h->came = UINT64_MAX;
+                        h->joined_ring = UINT64_MAX;
                 if ((is_member && !h->is_member) || !quorate)
                         h->settled = false;
                 h->off = !is_member && quorate && (h->off || has_shutdown_notice(h));
@@ -89,7 +89,7 @@ bool history_record_shutdown(FenceHistory *o, uint32_t node, uint64_t ring) {
 
         if (!h || h->off)
                 return false;
-        h->goodbye = ring;
+        h->shutdown_ring = ring;
         h->off = !h->is_member && o->quorate && has_shutdown_notice(h);
         return h->off;
 }

@@ -34,8 +34,8 @@ typedef struct NodeHistory {
         uint32_t n_old; /* with old_sec: the events that do not count */
         int64_t old_sec;
         uint64_t left_usec; /* CLOCK_BOOTTIME */
-        uint64_t came; /* the ring it joined in; UINT64_MAX: it may have rejoined unnoticed */
-        uint64_t goodbye; /* the ring of its shutdown notice; 0: none */
+        uint64_t joined_ring; /* the ring it joined in; UINT64_MAX: it may have rejoined unnoticed */
+        uint64_t shutdown_ring; /* the ring of its shutdown notice; 0: none */
 } NodeHistory;
 
 typedef struct FenceHistory {

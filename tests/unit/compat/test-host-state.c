@@ -14,7 +14,7 @@ Test(state, a_host_that_0303184_knew_to_be_off_stays_off) {
         cr_expect(history_is_member(&s.history, 1) && !history_is_off(&s.history, 1));
         cr_expect(!history_is_member(&s.history, 2) && history_is_off(&s.history, 2));
         cr_expect(h->settled && !h->left_cleanly && h->n_old == 3 && h->old_sec == 4);
-        cr_expect(h->left_usec == 5 && h->came == 6 && h->goodbye == 7);
+        cr_expect(h->left_usec == 5 && h->joined_ring == 6 && h->shutdown_ring == 7);
 }
 
 Test(state, the_state_of_another_ring_is_not_restored) {
