@@ -57,7 +57,7 @@ void history_set_members(
         o->changed_usec = now_usec;
 }
 
-bool history_record_fence(FenceHistory *o, const Fencing *f, uint64_t now_usec) {
+bool history_record_fence(FenceHistory *o, const FenceStatus *f, uint64_t now_usec) {
         NodeHistory *h = get(o, f->node);
 
         if (!h || !o->quorate || h->off)

@@ -13,7 +13,7 @@
 enum { HISTORY_NODES_MAX = 64 };
 
 /* Pacemaker's view of one node. */
-typedef struct Fencing {
+typedef struct FenceStatus {
         uint32_t node; /* corosync node ID */
         bool pending; /* it is being fenced */
         bool off; /* offline and clean */
@@ -23,7 +23,7 @@ typedef struct Fencing {
         bool manual; /* the last one was stonith_admin --confirm */
         bool requested_here; /* the last one, by this node */
         char rejection[REJECTION_SIZE]; /* see power-agents.h */
-} Fencing;
+} FenceStatus;
 
 typedef struct NodeHistory {
         uint32_t node;
@@ -51,7 +51,7 @@ void history_set_members(
         FenceHistory *o, const uint32_t *members, size_t n, bool quorate, uint64_t now_usec);
 
 /* Returns true if this proves that the host is off. */
-bool history_record_fence(FenceHistory *o, const Fencing *f, uint64_t now_usec);
+bool history_record_fence(FenceHistory *o, const FenceStatus *f, uint64_t now_usec);
 
 /* Records a shutdown notice sent in that ring. Returns true if the node is now off; a member is not. */
 bool history_record_shutdown(FenceHistory *o, uint32_t node, uint64_t ring);

@@ -30,7 +30,7 @@ typedef struct Watch {
         int pacemaker; /* see pacemaker_query() */
         uint64_t polled_usec; /* time of the last poll */
         const char *poll_error; /* why the last poll was unusable, or NULL */
-        Fencing nodes[HISTORY_NODES_MAX]; /* of the last poll */
+        FenceStatus nodes[HISTORY_NODES_MAX]; /* of the last poll */
         size_t n_nodes;
         OutageQuery site; /* the last query */
         OutageReply reported;

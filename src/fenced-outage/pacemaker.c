@@ -36,7 +36,7 @@ static int64_t parse_time(const char *text) {
 }
 
 /* Only these two actions cut power. "on" is unfencing. */
-static void take_event(xmlNodePtr event, const char *local_name, Fencing *f) {
+static void take_event(xmlNodePtr event, const char *local_name, FenceStatus *f) {
         int64_t when = parse_time(xml_get(event, "completed"));
         bool manual = xml_is(event, "delegate", "a human");
 
@@ -53,8 +53,8 @@ static void take_event(xmlNodePtr event, const char *local_name, Fencing *f) {
         f->last_sec = when;
 }
 
-size_t pacemaker_parse(const PacemakerOutput *output, const OutageQuery *site, int64_t now_sec, Fencing *ret,
-        size_t max, const char **ret_why) {
+size_t pacemaker_parse(const PacemakerOutput *output, const OutageQuery *site, int64_t now_sec,
+        FenceStatus *ret, size_t max, const char **ret_why) {
         _cleanup_(xmlFreeDocp)
                 xmlDocPtr doc = xml_parse(output->status, strlen(output->status)),
                           configuration = xml_parse(output->configuration, strlen(output->configuration)),
@@ -75,9 +75,9 @@ size_t pacemaker_parse(const PacemakerOutput *output, const OutageQuery *site, i
         while (n < max && (node = xml_item(nodes, (int) n))) {
                 _cleanup_nodes_ xmlXPathObjectPtr events =
                         xml_select(status, "fence_history/fence_event[@target=$id]", xml_get(node, "name"));
-                Fencing *f = &ret[n++];
+                FenceStatus *f = &ret[n++];
 
-                *f = (Fencing){ .node = (uint32_t) strtoul(xml_get(node, "id"), NULL, 10),
+                *f = (FenceStatus){ .node = (uint32_t) strtoul(xml_get(node, "id"), NULL, 10),
                         .off = xml_is(node, "online", "false") && xml_is(node, "unclean", "false") };
                 for (int i = 0; xml_item(events, i); i++)
                         take_event(xml_item(events, i), local_name, f);
@@ -112,7 +112,8 @@ static bool read_output(int fd, char *buffer, size_t size, PacemakerOutput *ret)
         return n_texts == 3;
 }
 
-size_t pacemaker_query(int *fd, const OutageQuery *site, Fencing *ret, size_t max, const char **ret_why) {
+size_t pacemaker_query(
+        int *fd, const OutageQuery *site, FenceStatus *ret, size_t max, const char **ret_why) {
         _cleanup_free_ char *buffer = malloc(OUTPUT_MAX);
         PacemakerOutput output;
 

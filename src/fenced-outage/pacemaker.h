@@ -10,8 +10,8 @@ typedef struct PacemakerOutput {
 } PacemakerOutput;
 
 /* Returns the number of nodes, or 0 with *ret_why set if the output is unusable. No I/O. */
-size_t pacemaker_parse(const PacemakerOutput *output, const OutageQuery *site, int64_t now_sec, Fencing *ret,
-        size_t max, const char **ret_why);
+size_t pacemaker_parse(const PacemakerOutput *output, const OutageQuery *site, int64_t now_sec,
+        FenceStatus *ret, size_t max, const char **ret_why);
 
 /* Queries Pacemaker through fence-virt-pacemaker@.service. *fd caches the connection and starts as -1. */
-size_t pacemaker_query(int *fd, const OutageQuery *site, Fencing *ret, size_t max, const char **ret_why);
+size_t pacemaker_query(int *fd, const OutageQuery *site, FenceStatus *ret, size_t max, const char **ret_why);

@@ -239,7 +239,7 @@ void ask_pacemaker(World *w) {
                 return;
         for (unsigned i = 0; i < w->n_hosts; i++) {
                 const Fence *f = &w->fences[i];
-                Fencing news = f->news;
+                FenceStatus news = f->news;
 
                 news.node = i + 1;
                 news.rejection[0] = w->hosts[i].has_power_agent ? 0 : '!';

@@ -19,7 +19,7 @@
 enum { DONE_SEC = 1798042191 };
 
 static size_t read_all(const char *quorum, const char *options, const char *device, const char *node,
-        const char *events, Fencing *ret, const char **ret_why) {
+        const char *events, FenceStatus *ret, const char **ret_why) {
         char xml[4096];
         (void) snprintf(xml, sizeof(xml),
                 "<pacemaker-result api-version=\"2.25\"><summary>%s%s</summary><nodes><node name=\"kvm1\" id=\"1\" "
@@ -31,8 +31,8 @@ static size_t read_all(const char *quorum, const char *options, const char *devi
                 &(OutageQuery){ .local_node = 1 }, DONE_SEC + 5, ret, 8, ret_why);
 }
 
-static Fencing read_events(const char *node, const char *events) {
-        Fencing f[8];
+static FenceStatus read_events(const char *node, const char *events) {
+        FenceStatus f[8];
         const char *why;
 
         cr_assert_eq(read_all(QUORUM, OPTIONS, DEVICE, node, events, f, &why), 2);
@@ -45,7 +45,7 @@ static Fencing read_events(const char *node, const char *events) {
 }
 
 Test(pacemaker, reports_fenced_nodes) {
-        Fencing f = read_events(NODE, DONE);
+        FenceStatus f = read_events(NODE, DONE);
 
         cr_expect(f.off);
         cr_expect_not(f.pending);
@@ -93,7 +93,7 @@ Test(pacemaker, reports_why_the_output_is_unusable) {
 
         };
         const char *why;
-        Fencing f[8];
+        FenceStatus f[8];
 
         for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
                 cr_expect_eq(
