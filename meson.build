@@ -50,7 +50,6 @@ criterion = dependency('criterion', required: get_option('tests'))
 libsystemd = dependency('libsystemd', version: '>= 252', required: want_host)
 libvirt = dependency('libvirt', version: '>= 9.0', required: want_host)
 libvirt_admin = dependency('libvirt-admin', version: '>= 9.0', required: want_host)
-libmount = dependency('mount', version: '>= 2.37', required: want_host)
 libseccomp = dependency('libseccomp', version: '>= 2.5', required: want_host)
 libxml2 = dependency('libxml-2.0', version: '>= 2.9.14', required: want_host)
 
