@@ -10,6 +10,7 @@
 #include "retry.h"
 #include "version.h"
 
+#include <openssl/crypto.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -189,6 +190,10 @@ int main(int argc, char *argv[]) {
         unsigned n_errors;
         Options o;
 
+#ifdef STATIC_AGENT
+        /* The guest's openssl.cnf and provider modules belong to a different build of OpenSSL. */
+        (void) OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG, NULL);
+#endif
         (void) signal(SIGPIPE, SIG_IGN);
         options_init(&o, program);
         if (from_input) {
