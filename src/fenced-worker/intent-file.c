@@ -53,7 +53,7 @@ static void sweep(const char *directory) {
                 read_content(dirfd(dir), e->d_name, fd, &b);
                 if ((b.phase == INTENT_COMPLETED || b.phase == INTENT_NONE) &&
                         !start_lock_is_held(dirfd(dir), e->d_name) &&
-                        b.dead_usec + INTENT_REPLY_USEC < now_boottime()) {
+                        b.dead_usec + REPEAT_USEC < now_boottime()) {
                         remove_marker(dirfd(dir), e->d_name, UNDELIVERED_SUFFIX);
                         remove_marker(dirfd(dir), e->d_name, START_LOCK_SUFFIX);
                         (void) unlinkat(dirfd(dir), e->d_name, 0);
@@ -208,14 +208,13 @@ static bool terminated_within(const IntentRecord *b, const char *uri, uint64_t u
 }
 
 bool intent_is_repeated(const IntentRecord *b, const char *uri, const FenceRequest *request) {
-        return terminated_within(b, uri, INTENT_REPLY_USEC) &&
-               memcmp(b->dead_idempotency_key, request->idempotency_key, sizeof(b->dead_idempotency_key)) ==
-                       0;
+        return strcmp(b->uri, uri) == 0 &&
+               fence_request_repeats(request, b->dead_idempotency_key, b->dead_usec);
 }
 
 bool intent_was_killed(const IntentRecord *b, const char *uri) {
         return !b->started &&
-               ((b->only_here && terminated_within(b, uri, INTENT_REPLY_USEC)) ||
+               ((b->only_here && terminated_within(b, uri, REPEAT_USEC)) ||
                        (b->undelivered && terminated_within(b, uri, INTENT_UNDELIVERED_USEC)));
 }
 

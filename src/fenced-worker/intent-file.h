@@ -10,8 +10,6 @@
 #include "qemu-process.h"
 #include "worker-protocol.h"
 
-/* How long the reply to a proven kill can be repeated. */
-#define INTENT_REPLY_USEC (120 * USEC_PER_SEC)
 /* While the reply is undelivered, the domain should not be started on another host. Even if it is, the new guest has
  * not rejoined its cluster within this time, so a request still refers to the instance that was killed. */
 #define INTENT_UNDELIVERED_USEC (30 * USEC_PER_SEC)

@@ -37,3 +37,8 @@ void fence_request_audit(Audit *a, const FenceRequest *f, AuditKind kind, const 
         memcpy(r.request_id, f->id, sizeof(r.request_id));
         audit_write(a, &r, now);
 }
+
+bool fence_request_repeats(const FenceRequest *request, const uint8_t key[static 16], uint64_t dead_usec) {
+        return dead_usec > 0 && dead_usec + REPEAT_USEC >= now_boottime() &&
+               memcmp(key, request->idempotency_key, sizeof(request->idempotency_key)) == 0;
+}

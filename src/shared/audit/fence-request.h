@@ -68,3 +68,7 @@ const char *requester_uuid(const Requester *r);
 /* Writes one audit record for a request. Strings may be NULL. */
 void fence_request_audit(Audit *a, const FenceRequest *f, AuditKind kind, const char *decision,
         const char *reason, const char *result, const char *proof);
+
+/* True if the request repeats the one with this idempotency key, whose target died at dead_usec, within REPEAT_USEC. */
+#define REPEAT_USEC (120 * USEC_PER_SEC)
+bool fence_request_repeats(const FenceRequest *request, const uint8_t key[static 16], uint64_t dead_usec);

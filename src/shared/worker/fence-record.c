@@ -33,8 +33,7 @@ bool fence_record_find(const char *directory, const FenceRequest *request, Fence
                 return false;
         *ret = k;
         return k.dead_usec > request->received_usec ||
-               (memcmp(k.idempotency_key, request->idempotency_key, sizeof(k.idempotency_key)) == 0 &&
-                       k.dead_usec + FENCE_RECORD_USEC >= now_boottime());
+               fence_request_repeats(request, k.idempotency_key, k.dead_usec);
 }
 
 bool fence_record_satisfies(const char *directory, Job *j, const char *proof) {

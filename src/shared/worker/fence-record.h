@@ -8,9 +8,6 @@
 #include "base.h"
 #include "job.h"
 
-/* How long a record satisfies a repeated request. */
-#define FENCE_RECORD_USEC (120 * USEC_PER_SEC)
-
 typedef struct FenceRecord {
         uint64_t dead_usec; /* CLOCK_BOOTTIME, when the machine was confirmed down */
         uint8_t id[16]; /* of the request */

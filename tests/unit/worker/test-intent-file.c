@@ -120,7 +120,7 @@ Test(intent_file, finds_a_domain_that_was_killed_by_name_and_uuid) {
         f.content.only_here = true;
         intent_save(&f);
         cr_expect(intent_find_killed(scratch_path("orders"), URI, "web1", &b), "but not this one");
-        f.content.dead_usec = now_boottime() > INTENT_REPLY_USEC ? now_boottime() - INTENT_REPLY_USEC : 0;
+        f.content.dead_usec = now_boottime() > REPEAT_USEC ? now_boottime() - REPEAT_USEC : 0;
         intent_save(&f);
         intent_close(&f);
         cr_expect_not(intent_find_killed(scratch_path("orders"), URI, "web1", &b), "too long ago for all");
@@ -154,8 +154,7 @@ Test(intent_file, recognizes_a_repeated_request_in_any_domain_state) {
         cr_expect(intent_is_repeated(&f.content, URI, &asked));
         cr_expect_not(intent_is_repeated(&f.content, "lxc:///", &asked));
         cr_expect_not(intent_is_repeated(&f.content, URI, &other));
-        f.content.dead_usec =
-                now_boottime() > INTENT_REPLY_USEC ? now_boottime() - INTENT_REPLY_USEC - 1 : 0;
+        f.content.dead_usec = now_boottime() > REPEAT_USEC ? now_boottime() - REPEAT_USEC - 1 : 0;
         cr_expect_not(intent_is_repeated(&f.content, URI, &asked), "too long ago");
         intent_close(&f);
 }
