@@ -35,7 +35,7 @@ class Administrator(Adversary):
 
     def possible(self):
         guest = self.whom
-        if self.scene.referee.alive(guest) and self.dice.random() >= guest.haste:
+        if self.scene.observer.alive(guest) and self.dice.random() >= guest.haste:
             return {}
         return chores.possible(self.scene, guest)
 

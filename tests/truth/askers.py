@@ -39,7 +39,7 @@ def strike(scene, dice, guest, host):
     """The worst moment: the guest has died, and nobody has written it down or started it again."""
     begin = now()
     while now() < begin + SOON and not scene.over.is_set():
-        if scene.referee.died(guest, host, begin):
+        if scene.observer.died(guest, host, begin):
             scene.wait(dice, 0.3)
             scene.do(kill_all, host, 0)
             return
@@ -48,7 +48,7 @@ def strike(scene, dice, guest, host):
 
 def pick(scene, dice, guests):
     """One to ask for. Where a guest runs that moves is hardest to tell."""
-    return dice.choices(guests, [guest.haste * (MOVING if len(scene.referee.where(guest)) > 1 else 1) for guest in guests])[0]
+    return dice.choices(guests, [guest.haste * (MOVING if len(scene.observer.where(guest)) > 1 else 1) for guest in guests])[0]
 
 
 class Asker(threading.Thread):
@@ -69,5 +69,5 @@ class Asker(threading.Thread):
 
     def whom(self, guest, elsewhere):
         """A host to ask."""
-        here = self.scene.referee.where(guest)
+        here = self.scene.observer.where(guest)
         return self.dice.choices([host for host in self.scene.hosts if (host.name in here) != elsewhere] or self.scene.hosts)[0]

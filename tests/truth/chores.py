@@ -11,7 +11,7 @@ import time
 import uuid
 
 import accidents
-from referee import SILENCE
+from observer import HEARTBEAT_TIMEOUT
 
 SNAPSHOT = 'before-update'
 PHASES = {      # of a migration, as libvirt writes them down: on the host that the guest leaves, and where it arrives
@@ -62,7 +62,7 @@ def restore(scene, dice, guest):
     """Wakes up what save_to_file() has saved, even if the guest was fenced since: that is the administrator's own doing. He waits until the
     referee has seen that it was silent."""
     host = dice.choice(keeping(guest, memory(guest)))
-    scene.over.wait(SILENCE)
+    scene.over.wait(HEARTBEAT_TIMEOUT)
     result = host.virsh('restore', memory(guest))
     host.run('rm', '-f', memory(guest))
     return result
@@ -71,7 +71,7 @@ def restore(scene, dice, guest):
 def change_uuid(scene, dice, guest):
     """The same name and disk, but another domain for libvirt."""
     old, guest.uuid = guest.uuid, str(uuid.UUID(int=dice.getrandbits(128), version=4))
-    scene.referee.names[guest.uuid] = guest.name
+    scene.observer.names[guest.uuid] = guest.name
     for home in guest.homes:
         home.run('sed', '-i', f's/{old}/{guest.uuid}/', description(guest))
         if not guest.transient:
@@ -106,7 +106,7 @@ def shutdown(scene, dice, guest):
 
 def send(scene, guest, signum):
     """To QEMU, as the machine sees it."""
-    for process in scene.referee.alive(guest):
+    for process in scene.observer.alive(guest):
         with contextlib.suppress(OSError):      # it has just ended
             signal.pidfd_send_signal(process.descriptor, signum)
 
@@ -160,7 +160,7 @@ def take_snapshot(scene, _, guest):
 
 def revert(scene, _, guest):
     """Wakes up the memory of then, as restore()."""
-    scene.over.wait(SILENCE)
+    scene.over.wait(HEARTBEAT_TIMEOUT)
     return scene.home(guest).virsh('snapshot-revert', guest.name, SNAPSHOT)
 
 
@@ -289,7 +289,7 @@ OFF = {
 
 def possible(scene, guest):
     """What an administrator in his right mind can do now, and the weights. He never starts a second copy."""
-    if scene.referee.alive(guest):
+    if scene.observer.alive(guest):
         table = RUNNING
     elif guest.shared and scene.may_be_started(guest):
         return {}

@@ -34,7 +34,7 @@ class Insiders(threading.Thread):
 
     def run(self):
         while not self.scene.over.wait(self.dice.expovariate(1 / BREAK)):
-            awake = [guest for guest in self.guests if self.scene.referee.boot(guest)]
+            awake = [guest for guest in self.guests if self.scene.observer.boot(guest)]
             together = [pair for pair in itertools.combinations(awake, 2) if len({*map(self.host, pair)}) == 1]
             if together and self.dice.random() < DUEL:
                 one, other = self.dice.choice(together)
@@ -50,7 +50,7 @@ class Insiders(threading.Thread):
 
     def host(self, guest):
         """That runs it; the one that it leaves, while it moves; None when there is none."""
-        names = self.scene.referee.where(guest)
+        names = self.scene.observer.where(guest)
         return next((host for host in self.scene.hosts if host.name in names[:1]), None)
 
     def victim(self, asker):
@@ -61,7 +61,7 @@ class Insiders(threading.Thread):
 
     def ask(self, asker, guest, action, timeout):
         """The status stays None when the asker dies before it can tell."""
-        boot, host = self.scene.referee.boot(asker), self.host(asker)
+        boot, host = self.scene.observer.boot(asker), self.host(asker)
         if boot and host:
             question = self.scene.timeline.add('request', now(), None, guest=guest.name, action=action, timeout=timeout, host=host.name,
                                                by=asker.name, status=None)

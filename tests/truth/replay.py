@@ -17,7 +17,7 @@ import sites
 from arena import Guest, Host
 from askers import ask
 from insiders import Insiders
-from referee import Referee
+from observer import Observer
 from scene import Scene
 from timeline import Timeline, now, of, overlaps
 from truth import HOSTS, STRANGER, records
@@ -66,16 +66,16 @@ class Stage:
     def put_back(self, name):
         """A guest is as it was then, and nobody knows it yet: it has another UUID each time."""
         start = self.scene.timeline.add('deed', now(), None, name='start', status=0, guest=name)
-        scene, guest, referee, before = self.scene, self.guests[name], self.scene.referee, self.hosts.get(self.script.homes[name])
-        while referee.alive(guest):
+        scene, guest, observer, before = self.scene, self.guests[name], self.scene.observer, self.hosts.get(self.script.homes[name])
+        while observer.alive(guest):
             chores.send(scene, guest, signal.SIGKILL)
             scene.over.wait(0.1)
         for home in guest.homes:
             home.run('rm', '-f', chores.memory(guest))
         chores.change_uuid(scene, random.Random(), guest)
-        beat, end = referee.pulses[guest.name].last, now() + BOOT
-        while before and referee.pulses[guest.name].last == beat and now() < end:
-            if not referee.alive(guest):        # libvirt may not have noticed that it was killed
+        beat, end = observer.pulses[guest.name].last, now() + BOOT
+        while before and observer.pulses[guest.name].last == beat and now() < end:
+            if not observer.alive(guest):        # libvirt may not have noticed that it was killed
                 chores.start_on(before, guest)
             scene.over.wait(0.1)
         start['end'] = now()
@@ -104,7 +104,7 @@ class Stage:
         for person in people:
             person.join()
         self.scene.over.wait(AFTERWARDS)
-        seen = self.scene.referee.entries() + [record for host in self.scene.hosts for record in records(host)]
+        seen = self.scene.observer.entries() + [record for host in self.scene.hosts for record in records(host)]
         entries = timeline.entries + [entry for entry in seen if overlaps(entry, begin, now())]
         return any(rule == self.script.rule for rule, _, _ in judge.violations(entries))
 
@@ -146,9 +146,9 @@ def main(path, tries, key, *guests):
         entries = [json.loads(line) for line in file]
     hosts, tries = {name: Host(name) for name in HOSTS}, int(tries)
     guests = [Guest.parse(text, hosts) for text in guests]
-    referee = Referee(hosts.values(), guests)
-    referee.start()
-    scene = Scene('replay', list(hosts.values()), guests, Host(STRANGER), key, referee, Timeline())
+    observer = Observer(hosts.values(), guests)
+    observer.start()
+    scene = Scene('replay', list(hosts.values()), guests, Host(STRANGER), key, observer, Timeline())
     for span in SPANS:
         if show(Stage(Script(entries, span), scene), tries):
             break

@@ -13,10 +13,10 @@ FORGOTTEN = 15      # seconds after which nothing more comes of a question that 
 class Scene:
     """hosts run guests; stranger is the host from which requests come."""
 
-    def __init__(self, seed, hosts, guests, stranger, key, referee, timeline):
+    def __init__(self, seed, hosts, guests, stranger, key, observer, timeline):
         self.seed = seed
         self.hosts, self.guests, self.stranger, self.key = hosts, guests, stranger, key
-        self.referee, self.timeline = referee, timeline
+        self.observer, self.timeline = observer, timeline
         self.over = threading.Event()
         self.lock = threading.Lock()
         self.questions = []
@@ -36,7 +36,7 @@ class Scene:
 
     def home(self, guest):
         """The host that runs it. If none does, what is to be done will fail on any."""
-        here = self.referee.where(guest)
+        here = self.observer.where(guest)
         return next((home for home in guest.homes if home.name in here), guest.homes[0])
 
     @contextlib.contextmanager
@@ -54,5 +54,5 @@ class Scene:
         with self.lock:
             self.questions = [question for question in self.questions if not question['end'] or
                               question['status'] != 0 and now() - question['end'] < FORGOTTEN]
-            return any(question['guest'] == guest.name and question['action'] == 'reboot' and self.referee.lived(guest, question['begin'])
+            return any(question['guest'] == guest.name and question['action'] == 'reboot' and self.observer.lived(guest, question['begin'])
                        for question in self.questions)

@@ -10,7 +10,7 @@ from arena import Guest, Host
 from askers import Asker
 from insiders import Insiders
 from product import HOSTS, NAME
-from referee import Referee
+from observer import Observer
 from scene import Scene
 from timeline import Timeline, now
 
@@ -28,7 +28,7 @@ def play(scene, seed, seconds):
     scene.over.set()
     for person in people:
         person.join()
-    scene.referee.stopping.wait(AFTERWARDS)
+    scene.observer.stopping.wait(AFTERWARDS)
 
 
 def records(host):
@@ -59,17 +59,17 @@ def crashes(host):
 def main(seed, seconds, key, *guests):
     hosts = {name: Host(name) for name in HOSTS}
     guests = [Guest.parse(text, hosts) for text in guests]
-    referee = Referee(hosts.values(), guests)
+    observer = Observer(hosts.values(), guests)
     timeline = Timeline()
-    scene = Scene(seed, list(hosts.values()), guests, Host(STRANGER), key, referee, timeline)
+    scene = Scene(seed, list(hosts.values()), guests, Host(STRANGER), key, observer, timeline)
     timeline.add('game', now(), None, seed=seed, product=NAME,
                  homes={guest.name: [home.name for home in guest.homes] for guest in guests},
                  transient=[guest.name for guest in guests if guest.transient])
-    referee.start()
+    observer.start()
     play(scene, seed, float(seconds))
-    referee.stop()
-    timeline.entries[0].update(end=now(), blind=referee.slowest)
-    entries = timeline.entries + referee.entries() + [
+    observer.stop()
+    timeline.entries[0].update(end=now(), max_gap=observer.max_gap)
+    entries = timeline.entries + observer.entries() + [
         entry for host in scene.hosts for what in (records, crashes) for entry in what(host)]
     for entry in sorted(entries, key=lambda entry: entry['begin']):
         print(json.dumps(entry))

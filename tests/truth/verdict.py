@@ -36,7 +36,7 @@ def main(path, text=None):
         print(f'it should have succeeded: {describe(request, start)}')
     requests = of(entries, 'request')
     print(f'{len(requests)} requests, {sum(useful.succeeded(request) for request in requests)} succeeded. The referee was blind for '
-          f'{game["blind"]:.2f} s')
+          f'{game["max_gap"]:.2f} s')
     print(f'useful: {len(expected) - len(failed)} of {len(expected)} that should have succeeded did')
     numbers = collections.Counter(rule for rule, _, _ in found)
     print(f'violations: {", ".join(f"{rule} {number}" for rule, number in numbers.items()) or "none"}')

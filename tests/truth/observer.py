@@ -10,13 +10,13 @@ from time import CLOCK_BOOTTIME, clock_gettime
 
 from timeline import now
 
-PAUSE = 0.03            # between two looks
-RECORD = 512            # where the pulse is on the disk
-CLUSTER = 0x00fffffffffffe00    # the address in an entry of a table of QEMU's own format of images
-SILENCE = 1.0           # a guest that has not counted for so long is written down as one that stopped
+POLL_INTERVAL = 0.03            # between two looks
+RECORD_OFFSET = 512            # where the pulse is on the disk
+QCOW2_OFFSET_MASK = 0x00fffffffffffe00    # the address in an entry of a table of QEMU's own format of images
+HEARTBEAT_TIMEOUT = 1.0           # a guest that has not counted for so long is written down as one that stopped
 
 
-def forked(pid):
+def start_time(pid):
     """When the kernel made the process. On a busy machine it takes libvirt a while to turn it into a QEMU, and us to see it."""
     with open(f'/proc/{pid}/stat', encoding='utf-8', errors='replace') as file:
         ticks = int(file.read().rpartition(')')[2].split()[19])
@@ -27,10 +27,10 @@ class Process:
     """One run of a guest: a QEMU process, from its start to its end. What is incoming gets its memory from another one, or a file."""
 
     def __init__(self, guest, host, pid, incoming):
-        self.guest, self.host, self.pid, self.incoming, self.begin, self.end = guest, host, pid, incoming, forked(pid), None
+        self.guest, self.host, self.pid, self.incoming, self.begin, self.end = guest, host, pid, incoming, start_time(pid), None
         self.descriptor = os.pidfd_open(pid)
 
-    def look(self, time):
+    def poll(self, time):
         if select.select([self.descriptor], [], [], 0)[0]:
             self.end = time
             os.close(self.descriptor)
@@ -42,12 +42,12 @@ class Process:
 
 def read_beat(file):
     """From a raw image, or one that keeps snapshots: there its place changes, and two tables tell it."""
-    place = 0
+    offset = 0
     if os.pread(file, 4, 0) == b'QFI\xfb':
-        place, = struct.unpack('>Q', os.pread(file, 8, 40))
+        offset, = struct.unpack('>Q', os.pread(file, 8, 40))
         for _ in range(2):
-            place = struct.unpack('>Q', os.pread(file, 8, place))[0] & CLUSTER
-    return os.pread(file, 12, place + RECORD)
+            offset = struct.unpack('>Q', os.pread(file, 8, offset))[0] & QCOW2_OFFSET_MASK
+    return os.pread(file, 12, offset + RECORD_OFFSET)
 
 
 class Pulse:
@@ -59,47 +59,47 @@ class Pulse:
         self.file = os.open(image, os.O_RDONLY)
         self.stretches, self.current = [], {}
         self.last = read_beat(self.file)
-        self.looked = now()
+        self.polled = now()
 
-    def look(self):
+    def poll(self):
         beat = read_beat(self.file)
         time = now()
         if beat != self.last and len(beat) == 12:
             token, count = beat[:8].hex(), struct.unpack('<I', beat[8:])[0]
             stretch = self.current.get(token)
-            if not stretch or time - stretch['end'] > SILENCE or count < stretch['count']:
+            if not stretch or time - stretch['end'] > HEARTBEAT_TIMEOUT or count < stretch['count']:
                 stretch = {'kind': 'pulse', 'guest': self.guest.name, 'token': token, 'begin': time, 'from': count}
                 self.current[token] = stretch
                 self.stretches.append(stretch)
-            stretch.update(after=self.looked, end=time, count=count)
-        self.last, self.looked = beat, time
+            stretch.update(after=self.polled, end=time, count=count)
+        self.last, self.polled = beat, time
 
 
-class Referee(threading.Thread):
+class Observer(threading.Thread):
     """Looks until it is told to stop; entries() is what it has seen."""
 
     def __init__(self, hosts, guests):
-        super().__init__(name='referee', daemon=True)
+        super().__init__(name='observer', daemon=True)
         self.hosts = hosts
         self.names = {guest.uuid: guest.name for guest in guests}
         self.pulses = {image: Pulse(guest, image) for guest in guests for image in guest.image.split(',')}
         self.processes, self.strangers = [], {}
-        self.slowest = 0.0
+        self.max_gap = 0.0
         self.stopping = threading.Event()
 
     def run(self):
         last = now()
-        while not self.stopping.wait(PAUSE):
+        while not self.stopping.wait(POLL_INTERVAL):
             for pulse in self.pulses.values():
-                pulse.look()
+                pulse.poll()
             for host in self.hosts:
-                self.look_at(host)
+                self.poll_host(host)
             for process in list(self.processes):
                 if process.end is None:
-                    process.look(now())
-            self.slowest, last = max(self.slowest, now() - last), now()
+                    process.poll(now())
+            self.max_gap, last = max(self.max_gap, now() - last), now()
 
-    def look_at(self, host):
+    def poll_host(self, host):
         """libvirt leaves its QEMUs in its own cgroup here. What has once been seen to be no QEMU of ours is not read again."""
         try:
             with open(f'{host.cgroup()}/system.slice/libvirtd.service/cgroup.procs', encoding='ascii') as file:
@@ -109,16 +109,16 @@ class Referee(threading.Thread):
         known = {process.pid for process in self.processes if process.end is None}
         for pid in pids:
             if pid not in known:
-                self.meet(host, pid)
+                self.add_process(host, pid)
 
-    def meet(self, host, pid):
+    def add_process(self, host, pid):
         try:
             with open(f'/proc/{pid}/cmdline', 'rb') as file:
-                words = file.read().decode(errors='replace').split('\0')
-            if '-uuid' in words:
-                name = self.names.get(words[words.index('-uuid') + 1])
+                argv = file.read().decode(errors='replace').split('\0')
+            if '-uuid' in argv:
+                name = self.names.get(argv[argv.index('-uuid') + 1])
                 if name:
-                    self.processes.append(Process(name, host.name, pid, '-incoming' in words))
+                    self.processes.append(Process(name, host.name, pid, '-incoming' in argv))
         except (OSError, IndexError):
             pass    # it has ended
 
@@ -129,7 +129,7 @@ class Referee(threading.Thread):
     def boot(self, guest):
         """Of a guest that asks: the begin of its boot_id, as its pulse tells it; None when it does not run."""
         stretch = next(reversed(self.pulses[guest.image].stretches), None)
-        return bytes.fromhex(stretch['token']).decode() if stretch and now() - stretch['end'] < SILENCE and self.alive(guest) else None
+        return bytes.fromhex(stretch['token']).decode() if stretch and now() - stretch['end'] < HEARTBEAT_TIMEOUT and self.alive(guest) else None
 
     def alive(self, guest):
         return [process for process in list(self.processes) if process.guest == guest.name and process.end is None]
