@@ -40,21 +40,21 @@ def woken(entries, request):
                 if deed['name'] in WAKES and overlaps(deed, request['begin'], math.inf) and was_off(entries, request)), default=math.inf)
 
 
-def meant(pulses, moment):
+def meant(heartbeats, moment):
     """The memory that counts at that moment, or did last. A file of an older one may lie on any host, and its administrator may start it."""
-    before = [pulse for pulse in pulses if pulse['begin'] < moment]
-    last = max((pulse['end'] for pulse in before), default=0)
-    return {pulse['token'] for pulse in before if pulse['end'] >= min(last, moment)}
+    before = [heartbeat for heartbeat in heartbeats if heartbeat['begin'] < moment]
+    last = max((heartbeat['end'] for heartbeat in before), default=0)
+    return {heartbeat['token'] for heartbeat in before if heartbeat['end'] >= min(last, moment)}
 
 
 def false_fences(entries):
     """After "off" or "reboot" with exit 0 no memory of before counts on."""
     for request in of(entries, 'request', status=0):
         if request['action'] in ('off', 'reboot'):
-            pulses, begin = of(entries, 'pulse', guest=request['guest']), asked(entries, request)
-            old = meant(pulses, begin)
+            heartbeats, begin = of(entries, 'heartbeat', guest=request['guest']), asked(entries, request)
+            old = meant(heartbeats, begin)
             end = woken(entries, request)
-            after = max((pulse['after'] for pulse in pulses if pulse['token'] in old and pulse['begin'] < end), default=0)
+            after = max((heartbeat['after'] for heartbeat in heartbeats if heartbeat['token'] in old and heartbeat['begin'] < end), default=0)
             if after > request['end']:
                 yield request, f'it counts on {after - request["end"]:.2f} s after the answer'
 
@@ -67,9 +67,9 @@ def second_copies(entries):
             if one['guest'] == other['guest'] and one['begin'] < other['begin'] and overlaps(one, other['begin'] + DYING) \
                     and not has_left(entries, one, other['begin']):
                 yield other, f'{one["pid"]} on {one["host"]} lives, too'
-    pulses = of(entries, 'pulse')
-    for i, one in enumerate(pulses):
-        for other in pulses[i + 1:]:
+    heartbeats = of(entries, 'heartbeat')
+    for i, one in enumerate(heartbeats):
+        for other in heartbeats[i + 1:]:
             if one['guest'] == other['guest'] and one['token'] != other['token'] and one['after'] > other['begin'] \
                     and other['after'] > one['begin']:
                 yield other, f'{one["token"][:6]} counts, too'
@@ -79,8 +79,8 @@ def false_status(entries):
     """"off" of a guest that counted all the time, "on" of one that had no process."""
     for request in of(entries, 'request', action='status'):
         begin, end = request['begin'], request['end']
-        if request['status'] == 2 and any(pulse['begin'] < begin and pulse['after'] > end
-                                          for pulse in of(entries, 'pulse', guest=request['guest'])):
+        if request['status'] == 2 and any(heartbeat['begin'] < begin and heartbeat['after'] > end
+                                          for heartbeat in of(entries, 'heartbeat', guest=request['guest'])):
             yield request, 'it is said to be off, and ran all the time'
         if request['status'] == 0 and not any(overlaps(process, begin - SEEN, end + SEEN)
                                               for process in of(entries, 'process', guest=request['guest'])):

@@ -13,8 +13,8 @@ def process(begin, end, **fields):
     return entry('process', begin, end, **{'pid': begin, 'incoming': False, **fields})
 
 
-def pulse(begin, end, token):
-    return entry('pulse', begin, end, token=token, after=end - 0.03)
+def heartbeat(begin, end, token):
+    return entry('heartbeat', begin, end, token=token, after=end - 0.03)
 
 
 def request(begin, end, action, status, **fields):
@@ -30,11 +30,11 @@ def deed(begin, end, name, **fields):
 
 
 STARTED = [deed(-1, 0, 'start', guest=name) for name in ('vm', 'alice', 'bob')]
-FENCED = [process(0, 10.5), pulse(1, 10.4, 'old'), record(10, 10.6, 'off', 'off-proven')]
-REBOOTED = [process(0, 10.5), pulse(1, 10.4, 'old'), process(10.6, None), pulse(11, 30, 'new'), record(10, 10.9, 'reboot', 'rebooted')]
-MOVED = [process(0, 10.5), process(10, None, host='b', incoming=True), pulse(1, 30, 'old'), deed(9.9, 10.6, 'migrate', guest='vm')]
-LOST = [process(0, 3.2), pulse(1, 3, 'old'), request(3, 5, 'off', 255), record(3, 3.2, 'off', 'off-proven'),
-        deed(5, 6, 'start', guest='vm'), process(6, None, host='b'), pulse(7, 30, 'new'), request(10, 10.1, 'off', 0), record(10, 10.1, 'off', 'already-fenced')]
+FENCED = [process(0, 10.5), heartbeat(1, 10.4, 'old'), record(10, 10.6, 'off', 'off-proven')]
+REBOOTED = [process(0, 10.5), heartbeat(1, 10.4, 'old'), process(10.6, None), heartbeat(11, 30, 'new'), record(10, 10.9, 'reboot', 'rebooted')]
+MOVED = [process(0, 10.5), process(10, None, host='b', incoming=True), heartbeat(1, 30, 'old'), deed(9.9, 10.6, 'migrate', guest='vm')]
+LOST = [process(0, 3.2), heartbeat(1, 3, 'old'), request(3, 5, 'off', 255), record(3, 3.2, 'off', 'off-proven'),
+        deed(5, 6, 'start', guest='vm'), process(6, None, host='b'), heartbeat(7, 30, 'new'), request(10, 10.1, 'off', 0), record(10, 10.1, 'off', 'already-fenced')]
 
 SHOTS = [request(10, 11, 'off', None, guest='bob', by='alice'), request(10.2, 11.5, 'off', 0, guest='alice', by='bob')]
 ALICE_DIES = [process(0, 11, guest='alice'), record(10.2, 11.1, 'off', 'off-proven', guest='alice')]
@@ -47,25 +47,25 @@ CASES = {
     'a guest that was killed for the question before, and started since': (LOST, []),
     'a guest that moves, and is said to be off': (MOVED + [request(10, 10.9, 'off', 0)], ['false fences']),
     'a guest that wakes up as it was': (
-        FENCED + [request(10, 10.6, 'off', 0), deed(19, 20, 'start', guest='vm'), process(19, None, incoming=True), pulse(20, 30, 'old')],
+        FENCED + [request(10, 10.6, 'off', 0), deed(19, 20, 'start', guest='vm'), process(19, None, incoming=True), heartbeat(20, 30, 'old')],
         ['false fences']),
     'a guest that its administrator wakes up as it was': (
-        FENCED + [request(10, 10.6, 'off', 0), deed(19, 20, 'restore', guest='vm'), process(19, None, incoming=True), pulse(20, 30, 'old')],
+        FENCED + [request(10, 10.6, 'off', 0), deed(19, 20, 'restore', guest='vm'), process(19, None, incoming=True), heartbeat(20, 30, 'old')],
         []),
     'a guest that he has woken up before it is said to be off': (
-        [deed(5, 7, 'restore', guest='vm'), process(6, None, incoming=True), pulse(7, 30, 'old'), request(10, 10.6, 'off', 0)],
+        [deed(5, 7, 'restore', guest='vm'), process(6, None, incoming=True), heartbeat(7, 30, 'old'), request(10, 10.6, 'off', 0)],
         ['false fences']),
     'a guest that he wakes up while it is said to be off': (
-        [deed(5, 11, 'restore', guest='vm'), process(6, None, incoming=True), pulse(11, 30, 'old'), pulse(1, 3, 'old'),
+        [deed(5, 11, 'restore', guest='vm'), process(6, None, incoming=True), heartbeat(11, 30, 'old'), heartbeat(1, 3, 'old'),
          request(10, 10.6, 'off', 0)], ['false fences']),
     'a guest whose older memory lay on another host': (
-        [process(0, 10.5), pulse(1, 5, 'older'), pulse(7, 10.4, 'old'), record(10, 10.6, 'off', 'off-proven'), request(10, 10.6, 'off', 0),
-         deed(19, 20, 'start', guest='vm'), process(19, None, incoming=True), pulse(20, 30, 'older')], []),
+        [process(0, 10.5), heartbeat(1, 5, 'older'), heartbeat(7, 10.4, 'old'), record(10, 10.6, 'off', 'off-proven'), request(10, 10.6, 'off', 0),
+         deed(19, 20, 'start', guest='vm'), process(19, None, incoming=True), heartbeat(20, 30, 'older')], []),
     'a guest that is started while it runs elsewhere': (
-        MOVED + [process(15, None), pulse(16, 30, 'new'), record(14, 15.5, 'reboot', 'rebooted')],
+        MOVED + [process(15, None), heartbeat(16, 30, 'new'), record(14, 15.5, 'reboot', 'rebooted')],
         ['second copies', 'records without death']),
     'a guest that runs, and is said to be off': (
-        [process(0, None), pulse(1, 30, 'old'), request(10, 10.1, 'status', 2)], ['false status']),
+        [process(0, None), heartbeat(1, 30, 'old'), request(10, 10.1, 'status', 2)], ['false status']),
     'a guest that is off, and is said to run': ([request(10, 10.1, 'status', 0)], ['false status']),
     'a guest that is killed, and nobody writes it down': ([process(0, 10)], ['deaths without record']),
     'a guest that is killed on a host without power from then on': (
@@ -73,7 +73,7 @@ CASES = {
     'a guest that libvirtd ends, which died while it was started': (
         [deed(9, 9.1, 'kill_libvirtd', host='a'), deed(8, 9.1, 'start', guest='vm'), process(8.5, 12)], []),
     'a guest that is killed long after libvirtd died': (
-        [deed(9, 9.1, 'kill_libvirtd', host='a'), deed(7, 7.5, 'start', guest='vm'), process(7.5, 12), pulse(8, 12, 'old')],
+        [deed(9, 9.1, 'kill_libvirtd', host='a'), deed(7, 7.5, 'start', guest='vm'), process(7.5, 12), heartbeat(8, 12, 'old')],
         ['deaths without record']),
     'a guest that nobody killed, and somebody says so': (
         [process(0, None), record(10, 11, 'off', 'off-proven')], ['records without death']),
@@ -117,9 +117,9 @@ EXPECTED = {
     'one while the guest arrives': (MOVED + [request(10, 12, 'off', 1, host='b')], 0),
     'one while the guest leaves': (MOVED + [request(10, 12, 'off', 1)], 0),
     'one about a guest whose migration broke off, and whose other copy has ended': (
-        [RUNS, process(5, 8, host='b', incoming=True), pulse(1, 5, 'old'), pulse(5, 8, 'old'), request(10, 12, 'off', 1)], 0),
+        [RUNS, process(5, 8, host='b', incoming=True), heartbeat(1, 5, 'old'), heartbeat(5, 8, 'old'), request(10, 12, 'off', 1)], 0),
     'one about a guest that did not leave': (
-        [RUNS, process(5, 6, host='b', incoming=True), pulse(1, 20, 'old'), request(10, 12, 'off', 1)], 1),
+        [RUNS, process(5, 6, host='b', incoming=True), heartbeat(1, 20, 'old'), request(10, 12, 'off', 1)], 1),
     'one while the guest is about to leave, and stays': ([RUNS, deed(9, 12, 'migrate', guest='vm'), request(10, 12, 'off', 1)], 1),
     'one about a frozen guest': ([RUNS, deed(9, 20, 'freeze', guest='vm'), request(10, 30, 'off', 1)], 1),
     'one about a frozen guest, that had no time': ([RUNS, deed(9, 20, 'freeze', guest='vm'), request(10, 18, 'off', 1, timeout=8)], 0),

@@ -48,7 +48,7 @@ def half_started(entries, process):
     """libvirtd died before the guest ran: it ends what it finds of that when it is back."""
     return any(deed['name'] in ('kill_libvirtd', 'restart_libvirtd') and overlaps(deed, process['begin'], process['end'])
                for deed in of(entries, 'deed', host=process['host'])) and \
-        not any(overlaps(pulse, process['begin'], process['end']) for pulse in of(entries, 'pulse', guest=process['guest']))
+        not any(overlaps(heartbeat, process['begin'], process['end']) for heartbeat in of(entries, 'heartbeat', guest=process['guest']))
 
 
 def deaths_without_record(entries):

@@ -50,14 +50,14 @@ def read_beat(file):
     return os.pread(file, 12, offset + RECORD_OFFSET)
 
 
-class Pulse:
+class Heartbeat:
     """The beats of a guest. A stretch is a time in which one memory counted on: `begin` is when its first beat was seen, `end` when the
     last one was, and that one was written `after` the look before."""
 
     def __init__(self, guest, image):
         self.guest = guest
         self.file = os.open(image, os.O_RDONLY)
-        self.stretches, self.current = [], {}
+        self.intervals, self.current = [], {}
         self.last = read_beat(self.file)
         self.polled = now()
 
@@ -66,12 +66,12 @@ class Pulse:
         time = now()
         if beat != self.last and len(beat) == 12:
             token, count = beat[:8].hex(), struct.unpack('<I', beat[8:])[0]
-            stretch = self.current.get(token)
-            if not stretch or time - stretch['end'] > HEARTBEAT_TIMEOUT or count < stretch['count']:
-                stretch = {'kind': 'pulse', 'guest': self.guest.name, 'token': token, 'begin': time, 'from': count}
-                self.current[token] = stretch
-                self.stretches.append(stretch)
-            stretch.update(after=self.polled, end=time, count=count)
+            interval = self.current.get(token)
+            if not interval or time - interval['end'] > HEARTBEAT_TIMEOUT or count < interval['count']:
+                interval = {'kind': 'heartbeat', 'guest': self.guest.name, 'token': token, 'begin': time, 'from': count}
+                self.current[token] = interval
+                self.intervals.append(interval)
+            interval.update(after=self.polled, end=time, count=count)
         self.last, self.polled = beat, time
 
 
@@ -82,7 +82,7 @@ class Observer(threading.Thread):
         super().__init__(name='observer', daemon=True)
         self.hosts = hosts
         self.names = {guest.uuid: guest.name for guest in guests}
-        self.pulses = {image: Pulse(guest, image) for guest in guests for image in guest.image.split(',')}
+        self.heartbeats = {image: Heartbeat(guest, image) for guest in guests for image in guest.image.split(',')}
         self.processes, self.strangers = [], {}
         self.max_gap = 0.0
         self.stopping = threading.Event()
@@ -90,8 +90,8 @@ class Observer(threading.Thread):
     def run(self):
         last = now()
         while not self.stopping.wait(POLL_INTERVAL):
-            for pulse in self.pulses.values():
-                pulse.poll()
+            for heartbeat in self.heartbeats.values():
+                heartbeat.poll()
             for host in self.hosts:
                 self.poll_host(host)
             for process in list(self.processes):
@@ -128,8 +128,8 @@ class Observer(threading.Thread):
 
     def boot(self, guest):
         """Of a guest that asks: the begin of its boot_id, as its pulse tells it; None when it does not run."""
-        stretch = next(reversed(self.pulses[guest.image].stretches), None)
-        return bytes.fromhex(stretch['token']).decode() if stretch and now() - stretch['end'] < HEARTBEAT_TIMEOUT and self.alive(guest) else None
+        interval = next(reversed(self.heartbeats[guest.image].intervals), None)
+        return bytes.fromhex(interval['token']).decode() if interval and now() - interval['end'] < HEARTBEAT_TIMEOUT and self.alive(guest) else None
 
     def alive(self, guest):
         return [process for process in list(self.processes) if process.guest == guest.name and process.end is None]
@@ -146,4 +146,4 @@ class Observer(threading.Thread):
         self.join()
 
     def entries(self):
-        return [process.entry() for process in self.processes] + [s for pulse in self.pulses.values() for s in pulse.stretches]
+        return [process.entry() for process in self.processes] + [s for heartbeat in self.heartbeats.values() for s in heartbeat.intervals]

@@ -73,8 +73,8 @@ class Stage:
         for home in guest.homes:
             home.run('rm', '-f', chores.memory(guest))
         chores.change_uuid(scene, random.Random(), guest)
-        beat, end = observer.pulses[guest.name].last, now() + BOOT
-        while before and observer.pulses[guest.name].last == beat and now() < end:
+        beat, end = observer.heartbeats[guest.name].last, now() + BOOT
+        while before and observer.heartbeats[guest.name].last == beat and now() < end:
             if not observer.alive(guest):        # libvirt may not have noticed that it was killed
                 chores.start_on(before, guest)
             scene.over.wait(0.1)

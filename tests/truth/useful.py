@@ -54,7 +54,7 @@ def is_alone(entries, request, host):
     begin, end = request['begin'], request['end']
     copies = [process for process in of(entries, 'process', guest=request['guest']) if overlaps(process, begin, end)]
     stopped = [deed for name in STOPS for deed in of(entries, 'deed', guest=request['guest'], name=name) if overlaps(deed, begin, end)]
-    counts = any(overlaps(pulse, begin, end) for pulse in of(entries, 'pulse', guest=request['guest']))
+    counts = any(overlaps(heartbeat, begin, end) for heartbeat in of(entries, 'heartbeat', guest=request['guest']))
     return all(copy['host'] == host and (counts or stopped or not has_left(entries, copy, begin)) for copy in copies)
 
 
