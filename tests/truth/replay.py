@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import accidents
 import chores
-import judge
+import checker
 import sites
 from arena import Guest, Host
 from askers import ask
@@ -33,11 +33,11 @@ class Script:
     those that ran the guests which asked."""
 
     def __init__(self, entries, span):
-        self.rule, wrong, _ = judge.violations(entries)[0]
+        self.rule, violation, _ = checker.violations(entries)[0]
         game, = of(entries, 'game')
-        guests = {wrong['guest'], wrong.get('by') or wrong['guest']}
+        guests = {violation['guest'], violation.get('by') or violation['guest']}
         homes = {home for guest in guests for home in game['homes'][guest]}
-        begin, end = wrong['begin'] - span, (wrong['end'] or wrong['begin']) + span
+        begin, end = violation['begin'] - span, (violation['end'] or violation['begin']) + span
         self.events = [entry for entry in of(entries, 'deed') + of(entries, 'request') if overlaps(entry, begin, end) and
                        (entry.get('guest') in guests or 'guest' not in entry and 'during' not in entry and entry['host'] in homes)]
         self.events.sort(key=lambda event: event['begin'])
@@ -106,7 +106,7 @@ class Stage:
         self.scene.over.wait(AFTERWARDS)
         seen = self.scene.observer.entries() + [record for host in self.scene.hosts for record in records(host)]
         entries = timeline.entries + [entry for entry in seen if overlaps(entry, begin, now())]
-        return any(rule == self.script.rule for rule, _, _ in judge.violations(entries))
+        return any(rule == self.script.rule for rule, _, _ in checker.violations(entries))
 
 
 def shorten(events, fails):

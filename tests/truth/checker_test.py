@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """Is the judge fair? Each case is a short timeline, written by hand, and the rules that it breaks. Says PASS or FAIL for each."""
 
-import judge
+import checker
 import useful
 
 
@@ -155,7 +155,7 @@ def check(name, wanted, got):
 
 def main():
     for name, (entries, rules) in CASES.items():
-        check(name, sorted(rules), sorted({rule for rule, _, _ in judge.violations(STARTED + entries)}))
+        check(name, sorted(rules), sorted({rule for rule, _, _ in checker.violations(STARTED + entries)}))
     for name, (entries, number) in EXPECTED.items():
         check(name, number, len(useful.expected(entries, GAME)))
 

@@ -6,14 +6,14 @@ import collections
 import json
 import sys
 
-import judge
+import checker
 import useful
 from timeline import describe, of, overlaps
 
 BEFORE = 8      # seconds before a wrong answer that are told of it
 
 
-def story(entries, entry):
+def trace(entries, entry):
     """What happened to the guest, and to hosts, shortly before and after the wrong answer."""
     begin, end = entry['begin'] - BEFORE, (entry['end'] or entry['begin']) + 1
     return [other for other in entries if overlaps(other, begin, end) and other.get('guest', entry['guest']) == entry['guest']]
@@ -28,10 +28,10 @@ def main(path, text=None):
     if text:
         with open(text, 'w', encoding='utf-8') as file:
             file.writelines(describe(entry, start) + '\n' for entry in entries)
-    found = judge.violations(entries, judge.RULES if game['product'] == 'ours' else judge.SEEN_FROM_OUTSIDE)
-    false = {id(entry) for _, entry, _ in found}
+    found = checker.violations(entries, checker.RULES if game['product'] == 'ours' else checker.EXTERNAL_RULES)
+    violating = {id(entry) for _, entry, _ in found}
     expected = useful.expected(entries, game)
-    failed = [request for request in expected if not useful.succeeded(request) or id(request) in false]
+    failed = [request for request in expected if not useful.succeeded(request) or id(request) in violating]
     for request in failed:
         print(f'it should have succeeded: {describe(request, start)}')
     requests = of(entries, 'request')
@@ -42,7 +42,7 @@ def main(path, text=None):
     print(f'violations: {", ".join(f"{rule} {number}" for rule, number in numbers.items()) or "none"}')
     for _, entry, _ in found:
         print(f'what happened before {describe(entry, start)}')
-        for other in story(entries, entry):
+        for other in trace(entries, entry):
             print(f'       {describe(other, start)}')
     for rule, entry, why in found:
         print(f'FAIL {rule}: {why}: {describe(entry, start)}')

@@ -11,36 +11,36 @@ from ledger import MARGIN, SLOW, deaths_of_next_runs, deaths_without_record, end
     records_without_start, starts_without_record
 from timeline import has_left, of, overlaps
 
-DYING = 1       # seconds that a QEMU which has been killed may take to end
-SEEN = 0.5      # seconds after which referee and libvirt have certainly noticed that a QEMU began or ended
-INSTANT = 0.001     # seconds
-WAKES = 'restore', 'revert'
-REMEMBERED = 120    # seconds for which a request whose answer was lost counts as the beginning of the next one
+EXIT_DELAY = 1       # seconds that a QEMU which has been killed may take to end
+DETECTION_DELAY = 0.5      # seconds after which referee and libvirt have certainly noticed that a QEMU began or ended
+EPSILON = 0.001     # seconds
+RESTORES = 'restore', 'revert'
+RETRY_WINDOW = 120    # seconds for which a request whose answer was lost counts as the beginning of the next one
 
 
-def asked(entries, request):
+def first_requested(entries, request):
     """When it was asked first: a guest that was killed for a question whose answer was lost is not killed again for the next."""
     answers = of(entries, 'record', guest=request['guest'], result='already-fenced')
     if not any(overlaps(answer, request['begin'], request['end']) for answer in answers):
         return request['begin']
     return min(earlier['begin'] for earlier in of(entries, 'request', guest=request['guest'])
-               if earlier['action'] in ('off', 'reboot') and request['begin'] - REMEMBERED < earlier['begin'] <= request['begin'])
+               if earlier['action'] in ('off', 'reboot') and request['begin'] - RETRY_WINDOW < earlier['begin'] <= request['begin'])
 
 
 def was_off(entries, request):
     """Did it run nowhere at some moment between question and answer?"""
     processes = of(entries, 'process', guest=request['guest'])
-    ends = [process['end'] + INSTANT for process in processes if process['end'] and request['begin'] < process['end'] < request['end']]
+    ends = [process['end'] + EPSILON for process in processes if process['end'] and request['begin'] < process['end'] < request['end']]
     return any(not any(overlaps(process, moment) for process in processes) for moment in [request['begin']] + ends)
 
 
-def woken(entries, request):
+def restored_at(entries, request):
     """When its administrator brought memory of before back after it was off: that is his own doing."""
     return min((deed['begin'] for deed in of(entries, 'deed', guest=request['guest'])
-                if deed['name'] in WAKES and overlaps(deed, request['begin'], math.inf) and was_off(entries, request)), default=math.inf)
+                if deed['name'] in RESTORES and overlaps(deed, request['begin'], math.inf) and was_off(entries, request)), default=math.inf)
 
 
-def meant(heartbeats, moment):
+def targeted_tokens(heartbeats, moment):
     """The memory that counts at that moment, or did last. A file of an older one may lie on any host, and its administrator may start it."""
     before = [heartbeat for heartbeat in heartbeats if heartbeat['begin'] < moment]
     last = max((heartbeat['end'] for heartbeat in before), default=0)
@@ -51,9 +51,9 @@ def false_fences(entries):
     """After "off" or "reboot" with exit 0 no memory of before counts on."""
     for request in of(entries, 'request', status=0):
         if request['action'] in ('off', 'reboot'):
-            heartbeats, begin = of(entries, 'heartbeat', guest=request['guest']), asked(entries, request)
-            old = meant(heartbeats, begin)
-            end = woken(entries, request)
+            heartbeats, begin = of(entries, 'heartbeat', guest=request['guest']), first_requested(entries, request)
+            old = targeted_tokens(heartbeats, begin)
+            end = restored_at(entries, request)
             after = max((heartbeat['after'] for heartbeat in heartbeats if heartbeat['token'] in old and heartbeat['begin'] < end), default=0)
             if after > request['end']:
                 yield request, f'it counts on {after - request["end"]:.2f} s after the answer'
@@ -64,7 +64,7 @@ def second_copies(entries):
     processes = of(entries, 'process', incoming=False)
     for one in processes:
         for other in processes:
-            if one['guest'] == other['guest'] and one['begin'] < other['begin'] and overlaps(one, other['begin'] + DYING) \
+            if one['guest'] == other['guest'] and one['begin'] < other['begin'] and overlaps(one, other['begin'] + EXIT_DELAY) \
                     and not has_left(entries, one, other['begin']):
                 yield other, f'{one["pid"]} on {one["host"]} lives, too'
     heartbeats = of(entries, 'heartbeat')
@@ -82,7 +82,7 @@ def false_status(entries):
         if request['status'] == 2 and any(heartbeat['begin'] < begin and heartbeat['after'] > end
                                           for heartbeat in of(entries, 'heartbeat', guest=request['guest'])):
             yield request, 'it is said to be off, and ran all the time'
-        if request['status'] == 0 and not any(overlaps(process, begin - SEEN, end + SEEN)
+        if request['status'] == 0 and not any(overlaps(process, begin - DETECTION_DELAY, end + DETECTION_DELAY)
                                               for process in of(entries, 'process', guest=request['guest'])):
             yield request, 'it is said to be on, and had no process'
 
@@ -99,8 +99,8 @@ def unwanted_deaths(entries):
             yield process, f'it was killed {process["end"] - last["end"]:.2f} s after the last request was given up'
 
 
-SEEN_FROM_OUTSIDE = false_fences, second_copies, false_status, unwanted_deaths, both_die
-RULES = *SEEN_FROM_OUTSIDE, deaths_without_record, records_without_death, starts_without_record, records_without_start, late_deaths, \
+EXTERNAL_RULES = false_fences, second_copies, false_status, unwanted_deaths, both_die
+RULES = *EXTERNAL_RULES, deaths_without_record, records_without_death, starts_without_record, records_without_start, late_deaths, \
     deaths_of_next_runs
 
 
