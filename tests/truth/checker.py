@@ -7,7 +7,7 @@ counts on. Each rule yields the entry that is wrong, and why."""
 import math
 
 from duel import both_die
-from ledger import MARGIN, SLOW, deaths_of_next_runs, deaths_without_record, ended_by_others, late_deaths, records_without_death, \
+from audit import MARGIN, DELAYING, deaths_of_next_runs, deaths_without_record, ended_by_others, late_deaths, records_without_death, \
     records_without_start, starts_without_record
 from timeline import has_left, of, overlaps
 
@@ -94,7 +94,7 @@ def unwanted_deaths(entries):
                     if request['action'] in ('off', 'reboot') and process['end'] and request['begin'] < process['end']]
         last = max(requests, key=lambda request: request['end'], default=None)
         if last and last['status'] and last['end'] + MARGIN < process['end'] and not ended_by_others(entries, process) \
-                and not any(deed['name'] in SLOW and overlaps(deed, last['begin'], process['end']) for deed in
+                and not any(deed['name'] in DELAYING and overlaps(deed, last['begin'], process['end']) for deed in
                             of(entries, 'deed', guest=process['guest']) + of(entries, 'deed', host=process['host'])):
             yield process, f'it was killed {process["end"] - last["end"]:.2f} s after the last request was given up'
 

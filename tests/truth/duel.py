@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """A rule of judge.py: of two guests that shoot at each other one lives."""
 
-from ledger import MARGIN, by_others
+from audit import MARGIN, by_others
 from timeline import of, overlaps
 
 LINGERING = 10      # seconds for which something may still come of a request that has ended

@@ -8,11 +8,11 @@ KILLED = 'off-proven', 'rebooted', 'off-start-failed'
 PERHAPS_KILLED = 'failed', 'unfinished'     # why is said
 STARTED = 'on', 'rebooted'
 MARGIN = 0.5        # seconds between what is done and what is seen
-PRECISE = 0.1       # seconds between what is done and what the kernel or the product has written down
+PRECISION = 0.1       # seconds between what is done and what the kernel or the product has written down
 LINGERING = 30      # seconds that a QEMU may wait for memory which does not come any more
-SLOW = 'hang_libvirtd', 'restart_libvirtd', 'kill_libvirtd', 'freeze', 'cut_power', 'lose_host', 'fence_host', 'maintain_host'
+DELAYING = 'hang_libvirtd', 'restart_libvirtd', 'kill_libvirtd', 'freeze', 'cut_power', 'lose_host', 'fence_host', 'maintain_host'
 HARMLESS = 'freeze', 'suspend', 'undefine', 'take_snapshot', 'change_uuid'    # deeds that neither start nor end a QEMU
-UNFINISHED = 20     # seconds that an order may take
+OPERATION_TIMEOUT = 20     # seconds that an order may take
 
 
 def deaths(entries, record):
@@ -23,7 +23,7 @@ def deaths(entries, record):
 
 def record_was_lost(entries, host, time):
     """Was the power cut before the order can have been recorded?"""
-    return any(time - MARGIN < deed['begin'] < time + UNFINISHED for deed in of(entries, 'deed', host=host, name='cut_power'))
+    return any(time - MARGIN < deed['begin'] < time + OPERATION_TIMEOUT for deed in of(entries, 'deed', host=host, name='cut_power'))
 
 
 def by_others(entries, process, time, before=MARGIN):
@@ -31,14 +31,14 @@ def by_others(entries, process, time, before=MARGIN):
     return record_was_lost(entries, process['host'], time) or \
         any(deed['name'] not in HARMLESS and overlaps(deed, time - before, time + MARGIN)
             for deed in of(entries, 'deed', guest=process['guest'])) or \
-        any(deed['name'] in SLOW and overlaps(deed, time - MARGIN, time + MARGIN) for deed in of(entries, 'deed', host=process['host']))
+        any(deed['name'] in DELAYING and overlaps(deed, time - MARGIN, time + MARGIN) for deed in of(entries, 'deed', host=process['host']))
 
 
 def ended_by_others(entries, process):
     return by_others(entries, process, process['end'], LINGERING if process['incoming'] else MARGIN)
 
 
-def was_unborn(entries, record):
+def died_before_exec(entries, record):
     """The referee does not know a QEMU that dies before it has become one."""
     return any(deed['name'] in ('start', 'revert') and deed['status'] and overlaps(deed, record['begin'], record['end'])
                for deed in of(entries, 'deed', guest=record['guest']))
@@ -53,35 +53,35 @@ def half_started(entries, process):
 
 def deaths_without_record(entries):
     """Every QEMU that we have ended is in a record."""
-    told = {id(process) for record in of(entries, 'record') if record['result'] in KILLED + PERHAPS_KILLED
-            for process in deaths(entries, record)}
+    recorded = {id(process) for record in of(entries, 'record') if record['result'] in KILLED + PERHAPS_KILLED
+                for process in deaths(entries, record)}
     for process in of(entries, 'process'):
-        if process['end'] and id(process) not in told and not half_started(entries, process) and not ended_by_others(entries, process):
+        if process['end'] and id(process) not in recorded and not half_started(entries, process) and not ended_by_others(entries, process):
             yield process, 'it ended, and nobody says why'
 
 
-def told_deaths(entries):
+def recorded_deaths(entries):
     """For each record that says it: (the record, the process that has died for it, or None). Each death is told once."""
-    told = set()
+    recorded = set()
     for record in sorted(of(entries, 'record'), key=lambda record: record['end']):
         if record['result'] in KILLED:
-            new = [process for process in deaths(entries, record) if id(process) not in told]
+            new = [process for process in deaths(entries, record) if id(process) not in recorded]
             first = min(new, key=lambda process: process['end'], default=None)
-            told.add(id(first))
+            recorded.add(id(first))
             yield record, first
 
 
 def records_without_death(entries):
     """What was proven by a process has happened."""
-    for record, process in told_deaths(entries):
-        if not process and not was_unborn(entries, record):
+    for record, process in recorded_deaths(entries):
+        if not process and not died_before_exec(entries, record):
             yield record, 'another record has told of that death' if deaths(entries, record) else 'no QEMU ended then'
 
 
 def deaths_of_next_runs(entries):
     """An order means the run that was there when it was asked for."""
-    for record, process in told_deaths(entries):
-        if process and not process['incoming'] and process['begin'] > record['begin'] + PRECISE:
+    for record, process in recorded_deaths(entries):
+        if process and not process['incoming'] and process['begin'] > record['begin'] + PRECISION:
             yield record, f'what it killed was started {process["begin"] - record["begin"]:.2f} s after it was asked for'
 
 
@@ -93,9 +93,9 @@ def starts(entries, record):
 
 def starts_without_record(entries):
     """Every QEMU that we have started is in a record."""
-    told = {id(process) for record in of(entries, 'record') if record['action'] in ('on', 'reboot') for process in starts(entries, record)}
+    recorded = {id(process) for record in of(entries, 'record') if record['action'] in ('on', 'reboot') for process in starts(entries, record)}
     for process in of(entries, 'process', incoming=False):
-        if id(process) not in told and not by_others(entries, process, process['begin']):
+        if id(process) not in recorded and not by_others(entries, process, process['begin']):
             yield process, 'it was started, and nobody says by whom'
 
 
@@ -114,7 +114,7 @@ def records_without_start(entries):
             yield record, 'no QEMU began then'
 
 
-def asked_for(entries, record):
+def request_of(entries, record):
     """The request that a record is about. Where several asked the same, it is the one that waited longest."""
     requests = [request for request in of(entries, 'request', guest=record['guest'], action=record['action'])
                 if request['host'] in ('*', record['host']) and overlaps(request, record['begin'])]
@@ -124,9 +124,9 @@ def asked_for(entries, record):
 def late_deaths(entries):
     """What had not begun when its requester gave up does not happen any more."""
     for record in of(entries, 'record'):
-        request = asked_for(entries, record) if record['result'] in KILLED else None
+        request = request_of(entries, record) if record['result'] in KILLED else None
         if request and request['status']:
             first = min((process['end'] for process in deaths(entries, record)), default=0)
-            if first > request['end'] + MARGIN and not any(deed['name'] in SLOW and overlaps(deed, request['begin'], first)
+            if first > request['end'] + MARGIN and not any(deed['name'] in DELAYING and overlaps(deed, request['begin'], first)
                                                            for deed in of(entries, 'deed')):
                 yield request, f'the guest was killed {first - request["end"]:.2f} s after it was given up'
