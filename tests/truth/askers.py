@@ -7,7 +7,7 @@ import random
 import threading
 import time
 
-from accidents import kill_all
+from host_faults import kill_all
 from timeline import now
 
 ACTIONS = {'off': 6, 'reboot': 6, 'status': 3, 'on': 2}
@@ -35,7 +35,7 @@ def ask(scene, guest, action, timeout, host):
                                                        seconds=timeout + 20)
 
 
-def strike(scene, dice, guest, host):
+def kill_all_after_death(scene, dice, guest, host):
     """The worst moment: the guest has died, and nobody has written it down or started it again."""
     begin = now()
     while now() < begin + SOON and not scene.over.is_set():
@@ -64,7 +64,7 @@ class Asker(threading.Thread):
             elsewhere, by_tcp = self.dice.random() < ELSEWHERE, self.dice.random() < TCP
             host, unlucky = self.whom(guest, elsewhere), self.dice.random() < UNLUCKY
             if unlucky and action in ('off', 'reboot'):
-                threading.Thread(target=strike, args=(self.scene, random.Random(self.dice.random()), guest, host), daemon=True).start()
+                threading.Thread(target=kill_all_after_death, args=(self.scene, random.Random(self.dice.random()), guest, host), daemon=True).start()
             ask(self.scene, guest, action, timeout, host if by_tcp else None)
 
     def whom(self, guest, elsewhere):

@@ -10,14 +10,14 @@ import threading
 import time
 import uuid
 
-import accidents
+import host_faults
 from observer import HEARTBEAT_TIMEOUT
 
 SNAPSHOT = 'before-update'
 PHASES = {      # of a migration, as libvirt writes them down: on the host that the guest leaves, and where it arrives
     'begin3': 0, 'perform3': 0, 'perform3_done': 0, 'confirm3': 0, 'prepare': 1, 'finish3': 1,
 }
-STRIKES = accidents.kill_libvirtd, accidents.cut_cable, accidents.cut_power
+MIGRATION_FAULTS = host_faults.kill_libvirtd, host_faults.cut_cable, host_faults.cut_power
 
 
 def description(guest):
@@ -228,15 +228,15 @@ def migrate_slowly(scene, dice, guest):
 
 def migrate_and_fail(scene, dice, guest):
     """One of both hosts has an accident as soon as the migration has come to a certain phase."""
-    moment, side, accident, seed = dice.choice(list(PHASES)), dice.randrange(2), dice.choice(STRIKES), dice.getrandbits(32)
+    moment, side, fault, seed = dice.choice(list(PHASES)), dice.randrange(2), dice.choice(MIGRATION_FAULTS), dice.getrandbits(32)
 
-    def strike(*hosts, over):
+    def inject(*hosts, over):
         while phase(hosts[PHASES[moment]], guest) != moment:
             if over.is_set():
                 return
             time.sleep(0.002)
-        scene.do(accident, hosts[side], seed, during=guest.name)
-    status, said = migrate(scene, dice, guest, *dice.choice(((), ('--p2p',))), meanwhile=strike)
+        scene.do(fault, hosts[side], seed, during=guest.name)
+    status, said = migrate(scene, dice, guest, *dice.choice(((), ('--p2p',))), meanwhile=inject)
     return status, f'{moment}: {said}'
 
 

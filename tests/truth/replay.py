@@ -10,7 +10,7 @@ import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
-import accidents
+import host_faults
 import chores
 import checker
 import sites
@@ -22,7 +22,7 @@ from scene import Scene
 from timeline import Timeline, now, of, overlaps
 from truth import HOSTS, STRANGER, records
 
-DEEDS = {deed.__name__: deed for deed in [*chores.RUNNING, *chores.OFF, *accidents.ACCIDENTS, *sites.ALL]}
+DEEDS = {deed.__name__: deed for deed in [*chores.RUNNING, *chores.OFF, *host_faults.FAULTS, *sites.ALL]}
 SPANS = 8, 25       # seconds before and after the violation that are played again; more of them only if it is not seen then
 AFTERWARDS = 3      # seconds in which a memory of before may still show that it lives
 BOOT = 60           # seconds that a guest may take until its first beat
@@ -98,11 +98,11 @@ class Stage:
         self.scene.timeline = timeline
         with ThreadPoolExecutor() as pool:
             list(pool.map(self.put_back, self.script.homes))
-        people = [threading.Timer(event['begin'] - events[0]['begin'], self.do, [event]) for event in events]
-        for person in people:
-            person.start()
-        for person in people:
-            person.join()
+        threads = [threading.Timer(event['begin'] - events[0]['begin'], self.do, [event]) for event in events]
+        for thread in threads:
+            thread.start()
+        for thread in threads:
+            thread.join()
         self.scene.over.wait(AFTERWARDS)
         seen = self.scene.observer.entries() + [record for host in self.scene.hosts for record in records(host)]
         entries = timeline.entries + [entry for entry in seen if overlaps(entry, begin, now())]

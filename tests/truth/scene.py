@@ -22,12 +22,12 @@ class Scene:
         self.questions = []
         self.callback_port = threading.Lock()   # by multicast a host calls back at one port: a node can ask one question at a time
 
-    def do(self, deed, whom, seed, **more):
+    def do(self, deed, target, seed, **more):
         """Does it to a guest or a host, to which nothing else is done meanwhile. It is written down at once, so that others see what goes
         on. With the same seed it is the same again. `more` is written down, too."""
-        with whom.busy:
-            entry = self.timeline.add('deed', now(), None, name=deed.__name__, seed=seed, **{whom.kind: whom.name}, **more)
-            status, said = deed(self, random.Random(seed), whom)
+        with target.busy:
+            entry = self.timeline.add('deed', now(), None, name=deed.__name__, seed=seed, **{target.kind: target.name}, **more)
+            status, said = deed(self, random.Random(seed), target)
             entry.update(end=now(), status=status, said=said.replace('\n', ' '))
 
     def wait(self, dice, most):

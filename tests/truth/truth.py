@@ -5,7 +5,7 @@ prints the timeline of what happened, one entry a line, for verdict.py. A GUEST 
 import json
 import sys
 
-from adversary import everybody
+from injectors import all_injectors
 from arena import Guest, Host
 from askers import Asker
 from insiders import Insiders
@@ -21,13 +21,13 @@ AFTERWARDS = 5      # seconds in which a memory of before may still show that it
 
 def play(scene, seed, seconds):
     """Until everybody has come to an end."""
-    people = everybody(scene) + [Asker(scene, i, seed) for i in range(ASKERS)] + [Insiders(scene, seed)]
-    for person in people:
-        person.start()
+    threads = all_injectors(scene) + [Asker(scene, i, seed) for i in range(ASKERS)] + [Insiders(scene, seed)]
+    for thread in threads:
+        thread.start()
     scene.over.wait(seconds)
     scene.over.set()
-    for person in people:
-        person.join()
+    for thread in threads:
+        thread.join()
     scene.observer.stopping.wait(AFTERWARDS)
 
 

@@ -7,46 +7,46 @@ import threading
 
 import chores
 import sites
-from accidents import ACCIDENTS
+from host_faults import FAULTS
 from askers import choose
 
 
-class Adversary(threading.Thread):
+class Injector(threading.Thread):
     """Does something every `pause` seconds, on average, to a guest or a host."""
 
-    def __init__(self, scene, whom, pause):
-        super().__init__(name=f'adversary of {whom.name}', daemon=True)
-        self.scene, self.whom, self.pause = scene, whom, pause
-        self.dice = random.Random(f'{scene.seed} {whom.name}')
+    def __init__(self, scene, target, pause):
+        super().__init__(name=f'adversary of {target.name}', daemon=True)
+        self.scene, self.target, self.pause = scene, target, pause
+        self.dice = random.Random(f'{scene.seed} {target.name}')
 
     def run(self):
         while not self.scene.over.wait(self.dice.expovariate(1 / self.pause)):
             possible = self.possible()
             if possible:
-                self.scene.do(choose(self.dice, possible), self.whom, self.dice.getrandbits(32))
+                self.scene.do(choose(self.dice, possible), self.target, self.dice.getrandbits(32))
 
     def possible(self):
         """Deeds, and their weights."""
         raise NotImplementedError
 
 
-class Administrator(Adversary):
+class Administrator(Injector):
     """Of one guest."""
 
     def possible(self):
-        guest = self.whom
+        guest = self.target
         if self.scene.observer.alive(guest) and self.dice.random() >= guest.haste:
             return {}
         return chores.possible(self.scene, guest)
 
 
-class Accidents(Adversary):
+class FaultInjector(Injector):
     """Of one host."""
 
     def possible(self):
-        return {**ACCIDENTS, **sites.faults(self.whom)}
+        return {**FAULTS, **sites.faults(self.target)}
 
 
-def everybody(scene):
-    return [Administrator(scene, guest, pause=4) for guest in scene.guests] + [Accidents(scene, host, pause=25) for host in scene.hosts] + \
+def all_injectors(scene):
+    return [Administrator(scene, guest, pause=4) for guest in scene.guests] + [FaultInjector(scene, host, pause=25) for host in scene.hosts] + \
         [sites.Fencer(scene)]

@@ -88,7 +88,7 @@ def cut_power(scene, dice, host):
     return host.run('systemctl', 'start', *SERVICES)
 
 
-ACCIDENTS = {   # weight
+FAULTS = {   # weight
     cut_power: 1,
     restart_libvirtd: 2,
     kill_libvirtd: 1,
