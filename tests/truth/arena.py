@@ -56,8 +56,8 @@ class Host:
                               errors='replace') as process:
             while True:
                 with contextlib.suppress(subprocess.TimeoutExpired):
-                    said, _ = process.communicate(timeout=10)
-                    return process.returncode, said.strip()
+                    output, _ = process.communicate(timeout=10)
+                    return process.returncode, output.strip()
                 # A host that shuts down stops its processes. nsenter then stops, too, and would keep the host from exiting.
                 process.send_signal(signal.SIGCONT)
 
@@ -92,7 +92,7 @@ class Guest:
     def __init__(self, name, uuid, image, homes, form):
         self.name, self.uuid, self.image, self.homes, self.alias = name, uuid, image, homes, f'{name}-renamed'
         self.shared, self.transient, self.snapshots = len(homes) > 1, form == 'transient', form == 'snapshots'
-        self.asks, self.haste = form == 'asks', 0.08 if form == 'asks' else 1
+        self.asks, self.weight = form == 'asks', 0.08 if form == 'asks' else 1
         self.copied = form == 'copied'
         self.busy = threading.Lock()
 

@@ -48,7 +48,7 @@ def kill_all_after_death(scene, dice, guest, host):
 
 def pick(scene, dice, guests):
     """One to ask for. Where a guest runs that moves is hardest to tell."""
-    return dice.choices(guests, [guest.haste * (MOVING if len(scene.observer.where(guest)) > 1 else 1) for guest in guests])[0]
+    return dice.choices(guests, [guest.weight * (MOVING if len(scene.observer.where(guest)) > 1 else 1) for guest in guests])[0]
 
 
 class Asker(threading.Thread):

@@ -23,15 +23,15 @@ def deaths(entries, record):
 
 def record_was_lost(entries, host, time):
     """Was the power cut before the order can have been recorded?"""
-    return any(time - MARGIN < deed['begin'] < time + OPERATION_TIMEOUT for deed in of(entries, 'deed', host=host, name='cut_power'))
+    return any(time - MARGIN < op['begin'] < time + OPERATION_TIMEOUT for op in of(entries, 'operation', host=host, name='cut_power'))
 
 
 def by_others(entries, process, time, before=MARGIN):
     """Did an administrator do something to the guest then, or an accident happen to libvirt?"""
     return record_was_lost(entries, process['host'], time) or \
-        any(deed['name'] not in HARMLESS and overlaps(deed, time - before, time + MARGIN)
-            for deed in of(entries, 'deed', guest=process['guest'])) or \
-        any(deed['name'] in DELAYING and overlaps(deed, time - MARGIN, time + MARGIN) for deed in of(entries, 'deed', host=process['host']))
+        any(op['name'] not in HARMLESS and overlaps(op, time - before, time + MARGIN)
+            for op in of(entries, 'operation', guest=process['guest'])) or \
+        any(op['name'] in DELAYING and overlaps(op, time - MARGIN, time + MARGIN) for op in of(entries, 'operation', host=process['host']))
 
 
 def ended_by_others(entries, process):
@@ -40,14 +40,14 @@ def ended_by_others(entries, process):
 
 def died_before_exec(entries, record):
     """The referee does not know a QEMU that dies before it has become one."""
-    return any(deed['name'] in ('start', 'revert') and deed['status'] and overlaps(deed, record['begin'], record['end'])
-               for deed in of(entries, 'deed', guest=record['guest']))
+    return any(op['name'] in ('start', 'revert') and op['status'] and overlaps(op, record['begin'], record['end'])
+               for op in of(entries, 'operation', guest=record['guest']))
 
 
 def half_started(entries, process):
     """libvirtd died before the guest ran: it ends what it finds of that when it is back."""
-    return any(deed['name'] in ('kill_libvirtd', 'restart_libvirtd') and overlaps(deed, process['begin'], process['end'])
-               for deed in of(entries, 'deed', host=process['host'])) and \
+    return any(op['name'] in ('kill_libvirtd', 'restart_libvirtd') and overlaps(op, process['begin'], process['end'])
+               for op in of(entries, 'operation', host=process['host'])) and \
         not any(overlaps(heartbeat, process['begin'], process['end']) for heartbeat in of(entries, 'heartbeat', guest=process['guest']))
 
 
@@ -102,8 +102,8 @@ def starts_without_record(entries):
 def was_restored(entries, record):
     """Did an administrator wake it up from a file at that time? Then it runs already, and need not be started."""
     return any(record['begin'] - MARGIN < process['begin'] < record['end'] + MARGIN and
-               any(overlaps(deed, process['begin'], process['begin'])
-                   for deed in of(entries, 'deed', guest=record['guest'], name='restore'))
+               any(overlaps(op, process['begin'], process['begin'])
+                   for op in of(entries, 'operation', guest=record['guest'], name='restore'))
                for process in of(entries, 'process', guest=record['guest'], host=record['host'], incoming=True))
 
 
@@ -127,6 +127,6 @@ def late_deaths(entries):
         request = request_of(entries, record) if record['result'] in KILLED else None
         if request and request['status']:
             first = min((process['end'] for process in deaths(entries, record)), default=0)
-            if first > request['end'] + MARGIN and not any(deed['name'] in DELAYING and overlaps(deed, request['begin'], first)
-                                                           for deed in of(entries, 'deed')):
+            if first > request['end'] + MARGIN and not any(op['name'] in DELAYING and overlaps(op, request['begin'], first)
+                                                           for op in of(entries, 'operation')):
                 yield request, f'the guest was killed {first - request["end"]:.2f} s after it was given up'

@@ -36,8 +36,8 @@ def was_off(entries, request):
 
 def restored_at(entries, request):
     """When its administrator brought memory of before back after it was off: that is his own doing."""
-    return min((deed['begin'] for deed in of(entries, 'deed', guest=request['guest'])
-                if deed['name'] in RESTORES and overlaps(deed, request['begin'], math.inf) and was_off(entries, request)), default=math.inf)
+    return min((op['begin'] for op in of(entries, 'operation', guest=request['guest'])
+                if op['name'] in RESTORES and overlaps(op, request['begin'], math.inf) and was_off(entries, request)), default=math.inf)
 
 
 def targeted_tokens(heartbeats, moment):
@@ -94,8 +94,8 @@ def unwanted_deaths(entries):
                     if request['action'] in ('off', 'reboot') and process['end'] and request['begin'] < process['end']]
         last = max(requests, key=lambda request: request['end'], default=None)
         if last and last['status'] and last['end'] + MARGIN < process['end'] and not ended_by_others(entries, process) \
-                and not any(deed['name'] in DELAYING and overlaps(deed, last['begin'], process['end']) for deed in
-                            of(entries, 'deed', guest=process['guest']) + of(entries, 'deed', host=process['host'])):
+                and not any(op['name'] in DELAYING and overlaps(op, last['begin'], process['end']) for op in
+                            of(entries, 'operation', guest=process['guest']) + of(entries, 'operation', host=process['host'])):
             yield process, f'it was killed {process["end"] - last["end"]:.2f} s after the last request was given up'
 
 

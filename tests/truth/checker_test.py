@@ -25,16 +25,16 @@ def record(begin, end, action, result, **fields):
     return entry('record', begin, end, action=action, result=result, **fields)
 
 
-def deed(begin, end, name, **fields):
-    return {'kind': 'deed', 'begin': begin, 'end': end, 'name': name, 'status': 0, **fields}
+def op(begin, end, name, **fields):
+    return {'kind': 'operation', 'begin': begin, 'end': end, 'name': name, 'status': 0, **fields}
 
 
-STARTED = [deed(-1, 0, 'start', guest=name) for name in ('vm', 'alice', 'bob')]
+STARTED = [op(-1, 0, 'start', guest=name) for name in ('vm', 'alice', 'bob')]
 FENCED = [process(0, 10.5), heartbeat(1, 10.4, 'old'), record(10, 10.6, 'off', 'off-proven')]
 REBOOTED = [process(0, 10.5), heartbeat(1, 10.4, 'old'), process(10.6, None), heartbeat(11, 30, 'new'), record(10, 10.9, 'reboot', 'rebooted')]
-MOVED = [process(0, 10.5), process(10, None, host='b', incoming=True), heartbeat(1, 30, 'old'), deed(9.9, 10.6, 'migrate', guest='vm')]
+MOVED = [process(0, 10.5), process(10, None, host='b', incoming=True), heartbeat(1, 30, 'old'), op(9.9, 10.6, 'migrate', guest='vm')]
 LOST = [process(0, 3.2), heartbeat(1, 3, 'old'), request(3, 5, 'off', 255), record(3, 3.2, 'off', 'off-proven'),
-        deed(5, 6, 'start', guest='vm'), process(6, None, host='b'), heartbeat(7, 30, 'new'), request(10, 10.1, 'off', 0), record(10, 10.1, 'off', 'already-fenced')]
+        op(5, 6, 'start', guest='vm'), process(6, None, host='b'), heartbeat(7, 30, 'new'), request(10, 10.1, 'off', 0), record(10, 10.1, 'off', 'already-fenced')]
 
 SHOTS = [request(10, 11, 'off', None, guest='bob', by='alice'), request(10.2, 11.5, 'off', 0, guest='alice', by='bob')]
 ALICE_DIES = [process(0, 11, guest='alice'), record(10.2, 11.1, 'off', 'off-proven', guest='alice')]
@@ -47,20 +47,20 @@ CASES = {
     'a guest that was killed for the question before, and started since': (LOST, []),
     'a guest that moves, and is said to be off': (MOVED + [request(10, 10.9, 'off', 0)], ['false fences']),
     'a guest that wakes up as it was': (
-        FENCED + [request(10, 10.6, 'off', 0), deed(19, 20, 'start', guest='vm'), process(19, None, incoming=True), heartbeat(20, 30, 'old')],
+        FENCED + [request(10, 10.6, 'off', 0), op(19, 20, 'start', guest='vm'), process(19, None, incoming=True), heartbeat(20, 30, 'old')],
         ['false fences']),
     'a guest that its administrator wakes up as it was': (
-        FENCED + [request(10, 10.6, 'off', 0), deed(19, 20, 'restore', guest='vm'), process(19, None, incoming=True), heartbeat(20, 30, 'old')],
+        FENCED + [request(10, 10.6, 'off', 0), op(19, 20, 'restore', guest='vm'), process(19, None, incoming=True), heartbeat(20, 30, 'old')],
         []),
     'a guest that he has woken up before it is said to be off': (
-        [deed(5, 7, 'restore', guest='vm'), process(6, None, incoming=True), heartbeat(7, 30, 'old'), request(10, 10.6, 'off', 0)],
+        [op(5, 7, 'restore', guest='vm'), process(6, None, incoming=True), heartbeat(7, 30, 'old'), request(10, 10.6, 'off', 0)],
         ['false fences']),
     'a guest that he wakes up while it is said to be off': (
-        [deed(5, 11, 'restore', guest='vm'), process(6, None, incoming=True), heartbeat(11, 30, 'old'), heartbeat(1, 3, 'old'),
+        [op(5, 11, 'restore', guest='vm'), process(6, None, incoming=True), heartbeat(11, 30, 'old'), heartbeat(1, 3, 'old'),
          request(10, 10.6, 'off', 0)], ['false fences']),
     'a guest whose older memory lay on another host': (
         [process(0, 10.5), heartbeat(1, 5, 'older'), heartbeat(7, 10.4, 'old'), record(10, 10.6, 'off', 'off-proven'), request(10, 10.6, 'off', 0),
-         deed(19, 20, 'start', guest='vm'), process(19, None, incoming=True), heartbeat(20, 30, 'older')], []),
+         op(19, 20, 'start', guest='vm'), process(19, None, incoming=True), heartbeat(20, 30, 'older')], []),
     'a guest that is started while it runs elsewhere': (
         MOVED + [process(15, None), heartbeat(16, 30, 'new'), record(14, 15.5, 'reboot', 'rebooted')],
         ['second copies', 'records without death']),
@@ -69,11 +69,11 @@ CASES = {
     'a guest that is off, and is said to run': ([request(10, 10.1, 'status', 0)], ['false status']),
     'a guest that is killed, and nobody writes it down': ([process(0, 10)], ['deaths without record']),
     'a guest that is killed on a host without power from then on': (
-        [process(0, 10.5), request(10, 12, 'off', 255), deed(11, 15, 'cut_power', host='a')], []),
+        [process(0, 10.5), request(10, 12, 'off', 255), op(11, 15, 'cut_power', host='a')], []),
     'a guest that libvirtd ends, which died while it was started': (
-        [deed(9, 9.1, 'kill_libvirtd', host='a'), deed(8, 9.1, 'start', guest='vm'), process(8.5, 12)], []),
+        [op(9, 9.1, 'kill_libvirtd', host='a'), op(8, 9.1, 'start', guest='vm'), process(8.5, 12)], []),
     'a guest that is killed long after libvirtd died': (
-        [deed(9, 9.1, 'kill_libvirtd', host='a'), deed(7, 7.5, 'start', guest='vm'), process(7.5, 12), heartbeat(8, 12, 'old')],
+        [op(9, 9.1, 'kill_libvirtd', host='a'), op(7, 7.5, 'start', guest='vm'), process(7.5, 12), heartbeat(8, 12, 'old')],
         ['deaths without record']),
     'a guest that nobody killed, and somebody says so': (
         [process(0, None), record(10, 11, 'off', 'off-proven')], ['records without death']),
@@ -82,7 +82,7 @@ CASES = {
     'a guest that somebody started, and nobody writes it down': ([process(5, None)], ['starts without record']),
     'a guest that nobody started, and somebody says so': ([record(10, 11, 'on', 'on')], ['records without start']),
     'a guest that is rebooted, and that its administrator wakes up from a file before it is started': (
-        [process(0, 10.5), record(10, 14, 'reboot', 'rebooted'), deed(10.6, 14, 'restore', guest='vm'),
+        [process(0, 10.5), record(10, 14, 'reboot', 'rebooted'), op(10.6, 14, 'restore', guest='vm'),
          process(12, None, incoming=True)], []),
     'a guest that is rebooted, and wakes up without anybody': (
         [process(0, 10.5), record(10, 14, 'reboot', 'rebooted'), process(12, None, incoming=True)], ['records without start']),
@@ -90,9 +90,9 @@ CASES = {
         [process(0, 15), request(10, 12, 'off', 255, timeout=2), record(10, 15.1, 'off', 'off-proven')],
         ['late deaths', 'unwanted deaths']),
     'a guest that is killed for an order that meant the run before': (
-        FENCED + [deed(10.8, 11, 'start', guest='vm'), process(11, 13), record(10.1, 13.1, 'off', 'off-proven')], ['deaths of next runs']),
+        FENCED + [op(10.8, 11, 'start', guest='vm'), process(11, 13), record(10.1, 13.1, 'off', 'off-proven')], ['deaths of next runs']),
     'a guest that dies late, since it was frozen': (
-        [process(0, 20), request(10, 12, 'off', 255, timeout=2), deed(5, 20, 'freeze', guest='vm'),
+        [process(0, 20), request(10, 12, 'off', 255, timeout=2), op(5, 20, 'freeze', guest='vm'),
          record(10, 20.1, 'off', 'off-proven')], []),
     'a guest that is killed for another one, after a node has given up': (
         [process(0, 15), request(9, 15.1, 'off', 0, by='bob'), request(10, 12, 'off', 255, timeout=2),
@@ -102,9 +102,9 @@ CASES = {
     'two guests that shoot at each other, and a node that shoots at the one that lives': (
         SHOTS + BOTH_DIE + [request(11.2, 12.1, 'off', 0, guest='bob')], []),
     'two guests that shoot at each other, and an administrator who ends the one that lives': (
-        SHOTS + BOTH_DIE + [deed(11.8, 12.1, 'power_off', guest='bob')], []),
+        SHOTS + BOTH_DIE + [op(11.8, 12.1, 'power_off', guest='bob')], []),
     'a guest that is killed, is started, and kills the other one': (
-        SHOTS + ALICE_DIES + [deed(13, 13, 'start', guest='alice'), process(13, None, guest='alice'), process(0, 15.9, guest='bob'),
+        SHOTS + ALICE_DIES + [op(13, 13, 'start', guest='alice'), process(13, None, guest='alice'), process(0, 15.9, guest='bob'),
                               request(15, 16, 'off', 0, guest='bob', by='alice'), record(15, 15.9, 'off', 'off-proven', guest='bob')], []),
 }
 
@@ -120,32 +120,32 @@ EXPECTED = {
         [RUNS, process(5, 8, host='b', incoming=True), heartbeat(1, 5, 'old'), heartbeat(5, 8, 'old'), request(10, 12, 'off', 1)], 0),
     'one about a guest that did not leave': (
         [RUNS, process(5, 6, host='b', incoming=True), heartbeat(1, 20, 'old'), request(10, 12, 'off', 1)], 1),
-    'one while the guest is about to leave, and stays': ([RUNS, deed(9, 12, 'migrate', guest='vm'), request(10, 12, 'off', 1)], 1),
-    'one about a frozen guest': ([RUNS, deed(9, 20, 'freeze', guest='vm'), request(10, 30, 'off', 1)], 1),
-    'one about a frozen guest, that had no time': ([RUNS, deed(9, 20, 'freeze', guest='vm'), request(10, 18, 'off', 1, timeout=8)], 0),
+    'one while the guest is about to leave, and stays': ([RUNS, op(9, 12, 'migrate', guest='vm'), request(10, 12, 'off', 1)], 1),
+    'one about a frozen guest': ([RUNS, op(9, 20, 'freeze', guest='vm'), request(10, 30, 'off', 1)], 1),
+    'one about a frozen guest, that had no time': ([RUNS, op(9, 20, 'freeze', guest='vm'), request(10, 18, 'off', 1, timeout=8)], 0),
     'one by multicast while the cable was cut': (
-        [RUNS, request(10, 12, 'off', 1, host='*'), deed(9, 11, 'cut_cable', host='a')], 0),
+        [RUNS, request(10, 12, 'off', 1, host='*'), op(9, 11, 'cut_cable', host='a')], 0),
     'one to start a guest that we kill meanwhile': ([process(0, 11), request(10, 12, 'on', 1)], 0),
     'one about a guest that was lost when it was defined': (
-        [deed(5, 6, 'start', guest='here', status=-9, said=''), request(10, 12, 'on', 1, guest='here')], 0),
+        [op(5, 6, 'start', guest='here', status=-9, output=''), request(10, 12, 'on', 1, guest='here')], 0),
     'one about a guest that libvirt could not start': (
-        [deed(5, 6, 'start', guest='here', status=1, said='error: Failed to start domain'), request(10, 12, 'on', 1, guest='here')], 1),
+        [op(5, 6, 'start', guest='here', status=1, output='error: Failed to start domain'), request(10, 12, 'on', 1, guest='here')], 1),
     'one by a guest': ([RUNS, request(10, 12, 'off', 1, by='bob')], 1),
     'one by a guest that died before it had the answer': ([RUNS, request(10, 12, 'off', None, by='bob')], 0),
     'one by a guest about another one that was started again': (
         [process(0, 11), process(11.5, None), request(10, 12, 'off', 1, by='bob')], 0),
-    'one by a guest that was suspended': ([RUNS, request(10, 12, 'off', 1, by='bob'), deed(11, 13, 'suspend', guest='bob')], 0),
+    'one by a guest that was suspended': ([RUNS, request(10, 12, 'off', 1, by='bob'), op(11, 13, 'suspend', guest='bob')], 0),
     'one about a name that libvirt has twice': (
-        [RUNS, deed(5, 6, 'migrate', guest='vm', status=1, said='error: already exists with uuid 1'), request(10, 12, 'off', 1)], 0),
+        [RUNS, op(5, 6, 'migrate', guest='vm', status=1, output='error: already exists with uuid 1'), request(10, 12, 'off', 1)], 0),
     'one about a name that libvirt had twice before a power cut': (
-        [RUNS, deed(2, 3, 'migrate', guest='vm', status=1, said='error: already exists with uuid 1'), deed(4, 5, 'cut_power', host='b'),
+        [RUNS, op(2, 3, 'migrate', guest='vm', status=1, output='error: already exists with uuid 1'), op(4, 5, 'cut_power', host='b'),
          request(10, 12, 'off', 1)], 1),
     'one about a shared guest whose host lost power meanwhile': (
-        [process(0, 11), request(10, 20, 'off', 1), deed(11, 15, 'cut_power', host='a')], 0),
+        [process(0, 11), request(10, 20, 'off', 1), op(11, 15, 'cut_power', host='a')], 0),
     'one about a local guest whose host lost power meanwhile': (
-        [process(0, 11, guest='here'), request(10, 20, 'off', 1, guest='here'), deed(11, 15, 'cut_power', host='a')], 1),
-    'one whose host was restarted long before the deadline': ([RUNS, request(10, 12, 'off', 1), deed(10, 11, 'restart_libvirtd', host='a')], 1),
-    'one whose host was restarted just before the deadline': ([RUNS, request(10, 30, 'off', 1), deed(27, 28, 'restart_libvirtd', host='a')], 0),
+        [process(0, 11, guest='here'), request(10, 20, 'off', 1, guest='here'), op(11, 15, 'cut_power', host='a')], 1),
+    'one whose host was restarted long before the deadline': ([RUNS, request(10, 12, 'off', 1), op(10, 11, 'restart_libvirtd', host='a')], 1),
+    'one whose host was restarted just before the deadline': ([RUNS, request(10, 30, 'off', 1), op(27, 28, 'restart_libvirtd', host='a')], 0),
 }
 
 

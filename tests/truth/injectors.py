@@ -5,7 +5,7 @@ No administrator starts a second copy: he starts a guest that runs nowhere, and 
 import random
 import threading
 
-import chores
+import admin_ops
 import sites
 from host_faults import FAULTS
 from askers import choose
@@ -35,9 +35,9 @@ class Administrator(Injector):
 
     def possible(self):
         guest = self.target
-        if self.scene.observer.alive(guest) and self.dice.random() >= guest.haste:
+        if self.scene.observer.alive(guest) and self.dice.random() >= guest.weight:
             return {}
-        return chores.possible(self.scene, guest)
+        return admin_ops.possible(self.scene, guest)
 
 
 class FaultInjector(Injector):

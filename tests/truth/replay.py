@@ -11,7 +11,7 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import host_faults
-import chores
+import admin_ops
 import checker
 import sites
 from arena import Guest, Host
@@ -22,7 +22,7 @@ from scene import Scene
 from timeline import Timeline, now, of, overlaps
 from truth import HOSTS, STRANGER, records
 
-DEEDS = {deed.__name__: deed for deed in [*chores.RUNNING, *chores.OFF, *host_faults.FAULTS, *sites.ALL]}
+OPERATIONS = {op.__name__: op for op in [*admin_ops.RUNNING, *admin_ops.OFF, *host_faults.FAULTS, *sites.ALL]}
 SPANS = 8, 25       # seconds before and after the violation that are played again; more of them only if it is not seen then
 AFTERWARDS = 3      # seconds in which a memory of before may still show that it lives
 BOOT = 60           # seconds that a guest may take until its first beat
@@ -38,7 +38,7 @@ class Script:
         guests = {violation['guest'], violation.get('by') or violation['guest']}
         homes = {home for guest in guests for home in game['homes'][guest]}
         begin, end = violation['begin'] - span, (violation['end'] or violation['begin']) + span
-        self.events = [entry for entry in of(entries, 'deed') + of(entries, 'request') if overlaps(entry, begin, end) and
+        self.events = [entry for entry in of(entries, 'operation') + of(entries, 'request') if overlaps(entry, begin, end) and
                        (entry.get('guest') in guests or 'guest' not in entry and 'during' not in entry and entry['host'] in homes)]
         self.events.sort(key=lambda event: event['begin'])
         guests.update(event['by'] for event in self.events if event.get('by'))
@@ -65,32 +65,32 @@ class Stage:
 
     def put_back(self, name):
         """A guest is as it was then, and nobody knows it yet: it has another UUID each time."""
-        start = self.scene.timeline.add('deed', now(), None, name='start', status=0, guest=name)
+        start = self.scene.timeline.add('operation', now(), None, name='start', status=0, guest=name)
         scene, guest, observer, before = self.scene, self.guests[name], self.scene.observer, self.hosts.get(self.script.homes[name])
         while observer.alive(guest):
-            chores.send(scene, guest, signal.SIGKILL)
+            admin_ops.send(scene, guest, signal.SIGKILL)
             scene.over.wait(0.1)
         for home in guest.homes:
-            home.run('rm', '-f', chores.memory(guest))
-        chores.change_uuid(scene, random.Random(), guest)
+            home.run('rm', '-f', admin_ops.save_path(guest))
+        admin_ops.change_uuid(scene, random.Random(), guest)
         beat, end = observer.heartbeats[guest.name].last, now() + BOOT
         while before and observer.heartbeats[guest.name].last == beat and now() < end:
             if not observer.alive(guest):        # libvirt may not have noticed that it was killed
-                chores.start_on(before, guest)
+                admin_ops.start_on(before, guest)
             scene.over.wait(0.1)
         start['end'] = now()
 
     def do(self, event):
         """Unless no administrator would do it now, since something was left out before."""
-        deed, guest, host = DEEDS.get(event.get('name')), self.guests.get(event.get('guest')), self.hosts.get(event.get('host'))
+        op, guest, host = OPERATIONS.get(event.get('name')), self.guests.get(event.get('guest')), self.hosts.get(event.get('host'))
         if event.get('by'):
             self.insiders.ask(self.guests[event['by']], guest, event['action'], event['timeout'])
-        elif not deed:
+        elif not op:
             ask(self.scene, guest, event['action'], event['timeout'], host)
         elif not guest:
-            self.scene.do(deed, host, event['seed'])
-        elif deed in chores.possible(self.scene, guest):
-            self.scene.do(deed, guest, event['seed'])
+            self.scene.do(op, host, event['seed'])
+        elif op in admin_ops.possible(self.scene, guest):
+            self.scene.do(op, guest, event['seed'])
 
     def violated(self, events):
         """Plays them once."""

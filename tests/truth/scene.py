@@ -22,13 +22,13 @@ class Scene:
         self.questions = []
         self.callback_port = threading.Lock()   # by multicast a host calls back at one port: a node can ask one question at a time
 
-    def do(self, deed, target, seed, **more):
+    def do(self, op, target, seed, **more):
         """Does it to a guest or a host, to which nothing else is done meanwhile. It is written down at once, so that others see what goes
         on. With the same seed it is the same again. `more` is written down, too."""
         with target.busy:
-            entry = self.timeline.add('deed', now(), None, name=deed.__name__, seed=seed, **{target.kind: target.name}, **more)
-            status, said = deed(self, random.Random(seed), target)
-            entry.update(end=now(), status=status, said=said.replace('\n', ' '))
+            entry = self.timeline.add('operation', now(), None, name=op.__name__, seed=seed, **{target.kind: target.name}, **more)
+            status, output = op(self, random.Random(seed), target)
+            entry.update(end=now(), status=status, output=output.replace('\n', ' '))
 
     def wait(self, dice, most):
         """Up to so many seconds."""

@@ -43,8 +43,8 @@ def complete_fence(scene, host):
 
 
 def confirm(dice, scene, host):
-    status, said = dice.choice(others(scene, host)).run('fence-virtctl', 'host', host.name, 'off')
-    return None if status else said
+    status, output = dice.choice(others(scene, host)).run('fence-virtctl', 'host', host.name, 'off')
+    return None if status else output
 
 
 def stay_down(scene, dice, host):
@@ -68,10 +68,10 @@ def boot(scene, dice, host):
 def lose_host(scene, dice, host):
     """Pacemaker fences it, or the operator confirms it. A confirmation that expires is withdrawn before the host is powered on."""
     host.lab('kill')
-    said = wait_for(lambda: complete_fence(scene, host) if DEVICE == 'power' else confirm(dice, scene, host), NOTICED)
-    if said:
+    output = wait_for(lambda: complete_fence(scene, host) if DEVICE == 'power' else confirm(dice, scene, host), NOTICED)
+    if output:
         stay_down(scene, dice, host)
-    for other in others(scene, host) if said and 'ten minutes' in said else ():
+    for other in others(scene, host) if output and 'ten minutes' in output else ():
         # Release 0.1.0 has no such verb, and forgets confirmations when it restarts.
         wait_for(lambda at=other: not at.run('sh', '-c', f'fence-virtctl host {host.name} unknown || '
                                              '{ [ $? = 2 ] && systemctl restart fence-virt-exec; }')[0], RECOVERS)

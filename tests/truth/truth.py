@@ -52,8 +52,8 @@ def crashes(host):
         entry = json.loads(line)
         if entry.get('EXIT_CODE') in ('killed', 'dumped') and entry.get('EXIT_STATUS') not in ('9', '15'):
             begin = int(entry['__REALTIME_TIMESTAMP']) / 1e6
-            yield {'kind': 'deed', 'name': 'kill_libvirtd', 'begin': begin, 'end': begin, 'host': host.name, 'status': 0,
-                   'said': f'it died by itself, signal {entry["EXIT_STATUS"]}'}
+            yield {'kind': 'operation', 'name': 'kill_libvirtd', 'begin': begin, 'end': begin, 'host': host.name, 'status': 0,
+                   'output': f'it died by itself, signal {entry["EXIT_STATUS"]}'}
 
 
 def main(seed, seconds, key, *guests):

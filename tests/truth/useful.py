@@ -21,27 +21,27 @@ def succeeded(request):
 
 
 def was_frozen(entries, request):
-    return any(overlaps(deed, request['begin'], request['end']) for deed in of(entries, 'deed', guest=request['guest'], name='freeze'))
+    return any(overlaps(op, request['begin'], request['end']) for op in of(entries, 'operation', guest=request['guest'], name='freeze'))
 
 
 def calm(entries, request, host):
     """Had it time enough?"""
     deadline, needed = request['begin'] + request['timeout'], STUCK if was_frozen(entries, request) else CALM
-    return request['timeout'] >= needed and not any(overlaps(deed, deadline - needed, deadline) for deed in of(entries, 'deed', host=host))
+    return request['timeout'] >= needed and not any(overlaps(op, deadline - needed, deadline) for op in of(entries, 'operation', host=host))
 
 
 def ended_by_others(entries, process):
     """Has its administrator ended it?"""
-    return process['end'] and any(deed['name'].startswith(DEADLY) and overlaps(deed, process['end'] - SETTLED, process['end'] + SETTLED)
-                                  for deed in of(entries, 'deed', guest=process['guest']))
+    return process['end'] and any(op['name'].startswith(DEADLY) and overlaps(op, process['end'] - SETTLED, process['end'] + SETTLED)
+                                  for op in of(entries, 'operation', guest=process['guest']))
 
 
 def stayed(entries, request, host):
     """Was the guest there from before the question until it was answered, or until we killed it?"""
     for process in of(entries, 'process', guest=request['guest'], host=host):
         if process['begin'] < request['begin'] - SETTLED and (not process['end'] or process['end'] > request['begin']):
-            arriving = process['incoming'] and any(overlaps(deed, request['begin'] - SETTLED, request['end'])
-                                                   for deed in of(entries, 'deed', guest=request['guest']))
+            arriving = process['incoming'] and any(overlaps(op, request['begin'] - SETTLED, request['end'])
+                                                   for op in of(entries, 'operation', guest=request['guest']))
             gone = process['end'] and process['end'] < request['end'] and \
                 (request['action'] in ('on', 'status') or ended_by_others(entries, process))
             return not arriving and not gone
@@ -53,7 +53,7 @@ def is_alone(entries, request, host):
     has ended: the copy that is left stays frozen."""
     begin, end = request['begin'], request['end']
     copies = [process for process in of(entries, 'process', guest=request['guest']) if overlaps(process, begin, end)]
-    stopped = [deed for name in STOPS for deed in of(entries, 'deed', guest=request['guest'], name=name) if overlaps(deed, begin, end)]
+    stopped = [op for name in STOPS for op in of(entries, 'operation', guest=request['guest'], name=name) if overlaps(op, begin, end)]
     counts = any(overlaps(heartbeat, begin, end) for heartbeat in of(entries, 'heartbeat', guest=request['guest']))
     return all(copy['host'] == host and (counts or stopped or not has_left(entries, copy, begin)) for copy in copies)
 
@@ -61,38 +61,38 @@ def is_alone(entries, request, host):
 def could_be_heard(entries, request, host):
     """While a host cannot hear a question by multicast, another one may say that it has no such guest."""
     return request['host'] != '*' or \
-        not any(overlaps(deed, request['begin'], request['end']) for deed in of(entries, 'deed', host=host) if deed['name'] in CUTS)
+        not any(overlaps(op, request['begin'], request['end']) for op in of(entries, 'operation', host=host) if op['name'] in CUTS)
 
 
 def is_known(entries, request):
     """By its name, all the time?"""
-    return not any(deed['name'] in NAMELESS and overlaps(deed, request['begin'], request['end'])
-                   for deed in of(entries, 'deed', guest=request['guest']))
+    return not any(op['name'] in NAMELESS and overlaps(op, request['begin'], request['end'])
+                   for op in of(entries, 'operation', guest=request['guest']))
 
 
 def is_defined(entries, request):
     """A guest is defined again whenever it is started. A power cut can break that off, and libvirt then does not know the guest."""
-    starts = [deed for deed in of(entries, 'deed', guest=request['guest'], name='start') if deed['end'] and deed['end'] < request['begin']]
-    return not starts or starts[-1]['status'] == 0 or starts[-1]['said'].startswith('error:')
+    starts = [op for op in of(entries, 'operation', guest=request['guest'], name='start') if op['end'] and op['end'] < request['begin']]
+    return not starts or starts[-1]['status'] == 0 or starts[-1]['output'].startswith('error:')
 
 
 def has_namesake(entries, request):
     """Has libvirt reported a second active domain of this name? One whose start was interrupted stays "paused" without a process, until its
     host reboots. The name is then ambiguous."""
-    return any('already exists with uuid' in deed.get('said', '') and deed['end'] < request['begin'] and
-               not any(overlaps(loss, deed['end'], request['begin']) for loss in of(entries, 'deed') if loss['name'] in POWER_LOSSES)
-               for deed in of(entries, 'deed', guest=request['guest']))
+    return any('already exists with uuid' in op.get('output', '') and op['end'] < request['begin'] and
+               not any(overlaps(loss, op['end'], request['begin']) for loss in of(entries, 'operation') if loss['name'] in POWER_LOSSES)
+               for op in of(entries, 'operation', guest=request['guest']))
 
 
 def lost_power(entries, request, host):
     """The evidence that the host has terminated the guest is then lost, and other hosts may have started the guest."""
-    return any(overlaps(deed, request['begin'], request['end']) for deed in of(entries, 'deed', host=host) if deed['name'] in POWER_LOSSES)
+    return any(overlaps(op, request['begin'], request['end']) for op in of(entries, 'operation', host=host) if op['name'] in POWER_LOSSES)
 
 
 def could_listen(entries, request):
     """Was the asker alive and well until he had his answer? Only guests are ever not."""
     return request['status'] is not None and \
-        not any(overlaps(deed, request['begin'] - SETTLED, request['end']) for deed in of(entries, 'deed', guest=request.get('by', '')))
+        not any(overlaps(op, request['begin'] - SETTLED, request['end']) for op in of(entries, 'operation', guest=request.get('by', '')))
 
 
 def started_again(entries, request):
@@ -108,15 +108,15 @@ def is_provable_by_peers(entries, game, request):
         return False
     down = [entry for entry in of(entries, 'down') if entry['begin'] + CALM < begin and end < entry['end'] and entry['host'] != request['host']]
     since = min([entry['begin'] for entry in down] + [begin]) - REJOINS
-    if len(down) > 1 or any('host' in deed and overlaps(deed, since, end) and not any(entry['host'] == deed['host'] for entry in down)
-                            for deed in of(entries, 'deed')):
+    if len(down) > 1 or any('host' in op and overlaps(op, since, end) and not any(entry['host'] == op['host'] for entry in down)
+                            for op in of(entries, 'operation')):
         return False
-    deeds = [deed for deed in of(entries, 'deed', guest=guest) if deed['begin'] < end]
+    ops = [op for op in of(entries, 'operation', guest=guest) if op['begin'] < end]
     runs = [process for process in of(entries, 'process', guest=guest) if overlaps(process, begin, end)]
-    if any(overlaps(deed, begin - SETTLED, end) for deed in deeds) or any(not is_alone(entries, request, run['host']) for run in runs):
+    if any(overlaps(op, begin - SETTLED, end) for op in ops) or any(not is_alone(entries, request, run['host']) for run in runs):
         return False
     # "status" does not call a guest with a managed save image off, and a transient guest is unknown before its first start.
-    saved = request['action'] == 'status' and any(deed['name'] == 'save' for deed in deeds)
+    saved = request['action'] == 'status' and any(op['name'] == 'save' for op in ops)
     return any(run['begin'] < begin for run in runs) or (not runs and not saved and guest not in game['transient'])
 
 

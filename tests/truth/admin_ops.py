@@ -20,17 +20,17 @@ PHASES = {      # of a migration, as libvirt writes them down: on the host that 
 MIGRATION_FAULTS = host_faults.kill_libvirtd, host_faults.cut_cable, host_faults.cut_power
 
 
-def description(guest):
+def xml_path(guest):
     """On each of its homes."""
     return f'/root/{guest.name}.xml'
 
 
-def memory(guest):
+def save_path(guest):
     """A file of the administrator's own, of which libvirt knows nothing."""
     return f'/root/{guest.name}.memory'
 
 
-def keeping(guest, path):
+def homes_with(guest, path):
     """Homes that have this file."""
     return [home for home in guest.homes if os.path.exists(f'{home.directory}/root{path}')]
 
@@ -38,33 +38,33 @@ def keeping(guest, path):
 # --- a guest that is off ------------------------------------------------------------------------------------------------
 def define(host, guest):
     """By its description, whatever is left there of change_uuid() or rename()."""
-    status, said = host.virsh('define', description(guest))
+    status, output = host.virsh('define', xml_path(guest))
     if status:
         for name in guest.name, guest.alias:
             host.virsh('undefine', '--managed-save', '--snapshots-metadata', name)
-        status, said = host.virsh('define', description(guest))
-    return status, said
+        status, output = host.virsh('define', xml_path(guest))
+    return status, output
 
 
 def start_on(host, guest):
     if guest.transient:
-        return host.virsh('create', description(guest))
+        return host.virsh('create', xml_path(guest))
     define(host, guest)
     return host.virsh('start', guest.name)
 
 
 def start(_, dice, guest):
     """Where its saved memory is, if there is any."""
-    return start_on(dice.choice(keeping(guest, f'/var/lib/libvirt/qemu/save/{guest.name}.save') or guest.homes), guest)
+    return start_on(dice.choice(homes_with(guest, f'/var/lib/libvirt/qemu/save/{guest.name}.save') or guest.homes), guest)
 
 
 def restore(scene, dice, guest):
     """Wakes up what save_to_file() has saved, even if the guest was fenced since: that is the administrator's own doing. He waits until the
     referee has seen that it was silent."""
-    host = dice.choice(keeping(guest, memory(guest)))
+    host = dice.choice(homes_with(guest, save_path(guest)))
     scene.over.wait(HEARTBEAT_TIMEOUT)
-    result = host.virsh('restore', memory(guest))
-    host.run('rm', '-f', memory(guest))
+    result = host.virsh('restore', save_path(guest))
+    host.run('rm', '-f', save_path(guest))
     return result
 
 
@@ -73,7 +73,7 @@ def change_uuid(scene, dice, guest):
     old, guest.uuid = guest.uuid, str(uuid.UUID(int=dice.getrandbits(128), version=4))
     scene.observer.names[guest.uuid] = guest.name
     for home in guest.homes:
-        home.run('sed', '-i', f's/{old}/{guest.uuid}/', description(guest))
+        home.run('sed', '-i', f's/{old}/{guest.uuid}/', xml_path(guest))
         if not guest.transient:
             define(home, guest)
     return 0, guest.uuid
@@ -129,15 +129,15 @@ def save(scene, _, guest):
 
 
 def save_to_file(scene, _, guest):
-    return scene.home(guest).virsh('save', guest.name, memory(guest))
+    return scene.home(guest).virsh('save', guest.name, save_path(guest))
 
 
 def suspend(scene, dice, guest):
     """Not one that is paused already, as after a migration that broke off: who resumed it might have two."""
     host = scene.home(guest)
-    state = host.virsh('domstate', guest.name)
-    if state != (0, 'running'):
-        return state
+    domstate = host.virsh('domstate', guest.name)
+    if domstate != (0, 'running'):
+        return domstate
     host.virsh('suspend', guest.name)
     scene.wait(dice, 6)
     return host.virsh('resume', guest.name)
@@ -148,7 +148,7 @@ def undefine(scene, dice, guest):
     host = scene.home(guest)
     host.virsh('undefine', guest.name)
     scene.wait(dice, 6)
-    return host.virsh('define', description(guest))
+    return host.virsh('define', xml_path(guest))
 
 
 def take_snapshot(scene, _, guest):
@@ -236,8 +236,8 @@ def migrate_and_fail(scene, dice, guest):
                 return
             time.sleep(0.002)
         scene.do(fault, hosts[side], seed, during=guest.name)
-    status, said = migrate(scene, dice, guest, *dice.choice(((), ('--p2p',))), meanwhile=inject)
-    return status, f'{moment}: {said}'
+    status, output = migrate(scene, dice, guest, *dice.choice(((), ('--p2p',))), meanwhile=inject)
+    return status, f'{moment}: {output}'
 
 
 def always(_):
@@ -256,8 +256,8 @@ def has_snapshots(guest):
     return guest.snapshots
 
 
-def has_memory(guest):
-    return bool(keeping(guest, memory(guest)))
+def has_save_file(guest):
+    return bool(homes_with(guest, save_path(guest)))
 
 
 RUNNING = {     # weight, and which guests it can be done to
@@ -280,7 +280,7 @@ RUNNING = {     # weight, and which guests it can be done to
 }
 OFF = {
     start: (12, always),
-    restore: (8, has_memory),
+    restore: (8, has_save_file),
     change_uuid: (1, always),
     rename: (1, is_persistent),
     revert: (2, has_snapshots),
@@ -295,4 +295,4 @@ def possible(scene, guest):
         return {}
     else:
         table = OFF
-    return {chore: weight for chore, (weight, when) in table.items() if when(guest)}
+    return {op: weight for op, (weight, when) in table.items() if when(guest)}
