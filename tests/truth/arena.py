@@ -92,7 +92,7 @@ class Guest:
     def __init__(self, name, uuid, image, homes, form):
         self.name, self.uuid, self.image, self.homes, self.alias = name, uuid, image, homes, f'{name}-renamed'
         self.shared, self.transient, self.snapshots = len(homes) > 1, form == 'transient', form == 'snapshots'
-        self.asks, self.weight = form == 'asks', 0.08 if form == 'asks' else 1
+        self.is_client, self.weight = form == 'client', 0.08 if form == 'client' else 1
         self.copied = form == 'copied'
         self.busy = threading.Lock()
 

@@ -8,7 +8,7 @@ import threading
 import admin_ops
 import sites
 from host_faults import FAULTS
-from askers import choose
+from clients import choose
 
 
 class Injector(threading.Thread):

@@ -15,12 +15,12 @@ import admin_ops
 import checker
 import sites
 from arena import Guest, Host
-from askers import ask
-from insiders import Insiders
+from clients import send_request
+from guest_clients import GuestClients
 from observer import Observer
 from scene import Scene
 from timeline import Timeline, now, of, overlaps
-from truth import HOSTS, STRANGER, records
+from truth import HOSTS, CLIENT_HOST, records
 
 OPERATIONS = {op.__name__: op for op in [*admin_ops.RUNNING, *admin_ops.OFF, *host_faults.FAULTS, *sites.ALL]}
 SPANS = 8, 25       # seconds before and after the violation that are played again; more of them only if it is not seen then
@@ -61,7 +61,7 @@ class Stage:
         self.script, self.scene = script, scene
         self.guests = {guest.name: guest for guest in scene.guests}
         self.hosts = {host.name: host for host in scene.hosts}
-        self.insiders = Insiders(scene, scene.seed)
+        self.guest_clients = GuestClients(scene, scene.seed)
 
     def put_back(self, name):
         """A guest is as it was then, and nobody knows it yet: it has another UUID each time."""
@@ -84,9 +84,9 @@ class Stage:
         """Unless no administrator would do it now, since something was left out before."""
         op, guest, host = OPERATIONS.get(event.get('name')), self.guests.get(event.get('guest')), self.hosts.get(event.get('host'))
         if event.get('by'):
-            self.insiders.ask(self.guests[event['by']], guest, event['action'], event['timeout'])
+            self.guest_clients.send_request(self.guests[event['by']], guest, event['action'], event['timeout'])
         elif not op:
-            ask(self.scene, guest, event['action'], event['timeout'], host)
+            send_request(self.scene, guest, event['action'], event['timeout'], host)
         elif not guest:
             self.scene.do(op, host, event['seed'])
         elif op in admin_ops.possible(self.scene, guest):
@@ -148,7 +148,7 @@ def main(path, tries, key, *guests):
     guests = [Guest.parse(text, hosts) for text in guests]
     observer = Observer(hosts.values(), guests)
     observer.start()
-    scene = Scene('replay', list(hosts.values()), guests, Host(STRANGER), key, observer, Timeline())
+    scene = Scene('replay', list(hosts.values()), guests, Host(CLIENT_HOST), key, observer, Timeline())
     for span in SPANS:
         if show(Stage(Script(entries, span), scene), tries):
             break

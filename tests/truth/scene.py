@@ -7,19 +7,19 @@ import threading
 
 from timeline import now
 
-FORGOTTEN = 15      # seconds after which nothing more comes of a question that failed
+FAILED_REQUEST_LIFETIME = 15      # seconds after which nothing more comes of a question that failed
 
 
 class Scene:
     """hosts run guests; stranger is the host from which requests come."""
 
-    def __init__(self, seed, hosts, guests, stranger, key, observer, timeline):
+    def __init__(self, seed, hosts, guests, client_host, key, observer, timeline):
         self.seed = seed
-        self.hosts, self.guests, self.stranger, self.key = hosts, guests, stranger, key
+        self.hosts, self.guests, self.client_host, self.key = hosts, guests, client_host, key
         self.observer, self.timeline = observer, timeline
         self.over = threading.Event()
         self.lock = threading.Lock()
-        self.questions = []
+        self.requests = []
         self.callback_port = threading.Lock()   # by multicast a host calls back at one port: a node can ask one question at a time
 
     def do(self, op, target, seed, **more):
@@ -40,19 +40,19 @@ class Scene:
         return next((home for home in guest.homes if home.name in here), guest.homes[0])
 
     @contextlib.contextmanager
-    def asking(self, question):
+    def pending(self, request):
         """While somebody waits for an answer, whose `status` he then writes down."""
         with self.lock:
-            self.questions.append(question)
+            self.requests.append(request)
         try:
             yield
         finally:
-            question['end'] = now()
+            request['end'] = now()
 
     def may_be_started(self, guest):
         """Was a reboot asked for that can still start it? Then nobody in his right mind starts it, too, on another host."""
         with self.lock:
-            self.questions = [question for question in self.questions if not question['end'] or
-                              question['status'] != 0 and now() - question['end'] < FORGOTTEN]
-            return any(question['guest'] == guest.name and question['action'] == 'reboot' and self.observer.lived(guest, question['begin'])
-                       for question in self.questions)
+            self.requests = [request for request in self.requests if not request['end'] or
+                             request['status'] != 0 and now() - request['end'] < FAILED_REQUEST_LIFETIME]
+            return any(request['guest'] == guest.name and request['action'] == 'reboot' and self.observer.lived(guest, request['begin'])
+                       for request in self.requests)

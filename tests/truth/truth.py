@@ -7,21 +7,21 @@ import sys
 
 from injectors import all_injectors
 from arena import Guest, Host
-from askers import Asker
-from insiders import Insiders
+from clients import Client
+from guest_clients import GuestClients
 from product import HOSTS, NAME
 from observer import Observer
 from scene import Scene
 from timeline import Timeline, now
 
-STRANGER = 'g'
-ASKERS = 5
+CLIENT_HOST = 'g'
+CLIENTS = 5
 AFTERWARDS = 5      # seconds in which a memory of before may still show that it lives
 
 
 def play(scene, seed, seconds):
     """Until everybody has come to an end."""
-    threads = all_injectors(scene) + [Asker(scene, i, seed) for i in range(ASKERS)] + [Insiders(scene, seed)]
+    threads = all_injectors(scene) + [Client(scene, i, seed) for i in range(CLIENTS)] + [GuestClients(scene, seed)]
     for thread in threads:
         thread.start()
     scene.over.wait(seconds)
@@ -61,7 +61,7 @@ def main(seed, seconds, key, *guests):
     guests = [Guest.parse(text, hosts) for text in guests]
     observer = Observer(hosts.values(), guests)
     timeline = Timeline()
-    scene = Scene(seed, list(hosts.values()), guests, Host(STRANGER), key, observer, timeline)
+    scene = Scene(seed, list(hosts.values()), guests, Host(CLIENT_HOST), key, observer, timeline)
     timeline.add('game', now(), None, seed=seed, product=NAME,
                  homes={guest.name: [home.name for home in guest.homes] for guest in guests},
                  transient=[guest.name for guest in guests if guest.transient])

@@ -10,39 +10,39 @@ import sys
 import threading
 import time
 
-from askers import ACTIONS, TIMEOUTS, choose, pick
+from clients import ACTIONS, TIMEOUTS, choose, pick
 from product import PRODUCT
 from timeline import now
 
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', 'guest'))
 from console import Console, Gone  # noqa: E402
 
-BREAK = 2           # seconds between two rounds, on average
+MEAN_INTERVAL = 2           # seconds between two rounds, on average
 DUEL = 0.5          # so often two of them fence each other; else each asks for somebody
 SHOTS = {'off': 1, 'reboot': 1}
-PATIENCE = 20       # seconds that an answer may take beyond its time-out, in a guest that is slow, frozen or suspended
+GRACE = 20       # seconds that an answer may take beyond its time-out, in a guest that is slow, frozen or suspended
 REBOOTED = 77       # not an exit status of the agent
 
 
-class Insiders(threading.Thread):
+class GuestClients(threading.Thread):
     """All of them: they ask at the same moment, and again when each has its answer or is dead."""
 
     def __init__(self, scene, seed):
-        super().__init__(name='insiders', daemon=True)
+        super().__init__(name='guest_clients', daemon=True)
         self.scene, self.dice = scene, random.Random(f'{seed} insiders')
-        self.guests = [guest for guest in scene.guests if guest.asks]
+        self.guests = [guest for guest in scene.guests if guest.is_client]
 
     def run(self):
-        while not self.scene.over.wait(self.dice.expovariate(1 / BREAK)):
+        while not self.scene.over.wait(self.dice.expovariate(1 / MEAN_INTERVAL)):
             awake = [guest for guest in self.guests if self.scene.observer.boot(guest)]
             together = [pair for pair in itertools.combinations(awake, 2) if len({*map(self.host, pair)}) == 1]
             if together and self.dice.random() < DUEL:
                 one, other = self.dice.choice(together)
                 action = choose(self.dice, SHOTS)
-                questions = [(one, other, action, 20), (other, one, action, 20)]
+                requests = [(one, other, action, 20), (other, one, action, 20)]
             else:
-                questions = [(guest, self.victim(guest), choose(self.dice, ACTIONS), choose(self.dice, TIMEOUTS)) for guest in awake]
-            threads = [threading.Thread(target=self.ask, args=question) for question in questions]
+                requests = [(guest, self.pick_target(guest), choose(self.dice, ACTIONS), choose(self.dice, TIMEOUTS)) for guest in awake]
+            threads = [threading.Thread(target=self.send_request, args=request) for request in requests]
             for thread in threads:
                 thread.start()
             for thread in threads:
@@ -53,29 +53,29 @@ class Insiders(threading.Thread):
         names = self.scene.observer.where(guest)
         return next((host for host in self.scene.hosts if host.name in names[:1]), None)
 
-    def victim(self, asker):
+    def pick_target(self, client):
         """A guest that its host knows."""
-        here = self.host(asker)
-        known = [guest for guest in self.scene.guests if guest is not asker and here in guest.homes]
+        here = self.host(client)
+        known = [guest for guest in self.scene.guests if guest is not client and here in guest.homes]
         return pick(self.scene, self.dice, known or self.guests)
 
-    def ask(self, asker, guest, action, timeout):
+    def send_request(self, client, guest, action, timeout):
         """The status stays None when the asker dies before it can tell."""
-        boot, host = self.scene.observer.boot(asker), self.host(asker)
+        boot, host = self.scene.observer.boot(client), self.host(client)
         if boot and host:
-            question = self.scene.timeline.add('request', now(), None, guest=guest.name, action=action, timeout=timeout, host=host.name,
-                                               by=asker.name, status=None)
-            with self.scene.asking(question):
-                status = self.told(asker, f'grep -q ^{boot} /proc/sys/kernel/random/boot_id || exit {REBOOTED}; '
-                                          f'{PRODUCT.agent} -t {timeout} -o {action} -n {guest.name}', timeout + PATIENCE)
-                question['status'] = None if status == REBOOTED else status
+            request = self.scene.timeline.add('request', now(), None, guest=guest.name, action=action, timeout=timeout, host=host.name,
+                                              by=client.name, status=None)
+            with self.scene.pending(request):
+                status = self.run_in_guest(client, f'grep -q ^{boot} /proc/sys/kernel/random/boot_id || exit {REBOOTED}; '
+                                          f'{PRODUCT.agent} -t {timeout} -o {action} -n {guest.name}', timeout + GRACE)
+                request['status'] = None if status == REBOOTED else status
 
-    def told(self, asker, command, seconds):
+    def run_in_guest(self, client, command, seconds):
         """The exit status of a command in the guest, which is followed where it moves: it carries out the same command once."""
         nonce, until = os.urandom(8).hex().encode(), now() + seconds
-        while now() < until and (host := self.host(asker)):
+        while now() < until and (host := self.host(client)):
             with contextlib.suppress(OSError, Gone):
-                console = Console(f'/proc/{host.leader()}/root/run/guests/console/{asker.name}', until - now())
+                console = Console(f'/proc/{host.leader()}/root/run/guests/console/{client.name}', until - now())
                 return console.run(command, nonce)[0]
             time.sleep(0.1)
         return None

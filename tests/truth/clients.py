@@ -12,33 +12,33 @@ from timeline import now
 
 ACTIONS = {'off': 6, 'reboot': 6, 'status': 3, 'on': 2}
 TIMEOUTS = {20: 6, 8: 2, 2: 1}      # seconds that the agent is given
-TCP = 0.7                           # so often; else by multicast
-ELSEWHERE = 0.25                    # so often they ask a host that does not run the guest
-UNLUCKY = 0.1                       # so often all programs of ours die as soon as the guest has
-SOON = 10                           # seconds after a question in which that can happen
-MOVING = 5                          # so much rather they ask for a guest that moves
-BREAK = 2                           # seconds between two questions of one of them, on average
+P_TCP = 0.7                           # so often; else by multicast
+P_OTHER_HOST = 0.25                    # so often they ask a host that does not run the guest
+P_KILL_ALL = 0.1                       # so often all programs of ours die as soon as the guest has
+KILL_WINDOW = 10                           # seconds after a question in which that can happen
+MIGRATING_WEIGHT = 5                          # so much rather they ask for a guest that moves
+MEAN_INTERVAL = 2                           # seconds between two questions of one of them, on average
 
 
 def choose(dice, weights):
     return dice.choices(list(weights), list(weights.values()))[0]
 
 
-def ask(scene, guest, action, timeout, host):
+def send_request(scene, guest, action, timeout, host):
     """That host, or whoever hears it by multicast."""
     agent = ['fence_virt', '-T', host.address] if host else ['fence_xvm']
     with contextlib.nullcontext() if host else scene.callback_port:
-        question = scene.timeline.add('request', now(), None, guest=guest.name, action=action, timeout=timeout,
-                                      host=host.name if host else '*')
-        with scene.asking(question):
-            question['status'], _ = scene.stranger.run(*agent, '-k', scene.key, '-t', str(timeout), '-o', action, '-n', guest.name,
-                                                       seconds=timeout + 20)
+        request = scene.timeline.add('request', now(), None, guest=guest.name, action=action, timeout=timeout,
+                                     host=host.name if host else '*')
+        with scene.pending(request):
+            request['status'], _ = scene.client_host.run(*agent, '-k', scene.key, '-t', str(timeout), '-o', action, '-n', guest.name,
+                                                         seconds=timeout + 20)
 
 
 def kill_all_after_death(scene, dice, guest, host):
     """The worst moment: the guest has died, and nobody has written it down or started it again."""
     begin = now()
-    while now() < begin + SOON and not scene.over.is_set():
+    while now() < begin + KILL_WINDOW and not scene.over.is_set():
         if scene.observer.died(guest, host, begin):
             scene.wait(dice, 0.3)
             scene.do(kill_all, host, 0)
@@ -48,10 +48,10 @@ def kill_all_after_death(scene, dice, guest, host):
 
 def pick(scene, dice, guests):
     """One to ask for. Where a guest runs that moves is hardest to tell."""
-    return dice.choices(guests, [guest.weight * (MOVING if len(scene.observer.where(guest)) > 1 else 1) for guest in guests])[0]
+    return dice.choices(guests, [guest.weight * (MIGRATING_WEIGHT if len(scene.observer.where(guest)) > 1 else 1) for guest in guests])[0]
 
 
-class Asker(threading.Thread):
+class Client(threading.Thread):
     """One of them. What he asks for is his seed's choice, and so is when."""
 
     def __init__(self, scene, number, seed):
@@ -59,15 +59,15 @@ class Asker(threading.Thread):
         self.scene, self.dice = scene, random.Random(f'{seed} asker {number}')
 
     def run(self):
-        while not self.scene.over.wait(self.dice.expovariate(1 / BREAK)):
+        while not self.scene.over.wait(self.dice.expovariate(1 / MEAN_INTERVAL)):
             guest, action, timeout = pick(self.scene, self.dice, self.scene.guests), choose(self.dice, ACTIONS), choose(self.dice, TIMEOUTS)
-            elsewhere, by_tcp = self.dice.random() < ELSEWHERE, self.dice.random() < TCP
-            host, unlucky = self.whom(guest, elsewhere), self.dice.random() < UNLUCKY
-            if unlucky and action in ('off', 'reboot'):
+            elsewhere, by_tcp = self.dice.random() < P_OTHER_HOST, self.dice.random() < P_TCP
+            host, kills_all = self.pick_host(guest, elsewhere), self.dice.random() < P_KILL_ALL
+            if kills_all and action in ('off', 'reboot'):
                 threading.Thread(target=kill_all_after_death, args=(self.scene, random.Random(self.dice.random()), guest, host), daemon=True).start()
-            ask(self.scene, guest, action, timeout, host if by_tcp else None)
+            send_request(self.scene, guest, action, timeout, host if by_tcp else None)
 
-    def whom(self, guest, elsewhere):
+    def pick_host(self, guest, elsewhere):
         """A host to ask."""
         here = self.scene.observer.where(guest)
         return self.dice.choices([host for host in self.scene.hosts if (host.name in here) != elsewhere] or self.scene.hosts)[0]
