@@ -14,7 +14,7 @@ import host_faults
 import admin_ops
 import checker
 import sites
-from arena import Guest, Host
+from topology import Guest, Host
 from clients import send_request
 from guest_clients import GuestClients
 from observer import Observer

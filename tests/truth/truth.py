@@ -6,7 +6,7 @@ import json
 import sys
 
 from injectors import all_injectors
-from arena import Guest, Host
+from topology import Guest, Host
 from clients import Client
 from guest_clients import GuestClients
 from product import HOSTS, NAME

@@ -12,7 +12,7 @@ LAB_DIR = os.environ['LAB_DIR']
 LAB_TAG = os.environ['LAB_TAG']
 LAB = os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', '..', 'tools', 'lab')
 ENVIRONMENT = ('HOME=/root', 'LANG=C.UTF-8', 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin')
-LONGEST = 60    # seconds that a command on a host may take
+COMMAND_TIMEOUT = 60    # seconds that a command on a host may take
 
 
 def send(pid, signum, program):
@@ -44,7 +44,7 @@ class Host:
         with open(f'{self.directory}/leader', encoding='ascii') as file:
             return file.read().strip()
 
-    def run(self, *command, seconds=LONGEST):
+    def run(self, *command, seconds=COMMAND_TIMEOUT):
         """Runs it there: (exit status, what it said). As `lab exec`, without a shell's 50 ms. Ends with 124 when it took too long."""
         try:
             leader = self.leader()
@@ -61,7 +61,7 @@ class Host:
                 # A host that shuts down stops its processes. nsenter then stops, too, and would keep the host from exiting.
                 process.send_signal(signal.SIGCONT)
 
-    def virsh(self, *command, seconds=LONGEST):
+    def virsh(self, *command, seconds=COMMAND_TIMEOUT):
         return self.run('virsh', '-q', *command, seconds=seconds)
 
     def lab(self, verb):
