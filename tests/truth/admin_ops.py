@@ -58,20 +58,20 @@ def start(_, dice, guest):
     return start_on(dice.choice(homes_with(guest, f'/var/lib/libvirt/qemu/save/{guest.name}.save') or guest.homes), guest)
 
 
-def restore(scene, dice, guest):
+def restore(state, dice, guest):
     """Wakes up what save_to_file() has saved, even if the guest was fenced since: that is the administrator's own doing. He waits until the
     referee has seen that it was silent."""
     host = dice.choice(homes_with(guest, save_path(guest)))
-    scene.over.wait(HEARTBEAT_TIMEOUT)
+    state.done.wait(HEARTBEAT_TIMEOUT)
     result = host.virsh('restore', save_path(guest))
     host.run('rm', '-f', save_path(guest))
     return result
 
 
-def change_uuid(scene, dice, guest):
+def change_uuid(state, dice, guest):
     """The same name and disk, but another domain for libvirt."""
     old, guest.uuid = guest.uuid, str(uuid.UUID(int=dice.getrandbits(128), version=4))
-    scene.observer.names[guest.uuid] = guest.name
+    state.observer.names[guest.uuid] = guest.name
     for home in guest.homes:
         home.run('sed', '-i', f's/{old}/{guest.uuid}/', xml_path(guest))
         if not guest.transient:
@@ -79,128 +79,128 @@ def change_uuid(scene, dice, guest):
     return 0, guest.uuid
 
 
-def rename(scene, dice, guest):
+def rename(state, dice, guest):
     """It runs under another name for a while."""
     host = dice.choice(guest.homes)
     define(host, guest)
     result = host.virsh('domrename', guest.name, guest.alias)
     host.virsh('start', guest.alias)
-    scene.wait(dice, 6)
+    state.wait(dice, 6)
     host.virsh('destroy', guest.alias)
     host.virsh('domrename', guest.alias, guest.name)
     return result
 
 
 # --- one that runs ------------------------------------------------------------------------------------------------------
-def power_off(scene, _, guest):
-    return scene.home(guest).virsh('destroy', guest.name)
+def power_off(state, _, guest):
+    return state.home(guest).virsh('destroy', guest.name)
 
 
-def shutdown(scene, dice, guest):
+def shutdown(state, dice, guest):
     """A guest that does not obey is switched off."""
-    host = scene.home(guest)
+    host = state.home(guest)
     host.virsh('shutdown', guest.name)
-    scene.wait(dice, 4)
+    state.wait(dice, 4)
     return host.virsh('destroy', '--graceful', guest.name)
 
 
-def send(scene, guest, signum):
+def send(state, guest, signum):
     """To QEMU, as the machine sees it."""
-    for process in scene.observer.alive(guest):
+    for process in state.observer.alive(guest):
         with contextlib.suppress(OSError):      # it has just ended
             signal.pidfd_send_signal(process.descriptor, signum)
 
 
-def crash(scene, _, guest):
-    send(scene, guest, signal.SIGKILL)
+def crash(state, _, guest):
+    send(state, guest, signal.SIGKILL)
     return 0, ''
 
 
-def freeze(scene, dice, guest):
+def freeze(state, dice, guest):
     """QEMU stops; only a signal that cannot be caught ends it then, which libvirt sends after ten seconds."""
-    send(scene, guest, signal.SIGSTOP)
-    scene.wait(dice, 12)
-    send(scene, guest, signal.SIGCONT)
+    send(state, guest, signal.SIGSTOP)
+    state.wait(dice, 12)
+    send(state, guest, signal.SIGCONT)
     return 0, ''
 
 
-def save(scene, _, guest):
-    return scene.home(guest).virsh('managedsave', guest.name)
+def save(state, _, guest):
+    return state.home(guest).virsh('managedsave', guest.name)
 
 
-def save_to_file(scene, _, guest):
-    return scene.home(guest).virsh('save', guest.name, save_path(guest))
+def save_to_file(state, _, guest):
+    return state.home(guest).virsh('save', guest.name, save_path(guest))
 
 
-def suspend(scene, dice, guest):
+def suspend(state, dice, guest):
     """Not one that is paused already, as after a migration that broke off: who resumed it might have two."""
-    host = scene.home(guest)
+    host = state.home(guest)
     domstate = host.virsh('domstate', guest.name)
     if domstate != (0, 'running'):
         return domstate
     host.virsh('suspend', guest.name)
-    scene.wait(dice, 6)
+    state.wait(dice, 6)
     return host.virsh('resume', guest.name)
 
 
-def undefine(scene, dice, guest):
+def undefine(state, dice, guest):
     """A guest that runs lives on as a transient one."""
-    host = scene.home(guest)
+    host = state.home(guest)
     host.virsh('undefine', guest.name)
-    scene.wait(dice, 6)
+    state.wait(dice, 6)
     return host.virsh('define', xml_path(guest))
 
 
-def take_snapshot(scene, _, guest):
+def take_snapshot(state, _, guest):
     """Of its disk and memory."""
-    host = scene.home(guest)
+    host = state.home(guest)
     host.virsh('snapshot-delete', guest.name, SNAPSHOT)
     return host.virsh('snapshot-create-as', guest.name, SNAPSHOT)
 
 
-def revert(scene, _, guest):
+def revert(state, _, guest):
     """Wakes up the memory of then, as restore()."""
-    scene.over.wait(HEARTBEAT_TIMEOUT)
-    return scene.home(guest).virsh('snapshot-revert', guest.name, SNAPSHOT)
+    state.done.wait(HEARTBEAT_TIMEOUT)
+    return state.home(guest).virsh('snapshot-revert', guest.name, SNAPSHOT)
 
 
 # --- one that moves -----------------------------------------------------------------------------------------------------
-def migrate(scene, dice, guest, *options, seconds=60, meanwhile=None):
+def migrate(state, dice, guest, *options, seconds=60, meanwhile=None):
     """To another of its homes. `meanwhile` is given both hosts, and `over`, an event for the end of the migration. A guest that is paused
     after a migration that broke off stays where it is, as with suspend(): libvirt could wake it up, and there might be two."""
-    host = scene.home(guest)
+    host = state.home(guest)
     if host.virsh('domstate', guest.name) == (0, 'paused'):
         return 1, 'paused'
     other = dice.choice([home for home in guest.homes if home is not host])
-    over = threading.Event()
-    helper = threading.Thread(target=meanwhile, args=(host, other), kwargs={'over': over})
+    done = threading.Event()
+    helper = threading.Thread(target=meanwhile, args=(host, other), kwargs={'done': done})
     if meanwhile:
         helper.start()
     result = host.virsh('migrate', '--live', '--unsafe', '--bandwidth', str(dice.choice((1, 2, 100))), *options, guest.name,
                         f'qemu+tcp://{other.address}/system', f'tcp://{other.address}', seconds=seconds)
-    over.set()
+    done.set()
     if meanwhile:
         helper.join()
     return result
 
 
-def migrate_by_libvirtd(scene, dice, guest):
+def migrate_by_libvirtd(state, dice, guest):
     """It then needs no client."""
-    return migrate(scene, dice, guest, '--p2p')
+    return migrate(state, dice, guest, '--p2p')
 
 
-def migrate_and_cancel(scene, dice, guest):
+def migrate_and_cancel(state, dice, guest):
     seconds = dice.uniform(0, 3)
 
-    def cancel(host, _, over):
-        over.wait(seconds)
+    def cancel(host, _, done):
+        done.wait(seconds)
         host.virsh('domjobabort', guest.name)
-    return migrate(scene, dice, guest, meanwhile=cancel)
+    return migrate(state, dice, guest, meanwhile=cancel)
 
 
-def migrate_and_lose_client(scene, dice, guest):
+def migrate_and_lose_client(state, dice, guest):
     """virsh ends at any moment."""
-    return migrate(scene, dice, guest, seconds=round(dice.uniform(0.1, 3), 2))
+    return migrate(state, dice, guest, seconds=round(dice.uniform(0.1, 3), 2))
 
 
 def phase(host, guest):
@@ -213,30 +213,30 @@ def phase(host, guest):
     return found and found[1]
 
 
-def migrate_slowly(scene, dice, guest):
+def migrate_slowly(state, dice, guest):
     """virsh hangs for a while. When all memory was sent, the guest waits for it on both sides, and runs on where it arrives."""
     long = dice.uniform(0, 8)
 
-    def hang(host, _, over):
-        while phase(host, guest) != 'perform3' and not over.is_set():
+    def hang(host, _, done):
+        while phase(host, guest) != 'perform3' and not done.is_set():
             time.sleep(0.002)
         host.run('pkill', '-STOP', '-f', f'^virsh .* migrate .* {guest.name} ')
-        over.wait(long)
+        done.wait(long)
         host.run('pkill', '-CONT', '-f', f'^virsh .* migrate .* {guest.name} ')
-    return migrate(scene, dice, guest, meanwhile=hang)
+    return migrate(state, dice, guest, meanwhile=hang)
 
 
-def migrate_and_fail(scene, dice, guest):
+def migrate_and_fail(state, dice, guest):
     """One of both hosts has an accident as soon as the migration has come to a certain phase."""
     moment, side, fault, seed = dice.choice(list(PHASES)), dice.randrange(2), dice.choice(MIGRATION_FAULTS), dice.getrandbits(32)
 
-    def inject(*hosts, over):
+    def inject(*hosts, done):
         while phase(hosts[PHASES[moment]], guest) != moment:
-            if over.is_set():
+            if done.is_set():
                 return
             time.sleep(0.002)
-        scene.do(fault, hosts[side], seed, during=guest.name)
-    status, output = migrate(scene, dice, guest, *dice.choice(((), ('--p2p',))), meanwhile=inject)
+        state.do(fault, hosts[side], seed, during=guest.name)
+    status, output = migrate(state, dice, guest, *dice.choice(((), ('--p2p',))), meanwhile=inject)
     return status, f'{moment}: {output}'
 
 
@@ -287,11 +287,11 @@ OFF = {
 }
 
 
-def possible(scene, guest):
+def possible(state, guest):
     """What an administrator in his right mind can do now, and the weights. He never starts a second copy."""
-    if scene.observer.alive(guest):
+    if state.observer.alive(guest):
         table = RUNNING
-    elif guest.shared and scene.may_be_started(guest):
+    elif guest.shared and state.may_be_started(guest):
         return {}
     else:
         table = OFF

@@ -24,50 +24,50 @@ def choose(dice, weights):
     return dice.choices(list(weights), list(weights.values()))[0]
 
 
-def send_request(scene, guest, action, timeout, host):
+def send_request(state, guest, action, timeout, host):
     """That host, or whoever hears it by multicast."""
     agent = ['fence_virt', '-T', host.address] if host else ['fence_xvm']
-    with contextlib.nullcontext() if host else scene.callback_port:
-        request = scene.timeline.add('request', now(), None, guest=guest.name, action=action, timeout=timeout,
+    with contextlib.nullcontext() if host else state.callback_port:
+        request = state.timeline.add('request', now(), None, guest=guest.name, action=action, timeout=timeout,
                                      host=host.name if host else '*')
-        with scene.pending(request):
-            request['status'], _ = scene.client_host.run(*agent, '-k', scene.key, '-t', str(timeout), '-o', action, '-n', guest.name,
+        with state.pending(request):
+            request['status'], _ = state.client_host.run(*agent, '-k', state.key, '-t', str(timeout), '-o', action, '-n', guest.name,
                                                          seconds=timeout + 20)
 
 
-def kill_all_after_death(scene, dice, guest, host):
+def kill_all_after_death(state, dice, guest, host):
     """The worst moment: the guest has died, and nobody has written it down or started it again."""
     begin = now()
-    while now() < begin + KILL_WINDOW and not scene.over.is_set():
-        if scene.observer.died(guest, host, begin):
-            scene.wait(dice, 0.3)
-            scene.do(kill_all, host, 0)
+    while now() < begin + KILL_WINDOW and not state.done.is_set():
+        if state.observer.died(guest, host, begin):
+            state.wait(dice, 0.3)
+            state.do(kill_all, host, 0)
             return
         time.sleep(0.01)
 
 
-def pick(scene, dice, guests):
+def pick(state, dice, guests):
     """One to ask for. Where a guest runs that moves is hardest to tell."""
-    return dice.choices(guests, [guest.weight * (MIGRATING_WEIGHT if len(scene.observer.where(guest)) > 1 else 1) for guest in guests])[0]
+    return dice.choices(guests, [guest.weight * (MIGRATING_WEIGHT if len(state.observer.where(guest)) > 1 else 1) for guest in guests])[0]
 
 
 class Client(threading.Thread):
     """One of them. What he asks for is his seed's choice, and so is when."""
 
-    def __init__(self, scene, number, seed):
+    def __init__(self, state, number, seed):
         super().__init__(name=f'asker {number}', daemon=True)
-        self.scene, self.dice = scene, random.Random(f'{seed} asker {number}')
+        self.state, self.dice = state, random.Random(f'{seed} asker {number}')
 
     def run(self):
-        while not self.scene.over.wait(self.dice.expovariate(1 / MEAN_INTERVAL)):
-            guest, action, timeout = pick(self.scene, self.dice, self.scene.guests), choose(self.dice, ACTIONS), choose(self.dice, TIMEOUTS)
+        while not self.state.done.wait(self.dice.expovariate(1 / MEAN_INTERVAL)):
+            guest, action, timeout = pick(self.state, self.dice, self.state.guests), choose(self.dice, ACTIONS), choose(self.dice, TIMEOUTS)
             elsewhere, by_tcp = self.dice.random() < P_OTHER_HOST, self.dice.random() < P_TCP
             host, kills_all = self.pick_host(guest, elsewhere), self.dice.random() < P_KILL_ALL
             if kills_all and action in ('off', 'reboot'):
-                threading.Thread(target=kill_all_after_death, args=(self.scene, random.Random(self.dice.random()), guest, host), daemon=True).start()
-            send_request(self.scene, guest, action, timeout, host if by_tcp else None)
+                threading.Thread(target=kill_all_after_death, args=(self.state, random.Random(self.dice.random()), guest, host), daemon=True).start()
+            send_request(self.state, guest, action, timeout, host if by_tcp else None)
 
     def pick_host(self, guest, elsewhere):
         """A host to ask."""
-        here = self.scene.observer.where(guest)
-        return self.dice.choices([host for host in self.scene.hosts if (host.name in here) != elsewhere] or self.scene.hosts)[0]
+        here = self.state.observer.where(guest)
+        return self.dice.choices([host for host in self.state.hosts if (host.name in here) != elsewhere] or self.state.hosts)[0]

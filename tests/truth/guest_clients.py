@@ -27,14 +27,14 @@ REBOOTED = 77       # not an exit status of the agent
 class GuestClients(threading.Thread):
     """All of them: they ask at the same moment, and again when each has its answer or is dead."""
 
-    def __init__(self, scene, seed):
+    def __init__(self, state, seed):
         super().__init__(name='guest_clients', daemon=True)
-        self.scene, self.dice = scene, random.Random(f'{seed} insiders')
-        self.guests = [guest for guest in scene.guests if guest.is_client]
+        self.state, self.dice = state, random.Random(f'{seed} insiders')
+        self.guests = [guest for guest in state.guests if guest.is_client]
 
     def run(self):
-        while not self.scene.over.wait(self.dice.expovariate(1 / MEAN_INTERVAL)):
-            awake = [guest for guest in self.guests if self.scene.observer.boot(guest)]
+        while not self.state.done.wait(self.dice.expovariate(1 / MEAN_INTERVAL)):
+            awake = [guest for guest in self.guests if self.state.observer.boot(guest)]
             together = [pair for pair in itertools.combinations(awake, 2) if len({*map(self.host, pair)}) == 1]
             if together and self.dice.random() < DUEL:
                 one, other = self.dice.choice(together)
@@ -50,22 +50,22 @@ class GuestClients(threading.Thread):
 
     def host(self, guest):
         """That runs it; the one that it leaves, while it moves; None when there is none."""
-        names = self.scene.observer.where(guest)
-        return next((host for host in self.scene.hosts if host.name in names[:1]), None)
+        names = self.state.observer.where(guest)
+        return next((host for host in self.state.hosts if host.name in names[:1]), None)
 
     def pick_target(self, client):
         """A guest that its host knows."""
         here = self.host(client)
-        known = [guest for guest in self.scene.guests if guest is not client and here in guest.homes]
-        return pick(self.scene, self.dice, known or self.guests)
+        known = [guest for guest in self.state.guests if guest is not client and here in guest.homes]
+        return pick(self.state, self.dice, known or self.guests)
 
     def send_request(self, client, guest, action, timeout):
         """The status stays None when the asker dies before it can tell."""
-        boot, host = self.scene.observer.boot(client), self.host(client)
+        boot, host = self.state.observer.boot(client), self.host(client)
         if boot and host:
-            request = self.scene.timeline.add('request', now(), None, guest=guest.name, action=action, timeout=timeout, host=host.name,
+            request = self.state.timeline.add('request', now(), None, guest=guest.name, action=action, timeout=timeout, host=host.name,
                                               by=client.name, status=None)
-            with self.scene.pending(request):
+            with self.state.pending(request):
                 status = self.run_in_guest(client, f'grep -q ^{boot} /proc/sys/kernel/random/boot_id || exit {REBOOTED}; '
                                           f'{PRODUCT.agent} -t {timeout} -o {action} -n {guest.name}', timeout + GRACE)
                 request['status'] = None if status == REBOOTED else status

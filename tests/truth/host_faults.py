@@ -8,82 +8,82 @@ from product import PRODUCT
 from sites import SERVICES
 
 
-def restart_libvirtd(_scene, _dice, host):
+def restart_libvirtd(_state, _dice, host):
     return host.run('systemctl', 'restart', 'libvirtd.service')
 
 
-def kill_libvirtd(_scene, _dice, host):
+def kill_libvirtd(_state, _dice, host):
     """Not the guests, which are in its cgroup. systemd starts it again, and virsh waits for that."""
     host.signal(signal.SIGKILL, 'libvirtd')
     return host.virsh('list')
 
 
-def restart_executor(_scene, _dice, host):
+def restart_executor(_state, _dice, host):
     return host.run('systemctl', 'restart', *PRODUCT.restarted)
 
 
-def kill_executor(_scene, _dice, host):
+def kill_executor(_state, _dice, host):
     return host.signal(signal.SIGKILL, PRODUCT.executor)
 
 
-def kill_workers(_scene, dice, host):
+def kill_workers(_state, dice, host):
     return host.signal(signal.SIGKILL, dice.choice(PRODUCT.workers))
 
 
-def kill_listeners(_scene, _dice, host):
+def kill_listeners(_state, _dice, host):
     return host.signal(signal.SIGKILL, PRODUCT.listener)
 
 
-def kill_all(_scene, _dice, host):
+def kill_all(_state, _dice, host):
     """That could finish an order: nobody is left who knows of it."""
     return [host.signal(signal.SIGKILL, program) for program in (PRODUCT.executor, *PRODUCT.workers)][0]
 
 
-def hang(scene, dice, host, program):
+def hang(state, dice, host, program):
     """The program stops, and goes on after a while."""
     host.signal(signal.SIGSTOP, program)
-    scene.wait(dice, 6)
+    state.wait(dice, 6)
     return host.signal(signal.SIGCONT, program)
 
 
-def hang_libvirtd(scene, dice, host):
-    return hang(scene, dice, host, 'libvirtd')
+def hang_libvirtd(state, dice, host):
+    return hang(state, dice, host, 'libvirtd')
 
 
-def hang_executor(scene, dice, host):
-    return hang(scene, dice, host, PRODUCT.executor)
+def hang_executor(state, dice, host):
+    return hang(state, dice, host, PRODUCT.executor)
 
 
-def hang_workers(scene, dice, host):
-    return hang(scene, dice, host, dice.choice(PRODUCT.workers))
+def hang_workers(state, dice, host):
+    return hang(state, dice, host, dice.choice(PRODUCT.workers))
 
 
-def hang_listeners(scene, dice, host):
-    return hang(scene, dice, host, PRODUCT.listener)
+def hang_listeners(state, dice, host):
+    return hang(state, dice, host, PRODUCT.listener)
 
 
-def kill_link(_scene, dice, host):
+def kill_link(_state, dice, host):
     """Between the hosts."""
     program = dice.choice(PRODUCT.links)
     host.signal(signal.SIGKILL, program)
     return host.run('systemctl', 'start', 'corosync.service')
 
 
-def hang_link(scene, dice, host):
-    return hang(scene, dice, host, dice.choice(PRODUCT.links))
+def hang_link(state, dice, host):
+    return hang(state, dice, host, dice.choice(PRODUCT.links))
 
 
-def cut_cable(scene, dice, host):
+def cut_cable(state, dice, host):
     host.lab('cut')
-    scene.wait(dice, 8)
+    state.wait(dice, 8)
     host.lab('heal')
     return 0, ''
 
 
-def cut_power(scene, dice, host):
+def cut_power(state, dice, host):
     """All its guests are gone. An administrator of theirs may start them elsewhere meanwhile."""
     host.lab('kill')
-    scene.wait(dice, 5)
+    state.wait(dice, 5)
     host.lab('boot')
     return host.run('systemctl', 'start', *SERVICES)
 

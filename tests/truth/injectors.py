@@ -14,16 +14,16 @@ from clients import choose
 class Injector(threading.Thread):
     """Does something every `pause` seconds, on average, to a guest or a host."""
 
-    def __init__(self, scene, target, pause):
+    def __init__(self, state, target, pause):
         super().__init__(name=f'adversary of {target.name}', daemon=True)
-        self.scene, self.target, self.pause = scene, target, pause
-        self.dice = random.Random(f'{scene.seed} {target.name}')
+        self.state, self.target, self.pause = state, target, pause
+        self.dice = random.Random(f'{state.seed} {target.name}')
 
     def run(self):
-        while not self.scene.over.wait(self.dice.expovariate(1 / self.pause)):
+        while not self.state.done.wait(self.dice.expovariate(1 / self.pause)):
             possible = self.possible()
             if possible:
-                self.scene.do(choose(self.dice, possible), self.target, self.dice.getrandbits(32))
+                self.state.do(choose(self.dice, possible), self.target, self.dice.getrandbits(32))
 
     def possible(self):
         """Deeds, and their weights."""
@@ -35,9 +35,9 @@ class Administrator(Injector):
 
     def possible(self):
         guest = self.target
-        if self.scene.observer.alive(guest) and self.dice.random() >= guest.weight:
+        if self.state.observer.alive(guest) and self.dice.random() >= guest.weight:
             return {}
-        return admin_ops.possible(self.scene, guest)
+        return admin_ops.possible(self.state, guest)
 
 
 class FaultInjector(Injector):
@@ -47,6 +47,6 @@ class FaultInjector(Injector):
         return {**FAULTS, **sites.faults(self.target)}
 
 
-def all_injectors(scene):
-    return [Administrator(scene, guest, pause=4) for guest in scene.guests] + [FaultInjector(scene, host, pause=25) for host in scene.hosts] + \
-        [sites.Fencer(scene)]
+def all_injectors(state):
+    return [Administrator(state, guest, pause=4) for guest in state.guests] + [FaultInjector(state, host, pause=25) for host in state.hosts] + \
+        [sites.Fencer(state)]

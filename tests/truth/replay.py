@@ -18,7 +18,7 @@ from topology import Guest, Host
 from clients import send_request
 from guest_clients import GuestClients
 from observer import Observer
-from scene import Scene
+from state import SharedState
 from timeline import Timeline, now, of, overlaps
 from truth import HOSTS, CLIENT_HOST, records
 
@@ -57,27 +57,27 @@ def describe(events):
 class Stage:
     """Where a script is played."""
 
-    def __init__(self, script, scene):
-        self.script, self.scene = script, scene
-        self.guests = {guest.name: guest for guest in scene.guests}
-        self.hosts = {host.name: host for host in scene.hosts}
-        self.guest_clients = GuestClients(scene, scene.seed)
+    def __init__(self, script, state):
+        self.script, self.state = script, state
+        self.guests = {guest.name: guest for guest in state.guests}
+        self.hosts = {host.name: host for host in state.hosts}
+        self.guest_clients = GuestClients(state, state.seed)
 
     def put_back(self, name):
         """A guest is as it was then, and nobody knows it yet: it has another UUID each time."""
-        start = self.scene.timeline.add('operation', now(), None, name='start', status=0, guest=name)
-        scene, guest, observer, before = self.scene, self.guests[name], self.scene.observer, self.hosts.get(self.script.homes[name])
+        start = self.state.timeline.add('operation', now(), None, name='start', status=0, guest=name)
+        state, guest, observer, before = self.state, self.guests[name], self.state.observer, self.hosts.get(self.script.homes[name])
         while observer.alive(guest):
-            admin_ops.send(scene, guest, signal.SIGKILL)
-            scene.over.wait(0.1)
+            admin_ops.send(state, guest, signal.SIGKILL)
+            state.done.wait(0.1)
         for home in guest.homes:
             home.run('rm', '-f', admin_ops.save_path(guest))
-        admin_ops.change_uuid(scene, random.Random(), guest)
+        admin_ops.change_uuid(state, random.Random(), guest)
         beat, end = observer.heartbeats[guest.name].last, now() + BOOT
         while before and observer.heartbeats[guest.name].last == beat and now() < end:
             if not observer.alive(guest):        # libvirt may not have noticed that it was killed
                 admin_ops.start_on(before, guest)
-            scene.over.wait(0.1)
+            state.done.wait(0.1)
         start['end'] = now()
 
     def do(self, event):
@@ -86,16 +86,16 @@ class Stage:
         if event.get('by'):
             self.guest_clients.send_request(self.guests[event['by']], guest, event['action'], event['timeout'])
         elif not op:
-            send_request(self.scene, guest, event['action'], event['timeout'], host)
+            send_request(self.state, guest, event['action'], event['timeout'], host)
         elif not guest:
-            self.scene.do(op, host, event['seed'])
-        elif op in admin_ops.possible(self.scene, guest):
-            self.scene.do(op, guest, event['seed'])
+            self.state.do(op, host, event['seed'])
+        elif op in admin_ops.possible(self.state, guest):
+            self.state.do(op, guest, event['seed'])
 
     def violated(self, events):
         """Plays them once."""
         begin, timeline = now(), Timeline()
-        self.scene.timeline = timeline
+        self.state.timeline = timeline
         with ThreadPoolExecutor() as pool:
             list(pool.map(self.put_back, self.script.homes))
         threads = [threading.Timer(event['begin'] - events[0]['begin'], self.do, [event]) for event in events]
@@ -103,8 +103,8 @@ class Stage:
             thread.start()
         for thread in threads:
             thread.join()
-        self.scene.over.wait(AFTERWARDS)
-        seen = self.scene.observer.entries() + [record for host in self.scene.hosts for record in records(host)]
+        self.state.done.wait(AFTERWARDS)
+        seen = self.state.observer.entries() + [record for host in self.state.hosts for record in records(host)]
         entries = timeline.entries + [entry for entry in seen if overlaps(entry, begin, now())]
         return any(rule == self.script.rule for rule, _, _ in checker.violations(entries))
 
@@ -148,9 +148,9 @@ def main(path, tries, key, *guests):
     guests = [Guest.parse(text, hosts) for text in guests]
     observer = Observer(hosts.values(), guests)
     observer.start()
-    scene = Scene('replay', list(hosts.values()), guests, Host(CLIENT_HOST), key, observer, Timeline())
+    state = SharedState('replay', list(hosts.values()), guests, Host(CLIENT_HOST), key, observer, Timeline())
     for span in SPANS:
-        if show(Stage(Script(entries, span), scene), tries):
+        if show(Stage(Script(entries, span), state), tries):
             break
 
 

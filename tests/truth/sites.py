@@ -17,8 +17,8 @@ NOTICED = 25    # seconds within which the other hosts notice a loss
 RECOVERS = 90   # seconds within which every other fault ends
 
 
-def others(scene, host):
-    return [other for other in scene.hosts if other is not host]
+def others(state, host):
+    return [other for other in state.hosts if other is not host]
 
 
 def wait_for(condition, seconds):
@@ -35,64 +35,64 @@ def fence_target(host):
     return None
 
 
-def complete_fence(scene, host):
-    requesters = [other for other in others(scene, host) if fence_target(other) == host.name]
+def complete_fence(state, host):
+    requesters = [other for other in others(state, host) if fence_target(other) == host.name]
     for requester in requesters:
         requester.run('mv', '/run/power-request', '/run/power-done')
     return 'fenced' if requesters else None
 
 
-def confirm(dice, scene, host):
-    status, output = dice.choice(others(scene, host)).run('fence-virtctl', 'host', host.name, 'off')
+def confirm(dice, state, host):
+    status, output = dice.choice(others(state, host)).run('fence-virtctl', 'host', host.name, 'off')
     return None if status else output
 
 
-def stay_down(scene, dice, host):
-    entry = scene.timeline.add('down', now(), None, host=host.name)
-    scene.over.wait(dice.uniform(5, 20))
+def stay_down(state, dice, host):
+    entry = state.timeline.add('down', now(), None, host=host.name)
+    state.done.wait(dice.uniform(5, 20))
     entry['end'] = now()
 
 
-def boot(scene, dice, host):
+def boot(state, dice, host):
     partitioned = dice.random() < 0.5
     if partitioned:
         host.lab('cut')
     host.lab('boot')
     result = host.run('systemctl', 'start', *SERVICES)
     if partitioned:
-        scene.over.wait(dice.uniform(5, 20))
+        state.done.wait(dice.uniform(5, 20))
         host.lab('heal')
     return result
 
 
-def lose_host(scene, dice, host):
+def lose_host(state, dice, host):
     """Pacemaker fences it, or the operator confirms it. A confirmation that expires is withdrawn before the host is powered on."""
     host.lab('kill')
-    output = wait_for(lambda: complete_fence(scene, host) if DEVICE == 'power' else confirm(dice, scene, host), NOTICED)
+    output = wait_for(lambda: complete_fence(state, host) if DEVICE == 'power' else confirm(dice, state, host), NOTICED)
     if output:
-        stay_down(scene, dice, host)
-    for other in others(scene, host) if output and 'ten minutes' in output else ():
+        stay_down(state, dice, host)
+    for other in others(state, host) if output and 'ten minutes' in output else ():
         # Release 0.1.0 has no such verb, and forgets confirmations when it restarts.
         wait_for(lambda at=other: not at.run('sh', '-c', f'fence-virtctl host {host.name} unknown || '
                                              '{ [ $? = 2 ] && systemctl restart fence-virt-exec; }')[0], RECOVERS)
-    return boot(scene, dice, host)
+    return boot(state, dice, host)
 
 
-def fence_host(scene, dice, host):
-    if not any(fence_target(other) == host.name for other in others(scene, host)):
+def fence_host(state, dice, host):
+    if not any(fence_target(other) == host.name for other in others(state, host)):
         return 1, 'no longer requested'
-    return lose_host(scene, dice, host)
+    return lose_host(state, dice, host)
 
 
-def isolate_host(scene, dice, host):
+def isolate_host(state, dice, host):
     """For long enough that Pacemaker gives up on it."""
     host.lab('cut')
-    scene.over.wait(dice.uniform(10, 25))
+    state.done.wait(dice.uniform(10, 25))
     host.lab('heal')
     return 0, ''
 
 
-def maintain_host(scene, dice, host):
+def maintain_host(state, dice, host):
     """Its guests are stopped, unless an administrator starts one again, and then the cluster or the host."""
     host.run('sh', '-c', 'virsh -q list --name | xargs -rn1 virsh -q destroy')
     if NAME == 'amqp':
@@ -101,30 +101,30 @@ def maintain_host(scene, dice, host):
         wait_for(lambda: not os.path.exists(f'/proc/{leader}/root/run'), NOTICED)
         with contextlib.suppress(subprocess.CalledProcessError):    # it has powered off
             host.lab('kill')
-        scene.wait(dice, 15)
-        return boot(scene, dice, host)
+        state.wait(dice, 15)
+        return boot(state, dice, host)
     host.run('systemctl', 'stop', 'corosync.service')
-    scene.wait(dice, 15)
+    state.wait(dice, 15)
     return host.run('systemctl', 'start', *SERVICES)
 
 
-def set_node_list(scene, host, names):
+def set_node_list(state, host, names):
     """tests/truth/run has prepared the files."""
     if NAME == 'amqp':
         command = f'cp /root/nodes-{names} /etc/fence-virt/fence-virt.conf.d/hosts.conf && systemctl reload fence-virt-exec'
     else:
         command = f'cp /root/nodes-{names} /etc/corosync/corosync.conf && {{ timeout 5 corosync-cfgtool -R; true; }}'
-    for other in others(scene, host):
+    for other in others(state, host):
         if not wait_for(lambda at=other: not at.run('sh', '-c', command)[0], RECOVERS):
             raise TimeoutError(f'cannot change the node list on {other.name}')
 
 
-def remove_host(scene, dice, host):
+def remove_host(state, dice, host):
     """It is removed from the node list while its guests are running, and added again."""
     host.run('systemctl', 'stop', 'fence-virt-amqp.socket' if NAME == 'amqp' else 'corosync.service')
-    set_node_list(scene, host, ''.join(HOSTS[:-1]))
-    scene.over.wait(dice.uniform(5, 20))
-    set_node_list(scene, host, ''.join(HOSTS))
+    set_node_list(state, host, ''.join(HOSTS[:-1]))
+    state.done.wait(dice.uniform(5, 20))
+    set_node_list(state, host, ''.join(HOSTS))
     return host.run('systemctl', 'start', *SERVICES)
 
 
@@ -139,22 +139,22 @@ def faults(host):
 class Fencer(threading.Thread):
     """The power switch of Pacemaker. Also restarts the cluster stack on a host that has stopped it after a pretended fence."""
 
-    def __init__(self, scene):
+    def __init__(self, state):
         super().__init__(name='fencer', daemon=True)
-        self.scene, self.dice = scene, random.Random(f'{scene.seed} fencer')
+        self.state, self.dice = state, random.Random(f'{state.seed} fencer')
 
     def run(self):
-        while DEVICE and not self.scene.over.wait(1):
-            for host in self.scene.hosts:
+        while DEVICE and not self.state.done.wait(1):
+            for host in self.state.hosts:
                 if host.busy.locked():
                     continue
-                if any(fence_target(other) == host.name for other in others(self.scene, host)):
-                    self.scene.do(fence_host, host, self.dice.getrandbits(32))
+                if any(fence_target(other) == host.name for other in others(self.state, host)):
+                    self.state.do(fence_host, host, self.dice.getrandbits(32))
                 elif host.signal(0, 'pacemakerd')[0]:
-                    self.scene.do(restart_cluster, host, 0)
+                    self.state.do(restart_cluster, host, 0)
 
 
-def restart_cluster(_scene, _dice, host):
+def restart_cluster(_state, _dice, host):
     return host.run('systemctl', 'start', *SERVICES)
 
 

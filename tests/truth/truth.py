@@ -11,7 +11,7 @@ from clients import Client
 from guest_clients import GuestClients
 from product import HOSTS, NAME
 from observer import Observer
-from scene import Scene
+from state import SharedState
 from timeline import Timeline, now
 
 CLIENT_HOST = 'g'
@@ -19,16 +19,16 @@ CLIENTS = 5
 AFTERWARDS = 5      # seconds in which a memory of before may still show that it lives
 
 
-def play(scene, seed, seconds):
+def play(state, seed, seconds):
     """Until everybody has come to an end."""
-    threads = all_injectors(scene) + [Client(scene, i, seed) for i in range(CLIENTS)] + [GuestClients(scene, seed)]
+    threads = all_injectors(state) + [Client(state, i, seed) for i in range(CLIENTS)] + [GuestClients(state, seed)]
     for thread in threads:
         thread.start()
-    scene.over.wait(seconds)
-    scene.over.set()
+    state.done.wait(seconds)
+    state.done.set()
     for thread in threads:
         thread.join()
-    scene.observer.stopping.wait(AFTERWARDS)
+    state.observer.stopping.wait(AFTERWARDS)
 
 
 def records(host):
@@ -61,16 +61,16 @@ def main(seed, seconds, key, *guests):
     guests = [Guest.parse(text, hosts) for text in guests]
     observer = Observer(hosts.values(), guests)
     timeline = Timeline()
-    scene = Scene(seed, list(hosts.values()), guests, Host(CLIENT_HOST), key, observer, timeline)
+    state = SharedState(seed, list(hosts.values()), guests, Host(CLIENT_HOST), key, observer, timeline)
     timeline.add('game', now(), None, seed=seed, product=NAME,
                  homes={guest.name: [home.name for home in guest.homes] for guest in guests},
                  transient=[guest.name for guest in guests if guest.transient])
     observer.start()
-    play(scene, seed, float(seconds))
+    play(state, seed, float(seconds))
     observer.stop()
     timeline.entries[0].update(end=now(), max_gap=observer.max_gap)
     entries = timeline.entries + observer.entries() + [
-        entry for host in scene.hosts for what in (records, crashes) for entry in what(host)]
+        entry for host in state.hosts for what in (records, crashes) for entry in what(host)]
     for entry in sorted(entries, key=lambda entry: entry['begin']):
         print(json.dumps(entry))
 

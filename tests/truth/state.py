@@ -10,14 +10,14 @@ from timeline import now
 FAILED_REQUEST_LIFETIME = 15      # seconds after which nothing more comes of a question that failed
 
 
-class Scene:
+class SharedState:
     """hosts run guests; stranger is the host from which requests come."""
 
     def __init__(self, seed, hosts, guests, client_host, key, observer, timeline):
         self.seed = seed
         self.hosts, self.guests, self.client_host, self.key = hosts, guests, client_host, key
         self.observer, self.timeline = observer, timeline
-        self.over = threading.Event()
+        self.done = threading.Event()
         self.lock = threading.Lock()
         self.requests = []
         self.callback_port = threading.Lock()   # by multicast a host calls back at one port: a node can ask one question at a time
@@ -32,7 +32,7 @@ class Scene:
 
     def wait(self, dice, most):
         """Up to so many seconds."""
-        self.over.wait(dice.uniform(0, most))
+        self.done.wait(dice.uniform(0, most))
 
     def home(self, guest):
         """The host that runs it. If none does, what is to be done will fail on any."""
