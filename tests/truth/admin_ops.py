@@ -53,24 +53,24 @@ def start_on(host, guest):
     return host.virsh('start', guest.name)
 
 
-def start(_, dice, guest):
+def start(_, rng, guest):
     """Where its saved memory is, if there is any."""
-    return start_on(dice.choice(homes_with(guest, f'/var/lib/libvirt/qemu/save/{guest.name}.save') or guest.homes), guest)
+    return start_on(rng.choice(homes_with(guest, f'/var/lib/libvirt/qemu/save/{guest.name}.save') or guest.homes), guest)
 
 
-def restore(state, dice, guest):
+def restore(state, rng, guest):
     """Wakes up what save_to_file() has saved, even if the guest was fenced since: that is the administrator's own doing. He waits until the
     referee has seen that it was silent."""
-    host = dice.choice(homes_with(guest, save_path(guest)))
+    host = rng.choice(homes_with(guest, save_path(guest)))
     state.done.wait(HEARTBEAT_TIMEOUT)
     result = host.virsh('restore', save_path(guest))
     host.run('rm', '-f', save_path(guest))
     return result
 
 
-def change_uuid(state, dice, guest):
+def change_uuid(state, rng, guest):
     """The same name and disk, but another domain for libvirt."""
-    old, guest.uuid = guest.uuid, str(uuid.UUID(int=dice.getrandbits(128), version=4))
+    old, guest.uuid = guest.uuid, str(uuid.UUID(int=rng.getrandbits(128), version=4))
     state.observer.names[guest.uuid] = guest.name
     for home in guest.homes:
         home.run('sed', '-i', f's/{old}/{guest.uuid}/', xml_path(guest))
@@ -79,13 +79,13 @@ def change_uuid(state, dice, guest):
     return 0, guest.uuid
 
 
-def rename(state, dice, guest):
+def rename(state, rng, guest):
     """It runs under another name for a while."""
-    host = dice.choice(guest.homes)
+    host = rng.choice(guest.homes)
     define(host, guest)
     result = host.virsh('domrename', guest.name, guest.alias)
     host.virsh('start', guest.alias)
-    state.wait(dice, 6)
+    state.wait(rng, 6)
     host.virsh('destroy', guest.alias)
     host.virsh('domrename', guest.alias, guest.name)
     return result
@@ -96,11 +96,11 @@ def power_off(state, _, guest):
     return state.home(guest).virsh('destroy', guest.name)
 
 
-def shutdown(state, dice, guest):
+def shutdown(state, rng, guest):
     """A guest that does not obey is switched off."""
     host = state.home(guest)
     host.virsh('shutdown', guest.name)
-    state.wait(dice, 4)
+    state.wait(rng, 4)
     return host.virsh('destroy', '--graceful', guest.name)
 
 
@@ -116,10 +116,10 @@ def crash(state, _, guest):
     return 0, ''
 
 
-def freeze(state, dice, guest):
+def freeze(state, rng, guest):
     """QEMU stops; only a signal that cannot be caught ends it then, which libvirt sends after ten seconds."""
     send(state, guest, signal.SIGSTOP)
-    state.wait(dice, 12)
+    state.wait(rng, 12)
     send(state, guest, signal.SIGCONT)
     return 0, ''
 
@@ -132,22 +132,22 @@ def save_to_file(state, _, guest):
     return state.home(guest).virsh('save', guest.name, save_path(guest))
 
 
-def suspend(state, dice, guest):
+def suspend(state, rng, guest):
     """Not one that is paused already, as after a migration that broke off: who resumed it might have two."""
     host = state.home(guest)
     domstate = host.virsh('domstate', guest.name)
     if domstate != (0, 'running'):
         return domstate
     host.virsh('suspend', guest.name)
-    state.wait(dice, 6)
+    state.wait(rng, 6)
     return host.virsh('resume', guest.name)
 
 
-def undefine(state, dice, guest):
+def undefine(state, rng, guest):
     """A guest that runs lives on as a transient one."""
     host = state.home(guest)
     host.virsh('undefine', guest.name)
-    state.wait(dice, 6)
+    state.wait(rng, 6)
     return host.virsh('define', xml_path(guest))
 
 
@@ -165,18 +165,18 @@ def revert(state, _, guest):
 
 
 # --- one that moves -----------------------------------------------------------------------------------------------------
-def migrate(state, dice, guest, *options, seconds=60, meanwhile=None):
+def migrate(state, rng, guest, *options, seconds=60, meanwhile=None):
     """To another of its homes. `meanwhile` is given both hosts, and `over`, an event for the end of the migration. A guest that is paused
     after a migration that broke off stays where it is, as with suspend(): libvirt could wake it up, and there might be two."""
     host = state.home(guest)
     if host.virsh('domstate', guest.name) == (0, 'paused'):
         return 1, 'paused'
-    other = dice.choice([home for home in guest.homes if home is not host])
+    other = rng.choice([home for home in guest.homes if home is not host])
     done = threading.Event()
     helper = threading.Thread(target=meanwhile, args=(host, other), kwargs={'done': done})
     if meanwhile:
         helper.start()
-    result = host.virsh('migrate', '--live', '--unsafe', '--bandwidth', str(dice.choice((1, 2, 100))), *options, guest.name,
+    result = host.virsh('migrate', '--live', '--unsafe', '--bandwidth', str(rng.choice((1, 2, 100))), *options, guest.name,
                         f'qemu+tcp://{other.address}/system', f'tcp://{other.address}', seconds=seconds)
     done.set()
     if meanwhile:
@@ -184,23 +184,23 @@ def migrate(state, dice, guest, *options, seconds=60, meanwhile=None):
     return result
 
 
-def migrate_by_libvirtd(state, dice, guest):
+def migrate_by_libvirtd(state, rng, guest):
     """It then needs no client."""
-    return migrate(state, dice, guest, '--p2p')
+    return migrate(state, rng, guest, '--p2p')
 
 
-def migrate_and_cancel(state, dice, guest):
-    seconds = dice.uniform(0, 3)
+def migrate_and_cancel(state, rng, guest):
+    seconds = rng.uniform(0, 3)
 
     def cancel(host, _, done):
         done.wait(seconds)
         host.virsh('domjobabort', guest.name)
-    return migrate(state, dice, guest, meanwhile=cancel)
+    return migrate(state, rng, guest, meanwhile=cancel)
 
 
-def migrate_and_lose_client(state, dice, guest):
+def migrate_and_lose_client(state, rng, guest):
     """virsh ends at any moment."""
-    return migrate(state, dice, guest, seconds=round(dice.uniform(0.1, 3), 2))
+    return migrate(state, rng, guest, seconds=round(rng.uniform(0.1, 3), 2))
 
 
 def phase(host, guest):
@@ -213,9 +213,9 @@ def phase(host, guest):
     return found and found[1]
 
 
-def migrate_slowly(state, dice, guest):
+def migrate_slowly(state, rng, guest):
     """virsh hangs for a while. When all memory was sent, the guest waits for it on both sides, and runs on where it arrives."""
-    long = dice.uniform(0, 8)
+    long = rng.uniform(0, 8)
 
     def hang(host, _, done):
         while phase(host, guest) != 'perform3' and not done.is_set():
@@ -223,12 +223,12 @@ def migrate_slowly(state, dice, guest):
         host.run('pkill', '-STOP', '-f', f'^virsh .* migrate .* {guest.name} ')
         done.wait(long)
         host.run('pkill', '-CONT', '-f', f'^virsh .* migrate .* {guest.name} ')
-    return migrate(state, dice, guest, meanwhile=hang)
+    return migrate(state, rng, guest, meanwhile=hang)
 
 
-def migrate_and_fail(state, dice, guest):
+def migrate_and_fail(state, rng, guest):
     """One of both hosts has an accident as soon as the migration has come to a certain phase."""
-    moment, side, fault, seed = dice.choice(list(PHASES)), dice.randrange(2), dice.choice(MIGRATION_FAULTS), dice.getrandbits(32)
+    moment, side, fault, seed = rng.choice(list(PHASES)), rng.randrange(2), rng.choice(MIGRATION_FAULTS), rng.getrandbits(32)
 
     def inject(*hosts, done):
         while phase(hosts[PHASES[moment]], guest) != moment:
@@ -236,7 +236,7 @@ def migrate_and_fail(state, dice, guest):
                 return
             time.sleep(0.002)
         state.do(fault, hosts[side], seed, during=guest.name)
-    status, output = migrate(state, dice, guest, *dice.choice(((), ('--p2p',))), meanwhile=inject)
+    status, output = migrate(state, rng, guest, *rng.choice(((), ('--p2p',))), meanwhile=inject)
     return status, f'{moment}: {output}'
 
 

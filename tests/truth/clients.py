@@ -20,8 +20,8 @@ MIGRATING_WEIGHT = 5                          # so much rather they ask for a gu
 MEAN_INTERVAL = 2                           # seconds between two questions of one of them, on average
 
 
-def choose(dice, weights):
-    return dice.choices(list(weights), list(weights.values()))[0]
+def choose(rng, weights):
+    return rng.choices(list(weights), list(weights.values()))[0]
 
 
 def send_request(state, guest, action, timeout, host):
@@ -35,20 +35,20 @@ def send_request(state, guest, action, timeout, host):
                                                          seconds=timeout + 20)
 
 
-def kill_all_after_death(state, dice, guest, host):
+def kill_all_after_death(state, rng, guest, host):
     """The worst moment: the guest has died, and nobody has written it down or started it again."""
     begin = now()
     while now() < begin + KILL_WINDOW and not state.done.is_set():
         if state.observer.died(guest, host, begin):
-            state.wait(dice, 0.3)
+            state.wait(rng, 0.3)
             state.do(kill_all, host, 0)
             return
         time.sleep(0.01)
 
 
-def pick(state, dice, guests):
+def pick(state, rng, guests):
     """One to ask for. Where a guest runs that moves is hardest to tell."""
-    return dice.choices(guests, [guest.weight * (MIGRATING_WEIGHT if len(state.observer.where(guest)) > 1 else 1) for guest in guests])[0]
+    return rng.choices(guests, [guest.weight * (MIGRATING_WEIGHT if len(state.observer.where(guest)) > 1 else 1) for guest in guests])[0]
 
 
 class Client(threading.Thread):
@@ -56,18 +56,18 @@ class Client(threading.Thread):
 
     def __init__(self, state, number, seed):
         super().__init__(name=f'asker {number}', daemon=True)
-        self.state, self.dice = state, random.Random(f'{seed} asker {number}')
+        self.state, self.rng = state, random.Random(f'{seed} asker {number}')
 
     def run(self):
-        while not self.state.done.wait(self.dice.expovariate(1 / MEAN_INTERVAL)):
-            guest, action, timeout = pick(self.state, self.dice, self.state.guests), choose(self.dice, ACTIONS), choose(self.dice, TIMEOUTS)
-            elsewhere, by_tcp = self.dice.random() < P_OTHER_HOST, self.dice.random() < P_TCP
-            host, kills_all = self.pick_host(guest, elsewhere), self.dice.random() < P_KILL_ALL
+        while not self.state.done.wait(self.rng.expovariate(1 / MEAN_INTERVAL)):
+            guest, action, timeout = pick(self.state, self.rng, self.state.guests), choose(self.rng, ACTIONS), choose(self.rng, TIMEOUTS)
+            elsewhere, by_tcp = self.rng.random() < P_OTHER_HOST, self.rng.random() < P_TCP
+            host, kills_all = self.pick_host(guest, elsewhere), self.rng.random() < P_KILL_ALL
             if kills_all and action in ('off', 'reboot'):
-                threading.Thread(target=kill_all_after_death, args=(self.state, random.Random(self.dice.random()), guest, host), daemon=True).start()
+                threading.Thread(target=kill_all_after_death, args=(self.state, random.Random(self.rng.random()), guest, host), daemon=True).start()
             send_request(self.state, guest, action, timeout, host if by_tcp else None)
 
     def pick_host(self, guest, elsewhere):
         """A host to ask."""
         here = self.state.observer.where(guest)
-        return self.dice.choices([host for host in self.state.hosts if (host.name in here) != elsewhere] or self.state.hosts)[0]
+        return self.rng.choices([host for host in self.state.hosts if (host.name in here) != elsewhere] or self.state.hosts)[0]

@@ -29,19 +29,19 @@ class GuestClients(threading.Thread):
 
     def __init__(self, state, seed):
         super().__init__(name='guest_clients', daemon=True)
-        self.state, self.dice = state, random.Random(f'{seed} insiders')
+        self.state, self.rng = state, random.Random(f'{seed} insiders')
         self.guests = [guest for guest in state.guests if guest.is_client]
 
     def run(self):
-        while not self.state.done.wait(self.dice.expovariate(1 / MEAN_INTERVAL)):
+        while not self.state.done.wait(self.rng.expovariate(1 / MEAN_INTERVAL)):
             awake = [guest for guest in self.guests if self.state.observer.boot(guest)]
             together = [pair for pair in itertools.combinations(awake, 2) if len({*map(self.host, pair)}) == 1]
-            if together and self.dice.random() < DUEL:
-                one, other = self.dice.choice(together)
-                action = choose(self.dice, SHOTS)
+            if together and self.rng.random() < DUEL:
+                one, other = self.rng.choice(together)
+                action = choose(self.rng, SHOTS)
                 requests = [(one, other, action, 20), (other, one, action, 20)]
             else:
-                requests = [(guest, self.pick_target(guest), choose(self.dice, ACTIONS), choose(self.dice, TIMEOUTS)) for guest in awake]
+                requests = [(guest, self.pick_target(guest), choose(self.rng, ACTIONS), choose(self.rng, TIMEOUTS)) for guest in awake]
             threads = [threading.Thread(target=self.send_request, args=request) for request in requests]
             for thread in threads:
                 thread.start()
@@ -57,7 +57,7 @@ class GuestClients(threading.Thread):
         """A guest that its host knows."""
         here = self.host(client)
         known = [guest for guest in self.state.guests if guest is not client and here in guest.homes]
-        return pick(self.state, self.dice, known or self.guests)
+        return pick(self.state, self.rng, known or self.guests)
 
     def send_request(self, client, guest, action, timeout):
         """The status stays None when the asker dies before it can tell."""

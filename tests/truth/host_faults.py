@@ -8,82 +8,82 @@ from product import PRODUCT
 from sites import SERVICES
 
 
-def restart_libvirtd(_state, _dice, host):
+def restart_libvirtd(_state, _rng, host):
     return host.run('systemctl', 'restart', 'libvirtd.service')
 
 
-def kill_libvirtd(_state, _dice, host):
+def kill_libvirtd(_state, _rng, host):
     """Not the guests, which are in its cgroup. systemd starts it again, and virsh waits for that."""
     host.signal(signal.SIGKILL, 'libvirtd')
     return host.virsh('list')
 
 
-def restart_executor(_state, _dice, host):
+def restart_executor(_state, _rng, host):
     return host.run('systemctl', 'restart', *PRODUCT.restarted)
 
 
-def kill_executor(_state, _dice, host):
+def kill_executor(_state, _rng, host):
     return host.signal(signal.SIGKILL, PRODUCT.executor)
 
 
-def kill_workers(_state, dice, host):
-    return host.signal(signal.SIGKILL, dice.choice(PRODUCT.workers))
+def kill_workers(_state, rng, host):
+    return host.signal(signal.SIGKILL, rng.choice(PRODUCT.workers))
 
 
-def kill_listeners(_state, _dice, host):
+def kill_listeners(_state, _rng, host):
     return host.signal(signal.SIGKILL, PRODUCT.listener)
 
 
-def kill_all(_state, _dice, host):
+def kill_all(_state, _rng, host):
     """That could finish an order: nobody is left who knows of it."""
     return [host.signal(signal.SIGKILL, program) for program in (PRODUCT.executor, *PRODUCT.workers)][0]
 
 
-def hang(state, dice, host, program):
+def hang(state, rng, host, program):
     """The program stops, and goes on after a while."""
     host.signal(signal.SIGSTOP, program)
-    state.wait(dice, 6)
+    state.wait(rng, 6)
     return host.signal(signal.SIGCONT, program)
 
 
-def hang_libvirtd(state, dice, host):
-    return hang(state, dice, host, 'libvirtd')
+def hang_libvirtd(state, rng, host):
+    return hang(state, rng, host, 'libvirtd')
 
 
-def hang_executor(state, dice, host):
-    return hang(state, dice, host, PRODUCT.executor)
+def hang_executor(state, rng, host):
+    return hang(state, rng, host, PRODUCT.executor)
 
 
-def hang_workers(state, dice, host):
-    return hang(state, dice, host, dice.choice(PRODUCT.workers))
+def hang_workers(state, rng, host):
+    return hang(state, rng, host, rng.choice(PRODUCT.workers))
 
 
-def hang_listeners(state, dice, host):
-    return hang(state, dice, host, PRODUCT.listener)
+def hang_listeners(state, rng, host):
+    return hang(state, rng, host, PRODUCT.listener)
 
 
-def kill_link(_state, dice, host):
+def kill_link(_state, rng, host):
     """Between the hosts."""
-    program = dice.choice(PRODUCT.links)
+    program = rng.choice(PRODUCT.links)
     host.signal(signal.SIGKILL, program)
     return host.run('systemctl', 'start', 'corosync.service')
 
 
-def hang_link(state, dice, host):
-    return hang(state, dice, host, dice.choice(PRODUCT.links))
+def hang_link(state, rng, host):
+    return hang(state, rng, host, rng.choice(PRODUCT.links))
 
 
-def cut_cable(state, dice, host):
+def cut_cable(state, rng, host):
     host.lab('cut')
-    state.wait(dice, 8)
+    state.wait(rng, 8)
     host.lab('heal')
     return 0, ''
 
 
-def cut_power(state, dice, host):
+def cut_power(state, rng, host):
     """All its guests are gone. An administrator of theirs may start them elsewhere meanwhile."""
     host.lab('kill')
-    state.wait(dice, 5)
+    state.wait(rng, 5)
     host.lab('boot')
     return host.run('systemctl', 'start', *SERVICES)
 

@@ -17,13 +17,13 @@ class Injector(threading.Thread):
     def __init__(self, state, target, pause):
         super().__init__(name=f'adversary of {target.name}', daemon=True)
         self.state, self.target, self.pause = state, target, pause
-        self.dice = random.Random(f'{state.seed} {target.name}')
+        self.rng = random.Random(f'{state.seed} {target.name}')
 
     def run(self):
-        while not self.state.done.wait(self.dice.expovariate(1 / self.pause)):
+        while not self.state.done.wait(self.rng.expovariate(1 / self.pause)):
             possible = self.possible()
             if possible:
-                self.state.do(choose(self.dice, possible), self.target, self.dice.getrandbits(32))
+                self.state.do(choose(self.rng, possible), self.target, self.rng.getrandbits(32))
 
     def possible(self):
         """Deeds, and their weights."""
@@ -35,7 +35,7 @@ class Administrator(Injector):
 
     def possible(self):
         guest = self.target
-        if self.state.observer.alive(guest) and self.dice.random() >= guest.weight:
+        if self.state.observer.alive(guest) and self.rng.random() >= guest.weight:
             return {}
         return admin_ops.possible(self.state, guest)
 

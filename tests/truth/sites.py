@@ -42,57 +42,57 @@ def complete_fence(state, host):
     return 'fenced' if requesters else None
 
 
-def confirm(dice, state, host):
-    status, output = dice.choice(others(state, host)).run('fence-virtctl', 'host', host.name, 'off')
+def confirm(rng, state, host):
+    status, output = rng.choice(others(state, host)).run('fence-virtctl', 'host', host.name, 'off')
     return None if status else output
 
 
-def stay_down(state, dice, host):
+def stay_down(state, rng, host):
     entry = state.timeline.add('down', now(), None, host=host.name)
-    state.done.wait(dice.uniform(5, 20))
+    state.done.wait(rng.uniform(5, 20))
     entry['end'] = now()
 
 
-def boot(state, dice, host):
-    partitioned = dice.random() < 0.5
+def boot(state, rng, host):
+    partitioned = rng.random() < 0.5
     if partitioned:
         host.lab('cut')
     host.lab('boot')
     result = host.run('systemctl', 'start', *SERVICES)
     if partitioned:
-        state.done.wait(dice.uniform(5, 20))
+        state.done.wait(rng.uniform(5, 20))
         host.lab('heal')
     return result
 
 
-def lose_host(state, dice, host):
+def lose_host(state, rng, host):
     """Pacemaker fences it, or the operator confirms it. A confirmation that expires is withdrawn before the host is powered on."""
     host.lab('kill')
-    output = wait_for(lambda: complete_fence(state, host) if DEVICE == 'power' else confirm(dice, state, host), NOTICED)
+    output = wait_for(lambda: complete_fence(state, host) if DEVICE == 'power' else confirm(rng, state, host), NOTICED)
     if output:
-        stay_down(state, dice, host)
+        stay_down(state, rng, host)
     for other in others(state, host) if output and 'ten minutes' in output else ():
         # Release 0.1.0 has no such verb, and forgets confirmations when it restarts.
         wait_for(lambda at=other: not at.run('sh', '-c', f'fence-virtctl host {host.name} unknown || '
                                              '{ [ $? = 2 ] && systemctl restart fence-virt-exec; }')[0], RECOVERS)
-    return boot(state, dice, host)
+    return boot(state, rng, host)
 
 
-def fence_host(state, dice, host):
+def fence_host(state, rng, host):
     if not any(fence_target(other) == host.name for other in others(state, host)):
         return 1, 'no longer requested'
-    return lose_host(state, dice, host)
+    return lose_host(state, rng, host)
 
 
-def isolate_host(state, dice, host):
+def isolate_host(state, rng, host):
     """For long enough that Pacemaker gives up on it."""
     host.lab('cut')
-    state.done.wait(dice.uniform(10, 25))
+    state.done.wait(rng.uniform(10, 25))
     host.lab('heal')
     return 0, ''
 
 
-def maintain_host(state, dice, host):
+def maintain_host(state, rng, host):
     """Its guests are stopped, unless an administrator starts one again, and then the cluster or the host."""
     host.run('sh', '-c', 'virsh -q list --name | xargs -rn1 virsh -q destroy')
     if NAME == 'amqp':
@@ -101,10 +101,10 @@ def maintain_host(state, dice, host):
         wait_for(lambda: not os.path.exists(f'/proc/{leader}/root/run'), NOTICED)
         with contextlib.suppress(subprocess.CalledProcessError):    # it has powered off
             host.lab('kill')
-        state.wait(dice, 15)
-        return boot(state, dice, host)
+        state.wait(rng, 15)
+        return boot(state, rng, host)
     host.run('systemctl', 'stop', 'corosync.service')
-    state.wait(dice, 15)
+    state.wait(rng, 15)
     return host.run('systemctl', 'start', *SERVICES)
 
 
@@ -119,11 +119,11 @@ def set_node_list(state, host, names):
             raise TimeoutError(f'cannot change the node list on {other.name}')
 
 
-def remove_host(state, dice, host):
+def remove_host(state, rng, host):
     """It is removed from the node list while its guests are running, and added again."""
     host.run('systemctl', 'stop', 'fence-virt-amqp.socket' if NAME == 'amqp' else 'corosync.service')
     set_node_list(state, host, ''.join(HOSTS[:-1]))
-    state.done.wait(dice.uniform(5, 20))
+    state.done.wait(rng.uniform(5, 20))
     set_node_list(state, host, ''.join(HOSTS))
     return host.run('systemctl', 'start', *SERVICES)
 
@@ -141,7 +141,7 @@ class Fencer(threading.Thread):
 
     def __init__(self, state):
         super().__init__(name='fencer', daemon=True)
-        self.state, self.dice = state, random.Random(f'{state.seed} fencer')
+        self.state, self.rng = state, random.Random(f'{state.seed} fencer')
 
     def run(self):
         while DEVICE and not self.state.done.wait(1):
@@ -149,12 +149,12 @@ class Fencer(threading.Thread):
                 if host.busy.locked():
                     continue
                 if any(fence_target(other) == host.name for other in others(self.state, host)):
-                    self.state.do(fence_host, host, self.dice.getrandbits(32))
+                    self.state.do(fence_host, host, self.rng.getrandbits(32))
                 elif host.signal(0, 'pacemakerd')[0]:
                     self.state.do(restart_cluster, host, 0)
 
 
-def restart_cluster(_state, _dice, host):
+def restart_cluster(_state, _rng, host):
     return host.run('systemctl', 'start', *SERVICES)
 
 

@@ -30,9 +30,9 @@ class SharedState:
             status, output = op(self, random.Random(seed), target)
             entry.update(end=now(), status=status, output=output.replace('\n', ' '))
 
-    def wait(self, dice, most):
+    def wait(self, rng, most):
         """Up to so many seconds."""
-        self.done.wait(dice.uniform(0, most))
+        self.done.wait(rng.uniform(0, most))
 
     def home(self, guest):
         """The host that runs it. If none does, what is to be done will fail on any."""
