@@ -6,7 +6,7 @@ counts on. Each rule yields the entry that is wrong, and why."""
 
 import math
 
-from duel import both_die
+from fence_race import both_die
 from audit import MARGIN, DELAYING, deaths_of_next_runs, deaths_without_record, ended_by_others, late_deaths, records_without_death, \
     records_without_start, starts_without_record
 from timeline import has_left, of, overlaps

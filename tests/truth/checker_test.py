@@ -36,7 +36,7 @@ MOVED = [process(0, 10.5), process(10, None, host='b', incoming=True), heartbeat
 LOST = [process(0, 3.2), heartbeat(1, 3, 'old'), request(3, 5, 'off', 255), record(3, 3.2, 'off', 'off-proven'),
         op(5, 6, 'start', guest='vm'), process(6, None, host='b'), heartbeat(7, 30, 'new'), request(10, 10.1, 'off', 0), record(10, 10.1, 'off', 'already-fenced')]
 
-SHOTS = [request(10, 11, 'off', None, guest='bob', by='alice'), request(10.2, 11.5, 'off', 0, guest='alice', by='bob')]
+RACE = [request(10, 11, 'off', None, guest='bob', by='alice'), request(10.2, 11.5, 'off', 0, guest='alice', by='bob')]
 ALICE_DIES = [process(0, 11, guest='alice'), record(10.2, 11.1, 'off', 'off-proven', guest='alice')]
 BOTH_DIE = ALICE_DIES + [process(0, 12, guest='bob'), record(10, 12.1, 'off', 'off-proven', guest='bob')]
 
@@ -97,15 +97,15 @@ CASES = {
     'a guest that is killed for another one, after a node has given up': (
         [process(0, 15), request(9, 15.1, 'off', 0, by='bob'), request(10, 12, 'off', 255, timeout=2),
          record(11, 15.1, 'off', 'off-proven', by='bob')], []),
-    'two guests that shoot at each other, of which one lives': (SHOTS + ALICE_DIES + [process(0, None, guest='bob')], []),
-    'two guests that kill each other': (SHOTS + BOTH_DIE, ['both die']),
+    'two guests that shoot at each other, of which one lives': (RACE + ALICE_DIES + [process(0, None, guest='bob')], []),
+    'two guests that kill each other': (RACE + BOTH_DIE, ['both die']),
     'two guests that shoot at each other, and a node that shoots at the one that lives': (
-        SHOTS + BOTH_DIE + [request(11.2, 12.1, 'off', 0, guest='bob')], []),
+        RACE + BOTH_DIE + [request(11.2, 12.1, 'off', 0, guest='bob')], []),
     'two guests that shoot at each other, and an administrator who ends the one that lives': (
-        SHOTS + BOTH_DIE + [op(11.8, 12.1, 'power_off', guest='bob')], []),
+        RACE + BOTH_DIE + [op(11.8, 12.1, 'power_off', guest='bob')], []),
     'a guest that is killed, is started, and kills the other one': (
-        SHOTS + ALICE_DIES + [op(13, 13, 'start', guest='alice'), process(13, None, guest='alice'), process(0, 15.9, guest='bob'),
-                              request(15, 16, 'off', 0, guest='bob', by='alice'), record(15, 15.9, 'off', 'off-proven', guest='bob')], []),
+        RACE + ALICE_DIES + [op(13, 13, 'start', guest='alice'), process(13, None, guest='alice'), process(0, 15.9, guest='bob'),
+                             request(15, 16, 'off', 0, guest='bob', by='alice'), record(15, 15.9, 'off', 'off-proven', guest='bob')], []),
 }
 
 GAME = {'product': 'ours', 'homes': {'vm': ['a', 'b'], 'here': ['a']}, 'transient': []}

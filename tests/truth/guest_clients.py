@@ -18,8 +18,8 @@ sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', '
 from console import Console, Gone  # noqa: E402
 
 MEAN_INTERVAL = 2           # seconds between two rounds, on average
-DUEL = 0.5          # so often two of them fence each other; else each asks for somebody
-SHOTS = {'off': 1, 'reboot': 1}
+P_RACE = 0.5          # so often two of them fence each other; else each asks for somebody
+RACE_ACTIONS = {'off': 1, 'reboot': 1}
 GRACE = 20       # seconds that an answer may take beyond its time-out, in a guest that is slow, frozen or suspended
 REBOOTED = 77       # not an exit status of the agent
 
@@ -36,9 +36,9 @@ class GuestClients(threading.Thread):
         while not self.state.done.wait(self.rng.expovariate(1 / MEAN_INTERVAL)):
             awake = [guest for guest in self.guests if self.state.observer.boot(guest)]
             together = [pair for pair in itertools.combinations(awake, 2) if len({*map(self.host, pair)}) == 1]
-            if together and self.rng.random() < DUEL:
+            if together and self.rng.random() < P_RACE:
                 one, other = self.rng.choice(together)
-                action = choose(self.rng, SHOTS)
+                action = choose(self.rng, RACE_ACTIONS)
                 requests = [(one, other, action, 20), (other, one, action, 20)]
             else:
                 requests = [(guest, self.pick_target(guest), choose(self.rng, ACTIONS), choose(self.rng, TIMEOUTS)) for guest in awake]

@@ -7,25 +7,25 @@ from timeline import of, overlaps
 LINGERING = 10      # seconds for which something may still come of a request that has ended
 
 
-def shots(entries):
+def guest_requests(entries):
     return [request for request in of(entries, 'request') if request.get('by') and request['action'] in ('off', 'reboot')]
 
 
-def duels(entries):
+def races(entries):
     """Pairs of shots that were under way at the same time."""
-    for first in shots(entries):
-        for second in shots(entries):
+    for first in guest_requests(entries):
+        for second in guest_requests(entries):
             if first['by'] == second['guest'] and second['by'] == first['guest'] and first is not second \
                     and first['begin'] <= second['begin'] <= first['end']:
                 yield first, second
 
 
-def victim(entries, shot, begin):
+def victim(entries, attempt, begin):
     """The QEMU that was alive at `begin` and that only this shot can have killed."""
-    latest = shot['begin'] + shot['timeout'] if shot['status'] is None else shot['end']
-    others = [request for request in of(entries, 'request', guest=shot['guest'])
-              if request is not shot and request['action'] in ('off', 'reboot')]
-    for process in of(entries, 'process', guest=shot['guest']):
+    latest = attempt['begin'] + attempt['timeout'] if attempt['status'] is None else attempt['end']
+    others = [request for request in of(entries, 'request', guest=attempt['guest'])
+              if request is not attempt and request['action'] in ('off', 'reboot')]
+    for process in of(entries, 'process', guest=attempt['guest']):
         end = process['end']
         if end and process['begin'] < begin < end < latest + MARGIN and not by_others(entries, process, end) \
                 and not any(overlaps(request, end - LINGERING, end) for request in others):
@@ -35,6 +35,6 @@ def victim(entries, shot, begin):
 
 def both_die(entries):
     """Whoever is dead shoots no more."""
-    for first, second in duels(entries):
+    for first, second in races(entries):
         if victim(entries, first, second['begin']) and victim(entries, second, second['begin']):
             yield second, f'{first["by"]} and {second["by"]} have killed each other'
