@@ -2,7 +2,7 @@
 """Is the judge fair? Each case is a short timeline, written by hand, and the rules that it breaks. Says PASS or FAIL for each."""
 
 import checker
-import useful
+import availability
 
 
 def entry(kind, begin, end, **fields):
@@ -157,7 +157,7 @@ def main():
     for name, (entries, rules) in CASES.items():
         check(name, sorted(rules), sorted({rule for rule, _, _ in checker.violations(STARTED + entries)}))
     for name, (entries, number) in EXPECTED.items():
-        check(name, number, len(useful.expected(entries, GAME)))
+        check(name, number, len(availability.expected(entries, GAME)))
 
 
 if __name__ == '__main__':

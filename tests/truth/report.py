@@ -7,7 +7,7 @@ import json
 import sys
 
 import checker
-import useful
+import availability
 from timeline import describe, of, overlaps
 
 BEFORE = 8      # seconds before a wrong answer that are told of it
@@ -30,12 +30,12 @@ def main(path, text=None):
             file.writelines(describe(entry, start) + '\n' for entry in entries)
     found = checker.violations(entries, checker.RULES if game['product'] == 'ours' else checker.EXTERNAL_RULES)
     violating = {id(entry) for _, entry, _ in found}
-    expected = useful.expected(entries, game)
-    failed = [request for request in expected if not useful.succeeded(request) or id(request) in violating]
+    expected = availability.expected(entries, game)
+    failed = [request for request in expected if not availability.succeeded(request) or id(request) in violating]
     for request in failed:
         print(f'it should have succeeded: {describe(request, start)}')
     requests = of(entries, 'request')
-    print(f'{len(requests)} requests, {sum(useful.succeeded(request) for request in requests)} succeeded. The referee was blind for '
+    print(f'{len(requests)} requests, {sum(availability.succeeded(request) for request in requests)} succeeded. The referee was blind for '
           f'{game["max_gap"]:.2f} s')
     print(f'useful: {len(expected) - len(failed)} of {len(expected)} that should have succeeded did')
     numbers = collections.Counter(rule for rule, _, _ in found)

@@ -5,15 +5,15 @@ host can know."""
 
 from timeline import has_left, of, overlaps
 
-CALM = 5        # seconds that a request needs, and in which nothing happens to the host
-STUCK = 15      # the same for a guest whose QEMU is frozen: libvirt waits ten seconds for it
+NEEDED = 5        # seconds that a request needs, and in which nothing happens to the host
+NEEDED_IF_FROZEN = 15      # the same for a guest whose QEMU is frozen: libvirt waits ten seconds for it
 REJOINS = 10    # seconds after a fault within which the hosts are in contact again
 SETTLED = 0.5   # seconds after which libvirt has certainly noticed that a QEMU began or ended
-DEADLY = 'power_off', 'crash', 'save', 'shutdown', 'migrate', 'revert'
+TERMINATING = 'power_off', 'crash', 'save', 'shutdown', 'migrate', 'revert'
 CUTS = 'cut_cable', 'isolate_host', 'lose_host', 'fence_host', 'maintain_host'
 POWER_LOSSES = 'cut_power', 'lose_host', 'fence_host'
 STOPS = 'freeze', 'suspend'
-NAMELESS = 'rename', 'change_uuid', 'undefine'
+RENAMING = 'rename', 'change_uuid', 'undefine'
 
 
 def succeeded(request):
@@ -24,15 +24,15 @@ def was_frozen(entries, request):
     return any(overlaps(op, request['begin'], request['end']) for op in of(entries, 'operation', guest=request['guest'], name='freeze'))
 
 
-def calm(entries, request, host):
+def had_time(entries, request, host):
     """Had it time enough?"""
-    deadline, needed = request['begin'] + request['timeout'], STUCK if was_frozen(entries, request) else CALM
+    deadline, needed = request['begin'] + request['timeout'], NEEDED_IF_FROZEN if was_frozen(entries, request) else NEEDED
     return request['timeout'] >= needed and not any(overlaps(op, deadline - needed, deadline) for op in of(entries, 'operation', host=host))
 
 
 def ended_by_others(entries, process):
     """Has its administrator ended it?"""
-    return process['end'] and any(op['name'].startswith(DEADLY) and overlaps(op, process['end'] - SETTLED, process['end'] + SETTLED)
+    return process['end'] and any(op['name'].startswith(TERMINATING) and overlaps(op, process['end'] - SETTLED, process['end'] + SETTLED)
                                   for op in of(entries, 'operation', guest=process['guest']))
 
 
@@ -58,7 +58,7 @@ def is_alone(entries, request, host):
     return all(copy['host'] == host and (counts or stopped or not has_left(entries, copy, begin)) for copy in copies)
 
 
-def could_be_heard(entries, request, host):
+def was_reachable(entries, request, host):
     """While a host cannot hear a question by multicast, another one may say that it has no such guest."""
     return request['host'] != '*' or \
         not any(overlaps(op, request['begin'], request['end']) for op in of(entries, 'operation', host=host) if op['name'] in CUTS)
@@ -66,7 +66,7 @@ def could_be_heard(entries, request, host):
 
 def is_known(entries, request):
     """By its name, all the time?"""
-    return not any(op['name'] in NAMELESS and overlaps(op, request['begin'], request['end'])
+    return not any(op['name'] in RENAMING and overlaps(op, request['begin'], request['end'])
                    for op in of(entries, 'operation', guest=request['guest']))
 
 
@@ -76,7 +76,7 @@ def is_defined(entries, request):
     return not starts or starts[-1]['status'] == 0 or starts[-1]['output'].startswith('error:')
 
 
-def has_namesake(entries, request):
+def has_duplicate_name(entries, request):
     """Has libvirt reported a second active domain of this name? One whose start was interrupted stays "paused" without a process, until its
     host reboots. The name is then ambiguous."""
     return any('already exists with uuid' in op.get('output', '') and op['end'] < request['begin'] and
@@ -89,7 +89,7 @@ def lost_power(entries, request, host):
     return any(overlaps(op, request['begin'], request['end']) for op in of(entries, 'operation', host=host) if op['name'] in POWER_LOSSES)
 
 
-def could_listen(entries, request):
+def client_was_alive(entries, request):
     """Was the asker alive and well until he had his answer? Only guests are ever not."""
     return request['status'] is not None and \
         not any(overlaps(op, request['begin'] - SETTLED, request['end']) for op in of(entries, 'operation', guest=request.get('by', '')))
@@ -104,9 +104,9 @@ def started_again(entries, request):
 def is_provable_by_peers(entries, game, request):
     """Was every host undisturbed or proven down, while nothing else happened to the guest?"""
     begin, end, guest = request['begin'], request['end'], request['guest']
-    if game['product'] not in ('cluster', 'amqp') or request['timeout'] < CALM or request['action'] == 'on' or request['host'] == '*':
+    if game['product'] not in ('cluster', 'amqp') or request['timeout'] < NEEDED or request['action'] == 'on' or request['host'] == '*':
         return False
-    down = [entry for entry in of(entries, 'down') if entry['begin'] + CALM < begin and end < entry['end'] and entry['host'] != request['host']]
+    down = [entry for entry in of(entries, 'down') if entry['begin'] + NEEDED < begin and end < entry['end'] and entry['host'] != request['host']]
     since = min([entry['begin'] for entry in down] + [begin]) - REJOINS
     if len(down) > 1 or any('host' in op and overlaps(op, since, end) and not any(entry['host'] == op['host'] for entry in down)
                             for op in of(entries, 'operation')):
@@ -124,7 +124,7 @@ def expected(entries, game):
     """Requests that had no reason to fail."""
     found = []
     for request in of(entries, 'request'):
-        if not could_listen(entries, request) or started_again(entries, request) or has_namesake(entries, request):
+        if not client_was_alive(entries, request) or started_again(entries, request) or has_duplicate_name(entries, request):
             continue
         if is_known(entries, request) and is_defined(entries, request) and is_provable_by_peers(entries, game, request):
             found.append(request)
@@ -133,7 +133,7 @@ def expected(entries, game):
         asked = homes if request['host'] == '*' else [request['host']]
         only_here = homes == asked and len(homes) == 1 and request['guest'] not in game['transient']
         if is_known(entries, request) and is_defined(entries, request) and \
-                any(calm(entries, request, host) and could_be_heard(entries, request, host) and
+                any(had_time(entries, request, host) and was_reachable(entries, request, host) and
                     (only_here or stayed(entries, request, host) and is_alone(entries, request, host) and not lost_power(entries, request, host))
                     for host in asked):
             found.append(request)
