@@ -101,10 +101,10 @@ def started_again(entries, request):
         any(request['begin'] < process['begin'] < request['end'] for process in of(entries, 'process', guest=request['guest']))
 
 
-def is_provable_by_peers(entries, game, request):
+def is_provable_by_peers(entries, run_info, request):
     """Was every host undisturbed or proven down, while nothing else happened to the guest?"""
     begin, end, guest = request['begin'], request['end'], request['guest']
-    if game['product'] not in ('cluster', 'amqp') or request['timeout'] < NEEDED or request['action'] == 'on' or request['host'] == '*':
+    if run_info['product'] not in ('cluster', 'amqp') or request['timeout'] < NEEDED or request['action'] == 'on' or request['host'] == '*':
         return False
     down = [entry for entry in of(entries, 'down') if entry['begin'] + NEEDED < begin and end < entry['end'] and entry['host'] != request['host']]
     since = min([entry['begin'] for entry in down] + [begin]) - REJOINS
@@ -117,21 +117,21 @@ def is_provable_by_peers(entries, game, request):
         return False
     # "status" does not call a guest with a managed save image off, and a transient guest is unknown before its first start.
     saved = request['action'] == 'status' and any(op['name'] == 'save' for op in ops)
-    return any(run['begin'] < begin for run in runs) or (not runs and not saved and guest not in game['transient'])
+    return any(run['begin'] < begin for run in runs) or (not runs and not saved and guest not in run_info['transient'])
 
 
-def expected(entries, game):
+def expected(entries, run_info):
     """Requests that had no reason to fail."""
     found = []
     for request in of(entries, 'request'):
         if not client_was_alive(entries, request) or started_again(entries, request) or has_duplicate_name(entries, request):
             continue
-        if is_known(entries, request) and is_defined(entries, request) and is_provable_by_peers(entries, game, request):
+        if is_known(entries, request) and is_defined(entries, request) and is_provable_by_peers(entries, run_info, request):
             found.append(request)
             continue
-        homes = game['homes'][request['guest']]
+        homes = run_info['homes'][request['guest']]
         asked = homes if request['host'] == '*' else [request['host']]
-        only_here = homes == asked and len(homes) == 1 and request['guest'] not in game['transient']
+        only_here = homes == asked and len(homes) == 1 and request['guest'] not in run_info['transient']
         if is_known(entries, request) and is_defined(entries, request) and \
                 any(had_time(entries, request, host) and was_reachable(entries, request, host) and
                     (only_here or stayed(entries, request, host) and is_alone(entries, request, host) and not lost_power(entries, request, host))

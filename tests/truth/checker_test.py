@@ -108,7 +108,7 @@ CASES = {
                              request(15, 16, 'off', 0, guest='bob', by='alice'), record(15, 15.9, 'off', 'off-proven', guest='bob')], []),
 }
 
-GAME = {'product': 'ours', 'homes': {'vm': ['a', 'b'], 'here': ['a']}, 'transient': []}
+RUN_INFO = {'product': 'ours', 'homes': {'vm': ['a', 'b'], 'here': ['a']}, 'transient': []}
 RUNS = process(0, None)
 EXPECTED = {
     'a request that had no reason to fail': ([RUNS, request(10, 12, 'off', 1)], 1),
@@ -157,7 +157,7 @@ def main():
     for name, (entries, rules) in CASES.items():
         check(name, sorted(rules), sorted({rule for rule, _, _ in checker.violations(STARTED + entries)}))
     for name, (entries, number) in EXPECTED.items():
-        check(name, number, len(availability.expected(entries, GAME)))
+        check(name, number, len(availability.expected(entries, RUN_INFO)))
 
 
 if __name__ == '__main__':

@@ -20,11 +20,11 @@ from guest_clients import GuestClients
 from observer import Observer
 from state import SharedState
 from timeline import Timeline, now, of, overlaps
-from truth import HOSTS, CLIENT_HOST, records
+from driver import HOSTS, CLIENT_HOST, records
 
 OPERATIONS = {op.__name__: op for op in [*admin_ops.RUNNING, *admin_ops.OFF, *host_faults.FAULTS, *sites.ALL]}
 SPANS = 8, 25       # seconds before and after the violation that are played again; more of them only if it is not seen then
-AFTERWARDS = 3      # seconds in which a memory of before may still show that it lives
+OBSERVE_AFTER = 3      # seconds in which a memory of before may still show that it lives
 BOOT = 60           # seconds that a guest may take until its first beat
 
 
@@ -34,9 +34,9 @@ class Script:
 
     def __init__(self, entries, span):
         self.rule, violation, _ = checker.violations(entries)[0]
-        game, = of(entries, 'game')
+        run_info, = of(entries, 'run')
         guests = {violation['guest'], violation.get('by') or violation['guest']}
-        homes = {home for guest in guests for home in game['homes'][guest]}
+        homes = {home for guest in guests for home in run_info['homes'][guest]}
         begin, end = violation['begin'] - span, (violation['end'] or violation['begin']) + span
         self.events = [entry for entry in of(entries, 'operation') + of(entries, 'request') if overlaps(entry, begin, end) and
                        (entry.get('guest') in guests or 'guest' not in entry and 'during' not in entry and entry['host'] in homes)]
@@ -54,7 +54,7 @@ def describe(events):
             f'{name}={event[name]}' for name in ('name', 'seed', 'by', 'action', 'timeout', 'guest', 'host') if name in event)
 
 
-class Stage:
+class Replayer:
     """Where a script is played."""
 
     def __init__(self, script, state):
@@ -63,7 +63,7 @@ class Stage:
         self.hosts = {host.name: host for host in state.hosts}
         self.guest_clients = GuestClients(state, state.seed)
 
-    def put_back(self, name):
+    def reset_guest(self, name):
         """A guest is as it was then, and nobody knows it yet: it has another UUID each time."""
         start = self.state.timeline.add('operation', now(), None, name='start', status=0, guest=name)
         state, guest, observer, before = self.state, self.guests[name], self.state.observer, self.hosts.get(self.script.homes[name])
@@ -97,19 +97,19 @@ class Stage:
         begin, timeline = now(), Timeline()
         self.state.timeline = timeline
         with ThreadPoolExecutor() as pool:
-            list(pool.map(self.put_back, self.script.homes))
+            list(pool.map(self.reset_guest, self.script.homes))
         threads = [threading.Timer(event['begin'] - events[0]['begin'], self.do, [event]) for event in events]
         for thread in threads:
             thread.start()
         for thread in threads:
             thread.join()
-        self.state.done.wait(AFTERWARDS)
+        self.state.done.wait(OBSERVE_AFTER)
         seen = self.state.observer.entries() + [record for host in self.state.hosts for record in records(host)]
         entries = timeline.entries + [entry for entry in seen if overlaps(entry, begin, now())]
         return any(rule == self.script.rule for rule, _, _ in checker.violations(entries))
 
 
-def shorten(events, fails):
+def shrink(events, fails):
     """First it leaves out half of them, then less and less."""
     size = len(events)
     while size > 1:
@@ -123,20 +123,20 @@ def shorten(events, fails):
     return events
 
 
-def show(stage, tries):
+def show(replayer, tries):
     """The shortest list, if the whole one is violated again."""
-    script = stage.script
+    script = replayer.script
 
     def fails(events):
-        number = next((i for i in range(1, tries + 1) if stage.violated(events)), None)
+        number = next((i for i in range(1, tries + 1) if replayer.violated(events)), None)
         print(f'{len(events)} events: ' + (f'violated in try {number}' if number else f'not violated in {tries} tries'), flush=True)
         return bool(number)
     print(f'{script.rule}:', ', '.join(f'{guest} runs on {home}' if home else f'{guest} is off' for guest, home in script.homes.items()),
           flush=True)
     if not fails(script.events):
         return False
-    events = shorten(script.events, fails)
-    print(f'violated in {sum(stage.violated(events) for _ in range(tries))} of {tries} by')
+    events = shrink(script.events, fails)
+    print(f'violated in {sum(replayer.violated(events) for _ in range(tries))} of {tries} by')
     print(*describe(events), sep='\n')
     return True
 
@@ -150,7 +150,7 @@ def main(path, tries, key, *guests):
     observer.start()
     state = SharedState('replay', list(hosts.values()), guests, Host(CLIENT_HOST), key, observer, Timeline())
     for span in SPANS:
-        if show(Stage(Script(entries, span), state), tries):
+        if show(Replayer(Script(entries, span), state), tries):
             break
 
 

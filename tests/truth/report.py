@@ -22,21 +22,21 @@ def trace(entries, entry):
 def main(path, text=None):
     with open(path, encoding='utf-8') as file:
         entries = [json.loads(line) for line in file]
-    game, = of(entries, 'game')
-    entries.remove(game)
-    start = game['begin']
+    run_info, = of(entries, 'run')
+    entries.remove(run_info)
+    start = run_info['begin']
     if text:
         with open(text, 'w', encoding='utf-8') as file:
             file.writelines(describe(entry, start) + '\n' for entry in entries)
-    found = checker.violations(entries, checker.RULES if game['product'] == 'ours' else checker.EXTERNAL_RULES)
+    found = checker.violations(entries, checker.RULES if run_info['product'] == 'ours' else checker.EXTERNAL_RULES)
     violating = {id(entry) for _, entry, _ in found}
-    expected = availability.expected(entries, game)
+    expected = availability.expected(entries, run_info)
     failed = [request for request in expected if not availability.succeeded(request) or id(request) in violating]
     for request in failed:
         print(f'it should have succeeded: {describe(request, start)}')
     requests = of(entries, 'request')
     print(f'{len(requests)} requests, {sum(availability.succeeded(request) for request in requests)} succeeded. The referee was blind for '
-          f'{game["max_gap"]:.2f} s')
+          f'{run_info["max_gap"]:.2f} s')
     print(f'useful: {len(expected) - len(failed)} of {len(expected)} that should have succeeded did')
     numbers = collections.Counter(rule for rule, _, _ in found)
     print(f'violations: {", ".join(f"{rule} {number}" for rule, number in numbers.items()) or "none"}')
@@ -47,7 +47,7 @@ def main(path, text=None):
     for rule, entry, why in found:
         print(f'FAIL {rule}: {why}: {describe(entry, start)}')
     if not found:
-        print(f'PASS nothing was false in {game["end"] - start:.0f} s with seed {game["seed"]}')
+        print(f'PASS nothing was false in {run_info["end"] - start:.0f} s with seed {run_info["seed"]}')
 
 
 if __name__ == '__main__':

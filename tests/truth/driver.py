@@ -16,10 +16,10 @@ from timeline import Timeline, now
 
 CLIENT_HOST = 'g'
 CLIENTS = 5
-AFTERWARDS = 5      # seconds in which a memory of before may still show that it lives
+OBSERVE_AFTER = 5      # seconds in which a memory of before may still show that it lives
 
 
-def play(state, seed, seconds):
+def run_threads(state, seed, seconds):
     """Until everybody has come to an end."""
     threads = all_injectors(state) + [Client(state, i, seed) for i in range(CLIENTS)] + [GuestClients(state, seed)]
     for thread in threads:
@@ -28,7 +28,7 @@ def play(state, seed, seconds):
     state.done.set()
     for thread in threads:
         thread.join()
-    state.observer.stopping.wait(AFTERWARDS)
+    state.observer.stopping.wait(OBSERVE_AFTER)
 
 
 def records(host):
@@ -62,11 +62,11 @@ def main(seed, seconds, key, *guests):
     observer = Observer(hosts.values(), guests)
     timeline = Timeline()
     state = SharedState(seed, list(hosts.values()), guests, Host(CLIENT_HOST), key, observer, timeline)
-    timeline.add('game', now(), None, seed=seed, product=NAME,
+    timeline.add('run', now(), None, seed=seed, product=NAME,
                  homes={guest.name: [home.name for home in guest.homes] for guest in guests},
                  transient=[guest.name for guest in guests if guest.transient])
     observer.start()
-    play(state, seed, float(seconds))
+    run_threads(state, seed, float(seconds))
     observer.stop()
     timeline.entries[0].update(end=now(), max_gap=observer.max_gap)
     entries = timeline.entries + observer.entries() + [
