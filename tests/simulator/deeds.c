@@ -42,12 +42,12 @@ static void on_finished(void *userdata, void *data) {
                 Host *from = &w->hosts[source->host], *to = &w->hosts[target->host];
                 bool lost = !reaches(from, to);
 
-                if (percent(w->events, lost ? 50 : 4) && !w->calm) {
+                if (percent(w->events, lost ? 50 : 4) && !w->fault_free) {
                         tell(w, d, from, "goes on here, although it runs at its destination, too");
                         d->was_duplicated = true;
                         go_on(w, d, source);
                         go_on(w, d, target);
-                } else if (lost || (percent(w->events, 4) && !w->calm)) {
+                } else if (lost || (percent(w->events, 4) && !w->fault_free)) {
                         tell(w, d, from, "goes on here, since it did not arrive");
                         go_on(w, d, source);
                         change_copy(w, d, target, COPY_NONE);

@@ -13,17 +13,17 @@ enum { WORLD_EVENTS = 50000, SMALL_WORLDS = 100, SMALL_WORLD_EVENTS = 20000 };
 typedef struct Rhythm {
         void (*beat)(World *w);
         uint64_t most; /* between two beats */
-        bool accidents;
+        bool is_fault;
 } Rhythm;
 
 static const Rhythm rhythms[] = {
         { do_something, 20 * MSEC, false },
         { ask, 60 * MSEC, false },
         { fence_hosts, 200 * MSEC, true },
-        { ask_pacemaker, 100 * MSEC, false },
+        { poll_pacemaker, 100 * MSEC, false },
         { peers_heartbeat, 200 * MSEC, false },
         { operate_site, 500 * MSEC, true },
-        { strike_hosts, 3 * SEC, true },
+        { inject_host_fault, 3 * SEC, true },
 };
 
 static void on_beat(void *userdata, void *data) {
@@ -44,7 +44,7 @@ static uint64_t play(World *w, uint64_t n_events) {
                 Rhythm *r = fresh(sizeof(*r));
 
                 *r = rhythms[i];
-                if (w->calm && r->accidents)
+                if (w->fault_free && r->is_fault)
                         free(r);
                 else
                         events_add(w->events, SEC, on_beat, w, r);

@@ -20,13 +20,13 @@ static void on_arrival(void *userdata, void *data) {
 }
 
 static uint64_t delay(const World *w) {
-        if (w->calm || percent(w->events, 95))
+        if (w->fault_free || percent(w->events, 95))
                 return between(w->events, 100, 2 * MSEC);
         return between(w->events, 0, percent(w->events, 10) ? 10 * SEC : 300 * MSEC);
 }
 
 void post(World *w, Host *from, Host *to, PostHandler handler, const void *message, size_t size) {
-        unsigned n = w->calm ? 1 : percent(w->events, 1) ? 0 : percent(w->events, 2) ? 2 : 1;
+        unsigned n = w->fault_free ? 1 : percent(w->events, 1) ? 0 : percent(w->events, 2) ? 2 : 1;
 
         while (n-- > 0) {
                 Envelope *e = fresh(sizeof(*e) + size);

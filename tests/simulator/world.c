@@ -20,7 +20,7 @@ struct Trace {
         size_t n;
 };
 
-World *world_new(uint64_t seed, unsigned n_hosts, unsigned n_domains, bool calm) {
+World *world_new(uint64_t seed, unsigned n_hosts, unsigned n_domains, bool fault_free) {
         World *w = fresh(sizeof(*w));
 
         *w = (World){ .events = events_new(seed),
@@ -30,7 +30,7 @@ World *world_new(uint64_t seed, unsigned n_hosts, unsigned n_domains, bool calm)
                 .trace = fresh(sizeof(Trace)),
                 .requests = requests_new(),
                 .looks = looks_new(),
-                .calm = calm };
+                .fault_free = fault_free };
         w->old_peers = percent(w->events, 25);
         w->wait_for_all = w->old_peers || percent(w->events, 50);
         w->has_pacemaker = percent(w->events, 70);
@@ -81,7 +81,7 @@ uint64_t local_clock(const World *w, const Host *h) {
 }
 
 bool reaches(const Host *a, const Host *b) {
-        return a->powered && b->powered && a->part == b->part;
+        return a->powered && b->powered && a->partition == b->partition;
 }
 
 void tell(World *w, const Domain *d, const Host *h, const char *what) {

@@ -58,11 +58,11 @@ typedef struct IntentRecord {
 typedef struct Host {
         unsigned number;
         bool powered;
-        unsigned part; /* only hosts of the same part reach each other */
-        bool apart; /* its corosync does not run, but its guests do */
+        unsigned partition; /* only hosts of the same part reach each other */
+        bool corosync_stopped; /* its corosync does not run, but its guests do */
         uint64_t boot; /* counts them */
         IntentRecord *begun; /* of each domain */
-        bool seen; /* by the majority, since it has booted */
+        bool had_quorum; /* by the majority, since it has booted */
         bool ready; /* its start gate is open */
         bool joined, configured; /* it has been, and is, in the node list */
         bool has_gate, has_power_agent;
@@ -82,7 +82,7 @@ typedef struct Host {
 
 /* What Pacemaker knows of a host. */
 typedef struct Fence {
-        FenceStatus news;
+        Fencing status;
         bool is_member, unclean;
 } Fence;
 
@@ -113,7 +113,7 @@ typedef struct World {
         Domain *domains;
         uint64_t number; /* the last one that a migration or a request got */
         uint64_t ring; /* corosync's number of it */
-        bool calm; /* no accidents */
+        bool fault_free; /* no accidents */
         uint64_t admitted_usec; /* when a start gate opened last */
         bool wait_for_all, has_pacemaker;
         bool old_peers; /* each host sees the others as release 0.1.0: no reports, and libvirt waits for quorum */
@@ -126,7 +126,7 @@ typedef struct World {
         uint64_t since_usec; /* the request */
 } World;
 
-World *world_new(uint64_t seed, unsigned n_hosts, unsigned n_domains, bool calm);
+World *world_new(uint64_t seed, unsigned n_hosts, unsigned n_domains, bool fault_free);
 World *world_free(World *w);
 DEFINE_CLEANUP(World *, world_free)
 
@@ -157,11 +157,11 @@ void post(World *w, Host *from, Host *to, PostHandler handler, const void *messa
 
 /* fate.c: what becomes of hosts. */
 void host_boot(World *w, Host *h);
-void strike_hosts(World *w);
+void inject_host_fault(World *w);
 void open_gate(World *w, Host *h);
 void leave_cluster(World *w, Host *h, const char *why);
 void fence_hosts(World *w);
-void ask_pacemaker(World *w);
+void poll_pacemaker(World *w);
 bool is_in_ring(const Host *a, const Host *b);
 
 /* look.c: asks hosts whether they do not run a domain, as backends. */

@@ -4,34 +4,34 @@
 
 #include <string.h>
 
-typedef struct Moment {
+typedef struct HostBoot {
         Host *host;
         uint64_t boot;
-} Moment;
+} HostBoot;
 
 typedef struct ShutdownNotice {
-        Moment to;
+        HostBoot to;
         uint32_t node;
         uint64_t ring;
 } ShutdownNotice;
 
 /* What corosync tells a host. */
 typedef struct Ring {
-        Moment when;
+        HostBoot when;
         uint32_t members[WORLD_HOSTS_MAX];
         size_t n;
         uint64_t number;
 } Ring;
 
 static void add(World *w, uint64_t delay, EventHandler handler, Host *h) {
-        Moment *m = fresh(sizeof(*m));
+        HostBoot *m = fresh(sizeof(*m));
 
-        *m = (Moment){ .host = h, .boot = h->boot };
+        *m = (HostBoot){ .host = h, .boot = h->boot };
         events_add(w->events, delay, handler, w, m);
 }
 
 bool is_in_ring(const Host *a, const Host *b) {
-        return reaches(a, b) && !a->apart && !b->apart;
+        return reaches(a, b) && !a->corosync_stopped && !b->corosync_stopped;
 }
 
 /* Fills in corosync's numbers. */
@@ -47,7 +47,7 @@ static size_t find_members(const World *w, const Host *h, uint32_t *ret) {
 /* Of two hosts, each must have seen the other since it has booted (two_node, wait_for_all). */
 static bool has_quorum(const World *w, const Host *h, size_t n_members) {
         return n_members > w->n_hosts / 2 ||
-               (w->n_hosts == 2 && n_members == 1 && (h->seen || !w->wait_for_all));
+               (w->n_hosts == 2 && n_members == 1 && (h->had_quorum || !w->wait_for_all));
 }
 
 static void start_its_domains(World *w, Host *h) {
@@ -70,7 +70,7 @@ void open_gate(World *w, Host *h) {
 }
 
 static void on_libvirt(void *userdata, void *data) {
-        const Moment *m = data;
+        const HostBoot *m = data;
 
         if (m->host->powered && m->host->boot == m->boot)
                 open_gate(userdata, m->host);
@@ -85,10 +85,10 @@ static void on_ring(void *userdata, void *data) {
                 return;
         bool quorate = has_quorum(w, h, r->n);
         h->history.ring = r->number;
-        history_set_members(&h->history, r->members, r->n, quorate, local_clock(w, h));
-        if (w->old_peers && quorate && !h->seen)
+        history_see(&h->history, r->members, r->n, quorate, local_clock(w, h));
+        if (w->old_peers && quorate && !h->had_quorum)
                 add(w, between(w->events, 100 * MSEC, SEC), on_libvirt, h);
-        h->seen = h->seen || quorate;
+        h->had_quorum = h->had_quorum || quorate;
         for (unsigned i = 0; i < w->n_hosts; i++) {
                 HostState *s = peer_of(h, &w->hosts[i]);
                 bool member = history_is_member(&h->history, i + 1);
@@ -116,10 +116,10 @@ static void change_ring(World *w, const Host *orderly) {
                 Host *h = &w->hosts[i];
                 Fence *f = &w->fences[i];
 
-                r->when = (Moment){ .host = h, .boot = h->boot };
+                r->when = (HostBoot){ .host = h, .boot = h->boot };
                 r->n = find_members(w, h, r->members);
                 r->number = w->ring;
-                bool is_member = h->powered && !h->apart && has_quorum(w, h, r->n);
+                bool is_member = h->powered && !h->corosync_stopped && has_quorum(w, h, r->n);
                 if (f->is_member && !is_member)
                         f->unclean = h != orderly;
                 if (is_member)
@@ -139,7 +139,7 @@ void host_boot(World *w, Host *h) {
                 return;
         tell(w, NULL, h, "boots");
         h->powered = true;
-        h->ready = h->seen = h->apart = false;
+        h->ready = h->had_quorum = h->corosync_stopped = false;
         h->boot++;
         h->offset = (int64_t) between(w->events, 1000 * SEC, 2000 * SEC);
         h->history = (FenceHistory){};
@@ -156,7 +156,7 @@ void host_boot(World *w, Host *h) {
 }
 
 static void on_boot(void *userdata, void *data) {
-        const Moment *m = data;
+        const HostBoot *m = data;
 
         if (events_now(((World *) userdata)->events) < m->host->off_until)
                 add(userdata, SEC, on_boot, m->host);
@@ -176,40 +176,40 @@ static void cut_power(World *w, Host *h, const Host *orderly) {
 
 /* corosync and Pacemaker start again. The guests have not noticed. */
 static void on_return(void *userdata, void *data) {
-        const Moment *m = data;
+        const HostBoot *m = data;
 
-        if (m->host->boot != m->boot || !m->host->apart || !m->host->configured)
+        if (m->host->boot != m->boot || !m->host->corosync_stopped || !m->host->configured)
                 return;
         tell(userdata, NULL, m->host, "is back in the cluster");
-        m->host->apart = false;
+        m->host->corosync_stopped = false;
         change_ring(userdata, NULL);
 }
 
 void leave_cluster(World *w, Host *h, const char *why) {
-        if (!h->powered || h->apart)
+        if (!h->powered || h->corosync_stopped)
                 return;
         tell(w, NULL, h, why);
-        h->apart = true;
+        h->corosync_stopped = true;
         add(w, between(w->events, SEC, percent(w->events, 20) ? 60 * SEC : 5 * SEC), on_return, h);
         change_ring(w, h);
 }
 
 /* The news can be so late that the host is back. It hears that it was fenced, and leaves the cluster. */
 static void on_fenced(void *userdata, void *data) {
-        const Moment *m = data;
+        const HostBoot *m = data;
         World *w = userdata;
         Fence *f = &w->fences[m->host->number];
 
         tell(w, NULL, m->host, "is said to be fenced");
-        f->news.pending = f->unclean = false;
-        f->news.n++;
-        f->news.last_sec = (int64_t) (events_now(w->events) / SEC);
+        f->status.pending = f->unclean = false;
+        f->status.n++;
+        f->status.last_sec = (int64_t) (events_now(w->events) / SEC);
         if (f->is_member)
                 leave_cluster(w, m->host, "leaves the cluster, since it was fenced");
 }
 
 static void on_cut(void *userdata, void *data) {
-        const Moment *m = data;
+        const HostBoot *m = data;
         World *w = userdata;
 
         if (m->host->has_power_agent)
@@ -219,39 +219,39 @@ static void on_cut(void *userdata, void *data) {
 }
 
 void fence_hosts(World *w) {
-        const Host *judge = &w->hosts[chance(w->events, w->n_hosts)];
+        const Host *fencer = &w->hosts[chance(w->events, w->n_hosts)];
         Host *h = &w->hosts[chance(w->events, w->n_hosts)];
         Fence *f = &w->fences[h->number];
 
-        if (!w->has_pacemaker || !w->fences[judge->number].is_member || f->is_member || !f->unclean ||
-                f->news.pending || is_in_ring(judge, h))
+        if (!w->has_pacemaker || !w->fences[fencer->number].is_member || f->is_member || !f->unclean ||
+                f->status.pending || is_in_ring(fencer, h))
                 return;
         tell(w, NULL, h, "is being fenced");
-        f->news.pending = true;
+        f->status.pending = true;
         add(w, between(w->events, 0, 2 * SEC), on_cut, h);
 }
 
 /* Each host that is part of the majority does so about once a second. */
-void ask_pacemaker(World *w) {
+void poll_pacemaker(World *w) {
         Host *h = &w->hosts[chance(w->events, w->n_hosts)];
 
         if (!h->powered || !w->fences[h->number].is_member || !history_needs_poll(&h->history))
                 return;
         for (unsigned i = 0; i < w->n_hosts; i++) {
                 const Fence *f = &w->fences[i];
-                FenceStatus news = f->news;
+                Fencing status = f->status;
 
-                news.node = i + 1;
-                news.rejection[0] = w->hosts[i].has_power_agent ? 0 : '!';
-                news.off = !f->is_member && !f->unclean;
-                news.ago_usec = events_now(w->events) - (uint64_t) news.last_sec * SEC;
-                if (history_record_fence(&h->history, &news, local_clock(w, h)))
+                status.node = i + 1;
+                status.rejection[0] = w->hosts[i].has_power_agent ? 0 : '!';
+                status.off = !f->is_member && !f->unclean;
+                status.ago_usec = events_now(w->events) - (uint64_t) status.last_sec * SEC;
+                if (history_hear(&h->history, &status, local_clock(w, h)))
                         tell(w, NULL, h, "learns that another host is off");
         }
         peers_update(w, h);
 }
 
-static void on_goodbye(void *userdata, void *data) {
+static void on_shutdown_notice(void *userdata, void *data) {
         const ShutdownNotice *g = data;
         Host *h = g->to.host;
 
@@ -262,9 +262,9 @@ static void on_goodbye(void *userdata, void *data) {
 /* All others hear it, perhaps so late that the host is back. */
 static void shut_down(World *w, Host *h) {
         uint32_t members[WORLD_HOSTS_MAX];
-        bool speaks = h->powered && h->has_gate && has_quorum(w, h, find_members(w, h, members));
+        bool notifies = h->powered && h->has_gate && has_quorum(w, h, find_members(w, h, members));
 
-        for (unsigned i = 0; speaks && i < w->n_hosts; i++) {
+        for (unsigned i = 0; notifies && i < w->n_hosts; i++) {
                 Host *to = &w->hosts[i];
 
                 if (to == h || !is_in_ring(h, to))
@@ -272,14 +272,14 @@ static void shut_down(World *w, Host *h) {
                 ShutdownNotice *g = fresh(sizeof(*g));
                 *g = (ShutdownNotice){ { to, to->boot }, h->number + 1, w->ring };
                 events_add(w->events, between(w->events, 0, percent(w->events, 70) ? SEC : 60 * SEC),
-                        on_goodbye, w, g);
+                        on_shutdown_notice, w, g);
         }
         cut_power(w, h, h);
 }
 
 /* Its guests are shut down, and corosync is stopped. */
 static void maintain(World *w, Host *h) {
-        if (!h->powered || !h->has_gate || h->apart || w->old_peers)
+        if (!h->powered || !h->has_gate || h->corosync_stopped || w->old_peers)
                 return;
         lose_copies(w, h);
         h->ready = false;
@@ -295,8 +295,8 @@ static void split(World *w) {
         uint64_t only = chance(w->events, 2 * w->n_hosts); /* half of the time, one host is isolated */
 
         for (unsigned i = 0; i < w->n_hosts; i++) {
-                w->hosts[i].part = only < w->n_hosts ? i == only : percent(w->events, 30);
-                if (w->hosts[i].part)
+                w->hosts[i].partition = only < w->n_hosts ? i == only : percent(w->events, 30);
+                if (w->hosts[i].partition)
                         tell(w, NULL, &w->hosts[i], "is cut off from the others");
         }
         change_ring(w, NULL);
@@ -304,12 +304,12 @@ static void split(World *w) {
 
 static void heal(World *w) {
         for (unsigned i = 0; i < w->n_hosts; i++)
-                w->hosts[i].part = 0;
+                w->hosts[i].partition = 0;
         tell(w, NULL, &w->hosts[0], "and all others reach each other");
         change_ring(w, NULL);
 }
 
-void strike_hosts(World *w) {
+void inject_host_fault(World *w) {
         Host *h = &w->hosts[chance(w->events, w->n_hosts)];
 
         switch (chance(w->events, 10)) {
