@@ -55,10 +55,10 @@ static void start_its_domains(World *w, Host *h) {
                 Domain *d = &w->domains[i];
                 bool exists = false;
 
-                for (size_t j = 0; j < COPIES_MAX; j++)
-                        exists = exists || d->copies[j].state;
+                for (size_t j = 0; j < INSTANCES_MAX; j++)
+                        exists = exists || d->instances[j].state;
                 if (d->home == h->number && !exists && may_start(w, d, h) && percent(w->events, 70))
-                        start_afresh(w, d, h);
+                        cold_start(w, d, h);
         }
 }
 
@@ -143,7 +143,7 @@ void host_boot(World *w, Host *h) {
         h->boot++;
         h->offset = (int64_t) between(w->events, 1000 * SEC, 2000 * SEC);
         h->history = (FenceHistory){};
-        memset(h->begun, 0, w->n_domains * sizeof(*h->begun));
+        memset(h->intents, 0, w->n_domains * sizeof(*h->intents));
         start_executor(w, h);
         host_states_begin_epoch(&h->states, h->boot);
         host_states_declare(&h->states, h->has_gate ? GATE_HOOK : GATE_NONE);
@@ -169,7 +169,7 @@ static void cut_power(World *w, Host *h, const Host *orderly) {
                 return;
         tell(w, NULL, h, "loses its power");
         h->powered = h->ready = false;
-        lose_copies(w, h);
+        drop_instances(w, h);
         add(w, between(w->events, 1 * SEC, 5 * SEC), on_boot, h);
         change_ring(w, orderly);
 }
@@ -281,7 +281,7 @@ static void shut_down(World *w, Host *h) {
 static void maintain(World *w, Host *h) {
         if (!h->powered || !h->has_gate || h->corosync_stopped || w->old_peers)
                 return;
-        lose_copies(w, h);
+        drop_instances(w, h);
         h->ready = false;
         host_states_enter_maintenance(&h->states);
         for (unsigned i = 0; i < w->n_hosts; i++)

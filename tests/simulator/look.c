@@ -25,7 +25,7 @@ struct Look {
         uint64_t deadline; /* true time */
         bool locks, needs_reply;
         bool answered, off; /* the first time; by who knows which hosts are off */
-        uint64_t boot, incarnation, n_begun; /* of the host that has looked, and watches */
+        uint64_t boot, incarnation, n_starts; /* of the host that has looked, and watches */
 };
 
 typedef struct LookMessage {
@@ -73,15 +73,15 @@ static void on_look(World *w, Host *from, Host *to, const void *message) {
         if (l->number != a.number ||
                 (a.second && (l->boot != to->boot || l->incarnation != to->incarnation)))
                 return;
-        IntentRecord *b = &to->begun[l->domain->number];
-        uint64_t n_begun = b->n;
-        a.absent = !b->starter && !find_copy(l->domain, to->number) && (!a.second || l->n_begun == n_begun);
+        IntentRecord *b = &to->intents[l->domain->number];
+        uint64_t n_starts = b->n;
+        a.absent = !b->starter && !find_instance(l->domain, to->number) && (!a.second || l->n_starts == n_starts);
         if (a.absent && l->locks)
                 b->locked_until = events_now(w->events) + START_LOCK_USEC;
         if (!a.second) {
                 l->boot = to->boot;
                 l->incarnation = to->incarnation;
-                l->n_begun = n_begun;
+                l->n_starts = n_starts;
         }
         post(w, to, from, on_answer, &a, sizeof(a));
 }

@@ -17,7 +17,7 @@ typedef struct Rhythm {
 } Rhythm;
 
 static const Rhythm rhythms[] = {
-        { do_something, 20 * MSEC, false },
+        { inject_guest_event, 20 * MSEC, false },
         { ask, 60 * MSEC, false },
         { fence_hosts, 200 * MSEC, true },
         { poll_pacemaker, 100 * MSEC, false },

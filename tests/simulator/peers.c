@@ -42,7 +42,7 @@ void peers_list(World *w, Host *h, const Host *peer) {
         size_t n = 0;
 
         for (Domain *d = w->domains; d < w->domains + w->n_domains; d++)
-                if (find_copy(d, peer->number) || d->home == peer->number || d->disks & 1U << peer->number)
+                if (find_instance(d, peer->number) || d->home == peer->number || d->disks & 1U << peer->number)
                         records[n++] = record_of(d, peer);
         inventory_replace(&h->inventory, peer->number + 1, records, n, h->inventory.serial);
 }
@@ -51,13 +51,13 @@ static void set_aside_images(World *w, const Host *h, Admission admission) {
         const FencedSet *set = &h->states.fenced;
 
         for (Domain *d = w->domains; d < w->domains + w->n_domains; d++) {
-                Copy *c = find_copy(d, h->number);
+                Instance *c = find_instance(d, h->number);
                 bool fenced = admission != ADMISSION_ALL || set->n > FENCED_MAX;
 
                 for (size_t i = 0; c && !fenced && i < set->n; i++)
                         fenced = set->hashes[i] == node_number(d->uuid);
                 if (c && fenced)
-                        change_copy(w, d, c, COPY_NONE);
+                        set_instance_state(w, d, c, INSTANCE_NONE);
         }
 }
 

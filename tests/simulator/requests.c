@@ -84,8 +84,8 @@ static Case *find(const Reference *a) {
 }
 
 static void release(Case *r) {
-        if (r->starter && r->starter->begun[r->domain->number].starter == r)
-                r->starter->begun[r->domain->number].starter = NULL;
+        if (r->starter && r->starter->intents[r->domain->number].starter == r)
+                r->starter->intents[r->domain->number].starter = NULL;
         r->starter = NULL;
 }
 
@@ -112,13 +112,13 @@ static bool is_lost(World *w, Case *r) {
 /* What the worker of a host says. Here it always knows that a domain has moved with its disks. In truth, there are
  * exceptions: see fence-virt-hook(8). */
 static Lookup look(const Domain *d, const Host *h) {
-        const Copy *c = find_copy((Domain *) d, h->number);
+        const Instance *c = find_instance((Domain *) d, h->number);
         Lookup a = { .kind = LOOKUP_FOUND, .power = POWER_ON };
 
         memcpy(a.uuid, d->uuid, sizeof(a.uuid));
-        a.saved = c && c->state == COPY_SAVED;
-        if (c && c->state != COPY_SAVED)
-                a.migration = c->state == COPY_WAITS || c->state == COPY_COMPLETE;
+        a.saved = c && c->state == INSTANCE_SAVED;
+        if (c && c->state != INSTANCE_SAVED)
+                a.migration = c->state == INSTANCE_INCOMING || c->state == INSTANCE_RECEIVED;
         else if (d->disks & 1U << h->number) {
                 a.power = POWER_OFF;
                 a.migration = d->has_migrated;
@@ -208,10 +208,10 @@ static void check_off(World *w, const Case *r) {
 
         if (d->lives && d->lives_since <= r->asked)
                 blame(w, d, r->asked, "\"off\" was said of a guest that ran all the time");
-        for (size_t i = 0; i < COPIES_MAX && r->decision.action != ACTION_STATUS; i++)
-                if (d->copies[i].born_usec <= r->asked &&
-                        ((d->copies[i].state == COPY_SAVED && w->hosts[d->copies[i].host].ready) ||
-                                (d->lives && d->copies[i].state == COPY_RUNS)))
+        for (size_t i = 0; i < INSTANCES_MAX && r->decision.action != ACTION_STATUS; i++)
+                if (d->instances[i].born_usec <= r->asked &&
+                        ((d->instances[i].state == INSTANCE_SAVED && w->hosts[d->instances[i].host].ready) ||
+                                (d->lives && d->instances[i].state == INSTANCE_RUNNING)))
                         blame(w, d, r->asked, "\"fenced\" was said, but memory of before is left");
         if (r->decision.action != ACTION_STATUS && r->asked > d->fenced_usec)
                 r->domain->fenced_usec = r->asked;
@@ -288,13 +288,13 @@ static void on_locked(const char *why, void *userdata) {
         if (is_lost(w, r))
                 return;
         release(r);
-        bool starts = !why && h->ready && h->boot == r->starter_boot && !find_copy(r->domain, h->number);
+        bool starts = !why && h->ready && h->boot == r->starter_boot && !find_instance(r->domain, h->number);
         if (starts) {
                 /* The lock does not bind a host whose gate opens meanwhile; see docs/host-states.md. */
                 if (r->domain->lives && w->admitted_usec < r->asked)
                         blame(w, r->domain, r->asked, "a second instance was started");
                 if (!r->domain->lives)
-                        start_afresh(w, r->domain, h);
+                        cold_start(w, r->domain, h);
                 w->counts[COUNT_STARTED]++;
         }
         if (r->decision.action == ACTION_REBOOT)
@@ -308,7 +308,7 @@ static void on_locked(const char *why, void *userdata) {
 }
 
 static void start(World *w, Case *r, Host *h, StartLock lock) {
-        IntentRecord *b = &h->begun[r->domain->number];
+        IntentRecord *b = &h->intents[r->domain->number];
         Backends *where = r->decision.action == ACTION_REBOOT ? &h->backends : &r->host->backends;
 
         r->starter = h;
@@ -353,7 +353,7 @@ static void report_kill(World *w, const Kill *k, WorkerResult what, PowerState p
 }
 
 /* The clocks of two hosts are compared as well as messages are fast. */
-static void check_kill(World *w, const Kill *k, const Copy *c) {
+static void check_kill(World *w, const Kill *k, const Instance *c) {
         if (c->born_usec > k->request.asked + PATIENCE && !c->arrived)
                 blame(w, k->request.domain, k->request.asked,
                         "a run was killed that began after the request");
@@ -362,18 +362,18 @@ static void check_kill(World *w, const Kill *k, const Copy *c) {
                         "a kill began after the deadline of its request");
 }
 
-static void begin_kill(World *w, const Kill *k, Copy *c) {
-        Copy *other = c->migration ? find_end(k->request.domain, c->migration, COPY_WAITS) : NULL;
+static void begin_kill(World *w, const Kill *k, Instance *c) {
+        Instance *other = c->migration ? find_migration_end(k->request.domain, c->migration, INSTANCE_INCOMING) : NULL;
 
         check_kill(w, k, c);
         tell(w, k->request.domain, k->host, "is killed");
         if (other)
-                change_copy(w, k->request.domain, other, COPY_NONE);
+                set_instance_state(w, k->request.domain, other, INSTANCE_NONE);
         c->migration = 0;
         c->dying = true;
 }
 
-static void see_it_off(World *w, const Kill *k, Copy *saved) {
+static void see_it_off(World *w, const Kill *k, Instance *saved) {
         const Lookup here = look(k->request.domain, k->host);
 
         if (!resolve_is_off(&here) && !k->request.discards) {
@@ -381,7 +381,7 @@ static void see_it_off(World *w, const Kill *k, Copy *saved) {
                 return;
         }
         if (saved)
-                change_copy(w, k->request.domain, saved, COPY_NONE);
+                set_instance_state(w, k->request.domain, saved, INSTANCE_NONE);
         report_kill(w, k, WORKER_ALREADY_OFF, POWER_OFF, false);
 }
 
@@ -389,7 +389,7 @@ static void see_it_off(World *w, const Kill *k, Copy *saved) {
 static void work(void *userdata, void *data) {
         Kill *k = data, *next;
         World *w = userdata;
-        Copy *c = find_copy(k->request.domain, k->host->number);
+        Instance *c = find_instance(k->request.domain, k->host->number);
 
         if (!k->host->powered || k->host->boot != k->boot)
                 return;
@@ -397,14 +397,14 @@ static void work(void *userdata, void *data) {
                 if (!c || !c->dying) /* shut down for maintenance */
                         return;
                 bool single = c->single;
-                change_copy(w, k->request.domain, c, COPY_NONE);
+                set_instance_state(w, k->request.domain, c, INSTANCE_NONE);
                 report_kill(w, k, WORKER_OFF_PROVEN, POWER_OFF, !single);
                 return;
         }
         bool later = c && !c->arrived &&
                      c->born_usec + (uint64_t) k->host->offset > k->request.received_usec,
              late = lease_deadline(&k->request.lease, k->host->incarnation) < local_clock(w, k->host);
-        if (!c || c->state == COPY_SAVED || later || late) {
+        if (!c || c->state == INSTANCE_SAVED || later || late) {
                 if (later || late)
                         report_kill(w, k, later ? WORKER_FAILED : WORKER_CANCELLED, POWER_ON, false);
                 else
@@ -413,7 +413,7 @@ static void work(void *userdata, void *data) {
         }
         next = fresh(sizeof(*next));
         *next = *k;
-        if (!c->dying && c->state == COPY_RUNS) {
+        if (!c->dying && c->state == INSTANCE_RUNNING) {
                 begin_kill(w, k, c);
                 next->dies = true;
         }

@@ -46,7 +46,7 @@ World *world_new(uint64_t seed, unsigned n_hosts, unsigned n_domains, bool fault
                 Host *h = &w->hosts[i];
 
                 *h = (Host){ .number = i,
-                        .begun = fresh(n_domains * sizeof(IntentRecord)),
+                        .intents = fresh(n_domains * sizeof(IntentRecord)),
                         .states.own.node = i + 1 };
                 h->joined = h->configured =
                         w->old_peers || i < 2 || i + 1 < n_hosts || percent(w->events, 70);
@@ -65,7 +65,7 @@ World *world_free(World *w) {
         events_free(w->events);
         for (unsigned i = 0; i < w->n_hosts; i++) {
                 backends_close(&w->hosts[i]);
-                free(w->hosts[i].begun);
+                free(w->hosts[i].intents);
                 inventory_done(&w->hosts[i].inventory);
         }
         free(w->domains);
@@ -104,51 +104,51 @@ size_t tell_all(const World *w, const Domain *d, uint64_t since_usec, bool print
         return n;
 }
 
-Copy *find_copy(Domain *d, unsigned host) {
-        for (size_t i = 0; i < COPIES_MAX; i++)
-                if (d->copies[i].state && d->copies[i].host == host)
-                        return &d->copies[i];
+Instance *find_instance(Domain *d, unsigned host) {
+        for (size_t i = 0; i < INSTANCES_MAX; i++)
+                if (d->instances[i].state && d->instances[i].host == host)
+                        return &d->instances[i];
         return NULL;
 }
 
-Copy *find_end(Domain *d, uint64_t migration, CopyState state) {
-        for (size_t i = 0; i < COPIES_MAX; i++)
-                if (d->copies[i].state == state && d->copies[i].migration == migration)
-                        return &d->copies[i];
+Instance *find_migration_end(Domain *d, uint64_t migration, InstanceState state) {
+        for (size_t i = 0; i < INSTANCES_MAX; i++)
+                if (d->instances[i].state == state && d->instances[i].migration == migration)
+                        return &d->instances[i];
         return NULL;
 }
 
-static bool is_alive(const Copy *c) {
-        return c->state == COPY_RUNS || c->state == COPY_COMPLETE || c->state == COPY_SENT;
+static bool is_alive(const Instance *c) {
+        return c->state == INSTANCE_RUNNING || c->state == INSTANCE_RECEIVED || c->state == INSTANCE_SENT;
 }
 
-void change_copy(World *w, Domain *d, Copy *c, CopyState state) {
+void set_instance_state(World *w, Domain *d, Instance *c, InstanceState state) {
         const Host *h = &w->hosts[c->host];
         bool lives = false;
 
         c->state = state;
-        if (state == COPY_NONE)
-                *c = (Copy){};
-        for (size_t i = 0; i < COPIES_MAX; i++)
-                lives = lives || is_alive(&d->copies[i]);
+        if (state == INSTANCE_NONE)
+                *c = (Instance){};
+        for (size_t i = 0; i < INSTANCES_MAX; i++)
+                lives = lives || is_alive(&d->instances[i]);
         if (lives && !d->lives)
                 d->lives_since = events_now(w->events);
         d->lives = lives;
         peers_send_event(w, d, h);
 }
 
-Copy *begin_copy(World *w, Domain *d, Host *h, CopyState state, uint64_t born_usec, bool single) {
-        IntentRecord *b = &h->begun[d->number];
+Instance *add_instance(World *w, Domain *d, Host *h, InstanceState state, uint64_t born_usec, bool single) {
+        IntentRecord *b = &h->intents[d->number];
 
-        for (size_t i = 0; i < COPIES_MAX; i++)
-                if (!d->copies[i].state) {
+        for (size_t i = 0; i < INSTANCES_MAX; i++)
+                if (!d->instances[i].state) {
                         b->n++;
-                        d->copies[i] = (Copy){ .host = h->number,
+                        d->instances[i] = (Instance){ .host = h->number,
                                 .born_usec = born_usec,
-                                .arrived = state == COPY_WAITS,
+                                .arrived = state == INSTANCE_INCOMING,
                                 .single = single };
-                        change_copy(w, d, &d->copies[i], state);
-                        return &d->copies[i];
+                        set_instance_state(w, d, &d->instances[i], state);
+                        return &d->instances[i];
                 }
         return NULL;
 }

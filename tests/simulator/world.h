@@ -13,35 +13,35 @@
 
 enum {
         WORLD_HOSTS_MAX = 16,
-        COPIES_MAX = 6, /* of one domain; nobody starts another one then */
+        INSTANCES_MAX = 6, /* of one domain; nobody starts another one then */
 };
 
-typedef enum CopyState {
-        COPY_NONE = 0,
-        COPY_SAVED, /* no process, only memory in a file */
-        COPY_RUNS,
-        COPY_WAITS, /* it arrives, and lacks memory. It never runs if the other end dies now */
-        COPY_COMPLETE, /* it arrives, and will run */
-        COPY_SENT, /* it leaves, and has stopped. Its memory is at the other end */
-        COPY_LEFT, /* it runs at the other end */
-} CopyState;
+typedef enum InstanceState {
+        INSTANCE_NONE = 0,
+        INSTANCE_SAVED, /* no process, only memory in a file */
+        INSTANCE_RUNNING,
+        INSTANCE_INCOMING, /* it arrives, and lacks memory. It never runs if the other end dies now */
+        INSTANCE_RECEIVED, /* it arrives, and will run */
+        INSTANCE_SENT, /* it leaves, and has stopped. Its memory is at the other end */
+        INSTANCE_MIGRATED, /* it runs at the other end */
+} InstanceState;
 
-typedef struct Copy {
-        CopyState state;
+typedef struct Instance {
+        InstanceState state;
         unsigned host;
         uint64_t born_usec; /* when its memory was new */
         uint64_t migration; /* both ends have the same number; 0: none */
         bool arrived; /* by a migration */
         bool single; /* no second copy of this memory can exist */
         bool dying;
-} Copy;
+} Instance;
 
 typedef struct Domain {
         unsigned number;
         char uuid[WORKER_UUID_SIZE];
         unsigned home; /* that host starts it when it boots */
         unsigned disks; /* one bit for each host that has them; 0: all reach them */
-        Copy copies[COPIES_MAX];
+        Instance instances[INSTANCES_MAX];
         bool lives, has_migrated;
         bool was_duplicated; /* by a failed migration, since it was last started */
         uint64_t lives_since;
@@ -61,7 +61,7 @@ typedef struct Host {
         unsigned partition; /* only hosts of the same part reach each other */
         bool corosync_stopped; /* its corosync does not run, but its guests do */
         uint64_t boot; /* counts them */
-        IntentRecord *begun; /* of each domain */
+        IntentRecord *intents; /* of each domain */
         bool had_quorum; /* by the majority, since it has booted */
         bool ready; /* its start gate is open */
         bool joined, configured; /* it has been, and is, in the node list */
@@ -138,18 +138,18 @@ void tell(World *w, const Domain *d, const Host *h, const char *what);
 /* Prints the story of a domain since then, and returns its length. */
 size_t tell_all(const World *w, const Domain *d, uint64_t since_usec, bool print);
 
-Copy *find_copy(Domain *d, unsigned host); /* there is at most one; NULL: none */
-Copy *find_end(Domain *d, uint64_t migration, CopyState state);
+Instance *find_instance(Domain *d, unsigned host); /* there is at most one; NULL: none */
+Instance *find_migration_end(Domain *d, uint64_t migration, InstanceState state);
 /* NULL: there are too many copies. */
-Copy *begin_copy(World *w, Domain *d, Host *h, CopyState state, uint64_t born_usec, bool single);
-void change_copy(World *w, Domain *d, Copy *c, CopyState state);
+Instance *add_instance(World *w, Domain *d, Host *h, InstanceState state, uint64_t born_usec, bool single);
+void set_instance_state(World *w, Domain *d, Instance *c, InstanceState state);
 
 /* deeds.c: what administrators and accidents do to domains. */
-void do_something(World *w);
+void inject_guest_event(World *w);
 bool may_start(const World *w, const Domain *d, const Host *h);
 bool has_process(Domain *d, unsigned host);
-void start_afresh(World *w, Domain *d, Host *h);
-void lose_copies(World *w, const Host *h);
+void cold_start(World *w, Domain *d, Host *h);
+void drop_instances(World *w, const Host *h);
 
 /* post.c: messages between hosts. They are late, lost and doubled. */
 typedef void (*PostHandler)(World *w, Host *from, Host *to, const void *message);

@@ -17,18 +17,18 @@ static void later(World *w, uint64_t most, EventHandler handler, Domain *d, uint
 
 static void on_confirmed(void *userdata, void *data) {
         const Migration *m = data;
-        Copy *source = find_end(m->domain, m->number, COPY_LEFT);
+        Instance *source = find_migration_end(m->domain, m->number, INSTANCE_MIGRATED);
 
         if (source)
-                change_copy(userdata, m->domain, source, COPY_NONE);
+                set_instance_state(userdata, m->domain, source, INSTANCE_NONE);
 }
 
-static void migrate(World *w, Domain *d, Copy *c);
+static void migrate(World *w, Domain *d, Instance *c);
 
-static void go_on(World *w, Domain *d, Copy *c) {
+static void resume(World *w, Domain *d, Instance *c) {
         c->migration = 0;
         c->single = false;
-        change_copy(w, d, c, COPY_RUNS);
+        set_instance_state(w, d, c, INSTANCE_RUNNING);
 }
 
 /* Whoever drives the migration tells the arriving copy to run, and then the other one to end. */
@@ -36,7 +36,7 @@ static void on_finished(void *userdata, void *data) {
         const Migration *m = data;
         World *w = userdata;
         Domain *d = m->domain;
-        Copy *source = find_end(d, m->number, COPY_SENT), *target = find_end(d, m->number, COPY_COMPLETE);
+        Instance *source = find_migration_end(d, m->number, INSTANCE_SENT), *target = find_migration_end(d, m->number, INSTANCE_RECEIVED);
 
         if (source && target) {
                 Host *from = &w->hosts[source->host], *to = &w->hosts[target->host];
@@ -45,34 +45,34 @@ static void on_finished(void *userdata, void *data) {
                 if (percent(w->events, lost ? 50 : 4) && !w->fault_free) {
                         tell(w, d, from, "goes on here, although it runs at its destination, too");
                         d->was_duplicated = true;
-                        go_on(w, d, source);
-                        go_on(w, d, target);
+                        resume(w, d, source);
+                        resume(w, d, target);
                 } else if (lost || (percent(w->events, 4) && !w->fault_free)) {
                         tell(w, d, from, "goes on here, since it did not arrive");
-                        go_on(w, d, source);
-                        change_copy(w, d, target, COPY_NONE);
+                        resume(w, d, source);
+                        set_instance_state(w, d, target, INSTANCE_NONE);
                 } else {
                         uint64_t number = source->migration;
 
                         tell(w, d, to, "has arrived here");
-                        change_copy(w, d, source, COPY_LEFT);
-                        go_on(w, d, target);
+                        set_instance_state(w, d, source, INSTANCE_MIGRATED);
+                        resume(w, d, target);
                         later(w, percent(w->events, 50) ? MSEC : 100 * MSEC, on_confirmed, d, number);
                         if (percent(w->events, 60))
                                 migrate(w, d, target);
                 }
         } else if (source) {
                 tell(w, d, &w->hosts[source->host], "goes on here, since the other host is lost");
-                go_on(w, d, source);
+                resume(w, d, source);
         } else if (target) {
                 bool runs = percent(w->events, 50);
 
                 tell(w, d, &w->hosts[target->host],
                         runs ? "has arrived from a lost host" : "ends, since its source is lost");
                 if (runs)
-                        go_on(w, d, target);
+                        resume(w, d, target);
                 else
-                        change_copy(w, d, target, COPY_NONE);
+                        set_instance_state(w, d, target, INSTANCE_NONE);
         }
 }
 
@@ -80,19 +80,19 @@ static void on_copied(void *userdata, void *data) {
         const Migration *m = data;
         World *w = userdata;
         Domain *d = m->domain;
-        Copy *source = find_end(d, m->number, COPY_RUNS), *target = find_end(d, m->number, COPY_WAITS);
+        Instance *source = find_migration_end(d, m->number, INSTANCE_RUNNING), *target = find_migration_end(d, m->number, INSTANCE_INCOMING);
 
         if (!source || !target || source->dying ||
                 !reaches(&w->hosts[source->host], &w->hosts[target->host]) || percent(w->events, 10)) {
                 if (source)
                         source->migration = 0;
                 if (target)
-                        change_copy(w, d, target, COPY_NONE);
+                        set_instance_state(w, d, target, INSTANCE_NONE);
                 return;
         }
         tell(w, d, &w->hosts[source->host], "has sent all its memory");
-        change_copy(w, d, source, COPY_SENT);
-        change_copy(w, d, target, COPY_COMPLETE);
+        set_instance_state(w, d, source, INSTANCE_SENT);
+        set_instance_state(w, d, target, INSTANCE_RECEIVED);
         if (d->disks) /* they were copied, too */
         {
                 d->disks |= 1U << target->host;
@@ -105,18 +105,18 @@ static Host *any_host(World *w) {
         return &w->hosts[chance(w->events, w->n_hosts)];
 }
 
-static void migrate(World *w, Domain *d, Copy *c) {
+static void migrate(World *w, Domain *d, Instance *c) {
         Host *to = any_host(w);
 
-        for (size_t i = 0; i < COPIES_MAX; i++)
-                if (d->copies[i].state && d->copies[i].host == to->number)
+        for (size_t i = 0; i < INSTANCES_MAX; i++)
+                if (d->instances[i].state && d->instances[i].host == to->number)
                         return;
         /* A real start and migration take longer than the start lock does. */
-        if (w->hosts[c->host].begun[d->number].starter)
+        if (w->hosts[c->host].intents[d->number].starter)
                 return;
         if (!to->ready || !reaches(&w->hosts[c->host], to))
                 return;
-        Copy *target = begin_copy(w, d, to, COPY_WAITS, c->born_usec, false);
+        Instance *target = add_instance(w, d, to, INSTANCE_INCOMING, c->born_usec, false);
         if (!target)
                 return;
         c->migration = target->migration = ++w->number;
@@ -125,13 +125,13 @@ static void migrate(World *w, Domain *d, Copy *c) {
 }
 
 bool has_process(Domain *d, unsigned host) {
-        const Copy *c = find_copy(d, host);
+        const Instance *c = find_instance(d, host);
 
-        return c && c->state != COPY_SAVED;
+        return c && c->state != INSTANCE_SAVED;
 }
 
 bool may_start(const World *w, const Domain *d, const Host *h) {
-        return h->ready && h->begun[d->number].locked_until <= events_now(w->events);
+        return h->ready && h->intents[d->number].locked_until <= events_now(w->events);
 }
 
 /* The product assumes that no guest is copied to a host while that host is cut off. */
@@ -139,7 +139,7 @@ static void copy_disks(World *w, Domain *d, Host *to) {
         for (unsigned i = 0; i < w->n_hosts; i++) {
                 const HostState *s = peer_of(&w->hosts[i], to);
 
-                if (w->hosts[i].begun[d->number].starter ||
+                if (w->hosts[i].intents[d->number].starter ||
                         (s && !(s->connected && is_in_ring(&w->hosts[i], to))))
                         return;
         }
@@ -148,14 +148,14 @@ static void copy_disks(World *w, Domain *d, Host *to) {
         peers_send_event(w, d, to);
 }
 
-void start_afresh(World *w, Domain *d, Host *h) {
+void cold_start(World *w, Domain *d, Host *h) {
         tell(w, d, h, "is started");
         d->home = h->number;
         d->was_duplicated = false;
-        (void) begin_copy(w, d, h, COPY_RUNS, events_now(w->events), true);
+        (void) add_instance(w, d, h, INSTANCE_RUNNING, events_now(w->events), true);
 }
 
-static void restore(World *w, Domain *d, Copy *c) {
+static void restore(World *w, Domain *d, Instance *c) {
         Host *h = &w->hosts[c->host];
         bool single = c->single;
         uint64_t born = c->born_usec;
@@ -163,52 +163,52 @@ static void restore(World *w, Domain *d, Copy *c) {
         tell(w, d, h, "is restored");
         if (born < d->fenced_usec)
                 blame(w, d, d->fenced_usec, "a fenced guest was restored");
-        change_copy(w, d, c, COPY_NONE);
-        (void) begin_copy(w, d, h, COPY_RUNS, born, single);
+        set_instance_state(w, d, c, INSTANCE_NONE);
+        (void) add_instance(w, d, h, INSTANCE_RUNNING, born, single);
 }
 
-static void change(World *w, Domain *d, Copy *c) {
-        unsigned dice = (unsigned) chance(w->events, 10);
+static void change(World *w, Domain *d, Instance *c) {
+        unsigned roll = (unsigned) chance(w->events, 10);
 
         if (c->dying || c->migration)
                 return;
-        if (c->state == COPY_SAVED && may_start(w, d, &w->hosts[c->host]))
+        if (c->state == INSTANCE_SAVED && may_start(w, d, &w->hosts[c->host]))
                 restore(w, d, c);
-        else if (c->state != COPY_RUNS)
+        else if (c->state != INSTANCE_RUNNING)
                 return;
-        else if (dice > 2 && (!d->disks || d->number % 2))
+        else if (roll > 2 && (!d->disks || d->number % 2))
                 migrate(w, d, c);
         else {
-                tell(w, d, &w->hosts[c->host], dice > 0 ? "is shut down" : "is saved");
-                change_copy(w, d, c, dice > 0 ? COPY_NONE : COPY_SAVED);
+                tell(w, d, &w->hosts[c->host], roll > 0 ? "is shut down" : "is saved");
+                set_instance_state(w, d, c, roll > 0 ? INSTANCE_NONE : INSTANCE_SAVED);
         }
 }
 
 /* Most of it happens to a few domains, so that much happens to each of them at once. Nobody starts a
  * domain that exists somewhere. */
-void do_something(World *w) {
+void inject_guest_event(World *w) {
         Domain *d = &w->domains[chance(
                 w->events, percent(w->events, 80) && w->n_domains > 8 ? 8 : w->n_domains)];
-        Copy *copies[COPIES_MAX];
+        Instance *instances[INSTANCES_MAX];
         size_t n = 0;
         Host *h = any_host(w);
 
-        for (size_t i = 0; i < COPIES_MAX; i++)
-                if (d->copies[i].state)
-                        copies[n++] = &d->copies[i];
+        for (size_t i = 0; i < INSTANCES_MAX; i++)
+                if (d->instances[i].state)
+                        instances[n++] = &d->instances[i];
         if (n > 0)
-                change(w, d, copies[chance(w->events, n)]);
+                change(w, d, instances[chance(w->events, n)]);
         else if (h->ready && d->disks && !(d->disks & 1U << h->number) && percent(w->events, 5))
                 copy_disks(w, d, h);
         else if (may_start(w, d, h) && (!d->disks || d->disks & 1U << h->number))
-                start_afresh(w, d, h);
+                cold_start(w, d, h);
 }
 
-void lose_copies(World *w, const Host *h) {
+void drop_instances(World *w, const Host *h) {
         for (unsigned i = 0; i < w->n_domains; i++)
-                for (size_t j = 0; j < COPIES_MAX; j++)
-                        if (w->domains[i].copies[j].state >
-                                        (h->has_gate && !w->old_peers ? COPY_SAVED : COPY_NONE) &&
-                                w->domains[i].copies[j].host == h->number)
-                                change_copy(w, &w->domains[i], &w->domains[i].copies[j], COPY_NONE);
+                for (size_t j = 0; j < INSTANCES_MAX; j++)
+                        if (w->domains[i].instances[j].state >
+                                        (h->has_gate && !w->old_peers ? INSTANCE_SAVED : INSTANCE_NONE) &&
+                                w->domains[i].instances[j].host == h->number)
+                                set_instance_state(w, &w->domains[i], &w->domains[i].instances[j], INSTANCE_NONE);
 }
