@@ -83,7 +83,7 @@ static void on_look(World *w, Host *from, Host *to, const void *message) {
                 l->incarnation = to->incarnation;
                 l->n_starts = n_starts;
         }
-        post(w, to, from, on_answer, &a, sizeof(a));
+        network_send(w, to, from, on_answer, &a, sizeof(a));
 }
 
 static void on_silence(void *userdata, void *data);
@@ -100,7 +100,7 @@ static void ask_host(Look *l, bool second) {
         const LookMessage a = { .look = l, .number = l->number, .second = second };
 
         if (!l->off)
-                post(r->world, r->from, r->to, on_look, &a, sizeof(a));
+                network_send(r->world, r->from, r->to, on_look, &a, sizeof(a));
         come_back(r->world, &a);
 }
 

@@ -108,7 +108,7 @@ void peers_send_report(World *w, Host *from, Host *to, bool at_once) {
         if (at_once)
                 on_report(w, from, to, &r);
         else
-                post(w, from, to, on_report, &r, sizeof(r));
+                network_send(w, from, to, on_report, &r, sizeof(r));
 }
 
 void peers_heartbeat(World *w) {

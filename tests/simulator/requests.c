@@ -184,7 +184,7 @@ static void on_question(World *w, Host *from, Host *to, const void *message) {
         const Question *q = message;
         const Answer a = { q->about, look(&w->domains[q->domain], to), local_clock(w, to) };
 
-        post(w, to, from, on_answer, &a, sizeof(a));
+        network_send(w, to, from, on_answer, &a, sizeof(a));
 }
 
 static void ask_all(World *w, Case *r) {
@@ -195,7 +195,7 @@ static void ask_all(World *w, Case *r) {
         for (unsigned i = 0; i < w->n_hosts; i++) {
                 r->lookups[i] = (Lookup){ .node = i + 1, .other_host = &w->hosts[i] != r->host };
                 if (r->lookups[i].other_host)
-                        post(w, r->host, &w->hosts[i], on_question, &q, sizeof(q));
+                        network_send(w, r->host, &w->hosts[i], on_question, &q, sizeof(q));
         }
         const Answer own = { q.about, look(r->domain, r->host), r->sent };
         take_answer(w, r, r->host, &own);
@@ -349,7 +349,7 @@ static void report_kill(World *w, const Kill *k, WorkerResult what, PowerState p
         if (k->from == k->host)
                 on_result(w, k->host, k->from, &result);
         else
-                post(w, k->host, k->from, on_result, &result, sizeof(result));
+                network_send(w, k->host, k->from, on_result, &result, sizeof(result));
 }
 
 /* The clocks of two hosts are compared as well as messages are fast. */
@@ -442,7 +442,7 @@ static void send_kill(World *w, Case *r, Host *to) {
         if (to == r->host)
                 on_order(w, r->host, to, &o);
         else
-                post(w, r->host, to, on_order, &o, sizeof(o));
+                network_send(w, r->host, to, on_order, &o, sizeof(o));
 }
 
 /* --- what is next? --- */

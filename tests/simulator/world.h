@@ -152,8 +152,8 @@ void cold_start(World *w, Domain *d, Host *h);
 void drop_instances(World *w, const Host *h);
 
 /* post.c: messages between hosts. They are late, lost and doubled. */
-typedef void (*PostHandler)(World *w, Host *from, Host *to, const void *message);
-void post(World *w, Host *from, Host *to, PostHandler handler, const void *message, size_t size);
+typedef void (*MessageHandler)(World *w, Host *from, Host *to, const void *message);
+void network_send(World *w, Host *from, Host *to, MessageHandler handler, const void *message, size_t size);
 
 /* fate.c: what becomes of hosts. */
 void host_boot(World *w, Host *h);

@@ -4,15 +4,15 @@
 
 #include <string.h>
 
-typedef struct Envelope {
+typedef struct Packet {
         Host *from, *to;
-        PostHandler handler;
+        MessageHandler handler;
         uint8_t message[];
-} Envelope;
+} Packet;
 
 /* A message that is under way arrives even if its sender has died since. */
 static void on_arrival(void *userdata, void *data) {
-        const Envelope *e = data;
+        const Packet *e = data;
         World *w = userdata;
 
         if (e->to->powered && (e->from == e->to || is_in_ring(e->from, e->to)))
@@ -25,13 +25,13 @@ static uint64_t delay(const World *w) {
         return between(w->events, 0, percent(w->events, 10) ? 10 * SEC : 300 * MSEC);
 }
 
-void post(World *w, Host *from, Host *to, PostHandler handler, const void *message, size_t size) {
+void network_send(World *w, Host *from, Host *to, MessageHandler handler, const void *message, size_t size) {
         unsigned n = w->fault_free ? 1 : percent(w->events, 1) ? 0 : percent(w->events, 2) ? 2 : 1;
 
         while (n-- > 0) {
-                Envelope *e = fresh(sizeof(*e) + size);
+                Packet *e = fresh(sizeof(*e) + size);
 
-                *e = (Envelope){ .from = from, .to = to, .handler = handler };
+                *e = (Packet){ .from = from, .to = to, .handler = handler };
                 memcpy(e->message, message, size);
                 events_add(w->events, delay(w), on_arrival, w, e);
         }
