@@ -111,7 +111,7 @@ static bool is_lost(World *w, Case *r) {
 
 /* What the worker of a host says. Here it always knows that a domain has moved with its disks. In truth, there are
  * exceptions: see fence-virt-hook(8). */
-static Lookup look(const Domain *d, const Host *h) {
+static Lookup lookup_on_host(const Domain *d, const Host *h) {
         const Instance *c = find_instance((Domain *) d, h->number);
         Lookup a = { .kind = LOOKUP_FOUND, .power = POWER_ON };
 
@@ -140,7 +140,7 @@ static void on_wait_over(void *userdata, void *data) {
                 ask_all(userdata, r);
 }
 
-static void come_back(World *w, Case *r, uint64_t delay, EventHandler handler) {
+static void set_timer(World *w, Case *r, uint64_t delay, EventHandler handler) {
         Reference *about = fresh(sizeof(*about));
 
         *about = (Reference){ r, r->number, r->round };
@@ -182,7 +182,7 @@ static void on_answer(World *w, Host *from, Host *to, const void *message) {
 
 static void on_question(World *w, Host *from, Host *to, const void *message) {
         const Question *q = message;
-        const Answer a = { q->about, look(&w->domains[q->domain], to), local_clock(w, to) };
+        const Answer a = { q->about, lookup_on_host(&w->domains[q->domain], to), local_clock(w, to) };
 
         network_send(w, to, from, on_answer, &a, sizeof(a));
 }
@@ -191,13 +191,13 @@ static void ask_all(World *w, Case *r) {
         const Question q = { { r, r->number, ++r->round }, r->domain->number };
 
         r->sent = local_clock(w, r->host);
-        come_back(w, r, PATIENCE, on_patience_over);
+        set_timer(w, r, PATIENCE, on_patience_over);
         for (unsigned i = 0; i < w->n_hosts; i++) {
                 r->lookups[i] = (Lookup){ .node = i + 1, .other_host = &w->hosts[i] != r->host };
                 if (r->lookups[i].other_host)
                         network_send(w, r->host, &w->hosts[i], on_question, &q, sizeof(q));
         }
-        const Answer own = { q.about, look(r->domain, r->host), r->sent };
+        const Answer own = { q.about, lookup_on_host(r->domain, r->host), r->sent };
         take_answer(w, r, r->host, &own);
 }
 
@@ -374,7 +374,7 @@ static void begin_kill(World *w, const Kill *k, Instance *c) {
 }
 
 static void see_it_off(World *w, const Kill *k, Instance *saved) {
-        const Lookup here = look(k->request.domain, k->host);
+        const Lookup here = lookup_on_host(k->request.domain, k->host);
 
         if (!resolve_is_off(&here) && !k->request.discards) {
                 report_kill(w, k, WORKER_FAILED, POWER_NOT_HERE, false);
@@ -438,7 +438,7 @@ static void send_kill(World *w, Case *r, Host *to) {
                 .asked = r->asked,
                 .deadline = r->deadline };
 
-        come_back(w, r, r->deadline - events_now(w->events) + 1, on_wait_over);
+        set_timer(w, r, r->deadline - events_now(w->events) + 1, on_wait_over);
         if (to == r->host)
                 on_order(w, r->host, to, &o);
         else
@@ -453,7 +453,7 @@ static void execute(World *w, Case *r, Step step) {
         if (step == STEP_LOCATE || step == STEP_VERIFY)
                 ask_all(w, r);
         else if (step == STEP_RETRY)
-                come_back(w, r, d->retry_usec - events_now(w->events), on_wait_over);
+                set_timer(w, r, d->retry_usec - events_now(w->events), on_wait_over);
         else if (step == STEP_PROVE)
                 prove_absence(w, r);
         else if (step == STEP_REPLY_OFF)

@@ -29,7 +29,7 @@ World *world_new(uint64_t seed, unsigned n_hosts, unsigned n_domains, bool fault
                 .domains = fresh(n_domains * sizeof(Domain)),
                 .trace = fresh(sizeof(Trace)),
                 .requests = requests_new(),
-                .looks = looks_new(),
+                .probes = probes_new(),
                 .fault_free = fault_free };
         w->old_peers = percent(w->events, 25);
         w->wait_for_all = w->old_peers || percent(w->events, 50);
@@ -71,7 +71,7 @@ World *world_free(World *w) {
         free(w->domains);
         free(w->trace);
         free(w->requests);
-        free(w->looks);
+        free(w->probes);
         free(w);
         return NULL;
 }

@@ -103,7 +103,7 @@ typedef enum Count {
 
 typedef struct Trace Trace;
 typedef struct Case Case;
-typedef struct Look Look;
+typedef struct Probe Probe;
 
 typedef struct World {
         Events *events;
@@ -119,7 +119,7 @@ typedef struct World {
         bool old_peers; /* each host sees the others as release 0.1.0: no reports, and libvirt waits for quorum */
         Trace *trace;
         Case *requests;
-        Look *looks;
+        Probe *probes;
         uint64_t counts[_COUNT_MAX];
         const char *wrong; /* what is false, or NULL */
         const Domain *victim;
@@ -165,7 +165,7 @@ void poll_pacemaker(World *w);
 bool is_in_ring(const Host *a, const Host *b);
 
 /* look.c: asks hosts whether they do not run a domain, as backends. */
-Look *looks_new(void);
+Probe *probes_new(void);
 void backends_open(World *w, Host *h);
 void backends_close(Host *h);
 

@@ -8,9 +8,9 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { LOOKS_MAX = 4096 };
+enum { PROBES_MAX = 4096 };
 
-#define SILENT_USEC (300 * MSEC) /* so long an answer is awaited */
+#define REPLY_TIMEOUT_USEC (300 * MSEC) /* so long an answer is awaited */
 
 typedef struct Route {
         Backend backend;
@@ -18,7 +18,7 @@ typedef struct Route {
         Host *from, *to;
 } Route;
 
-struct Look {
+struct Probe {
         Task task;
         uint64_t number; /* 0: free */
         Domain *domain;
@@ -28,17 +28,17 @@ struct Look {
         uint64_t boot, incarnation, n_starts; /* of the host that has looked, and watches */
 };
 
-typedef struct LookMessage {
-        Look *look;
+typedef struct ProbeMessage {
+        Probe *probe;
         uint64_t number;
         bool second, absent;
-} LookMessage;
+} ProbeMessage;
 
-Look *looks_new(void) {
-        return fresh(LOOKS_MAX * sizeof(Look));
+Probe *probes_new(void) {
+        return fresh(PROBES_MAX * sizeof(Probe));
 }
 
-static void end(Look *l, WorkerResult result) {
+static void end(Probe *l, WorkerResult result) {
         const WorkerEvent e = { .result = result };
         Backend *b = l->task.backend;
 
@@ -49,8 +49,8 @@ static void end(Look *l, WorkerResult result) {
 }
 
 static void on_answer(World *w, Host *from, Host *to, const void *message) {
-        const LookMessage *a = message;
-        Look *l = a->look;
+        const ProbeMessage *a = message;
+        Probe *l = a->probe;
 
         if (l->number != a->number || (l->answered && !a->second))
                 return;
@@ -66,9 +66,9 @@ static void on_answer(World *w, Host *from, Host *to, const void *message) {
 }
 
 /* The host looks, and watches from then on. When its executor starts again, it has forgotten that. */
-static void on_look(World *w, Host *from, Host *to, const void *message) {
-        LookMessage a = *(const LookMessage *) message;
-        Look *l = a.look;
+static void on_probe(World *w, Host *from, Host *to, const void *message) {
+        ProbeMessage a = *(const ProbeMessage *) message;
+        Probe *l = a.probe;
 
         if (l->number != a.number ||
                 (a.second && (l->boot != to->boot || l->incarnation != to->incarnation)))
@@ -86,29 +86,29 @@ static void on_look(World *w, Host *from, Host *to, const void *message) {
         network_send(w, to, from, on_answer, &a, sizeof(a));
 }
 
-static void on_silence(void *userdata, void *data);
+static void on_timeout(void *userdata, void *data);
 
-static void come_back(World *w, const LookMessage *a) {
-        LookMessage *copy = fresh(sizeof(*copy));
+static void set_timer(World *w, const ProbeMessage *a) {
+        ProbeMessage *copy = fresh(sizeof(*copy));
 
         *copy = *a;
-        events_add(w->events, SILENT_USEC, on_silence, w, copy);
+        events_add(w->events, REPLY_TIMEOUT_USEC, on_timeout, w, copy);
 }
 
-static void ask_host(Look *l, bool second) {
+static void probe_host(Probe *l, bool second) {
         const Route *r = (const Route *) l->task.backend;
-        const LookMessage a = { .look = l, .number = l->number, .second = second };
+        const ProbeMessage a = { .probe = l, .number = l->number, .second = second };
 
         if (!l->off)
-                network_send(r->world, r->from, r->to, on_look, &a, sizeof(a));
-        come_back(r->world, &a);
+                network_send(r->world, r->from, r->to, on_probe, &a, sizeof(a));
+        set_timer(r->world, &a);
 }
 
 /* Is it off? Else it may still answer. */
-static void on_silence(void *userdata, void *data) {
-        const LookMessage *a = data;
+static void on_timeout(void *userdata, void *data) {
+        const ProbeMessage *a = data;
         World *w = userdata;
-        Look *l = a->look;
+        Probe *l = a->probe;
 
         if (l->number != a->number || (l->answered && !a->second))
                 return;
@@ -124,49 +124,49 @@ static void on_silence(void *userdata, void *data) {
                 l->answered = l->off = true;
                 l->task.handler->ready(&l->task, l->task.userdata);
         } else
-                come_back(w, a);
+                set_timer(w, a);
 }
 
-static int look_submit(Backend *b, const TaskRequest *request, Task **ret) {
+static int probe_submit(Backend *b, const TaskRequest *request, Task **ret) {
         const Route *r = (const Route *) b;
-        Look *l = r->world->looks;
+        Probe *l = r->world->probes;
 
-        while (l->number && l < r->world->looks + LOOKS_MAX - 1)
+        while (l->number && l < r->world->probes + PROBES_MAX - 1)
                 l++;
         if (l->number)
                 return -EBUSY;
-        *l = (Look){ .task.backend = b,
-                .locks = request->lock_start,
+        *l = (Probe){ .task.backend = b,
+                .locks = request->claims,
                 .needs_reply = request->needs_reply,
                 .number = ++r->world->number,
                 .domain = &r->world->domains[strtoul(request->target, NULL, 10)],
                 .deadline = events_now(r->world->events) + request->deadline_usec };
-        ask_host(l, false);
+        probe_host(l, false);
         *ret = &l->task;
         return 0;
 }
 
-static void look_grant(Task *t) {
-        ask_host((Look *) t, true);
+static void probe_grant(Task *t) {
+        probe_host((Probe *) t, true);
 }
 
-static void look_cancel(Task *t) {
-        ((Look *) t)->number = 0;
+static void probe_cancel(Task *t) {
+        ((Probe *) t)->number = 0;
         backend_unref(t->backend);
 }
 
-static void look_free(Backend *b) {
+static void probe_free(Backend *b) {
         free(b);
 }
 
 void backends_open(World *w, Host *h) {
         static const BackendType type = { .name = "host",
                 .can = 1U << WORKER_JOB_ABSENCE,
-                .is_peer = true,
-                .submit = look_submit,
-                .grant = look_grant,
-                .cancel = look_cancel,
-                .free = look_free };
+                .decides_again = true,
+                .submit = probe_submit,
+                .grant = probe_grant,
+                .cancel = probe_cancel,
+                .free = probe_free };
         Backend *list[WORLD_HOSTS_MAX];
 
         for (unsigned i = 0; i < w->n_hosts; i++) {
