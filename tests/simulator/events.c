@@ -14,7 +14,7 @@ struct Events {
         size_t n, size;
 };
 
-void *fresh(size_t size) {
+void *xzalloc(size_t size) {
         void *p = calloc(1, size);
 
         if (!p)
@@ -23,7 +23,7 @@ void *fresh(size_t size) {
 }
 
 Events *events_new(uint64_t seed) {
-        Events *e = fresh(sizeof(*e));
+        Events *e = xzalloc(sizeof(*e));
 
         e->random = seed * 0x9e3779b97f4a7c15U + 1;
         return e;
@@ -85,7 +85,7 @@ bool events_step(Events *e) {
 }
 
 /* splitmix64 */
-uint64_t chance(Events *e, uint64_t n) {
+uint64_t random_below(Events *e, uint64_t n) {
         uint64_t x = e->random += 0x9e3779b97f4a7c15U;
 
         x = (x ^ x >> 30) * 0xbf58476d1ce4e5b9U;
@@ -93,10 +93,10 @@ uint64_t chance(Events *e, uint64_t n) {
         return (x ^ x >> 31) % n;
 }
 
-uint64_t between(Events *e, uint64_t low, uint64_t high) {
-        return low + chance(e, high - low + 1);
+uint64_t random_between(Events *e, uint64_t low, uint64_t high) {
+        return low + random_below(e, high - low + 1);
 }
 
-bool percent(Events *e, unsigned n) {
-        return chance(e, 100) < n;
+bool random_percent(Events *e, unsigned n) {
+        return random_below(e, 100) < n;
 }

@@ -24,10 +24,10 @@ void events_add(Events *e, uint64_t delay, EventHandler handler, void *userdata,
 bool events_step(Events *e);
 
 /* From 0 to n - 1. */
-uint64_t chance(Events *e, uint64_t n);
+uint64_t random_below(Events *e, uint64_t n);
 /* From low to high. */
-uint64_t between(Events *e, uint64_t low, uint64_t high);
-bool percent(Events *e, unsigned n);
+uint64_t random_between(Events *e, uint64_t low, uint64_t high);
+bool random_percent(Events *e, unsigned n);
 
 /* Never fails. */
-void *fresh(size_t size);
+void *xzalloc(size_t size);

@@ -8,11 +8,11 @@ typedef struct Migration {
 } Migration;
 
 /* After up to so long. */
-static void later(World *w, uint64_t most, EventHandler handler, Domain *d, uint64_t number) {
-        Migration *m = fresh(sizeof(*m));
+static void later(World *w, uint64_t max_usec, EventHandler handler, Domain *d, uint64_t number) {
+        Migration *m = xzalloc(sizeof(*m));
 
         *m = (Migration){ d, number };
-        events_add(w->events, between(w->events, 0, most), handler, w, m);
+        events_add(w->events, random_between(w->events, 0, max_usec), handler, w, m);
 }
 
 static void on_confirmed(void *userdata, void *data) {
@@ -42,32 +42,32 @@ static void on_finished(void *userdata, void *data) {
                 Host *from = &w->hosts[source->host], *to = &w->hosts[target->host];
                 bool lost = !reaches(from, to);
 
-                if (percent(w->events, lost ? 50 : 4) && !w->fault_free) {
-                        tell(w, d, from, "goes on here, although it runs at its destination, too");
+                if (random_percent(w->events, lost ? 50 : 4) && !w->fault_free) {
+                        trace_add(w, d, from, "goes on here, although it runs at its destination, too");
                         d->was_duplicated = true;
                         resume(w, d, source);
                         resume(w, d, target);
-                } else if (lost || (percent(w->events, 4) && !w->fault_free)) {
-                        tell(w, d, from, "goes on here, since it did not arrive");
+                } else if (lost || (random_percent(w->events, 4) && !w->fault_free)) {
+                        trace_add(w, d, from, "goes on here, since it did not arrive");
                         resume(w, d, source);
                         set_instance_state(w, d, target, INSTANCE_NONE);
                 } else {
                         uint64_t number = source->migration;
 
-                        tell(w, d, to, "has arrived here");
+                        trace_add(w, d, to, "has arrived here");
                         set_instance_state(w, d, source, INSTANCE_MIGRATED);
                         resume(w, d, target);
-                        later(w, percent(w->events, 50) ? MSEC : 100 * MSEC, on_confirmed, d, number);
-                        if (percent(w->events, 60))
+                        later(w, random_percent(w->events, 50) ? MSEC : 100 * MSEC, on_confirmed, d, number);
+                        if (random_percent(w->events, 60))
                                 migrate(w, d, target);
                 }
         } else if (source) {
-                tell(w, d, &w->hosts[source->host], "goes on here, since the other host is lost");
+                trace_add(w, d, &w->hosts[source->host], "goes on here, since the other host is lost");
                 resume(w, d, source);
         } else if (target) {
-                bool runs = percent(w->events, 50);
+                bool runs = random_percent(w->events, 50);
 
-                tell(w, d, &w->hosts[target->host],
+                trace_add(w, d, &w->hosts[target->host],
                         runs ? "has arrived from a lost host" : "ends, since its source is lost");
                 if (runs)
                         resume(w, d, target);
@@ -83,14 +83,14 @@ static void on_copied(void *userdata, void *data) {
         Instance *source = find_migration_end(d, m->number, INSTANCE_RUNNING), *target = find_migration_end(d, m->number, INSTANCE_INCOMING);
 
         if (!source || !target || source->dying ||
-                !reaches(&w->hosts[source->host], &w->hosts[target->host]) || percent(w->events, 10)) {
+                !reaches(&w->hosts[source->host], &w->hosts[target->host]) || random_percent(w->events, 10)) {
                 if (source)
                         source->migration = 0;
                 if (target)
                         set_instance_state(w, d, target, INSTANCE_NONE);
                 return;
         }
-        tell(w, d, &w->hosts[source->host], "has sent all its memory");
+        trace_add(w, d, &w->hosts[source->host], "has sent all its memory");
         set_instance_state(w, d, source, INSTANCE_SENT);
         set_instance_state(w, d, target, INSTANCE_RECEIVED);
         if (d->disks) /* they were copied, too */
@@ -98,11 +98,11 @@ static void on_copied(void *userdata, void *data) {
                 d->disks |= 1U << target->host;
                 d->has_migrated = true;
         }
-        later(w, percent(w->events, 50) ? MSEC : 50 * MSEC, on_finished, d, m->number);
+        later(w, random_percent(w->events, 50) ? MSEC : 50 * MSEC, on_finished, d, m->number);
 }
 
 static Host *any_host(World *w) {
-        return &w->hosts[chance(w->events, w->n_hosts)];
+        return &w->hosts[random_below(w->events, w->n_hosts)];
 }
 
 static void migrate(World *w, Domain *d, Instance *c) {
@@ -120,8 +120,8 @@ static void migrate(World *w, Domain *d, Instance *c) {
         if (!target)
                 return;
         c->migration = target->migration = ++w->number;
-        tell(w, d, to, "begins to arrive");
-        later(w, percent(w->events, 50) ? 2 * MSEC : 300 * MSEC, on_copied, d, c->migration);
+        trace_add(w, d, to, "begins to arrive");
+        later(w, random_percent(w->events, 50) ? 2 * MSEC : 300 * MSEC, on_copied, d, c->migration);
 }
 
 bool has_process(Domain *d, unsigned host) {
@@ -143,13 +143,13 @@ static void copy_disks(World *w, Domain *d, Host *to) {
                         (s && !(s->connected && is_in_ring(&w->hosts[i], to))))
                         return;
         }
-        tell(w, d, to, "gets a copy of its disks");
+        trace_add(w, d, to, "gets a copy of its disks");
         d->disks |= 1U << to->number;
         peers_send_event(w, d, to);
 }
 
 void cold_start(World *w, Domain *d, Host *h) {
-        tell(w, d, h, "is started");
+        trace_add(w, d, h, "is started");
         d->home = h->number;
         d->was_duplicated = false;
         (void) add_instance(w, d, h, INSTANCE_RUNNING, events_now(w->events), true);
@@ -160,15 +160,15 @@ static void restore(World *w, Domain *d, Instance *c) {
         bool single = c->single;
         uint64_t born = c->born_usec;
 
-        tell(w, d, h, "is restored");
+        trace_add(w, d, h, "is restored");
         if (born < d->fenced_usec)
-                blame(w, d, d->fenced_usec, "a fenced guest was restored");
+                report_violation(w, d, d->fenced_usec, "a fenced guest was restored");
         set_instance_state(w, d, c, INSTANCE_NONE);
         (void) add_instance(w, d, h, INSTANCE_RUNNING, born, single);
 }
 
 static void change(World *w, Domain *d, Instance *c) {
-        unsigned roll = (unsigned) chance(w->events, 10);
+        unsigned roll = (unsigned) random_below(w->events, 10);
 
         if (c->dying || c->migration)
                 return;
@@ -179,7 +179,7 @@ static void change(World *w, Domain *d, Instance *c) {
         else if (roll > 2 && (!d->disks || d->number % 2))
                 migrate(w, d, c);
         else {
-                tell(w, d, &w->hosts[c->host], roll > 0 ? "is shut down" : "is saved");
+                trace_add(w, d, &w->hosts[c->host], roll > 0 ? "is shut down" : "is saved");
                 set_instance_state(w, d, c, roll > 0 ? INSTANCE_NONE : INSTANCE_SAVED);
         }
 }
@@ -187,8 +187,8 @@ static void change(World *w, Domain *d, Instance *c) {
 /* Most of it happens to a few domains, so that much happens to each of them at once. Nobody starts a
  * domain that exists somewhere. */
 void inject_guest_event(World *w) {
-        Domain *d = &w->domains[chance(
-                w->events, percent(w->events, 80) && w->n_domains > 8 ? 8 : w->n_domains)];
+        Domain *d = &w->domains[random_below(
+                w->events, random_percent(w->events, 80) && w->n_domains > 8 ? 8 : w->n_domains)];
         Instance *instances[INSTANCES_MAX];
         size_t n = 0;
         Host *h = any_host(w);
@@ -197,8 +197,8 @@ void inject_guest_event(World *w) {
                 if (d->instances[i].state)
                         instances[n++] = &d->instances[i];
         if (n > 0)
-                change(w, d, instances[chance(w->events, n)]);
-        else if (h->ready && d->disks && !(d->disks & 1U << h->number) && percent(w->events, 5))
+                change(w, d, instances[random_below(w->events, n)]);
+        else if (h->ready && d->disks && !(d->disks & 1U << h->number) && random_percent(w->events, 5))
                 copy_disks(w, d, h);
         else if (may_start(w, d, h) && (!d->disks || d->disks & 1U << h->number))
                 cold_start(w, d, h);

@@ -24,7 +24,7 @@ typedef struct Ring {
 } Ring;
 
 static void add(World *w, uint64_t delay, EventHandler handler, Host *h) {
-        HostBoot *m = fresh(sizeof(*m));
+        HostBoot *m = xzalloc(sizeof(*m));
 
         *m = (HostBoot){ .host = h, .boot = h->boot };
         events_add(w->events, delay, handler, w, m);
@@ -57,13 +57,13 @@ static void start_its_domains(World *w, Host *h) {
 
                 for (size_t j = 0; j < INSTANCES_MAX; j++)
                         exists = exists || d->instances[j].state;
-                if (d->home == h->number && !exists && may_start(w, d, h) && percent(w->events, 70))
+                if (d->home == h->number && !exists && may_start(w, d, h) && random_percent(w->events, 70))
                         cold_start(w, d, h);
         }
 }
 
 void open_gate(World *w, Host *h) {
-        tell(w, NULL, h, "starts its guests");
+        trace_add(w, NULL, h, "starts its guests");
         h->ready = h->states.gate_open = true;
         w->admitted_usec = events_now(w->events);
         start_its_domains(w, h);
@@ -87,7 +87,7 @@ static void on_ring(void *userdata, void *data) {
         h->history.ring = r->number;
         history_see(&h->history, r->members, r->n, quorate, local_clock(w, h));
         if (w->old_peers && quorate && !h->had_quorum)
-                add(w, between(w->events, 100 * MSEC, SEC), on_libvirt, h);
+                add(w, random_between(w->events, 100 * MSEC, SEC), on_libvirt, h);
         h->had_quorum = h->had_quorum || quorate;
         for (unsigned i = 0; i < w->n_hosts; i++) {
                 HostState *s = peer_of(h, &w->hosts[i]);
@@ -112,7 +112,7 @@ static void on_ring(void *userdata, void *data) {
 static void change_ring(World *w, const Host *orderly) {
         w->ring++;
         for (unsigned i = 0; i < w->n_hosts; i++) {
-                Ring *r = fresh(sizeof(*r));
+                Ring *r = xzalloc(sizeof(*r));
                 Host *h = &w->hosts[i];
                 Fence *f = &w->fences[i];
 
@@ -137,11 +137,11 @@ static void start_executor(World *w, Host *h) {
 void host_boot(World *w, Host *h) {
         if (!h->configured)
                 return;
-        tell(w, NULL, h, "boots");
+        trace_add(w, NULL, h, "boots");
         h->powered = true;
         h->ready = h->had_quorum = h->corosync_stopped = false;
         h->boot++;
-        h->offset = (int64_t) between(w->events, 1000 * SEC, 2000 * SEC);
+        h->offset = (int64_t) random_between(w->events, 1000 * SEC, 2000 * SEC);
         h->history = (FenceHistory){};
         memset(h->intents, 0, w->n_domains * sizeof(*h->intents));
         start_executor(w, h);
@@ -167,10 +167,10 @@ static void on_boot(void *userdata, void *data) {
 static void cut_power(World *w, Host *h, const Host *orderly) {
         if (!h->powered)
                 return;
-        tell(w, NULL, h, "loses its power");
+        trace_add(w, NULL, h, "loses its power");
         h->powered = h->ready = false;
         drop_instances(w, h);
-        add(w, between(w->events, 1 * SEC, 5 * SEC), on_boot, h);
+        add(w, random_between(w->events, 1 * SEC, 5 * SEC), on_boot, h);
         change_ring(w, orderly);
 }
 
@@ -180,7 +180,7 @@ static void on_return(void *userdata, void *data) {
 
         if (m->host->boot != m->boot || !m->host->corosync_stopped || !m->host->configured)
                 return;
-        tell(userdata, NULL, m->host, "is back in the cluster");
+        trace_add(userdata, NULL, m->host, "is back in the cluster");
         m->host->corosync_stopped = false;
         change_ring(userdata, NULL);
 }
@@ -188,9 +188,9 @@ static void on_return(void *userdata, void *data) {
 void leave_cluster(World *w, Host *h, const char *why) {
         if (!h->powered || h->corosync_stopped)
                 return;
-        tell(w, NULL, h, why);
+        trace_add(w, NULL, h, why);
         h->corosync_stopped = true;
-        add(w, between(w->events, SEC, percent(w->events, 20) ? 60 * SEC : 5 * SEC), on_return, h);
+        add(w, random_between(w->events, SEC, random_percent(w->events, 20) ? 60 * SEC : 5 * SEC), on_return, h);
         change_ring(w, h);
 }
 
@@ -200,7 +200,7 @@ static void on_fenced(void *userdata, void *data) {
         World *w = userdata;
         Fence *f = &w->fences[m->host->number];
 
-        tell(w, NULL, m->host, "is said to be fenced");
+        trace_add(w, NULL, m->host, "is said to be fenced");
         f->status.pending = f->unclean = false;
         f->status.n++;
         f->status.last_sec = (int64_t) (events_now(w->events) / SEC);
@@ -214,26 +214,26 @@ static void on_cut(void *userdata, void *data) {
 
         if (m->host->has_power_agent)
                 cut_power(w, m->host, NULL);
-        add(w, percent(w->events, 70) ? between(w->events, 0, 300 * MSEC) : between(w->events, 0, 60 * SEC),
+        add(w, random_percent(w->events, 70) ? random_between(w->events, 0, 300 * MSEC) : random_between(w->events, 0, 60 * SEC),
                 on_fenced, m->host);
 }
 
 void fence_hosts(World *w) {
-        const Host *fencer = &w->hosts[chance(w->events, w->n_hosts)];
-        Host *h = &w->hosts[chance(w->events, w->n_hosts)];
+        const Host *fencer = &w->hosts[random_below(w->events, w->n_hosts)];
+        Host *h = &w->hosts[random_below(w->events, w->n_hosts)];
         Fence *f = &w->fences[h->number];
 
         if (!w->has_pacemaker || !w->fences[fencer->number].is_member || f->is_member || !f->unclean ||
                 f->status.pending || is_in_ring(fencer, h))
                 return;
-        tell(w, NULL, h, "is being fenced");
+        trace_add(w, NULL, h, "is being fenced");
         f->status.pending = true;
-        add(w, between(w->events, 0, 2 * SEC), on_cut, h);
+        add(w, random_between(w->events, 0, 2 * SEC), on_cut, h);
 }
 
 /* Each host that is part of the majority does so about once a second. */
 void poll_pacemaker(World *w) {
-        Host *h = &w->hosts[chance(w->events, w->n_hosts)];
+        Host *h = &w->hosts[random_below(w->events, w->n_hosts)];
 
         if (!h->powered || !w->fences[h->number].is_member || !history_needs_poll(&h->history))
                 return;
@@ -246,7 +246,7 @@ void poll_pacemaker(World *w) {
                 status.off = !f->is_member && !f->unclean;
                 status.ago_usec = events_now(w->events) - (uint64_t) status.last_sec * SEC;
                 if (history_hear(&h->history, &status, local_clock(w, h)))
-                        tell(w, NULL, h, "learns that another host is off");
+                        trace_add(w, NULL, h, "learns that another host is off");
         }
         peers_update(w, h);
 }
@@ -255,8 +255,8 @@ static void on_shutdown_notice(void *userdata, void *data) {
         const ShutdownNotice *g = data;
         Host *h = g->to.host;
 
-        if (h->powered && h->boot == g->to.boot && history_record_shutdown(&h->history, g->node, g->ring))
-                tell(userdata, NULL, h, "hears that another host is off");
+        if (h->powered && h->boot == g->to.boot && history_hear_goodbye(&h->history, g->node, g->ring))
+                trace_add(userdata, NULL, h, "hears that another host is off");
 }
 
 /* All others hear it, perhaps so late that the host is back. */
@@ -269,9 +269,9 @@ static void shut_down(World *w, Host *h) {
 
                 if (to == h || !is_in_ring(h, to))
                         continue;
-                ShutdownNotice *g = fresh(sizeof(*g));
+                ShutdownNotice *g = xzalloc(sizeof(*g));
                 *g = (ShutdownNotice){ { to, to->boot }, h->number + 1, w->ring };
-                events_add(w->events, between(w->events, 0, percent(w->events, 70) ? SEC : 60 * SEC),
+                events_add(w->events, random_between(w->events, 0, random_percent(w->events, 70) ? SEC : 60 * SEC),
                         on_shutdown_notice, w, g);
         }
         cut_power(w, h, h);
@@ -285,19 +285,19 @@ static void maintain(World *w, Host *h) {
         h->ready = false;
         host_states_enter_maintenance(&h->states);
         for (unsigned i = 0; i < w->n_hosts; i++)
-                peers_send_report(w, h, &w->hosts[i], percent(w->events, 80));
+                peers_send_report(w, h, &w->hosts[i], random_percent(w->events, 80));
         leave_cluster(w, h, "enters maintenance");
         host_states_begin_epoch(&h->states, h->boot);
         h->history = (FenceHistory){};
 }
 
 static void split(World *w) {
-        uint64_t only = chance(w->events, 2 * w->n_hosts); /* half of the time, one host is isolated */
+        uint64_t only = random_below(w->events, 2 * w->n_hosts); /* half of the time, one host is isolated */
 
         for (unsigned i = 0; i < w->n_hosts; i++) {
-                w->hosts[i].partition = only < w->n_hosts ? i == only : percent(w->events, 30);
+                w->hosts[i].partition = only < w->n_hosts ? i == only : random_percent(w->events, 30);
                 if (w->hosts[i].partition)
-                        tell(w, NULL, &w->hosts[i], "is cut off from the others");
+                        trace_add(w, NULL, &w->hosts[i], "is cut off from the others");
         }
         change_ring(w, NULL);
 }
@@ -305,14 +305,14 @@ static void split(World *w) {
 static void heal(World *w) {
         for (unsigned i = 0; i < w->n_hosts; i++)
                 w->hosts[i].partition = 0;
-        tell(w, NULL, &w->hosts[0], "and all others reach each other");
+        trace_add(w, NULL, &w->hosts[0], "and all others reach each other");
         change_ring(w, NULL);
 }
 
 void inject_host_fault(World *w) {
-        Host *h = &w->hosts[chance(w->events, w->n_hosts)];
+        Host *h = &w->hosts[random_below(w->events, w->n_hosts)];
 
-        switch (chance(w->events, 10)) {
+        switch (random_below(w->events, 10)) {
         case 0:
                 cut_power(w, h, NULL);
                 break;
@@ -334,7 +334,7 @@ void inject_host_fault(World *w) {
                 break;
         default:
                 if (h->powered) {
-                        tell(w, NULL, h, "restarts its executor");
+                        trace_add(w, NULL, h, "restarts its executor");
                         start_executor(w, h);
                 }
         }

@@ -10,13 +10,13 @@
 
 enum { WORLD_EVENTS = 50000, SMALL_WORLDS = 100, SMALL_WORLD_EVENTS = 20000 };
 
-typedef struct Rhythm {
-        void (*beat)(World *w);
-        uint64_t most; /* between two beats */
+typedef struct Generator {
+        void (*generate)(World *w);
+        uint64_t max_usec; /* between two beats */
         bool is_fault;
-} Rhythm;
+} Generator;
 
-static const Rhythm rhythms[] = {
+static const Generator generators[] = {
         { inject_guest_event, 20 * MSEC, false },
         { ask, 60 * MSEC, false },
         { fence_hosts, 200 * MSEC, true },
@@ -26,45 +26,45 @@ static const Rhythm rhythms[] = {
         { inject_host_fault, 3 * SEC, true },
 };
 
-static void on_beat(void *userdata, void *data) {
-        const Rhythm *r = data;
+static void on_generate(void *userdata, void *data) {
+        const Generator *r = data;
         World *w = userdata;
-        Rhythm *next = fresh(sizeof(*next));
+        Generator *next = xzalloc(sizeof(*next));
 
         *next = *r;
-        r->beat(w);
-        events_add(w->events, between(w->events, 0, r->most), on_beat, w, next);
+        r->generate(w);
+        events_add(w->events, random_between(w->events, 0, r->max_usec), on_generate, w, next);
 }
 
 /* For so many events, or until something goes wrong. Returns how many there were. */
-static uint64_t play(World *w, uint64_t n_events) {
+static uint64_t simulate(World *w, uint64_t n_events) {
         uint64_t n = 0;
 
-        for (size_t i = 0; i < ELEMENTSOF(rhythms); i++) {
-                Rhythm *r = fresh(sizeof(*r));
+        for (size_t i = 0; i < ELEMENTSOF(generators); i++) {
+                Generator *r = xzalloc(sizeof(*r));
 
-                *r = rhythms[i];
+                *r = generators[i];
                 if (w->fault_free && r->is_fault)
                         free(r);
                 else
-                        events_add(w->events, SEC, on_beat, w, r);
+                        events_add(w->events, SEC, on_generate, w, r);
         }
-        while (n < n_events && !w->wrong && events_step(w->events))
+        while (n < n_events && !w->violation && events_step(w->events))
                 n++;
         return n;
 }
 
-static size_t story(const World *w, bool print) {
-        return tell_all(w, w->victim, w->since_usec > SEC ? w->since_usec - SEC : 0, print);
+static size_t violation_trace(const World *w, bool print) {
+        return trace_dump(w, w->victim, w->since_usec > SEC ? w->since_usec - SEC : 0, print);
 }
 
 /* Something went wrong. The same usually happens to a single domain, too. */
-static void tell_shortest(World *w) {
+static void print_shortest_trace(World *w) {
         for (uint64_t seed = 1; seed <= SMALL_WORLDS; seed++) {
                 World *small = world_new(seed, 3, 1, false);
 
-                (void) play(small, SMALL_WORLD_EVENTS);
-                if (small->wrong && story(small, false) < story(w, false)) {
+                (void) simulate(small, SMALL_WORLD_EVENTS);
+                if (small->violation && violation_trace(small, false) < violation_trace(w, false)) {
                         World *longer = w;
 
                         w = small;
@@ -72,8 +72,8 @@ static void tell_shortest(World *w) {
                 }
                 world_free(small);
         }
-        (void) printf("%s. The request came at %" PRIu64 " ms:\n", w->wrong, w->since_usec / MSEC);
-        (void) story(w, true);
+        (void) printf("%s. The request came at %" PRIu64 " ms:\n", w->violation, w->since_usec / MSEC);
+        (void) violation_trace(w, true);
         world_free(w);
 }
 
@@ -89,14 +89,14 @@ int main(int argc, char *argv[]) {
                 World *w = world_new(seed, (unsigned) (2 + (seed % 3 == 2 ? seed / 3 % 15 : seed % 3)),
                         seed % 2 ? 100 : 4, seed % 8 == 0);
 
-                n = play(w, WORLD_EVENTS);
+                n = simulate(w, WORLD_EVENTS);
 
                 for (size_t i = 0; i < _COUNT_MAX; i++)
                         counts[i] += w->counts[i];
-                if (w->wrong) {
-                        (void) printf("FAIL the simulator with seed %" PRIu64 ": %s\n", seed, w->wrong);
+                if (w->violation) {
+                        (void) printf("FAIL the simulator with seed %" PRIu64 ": %s\n", seed, w->violation);
                         (void) fflush(stdout);
-                        tell_shortest(w);
+                        print_shortest_trace(w);
                         return EXIT_FAILURE;
                 }
                 world_free(w);

@@ -20,16 +20,16 @@ static void on_arrival(void *userdata, void *data) {
 }
 
 static uint64_t delay(const World *w) {
-        if (w->fault_free || percent(w->events, 95))
-                return between(w->events, 100, 2 * MSEC);
-        return between(w->events, 0, percent(w->events, 10) ? 10 * SEC : 300 * MSEC);
+        if (w->fault_free || random_percent(w->events, 95))
+                return random_between(w->events, 100, 2 * MSEC);
+        return random_between(w->events, 0, random_percent(w->events, 10) ? 10 * SEC : 300 * MSEC);
 }
 
 void network_send(World *w, Host *from, Host *to, MessageHandler handler, const void *message, size_t size) {
-        unsigned n = w->fault_free ? 1 : percent(w->events, 1) ? 0 : percent(w->events, 2) ? 2 : 1;
+        unsigned n = w->fault_free ? 1 : random_percent(w->events, 1) ? 0 : random_percent(w->events, 2) ? 2 : 1;
 
         while (n-- > 0) {
-                Packet *e = fresh(sizeof(*e) + size);
+                Packet *e = xzalloc(sizeof(*e) + size);
 
                 *e = (Packet){ .from = from, .to = to, .handler = handler };
                 memcpy(e->message, message, size);

@@ -38,7 +38,7 @@ void peers_send_event(World *w, const Domain *d, const Host *h) {
 }
 
 void peers_list(World *w, Host *h, const Host *peer) {
-        _cleanup_free_ WorkerRecord *records = fresh(w->n_domains * sizeof(*records));
+        _cleanup_free_ WorkerRecord *records = xzalloc(w->n_domains * sizeof(*records));
         size_t n = 0;
 
         for (Domain *d = w->domains; d < w->domains + w->n_domains; d++)
@@ -112,7 +112,7 @@ void peers_send_report(World *w, Host *from, Host *to, bool at_once) {
 }
 
 void peers_heartbeat(World *w) {
-        Host *h = &w->hosts[chance(w->events, w->n_hosts)];
+        Host *h = &w->hosts[random_below(w->events, w->n_hosts)];
 
         for (unsigned i = 0; i < w->n_hosts; i++)
                 peers_send_report(w, h, &w->hosts[i], false);
@@ -144,26 +144,26 @@ static void change_node_list(World *w, Host *h) {
 }
 
 void operate_site(World *w) {
-        Host *at = &w->hosts[chance(w->events, w->n_hosts)], *h = &w->hosts[chance(w->events, w->n_hosts)];
+        Host *at = &w->hosts[random_below(w->events, w->n_hosts)], *h = &w->hosts[random_below(w->events, w->n_hosts)];
         HostState *s = peer_of(at, h);
 
-        if (h->number >= 2 && h->number + 1 == w->n_hosts && (!h->joined || percent(w->events, 10)) &&
+        if (h->number >= 2 && h->number + 1 == w->n_hosts && (!h->joined || random_percent(w->events, 10)) &&
                 is_whole(w))
                 change_node_list(w, h);
         else if (!at->powered || !s)
                 return;
-        else if (percent(w->events, 5))
+        else if (random_percent(w->events, 5))
                 host_states_withdraw(s);
         else if (!h->powered) {
                 /* A confirmation that expires keeps the host off for most of a run, so it is rare. */
                 const HostState before = *s;
 
                 if (host_states_confirm(&at->states, s, local_clock(w, at)) < 0 ||
-                        (!s->record.lasting && percent(w->events, 98))) {
+                        (!s->record.lasting && random_percent(w->events, 98))) {
                         *s = before;
                         return;
                 }
-                tell(w, NULL, h, "is confirmed down");
+                trace_add(w, NULL, h, "is confirmed down");
                 if (!s->record.lasting)
                         h->off_until = events_now(w->events) + CONFIRMATION_USEC;
                 peers_update(w, at);

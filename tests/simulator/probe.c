@@ -35,7 +35,7 @@ typedef struct ProbeMessage {
 } ProbeMessage;
 
 Probe *probes_new(void) {
-        return fresh(PROBES_MAX * sizeof(Probe));
+        return xzalloc(PROBES_MAX * sizeof(Probe));
 }
 
 static void end(Probe *l, WorkerResult result) {
@@ -89,7 +89,7 @@ static void on_probe(World *w, Host *from, Host *to, const void *message) {
 static void on_timeout(void *userdata, void *data);
 
 static void set_timer(World *w, const ProbeMessage *a) {
-        ProbeMessage *copy = fresh(sizeof(*copy));
+        ProbeMessage *copy = xzalloc(sizeof(*copy));
 
         *copy = *a;
         events_add(w->events, REPLY_TIMEOUT_USEC, on_timeout, w, copy);
@@ -170,7 +170,7 @@ void backends_open(World *w, Host *h) {
         Backend *list[WORLD_HOSTS_MAX];
 
         for (unsigned i = 0; i < w->n_hosts; i++) {
-                Route *r = fresh(sizeof(*r));
+                Route *r = xzalloc(sizeof(*r));
                 char name[16];
 
                 (void) snprintf(name, sizeof(name), "h%u", i);

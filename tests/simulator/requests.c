@@ -69,10 +69,10 @@ typedef struct Kill {
         bool dies;
 } Kill;
 
-void blame(World *w, const Domain *d, uint64_t since, const char *wrong) {
-        if (w->wrong)
+void report_violation(World *w, const Domain *d, uint64_t since, const char *violation) {
+        if (w->violation)
                 return;
-        w->wrong = wrong;
+        w->violation = violation;
         w->victim = d;
         w->since_usec = since;
 }
@@ -141,7 +141,7 @@ static void on_wait_over(void *userdata, void *data) {
 }
 
 static void set_timer(World *w, Case *r, uint64_t delay, EventHandler handler) {
-        Reference *about = fresh(sizeof(*about));
+        Reference *about = xzalloc(sizeof(*about));
 
         *about = (Reference){ r, r->number, r->round };
         events_add(w->events, delay, handler, w, about);
@@ -207,12 +207,12 @@ static void check_off(World *w, const Case *r) {
         const Domain *d = r->domain;
 
         if (d->lives && d->lives_since <= r->asked)
-                blame(w, d, r->asked, "\"off\" was said of a guest that ran all the time");
+                report_violation(w, d, r->asked, "\"off\" was said of a guest that ran all the time");
         for (size_t i = 0; i < INSTANCES_MAX && r->decision.action != ACTION_STATUS; i++)
                 if (d->instances[i].born_usec <= r->asked &&
                         ((d->instances[i].state == INSTANCE_SAVED && w->hosts[d->instances[i].host].ready) ||
                                 (d->lives && d->instances[i].state == INSTANCE_RUNNING)))
-                        blame(w, d, r->asked, "\"fenced\" was said, but memory of before is left");
+                        report_violation(w, d, r->asked, "\"fenced\" was said, but memory of before is left");
         if (r->decision.action != ACTION_STATUS && r->asked > d->fenced_usec)
                 r->domain->fenced_usec = r->asked;
 }
@@ -292,7 +292,7 @@ static void on_locked(const char *why, void *userdata) {
         if (starts) {
                 /* The lock does not bind a host whose gate opens meanwhile; see docs/host-states.md. */
                 if (r->domain->lives && w->admitted_usec < r->asked)
-                        blame(w, r->domain, r->asked, "a second instance was started");
+                        report_violation(w, r->domain, r->asked, "a second instance was started");
                 if (!r->domain->lives)
                         cold_start(w, r->domain, h);
                 w->counts[COUNT_STARTED]++;
@@ -355,10 +355,10 @@ static void report_kill(World *w, const Kill *k, WorkerResult what, PowerState p
 /* The clocks of two hosts are compared as well as messages are fast. */
 static void check_kill(World *w, const Kill *k, const Instance *c) {
         if (c->born_usec > k->request.asked + PATIENCE && !c->arrived)
-                blame(w, k->request.domain, k->request.asked,
+                report_violation(w, k->request.domain, k->request.asked,
                         "a run was killed that began after the request");
         if (events_now(w->events) > k->request.deadline)
-                blame(w, k->request.domain, k->request.asked,
+                report_violation(w, k->request.domain, k->request.asked,
                         "a kill began after the deadline of its request");
 }
 
@@ -366,7 +366,7 @@ static void begin_kill(World *w, const Kill *k, Instance *c) {
         Instance *other = c->migration ? find_migration_end(k->request.domain, c->migration, INSTANCE_INCOMING) : NULL;
 
         check_kill(w, k, c);
-        tell(w, k->request.domain, k->host, "is killed");
+        trace_add(w, k->request.domain, k->host, "is killed");
         if (other)
                 set_instance_state(w, k->request.domain, other, INSTANCE_NONE);
         c->migration = 0;
@@ -411,14 +411,14 @@ static void work(void *userdata, void *data) {
                         see_it_off(w, k, c);
                 return;
         }
-        next = fresh(sizeof(*next));
+        next = xzalloc(sizeof(*next));
         *next = *k;
         if (!c->dying && c->state == INSTANCE_RUNNING) {
                 begin_kill(w, k, c);
                 next->dies = true;
         }
         events_add(
-                w->events, next->dies ? between(w->events, 5 * MSEC, 300 * MSEC) : 20 * MSEC, work, w, next);
+                w->events, next->dies ? random_between(w->events, 5 * MSEC, 300 * MSEC) : 20 * MSEC, work, w, next);
 }
 
 static void on_order(World *w, Host *from, Host *to, const void *message) {
@@ -484,12 +484,12 @@ static void end_round(World *w, Case *r) {
 }
 
 Case *requests_new(void) {
-        return fresh(REQUESTS_MAX * sizeof(Case));
+        return xzalloc(REQUESTS_MAX * sizeof(Case));
 }
 
 void ask(World *w) {
-        Host *h = &w->hosts[chance(w->events, w->n_hosts)];
-        unsigned hot = percent(w->events, 80) && w->n_domains > 8 ? 8 : w->n_domains;
+        Host *h = &w->hosts[random_below(w->events, w->n_hosts)];
+        unsigned hot = random_percent(w->events, 80) && w->n_domains > 8 ? 8 : w->n_domains;
 
         for (size_t i = 0; i < REQUESTS_MAX && h->powered; i++) {
                 Case *r = &w->requests[i];
@@ -500,22 +500,22 @@ void ask(World *w) {
                         .number = ++w->number,
                         .host = h,
                         .incarnation = h->incarnation,
-                        .domain = &w->domains[chance(w->events, hot)],
+                        .domain = &w->domains[random_below(w->events, hot)],
 
                         .asked = events_now(w->events) };
                 r->deadline = r->asked +
-                              between(w->events, 10 * MSEC, percent(w->events, 50) ? 500 * MSEC : 20 * SEC);
+                              random_between(w->events, 10 * MSEC, random_percent(w->events, 50) ? 500 * MSEC : 20 * SEC);
                 static const Action actions[] = { ACTION_STATUS, ACTION_STATUS, ACTION_STATUS, ACTION_STATUS,
                         ACTION_OFF, ACTION_OFF, ACTION_REBOOT, ACTION_ON };
                 r->decision =
-                        (Decision){ .action = actions[chance(w->events,
+                        (Decision){ .action = actions[random_below(w->events,
                                             ELEMENTSOF(actions) - (r->domain->number % 4 == 3 ? 0 : 2))],
                                 .has_peers = true,
                                 .may_move = true,
                                 .deadline_usec = r->deadline,
-                                .jitter_usec = chance(w->events, 256) * MSEC };
+                                .jitter_usec = random_below(w->events, 256) * MSEC };
                 w->counts[COUNT_REQUESTS]++;
-                tell(w, r->domain, h,
+                trace_add(w, r->domain, h,
                         r->decision.action == ACTION_ON       ? "is asked to start it"
                         : r->decision.action != ACTION_STATUS ? "is asked to fence it"
                                                               : "is asked whether it runs");

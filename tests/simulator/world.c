@@ -21,24 +21,24 @@ struct Trace {
 };
 
 World *world_new(uint64_t seed, unsigned n_hosts, unsigned n_domains, bool fault_free) {
-        World *w = fresh(sizeof(*w));
+        World *w = xzalloc(sizeof(*w));
 
         *w = (World){ .events = events_new(seed),
                 .n_hosts = n_hosts,
                 .n_domains = n_domains,
-                .domains = fresh(n_domains * sizeof(Domain)),
-                .trace = fresh(sizeof(Trace)),
+                .domains = xzalloc(n_domains * sizeof(Domain)),
+                .trace = xzalloc(sizeof(Trace)),
                 .requests = requests_new(),
                 .probes = probes_new(),
                 .fault_free = fault_free };
-        w->old_peers = percent(w->events, 25);
-        w->wait_for_all = w->old_peers || percent(w->events, 50);
-        w->has_pacemaker = percent(w->events, 70);
+        w->old_peers = random_percent(w->events, 25);
+        w->wait_for_all = w->old_peers || random_percent(w->events, 50);
+        w->has_pacemaker = random_percent(w->events, 70);
         for (unsigned i = 0; i < n_domains; i++) {
-                unsigned home = (unsigned) chance(w->events, n_hosts > 2 ? n_hosts - 1 : n_hosts);
+                unsigned home = (unsigned) random_below(w->events, n_hosts > 2 ? n_hosts - 1 : n_hosts);
 
                 w->domains[i] = (Domain){
-                        .number = i, .home = home, .disks = percent(w->events, 30) ? 1U << home : 0
+                        .number = i, .home = home, .disks = random_percent(w->events, 30) ? 1U << home : 0
                 };
                 (void) snprintf(w->domains[i].uuid, sizeof(w->domains[i].uuid), "%u", i);
         }
@@ -46,12 +46,12 @@ World *world_new(uint64_t seed, unsigned n_hosts, unsigned n_domains, bool fault
                 Host *h = &w->hosts[i];
 
                 *h = (Host){ .number = i,
-                        .intents = fresh(n_domains * sizeof(IntentRecord)),
+                        .intents = xzalloc(n_domains * sizeof(IntentRecord)),
                         .states.own.node = i + 1 };
                 h->joined = h->configured =
-                        w->old_peers || i < 2 || i + 1 < n_hosts || percent(w->events, 70);
-                h->has_gate = w->old_peers || percent(w->events, 90);
-                h->has_power_agent = percent(w->events, 60);
+                        w->old_peers || i < 2 || i + 1 < n_hosts || random_percent(w->events, 70);
+                h->has_gate = w->old_peers || random_percent(w->events, 90);
+                h->has_power_agent = random_percent(w->events, 60);
         }
         for (unsigned i = 0; i < n_hosts; i++)
                 backends_open(w, &w->hosts[i]);
@@ -84,11 +84,11 @@ bool reaches(const Host *a, const Host *b) {
         return a->powered && b->powered && a->partition == b->partition;
 }
 
-void tell(World *w, const Domain *d, const Host *h, const char *what) {
+void trace_add(World *w, const Domain *d, const Host *h, const char *what) {
         w->trace->lines[w->trace->n++ % TRACE_SIZE] = (Line){ events_now(w->events), d, h->number, what };
 }
 
-size_t tell_all(const World *w, const Domain *d, uint64_t since_usec, bool print) {
+size_t trace_dump(const World *w, const Domain *d, uint64_t since_usec, bool print) {
         size_t n = 0;
 
         for (size_t i = w->trace->n > TRACE_SIZE ? w->trace->n - TRACE_SIZE : 0; i < w->trace->n; i++) {

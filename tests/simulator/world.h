@@ -121,7 +121,7 @@ typedef struct World {
         Case *requests;
         Probe *probes;
         uint64_t counts[_COUNT_MAX];
-        const char *wrong; /* what is false, or NULL */
+        const char *violation; /* what is false, or NULL */
         const Domain *victim;
         uint64_t since_usec; /* the request */
 } World;
@@ -134,9 +134,9 @@ uint64_t local_clock(const World *w, const Host *h);
 bool reaches(const Host *a, const Host *b);
 
 /* For the story that is told when something went wrong. d: NULL if it is about hosts. */
-void tell(World *w, const Domain *d, const Host *h, const char *what);
+void trace_add(World *w, const Domain *d, const Host *h, const char *what);
 /* Prints the story of a domain since then, and returns its length. */
-size_t tell_all(const World *w, const Domain *d, uint64_t since_usec, bool print);
+size_t trace_dump(const World *w, const Domain *d, uint64_t since_usec, bool print);
 
 Instance *find_instance(Domain *d, unsigned host); /* there is at most one; NULL: none */
 Instance *find_migration_end(Domain *d, uint64_t migration, InstanceState state);
@@ -181,6 +181,6 @@ void operate_site(World *w);
 
 /* requests.c: executes the steps of decision.c, and checks the replies. */
 void ask(World *w);
-void blame(World *w, const Domain *d, uint64_t since, const char *wrong);
+void report_violation(World *w, const Domain *d, uint64_t since, const char *violation);
 Case *requests_new(void);
 void requests_end(World *w);
