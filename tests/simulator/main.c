@@ -18,7 +18,7 @@ typedef struct Generator {
 
 static const Generator generators[] = {
         { inject_guest_event, 20 * MSEC, false },
-        { ask, 60 * MSEC, false },
+        { inject_request, 60 * MSEC, false },
         { fence_hosts, 200 * MSEC, true },
         { poll_pacemaker, 100 * MSEC, false },
         { peers_heartbeat, 200 * MSEC, false },

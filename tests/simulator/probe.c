@@ -48,7 +48,7 @@ static void end(Probe *l, WorkerResult result) {
         backend_unref(b);
 }
 
-static void on_answer(World *w, Host *from, Host *to, const void *message) {
+static void on_reply(World *w, Host *from, Host *to, const void *message) {
         const ProbeMessage *a = message;
         Probe *l = a->probe;
 
@@ -83,7 +83,7 @@ static void on_probe(World *w, Host *from, Host *to, const void *message) {
                 l->incarnation = to->incarnation;
                 l->n_starts = n_starts;
         }
-        network_send(w, to, from, on_answer, &a, sizeof(a));
+        network_send(w, to, from, on_reply, &a, sizeof(a));
 }
 
 static void on_timeout(void *userdata, void *data);

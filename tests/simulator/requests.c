@@ -11,10 +11,10 @@
 
 enum { REQUESTS_MAX = 256 };
 
-#define PATIENCE (300 * MSEC) /* for one answer */
+#define QUERY_TIMEOUT (300 * MSEC) /* for one answer */
 #define ABSENCE  (3 * SEC)
 
-struct Case {
+struct SimRequest {
         World *world;
         uint64_t number; /* 0: free */
         Host *host;
@@ -33,29 +33,29 @@ struct Case {
 
 /* Which request, and which step of it. */
 typedef struct Reference {
-        Case *request;
+        SimRequest *request;
         uint64_t number, round;
 } Reference;
 
-typedef struct Question {
+typedef struct Query {
         Reference about;
         unsigned domain;
-} Question;
+} Query;
 
-typedef struct Answer {
+typedef struct Reply {
         Reference about;
         Lookup lookup;
         uint64_t when; /* by the clock of the host that answers */
-} Answer;
+} Reply;
 
-typedef struct KillOrder {
+typedef struct KillRequest {
         Reference about;
         Domain *domain;
         Lease lease;
         bool discards;
         uint64_t received_usec; /* by the clock of the host that gets it */
         uint64_t asked, deadline; /* true time, to check it */
-} KillOrder;
+} KillRequest;
 
 typedef struct Result {
         Reference about;
@@ -63,7 +63,7 @@ typedef struct Result {
 } Result;
 
 typedef struct Kill {
-        KillOrder request;
+        KillRequest request;
         Host *from, *host;
         uint64_t boot;
         bool dies;
@@ -77,19 +77,19 @@ void report_violation(World *w, const Domain *d, uint64_t since, const char *vio
         w->since_usec = since;
 }
 
-static Case *find(const Reference *a) {
-        Case *r = a->request;
+static SimRequest *find(const Reference *a) {
+        SimRequest *r = a->request;
 
         return r->number == a->number && r->round == a->round ? r : NULL;
 }
 
-static void release(Case *r) {
+static void release(SimRequest *r) {
         if (r->starter && r->starter->intents[r->domain->number].starter == r)
                 r->starter->intents[r->domain->number].starter = NULL;
         r->starter = NULL;
 }
 
-static void end(World *w, Case *r, Count count) {
+static void end(World *w, SimRequest *r, Count count) {
         release(r);
         w->counts[count]++;
         r->absence = absence_free(r->absence);
@@ -101,7 +101,7 @@ void requests_end(World *w) {
                 absence_free(w->requests[i].absence);
 }
 
-static bool is_lost(World *w, Case *r) {
+static bool is_lost(World *w, SimRequest *r) {
         if (r->host->powered && r->host->incarnation == r->incarnation &&
                 events_now(w->events) <= r->deadline)
                 return false;
@@ -129,32 +129,32 @@ static Lookup lookup_on_host(const Domain *d, const Host *h) {
         return a;
 }
 
-static void ask_all(World *w, Case *r);
-static void end_round(World *w, Case *r);
-static void execute(World *w, Case *r, Step step);
+static void query_all(World *w, SimRequest *r);
+static void end_round(World *w, SimRequest *r);
+static void execute(World *w, SimRequest *r, Step step);
 
 static void on_wait_over(void *userdata, void *data) {
-        Case *r = find(data);
+        SimRequest *r = find(data);
 
         if (r && !is_lost(userdata, r))
-                ask_all(userdata, r);
+                query_all(userdata, r);
 }
 
-static void set_timer(World *w, Case *r, uint64_t delay, EventHandler handler) {
+static void set_timer(World *w, SimRequest *r, uint64_t delay, EventHandler handler) {
         Reference *about = xzalloc(sizeof(*about));
 
         *about = (Reference){ r, r->number, r->round };
         events_add(w->events, delay, handler, w, about);
 }
 
-static void on_patience_over(void *userdata, void *data) {
-        Case *r = find(data);
+static void on_query_timeout(void *userdata, void *data) {
+        SimRequest *r = find(data);
 
         if (r && !is_lost(userdata, r))
                 end_round(userdata, r);
 }
 
-static void take_answer(World *w, Case *r, const Host *from, const Answer *a) {
+static void accept_reply(World *w, SimRequest *r, const Host *from, const Reply *a) {
         Lookup *s = &r->lookups[from->number];
 
         if (s->kind != LOOKUP_PENDING)
@@ -172,38 +172,38 @@ static void take_answer(World *w, Case *r, const Host *from, const Answer *a) {
         end_round(w, r);
 }
 
-static void on_answer(World *w, Host *from, Host *to, const void *message) {
-        const Answer *a = message;
-        Case *r = find(&a->about);
+static void on_reply(World *w, Host *from, Host *to, const void *message) {
+        const Reply *a = message;
+        SimRequest *r = find(&a->about);
 
         if (r && !is_lost(w, r))
-                take_answer(w, r, from, a);
+                accept_reply(w, r, from, a);
 }
 
-static void on_question(World *w, Host *from, Host *to, const void *message) {
-        const Question *q = message;
-        const Answer a = { q->about, lookup_on_host(&w->domains[q->domain], to), local_clock(w, to) };
+static void on_query(World *w, Host *from, Host *to, const void *message) {
+        const Query *q = message;
+        const Reply a = { q->about, lookup_on_host(&w->domains[q->domain], to), local_clock(w, to) };
 
-        network_send(w, to, from, on_answer, &a, sizeof(a));
+        network_send(w, to, from, on_reply, &a, sizeof(a));
 }
 
-static void ask_all(World *w, Case *r) {
-        const Question q = { { r, r->number, ++r->round }, r->domain->number };
+static void query_all(World *w, SimRequest *r) {
+        const Query q = { { r, r->number, ++r->round }, r->domain->number };
 
         r->sent = local_clock(w, r->host);
-        set_timer(w, r, PATIENCE, on_patience_over);
+        set_timer(w, r, QUERY_TIMEOUT, on_query_timeout);
         for (unsigned i = 0; i < w->n_hosts; i++) {
                 r->lookups[i] = (Lookup){ .node = i + 1, .other_host = &w->hosts[i] != r->host };
                 if (r->lookups[i].other_host)
-                        network_send(w, r->host, &w->hosts[i], on_question, &q, sizeof(q));
+                        network_send(w, r->host, &w->hosts[i], on_query, &q, sizeof(q));
         }
-        const Answer own = { q.about, lookup_on_host(r->domain, r->host), r->sent };
-        take_answer(w, r, r->host, &own);
+        const Reply own = { q.about, lookup_on_host(r->domain, r->host), r->sent };
+        accept_reply(w, r, r->host, &own);
 }
 
 /* --- an answer --- */
 
-static void check_off(World *w, const Case *r) {
+static void check_off(World *w, const SimRequest *r) {
         const Domain *d = r->domain;
 
         if (d->lives && d->lives_since <= r->asked)
@@ -218,7 +218,7 @@ static void check_off(World *w, const Case *r) {
 }
 
 /* The product assumes that a second instance of a running guest does not appear on a host while that host is cut off. */
-static bool is_outside_assumptions(const Case *r) {
+static bool is_outside_assumptions(const SimRequest *r) {
         bool any_missing = false;
 
         for (unsigned i = 0; i < r->world->n_hosts; i++) {
@@ -229,7 +229,7 @@ static bool is_outside_assumptions(const Case *r) {
         return any_missing && r->decision.killed && r->domain->was_duplicated;
 }
 
-static void answer_off(World *w, Case *r, Count how) {
+static void reply_off(World *w, SimRequest *r, Count how) {
         if (!is_outside_assumptions(r))
                 check_off(w, r);
         w->counts[how]++;
@@ -237,7 +237,7 @@ static void answer_off(World *w, Case *r, Count how) {
 }
 
 static void on_absence(const char *why, void *userdata) {
-        Case *r = userdata;
+        SimRequest *r = userdata;
         World *w = r->world;
 
         r->absence = NULL;
@@ -255,7 +255,7 @@ static void on_absence(const char *why, void *userdata) {
         execute(w, r, decision_proven(&r->decision));
 }
 
-static void prove_absence(World *w, Case *r) {
+static void prove_absence(World *w, SimRequest *r) {
         char uuid[1][WORKER_UUID_SIZE] = {};
 
         (void) snprintf(uuid[0], sizeof(uuid[0]), "%u", r->domain->number);
@@ -265,7 +265,7 @@ static void prove_absence(World *w, Case *r) {
 
 /* --- a kill --- */
 
-static void finish_operation(World *w, Case *r, const WorkerEvent *event) {
+static void finish_operation(World *w, SimRequest *r, const WorkerEvent *event) {
         Step step = decision_operated(&r->decision, event, events_now(w->events));
 
         if (step != STEP_REPLY_RESULT)
@@ -275,12 +275,12 @@ static void finish_operation(World *w, Case *r, const WorkerEvent *event) {
                         event->result == WORKER_FAILED && event->power == POWER_ON ? COUNT_SPARED
                                                                                    : COUNT_GIVEN_UP);
         else
-                answer_off(w, r,
+                reply_off(w, r,
                         event->result == WORKER_ALREADY_OFF ? COUNT_OFF_BY_DISKS : COUNT_OFF_AFTER_KILL);
 }
 
 static void on_locked(const char *why, void *userdata) {
-        Case *r = userdata;
+        SimRequest *r = userdata;
         World *w = r->world;
         Host *h = r->starter;
 
@@ -307,7 +307,7 @@ static void on_locked(const char *why, void *userdata) {
                 execute(w, r, decision_blocked(&r->decision, events_now(w->events)));
 }
 
-static void start(World *w, Case *r, Host *h, StartLock lock) {
+static void start(World *w, SimRequest *r, Host *h, StartLock lock) {
         IntentRecord *b = &h->intents[r->domain->number];
         Backends *where = r->decision.action == ACTION_REBOOT ? &h->backends : &r->host->backends;
 
@@ -326,7 +326,7 @@ static void start(World *w, Case *r, Host *h, StartLock lock) {
 
 static void on_result(World *w, Host *from, Host *to, const void *message) {
         const Result *result = message;
-        Case *r = find(&result->about);
+        SimRequest *r = find(&result->about);
 
         if (!r || is_lost(w, r))
                 return;
@@ -354,7 +354,7 @@ static void report_kill(World *w, const Kill *k, WorkerResult what, PowerState p
 
 /* The clocks of two hosts are compared as well as messages are fast. */
 static void check_kill(World *w, const Kill *k, const Instance *c) {
-        if (c->born_usec > k->request.asked + PATIENCE && !c->arrived)
+        if (c->born_usec > k->request.asked + QUERY_TIMEOUT && !c->arrived)
                 report_violation(w, k->request.domain, k->request.asked,
                         "a run was killed that began after the request");
         if (events_now(w->events) > k->request.deadline)
@@ -373,7 +373,7 @@ static void begin_kill(World *w, const Kill *k, Instance *c) {
         c->dying = true;
 }
 
-static void see_it_off(World *w, const Kill *k, Instance *saved) {
+static void confirm_off(World *w, const Kill *k, Instance *saved) {
         const Lookup here = lookup_on_host(k->request.domain, k->host);
 
         if (!resolve_is_off(&here) && !k->request.discards) {
@@ -408,7 +408,7 @@ static void work(void *userdata, void *data) {
                 if (later || late)
                         report_kill(w, k, later ? WORKER_FAILED : WORKER_CANCELLED, POWER_ON, false);
                 else
-                        see_it_off(w, k, c);
+                        confirm_off(w, k, c);
                 return;
         }
         next = xzalloc(sizeof(*next));
@@ -421,16 +421,16 @@ static void work(void *userdata, void *data) {
                 w->events, next->dies ? random_between(w->events, 5 * MSEC, 300 * MSEC) : 20 * MSEC, work, w, next);
 }
 
-static void on_order(World *w, Host *from, Host *to, const void *message) {
-        Kill k = { .request = *(const KillOrder *) message, .from = from, .host = to, .boot = to->boot };
+static void on_kill_request(World *w, Host *from, Host *to, const void *message) {
+        Kill k = { .request = *(const KillRequest *) message, .from = from, .host = to, .boot = to->boot };
 
         work(w, &k);
 }
 
-static void send_kill(World *w, Case *r, Host *to) {
+static void send_kill(World *w, SimRequest *r, Host *to) {
         const Clocks *c = &r->host->clocks[to->number];
         uint64_t now = local_clock(w, r->host);
-        const KillOrder o = { .about = { r, r->number, r->round },
+        const KillRequest o = { .about = { r, r->number, r->round },
                 .domain = r->domain,
                 .discards = r->decision.discards,
                 .lease = { to->incarnation, clocks_earliest(c, now), r->deadline - events_now(w->events) },
@@ -440,24 +440,24 @@ static void send_kill(World *w, Case *r, Host *to) {
 
         set_timer(w, r, r->deadline - events_now(w->events) + 1, on_wait_over);
         if (to == r->host)
-                on_order(w, r->host, to, &o);
+                on_kill_request(w, r->host, to, &o);
         else
-                network_send(w, r->host, to, on_order, &o, sizeof(o));
+                network_send(w, r->host, to, on_kill_request, &o, sizeof(o));
 }
 
 /* --- what is next? --- */
 
-static void execute(World *w, Case *r, Step step) {
+static void execute(World *w, SimRequest *r, Step step) {
         const Decision *d = &r->decision;
 
         if (step == STEP_LOCATE || step == STEP_VERIFY)
-                ask_all(w, r);
+                query_all(w, r);
         else if (step == STEP_RETRY)
                 set_timer(w, r, d->retry_usec - events_now(w->events), on_wait_over);
         else if (step == STEP_PROVE)
                 prove_absence(w, r);
         else if (step == STEP_REPLY_OFF)
-                answer_off(w, r, d->killed ? COUNT_OFF_AFTER_KILL : COUNT_OFF_BY_ABSENCE);
+                reply_off(w, r, d->killed ? COUNT_OFF_AFTER_KILL : COUNT_OFF_BY_ABSENCE);
         else if (step != STEP_OPERATE && step != STEP_REPLY_STATUS)
                 end(w, r, COUNT_GIVEN_UP);
         else if (d->action == ACTION_OFF || d->action == ACTION_REBOOT)
@@ -467,10 +467,10 @@ static void execute(World *w, Case *r, Step step) {
         else if (d->action == ACTION_ON)
                 start(w, r, &w->hosts[d->index], d->lock);
         else
-                answer_off(w, r, COUNT_OFF_BY_DISKS);
+                reply_off(w, r, COUNT_OFF_BY_DISKS);
 }
 
-static void end_round(World *w, Case *r) {
+static void end_round(World *w, SimRequest *r) {
         Located l = { .lookups = r->lookups, .n = w->n_hosts, .known = true };
 
         for (unsigned i = 0; i < w->n_hosts; i++)
@@ -483,20 +483,20 @@ static void end_round(World *w, Case *r) {
         execute(w, r, decision_located(&r->decision, &l, events_now(w->events)));
 }
 
-Case *requests_new(void) {
-        return xzalloc(REQUESTS_MAX * sizeof(Case));
+SimRequest *requests_new(void) {
+        return xzalloc(REQUESTS_MAX * sizeof(SimRequest));
 }
 
-void ask(World *w) {
+void inject_request(World *w) {
         Host *h = &w->hosts[random_below(w->events, w->n_hosts)];
         unsigned hot = random_percent(w->events, 80) && w->n_domains > 8 ? 8 : w->n_domains;
 
         for (size_t i = 0; i < REQUESTS_MAX && h->powered; i++) {
-                Case *r = &w->requests[i];
+                SimRequest *r = &w->requests[i];
 
                 if (r->number)
                         continue;
-                *r = (Case){ .world = w,
+                *r = (SimRequest){ .world = w,
                         .number = ++w->number,
                         .host = h,
                         .incarnation = h->incarnation,
@@ -519,7 +519,7 @@ void ask(World *w) {
                         r->decision.action == ACTION_ON       ? "is asked to start it"
                         : r->decision.action != ACTION_STATUS ? "is asked to fence it"
                                                               : "is asked whether it runs");
-                ask_all(w, r);
+                query_all(w, r);
                 return;
         }
 }

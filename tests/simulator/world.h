@@ -102,7 +102,7 @@ typedef enum Count {
 } Count;
 
 typedef struct Trace Trace;
-typedef struct Case Case;
+typedef struct SimRequest SimRequest;
 typedef struct Probe Probe;
 
 typedef struct World {
@@ -118,7 +118,7 @@ typedef struct World {
         bool wait_for_all, has_pacemaker;
         bool old_peers; /* each host sees the others as release 0.1.0: no reports, and libvirt waits for quorum */
         Trace *trace;
-        Case *requests;
+        SimRequest *requests;
         Probe *probes;
         uint64_t counts[_COUNT_MAX];
         const char *violation; /* what is false, or NULL */
@@ -180,7 +180,7 @@ void peers_heartbeat(World *w);
 void operate_site(World *w);
 
 /* requests.c: executes the steps of decision.c, and checks the replies. */
-void ask(World *w);
+void inject_request(World *w);
 void report_violation(World *w, const Domain *d, uint64_t since, const char *violation);
-Case *requests_new(void);
+SimRequest *requests_new(void);
 void requests_end(World *w);
