@@ -3,7 +3,7 @@
 #include "events.h"
 
 typedef struct Event {
-        uint64_t usec, number; /* of two at the same time, the older one is first */
+        uint64_t usec, number; /* number breaks ties in FIFO order */
         EventHandler handler;
         void *userdata, *data;
 } Event;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Simulated time: events happen in order, and chance has a seed. Times are in microseconds. */
+/* An event queue in simulated time, and a seeded random number generator. Times are in microseconds. */
 
 #include "base.h"
 
@@ -17,17 +17,17 @@ DEFINE_CLEANUP(Events *, events_free)
 
 uint64_t events_now(const Events *e);
 
-/* Takes over the data, which it frees after the call. */
+/* Takes ownership of data, and frees it after the handler returns. */
 void events_add(Events *e, uint64_t delay, EventHandler handler, void *userdata, void *data);
 
-/* One event. False when there is none. */
+/* Runs the next event. Returns false if there is none. */
 bool events_step(Events *e);
 
-/* From 0 to n - 1. */
+/* Returns a number in [0, n). */
 uint64_t random_below(Events *e, uint64_t n);
-/* From low to high. */
+/* Returns a number in [low, high]. */
 uint64_t random_between(Events *e, uint64_t low, uint64_t high);
 bool random_percent(Events *e, unsigned n);
 
-/* Never fails. */
+/* Returns zeroed memory; aborts on failure. */
 void *xzalloc(size_t size);

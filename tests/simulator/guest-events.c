@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* Random guest events: start, shutdown, save, restore, migration and copying of disks. */
+
 #include "world.h"
 
 typedef struct Migration {
@@ -7,7 +9,7 @@ typedef struct Migration {
         uint64_t number;
 } Migration;
 
-/* After up to so long. */
+/* Schedules the handler after a random delay. */
 static void later(World *w, uint64_t max_usec, EventHandler handler, Domain *d, uint64_t number) {
         Migration *m = xzalloc(sizeof(*m));
 
@@ -31,30 +33,31 @@ static void resume(World *w, Domain *d, Instance *c) {
         set_instance_state(w, d, c, INSTANCE_RUNNING);
 }
 
-/* Whoever drives the migration tells the arriving copy to run, and then the other one to end. */
+/* The migration's client resumes the target, then stops the source. */
 static void on_finished(void *userdata, void *data) {
         const Migration *m = data;
         World *w = userdata;
         Domain *d = m->domain;
-        Instance *source = find_migration_end(d, m->number, INSTANCE_SENT), *target = find_migration_end(d, m->number, INSTANCE_RECEIVED);
+        Instance *source = find_migration_end(d, m->number, INSTANCE_SENT),
+                 *target = find_migration_end(d, m->number, INSTANCE_RECEIVED);
 
         if (source && target) {
                 Host *from = &w->hosts[source->host], *to = &w->hosts[target->host];
                 bool lost = !reaches(from, to);
 
                 if (random_percent(w->events, lost ? 50 : 4) && !w->fault_free) {
-                        trace_add(w, d, from, "goes on here, although it runs at its destination, too");
+                        trace_add(w, d, from, "resumes here, but also runs on the destination");
                         d->was_duplicated = true;
                         resume(w, d, source);
                         resume(w, d, target);
                 } else if (lost || (random_percent(w->events, 4) && !w->fault_free)) {
-                        trace_add(w, d, from, "goes on here, since it did not arrive");
+                        trace_add(w, d, from, "resumes here after a failed migration");
                         resume(w, d, source);
                         set_instance_state(w, d, target, INSTANCE_NONE);
                 } else {
                         uint64_t number = source->migration;
 
-                        trace_add(w, d, to, "has arrived here");
+                        trace_add(w, d, to, "has migrated here");
                         set_instance_state(w, d, source, INSTANCE_MIGRATED);
                         resume(w, d, target);
                         later(w, random_percent(w->events, 50) ? MSEC : 100 * MSEC, on_confirmed, d, number);
@@ -62,13 +65,13 @@ static void on_finished(void *userdata, void *data) {
                                 migrate(w, d, target);
                 }
         } else if (source) {
-                trace_add(w, d, &w->hosts[source->host], "goes on here, since the other host is lost");
+                trace_add(w, d, &w->hosts[source->host], "resumes here after losing the destination");
                 resume(w, d, source);
         } else if (target) {
                 bool runs = random_percent(w->events, 50);
 
                 trace_add(w, d, &w->hosts[target->host],
-                        runs ? "has arrived from a lost host" : "ends, since its source is lost");
+                        runs ? "has migrated from a lost host" : "stops after losing the source");
                 if (runs)
                         resume(w, d, target);
                 else
@@ -80,10 +83,12 @@ static void on_copied(void *userdata, void *data) {
         const Migration *m = data;
         World *w = userdata;
         Domain *d = m->domain;
-        Instance *source = find_migration_end(d, m->number, INSTANCE_RUNNING), *target = find_migration_end(d, m->number, INSTANCE_INCOMING);
+        Instance *source = find_migration_end(d, m->number, INSTANCE_RUNNING),
+                 *target = find_migration_end(d, m->number, INSTANCE_INCOMING);
 
         if (!source || !target || source->dying ||
-                !reaches(&w->hosts[source->host], &w->hosts[target->host]) || random_percent(w->events, 10)) {
+                !reaches(&w->hosts[source->host], &w->hosts[target->host]) ||
+                random_percent(w->events, 10)) {
                 if (source)
                         source->migration = 0;
                 if (target)
@@ -93,7 +98,7 @@ static void on_copied(void *userdata, void *data) {
         trace_add(w, d, &w->hosts[source->host], "has sent all its memory");
         set_instance_state(w, d, source, INSTANCE_SENT);
         set_instance_state(w, d, target, INSTANCE_RECEIVED);
-        if (d->disks) /* they were copied, too */
+        if (d->disks) /* the disks migrate too */
         {
                 d->disks |= 1U << target->host;
                 d->has_migrated = true;
@@ -120,7 +125,7 @@ static void migrate(World *w, Domain *d, Instance *c) {
         if (!target)
                 return;
         c->migration = target->migration = ++w->number;
-        trace_add(w, d, to, "begins to arrive");
+        trace_add(w, d, to, "begins an incoming migration");
         later(w, random_percent(w->events, 50) ? 2 * MSEC : 300 * MSEC, on_copied, d, c->migration);
 }
 
@@ -184,8 +189,7 @@ static void change(World *w, Domain *d, Instance *c) {
         }
 }
 
-/* Most of it happens to a few domains, so that much happens to each of them at once. Nobody starts a
- * domain that exists somewhere. */
+/* Concentrates on a few domains so that events on each overlap. Never starts a domain that has an instance anywhere. */
 void inject_guest_event(World *w) {
         Domain *d = &w->domains[random_below(
                 w->events, random_percent(w->events, 80) && w->n_domains > 8 ? 8 : w->n_domains)];
@@ -210,5 +214,6 @@ void drop_instances(World *w, const Host *h) {
                         if (w->domains[i].instances[j].state >
                                         (h->has_gate && !w->old_peers ? INSTANCE_SAVED : INSTANCE_NONE) &&
                                 w->domains[i].instances[j].host == h->number)
-                                set_instance_state(w, &w->domains[i], &w->domains[i].instances[j], INSTANCE_NONE);
+                                set_instance_state(
+                                        w, &w->domains[i], &w->domains[i].instances[j], INSTANCE_NONE);
 }

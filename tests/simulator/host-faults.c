@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* Host faults and maintenance, and how corosync and Pacemaker react to them. */
+
 #include "world.h"
 
 #include <string.h>
@@ -15,7 +17,7 @@ typedef struct ShutdownNotice {
         uint64_t ring;
 } ShutdownNotice;
 
-/* What corosync tells a host. */
+/* A membership change, as corosync reports it to one host. */
 typedef struct Ring {
         HostBoot when;
         uint32_t members[WORLD_HOSTS_MAX];
@@ -34,7 +36,7 @@ bool is_in_ring(const Host *a, const Host *b) {
         return reaches(a, b) && !a->corosync_stopped && !b->corosync_stopped;
 }
 
-/* Fills in corosync's numbers. */
+/* Stores the node IDs of the host's ring, and returns their number. */
 static size_t find_members(const World *w, const Host *h, uint32_t *ret) {
         size_t n = 0;
 
@@ -44,7 +46,7 @@ static size_t find_members(const World *w, const Host *h, uint32_t *ret) {
         return n;
 }
 
-/* Of two hosts, each must have seen the other since it has booted (two_node, wait_for_all). */
+/* With two_node and wait_for_all, a host alone has quorum only if it has seen its peer since boot. */
 static bool has_quorum(const World *w, const Host *h, size_t n_members) {
         return n_members > w->n_hosts / 2 ||
                (w->n_hosts == 2 && n_members == 1 && (h->had_quorum || !w->wait_for_all));
@@ -108,7 +110,7 @@ static void on_ring(void *userdata, void *data) {
         peers_update(w, h);
 }
 
-/* Somebody came or went. Pacemaker fences who left without a word. Each host hears of every change, in order. */
+/* Delivers a membership change to every host, in order. Pacemaker fences a host that left uncleanly. */
 static void change_ring(World *w, const Host *orderly) {
         w->ring++;
         for (unsigned i = 0; i < w->n_hosts; i++) {
@@ -167,20 +169,20 @@ static void on_boot(void *userdata, void *data) {
 static void cut_power(World *w, Host *h, const Host *orderly) {
         if (!h->powered)
                 return;
-        trace_add(w, NULL, h, "loses its power");
+        trace_add(w, NULL, h, "loses power");
         h->powered = h->ready = false;
         drop_instances(w, h);
         add(w, random_between(w->events, 1 * SEC, 5 * SEC), on_boot, h);
         change_ring(w, orderly);
 }
 
-/* corosync and Pacemaker start again. The guests have not noticed. */
+/* corosync and Pacemaker restart; the guests are unaffected. */
 static void on_return(void *userdata, void *data) {
         const HostBoot *m = data;
 
         if (m->host->boot != m->boot || !m->host->corosync_stopped || !m->host->configured)
                 return;
-        trace_add(userdata, NULL, m->host, "is back in the cluster");
+        trace_add(userdata, NULL, m->host, "rejoins the cluster");
         m->host->corosync_stopped = false;
         change_ring(userdata, NULL);
 }
@@ -190,17 +192,19 @@ void leave_cluster(World *w, Host *h, const char *why) {
                 return;
         trace_add(w, NULL, h, why);
         h->corosync_stopped = true;
-        add(w, random_between(w->events, SEC, random_percent(w->events, 20) ? 60 * SEC : 5 * SEC), on_return, h);
+        add(w, random_between(w->events, SEC, random_percent(w->events, 20) ? 60 * SEC : 5 * SEC), on_return,
+                h);
         change_ring(w, h);
 }
 
-/* The news can be so late that the host is back. It hears that it was fenced, and leaves the cluster. */
+/* The result may arrive after the host has rejoined. The host then learns that it was fenced, and leaves the
+ * cluster. */
 static void on_fenced(void *userdata, void *data) {
         const HostBoot *m = data;
         World *w = userdata;
         Fence *f = &w->fences[m->host->number];
 
-        trace_add(w, NULL, m->host, "is said to be fenced");
+        trace_add(w, NULL, m->host, "is reported fenced");
         f->status.pending = f->unclean = false;
         f->status.n++;
         f->status.last_sec = (int64_t) (events_now(w->events) / SEC);
@@ -214,7 +218,9 @@ static void on_cut(void *userdata, void *data) {
 
         if (m->host->has_power_agent)
                 cut_power(w, m->host, NULL);
-        add(w, random_percent(w->events, 70) ? random_between(w->events, 0, 300 * MSEC) : random_between(w->events, 0, 60 * SEC),
+        add(w,
+                random_percent(w->events, 70) ? random_between(w->events, 0, 300 * MSEC)
+                                              : random_between(w->events, 0, 60 * SEC),
                 on_fenced, m->host);
 }
 
@@ -231,7 +237,7 @@ void fence_hosts(World *w) {
         add(w, random_between(w->events, 0, 2 * SEC), on_cut, h);
 }
 
-/* Each host that is part of the majority does so about once a second. */
+/* Each quorate host polls about once a second. */
 void poll_pacemaker(World *w) {
         Host *h = &w->hosts[random_below(w->events, w->n_hosts)];
 
@@ -256,10 +262,10 @@ static void on_shutdown_notice(void *userdata, void *data) {
         Host *h = g->to.host;
 
         if (h->powered && h->boot == g->to.boot && history_hear_goodbye(&h->history, g->node, g->ring))
-                trace_add(userdata, NULL, h, "hears that another host is off");
+                trace_add(userdata, NULL, h, "receives a clean-shutdown notice");
 }
 
-/* All others hear it, perhaps so late that the host is back. */
+/* Sends a clean-shutdown notice to all peers. It may arrive after the host has rebooted. */
 static void shut_down(World *w, Host *h) {
         uint32_t members[WORLD_HOSTS_MAX];
         bool notifies = h->powered && h->has_gate && has_quorum(w, h, find_members(w, h, members));
@@ -271,7 +277,8 @@ static void shut_down(World *w, Host *h) {
                         continue;
                 ShutdownNotice *g = xzalloc(sizeof(*g));
                 *g = (ShutdownNotice){ { to, to->boot }, h->number + 1, w->ring };
-                events_add(w->events, random_between(w->events, 0, random_percent(w->events, 70) ? SEC : 60 * SEC),
+                events_add(w->events,
+                        random_between(w->events, 0, random_percent(w->events, 70) ? SEC : 60 * SEC),
                         on_shutdown_notice, w, g);
         }
         cut_power(w, h, h);
@@ -297,7 +304,7 @@ static void split(World *w) {
         for (unsigned i = 0; i < w->n_hosts; i++) {
                 w->hosts[i].partition = only < w->n_hosts ? i == only : random_percent(w->events, 30);
                 if (w->hosts[i].partition)
-                        trace_add(w, NULL, &w->hosts[i], "is cut off from the others");
+                        trace_add(w, NULL, &w->hosts[i], "is partitioned");
         }
         change_ring(w, NULL);
 }
@@ -305,7 +312,7 @@ static void split(World *w) {
 static void heal(World *w) {
         for (unsigned i = 0; i < w->n_hosts; i++)
                 w->hosts[i].partition = 0;
-        trace_add(w, NULL, &w->hosts[0], "and all others reach each other");
+        trace_add(w, NULL, &w->hosts[0], "and all other hosts are reconnected");
         change_ring(w, NULL);
 }
 
@@ -320,7 +327,7 @@ void inject_host_fault(World *w) {
                 shut_down(w, h);
                 break;
         case 2:
-                leave_cluster(w, h, "leaves the cluster, and its guests run on");
+                leave_cluster(w, h, "leaves the cluster, with its guests running");
                 break;
         case 9:
                 maintain(w, h);

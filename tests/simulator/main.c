@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* simulator SEED EVENTS: plays one world after the other, from this seed on, until so many events have happened. Tells how the first false
- * answer came about, in the shortest story that a small world has to offer, or what was said otherwise. */
+/* simulator SEED EVENTS: simulates one world per seed, starting at SEED, until EVENTS events have run. After a
+ * violation, prints the shortest trace that it finds; otherwise, statistics of the replies. */
 
 #include "world.h"
 
@@ -12,7 +12,7 @@ enum { WORLD_EVENTS = 50000, SMALL_WORLDS = 100, SMALL_WORLD_EVENTS = 20000 };
 
 typedef struct Generator {
         void (*generate)(World *w);
-        uint64_t max_usec; /* between two beats */
+        uint64_t max_usec; /* longest interval between two calls */
         bool is_fault;
 } Generator;
 
@@ -36,7 +36,7 @@ static void on_generate(void *userdata, void *data) {
         events_add(w->events, random_between(w->events, 0, r->max_usec), on_generate, w, next);
 }
 
-/* For so many events, or until something goes wrong. Returns how many there were. */
+/* Runs until the event limit or the first violation. Returns the number of events run. */
 static uint64_t simulate(World *w, uint64_t n_events) {
         uint64_t n = 0;
 
@@ -58,7 +58,7 @@ static size_t violation_trace(const World *w, bool print) {
         return trace_dump(w, w->victim, w->since_usec > SEC ? w->since_usec - SEC : 0, print);
 }
 
-/* Something went wrong. The same usually happens to a single domain, too. */
+/* Most violations also occur with a single domain, where the trace is shorter. */
 static void print_shortest_trace(World *w) {
         for (uint64_t seed = 1; seed <= SMALL_WORLDS; seed++) {
                 World *small = world_new(seed, 3, 1, false);
@@ -72,7 +72,7 @@ static void print_shortest_trace(World *w) {
                 }
                 world_free(small);
         }
-        (void) printf("%s. The request came at %" PRIu64 " ms:\n", w->violation, w->since_usec / MSEC);
+        (void) printf("%s. Request received at %" PRIu64 " ms:\n", w->violation, w->since_usec / MSEC);
         (void) violation_trace(w, true);
         world_free(w);
 }
@@ -102,11 +102,11 @@ int main(int argc, char *argv[]) {
                 world_free(w);
         }
         (void) printf("%" PRIu64 " requests: on %" PRIu64 ", off %" PRIu64 " (after a kill %" PRIu64
-                      ", by its disks %" PRIu64 ", by absence %" PRIu64 ", while a host was off %" PRIu64
+                      ", by its disks %" PRIu64 ", by absence %" PRIu64 ", with a host down %" PRIu64
                       "), started %" PRIu64 ", spared %" PRIu64 ", given up %" PRIu64 ", lost %" PRIu64 "\n",
                 counts[COUNT_REQUESTS], counts[COUNT_ON], counts[COUNT_OFF], counts[COUNT_OFF_AFTER_KILL],
                 counts[COUNT_OFF_BY_DISKS], counts[COUNT_OFF_BY_ABSENCE], counts[COUNT_OFF_WITH_HOST_STATE],
                 counts[COUNT_STARTED], counts[COUNT_SPARED], counts[COUNT_GIVEN_UP], counts[COUNT_LOST]);
-        (void) printf("PASS the simulator: nothing was false in %" PRIu64 " events\n", done);
+        (void) printf("PASS the simulator: no violations in %" PRIu64 " events\n", done);
         return EXIT_SUCCESS;
 }

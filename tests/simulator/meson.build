@@ -1,3 +1,3 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-executable('simulator', 'guest-events.c', 'events.c', 'host-faults.c', 'probe.c', 'main.c', 'peers.c', 'network.c', 'requests.c', 'world.c',
+executable('simulator', 'events.c', 'guest-events.c', 'host-faults.c', 'main.c', 'network.c', 'peers.c', 'probe.c', 'requests.c', 'world.c',
         dependencies: [exec_shell_dep, outage_dep])

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* The network model: delays, drops and duplicates messages between hosts. */
+
 #include "world.h"
 
 #include <string.h>
@@ -10,7 +12,7 @@ typedef struct Packet {
         uint8_t message[];
 } Packet;
 
-/* A message that is under way arrives even if its sender has died since. */
+/* A message in flight is delivered even if its sender has died. */
 static void on_arrival(void *userdata, void *data) {
         const Packet *e = data;
         World *w = userdata;
@@ -26,7 +28,10 @@ static uint64_t delay(const World *w) {
 }
 
 void network_send(World *w, Host *from, Host *to, MessageHandler handler, const void *message, size_t size) {
-        unsigned n = w->fault_free ? 1 : random_percent(w->events, 1) ? 0 : random_percent(w->events, 2) ? 2 : 1;
+        unsigned n = w->fault_free                  ? 1
+                     : random_percent(w->events, 1) ? 0
+                     : random_percent(w->events, 2) ? 2
+                                                    : 1;
 
         while (n-- > 0) {
                 Packet *e = xzalloc(sizeof(*e) + size);

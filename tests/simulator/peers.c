@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* Runs host-states.c and inventory.c for each host, and acts as the operator. */
+
 #include "node-number.h"
 #include "world.h"
 
@@ -42,7 +44,8 @@ void peers_list(World *w, Host *h, const Host *peer) {
         size_t n = 0;
 
         for (Domain *d = w->domains; d < w->domains + w->n_domains; d++)
-                if (find_instance(d, peer->number) || d->home == peer->number || d->disks & 1U << peer->number)
+                if (find_instance(d, peer->number) || d->home == peer->number ||
+                        d->disks & 1U << peer->number)
                         records[n++] = record_of(d, peer);
         inventory_replace(&h->inventory, peer->number + 1, records, n, h->inventory.serial);
 }
@@ -140,11 +143,12 @@ static void change_node_list(World *w, Host *h) {
         if (h->configured)
                 host_boot(w, h);
         else
-                leave_cluster(w, h, "is removed from the node list, and its guests run on");
+                leave_cluster(w, h, "is removed from the node list, with its guests running");
 }
 
 void operate_site(World *w) {
-        Host *at = &w->hosts[random_below(w->events, w->n_hosts)], *h = &w->hosts[random_below(w->events, w->n_hosts)];
+        Host *at = &w->hosts[random_below(w->events, w->n_hosts)],
+             *h = &w->hosts[random_below(w->events, w->n_hosts)];
         HostState *s = peer_of(at, h);
 
         if (h->number >= 2 && h->number + 1 == w->n_hosts && (!h->joined || random_percent(w->events, 10)) &&

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Each host asks each of them whether it does not run a domain: as a backend, for absence.c. */
+/* A simulated backend for absence.c: each host can probe every host to confirm that a domain is not running there. */
 
 #include "start-lock.h"
 #include "world.h"
@@ -10,7 +10,7 @@
 
 enum { PROBES_MAX = 4096 };
 
-#define REPLY_TIMEOUT_USEC (300 * MSEC) /* so long an answer is awaited */
+#define REPLY_TIMEOUT_USEC (300 * MSEC) /* time to wait for a reply */
 
 typedef struct Route {
         Backend backend;
@@ -24,8 +24,8 @@ struct Probe {
         Domain *domain;
         uint64_t deadline; /* true time */
         bool locks, needs_reply;
-        bool answered, off; /* the first time; by who knows which hosts are off */
-        uint64_t boot, incarnation, n_starts; /* of the host that has looked, and watches */
+        bool answered, off; /* outcome of the first phase; off: the host is known to be down */
+        uint64_t boot, incarnation, n_starts; /* of the probed host in the first phase */
 };
 
 typedef struct ProbeMessage {
@@ -65,7 +65,7 @@ static void on_reply(World *w, Host *from, Host *to, const void *message) {
                 l->task.handler->ready(&l->task, l->task.userdata);
 }
 
-/* The host looks, and watches from then on. When its executor starts again, it has forgotten that. */
+/* The host checks for the domain, then watches for starts. Restarting its executor loses the watch. */
 static void on_probe(World *w, Host *from, Host *to, const void *message) {
         ProbeMessage a = *(const ProbeMessage *) message;
         Probe *l = a.probe;
@@ -75,7 +75,8 @@ static void on_probe(World *w, Host *from, Host *to, const void *message) {
                 return;
         IntentRecord *b = &to->intents[l->domain->number];
         uint64_t n_starts = b->n;
-        a.absent = !b->starter && !find_instance(l->domain, to->number) && (!a.second || l->n_starts == n_starts);
+        a.absent = !b->starter && !find_instance(l->domain, to->number) &&
+                   (!a.second || l->n_starts == n_starts);
         if (a.absent && l->locks)
                 b->locked_until = events_now(w->events) + START_LOCK_USEC;
         if (!a.second) {
@@ -104,7 +105,7 @@ static void probe_host(Probe *l, bool second) {
         set_timer(r->world, &a);
 }
 
-/* Is it off? Else it may still answer. */
+/* After a timeout, a host known to be down counts as absent. Any other host may still reply. */
 static void on_timeout(void *userdata, void *data) {
         const ProbeMessage *a = data;
         World *w = userdata;

@@ -11,8 +11,8 @@
 
 enum { REQUESTS_MAX = 256 };
 
-#define QUERY_TIMEOUT (300 * MSEC) /* for one answer */
-#define ABSENCE  (3 * SEC)
+#define QUERY_TIMEOUT (300 * MSEC) /* for one lookup reply */
+#define ABSENCE       (3 * SEC)
 
 struct SimRequest {
         World *world;
@@ -31,7 +31,7 @@ struct SimRequest {
         Absence *absence;
 };
 
-/* Which request, and which step of it. */
+/* Identifies a request and its current round. */
 typedef struct Reference {
         SimRequest *request;
         uint64_t number, round;
@@ -42,18 +42,18 @@ typedef struct Query {
         unsigned domain;
 } Query;
 
-typedef struct Reply {
+typedef struct QueryReply {
         Reference about;
         Lookup lookup;
-        uint64_t when; /* by the clock of the host that answers */
-} Reply;
+        uint64_t when; /* by the replying host's clock */
+} QueryReply;
 
 typedef struct KillRequest {
         Reference about;
         Domain *domain;
         Lease lease;
         bool discards;
-        uint64_t received_usec; /* by the clock of the host that gets it */
+        uint64_t received_usec; /* by the receiving host's clock */
         uint64_t asked, deadline; /* true time, to check it */
 } KillRequest;
 
@@ -109,8 +109,8 @@ static bool is_lost(World *w, SimRequest *r) {
         return true;
 }
 
-/* What the worker of a host says. Here it always knows that a domain has moved with its disks. In truth, there are
- * exceptions: see fence-virt-hook(8). */
+/* The lookup result of a host's worker. It always knows that a domain has migrated with its disks; for the real
+ * exceptions, see fence-virt-hook(8). */
 static Lookup lookup_on_host(const Domain *d, const Host *h) {
         const Instance *c = find_instance((Domain *) d, h->number);
         Lookup a = { .kind = LOOKUP_FOUND, .power = POWER_ON };
@@ -154,7 +154,7 @@ static void on_query_timeout(void *userdata, void *data) {
                 end_round(userdata, r);
 }
 
-static void accept_reply(World *w, SimRequest *r, const Host *from, const Reply *a) {
+static void accept_reply(World *w, SimRequest *r, const Host *from, const QueryReply *a) {
         Lookup *s = &r->lookups[from->number];
 
         if (s->kind != LOOKUP_PENDING)
@@ -173,7 +173,7 @@ static void accept_reply(World *w, SimRequest *r, const Host *from, const Reply 
 }
 
 static void on_reply(World *w, Host *from, Host *to, const void *message) {
-        const Reply *a = message;
+        const QueryReply *a = message;
         SimRequest *r = find(&a->about);
 
         if (r && !is_lost(w, r))
@@ -182,7 +182,7 @@ static void on_reply(World *w, Host *from, Host *to, const void *message) {
 
 static void on_query(World *w, Host *from, Host *to, const void *message) {
         const Query *q = message;
-        const Reply a = { q->about, lookup_on_host(&w->domains[q->domain], to), local_clock(w, to) };
+        const QueryReply a = { q->about, lookup_on_host(&w->domains[q->domain], to), local_clock(w, to) };
 
         network_send(w, to, from, on_reply, &a, sizeof(a));
 }
@@ -197,22 +197,24 @@ static void query_all(World *w, SimRequest *r) {
                 if (r->lookups[i].other_host)
                         network_send(w, r->host, &w->hosts[i], on_query, &q, sizeof(q));
         }
-        const Reply own = { q.about, lookup_on_host(r->domain, r->host), r->sent };
+        const QueryReply own = { q.about, lookup_on_host(r->domain, r->host), r->sent };
         accept_reply(w, r, r->host, &own);
 }
 
-/* --- an answer --- */
+/* --- replies --- */
 
 static void check_off(World *w, const SimRequest *r) {
         const Domain *d = r->domain;
 
         if (d->lives && d->lives_since <= r->asked)
-                report_violation(w, d, r->asked, "\"off\" was said of a guest that ran all the time");
+                report_violation(
+                        w, d, r->asked, "\"off\" was reported for a guest that ran throughout the request");
         for (size_t i = 0; i < INSTANCES_MAX && r->decision.action != ACTION_STATUS; i++)
                 if (d->instances[i].born_usec <= r->asked &&
                         ((d->instances[i].state == INSTANCE_SAVED && w->hosts[d->instances[i].host].ready) ||
                                 (d->lives && d->instances[i].state == INSTANCE_RUNNING)))
-                        report_violation(w, d, r->asked, "\"fenced\" was said, but memory of before is left");
+                        report_violation(w, d, r->asked,
+                                "\"fenced\" was reported, but the old instance or its saved image remains");
         if (r->decision.action != ACTION_STATUS && r->asked > d->fenced_usec)
                 r->domain->fenced_usec = r->asked;
 }
@@ -263,7 +265,7 @@ static void prove_absence(World *w, SimRequest *r) {
                 on_absence("busy", r);
 }
 
-/* --- a kill --- */
+/* --- kills and starts --- */
 
 static void finish_operation(World *w, SimRequest *r, const WorkerEvent *event) {
         Step step = decision_operated(&r->decision, event, events_now(w->events));
@@ -352,18 +354,19 @@ static void report_kill(World *w, const Kill *k, WorkerResult what, PowerState p
                 network_send(w, k->host, k->from, on_result, &result, sizeof(result));
 }
 
-/* The clocks of two hosts are compared as well as messages are fast. */
+/* Clock offsets are only as accurate as the message latency, hence the tolerance. */
 static void check_kill(World *w, const Kill *k, const Instance *c) {
         if (c->born_usec > k->request.asked + QUERY_TIMEOUT && !c->arrived)
                 report_violation(w, k->request.domain, k->request.asked,
-                        "a run was killed that began after the request");
+                        "an instance that started after the request was killed");
         if (events_now(w->events) > k->request.deadline)
                 report_violation(w, k->request.domain, k->request.asked,
                         "a kill began after the deadline of its request");
 }
 
 static void begin_kill(World *w, const Kill *k, Instance *c) {
-        Instance *other = c->migration ? find_migration_end(k->request.domain, c->migration, INSTANCE_INCOMING) : NULL;
+        Instance *other =
+                c->migration ? find_migration_end(k->request.domain, c->migration, INSTANCE_INCOMING) : NULL;
 
         check_kill(w, k, c);
         trace_add(w, k->request.domain, k->host, "is killed");
@@ -385,7 +388,7 @@ static void confirm_off(World *w, const Kill *k, Instance *saved) {
         report_kill(w, k, WORKER_ALREADY_OFF, POWER_OFF, false);
 }
 
-/* As fenced-worker: an arriving guest is waited for, and so is one that has sent its memory. */
+/* Like fenced-worker, waits for an incoming migration, and for a source that has sent all its memory. */
 static void work(void *userdata, void *data) {
         Kill *k = data, *next;
         World *w = userdata;
@@ -417,8 +420,8 @@ static void work(void *userdata, void *data) {
                 begin_kill(w, k, c);
                 next->dies = true;
         }
-        events_add(
-                w->events, next->dies ? random_between(w->events, 5 * MSEC, 300 * MSEC) : 20 * MSEC, work, w, next);
+        events_add(w->events, next->dies ? random_between(w->events, 5 * MSEC, 300 * MSEC) : 20 * MSEC, work,
+                w, next);
 }
 
 static void on_kill_request(World *w, Host *from, Host *to, const void *message) {
@@ -445,7 +448,7 @@ static void send_kill(World *w, SimRequest *r, Host *to) {
                 network_send(w, r->host, to, on_kill_request, &o, sizeof(o));
 }
 
-/* --- what is next? --- */
+/* --- decision steps --- */
 
 static void execute(World *w, SimRequest *r, Step step) {
         const Decision *d = &r->decision;
@@ -503,8 +506,8 @@ void inject_request(World *w) {
                         .domain = &w->domains[random_below(w->events, hot)],
 
                         .asked = events_now(w->events) };
-                r->deadline = r->asked +
-                              random_between(w->events, 10 * MSEC, random_percent(w->events, 50) ? 500 * MSEC : 20 * SEC);
+                r->deadline = r->asked + random_between(w->events, 10 * MSEC,
+                                                 random_percent(w->events, 50) ? 500 * MSEC : 20 * SEC);
                 static const Action actions[] = { ACTION_STATUS, ACTION_STATUS, ACTION_STATUS, ACTION_STATUS,
                         ACTION_OFF, ACTION_OFF, ACTION_REBOOT, ACTION_ON };
                 r->decision =
@@ -516,9 +519,9 @@ void inject_request(World *w) {
                                 .jitter_usec = random_below(w->events, 256) * MSEC };
                 w->counts[COUNT_REQUESTS]++;
                 trace_add(w, r->domain, h,
-                        r->decision.action == ACTION_ON       ? "is asked to start it"
-                        : r->decision.action != ACTION_STATUS ? "is asked to fence it"
-                                                              : "is asked whether it runs");
+                        r->decision.action == ACTION_ON       ? "receives a start request"
+                        : r->decision.action != ACTION_STATUS ? "receives a fence request"
+                                                              : "receives a status request");
                 query_all(w, r);
                 return;
         }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* What really happens: which copies of which domains exist, and where. No host knows this. It is what
- * the answers are judged by. */
+/* The true state of the simulation: which instances of which domains exist, and where. No simulated host sees it;
+ * replies are checked against it. */
 
 #include "backends/backends.h"
 #include "events.h"
@@ -13,34 +13,34 @@
 
 enum {
         WORLD_HOSTS_MAX = 16,
-        INSTANCES_MAX = 6, /* of one domain; nobody starts another one then */
+        INSTANCES_MAX = 6, /* per domain; further starts are skipped */
 };
 
 typedef enum InstanceState {
         INSTANCE_NONE = 0,
-        INSTANCE_SAVED, /* no process, only memory in a file */
+        INSTANCE_SAVED, /* no process, only a saved image */
         INSTANCE_RUNNING,
-        INSTANCE_INCOMING, /* it arrives, and lacks memory. It never runs if the other end dies now */
-        INSTANCE_RECEIVED, /* it arrives, and will run */
-        INSTANCE_SENT, /* it leaves, and has stopped. Its memory is at the other end */
-        INSTANCE_MIGRATED, /* it runs at the other end */
+        INSTANCE_INCOMING, /* migration target, still receiving; never runs if the source dies now */
+        INSTANCE_RECEIVED, /* migration target that has all memory and will run */
+        INSTANCE_SENT, /* migration source, paused after sending all memory */
+        INSTANCE_MIGRATED, /* migration source whose target is running */
 } InstanceState;
 
 typedef struct Instance {
         InstanceState state;
         unsigned host;
-        uint64_t born_usec; /* when its memory was new */
+        uint64_t born_usec; /* when this memory was booted */
         uint64_t migration; /* both ends have the same number; 0: none */
         bool arrived; /* by a migration */
-        bool single; /* no second copy of this memory can exist */
+        bool single; /* no duplicate of this memory can exist */
         bool dying;
 } Instance;
 
 typedef struct Domain {
         unsigned number;
         char uuid[WORKER_UUID_SIZE];
-        unsigned home; /* that host starts it when it boots */
-        unsigned disks; /* one bit for each host that has them; 0: all reach them */
+        unsigned home; /* the host that autostarts it */
+        unsigned disks; /* bit mask of the hosts that have them; 0: shared storage */
         Instance instances[INSTANCES_MAX];
         bool lives, has_migrated;
         bool was_duplicated; /* by a failed migration, since it was last started */
@@ -48,7 +48,7 @@ typedef struct Domain {
         uint64_t fenced_usec; /* no memory from before this time may run again */
 } Domain;
 
-/* What libvirt's hook has counted since the host booted. */
+/* What the libvirt hook has recorded about a domain since the host booted. */
 typedef struct IntentRecord {
         uint64_t n;
         uint64_t locked_until; /* the start lock */
@@ -58,21 +58,21 @@ typedef struct IntentRecord {
 typedef struct Host {
         unsigned number;
         bool powered;
-        unsigned partition; /* only hosts of the same part reach each other */
-        bool corosync_stopped; /* its corosync does not run, but its guests do */
-        uint64_t boot; /* counts them */
-        IntentRecord *intents; /* of each domain */
-        bool had_quorum; /* by the majority, since it has booted */
+        unsigned partition; /* only hosts in the same partition reach each other */
+        bool corosync_stopped; /* corosync is stopped, but guests keep running */
+        uint64_t boot; /* boot counter */
+        IntentRecord *intents; /* one per domain */
+        bool had_quorum; /* has had quorum since boot */
         bool ready; /* its start gate is open */
         bool joined, configured; /* it has been, and is, in the node list */
         bool has_gate, has_power_agent;
-        uint64_t off_until; /* the operator has promised this */
+        uint64_t off_until; /* the operator keeps it off until then */
 
-        /* its executor, and what belongs to that */
+        /* executor state */
         int64_t offset; /* of its clock */
-        uint64_t incarnation; /* counts its starts */
-        Clocks clocks[WORLD_HOSTS_MAX]; /* of the others */
-        uint64_t boots[WORLD_HOSTS_MAX]; /* in which they were compared */
+        uint64_t incarnation; /* executor start counter */
+        Clocks clocks[WORLD_HOSTS_MAX]; /* one per peer */
+        uint64_t boots[WORLD_HOSTS_MAX]; /* the peer's boot in which clocks were compared */
         FenceHistory history;
         HostStates states;
         Inventory inventory;
@@ -91,13 +91,13 @@ typedef enum Count {
         COUNT_ON,
         COUNT_OFF,
         COUNT_OFF_AFTER_KILL,
-        COUNT_OFF_BY_DISKS, /* nobody else has them */
+        COUNT_OFF_BY_DISKS, /* no other host has the disks */
         COUNT_OFF_BY_ABSENCE,
-        COUNT_OFF_WITH_HOST_STATE, /* of those, although a host was off */
+        COUNT_OFF_WITH_HOST_STATE, /* of those, with a host down */
         COUNT_STARTED,
         COUNT_SPARED,
         COUNT_GIVEN_UP,
-        COUNT_LOST, /* the executor that was asked has ended */
+        COUNT_LOST, /* the receiving executor has exited */
         _COUNT_MAX,
 } Count;
 
@@ -111,9 +111,9 @@ typedef struct World {
         Host hosts[WORLD_HOSTS_MAX];
         Fence fences[WORLD_HOSTS_MAX];
         Domain *domains;
-        uint64_t number; /* the last one that a migration or a request got */
-        uint64_t ring; /* corosync's number of it */
-        bool fault_free; /* no accidents */
+        uint64_t number; /* last ID given to a migration, request, probe or report */
+        uint64_t ring; /* corosync ring ID */
+        bool fault_free; /* no faults */
         uint64_t admitted_usec; /* when a start gate opened last */
         bool wait_for_all, has_pacemaker;
         bool old_peers; /* each host sees the others as release 0.1.0: no reports, and libvirt waits for quorum */
@@ -121,9 +121,9 @@ typedef struct World {
         SimRequest *requests;
         Probe *probes;
         uint64_t counts[_COUNT_MAX];
-        const char *violation; /* what is false, or NULL */
+        const char *violation; /* description of the first violation, or NULL */
         const Domain *victim;
-        uint64_t since_usec; /* the request */
+        uint64_t since_usec; /* time of the violating request */
 } World;
 
 World *world_new(uint64_t seed, unsigned n_hosts, unsigned n_domains, bool fault_free);
@@ -133,29 +133,29 @@ DEFINE_CLEANUP(World *, world_free)
 uint64_t local_clock(const World *w, const Host *h);
 bool reaches(const Host *a, const Host *b);
 
-/* For the story that is told when something went wrong. d: NULL if it is about hosts. */
+/* Appends to the trace that is printed after a violation. d is NULL for host events. */
 void trace_add(World *w, const Domain *d, const Host *h, const char *what);
-/* Prints the story of a domain since then, and returns its length. */
+/* Returns the length of a domain's trace since the given time, and optionally prints it. */
 size_t trace_dump(const World *w, const Domain *d, uint64_t since_usec, bool print);
 
 Instance *find_instance(Domain *d, unsigned host); /* there is at most one; NULL: none */
 Instance *find_migration_end(Domain *d, uint64_t migration, InstanceState state);
-/* NULL: there are too many copies. */
+/* Returns NULL if the domain has too many instances. */
 Instance *add_instance(World *w, Domain *d, Host *h, InstanceState state, uint64_t born_usec, bool single);
 void set_instance_state(World *w, Domain *d, Instance *c, InstanceState state);
 
-/* deeds.c: what administrators and accidents do to domains. */
+/* guest-events.c: starts, stops, saves and migrates domains. */
 void inject_guest_event(World *w);
 bool may_start(const World *w, const Domain *d, const Host *h);
 bool has_process(Domain *d, unsigned host);
 void cold_start(World *w, Domain *d, Host *h);
 void drop_instances(World *w, const Host *h);
 
-/* post.c: messages between hosts. They are late, lost and doubled. */
+/* network.c: delays, drops and duplicates messages between hosts. */
 typedef void (*MessageHandler)(World *w, Host *from, Host *to, const void *message);
 void network_send(World *w, Host *from, Host *to, MessageHandler handler, const void *message, size_t size);
 
-/* fate.c: what becomes of hosts. */
+/* host-faults.c: power loss, partitions, maintenance, corosync and Pacemaker. */
 void host_boot(World *w, Host *h);
 void inject_host_fault(World *w);
 void open_gate(World *w, Host *h);
@@ -164,7 +164,7 @@ void fence_hosts(World *w);
 void poll_pacemaker(World *w);
 bool is_in_ring(const Host *a, const Host *b);
 
-/* look.c: asks hosts whether they do not run a domain, as backends. */
+/* probe.c: a backend that answers absence probes. */
 Probe *probes_new(void);
 void backends_open(World *w, Host *h);
 void backends_close(Host *h);
