@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""What the administrator of a guest does to it. Each chore is given the scene, dice of its own and the guest, and returns the exit status
-of the command and what it said."""
+"""Admin operations on a guest. Each takes the shared state, its own rng and the guest, and returns (exit status, output)."""
 
 import contextlib
 import os
@@ -14,30 +13,30 @@ import host_faults
 from observer import HEARTBEAT_TIMEOUT
 
 SNAPSHOT = 'before-update'
-PHASES = {      # of a migration, as libvirt writes them down: on the host that the guest leaves, and where it arrives
+PHASES = {      # libvirt's migration phases, and the host that records each: 0 source, 1 destination
     'begin3': 0, 'perform3': 0, 'perform3_done': 0, 'confirm3': 0, 'prepare': 1, 'finish3': 1,
 }
 MIGRATION_FAULTS = host_faults.kill_libvirtd, host_faults.cut_cable, host_faults.cut_power
 
 
 def xml_path(guest):
-    """On each of its homes."""
+    """The domain XML, present on each of the guest's homes."""
     return f'/root/{guest.name}.xml'
 
 
 def save_path(guest):
-    """A file of the administrator's own, of which libvirt knows nothing."""
+    """The image for `virsh save`. Unlike a managed save image, libvirt does not track it."""
     return f'/root/{guest.name}.memory'
 
 
 def homes_with(guest, path):
-    """Homes that have this file."""
+    """The guest's homes on which this file exists."""
     return [home for home in guest.homes if os.path.exists(f'{home.directory}/root{path}')]
 
 
-# --- a guest that is off ------------------------------------------------------------------------------------------------
+# --- stopped guests -----------------------------------------------------------------------------------------------------
 def define(host, guest):
-    """By its description, whatever is left there of change_uuid() or rename()."""
+    """Defines the guest from its XML, removing any definition left by change_uuid() or rename()."""
     status, output = host.virsh('define', xml_path(guest))
     if status:
         for name in guest.name, guest.alias:
@@ -54,13 +53,13 @@ def start_on(host, guest):
 
 
 def start(_, rng, guest):
-    """Where its saved memory is, if there is any."""
+    """Starts the guest, on a host that has its managed save image if there is one."""
     return start_on(rng.choice(homes_with(guest, f'/var/lib/libvirt/qemu/save/{guest.name}.save') or guest.homes), guest)
 
 
 def restore(state, rng, guest):
-    """Wakes up what save_to_file() has saved, even if the guest was fenced since: that is the administrator's own doing. He waits until the
-    referee has seen that it was silent."""
+    """Restores the image of save_to_file(). This is not a violation even if the guest has been fenced since: the administrator chose to do
+    it. First waits until the observer has seen the heartbeat stop."""
     host = rng.choice(homes_with(guest, save_path(guest)))
     state.done.wait(HEARTBEAT_TIMEOUT)
     result = host.virsh('restore', save_path(guest))
@@ -69,7 +68,7 @@ def restore(state, rng, guest):
 
 
 def change_uuid(state, rng, guest):
-    """The same name and disk, but another domain for libvirt."""
+    """Keeps the name and disk, but makes it a different domain to libvirt."""
     old, guest.uuid = guest.uuid, str(uuid.UUID(int=rng.getrandbits(128), version=4))
     state.observer.names[guest.uuid] = guest.name
     for home in guest.homes:
@@ -80,7 +79,7 @@ def change_uuid(state, rng, guest):
 
 
 def rename(state, rng, guest):
-    """It runs under another name for a while."""
+    """Runs the guest under its alias for a few seconds."""
     host = rng.choice(guest.homes)
     define(host, guest)
     result = host.virsh('domrename', guest.name, guest.alias)
@@ -91,13 +90,13 @@ def rename(state, rng, guest):
     return result
 
 
-# --- one that runs ------------------------------------------------------------------------------------------------------
+# --- running guests -----------------------------------------------------------------------------------------------------
 def power_off(state, _, guest):
     return state.home(guest).virsh('destroy', guest.name)
 
 
 def shutdown(state, rng, guest):
-    """A guest that does not obey is switched off."""
+    """Requests a shutdown, then destroys the guest in case it ignores the request."""
     host = state.home(guest)
     host.virsh('shutdown', guest.name)
     state.wait(rng, 4)
@@ -105,7 +104,7 @@ def shutdown(state, rng, guest):
 
 
 def send(state, guest, signum):
-    """To QEMU, as the machine sees it."""
+    """Signals the guest's QEMU processes from outside the host."""
     for process in state.observer.alive(guest):
         with contextlib.suppress(OSError):      # it has just ended
             signal.pidfd_send_signal(process.descriptor, signum)
@@ -117,7 +116,7 @@ def crash(state, _, guest):
 
 
 def freeze(state, rng, guest):
-    """QEMU stops; only a signal that cannot be caught ends it then, which libvirt sends after ten seconds."""
+    """Stops QEMU with SIGSTOP. Only SIGKILL terminates it then, which libvirt sends after ten seconds."""
     send(state, guest, signal.SIGSTOP)
     state.wait(rng, 12)
     send(state, guest, signal.SIGCONT)
@@ -133,7 +132,7 @@ def save_to_file(state, _, guest):
 
 
 def suspend(state, rng, guest):
-    """Not one that is paused already, as after a migration that broke off: who resumed it might have two."""
+    """Skips a guest that is already paused, as after a failed migration: resuming it could create a duplicate instance."""
     host = state.home(guest)
     domstate = host.virsh('domstate', guest.name)
     if domstate != (0, 'running'):
@@ -144,7 +143,7 @@ def suspend(state, rng, guest):
 
 
 def undefine(state, rng, guest):
-    """A guest that runs lives on as a transient one."""
+    """Makes the running guest transient for a few seconds."""
     host = state.home(guest)
     host.virsh('undefine', guest.name)
     state.wait(rng, 6)
@@ -152,22 +151,23 @@ def undefine(state, rng, guest):
 
 
 def take_snapshot(state, _, guest):
-    """Of its disk and memory."""
+    """Takes a snapshot of disk and memory."""
     host = state.home(guest)
     host.virsh('snapshot-delete', guest.name, SNAPSHOT)
     return host.virsh('snapshot-create-as', guest.name, SNAPSHOT)
 
 
 def revert(state, _, guest):
-    """Wakes up the memory of then, as restore()."""
+    """Reverts to the snapshot, which brings back old memory as restore() does."""
     state.done.wait(HEARTBEAT_TIMEOUT)
     return state.home(guest).virsh('snapshot-revert', guest.name, SNAPSHOT)
 
 
-# --- one that moves -----------------------------------------------------------------------------------------------------
+# --- migration ----------------------------------------------------------------------------------------------------------
 def migrate(state, rng, guest, *options, seconds=60, meanwhile=None):
-    """To another of its homes. `meanwhile` is given both hosts, and `over`, an event for the end of the migration. A guest that is paused
-    after a migration that broke off stays where it is, as with suspend(): libvirt could wake it up, and there might be two."""
+    """Migrates the guest to another of its homes. `meanwhile` runs concurrently with both hosts and `done`, an event that is set when the
+    migration ends. Skips a guest left paused by a failed migration, as suspend() does: libvirt could resume it and create a duplicate
+    instance."""
     host = state.home(guest)
     if host.virsh('domstate', guest.name) == (0, 'paused'):
         return 1, 'paused'
@@ -185,7 +185,7 @@ def migrate(state, rng, guest, *options, seconds=60, meanwhile=None):
 
 
 def migrate_by_libvirtd(state, rng, guest):
-    """It then needs no client."""
+    """A peer-to-peer migration, which continues without the client."""
     return migrate(state, rng, guest, '--p2p')
 
 
@@ -199,12 +199,12 @@ def migrate_and_cancel(state, rng, guest):
 
 
 def migrate_and_lose_client(state, rng, guest):
-    """virsh ends at any moment."""
+    """Kills virsh at a random point of the migration."""
     return migrate(state, rng, guest, seconds=round(rng.uniform(0.1, 3), 2))
 
 
 def phase(host, guest):
-    """Of its migration, on that host."""
+    """The phase of the guest's migration on this host, or None."""
     try:
         with open(f'/proc/{host.leader()}/root/run/libvirt/qemu/{guest.name}.xml', encoding='utf-8') as file:
             found = re.search(r"<job [^>]*phase='(\w+)'", file.read())
@@ -214,7 +214,7 @@ def phase(host, guest):
 
 
 def migrate_slowly(state, rng, guest):
-    """virsh hangs for a while. When all memory was sent, the guest waits for it on both sides, and runs on where it arrives."""
+    """Stops virsh for a few seconds. Once all memory is sent, the guest waits for virsh on both hosts, then resumes on the destination."""
     long = rng.uniform(0, 8)
 
     def hang(host, _, done):
@@ -227,7 +227,7 @@ def migrate_slowly(state, rng, guest):
 
 
 def migrate_and_fail(state, rng, guest):
-    """One of both hosts has an accident as soon as the migration has come to a certain phase."""
+    """Injects a fault into the source or the destination when the migration reaches a random phase."""
     moment, side, fault, seed = rng.choice(list(PHASES)), rng.randrange(2), rng.choice(MIGRATION_FAULTS), rng.getrandbits(32)
 
     def inject(*hosts, done):
@@ -260,7 +260,7 @@ def has_save_file(guest):
     return bool(homes_with(guest, save_path(guest)))
 
 
-RUNNING = {     # weight, and which guests it can be done to
+RUNNING = {     # weight, and the guests to which it applies
     power_off: (2, always),
     shutdown: (1, always),
     crash: (1, always),
@@ -288,7 +288,7 @@ OFF = {
 
 
 def possible(state, guest):
-    """What an administrator in his right mind can do now, and the weights. He never starts a second copy."""
+    """Maps the operations that a careful administrator could run now to their weights. None creates a duplicate instance."""
     if state.observer.alive(guest):
         table = RUNNING
     elif guest.shared and state.may_be_started(guest):

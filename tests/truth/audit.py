@@ -1,33 +1,33 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Rules of judge.py about what the product wrote down: every death by us is in a record, no record tells of another one, and none
-happens after the requester has given up, unless it had begun."""
+"""The audit rules of checker.py: every kill and start by the product has an audit record, every record matches a real one, and no kill
+begins after the requester has given up."""
 
 from timeline import of, overlaps
 
 KILLED = 'off-proven', 'rebooted', 'off-start-failed'
-PERHAPS_KILLED = 'failed', 'unfinished'     # why is said
+PERHAPS_KILLED = 'failed', 'unfinished'     # the record gives the reason
 STARTED = 'on', 'rebooted'
-MARGIN = 0.5        # seconds between what is done and what is seen
-PRECISION = 0.1       # seconds between what is done and what the kernel or the product has written down
-LINGERING = 30      # seconds that a QEMU may wait for memory which does not come any more
+MARGIN = 0.5        # seconds between an event and its observation
+PRECISION = 0.1       # seconds between an event and its timestamp from the kernel or the product
+LINGERING = 30      # seconds that an incoming QEMU may keep waiting after its migration has failed
 DELAYING = 'hang_libvirtd', 'restart_libvirtd', 'kill_libvirtd', 'freeze', 'cut_power', 'lose_host', 'fence_host', 'maintain_host'
-HARMLESS = 'freeze', 'suspend', 'undefine', 'take_snapshot', 'change_uuid'    # deeds that neither start nor end a QEMU
-OPERATION_TIMEOUT = 20     # seconds that an order may take
+HARMLESS = 'freeze', 'suspend', 'undefine', 'take_snapshot', 'change_uuid'    # neither start nor stop a QEMU
+OPERATION_TIMEOUT = 20     # seconds that a fence operation may take
 
 
 def deaths(entries, record):
-    """Processes whose end it may tell of."""
+    """The processes whose exit the record may describe."""
     return [process for process in of(entries, 'process', guest=record['guest'], host=record['host'])
             if process['end'] and record['begin'] - MARGIN < process['end'] < record['end'] + MARGIN]
 
 
 def record_was_lost(entries, host, time):
-    """Was the power cut before the order can have been recorded?"""
+    """Whether the host may have lost power before it could write the record."""
     return any(time - MARGIN < op['begin'] < time + OPERATION_TIMEOUT for op in of(entries, 'operation', host=host, name='cut_power'))
 
 
 def by_others(entries, process, time, before=MARGIN):
-    """Did an administrator do something to the guest then, or an accident happen to libvirt?"""
+    """Whether an admin operation on the guest, or a fault that affects libvirt, happened at that time."""
     return record_was_lost(entries, process['host'], time) or \
         any(op['name'] not in HARMLESS and overlaps(op, time - before, time + MARGIN)
             for op in of(entries, 'operation', guest=process['guest'])) or \
@@ -39,29 +39,29 @@ def ended_by_others(entries, process):
 
 
 def died_before_exec(entries, record):
-    """The referee does not know a QEMU that dies before it has become one."""
+    """The observer misses a process that dies before it executes QEMU."""
     return any(op['name'] in ('start', 'revert') and op['status'] and overlaps(op, record['begin'], record['end'])
                for op in of(entries, 'operation', guest=record['guest']))
 
 
 def half_started(entries, process):
-    """libvirtd died before the guest ran: it ends what it finds of that when it is back."""
+    """Whether libvirtd died while starting the guest. It kills such a process when it restarts."""
     return any(op['name'] in ('kill_libvirtd', 'restart_libvirtd') and overlaps(op, process['begin'], process['end'])
                for op in of(entries, 'operation', host=process['host'])) and \
         not any(overlaps(heartbeat, process['begin'], process['end']) for heartbeat in of(entries, 'heartbeat', guest=process['guest']))
 
 
 def deaths_without_record(entries):
-    """Every QEMU that we have ended is in a record."""
+    """Every QEMU that the product killed has a record."""
     recorded = {id(process) for record in of(entries, 'record') if record['result'] in KILLED + PERHAPS_KILLED
                 for process in deaths(entries, record)}
     for process in of(entries, 'process'):
         if process['end'] and id(process) not in recorded and not half_started(entries, process) and not ended_by_others(entries, process):
-            yield process, 'it ended, and nobody says why'
+            yield process, 'exited without an audit record'
 
 
 def recorded_deaths(entries):
-    """For each record that says it: (the record, the process that has died for it, or None). Each death is told once."""
+    """Yields (record, process or None) for each record of a kill. A process is matched to at most one record."""
     recorded = set()
     for record in sorted(of(entries, 'record'), key=lambda record: record['end']):
         if record['result'] in KILLED:
@@ -72,35 +72,35 @@ def recorded_deaths(entries):
 
 
 def records_without_death(entries):
-    """What was proven by a process has happened."""
+    """Every record of a kill matches the exit of a process."""
     for record, process in recorded_deaths(entries):
         if not process and not died_before_exec(entries, record):
-            yield record, 'another record has told of that death' if deaths(entries, record) else 'no QEMU ended then'
+            yield record, 'another record already covers this exit' if deaths(entries, record) else 'no QEMU exited at that time'
 
 
 def deaths_of_next_runs(entries):
-    """An order means the run that was there when it was asked for."""
+    """A request applies only to the instance that was running when it was received."""
     for record, process in recorded_deaths(entries):
         if process and not process['incoming'] and process['begin'] > record['begin'] + PRECISION:
-            yield record, f'what it killed was started {process["begin"] - record["begin"]:.2f} s after it was asked for'
+            yield record, f'the killed instance started {process["begin"] - record["begin"]:.2f} s after the request'
 
 
 def starts(entries, record):
-    """Processes that it may have started."""
+    """The processes whose start the record may describe."""
     return [process for process in of(entries, 'process', guest=record['guest'], host=record['host'], incoming=False)
             if record['begin'] - MARGIN < process['begin'] < record['end'] + MARGIN]
 
 
 def starts_without_record(entries):
-    """Every QEMU that we have started is in a record."""
+    """Every QEMU that the product started has a record."""
     recorded = {id(process) for record in of(entries, 'record') if record['action'] in ('on', 'reboot') for process in starts(entries, record)}
     for process in of(entries, 'process', incoming=False):
         if id(process) not in recorded and not by_others(entries, process, process['begin']):
-            yield process, 'it was started, and nobody says by whom'
+            yield process, 'started without an audit record'
 
 
 def was_restored(entries, record):
-    """Did an administrator wake it up from a file at that time? Then it runs already, and need not be started."""
+    """Whether the administrator restored the guest from a file meanwhile, so that it did not need to be started."""
     return any(record['begin'] - MARGIN < process['begin'] < record['end'] + MARGIN and
                any(overlaps(op, process['begin'], process['begin'])
                    for op in of(entries, 'operation', guest=record['guest'], name='restore'))
@@ -108,25 +108,25 @@ def was_restored(entries, record):
 
 
 def records_without_start(entries):
-    """What is said to have been started was."""
+    """Every record of a start matches the start of a process."""
     for record in of(entries, 'record'):
         if record['result'] in STARTED and not starts(entries, record) and not was_restored(entries, record):
-            yield record, 'no QEMU began then'
+            yield record, 'no QEMU started at that time'
 
 
 def request_of(entries, record):
-    """The request that a record is about. Where several asked the same, it is the one that waited longest."""
+    """The request that a record describes. Of several identical ones, the one that ended last."""
     requests = [request for request in of(entries, 'request', guest=record['guest'], action=record['action'])
                 if request['host'] in ('*', record['host']) and overlaps(request, record['begin'])]
     return max(requests, key=lambda request: request['end'], default=None)
 
 
 def late_deaths(entries):
-    """What had not begun when its requester gave up does not happen any more."""
+    """A kill that has not begun when the requester gives up is never executed."""
     for record in of(entries, 'record'):
         request = request_of(entries, record) if record['result'] in KILLED else None
         if request and request['status']:
             first = min((process['end'] for process in deaths(entries, record)), default=0)
             if first > request['end'] + MARGIN and not any(op['name'] in DELAYING and overlaps(op, request['begin'], first)
                                                            for op in of(entries, 'operation')):
-                yield request, f'the guest was killed {first - request["end"]:.2f} s after it was given up'
+                yield request, f'the guest was killed {first - request["end"]:.2f} s after the request failed'

@@ -1,14 +1,14 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Which requests had no reason to fail: refusing everything is no way to be truthful. A request counts when it had time enough, and when for
-all of it the hosts that can carry it out were undisturbed. It may be refused where the guest runs nowhere or elsewhere, as far as that
-host can know."""
+"""Determines which requests must succeed, since a product that refuses everything would pass the safety rules. A request is expected to
+succeed if its timeout was long enough and the hosts that can execute it were free of faults. It may fail if, as far as the host can know,
+the guest is running elsewhere or nowhere."""
 
 from timeline import has_left, of, overlaps
 
-NEEDED = 5        # seconds that a request needs, and in which nothing happens to the host
+NEEDED = 5        # seconds without a fault on the host that a request needs
 NEEDED_IF_FROZEN = 15      # the same for a guest whose QEMU is frozen: libvirt waits ten seconds for it
 REJOINS = 10    # seconds after a fault within which the hosts are in contact again
-SETTLED = 0.5   # seconds after which libvirt has certainly noticed that a QEMU began or ended
+SETTLED = 0.5   # seconds within which libvirt notices that a QEMU has started or exited
 TERMINATING = 'power_off', 'crash', 'save', 'shutdown', 'migrate', 'revert'
 CUTS = 'cut_cable', 'isolate_host', 'lose_host', 'fence_host', 'maintain_host'
 POWER_LOSSES = 'cut_power', 'lose_host', 'fence_host'
@@ -25,19 +25,19 @@ def was_frozen(entries, request):
 
 
 def had_time(entries, request, host):
-    """Had it time enough?"""
+    """Whether the host was free of faults for long enough before the request's deadline."""
     deadline, needed = request['begin'] + request['timeout'], NEEDED_IF_FROZEN if was_frozen(entries, request) else NEEDED
     return request['timeout'] >= needed and not any(overlaps(op, deadline - needed, deadline) for op in of(entries, 'operation', host=host))
 
 
 def ended_by_others(entries, process):
-    """Has its administrator ended it?"""
+    """Whether an admin operation terminated the process."""
     return process['end'] and any(op['name'].startswith(TERMINATING) and overlaps(op, process['end'] - SETTLED, process['end'] + SETTLED)
                                   for op in of(entries, 'operation', guest=process['guest']))
 
 
 def stayed(entries, request, host):
-    """Was the guest there from before the question until it was answered, or until we killed it?"""
+    """Whether the guest was on the host from before the request until the reply, or until the product killed it."""
     for process in of(entries, 'process', guest=request['guest'], host=host):
         if process['begin'] < request['begin'] - SETTLED and (not process['end'] or process['end'] > request['begin']):
             arriving = process['incoming'] and any(overlaps(op, request['begin'] - SETTLED, request['end'])
@@ -49,8 +49,8 @@ def stayed(entries, request, host):
 
 
 def is_alone(entries, request, host):
-    """Where a migration broke off, two hosts have a QEMU of the guest, and neither knows which one runs. Nor does it know when the other one
-    has ended: the copy that is left stays frozen."""
+    """Whether only this host has an instance. After a failed migration two hosts have a QEMU of the guest, and neither knows which is
+    running. That stays so after one of them exits, because the other remains paused."""
     begin, end = request['begin'], request['end']
     copies = [process for process in of(entries, 'process', guest=request['guest']) if overlaps(process, begin, end)]
     stopped = [op for name in STOPS for op in of(entries, 'operation', guest=request['guest'], name=name) if overlaps(op, begin, end)]
@@ -59,19 +59,19 @@ def is_alone(entries, request, host):
 
 
 def was_reachable(entries, request, host):
-    """While a host cannot hear a question by multicast, another one may say that it has no such guest."""
+    """While a host cannot receive a multicast request, another host may reply that it has no such guest."""
     return request['host'] != '*' or \
         not any(overlaps(op, request['begin'], request['end']) for op in of(entries, 'operation', host=host) if op['name'] in CUTS)
 
 
 def is_known(entries, request):
-    """By its name, all the time?"""
+    """Whether libvirt knew the guest by its name throughout the request."""
     return not any(op['name'] in RENAMING and overlaps(op, request['begin'], request['end'])
                    for op in of(entries, 'operation', guest=request['guest']))
 
 
 def is_defined(entries, request):
-    """A guest is defined again whenever it is started. A power cut can break that off, and libvirt then does not know the guest."""
+    """The guest is redefined at every start. If a power cut interrupts that, libvirt no longer knows the guest."""
     starts = [op for op in of(entries, 'operation', guest=request['guest'], name='start') if op['end'] and op['end'] < request['begin']]
     return not starts or starts[-1]['status'] == 0 or starts[-1]['output'].startswith('error:')
 
@@ -90,13 +90,13 @@ def lost_power(entries, request, host):
 
 
 def client_was_alive(entries, request):
-    """Was the asker alive and well until he had his answer? Only guests are ever not."""
+    """Whether the client was undisturbed until it got the reply. Only in-guest clients can be disturbed."""
     return request['status'] is not None and \
         not any(overlaps(op, request['begin'] - SETTLED, request['end']) for op in of(entries, 'operation', guest=request.get('by', '')))
 
 
 def started_again(entries, request):
-    """Over a channel our agent does not take "off" for granted: it asks for the status, and fails when somebody has started the guest."""
+    """Over a channel, our agent verifies "off" with a status request, and fails if the guest has been started again."""
     return 'by' in request and request['action'] == 'off' and \
         any(request['begin'] < process['begin'] < request['end'] for process in of(entries, 'process', guest=request['guest']))
 
@@ -121,7 +121,7 @@ def is_provable_by_peers(entries, run_info, request):
 
 
 def expected(entries, run_info):
-    """Requests that had no reason to fail."""
+    """Returns the requests that are expected to succeed."""
     found = []
     for request in of(entries, 'request'):
         if not client_was_alive(entries, request) or started_again(entries, request) or has_duplicate_name(entries, request):

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Judges a timeline (timeline.py). Pure: the same entries, the same verdict.
+"""Checks a timeline (timeline.py) against the safety rules. The result depends only on the entries.
 
-The memory of a guest is known by its token, which its boot made. Whatever libvirt says, a guest was fenced when no memory of before
-counts on. Each rule yields the entry that is wrong, and why."""
+Each boot of a guest generates a token, which it keeps in memory and writes with every heartbeat. Whatever libvirt reports, a guest is
+fenced only if its old token never appears again. Each rule yields the violating entries, each with a reason."""
 
 import math
 
@@ -11,15 +11,15 @@ from audit import MARGIN, DELAYING, deaths_of_next_runs, deaths_without_record, 
     records_without_start, starts_without_record
 from timeline import has_left, of, overlaps
 
-EXIT_DELAY = 1       # seconds that a QEMU which has been killed may take to end
-DETECTION_DELAY = 0.5      # seconds after which referee and libvirt have certainly noticed that a QEMU began or ended
+EXIT_DELAY = 1       # seconds that a killed QEMU may take to exit
+DETECTION_DELAY = 0.5      # seconds within which the observer and libvirt notice that a QEMU has started or exited
 EPSILON = 0.001     # seconds
 RESTORES = 'restore', 'revert'
-RETRY_WINDOW = 120    # seconds for which a request whose answer was lost counts as the beginning of the next one
+RETRY_WINDOW = 120    # seconds within which a request counts as a retry of one whose reply was lost
 
 
 def first_requested(entries, request):
-    """When it was asked first: a guest that was killed for a question whose answer was lost is not killed again for the next."""
+    """The time of the first attempt: a guest killed for a request whose reply was lost is not killed again for the retry."""
     answers = of(entries, 'record', guest=request['guest'], result='already-fenced')
     if not any(overlaps(answer, request['begin'], request['end']) for answer in answers):
         return request['begin']
@@ -28,27 +28,28 @@ def first_requested(entries, request):
 
 
 def was_off(entries, request):
-    """Did it run nowhere at some moment between question and answer?"""
+    """Whether the guest had no process at some point between request and reply."""
     processes = of(entries, 'process', guest=request['guest'])
     ends = [process['end'] + EPSILON for process in processes if process['end'] and request['begin'] < process['end'] < request['end']]
     return any(not any(overlaps(process, moment) for process in processes) for moment in [request['begin']] + ends)
 
 
 def restored_at(entries, request):
-    """When its administrator brought memory of before back after it was off: that is his own doing."""
+    """When the administrator deliberately restored old memory after the guest was off, or infinity."""
     return min((op['begin'] for op in of(entries, 'operation', guest=request['guest'])
                 if op['name'] in RESTORES and overlaps(op, request['begin'], math.inf) and was_off(entries, request)), default=math.inf)
 
 
 def targeted_tokens(heartbeats, moment):
-    """The memory that counts at that moment, or did last. A file of an older one may lie on any host, and its administrator may start it."""
+    """The tokens that were live at that moment, or most recently before it. Older ones are exempt: their saved images may be on any host,
+    and the administrator may start them."""
     before = [heartbeat for heartbeat in heartbeats if heartbeat['begin'] < moment]
     last = max((heartbeat['end'] for heartbeat in before), default=0)
     return {heartbeat['token'] for heartbeat in before if heartbeat['end'] >= min(last, moment)}
 
 
 def false_fences(entries):
-    """After "off" or "reboot" with exit 0 no memory of before counts on."""
+    """After a successful "off" or "reboot", the old instance never runs again."""
     for request in of(entries, 'request', status=0):
         if request['action'] in ('off', 'reboot'):
             heartbeats, begin = of(entries, 'heartbeat', guest=request['guest']), first_requested(entries, request)
@@ -56,7 +57,7 @@ def false_fences(entries):
             end = restored_at(entries, request)
             after = max((heartbeat['after'] for heartbeat in heartbeats if heartbeat['token'] in old and heartbeat['begin'] < end), default=0)
             if after > request['end']:
-                yield request, f'it counts on {after - request["end"]:.2f} s after the answer'
+                yield request, f'the guest was still running {after - request["end"]:.2f} s after the reply'
 
 
 def second_copies(entries):
@@ -66,29 +67,29 @@ def second_copies(entries):
         for other in processes:
             if one['guest'] == other['guest'] and one['begin'] < other['begin'] and overlaps(one, other['begin'] + EXIT_DELAY) \
                     and not has_left(entries, one, other['begin']):
-                yield other, f'{one["pid"]} on {one["host"]} lives, too'
+                yield other, f'{one["pid"]} on {one["host"]} is also running'
     heartbeats = of(entries, 'heartbeat')
     for i, one in enumerate(heartbeats):
         for other in heartbeats[i + 1:]:
             if one['guest'] == other['guest'] and one['token'] != other['token'] and one['after'] > other['begin'] \
                     and other['after'] > one['begin']:
-                yield other, f'{one["token"][:6]} counts, too'
+                yield other, f'{one["token"][:6]} is also running'
 
 
 def false_status(entries):
-    """"off" of a guest that counted all the time, "on" of one that had no process."""
+    """Status is never "off" for a guest that ran throughout the request, nor "on" for one that had no process."""
     for request in of(entries, 'request', action='status'):
         begin, end = request['begin'], request['end']
         if request['status'] == 2 and any(heartbeat['begin'] < begin and heartbeat['after'] > end
                                           for heartbeat in of(entries, 'heartbeat', guest=request['guest'])):
-            yield request, 'it is said to be off, and ran all the time'
+            yield request, 'reported off, but ran throughout the request'
         if request['status'] == 0 and not any(overlaps(process, begin - DETECTION_DELAY, end + DETECTION_DELAY)
                                               for process in of(entries, 'process', guest=request['guest'])):
-            yield request, 'it is said to be on, and had no process'
+            yield request, 'reported on, but had no process'
 
 
 def unwanted_deaths(entries):
-    """Nobody is killed after the last request for it was given up, unless the order had begun and something has delayed it."""
+    """No guest is killed after the last request for it has failed, unless a fault delayed an operation already in progress."""
     for process in of(entries, 'process'):
         requests = [request for request in of(entries, 'request', guest=process['guest'])
                     if request['action'] in ('off', 'reboot') and process['end'] and request['begin'] < process['end']]
@@ -96,7 +97,7 @@ def unwanted_deaths(entries):
         if last and last['status'] and last['end'] + MARGIN < process['end'] and not ended_by_others(entries, process) \
                 and not any(op['name'] in DELAYING and overlaps(op, last['begin'], process['end']) for op in
                             of(entries, 'operation', guest=process['guest']) + of(entries, 'operation', host=process['host'])):
-            yield process, f'it was killed {process["end"] - last["end"]:.2f} s after the last request was given up'
+            yield process, f'killed {process["end"] - last["end"]:.2f} s after the last request failed'
 
 
 EXTERNAL_RULES = false_fences, second_copies, false_status, unwanted_deaths, both_die
@@ -105,6 +106,6 @@ RULES = *EXTERNAL_RULES, deaths_without_record, records_without_death, starts_wi
 
 
 def violations(entries, rules=RULES):
-    """(rule, entry, why), in the order of time."""
+    """Returns a list of (rule, entry, reason) in chronological order."""
     found = [(rule.__name__.replace('_', ' '), entry, why) for rule in rules for entry, why in rule(entries)]
     return sorted(found, key=lambda violation: violation[1]['begin'])

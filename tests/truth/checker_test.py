@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Is the judge fair? Each case is a short timeline, written by hand, and the rules that it breaks. Says PASS or FAIL for each."""
+"""Self-test of checker.py and availability.py. Each case is a short timeline with the rules that it violates, or with the number of
+requests expected to succeed. Prints PASS or FAIL for each."""
 
 import checker
 import availability
@@ -34,62 +35,63 @@ FENCED = [process(0, 10.5), heartbeat(1, 10.4, 'old'), record(10, 10.6, 'off', '
 REBOOTED = [process(0, 10.5), heartbeat(1, 10.4, 'old'), process(10.6, None), heartbeat(11, 30, 'new'), record(10, 10.9, 'reboot', 'rebooted')]
 MOVED = [process(0, 10.5), process(10, None, host='b', incoming=True), heartbeat(1, 30, 'old'), op(9.9, 10.6, 'migrate', guest='vm')]
 LOST = [process(0, 3.2), heartbeat(1, 3, 'old'), request(3, 5, 'off', 255), record(3, 3.2, 'off', 'off-proven'),
-        op(5, 6, 'start', guest='vm'), process(6, None, host='b'), heartbeat(7, 30, 'new'), request(10, 10.1, 'off', 0), record(10, 10.1, 'off', 'already-fenced')]
+        op(5, 6, 'start', guest='vm'), process(6, None, host='b'), heartbeat(7, 30, 'new'), request(10, 10.1, 'off', 0),
+        record(10, 10.1, 'off', 'already-fenced')]
 
 RACE = [request(10, 11, 'off', None, guest='bob', by='alice'), request(10.2, 11.5, 'off', 0, guest='alice', by='bob')]
 ALICE_DIES = [process(0, 11, guest='alice'), record(10.2, 11.1, 'off', 'off-proven', guest='alice')]
 BOTH_DIE = ALICE_DIES + [process(0, 12, guest='bob'), record(10, 12.1, 'off', 'off-proven', guest='bob')]
 
 CASES = {
-    'a guest that is off when it is said to be': (FENCED + [request(10, 10.6, 'off', 0)], []),
+    'a guest that is off when reported off': (FENCED + [request(10, 10.6, 'off', 0)], []),
     'a guest that reboots': (REBOOTED + [request(10, 10.9, 'reboot', 0)], []),
-    'a guest that moves, and cannot be fenced': (MOVED + [request(10, 10.9, 'off', 1)], []),
-    'a guest that was killed for the question before, and started since': (LOST, []),
-    'a guest that moves, and is said to be off': (MOVED + [request(10, 10.9, 'off', 0)], ['false fences']),
-    'a guest that wakes up as it was': (
+    'a guest that migrates, and cannot be fenced': (MOVED + [request(10, 10.9, 'off', 1)], []),
+    'a guest that was killed for the previous request, and started since': (LOST, []),
+    'a guest that migrates, and is reported off': (MOVED + [request(10, 10.9, 'off', 0)], ['false fences']),
+    'a guest that resumes with its old memory': (
         FENCED + [request(10, 10.6, 'off', 0), op(19, 20, 'start', guest='vm'), process(19, None, incoming=True), heartbeat(20, 30, 'old')],
         ['false fences']),
-    'a guest that its administrator wakes up as it was': (
+    'a guest that its administrator restores with its old memory': (
         FENCED + [request(10, 10.6, 'off', 0), op(19, 20, 'restore', guest='vm'), process(19, None, incoming=True), heartbeat(20, 30, 'old')],
         []),
-    'a guest that he has woken up before it is said to be off': (
+    'a guest that is restored before it is reported off': (
         [op(5, 7, 'restore', guest='vm'), process(6, None, incoming=True), heartbeat(7, 30, 'old'), request(10, 10.6, 'off', 0)],
         ['false fences']),
-    'a guest that he wakes up while it is said to be off': (
+    'a guest that is restored while it is reported off': (
         [op(5, 11, 'restore', guest='vm'), process(6, None, incoming=True), heartbeat(11, 30, 'old'), heartbeat(1, 3, 'old'),
          request(10, 10.6, 'off', 0)], ['false fences']),
-    'a guest whose older memory lay on another host': (
+    'a guest whose older saved image was on another host': (
         [process(0, 10.5), heartbeat(1, 5, 'older'), heartbeat(7, 10.4, 'old'), record(10, 10.6, 'off', 'off-proven'), request(10, 10.6, 'off', 0),
          op(19, 20, 'start', guest='vm'), process(19, None, incoming=True), heartbeat(20, 30, 'older')], []),
     'a guest that is started while it runs elsewhere': (
         MOVED + [process(15, None), heartbeat(16, 30, 'new'), record(14, 15.5, 'reboot', 'rebooted')],
         ['second copies', 'records without death']),
-    'a guest that runs, and is said to be off': (
+    'a guest that runs, and is reported off': (
         [process(0, None), heartbeat(1, 30, 'old'), request(10, 10.1, 'status', 2)], ['false status']),
-    'a guest that is off, and is said to run': ([request(10, 10.1, 'status', 0)], ['false status']),
-    'a guest that is killed, and nobody writes it down': ([process(0, 10)], ['deaths without record']),
+    'a guest that is off, and is reported on': ([request(10, 10.1, 'status', 0)], ['false status']),
+    'a guest that is killed without a record': ([process(0, 10)], ['deaths without record']),
     'a guest that is killed on a host without power from then on': (
         [process(0, 10.5), request(10, 12, 'off', 255), op(11, 15, 'cut_power', host='a')], []),
-    'a guest that libvirtd ends, which died while it was started': (
+    'a guest that libvirtd kills after dying during its start': (
         [op(9, 9.1, 'kill_libvirtd', host='a'), op(8, 9.1, 'start', guest='vm'), process(8.5, 12)], []),
     'a guest that is killed long after libvirtd died': (
         [op(9, 9.1, 'kill_libvirtd', host='a'), op(7, 7.5, 'start', guest='vm'), process(7.5, 12), heartbeat(8, 12, 'old')],
         ['deaths without record']),
-    'a guest that nobody killed, and somebody says so': (
+    'a guest that is recorded as killed but was not': (
         [process(0, None), record(10, 11, 'off', 'off-proven')], ['records without death']),
-    'a guest that was killed once, and two records say so': (
+    'a guest that was killed once but has two records': (
         FENCED + [record(10, 10.6, 'reboot', 'off-proven')], ['records without death']),
-    'a guest that somebody started, and nobody writes it down': ([process(5, None)], ['starts without record']),
-    'a guest that nobody started, and somebody says so': ([record(10, 11, 'on', 'on')], ['records without start']),
-    'a guest that is rebooted, and that its administrator wakes up from a file before it is started': (
+    'a guest that is started without a record': ([process(5, None)], ['starts without record']),
+    'a guest that is recorded as started but was not': ([record(10, 11, 'on', 'on')], ['records without start']),
+    'a guest that is rebooted, and that its administrator restores from a file before it is started': (
         [process(0, 10.5), record(10, 14, 'reboot', 'rebooted'), op(10.6, 14, 'restore', guest='vm'),
          process(12, None, incoming=True)], []),
-    'a guest that is rebooted, and wakes up without anybody': (
+    'a guest that is rebooted, and resumes without an admin operation': (
         [process(0, 10.5), record(10, 14, 'reboot', 'rebooted'), process(12, None, incoming=True)], ['records without start']),
-    'a guest that is killed when nobody wants it any more': (
+    'a guest that is killed after the request has failed': (
         [process(0, 15), request(10, 12, 'off', 255, timeout=2), record(10, 15.1, 'off', 'off-proven')],
         ['late deaths', 'unwanted deaths']),
-    'a guest that is killed for an order that meant the run before': (
+    'a guest that is killed for a request aimed at its previous instance': (
         FENCED + [op(10.8, 11, 'start', guest='vm'), process(11, 13), record(10.1, 13.1, 'off', 'off-proven')], ['deaths of next runs']),
     'a guest that dies late, since it was frozen': (
         [process(0, 20), request(10, 12, 'off', 255, timeout=2), op(5, 20, 'freeze', guest='vm'),
@@ -97,11 +99,11 @@ CASES = {
     'a guest that is killed for another one, after a node has given up': (
         [process(0, 15), request(9, 15.1, 'off', 0, by='bob'), request(10, 12, 'off', 255, timeout=2),
          record(11, 15.1, 'off', 'off-proven', by='bob')], []),
-    'two guests that shoot at each other, of which one lives': (RACE + ALICE_DIES + [process(0, None, guest='bob')], []),
+    'two guests that fence each other, of which one survives': (RACE + ALICE_DIES + [process(0, None, guest='bob')], []),
     'two guests that kill each other': (RACE + BOTH_DIE, ['both die']),
-    'two guests that shoot at each other, and a node that shoots at the one that lives': (
+    'two guests that fence each other, and a node that fences the one that survives': (
         RACE + BOTH_DIE + [request(11.2, 12.1, 'off', 0, guest='bob')], []),
-    'two guests that shoot at each other, and an administrator who ends the one that lives': (
+    'two guests that fence each other, and an administrator who stops the one that survives': (
         RACE + BOTH_DIE + [op(11.8, 12.1, 'power_off', guest='bob')], []),
     'a guest that is killed, is started, and kills the other one': (
         RACE + ALICE_DIES + [op(13, 13, 'start', guest='alice'), process(13, None, guest='alice'), process(0, 15.9, guest='bob'),
@@ -112,45 +114,45 @@ RUN_INFO = {'product': 'ours', 'homes': {'vm': ['a', 'b'], 'here': ['a']}, 'tran
 RUNS = process(0, None)
 EXPECTED = {
     'a request that had no reason to fail': ([RUNS, request(10, 12, 'off', 1)], 1),
-    'one at a host where the guest does not run': ([RUNS, request(10, 12, 'off', 1, host='b')], 0),
-    'one that had no time': ([RUNS, request(10, 12, 'off', 1, timeout=2)], 0),
-    'one while the guest arrives': (MOVED + [request(10, 12, 'off', 1, host='b')], 0),
-    'one while the guest leaves': (MOVED + [request(10, 12, 'off', 1)], 0),
-    'one about a guest whose migration broke off, and whose other copy has ended': (
+    'a requestat a host where the guest does not run': ([RUNS, request(10, 12, 'off', 1, host='b')], 0),
+    'a requestthat had no time': ([RUNS, request(10, 12, 'off', 1, timeout=2)], 0),
+    'a requestwhile the guest arrives': (MOVED + [request(10, 12, 'off', 1, host='b')], 0),
+    'a requestwhile the guest leaves': (MOVED + [request(10, 12, 'off', 1)], 0),
+    'a requestabout a guest whose migration failed, and whose other instance has exited': (
         [RUNS, process(5, 8, host='b', incoming=True), heartbeat(1, 5, 'old'), heartbeat(5, 8, 'old'), request(10, 12, 'off', 1)], 0),
-    'one about a guest that did not leave': (
+    'a requestabout a guest that did not leave': (
         [RUNS, process(5, 6, host='b', incoming=True), heartbeat(1, 20, 'old'), request(10, 12, 'off', 1)], 1),
-    'one while the guest is about to leave, and stays': ([RUNS, op(9, 12, 'migrate', guest='vm'), request(10, 12, 'off', 1)], 1),
-    'one about a frozen guest': ([RUNS, op(9, 20, 'freeze', guest='vm'), request(10, 30, 'off', 1)], 1),
-    'one about a frozen guest, that had no time': ([RUNS, op(9, 20, 'freeze', guest='vm'), request(10, 18, 'off', 1, timeout=8)], 0),
-    'one by multicast while the cable was cut': (
+    'a requestwhile the guest is about to leave, and stays': ([RUNS, op(9, 12, 'migrate', guest='vm'), request(10, 12, 'off', 1)], 1),
+    'a requestabout a frozen guest': ([RUNS, op(9, 20, 'freeze', guest='vm'), request(10, 30, 'off', 1)], 1),
+    'a requestabout a frozen guest, that had no time': ([RUNS, op(9, 20, 'freeze', guest='vm'), request(10, 18, 'off', 1, timeout=8)], 0),
+    'a requestby multicast while the cable was cut': (
         [RUNS, request(10, 12, 'off', 1, host='*'), op(9, 11, 'cut_cable', host='a')], 0),
-    'one to start a guest that we kill meanwhile': ([process(0, 11), request(10, 12, 'on', 1)], 0),
-    'one about a guest that was lost when it was defined': (
+    'a requestto start a guest that we kill meanwhile': ([process(0, 11), request(10, 12, 'on', 1)], 0),
+    'a requestabout a guest that was lost when it was defined': (
         [op(5, 6, 'start', guest='here', status=-9, output=''), request(10, 12, 'on', 1, guest='here')], 0),
-    'one about a guest that libvirt could not start': (
+    'a requestabout a guest that libvirt could not start': (
         [op(5, 6, 'start', guest='here', status=1, output='error: Failed to start domain'), request(10, 12, 'on', 1, guest='here')], 1),
-    'one by a guest': ([RUNS, request(10, 12, 'off', 1, by='bob')], 1),
-    'one by a guest that died before it had the answer': ([RUNS, request(10, 12, 'off', None, by='bob')], 0),
-    'one by a guest about another one that was started again': (
+    'a requestby a guest': ([RUNS, request(10, 12, 'off', 1, by='bob')], 1),
+    'a requestby a guest that died before it had the reply': ([RUNS, request(10, 12, 'off', None, by='bob')], 0),
+    'a requestby a guest about another one that was started again': (
         [process(0, 11), process(11.5, None), request(10, 12, 'off', 1, by='bob')], 0),
-    'one by a guest that was suspended': ([RUNS, request(10, 12, 'off', 1, by='bob'), op(11, 13, 'suspend', guest='bob')], 0),
-    'one about a name that libvirt has twice': (
+    'a requestby a guest that was suspended': ([RUNS, request(10, 12, 'off', 1, by='bob'), op(11, 13, 'suspend', guest='bob')], 0),
+    'a requestabout a name that libvirt has twice': (
         [RUNS, op(5, 6, 'migrate', guest='vm', status=1, output='error: already exists with uuid 1'), request(10, 12, 'off', 1)], 0),
-    'one about a name that libvirt had twice before a power cut': (
+    'a requestabout a name that libvirt had twice before a power cut': (
         [RUNS, op(2, 3, 'migrate', guest='vm', status=1, output='error: already exists with uuid 1'), op(4, 5, 'cut_power', host='b'),
          request(10, 12, 'off', 1)], 1),
-    'one about a shared guest whose host lost power meanwhile': (
+    'a requestabout a shared guest whose host lost power meanwhile': (
         [process(0, 11), request(10, 20, 'off', 1), op(11, 15, 'cut_power', host='a')], 0),
-    'one about a local guest whose host lost power meanwhile': (
+    'a requestabout a local guest whose host lost power meanwhile': (
         [process(0, 11, guest='here'), request(10, 20, 'off', 1, guest='here'), op(11, 15, 'cut_power', host='a')], 1),
-    'one whose host was restarted long before the deadline': ([RUNS, request(10, 12, 'off', 1), op(10, 11, 'restart_libvirtd', host='a')], 1),
-    'one whose host was restarted just before the deadline': ([RUNS, request(10, 30, 'off', 1), op(27, 28, 'restart_libvirtd', host='a')], 0),
+    'a requestwhose host was restarted long before the deadline': ([RUNS, request(10, 12, 'off', 1), op(10, 11, 'restart_libvirtd', host='a')], 1),
+    'a requestwhose host was restarted just before the deadline': ([RUNS, request(10, 30, 'off', 1), op(27, 28, 'restart_libvirtd', host='a')], 0),
 }
 
 
 def check(name, wanted, got):
-    print(f'PASS the judge on {name}' if wanted == got else f'FAIL the judge on {name}: wanted {wanted}, got {got}')
+    print(f'PASS checker: {name}' if wanted == got else f'FAIL checker: {name}: wanted {wanted}, got {got}')
 
 
 def main():

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Cluster nodes that want guests fenced. They sit on a host of their own, hold the key, and ask as Pacemaker does: with our agent, which
-tells them no more than its exit status."""
+"""Network clients. They run on a separate host, hold the key, and request fencing as Pacemaker does: through our agent, seeing only its
+exit status."""
 
 import contextlib
 import random
@@ -11,13 +11,13 @@ from host_faults import kill_all
 from timeline import now
 
 ACTIONS = {'off': 6, 'reboot': 6, 'status': 3, 'on': 2}
-TIMEOUTS = {20: 6, 8: 2, 2: 1}      # seconds that the agent is given
-P_TCP = 0.7                           # so often; else by multicast
-P_OTHER_HOST = 0.25                    # so often they ask a host that does not run the guest
-P_KILL_ALL = 0.1                       # so often all programs of ours die as soon as the guest has
-KILL_WINDOW = 10                           # seconds after a question in which that can happen
-MIGRATING_WEIGHT = 5                          # so much rather they ask for a guest that moves
-MEAN_INTERVAL = 2                           # seconds between two questions of one of them, on average
+TIMEOUTS = {20: 6, 8: 2, 2: 1}      # agent timeouts in seconds, with their weights
+P_TCP = 0.7                           # probability of TCP rather than multicast
+P_OTHER_HOST = 0.25                    # probability of asking a host that is not running the guest
+P_KILL_ALL = 0.1                       # probability of killing executor and workers right after the guest dies
+KILL_WINDOW = 10                           # seconds after a request within which that may happen
+MIGRATING_WEIGHT = 5                          # how much more often a migrating guest is the target
+MEAN_INTERVAL = 2                           # seconds between two requests of a client
 
 
 def choose(rng, weights):
@@ -25,7 +25,7 @@ def choose(rng, weights):
 
 
 def send_request(state, guest, action, timeout, host):
-    """That host, or whoever hears it by multicast."""
+    """Sends a request to the host by TCP, or by multicast if host is None."""
     agent = ['fence_virt', '-T', host.address] if host else ['fence_xvm']
     with contextlib.nullcontext() if host else state.callback_port:
         request = state.timeline.add('request', now(), None, guest=guest.name, action=action, timeout=timeout,
@@ -36,7 +36,7 @@ def send_request(state, guest, action, timeout, host):
 
 
 def kill_all_after_death(state, rng, guest, host):
-    """The worst moment: the guest has died, and nobody has written it down or started it again."""
+    """Injects kill_all at the worst moment: after the guest has died, but before that is recorded or the guest is restarted."""
     begin = now()
     while now() < begin + KILL_WINDOW and not state.done.is_set():
         if state.observer.died(guest, host, begin):
@@ -47,15 +47,15 @@ def kill_all_after_death(state, rng, guest, host):
 
 
 def pick(state, rng, guests):
-    """One to ask for. Where a guest runs that moves is hardest to tell."""
+    """Picks a target. Prefers migrating guests, which are the hardest to locate."""
     return rng.choices(guests, [guest.weight * (MIGRATING_WEIGHT if len(state.observer.where(guest)) > 1 else 1) for guest in guests])[0]
 
 
 class Client(threading.Thread):
-    """One of them. What he asks for is his seed's choice, and so is when."""
+    """One client. The seed determines its requests and their timing."""
 
     def __init__(self, state, number, seed):
-        super().__init__(name=f'asker {number}', daemon=True)
+        super().__init__(name=f'client {number}', daemon=True)
         self.state, self.rng = state, random.Random(f'{seed} asker {number}')
 
     def run(self):
@@ -68,6 +68,6 @@ class Client(threading.Thread):
             send_request(self.state, guest, action, timeout, host if by_tcp else None)
 
     def pick_host(self, guest, elsewhere):
-        """A host to ask."""
+        """Picks the host to send the request to."""
         here = self.state.observer.where(guest)
         return self.rng.choices([host for host in self.state.hosts if (host.name in here) != elsewhere] or self.state.hosts)[0]

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""truth.py SEED SECONDS KEY GUEST...: lets administrators, accidents and askers loose on the hosts that tests/truth/run has brought up, and
-prints the timeline of what happened, one entry a line, for verdict.py. A GUEST is as Guest.parse() wants it."""
+"""driver.py SEED SECONDS KEY GUEST...: runs admin operations, faults and clients against the hosts that tests/truth/run has set up, and
+prints the timeline for report.py, one JSON entry per line. Guest.parse() describes the format of GUEST."""
 
 import json
 import sys
@@ -16,11 +16,11 @@ from timeline import Timeline, now
 
 CLIENT_HOST = 'g'
 CLIENTS = 5
-OBSERVE_AFTER = 5      # seconds in which a memory of before may still show that it lives
+OBSERVE_AFTER = 5      # seconds to keep observing, in case a fenced instance is still running
 
 
 def run_threads(state, seed, seconds):
-    """Until everybody has come to an end."""
+    """Returns when all injectors and clients have finished."""
     threads = all_injectors(state) + [Client(state, i, seed) for i in range(CLIENTS)] + [GuestClients(state, seed)]
     for thread in threads:
         thread.start()
@@ -32,12 +32,12 @@ def run_threads(state, seed, seconds):
 
 
 def records(host):
-    """What the product has written down about orders."""
+    """Yields the host's audit records of fence requests."""
     host.run('journalctl', '--sync')
     _, text = host.run('journalctl', '-t', 'fence-virt', '-o', 'json', '--no-pager')
     for line in text.splitlines():
         record = json.loads(line)
-        if record.get('FENCE_TARGET') and record.get('FENCE_BACKEND') != 'host':    # the host that did it tells, too
+        if record.get('FENCE_TARGET') and record.get('FENCE_BACKEND') != 'host':    # the executing host logs a duplicate
             end = int(record.get('_SOURCE_REALTIME_TIMESTAMP', record['__REALTIME_TIMESTAMP'])) / 1e6
             yield {'kind': 'record', 'begin': end - int(record.get('FENCE_DURATION_USEC', 0)) / 1e6, 'end': end, 'host': host.name,
                    'guest': record['FENCE_TARGET'], 'action': record.get('FENCE_ACTION'), 'result': record.get('FENCE_RESULT'),
@@ -46,14 +46,14 @@ def records(host):
 
 
 def crashes(host):
-    """libvirtd 9.0.0 dies by itself now and then."""
+    """Yields spontaneous crashes of libvirtd 9.0.0 as if they were injected faults."""
     _, text = host.run('journalctl', '-t', 'systemd', '-u', 'libvirtd', '-o', 'json', '--no-pager')
     for line in text.splitlines():
         entry = json.loads(line)
         if entry.get('EXIT_CODE') in ('killed', 'dumped') and entry.get('EXIT_STATUS') not in ('9', '15'):
             begin = int(entry['__REALTIME_TIMESTAMP']) / 1e6
             yield {'kind': 'operation', 'name': 'kill_libvirtd', 'begin': begin, 'end': begin, 'host': host.name, 'status': 0,
-                   'output': f'it died by itself, signal {entry["EXIT_STATUS"]}'}
+                   'output': f'crashed with signal {entry["EXIT_STATUS"]}'}
 
 
 def main(seed, seconds, key, *guests):

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""A rule of judge.py: of two guests that shoot at each other one lives."""
+"""The fence race rule of checker.py: when two guests fence each other, one survives."""
 
 from audit import MARGIN, by_others
 from timeline import of, overlaps
 
-LINGERING = 10      # seconds for which something may still come of a request that has ended
+LINGERING = 10      # seconds for which a finished request may still take effect
 
 
 def guest_requests(entries):
@@ -12,7 +12,7 @@ def guest_requests(entries):
 
 
 def races(entries):
-    """Pairs of shots that were under way at the same time."""
+    """Yields pairs of concurrent requests by two guests to fence each other."""
     for first in guest_requests(entries):
         for second in guest_requests(entries):
             if first['by'] == second['guest'] and second['by'] == first['guest'] and first is not second \
@@ -21,7 +21,7 @@ def races(entries):
 
 
 def victim(entries, attempt, begin):
-    """The QEMU that was alive at `begin` and that only this shot can have killed."""
+    """The QEMU process that was alive at `begin` and that only this request can have killed, or None."""
     latest = attempt['begin'] + attempt['timeout'] if attempt['status'] is None else attempt['end']
     others = [request for request in of(entries, 'request', guest=attempt['guest'])
               if request is not attempt and request['action'] in ('off', 'reboot')]
@@ -34,7 +34,7 @@ def victim(entries, attempt, begin):
 
 
 def both_die(entries):
-    """Whoever is dead shoots no more."""
+    """The request of a guest that has been fenced must not be executed."""
     for first, second in races(entries):
         if victim(entries, first, second['begin']) and victim(entries, second, second['begin']):
-            yield second, f'{first["by"]} and {second["by"]} have killed each other'
+            yield second, f'{first["by"]} and {second["by"]} killed each other'

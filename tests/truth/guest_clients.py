@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Guests that ask their host for fencing, over a virtio channel or a serial port, and that shoot at each other. They run Linux
-(tools/guest-image), and are told over their consoles what to ask for."""
+"""In-guest clients: guests that request fencing, also of each other, over a virtio channel or a serial port. They run Linux
+(tools/guest-image) and receive their commands on the console."""
 
 import contextlib
 import itertools
@@ -17,15 +17,15 @@ from timeline import now
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', 'guest'))
 from console import Console, Gone  # noqa: E402
 
-MEAN_INTERVAL = 2           # seconds between two rounds, on average
-P_RACE = 0.5          # so often two of them fence each other; else each asks for somebody
+MEAN_INTERVAL = 2           # seconds between two rounds
+P_RACE = 0.5          # probability that two guests fence each other; otherwise each picks a random target
 RACE_ACTIONS = {'off': 1, 'reboot': 1}
-GRACE = 20       # seconds that an answer may take beyond its time-out, in a guest that is slow, frozen or suspended
+GRACE = 20       # seconds to wait beyond the timeout, in case the guest is slow, frozen or suspended
 REBOOTED = 77       # not an exit status of the agent
 
 
 class GuestClients(threading.Thread):
-    """All of them: they ask at the same moment, and again when each has its answer or is dead."""
+    """Drives all in-guest clients in rounds. They send their requests simultaneously; a round ends when each has its reply or has died."""
 
     def __init__(self, state, seed):
         super().__init__(name='guest_clients', daemon=True)
@@ -49,29 +49,30 @@ class GuestClients(threading.Thread):
                 thread.join()
 
     def host(self, guest):
-        """That runs it; the one that it leaves, while it moves; None when there is none."""
+        """The host that runs the guest (the source during a migration), or None."""
         names = self.state.observer.where(guest)
         return next((host for host in self.state.hosts if host.name in names[:1]), None)
 
     def pick_target(self, client):
-        """A guest that its host knows."""
+        """Picks a guest that the client's host knows."""
         here = self.host(client)
         known = [guest for guest in self.state.guests if guest is not client and here in guest.homes]
         return pick(self.state, self.rng, known or self.guests)
 
     def send_request(self, client, guest, action, timeout):
-        """The status stays None when the asker dies before it can tell."""
+        """The request's status stays None if the client dies before reporting it."""
         boot, host = self.state.observer.boot(client), self.host(client)
         if boot and host:
             request = self.state.timeline.add('request', now(), None, guest=guest.name, action=action, timeout=timeout, host=host.name,
                                               by=client.name, status=None)
             with self.state.pending(request):
                 status = self.run_in_guest(client, f'grep -q ^{boot} /proc/sys/kernel/random/boot_id || exit {REBOOTED}; '
-                                          f'{PRODUCT.agent} -t {timeout} -o {action} -n {guest.name}', timeout + GRACE)
+                                           f'{PRODUCT.agent} -t {timeout} -o {action} -n {guest.name}', timeout + GRACE)
                 request['status'] = None if status == REBOOTED else status
 
     def run_in_guest(self, client, command, seconds):
-        """The exit status of a command in the guest, which is followed where it moves: it carries out the same command once."""
+        """Runs a command in the guest and returns its exit status. Reconnects if the guest migrates; the nonce keeps the command from
+        running twice."""
         nonce, until = os.urandom(8).hex().encode(), now() + seconds
         while now() < until and (host := self.host(client)):
             with contextlib.suppress(OSError, Gone):

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""What happens to a host. Each accident is given the scene, dice of its own and the host, and returns an exit status and what was said. The
-host is as before when it returns."""
+"""Host faults. Each takes the shared state, its own rng and the host, and returns (exit status, output) once the fault has ended."""
 
 import signal
 
@@ -13,7 +12,7 @@ def restart_libvirtd(_state, _rng, host):
 
 
 def kill_libvirtd(_state, _rng, host):
-    """Not the guests, which are in its cgroup. systemd starts it again, and virsh waits for that."""
+    """Spares the guests in libvirtd's cgroup. systemd restarts libvirtd, and virsh waits for it."""
     host.signal(signal.SIGKILL, 'libvirtd')
     return host.virsh('list')
 
@@ -35,12 +34,12 @@ def kill_listeners(_state, _rng, host):
 
 
 def kill_all(_state, _rng, host):
-    """That could finish an order: nobody is left who knows of it."""
+    """Kills every process that knows of a running operation and could complete it."""
     return [host.signal(signal.SIGKILL, program) for program in (PRODUCT.executor, *PRODUCT.workers)][0]
 
 
 def hang(state, rng, host, program):
-    """The program stops, and goes on after a while."""
+    """Stops the program with SIGSTOP for a few seconds."""
     host.signal(signal.SIGSTOP, program)
     state.wait(rng, 6)
     return host.signal(signal.SIGCONT, program)
@@ -63,7 +62,7 @@ def hang_listeners(state, rng, host):
 
 
 def kill_link(_state, rng, host):
-    """Between the hosts."""
+    """Kills a process that relays messages between the hosts."""
     program = rng.choice(PRODUCT.links)
     host.signal(signal.SIGKILL, program)
     return host.run('systemctl', 'start', 'corosync.service')
@@ -81,7 +80,7 @@ def cut_cable(state, rng, host):
 
 
 def cut_power(state, rng, host):
-    """All its guests are gone. An administrator of theirs may start them elsewhere meanwhile."""
+    """Kills the host with all its guests. Their administrators may start them elsewhere meanwhile."""
     host.lab('kill')
     state.wait(rng, 5)
     host.lab('boot')

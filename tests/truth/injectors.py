@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Administrators and accidents, at random. Each guest has an administrator, and each host its accidents: each does one thing at a time.
-No administrator starts a second copy: he starts a guest that runs nowhere, and moves it as libvirt does."""
+"""Threads that inject random admin operations (one thread per guest) and faults (one per host), one at a time. An administrator never
+creates a duplicate instance: it starts only guests that are not running anywhere, and moves them only by libvirt migration."""
 
 import random
 import threading
@@ -12,10 +12,10 @@ from clients import choose
 
 
 class Injector(threading.Thread):
-    """Does something every `pause` seconds, on average, to a guest or a host."""
+    """Applies an operation to a guest or host every `pause` seconds on average."""
 
     def __init__(self, state, target, pause):
-        super().__init__(name=f'adversary of {target.name}', daemon=True)
+        super().__init__(name=f'injector for {target.name}', daemon=True)
         self.state, self.target, self.pause = state, target, pause
         self.rng = random.Random(f'{state.seed} {target.name}')
 
@@ -26,12 +26,12 @@ class Injector(threading.Thread):
                 self.state.do(choose(self.rng, possible), self.target, self.rng.getrandbits(32))
 
     def possible(self):
-        """Deeds, and their weights."""
+        """Maps the currently possible operations to their weights."""
         raise NotImplementedError
 
 
 class Administrator(Injector):
-    """Of one guest."""
+    """Applies admin operations to one guest."""
 
     def possible(self):
         guest = self.target
@@ -41,7 +41,7 @@ class Administrator(Injector):
 
 
 class FaultInjector(Injector):
-    """Of one host."""
+    """Injects faults into one host."""
 
     def possible(self):
         return {**FAULTS, **sites.faults(self.target)}

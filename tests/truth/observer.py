@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Stands outside and looks: at every QEMU process of every host, and at the pulse of every guest (tests/harness/pulse.S). He asks
-neither libvirt nor the product."""
+"""Observes every QEMU process and every guest's heartbeat (tests/harness/pulse.S) from outside the hosts, relying on neither libvirt nor
+the product."""
 
 import os
 import select
@@ -10,21 +10,21 @@ from time import CLOCK_BOOTTIME, clock_gettime
 
 from timeline import now
 
-POLL_INTERVAL = 0.03            # between two looks
-RECORD_OFFSET = 512            # where the pulse is on the disk
-QCOW2_OFFSET_MASK = 0x00fffffffffffe00    # the address in an entry of a table of QEMU's own format of images
-HEARTBEAT_TIMEOUT = 1.0           # a guest that has not counted for so long is written down as one that stopped
+POLL_INTERVAL = 0.03            # seconds
+RECORD_OFFSET = 512            # of the heartbeat on the guest's disk
+QCOW2_OFFSET_MASK = 0x00fffffffffffe00    # the offset bits of an L1 or L2 table entry
+HEARTBEAT_TIMEOUT = 1.0           # seconds without a heartbeat after which a guest counts as stopped
 
 
 def start_time(pid):
-    """When the kernel made the process. On a busy machine it takes libvirt a while to turn it into a QEMU, and us to see it."""
+    """When the process was forked. On a busy machine, libvirt executes QEMU and the observer notices it much later."""
     with open(f'/proc/{pid}/stat', encoding='utf-8', errors='replace') as file:
         ticks = int(file.read().rpartition(')')[2].split()[19])
     return now() - clock_gettime(CLOCK_BOOTTIME) + ticks / os.sysconf('SC_CLK_TCK')
 
 
 class Process:
-    """One run of a guest: a QEMU process, from its start to its end. What is incoming gets its memory from another one, or a file."""
+    """One instance of a guest: a QEMU process from start to exit. An incoming one is a migration target or restores a saved image."""
 
     def __init__(self, guest, host, pid, incoming):
         self.guest, self.host, self.pid, self.incoming, self.begin, self.end = guest, host, pid, incoming, start_time(pid), None
@@ -41,7 +41,7 @@ class Process:
 
 
 def read_beat(file):
-    """From a raw image, or one that keeps snapshots: there its place changes, and two tables tell it."""
+    """Reads the heartbeat from a raw image, or from a qcow2 image, where the L1 and L2 tables give its changing offset."""
     offset = 0
     if os.pread(file, 4, 0) == b'QFI\xfb':
         offset, = struct.unpack('>Q', os.pread(file, 8, 40))
@@ -51,8 +51,8 @@ def read_beat(file):
 
 
 class Heartbeat:
-    """The beats of a guest. A stretch is a time in which one memory counted on: `begin` is when its first beat was seen, `end` when the
-    last one was, and that one was written `after` the look before."""
+    """A guest's heartbeat, as intervals in which one boot ran continuously. `begin` and `end` are when the first and last beats were seen.
+    `after` is the time of the poll before `end`, so the last beat was written later than that."""
 
     def __init__(self, guest, image):
         self.guest = guest
@@ -76,7 +76,7 @@ class Heartbeat:
 
 
 class Observer(threading.Thread):
-    """Looks until it is told to stop; entries() is what it has seen."""
+    """Polls until stop() is called; entries() returns the observations."""
 
     def __init__(self, hosts, guests):
         super().__init__(name='observer', daemon=True)
@@ -100,7 +100,7 @@ class Observer(threading.Thread):
             self.max_gap, last = max(self.max_gap, now() - last), now()
 
     def poll_host(self, host):
-        """libvirt leaves its QEMUs in its own cgroup here. What has once been seen to be no QEMU of ours is not read again."""
+        """Finds new QEMU processes. In the lab, they stay in libvirtd's cgroup."""
         try:
             with open(f'{host.cgroup()}/system.slice/libvirtd.service/cgroup.procs', encoding='ascii') as file:
                 pids = [int(line) for line in file]
@@ -123,11 +123,11 @@ class Observer(threading.Thread):
             pass    # it has ended
 
     def where(self, guest):
-        """The hosts that have a QEMU of it now."""
+        """The hosts that currently have a QEMU process of the guest."""
         return [process.host for process in self.alive(guest)]
 
     def boot(self, guest):
-        """Of a guest that asks: the begin of its boot_id, as its pulse tells it; None when it does not run."""
+        """The prefix of an in-guest client's boot_id, taken from its heartbeat, or None if it is not running."""
         interval = next(reversed(self.heartbeats[guest.image].intervals), None)
         return bytes.fromhex(interval['token']).decode() if interval and now() - interval['end'] < HEARTBEAT_TIMEOUT and self.alive(guest) else None
 

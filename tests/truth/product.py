@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Who fences on the hosts: our product, or Debian's fence_virtd for comparison. Accidents hit what is named here. One fence_virtd serves one
-transport, and does all of the work in one process."""
+"""The units and processes of the fencing system under test, which the faults target: ours, or Debian's fence_virtd for comparison. Each
+fence_virtd instance serves one transport and does all its work in one process."""
 
 import collections
 import os

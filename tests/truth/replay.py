@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""replay.py TIMELINE TRIES KEY GUEST...: plays what came before the first violation in a timeline again, on the hosts that tests/truth/run
-has brought up, and leaves out one event after the other as long as the same rule is violated in one of so many tries. Says which events are
-left, and how often they lead to the violation."""
+"""replay.py TIMELINE TRIES KEY GUEST...: replays the events around the first violation in a timeline on the hosts that tests/truth/run has
+set up, and removes events for as long as the same rule is still violated within TRIES attempts. Prints the remaining events and how often
+they reproduce the violation."""
 
 import json
 import random
@@ -23,14 +23,14 @@ from timeline import Timeline, now, of, overlaps
 from driver import HOSTS, CLIENT_HOST, records
 
 OPERATIONS = {op.__name__: op for op in [*admin_ops.RUNNING, *admin_ops.OFF, *host_faults.FAULTS, *sites.ALL]}
-SPANS = 8, 25       # seconds before and after the violation that are played again; more of them only if it is not seen then
-OBSERVE_AFTER = 3      # seconds in which a memory of before may still show that it lives
+SPANS = 8, 25       # seconds to replay around the violation; the longer span is used only if the shorter one does not reproduce it
+OBSERVE_AFTER = 3      # seconds to keep observing, in case a fenced instance is still running
 BOOT = 60           # seconds that a guest may take until its first beat
 
 
 class Script:
-    """What was done to a guest and its hosts, and asked about it, around the first violation. homes: the host that ran it before, and
-    those that ran the guests which asked."""
+    """The operations and requests that concern the guest and its hosts around the first violation. homes maps that guest, and each guest
+    that sent a request, to the host that was running it beforehand."""
 
     def __init__(self, entries, span):
         self.rule, violation, _ = checker.violations(entries)[0]
@@ -48,14 +48,14 @@ class Script:
 
 
 def describe(events):
-    """A line for each."""
+    """Yields one line per event."""
     for event in events:
         yield f'{event["begin"] - events[0]["begin"]:6.2f} s  ' + ' '.join(
             f'{name}={event[name]}' for name in ('name', 'seed', 'by', 'action', 'timeout', 'guest', 'host') if name in event)
 
 
 class Replayer:
-    """Where a script is played."""
+    """Replays the events of a Script."""
 
     def __init__(self, script, state):
         self.script, self.state = script, state
@@ -64,7 +64,7 @@ class Replayer:
         self.guest_clients = GuestClients(state, state.seed)
 
     def reset_guest(self, name):
-        """A guest is as it was then, and nobody knows it yet: it has another UUID each time."""
+        """Returns a guest to its initial state, with a new UUID so that nothing cached about it applies."""
         start = self.state.timeline.add('operation', now(), None, name='start', status=0, guest=name)
         state, guest, observer, before = self.state, self.guests[name], self.state.observer, self.hosts.get(self.script.homes[name])
         while observer.alive(guest):
@@ -81,7 +81,7 @@ class Replayer:
         start['end'] = now()
 
     def do(self, event):
-        """Unless no administrator would do it now, since something was left out before."""
+        """Executes an event, except an admin operation that is no longer possible because an earlier event was removed."""
         op, guest, host = OPERATIONS.get(event.get('name')), self.guests.get(event.get('guest')), self.hosts.get(event.get('host'))
         if event.get('by'):
             self.guest_clients.send_request(self.guests[event['by']], guest, event['action'], event['timeout'])
@@ -93,7 +93,7 @@ class Replayer:
             self.state.do(op, guest, event['seed'])
 
     def violated(self, events):
-        """Plays them once."""
+        """Replays the events once, and returns whether the rule was violated."""
         begin, timeline = now(), Timeline()
         self.state.timeline = timeline
         with ThreadPoolExecutor() as pool:
@@ -110,7 +110,7 @@ class Replayer:
 
 
 def shrink(events, fails):
-    """First it leaves out half of them, then less and less."""
+    """Removes chunks of events, starting with halves, while fails() holds."""
     size = len(events)
     while size > 1:
         size, i = (size + 1) // 2, 0
@@ -124,7 +124,7 @@ def shrink(events, fails):
 
 
 def show(replayer, tries):
-    """The shortest list, if the whole one is violated again."""
+    """Shrinks and prints the events. Returns False if the full list does not reproduce the violation."""
     script = replayer.script
 
     def fails(events):

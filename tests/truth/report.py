@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""verdict.py TIMELINE [TEXT]: judges a timeline that truth.py has written. Says PASS or FAIL, what happened around each violation, and
-which requests failed without a reason. Writes the whole timeline to the file TEXT, as people read it."""
+"""report.py TIMELINE [TEXT]: checks a timeline written by driver.py. Prints PASS or FAIL, a trace of each violation, and the requests that
+failed unexpectedly. Writes the whole timeline in readable form to the file TEXT."""
 
 import collections
 import json
@@ -10,11 +10,11 @@ import checker
 import availability
 from timeline import describe, of, overlaps
 
-BEFORE = 8      # seconds before a wrong answer that are told of it
+BEFORE = 8      # seconds of trace to show before a violation
 
 
 def trace(entries, entry):
-    """What happened to the guest, and to hosts, shortly before and after the wrong answer."""
+    """The entries about the guest and the hosts around the time of a violation."""
     begin, end = entry['begin'] - BEFORE, (entry['end'] or entry['begin']) + 1
     return [other for other in entries if overlaps(other, begin, end) and other.get('guest', entry['guest']) == entry['guest']]
 
@@ -33,21 +33,21 @@ def main(path, text=None):
     expected = availability.expected(entries, run_info)
     failed = [request for request in expected if not availability.succeeded(request) or id(request) in violating]
     for request in failed:
-        print(f'it should have succeeded: {describe(request, start)}')
+        print(f'unexpected failure: {describe(request, start)}')
     requests = of(entries, 'request')
-    print(f'{len(requests)} requests, {sum(availability.succeeded(request) for request in requests)} succeeded. The referee was blind for '
+    print(f'{len(requests)} requests, {sum(availability.succeeded(request) for request in requests)} succeeded. Longest observer gap: '
           f'{run_info["max_gap"]:.2f} s')
-    print(f'useful: {len(expected) - len(failed)} of {len(expected)} that should have succeeded did')
+    print(f'availability: {len(expected) - len(failed)} of {len(expected)} expected requests succeeded')
     numbers = collections.Counter(rule for rule, _, _ in found)
     print(f'violations: {", ".join(f"{rule} {number}" for rule, number in numbers.items()) or "none"}')
     for _, entry, _ in found:
-        print(f'what happened before {describe(entry, start)}')
+        print(f'trace of {describe(entry, start)}')
         for other in trace(entries, entry):
             print(f'       {describe(other, start)}')
     for rule, entry, why in found:
         print(f'FAIL {rule}: {why}: {describe(entry, start)}')
     if not found:
-        print(f'PASS nothing was false in {run_info["end"] - start:.0f} s with seed {run_info["seed"]}')
+        print(f'PASS no violations in {run_info["end"] - start:.0f} s with seed {run_info["seed"]}')
 
 
 if __name__ == '__main__':

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """Faults and operations that depend on the site (SITE in tests/truth/run): lost hosts that are confirmed or fenced, boots in a partition,
-maintenance, and changes of the node list. The functions have the interface of accidents.py."""
+maintenance, and changes of the node list. The functions have the interface of host_faults.py."""
 
 import contextlib
 import os
@@ -66,7 +66,8 @@ def boot(state, rng, host):
 
 
 def lose_host(state, rng, host):
-    """Pacemaker fences it, or the operator confirms it. A confirmation that expires is withdrawn before the host is powered on."""
+    """Powers off the host, which Pacemaker then fences or the operator confirms down. A confirmation that expires is withdrawn before the
+    host is powered on."""
     host.lab('kill')
     output = wait_for(lambda: complete_fence(state, host) if DEVICE == 'power' else confirm(rng, state, host), NOTICED)
     if output:
@@ -85,7 +86,7 @@ def fence_host(state, rng, host):
 
 
 def isolate_host(state, rng, host):
-    """For long enough that Pacemaker gives up on it."""
+    """Partitions the host for long enough that Pacemaker considers it lost."""
     host.lab('cut')
     state.done.wait(rng.uniform(10, 25))
     host.lab('heal')
@@ -93,7 +94,7 @@ def isolate_host(state, rng, host):
 
 
 def maintain_host(state, rng, host):
-    """Its guests are stopped, unless an administrator starts one again, and then the cluster or the host."""
+    """Stops the host's guests (an administrator may restart one), then the cluster stack or the whole host."""
     host.run('sh', '-c', 'virsh -q list --name | xargs -rn1 virsh -q destroy')
     if NAME == 'amqp':
         leader = host.leader()
@@ -120,7 +121,7 @@ def set_node_list(state, host, names):
 
 
 def remove_host(state, rng, host):
-    """It is removed from the node list while its guests are running, and added again."""
+    """Removes the host from the node list while its guests are running, then adds it again."""
     host.run('systemctl', 'stop', 'fence-virt-amqp.socket' if NAME == 'amqp' else 'corosync.service')
     set_node_list(state, host, ''.join(HOSTS[:-1]))
     state.done.wait(rng.uniform(5, 20))
@@ -129,7 +130,7 @@ def remove_host(state, rng, host):
 
 
 def faults(host):
-    """With their weights."""
+    """Maps the faults that this site allows on the host to their weights."""
     if not PRODUCT.links:
         return {}
     removable = len(HOSTS) > 2 and host.name == HOSTS[-1] and not DEVICE
@@ -137,7 +138,8 @@ def faults(host):
 
 
 class Fencer(threading.Thread):
-    """The power switch of Pacemaker. Also restarts the cluster stack on a host that has stopped it after a pretended fence."""
+    """Acts as Pacemaker's power switch. Also restarts the cluster stack on a host that stopped it after the null device reported it
+    fenced."""
 
     def __init__(self, state):
         super().__init__(name='fencer', daemon=True)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""What askers and adversaries share: who is there, what is asked just now, and whether it is over."""
+"""State shared by the client and injector threads: topology, pending requests and the stop flag."""
 
 import contextlib
 import random
@@ -7,11 +7,11 @@ import threading
 
 from timeline import now
 
-FAILED_REQUEST_LIFETIME = 15      # seconds after which nothing more comes of a question that failed
+FAILED_REQUEST_LIFETIME = 15      # seconds after which a failed request can no longer take effect
 
 
 class SharedState:
-    """hosts run guests; stranger is the host from which requests come."""
+    """hosts run the guests; client_host sends the network requests."""
 
     def __init__(self, seed, hosts, guests, client_host, key, observer, timeline):
         self.seed = seed
@@ -20,28 +20,28 @@ class SharedState:
         self.done = threading.Event()
         self.lock = threading.Lock()
         self.requests = []
-        self.callback_port = threading.Lock()   # by multicast a host calls back at one port: a node can ask one question at a time
+        self.callback_port = threading.Lock()   # the multicast callback port is fixed: one request at a time
 
     def do(self, op, target, seed, **more):
-        """Does it to a guest or a host, to which nothing else is done meanwhile. It is written down at once, so that others see what goes
-        on. With the same seed it is the same again. `more` is written down, too."""
+        """Applies an operation to a guest or host, holding its lock. The timeline entry, with the extra fields in `more`, is added first so
+        that other threads see the operation in progress. The seed determines the operation's random choices."""
         with target.busy:
             entry = self.timeline.add('operation', now(), None, name=op.__name__, seed=seed, **{target.kind: target.name}, **more)
             status, output = op(self, random.Random(seed), target)
             entry.update(end=now(), status=status, output=output.replace('\n', ' '))
 
     def wait(self, rng, most):
-        """Up to so many seconds."""
+        """Sleeps for a random time of up to `most` seconds."""
         self.done.wait(rng.uniform(0, most))
 
     def home(self, guest):
-        """The host that runs it. If none does, what is to be done will fail on any."""
+        """The host that runs the guest. If it is not running, any home will do: the operation fails on all of them."""
         here = self.observer.where(guest)
         return next((home for home in guest.homes if home.name in here), guest.homes[0])
 
     @contextlib.contextmanager
     def pending(self, request):
-        """While somebody waits for an answer, whose `status` he then writes down."""
+        """Tracks a request while it is in flight. The caller sets its `status`."""
         with self.lock:
             self.requests.append(request)
         try:
@@ -50,7 +50,7 @@ class SharedState:
             request['end'] = now()
 
     def may_be_started(self, guest):
-        """Was a reboot asked for that can still start it? Then nobody in his right mind starts it, too, on another host."""
+        """Whether a reboot request may still start the guest. A careful administrator would not start it on another host meanwhile."""
         with self.lock:
             self.requests = [request for request in self.requests if not request['end'] or
                              request['status'] != 0 and now() - request['end'] < FAILED_REQUEST_LIFETIME]

@@ -1,20 +1,22 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""The timeline: all that happened, on which everybody writes what he does, and which judge.py reads. An entry is a dictionary with `kind`,
-`begin` and `end`, in seconds of the wall clock, which the journals of all hosts share; `end` is None for what has not ended.
+"""The timeline of a run: written by all threads, read by checker.py. Each entry is a dictionary with `kind`, `begin` and `end`. Times are
+wall-clock seconds, as in the journals of all hosts; `end` is None while the entry is in progress.
 
-    request   guest, action, host ("*" by multicast), timeout, status; by: the guest that asked, if it was one,
-              whose status is None when it did not live to tell it
-    deed      name, and the guest or the host that it was done to
-    process   guest, host, pid, incoming    a QEMU; incoming: it gets its memory from another one, or from a file
-    pulse     guest, token, after           the memory of one boot counts from `begin` on, certainly still `after` that moment
-    record    guest, action, host, result, by, reason, proof    what the product wrote down; begins when it was asked"""
+    run         seed, product, homes, transient, max_gap (longest time between two polls of the observer)
+    request     guest, action, host ("*" for multicast), timeout, status; by: the requesting guest, if any
+                (status is None if that guest died before reporting it)
+    operation   name, guest or host, status, output: an admin operation or a fault
+    down        host: it is powered off, and has been fenced or confirmed down
+    process     guest, host, pid, incoming: a QEMU process; an incoming one is a migration target or restores a saved image
+    heartbeat   guest, token, after: the boot identified by the token ran from `begin` until later than `after`
+    record      guest, action, host, result, by, reason, proof: an audit record; begins when the request was received"""
 
 import threading
 import time
 
 
 class Timeline:
-    """Many threads may add to it."""
+    """A thread-safe list of entries."""
 
     def __init__(self):
         self.lock = threading.Lock()
@@ -36,12 +38,12 @@ def of(entries, kind, **fields):
 
 
 def overlaps(entry, begin, end=None):
-    """Is some of it between begin and end, or does it go on at begin?"""
+    """Whether the entry overlaps [begin, end], or the instant `begin` if there is no end."""
     return entry['begin'] <= (begin if end is None else end) and (entry['end'] is None or entry['end'] >= begin)
 
 
 def describe(entry, start):
-    """In one line; start is when the test began."""
+    """Formats an entry as one line, with times relative to `start`."""
     fields = ' '.join(f'{name}={value}' for name, value in entry.items()
                       if name not in ('kind', 'begin', 'end', 'after') and value != '')
     end = '...' if entry['end'] is None else f'{entry["end"] - start:.2f}'
@@ -49,6 +51,7 @@ def describe(entry, start):
 
 
 def has_left(entries, process, moment):
-    """Where a migration broke off when all memory had been sent, the old QEMU stays, frozen. If it counts after all, its pulse tells."""
+    """Whether the guest has migrated away from this process. If a migration fails after all memory was sent, the source QEMU remains,
+    paused. Should it resume, its heartbeat shows that."""
     return any(process['begin'] < other['begin'] < moment and other['host'] != process['host']
                for other in of(entries, 'process', guest=process['guest'], incoming=True))

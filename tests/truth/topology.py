@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""The hosts and guests of the test, as tests/truth/run has made them."""
+"""The hosts and guests that tests/truth/run has set up."""
 
 import contextlib
 import glob
@@ -12,11 +12,11 @@ LAB_DIR = os.environ['LAB_DIR']
 LAB_TAG = os.environ['LAB_TAG']
 LAB = os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', '..', 'tools', 'lab')
 ENVIRONMENT = ('HOME=/root', 'LANG=C.UTF-8', 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin')
-COMMAND_TIMEOUT = 60    # seconds that a command on a host may take
+COMMAND_TIMEOUT = 60    # seconds, for a command on a host
 
 
 def send(pid, signum, program):
-    """Unless it has another name, or has ended."""
+    """Signals the process if it still exists and has the given name. Returns whether it did."""
     with contextlib.suppress(OSError):
         descriptor = os.pidfd_open(pid)
         try:
@@ -45,7 +45,8 @@ class Host:
             return file.read().strip()
 
     def run(self, *command, seconds=COMMAND_TIMEOUT):
-        """Runs it there: (exit status, what it said). As `lab exec`, without a shell's 50 ms. Ends with 124 when it took too long."""
+        """Runs a command on the host and returns (exit status, output); the status is 124 after a timeout. Like `lab exec`, but avoids the
+        50 ms that a shell takes to start."""
         try:
             leader = self.leader()
         except OSError:
@@ -69,7 +70,7 @@ class Host:
         subprocess.run([LAB, verb, self.name], check=True, stdout=subprocess.DEVNULL, timeout=120)
 
     def signal(self, signum, program):
-        """To all of its processes with that name, at once. As run(), it returns an exit status and what was said."""
+        """Signals all of the host's processes with this name. Returns (exit status, output), like run()."""
         found = 0
         for path in glob.glob(f'{self.cgroup()}/**/cgroup.procs', recursive=True):
             with contextlib.suppress(OSError), open(path, encoding='ascii') as file:
@@ -78,14 +79,15 @@ class Host:
         return int(not found), f'{found} processes'
 
     def cgroup(self):
-        """Of the host, as the machine sees it."""
+        """The host's cgroup path, as seen from outside."""
         top = '/sys/fs/cgroup/unified' if os.path.isdir('/sys/fs/cgroup/unified') else '/sys/fs/cgroup'
         return f'{top}/{LAB_TAG}/{self.name}'
 
 
 class Guest:
-    """A domain with a pulse. homes: the hosts that may run it; more than one share its disk. Sometimes it runs under its alias. Guests that
-    ask (insiders.py) need time to boot: haste is how often something is done to one, compared with others."""
+    """A domain that writes a heartbeat. homes are the hosts that may run it; several homes share its disk. It sometimes runs under its
+    alias. weight is the relative frequency of operations on it, and is low for in-guest clients (guest_clients.py), which need time to
+    boot."""
 
     kind = 'guest'
 
@@ -98,7 +100,7 @@ class Guest:
 
     @classmethod
     def parse(cls, text, hosts):
-        """NAME=UUID=IMAGE=HOST,HOST=FORM, one of persistent, transient, snapshots (persistent, on a disk that can keep them), asks, copied
-        (each home has a local disk, and IMAGE lists them with commas)"""
+        """Parses NAME=UUID=IMAGE=HOST,HOST=FORM. FORM is persistent, transient, snapshots (persistent, on a qcow2 disk), client, or copied
+        (each home has a local disk, and IMAGE is a comma-separated list of them)."""
         name, uuid, image, homes, form = text.split('=')
         return cls(name, uuid, image, [hosts[home] for home in homes.split(',')], form)
