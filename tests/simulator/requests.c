@@ -37,10 +37,10 @@ typedef struct Reference {
         uint64_t number, round;
 } Reference;
 
-typedef struct Query {
+typedef struct QueryMessage {
         Reference about;
         unsigned domain;
-} Query;
+} QueryMessage;
 
 typedef struct QueryReply {
         Reference about;
@@ -181,14 +181,14 @@ static void on_reply(World *w, Host *from, Host *to, const void *message) {
 }
 
 static void on_query(World *w, Host *from, Host *to, const void *message) {
-        const Query *q = message;
+        const QueryMessage *q = message;
         const QueryReply a = { q->about, lookup_on_host(&w->domains[q->domain], to), local_clock(w, to) };
 
         network_send(w, to, from, on_reply, &a, sizeof(a));
 }
 
 static void query_all(World *w, SimRequest *r) {
-        const Query q = { { r, r->number, ++r->round }, r->domain->number };
+        const QueryMessage q = { { r, r->number, ++r->round }, r->domain->number };
 
         r->sent = local_clock(w, r->host);
         set_timer(w, r, QUERY_TIMEOUT, on_query_timeout);
