@@ -87,7 +87,7 @@ static void on_ring(void *userdata, void *data) {
                 return;
         bool quorate = has_quorum(w, h, r->n);
         h->history.ring = r->number;
-        history_see(&h->history, r->members, r->n, quorate, local_clock(w, h));
+        history_set_members(&h->history, r->members, r->n, quorate, local_clock(w, h));
         if (w->old_peers && quorate && !h->had_quorum)
                 add(w, random_between(w->events, 100 * MSEC, SEC), on_libvirt, h);
         h->had_quorum = h->had_quorum || quorate;
@@ -245,13 +245,13 @@ void poll_pacemaker(World *w) {
                 return;
         for (unsigned i = 0; i < w->n_hosts; i++) {
                 const Fence *f = &w->fences[i];
-                Fencing status = f->status;
+                FenceStatus status = f->status;
 
                 status.node = i + 1;
                 status.rejection[0] = w->hosts[i].has_power_agent ? 0 : '!';
                 status.off = !f->is_member && !f->unclean;
                 status.ago_usec = events_now(w->events) - (uint64_t) status.last_sec * SEC;
-                if (history_hear(&h->history, &status, local_clock(w, h)))
+                if (history_record_fence(&h->history, &status, local_clock(w, h)))
                         trace_add(w, NULL, h, "learns that another host is off");
         }
         peers_update(w, h);
@@ -261,7 +261,7 @@ static void on_shutdown_notice(void *userdata, void *data) {
         const ShutdownNotice *g = data;
         Host *h = g->to.host;
 
-        if (h->powered && h->boot == g->to.boot && history_hear_goodbye(&h->history, g->node, g->ring))
+        if (h->powered && h->boot == g->to.boot && history_record_shutdown(&h->history, g->node, g->ring))
                 trace_add(userdata, NULL, h, "receives a clean-shutdown notice");
 }
 

@@ -137,7 +137,7 @@ static int probe_submit(Backend *b, const TaskRequest *request, Task **ret) {
         if (l->number)
                 return -EBUSY;
         *l = (Probe){ .task.backend = b,
-                .locks = request->claims,
+                .locks = request->lock_start,
                 .needs_reply = request->needs_reply,
                 .number = ++r->world->number,
                 .domain = &r->world->domains[strtoul(request->target, NULL, 10)],
@@ -163,7 +163,7 @@ static void probe_free(Backend *b) {
 void backends_open(World *w, Host *h) {
         static const BackendType type = { .name = "host",
                 .can = 1U << WORKER_JOB_ABSENCE,
-                .decides_again = true,
+                .is_peer = true,
                 .submit = probe_submit,
                 .grant = probe_grant,
                 .cancel = probe_cancel,

@@ -82,7 +82,7 @@ typedef struct Host {
 
 /* What Pacemaker knows of a host. */
 typedef struct Fence {
-        Fencing status;
+        FenceStatus status;
         bool is_member, unclean;
 } Fence;
 
