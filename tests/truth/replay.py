@@ -73,8 +73,9 @@ class Replayer:
         for home in guest.homes:
             home.run('rm', '-f', admin_ops.save_path(guest))
         admin_ops.change_uuid(state, random.Random(), guest)
-        beat, end = observer.heartbeats[guest.name].last, now() + BOOT
-        while before and observer.heartbeats[guest.name].last == beat and now() < end:
+        heartbeats = [observer.heartbeats[image] for image in guest.image.split(',')]
+        beats, end = [heartbeat.last for heartbeat in heartbeats], now() + BOOT
+        while before and [heartbeat.last for heartbeat in heartbeats] == beats and now() < end:
             if not observer.alive(guest):        # libvirt may not have noticed that it was killed
                 admin_ops.start_on(before, guest)
             state.done.wait(0.1)
