@@ -57,10 +57,10 @@ class Thief:
 
     def on_letter(self, _channel, method, _properties, letter):
         right = self.queues.get(method.routing_key, set())
-        deeds = {name: deed for name, deed in vars(Thief).items() if name.startswith('do_')}
+        handlers = {name: handler for name, handler in vars(Thief).items() if name.startswith('do_')}
         name = f'do_{self.mode.read_text().strip()}'
-        deed = random.choice(list(deeds.values())) if name == 'do_anything' else deeds[name]
-        deed(self, right, letter)
+        handler = random.choice(list(handlers.values())) if name == 'do_anything' else handlers[name]
+        handler(self, right, letter)
         if len(self.seen) < KEPT:
             self.seen.append(letter)
 
