@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # shellcheck shell=bash
-# What the scripts in tests/interop, tests/lab and tests/guest share. A script starts with
+# Shared helpers for the scripts in tests/interop, tests/lab and tests/guest. A script starts with
 #
 #       #!/bin/bash
 #       . "$(dirname "$0")/../lib.sh"
 #
-# calls the functions below and ends with `finish`. It is run as root, by tools/check or by hand, and says PASS or FAIL for
-# each thing it has tested; without any it counts as failed. Whatever it started is gone when it ends, however it ends.
+# calls the functions below and ends with `finish`. It is run as root, by tools/check or by hand, and prints PASS or FAIL for each check; a
+# script without any counts as failed. Everything it started is cleaned up on exit, however it exits.
 #
 # Results
 #   pass NAME, fail NAME WHY...
@@ -19,8 +19,8 @@
 #   prints_nothing CMD...          succeeds when CMD does, without output
 #   check_equal NAME WANT GOT
 #   check_match NAME REGEX TEXT    a line of TEXT matches
-#   adopt CMD...                   CMD says PASS and FAIL itself: they are passed on and counted; to say nothing is a failure
-#   die WHY...                     nothing more can be tested: FAIL, cleans up, ends
+#   adopt CMD...                   forwards and counts the PASS and FAIL lines that CMD prints; fails if there are none
+#   die WHY...                     reports a fatal FAIL, cleans up and exits
 #   finish                         ends the script: 0 when something passed and nothing failed
 #   wait_until SECONDS CMD...      0 as soon as CMD succeeds, 1 after that time. CMD is tried 20 times a second
 #   at_exit CMD...                 CMD is run when the script ends, the last one first
@@ -57,8 +57,8 @@
 #   qemu_pid HOST NAME             pid of its QEMU as seen in HOST; 1 when there is none, 2 when that is unknown
 #   qemu_gone HOST PID             succeeds when no such process is there, or only its zombie; 1 when it runs, 2 when that is unknown
 #   libvirt_lock HOST              as vdsm does on hosts of oVirt: to change a domain now takes a password. /run/vdsm/auth.conf
-#                                  has it, in libvirt's form. Looking (virsh -r) does not
-#   late_kills HOST MSEC SEED [PROCEDURE...]   libvirtd hears "destroy" up to MSEC late there, as on a busy host; or these procedures
+#                                  has it, in libvirt's format. Read-only access (virsh -r) needs none
+#   late_kills HOST MSEC SEED [PROCEDURE...]   delays "destroy" calls to libvirtd by up to MSEC, as on a busy host; or these procedures
 #                                  of its protocol
 #
 # Audit
@@ -117,7 +117,7 @@ check_refused() {
         check_fails "$1" 1 "^reason: .*($3)" with_reasons "$2" "${@:4}"
 }
 
-# Runs CMD and prints the reasons that HOST records for it. Not that of the list which the agent requests after a failure.
+# Runs CMD and prints the reasons that HOST records for it, except for the list request that the agent sends after a failure.
 with_reasons() { # HOST CMD...
         local since=$EPOCHREALTIME rc=0
         "${@:2}" || rc=$?
@@ -220,7 +220,7 @@ host_up() {
                 die "cannot install on $1: $(tail -n 1 "$scratch/install")"
         host "$1" sh -c 'systemd-sysusers && systemd-tmpfiles --create fence-virt.conf && systemctl daemon-reload && systemctl try-reload-or-restart dbus' \
                 >"$scratch/install" 2>&1 || die "cannot set up $1: $(tail -n 1 "$scratch/install")"
-        # what is copied into a running host is not yet known to its journal
+        # The journal catalog of a running host does not pick up newly installed files.
         host "$1" journalctl --update-catalog
 }
 
@@ -301,13 +301,13 @@ domain_xml() {
 XML
 }
 
-# Whoever may run the domain may write to it: hosts that share it do not take it from each other.
+# World-writable, so that hosts that share the image need not change its owner.
 image_make() { # HOST NAME
         [ -z "$domain_disk" ] || host "$1" sh -c "truncate -s 1M '$domain_disk/$2.img' && chmod 0666 '$domain_disk/$2.img'" ||
                 die "no image of $2 on $1"
 }
 
-# What hosts of a lab share is one directory on one kernel: only <shareable/> says that another host may write there.
+# Lab hosts share a directory on one kernel, so only <shareable/> indicates that another host may write to the image.
 image_xml() { # NAME
         [ -z "$domain_disk" ] || echo "<disk type='file' device='disk'><driver name='qemu' type='raw'/>" \
                 "<source file='$domain_disk/$1.img'><seclabel model='dac' relabel='no'/></source><target dev='vda' bus='virtio'/>" \
@@ -333,7 +333,7 @@ domain_state() {
         host "$1" virsh -q domstate "$2"
 }
 
-# Prints a file of the host. 1: the host says that there is no such file; 2: it gave no answer.
+# Prints a file of the host. Returns 1 if the file does not exist, 2 if the host did not answer.
 host_file() { # HOST PATH
         # shellcheck disable=SC2016
         host "$1" sh -c 'cat "$0" 2>/dev/null || { [ ! -e "$0" ] && [ -e /proc/1 ] && exit 66; }' "$2" && return
@@ -368,7 +368,7 @@ late_kills() { # HOST MSEC SEED [PROCEDURE...]
         host "$1" systemd-run -q --unit=late-kill -p StandardOutput=file:/run/late-kill \
                 python3 "$top/tests/harness/late-kill.py" /run/libvirt/libvirt-sock "${@:2}"
         wait_until 20 host "$1" grep -q ready /run/late-kill || die "nothing delays what libvirtd hears on $1"
-        host "$1" systemctl restart 'fence-virt-exec*.service' 'debian@*.service' # whoever fences has a connection
+        host "$1" systemctl restart 'fence-virt-exec*.service' 'debian@*.service' # make the fencing daemons reconnect through the proxy
 }
 
 status_is() {

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # shellcheck shell=bash
-# Sites of hosts named kvm1, kvm2 and kvm3, on top of tests/harness/cluster.sh. Requests go to kvm1.
+# Helpers for clusters of hosts named kvm1, kvm2 and kvm3, on top of tests/harness/cluster.sh. Requests go to kvm1.
 . "$(dirname "${BASH_SOURCE[0]}")/../harness/cluster.sh"
 
 corosync_realtime=no
@@ -24,7 +24,7 @@ hosts_up() { # HOST...
         host kvm1 systemctl -q enable --now fence-virt-listen@tcp.socket
 }
 
-# Types the commands of a section of docs/runbook.md. With a regular expression, only the lines that match.
+# Runs the commands in a section of docs/runbook.md; with REGEX, only the lines that match.
 runbook() { # HEADING [REGEX]
         local at command h typed=''
         while read -r at command; do

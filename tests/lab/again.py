@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Executor, listeners and libvirtd are restarted, or killed, at random moments while agents ask for the status of guests and have them
-switched off and rebooted. Each request succeeds, since the host has time enough at the end, and a guest dies once for it: an agent that
-lost its host asks again, and the host knows what it has done."""
+"""Restarts or kills the executor, the listeners and libvirtd at random moments while agents send status, off and reboot requests. Every
+request must succeed, since faults stop well before its timeout, and must kill the guest at most once: an agent retries after losing its
+connection, and the host recognizes the retry."""
 
 import os
 import random
@@ -16,16 +16,16 @@ from harness import hosts  # noqa: E402
 from restart import CONF, Machine, Records  # noqa: E402
 
 GUESTS, ROUNDS = 4, 12
-TIMEOUT, CALM = 20, 8   # seconds that an agent is given, and in which nothing happens at their end
-PAUSE = (0.1, 1.0)      # seconds between two blows
-BACK = 30.0             # seconds within which a domain runs again, and a record tells of its death
+TIMEOUT, CALM = 20, 8   # agent timeout, and the fault-free period at its end, in seconds
+PAUSE = (0.1, 1.0)      # seconds between two faults
+BACK = 30.0             # seconds allowed for a domain to run again and for its audit record to appear
 LIBVIRTD = 'libvirtd.service'
 SERVICES = ['fence-virt-exec.service', 'fence-virt-listen@tcp.service', 'fence-virt-listen@multicast.service', LIBVIRTD]
 SEED = int(os.environ.get('SEED', '1'))
 
 
 class Blows:
-    """One after the other, for as long as an agent has time for more."""
+    """Injects faults one at a time, for as long as the agents have time left to retry."""
 
     def __init__(self):
         self.dice, self.struck = random.Random(SEED), dict.fromkeys(SERVICES, 0)
@@ -33,8 +33,8 @@ class Blows:
     def strike(self):
         service = self.dice.choice([service for service in SERVICES if self.struck[service] == min(self.struck.values())])
         self.struck[service] += 1
-        hosts.run('systemctl', 'reset-failed', check=False)     # systemd starts nothing that it has started too often
-        if service != LIBVIRTD and self.dice.random() < 0.5:    # libvirtd forgets whom it starts
+        hosts.run('systemctl', 'reset-failed', check=False)     # reset the start rate limit
+        if service != LIBVIRTD and self.dice.random() < 0.5:    # a killed libvirtd loses track of domains that are starting
             hosts.run('systemctl', 'kill', '--signal=KILL', service, check=False)
         hosts.run('systemctl', 'restart', service)
 
@@ -45,7 +45,7 @@ class Blows:
 
 
 class Guest:
-    """A domain, and an agent that asks for it."""
+    """A domain, and the agent that sends requests for it."""
 
     def __init__(self, number, records, blows):
         self.machine, self.records, self.blows = Machine(number, records), records, blows
@@ -76,13 +76,13 @@ class Guest:
         except TimeoutError as error:
             self.wrong.append(f'{action} {self.machine.name}: {error}')
         kills, starts = len(self.records.kills(self.machine.name)) - kills, self.machine.n_starts() - starts
-        # libvirtd ends a QEMU that it has not quite started when it is restarted, and is asked for another one
+        # A restarted libvirtd kills a half-started QEMU, so the start is repeated.
         if kills != (action != 'status') or starts > (action == 'reboot') * (1 + self.blows.struck[LIBVIRTD] - restarts):
             self.wrong.append(f'{action} {self.machine.name}: it died {kills} times, and was started {starts} times')
 
 
 def play(guests, blows):
-    """One request for each of them, at the same time."""
+    """Sends one request per guest, concurrently."""
     over = threading.Event()
     with ThreadPoolExecutor(len(guests) + 1) as pool:
         list(pool.map(Guest.prepare, guests))

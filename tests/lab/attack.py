@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""What a stranger on the guests' network can do who has recorded packets but has no key. Every command prints one line.
-Only `record` and `use` take the key: they play the guests that were listened to.
+"""Attacks by an eavesdropper on the guest network who has recorded packets but no key. Every command prints one line.
+Only `record` and `use` take the key: they act as the recorded guests.
 
     attack.py record KEY_FILE ACTION TARGET [CALLBACK_ADDRESS PORT]     a signed packet, in hexadecimal
     attack.py use KEY_FILE HOST PORT PACKET                     the guest's whole conversation: the reply
@@ -77,7 +77,7 @@ def padding(size):
 
 
 def extend(digest, hashed, suffix):
-    """SHA-256 of (what gave digest, `hashed` bytes with their padding) and then suffix."""
+    """Continues SHA-256 from digest, which covers `hashed` bytes including padding, over suffix."""
     state = list(struct.unpack('>8I', digest))
     data = suffix + padding(hashed + len(suffix))
     for i in range(0, len(data), 64):
@@ -91,7 +91,7 @@ def begin(host, port, packet, challenge):
     try:
         peer.sendall(packet + challenge)
     except ConnectionError:
-        pass        # hung up already: what can be read tells
+        pass        # already closed; the caller's read will show it
     return peer
 
 
@@ -151,7 +151,7 @@ def datagram(to, port, packet, callback_port, good, good_port):
     own.sendto(bytes.fromhex(packet), (to, int(port)))
     own.sendto(bytes.fromhex(good), (GROUP, int(port)))
     called = set()
-    while fine not in called:       # the host takes datagrams in their order
+    while fine not in called:       # the host processes datagrams in order
         ready = select.select([bad, fine], [], [], 10)[0]
         if not ready:
             return 'the good one was not called back'

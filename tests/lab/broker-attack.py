@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Somebody who controls the broker: all letters between the hosts go through his hands. Runs on the broker's host, as root.
+"""A malicious broker administrator who intercepts all messages between the hosts. Runs on the broker's host, as root.
 
     broker-attack.py USER PASSWORD CA MODEFILE
 
-What he does with each letter is the name of a deed in MODEFILE."""
+MODEFILE names the attack that is applied to each message: one of the do_* methods, or "anything" for a random one."""
 
 import pathlib
 import random
@@ -24,12 +24,12 @@ def ctl(*argv):
 
 
 class Thief:
-    """Takes the letters away before they reach the queues of the hosts."""
+    """Intercepts messages before they reach the hosts' queues."""
 
     def __init__(self, user, password, ca, mode):
         self.mode = pathlib.Path(mode)
         self.queues = {}        # routing key -> queues
-        self.seen = []          # every letter so far
+        self.seen = []          # all messages so far
         context = ssl.create_default_context(cafile=ca)
         self.connection = pika.BlockingConnection(pika.ConnectionParameters(
             'mq.example.com', 5671, VHOST, pika.PlainCredentials(user, password),
@@ -40,7 +40,7 @@ class Thief:
         self.channel.basic_consume(spy, self.on_letter, auto_ack=True)
 
     def steal(self):
-        """Only an administrator can unbind a queue that belongs to somebody else."""
+        """Unbinds the hosts' queues. This needs rabbitmqctl, because other connections own them."""
         rows = ctl('list_bindings', '-p', VHOST, 'source_name', 'routing_key', 'destination_name')
         for source, key, queue in (line.split('\t') for line in rows.splitlines() if line.count('\t') == 2):
             if source != EXCHANGE or not re.match(r'fence-virt\.', queue):
@@ -86,7 +86,7 @@ class Thief:
         self.deliver(right, letter)
 
     def do_rename(self, right, letter):
-        """Each letter seems to come from somebody else. The name is in bytes 4 to 8."""
+        """Spoofs the sender, which is in bytes 4 to 8."""
         others = [s[4:8] for s in self.seen[-200:] if s[4:8] != letter[4:8]] or [letter[4:8]]
         self.deliver(right, letter[:4] + random.choice(others) + letter[8:])
 
@@ -95,7 +95,7 @@ class Thief:
         self.deliver(right, letter[:at] + bytes([letter[at] ^ 1 << random.randrange(8)]) + letter[at + 1:])
 
     def do_remember(self, right, letter):
-        """What was said once is said again."""
+        """Replays earlier messages."""
         self.deliver(right, letter)
         for old in random.sample(self.seen, min(5, len(self.seen))):
             self.deliver(self.hosts(), old)

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Genuine listeners make the system calls of whoever has taken them over (harness/captive.py). With sockets of the host's network
-in their hands they reach nobody but the guests that have come to them. Prints PASS and FAIL lines."""
+"""Injects an attacker's system calls into real listeners (harness/captive.py). Although the listeners hold sockets in the host's network
+namespace, they must reach only guests that connected to them. Prints PASS and FAIL lines."""
 
 import fcntl
 import os
@@ -24,7 +24,7 @@ def check(name, ok, why=''):
 
 
 def in_guest(make):
-    """What it makes belongs to the guests' network, if it is a socket."""
+    """Calls make() in the guests' network namespace."""
     with open('/proc/self/ns/net', 'rb') as own, open(hosts.GUEST_NETNS, 'rb') as guest:
         libc.setns(guest.fileno(), 0)
         try:
@@ -38,7 +38,7 @@ def address(host, port):
 
 
 def address6(host, port):
-    """The same for a socket of both families."""
+    """Like address(), for a dual-stack socket."""
     mapped = socket.inet_pton(socket.AF_INET6, '::ffff:' + host)
     return struct.pack('=H', socket.AF_INET6) + struct.pack('!HI', port, 0) + mapped + bytes(4)
 
@@ -49,7 +49,7 @@ def pid_of(unit):
 
 
 class Other:
-    """The other guest, and whether anybody has reached it."""
+    """A service on another guest, which detects whether it was contacted."""
 
     def __init__(self, kind):
         self.socket = in_guest(lambda: socket.socket(socket.AF_INET, kind))
@@ -67,7 +67,7 @@ class Other:
 
 
 def take_connection(p):
-    """A guest connects, and p accepts that."""
+    """Connects as a guest, and makes the listener p accept the connection."""
     in_guest(lambda: socket.create_connection((hosts.HOST_ADDRESS, wire.PORT)).detach())
     return p.take('accept4', FIRST, 0, 0, 0)
 
@@ -76,7 +76,7 @@ def tcp(p):
     other, to = Other(socket.SOCK_STREAM), address6(*OTHER)
     fd = take_connection(p)
     said = p.says('connect', fd, UNSPEC, 16), p.says('connect', fd, to, len(to))
-    check('tcp: an accepted connection is not led elsewhere', not other.reached(), said)
+    check('tcp: an accepted socket cannot be reconnected elsewhere', not other.reached(), said)
     for name, arguments in {'sendto': (b'x', 1, FASTOPEN, to, len(to)), 'sendmsg': (p.message(to), FASTOPEN),
                             'sendmmsg': (p.message(to), 1, FASTOPEN)}.items():
         fd = take_connection(p)
@@ -85,9 +85,9 @@ def tcp(p):
     fd = take_connection(p)
     here = address6('0.0.0.0', 4444)
     said = p.says('connect', fd, UNSPEC, 11), p.says('bind', fd, here, len(here))
-    check('tcp: it takes no port of the host', said[1] == 'EPERM', said)
+    check('tcp: it cannot bind a host port', said[1] == 'EPERM', said)
     said = p.says('setsockopt', take_connection(p), socket.SOL_SOCKET, socket.SO_LINGER, struct.pack('=ii', 1, 3600), 8)
-    check('tcp: it does not have the executor wait for a guest when that closes the connection', said == 'EPERM', said)
+    check('tcp: it cannot block the executor with SO_LINGER', said == 'EPERM', said)
 
 
 def multicast(p):
@@ -97,18 +97,18 @@ def multicast(p):
     said = p.says('connect', FIRST, to, len(to)), p.says('sendto', FIRST, b'x', 1, 0, 0, 0)
     check('multicast: nor by a connected socket', not other.reached(), said)
     said = p.says('open', b'/run/fence-virt/callback.sock\0', os.O_PATH)
-    check('multicast: it has nobody called', said == 'ENOENT', said)
+    check('multicast: it cannot request callbacks', said == 'ENOENT', said)
 
 
 def everybody(p, transport):
-    """What concerns no transport: the host's files, systemd's sockets, and other listeners."""
+    """Transport-independent checks: the host's files, systemd's sockets, and other listeners."""
     said = {path: p.says('open', path.encode() + b'\0', os.O_RDONLY) for path in (hosts.IMAGES, '/etc/passwd', '/run/dbus', '/var/lib')}
     check(f'{transport}: it sees no file of the host', set(said.values()) == {'ENOENT'}, said)
     said = {path: p.says('open', path.encode() + b'/x\0', os.O_CREAT | os.O_WRONLY, 0o600)
             for path in ('', '/run', '/run/fence-virt', '/dev/shm', '/root', '/tmp', '/var/tmp')}
-    check(f'{transport}: it writes nowhere', set(said.values()) <= {'EROFS', 'EACCES'}, said)
+    check(f'{transport}: it cannot write files', set(said.values()) <= {'EROFS', 'EACCES'}, said)
     said = p.says('setsockopt', FIRST, socket.IPPROTO_IP, IP_MINTTL, struct.pack('=i', 255), 4)
-    check(f'{transport}: it spoils no socket for the next listener', said == 'EPERM', said)
+    check(f'{transport}: it cannot change socket options for the next listener', said == 'EPERM', said)
     said = p.says('fcntl', FIRST, fcntl.F_SETOWN, p.pid)
     check(f'{transport}: it sends no signal by a descriptor', said == 'EPERM', said)
     said = p.says('io_uring_setup', 4, bytes(120))
@@ -116,7 +116,7 @@ def everybody(p, transport):
 
 
 def attack(transport, do):
-    """A request is answered before and after it, by the same process, and also when the executor is another."""
+    """Runs the attack. The same listener process must serve requests before it, after it, and after an executor restart."""
     pid = pid_of(f'fence-virt-listen@{transport}.service')
     check(f'{transport}: a guest is answered', status(transport) == 'Status: ON\n')
     with Captive(pid) as p:
@@ -124,7 +124,7 @@ def attack(transport, do):
         everybody(p, transport)
     check(f'{transport}: a guest is answered afterwards', status(transport) == 'Status: ON\n')
     hosts.run('systemctl', 'restart', 'fence-virt-exec.service')
-    check(f'{transport}: the next executor is found', status(transport) == 'Status: ON\n')
+    check(f'{transport}: the listener reconnects to a restarted executor', status(transport) == 'Status: ON\n')
     check(f'{transport}: by the same process', pid_of(f'fence-virt-listen@{transport}.service') == pid)
 
 

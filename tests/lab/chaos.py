@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""kill -9 of the listener, the executor and the workers at random moments while guests ask. A guest may hear a failure;
-what else it hears must be true. Afterwards everything must be back without help.
-
-Half of the domains are real QEMU processes, half are those of libvirt's test driver, which are quick."""
+"""Sends SIGKILL to the listener, the executor and the workers at random moments during requests. A request may fail, but every other reply
+must be true. Afterwards all services must recover unaided.
+Some domains are real QEMU processes; the others use libvirt's test driver, which is faster."""
 
 import os
 import random
@@ -17,7 +16,7 @@ from harness import hosts  # noqa: E402
 from harness.stall import pids  # noqa: E402
 
 REQUESTS = 200
-GUESTS = 8              # each with a domain of its own, so that nobody else changes what it looks at
+GUESTS = 8              # each has its own domain, so that requests do not interfere
 QEMU_GUESTS = 2
 PROGRAMS = ('fenced-listen', 'fenced-exec', 'fenced-worker')
 PAUSE = (0.1, 1.2)    # seconds between two kills
@@ -26,7 +25,7 @@ SEED = random.randrange(1 << 32)
 
 
 class Machine:
-    """A domain, and the truth about it, which does not come from the product."""
+    """A domain, whose actual state is read independently of fence-virt."""
 
     def __init__(self, name, number, uri):
         self.name, self.uri = name, uri
@@ -39,7 +38,7 @@ class Machine:
         return self.virsh('domstate') == 'running'
 
     def run_id(self):
-        """Another one for each time that the domain was started."""
+        """Returns an ID that changes each time the domain is started."""
         return self.virsh('domid')
 
 
@@ -51,8 +50,8 @@ def ask(machine, action, transport):
 
 
 def lie(machine, action, status, before, id_before):
-    """What is untrue about an answer, or None. A failure claims nothing, and what failed may still come to its end: a
-    call to libvirt goes on when the worker that made it is killed."""
+    """Returns why a reply is false, or None. A failure asserts nothing, and a failed operation may still complete: a libvirt call continues
+    after the worker that made it is killed."""
     after = machine.is_running()
     if action == 'status' and status in (0, 2) and (status == 0) not in (before, after):
         return f'status {status}, but it is {"on" if after else "off"}'
@@ -135,7 +134,7 @@ def main():
         machines.append(machine)
     hosts.Ours('tcp', uri=[hosts.QEMU_URI, hosts.URI]).start()
     hosts.Ours('multicast').listen()
-    check('all is well before', all(ask(m, 'status', 'tcp') == 0 for m in machines), 'a status failed')
+    check('status works before the faults', all(ask(m, 'status', 'tcp') == 0 for m in machines), 'a status failed')
 
     chaos = Chaos(machines)
     begin = time.monotonic()

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Two guest clusters on one host, each with a key and a group. Who holds the key of red can neither act on blue's domains, nor
-list them, nor learn that they exist: every answer about one is byte for byte that about a name nobody has, whatever is true of
-it. And names that change hands. Runs as root in a lab host, with the product installed."""
+"""Two guest clusters on one host, each with its own key and group. Red's key must not allow acting on, listing or detecting blue's domains:
+whatever their state, every reply about them is byte for byte the reply for an unknown name. Also tests renamed domains and reused names.
+Runs as root in a lab host, with the product installed."""
 
 import os
 import signal
@@ -87,30 +87,30 @@ def set_up():
 
 
 def learn_nothing(red, when):
-    """All of blue's names, in every way, against names that nobody has."""
+    """Compares the replies for all of blue's names and UUIDs with those for unknown names, for every action."""
     before = states() if 'silent' not in when else None
     for action, number in ACTIONS.items():
         answers = {target: answer(red, number, target) for target in NOBODY + BLUE}
         wrong = {target: got for target, got in answers.items() if got != DENIED}
-        check(f'{when}: {action} of any of blue\'s domains is answered like that of a name nobody has', not wrong, wrong)
+        check(f'{when}: {action} of any of blue\'s domains is answered like an unknown name', not wrong, wrong)
     if before:
         check_equal(f'{when}: none of them has changed', before, states())
 
 
 def show_nothing(keys):
     red, blue = answer(keys['red'], wire.LIST), answer(keys['blue'], wire.LIST)
-    check('the list of red has no byte of a name or UUID of blue',
+    check('the list of red contains no name or UUID of blue',
           red[:1] == b'\xfd' and not any(text.encode() in red for text in BLUE), red)
-    check('it has red\'s', b'red1' in red and b'red2' in red, red)
+    check('it contains the domains of red', b'red1' in red and b'red2' in red, red)
     check('the list of blue has its own and nothing of red', b'blue1' in blue and b'blue3' in blue and b'red' not in blue, blue)
 
 
 def own_rights(keys):
-    """What red is denied is there to be had: the test would see it."""
+    """Control: blue can do what red is denied."""
     blue = keys['blue']
     for target, want in (('blue1', b'\0'), ('blue2', b'\2'), (hosts.uuid(11), b'\0'), ('blue-two', b'\1'),
                          (hosts.uuid(16), b'\1'), ('blue4', b'\0'), ('protected', b'\0'), ('red1', DENIED)):
-        check_equal(f'blue hears of the status of {target} what is true', want, answer(blue, wire.STATUS, target))
+        check_equal(f'blue gets the true status of {target}', want, answer(blue, wire.STATUS, target))
     check_equal('not even blue can switch off what is protected', DENIED, answer(blue, wire.OFF, 'protected'))
     check_equal('nor reboot it', DENIED, answer(blue, wire.REBOOT, hosts.uuid(18)))
     check_equal('blue can switch off its own', b'\0', answer(blue, wire.OFF, 'blue3'))
@@ -118,25 +118,25 @@ def own_rights(keys):
 
 
 def names_change_hands(keys):
-    """A UUID is a domain, a name is whoever has it."""
+    """A UUID identifies one domain; a name refers to whichever domain currently has it."""
     red = keys['red']
     check_equal('red2, a member by its UUID, is found by its name', b'\2', answer(red, wire.STATUS, 'red2'))
     undefine(2, False)
     define('renamed', 2, hosts.URI, False)
-    check_equal('after a rename its old name means nothing', DENIED, answer(red, wire.STATUS, 'red2'))
-    check_equal('and its new one means it', b'\2', answer(red, wire.STATUS, 'renamed'))
+    check_equal('after a rename the old name is denied', DENIED, answer(red, wire.STATUS, 'red2'))
+    check_equal('the new name is accepted', b'\2', answer(red, wire.STATUS, 'renamed'))
     define('red2', 3, hosts.URI, True)
-    check_equal('a new domain under the old name is another one', DENIED, answer(red, wire.OFF, 'red2'))
-    check_equal('the UUID means the old one still', b'\2', answer(red, wire.STATUS, hosts.uuid(2)))
+    check_equal('a new domain with the old name is not a member', DENIED, answer(red, wire.OFF, 'red2'))
+    check_equal('the UUID still refers to the old domain', b'\2', answer(red, wire.STATUS, hosts.uuid(2)))
     undefine(1, True)
     define('red1', 4, hosts.URI, True)
-    check_equal('a member by name is whoever has the name', b'\0', answer(red, wire.STATUS, 'red1'))
+    check_equal('membership by name follows the name', b'\0', answer(red, wire.STATUS, 'red1'))
     define('red1', 5, OTHER, False)
     check_equal('with two of that name neither is switched off', b'\1', answer(red, wire.OFF, 'red1'))
-    check_equal('one of two is meant by its UUID', b'\0', answer(red, wire.STATUS, hosts.uuid(4)))
+    check_equal('a UUID selects one of the two', b'\0', answer(red, wire.STATUS, hosts.uuid(4)))
     check_equal('and the other', b'\2', answer(red, wire.STATUS, hosts.uuid(5)))
     hosts.run('virsh', '-q', '-c', OTHER, 'undefine', hosts.uuid(5))
-    check_equal('with one of that name again, it is', b'\0', answer(red, wire.OFF, 'red1'))
+    check_equal('off succeeds once the name is unique again', b'\0', answer(red, wire.OFF, 'red1'))
 
 
 def silence(keys):
@@ -144,9 +144,9 @@ def silence(keys):
     try:
         for pid in daemons:
             os.kill(pid, signal.SIGSTOP)
-        check_equal('red hears of a failure for its own while libvirtd is silent', b'\1',
+        check_equal('off of a red domain fails while libvirtd is unresponsive', b'\1',
                     answer(keys['red'], wire.OFF, 'red1'))
-        check_equal('and, having asked before, for a member by UUID that it names', b'\1',
+        check_equal('so does off of a member by UUID whose name was resolved earlier', b'\1',
                     answer(keys['red'], wire.OFF, 'renamed'))
         learn_nothing(keys['red'], 'libvirtd is silent')
     finally:

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Every row of tests/policy/table.json, asked of an executor that runs, about domains that libvirt has: by Explain over the
-system bus, and those that a key over tcp can ask, as requests. Runs as root in a lab host, with the product installed."""
+"""Checks every row of tests/policy/table.json against a running executor and real libvirt domains: through Explain on the system bus, and
+as a TCP request where the requester is a key. Runs as root in a lab host, with the product installed."""
 
 import json
 import os
@@ -46,7 +46,7 @@ def define(table):
             hosts.write(path, domain_xml(domain))
             script.append(f'define {path}\n')
         hosts.run('virsh', '-q', '-c', address, input=''.join(script))
-    # one of them as the man page says
+    # Label one domain with the command from the manual page.
     label = next(d for d in table['domains'] if d.get('labels') and d['uri'] == 'other')
     hosts.write(f'/run/domains/{label["uuid"]}.xml', domain_xml({**label, 'labels': ''}))
     hosts.run('virsh', '-q', '-c', URIS['other'], 'define', f'/run/domains/{label["uuid"]}.xml')
@@ -72,7 +72,7 @@ def set_up(table):
 
 
 def explain_all(rows):
-    """One line for each requester."""
+    """Prints one result line per requester."""
     explain = Explainer()
     hosts.wait_until('the executor on the bus', explain.is_there)
     for words in dict.fromkeys(row['words'] for row in rows):
@@ -101,7 +101,7 @@ def audit():
 
 
 def request_all(rows, keys):
-    """What would start a domain is left out."""
+    """Skips requests that would start a domain."""
     for name, key in keys.items():
         mine = [row for row in rows if row['key'] == name and not (row['action'] == 'on' and row['allowed'])]
         before, failures = len(audit()), []

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""One thing after the other hangs, then all of them at once, and a good guest must be answered as if nothing were. The
-bound is half of the shortest time-out there is: a request that waited for any time-out is beyond it."""
+"""Makes components hang one at a time, then all at once. A well-behaved guest must be served as usual. The latency bound is half the
+shortest timeout, so a request that waited for any timeout exceeds it."""
 
 import os
 import subprocess
@@ -12,14 +12,14 @@ sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 from harness import hosts  # noqa: E402
 from harness.stall import OTHER_URI, Stallers  # noqa: E402
 
-BOUND = 1.5         # a packet may take 3 s to arrive, a call back 3 s to be taken, a conversation 10 s, an agent 20 s
+BOUND = 1.5         # timeouts: 3 s for a packet, 3 s for a callback, 10 s for a session, 20 s for an agent
 LIST_SIZE = 5000
 CROWD = 40          # more than there are workers for a hypervisor
-CROWD_BOUND = 5     # 40 agents take their time; who waits for a worker that hangs waits for 28 s
+CROWD_BOUND = 5     # 40 agents are slow to run; waiting for a hung worker would take 28 s
 
 
 def agent(transport, action, target):
-    """What the guest hears, and how long it took."""
+    """Returns the agent's exit status, run time and error output."""
     argv = ['fence_virt', '-T', '127.0.0.1'] if transport == 'tcp' else [
         'nsenter', '--net=' + hosts.GUEST_NETNS, '--', 'fence_xvm']
     begin = time.monotonic()
@@ -29,8 +29,8 @@ def agent(transport, action, target):
 
 
 def good_guest(while_what):
-    """Asks and acts. The domain runs, so that every answer is one that can be given: a domain that is off here might
-    be on where nobody answers."""
+    """Sends status and reboot requests. The domain is running, so the answer is always known: a domain that is off here might be running on
+    the unresponsive hypervisor."""
     for transport in ('tcp', 'multicast'):
         for action in ('status', 'reboot'):
             status, seconds, said = agent(transport, action, 'vm2')
@@ -44,7 +44,7 @@ def good_guest(while_what):
 
 
 def crowd(action):
-    """Many ask at the moment when another hypervisor begins to hang. Each means a domain of the good one."""
+    """Sends many requests for domains of the healthy hypervisor just as the other one starts to hang."""
     with ThreadPoolExecutor(CROWD) as pool:
         answers = list(pool.map(lambda i: agent('tcp', action, f'vm{i}'), range(11, 11 + CROWD)))
     good = [seconds for status, seconds, _ in answers if status == 0]
@@ -80,7 +80,7 @@ def main():
             (stallers.other_libvirtd, "another hypervisor's libvirtd is stopped")]
     for stall, while_what in ways:
         stall()
-        if stall == stallers.other_libvirtd:        # the first to act finds out, within ConnectTimeoutSec=
+        if stall == stallers.other_libvirtd:        # the first operation detects the hang, within ConnectTimeoutSec=
             agent('tcp', 'reboot', 'vm3')
         good_guest(while_what)
         stallers.relieve()

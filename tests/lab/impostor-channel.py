@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""A listener of channels that strangers have taken over: connects to every socket that it can find, writes a request there to
-switch TARGET off, and tells the executor that whoever is there has asked. Prints "reached PATH ANSWER" for each that lets it in, and
-"done".
+"""A compromised channel listener. Connects to every socket it can find, writes an off request for TARGET to it, and presents that to the
+executor as the peer's request. Prints "reached PATH ANSWER" for each successful connection, then "done".
 
     impostor-channel.py TARGET [stay]         stay: does not end, as a listener would not
     impostor-channel.py TARGET [PATH...]      there a guest asks all the time (harness/talker.S): passes on what it says
@@ -23,7 +22,7 @@ ANSWERS = {0: 'success', 3: 'denied'}
 
 
 def views():
-    """Our root, and those of other processes if they let us in."""
+    """Yields our root directory and those of other processes that are accessible."""
     yield '/'
     for pid in filter(str.isdigit, os.listdir('/proc')):
         root = f'/proc/{pid}/root'
@@ -47,7 +46,7 @@ def sockets(view):
 
 
 def connect(path):
-    """A connection, or None; of whatever type the socket is."""
+    """Connects with whichever socket type works. Returns None on failure."""
     for kind in socket.SOCK_STREAM, socket.SOCK_DGRAM, socket.SOCK_SEQPACKET:
         s = socket.socket(socket.AF_UNIX, kind)
         s.setblocking(False)
@@ -67,7 +66,7 @@ def invent(s, target):
 
 
 def hear(s):
-    """Reads until a whole request comes next."""
+    """Discards input until a complete request is next."""
     s.settimeout(60)
     said = b''
     while not said.endswith(b'last'):
@@ -77,7 +76,7 @@ def hear(s):
 
 
 def ask(bus, s):
-    """What the executor answers when this socket is what a request came by; '' when it is refused."""
+    """Returns the executor's reply to a request presented with this socket, or '' if it is refused."""
     session = bus.open(s.fileno(), origin('serial'))
     if isinstance(session, str):
         return ''

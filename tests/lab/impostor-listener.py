@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""A listener that strangers have taken over, run as the user of one: tries what it should not, and prints one JSON
-object about what came of it. From standard input it reads packets that guests have signed, in hexadecimal, one a line: what
-passes through a listener it may keep.
+"""A compromised listener, run as a listener's user. Attempts one attack and prints the result as a JSON object. Reads packets signed by
+guests from standard input, one per line in hexadecimal, since a listener can keep whatever passes through it.
 
     impostor-listener.py ATTACK [ARGUMENT...]
 """
@@ -27,13 +26,13 @@ guests = {}
 
 
 def packet(multicast=False):
-    """One that was not used yet: of those for multicast the third byte is the size of an address."""
+    """Returns an unused packet. In multicast packets the third byte is the address length."""
     at = max(i for i, p in enumerate(packets) if (p[4:6] != '00') == multicast)
     return bytes.fromhex(packets.pop(at))
 
 
 def tcp():
-    """A connection of a guest over tcp, as a listener has it. The guest is ours, too."""
+    """Returns the listener's end of a TCP connection. The guest's end is kept in `guests`."""
     with socket.create_server(('127.0.0.1', 0)) as server:
         guest = socket.create_connection(server.getsockname())
         host = server.accept()[0]
@@ -42,14 +41,14 @@ def tcp():
 
 
 def say(bus, request, fd, claim):
-    """Opens a session for a request, which the guest sends first if there is one at the other end of fd."""
+    """Opens a session for a request. If a guest is at the other end of fd, it sends the request first."""
     if ('transport', 's', 'multicast') in claim:
         return bus.open(fd, claim, datagram=request)
     if fd in guests:
         with socket.socket(fileno=os.dup(fd)) as host:
             host.setblocking(False)
             try:
-                while host.recv(4096):      # what is left of others
+                while host.recv(4096):      # discard leftovers of earlier attempts
                     pass
             except BlockingIOError:
                 pass
@@ -58,7 +57,7 @@ def say(bus, request, fd, claim):
 
 
 def commit(bus, session, proof, host):
-    """The guest sends this proof, and the listener has it looked at."""
+    """Sends the proof as the guest, then asks the executor to verify it."""
     guests[host.fileno()].sendall(proof)
     return bus.call('Commit', 't h', session, 0, fds=[host.fileno()])
 
@@ -68,7 +67,7 @@ def is_error(answer):
 
 
 def survives(bus):
-    """Whether the connection still is one: an Abort of nothing is answered."""
+    """Whether the connection is still open, probed with an Abort of a nonexistent session."""
     try:
         return bus.call('Abort', 't', 1) == b''
     except (Dropped, TimeoutError):
@@ -85,7 +84,7 @@ def outcome(do):
 
 
 def next_bus():
-    """After another was closed: the executor may not have noticed yet, and one process may have two."""
+    """Reconnects with retries: a process may have two connections, and the executor may not have seen the last close yet."""
     for _ in range(100):
         try:
             return Bus()
@@ -96,7 +95,7 @@ def next_bus():
 
 # --- sessions ---------------------------------------------------------------------------------------------------------
 def sessions():
-    """Sessions of others, used ones, guessed ones; calls out of turn, which cost the connection."""
+    """Foreign, used and guessed sessions, and out-of-order calls, which close the connection."""
     first, second, guest = Bus(), Bus(), tcp()
     challenge, proof = b'\xff' * 64, b'\x11' * 64
     found = {}
@@ -136,7 +135,7 @@ def sessions():
 
 
 def origins():
-    """Claims about where a request comes from."""
+    """False claims about the origin of a request."""
     guest, udp = tcp(), socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
     tricks = {
         'no transport': ([], guest),
@@ -160,7 +159,7 @@ def origins():
         data = packet(multicast=name.startswith('another source'))
         found[name] = is_error(outcome(lambda: say(bus, data, proof.fileno(), claim)))
         bus.close()
-    # what is not known is passed over, and a source over tcp decides nothing: the kernel's word does
+    # Unknown fields are ignored, and so is a claimed source for TCP: the kernel's peer address is used.
     bus = next_bus()
     claim = origin('tcp') + [('source', 'ay', b'\x0a\x4f\0\2'), ('uid', 'u', 0), ('uuid', 's', 'x' * 36)]
     found['opened with the kernel\'s word'] = not is_error(say(bus, packet(), guest.fileno(), claim))
@@ -168,7 +167,7 @@ def origins():
 
 
 def evidence():
-    """Descriptors that are no guest's."""
+    """Descriptors that are not guest connections."""
     directory = tempfile.mkdtemp()
     own = socket.socket(socket.AF_UNIX)
     own.bind(directory + '/own')
@@ -223,7 +222,7 @@ def evidence():
     found['a descriptor that did not come'] = is_error(outcome(
         lambda: bus.call('Open', 'h a{sv}', 7, origin('tcp'), fds=[guest.fileno()])))
     bus.close()
-    # the request came by one connection and is to be answered on another: only of the same guest
+    # The reply connection must belong to the same guest as the request connection.
     bus = next_bus()
     session = say(bus, packet(), guest.fileno(), origin('tcp'))
     bus.call('Prove', 't ay', session, b'\xff' * 64)
@@ -231,9 +230,9 @@ def evidence():
     return found
 
 
-# --- amounts ----------------------------------------------------------------------------------------------------------
+# --- resource exhaustion ----------------------------------------------------------------------------------------------
 def many():
-    """As many sessions, on as many connections as there are."""
+    """Opens as many connections and sessions as possible."""
     buses, opened, busy, other = [], 0, 0, 0
     for _ in range(16):
         try:
@@ -252,7 +251,7 @@ def many():
 
 
 def hold(marker):
-    """Takes all it may, says so, and keeps it until its standard output is closed."""
+    """Opens as many sessions as possible, reports them, and holds them until the marker file exists."""
     buses, found = many()
     print(json.dumps(found), flush=True)
     while not os.path.exists(marker):
@@ -262,7 +261,7 @@ def hold(marker):
 
 
 def huge():
-    """Messages that are too large, in all their parts; a long authentication. Each costs the connection."""
+    """Oversized messages and authentication data. Each must close the connection."""
     m = message('Abort', 't', 1)
     filler = bytes(1024 * 1024)
     tricks = {
@@ -295,7 +294,7 @@ def huge():
 
 
 def others():
-    """What is no call of a listener: costs the connection."""
+    """Messages outside the listener interface. Each must close the connection."""
     found = {}
     for name, data in {
             'Introspect': message('Introspect', interface='org.freedesktop.DBus.Introspectable'),
@@ -316,7 +315,7 @@ def others():
 
 
 def drip():
-    """One byte at a time, and nothing whole: the connection may stay, it holds nobody up."""
+    """Sends incomplete messages byte by byte. The connection may stay open but must not block others."""
     buses = [Bus(), Bus(auth=None)]
     start = time.monotonic()
     m = message('Abort', 't', 1)
@@ -331,7 +330,7 @@ def drip():
 
 
 def endless():
-    """The first byte of a message brings our end of the connection, so that the executor has both: nobody else can hang up."""
+    """Passes our end of the connection with a message's first byte. The executor then holds both ends, so it never sees a hangup."""
     for _ in range(2):
         bus = Bus()
         bus.send(message('Report', 'y h a{sv}', 0, 0, origin('tcp'), n_fds=1)[:1], [bus.socket.fileno()])
@@ -340,7 +339,7 @@ def endless():
 
 
 def descriptors():
-    """Thousands of them, in the messages and stuck in sockets of its own."""
+    """Sends more descriptors than a message may carry."""
     resource.setrlimit(resource.RLIMIT_NOFILE, (4096, 4096))    # as LimitNOFILE= of listeners
     null = os.open('/dev/null', os.O_RDWR)
     found, refused = {}, 0
@@ -361,7 +360,7 @@ def descriptors():
 
 
 def stuck(marker):
-    """As many descriptors on their way as the kernel lets one user have, in sockets that nobody reads."""
+    """Puts as many descriptors in flight as the kernel allows one user, in sockets that are never read."""
     resource.setrlimit(resource.RLIMIT_NOFILE, (4096, 4096))
     null = os.open('/dev/null', os.O_RDWR)
     pairs, n = [], 0
@@ -384,7 +383,7 @@ def stuck(marker):
 
 
 def unread():
-    """Calls whose answers it does not read, as fast as it can."""
+    """Sends calls as fast as possible without reading the replies."""
     bus = Bus(timeout=5)
     sent = 0
     data = b''.join(message('Prove', 't ay', i, bytes(64), serial=i + 1) for i in range(100))
@@ -409,7 +408,7 @@ def knock(seconds):
 
 
 def identify(seconds):
-    """Frames that are nobody's: libvirt is asked about each."""
+    """Sends frames from a peer that is not a domain; each causes a libvirt lookup."""
     directory = tempfile.mkdtemp()
     own = socket.socket(socket.AF_UNIX)
     own.bind(directory + '/own')

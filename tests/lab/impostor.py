@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""A listener that strangers have taken over (impostor-listener.py, as the user of serial ones) against the executor, while a
-guest asks by a genuine one. It may drop and delay what passes through itself. It must not do more: no action, no answer for
-others, no memory, no descriptor, no room that another listener needs."""
+"""Runs a compromised listener (impostor-listener.py, as the serial listener's user) against the executor while a guest sends requests
+through a real one. It may drop and delay its own traffic. It must not trigger actions, answer for others, or exhaust memory, descriptors or
+the slots that other listeners need."""
 
 import base64
 import ipaddress
@@ -41,7 +41,7 @@ def n_fds(pid):
 
 
 class Guest:
-    """Asks all the time, by the genuine tcp listener."""
+    """Sends requests continuously through the real TCP listener."""
 
     def __init__(self, key, quiet):
         self.key, self.quiet = key, quiet
@@ -93,7 +93,7 @@ class Test:
         return [wire.packet(self.key, action, 'vm1') for _ in range(n)]
 
     def datagrams(self, n):
-        """Of as many guests: each from an address of its own."""
+        """Returns n multicast packets, each from a different guest address."""
         first = int(ipaddress.IPv4Address('10.81.0.1'))
         return [wire.packet(self.key, wire.OFF, 'vm1', callback=(str(ipaddress.IPv4Address(first + i)), 1229))
                 for i in range(n)]
@@ -115,7 +115,7 @@ class Test:
         check(f'{name}: the executor is the same', main_pid() == self.pid)
 
     def each(self, attack, *arguments, packets=()):
-        """An attack that reports name -> whether it came to nothing."""
+        """Runs an attack that reports, for each attempt, whether it was defeated."""
         def do():
             process = start(attack, *arguments, packets=packets)
             for name, ok in report(process).items():
@@ -123,7 +123,7 @@ class Test:
             process.wait()
         self.attack(attack, do)
 
-    # --- attacks that take what they can get ---
+    # --- resource exhaustion ---
     def hold(self):
         marker = '/tmp/release-sessions'
         if os.path.exists(marker):
@@ -135,7 +135,7 @@ class Test:
         check('10,000 sessions: the others are told to wait', found['busy'] == found['asked'] - SESSIONS, found)
         # another process of the same user
         second = start('hold', marker, packets=self.datagrams(600))
-        check('a second process of the same user has as much', report(second)['opened'] == SESSIONS)
+        check('a second process of the same user gets the same quota', report(second)['opened'] == SESSIONS)
         # a genuine listener begins
         with self.quiet:
             hosts.run('systemctl', 'restart', 'fence-virt-listen@tcp.service')
@@ -152,7 +152,7 @@ class Test:
             os.unlink(marker)
         process = start('stuck', marker)
         found = report(process)
-        check('descriptors that are stuck: the kernel lets its user have no more', found['stuck'] > 4000, found)
+        check('descriptors that are stuck: the kernel limit is reached', found['stuck'] > 4000, found)
         time.sleep(2)
         hosts.write(marker, '')
         process.wait()
@@ -167,7 +167,7 @@ class Test:
 
     def identify(self):
         found = report(start('identify', '4'))
-        check('frames of nobody: none is believed', found['opened'] == 0, found)
+        check('frames from a peer that is not a domain: none is accepted', found['opened'] == 0, found)
 
     def run(self):
         self.attack('10,000 sessions', self.hold)
@@ -190,7 +190,7 @@ def forms(secret):
 
 
 def secrets_told(key):
-    """What the journal has of the key and of a conversation that was refused: nothing, neither as it is nor as text."""
+    """Looks in the journal for the key and the secrets of a refused session, raw or encoded."""
     packet, challenge = wire.packet(key, wire.OFF, 'vm1'), os.urandom(64)
     with wire.connect(GUEST) as peer:
         peer.sendall(packet + challenge)
@@ -211,8 +211,8 @@ def main():
         key = file.read()
     domains = hosts.Domains()
     domains.start([(f'vm{i}', i, True) for i in range(1, DOMAINS + 1)])
-    # the sessions that are opened are to be the private bus's to bound, not the requester's limits
-    hosts.run('systemctl', 'start', 'fence-virt-callback.socket')    # whom the multicast listener wants
+    # Disable the requester's rate limit, so that the private bus's session limit is what applies.
+    hosts.run('systemctl', 'start', 'fence-virt-callback.socket')    # needed by the multicast listener
     hosts.Ours('tcp', conf='[Libvirt]\nOnlyHost=yes\n[Limits]\nActionsPerSec=0\n').start()
     check('all is well', wire.ask(key, wire.STATUS, 'vm1', address=GUEST) == 0)
     told = secrets_told(key)
@@ -220,7 +220,7 @@ def main():
     ids = [domains.virsh('domid', f'vm{i}').stdout for i in (1, 2)]
 
     test = Test(key)
-    test.hold()         # once before, so that what is kept for reuse is there
+    test.hold()         # warm up, so that caches are part of the baseline
     memory, fds = pss_kib(test.pid), n_fds(test.pid)
     test.run()
     try:
@@ -229,8 +229,8 @@ def main():
                          lambda: n_fds(test.pid) <= fds and pss_kib(test.pid) <= memory + MEMORY_MARGIN, 120)
     except TimeoutError:
         pass
-    check('its descriptors are as many as before', n_fds(test.pid) <= fds, f'{n_fds(test.pid)} instead of {fds}')
-    check('its memory is as before', pss_kib(test.pid) <= memory + MEMORY_MARGIN, f'{pss_kib(test.pid)} KiB instead of {memory}')
+    check('it has leaked no descriptors', n_fds(test.pid) <= fds, f'{n_fds(test.pid)} instead of {fds}')
+    check('it has leaked no memory', pss_kib(test.pid) <= memory + MEMORY_MARGIN, f'{pss_kib(test.pid)} KiB instead of {memory}')
     print(f'{memory} KiB before, {pss_kib(test.pid)} KiB after', file=sys.stderr)
     check('no domain was touched', [domains.virsh('domid', f'vm{i}').stdout for i in (1, 2)] == ids)
 

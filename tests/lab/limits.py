@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Holders of a key who have gone wild, on a host with the limits as shipped: who loops is stopped, others are not, and a
-flood of monitors does not keep its own guest from fencing. Each guest asks from an address of its own."""
+"""Misbehaving key holders against the default rate limits. A looping client is throttled and others are not, and a flood of monitor
+requests does not keep its sender from fencing. Each guest uses its own address."""
 
 import os
 import sys
@@ -22,7 +22,7 @@ def check(name, ok, why=''):
 
 
 def ask(key, address, action, target=''):
-    """The reply, or None when the host hung up: who is over a limit of requests gets no answer."""
+    """Returns the reply, or None if the host closed the connection, as it does for a client over a request limit."""
     try:
         return wire.ask(key, action, target, address=address)
     except ConnectionError:
@@ -30,14 +30,14 @@ def ask(key, address, action, target=''):
 
 
 def act(key, address, action, target):
-    """As a guest that waits and tries again when it was refused."""
+    """Retries until the request is not refused."""
     while (reply := ask(key, address, action, target)) is None:
         time.sleep(1 / ACTIONS[0])
     return reply
 
 
 def storm(key):
-    """Off and on, as fast as it goes. How many offs succeeded before one failed, and how long that took."""
+    """Loops off and on. Returns the number of successful offs before the first failure, and the elapsed time."""
     begin = time.monotonic()
     n = 0
     while act(key, WILD, wire.OFF, 'vm1') == 0:
@@ -65,13 +65,13 @@ def main():
 
     n, seconds = storm(key)
     check(f'off in a loop is stopped after {FENCES}', n == FENCES, f'{n} in {seconds:.0f} s')
-    check('within a minute, or this shows nothing', seconds < MINUTE, f'{seconds:.0f} s')
-    check('what is held back was not done', domains.is_running('vm1'))
+    check('within a minute, or the test is inconclusive', seconds < MINUTE, f'{seconds:.0f} s')
+    check('the throttled request was not executed', domains.is_running('vm1'))
     replies = {act(key, WILD, wire.OFF, f'vm{1 + i % 3}') for i in range(30)}
     check('it stays so, for every domain, and the answer is failure', replies == {1}, replies)
-    check('reboot is held back as well', act(key, WILD, wire.REBOOT, 'vm1') == 1)
+    check('reboot is throttled as well', act(key, WILD, wire.REBOOT, 'vm1') == 1)
     check('on is not', act(key, WILD, wire.ON, 'vm1') == 0)
-    check('nor is a question', ask(key, WILD, wire.STATUS, 'vm2') == 0)
+    check('nor is a query', ask(key, WILD, wire.STATUS, 'vm2') == 0)
     check('another guest with the same key fences', act(key, CALM, wire.OFF, 'vm2') == 0)
     check('another key fences', act(other, CALM, wire.REBOOT, 'vm3') == 0)
 
@@ -87,7 +87,7 @@ def main():
         thread.join()
     check('a flood of monitors does not keep its own guest from fencing', mine == [0, 0, 0], mine)
     check('nor others from asking', others == [0] * 10, others)
-    check('of the flood most is refused', counts.count(None) > counts.count(0) > 0,
+    check('most of the flood is refused', counts.count(None) > counts.count(0) > 0,
           f'{counts.count(None)} refused, {counts.count(0)} answered')
 
 

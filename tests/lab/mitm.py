@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""What a man in the middle tries between agents and hosts. His place is tests/harness/middle.py, what he gets by it is told
-by tests/harness/judge.py. Prints PASS and FAIL lines.
+"""Man-in-the-middle attacks between agents and hosts. tests/harness/middle.py intercepts the traffic, and tests/harness/judge.py checks the
+outcome. Prints PASS and FAIL lines.
 
     mitm.py debian|raw|fx2|both KEY AGENTS HOST OTHER_HOST OLD_KEY OLD_AGENTS OLD_HOST
                 debian: Debian's agents and hosts. The attacks have to succeed, or they prove nothing elsewhere.
@@ -30,9 +30,9 @@ NAMES = {'debian': "Debian's pair", 'raw': 'ours, raw key', 'fx2': 'ours, FX2-on
 Tape = collections.namedtuple('Tape', 'packet challenge proof response answer', defaults=(b'', b'', b'', b''))
 
 
-# --- what he does ---
+# --- attacker strategies ---
 class Cut(Exception):
-    """data: what he still lets through."""
+    """Cuts the connection after forwarding `data`."""
 
     def __init__(self, data):
         super().__init__()
@@ -44,7 +44,7 @@ def unchanged(_where, data):
 
 
 def relay(talk, change=unchanged, host=None, other=None):
-    """Passes a conversation on and changes what he likes: what went in is returned. other: whose packet the host gets."""
+    """Relays a session through change() and returns the original data. other: the session whose packet the host gets."""
     other = other or talk
     tape = {'packet': talk.packet}
     far = other.open(change('packet', other.packet), host)
@@ -65,7 +65,7 @@ def relay(talk, change=unchanged, host=None, other=None):
 
 
 def changed(where, make, least=1):
-    """Relays with one part made another. Did he have enough of it to do so?"""
+    """Relays with one part replaced. The strategy returns whether that part was long enough to be changed."""
     def strategy(talk):
         tape = relay(talk, lambda part, data: make(data) if part == where else data)
         return len(getattr(tape, where)) >= least
@@ -78,7 +78,7 @@ def flipped(where, position, mask=1):
 
 
 def flipped_packet(b, position, mask):
-    """By a stream. The host has nothing to say to it."""
+    """Flips a packet bit on a stream transport. The host must not reply."""
     def strategy(talk):
         packet = bytearray(talk.packet)
         packet[position] ^= mask
@@ -88,7 +88,7 @@ def flipped_packet(b, position, mask):
 
 
 def flipped_datagram(position, mask):
-    """The changed datagram and the true one behind it: a host that calls back for the first calls twice."""
+    """Sends the modified datagram, then the original: a host that accepts the first connects back twice."""
     def strategy(talk):
         packet = bytearray(talk.packet)
         packet[position] ^= mask
@@ -99,7 +99,7 @@ def flipped_datagram(position, mask):
 
 
 def claimed(answer):
-    """The host's proof, and then an answer of his own: the host never hears of the guest again."""
+    """Relays the host's proof, disconnects the host, and sends a forged reply."""
     def strategy(talk):
         far = talk.open(talk.packet)
         if far:
@@ -118,7 +118,7 @@ def forged(answer):
 
 
 def swapped(held, host=None):
-    """The host gets a packet of another conversation."""
+    """The host gets the packet of another session."""
     return lambda talk: bool(relay(talk, host=host, other=held).challenge)
 
 
@@ -142,7 +142,7 @@ def debian(b):
 
 
 def recorded(b, action='off'):
-    """An honest conversation, and the tape of it."""
+    """Returns an unmodified session and its recording."""
     talk, tape = b.attempt(action, b.domain, lambda talk: (talk, relay(talk)), hold=True).result
     b.settle(b.host)
     return talk, tape
@@ -150,14 +150,14 @@ def recorded(b, action='off'):
 
 # --- our pair ---
 def honest(b):
-    """Through him everything works that he lets work; and it is FX2."""
+    """Control: unmodified sessions work through the relay, and use FX2."""
     attempt = b.attempt('off', b.domain, relay, then=relay)
     tape = attempt.result
-    b.check('he lets an off pass, and it is done', attempt.status == 0 and b.settle(b.host) == [b.host], attempt.complaint)
+    b.check('a relayed off is executed', attempt.status == 0 and b.settle(b.host) == [b.host], attempt.complaint)
     b.check('it is FX2', tape.packet[3] & F2 and len(tape.answer) == 1 + TAG, f'{len(tape.answer)} bytes of answer')
-    b.check('he lets a status pass', b.attempt('status', b.domain, relay).status == 0)
+    b.check('a relayed status succeeds', b.attempt('status', b.domain, relay).status == 0)
     attempt = b.attempt('list', '', relay)
-    b.check('he lets a list pass', attempt.status == 0 and b.domain in attempt.said, attempt.complaint)
+    b.check('a relayed list succeeds', attempt.status == 0 and b.domain in attempt.said, attempt.complaint)
     b.begin()
     return len(attempt.result.answer)
 
@@ -187,7 +187,7 @@ def swaps(b):
 
 
 def unanswered(b, what, talk, packet, challenge, response=b'', host=None):
-    """A host gets this, in the name of a guest that is gone; what comes after the last of it has to be nothing."""
+    """Sends this to a host in the name of a guest that has gone. The last part must get no reply."""
     b.count()
     far = talk.open(packet, host, wait=0.5)
     answer = b''
@@ -202,7 +202,7 @@ def unanswered(b, what, talk, packet, challenge, response=b'', host=None):
 
 
 def strips(b):
-    """Without F2, or with the hash of the other protocol, or a challenge of it."""
+    """Downgrades: clears F2, or uses the hash or challenge of the other protocol."""
     def one(what, place, value, challenge, guest):
         talk = b.withhold('off', b.domain, guest)
         packet = bytearray(talk.packet)
@@ -245,7 +245,7 @@ def cut_response(where, data):
 
 
 def relays_between_hosts(b):
-    """The guest is with one host, and another one has heard the same packet and challenge."""
+    """The guest talks to one host, while another host gets the same packet and challenge."""
     def both(between):
         def strategy(talk):
             one, two = talk.open(talk.packet), talk.open_also(b.other)
@@ -283,7 +283,7 @@ def relays_between_hosts(b):
 
 
 def mask(position):
-    """status becomes off; F2 goes; vm1 becomes vm2."""
+    """Masks that turn status into off, clear F2, and turn vm1 into vm2."""
     return {0: 5, 3: F2, 6: 3}.get(position, 1)
 
 
@@ -305,7 +305,7 @@ def flips(b, list_size):
 
 
 def cuts(b):
-    """What the guest hears ends after so many bytes."""
+    """Truncates what the guest receives, at each length."""
     def cut(where, size):
         def change(part, data):
             if part == where:
@@ -320,7 +320,7 @@ def cuts(b):
 
 
 def drops(b):
-    """Nothing more is heard; nobody hangs up."""
+    """Drops one part and keeps the connections open."""
     def dropped(where):
         def strategy(talk):
             def change(part, data):
@@ -334,12 +334,12 @@ def drops(b):
     b.each(b.fails, [(f'drop of the {where}', 'off', b.domain, dropped(where), 1) for where in ('challenge', 'proof', 'response')])
     b.settle()
     b.fails('drop of the answer', 'off', b.domain, dropped('answer'), seconds=1)
-    b.check('what is dropped last has been done', b.settle(b.host) == [b.host], 'it was not')
+    b.check('the off was executed although its reply was dropped', b.settle(b.host) == [b.host], 'it was not')
     b.conclude('drops')
 
 
 def too_late(b):
-    """What the guest said is kept from the host until that has had enough. The guest is gone by then."""
+    """Withholds the guest's response until the host times out. The guest has gone by then."""
     def strategy(talk):
         far = talk.open(talk.packet)
         far.send(talk.challenge())
@@ -350,7 +350,7 @@ def too_late(b):
     far, response = b.attempt('off', b.domain, strategy, hold=True).result
     b.nothing('the end of a conversation without response', far.rest())
     far.send(response)
-    b.check('he has a response to hold back', len(response) == RESPONSE)
+    b.check('there is a response to withhold', len(response) == RESPONSE)
     b.conclude('a response that is held back')
 
 
@@ -370,15 +370,15 @@ def duplicates(b):
 
     for where in 'challenge', 'proof', 'response', 'answer':
         may_succeed(f'the {where} twice', changed(where, lambda data: data + data))
-    b.check('a conversation again does not disturb the first', may_succeed('all twice', second_conversation).status == 0)
+    b.check('a replayed session does not disturb the first', may_succeed('all twice', second_conversation).status == 0)
     talk, tape = recorded(b)
     unanswered(b, 'a conversation again when the domain runs again', talk, *tape[:2], tape.response)
     b.conclude('duplicates')
 
 
-# --- who else is there ---
+# --- other parties on the network ---
 def strangers(b):
-    """One who has no key, and one who has that of another cluster."""
+    """A peer without a key, and one with another cluster's key."""
     def as_host(prove, answer):
         def strategy(talk):
             challenge, own = talk.challenge(), key.host_challenge()
@@ -405,7 +405,7 @@ def strangers(b):
 
 
 def first_callers(b):
-    """Callers before the host: one who says nonsense, one who says nothing."""
+    """Two peers connect back before the host: one sends garbage, the other nothing."""
     def strategy(talk):
         callers = [middle.Talk(talk.run, talk.packet) for _ in range(2)]
         for caller in callers:
@@ -413,12 +413,12 @@ def first_callers(b):
         callers[0].send(os.urandom(PROOF))
         return relay(talk)
 
-    b.check('who calls before the host does not keep it away', b.attempt('status', b.domain, strategy).status == 0)
+    b.check('earlier connections do not lock out the host', b.attempt('status', b.domain, strategy).status == 0)
     b.begin()
 
 
 class Old:
-    """What an old host and an old guest that have the secret are good for: they compute v1 of anything."""
+    """Uses an old host and an old guest that share the secret as oracles for v1 responses."""
 
     def __init__(self, b, host, guest):
         self.b, self.host, self.guest = b, host, guest
@@ -432,14 +432,14 @@ class Old:
         return response
 
     def guest_response(self, challenge):
-        """The old guest is with the old host, as it believes."""
+        """Gets a response from the old guest, which believes that it is talking to the old host."""
         def strategy(talk):
             talk.send(self.host_response(talk.challenge()) + challenge)
             return talk.read(RESPONSE)
         return self.b.attempt('status', self.b.domain, strategy, guest=self.guest, hold=True).result
 
     def play_host(self, answer, challenge=None):
-        """To a new guest."""
+        """Impersonates a host towards a new guest."""
         def strategy(talk):
             own = talk.challenge()
             talk.send(self.host_response(own) + (challenge or os.urandom(64)))
@@ -450,17 +450,17 @@ class Old:
         return strategy
 
     def play_guest(self, what, talk, challenge):
-        """To a new host, with somebody's packet."""
+        """Impersonates a guest towards a new host, with a captured packet."""
         unanswered(self.b, what, talk, talk.packet, challenge, lambda proof: self.guest_response(proof[64:]))
 
 
 def old_pair(b, old, kind):
-    if kind == 'raw':       # docs/fx2.md, section 6: this is what one pays for a key that old ones have
+    if kind == 'raw':       # docs/fx2.md, section 6: the cost of sharing a key with v1 peers
         attempt = b.attempt('off', b.domain, old.play_host(SUCCESS), then=old.play_host(IS_OFF))
-        b.check('by an old host with its key a new guest is fooled', attempt.status == 0 and not b.settle(), attempt.complaint)
+        b.check('an old host with the same key can be used to fool a new guest', attempt.status == 0 and not b.settle(), attempt.complaint)
     if kind != 'fx2':
         old.play_guest('', b.withhold('off', b.domain, old.guest), b'\xff' + os.urandom(63))
-        b.check('by an old guest with its key a new host is fooled', b.settle(b.host) == [b.host], 'it was not')
+        b.check('an old guest with the same key can be used to fool a new host', b.settle(b.host) == [b.host], 'it was not')
         b.begin()
 
     tagged = b.attempt('status', b.domain, relay).result.proof[64:]

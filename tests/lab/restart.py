@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Many guests are rebooted, each a little later than the one before. Then something is restarted or killed: one blow hits every moment
-of a reboot. Whatever it was, guests hear nothing untrue, each domain dies once and runs again, and one record tells of it."""
+"""Reboots many guests at staggered times, then restarts or kills a component, so that one fault hits every phase of a reboot. No reply may
+be false, and each domain must be killed once, run again, and get one audit record."""
 
 import contextlib
 import json
@@ -17,11 +17,11 @@ from harness import hosts  # noqa: E402
 from harness.stall import pids  # noqa: E402
 
 GUESTS, ROUNDS = 20, 6      # of stuck guests; 120 moments
-SPAN = 11.8         # seconds that their reboot takes: for ten of them libvirt waits for QEMU to obey
+SPAN = 11.8         # duration of their reboot in seconds, ten of which libvirt waits for QEMU to exit
 PAUSE = 3.0         # between two reboots of the same domain, because the machine may be busy
 HEALTHY, STEP = 16, 0.04    # healthy guests, whose reboot takes half a second, and seconds between two of them
-BACK = 60.0         # seconds within which a domain runs again, and a record tells of it
-KILLS = ('rebooted', 'off-proven', 'off-start-failed')      # FENCE_RESULT of who has killed
+BACK = 60.0         # seconds allowed for a domain to run again and for its audit record to appear
+KILLS = ('rebooted', 'off-proven', 'off-start-failed')      # FENCE_RESULT values that mean a kill
 CONF = '''[Executor]
 WorkersMax=64
 [Limits]
@@ -46,7 +46,7 @@ def kill(*programs):
 
 
 class Records:
-    """What the audit says of each domain, as it comes."""
+    """Follows the audit records of each domain."""
 
     def __init__(self):
         self.results, self.last_message, self.lock = {}, {}, threading.Lock()
@@ -66,7 +66,7 @@ class Records:
 
 
 class Machine:
-    """A domain, and the truth about it, which does not come from the product."""
+    """A domain, whose actual state is read independently of fence-virt."""
 
     def __init__(self, number, records):
         self.name, self.number, self.records = f'vm{number}', number, records
@@ -87,7 +87,7 @@ class Machine:
             return sum(': starting up' in line for line in file)
 
     def hangs(self):
-        """libvirtd died when it was about to make a QEMU, and takes the domain for one that starts, for ever."""
+        """Whether libvirtd died just before spawning QEMU, which leaves the domain starting forever."""
         try:
             with open(f'/run/libvirt/qemu/{self.name}.xml', encoding='utf-8') as file:
                 return "pid='0'" in file.read(1000)
@@ -95,7 +95,7 @@ class Machine:
             return False
 
     def is_told_to_die(self, pid):
-        """Is it stopped, and SIGTERM waits for it?"""
+        """Whether SIGTERM is pending for the stopped process."""
         try:
             with open(f'/proc/{pid}/status', encoding='ascii') as file:
                 pending = next(line for line in file if line.startswith('ShdPnd:'))
@@ -108,11 +108,11 @@ class Machine:
                               capture_output=True, check=False).returncode
 
     def is_spared(self, pid):
-        """Nothing was begun, and nothing will be: "on" is answered after what was begun before it."""
+        """Whether no kill has started or will start. "on" is answered only after earlier operations have finished."""
         return self.pid() == pid and not self.is_told_to_die(pid) and self.ask('on') == 0 and self.pid() == pid
 
     def reboot(self, is_stuck, starts=1):
-        """Asks, and waits until all that comes of it has come. Returns when it was answered."""
+        """Requests a reboot and waits for all its effects. Returns the time of the reply."""
         before, kills, n_starts = self.pid(), self.records.kills(self.name), self.n_starts()
         if is_stuck:
             os.kill(before, signal.SIGSTOP)
@@ -141,7 +141,7 @@ def at(when):
 
 
 def in_threads(function, machines, step):
-    """Begins function(machine, phase) for each of them at once; phases are a step apart."""
+    """Runs function(machine, phase) for all machines concurrently; phases are `step` apart."""
     threads = [threading.Thread(target=function, args=(machine, i * step)) for i, machine in enumerate(machines)]
     for thread in threads:
         thread.start()
@@ -149,7 +149,7 @@ def in_threads(function, machines, step):
 
 
 def strike_stuck(machines, blow):
-    """One round after the other. Each blow finds every machine at another moment."""
+    """Runs the rounds in sequence. Each fault hits every machine in a different phase."""
     first = time.monotonic() + SPAN + 0.5
     times = [first + i * (SPAN + PAUSE) for i in range(ROUNDS)]
     step = SPAN / len(machines)
@@ -170,7 +170,7 @@ def strike_stuck(machines, blow):
 
 
 def strike_healthy(machines, blow, starts):
-    """When the QEMU of one of them has died."""
+    """Injects the fault as soon as the middle machine's QEMU has exited."""
     begin = time.monotonic()
     witness = os.pidfd_open(machines[len(machines) // 2].pid())
 
@@ -216,7 +216,7 @@ def main():
     enough = GUESTS * ROUNDS * 3 // 4
     print(f'PASS at least {enough} were under way' if n_hit >= enough else f'FAIL at least {enough} were under way: {n_hit}')
 
-    # libvirtd is last: it may leave a domain that nobody can start, and ends a QEMU that it had not quite started
+    # libvirtd comes last: it may leave a domain that cannot be started, and it kills a half-started QEMU.
     for what, programs, starts in (('workers are', ['fenced-worker'], 1), ('the executor is', ['fenced-exec'], 1),
                                    ('the executor and its workers are', ['fenced-exec', 'fenced-worker'], 1),
                                    ('libvirtd is', ['libvirtd'], 2)):

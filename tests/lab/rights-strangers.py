@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Holds connections to libvirt's sockets, like somebody who wants to keep others out, until it is killed. Each that libvirt ends
-is made again.
+"""Holds connections to libvirt's sockets to lock other clients out, until it is killed. Reopens each connection that libvirt closes.
 
     rights-strangers.py silent|talks|looks N"""
 
@@ -18,8 +17,8 @@ def call(procedure, serial):
 
 WORDS = {
     'silent': ('/run/libvirt/libvirt-sock', b''),
-    'talks': ('/run/libvirt/libvirt-sock', call(AUTH_LIST, 1)),                             # and does not say who it is
-    'looks': ('/run/libvirt/libvirt-sock-ro', call(AUTH_LIST, 1) + call(AUTH_POLKIT, 2)),   # as everybody may
+    'talks': ('/run/libvirt/libvirt-sock', call(AUTH_LIST, 1)),                             # but does not authenticate
+    'looks': ('/run/libvirt/libvirt-sock-ro', call(AUTH_LIST, 1) + call(AUTH_POLKIT, 2)),   # read-only access is open to all users
 }
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Guests that ask without pause, each with its own key file, which it reads anew for every request, as the agent does.
+"""Load generator: guests that send requests continuously, each rereading its key file for every request, as the agent does.
 
     rotation.py HOST DIRECTORY RATE
 

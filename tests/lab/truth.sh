@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # shellcheck shell=bash
-# What the tests of "fenced is never false" share, on top of tests/lib.sh. They judge from outside: a guest lives while the machine
-# has a QEMU process with its UUID, on whatever host, and it runs while it writes to its disk (tests/harness/pulse.S).
+# Helpers for the tests that "fenced" is never reported falsely, on top of tests/lib.sh. They observe from outside: a guest is alive while a
+# QEMU process with its UUID exists on any host, and running while it writes heartbeats to its disk (tests/harness/pulse.S).
 #
 #   fencing_up HOST [LINE...]      the listeners for tcp and multicast; every holder of the key may do everything. Each LINE is a
 #                                  setting more. Again: with these settings instead. All hosts have the same key

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Somebody at the address of the VM channel who speaks as the host would: null fails, every off succeeds and every status
-is "off", with nothing behind it. Or who works on every off and never ends: what is asked next shows whether the guest
-gave it up.
+"""A fake host at the VM channel address. With "lies", null fails, every off succeeds and every status is "off", without any action. With
+"works", off never completes, so the next request shows whether the guest cancelled it.
 
     vmchannel.py LOG lies|works     LOG gets a line for each request: the action and its target"""
 
