@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""The benchmark's rows and its table. Drives side.py in two lab hosts, which tools/bench has booted: `ours`, and `debian` or
-(--against) `theirs`. Every comparison is measured in turns.
+"""Runs the benchmarks and prints the result table. Drives side.py in two lab hosts, which tools/bench has booted: `ours`, and `debian` or
+(--against) `theirs`. Measurements alternate between the two.
 
     bench.py TOP LOAD_PROGRAM [--quick] [--json FILE] [--against COMMIT]"""
 
@@ -79,11 +79,11 @@ class Bench:
         return quick if self.quick else full
 
     def rounds(self, full, quick):
-        """A verdict about two trees needs some, also when it has to be quick."""
+        """Comparing two trees needs several rounds, even with --quick."""
         return max(self.n(full, quick), compare.ROUNDS_MIN if self.against else 1)
 
     def together(self, sides, do, **order):
-        """At the same time: for what is not measured."""
+        """Runs on all sides concurrently; for steps that are not measured."""
         for side in sides:
             side.begin(do, **order)
         return [side.end(do) for side in sides]
@@ -92,7 +92,7 @@ class Bench:
         return self.together(self.sides, do, **order)
 
     def turns(self, rounds, do, pause=0, **order):
-        """Alternating, beginning with each in turn. Two lists of answers."""
+        """Alternates between the sides, and also which one goes first. Returns two lists of results."""
         answers = {side: [] for side in self.sides}
         for i in range(rounds):
             for side in self.sides if i % 2 == 0 else self.sides[::-1]:
@@ -124,7 +124,7 @@ class Bench:
                  f'{rounds} x {count}', failed=failures(ours))
 
     def cost(self, name, goal, baseline, rounds, count, measure):
-        """What a part of our product costs: measure(side, PART) without this part and with it, in turns."""
+        """Measures the overhead of a feature: alternates measure(side, PART) without and with it."""
         answers = {(side, part): [] for side in self.products for part in (False, True)}
         for i in range(rounds):
             for turn in list(answers) if i % 2 == 0 else list(answers)[::-1]:
@@ -143,7 +143,7 @@ class Bench:
         self.cost(name, 1.1, 'v1', rounds, count, measure)
 
     def policy(self, name, rounds, count, n_domains, **load):
-        """The same question without any group, and with 1000 that all are the requester's."""
+        """The same query with no groups, and with 1000 groups that all contain the requester."""
         def measure(side, groups):
             side('policy', groups=1000 if groups else 0, members=50)
             side('load', count=20, **load)
@@ -163,7 +163,7 @@ class Bench:
         self.row('64 agents at once, tcp: p99', 'ms', d, o, '<= 0.2 x', median(o) <= 0.2 * median(d), n)
 
     def hang(self, what, how, sides=None, pause=0, count=50, **load):
-        """One good request while something else hangs, and the same request while nothing does, in turns. Debian is
+        """One good request while something else hangs, and the same request while nothing does, alternately. Debian is
         asked once: its answer takes seconds, if it comes."""
         rounds = self.rounds(3, 3)
         unloaded, loaded = ({side: [] for side in self.sides} for _ in range(2))
@@ -185,7 +185,7 @@ class Bench:
                  f'{ratio:.2f} x unloaded', failures(loaded[self.ours]))
 
     def at_once(self, one_name, eight_name, do, rounds):
-        """Eight at once, held against one of the same side."""
+        """Compares eight concurrent requests with a single one on the same side."""
         one, eight = ([], []), ([], [])
         for _ in range(rounds):
             for answers, n in ((one, 1), (eight, 8)):
@@ -226,7 +226,7 @@ class Bench:
             self.row(f'exposure of {unit}', '', [d], [o], f'<= {goal}', o <= goal, ratio='')
 
     def idle(self):
-        """Both transports enabled here, one fence_virtd there; quiet for long enough that what may end has ended."""
+        """Both transports enabled here, one fence_virtd there; waits long enough for idle processes to exit."""
         quiet = 70
         self.both('host_up', transport='multicast')
         self.together(self.products, 'also_up', transport='tcp')
@@ -250,11 +250,11 @@ class Bench:
         self.agents()
         self.hang('200 peers are silent, tcp', 'silent')
         self.hang('a worker is stopped', 'worker', sides=self.products)
-        # The test driver's reboots are all processor and no waiting, so that eight on few cores take longer than one.
+        # The test driver's reboots are CPU-bound, so eight of them on few cores take longer than one.
         self.at_once('one reboot', '8 reboots at once', 'reboots', self.rounds(5, 3))
         self.steady()
 
-        # Our listener calls one address back 100 times at once, then 50 times a second; agents ask again after two seconds.
+        # Our listener limits callbacks to one address to 50 a second, with a burst of 100; agents retransmit after two seconds.
         self.both('host_up', transport='multicast')
         burst = {'transport': 'multicast', 'count': 80, 'pause': 3}
         self.latency('agent and host, status, multicast', 0.6, rounds, agent=True, **burst)
@@ -319,7 +319,7 @@ def main():
     parser.add_argument('--json')
     parser.add_argument('--against')
     arguments = parser.parse_args()
-    signal.signal(signal.SIGTERM, signal.default_int_handler)       # the table has what was measured until then
+    signal.signal(signal.SIGTERM, signal.default_int_handler)       # still print the results so far
     bench = Bench(arguments.top, arguments.load, arguments.quick, arguments.against)
     try:
         bench.run()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Measures the cluster that the script beside it has made.
+"""Measures the cluster that tests/bench/cluster has set up.
 
     cluster.py LAB LOAD_PROGRAM --quick|'' off|answers|broker HOST..."""
 
@@ -25,14 +25,14 @@ class Cluster:
         return json.loads(self.on(self.hosts[0], self.load_program, *(part for name, value in options.items() for part in (f'--{name}', str(value)))))
 
     def off(self, target, host):
-        """How many milliseconds it takes."""
+        """Returns the duration in milliseconds."""
         answer = self.load(action='off', target=target, count=1)
         assert not answer['failed'], f'{target} is not off'
         self.on(host, 'virsh', '-q', 'start', target)
         return answer['p50_us'] / 1000
 
     def memory(self):
-        """Of the executor on each host, in KiB, without the file of packets seen: that has a fixed size, but is not full yet."""
+        """The executor's memory on each host, in KiB, excluding the replay cache file, which has a fixed size but is not full yet."""
         script = 'grep ^Pss_Anon: /proc/$(systemctl show -P MainPID fence-virt-exec)/smaps_rollup'
         return [int(self.on(host, 'sh', '-c', script).split()[1]) for host in self.hosts]
 
@@ -54,7 +54,7 @@ def measure_off(cluster, quick):
 def measure_answers(cluster, quick, link=''):
     ask = {'action': 'status', 'target': THERE, 'clients': 32}
     seconds = 20 if quick else 60
-    cluster.load(**ask, seconds=60)  # the memory of packets seen fills (replay.c)
+    cluster.load(**ask, seconds=60)  # fill the replay cache
     before = cluster.memory()
     answer = cluster.load(**ask, seconds=seconds)
     grown = max(after / old for after, old in zip(cluster.memory(), before))

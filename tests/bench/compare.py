@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""What the measurements of two trees say about each other: functions over numbers."""
+"""Statistics for comparing the measurements of two trees."""
 
 from statistics import median
 
@@ -9,7 +9,7 @@ MORE_IS_FASTER = {'ms': False, 's': False, '/s': True}
 
 
 def spread(values):
-    """None for what was measured once."""
+    """Returns None for a single measurement."""
     return max(values) - min(values) if len(values) > 1 else None
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Does the benchmark call a tree slower only when it is? Says PASS or FAIL for each case."""
+"""Tests that compare.py calls a tree slower only when it is. Prints PASS or FAIL for each case."""
 
 import compare
 

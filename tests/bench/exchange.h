@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* One request of a guest, blocking, for the load generator: what an agent does, without the agent's process. */
+/* A blocking client for the load generator: sends one request as the agent does, without starting a process. */
 
 #include "auth.h"
 
@@ -28,6 +28,6 @@ int guest_open(Guest *g);
 void guest_close(Guest *g);
 
 /* One request, with a packet and challenge of its own. The reply byte (REPLY_LIST when a list came whole), or negative
- * errno: -EBADMSG when the host could not prove the key, -ECONNRESET when it hung up, -ETIMEDOUT after ten seconds of
+ * errno: -EBADMSG when the host failed authentication, -ECONNRESET when it hung up, -ETIMEDOUT after ten seconds of
  * silence. */
 int guest_ask(Guest *g);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Asks a host many times, from many clients at once, and says how long it took. See usage(). */
+/* Load generator: sends many requests from concurrent clients and reports their latency. See usage(). */
 
 #include "exchange.h"
 
@@ -24,7 +24,7 @@ enum {
 };
 
 typedef struct Sample {
-        uint32_t usec; /* how long */
+        uint32_t usec; /* duration */
         uint32_t end_msec; /* when it ended, since the start of the run */
         int32_t result;
 } Sample;
@@ -34,7 +34,7 @@ typedef struct Run {
         char **argv; /* a program to run instead of our own request, or NULL */
         const char *target;
         unsigned clients, count, seconds;
-        unsigned addresses; /* the host is asked at, one after the other */
+        unsigned addresses; /* number of host addresses, used in rotation */
         struct in_addr first;
         int expect;
         size_t per_client; /* capacity */
@@ -151,7 +151,7 @@ static int compare(const void *a, const void *b) {
         return x < y ? -1 : x > y;
 }
 
-/* Percentiles are over all requests, failed ones included: a failure that took ten seconds is no fast answer. */
+/* Percentiles are over all requests, failed ones included: a failure that took ten seconds must not be hidden. */
 static int report(const Run *run) {
         _cleanup_free_ uint32_t *sorted = calloc(SAMPLES_MAX, sizeof(uint32_t));
         static unsigned per_second[SECONDS_MAX + 16];

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""One side of the benchmark: runs as root in a lab host and measures what it is told, so that two hosts can be measured
-in turns. Reads one JSON object a line from standard input, {"do": NAME, ...}, and answers with one.
+"""One side of the benchmark: runs as root in a lab host and takes measurements on command, so that two hosts can be measured
+alternately. Reads one JSON object a line from standard input, {"do": NAME, ...}, and answers with one.
 
     side.py debian|ours LOAD_PROGRAM"""
 
@@ -16,7 +16,7 @@ from harness import hosts, wire  # noqa: E402
 from harness.stall import Stallers, pids  # noqa: E402
 
 TARGET = 'vm1'
-GUESTS = 64                 # addresses of this machine, which is asked at each from itself: so many guests ask, not one
+GUESTS = 64                 # local addresses to send from, so that the load comes from many guests
 LIMIT = 10                  # seconds after which a raw client gives up
 
 
@@ -57,7 +57,7 @@ class Side:
         return {}
 
     def policy(self, groups, members):
-        """So many groups, all of them for the key that asks: the first has vm1..vmM, and so on. None: everything is allowed."""
+        """Creates groups for the requesting key: the first has vm1..vmM, and so on. None allows everything."""
         for path in glob.glob('/etc/fence-virt/groups.d/*.conf'):
             os.unlink(path)
         for i in range(groups):
@@ -112,7 +112,7 @@ class Side:
         return json.loads(hosts.run(*argv, timeout=900).stdout)
 
     def once(self, action=wire.STATUS, target=TARGET, limit=LIMIT):
-        """One raw request over tcp, and how long it took, whatever came of it."""
+        """Sends one raw TCP request and returns its duration, whatever the result."""
         begin = time.monotonic()
         try:
             reply = wire.ask(self.key, action, target, timeout=limit)
@@ -121,7 +121,7 @@ class Side:
         return {'reply': reply, 'seconds': time.monotonic() - begin}
 
     def at_once(self, action, target, n):
-        """One request about each of n domains, all at once: when the last answer came."""
+        """Sends concurrent requests for n domains and returns the time until the last reply."""
         replies = [None] * n
         barrier = threading.Barrier(n + 1)
 
@@ -147,7 +147,7 @@ class Side:
             hosts.run('virsh', '-q', '-c', hosts.QEMU_URI, 'start', f'qemu{i}', check=False)
         return answer
 
-    # --- what hangs ---
+    # --- stalls ---
     def stall(self, how):
         getattr(self.stallers, how)()
         return {}
@@ -177,7 +177,7 @@ class Side:
         return {'exposure': float(line.split(': ')[1].split()[0])}
 
     def idle(self, seconds):
-        """Nobody asks. What is there after it, and what it did."""
+        """Sends no requests for a while, then reports what is still running and its activity."""
         names = {'debian': {'fence_virtd'}, 'ours': {'fenced-listen', 'fenced-exec', 'fenced-worker'}}[self.kind]
         ours = pids(names)
         before = {pid: switches(pid) for pid in ours}

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """console.py SOCKET SECONDS COMMAND: runs COMMAND in a guest whose first serial port is SOCKET, see tools/guest-init.
 
-Output, errors and exit status are the command's, except: 124, no answer in time; 125, there is no such guest, or it went
+Output, errors and exit status are the command's, except: 124, timeout; 125, the guest does not exist, or went
 away before it had answered."""
 
 import base64
@@ -44,7 +44,7 @@ class Console:
         self.received += data
 
     def answer(self, nonce, until):
-        """What the guest has to say, waiting for it for a while."""
+        """Waits for the guest's reply until the deadline."""
         head = re.compile(rb"\n" + nonce + rb" (\d+) (\d+) (\d+)\n")
         while True:
             for found in head.finditer(self.received):
@@ -55,8 +55,8 @@ class Console:
             self.more(until)
 
     def run(self, command, nonce=None):
-        """Exit status, output, errors. Asks again, and again after twice the time, in case something was lost. A guest carries out a
-        command once that comes again with the same nonce."""
+        """Returns (exit status, stdout, stderr). Retransmits with exponential back-off, since input can be lost. The guest executes a
+        command only once per nonce."""
         nonce = nonce or os.urandom(8).hex().encode()
         word = base64.b64encode(command.encode())
         wait = 2

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""liar.py KEY-FILE HOST GUEST GUEST-MAC ACTION TARGET: asks HOST by tcp with the address of GUEST, which must not answer
-(it hangs, or its firewall is silent), from another port of the same bridge.
+"""liar.py KEY-FILE HOST GUEST GUEST-MAC ACTION TARGET: sends a TCP request to HOST from the spoofed address of GUEST, which must not answer
+(it hangs, or its firewall drops packets), from another port of the same bridge.
 
-Whenever the host looks for the guest, its neighbour table says where the guest really is; whenever it answers, it says that
-the guest is here. To be run where eth0 has the guest's address, and answers no question for it. Prints the reply byte."""
+Spoofs ARP so that the host's neighbour table has the guest's real MAC address during lookups, and this interface's when the host
+replies. Run it where eth0 has the guest's address and does not answer ARP requests for it. Prints the reply byte."""
 
 import os
 import socket
@@ -30,7 +30,7 @@ class Liar:
         self.raw.bind(('eth0', 0))
 
     def say(self, mac):
-        """The guest has this MAC address. A question, which everybody takes a hint from."""
+        """Announces this MAC address for the guest with an ARP request, from which all receivers learn it."""
         time.sleep(LOCKED)
         self.raw.send(b'\xff' * 6 + self.own_mac + struct.pack('>HHHBBH', 0x806, 1, 0x800, 6, 4, 1) +
                       mac + self.guest + bytes(6) + self.host)

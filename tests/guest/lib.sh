@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # shellcheck shell=bash
-# What the scripts in tests/guest share, on top of tests/lib.sh: guests that run a Linux (TCG, an empty disk, no network unless asked for), and in it
+# Helpers for tests/guest, on top of tests/lib.sh. They manage Linux guests (TCG, an empty disk, no network by default) that have
 # our agent as /usr/sbin/fence_{virt,xvm} and Debian's as /opt/debian/fence_virt.
 #
 #   guests_up HOST [FILE=PATH...]     host_up and libvirt_up, with an image of the guests that has each FILE under PATH, too
@@ -15,8 +15,8 @@
 #                                       nic-BRIDGE                      a network card on a bridge of the host: eth0
 #                                       clean-BRIDGE:ADDRESS            the same, with the filter clean-traffic for that address
 #                                     NAME is unique among all hosts
-#   guest_victim HOST NAME            defines and starts a domain that is only there to be fenced
-#   guest_boot NAME...                starts them and waits until they take commands
+#   guest_victim HOST NAME            defines and starts a domain that exists only to be fenced
+#   guest_boot NAME...                starts them and waits until they accept commands
 #   guest_ready NAME...               only waits
 #   guest_memory=MIB                  for those defined from now on [112]
 #   guest_run NAME CMD                runs the shell command CMD there: output, errors and exit status are its own; 124: no
@@ -26,11 +26,11 @@
 #   guest_network NAME ADDRESS/LEN [MAC]   sets up eth0, with multicast
 #   guest_give_key NAME HOST          copies HOST's default.key to NAME's /etc/cluster/fence_xvm.key
 #   guest_uuid NAME
-#   guest_mac NAME                    of its card
-#   guest_state NAME                  as virsh says it
-#   guest_pid NAME                    its QEMU, in the host
-#   guest_said NAME                   the end of what its console said
-#   guest_fences LABEL NAME AGENT VICTIM   every action: NAME runs the command AGENT, VICTIM runs, and runs again at the end
+#   guest_mac NAME                    the MAC address of its network card
+#   guest_state NAME                  as reported by virsh
+#   guest_pid NAME                    the PID of its QEMU on the host
+#   guest_said NAME                   the tail of its console log
+#   guest_fences LABEL NAME AGENT VICTIM   tests every action with AGENT in NAME; VICTIM is running before and after
 #
 #   serial_up HOST                    enables fence-virt-listen@serial.socket; sockets in /run/guests are served, too
 #   group HOST NAME MEMBER...         these may fence each other
@@ -233,9 +233,9 @@ guest_fences() {
         check_match "$label: list names $victim and its UUID, as running" "^$victim +$(guest_uuid "$victim") on\$" \
                 "$(guest_run "$name" "$agent -o list" 2>&1)"
         check "$label: monitor" guest_run "$name" "$agent -o monitor"
-        pid=$(guest_pid "$victim") # where there is none, 1 is looked for below, which is always there
+        pid=$(guest_pid "$victim") # fall back to PID 1, which never exits, so that the check fails
         check "$label: off" guest_run "$name" "$agent -o off -n $victim"
-        check "$label: off has ended the QEMU of $victim" qemu_gone "$home" "${pid:-1}"
+        check "$label: off has terminated the QEMU of $victim" qemu_gone "$home" "${pid:-1}"
         check_equal "$label: off has left $victim off" "shut off" "$(guest_state "$victim")"
         check_equal "$label: status says that it is off" "Status: OFF 2" \
                 "$(guest_run "$name" "$agent -o status -n $victim; echo \$?" 2>&1 | tr '\n' ' ' | sed 's/ $//')"
@@ -243,8 +243,8 @@ guest_fences() {
         check_equal "$label: on has started $victim" running "$(guest_state "$victim")"
         pid=$(guest_pid "$victim")
         check "$label: reboot" guest_run "$name" "$agent -o reboot -n $victim"
-        check "$label: reboot has ended the QEMU of $victim" qemu_gone "$home" "${pid:-1}"
-        check_equal "$label: and started another" running "$(guest_state "$victim")"
+        check "$label: reboot has terminated the QEMU of $victim" qemu_gone "$home" "${pid:-1}"
+        check_equal "$label: reboot has started a new QEMU" running "$(guest_state "$victim")"
 }
 
 # --- the host's side -----------------------------------------------------------------------------------------------------

@@ -1,20 +1,20 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # shellcheck shell=bash
-# Hosts that ask each other through a broker, on top of tests/lib.sh. They are set up by the commands of fenced-amqp(8).
+# Helpers for hosts connected by an AMQP broker, on top of tests/lib.sh. Setup runs the commands from fenced-amqp(8).
 #
 #   broker_up NAME                 boots a host with a real RabbitMQ. The others call it mq.example.com
-#   site_up BROKER HOST...         these hosts ask each other
+#   site_up BROKER HOST...         connects these hosts through the broker
 #   site_with_guests MEMBER...     the broker mq; kvm1 with web1, kvm2 with web2, kvm3 with web3; and node, which may ask kvm1 by tcp to fence the
 #                                  members
 [ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 
-page() { # N: the Nth block of commands there
+page() { # N: prints the Nth code block of the man page
         sed 's/\\\\$/\\/' "$top/man/fenced-amqp.8.scd" | awk -v n="$1" '/^```/ { i++; next } i == 2 * n - 1'
 }
 
 broker_up() {
         bare_up "$1"
-        host "$1" timeout 300 sh -e -c "$(page 1 | sed 1d)" >"$scratch/broker" 2>&1 || # its packages are there
+        host "$1" timeout 300 sh -e -c "$(page 1 | sed 1d)" >"$scratch/broker" 2>&1 || # skip the package installation
                 die "RabbitMQ does not start: $(tail -n 5 "$scratch/broker"; host "$1" journalctl -u rabbitmq-server --no-pager -n 5)"
         host "$1" timeout 120 sh -e -c "$(page 2)" >"$scratch/broker" 2>&1 || die "RabbitMQ makes no user: $(tail -n 5 "$scratch/broker")"
 }

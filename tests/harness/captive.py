@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""A running process as whoever has taken it over: it makes the system calls that it is told to, in its own sandbox, with its own
-descriptors and every filter that it has put on itself. x86-64 only, as the domains of these tests."""
+"""Simulates a compromised process: injects system calls into a running process, where they are subject to its sandbox, file
+descriptors and seccomp filters. x86-64 only, like the domains of these tests."""
 
 import ctypes
 import errno
@@ -22,7 +22,7 @@ libc.ptrace.restype = ctypes.c_long
 
 
 class Captive:
-    """with Captive(pid) as p: p.call('connect', fd, address, len(address)). Bytes are put into its memory. It waits meanwhile."""
+    """with Captive(pid) as p: p.call('connect', fd, address, len(address)). Copies bytes into the process, which stays stopped."""
 
     def __init__(self, pid):
         self.pid = pid
@@ -51,7 +51,7 @@ class Captive:
         self.wait()
         self.saved = self.registers()
         self.memory = os.open(f'/proc/{self.pid}/mem', os.O_RDWR)
-        # it waits for an event: its next instruction is behind a system call
+        # the process is blocked in a system call, so the preceding instruction is a syscall
         if os.pread(self.memory, 2, self.saved['rip'] - 2) != SYSCALL:
             raise RuntimeError('it is not in a system call')
         return self
@@ -62,7 +62,7 @@ class Captive:
         self.ptrace(DETACH)
 
     def call(self, name, *arguments):
-        """What the kernel returns: a negative errno for a failure. Every argument of bytes has room for 256."""
+        """Returns the kernel's result, a negative errno on failure. Each bytes argument gets a 256-byte buffer."""
         registers = dict(self.saved, rip=self.saved['rip'] - 2, rax=CALLS[name], orig_rax=2 ** 64 - 1)
         room = self.saved['rsp'] - 8192
         for register, value in zip(ARGUMENTS, arguments):
@@ -77,7 +77,7 @@ class Captive:
         return result - 2 ** 64 if result >= 2 ** 63 else result
 
     def take(self, name, *arguments):
-        """The same, when it has to succeed."""
+        """Like call(), but the call must succeed."""
         result = self.call(name, *arguments)
         if result < 0:
             raise OSError(-result, f'{name}: {os.strerror(-result)}')
@@ -91,6 +91,6 @@ class Captive:
         return at
 
     def says(self, name, *arguments):
-        """The same in words: 'ok', or the name of the error."""
+        """Like call(), but returns 'ok' or the name of the error."""
         result = self.call(name, *arguments)
         return 'ok' if result >= 0 else errno.errorcode.get(-result, str(result))

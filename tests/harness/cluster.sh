@@ -1,16 +1,16 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # shellcheck shell=bash
-# Clusters of hosts, on top of tests/lib.sh.
+# Helpers for corosync and Pacemaker clusters, on top of tests/lib.sh.
 #
-#   corosync_up HOST...            they become a cluster of corosync, with a common key. With corosync_realtime=no, corosync takes its turn
-#                                  at the processors like everybody else [yes]. corosync_quorum: one more line for that section
+#   corosync_up HOST...            forms a corosync cluster with a shared key. With corosync_realtime=no, corosync runs without
+#                                  real-time priority [yes]. corosync_quorum: an extra line for the quorum section
 #   has_left HOST NODE             HOST no longer sees the node in its cluster
-#   pacemaker_up HOST...           they become a cluster, with our agent where Pacemaker looks for it
-#   power_switch_up HOST...        Pacemaker there can cut their power, as long as the file $scratch/power exists. If there is
-#                                  something in that file, it only says that it has done so
+#   pacemaker_up HOST...           forms a Pacemaker cluster with our agent installed
+#   power_switch_up HOST...        Pacemaker there can cut their power, as long as the file $scratch/power exists. If that file
+#                                  is not empty, the switch reports success without acting
 #   power_device_up HOST...        the same device, for a caller that serves /run/power-request itself
 #   null_device_up HOST...         a device that reports success and does nothing
-#   device_is HOST ID STATE        the fence device is so, as HOST sees it: "Started", "Stopped"...
+#   device_is HOST ID STATE        the fence device has this state on HOST: "Started", "Stopped"...
 [ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 
 corosync_conf() { # HOST...
@@ -53,7 +53,7 @@ pacemaker_up() {
         done
 }
 
-# The agent leaves a request, and the switch, which is outside of all hosts, does it.
+# The agent writes a request file, and the switch, which runs outside the hosts, executes it.
 power_switch_up() {
         power_switch "$@" &
         at_exit kill $!

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""The executor's private bus as a listener speaks it, and as none should: just enough of D-Bus to say anything."""
+"""A minimal D-Bus client for the executor's private bus. It can act as a listener, and can also send invalid messages."""
 
 import array
 import socket
@@ -120,7 +120,7 @@ class Bus:
             raise Dropped() from None
 
     def post(self, member, kinds='', *values, fds=()):
-        """Sends a call; its serial number."""
+        """Sends a call; returns its serial number."""
         self.serial += 1
         self.send(message(member, kinds, *values, n_fds=len(fds), serial=self.serial), fds)
         return self.serial

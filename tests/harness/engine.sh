@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # shellcheck shell=bash
-# An oVirt engine (tests/ovirt), on top of tests/lib.sh. Its name is engine.test.
+# Helpers for the mock oVirt engine (tests/ovirt), on top of tests/lib.sh. Its host name is engine.test.
 #
 #   engine_up HOST                 boots a host with an engine, which has the user fence@internal
 #   engine_on HOST                 starts one on a host that is up
-#   tell WORD...                   a command for it, see engine.py
-#   engine_known HOST              HOST knows the name of the engine, and has its certificate
-#   engine_says GUEST STATUS       succeeds when that is so
+#   tell WORD...                   sends it a command, see engine.py
+#   engine_known HOST              installs the engine's host name and certificate on HOST
+#   engine_says GUEST STATUS       succeeds when the guest has this status
 [ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 
 engine_ca=/etc/engine-ca.pem

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Asks Explain (org.fencevirt1(5)) over the real system bus, thousands of times: by sd-bus, since a process for each question
-takes longer than the answer."""
+"""Calls Explain (org.fencevirt1(5)) on the system bus. Uses sd-bus directly, because tests make thousands of calls and starting a
+process for each would take longer than the call."""
 
 import ctypes
 import errno
@@ -47,7 +47,7 @@ class Explainer:
         try:
             self('', 'monitor', '')
         except OSError as error:
-            if error.errno in (errno.EHOSTUNREACH, errno.ENXIO, errno.EBADR):       # nobody has the name
+            if error.errno in (errno.EHOSTUNREACH, errno.ENXIO, errno.EBADR):       # the bus name has no owner
                 return False
             raise
         return True

@@ -1,10 +1,10 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""A fence agent whose platform is a directory, and that behaves as badly as it is told. It is put in the place of a real one.
+"""A mock fence agent that keeps its state in a directory and misbehaves on demand. It replaces a real agent in tests.
 
     DIRECTORY/machines/PLUG     "on" or "off", or the time at which it will be off
-    DIRECTORY/ways/ACTION       how this action behaves, see WAYS; every action is good without
-    DIRECTORY/calls             what it was asked, one "ACTION PLUG" a line"""
+    DIRECTORY/ways/ACTION       how this action behaves, see WAYS; without the file it behaves correctly
+    DIRECTORY/calls             log of calls, one "ACTION PLUG" a line"""
 
 import os
 import pathlib
@@ -36,7 +36,7 @@ def change(to):
 
 
 def leave_child():
-    """One that is in another session, ignores signals, and switches the machine off much later."""
+    """Leaves a child in another session that ignores signals and powers the machine off much later."""
     if os.fork():
         return
     os.setsid()
@@ -57,7 +57,7 @@ def hang():
 
 
 def bomb():
-    """Each child lives only until it has the next."""
+    """Each child exits as soon as it has forked the next."""
     os.setsid()
     while True:
         if os.fork():

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Hosts and domains for tests: Debian's fence_virtd, the product's units, and libvirt's test driver behind a real
-libvirtd. Runs as root inside a lab host, whose state is thrown away: nothing is cleaned up that dies with it."""
+"""Sets up hosts and domains for tests: Debian's fence_virtd, the product's units, and libvirt's test driver behind a real
+libvirtd. Runs as root inside a lab host, whose state is discarded, so no cleanup is needed."""
 
 import glob
 import ipaddress
@@ -27,7 +27,7 @@ def run(*argv, check=True, text=True, timeout=60, **options):
 
 
 def wait_until(what, condition, seconds=20.0):
-    """Waits for an event that has no descriptor; the limit is generous, and passing it is an error."""
+    """Polls for a condition. The limit is generous, and exceeding it is an error."""
     end = time.monotonic() + seconds
     while not condition():
         if time.monotonic() > end:
@@ -47,7 +47,7 @@ def port_is_open(kind, port=1229):
 
 
 def background(unit, *argv):
-    """A program in a unit of its own, which outlives this process; end() ends it."""
+    """Runs a program in its own unit, which outlives this process; end() stops it."""
     end(unit)
     run('systemd-run', '--quiet', '--collect', f'--unit={unit}', '--property=StandardOutput=null',
         '--property=StandardError=null', '--property=TimeoutStopSec=3', '--', *argv)
@@ -74,7 +74,7 @@ def make_keys():
 
 
 def make_guest_network():
-    """A network namespace for guests, on a link of its own: a host calls back other addresses than its own only."""
+    """Creates a network namespace for guests with its own link, because a host does not call back its own addresses."""
     if os.path.exists(GUEST_NETNS):
         return
     for command in ('ip netns add guest',
@@ -89,8 +89,8 @@ def make_guest_network():
 
 
 def add_addresses(n, guests=False):
-    """n addresses of this host, from FIRST_ADDRESS on. Whoever asks at one of them asks from an address of its own: that one
-    here, in the guests' network namespace another for each."""
+    """Adds n addresses to this host, starting at FIRST_ADDRESS. Requests to each have a distinct source address: the same address
+    on the host, or a corresponding one in the guests' network namespace."""
     first, guest = (int(ipaddress.IPv4Address(a)) for a in (FIRST_ADDRESS, '10.80.0.1'))
     here, there = [], []
     for i in range(n):
@@ -110,7 +110,7 @@ def uuid(number):
 
 
 def disk_xml(number):
-    """Makes the image, too: a domain whose disk is on this host only can run nowhere else."""
+    """Also creates the image: a domain with a local disk cannot run on another host."""
     path = f'{IMAGES}/{number}.img'
     with open(path, 'ab') as file:
         file.truncate(1 << 20)
@@ -178,7 +178,7 @@ class Domains:
         background('holder', 'virsh', '-q', '-c', URI, 'event', '--loop', '--event', 'lifecycle')
 
     def stock_is_gone(self):
-        """Removes the domain that the driver comes with. That lasts as soon as the holder has connected."""
+        """Removes the driver's default domain. The removal persists once the holder has connected."""
         self.virsh('destroy', 'test', check=False)
         self.virsh('undefine', 'test', check=False)
         return 'test' not in self.virsh('list', '--all', '--name').stdout.split()

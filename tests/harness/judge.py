@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Judges runs of agents that a man in the middle tampers with (middle.py): an agent that reports success is right only when
-the domain is off by this very request, and a host acts only when the guest asked for it. How domains are is asked from
+"""Checks agent runs that a man in the middle (middle.py) tampers with. An agent may report success only if this very request
+powered the domain off, and a host may act only if the guest requested it. Domain states are read from
 libvirt."""
 
 import collections
@@ -14,7 +14,7 @@ from . import middle
 TRANSPORTS = 'tcp', 'multicast'
 DOMAINS = {'tcp': 'vm1', 'multicast': 'vm2'}    # both transports are tried at once
 LANES = 32
-FAILURES = 1, 255       # exit statuses of an agent that has learned nothing
+FAILURES = 1, 255       # exit statuses of an agent that got no valid reply
 Attempt = collections.namedtuple('Attempt', 'status said complaint result run')
 
 
@@ -31,7 +31,7 @@ class Host:
                               timeout=60).stdout
 
     def number(self, domain):
-        """Its number while it runs, a new one with every start; None while it is off."""
+        """Returns the domain ID, which changes with every start, or None while it is off."""
         for line in self.virsh('list').splitlines():
             number, name, _ = line.split(maxsplit=2)
             if name == domain:
@@ -40,7 +40,7 @@ class Host:
 
 
 class Bench:
-    """One way between agents and hosts. hosts: the one that is asked, and another."""
+    """One transport between agents and hosts. hosts: the addressed host and a second one."""
 
     def __init__(self, name, transport, network, guests, hosts):
         self.name, self.transport, self.network, self.guests = f'{name}, {transport}', transport, network, guests
@@ -60,11 +60,11 @@ class Bench:
 
     def check(self, what, good, why=''):
         line = f'PASS {self.name}: {what}\n' if good else f'FAIL {self.name}: {what}: {why}\n'
-        sys.stdout.write(line)      # in one piece, as two write at once
+        sys.stdout.write(line)      # a single write, since two threads print
         sys.stdout.flush()
 
     def conclude(self, what):
-        """PASS or FAIL for everything since the last time."""
+        """Prints PASS or FAIL for all checks since the previous call."""
         self.settle()
         numbers = self.conversations, len(self.wrong), len(self.unwanted)
         self.verdict(what, numbers, (self.unwanted + self.wrong)[:4])
@@ -72,7 +72,7 @@ class Bench:
         self.begin()
 
     def settle(self, *wanted):
-        """Compares what domains are with what they were, and starts them again. wanted: hosts that had reason to act.
+        """Compares domain states with the previous ones, and restarts the domains. wanted: hosts that had reason to act.
         Returns the hosts that did."""
         acted = []
         for host, before in self.numbers.items():
@@ -96,7 +96,7 @@ class Bench:
             self.wrong.append(what)
 
     def attempt(self, action, target, strategy, then=middle.Talk.hang_up, seconds=10, guest=None, hold=False):
-        """One run of the agent. strategy: his first conversation with it; then: all further ones. hold: the agent is gone
+        """One run of the agent. strategy: the attacker's first session; then: all further ones. hold: the agent is gone
         after the first, and its packet can still be used."""
         run = middle.Run(self.network, guest or self.guests[0], self.host, self.transport, (action, target, seconds))
         talk = run.next()
@@ -110,7 +110,7 @@ class Bench:
         return Attempt(*run.end(), result, run)
 
     def fails(self, what, action, target, strategy, seconds=None, guest=None):
-        """Whatever the agent reports, it must be a failure. strategy returns whether it came so far as to do its harm; if
+        """The agent must report a failure. strategy returns whether it got as far as tampering; if
         not, the machine was too busy, and it is tried again with more time."""
         first = seconds or (10 if self.transport == 'tcp' else 1)
         for limit in (first, 3 * first, 9 * first):
@@ -122,13 +122,13 @@ class Bench:
         self.blame(f'{what}: he never came so far')
 
     def called_once(self, what, action, target, strategy, guest):
-        """The agent succeeds, by the true datagram. strategy returns whether the changed one was answered as well."""
+        """The agent succeeds, with the genuine datagram. strategy returns whether the changed one was answered as well."""
         attempt = self.attempt(action, target, strategy, guest=guest)
         if attempt.status != 0 or attempt.result:
             self.blame(f'{what}: called back twice {attempt.result}, status {attempt.status}')
 
     def each(self, test, cases):
-        """test(*case, guest=...) for all of them, many at once, and by all guests: one alone may not ask so often."""
+        """Runs test(*case, guest=...) for all cases concurrently, spread over all guests to stay below the rate limit."""
         def one(numbered):
             number, case = numbered
             test(*case, guest=self.guests[number % len(self.guests)])
@@ -136,10 +136,10 @@ class Bench:
             list(lanes.map(one, enumerate(cases)))
 
     def withhold(self, action, target, guest=None):
-        """A conversation whose packet no host has seen, and its agent is gone."""
+        """Returns a session whose packet no host has seen and whose agent has exited."""
         return self.attempt(action, target, lambda talk: talk, guest=guest, hold=True).result
 
     def nothing(self, what, data):
-        """What a host must not have said."""
+        """Checks that a host sent no data."""
         if data:
             self.blame(f'{what}: the host said something')

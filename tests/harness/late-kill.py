@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""late-kill.py SOCKET MSEC SEED [PROCEDURE...]: takes the place of libvirtd's socket, and of the one beside it for those who only look.
-Hands everything on at once, but for "destroy", or else these procedures of libvirt's protocol: that waits up to MSEC, as on a busy host.
-What follows on the same connection waits behind it. Says "ready" when it is, and "late" each time that something begins to wait."""
+"""late-kill.py SOCKET MSEC SEED [PROCEDURE...]: a proxy that replaces libvirtd's socket and its read-only socket, and delays calls.
+It delays "destroy", or the given procedures of libvirt's protocol, by up to MSEC, as on a busy host, and forwards the rest immediately.
+Later calls on the same connection queue behind a delayed one. Prints "ready" once it is listening, and "late" for each delayed call."""
 
 import asyncio
 import os

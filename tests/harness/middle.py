@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""A man in the middle between guests and the hosts of a lab. To the guests he has the addresses of the hosts, to the hosts those
-of the guests, and nothing gets from one side to the other but by him:
+"""A man in the middle between guests and lab hosts. The attacker has the hosts' addresses on the guest side and the guests'
+addresses on the host side, and all traffic passes through it:
 
     guest ---+                              +--- host
-             +-- near [he] [he] far -- switch
+             +-- near [ MITM  ] far -- switch
     guest ---+                              +--- host
 
-His networks and the guests' belong to this process and vanish with it. Runs as root on the machine, not in a host."""
+The attacker's and the guests' networks belong to this process and vanish with it. Runs as root on the machine, not in a host."""
 
 import contextlib
 import ctypes
@@ -23,7 +23,7 @@ from . import wire
 
 CLONE_NEWNET = 0x40000000
 GROUP = '225.0.0.12'
-PATIENCE = 20.0     # for what comes at once, on a busy machine
+PATIENCE = 20.0     # timeout for events that are immediate unless the machine is busy
 libc = ctypes.CDLL(None, use_errno=True)
 
 
@@ -33,7 +33,7 @@ def set_namespace(fd):
 
 
 class Namespace:
-    """A network; `with` one, the calling thread opens sockets and starts programs there."""
+    """A network namespace. Inside `with`, the calling thread opens sockets and starts programs in it."""
     own = os.open('/proc/self/ns/net', os.O_RDONLY | os.O_CLOEXEC)
 
     def __init__(self, path=None):
@@ -85,7 +85,7 @@ class Network:
 
     def __init__(self, switch, hosts, guests):
         self.near, self.far = Namespace(), Namespace()
-        self.ports = itertools.count(2000)      # a new one for each run: nothing of another can be mistaken for it
+        self.ports = itertools.count(2000)      # a new port for each run, so that runs cannot be confused
         self.lock = threading.Lock()
         self.near.ip('link add br0 type bridge mcast_snooping 0 stp_state 0 forward_delay 0')
         for address in hosts:
@@ -152,7 +152,7 @@ class Stream:
 
 
 class Talk(Stream):
-    """One conversation, seen from him: Stream is what leads to the guest. He has read the packet, and no more."""
+    """One session, seen by the attacker: the Stream leads to the guest. Only the packet has been read so far."""
 
     def __init__(self, run, packet, peer=None):
         super().__init__(peer)
@@ -160,13 +160,13 @@ class Talk(Stream):
         self.hosts = []
 
     def challenge(self):
-        """Of the guest. By multicast it gets a call first, from the address of the host."""
+        """Reads the guest's challenge. With multicast, first connects to the guest from the host's address."""
         if not self.peer:
             self.peer = self.run.call_guest()
         return self.read(64)
 
     def open(self, packet, host=None, wait=None):
-        """Lets a host have the packet, as if from the guest. None when it does not call back before `wait` seconds or the
+        """Forwards the packet to a host, as if from the guest. None when it does not call back before `wait` seconds or the
         end of the agent."""
         host = host or self.run.host
         peer = self.run.dial(packet, host) if self.run.transport == 'tcp' else self.run.announce(packet, host, wait)
@@ -188,7 +188,7 @@ class Talk(Stream):
 
 
 class Run:
-    """One run of an agent that wants to ask `host`, with him in the middle."""
+    """One run of an agent that sends a request to `host` through the attacker."""
 
     def __init__(self, network, guest, host, transport, ask):
         self.network, self.guest, self.host, self.transport = network, guest, host, transport
@@ -211,7 +211,7 @@ class Run:
         return any(fd == for_what.fileno() for fd, _ in ready)
 
     def next(self):
-        """The next conversation; None when there is none any more. Repetitions by multicast are conversations, too."""
+        """Returns the next session, or None when there are no more. Multicast retransmissions count as sessions."""
         if not self.wait(self.heard or self.listener):
             return None
         if self.heard:
@@ -242,7 +242,7 @@ class Run:
         return self.called(host, seconds)
 
     def called(self, host, seconds=None):
-        """By this host. All that hear the group call back, and another that did so meanwhile is kept until it is asked for."""
+        """Waits for this host's callback. All hosts in the group call back; the others' connections are kept for later."""
         end = time.monotonic() + (PATIENCE if seconds is None else seconds)
         while host.address not in self.callers and self.wait(self.listener, max(end - time.monotonic(), 0)):
             peer, (address, _) = self.listener.accept()
@@ -278,7 +278,7 @@ class Run:
         self.ended = None
 
     def end(self):
-        """(exit status, what it said, what it complained of). Nothing is answered any more."""
+        """Stops answering, and returns (exit status, stdout, stderr)."""
         for stream in (self.listener, self.heard, *self.callers.values()):
             if stream:
                 stream.close()

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-# The boot sector of a guest whose life can be seen from outside. With every tick of its clock, 18 times a second, it writes to the
-# second sector of its disk: 8 bytes that no other run of it has, since they were made at the boot, and 4 bytes that count. A
-# guest that goes on counting was never dead, and one that was restored from a file counts on where it was saved.
+# Boot sector of a guest with an externally visible heartbeat. On every timer tick, 18 times a second, it writes to the
+# second sector of its disk: an 8-byte instance ID, generated at boot, and a 4-byte counter. A guest that keeps counting
+# was never killed, and one that was restored from a file continues from where it was saved.
 #
-# It also writes to as many pieces of 64 KiB of its memory as the byte before the signature says, which keeps a migration busy.
+# It also dirties as many 64 KiB blocks of memory as the byte before the signature specifies, to prolong a migration.
         .code16
         .equ    record, 0x8000
         .equ    ticks, 0x46c

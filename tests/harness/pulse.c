@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The pulse of a guest that runs Linux, as pulse.S is that of one that does not. To the second sector of its disk it
- * writes 8 bytes that no other boot has, the first ones of its boot_id, and 4 bytes that count. */
+/* Heartbeat for a Linux guest, the counterpart of pulse.S. To the second sector of its disk it
+ * writes the first 8 bytes of its boot_id and a 4-byte counter. */
 
 #include <fcntl.h>
 #include <stdint.h>

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Sets a lab host up from a shell script; what is started stays.
+"""Sets up a lab host on behalf of a shell script. The services that it starts keep running.
 
     stage.py domains N              vm1..vmN of the test driver, running, in the host's libvirtd
     stage.py ours KEY TRANSPORT...  the product with that key, and every holder of a key may do everything

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""What can hang: peers, guests, libvirtd, workers. For asking whether anybody else notices."""
+"""Stalls peers, guests, libvirtd and workers, to test that other requests are unaffected."""
 
 import os
 import signal
@@ -10,7 +10,7 @@ import time
 
 from . import hosts, wire
 
-DEAD = '10.78.0.66'         # a guest that has died: its datagram was sent, nothing answers a call back
+DEAD = '10.78.0.66'         # a dead guest: its datagram was sent, but callbacks get no answer
 OTHER_URI = 'test+unix:///default?socket=/run/other/libvirt/libvirt-sock'
 
 
@@ -41,13 +41,13 @@ class Stallers:
         self.other = None
 
     def silent(self):
-        """200 tcp peers that say nothing."""
+        """Opens 200 TCP connections that send nothing."""
         for _ in range(200):
             peer = socket.socket()
             peer.setblocking(False)
             peer.connect_ex(('127.0.0.1', wire.PORT))
             self.peers.append(peer)
-        time.sleep(0.3)     # until the host has taken in what it takes in
+        time.sleep(0.3)     # let the host accept as many as it will
 
     def callback(self):
         """A signed request by multicast from a guest that does not answer any more: SYNs vanish."""
@@ -58,7 +58,7 @@ class Stallers:
         time.sleep(0.3)     # until the host calls back
 
     def unread(self):
-        """A list that is asked for and not read, over the guests' link: more than its buffers hold."""
+        """Requests a list larger than the socket buffers over the guests' link, and does not read it."""
         reader = subprocess.Popen(in_guest(
             f's = socket.socket(); s.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)\n'
             f's.connect(("{hosts.HOST_ADDRESS}", wire.PORT)); key = bytes.fromhex("{self.key.hex()}")\n'
@@ -85,7 +85,7 @@ class Stallers:
         self.stop(int(hosts.run('systemctl', 'show', '-P', 'MainPID', 'other-libvirtd').stdout))
 
     def worker(self):
-        """All workers that are warm."""
+        """Stalls all pre-started workers."""
         for pid in pids({'fenced-worker'}):
             self.stop(pid)
 

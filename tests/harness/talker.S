@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-# The boot sector of a guest that asks how "victim" is, on its first two serial ports, with every tick of its clock.
+# Boot sector of a guest that queries the status of "victim" on its first two serial ports on every timer tick.
         .code16
         .equ    ticks, 0x46c
         .equ    status, 5               # register of a port

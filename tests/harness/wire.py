@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""The wire protocol as an attacker, a stalled peer or a careful guest speaks it. Independent of the product's own codec
-on purpose. Only what Debian's agents do by default: SHA-256."""
+"""A client for the wire protocol, used to play an attacker, a stalled peer or a well-behaved guest. Independent of the product's codec
+on purpose. Supports only the default of Debian's agents: SHA-256."""
 
 import hashlib
 import os
@@ -49,7 +49,7 @@ def connect(address='127.0.0.1', port=PORT, timeout=10.0):
 
 
 def handshake(peer, key):
-    """From the guest's challenge to the guest's proof. False when the host hung up, ValueError when it has not the key."""
+    """From the guest's challenge to the guest's proof. False when the host hung up, ValueError when it fails authentication."""
     challenge = os.urandom(64)
     peer.sendall(challenge)
     answer = read(peer, 128)
@@ -72,7 +72,7 @@ def ask(key, action, target='', address='127.0.0.1', port=PORT, timeout=10.0, so
 
 
 def send_datagram(data, source, group='225.0.0.12', port=PORT, interface='eth0'):
-    """From an address that need not be this host's, as a guest that has died or lies would."""
+    """Sends from an arbitrary source address, to imitate a dead or spoofing guest."""
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as udp:
         udp.setsockopt(socket.IPPROTO_IP, IP_TRANSPARENT, 1)
         udp.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_IF, struct.pack('=iii', 0, 0, socket.if_nametoindex(interface)))

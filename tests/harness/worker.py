@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""What is said to workers, and by them: src/shared/ipc/worker-protocol.h, without the header, as release 0.1.0 sends it."""
+"""The executor's side of the worker protocol (src/shared/ipc/worker-protocol.h), without the header, as release 0.1.0 sends it."""
 
 import os
 import select
@@ -16,7 +16,7 @@ RECORD = struct.Struct('=256s37s16sB2s')
 RESULTS = ('failed', 'unreachable', 'ok', 'not-found', 'ambiguous', 'found', 'off-proven', 'already-off', 'already-fenced', 'on',
            'already-on', 'rebooted', 'off-start-failed', 'cancelled')
 POWER = ('unknown', 'on', 'off', 'not-here')
-KINDS = {   # of a job, and the action of its order
+KINDS = {   # job kind, and the action of its request
     'ping': (1, 0), 'resolve': (2, 0), 'list': (4, 0), 'off': (3, 1), 'reboot': (3, 2), 'on': (3, 3), 'port': (7, 0), 'ports': (8, 0)}
 READY, DEAD, RESULT = 1, 2, 3
 
@@ -26,7 +26,7 @@ def text(field):
 
 
 def drain(journal):
-    """What was written to the journal. The test is that, too: a datagram socket."""
+    """Returns what was written to the journal, which the test replaces with a datagram socket."""
     records = []
     while select.select([journal], [], [], 0)[0]:
         records.append(journal.recv(65536))
@@ -35,7 +35,7 @@ def drain(journal):
 
 class Worker:
     """One process that systemd would start, with the connection to it. The test is its executor."""
-    messages = []   # all that was said, by all of them
+    messages = []   # messages from all workers
 
     def __init__(self, program, credentials):
         self.socket, theirs = socket.socketpair()

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""FX2 written a second time, from docs/fx2.md alone: both ends, with nothing but the standard library.
+"""An independent implementation of both ends of FX2, written from docs/fx2.md alone with only the standard library.
 
-Methods of Guest and Host are small, so that a test can override one of them and have an end that lies.
+Methods of Guest and Host are small, so that a test can override one of them to create a malicious endpoint.
 """
 
 import base64
@@ -36,7 +36,7 @@ same = hmac.compare_digest
 
 
 class Refused(Exception):
-    """The other end, a packet, or a file is not what the document asks for."""
+    """The other end, a packet, or a file violates the specification."""
 
 
 def need(condition, why):
@@ -139,7 +139,7 @@ def make_list(domains):
 
 
 def understand(action, body):
-    """(status, records) of a body that may be believed."""
+    """Parses an authenticated body into (status, records)."""
     if body[0] == LISTING:
         need(action == LIST and body[-1] == 0, 'a list that nobody asked for, or without its zero')
         records = struct.iter_unpack('<64s64sBB', body[1 : -RECORD - 1])
@@ -230,7 +230,7 @@ class Guest:
 
 
 class Host:
-    """Answers with `answer(fields)`, a body; `log` gets a line for each conversation that was refused."""
+    """Answers with `answer(fields)`, a body; `log` gets a line for each session that was refused."""
 
     def __init__(self, keys, answer, *, v1=False, v1_hash='sha256', log=print):
         self.keys, self.answer, self.v1, self.v1_hash, self.log = keys, answer, v1, v1_hash, log

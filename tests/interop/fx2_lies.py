@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Every way of lying that sections 4 to 6 of docs/fx2.md forbid, on top of fx2.py. A liar holds the key, which is more
-than most have, and says one thing that is wrong; a guest or host that does not notice gets on as if nothing was."""
+"""Malicious hosts and guests, built on fx2.py, for each violation of sections 4 to 6 of docs/fx2.md. Each holds the key
+and sends exactly one wrong value, so a peer that misses the violation completes the session normally."""
 
 import base64
 import hashlib
@@ -14,13 +14,13 @@ import fx2
 
 
 def another_key(key):
-    """Of the same kind."""
+    """Returns a different key of the same type."""
     secret = os.urandom(48)
     return fx2.Key(b'FENCE-FX2-KEY\n' + base64.b64encode(secret) if key.only else secret)
 
 
 class Conversation:
-    """What a lying host knows when it speaks; the values of the document as properties."""
+    """Session state of a malicious host, with the values of the specification as properties."""
 
     def __init__(self, key, p, cg, ch, body):
         self.key, self.p, self.cg, self.ch, self.body = key, p, cg, ch, body
@@ -32,7 +32,7 @@ class Conversation:
         return self.key.prove(purpose, p or self.p, cg or self.cg, ch or self.ch, self.body if body is None else body)
 
     def v1(self, challenge, name='sha256'):
-        """Whatever the document says about the key and the challenge."""
+        """Computes v1 even where the specification forbids it."""
         return hashlib.new(name, self.key.secret + challenge).digest().ljust(64, b'\0')
 
     def other(self, **changes):
@@ -129,13 +129,13 @@ RESULT_LIST = {
     'the list has too many records': lambda c: b'\xfd' + c.body[1:131] * 70000 + bytes(131) + c.tag(),
 }
 
-# after these the host hangs up although it has not said everything; after those it does not hang up
+# cases in which the host disconnects early, and cases in which it keeps the connection open
 SHORT = [FIRST[name] for name in ('Rh alone', 'Rh and half of Ch', 'nothing')]
 SILENT = [RESULT[name] for name in ('silence after Rg', 'silence instead of T', 'silence in the midst of T')]
 
 
 class Liar(fx2.Host):
-    """Goes on as if it had been believed. `proofs` counts what guests have answered to Rh || Ch, `told` the lies."""
+    """A malicious host that continues as if it were trusted. `proofs` counts guests' responses to Rh || Ch, `told` the forged messages."""
 
     def __init__(self, keys, answer, first=None, result=None):
         super().__init__(keys, answer, log=lambda line: None)
@@ -186,7 +186,7 @@ class Garbage(Liar):
 
 
 class Mumbler:
-    """One conversation with a host, of which one part is wrong; `bytes_of` says what came back."""
+    """A client whose session has one malformed part; `bytes_of` returns the host's response."""
 
     def __init__(self, key, address, multicast, target):
         self.key, self.address, self.multicast, self.target = key, address, multicast, target
@@ -209,7 +209,7 @@ class Mumbler:
         return self.key.packet_mac(data[1], data)
 
     def sign_v1(self, data):
-        """Also with a key that must not."""
+        """Computes the v1 MAC, even with an FX2-only key."""
         return hashlib.sha256(self.key.secret + data[:112] + bytes(64)).digest().ljust(64, b'\0')
 
     def sign_fx2(self, data):
@@ -233,7 +233,7 @@ class Mumbler:
         return self.listener.accept()[0]
 
     def bytes_of(self, packet, cg, proof=None):
-        """What the host says from Cg on; proof(Rh || Ch) makes the guest's answer."""
+        """Returns what the host sends from Cg on; proof(Rh || Ch) makes the guest's answer."""
         said = b''
         try:
             with self.reach(packet) as sock:
@@ -274,8 +274,8 @@ class Mumbler:
         return self.bytes_of(packet, self.own_cg())
 
 
-# name -> what a guest does that a host must not answer; for which kinds of key, and whether its form alone is wrong, so
-# that no record says what it wanted. Such ones are not neighbours.
+# name -> guest behaviour that a host must not answer, the key types it applies to, and whether it is a syntax error, whose
+# audit record has no target. Two syntax errors must not be adjacent.
 NO_BYTE = {
     'F2 without the sentinel': ('raw only', lambda m: m.bytes_of(m.packet(), os.urandom(64))),
     '0x10 without F2': ('only form', lambda m: m.bytes_of(m.packet({'flags': 0}), os.urandom(64))),
@@ -315,7 +315,7 @@ def stranger(m):
     return other
 
 
-# name -> what is sent instead of Rg: the host has said 128 bytes, and says nothing more
+# name -> what is sent instead of Rg: the host has sent 128 bytes, and must send nothing more
 NO_ANSWER = {
     'Rg is random': lambda p, cg, rh, ch, k: os.urandom(64),
     'Rg has a bit flipped': lambda p, cg, rh, ch, k: flip(k.prove('guest', p, cg, ch), 63),

@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""The second implementation of FX2, fx2.py, as guest and as host. Prints PASS and FAIL lines.
+"""Runs the second FX2 implementation, fx2.py, as guest and as host. Prints PASS and FAIL lines.
 
     fx2_talk.py python KEY...               our guest in Python and our host in Python
-    fx2_talk.py guest ADDRESS ADDRESS6 KEY...           the guest asks a real host: what has to be answered
-    fx2_talk.py mumble ADDRESS KEY...       it does what a host must not answer: one JSON object for each time
-    fx2_talk.py judge MUMBLED AUDIT         was that so, and did each leave one record of a refusal?
-    fx2_talk.py agent KEY...                the real agent asks hosts: honest ones and liars
-    fx2_talk.py garbage RUNS KEY...         the real agent asks a host that says random bytes in one field"""
+    fx2_talk.py guest ADDRESS ADDRESS6 KEY...           sends valid requests to a real host
+    fx2_talk.py mumble ADDRESS KEY...       sends malformed requests; prints one JSON object for each
+    fx2_talk.py judge MUMBLED AUDIT         checks that each was refused and left one audit record
+    fx2_talk.py agent KEY...                the real agent against honest and malicious hosts
+    fx2_talk.py garbage RUNS KEY...         the real agent against a host that sends random bytes in one field"""
 
 import concurrent.futures
 import contextlib
@@ -29,7 +29,7 @@ FAMILY = {TCP: socket.AF_INET, MULTICAST: socket.AF_INET, TCP6: socket.AF_INET6,
 ACTIONS = {'null': fx2.NULL, 'off': fx2.OFF, 'reboot': fx2.REBOOT, 'on': fx2.ON, 'status': fx2.STATUS,
            'monitor': fx2.MONITOR, 'list': fx2.LIST}
 WORKERS = 6
-PATIENCE, IMPATIENCE = 20, 3    # seconds that an agent has, and one that waits in vain
+PATIENCE, IMPATIENCE = 20, 3    # agent timeouts in seconds: normal, and when no reply is expected
 PACE = 0.5      # seconds; the executor records ten refusals for one reason in ten seconds
 ports = itertools.count(2000)
 
@@ -50,7 +50,7 @@ def load(paths):
 
 
 class Domains:
-    """What a host in Python has: vm1 to vm3, and vm4, about which nobody may ask."""
+    """The domains of the Python host: vm1 to vm3, and vm4, to which access is denied."""
 
     def __init__(self):
         self.on = {f'vm{i}': True for i in range(1, 4)}
@@ -101,7 +101,7 @@ def ask(guest, transport, address, port=fx2.PORT):
 
 # --- the guest in Python ----------------------------------------------------------------------------------------------
 
-# what is asked in this order, and what has to be answered: domains are on in the beginning
+# requests in order, with the expected replies; all domains start out running
 QUESTIONS = [
     ('status', 'vm1', 0), ('off', 'vm1', 0), ('status', 'vm1', 2), ('on', 'vm1', 0), ('status', 'vm1', 0),
     ('reboot', 'vm2', 0), ('status', Domains.uuid('vm2'), 0), ('off', 'vm4', 3), ('status', 'vm4', 3),
@@ -151,7 +151,7 @@ def python(keys):
 
 
 def mumble(address, keys):
-    """With pauses, so that no record is left out. Each names a target of its own."""
+    """Sends malformed requests, paced to stay below the audit rate limit. Each has a distinct target."""
     number = itertools.count(1)
     for transport, (kind, key) in itertools.product((TCP, MULTICAST), keys.items()):
         cases = [(name, 0, 'form' in kinds, do) for name, (kinds, do) in lies.NO_BYTE.items() if kind in kinds.split()]
@@ -160,7 +160,7 @@ def mumble(address, keys):
             begin = time.time()
             target = f'mumble{next(number)}'
             said = do(lies.Mumbler(key, address, transport == MULTICAST, target))
-            case = {'name': f'ours > mumbler: {kind} key, {transport}: {name}', 'target': target, 'form': form}
+            case = {'name': f'ours > malformed client: {kind} key, {transport}: {name}', 'target': target, 'form': form}
             print(json.dumps(case | {'wanted': wanted, 'said': len(said), 'begin': begin * 1e6}), flush=True)
             time.sleep(max(0, begin + PACE - time.time()))
     time.sleep(1)
@@ -172,7 +172,7 @@ def read_lines(path):
 
 
 def judge(mumbled, audit):
-    """What is wrong by its form leaves a record without a target, before the next of its kind is said."""
+    """A syntax error must leave a record without a target before the next one is sent."""
     begins = [case['begin'] for case in mumbled if case['form']] + [float('inf')]
     for case in mumbled:
         if case['form']:
@@ -203,8 +203,8 @@ def agent(host, key, transport, action, target, timeout):
 
 
 def refuses(name, host, key, transport, action, timeout, proofs=None):
-    """The agent must have been lied to, and believe nothing. proofs: 0 when it must not have proved itself, else 1. To a host that holds the key
-    and hangs up it proves itself again, since it asks again."""
+    """The agent must receive the forged message and reject it. proofs: 0 when it must not have authenticated, else 1. If a host holds the key
+    and disconnects, the agent retries and therefore authenticates again."""
     rc, out, err = agent(host, key, transport, action, '' if action == 'list' else 'vm1', timeout)
     problem = None
     if rc not in (1, 255) or out:

@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Replays tests/contract, what Debian's programs 4.12.1 were seen to print, return and take, with one agent against one
+"""Replays tests/contract, the recorded output, exit status and timing of Debian's 4.12.1, with one agent against one
 host. Runs as root in a lab host. Prints PASS and FAIL lines, one per row.
 
-    replay.py table             is what is listed as different part of the contract?
+    replay.py table             checks that every listed difference refers to a row of the contract
     replay.py AGENT HOST CONTRACT DIRECTORY     AGENT, HOST: debian, ours, ours-compatible; CONTRACT: tcp, mcast, none
 
-What may differ is in differences.toml, and nothing else: an unlisted difference fails, and so does one that is listed
-and not there."""
+Only the differences in differences.toml are allowed: an unlisted difference fails, and so does one that is listed
+but does not occur."""
 
 import fnmatch
 import json
@@ -38,7 +38,7 @@ def read(name):
 
 
 def short(text):
-    """For messages: usage texts are long, and equal beginnings say little."""
+    """Shortens text for messages: usage texts are long, and a common prefix is not informative."""
     text = repr(text)
     return text if len(text) < 300 else f'{text[:200]} ... {text[-90:]} ({len(text)})'
 
@@ -185,7 +185,7 @@ class Agents:
 
 
 def host_for(kind, contract, group):
-    """The host that a group of rows talks to, None for nobody."""
+    """The host that a group of rows talks to, or None."""
     if kind == 'nobody' or contract == 'none':
         return None
     transport = {'tcp': 'tcp', 'mcast': 'multicast'}[contract]
@@ -197,7 +197,7 @@ def host_for(kind, contract, group):
 
 
 def wait_for_host(agents, contract):
-    """The rows are about a host that is up: not about the first start of a worker, or of polkit."""
+    """Waits for the host to warm up, so that rows do not measure the first start of a worker or of polkit."""
     program = ['fence_virt', '-T', '127.0.0.1'] if contract == 'tcp' else ['fence_xvm']
     monitor = Row({'group': '', 'case': '', 'argv': [*program, '-k', hosts.KEY, '-o', 'monitor'], 'stdin': None, 'rc': 0,
                    'seconds': 0, 'stdout': '', 'stderr': ''})
@@ -205,7 +205,7 @@ def wait_for_host(agents, contract):
 
 
 def bystander(row):
-    """What else must be there for a row: a peer that never speaks, or a program that holds the guest's port."""
+    """Sets up what a row also needs: a silent peer, or a program that occupies the guest's port."""
     if 'never answers' in row.case:
         return socket.create_server(('127.0.0.1', 1229))
     if 'port 1229 taken' in row.case:
@@ -245,7 +245,7 @@ def judge(row, actual, differences):
 
 
 def check_table():
-    """Every pattern in the table of differences must mean a row."""
+    """Every pattern in the table of differences must match a row."""
     names = [Row(raw).name for contract in ('tcp', 'mcast', 'none') for raw in json.loads(read(f'{contract}.json'))]
     stale = Differences().stale(names)
     for pattern, why in stale:

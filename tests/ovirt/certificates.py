@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Certificates that the engine presents, good and bad ones, made by the openssl command in a directory:
+"""Generates the mock engine's valid and invalid certificates with openssl, in a directory:
 
-    ca.pem            what a client is to trust
+    ca.pem            the CA that clients trust
     KIND.pem          certificate and key of each KIND below"""
 
 import os

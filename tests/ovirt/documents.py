@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""What an engine writes: XML in the form of API 3 or 4, and the HTML of the servers around it."""
+"""Generates the mock engine's replies: XML for API 3 or 4, and the HTML pages of the web servers in front of it."""
 
 from xml.sax.saxutils import escape
 

@@ -1,11 +1,11 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""An oVirt engine to test against: its API 3 and 4 over TLS, and virtual machines that exist in its memory only.
+"""A mock oVirt engine: serves API 3 and 4 over TLS, with virtual machines that exist only in memory.
 
     engine.py DIRECTORY [PORT]          runs until SIGTERM, or until its standard input ends if that is a pipe or socket
     engine.py tell DIRECTORY WORD...    gives a running engine a command, and prints the answer
 
-The engine writes into DIRECTORY: ca.pem for clients to trust, and `control`, a unix socket. When all is there it prints
+The engine writes into DIRECTORY: ca.pem for clients to trust, and `control`, a unix socket. Once it is listening it prints
 "ready PORT". The engine is at https://127.0.0.1:PORT/ovirt-engine/api, and is called localhost and engine.test. With a PORT, other machines can
 reach it, too.
 
@@ -18,29 +18,29 @@ A command is a line of words, quoted as for a shell; it comes over `control` or 
     set NAME|ID [KEY=VALUE...]
     status NAME|ID
     remove NAME|ID
-    settle                      what takes its time has happened now
+    settle                      completes all pending operations
     misbehave HOW [REGEX [TIMES]]   to requests like "GET /ovirt-engine/api/vms?search=name=web1" (percent-decoded) that
                                 contain REGEX
     behave
-    expire                      tokens and cookies given until now are worth nothing
+    expire                      invalidates all tokens and cookies issued so far
     certificate good|expired|foreign-name|foreign-ca|none   for new connections; none: TLS never begins
     release 3.6|4.3|4.5         3.6 knows API 3 only, and no tokens; 4.3 both, 4.5 only API 4
-    requests [REGEX]            what was asked, in JSON, without passwords and tokens
-    count [REGEX]               how often
-    forget                      as if nothing had been asked yet
+    requests [REGEX]            the request log, in JSON, without passwords and tokens
+    count [REGEX]               the number of requests
+    forget                      clears the request log
     await REGEX [NUMBER]        answers when so many (1) such requests have come
 
 Keys of a VM:
     id, name, status (up)
-    takes=SECONDS|never (0)     until an order is carried out; never: until "settle". As in a real engine the reply comes
+    takes=SECONDS|never (0)     until an operation completes; never: until "settle". As in a real engine the reply comes
                                 before that, says 200 and "complete", and the status is powering_down or powering_up
     meanwhile=STATUS            another status until then
-    tasks=yes|no (no)           yes: the reply is 202, or waits until the order is carried out if the client wants that
+    tasks=yes|no (no)           yes: the reply is 202, or waits until the operation completes if the client wants that
     granted=yes|no (yes)        fence@internal sees it
     may=yes|no (yes)            fence@internal may stop and start it
 
 HOW: unauthorized, error (500), html (instead of XML), redirect, fault (in a reply that says 200), silent (no answer), or a
-file of replies/: what a real engine said. After the request was carried out: large (10 MB), half, slow, lost (no answer)."""
+file of replies/: a recorded real reply. After executing the request: large (10 MB), half, slow, lost (no answer)."""
 
 import collections
 import http.server
@@ -69,7 +69,7 @@ YES = {'yes': True, 'no': False}
 
 
 class Engine:
-    """What is true of the engine. `changed` is the lock of it all, and is notified when something is different."""
+    """The engine's state. The condition variable `changed` protects all of it, and is notified on every change."""
 
     def __init__(self, authority):
         self.changed = threading.Condition(threading.RLock())
@@ -93,7 +93,7 @@ class Engine:
         return self.vms
 
     def until(self, condition):
-        """Waits until that is so. Whoever calls this holds the lock."""
+        """Waits for the condition. The caller holds the lock."""
         while True:
             soon = [time for time in (vm.settle() for vm in self.vms) if time is not None]
             if condition():
@@ -225,7 +225,7 @@ class Server(http.server.ThreadingHTTPServer):
         self.engine, self.contexts = engine, contexts
 
     def finish_request(self, request, client_address):
-        """TLS begins in the thread of the connection, where it holds nobody up."""
+        """Performs the TLS handshake in the connection's thread, so that it does not block other clients."""
         with self.engine.changed:
             self.engine.until(lambda: self.engine.certificate != 'none')
         with self.contexts[self.engine.certificate].wrap_socket(request, server_side=True) as secured:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Does the engine do what its first lines promise? Says PASS or FAIL for each status of a VM and each way to misbehave.
+"""Tests the mock engine against its documentation. Prints PASS or FAIL for each VM status and each kind of misbehaviour.
 
     engine_test.py DIRECTORY PORT       of an engine that runs"""
 
@@ -90,12 +90,12 @@ seen = ask('POST', f'{VMS}/{ID}/stop', '<action/>')[0], tell('status', ID), tell
 check('engine answers before the VM is down', seen == (200, 'powering_down', '', 'down'), seen)
 tell('set', ID, 'status=up', 'tasks=yes')
 seen = ask('POST', f'{VMS}/{ID}/stop', '<action/>')[0], tell('status', ID)
-check('engine answers 202 when an order starts tasks', seen == (202, 'powering_down'), seen)
+check('engine answers 202 when an operation starts tasks', seen == (202, 'powering_down'), seen)
 tell('set', ID, 'status=up', 'takes=0.2')
 seen = ask('POST', f'{VMS}/{ID}/stop', '<action><async>false</async></action>')[0], tell('status', ID)
 check('engine waits for tasks when the client wants that', seen == (200, 'down'), seen)
 tell('set', ID, 'may=no')
-check('engine lets nobody stop a VM who may not', ask('POST', f'{VMS}/{ID}/stop', '<action/>')[0] == 403, '')
+check('engine refuses to stop a VM without permission', ask('POST', f'{VMS}/{ID}/stop', '<action/>')[0] == 403, '')
 tell('certificate', 'none')
 try:
     check('engine never begins TLS', False, ask('GET', VMS, patience=1))

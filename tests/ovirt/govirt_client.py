@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""libgovirt, the library of virt-viewer, as a client of an engine: logs in, lists the VMs, stops one and starts it again.
-Says PASS or FAIL for each.
+"""Tests the mock engine with libgovirt, virt-viewer's library: logs in, lists the VMs, stops one and starts it again.
+Prints PASS or FAIL for each.
 
     govirt_client.py HOST CA-FILE VM        VM is up"""
 
@@ -19,7 +19,7 @@ HOST, AUTHORITY, NAME = sys.argv[1:]
 
 
 def token():
-    """Whoever uses libgovirt with an engine 4 asks for the token himself."""
+    """With engine 4, users of libgovirt must request the token themselves."""
     form = urllib.parse.urlencode({'grant_type': 'password', 'scope': 'ovirt-app-api', 'username': 'fence@internal',
                                    'password': 'secret'})
     request = urllib.request.Request(f'https://{HOST}/ovirt-engine/sso/oauth/token', form.encode(), {'Accept': 'application/json'})

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""The virtual machines of an engine, and what becomes of them when they are stopped and started."""
+"""Models the mock engine's virtual machines and their state transitions on stop and start."""
 
 import time
 import uuid
@@ -7,7 +7,7 @@ import uuid
 RUNNING = ('up', 'powering_up', 'powering_down', 'migrating', 'wait_for_launch', 'reboot_in_progress')
 STOPPABLE = RUNNING + ('paused', 'not_responding', 'suspended')
 BUSY = ('saving_state', 'restoring_state')
-# Replies tell no status of a VM whose status is '': its image is broken.
+# Replies omit the status of a VM whose status is '': its image is broken.
 STATUSES = STOPPABLE + BUSY + ('unknown', 'unassigned', 'down', 'image_locked', '')
 
 SAVING = 'Cannot stop VM. VM is saving or restoring its state.'
@@ -25,16 +25,16 @@ class Machine:
         self.name = name
         self.id = str(uuid.uuid4())
         self.status = 'up'
-        self.takes = 0.0            # seconds from an order until it is carried out; None: until the test says "settle"
+        self.takes = 0.0            # seconds that an operation takes; None: until the test sends "settle"
         self.meanwhile = None       # the status until then, if not the usual one
-        self.tasks = False          # an order starts tasks in the engine: the reply is 202, or waits for them
-        self.granted = True         # to users who are no administrators
+        self.tasks = False          # an operation starts tasks in the engine: the reply is 202, or waits for them
+        self.granted = True         # to users who are not administrators
         self.may = True             # such a user may also stop and start it
         self.coming = None          # the status after that time
         self.due = None
 
     def settle(self):
-        """Whoever looks at a machine calls this first. Returns how long its status remains what it is, or None: for ever."""
+        """Call before reading the state. Returns the time until the next status change, or None if none is pending."""
         if self.coming is None or self.due is None:
             return None
         left = self.due - time.monotonic()

@@ -2,12 +2,12 @@
 """The engine's search language, as far as it finds VMs by name, status and id. As in the engine:
 
     name=web1                           any case, unless case_sensitive=true; * stands for anything
-    name="my vm" or status=up           a value ends at a blank, unless it is quoted
+    name="my vm" or status=up           a value ends at a space, unless it is quoted
     status=up sortby name asc page 2    a page needs max, and asc or desc is needed before "page"
     web                                 without a field: anywhere in the name
 
-Conditions side by side must all be true, and this binds less than "or". Keywords need no blank after them: "name=a orange"
-is "name=a or ange". What makes no sense finds nothing, and the reply is still 200."""
+Conditions side by side must all be true, and this binds less than "or". Keywords need no space after them: "name=a orange"
+is "name=a or ange". An invalid search finds nothing, and the reply is still 200."""
 
 import re
 

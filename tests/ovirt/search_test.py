@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""What searches find. The rows follow from the source of oVirt 4.5 (SyntaxChecker, BackendVmsResource)."""
+"""Tests the mock engine's search. The cases follow from the source of oVirt 4.5 (SyntaxChecker, BackendVmsResource)."""
 
 import search
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""HTTP as an engine speaks it: who may come in, where requests go, what is answered; and the ways to misbehave."""
+"""The mock engine's HTTP server: authentication, routing, replies and fault injection."""
 
 import base64
 import http.server
@@ -18,12 +18,12 @@ REPLIES = os.path.join(os.path.dirname(os.path.abspath(__file__)), 'replies')
 XML = 'application/xml;charset=UTF-8'
 HTML = 'text/html;charset=UTF-8'
 JSON = 'application/json'
-# What an engine 3.x takes. Its reader of XML refuses elements that it does not know, such as <reason>
+# Elements that engine 3.x accepts. Its XML parser rejects unknown ones, such as <reason>
 OLD_ACTION = re.compile(r'\s*<action\s*/>\s*|\s*<action>\s*(<async>\w+</async>)?\s*</action>\s*')
 
 
 class Answer(Exception):
-    """The reply to a request, wherever it is known."""
+    """Raised to send the reply from any depth of the handler."""
 
     def __init__(self, status, body='', kind=XML, **headers):
         super().__init__(status)
@@ -54,7 +54,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def serve(self):
         url = urllib.parse.urlsplit(self.path)
         path, *matrix = url.path.split(';')
-        # a parameter may stand behind ? or ; or be a header. Before 4.0, only the search may stand behind the question mark
+        # a parameter may follow ? or ; or be a header. Before 4.0, only the search may follow the question mark
         query = urllib.parse.parse_qsl(url.query, keep_blank_values=True)
         if self.engine.is_old():
             query = [(name, value) for name, value in query if name == 'search']
@@ -74,7 +74,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def parameter(self, name, default=None):
         return self.parameters.get(name, self.headers.get(name, default))
 
-    # --- where to -----------------------------------------------------------------------------------------------------
+    # --- routing ------------------------------------------------------------------------------------------------------
     def route(self, path):
         if path == '/ovirt-engine/sso/oauth/token' and self.command == 'POST' and not self.engine.is_old():
             self.log_in()
@@ -140,7 +140,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             raise Answer(202, documents.action('pending', self.version, '    <async>true</async>\n'))
         raise Answer(200, documents.action('complete', self.version))
 
-    # --- who ----------------------------------------------------------------------------------------------------------
+    # --- authentication -----------------------------------------------------------------------------------------------
     def log_in(self):
         def refuse(code, why):
             raise Answer(400, json.dumps({'error_code': code, 'error': why}), JSON)
@@ -153,7 +153,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if not user:
             refuse('access_denied', f"Cannot authenticate user '{self.form.get('username')}': The user name or password is incorrect..")
         token = secrets.token_urlsafe(64)
-        # without this scope the token is given, and is worth nothing to the API
+        # without this scope a token is issued, but the API rejects it
         if 'ovirt-app-api' in self.form.get('scope', '').split():
             self.engine.sessions[token] = user
         raise Answer(200, json.dumps({'access_token': token, 'scope': self.form.get('scope', ''), 'exp': '9223372036854775807',
@@ -179,7 +179,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     # --- answers ------------------------------------------------------------------------------------------------------
     def misbehave(self, how):
-        """Instead of what was asked"""
+        """Sends a faulty reply instead of executing the request."""
         if how == 'unauthorized':
             raise unauthorized()
         if how == 'error':

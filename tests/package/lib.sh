@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # shellcheck shell=bash
-# What the scripts in tests/package share, on top of tests/lib.sh. They test the packages of the release that hosts run: this machine's, or
+# Helpers for tests/package, on top of tests/lib.sh. The scripts test the packages for the release that the lab hosts run: this machine's, or
 # that of LAB_ROOT= (see tools/package).
 . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 

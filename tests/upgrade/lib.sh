@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # shellcheck shell=bash
-# Upgrades of lab hosts, on top of tests/lib.sh.
+# Helpers for upgrading lab hosts, on top of tests/lib.sh.
 #
 #   release_build COMMIT           builds it once from the git history; sets $release to the build directory
 #   unpack HOST                    installs the files of $BUILD, and restarts nothing

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # shellcheck shell=bash
-# What the stages of tools/check share.
+# Helpers for the stages of tools/check.
 set -euo pipefail
 
 top=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
@@ -41,7 +41,7 @@ build_sanitize() {
 meson_test() {
         local dir=build-check/$1 rc=0
         shift
-        # the machine may be busy: time is for tests that hang
+        # the machine may be busy; the timeout only has to catch hangs
         meson test -C "$dir" --setup default --no-rebuild --print-errorlogs --timeout-multiplier 10 --suite "$@" || rc=$?
         tools/check.d/results-to-lines "$dir/meson-logs/testlog-default.json"
         return $rc
@@ -77,7 +77,7 @@ run_scripts() {
                 [ -f "$script" ] || continue
                 [ -z "${TAKEN:-}" ] || mkdir "$TAKEN/${script//\//-}${VARIANT:-}" 2>/dev/null || continue
                 if [ -x "$script" ]; then
-                        tools/lab down-all --force # what a script that was killed has left
+                        tools/lab down-all --force # clean up after a script that was killed
                         run_script "$script" || failed=1
                 elif [ "$(head -c 2 "$script")" = '#!' ]; then
                         echo "FAIL $script: a script that is not executable"
