@@ -185,7 +185,7 @@ class Garbage(Liar):
 # --- guests -----------------------------------------------------------------------------------------------------------
 
 
-class Mumbler:
+class MalformedClient:
     """A client whose session has one malformed part; `bytes_of` returns the host's response."""
 
     def __init__(self, key, address, multicast, target):
@@ -303,13 +303,13 @@ NO_BYTE = {
     'the last bit of the MAC': ('only', lambda m: m.bytes_of(flip(m.packet(), 175), m.own_cg())),
     'a byte behind the MAC of v1': ('raw', lambda m: m.bytes_of(flip(m.packet(), 175), m.own_cg())),
     'a packet that was seen': ('raw only', lambda m: m.twice()),
-    'another key': ('raw only', lambda m: Mumbler.bytes_of(m, stranger(m).packet(), m.own_cg())),
+    'another key': ('raw only', lambda m: MalformedClient.bytes_of(m, stranger(m).packet(), m.own_cg())),
 }
 
 
 def stranger(m):
     """As m, with another key of the same kind."""
-    other = Mumbler(another_key(m.key), m.address, m.multicast, m.target)
+    other = MalformedClient(another_key(m.key), m.address, m.multicast, m.target)
     m.listen()
     other.listener = m.listener
     return other

@@ -159,7 +159,7 @@ def mumble(address, keys):
         for name, wanted, form, do in cases:
             begin = time.time()
             target = f'mumble{next(number)}'
-            said = do(lies.Mumbler(key, address, transport == MULTICAST, target))
+            said = do(lies.MalformedClient(key, address, transport == MULTICAST, target))
             case = {'name': f'ours > malformed client: {kind} key, {transport}: {name}', 'target': target, 'form': form}
             print(json.dumps(case | {'wanted': wanted, 'said': len(said), 'begin': begin * 1e6}), flush=True)
             time.sleep(max(0, begin + PACE - time.time()))
