@@ -75,7 +75,7 @@ void metadata_labels(const char *xml, char ret[static WORKER_LABELS_SIZE]) {
         const xmlNode *root = doc ? xmlDocGetRootElement(doc) : NULL;
 
         memset(ret, 0, WORKER_LABELS_SIZE);
-        if (!xml_is_element(root, "labels") || !has_only_text(root))
+        if (!root || !xml_is_element(root, "labels") || !has_only_text(root))
                 return;
         _cleanup_(xmlFreep) xmlChar *content = xmlNodeGetContent(root);
         if (!content || !take_labels((char *) content, ret))
