@@ -3,7 +3,7 @@ exec_inc = include_directories('.')
 
 # The logic that needs neither the event loop nor a bus, shared by the program and its tests.
 libexec_core = static_library('exec-core',
-        'peers/clocks.c', 'peers/layout.c', 'peers/message.c', 'peers/negotiation.c',
+        'peers/clocks.c', 'peers/message-layout.c', 'peers/message.c', 'peers/negotiation.c',
         'guests/reply.c',
         'identity/keyring.c', 'identity/replay-file.c', 'identity/replay.c', 'identity/handshake.c',
         'policy/fence-limit.c', 'policy/backend-detect.c', 'policy/limits.c', 'policy/policy-file.c', 'policy/policy.c',
@@ -29,7 +29,7 @@ libexec_shell = static_library('exec-shell',
         'identity/peer-process.c', 'identity/port-scan.c', 'identity/port-cache.c',
         'management/polkit.c', 'management/bus-manager.c', 'management/storage-check.c', 'management/explain.c',
         'management/member-check.c', 'management/members.c',
-        'request/reply.c', 'request/inventory.c', 'request/decision.c', 'request/context.c', 'request/listing.c', 'request/operation.c',
+        'request/reply.c', 'request/inventory.c', 'request/decision.c', 'request/pipeline.c', 'request/listing.c', 'request/operation-queue.c',
         'request/reply-cache.c', 'request/recovery.c', 'request/restart-lock.c', 'request/authorization.c',
         include_directories: exec_inc, dependencies: [exec_core_dep, ipc_server_dep, libsystemd])
 exec_shell_dep = declare_dependency(link_with: libexec_shell, dependencies: [exec_core_dep, ipc_server_dep, libsystemd])

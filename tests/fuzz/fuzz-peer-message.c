@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "peers/layout.h"
+#include "peers/message-layout.h"
 #include "peers/negotiation.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())

@@ -3,7 +3,7 @@
 /* Reads cluster.conf. A host's may contain <fence_xvmd>. A guest cluster's has <fencedevice agent="fence_xvm"> and each
  * node's domain name; those domains may fence each other. */
 
-#include "import/legacy-reader.h"
+#include "import/legacy-tree-builder.h"
 #include "xml.h"
 
 #include <string.h>

@@ -2,7 +2,7 @@
 
 /* Detects the format of a legacy configuration and calls its reader. */
 
-#include "import/legacy-reader.h"
+#include "import/legacy-tree-builder.h"
 
 #include <string.h>
 

@@ -2,7 +2,7 @@
 
 /* Parses fence_virt.conf, rejecting what fence_virtd rejects. */
 
-#include "import/legacy-reader.h"
+#include "import/legacy-tree-builder.h"
 
 #include <string.h>
 

@@ -3,7 +3,7 @@
 /* Reads the settings of fence_xvmd, fence_virtd's predecessor, from its command line or from <fence_xvmd>
  * attributes. */
 
-#include "import/legacy-reader.h"
+#include "import/legacy-tree-builder.h"
 
 #include <string.h>
 

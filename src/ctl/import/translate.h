@@ -5,7 +5,7 @@
  * without a counterpart gets a note. Does no I/O. */
 
 #include "conf.h"
-#include "import/legacy-conf.h"
+#include "import/legacy-tree.h"
 #include "import/plan.h"
 #include "names.h"
 

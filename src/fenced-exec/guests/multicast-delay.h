@@ -5,7 +5,7 @@
  * connects back. So the host that runs the target answers Open at once, a host where it is only defined waits one
  * second, and all others wait two, including a host that would deny the request. */
 
-#include "request/context.h"
+#include "request/pipeline.h"
 
 typedef void (*MulticastDelayDone)(void *userdata);
 

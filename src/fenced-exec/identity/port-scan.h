@@ -5,7 +5,7 @@
  * once which domains can spoof addresses. */
 
 #include "identity/port-cache.h"
-#include "request/context.h"
+#include "request/pipeline.h"
 
 typedef struct PortScan {
         Dispatcher *dispatcher;

@@ -4,7 +4,7 @@
 /* The management interface, org.fencevirt1.Manager on the system bus (names.h). Fencing neither needs the system bus
  * nor waits for it. The interface appears as soon as the bus does. */
 
-#include "request/context.h"
+#include "request/pipeline.h"
 
 typedef struct BusManager BusManager;
 

@@ -5,7 +5,7 @@
  * rule; ListMembers lists the members of each group. Both use the current policy and query the hypervisors. Nothing is
  * cached or audited. */
 
-#include "request/context.h"
+#include "request/pipeline.h"
 
 #include <sys/queue.h>
 #include <systemd/sd-bus.h>

@@ -3,7 +3,7 @@
 
 /* Warns about group members that match no domain name, since a guest whose name is misspelled cannot be fenced. */
 
-#include "request/context.h"
+#include "request/pipeline.h"
 
 typedef struct MemberCheck {
         Dispatcher *dispatcher;

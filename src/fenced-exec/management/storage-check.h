@@ -4,7 +4,7 @@
 /* Warns in advance, in the log and in STATUS=, about group members on shared storage. If such a guest powers itself
  * off, the host cannot confirm "off" unless OnlyHost= or EndedHereSec= is set. */
 
-#include "request/context.h"
+#include "request/pipeline.h"
 
 typedef struct StorageCheck {
         Dispatcher *dispatcher;

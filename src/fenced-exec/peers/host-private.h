@@ -4,7 +4,7 @@
 /* The state of a Host, shared by host.c and host-write.c. */
 
 #include "peers/host.h"
-#include "peers/layout.h"
+#include "peers/message-layout.h"
 #include "peers/negotiation.h"
 
 #include <sys/queue.h>

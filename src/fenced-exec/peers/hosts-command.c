@@ -6,7 +6,7 @@
 #include "host-command.h"
 #include "log.h"
 #include "peers/hosts-private.h"
-#include "peers/layout.h"
+#include "peers/message-layout.h"
 #include "peers/negotiation.h"
 #include "text-file.h"
 

@@ -4,7 +4,7 @@
 
 #include "log.h"
 #include "peers/hosts-private.h"
-#include "peers/layout.h"
+#include "peers/message-layout.h"
 #include "peers/negotiation.h"
 
 #include <stdio.h>

@@ -3,7 +3,7 @@
 #include "peers/hosts-private.h"
 
 #include "gate.h"
-#include "peers/layout.h"
+#include "peers/message-layout.h"
 #include "peers/negotiation.h"
 
 #include <libgen.h>

@@ -5,7 +5,7 @@
 
 #include "peers/cluster.h"
 #include "peers/host.h"
-#include "request/context.h"
+#include "request/pipeline.h"
 
 typedef struct Hosts Hosts;
 

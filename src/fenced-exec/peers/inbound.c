@@ -4,7 +4,7 @@
 #include "backends/absence.h"
 #include "backends/query.h"
 #include "log.h"
-#include "peers/layout.h"
+#include "peers/message-layout.h"
 #include "request/listing.h"
 
 #include <stdio.h>

@@ -5,7 +5,7 @@
  * authorizes the request again by its own policy. */
 
 #include "peers/host.h"
-#include "request/context.h"
+#include "request/pipeline.h"
 
 #include <sys/queue.h>
 

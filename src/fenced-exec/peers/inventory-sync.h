@@ -3,7 +3,7 @@
 
 /* Keeps one host's part of the inventory current: lists its domains on request, and retries until that succeeds. */
 
-#include "request/context.h"
+#include "request/pipeline.h"
 
 typedef struct InventorySync {
         Dispatcher *dispatcher;

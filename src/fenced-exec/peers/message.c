@@ -3,7 +3,7 @@
 #include "peers/message.h"
 
 #include "little-endian.h"
-#include "peers/layout.h"
+#include "peers/message-layout.h"
 
 #include <string.h>
 

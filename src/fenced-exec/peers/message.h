@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Encodes and authenticates the messages between executors: a header, structs (layout.h), and a MAC over both.
+/* Encodes and authenticates the messages between executors: a header, structs (message-layout.h), and a MAC over both.
  * Specified in docs/peer-protocol.md. No I/O. */
 
 #include "auth.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The state machine that decides an off, reboot, on or status request. No I/O: context.c executes its steps, and so does the simulator.
+/* The state machine that decides an off, reboot, on or status request. No I/O: pipeline.c executes its steps, and so does the simulator.
  * Each function takes the result of the current step and returns the next one.
  *
  *   LOCATE --> OPERATE --> VERIFY --> PROVE --> REPLY_OFF      any step can lead to RETRY or a failure

@@ -4,7 +4,7 @@
 /* Completes and records the operations that a previous executor started. Its workers outlive it and normally do that;
  * new workers take over from those that died. */
 
-#include "request/context.h"
+#include "request/pipeline.h"
 
 typedef struct Recovery Recovery;
 

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Finishes a request with one reply and one audit record. Private to context.c. */
+/* Finishes a request with one reply and one audit record. Private to pipeline.c. */
 
 #include "backends/absence.h"
 #include "backends/query.h"
-#include "request/context.h"
 #include "request/decision.h"
+#include "request/pipeline.h"
 
 struct RequestContext {
         Dispatcher *all;

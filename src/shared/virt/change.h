@@ -23,7 +23,7 @@ ChangeReply change_libvirt_failed(void);
 /* directory: where the definitions of transient domains are saved, or NULL. */
 ChangeReply change_domain(virConnectPtr c, const char *directory, ChangeKind kind, const char *uuid);
 
-/* definition.c saves the definitions of transient domains across a reboot. They contain display passwords. Only root
+/* transient-definition.c saves the definitions of transient domains across a reboot. They contain display passwords. Only root
  * may write to the directory, since the domains in it get started. */
 
 /* Also deletes old definitions. 0 or negative errno. */

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 ctl_tests = {
         'import': [ctl_dep],
-        'legacy-conf': [ctl_dep],
+        'legacy-tree': [ctl_dep],
         'program': [shared_dep],
         'rights': [ctl_dep, exec_core_dep],
 }

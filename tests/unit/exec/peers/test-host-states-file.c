@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "peers/host-states-file.h"
-#include "peers/layout.h"
+#include "peers/message-layout.h"
 
 static const char version_1[] = "fence-virt hosts 1\n"
                                 "1 3 7 99 0 0 0 0 0 0 0 0 -\n"

@@ -2,7 +2,7 @@
 
 #include "cluster-fixture.h"
 
-#include "peers/layout.h"
+#include "peers/message-layout.h"
 
 #include <fcntl.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "import/legacy-reader.h"
+#include "import/legacy-tree-builder.h"
 #include "wire.h"
 
 #include <string.h>

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Builds the tree of legacy-conf.h. Private to the readers of the three formats. */
+/* Builds the tree of legacy-tree.h. Private to the readers of the three formats. */
 
-#include "import/legacy-conf.h"
+#include "import/legacy-tree.h"
 
 typedef struct LegacyReader {
         const char *path;

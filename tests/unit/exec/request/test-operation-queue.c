@@ -8,7 +8,7 @@
 #include "backends/libvirt/hypervisor.h"
 #include "intent-log.h"
 #include "loop.h"
-#include "request/operation.h"
+#include "request/operation-queue.h"
 
 #define VM1     "00000000-0000-4000-8000-000000000001"
 #define VM2     "00000000-0000-4000-8000-000000000002"

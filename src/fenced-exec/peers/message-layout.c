@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "peers/layout.h"
+#include "peers/message-layout.h"
 
 static const Field shutdown_fields[] = {
         NUMBER(ShutdownNotice, node, UINT32_MAX),

@@ -3,7 +3,7 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "import/legacy-conf.h"
+#include "import/legacy-tree.h"
 
 static int read_text(const char *text, LegacyConf *ret, ConfError *ret_error) {
         return legacy_conf_read("old", text, strlen(text), ret, ret_error);

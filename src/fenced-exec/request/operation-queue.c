@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "request/operation.h"
+#include "request/operation-queue.h"
 #include "intent-log.h"
 #include "outcome.h"
 #include "request/decision.h"

@@ -7,7 +7,7 @@
 #include "backends/backends.h"
 #include "policy/settings.h"
 #include "request/inventory.h"
-#include "request/operation.h"
+#include "request/operation-queue.h"
 #include "request/reply-cache.h"
 
 #include <sys/queue.h>
