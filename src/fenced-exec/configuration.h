@@ -4,7 +4,7 @@
 /* Loads the files in /etc/fence-virt as a unit: if any file is invalid, none takes effect. */
 
 #include "identity/keyring.h"
-#include "peers/cluster.h"
+#include "peers/cluster-config.h"
 #include "policy/policy.h"
 #include "policy/settings.h"
 

@@ -3,7 +3,7 @@
 #include "guests/session.h"
 #include "auth.h"
 #include "guests/callback.h"
-#include "guests/reply-delivery.h"
+#include "guests/delivery-check.h"
 #include "guests/reply.h"
 #include "log.h"
 #include "names.h"

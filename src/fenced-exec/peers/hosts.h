@@ -3,7 +3,7 @@
 
 /* The peers of this host: their states, their inventory, and a backend for each. */
 
-#include "peers/cluster.h"
+#include "peers/cluster-config.h"
 #include "peers/host.h"
 #include "request/pipeline.h"
 

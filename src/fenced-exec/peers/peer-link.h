@@ -3,7 +3,7 @@
 
 /* Exchanges authenticated messages with the peers through the relay, fenced-cluster or fenced-amqp. */
 
-#include "peers/cluster.h"
+#include "peers/cluster-config.h"
 #include "peers/message.h"
 
 #include <systemd/sd-event.h>

@@ -36,7 +36,7 @@ endforeach
 fake_worker = executable('fake-worker', 'fake-worker.c', dependencies: audit_dep)
 fake_worker_args = ['-DFAKE_WORKER="@0@"'.format(fake_worker.full_path())]
 shell_tests = {
-        'peers/cluster': [],
+        'peers/cluster-config': [],
         'backends/absence': ['fake-backend.c'],
         'backends/hypervisor': [],
         'backends/ovirt': ['fake-manager.c'],
@@ -50,7 +50,7 @@ shell_tests = {
         'guests/bus-limits': ['bus-fixture.c'],
         'guests/bus-process': [],
         'guests/callback': ['bus-fixture.c'],
-        'guests/reply-delivery': [],
+        'guests/delivery-check': [],
         'guests/phases': ['bus-fixture.c'],
         'guests/trust': ['bus-fixture.c'],
         'guests/multicast-delay': ['bus-fixture.c'],

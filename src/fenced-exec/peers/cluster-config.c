@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "peers/cluster.h"
+#include "peers/cluster-config.h"
 #include "names.h"
 #include "node-number.h"
 #include "peers/cluster-key.h"
