@@ -135,7 +135,7 @@ sees only programs, the executor, systemd and the sockets passed to it (_lab/cap
   guest.
 - load the executor with two connections, 512 sessions, and messages of up to 4 KiB.
 - if it is a per-domain listener, prevent the other per-domain listeners from passing sockets, because they share a user.
-- on s390x and ppc64le, use its sockets to reach other machines.
+- on i386, s390x and ppc64le, use its sockets to reach other machines.
 - over multicast, together with a key holder, obtain a connection to port 1024 or above of a neighbour (of any machine with
   _LocalGuestsOnly=no_). If the service there echoes its input, that machine counts as the requester.
 - disable its transport's sockets for its successor, by shutting down a listening socket or exhausting multicast memberships.

@@ -62,7 +62,8 @@ If one of these does not hold, a running guest can be reported off, or started t
 - Manual confirmations are true, and power agents do what they report.
 - A gate is not overridden, disabled or broken while another host treats its host as down. A crashing hook lets domains
   start.
-- While a host is unreachable, no guest is copied to it, and no second instance of a running guest is started on it.
+- While a host is unreachable, it does not acquire a guest with local disks that it has not had within the last day, and no
+  second instance of a running guest is started on it.
 - A host that was removed, forgotten or declared voting-only runs no fenceable guest. Hosts are added and removed one at a
   time.
 - A guest is not started on a returning host while a request starts it on another: the start lock binds only hosts that are

@@ -134,7 +134,7 @@ installs a *seccomp*(2) filter that restricts *connect*(2) to addresses of 11 by
 network addresses are longer. Datagram sockets are shut down for sending. There are two exceptions:
 
 - A single-channel listener (*--connect*=) keeps *connect*(2), since it has no such socket.
-- On architectures with *socketcall*(2) (s390x, ppc64le), a compromised listener can bypass both this filter and
+- On architectures with *socketcall*(2) (i386, s390x, ppc64le), a compromised listener can bypass both this filter and
   _RestrictAddressFamilies=_.
 
 # SEE ALSO
