@@ -20,8 +20,7 @@ On the host, run:
 systemctl enable --now fence-virt-listen@serial.socket
 ```
 
-Then add a channel to each domain, in one of the forms below. If in doubt, use the first, or under SELinux the second. Save
-the XML as _channel.xml_, and run:
+Then add a channel to each domain, in one of the forms below. If in doubt, use the first. Save the XML as _channel.xml_, and run:
 
 ```
 virsh attach-device web1 channel.xml --persistent
@@ -39,7 +38,7 @@ port, the agent detects a missing host only by timeout.
 :  new installations
 :  nothing else
 |  per-domain socket
-:  hosts with SELinux
+:  a separate listener for each domain
 :  the hook
 |  QEMU listens
 :  domains set up for fence_virtd
@@ -60,7 +59,7 @@ port, the agent detects a missing host only by timeout.
 ```
 
 *relabel='no'* is required. Otherwise libvirt gives the socket to root when the first domain stops, and the other domains
-cannot reconnect. Under SELinux, add the same line with _model='selinux'_, and a policy that allows QEMU to connect.
+cannot reconnect.
 
 *<reconnect>* is also required. It lets a domain start while the listener is down, and reconnect when it returns.
 
@@ -140,8 +139,8 @@ directory to *channels.conf*. This is not needed for channels named _org.fencevi
 libvirt's AppArmor driver allows QEMU to use every UNIX socket in the domain XML, in all forms. With a path below _/etc_,
 _/usr_ or _/lib_, the domain fails to start.
 
-Under SELinux, use per-domain sockets, which get the domain's label. The shared socket needs *relabel='no'* for both models,
-and a policy that allows svirt\_t to connect to it.
+SELinux in enforcing mode is not supported: Debian 13's policy forbids libvirt to run the hook, and QEMU to connect to a
+listener.
 
 # CONFIGURATION
 

@@ -49,7 +49,7 @@ other drivers, it is that system's report; see _FENCE_PROOF_ in *fence-virt-jour
 was hung and recovers later. A request forwarded to another host can still start there within one second. An oVirt engine or
 a delegate's platform may execute a submitted request late.
 
-*A started operation is completed and logged*, even if the executor is restarted, upgraded or killed.
+*With libvirt, a started operation is completed and logged*, even if the executor is restarted, upgraded or killed.
 
 *Access is denied by default.* Unauthenticated and unauthorized requests are rejected, and the reason is logged. After a
 configuration error, the last valid configuration stays in effect.
