@@ -18,7 +18,7 @@
 #   guest_victim HOST NAME            defines and starts a domain that exists only to be fenced
 #   guest_boot NAME...                starts them and waits until they accept commands
 #   guest_ready NAME...               only waits
-#   guest_memory=MIB                  for those defined from now on [112]
+#   guest_memory=MIB                  for those defined from now on [144]
 #   guest_run NAME CMD                runs the shell command CMD there: output, errors and exit status are its own; 124: no
 #                                     answer within $GUEST_SECONDS [60]; 125: the guest is gone. One at a time for each guest
 #   guest_timed NAME CMD              the same, and the last line of output is how long that took by the guest's own clock, in
@@ -37,7 +37,7 @@
 declare -F finish >/dev/null || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh" # another library may have done so
 
 declare -A guest_host=()
-guest_memory=112
+guest_memory=144
 
 guests_image() {
         guest_image=$top/build-check/guest/$(basename "$0")
