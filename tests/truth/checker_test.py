@@ -114,40 +114,40 @@ RUN_INFO = {'product': 'ours', 'homes': {'vm': ['a', 'b'], 'here': ['a']}, 'tran
 RUNS = process(0, None)
 EXPECTED = {
     'a request that had no reason to fail': ([RUNS, request(10, 12, 'off', 1)], 1),
-    'a requestat a host where the guest does not run': ([RUNS, request(10, 12, 'off', 1, host='b')], 0),
-    'a requestthat had no time': ([RUNS, request(10, 12, 'off', 1, timeout=2)], 0),
-    'a requestwhile the guest arrives': (MOVED + [request(10, 12, 'off', 1, host='b')], 0),
-    'a requestwhile the guest leaves': (MOVED + [request(10, 12, 'off', 1)], 0),
-    'a requestabout a guest whose migration failed, and whose other instance has exited': (
+    'a request at a host where the guest does not run': ([RUNS, request(10, 12, 'off', 1, host='b')], 0),
+    'a request that had no time': ([RUNS, request(10, 12, 'off', 1, timeout=2)], 0),
+    'a request while the guest arrives': (MOVED + [request(10, 12, 'off', 1, host='b')], 0),
+    'a request while the guest leaves': (MOVED + [request(10, 12, 'off', 1)], 0),
+    'a request about a guest whose migration failed, and whose other instance has exited': (
         [RUNS, process(5, 8, host='b', incoming=True), heartbeat(1, 5, 'old'), heartbeat(5, 8, 'old'), request(10, 12, 'off', 1)], 0),
-    'a requestabout a guest that did not leave': (
+    'a request about a guest that did not leave': (
         [RUNS, process(5, 6, host='b', incoming=True), heartbeat(1, 20, 'old'), request(10, 12, 'off', 1)], 1),
-    'a requestwhile the guest is about to leave, and stays': ([RUNS, op(9, 12, 'migrate', guest='vm'), request(10, 12, 'off', 1)], 1),
-    'a requestabout a frozen guest': ([RUNS, op(9, 20, 'freeze', guest='vm'), request(10, 30, 'off', 1)], 1),
-    'a requestabout a frozen guest, that had no time': ([RUNS, op(9, 20, 'freeze', guest='vm'), request(10, 18, 'off', 1, timeout=8)], 0),
-    'a requestby multicast while the cable was cut': (
+    'a request while the guest is about to leave, and stays': ([RUNS, op(9, 12, 'migrate', guest='vm'), request(10, 12, 'off', 1)], 1),
+    'a request about a frozen guest': ([RUNS, op(9, 20, 'freeze', guest='vm'), request(10, 30, 'off', 1)], 1),
+    'a request about a frozen guest, that had no time': ([RUNS, op(9, 20, 'freeze', guest='vm'), request(10, 18, 'off', 1, timeout=8)], 0),
+    'a request by multicast while the cable was cut': (
         [RUNS, request(10, 12, 'off', 1, host='*'), op(9, 11, 'cut_cable', host='a')], 0),
-    'a requestto start a guest that we kill meanwhile': ([process(0, 11), request(10, 12, 'on', 1)], 0),
-    'a requestabout a guest that was lost when it was defined': (
+    'a request to start a guest that we kill meanwhile': ([process(0, 11), request(10, 12, 'on', 1)], 0),
+    'a request about a guest that was lost when it was defined': (
         [op(5, 6, 'start', guest='here', status=-9, output=''), request(10, 12, 'on', 1, guest='here')], 0),
-    'a requestabout a guest that libvirt could not start': (
+    'a request about a guest that libvirt could not start': (
         [op(5, 6, 'start', guest='here', status=1, output='error: Failed to start domain'), request(10, 12, 'on', 1, guest='here')], 1),
-    'a requestby a guest': ([RUNS, request(10, 12, 'off', 1, by='bob')], 1),
-    'a requestby a guest that died before it had the reply': ([RUNS, request(10, 12, 'off', None, by='bob')], 0),
-    'a requestby a guest about another one that was started again': (
+    'a request by a guest': ([RUNS, request(10, 12, 'off', 1, by='bob')], 1),
+    'a request by a guest that died before it had the reply': ([RUNS, request(10, 12, 'off', None, by='bob')], 0),
+    'a request by a guest about another one that was started again': (
         [process(0, 11), process(11.5, None), request(10, 12, 'off', 1, by='bob')], 0),
-    'a requestby a guest that was suspended': ([RUNS, request(10, 12, 'off', 1, by='bob'), op(11, 13, 'suspend', guest='bob')], 0),
-    'a requestabout a name that libvirt has twice': (
+    'a request by a guest that was suspended': ([RUNS, request(10, 12, 'off', 1, by='bob'), op(11, 13, 'suspend', guest='bob')], 0),
+    'a request about a name that libvirt has twice': (
         [RUNS, op(5, 6, 'migrate', guest='vm', status=1, output='error: already exists with uuid 1'), request(10, 12, 'off', 1)], 0),
-    'a requestabout a name that libvirt had twice before a power cut': (
+    'a request about a name that libvirt had twice before a power cut': (
         [RUNS, op(2, 3, 'migrate', guest='vm', status=1, output='error: already exists with uuid 1'), op(4, 5, 'cut_power', host='b'),
          request(10, 12, 'off', 1)], 1),
-    'a requestabout a shared guest whose host lost power meanwhile': (
+    'a request about a shared guest whose host lost power meanwhile': (
         [process(0, 11), request(10, 20, 'off', 1), op(11, 15, 'cut_power', host='a')], 0),
-    'a requestabout a local guest whose host lost power meanwhile': (
+    'a request about a local guest whose host lost power meanwhile': (
         [process(0, 11, guest='here'), request(10, 20, 'off', 1, guest='here'), op(11, 15, 'cut_power', host='a')], 1),
-    'a requestwhose host was restarted long before the deadline': ([RUNS, request(10, 12, 'off', 1), op(10, 11, 'restart_libvirtd', host='a')], 1),
-    'a requestwhose host was restarted just before the deadline': ([RUNS, request(10, 30, 'off', 1), op(27, 28, 'restart_libvirtd', host='a')], 0),
+    'a request whose host was restarted long before the deadline': ([RUNS, request(10, 12, 'off', 1), op(10, 11, 'restart_libvirtd', host='a')], 1),
+    'a request whose host was restarted just before the deadline': ([RUNS, request(10, 30, 'off', 1), op(27, 28, 'restart_libvirtd', host='a')], 0),
 }
 
 
