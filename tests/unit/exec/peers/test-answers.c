@@ -18,6 +18,7 @@ typedef struct Situation {
         Reply replies[ELEMENTSOF(actions)];
         bool was_transient;
         bool had_left; /* the second host reported that it no longer has the guest */
+        bool long_ago; /* and the inventory's entry for that has expired */
 } Situation;
 
 #define YES REPLY_SUCCESS
@@ -44,11 +45,14 @@ static const Situation situations[] = {
         { "it runs nowhere", DEFINED, DEFINED, {}, 0, { YES, YES, YES, OFF } },
         { "it runs nowhere, and only one host could run it", {}, FIXED, {}, 0, { YES, YES, YES, OFF } },
         { "the same, and another host has died", {}, {}, FIXED, LOST, { YES, YES, YES, OFF },
+                .had_left = true, .long_ago = true },
+        { "the same, but that host had it recently", {}, {}, FIXED, LOST, { NO, NO, NO, NO },
                 .had_left = true },
         { "the same, but that host had a copy", {}, {}, FIXED, LOST, { NO, NO, NO, NO } },
         { "the same, and that host was fenced", {}, {}, FIXED, FENCED, { YES, YES, YES, OFF } },
         { "it runs nowhere, and has moved with its disks", {}, {}, MOVED, 0, { YES, YES, YES, OFF } },
-        { "the same, and another host has died", {}, {}, MOVED, LOST, { NO, NO, NO, NO }, .had_left = true },
+        { "the same, and another host has died", {}, {}, MOVED, LOST, { NO, NO, NO, NO }, .had_left = true,
+                .long_ago = true },
         { "it was transient, and no host has it any more", {}, {}, {}, 0, { YES, YES, NO, OFF }, true },
         { "it was undefined, and may have been renamed before", {}, {}, {}, 0, { NO, NO, NO, NO } },
         { "it runs on the third host, and the second one has died", {}, {}, RUNS, LOST,
@@ -73,6 +77,14 @@ static void set_up(ClusterFixture *t, const Situation *s) {
         cr_assert_eq(ask(t, ACTION_STATUS, "web2"), REPLY_SUCCESS);
         if (s->had_left) {
                 m[1].domains[0] = (FakeDomain){ "nobody", VM("8"), POWER_OFF };
+                hosts_domain_changed(m[1].hosts, NULL);
+                settle(t);
+        }
+        if (s->long_ago) {
+                Inventory *inventory = &m[0].dispatcher.inventory;
+
+                for (size_t i = 0; i < inventory->n; i++)
+                        inventory->list[i].seen_sec = 1;
                 hosts_domain_changed(m[1].hosts, NULL);
                 settle(t);
         }
