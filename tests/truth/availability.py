@@ -78,10 +78,19 @@ def is_defined(entries, request):
 
 def has_duplicate_name(entries, request):
     """Has libvirt reported a second active domain of this name? One whose start was interrupted stays "paused" without a process, until its
-    host reboots. The name is then ambiguous."""
-    return any('already exists with uuid' in op.get('output', '') and op['end'] < request['begin'] and
-               not any(overlaps(loss, op['end'], request['begin']) for loss in of(entries, 'operation') if loss['name'] in POWER_LOSSES)
-               for op in of(entries, 'operation', guest=request['guest']))
+    host reboots. The name is ambiguous from the moment that the guest gets a new UUID, which can be before the report."""
+    ops = of(entries, 'operation', guest=request['guest'])
+    uuids = [op for op in ops if op['name'] == 'change_uuid']
+    retired = any(op['end'] < request['begin'] for op in uuids)
+    current_or_later = [op['output'] for op in uuids if op['end'] < request['begin']][-1:] + \
+        [op['output'] for op in uuids if op['end'] >= request['begin']]
+    for report in (op for op in ops if 'already exists with uuid' in op.get('output', '')):
+        if report['end'] < request['begin']:
+            if not any(overlaps(op, report['end'], request['begin']) for op in of(entries, 'operation') if op['name'] in POWER_LOSSES):
+                return True
+        elif retired and not any(uuid in report['output'] for uuid in current_or_later):
+            return True
+    return False
 
 
 def lost_power(entries, request, host):

@@ -142,6 +142,12 @@ EXPECTED = {
     'a request about a name that libvirt had twice before a power cut': (
         [RUNS, op(2, 3, 'migrate', guest='vm', status=1, output='error: already exists with uuid 1'), op(4, 5, 'cut_power', host='b'),
          request(10, 12, 'off', 1)], 1),
+    'a request about a name whose old UUID libvirt reports later': (
+        [RUNS, op(2, 3, 'change_uuid', guest='vm', output='new'), request(10, 12, 'off', 1),
+         op(20, 21, 'migrate', guest='vm', status=1, output='error: already exists with uuid old')], 0),
+    'a request about a name that becomes ambiguous only later': (
+        [RUNS, op(2, 3, 'change_uuid', guest='vm', output='old'), request(10, 12, 'off', 1), op(15, 16, 'change_uuid', guest='vm', output='new'),
+         op(20, 21, 'migrate', guest='vm', status=1, output='error: already exists with uuid old')], 1),
     'a request about a shared guest whose host lost power meanwhile': (
         [process(0, 11), request(10, 20, 'off', 1), op(11, 15, 'cut_power', host='a')], 0),
     'a request about a local guest whose host lost power meanwhile': (
