@@ -116,7 +116,7 @@ static xmlDoc *parse(const char *xml, size_t size) {
 int reply_vms(const char *xml, size_t size, Vm **ret, size_t *ret_n) {
         _cleanup_(xmlFreeDocp) xmlDoc *doc = parse(xml, size);
         xmlNode *root = doc ? xmlDocGetRootElement(doc) : NULL,
-                *first = xml_is_element(root, "vms") ? root->children : root;
+                *first = root && xml_is_element(root, "vms") ? root->children : root;
         _cleanup_free_ Vm *vms = NULL;
         size_t n = 0;
 

@@ -5,8 +5,6 @@
 
 #include <limits.h>
 
-#define _cleanup_doc_ _cleanup_(xmlFreeDocp)
-
 TestSuite(xml, .init = scratch_set_up, .fini = scratch_tear_down);
 
 static xmlDocPtr parse(const char *text) {
@@ -25,7 +23,7 @@ Test(xml, malformed_text_is_rejected) {
 }
 
 Test(xml, exactly_size_bytes_are_parsed) {
-        _cleanup_doc_ xmlDocPtr doc = xml_parse("<a/>garbage", 4);
+        _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml_parse("<a/>garbage", 4);
 
         cr_expect_not_null(doc);
         cr_expect_null(xml_parse("<a/>", 3));
@@ -41,13 +39,13 @@ Test(xml, external_entities_are_not_loaded) {
         cr_assert_gt(snprintf(text, sizeof(text), "<!DOCTYPE a [<!ENTITY x SYSTEM '%s'>]><a>[&x;]</a>",
                              scratch_path("entity")),
                 0);
-        _cleanup_doc_ xmlDocPtr doc = parse(text);
+        _cleanup_(xmlFreeDocp) xmlDocPtr doc = parse(text);
         _cleanup_(xmlFreep) xmlChar *content = xmlNodeGetContent(xmlDocGetRootElement(doc));
         cr_expect_str_eq((const char *) content, "[]");
 }
 
 Test(xml, child_is_the_first_direct_element_with_the_local_name) {
-        _cleanup_doc_ xmlDocPtr doc =
+        _cleanup_(xmlFreeDocp) xmlDocPtr doc =
                 parse("<a>b<?b?><c><b n='0'/><d/></c><x:b xmlns:x='urn:x' n='1'/><b n='2'/></a>");
         const xmlNode *root = xmlDocGetRootElement(doc);
 
@@ -59,7 +57,7 @@ Test(xml, child_is_the_first_direct_element_with_the_local_name) {
 }
 
 Test(xml, attributes_are_decoded_and_default_to_empty) {
-        _cleanup_doc_ xmlDocPtr doc = parse("<a path='x&amp;y&#33;' empty=''/>");
+        _cleanup_(xmlFreeDocp) xmlDocPtr doc = parse("<a path='x&amp;y&#33;' empty=''/>");
         const xmlNode *root = xmlDocGetRootElement(doc);
 
         cr_expect_str_eq(xml_get(root, "path"), "x&y!");
@@ -70,7 +68,7 @@ Test(xml, attributes_are_decoded_and_default_to_empty) {
 }
 
 Test(xml, xpath_is_relative_to_the_node_and_id_is_a_plain_string) {
-        _cleanup_doc_ xmlDocPtr doc = parse("<a><b id='1'/><b id=\"it's\"/><c><b id='3'/></c></a>");
+        _cleanup_(xmlFreeDocp) xmlDocPtr doc = parse("<a><b id='1'/><b id=\"it's\"/><c><b id='3'/></c></a>");
         xmlNodePtr root = xmlDocGetRootElement(doc);
         _cleanup_nodes_ xmlXPathObjectPtr nodes = xml_select(root, "b", "");
 
