@@ -60,13 +60,14 @@ static pid_t start(const char *its_uuid, int *ret_end) {
         pid = fork();
         if (pid == 0) {
                 (void) dup2(fds[0], STDIN_FILENO);
+                (void) dup2(ready[1], STDOUT_FILENO);
                 (void) prctl(PR_SET_PDEATHSIG, SIGKILL);
-                (void) execl("/bin/sh", "qemu-test", "-c", "read x", "sh", "-uuid", its_uuid, NULL);
+                (void) execl("/bin/sh", "qemu-test", "-c", "echo; read x", "sh", "-uuid", its_uuid, NULL);
                 _exit(127);
         }
         cr_assert_geq(pid, 0);
         (void) close(ready[1]);
-        cr_assert_eq(read(ready[0], &c, 1), 0); /* the child has called exec */
+        cr_assert_eq(read(ready[0], &c, 1), 1); /* during exec, its command line is still empty */
         (void) close(ready[0]);
         (void) close(fds[0]);
         *ret_end = fds[1];
