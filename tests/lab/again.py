@@ -15,7 +15,8 @@ sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 from harness import hosts  # noqa: E402
 from restart import CONF, Machine, Records  # noqa: E402
 
-GUESTS, ROUNDS = 4, 12
+GUESTS, ROUNDS, ROUNDS_MAX = 4, 12, 100
+RESTARTS = 3            # of each service, at least; quick requests leave time for few in a round
 TIMEOUT, CALM = 20, 8   # agent timeout, and the fault-free period at its end, in seconds
 PAUSE = (0.1, 1.0)      # seconds between two faults
 BACK = 30.0             # seconds allowed for a domain to run again and for its audit record to appear
@@ -103,13 +104,15 @@ def main():
         hosts.start_qemu(guest.machine.name, guest.machine.number)
     hosts.Ours('tcp', uri=[hosts.QEMU_URI], conf=CONF).start()
     hosts.Ours('multicast').listen()
-    for _ in range(ROUNDS):
+    rounds = 0
+    while rounds < ROUNDS or (rounds < ROUNDS_MAX and min(blows.struck.values()) < RESTARTS):
         play(guests, blows)
+        rounds += 1
 
     wrong = [wrong for guest in guests for wrong in guest.wrong]
-    name = f'{GUESTS * ROUNDS} requests succeed, and a guest dies once for each, whatever is restarted'
+    name = f'{GUESTS * rounds} requests succeed, and a guest dies once for each, whatever is restarted'
     print(f'FAIL {name}: {len(wrong)} times (seed {SEED}) {"; ".join(wrong)}' if wrong else f'PASS {name}', flush=True)
-    enough = min(blows.struck.values()) >= 3
+    enough = min(blows.struck.values()) >= RESTARTS
     print('PASS each service was restarted' if enough else f'FAIL each service was restarted: {blows.struck}')
     if wrong:
         print(hosts.run('journalctl', '-n', '3000', '--no-pager', '-o', 'short-precise').stdout, file=sys.stderr)
