@@ -80,7 +80,8 @@ Empty fields are omitted.
 	Microseconds from request to reply.
 
 *FENCE_SUPPRESSED*, *FENCE_LOST*
-	The number of preceding records that were rate-limited (same reason) or could not be written (any kind).
+	The number of preceding records that are missing. _FENCE_SUPPRESSED_ counts rate-limited records with the same reason,
+	and _FENCE_LOST_ records of any kind that could not be written.
 
 # RESULTS
 
