@@ -41,7 +41,7 @@ libvirt-guests or Pacemaker are not repeated.
 
 When corosync is stopped or the host shuts down, fence-virt-leave.service waits for Pacemaker and libvirt-guests to stop. If
 no fenceable domain is then running, it closes the gate and notifies the connected hosts, which treat this one as down once
-it has left. Otherwise it logs the reason.
+it has left. Otherwise it logs the reason. _/usr/lib/fence-virt/goodbye_ is another name for *fenced-gate leave*.
 
 # OVERRIDE
 
