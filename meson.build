@@ -50,6 +50,7 @@ criterion = dependency('criterion', required: get_option('tests'))
 libsystemd = dependency('libsystemd', version: '>= 252', required: want_host)
 libvirt = dependency('libvirt', version: '>= 9.0', required: want_host)
 libvirt_admin = dependency('libvirt-admin', version: '>= 9.0', required: want_host)
+jsonc = dependency('json-c', version: '>= 0.14', required: want_host)
 libseccomp = dependency('libseccomp', version: '>= 2.5', required: want_host)
 libxml2 = dependency('libxml-2.0', version: '>= 2.9.14', required: want_host)
 
@@ -59,11 +60,10 @@ libquorum = dependency('libquorum', version: '>= 3.1', required: corosync_option
 librabbitmq = dependency('librabbitmq', version: '>= 0.11', required: get_option('amqp').disable_auto_if(not want_host))
 ovirt_option = get_option('ovirt').disable_auto_if(not want_host)
 libcurl = dependency('libcurl', version: '>= 7.88', required: ovirt_option)
-jsonc = dependency('json-c', version: '>= 0.14', required: ovirt_option)
 backends = {
         'corosync': want_host and libcpg.found() and libquorum.found(),
         'amqp': want_host and librabbitmq.found(),
-        'ovirt': want_host and libcurl.found() and jsonc.found(),
+        'ovirt': want_host and libcurl.found(),
         'delegate': want_host and get_option('delegate').allowed(),
 }
 

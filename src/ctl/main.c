@@ -1,40 +1,19 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* fence-virtctl: dispatches the verbs, and implements "check". */
+/* fence-virtctl: dispatches the verbs. */
 
 #include "log.h"
 #include "names.h"
 #include "verbs.h"
 #include "version.h"
 
-#include <spawn.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/wait.h>
 
 typedef struct Verb {
         const char *name, *arguments, *help;
         int (*run)(int argc, char *argv[]);
 } Verb;
-
-static int verb_check(int argc, char *argv[]) {
-        if (argc > 1) {
-                log_error("check takes no arguments. It checks everything in " CONFDIR ".");
-                return EXIT_USAGE;
-        }
-        char *const arguments[] = { (char *) "fenced-exec", (char *) "--check", NULL };
-        int status;
-        pid_t pid;
-        int r = posix_spawn(&pid, LIBEXECDIR "/fenced-exec", NULL, NULL, arguments, environ);
-        if (r != 0) {
-                log_error_errno(r, "Cannot run " LIBEXECDIR "/fenced-exec: %m");
-                return EXIT_FAILURE;
-        }
-        if (waitpid(pid, &status, 0) < 0 || status != 0)
-                return EXIT_FAILURE; /* fenced-exec has logged the error */
-        (void) puts("The configuration in " CONFDIR " is valid.");
-        return EXIT_SUCCESS;
-}
 
 static const Verb verbs[] = {
         { "status", "", "Show readiness, listeners, groups and recent fencing", verb_status },
@@ -66,6 +45,14 @@ int main(int argc, char *argv[]) {
         if (strcmp(verb, "--version") == 0) {
                 (void) puts("fence-virtctl " BUILD_VERSION);
                 return EXIT_SUCCESS;
+        }
+        if (strcmp(verb, "--json") == 0) {
+                /* "--json VERB" is "VERB --json" */
+                bool has_verb = argc > 2 && argv[2][0] != '-';
+
+                if (!has_verb)
+                        return verb_status(argc, argv);
+                verb = argv[1] = TAKE(argv[2], argv[1]);
         }
         for (size_t i = 0; i < ELEMENTSOF(verbs); i++)
                 if (strcmp(verb, verbs[i].name) == 0)

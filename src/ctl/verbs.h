@@ -9,6 +9,7 @@ enum {
         EXIT_USAGE = 2,
 };
 
+int verb_check(int argc, char *argv[]);
 int verb_host(int argc, char *argv[]);
 int verb_import(int argc, char *argv[]);
 int verb_status(int argc, char *argv[]);

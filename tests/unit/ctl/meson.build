@@ -2,6 +2,7 @@
 ctl_tests = {
         'import': [ctl_dep],
         'legacy-tree': [ctl_dep],
+        'output': [ctl_dep],
         'program': [shared_dep],
         'rights': [ctl_dep, exec_core_dep],
 }
