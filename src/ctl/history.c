@@ -1,10 +1,185 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "history.h"
+#include "file-io.h"
 #include "names.h"
 
 #include <pwd.h>
 #include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+
+enum { MATCH_SIZE = 96, UUID_LENGTH = 36 };
+
+static const char *const authors[] = { EXEC_USER, DELEGATE_USER, MANAGER_USER };
+
+struct History {
+        sd_journal *journal;
+        char authors[ELEMENTSOF(authors)][MATCH_SIZE]; /* "" for a user that does not exist */
+        bool following;
+};
+
+static void find_authors(History *h) {
+        for (size_t i = 0; i < ELEMENTSOF(authors); i++) {
+                const struct passwd *p = getpwnam(authors[i]);
+
+                if (p)
+                        (void) snprintf(h->authors[i], MATCH_SIZE, "_UID=%u", p->pw_uid);
+        }
+}
+
+int history_open(History **ret) {
+        _cleanup_(history_freep) History *h = calloc(1, sizeof(*h));
+
+        if (!h)
+                return -ENOMEM;
+        int r = sd_journal_open(&h->journal, SD_JOURNAL_LOCAL_ONLY);
+        if (r < 0)
+                return r;
+        find_authors(h);
+        *ret = TAKE(h, NULL);
+        return 0;
+}
+
+History *history_free(History *h) {
+        if (h)
+                sd_journal_close(h->journal);
+        free(h);
+        return NULL;
+}
+
+/* Matches only the users of the executor and its workers, because any user can log the same fields. */
+int history_select(History *h, const char *const matches[]) {
+        int r = -ESRCH;
+
+        h->following = false;
+        sd_journal_flush_matches(h->journal);
+        for (size_t i = 0; i < ELEMENTSOF(authors); i++)
+                if (h->authors[i][0] && (r = sd_journal_add_match(h->journal, h->authors[i], 0)) < 0)
+                        return r;
+        for (size_t i = 0; r >= 0 && matches[i]; i++)
+                r = sd_journal_add_match(h->journal, matches[i], 0);
+        return r < 0 ? r : sd_journal_seek_tail(h->journal);
+}
+
+static void read_field(sd_journal *j, const char *name, char ret[static HISTORY_FIELD_SIZE]) {
+        size_t size, skip = strlen(name) + 1;
+        const void *data;
+
+        *ret = '\0';
+        if (sd_journal_get_data(j, name, &data, &size) >= 0 && size >= skip)
+                (void) snprintf(
+                        ret, HISTORY_FIELD_SIZE, "%.*s", (int) (size - skip), (const char *) data + skip);
+}
+
+static int read_record(sd_journal *j, HistoryRecord *ret) {
+        char duration[HISTORY_FIELD_SIZE];
+        int r = sd_journal_get_realtime_usec(j, &ret->usec);
+
+        if (r < 0)
+                return r;
+        read_field(j, "FENCE_REQUEST_ID", ret->id);
+        read_field(j, "FENCE_LISTENER", ret->transport);
+        read_field(j, "FENCE_SOURCE", ret->source);
+        read_field(j, "FENCE_SOURCE_UUID", ret->source_uuid);
+        read_field(j, "FENCE_KEY", ret->key);
+        read_field(j, "FENCE_ACTION", ret->action);
+        read_field(j, "FENCE_TARGET", ret->target);
+        read_field(j, "FENCE_TARGET_UUID", ret->target_uuid);
+        read_field(j, "FENCE_DECISION", ret->decision);
+        read_field(j, "FENCE_RESULT", ret->result);
+        read_field(j, "FENCE_REASON", ret->reason);
+        read_field(j, "FENCE_BACKEND", ret->backend);
+        read_field(j, "FENCE_PROOF", ret->proof);
+        read_field(j, "FENCE_DURATION_USEC", duration);
+        ret->duration_usec = strtoull(duration, NULL, 10);
+        return 1;
+}
+
+int history_previous(History *h, HistoryRecord *ret) {
+        int r = sd_journal_previous(h->journal);
+
+        return r <= 0 ? r : read_record(h->journal, ret);
+}
+
+/* From the tail, sd_journal_next() finds no later entry: the position must be an entry, or the head. */
+static int start_following(History *h) {
+        int r = sd_journal_get_fd(h->journal);
+
+        if (r >= 0)
+                r = sd_journal_previous(h->journal);
+        if (r == 0)
+                r = sd_journal_seek_head(h->journal);
+        h->following = r >= 0;
+        return r;
+}
+
+int history_next(History *h, uint64_t deadline_usec, HistoryRecord *ret) {
+        int r = h->following ? 0 : start_following(h);
+
+        while (r >= 0 && (r = sd_journal_next(h->journal)) == 0) {
+                uint64_t now = now_monotonic();
+
+                if (now >= deadline_usec)
+                        return 0;
+                r = sd_journal_wait(h->journal, deadline_usec - now);
+        }
+        return r < 0 ? r : read_record(h->journal, ret);
+}
+
+bool history_record_is_fence(const HistoryRecord *r) {
+        return strcmp(r->result, "off-proven") == 0 || strcmp(r->result, "rebooted") == 0 ||
+               strcmp(r->result, "off-start-failed") == 0;
+}
+
+static uint64_t time_of_last(History *h, const char *const matches[]) {
+        uint64_t usec;
+
+        if (history_select(h, matches) < 0 || sd_journal_previous(h->journal) <= 0 ||
+                sd_journal_get_realtime_usec(h->journal, &usec) < 0)
+                return 0;
+        return usec;
+}
+
+static bool proof_path(const char *uuid, char ret[static MATCH_SIZE]) {
+        (void) snprintf(ret, MATCH_SIZE, PROOF_DIR "/%s", uuid);
+        return strlen(uuid) == UUID_LENGTH && strspn(uuid, "0123456789abcdef-") == UUID_LENGTH;
+}
+
+MemberHistory history_of_member(History *h, const char *uuid) {
+        char source[MATCH_SIZE], target[MATCH_SIZE], path[MATCH_SIZE];
+        MemberHistory m = {};
+        struct stat st;
+
+        if (!uuid || !proof_path(uuid, path))
+                return m;
+        if (stat(path, &st) == 0 && st.st_size > 0)
+                m.proven_usec = (uint64_t) st.st_mtime * USEC_PER_SEC;
+        if (!h)
+                return m;
+        (void) snprintf(source, sizeof(source), "FENCE_SOURCE_UUID=%s", uuid);
+        (void) snprintf(target, sizeof(target), "FENCE_TARGET_UUID=%s", uuid);
+        m.asked_usec = time_of_last(h, (const char *const[]){ source, NULL });
+        m.fenced_usec =
+                time_of_last(h, (const char *const[]){ target, "FENCE_RESULT=off-proven",
+                                        "FENCE_RESULT=rebooted", "FENCE_RESULT=off-start-failed", NULL });
+        return m;
+}
+
+int history_add_proof(const char *uuid, const char *requester) {
+        char path[MATCH_SIZE], line[32 + HISTORY_FIELD_SIZE];
+
+        if (!proof_path(uuid, path))
+                return -EINVAL;
+        if (mkdir(PROOF_DIR, 0755) < 0 && errno != EEXIST)
+                return -errno;
+        _cleanup_close_ int fd = open(path, O_WRONLY | O_CREAT | O_APPEND | O_NOFOLLOW | O_CLOEXEC, 0644);
+        if (fd < 0)
+                return -errno;
+        (void) snprintf(
+                line, sizeof(line), "%lld %.*s\n", (long long) time(NULL), HISTORY_FIELD_SIZE, requester);
+        return write_all(fd, line, strlen(line));
+}
 
 void history_format_ago(uint64_t usec, char ret[static AGO_SIZE]) {
         static const struct {
@@ -21,34 +196,13 @@ void history_format_ago(uint64_t usec, char ret[static AGO_SIZE]) {
                 ret, AGO_SIZE, "%llu %s ago", (unsigned long long) (sec / units[i].sec), units[i].name);
 }
 
-/* Matches only the users of the executor and its workers, because any user can log the same fields. */
-static int match_authors(sd_journal *j) {
-        static const char *const users[] = { EXEC_USER, DELEGATE_USER, MANAGER_USER };
-        int r = -ESRCH;
-
-        for (size_t i = 0; i < ELEMENTSOF(users); i++) {
-                const struct passwd *p = getpwnam(users[i]);
-                char match[32];
-
-                if (!p)
-                        continue;
-                (void) snprintf(match, sizeof(match), "_UID=%u", p->pw_uid);
-                r = sd_journal_add_match(j, match, 0);
-        }
-        return r;
-}
-
 void history_find_last(sd_journal *j, const char *const matches[], char ret[static AGO_SIZE]) {
-        uint64_t then, now = clock_usec(CLOCK_REALTIME);
+        History h = { .journal = j };
 
-        (void) snprintf(ret, AGO_SIZE, "-");
-        sd_journal_flush_matches(j);
-        if (match_authors(j) < 0)
-                return;
-        for (size_t i = 0; matches[i]; i++)
-                if (sd_journal_add_match(j, matches[i], 0) < 0)
-                        return;
-        if (sd_journal_seek_tail(j) >= 0 && sd_journal_previous(j) > 0 &&
-                sd_journal_get_realtime_usec(j, &then) >= 0)
+        find_authors(&h);
+        uint64_t then = time_of_last(&h, matches), now = clock_usec(CLOCK_REALTIME);
+        if (then == 0)
+                (void) snprintf(ret, AGO_SIZE, "-");
+        else
                 history_format_ago(now > then ? now - then : 0, ret);
 }

@@ -1,17 +1,63 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Looks up in the journal when an event last occurred. */
+/* Reads what happened in the past: the audit records in this host's journal, and the proofs of "test --real". Times
+ * are microseconds of CLOCK_REALTIME; 0 means that there is no record. */
 
 #include "base.h"
 
 #include <systemd/sd-journal.h>
 
+/* One file for each target's UUID, with a line for each proof. Root writes it, so it is not in STATE_DIR. */
+#define PROOF_DIR "/var/lib/fence-virtctl"
+
+typedef struct History History;
+
+int history_open(History **ret);
+History *history_free(History *h);
+DEFINE_CLEANUP(History *, history_free)
+
+typedef struct MemberHistory {
+        uint64_t asked_usec; /* its last request, of any kind, for which it was identified */
+        uint64_t fenced_usec; /* it was last powered off by a request */
+        uint64_t proven_usec; /* it was last the target of a successful "test --real" on this host */
+} MemberHistory;
+
+/* Uses the journal's indexes, so the time does not depend on the number of records. h and uuid may be NULL. */
+MemberHistory history_of_member(History *h, const char *uuid);
+
+/* Adds a proof. `requester` is any text without a newline. */
+int history_add_proof(const char *uuid, const char *requester);
+
+/* An audit record, see fence-virt-journal(7). Missing fields are "". */
+enum { HISTORY_FIELD_SIZE = 256 };
+typedef struct HistoryRecord {
+        uint64_t usec, duration_usec;
+        char id[HISTORY_FIELD_SIZE], transport[HISTORY_FIELD_SIZE], source[HISTORY_FIELD_SIZE],
+                source_uuid[HISTORY_FIELD_SIZE], key[HISTORY_FIELD_SIZE], action[HISTORY_FIELD_SIZE],
+                target[HISTORY_FIELD_SIZE], target_uuid[HISTORY_FIELD_SIZE], decision[HISTORY_FIELD_SIZE],
+                result[HISTORY_FIELD_SIZE], reason[HISTORY_FIELD_SIZE], backend[HISTORY_FIELD_SIZE],
+                proof[HISTORY_FIELD_SIZE];
+} HistoryRecord;
+
+/* Selects the genuine audit records that match, and moves behind the newest. `matches` is a NULL-terminated list of
+ * FIELD=VALUE; different fields are ANDed, and values of the same field are ORed. */
+int history_select(History *h, const char *const matches[]);
+
+/* Reads the next older record. Returns 1, or 0 at the end. */
+int history_previous(History *h, HistoryRecord *ret);
+
+/* Reads the next record that is written after history_select(). Returns 1, or 0 at the deadline (CLOCK_MONOTONIC). */
+int history_next(History *h, uint64_t deadline_usec, HistoryRecord *ret);
+
+/* True if the record reports that a running domain was powered off. */
+bool history_record_is_fence(const HistoryRecord *r);
+
 /* Large enough for "59 min ago". */
 enum { AGO_SIZE = 32 };
 
-/* Formats the age of the newest audit record that matches, or "-". `matches` is NULL-terminated; different fields are
- * ANDed, and values of the same field are ORed. */
+/* Formats the age of the newest audit record that matches, or "-". */
 void history_find_last(sd_journal *j, const char *const matches[], char ret[static AGO_SIZE]);
 
+/* Formats an age. */
 void history_format_ago(uint64_t usec, char ret[static AGO_SIZE]);
