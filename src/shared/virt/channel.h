@@ -16,6 +16,7 @@ enum {
 #define CHANNEL_NAME   "org.fencevirt.0"
 #define CHANNEL_DIR    "/run/fence-virt" /* only root creates sockets there */
 #define CHANNEL_VM_DIR CHANNEL_DIR "/vm"
+#define CHANNEL_SHARED CHANNEL_DIR "/serial.sock"
 
 typedef struct Sockets {
         char paths[SOCKETS_MAX][SOCKET_PATH_SIZE]; /* normalized, without duplicates */
@@ -28,6 +29,10 @@ typedef struct Channels {
         Sockets connects; /* QEMU connects to them */
         bool own_socket; /* `connects` has CHANNEL_VM_DIR/UUID.sock */
         const char *unserved; /* why a channel for fencing is not served; NULL: all are. Static */
+        const char *flaw; /* why a served channel will stop working; NULL: none is known. Static */
+        bool unassigned; /* QEMU will listen on a socket whose path libvirt chooses at the start */
+        bool has_name; /* a virtio channel of any type is named CHANNEL_NAME */
+        bool has_controller; /* for virtio channels */
 } Channels;
 
 /* Reads a <domain>, also inside libvirt's <domstatus>. Serial, console and channel devices of type
@@ -44,3 +49,6 @@ int channels_parse(
 
 /* True if one of the channels uses this socket. path: as reported by the kernel. */
 bool channels_have(const Channels *c, const char *path);
+
+/* True if the domain has a channel that is served. */
+bool channels_any(const Channels *c);
