@@ -16,7 +16,6 @@ static const char *const authors[] = { EXEC_USER, DELEGATE_USER, MANAGER_USER };
 struct History {
         sd_journal *journal;
         char authors[ELEMENTSOF(authors)][MATCH_SIZE]; /* "" for a user that does not exist */
-        bool following;
 };
 
 static void find_authors(History *h) {
@@ -52,13 +51,15 @@ History *history_free(History *h) {
 int history_select(History *h, const char *const matches[]) {
         int r = -ESRCH;
 
-        h->following = false;
         sd_journal_flush_matches(h->journal);
         for (size_t i = 0; i < ELEMENTSOF(authors); i++)
                 if (h->authors[i][0] && (r = sd_journal_add_match(h->journal, h->authors[i], 0)) < 0)
                         return r;
+        if (r >= 0)
+                r = sd_journal_add_conjunction(h->journal);
         for (size_t i = 0; r >= 0 && matches[i]; i++)
-                r = sd_journal_add_match(h->journal, matches[i], 0);
+                r = strcmp(matches[i], "+") == 0 ? sd_journal_add_disjunction(h->journal)
+                                                 : sd_journal_add_match(h->journal, matches[i], 0);
         return r < 0 ? r : sd_journal_seek_tail(h->journal);
 }
 
@@ -83,6 +84,7 @@ static int read_record(sd_journal *j, HistoryRecord *ret) {
         read_field(j, "FENCE_SOURCE", ret->source);
         read_field(j, "FENCE_SOURCE_UUID", ret->source_uuid);
         read_field(j, "FENCE_KEY", ret->key);
+        read_field(j, "FENCE_KEY_FILE", ret->key_file);
         read_field(j, "FENCE_ACTION", ret->action);
         read_field(j, "FENCE_TARGET", ret->target);
         read_field(j, "FENCE_TARGET_UUID", ret->target_uuid);
@@ -103,33 +105,42 @@ int history_previous(History *h, HistoryRecord *ret) {
 }
 
 /* From the tail, sd_journal_next() finds no later entry: the position must be an entry, or the head. */
-static int start_following(History *h) {
+int history_follow(History *h) {
         int r = sd_journal_get_fd(h->journal);
 
         if (r >= 0)
+                r = sd_journal_process(h->journal);
+        if (r >= 0)
+                r = history_select(h, (const char *const[]){ "SYSLOG_IDENTIFIER=fence-virt", NULL });
+        if (r >= 0)
                 r = sd_journal_previous(h->journal);
-        if (r == 0)
-                r = sd_journal_seek_head(h->journal);
-        h->following = r >= 0;
-        return r;
+        return r == 0 ? sd_journal_seek_head(h->journal) : r;
 }
 
 int history_next(History *h, uint64_t deadline_usec, HistoryRecord *ret) {
-        int r = h->following ? 0 : start_following(h);
+        int r = 0;
 
-        while (r >= 0 && (r = sd_journal_next(h->journal)) == 0) {
-                uint64_t now = now_monotonic();
-
-                if (now >= deadline_usec)
-                        return 0;
-                r = sd_journal_wait(h->journal, deadline_usec - now);
+        for (uint64_t now; r >= 0 && (now = now_monotonic()) < deadline_usec;) {
+                r = sd_journal_next(h->journal);
+                if (r > 0)
+                        return read_record(h->journal, ret);
+                if (r == 0)
+                        r = sd_journal_wait(h->journal, deadline_usec - now);
         }
-        return r < 0 ? r : read_record(h->journal, ret);
+        return r < 0 ? r : 0;
 }
 
 bool history_record_is_fence(const HistoryRecord *r) {
         return strcmp(r->result, "off-proven") == 0 || strcmp(r->result, "rebooted") == 0 ||
                strcmp(r->result, "off-start-failed") == 0;
+}
+
+/* The audit records are in the system journal, like those of root. */
+bool history_is_readable(History *h) {
+        sd_journal_flush_matches(h->journal);
+        return geteuid() == 0 ||
+               (sd_journal_add_match(h->journal, "_UID=0", 0) >= 0 &&
+                       sd_journal_seek_tail(h->journal) >= 0 && sd_journal_previous(h->journal) > 0);
 }
 
 static uint64_t time_of_last(History *h, const char *const matches[]) {

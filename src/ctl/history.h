@@ -34,24 +34,30 @@ enum { HISTORY_FIELD_SIZE = 256 };
 typedef struct HistoryRecord {
         uint64_t usec, duration_usec;
         char id[HISTORY_FIELD_SIZE], transport[HISTORY_FIELD_SIZE], source[HISTORY_FIELD_SIZE],
-                source_uuid[HISTORY_FIELD_SIZE], key[HISTORY_FIELD_SIZE], action[HISTORY_FIELD_SIZE],
-                target[HISTORY_FIELD_SIZE], target_uuid[HISTORY_FIELD_SIZE], decision[HISTORY_FIELD_SIZE],
-                result[HISTORY_FIELD_SIZE], reason[HISTORY_FIELD_SIZE], backend[HISTORY_FIELD_SIZE],
-                proof[HISTORY_FIELD_SIZE];
+                source_uuid[HISTORY_FIELD_SIZE], key[HISTORY_FIELD_SIZE], key_file[HISTORY_FIELD_SIZE],
+                action[HISTORY_FIELD_SIZE], target[HISTORY_FIELD_SIZE], target_uuid[HISTORY_FIELD_SIZE],
+                decision[HISTORY_FIELD_SIZE], result[HISTORY_FIELD_SIZE], reason[HISTORY_FIELD_SIZE],
+                backend[HISTORY_FIELD_SIZE], proof[HISTORY_FIELD_SIZE];
 } HistoryRecord;
 
 /* Selects the genuine audit records that match, and moves behind the newest. `matches` is a NULL-terminated list of
- * FIELD=VALUE; different fields are ANDed, and values of the same field are ORed. */
+ * FIELD=VALUE; different fields are ANDed, and values of the same field are ORed, as are the lists between "+". */
 int history_select(History *h, const char *const matches[]);
 
 /* Reads the next older record. Returns 1, or 0 at the end. */
 int history_previous(History *h, HistoryRecord *ret);
 
-/* Reads the next record that is written after history_select(). Returns 1, or 0 at the deadline (CLOCK_MONOTONIC). */
+/* Selects all audit records that are written from now on. */
+int history_follow(History *h);
+
+/* Reads the next of them. Returns 1, or 0 at the deadline (CLOCK_MONOTONIC). */
 int history_next(History *h, uint64_t deadline_usec, HistoryRecord *ret);
 
 /* True if the record reports that a running domain was powered off. */
 bool history_record_is_fence(const HistoryRecord *r);
+
+/* False if this user sees only their own part of the journal. */
+bool history_is_readable(History *h);
 
 /* Large enough for "59 min ago". */
 enum { AGO_SIZE = 32 };
