@@ -49,22 +49,23 @@ static int load_rules(const char *directory, Configuration *c, ConfError *ret_er
         r = settings_choose_backend(c->settings, "", conf, ret_error);
         if (r >= 0)
                 r = check_backend_is_built(c->settings, conf, ret_error);
-        return r < 0 ? r
-                     : policy_load(groups, c->settings->policy_default, c->settings->never, &c->policy,
-                               ret_error);
+        if (r >= 0)
+                r = policy_load(groups, c->settings->policy_default, c->settings->never.entries.words,
+                        &c->policy, ret_error);
+        return r < 0 ? r : policy_add_never_aliases(c->policy, c->settings->never.aliases.words);
 }
 
 static int load_cluster(const char *credentials, Configuration *c, ConfError *ret_error) {
         if (c->settings->backend == BACKEND_AMQP)
-                return cluster_load_amqp(
-                        c->settings->amqp_hosts, keyring_get(c->keyring, "amqp"), &c->cluster, ret_error);
+                return cluster_load_amqp(c->settings->amqp_hosts.words, keyring_get(c->keyring, "amqp"),
+                        &c->cluster, ret_error);
         return c->settings->backend == BACKEND_CLUSTER
                        ? cluster_load(COROSYNC_CONF, credentials, &c->cluster, ret_error)
                        : 0;
 }
 
 static void warn_of_unknown_nodes(const Configuration *c) {
-        for (char **name = c->settings->voting_only; c->cluster && name && *name; name++)
+        for (char **name = c->settings->voting_only.words; c->cluster && name && *name; name++)
                 if (nodes_find(&c->cluster->nodes, *name) == 0)
                         log_warning(
                                 "VotingOnly= names %s, which is not in %s.", *name, c->cluster->kind->nodes);

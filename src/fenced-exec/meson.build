@@ -7,7 +7,7 @@ libexec_core = static_library('exec-core',
         'guests/reply.c',
         'identity/keyring.c', 'identity/replay-file.c', 'identity/replay.c', 'identity/handshake.c',
         'policy/fence-limit.c', 'policy/backend-detect.c', 'policy/limits.c', 'policy/policy-file.c', 'policy/policy.c',
-        'policy/requester.c', 'policy/settings.c',
+        'policy/never-list.c', 'policy/requester.c', 'policy/settings.c',
         include_directories: exec_inc, dependencies: [auth_dep, audit_dep])
 exec_core_dep = declare_dependency(link_with: libexec_core, include_directories: exec_inc, dependencies: [auth_dep, audit_dep])
 

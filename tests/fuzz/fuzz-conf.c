@@ -6,7 +6,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "conf-list.h"
 #include "conf.h"
+#include "log.h"
 #include "wire.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())
@@ -14,7 +16,7 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 typedef struct Values {
-        char **words;
+        ConfList words;
         char *text;
         bool flag;
         uint64_t usec;
@@ -28,15 +30,15 @@ static int parse_text(const char *value, void *target, const char **reason) {
 }
 
 static const ConfItem items[] = {
-        { "A", "Words", conf_parse_words, offsetof(Values, words), CONF_REPEATABLE },
+        { "A", "Words", conf_parse_list, offsetof(Values, words), CONF_LIST | CONF_REPEATABLE },
         { "A", "Text", parse_text, offsetof(Values, text), 0 },
-        { "A", "Flag", conf_parse_bool, offsetof(Values, flag), 0 },
-        { "B", "Sec", conf_parse_sec, offsetof(Values, usec), 0 },
+        { "A", "Flag", conf_parse_bool, offsetof(Values, flag), CONF_SCALAR },
+        { "B", "Sec", conf_parse_sec, offsetof(Values, usec), CONF_SCALAR },
         { "B", "Number", conf_parse_unsigned, offsetof(Values, number), 0 },
 };
 
 static void values_done(Values *v) {
-        v->words = strv_free(v->words);
+        conf_list_done(&v->words);
         free(v->text);
 }
 
@@ -57,6 +59,16 @@ static void check_error(const ConfError *e, const uint8_t *data, size_t size) {
         check(utf8_is_printable((const uint8_t *) e->message, strlen(e->message)));
 }
 
+/* Only a quoted word can have a tab, which the quoter refuses. */
+static void check_quoting(const char *word) {
+        _cleanup_free_ char *quoted = conf_list_quote(word);
+        _cleanup_(conf_list_done) ConfList l = {};
+
+        check(*word && !quoted == (strchr(word, '\t') != NULL));
+        if (quoted)
+                check(conf_list_split(quoted, &l) == 0 && l.n == 1 && strcmp(l.words[0], word) == 0);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         static const char comment[] = "# what a comment says counts for nothing \\\n";
         _cleanup_(values_done) Values v = {}, again = {};
@@ -65,6 +77,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         int r;
 
         check(text);
+        log_set_max_level(LOG_ERR);
         memcpy(text, comment, strlen(comment));
         if (size > 0)
                 memcpy(text + strlen(comment), data, size);
@@ -72,13 +85,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         check(parse(text, strlen(comment) + size, &again, &e_again) == r);
         if (r < 0) {
                 check_error(&e, data, size);
-                check(e_again.line == e.line + 1 && strcmp(e_again.message, e.message) == 0);
+                check(e_again.line == e.line + 1);
+                check(strcmp(e_again.message, e.message) == 0 || strstr(e.message, "UTF-16"));
                 return 0;
         }
         check(v.flag == again.flag && v.usec == again.usec && v.number == again.number);
         check(v.number <= 999999999 && v.usec <= 60000000000000000);
-        for (char **w = v.words; w && *w; w++)
-                check(**w && utf8_is_printable((const uint8_t *) *w, strlen(*w)) && !strpbrk(*w, " \t"));
+        for (size_t i = 0; i < v.words.n; i++)
+                check_quoting(v.words.words[i]);
         if (v.text && v.text[0])
                 check(!strchr(" \t\r", v.text[0]) && !strchr(" \t\r", v.text[strlen(v.text) - 1]));
         return 0;

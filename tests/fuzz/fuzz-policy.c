@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "log.h"
 #include "policy/policy-data.h"
 #include "wire.h"
 
@@ -49,7 +50,7 @@ static void check_pair(const Policy *p, const char *source, const char *member) 
                 wire_is_uuid(member) ? member : "", is_label ? member + strlen(POLICY_METADATA) : "" },
                            other = { "\002", "", "" };
 
-        check(*member && is_printable(member) && !strpbrk(member, " \t"));
+        check(*member && is_printable(member));
         const unsigned kills = 1U << ACTION_OFF | 1U << ACTION_REBOOT;
         for (Action a = ACTION_OFF; a < _ACTION_MAX; a++) {
                 bool allowed = p->groups[0].actions & (a == ACTION_MONITOR ? kills : 1U << a);
@@ -71,6 +72,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         int r;
 
         check(p);
+        log_set_max_level(LOG_ERR);
         r = policy_parse_group(p, "fuzz", "fuzz.conf", (const char *) data, size, &e);
         check(r == 0 || r == -EBADMSG);
         if (r < 0) {
@@ -78,7 +80,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
                 return 0;
         }
         policy_sort(p);
-        check(p->members.n > 0 && p->groups[0].actions != 0);
+        check(p->groups[0].actions != 0);
         for (size_t s = 0; s < p->sources.n && s < PAIRS_MAX; s++)
                 for (size_t m = 0; m < p->members.n && m < PAIRS_MAX; m++)
                         check_pair(p, p->sources.entries[s].text, p->members.entries[m].text);

@@ -22,7 +22,7 @@ Peer *hosts_find(const Hosts *all, uint32_t node) {
 }
 
 bool hosts_is_voting_only(const Hosts *all, uint32_t node) {
-        for (char **name = all->dispatcher->rules.settings->voting_only; name && *name; name++)
+        for (char **name = all->dispatcher->rules.settings->voting_only.words; name && *name; name++)
                 if (nodes_find(&all->cluster->nodes, *name) == node)
                         return true;
         return false;

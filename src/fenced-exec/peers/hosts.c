@@ -141,7 +141,7 @@ void hosts_configure(Hosts *all) {
         size_t n = 0, before = all->n;
 
         agents[0] = '\0';
-        for (char **name = all->dispatcher->rules.settings->power_agents;
+        for (char **name = all->dispatcher->rules.settings->power_agents.words;
                 name && *name && n < POWER_AGENTS_SIZE; name++)
                 n += (size_t) snprintf(agents + n, POWER_AGENTS_SIZE - n, "%s\n", *name);
         hosts_apply_nodes(all);

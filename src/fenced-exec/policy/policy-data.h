@@ -29,6 +29,7 @@ enum {
 typedef struct PolicyEntry {
         char *text;
         uint32_t group;
+        bool alias; /* another reading of what was written: it matches, but is neither counted nor reported */
 
         /* set by policy_sort() */
         uint64_t head; /* the first 8 bytes of the text: most comparisons need no more */
@@ -51,6 +52,7 @@ struct Policy {
         PolicyGroup *groups;
         size_t n_groups;
         PolicyTable members, sources, never;
+        size_t n_written; /* entries of all tables, without aliases */
         bool uses_labels;
         bool prefix_used[32 + 1], prefix6_used[128 + 1];
 };

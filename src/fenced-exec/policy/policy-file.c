@@ -2,6 +2,7 @@
 
 /* Parses the group files in groups.d into a Policy (policy.h). */
 
+#include "conf-list.h"
 #include "policy/policy-data.h"
 
 #include <arpa/inet.h>
@@ -35,11 +36,7 @@ static _printf_(3, 4) int refuse(Reading *r, const char **reason, const char *fo
 
 static_assert(POLICY_ENTRIES_MAX == 65536, "a message says so");
 
-static int add(Policy *p, PolicyTable *t, const char *text, uint32_t group, const char **reason) {
-        if (p->members.n + p->sources.n + p->never.n >= POLICY_ENTRIES_MAX) {
-                *reason = "all groups and Never= together have more than 65536 members and sources";
-                return -E2BIG;
-        }
+static int append(PolicyTable *t, const char *text, uint32_t group, bool alias) {
         if (t->n == t->allocated) {
                 size_t allocated = t->allocated == 0 ? 64 : 2 * t->allocated;
                 PolicyEntry *entries = reallocarray(t->entries, allocated, sizeof(*entries));
@@ -54,31 +51,48 @@ static int add(Policy *p, PolicyTable *t, const char *text, uint32_t group, cons
                 return -ENOMEM;
         if (wire_is_uuid(copy))
                 policy_uuid_text(copy, copy);
-        t->entries[t->n++] = (PolicyEntry){ .text = copy, .group = group };
+        t->entries[t->n++] = (PolicyEntry){ .text = copy, .group = group, .alias = alias };
         return 0;
 }
 
-int policy_check_member_word(const char *word, const char **reason) {
-        const char *label = word + strlen(POLICY_METADATA);
+static void truncate_table(PolicyTable *t, size_t n) {
+        while (t->n > n)
+                free(t->entries[--t->n].text);
+}
 
-        if (strchr(word, '"'))
-                *reason =
-                        "write names without quotes; if a name contains a space or a quote, write the UUID instead";
-        else if (strchr(word, ','))
-                *reason = "separate members by spaces; if a name has a comma in it, write the UUID instead";
-        else if (strncmp(word, POLICY_METADATA, strlen(POLICY_METADATA)) == 0 &&
-                 !wire_target_is_valid(label))
-                *reason = "metadata: needs a label, 1 to 63 bytes";
+static int add(Policy *p, PolicyTable *t, const char *text, uint32_t group, const char **reason) {
+        if (p->n_written >= POLICY_ENTRIES_MAX) {
+                *reason = "all groups and Never= together have more than 65536 members and sources";
+                return -E2BIG;
+        }
+        p->n_written++;
+        return append(t, text, group, false);
+}
+
+static bool is_label(const char *word) {
+        return strncmp(word, POLICY_METADATA, strlen(POLICY_METADATA)) == 0;
+}
+
+int policy_check_member_word(const char *word, const char **reason) {
+        if (strchr(word, '\t'))
+                *reason = "a name cannot contain a tab; write the UUID instead";
+        else if (is_label(word) &&
+                 (!wire_target_is_valid(word + strlen(POLICY_METADATA)) || strchr(word, ' ')))
+                *reason = "metadata: needs a label, 1 to 63 bytes without spaces";
         else
                 return 0;
         return -EINVAL;
 }
 
 static int add_member(Policy *p, PolicyTable *t, const char *word, uint32_t group, const char **reason) {
+        char uuid[WIRE_UUID_SIZE + 1];
         int r = policy_check_member_word(word, reason);
 
-        if (strncmp(word, POLICY_METADATA, strlen(POLICY_METADATA)) == 0)
-                p->uses_labels = true;
+        p->uses_labels |= is_label(word);
+        if (r >= 0 && conf_list_dashless_uuid(word, uuid)) {
+                r = append(t, word, group, true);
+                word = uuid;
+        }
         return r < 0 ? r : add(p, t, word, group, reason);
 }
 
@@ -86,8 +100,20 @@ int policy_add_never(Policy *p, const char *word, const char **reason) {
         return add_member(p, &p->never, word, 0, reason);
 }
 
+int policy_add_never_aliases(Policy *p, char *const *words) {
+        int r = 0;
+
+        if (!words)
+                return 0;
+        for (; *words && r >= 0; words++) {
+                p->uses_labels |= is_label(*words);
+                r = append(&p->never, *words, 0, true);
+        }
+        policy_sort(p);
+        return r;
+}
+
 static int take_member(Reading *r, const char *word, const char **reason) {
-        r->has_members = true;
         return add_member(r->policy, &r->policy->members, word, r->group, reason);
 }
 
@@ -162,7 +188,9 @@ static int take_source(Reading *r, const char *word, const char **reason) {
                                 UINT32_MAX - 1);
                 (void) snprintf(text, sizeof(text), "cid:%u", cid);
                 word = text;
-        } else if (!wire_is_uuid(word)) {
+        } else if (conf_list_dashless_uuid(word, text))
+                word = text;
+        else if (!wire_is_uuid(word)) {
                 int k = take_network(r, word, text, reason);
 
                 if (k < 0)
@@ -182,22 +210,59 @@ static int take_action(Reading *r, const char *word, const char **reason) {
         return 0;
 }
 
-static int take_words(const char *value, Reading *r, const char **reason,
-        int (*take)(Reading *r, const char *word, const char **reason)) {
-        _cleanup_free_ char *copy = strdup(value);
-        char *save = NULL;
-        int k = 0;
+static int take_node(Reading *r, const char *word, const char **reason) {
+        const char *equals = strrchr(word, '=');
 
-        if (!copy)
-                return -ENOMEM;
-        if (*value == '\0')
-                return refuse(r, reason, "write a value, or delete the line");
-        for (char *word = strtok_r(copy, " \t", &save); word && k >= 0; word = strtok_r(NULL, " \t", &save))
+        if (!equals || equals == word || !equals[1])
+                return refuse(r, reason, "\"%.*s\" is not DOMAIN=NODE; write web1=node1 or \"my vm=node2\"",
+                        SHOWN, word);
+        return 0;
+}
+
+typedef int (*TakeWord)(Reading *r, const char *word, const char **reason);
+
+/* After an error, the policy has none of the words. */
+static int take_list(ConfListReader *list, Reading *r, const char **reason, TakeWord take) {
+        _cleanup_free_ char *word = malloc(strlen(list->next) + 1);
+        Policy *p = r->policy;
+        const size_t n_members = p->members.n, n_sources = p->sources.n, n_written = p->n_written;
+        int k = word ? 0 : -ENOMEM;
+
+        while (k >= 0 && conf_list_next(list, word))
                 k = take(r, word, reason);
+        if (k < 0) {
+                truncate_table(&p->members, n_members);
+                truncate_table(&p->sources, n_sources);
+                p->n_written = n_written;
+        }
         return k;
 }
 
+static int take_words(const char *value, Reading *r, const char **reason, TakeWord take) {
+        ConfListReader list = { .next = value };
+
+        if (*value == '\0')
+                return refuse(r, reason, "write a value, or delete the line");
+        int k = take_list(&list, r, reason, take);
+        /* Earlier versions loaded "Sources=key:a,b", for example. They refused commas among members. */
+        if (k == -EINVAL && (take == take_source || (take == take_member && !strchr(value, ',')))) {
+                Reading again = *r;
+
+                if (take_list(&(ConfListReader){ .next = value, .literal = true }, &again,
+                            &(const char *){ NULL }, take) >= 0) {
+                        *reason = "this is not a valid list, so only spaces separate its words; quote a "
+                                  "word that has a comma or a quote in it";
+                        return CONF_WARNING;
+                }
+        }
+        if (k < 0)
+                return k;
+        *reason = list.start ? list.doubt : "this line has no word; quote a name that begins with # or ;";
+        return *reason ? CONF_WARNING : 0;
+}
+
 static int parse_members(const char *value, void *target, const char **reason) {
+        ((Reading *) target)->has_members = true;
         return take_words(value, target, reason, take_member);
 }
 
@@ -206,13 +271,24 @@ static int parse_sources(const char *value, void *target, const char **reason) {
 }
 
 static int parse_actions(const char *value, void *target, const char **reason) {
-        return take_words(value, target, reason, take_action);
+        Reading *r = target;
+        int k = take_words(value, r, reason, take_action);
+
+        /* Without an action, the group would allow all of them. */
+        return k >= 0 && r->policy->groups[r->group].actions == 0
+                       ? refuse(r, reason, "write a value, or delete the line")
+                       : k;
+}
+
+static int parse_nodes(const char *value, void *target, const char **reason) {
+        return take_words(value, target, reason, take_node);
 }
 
 static const ConfItem items[] = {
-        { "Group", "Members", parse_members, 0, CONF_REPEATABLE },
-        { "Group", "Sources", parse_sources, 0, CONF_REPEATABLE },
-        { "Group", "Actions", parse_actions },
+        { "Group", "Members", parse_members, 0, CONF_LIST | CONF_REPEATABLE },
+        { "Group", "Sources", parse_sources, 0, CONF_LIST | CONF_REPEATABLE },
+        { "Group", "Actions", parse_actions, 0, CONF_LIST },
+        { "Group", "Nodes", parse_nodes, 0, CONF_LIST | CONF_REPEATABLE },
 };
 
 int policy_parse_group(
@@ -224,11 +300,14 @@ int policy_parse_group(
                         "the name of a group is 1 to %d bytes of text; rename the file", POLICY_NAME_MAX);
         if (p->n_groups >= POLICY_GROUPS_MAX)
                 return conf_refuse(ret_error, path, 0, "there are more than %d groups", POLICY_GROUPS_MAX);
-        PolicyGroup *groups = reallocarray(p->groups, p->n_groups + 1, sizeof(*groups));
-        if (!groups)
-                return -ENOMEM;
-        p->groups = groups;
-        PolicyGroup *group = &groups[p->n_groups++];
+        if ((p->n_groups & (p->n_groups - 1)) == 0) { /* doubles at each power of two */
+                PolicyGroup *groups = reallocarray(p->groups, 2 * p->n_groups + 1, sizeof(*groups));
+
+                if (!groups)
+                        return -ENOMEM;
+                p->groups = groups;
+        }
+        PolicyGroup *group = &p->groups[p->n_groups++];
         *group = (PolicyGroup){};
         memcpy(group->name, name, strlen(name));
         int k = text ? conf_parse(path, text, size, items, ELEMENTSOF(items), &r, ret_error)
@@ -268,10 +347,8 @@ int policy_load(const char *groups_dir, PolicyDefault policy_default, char *cons
         int r = conf_each_file(groups_dir, ".conf", load_group, &(Loading){ p, ret_error });
         if (r == -EBADMSG || r == -ENOMEM)
                 return r;
-        if (r < 0) {
-                errno = -r;
-                return conf_refuse(ret_error, groups_dir, 0, "the directory cannot be read: %m");
-        }
+        if (r < 0)
+                return conf_refuse_access(ret_error, groups_dir, "the directory cannot be read", r);
         for (; never && *never && r >= 0; never++)
                 r = policy_add_never(p, *never, &reason);
         if (r < 0)

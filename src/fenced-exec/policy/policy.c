@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "conf-list.h"
 #include "policy/policy-data.h"
 
 #include <arpa/inet.h>
@@ -46,6 +47,8 @@ size_t policy_n_groups(const Policy *p) {
 
 static bool next_entry(
         const Policy *p, const PolicyTable *t, size_t *i, const char **ret_text, const char **ret_group) {
+        while (*i < t->n && t->entries[*i].alias)
+                (*i)++;
         if (*i >= t->n)
                 return false;
         const PolicyEntry *e = &t->entries[(*i)++];
@@ -130,8 +133,14 @@ void policy_sort(Policy *p) {
         sort(&p->never);
 }
 
-/* Adds the groups that have this text in the table. False if there is no such text. */
-static bool add_groups(const PolicyTable *t, const char *text, PolicyGroupSet *groups) {
+/* Sets one bit or flag for each entry that matches. Either may be NULL. */
+typedef struct Matches {
+        PolicyGroupSet *groups;
+        bool *entries;
+} Matches;
+
+/* False if the table does not have this text. */
+static bool match_text(const PolicyTable *t, const char *text, Matches m) {
         const PolicyEntry first = { .text = (char *) text, .head = head_of(text) };
         size_t i = 0, end = t->n;
 
@@ -145,23 +154,26 @@ static bool add_groups(const PolicyTable *t, const char *text, PolicyGroupSet *g
         }
         if (i == t->n || strcmp(t->entries[i].text, text) != 0)
                 return false;
-        do
-                groups->bits[t->entries[i].group / 64] |= UINT64_C(1) << t->entries[i].group % 64;
-        while (++i < t->n && t->entries[i].again);
+        do {
+                if (m.groups)
+                        m.groups->bits[t->entries[i].group / 64] |= UINT64_C(1) << t->entries[i].group % 64;
+                if (m.entries)
+                        m.entries[i] = true;
+        } while (++i < t->n && t->entries[i].again);
         return true;
 }
 
 /* The same for a domain. A name that looks like a UUID or label is ignored, or whoever can name domains could give one
  * the rights of another. */
-static bool add_groups_of_domain(const PolicyTable *t, const PolicyDomain *d, PolicyGroupSet *groups) {
+static bool match_domain(const PolicyTable *t, const PolicyDomain *d, Matches m) {
         char text[POLICY_TEXT_SIZE];
         bool found = false;
 
         if (!wire_is_uuid(d->name) && strncmp(d->name, POLICY_METADATA, strlen(POLICY_METADATA)) != 0)
-                found = add_groups(t, d->name, groups);
+                found = match_text(t, d->name, m);
         if (wire_is_uuid(d->uuid)) {
                 policy_uuid_text(d->uuid, text);
-                found |= add_groups(t, text, groups);
+                found |= match_text(t, text, m);
         }
         for (const char *label = d->labels; *label;) {
                 size_t n = strcspn(label, " ");
@@ -169,10 +181,43 @@ static bool add_groups_of_domain(const PolicyTable *t, const PolicyDomain *d, Po
                 if (n == 0 || n > POLICY_NAME_MAX)
                         break;
                 (void) snprintf(text, sizeof(text), POLICY_METADATA "%.*s", (int) n, label);
-                found |= add_groups(t, text, groups);
+                found |= match_text(t, text, m);
                 label += n + (label[n] == ' ');
         }
         return found;
+}
+
+static bool add_groups(const PolicyTable *t, const char *text, PolicyGroupSet *groups) {
+        return match_text(t, text, (Matches){ .groups = groups });
+}
+
+static bool add_groups_of_domain(const PolicyTable *t, const PolicyDomain *d, PolicyGroupSet *groups) {
+        return match_domain(t, d, (Matches){ .groups = groups });
+}
+
+size_t policy_n_never(const Policy *p) {
+        return p->never.n;
+}
+
+void policy_mark_never(const Policy *p, const PolicyDomain *domain, bool *matched) {
+        char uuid[WIRE_UUID_SIZE + 1];
+
+        (void) match_domain(&p->never, domain, (Matches){ .entries = matched });
+        /* 32 hex digits are reported as a UUID, but may have meant this name. */
+        if (conf_list_dashless_uuid(domain->name, uuid) && match_text(&p->never, domain->name, (Matches){}))
+                (void) match_text(&p->never, uuid, (Matches){ .entries = matched });
+}
+
+bool policy_next_never(const Policy *p, const bool *matched, size_t *i, const char **ret_entry) {
+        while (*i < p->never.n) {
+                size_t k = (*i)++;
+
+                if (!p->never.entries[k].alias && !(matched && matched[k])) {
+                        *ret_entry = p->never.entries[k].text;
+                        return true;
+                }
+        }
+        return false;
 }
 
 PolicyGroupSet policy_groups_of(const Policy *p, const PolicyDomain *domain) {

@@ -9,6 +9,7 @@
  *   Members=metadata:web                                domains with this label in their metadata
  *   Sources=key:default 192.168.122.0/24 cid:3          who may act on the members
  *   Actions=off on reboot status list                   default: all of these
+ *   Nodes=web1=node1                                    for fence-virtctl only
  *
  * A requester must match one of the Sources=, unless its own domain is verified and is a member. */
 
@@ -43,6 +44,9 @@ typedef struct Reason {
 int policy_load(const char *groups_dir, PolicyDefault policy_default, char *const *never, Policy **ret,
         ConfError *ret_error);
 
+/* Also protects these words, which policy_next_never() does not report. Call it before the policy is used. */
+int policy_add_never_aliases(Policy *p, char *const *words);
+
 /* A session keeps the policy it started with, because that policy must allow the action too. */
 Policy *policy_ref(Policy *p);
 Policy *policy_unref(Policy *p);
@@ -58,6 +62,13 @@ bool policy_next_key(const Policy *p, size_t *i, const char **ret_key, const cha
 
 /* The same for members given by name rather than by UUID or label. */
 bool policy_next_member(const Policy *p, size_t *i, const char **ret_name, const char **ret_group);
+
+/* Finds the entries of Never= that protect nothing. Allocate policy_n_never() flags, all false, and mark every domain.
+ * policy_next_never() then iterates over the unmarked entries, or over all if matched is NULL; start with *i = 0. An
+ * entry is a name, a UUID or "metadata:LABEL"; the domains need labels if policy_uses_labels(). */
+size_t policy_n_never(const Policy *p);
+void policy_mark_never(const Policy *p, const PolicyDomain *domain, bool *matched);
+bool policy_next_never(const Policy *p, const bool *matched, size_t *i, const char **ret_entry);
 
 /* If the policy uses no labels, they need not be fetched from the hypervisors. */
 bool policy_uses_labels(const Policy *p);

@@ -17,6 +17,10 @@ static int parse_uri(const char *value, void *target, const char **reason) {
         char ***uris = target;
         size_t n = 0;
 
+        if (!*value) {
+                *uris = strv_free(*uris);
+                return 0;
+        }
         if (strpbrk(value, " \t"))
                 return refuse(reason, "a URI cannot contain spaces; write one URI= line for each");
         for (; *uris && (*uris)[n]; n++)
@@ -25,7 +29,12 @@ static int parse_uri(const char *value, void *target, const char **reason) {
         if (n >= URIS_MAX)
                 return refuse(reason,
                         "there are 16 URIs already, and more are not allowed; an empty URI= resets the list");
-        return conf_parse_words(value, uris, reason);
+        if (!*uris)
+                *uris = calloc(URIS_MAX + 1, sizeof(**uris));
+        if (!*uris)
+                return -ENOMEM;
+        (*uris)[n] = strdup(value);
+        return (*uris)[n] ? 0 : -ENOMEM;
 }
 
 static int parse_default(const char *value, void *target, const char **reason) {
@@ -37,22 +46,33 @@ static int parse_default(const char *value, void *target, const char **reason) {
         return 0;
 }
 
-static int parse_never(const char *value, void *target, const char **reason) {
-        _cleanup_(strv_freep) char **words = NULL;
-        int r = conf_parse_words(value, &words, reason);
-
-        for (size_t i = 0; r >= 0 && words && words[i]; i++)
-                r = policy_check_member_word(words[i], reason);
-        return r < 0 ? r : conf_parse_words(value, target, reason);
-}
-
 static int parse_power_agents(const char *value, void *target, const char **reason) {
-        int r = conf_parse_words(value, target, reason);
+        const ConfList *l = target;
+        int r = conf_parse_list(value, target, reason);
         size_t size = 0;
 
-        for (char **name = *(char ***) target; r >= 0 && name && *name; name++)
-                size += strlen(*name) + 1;
+        for (size_t i = 0; i < l->n; i++)
+                size += strlen(l->words[i]) + 1;
         return size < POWER_AGENTS_SIZE ? r : refuse(reason, "the list is longer than 1022 bytes");
+}
+
+/* The names are part of the message key, so a host of 0.1.0 must read the same ones from the same line. */
+static int parse_hosts(const char *value, void *target, const char **reason) {
+        _cleanup_free_ char *word = malloc(strlen(value) + 1);
+        ConfListReader list = { .next = value, .literal = true };
+        int r = word ? 0 : -ENOMEM;
+        bool plain = true;
+
+        if (!*value)
+                conf_list_done(target);
+        while (r >= 0 && conf_list_next(&list, word)) {
+                plain = plain && !conf_list_needs_quotes(word);
+                r = conf_list_add(target, word);
+        }
+        *reason =
+                "separate host names by spaces, without quotes, commas or a comment; hosts with an earlier "
+                "version would read those as part of the names";
+        return r < 0 || plain ? r : CONF_OBJECTION;
 }
 
 static int parse_hash(const char *value, void *target, const char **reason) {
@@ -140,36 +160,47 @@ static int parse_fences(const char *value, void *target, const char **reason) {
 }
 
 static const ConfItem items[] = {
-        { "Amqp", "Hosts", conf_parse_words, offsetof(Settings, amqp_hosts), CONF_REPEATABLE },
-        { "Cluster", "PowerAgents", parse_power_agents, offsetof(Settings, power_agents), CONF_REPEATABLE },
-        { "Cluster", "VotingOnly", conf_parse_words, offsetof(Settings, voting_only), CONF_REPEATABLE },
-        { "Libvirt", "URI", parse_uri, offsetof(Settings, uris), CONF_REPEATABLE },
-        { "Libvirt", "OnlyHost", conf_parse_bool, offsetof(Settings, only_host) },
-        { "Libvirt", "EndedHereSec", parse_ended_here, offsetof(Settings, ended_here_usec) },
-        { "Policy", "Default", parse_default, offsetof(Settings, policy_default) },
-        { "Policy", "Never", parse_never, offsetof(Settings, never), CONF_REPEATABLE },
-        { "Authentication", "MinimumHash", parse_minimum_hash, offsetof(Settings, minimum_hash) },
-        { "Authentication", "MulticastChallenge", parse_hash, offsetof(Settings, multicast_challenge) },
-        { "Multicast", "LocalGuestsOnly", conf_parse_bool, offsetof(Settings, multicast_local_only) },
-        { "Tcp", "LocalGuestsOnly", conf_parse_bool, offsetof(Settings, tcp_local_only) },
-        { "Compatibility", "UnknownIsOff", conf_parse_bool, offsetof(Settings, status_unknown_is_off) },
-        { "Executor", "Backend", backend_kind_parse, offsetof(Settings, backend) },
+        { "Amqp", "Hosts", parse_hosts, offsetof(Settings, amqp_hosts), CONF_LIST | CONF_REPEATABLE },
+        { "Cluster", "PowerAgents", parse_power_agents, offsetof(Settings, power_agents),
+                CONF_LIST | CONF_REPEATABLE },
+        { "Cluster", "VotingOnly", conf_parse_list, offsetof(Settings, voting_only),
+                CONF_LIST | CONF_REPEATABLE },
+        { "Libvirt", "URI", parse_uri, offsetof(Settings, uris), CONF_SCALAR | CONF_REPEATABLE },
+        { "Libvirt", "OnlyHost", conf_parse_bool, offsetof(Settings, only_host), CONF_SCALAR },
+        { "Libvirt", "EndedHereSec", parse_ended_here, offsetof(Settings, ended_here_usec), CONF_SCALAR },
+        { "Policy", "Default", parse_default, offsetof(Settings, policy_default), CONF_SCALAR },
+        { "Policy", "Never", never_list_parse, offsetof(Settings, never), CONF_LIST | CONF_REPEATABLE },
+        { "Authentication", "MinimumHash", parse_minimum_hash, offsetof(Settings, minimum_hash),
+                CONF_SCALAR },
+        { "Authentication", "MulticastChallenge", parse_hash, offsetof(Settings, multicast_challenge),
+                CONF_SCALAR },
+        { "Multicast", "LocalGuestsOnly", conf_parse_bool, offsetof(Settings, multicast_local_only),
+                CONF_SCALAR },
+        { "Tcp", "LocalGuestsOnly", conf_parse_bool, offsetof(Settings, tcp_local_only), CONF_SCALAR },
+        { "Compatibility", "UnknownIsOff", conf_parse_bool, offsetof(Settings, status_unknown_is_off),
+                CONF_SCALAR },
+        { "Executor", "Backend", backend_kind_parse, offsetof(Settings, backend), CONF_SCALAR },
         { "Executor", "OperationTimeoutSec", parse_operation_timeout,
-                offsetof(Settings, operation_timeout_usec) },
-        { "Executor", "ConnectTimeoutSec", parse_connect_timeout, offsetof(Settings, connect_timeout_usec) },
-        { "Executor", "WorkersMax", parse_workers_max, offsetof(Settings, workers_max) },
+                offsetof(Settings, operation_timeout_usec), CONF_SCALAR },
+        { "Executor", "ConnectTimeoutSec", parse_connect_timeout, offsetof(Settings, connect_timeout_usec),
+                CONF_SCALAR },
+        { "Executor", "WorkersMax", parse_workers_max, offsetof(Settings, workers_max), CONF_SCALAR },
         { "Limits", "QuestionsPerSec", parse_per_second,
-                offsetof(Settings, limits.requester[LIMIT_QUERY].per_second) },
-        { "Limits", "QuestionsBurst", parse_burst, offsetof(Settings, limits.requester[LIMIT_QUERY].burst) },
+                offsetof(Settings, limits.requester[LIMIT_QUERY].per_second), CONF_SCALAR },
+        { "Limits", "QuestionsBurst", parse_burst, offsetof(Settings, limits.requester[LIMIT_QUERY].burst),
+                CONF_SCALAR },
         { "Limits", "ActionsPerSec", parse_per_second,
-                offsetof(Settings, limits.requester[LIMIT_ACTION].per_second) },
-        { "Limits", "ActionsBurst", parse_burst, offsetof(Settings, limits.requester[LIMIT_ACTION].burst) },
-        { "Limits", "ListenerPerSec", parse_per_second, offsetof(Settings, limits.listener.per_second) },
-        { "Limits", "ListenerBurst", parse_burst, offsetof(Settings, limits.listener.burst) },
-        { "Limits", "InFlight", parse_in_flight, offsetof(Settings, limits.in_flight) },
-        { "Limits", "FencesPerMinuteRequester", parse_fences, offsetof(Settings, fence_limit.requester) },
-        { "Limits", "FencesPerMinuteKey", parse_fences, offsetof(Settings, fence_limit.key) },
-        { "Limits", "FencesPerMinuteHost", parse_fences, offsetof(Settings, fence_limit.host) },
+                offsetof(Settings, limits.requester[LIMIT_ACTION].per_second), CONF_SCALAR },
+        { "Limits", "ActionsBurst", parse_burst, offsetof(Settings, limits.requester[LIMIT_ACTION].burst),
+                CONF_SCALAR },
+        { "Limits", "ListenerPerSec", parse_per_second, offsetof(Settings, limits.listener.per_second),
+                CONF_SCALAR },
+        { "Limits", "ListenerBurst", parse_burst, offsetof(Settings, limits.listener.burst), CONF_SCALAR },
+        { "Limits", "InFlight", parse_in_flight, offsetof(Settings, limits.in_flight), CONF_SCALAR },
+        { "Limits", "FencesPerMinuteRequester", parse_fences, offsetof(Settings, fence_limit.requester),
+                CONF_SCALAR },
+        { "Limits", "FencesPerMinuteKey", parse_fences, offsetof(Settings, fence_limit.key), CONF_SCALAR },
+        { "Limits", "FencesPerMinuteHost", parse_fences, offsetof(Settings, fence_limit.host), CONF_SCALAR },
 };
 
 /* Userdata for conf_each_file(). */
@@ -178,9 +209,21 @@ typedef struct Loading {
         ConfError *error;
 } Loading;
 
+/* Keeps the first objection, unless an error follows. */
+static int parse_file(const char *path, Loading *l) {
+        ConfError e = {};
+        int r = conf_parse_file(path, items, ELEMENTSOF(items), l->settings, &e);
+
+        if (r == -EBADMSG)
+                *l->error = e;
+        if (r == CONF_OBJECTION && !l->settings->objection.message[0])
+                l->settings->objection = e;
+        return r < 0 ? r : 0;
+}
+
 static int parse_dropin(const char *path, const char *stem, void *userdata) {
-        const Loading *l = userdata;
-        int r = conf_parse_file(path, items, ELEMENTSOF(items), l->settings, l->error);
+        Loading *l = userdata;
+        int r = parse_file(path, l);
 
         return r == -ENOENT ? conf_refuse(l->error, path, 0,
                                       "the file disappeared while it was read; reload again")
@@ -203,20 +246,18 @@ int settings_load(const char *conf_path, const char *dropin_dir, Settings **ret,
                 .limits = LIMIT_SETTINGS_DEFAULT,
                 .fence_limit = FENCE_LIMIT_SETTINGS_DEFAULT,
         };
-        int r = conf_parse_file(conf_path, items, ELEMENTSOF(items), s, ret_error);
+        int r = parse_file(conf_path, &(Loading){ s, ret_error });
         if (r < 0 && r != -ENOENT)
                 return r;
         r = conf_each_file(dropin_dir, ".conf", parse_dropin, &(Loading){ s, ret_error });
-        if (r < 0 && r != -EBADMSG && r != -ENOMEM) {
-                errno = -r;
-                return conf_refuse(ret_error, dropin_dir, 0, "the directory cannot be read: %m");
-        }
+        if (r < 0 && r != -EBADMSG && r != -ENOMEM)
+                return conf_refuse_access(ret_error, dropin_dir, "the directory cannot be read", r);
         if (r >= 0 && backend_kind_has_peers(s->backend) && s->only_host)
                 r = conf_refuse(ret_error, conf_path, 0,
                         "OnlyHost=yes means that no other host runs these guests, so it conflicts with "
                         "Backend=cluster or amqp; remove one of the two");
         if (r >= 0 && !s->uris)
-                r = conf_parse_words("qemu:///system", &s->uris, &reason);
+                r = parse_uri("qemu:///system", &s->uris, &reason);
         if (r < 0)
                 return r;
         *ret = TAKE(s, NULL);
@@ -236,10 +277,10 @@ int settings_choose_backend(Settings *s, const char *root, const char *conf_path
 Settings *settings_free(Settings *s) {
         if (s) {
                 s->uris = strv_free(s->uris);
-                s->never = strv_free(s->never);
-                s->power_agents = strv_free(s->power_agents);
-                s->voting_only = strv_free(s->voting_only);
-                s->amqp_hosts = strv_free(s->amqp_hosts);
+                never_list_done(&s->never);
+                conf_list_done(&s->power_agents);
+                conf_list_done(&s->voting_only);
+                conf_list_done(&s->amqp_hosts);
         }
         free(s);
         return NULL;

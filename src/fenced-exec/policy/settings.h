@@ -7,6 +7,7 @@
 #include "policy/backend-detect.h"
 #include "policy/fence-limit.h"
 #include "policy/limits.h"
+#include "policy/never-list.h"
 #include "policy/policy.h"
 #include "wire.h"
 
@@ -17,12 +18,12 @@ typedef struct Settings {
         bool only_host; /* [Libvirt] OnlyHost= */
         uint64_t ended_here_usec; /* [Libvirt] EndedHereSec= */
 
-        char **amqp_hosts; /* [Amqp] Hosts=; NULL for none */
+        ConfList amqp_hosts; /* [Amqp] Hosts= */
 
-        char **power_agents; /* [Cluster] PowerAgents= */
-        char **voting_only; /* [Cluster] VotingOnly= */
+        ConfList power_agents; /* [Cluster] PowerAgents= */
+        ConfList voting_only; /* [Cluster] VotingOnly= */
         PolicyDefault policy_default; /* [Policy] Default= */
-        char **never; /* [Policy] Never=; NULL for none */
+        NeverList never; /* [Policy] Never= */
 
         HashType minimum_hash; /* [Authentication] MinimumHash= */
         HashType multicast_challenge; /* [Authentication] MulticastChallenge= */
@@ -36,6 +37,8 @@ typedef struct Settings {
 
         LimitSettings limits; /* [Limits] */
         FenceLimitSettings fence_limit; /* [Limits] FencesPerMinute...= */
+
+        ConfError objection; /* see CONF_OBJECTION; its message is "" if there is none */
 } Settings;
 
 /* The active configuration. A reload replaces both parts or neither. */

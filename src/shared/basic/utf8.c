@@ -2,6 +2,8 @@
 
 #include "utf8.h"
 
+#include <string.h>
+
 /* Decodes one UTF-8 sequence. Returns the number of its bytes, or 0 if it is invalid. */
 static size_t utf8_next(const uint8_t *p, size_t n, uint32_t *ret) {
         static const uint32_t smallest[] = { 0, 0, 0x80, 0x800, 0x10000 };
@@ -67,4 +69,20 @@ void utf8_make_printable(char *s, size_t n) {
                         s[i++] = '?';
                 i += length;
         }
+}
+
+size_t utf8_blank_length(const char *s) {
+        uint32_t c = (uint8_t) *s;
+
+        if (c < 0x80)
+                return c == ' ' || c == '\t';
+        /* Blanks have at most 3 bytes. utf8_next() stops at a NUL. */
+        size_t length = utf8_next((const uint8_t *) s, 3, &c);
+        bool blank = c == 0xa0 || (c >= 0x2000 && c <= 0x200b) || c == 0x202f || c == 0x205f ||
+                     c == 0x2060 || c == 0x3000 || c == 0xfeff;
+        return blank ? length : 0;
+}
+
+size_t utf8_bom_length(const void *p, size_t n) {
+        return n >= 3 && memcmp(p, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
 }

@@ -2,11 +2,51 @@
 
 #include "conf.h"
 #include "file-io.h"
+#include "names.h"
 
 #include <dirent.h>
+#include <grp.h>
+#include <pwd.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+
+/* Truncates the path to its first component that this process may not pass. */
+static void find_obstacle(char *path) {
+        for (char *slash = path; *slash && (slash = strchr(slash + 1, '/'));) {
+                *slash = '\0';
+                if (faccessat(AT_FDCWD, path, X_OK, AT_EACCESS) < 0)
+                        return;
+                *slash = '/';
+        }
+}
+
+int conf_refuse_access(ConfError *ret_error, const char *path, const char *what, int error) {
+        const struct passwd *user = abs(error) == EACCES ? getpwuid(geteuid()) : NULL;
+        const struct group *group = user ? getgrgid(user->pw_gid) : NULL;
+        char obstacle[4096];
+        struct stat st;
+
+        if (!group || geteuid() == 0)
+                return conf_refuse(ret_error, path, 0, "%s: %s", what, strerror(abs(error)));
+        if (strncmp(user->pw_name, EXEC_USER, strlen(EXEC_USER)) != 0) /* not one of our services */
+                return conf_refuse(ret_error, path, 0, "%s: %s for the user %s; run the command as root",
+                        what, strerror(EACCES), user->pw_name);
+        (void) snprintf(obstacle, sizeof(obstacle), "%s", path);
+        find_obstacle(obstacle);
+        if (stat(obstacle, &st) < 0 || strchr(obstacle, '\''))
+                return conf_refuse(ret_error, path, 0,
+                        "%s: %s for the user %s; replace a link by a copy that this user can read", what,
+                        strerror(EACCES), user->pw_name);
+        /* Several users need our directories, and which others need a foreign one is unknown. */
+        if (S_ISDIR(st.st_mode) && strncmp(obstacle, CONFDIR "/", strlen(CONFDIR "/")) != 0)
+                return conf_refuse(ret_error, path, 0, "%s: %s for the user %s; run: chmod %s '%s'", what,
+                        strerror(EACCES), user->pw_name, strcmp(obstacle, CONFDIR) == 0 ? "a+rx" : "a+x",
+                        obstacle);
+        return conf_refuse(ret_error, path, 0,
+                "%s: %s for the user %s; run: chgrp %s '%s' && chmod g+rX '%s'", what, strerror(EACCES),
+                user->pw_name, group->gr_name, obstacle, obstacle);
+}
 
 static int read_conf(const char *path, int fd, char **ret, size_t *ret_size, ConfError *ret_error) {
         _cleanup_free_ char *text = NULL;
@@ -47,7 +87,7 @@ int conf_parse_file(
         if (fd < 0 && errno == ENOENT && !is_symlink(path))
                 return -ENOENT;
         if (fd < 0)
-                return conf_refuse(ret_error, path, 0, "cannot be opened: %m");
+                return conf_refuse_access(ret_error, path, "cannot be opened", errno);
         int r = read_conf(path, fd, &text, &size, ret_error);
         if (text) {
                 r = conf_parse(path, text, size, items, n_items, userdata, ret_error);

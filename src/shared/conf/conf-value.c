@@ -26,32 +26,6 @@ char **strv_free(char **l) {
         return NULL;
 }
 
-int conf_parse_words(const char *value, void *target, const char **reason) {
-        _cleanup_free_ char *copy = strdup(value);
-        char ***words = target, *save = NULL;
-        size_t n = 0;
-
-        if (!copy)
-                return -ENOMEM;
-        if (*value == '\0') {
-                *words = strv_free(*words);
-                return 0;
-        }
-        while (*words && (*words)[n])
-                n++;
-        for (const char *word = strtok_r(copy, " \t", &save); word; word = strtok_r(NULL, " \t", &save)) {
-                char **l = reallocarray(*words, n + 2, sizeof(char *));
-                if (!l)
-                        return -ENOMEM;
-                *words = l;
-                l[n + 1] = NULL;
-                l[n] = strdup(word);
-                if (!l[n++])
-                        return -ENOMEM;
-        }
-        return 0;
-}
-
 int conf_parse_sec(const char *value, void *target, const char **reason) {
         static const struct {
                 const char *suffix;

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "conf.h"
-#include "wire.h"
+#include "conf-list.h"
+#include "log.h"
+#include "suggestion.h"
+#include "utf8.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -16,8 +19,11 @@ typedef struct Parser {
         ConfError *error;
         unsigned line;
         const char *section; /* that of an item; NULL before the first section */
+        bool has_secrets, objected;
+        unsigned n_warnings;
 } Parser;
 
+enum { WARNINGS_MAX = 10 }; /* for each file */
 enum { NAME_SHOWN = 48, NAMES_SHOWN = 128 }; /* bytes, because ConfError.message has a fixed size */
 
 int conf_refuse(ConfError *ret_error, const char *path, unsigned line, const char *format, ...) {
@@ -33,18 +39,64 @@ int conf_refuse(ConfError *ret_error, const char *path, unsigned line, const cha
         return -EBADMSG;
 }
 
+const char *conf_error_format(const ConfError *e, char *buffer, size_t size) {
+        if (e->line > 0)
+                (void) snprintf(buffer, size, "%s:%u: %s", e->path, e->line, e->message);
+        else
+                (void) snprintf(buffer, size, "%s: %s", e->path, e->message);
+        return buffer;
+}
+
 static bool is_blank(char c) {
         return c == ' ' || c == '\t';
 }
 
-/* Strips leading and trailing whitespace in place. */
-static char *strip(char *s) {
-        while (is_blank(*s))
-                s++;
-        size_t n = strlen(s);
-        while (n > 0 && is_blank(s[n - 1]))
-                s[--n] = '\0';
+/* The number of bytes of blanks at the start of s. Here and below, s is valid UTF-8 up to its end. */
+static size_t blanks_length(const char *s, const char *end) {
+        size_t n = 0, length;
+
+        while (s + n < end && (length = utf8_blank_length(s + n)) > 0)
+                n += length;
+        return n;
+}
+
+/* Strips leading and trailing whitespace in place. ascii: no-break spaces and the like stay. */
+static char *strip(char *s, bool ascii) {
+        size_t kept = 0;
+
+        for (size_t i = 0; s[i];) {
+                size_t n = s[i] == '\n' ? 1 : ascii ? is_blank(s[i]) : utf8_blank_length(s + i);
+
+                if (n == 0)
+                        kept = ++i;
+                else if (kept == 0)
+                        s += n;
+                else
+                        i += n;
+        }
+        s[kept] = '\0';
         return s;
+}
+
+static void join_with_spaces(char *s) {
+        while ((s = strchr(s, '\n')))
+                *s = ' ';
+}
+
+/* The item that a line assigns to, or NULL. */
+static const ConfItem *find_item(const Parser *p, const char *line, const char *end) {
+        line += blanks_length(line, end);
+        for (const ConfItem *item = p->items; p->section && item < p->items + p->n_items; item++) {
+                size_t n = strlen(item->key);
+
+                if (n >= (size_t) (end - line) || memcmp(line, item->key, n) != 0 ||
+                        strcmp(item->section, p->section) != 0)
+                        continue;
+                n += blanks_length(line + n, end);
+                if (line + n < end && line[n] == '=')
+                        return item;
+        }
+        return NULL;
 }
 
 /* Lists the valid keys of a section, or the valid sections if section is NULL. */
@@ -67,8 +119,9 @@ static const char *known_names(const Parser *p, const char *section, char buffer
 
 static int parse_section(Parser *p, char *line) {
         char names[NAMES_SHOWN];
-        size_t n = strlen(line);
 
+        (void) conf_scalar_clean(line);
+        size_t n = strlen(line);
         if (n < 3 || line[n - 1] != ']')
                 return conf_refuse(p->error, p->path, p->line,
                         "invalid section header; expected [Name] on a line of its own");
@@ -79,47 +132,92 @@ static int parse_section(Parser *p, char *line) {
                         return 0;
                 }
         return conf_refuse(p->error, p->path, p->line, "unknown section [%.*s]; allowed here: %s",
-                NAME_SHOWN, line + 1, known_names(p, NULL, names));
+                NAME_SHOWN, p->has_secrets ? "..." : line + 1, known_names(p, NULL, names));
 }
 
-static int parse_assignment(Parser *p, char *line) {
-        char *eq = strchr(line, '='), *key, *value, names[NAMES_SHOWN];
-        const char *reason = NULL;
+/* Whatever precedes a '=' may be part of a password, as in "Password: c2VjcmV0==". */
+static int refuse_key(const Parser *p, const char *key) {
+        char names[NAMES_SHOWN];
+        Suggestion g = {};
 
-        if (!eq)
-                return conf_refuse(
-                        p->error, p->path, p->line, "expected a [Section], Key=value or a comment");
-        *eq = '\0';
-        key = strip(line);
-        value = strip(eq + 1);
         if (!p->section)
                 return conf_refuse(p->error, p->path, p->line,
-                        "%.*s= is outside of any section; begin with one of: %s", NAME_SHOWN, key,
+                        "%.*s%s is outside of any section; begin with one of: %s", NAME_SHOWN,
+                        p->has_secrets ? "this line" : key, p->has_secrets ? "" : "=",
                         known_names(p, NULL, names));
-        for (size_t i = 0; i < p->n_items; i++) {
-                const ConfItem *item = p->items + i;
+        if (!p->has_secrets)
+                return conf_refuse(p->error, p->path, p->line,
+                        "unknown key %.*s= in section [%s]; allowed here: %s", NAME_SHOWN, key, p->section,
+                        known_names(p, p->section, names));
+        for (size_t i = 0; i < p->n_items; i++)
+                suggestion_consider(&g, key, p->items[i].key);
+        return conf_refuse(p->error, p->path, p->line,
+                "unknown key in section [%s] (not shown: the line may hold a password)%s%s%s allowed here: %s",
+                p->section, g.name[0] ? "; did you mean " : "", g.name, g.name[0] ? "=?" : ";",
+                known_names(p, p->section, names));
+}
 
-                if (strcmp(item->section, p->section) != 0 || strcmp(item->key, key) != 0)
-                        continue;
-                if (p->seen[i] && !(item->flags & CONF_REPEATABLE))
-                        return conf_refuse(p->error, p->path, p->line,
-                                "%s= is given twice; keep one of the two", item->key);
-                p->seen[i] = true;
-                int r = item->parse(value, (uint8_t *) p->userdata + item->offset, &reason);
-                if (r >= 0 || r == -ENOMEM)
-                        return r;
-                return conf_refuse(p->error, p->path, p->line, "%s=%.*s: %s", item->key, NAME_SHOWN, value,
-                        reason ? reason : "this value is not allowed");
+static int refuse_value(const Parser *p, const ConfItem *item, char *value, const char *reason) {
+        size_t n = strnlen(value, NAME_SHOWN);
+
+        join_with_spaces(value);
+        /* A password may have slipped onto the line of another setting. */
+        if (item->flags & CONF_SECRET)
+                n = 0;
+        else if (p->has_secrets && strcspn(value, " \t=:") < n)
+                n = strcspn(value, " \t=:");
+        return conf_refuse(p->error, p->path, p->line, "%s=%.*s%s: %s", item->key, (int) n, value,
+                p->has_secrets && n > 0 && value[n] ? "..." : "",
+                reason ? reason : "this value is not allowed");
+}
+
+static void warn(Parser *p, const ConfItem *item, const char *reason) {
+        if (reason && p->n_warnings++ < WARNINGS_MAX)
+                log_warning("%s:%u: %s=: %s.", p->path, p->line, item->key, reason);
+}
+
+static int parse_value(Parser *p, const ConfItem *item, char *value) {
+        const char *reason = NULL;
+
+        if (p->seen[item - p->items] && !(item->flags & CONF_REPEATABLE))
+                return conf_refuse(
+                        p->error, p->path, p->line, "%s= is given twice; keep one of the two", item->key);
+        p->seen[item - p->items] = true;
+        /* In a list, the line of an invisible character must not become the empty one that resets it. */
+        value = strip(value, !(item->flags & CONF_SCALAR));
+        if (!(item->flags & CONF_LIST))
+                join_with_spaces(value);
+        if (item->flags & CONF_SCALAR)
+                warn(p, item, conf_scalar_clean(value));
+        int r = item->parse(value, (uint8_t *) p->userdata + item->offset, &reason);
+        if (r < 0)
+                return r == -ENOMEM ? r : refuse_value(p, item, value, reason);
+        if (r == CONF_WARNING)
+                warn(p, item, reason);
+        if (r == CONF_OBJECTION && !p->objected) {
+                (void) refuse_value(p, item, value, reason);
+                p->objected = true;
         }
-        return conf_refuse(p->error, p->path, p->line, "unknown key %.*s= in section [%s]; allowed here: %s",
-                NAME_SHOWN, key, p->section, known_names(p, p->section, names));
+        return 0;
 }
 
 static int parse_line(Parser *p, char *line) {
-        line = strip(line);
-        if (*line == '\0')
-                return 0;
-        return *line == '[' ? parse_section(p, line) : parse_assignment(p, line);
+        char *eq = strchr(line, '=');
+
+        if (!eq || line[blanks_length(line, eq)] == '[') {
+                line = strip(line, false);
+                if (*line == '[')
+                        return parse_section(p, line);
+                return *line ? conf_refuse(p->error, p->path, p->line,
+                                       "expected a [Section], Key=value or a comment")
+                             : 0;
+        }
+        for (char *s = line; s < eq; s++)
+                if (*s == '\n')
+                        *s = ' ';
+        const ConfItem *item = find_item(p, line, eq + 1);
+        *eq = '\0';
+        return item ? parse_value(p, item, eq + 1) : refuse_key(p, strip(line, false));
 }
 
 /* Returns the length of the first character, or 0 if it is invalid. Tabs and line endings are the only valid control
@@ -136,6 +234,9 @@ static size_t text_next(const char *text, size_t n) {
 static int check_text(Parser *p, const char *text, size_t size) {
         size_t n;
 
+        if (size >= 2 && (memcmp(text, "\xff\xfe", 2) == 0 || memcmp(text, "\xfe\xff", 2) == 0))
+                return conf_refuse(p->error, p->path, p->line,
+                        "the file is in UTF-16; save it as UTF-8, or convert it with iconv -f UTF-16 -t UTF-8");
         for (size_t i = 0; i < size; i += n) {
                 n = text_next(text + i, size - i);
                 if (n == 0)
@@ -147,12 +248,58 @@ static int check_text(Parser *p, const char *text, size_t size) {
         return 0;
 }
 
-static bool is_comment(const char *line, size_t n) {
-        size_t i = 0;
+/* Advances *text by one physical line, and returns the end of that line without CR and LF. */
+static const char *take_physical(const char **text, const char *end) {
+        const char *line = *text, *nl = memchr(line, '\n', (size_t) (end - line));
 
-        while (i < n && is_blank(line[i]))
-                i++;
-        return i < n && (line[i] == '#' || line[i] == ';');
+        *text = nl ? nl + 1 : end;
+        if (nl)
+                end = nl;
+        return end > line && end[-1] == '\r' ? end - 1 : end;
+}
+
+static bool is_comment(const char *line, const char *end) {
+        line += blanks_length(line, end);
+        return line < end && (*line == '#' || *line == ';');
+}
+
+/* True if the next line, apart from comments, is valid without being a continuation. */
+static bool next_stands_alone(const Parser *p, const char *text, const char *end) {
+        while (text < end) {
+                const char *line = text, *line_end = take_physical(&text, end);
+
+                line += blanks_length(line, line_end);
+                if (!is_comment(line, line_end))
+                        return line == line_end ||
+                               (*line == '[' && memchr(line, ']', (size_t) (line_end - line))) ||
+                               find_item(p, line, line_end);
+        }
+        return true;
+}
+
+/* Decides whether the last n of the *used bytes in the buffer, a physical line, continue in the text. If so, replaces
+ * the backslash by '\n'. */
+static bool continues(
+        const Parser *p, char *buffer, size_t *used, size_t n, const char *text, const char *end) {
+        size_t last = *used;
+
+        while (last > *used - n && is_blank(buffer[last - 1]))
+                last--;
+        if (last == *used - n || buffer[last - 1] != '\\')
+                return false;
+        if (last < *used && (p->has_secrets || next_stands_alone(p, text, end)))
+                return false;
+        /* A password may end in a backslash, and must not become part of another value. */
+        if (p->has_secrets && next_stands_alone(p, text, end)) {
+                const ConfItem *item = find_item(p, buffer, buffer + last);
+
+                if (!item || !(item->flags & CONF_SECRET) || (last > 1 && is_blank(buffer[last - 2])))
+                        *used = last - 1;
+                return false;
+        }
+        buffer[last - 1] = '\n';
+        *used = last;
+        return true;
 }
 
 /* Reads one logical line into a buffer of CONF_LINE_MAX + 1 bytes, advances *text, and returns the
@@ -164,25 +311,21 @@ static int next_line(Parser *p, const char **text, const char *end, char *buffer
         bool more = true;
 
         while (more && *text < end) {
-                const char *line = *text, *nl = memchr(line, '\n', (size_t) (end - line));
-                size_t n = (size_t) ((nl ? nl : end) - line);
+                const char *line = *text, *line_end = take_physical(text, end);
+                size_t n = (size_t) (line_end - line);
 
-                *text = nl ? nl + 1 : end;
                 n_physical++;
-                if (n > 0 && line[n - 1] == '\r')
-                        n--;
-                if (is_comment(line, n)) {
+                if (is_comment(line, line_end)) {
                         more = used > 0;
                         continue;
                 }
-                more = n > 0 && line[n - 1] == '\\';
                 if (n > CONF_LINE_MAX - used)
                         return conf_refuse(p->error, p->path, p->line, "the line is longer than %d bytes",
                                 CONF_LINE_MAX);
                 memcpy(buffer + used, line, n);
                 used += n;
-                if (more)
-                        buffer[used - 1] = ' ';
+                buffer[used] = '\0';
+                more = continues(p, buffer, &used, n, *text, end);
         }
         buffer[used] = '\0';
         return n_physical;
@@ -207,13 +350,18 @@ int conf_parse(const char *path, const char *text, size_t size, const ConfItem *
                 return -ENOMEM;
         if (size > CONF_FILE_MAX)
                 return conf_refuse(ret_error, path, 0, "the file is larger than %d bytes", CONF_FILE_MAX);
+        for (size_t i = 0; i < n_items; i++)
+                p.has_secrets |= (items[i].flags & CONF_SECRET) != 0;
         int r = check_text(&p, text, size);
         while (r >= 0 && text < end) {
                 int n = next_line(&p, &text, end, buffer);
-                if (n < 0)
-                        return n;
-                r = parse_line(&p, buffer);
+
+                r = n < 0 ? n : parse_line(&p, buffer);
                 p.line += (unsigned) n;
         }
-        return r < 0 ? r : 0;
+        if (p.has_secrets)
+                explicit_bzero(buffer, CONF_LINE_MAX + 1);
+        if (r < 0)
+                return r;
+        return p.objected ? CONF_OBJECTION : 0;
 }

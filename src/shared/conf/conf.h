@@ -15,19 +15,31 @@ enum {
 typedef struct ConfError {
         char path[256];
         unsigned line; /* from 1; 0 for the whole file */
-        char message[256]; /* one printable sentence */
+        char message[320]; /* one printable sentence */
 } ConfError;
 
 /* Fills *ret_error and returns -EBADMSG. */
 int conf_refuse(ConfError *ret_error, const char *path, unsigned line, const char *format, ...)
         _printf_(4, 5);
 
-/* Parses a value that is stripped of whitespace. Returns 0 or a negative errno. May point *reason at a description of
- * the valid values, which must be static or stored in the target. */
+/* Results for text that loads, but deserves a message. */
+enum {
+        CONF_WARNING = 1, /* logged with file and line */
+        /* An error that an earlier version accepted. It fails a check or a reload, but never prevents a start. */
+        CONF_OBJECTION = 2,
+};
+
+/* Parses a value that is stripped of whitespace. Returns 0, CONF_WARNING, CONF_OBJECTION or a negative errno. May point
+ * *reason at a description of the problem, which must be static or stored in the target. */
 typedef int (*ConfParser)(const char *value, void *target, const char **reason);
 
 typedef enum ConfFlags {
         CONF_REPEATABLE = 1 << 0, /* one file may have this key more than once */
+        CONF_LIST =
+                1 << 1, /* see conf-list.h; continuation lines are joined by '\n', which ends a comment */
+        CONF_SCALAR = 1 << 2, /* a trailing comment and enclosing quotes are removed */
+        /* Never shown. If one item has this flag, messages quote no unrecognized text of the file either. */
+        CONF_SECRET = 1 << 3,
 } ConfFlags;
 
 typedef struct ConfItem {
@@ -38,8 +50,15 @@ typedef struct ConfItem {
         ConfFlags flags;
 } ConfItem;
 
-/* Parses a buffer; `path` is for messages. Returns 0, -ENOMEM, or -EBADMSG with *ret_error. An error leaves userdata
- * partially filled, so parse into a fresh object. */
+/* Formats "PATH:LINE: MESSAGE", and returns the buffer. */
+const char *conf_error_format(const ConfError *e, char *buffer, size_t size);
+
+/* conf_refuse() for a file or directory that cannot be read. what: "cannot be opened". error: an errno of either sign.
+ * If permission is denied, the message names this process's user and the command that grants access. */
+int conf_refuse_access(ConfError *ret_error, const char *path, const char *what, int error);
+
+/* Parses a buffer; `path` is for messages. Returns 0, -ENOMEM, or -EBADMSG or CONF_OBJECTION with *ret_error. An error
+ * leaves userdata partially filled, so parse into a fresh object. */
 int conf_parse(const char *path, const char *text, size_t size, const ConfItem *items, size_t n_items,
         void *userdata, ConfError *ret_error);
 
@@ -60,9 +79,6 @@ int conf_parse_unsigned(const char *value, void *target /* unsigned */, const ch
 /* Microseconds, from a number of seconds that may have a fraction, or a number with the unit us,
  * ms, s, or min. */
 int conf_parse_sec(const char *value, void *target /* uint64_t */, const char **reason);
-
-/* Appends words to a NULL-terminated list. An empty value resets the list. */
-int conf_parse_words(const char *value, void *target /* char ** */, const char **reason);
 
 char **strv_free(char **l);
 DEFINE_CLEANUP(char **, strv_free)

@@ -2,6 +2,7 @@
 
 #include "suggestion.h"
 
+#include <ctype.h>
 #include <string.h>
 
 static unsigned min3(unsigned a, unsigned b, unsigned c) {
@@ -10,7 +11,11 @@ static unsigned min3(unsigned a, unsigned b, unsigned c) {
         return d < c ? d : c;
 }
 
-/* Both are shorter than SUGGESTION_SIZE. */
+static bool same(char a, char b) {
+        return tolower((unsigned char) a) == tolower((unsigned char) b);
+}
+
+/* Ignores case. Both are shorter than SUGGESTION_SIZE. */
 static unsigned distance(const char *a, size_t n_a, const char *b, size_t n_b) {
         unsigned rows[3][SUGGESTION_SIZE], *before = rows[0], *last = rows[1], *row = rows[2];
 
@@ -19,8 +24,8 @@ static unsigned distance(const char *a, size_t n_a, const char *b, size_t n_b) {
         for (unsigned i = 1; i <= n_a; i++) {
                 row[0] = i;
                 for (size_t j = 1; j <= n_b; j++) {
-                        row[j] = min3(last[j] + 1, row[j - 1] + 1, last[j - 1] + (a[i - 1] != b[j - 1]));
-                        if (i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1])
+                        row[j] = min3(last[j] + 1, row[j - 1] + 1, last[j - 1] + !same(a[i - 1], b[j - 1]));
+                        if (i > 1 && j > 1 && same(a[i - 1], b[j - 2]) && same(a[i - 2], b[j - 1]))
                                 row[j] = min3(row[j], before[j - 2] + 1, row[j]);
                 }
                 unsigned *free_row = before;

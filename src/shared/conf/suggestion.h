@@ -9,7 +9,7 @@ enum { SUGGESTION_SIZE = 64 };
 
 typedef struct Suggestion {
         char name[SUGGESTION_SIZE]; /* the closest one, "" if none is close */
-        unsigned distance; /* edit distance, with transpositions */
+        unsigned distance; /* edit distance, with transpositions, ignoring case */
 } Suggestion;
 
 /* Keeps the name if it is the closest to `written` so far. Start with a zeroed Suggestion. */

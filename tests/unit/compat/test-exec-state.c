@@ -49,7 +49,7 @@ Test(state, the_last_known_good_configuration_loads) {
         golden_install("state/accepted/groups.d/web.conf", "groups.d/web.conf");
         golden_install("state/accepted/keys/web.key", "keys/web.key");
         cr_assert_eq(configuration_load(scratch, NULL, &c, &e), 0, "%s", e.message);
-        cr_expect_str_eq(c.settings->never[0], "db1");
+        cr_expect_str_eq(c.settings->never.entries.words[0], "db1");
         cr_expect_eq(policy_n_groups(c.policy), 1);
         cr_expect(keyring_has(c.keyring, "web"));
 }

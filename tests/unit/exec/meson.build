@@ -17,6 +17,7 @@ exec_tests = {
         'policy/fence-limit': [exec_core_dep],
         'policy/backend-detect': [exec_core_dep],
         'policy/limits': [exec_core_dep],
+        'policy/lists': [exec_core_dep],
         'policy/policy': [exec_core_dep],
         'policy/policy-file': [exec_core_dep],
         'policy/requester': [exec_core_dep],

@@ -12,6 +12,7 @@ shared_tests = {
         'auth-key': [auth_dep],
         'conf': [shared_dep],
         'conf-file': [shared_dep],
+        'conf-list': [shared_dep],
         'conf-value': [shared_dep],
         'corosync-conf': [shared_dep],
         'daemon-uri': [shared_dep],

@@ -119,29 +119,3 @@ Test(conf_value, a_number_has_one_to_nine_digits_and_nothing_else) {
                 cr_expect_eq(reason != NULL, table[i].result < 0, "'%s'", table[i].text);
         }
 }
-
-Test(conf_value, words_are_appended_and_an_empty_value_resets_them) {
-        static const struct {
-                const char *value;
-                const char *expected[6];
-        } table[] = {
-                { "a", { "a" } },
-                { "b c", { "a", "b", "c" } },
-                { "d \t  e", { "a", "b", "c", "d", "e" } },
-                { "", {} },
-                { "", {} },
-                { "x", { "x" } },
-        };
-        _cleanup_(strv_freep) char **words = NULL;
-
-        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
-                const char *reason = NULL;
-                size_t n = 0;
-
-                cr_assert_eq(conf_parse_words(table[i].value, &words, &reason), 0);
-                for (; table[i].expected[n]; n++)
-                        cr_expect_str_eq(words[n], table[i].expected[n], "row %zu", i);
-                cr_expect(n == 0 ? !words : !words[n], "row %zu", i);
-        }
-        cr_expect_null(strv_free(NULL));
-}

@@ -4,10 +4,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "conf-list.h"
 #include "conf.h"
 
 typedef struct Example {
-        char **words;
+        ConfList words;
         char *text;
         bool flag;
         unsigned number;
@@ -20,14 +21,14 @@ static int parse_text(const char *value, void *target, const char **reason) {
 }
 
 static const ConfItem items[] = {
-        { "Group", "Members", conf_parse_words, offsetof(Example, words), CONF_REPEATABLE },
+        { "Group", "Members", conf_parse_list, offsetof(Example, words), CONF_LIST | CONF_REPEATABLE },
         { "Group", "Text", parse_text, offsetof(Example, text) },
         { "Group", "Flag", conf_parse_bool, offsetof(Example, flag) },
         { "Other", "Number", conf_parse_unsigned, offsetof(Example, number) },
 };
 
 static void example_done(Example *e) {
-        e->words = strv_free(e->words);
+        conf_list_done(&e->words);
         free(e->text);
 }
 
@@ -43,7 +44,7 @@ static int parse(const char *text, size_t size, Example *e, ConfError *error) {
 static void expect_words(const Example *e, const char *expected, const char *what) {
         char joined[256] = "";
 
-        for (char **w = e->words; w && *w; w++) {
+        for (char **w = e->words.words; w && *w; w++) {
                 strcat(joined, *w);
                 strcat(joined, w[1] ? "|" : "");
         }
@@ -78,6 +79,15 @@ Test(conf, reads_what_unit_files_look_like) {
                 { "[Group]\nMembers=a \\", "a", NULL },
                 { "[Group]\nMembers=a \\\n\nText=x\n", "a", "x" },
                 { "[Group]\nMembers=a\\b\n", "a\\b", NULL },
+                { "\xef\xbb\xbf[Group]\r\nMembers=a\r\n", "a", NULL },
+                { "\xef\xbb\xbf# x\n[Group]\n\xef\xbb\xbfMembers=a\n", "a", NULL },
+                { "[Group] # a comment, x=y\nMembers=a\n", "a", NULL },
+                { "[Group]\u00a0\n\u00a0\n\u00a0Members\u00a0=\u00a0a\u00a0\n", "a", NULL },
+                { "[Group]\nMembers=a \\ \t\r\n b\n", "a|b", NULL },
+                { "[Group]\nMembers=a \\ \nText=x\n", "a|\\", "x" },
+                { "[Group]\nMembers=a # b \\\n c\n", "a|c", NULL },
+                { "[Group]\nMembers=a\nMembers=# b\nMembers=\"\"\nMembers=\u00a0\n", "a", NULL },
+                { "[Group]\nText=a \\\nb\n", "", "a  b" },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
@@ -104,7 +114,7 @@ static const struct {
         { "[Group ]\n", 1, "unknown section [Group ]" },
         { "[]\n", 1, "invalid section header" },
         { "[Group\n", 1, "invalid section header" },
-        { "[Group] # no comment here\n", 1, "invalid section header" },
+        { "[Group] Members=a\n", 1, "invalid section header" },
         { "[Group]\n\nAlow=all\n", 3,
                 "unknown key Alow= in section [Group]; allowed here: Members= Text= Flag=" },
         { "[Group]\nmembers=a\n", 2, "unknown key members=" },
@@ -127,7 +137,7 @@ static const struct {
         { "[Group]\nText=a\r\r\n", 2, "control characters" },
         { "[Group]\nText=a\x7f\n", 2, "control characters" },
         { "[Group]\nText=a\xc2\x9b\n", 2, "control characters" },
-        { "\xef\xbb\xbf[Group]\n", 1, "expected a [Section]" },
+        { "\xff\xfe[", 1, "the file is in UTF-16" },
         { "[Group]\nText=a\n\n# x\xe9", 4, "not valid UTF-8" },
 };
 

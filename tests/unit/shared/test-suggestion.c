@@ -14,6 +14,7 @@ Test(suggestion, finds_what_was_meant) {
                 { "wb1", "web1" }, /* one left out */
                 { "web11", "web1" }, /* one too many */
                 { "wed1", "web1" }, /* another one */
+                { "DB1", "db1" },
                 { "database_servr", "database-server" },
                 { "mail", "" },
                 { "", "" },

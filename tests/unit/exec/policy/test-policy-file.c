@@ -119,10 +119,15 @@ Test(policy_file, what_means_nothing_is_an_error_that_says_what_would) {
                 { "Members=", "write a value" },
                 { "Sources=", "write a value" },
                 { "Actions=", "write a value" },
-                { "Members=web1, web2", "separate members by spaces" },
+                { "Actions=# none", "write a value" },
+                { "Actions=\"\"", "write a value" },
+                { "Members=web1, metadata:", "needs a label" },
+                { "Nodes=web1=node1 \"my vm=node2\" # names in Pacemaker", NULL },
+                { "Nodes=web1", "is not DOMAIN=NODE" },
+                { "Nodes=web1=", "is not DOMAIN=NODE" },
+                { "Nodes==node1", "is not DOMAIN=NODE" },
                 { "Sources=web1", "\"web1\" is not a source; write key:NAME" },
                 { "Sources=key:web1 web1", "\"web1\" is not a source; write key:NAME" },
-                { "Sources=key:a,key:b", NULL }, /* a valid name of a key */
                 { "Sources=key:", "needs the name of a key" },
                 { "Sources=key:3456789012345678901234567890123456789012345678901234567890123456",
                         "1 to 63 bytes" },
@@ -164,7 +169,7 @@ Test(policy_file, what_means_nothing_is_an_error_that_says_what_would) {
                         "\"monitor\" is not valid here; write off, reboot, on, status or list" },
                 { "Actions=null", "\"null\" is not valid here; write off, reboot, on, status or list" },
                 { "Actions=Off", "\"Off\" is not valid here" },
-                { "Actions=off,on", "\"off,on\" is not valid here" },
+                { "Actions=off,on", NULL },
                 { "Actions=off off", NULL },
                 { "Actions=off\nActions=on", "given twice" },
                 { "Member=web1", "unknown key Member=" },
@@ -274,8 +279,6 @@ Test(policy_file, never_takes_what_members_take) {
                 { "metadata:pet", "metadata:pet" },
                 { "metadata:", NULL },
                 { "metadata:0123456789012345678901234567890123456789012345678901234567890123", NULL },
-                { "web1,web2", NULL },
-                { "metadata:a,b", NULL },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {

@@ -280,10 +280,10 @@ Test(settings, never_adds_up_and_is_checked_word_by_word) {
         static const char *const want[] = { "a", "metadata:x", "b" };
 
         for (size_t i = 0; i < ELEMENTSOF(want); i++)
-                cr_expect_str_eq(s->never[i], want[i]);
-        cr_expect_null(s->never[3]);
-        cr_expect_null(none->never);
-        expect_refused("[Policy]\nNever=a\nNever=b a,b\n", 3, "separate members by spaces");
+                cr_expect_str_eq(s->never.entries.words[i], want[i]);
+        cr_expect_null(s->never.entries.words[3]);
+        cr_expect_null(none->never.entries.words);
+        expect_refused("[Policy]\nNever=a\nNever=b metadata:\n", 3, "needs a label");
 }
 
 Test(settings, takes_16_uris_and_refuses_the_next) {

@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The syntax of every setting that takes a list; see LISTS in fence-virt.conf(5).
+ *
+ *   web1 web2, web3      whitespace (also no-break spaces) and commas separate words
+ *   "my vm" 'a,b'        quotes enclose a whole word; within "", \" and \\ are escapes
+ *   web1 # db1           # or ; at the start of a word begins a comment, which ends with the physical line
+ *
+ * Reading never fails: text that fits none of these forms is literal, as in earlier versions, and sets `doubt`. Give
+ * the ConfItem of a list the flag CONF_LIST. */
+
+#include "base.h"
+
+#include <stdio.h>
+
+/* Start with { .next = value }. */
+typedef struct ConfListReader {
+        const char *next;
+        bool literal; /* read like 0.1.0: only spaces and tabs are special */
+
+        const char *start; /* the last word as written, with its quotes; it ends at `next` */
+        const char *comment; /* the first comment so far, or NULL */
+        const char *doubt; /* a warning about the first ambiguous text so far, or NULL. Static */
+} ConfListReader;
+
+/* Copies the next word, which is never empty, into a buffer of strlen(value) + 1 bytes. False at the end. */
+bool conf_list_next(ConfListReader *r, char *ret_word);
+
+/* Start with {}. */
+typedef struct ConfList {
+        char **words; /* NULL-terminated; NULL if there are none */
+        size_t n, allocated;
+} ConfList;
+
+int conf_list_add(ConfList *l, const char *word);
+void conf_list_truncate(ConfList *l, size_t n);
+void conf_list_done(ConfList *l);
+
+/* Appends the words of a value. Returns 0 or -ENOMEM. */
+int conf_list_split(const char *value, ConfList *l);
+
+/* A ConfParser that appends to a ConfList, and warns of ambiguous text. An empty value resets the list. */
+int conf_parse_list(const char *value, void *target /* ConfList */, const char **reason);
+
+/* False if the word is written as it is. */
+bool conf_list_needs_quotes(const char *word);
+
+/* Writes a word, quoted if necessary, so that conf_list_next() reads it back. The word must be printable UTF-8 and not
+ * empty; otherwise nothing is written and the result is -EINVAL. */
+int conf_list_write(FILE *f, const char *word);
+
+/* The same as a new string. NULL if the word is invalid or memory is short. */
+char *conf_list_quote(const char *word);
+
+/* True if the word is 32 hex digits. In a list of domains, it then means both this UUID and a name. */
+bool conf_list_dashless_uuid(const char *word, char ret[static 37]);
+
+/* Removes the trailing comment and the enclosing quotes of a single value, in place. Returns a warning, or NULL. */
+const char *conf_scalar_clean(char *value);
