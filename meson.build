@@ -115,6 +115,9 @@ if want_agent
         subdir('src/agent')
         subdir('data/udev')
 endif
+if get_option('cockpit').disable_auto_if(not want_host).allowed()
+        subdir('cockpit')
+endif
 subdir('man')
 subdir('tests')
 

@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: LGPL-2.1-or-later
+// Turns the documents of fence-virtctl into elements.
+
+import { HISTORY_MAX } from "./ctl.js";
+import { element, table } from "./dom.js";
+
+const NONE = "–";
+
+/** @type {Record<string, string | undefined>} */
+const COLOURS = {
+    up: "ok", on: "ok", "off-proven": "ok", rebooted: "ok", "already-off": "ok",
+    unknown: "warn", maintenance: "warn", down: "warn", "off-start-failed": "warn",
+    unresponsive: "fail", absent: "fail", deny: "fail", failed: "fail",
+    "not-found": "fail", ambiguous: "fail", unreachable: "fail", unfinished: "fail",
+};
+
+/** @type {(text: string, colour?: string) => HTMLElement} */
+const label = (text, colour = COLOURS[text]) => element("span", { class: `label ${colour || ""}` }, text);
+
+/** @type {(seconds: number) => string} */
+const time = seconds => new Date(seconds * 1000).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "medium" });
+
+/** @type {(title: string, ...details: (Node | string)[]) => HTMLElement} */
+const empty = (title, ...details) => element("div", { class: "empty" }, element("h2", {}, title), element("p", {}, ...details));
+
+/** @type {(severity: string, title: string, ...details: (Node | null)[]) => HTMLElement} */
+const notice = (severity, title, ...details) => element("div", { class: `alert ${severity}` }, element("h2", {}, title), ...details);
+
+/** @type {(title: string, action: Node | null, ...body: (Node | null)[]) => HTMLElement} */
+const card = (title, action, ...body) => element("section", { class: "card", "aria-label": title },
+    element("div", { class: "card-header" }, element("h2", {}, title), action), ...body);
+
+/**
+ * @param {Problem} problem
+ * @returns {HTMLElement}
+ */
+function problemView(problem) {
+    const details = element("dl", {});
+
+    if (problem.cause)
+        details.append(element("dt", {}, "Cause"), element("dd", {}, problem.cause));
+    if (problem.cure || problem.commands.length > 0)
+        details.append(element("dt", {}, "Cure"), element("dd", { class: "cure" }, problem.cure,
+            problem.commands.length > 0 ? element("pre", {}, problem.commands.join("\n")) : null));
+    return element("div", { class: "problem" },
+        element("h3", {}, label(problem.severity === "fail" ? "failure" : "warning", problem.severity), problem.summary), details);
+}
+
+/** @type {(problems: Problem[]) => HTMLElement[]} */
+const problemViews = problems => problems.filter(problem => problem.severity !== "ok").map(problemView);
+
+/**
+ * @param {Outcome<Status>} status
+ * @returns {HTMLElement}
+ */
+export function verdictView({ value, error }) {
+    if (error)
+        return empty(error.id === "permission-denied" ? "Administrative access is required" : "The fencing status is unknown", error.message);
+    return notice(value.ready ? "ok" : "fail", value.ready ? "Ready: every member can be fenced" : "Not ready: fencing would fail",
+        element("p", {}, value.summary), ...problemViews(value.problems));
+}
+
+/**
+ * @param {Host[]} hosts
+ * @returns {HTMLElement}
+ */
+export function hostsView(hosts) {
+    return card("Hosts", null, table("Hosts", ["Name", "State"],
+        hosts.map(host => [host.local ? `${host.name} (this host)` : host.name, label(host.state)])));
+}
+
+/**
+ * @param {TestState} test
+ * @returns {HTMLElement}
+ */
+function testView(test) {
+    if (test === "running")
+        return notice("", "Testing…");
+    if (test.error)
+        return notice("fail", "The test could not run", element("p", {}, test.error.message));
+    return notice(test.value.ok ? "ok" : "fail", test.value.ok ? "The last test passed" : "The last test failed",
+        element("ul", {}, ...test.value.checks.filter(check => check.severity === "ok").map(check => element("li", {}, check.summary))),
+        ...problemViews(test.value.checks));
+}
+
+/**
+ * @param {Group[]} groups
+ * @param {Map<string, TestState>} tests
+ * @param {(group: string) => void} onTest
+ * @returns {HTMLElement[]}
+ */
+export function groupViews(groups, tests, onTest) {
+    if (groups.length === 0)
+        return [card("Groups", null, empty("No groups", "To let guests fence each other, run ",
+            element("code", {}, "fence-virtctl add GROUP DOMAIN=NODE..."), " on every host."))];
+
+    return groups.map(({ name, members }) => {
+        const test = tests.get(name);
+        const button = element("button", {
+            id: `test-${encodeURIComponent(name)}`,
+            type: "button",
+            title: "Checks whether fencing would work. No guest is affected.",
+            "aria-label": `Test group ${name} without fencing`,
+            "aria-disabled": String(test === "running"),
+        }, "Test without fencing");
+
+        button.addEventListener("click", () => onTest(name));
+        return card(`Group ${name}`, button,
+            element("div", { class: "test", role: "status" }, test ? testView(test) : null),
+            table(`Members of ${name}`, ["Domain", "Node", "Host", "State", "Can be fenced", "Last fenced"], members.map(member => [
+                member.name, member.node || NONE, member.host || NONE, label(member.state),
+                member.fenceable ? "Yes" : element("span", {}, label("no", "fail"), member.reason),
+                member.last_fenced ? time(member.last_fenced) : "Never",
+            ])));
+    });
+}
+
+/**
+ * @param {Outcome<FenceHistory>} history
+ * @param {string} filter words that a record must all contain
+ * @returns {HTMLElement[]}
+ */
+export function historyViews({ value, error }, filter) {
+    if (error)
+        return [empty("The history cannot be read", error.message)];
+    if (value.records.length === 0)
+        return [empty("No fencing yet", "Requests to power off, reboot or start a guest appear here.")];
+
+    const words = filter.toLowerCase().split(/\s+/);
+    const rows = value.records
+        .map(r => [time(r.time), r.requester || NONE, r.action, r.target || NONE, r.result || r.decision, r.reason || ""])
+        .filter(cells => words.every(word => cells.some(cell => cell.toLowerCase().includes(word))))
+        .map(cells => cells.map((cell, i) => i === 4 ? label(cell) : cell));
+    const views = [rows.length > 0
+        ? table("History", ["Time", "Requester", "Action", "Target", "Result", "Reason"], rows)
+        : empty("No matching records", "Change or clear the filter.")];
+
+    if (value.records.length >= HISTORY_MAX)
+        views.push(element("p", { class: "note" }, `Only the newest ${HISTORY_MAX} records are searched. For older ones, run `,
+            element("code", {}, "fence-virtctl history"), "."));
+    return views;
+}
