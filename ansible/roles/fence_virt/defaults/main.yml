@@ -1,0 +1,10 @@
+---
+# SPDX-License-Identifier: LGPL-2.1-or-later
+# meta/argument_specs.yml describes the variables.
+fence_virt_groups: []
+fence_virt_hosts: "{{ groups.fence_virt_hosts | default([]) }}"
+fence_virt_node: "{{ inventory_hostname }}"
+fence_virt_backend: libvirt
+fence_virt_package_dir: ""
+fence_virt_cockpit: false
+fence_virt_timeout: 60

@@ -1,0 +1,46 @@
+---
+# SPDX-License-Identifier: LGPL-2.1-or-later
+- name: Check the description
+  ansible.builtin.assert:
+    that: "{{ item.holds }}"
+    fail_msg: "{{ item.message }}"
+    quiet: true
+  loop_control:
+    label: "{{ item.about }}"
+  loop:
+    - about: hosts
+      holds: "{{ fence_virt_hosts | length > 0 }}"
+      message: Put the libvirt hosts into the inventory group fence_virt_hosts.
+    - about: this machine
+      holds: "{{ fence_virt_packages | length > 0 }}"
+      message: "{{ inventory_hostname }} is neither a host nor the node of a member. Set fence_virt_node to its node name."
+    - about: members
+      holds: "{{ fence_virt_present | rejectattr('nodes') | length == 0 }}"
+      message: "A group has no members. To remove it, set its state to absent."
+    - about: keys
+      holds: "{{ fence_virt_own_keys | length <= 1 and fence_virt_key_names | unique == fence_virt_key_names }}"
+      message: A guest can be in only one group with a key, and such a group cannot be named like another one or amqp.
+    - about: broker
+      holds: "{{ fence_virt_backend != 'amqp' or (fence_virt_amqp is defined and fence_virt_amqp_password is defined) }}"
+      message: The backend amqp needs fence_virt_amqp and fence_virt_amqp_password.
+
+- name: Install the packages
+  ansible.builtin.import_tasks: packages.yml
+
+- name: Distribute the keys
+  ansible.builtin.include_tasks: key.yml
+  loop: "{{ fence_virt_key_names }}"
+  loop_control:
+    loop_var: fence_virt_key
+
+- name: Set up the host
+  when: fence_virt_is_host and fence_virt_installed
+  block:
+    - name: Connect the hosts
+      ansible.builtin.import_tasks: backend.yml
+
+    - name: Set up the groups
+      ansible.builtin.import_tasks: groups.yml
+
+    - name: Verify the result
+      ansible.builtin.import_tasks: status.yml

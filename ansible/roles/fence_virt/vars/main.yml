@@ -1,0 +1,25 @@
+---
+# SPDX-License-Identifier: LGPL-2.1-or-later
+fence_virt_is_host: "{{ inventory_hostname in fence_virt_hosts }}"
+fence_virt_present: >-
+  {%- set result = [] -%}
+  {%- for group in fence_virt_groups if group.state | default('present') == 'present' -%}
+    {%- set nodes, words = [], [] -%}
+    {%- for member in group.members | default([]) -%}
+      {{- nodes.append(member.node | default(member.domain) | string) or '' -}}
+      {{- words.append(member.domain ~ '=' ~ nodes[-1]) or '' -}}
+    {%- endfor -%}
+    {{- result.append({'name': group.name | string, 'transport': group.transport | default('channel'), 'nodes': nodes, 'words': words}) or '' -}}
+  {%- endfor -%}
+  {{- result -}}
+fence_virt_absent: "{{ fence_virt_groups | selectattr('state', 'defined') | selectattr('state', 'eq', 'absent') | map(attribute='name') }}"
+fence_virt_keyed: "{{ fence_virt_present | rejectattr('transport', 'eq', 'channel') }}"
+fence_virt_own: "{{ fence_virt_present | selectattr('nodes', 'contains', fence_virt_node) }}"
+fence_virt_own_keys: "{{ fence_virt_own | rejectattr('transport', 'eq', 'channel') | map(attribute='name') }}"
+fence_virt_key_names: "{{ fence_virt_keyed | map(attribute='name') + (['amqp'] if fence_virt_backend == 'amqp' else []) }}"
+fence_virt_packages: >-
+  {{ (['fence-virt-host'] if fence_virt_is_host else [])
+     + (['fence-virt-cockpit'] if fence_virt_is_host and fence_virt_cockpit else [])
+     + (['fence-virt-agent'] if fence_virt_own else []) }}
+fence_virt_package_suffix: "{{ '_*.deb' if ansible_facts.os_family == 'Debian' else '-[0-9]*.rpm' }}"
+fence_virt_dry_run: "{{ ['--dry-run'] if ansible_check_mode else [] }}"
