@@ -1,0 +1,32 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+# shellcheck shell=bash
+# Helpers for running the Ansible role over SSH, from the lab host "desk", with the packages of tools/package.
+#
+#   machines_up HOSTS GUESTS       boots these machines without the product, and desk with their inventory
+#   play [OPTION...]               runs desk's /root/site.yml, and leaves the output in $scratch/play
+#   changes                        prints how many tasks that run changed, or would have changed
+. "$(dirname "${BASH_SOURCE[0]}")/../package/lib.sh"
+
+machines_up() {
+        local name
+        ssh-keygen -q -t ed25519 -N '' -f "$scratch/id"
+        for name in $1 $2; do
+                boot "$name"
+                put "$name" /root/.ssh/authorized_keys <"$scratch/id.pub"
+                host "$name" systemctl start ssh || die "no SSH server on $name"
+        done
+        boot desk
+        install -D -m 0600 "$scratch/id" "$(root_of desk)/root/.ssh/id_ed25519"
+        put desk /root/.ssh/config <<<'StrictHostKeyChecking accept-new'
+        printf '%s\n' '[fence_virt_hosts]' "${1// /$'\n'}" '[fence_virt_guests]' "${2// /$'\n'}" | put desk /root/inventory
+        printf '%s\n' '[defaults]' inventory=/root/inventory "roles_path=$top/ansible/roles" interpreter_python=/usr/bin/python3 \
+                gather_subset=min '[ssh_connection]' pipelining=true | put desk /root/.ansible.cfg
+}
+
+play() {
+        host desk env HOME=/root LC_ALL=C.UTF-8 ansible-playbook --diff -v /root/site.yml "$@" </dev/null 2>&1 | tee "$scratch/play" >&2
+}
+
+changes() {
+        sed -n '/^PLAY RECAP/,$s/.* changed=\([0-9]*\) .*/\1/p' "$scratch/play" | awk '{ n += $1 } END { print NR ? n : "no recap" }'
+}
