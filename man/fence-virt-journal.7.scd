@@ -64,7 +64,9 @@ Empty fields are omitted.
 	limit).
 
 *FENCE_RESULT*, *FENCE_REASON*
-	The outcome (see RESULTS; absent from refusals and storm records), and an explanation in words.
+	The outcome (see RESULTS; absent from refusals and storm records), and an explanation in words. A message from
+	libvirt, an oVirt engine, a fence agent or another host keeps up to 255 bytes. A longer one keeps its beginning and
+	its end, with _..._ between them; the log of its source has the full text.
 
 *FENCE_PROOF*
 	How the domain was confirmed off. _pidfd_: the kernel reported the exit of QEMU. _no-process_: the domain was off,

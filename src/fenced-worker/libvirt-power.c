@@ -59,11 +59,11 @@ static bool survives(const Libvirt *l, Job *j, virDomainPtr d) {
         if (none && is_active(d))
                 job_set_message(j,
                         "libvirt says running, but the domain has no QEMU. Remove " QEMU_PIDS_DIR
-                        "/%.99s.xml, and restart libvirtd",
+                        "/%s.xml, and restart libvirtd",
                         p.name);
         else
                 job_set_message(j,
-                        "QEMU exited immediately after starting; see /var/log/libvirt/qemu/%.99s.log",
+                        "QEMU exited immediately after starting; see /var/log/libvirt/qemu/%s.log",
                         p.name);
         return false;
 }
@@ -202,7 +202,7 @@ static int start_again(Libvirt *l, Job *j, IntentFile *f, bool maybe_started) {
         }
         memcpy(why, j->result.message, sizeof(why));
         (void) succeed(j, WORKER_OFF_START_FAILED);
-        job_set_message(j, "The domain is off, but was not restarted: %.200s", why);
+        job_set_message(j, "The domain is off, but was not restarted: %s", why);
         return 0;
 }
 

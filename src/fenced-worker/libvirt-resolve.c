@@ -42,8 +42,7 @@ static void verify_paused(const Libvirt *l, Job *j) {
                 return;
         j->result.power = POWER_UNKNOWN;
         job_set_message(j,
-                "libvirt says running, but the domain has no QEMU. Remove %.150s, and restart libvirtd",
-                status);
+                "libvirt says running, but the domain has no QEMU. Remove %s, and restart libvirtd", status);
 }
 
 /* "Off" implies local storage, but a host on which the domain once ran may have a copy of its disks. */

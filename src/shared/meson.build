@@ -4,6 +4,7 @@
 shared_inc = [include_directories('audit', 'basic', 'conf', 'ipc', 'protocol', 'virt', 'worker'), generated_inc]
 
 shared_dep = declare_dependency(include_directories: shared_inc, link_with: static_library('shared',
+        'basic/ellipsize.c',
         'basic/file-io.c', 'basic/log.c', 'basic/rtnetlink.c', 'basic/text-file.c', 'basic/token-bucket.c', 'basic/unix-connect.c', 'basic/utf8.c',
         'conf/conf.c', 'conf/conf-file.c', 'conf/conf-list.c', 'conf/conf-value.c',
         'conf/corosync-conf.c', 'conf/secret.c', 'conf/suggestion.c',

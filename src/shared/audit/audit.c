@@ -11,7 +11,7 @@
 #include <string.h>
 
 enum {
-        MESSAGE_MAX = 1024,
+        MESSAGE_MAX = 1024 + AUDIT_REASON_MAX,
         NAME_MAX_SIZE = 32, /* of "FENCE_DURATION_USEC=" and the like */
         FIELDS_MAX = 32,
         REASON_SIZE = 96,
@@ -38,7 +38,7 @@ typedef struct Fields {
         struct iovec iov[FIELDS_MAX];
         int n;
         size_t used;
-        char text[FIELDS_MAX * (NAME_MAX_SIZE + AUDIT_VALUE_MAX) + MESSAGE_MAX];
+        char text[FIELDS_MAX * (NAME_MAX_SIZE + AUDIT_VALUE_MAX) + AUDIT_REASON_MAX + MESSAGE_MAX];
 } Fields;
 
 static const struct {
@@ -163,9 +163,8 @@ static void compose(const AuditRecord *r, uint64_t suppressed, uint64_t lost, ch
                 append(ret, MESSAGE_MAX, " %s %llu.%02llu s", kinds[r->kind].before_duration,
                         (unsigned long long) (r->duration_usec / USEC_PER_SEC),
                         (unsigned long long) (r->duration_usec % USEC_PER_SEC / 10000));
-        separator = ": ";
-        if (r->kind != AUDIT_DONE)
-                append_part(ret, &separator, "", r->reason);
+        if (r->kind != AUDIT_DONE && is_given(r->reason))
+                append(ret, MESSAGE_MAX, ": %.*s", AUDIT_REASON_MAX, r->reason);
         if (suppressed > 0)
                 append(ret, MESSAGE_MAX, "; %llu similar records suppressed",
                         (unsigned long long) suppressed);
@@ -201,7 +200,8 @@ static void fill(const AuditRecord *r, uint64_t suppressed, uint64_t lost, Field
         add_text(f, "FENCE_TARGET", r->target);
         add_text(f, "FENCE_TARGET_UUID", r->target_uuid);
         add_text(f, "FENCE_DECISION", r->decision);
-        add_text(f, "FENCE_REASON", r->reason);
+        if (is_given(r->reason))
+                add(f, "FENCE_REASON", r->reason, AUDIT_REASON_MAX);
         add_text(f, "FENCE_RESULT", r->result);
         add_text(f, "FENCE_BACKEND", r->backend);
         add_text(f, "FENCE_PROOF", r->proof);

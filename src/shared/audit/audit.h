@@ -23,8 +23,9 @@ typedef enum AuditKind {
 enum { AUDIT_ID_SIZE = 2 * 16 + 1 };
 void audit_id_text(const uint8_t id[static 16], char ret[static AUDIT_ID_SIZE]);
 
-/* NULL, "" and 0 omit the field. Strings are truncated to AUDIT_VALUE_MAX bytes; unprintable bytes become '?'. */
-enum { AUDIT_VALUE_MAX = 255 };
+/* NULL, "" and 0 omit the field. The reason is truncated to AUDIT_REASON_MAX bytes and other strings to
+ * AUDIT_VALUE_MAX; unprintable bytes become '?'. */
+enum { AUDIT_VALUE_MAX = 255, AUDIT_REASON_MAX = 1535 };
 typedef struct AuditRecord {
         AuditKind kind;
         uint8_t request_id[16]; /* FENCE_REQUEST_ID, as 32 hex digits */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "change.h"
+#include "ellipsize.h"
 #include "log.h"
 
 #include <stdarg.h>
@@ -12,7 +13,7 @@ ChangeReply change_refuse(int error, const char *format, ...) {
         va_list ap;
 
         va_start(ap, format);
-        (void) vsnprintf(reply.message, sizeof(reply.message), format, ap);
+        ellipsize_v(reply.message, sizeof(reply.message), format, ap);
         va_end(ap);
         return reply;
 }

@@ -66,5 +66,5 @@ void fence_record_complete(const char *directory, Job *j, bool ran, const char *
         }
         memcpy(why, j->result.message, sizeof(why));
         job_succeed(j, WORKER_OFF_START_FAILED, proof);
-        job_set_message(j, "Powered off, but failed to restart: %.200s", why);
+        job_set_message(j, "Powered off, but failed to restart: %s", why);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "job.h"
+#include "ellipsize.h"
 #include "outcome.h"
 #include "wire.h"
 
@@ -68,9 +69,7 @@ int job_read(int fd, Job *ret) {
 _printf_(2, 0) static void format_message(Job *j, const char *format, va_list ap) {
         char *m = j->result.message;
 
-        if (vsnprintf(m, sizeof(j->result.message), format, ap) < 0)
-                m[0] = '\0';
-        /* Also replaces a character that was truncated. */
+        ellipsize_v(m, sizeof(j->result.message), format, ap);
         utf8_make_printable(m, strlen(m));
 }
 

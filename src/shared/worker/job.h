@@ -54,7 +54,7 @@ Restart job_ask_restart(Job *j, bool needs_lock);
 /* Writes the audit record, if the job was granted. */
 void job_record(Job *j);
 
-/* Sets the result's message, made printable and truncated to fit. */
+/* Sets the result's message, made printable and ellipsized to fit. */
 void job_set_message(Job *j, const char *format, ...) _printf_(2, 3);
 
 /* job_set_message() and WORKER_FAILED. Always returns 0. */

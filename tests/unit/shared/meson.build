@@ -16,6 +16,7 @@ shared_tests = {
         'conf-value': [shared_dep],
         'corosync-conf': [shared_dep],
         'daemon-uri': [shared_dep],
+        'ellipsize': [shared_dep],
         'file-io': [shared_dep],
         'suggestion': [shared_dep],
         'ipc': [shared_dep],

@@ -34,13 +34,17 @@ Test(job, message_is_one_printable_line_that_fits) {
                 job_set_message(&j, "%s", table[i].said);
                 cr_expect_str_eq(j.result.message, table[i].kept);
         }
-        /* the field ends within a character */
+        /* the ellipsis must not split a character */
         for (size_t i = 0; i + 1 < sizeof(longer); i += 2)
                 memcpy(longer + i, "\xc3\xa9", 2);
         longer[sizeof(longer) - 2] = '\0';
         job_set_message(&j, "%s", longer);
         cr_expect_eq(strlen(j.result.message), WORKER_MESSAGE_SIZE - 1);
         cr_expect(utf8_is_printable((const uint8_t *) j.result.message, strlen(j.result.message)));
+
+        job_set_message(&j, "Start failed: %s: Permission denied", longer);
+        cr_expect_eq(strncmp(j.result.message, "Start failed: ", strlen("Start failed: ")), 0);
+        cr_expect_not_null(strstr(j.result.message, ": Permission denied"));
 }
 
 Test(job, does_not_begin_after_the_deadline) {
