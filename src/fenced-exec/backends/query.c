@@ -29,7 +29,7 @@ struct Query {
         sd_event_source *timer, *recovery_timer;
         WorkerRecord *records;
         size_t n_records;
-        char last_error[WORKER_MESSAGE_SIZE];
+        char last_error[QUERY_ERROR_SIZE];
         bool has_unreachable; /* last_error names an unreachable backend, which takes precedence */
 };
 
@@ -93,8 +93,8 @@ static bool waits_for_unresponsive(Query *q) {
 static void set_unresponsive_error(Query *q, const Backend *b) {
         bool is_known = b->last_error[0];
 
-        (void) snprintf(q->last_error, sizeof(q->last_error), "%.120s%s %.120s", b->address,
-                is_known ? ":" : "", is_known ? b->last_error : "does not answer");
+        (void) snprintf(q->last_error, sizeof(q->last_error), "%.250s%s %s", b->address, is_known ? ":" : "",
+                is_known ? b->last_error : "does not answer");
 }
 
 /* For a backend that was already unresponsive when the query began. */
@@ -221,8 +221,8 @@ static void on_done(Task *t, const WorkerEvent *event, const WorkerRecord *recor
         s->kind = kind_of(q, event, records);
         q->has_unreachable = q->has_unreachable || s->kind == LOOKUP_UNREACHABLE;
         if (s->kind == LOOKUP_UNREACHABLE)
-                (void) snprintf(q->last_error, sizeof(q->last_error), "%.120s: %.120s",
-                        part->backend->address, event->message[0] ? event->message : "no answer");
+                (void) snprintf(q->last_error, sizeof(q->last_error), "%.250s: %s", part->backend->address,
+                        event->message[0] ? event->message : "no answer");
         else {
                 q->n_answered++;
                 if (s->kind != LOOKUP_AMBIGUOUS && event->message[0] && !q->has_unreachable)

@@ -27,7 +27,8 @@ typedef struct QueryResult {
         const char *last_error;
 } QueryResult;
 
-enum { QUERY_SENTENCE_SIZE = 320 };
+/* An error is a backend's address and its message. */
+enum { QUERY_ERROR_SIZE = 2 * WORKER_MESSAGE_SIZE, QUERY_SENTENCE_SIZE = QUERY_ERROR_SIZE + 128 };
 
 /* Formats, for the audit record, why the lookup has no definite result. */
 void query_describe(const QueryResult *result, char ret[static QUERY_SENTENCE_SIZE]);

@@ -2,6 +2,7 @@
 
 #include "identity/identify.h"
 #include "backends/query.h"
+#include "ellipsize.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -39,7 +40,7 @@ static const char *handle_unidentified(Identify *i, const QueryResult *result, c
         if (result->outcome != RESOLVE_UNREACHABLE ||
                 (i->format == FORMAT_MULTICAST && !port_cache_find(&i->all->ports.ports, i->port.name)))
                 return reason;
-        (void) snprintf(i->requester->unknown, sizeof(i->requester->unknown), "%s", reason);
+        ellipsize(i->requester->unknown, sizeof(i->requester->unknown), "%s", reason);
         return NULL;
 }
 

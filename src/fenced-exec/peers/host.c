@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "ellipsize.h"
 #include "peers/host-private.h"
 
 #include <stdio.h>
@@ -328,7 +329,7 @@ static void take_result(HostTask *t, PeerMessage *l) {
                 host_explain((Host *) t->task.backend, e.result == WORKER_OK ? "" : e.message);
         received = e;
         if (t->is_request)
-                (void) snprintf(e.message, sizeof(e.message), "on %.100s%s%.140s", t->task.backend->address,
+                ellipsize(e.message, sizeof(e.message), "on %s%s%s", t->task.backend->address,
                         received.message[0] ? ": " : "", received.message);
         finish(t, &e);
 }

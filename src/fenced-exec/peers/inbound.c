@@ -3,6 +3,7 @@
 #include "peers/inbound.h"
 #include "backends/absence.h"
 #include "backends/query.h"
+#include "ellipsize.h"
 #include "log.h"
 #include "peers/message-layout.h"
 #include "request/listing.h"
@@ -50,7 +51,7 @@ static void answer(Host *h, const HostCall *call, const WorkerEvent *e) {
 static void refuse(Host *h, const HostCall *call, WorkerResult result, const char *why) {
         WorkerEvent e = { .result = result };
 
-        (void) snprintf(e.message, sizeof(e.message), "%s", why);
+        ellipsize(e.message, sizeof(e.message), "%s", why);
         answer(h, call, &e);
 }
 
@@ -73,10 +74,10 @@ static void on_resolved(const QueryResult *result, void *userdata) {
                 memcpy(e.name, result->domain->name, sizeof(e.name));
                 memcpy(e.uuid, result->domain->uuid, sizeof(e.uuid));
                 memcpy(e.labels, result->domain->labels, sizeof(e.labels));
-                (void) snprintf(e.message, sizeof(e.message), "%s", result->last_error);
+                ellipsize(e.message, sizeof(e.message), "%s", result->last_error);
         } else if (result->outcome == RESOLVE_UNREACHABLE) {
                 query_describe(result, why);
-                (void) snprintf(e.message, sizeof(e.message), "%.255s", why);
+                ellipsize(e.message, sizeof(e.message), "%s", why);
         }
         answer(f->host, &f->call, &e);
         inbound_free(f);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "request/operation-queue.h"
+#include "ellipsize.h"
 #include "intent-log.h"
 #include "outcome.h"
 #include "request/decision.h"
@@ -226,7 +227,7 @@ static void operation_end(Operation *op, const WorkerEvent *result);
 static void fail(Operation *op, WorkerResult result, const char *why) {
         WorkerEvent e = { .kind = WORKER_EVENT_RESULT, .result = result };
 
-        (void) snprintf(e.message, sizeof(e.message), "%s", why);
+        ellipsize(e.message, sizeof(e.message), "%s", why);
         operation_end(op, &e);
 }
 

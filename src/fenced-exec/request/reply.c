@@ -123,11 +123,11 @@ void request_reply_not_found(RequestContext *e, const CachedLocation *known) {
 void request_fail_unreachable(RequestContext *e, const QueryResult *result) {
         const Backend *b = result->backends[e->decision.index];
         QueryResult named = { .outcome = RESOLVE_UNREACHABLE, .last_error = result->last_error };
-        char last_error[WORKER_MESSAGE_SIZE], sentence[QUERY_SENTENCE_SIZE], reason[2 * QUERY_SENTENCE_SIZE];
+        char last_error[QUERY_ERROR_SIZE], sentence[QUERY_SENTENCE_SIZE], reason[2 * QUERY_SENTENCE_SIZE];
 
         /* The query reports the last failure, which may be that of another host. */
         if (b->remedy[0] && strncmp(named.last_error, b->address, strlen(b->address)) != 0) {
-                (void) snprintf(last_error, sizeof(last_error), "%.120s: %.120s", b->address,
+                (void) snprintf(last_error, sizeof(last_error), "%.250s: %s", b->address,
                         b->last_error[0] ? b->last_error : "does not answer");
                 named.last_error = last_error;
         }
@@ -164,7 +164,7 @@ void request_on_listed(const QueryResult *result, void *userdata) {
         QueryResult list = *result;
         _cleanup_free_ WorkerRecord *completed = NULL;
         _cleanup_free_ Record *records = NULL;
-        char reason[320];
+        char reason[QUERY_SENTENCE_SIZE];
         size_t n = 0;
 
         e->query = NULL;

@@ -104,7 +104,10 @@ static int on_later(sd_event_source *s, void *userdata) {
                 t->task.handler->ready(&t->task, t->task.userdata);
                 return 0;
         }
-        if (t->kind == WORKER_JOB_ABSENCE) {
+        if (target && target->error) {
+                e.result = WORKER_UNREACHABLE;
+                (void) snprintf(e.message, sizeof(e.message), "%s", target->error);
+        } else if (t->kind == WORKER_JOB_ABSENCE) {
                 if (hold(t) && probe(t, find(b, t->target), &e))
                         return 0;
         } else if (t->kind == WORKER_JOB_LIST)

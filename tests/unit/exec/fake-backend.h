@@ -13,6 +13,7 @@ typedef struct FakeDomain {
         unsigned n_starts; /* ABSENCE detects a change */
         struct FakeDomain *migrates_to; /* migrates there at the moment when it is killed */
         const Task *holder; /* the task that has locked the domain for a proof or an operation */
+        const char *error; /* lookups fail as unreachable with this message */
 } FakeDomain;
 
 /* Updates the domains in place. The array ends with an entry without a name. */

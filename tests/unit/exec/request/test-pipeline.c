@@ -16,7 +16,7 @@ typedef struct Fixture {
         sd_event *event;
         Dispatcher dispatcher;
         FakeDomain here[3], there[2];
-        char record[2048]; /* the last audit record, one field on each line */
+        char record[8192]; /* the last audit record, one field on each line */
         unsigned n_records;
 } Fixture;
 
@@ -119,6 +119,24 @@ Test(context, executes_every_action_on_any_backend) {
         }
         cr_expect_eq(s.here[0].power, POWER_ON);
         cr_expect_eq(s.there[0].power, POWER_ON);
+        tear_down(&s);
+}
+
+Test(context, a_record_has_the_whole_message_of_a_backend) {
+        static const Action actions[] = { ACTION_STATUS, ACTION_OFF, ACTION_REBOOT, ACTION_ON };
+        char error[WORKER_MESSAGE_SIZE] = "";
+        Fixture s;
+
+        memset(error, 'x', sizeof(error) - 1);
+        set_up(&s);
+        s.here[0].error = error;
+        for (size_t i = 0; i < ELEMENTSOF(actions); i++) {
+                cr_expect_eq(execute(&s, actions[i], "web1").reply, REPLY_FAILURE, "row %zu", i);
+                const char *reason = strstr(s.record, "\nFENCE_REASON=");
+                cr_assert_not_null(reason, "row %zu: %s", i, s.record);
+                cr_expect_not_null(strstr(reason, error), "row %zu: %s", i, s.record);
+                cr_expect_lt(strstr(s.record, error), reason, "row %zu: MESSAGE has it, too", i);
+        }
         tear_down(&s);
 }
 
