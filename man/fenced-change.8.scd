@@ -34,6 +34,21 @@ fenced-change handles local daemons that run as root, such as _qemu:///system_. 
 *fence-virt.conf*(5)) must be in _/run/libvirt_. For all other URIs, workers make changes themselves, with the privileges
 that the URI provides (locally, those of the user fence-virt).
 
+# RESTRICTED SOCKETS
+
+Some hosts restrict libvirt's sockets to root and the group libvirt (_SocketMode=0660_). This needs no configuration. If a
+worker may not connect to the read-only socket, fenced-change connects and passes it the connection, which libvirt keeps
+read-only. libvirt sees root as the client, so polkit rules for the user fence-virt do not apply to it.
+
+*Do not add the user fence-virt to the group libvirt.* That would make the process that holds the keys equivalent to root.
+
+On such a host, status and list also need fence-virt-change.socket, and:
+
+- The read-only socket (libvirtd-ro.socket or virtqemud-ro.socket) must not be masked. To keep other users out, give it
+  _SocketMode=0600_.
+- The sockets must belong to the user root, and have their usual names in _/run/libvirt_.
+- The user fence-virt must be able to search _/run/libvirt_ and read the PID files in _/run/libvirt/qemu_.
+
 # CONNECTION SLOTS
 
 Any local user may connect to libvirt's sockets. libvirt accepts no new connection, even from root, while it has 20

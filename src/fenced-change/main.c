@@ -5,6 +5,7 @@
 #include "change.h"
 #include "client-slots.h"
 #include "log.h"
+#include "unix-connect.h"
 #include "wire.h"
 
 #include <string.h>
@@ -23,7 +24,8 @@ static const char *const changes[_CHANGE_KIND_MAX] = {
 };
 
 static bool is_valid(const ChangeRequest *q) {
-        bool has_uri = q->kind == CHANGE_CONNECT || q->kind == CHANGE_FREE_SLOT;
+        bool has_uri =
+                q->kind == CHANGE_CONNECT || q->kind == CHANGE_FREE_SLOT || q->kind == CHANGE_OPEN_READ_ONLY;
 
         return q->kind > 0 && q->kind < _CHANGE_KIND_MAX && memchr(q->uri, '\0', sizeof(q->uri)) &&
                memchr(q->uuid, '\0', sizeof(q->uuid)) &&
@@ -61,6 +63,32 @@ static ChangeReply execute(const ChangeRequest *q, IpcFraming framing, virConnec
         return (ChangeReply){};
 }
 
+/* For workers that the socket's mode excludes. libvirt refuses changes on such a connection even to root. */
+static int send_read_only_socket(const char *path) {
+        ChangeReply a = {};
+
+        (void) alarm(CONNECT_SEC);
+        _cleanup_close_ int fd =
+                daemon_socket_is_read_only(path) ? unix_connect(path, SOCK_STREAM) : -EINVAL;
+        (void) alarm(0);
+        if (fd < 0)
+                a = change_refuse(-fd, "Cannot connect to a read-only socket of libvirt: %s", strerror(-fd));
+        return ipc_send_with_fd(STDIN_FILENO, IPC_CHANGE_REPLY, &a, sizeof(a), fd);
+}
+
+/* Returns a negative errno if this process should exit. */
+static int answer(const ChangeRequest *q, IpcFraming framing, virConnectPtr *c) {
+        if (q->kind == CHANGE_OPEN_READ_ONLY)
+                return send_read_only_socket(q->uri);
+        ChangeReply a = execute(q, framing, c);
+        if (q->uuid[0] != '\0')
+                log_info("Asked to %s domain %s: %s", changes[q->kind], q->uuid,
+                        a.error == 0 ? "done" : a.message);
+        if (a.error != 0 && *c && virConnectIsAlive(*c) != 1)
+                return -ENOTCONN; /* the worker retries with a new process and connection */
+        return ipc_send(STDIN_FILENO, framing, IPC_CHANGE_REPLY, &a, sizeof(a), 0);
+}
+
 /* By default libvirt prints every error to stderr. We report errors in the reply instead. */
 static void print_nothing(void *userdata, virErrorPtr error) {}
 
@@ -74,17 +102,9 @@ int main(void) {
                 log_error("Cannot set up libvirt");
                 return EXIT_FAILURE;
         }
-        while (ipc_recv(STDIN_FILENO, IPC_CHANGE_REQUEST, &q, sizeof(q), 0, &framing) >= 0 && is_valid(&q)) {
-                ChangeReply a = execute(&q, framing, &c);
-
-                if (q.uuid[0] != '\0')
-                        log_info("Asked to %s domain %s: %s", changes[q.kind], q.uuid,
-                                a.error == 0 ? "done" : a.message);
-                if (a.error != 0 && c && virConnectIsAlive(c) != 1)
-                        break; /* the worker retries with a new process and connection */
-                if (ipc_send(STDIN_FILENO, framing, IPC_CHANGE_REPLY, &a, sizeof(a), 0) < 0)
+        while (ipc_recv(STDIN_FILENO, IPC_CHANGE_REQUEST, &q, sizeof(q), 0, &framing) >= 0 && is_valid(&q))
+                if (answer(&q, framing, &c) < 0)
                         break;
-        }
         if (c)
                 (void) virConnectClose(c);
         return EXIT_SUCCESS;

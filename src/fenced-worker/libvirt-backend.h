@@ -29,6 +29,7 @@ typedef struct Libvirt {
         unsigned long version; /* of the libvirt daemon */
         bool is_read_only; /* changes go through fenced-change */
         int change_fd; /* a socket to fenced-change; -1: not connected */
+        int opener_fd; /* to the fenced-change that opened `connection` (restricted-socket.h), or -1 */
         virDomainPtr *listed; /* by the last job; freed after the reply is sent */
         int n_listed;
 } Libvirt;

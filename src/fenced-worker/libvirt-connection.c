@@ -5,7 +5,9 @@
 #include "daemon-uri.h"
 #include "event-loop.h"
 #include "libvirt-backend.h"
+#include "restricted-socket.h"
 
+#include <poll.h>
 #include <string.h>
 #include <strings.h>
 
@@ -25,8 +27,10 @@ int libvirt_error_code(void) {
 }
 
 bool libvirt_is_lost(Libvirt *l) {
+        struct pollfd opener_exited = { .fd = l->opener_fd, .events = POLLIN };
+
         /* No round trip: libvirt has already noticed a dead socket in the call that failed. */
-        return !l->connection || virConnectIsAlive(l->connection) != 1;
+        return !l->connection || virConnectIsAlive(l->connection) != 1 || poll(&opener_exited, 1, 0) > 0;
 }
 
 int libvirt_fail(Libvirt *l, Job *j, const char *what) {
@@ -54,38 +58,59 @@ static bool detect_proof_method(Libvirt *l) {
         return uri;
 }
 
-static const char *advice(void) {
+/* daemon_runs: fenced-change has just reached the daemon through its read-write socket. */
+static const char *advice(bool daemon_runs) {
+        const virError *e = virGetLastError();
+
         switch (libvirt_error_code()) {
         case VIR_ERR_AUTH_FAILED:
         case VIR_ERR_AUTH_CANCELLED:
         case VIR_ERR_AUTH_UNAVAILABLE:
         case VIR_ERR_ACCESS_DENIED:
                 return "does this user have read access? See polkit's rules.d/50-fence-virt.rules";
+        case VIR_ERR_SYSTEM_ERROR:
+                if (e->int1 == EACCES)
+                        return "no access to its socket; see RESTRICTED SOCKETS in fenced-change(8)";
+                if (daemon_runs)
+                        return "its read-only socket is needed: unmask and start libvirtd-ro.socket or virtqemud-ro.socket";
+                break;
         default:
-                return "is it running? systemctl start libvirtd.socket";
+                break;
         }
+        return "is it running? systemctl start libvirtd.socket";
 }
 
-/* Read-only access, which every local user has, is sufficient. If only libvirtd.socket was started, the read-only
- * socket is not listening yet, so fenced-change activates libvirtd first. */
-static virConnectPtr open_read_only(Libvirt *l, const DaemonUri *uri) {
+/* Read-only access is sufficient. If only libvirtd.socket was started, the read-only socket is not listening yet, so
+ * fenced-change activates libvirtd first. Returns true if it has done so. */
+static bool open_read_only(Libvirt *l, const DaemonUri *uri) {
         _cleanup_free_ char *read_only = daemon_uri_read_only(l->uri);
-        virConnectPtr c = read_only ? virConnectOpenReadOnly(read_only) : NULL;
         char path[DAEMON_SOCKET_SIZE];
 
+        if (!read_only)
+                return false;
+        l->connection = restricted_socket_open(read_only, &l->opener_fd);
         daemon_uri_socket(uri, path);
-        return c || !read_only || access(path, F_OK) < 0 || !libvirt_activate_daemon(l)
-                       ? c
-                       : virConnectOpenReadOnly(read_only);
+        if (l->connection || access(path, F_OK) < 0)
+                return false;
+        bool activated = libvirt_activate_daemon(l);
+        l->connection = restricted_socket_open(read_only, &l->opener_fd);
+        return activated;
 }
 
-static bool connect_once(Libvirt *l) {
-        DaemonUri uri;
-
+static void close_connection(Libvirt *l) {
         if (l->connection)
                 (void) virConnectClose(TAKE(l->connection, NULL));
+        l->opener_fd = safe_close(l->opener_fd);
+}
+
+static bool connect_once(Libvirt *l, bool *ret_daemon_runs) {
+        DaemonUri uri;
+
+        close_connection(l);
         l->is_read_only = daemon_uri_parse(l->uri, &uri);
-        l->connection = l->is_read_only ? open_read_only(l, &uri) : virConnectOpen(l->uri);
+        if (!l->is_read_only)
+                l->connection = virConnectOpen(l->uri);
+        *ret_daemon_runs = l->is_read_only && open_read_only(l, &uri);
         return l->connection && detect_proof_method(l);
 }
 
@@ -99,22 +124,21 @@ static bool was_dropped(void) {
 
 int libvirt_connect(Libvirt *l, Job *j) {
         uint64_t first_try = now_monotonic();
+        bool daemon_runs;
 
         if (l->connection)
                 return 0;
         do
-                if (connect_once(l))
+                if (connect_once(l, &daemon_runs))
                         return 0;
         while (was_dropped() && loop_wait_for_restart(first_try));
         j->result.result = WORKER_UNREACHABLE;
-        job_set_message(j, "Cannot connect to %s (%s): %s", l->uri, advice(), libvirt_error());
-        if (l->connection)
-                (void) virConnectClose(TAKE(l->connection, NULL));
+        job_set_message(j, "Cannot connect to %s (%s): %s", l->uri, advice(daemon_runs), libvirt_error());
+        close_connection(l);
         return -EHOSTUNREACH;
 }
 
 void libvirt_disconnect(Libvirt *l) {
         l->change_fd = safe_close(l->change_fd);
-        if (l->connection)
-                (void) virConnectClose(TAKE(l->connection, NULL));
+        close_connection(l);
 }

@@ -35,6 +35,7 @@ static int backend_open(const char *uri, void **ret) {
                 return -ENOMEM;
         l->uri = uri;
         l->change_fd = -1;
+        l->opener_fd = -1;
         *ret = l;
         return 0;
 }

@@ -24,18 +24,20 @@ typedef enum ChangeKind {
         /* Unprivileged clients may occupy all connection slots of the daemon at `uri`. Keeps one free while this
          * connection is open, and replies each time after none was free */
         CHANGE_FREE_SLOT,
+        /* Connects to the read-only libvirt socket at the path `uri`, and attaches the descriptor to the reply */
+        CHANGE_OPEN_READ_ONLY,
         _CHANGE_KIND_MAX,
 } ChangeKind;
 
 typedef struct ChangeRequest {
         uint32_t kind; /* ChangeKind */
-        char uuid[DOMAIN_UUID_SIZE]; /* of the domain; "" with CONNECT and FREE_SLOT */
-        char uri[256]; /* CONNECT, FREE_SLOT: see daemon-uri.h; else "" */
+        char uuid[DOMAIN_UUID_SIZE]; /* of the domain; "" if the request has a `uri` */
+        char uri[256]; /* CONNECT, FREE_SLOT, OPEN_READ_ONLY: see daemon-uri.h; else "" */
         char reserved[3];
 } ChangeRequest;
 
 typedef struct ChangeReply {
-        int32_t error; /* virErrorNumber; 0: done */
+        int32_t error; /* virErrorNumber, or an errno with OPEN_READ_ONLY; 0: done */
         char message[252]; /* error message */
 } ChangeReply;
 

@@ -9,6 +9,11 @@
 
 enum { PACKET_MAX = 17 * 1024 };
 
+typedef union Control {
+        struct cmsghdr header;
+        uint8_t bytes[CMSG_SPACE(sizeof(int))];
+} Control;
+
 IpcHeader ipc_header(IpcType type, size_t size) {
         return (IpcHeader){ IPC_MAGIC, IPC_VERSION, (uint16_t) type, (uint16_t) size };
 }
@@ -24,15 +29,32 @@ int ipc_check(const IpcHeader *h, IpcType type, size_t size) {
         return h->type == type && h->size == size ? 0 : -EBADMSG;
 }
 
-int ipc_send(int fd, IpcFraming framing, IpcType type, const void *body, size_t size, int flags) {
+static int send_message(
+        int fd, IpcFraming framing, IpcType type, const void *body, size_t size, int flags, int attached) {
+        Control control = { .header = { .cmsg_len = CMSG_LEN(sizeof(int)),
+                                    .cmsg_level = SOL_SOCKET,
+                                    .cmsg_type = SCM_RIGHTS } };
         IpcHeader h = ipc_header(type, size);
         struct iovec parts[] = { { &h, framing == IPC_BARE ? 0 : sizeof(h) }, { (void *) body, size } };
-        const struct msghdr m = { .msg_iov = parts, .msg_iovlen = ELEMENTSOF(parts) };
+        struct msghdr m = { .msg_iov = parts, .msg_iovlen = ELEMENTSOF(parts) };
 
+        if (attached >= 0) {
+                m.msg_control = &control;
+                m.msg_controllen = sizeof(control);
+                memcpy(control.bytes + CMSG_LEN(0), &attached, sizeof(attached));
+        }
         ssize_t n = TEMP_FAILURE_RETRY(sendmsg(fd, &m, flags | MSG_NOSIGNAL));
         if (n < 0)
                 return -errno;
         return (size_t) n == parts[0].iov_len + size ? 0 : -EIO;
+}
+
+int ipc_send(int fd, IpcFraming framing, IpcType type, const void *body, size_t size, int flags) {
+        return send_message(fd, framing, type, body, size, flags, -1);
+}
+
+int ipc_send_with_fd(int fd, IpcType type, const void *body, size_t size, int attached) {
+        return send_message(fd, IPC_FRAMED, type, body, size, 0, attached);
 }
 
 int ipc_unpack(const void *packet, size_t n, IpcType type, void *ret, size_t size, IpcFraming *ret_framing) {
@@ -60,4 +82,26 @@ int ipc_recv(int fd, IpcType type, void *ret, size_t size, int flags, IpcFraming
         if (n <= 0)
                 return n < 0 ? -errno : -ECONNRESET;
         return ipc_unpack(packet, (size_t) n, type, ret, size, ret_framing);
+}
+
+int ipc_recv_with_fd(int fd, IpcType type, void *ret, size_t size, int *ret_attached) {
+        uint8_t packet[PACKET_MAX];
+        struct iovec part = { packet, sizeof(packet) };
+        Control control = {};
+        /* Without padding, which has room for a second descriptor. The kernel closes those that do not fit. */
+        struct msghdr m = { .msg_iov = &part,
+                .msg_iovlen = 1,
+                .msg_control = &control,
+                .msg_controllen = CMSG_LEN(sizeof(int)) };
+        _cleanup_close_ int attached = -1;
+
+        ssize_t n = TEMP_FAILURE_RETRY(recvmsg(fd, &m, MSG_CMSG_CLOEXEC));
+        if (n < 0)
+                return -errno;
+        if (control.header.cmsg_level == SOL_SOCKET && control.header.cmsg_type == SCM_RIGHTS)
+                memcpy(&attached, control.bytes + CMSG_LEN(0), sizeof(attached));
+        int r = n == 0 ? -ECONNRESET : ipc_unpack(packet, (size_t) n, type, ret, size, NULL);
+        if (r >= 0)
+                *ret_attached = TAKE(attached, -1);
+        return r;
 }

@@ -51,3 +51,7 @@ int ipc_unpack(const void *packet, size_t n, IpcType type, void *ret, size_t siz
 
 /* Receives and unpacks a SOCK_SEQPACKET message. flags: for recv(). -ECONNRESET at the end of the connection. */
 int ipc_recv(int fd, IpcType type, void *ret, size_t size, int flags, IpcFraming *ret_framing);
+
+/* ipc_send() and ipc_recv() for a framed SOCK_SEQPACKET message with a descriptor attached; -1 for none. */
+int ipc_send_with_fd(int fd, IpcType type, const void *body, size_t size, int attached);
+int ipc_recv_with_fd(int fd, IpcType type, void *ret, size_t size, int *ret_attached);

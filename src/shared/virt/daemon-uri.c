@@ -85,3 +85,9 @@ char *daemon_uri_read_only(const char *uri) {
 
         return asprintf(&r, "%.*s%s%s", (int) n, uri, parameter ? "-ro" : "", uri + n) < 0 ? NULL : r;
 }
+
+bool daemon_socket_is_read_only(const char *path) {
+        const char *suffix = strstr(path, "-sock-ro");
+
+        return suffix && strcmp(suffix, "-sock-ro") == 0 && is_libvirt_socket(path, strlen(path));
+}

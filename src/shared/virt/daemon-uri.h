@@ -21,3 +21,6 @@ void daemon_uri_socket(const DaemonUri *u, char ret[static DAEMON_SOCKET_SIZE]);
 /* Returns the URI for a read-only connection to the same daemon, since libvirt does not add "-ro" to an explicit
  * socket. The caller frees the result. NULL if out of memory. */
 char *daemon_uri_read_only(const char *uri);
+
+/* True for the path of a daemon's read-only socket in /run/libvirt. */
+bool daemon_socket_is_read_only(const char *path);

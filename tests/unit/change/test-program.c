@@ -6,11 +6,14 @@
 
 #include <criterion/criterion.h>
 #include <poll.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/un.h>
 #include <sys/wait.h>
 
@@ -100,6 +103,55 @@ Test(program, libvirt_cannot_be_impersonated) {
         (void) unlink(sa.sun_path);
         (void) close(listening);
         listening = -1;
+        cr_expect_eq(end(pid, fd), 0);
+}
+
+static int listen_at(const char *path) {
+        struct sockaddr_un sa = { .sun_family = AF_UNIX };
+        int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+
+        (void) snprintf(sa.sun_path, sizeof(sa.sun_path), "%s", path);
+        cr_assert_eq(bind(fd, (const void *) &sa, sizeof(sa)), 0, "%s", path);
+        cr_assert_eq(listen(fd, 1), 0);
+        return fd;
+}
+
+Test(program, only_read_only_sockets_are_passed_on) {
+        static const struct {
+                const char *path;
+                int error;
+        } table[] = {
+                { "/run/libvirt/libvirt-sock-ro", 0 },
+                { "/run/libvirt/virtqemud-sock-ro", 0 },
+                { "/run/libvirt/virtxend-sock-ro", ENOENT },
+                { "/run/libvirt/libvirt-sock", EINVAL },
+                { "/run/libvirt/libvirt-admin-sock", EINVAL },
+                { "/run/libvirt/../other-sock-ro", EINVAL },
+        };
+        int fd;
+
+        /* A private /run, so that all sockets are the test's own. */
+        cr_assert_eq(unshare(CLONE_NEWNS), 0);
+        cr_assert_eq(mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL), 0);
+        cr_assert_eq(mount("tmpfs", "/run", "tmpfs", 0, NULL), 0);
+        cr_assert_eq(mkdir("/run/libvirt", 0755), 0);
+        pid_t pid = start(&fd);
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                _cleanup_close_ int listening = table[i].error == ENOENT ? -1 : listen_at(table[i].path),
+                                    passed = -1;
+                ChangeRequest q = request(CHANGE_OPEN_READ_ONLY, "", table[i].path);
+                ChangeReply a;
+                char c;
+
+                cr_assert_eq(ipc_send(fd, IPC_FRAMED, IPC_CHANGE_REQUEST, &q, sizeof(q), 0), 0);
+                cr_assert_eq(ipc_recv_with_fd(fd, IPC_CHANGE_REPLY, &a, sizeof(a), &passed), 0);
+                _cleanup_close_ int accepted = accept4(listening, NULL, NULL, SOCK_CLOEXEC);
+                cr_expect_eq(a.error, table[i].error, "%s", table[i].path);
+                cr_expect_eq(passed >= 0, table[i].error == 0, "%s", table[i].path);
+                cr_expect_eq(accepted >= 0, table[i].error == 0, "%s", table[i].path);
+                if (accepted >= 0)
+                        cr_expect(write(passed, "x", 1) == 1 && read(accepted, &c, 1) == 1);
+        }
         cr_expect_eq(end(pid, fd), 0);
 }
 

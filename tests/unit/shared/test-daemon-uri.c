@@ -77,3 +77,28 @@ Test(daemon_uri, rejects_all_other_uris) {
                 cr_expect_str_eq(u.driver, "untouched");
         }
 }
+
+Test(daemon_uri, only_read_only_sockets_of_libvirt_count_as_read_only) {
+        static const struct {
+                const char *path;
+                bool read_only;
+        } table[] = {
+                { "/run/libvirt/libvirt-sock-ro", true },
+                { "/var/run/libvirt/libvirt-sock-ro", true },
+                { "/run/libvirt/virtqemud-sock-ro", true },
+                { "", false },
+                { "libvirt-sock-ro", false },
+                { "/run/libvirt/libvirt-sock", false },
+                { "/run/libvirt/libvirt-admin-sock", false },
+                { "/run/libvirt/virtlogd-sock", false },
+                { "/run/libvirt/libvirt-sock-ro.old", false },
+                { "/run/libvirt/libvirt-sock-ro/../libvirt-sock", false },
+                { "/run/libvirt/../fence-virt/libvirt-sock-ro", false },
+                { "/run/libvirt/qemu/libvirt-sock-ro", false },
+                { "/tmp/libvirt-sock-ro", false },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++)
+                cr_expect_eq(
+                        daemon_socket_is_read_only(table[i].path), table[i].read_only, "%s", table[i].path);
+}
