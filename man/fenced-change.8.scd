@@ -20,13 +20,22 @@ UUID, and performs one of these operations:
 - remove its managed save image
 - abort its outgoing migration. Other libvirt jobs, such as backups, continue.
 
-libvirt discards a transient domain when it stops. Before destroying one for a reboot, fenced-change saves its definition
-from libvirt in _/run/fence-virt-change_, for up to ten minutes, and restarts it from there. Definitions from other sources
-are never accepted.
+Definitions from sources other than libvirt are never accepted.
 
 fence-virt-exec.service starts the socket _/run/fence-virt/change.sock_ automatically, and restarts it if stopped. Only the
 user fence-virt and root may connect. Each worker that makes a change gets its own fenced-change process, which exits with
 the worker. If the socket is masked, status and list work, but all power actions fail.
+
+# REBOOT
+
+_reboot_ restarts a domain from the definition that it was running with, as fence_virtd does. Hot-plugged devices stay, and
+transient domains come back. The stored definition does not change, and edits to it take effect after _off_ and _on_.
+fenced-change keeps the live definition in _/run/fence-virt-change_, and uses it for up to ten minutes.
+
+A persistent domain boots from its stored definition instead, and a transient one stays off, if:
+
+- libvirt refuses the live definition, for example because a hot-plugged disk no longer exists. fenced-change logs the cause.
+- a QEMU monitor command hangs, with libvirt newer than 9.0. Reading the definition would delay the fence by 30 seconds.
 
 # SUPPORTED HYPERVISORS
 

@@ -15,12 +15,14 @@
 
 enum { CONNECT_SEC = 60 };
 
+/* The requests that are logged. */
 static const char *const changes[_CHANGE_KIND_MAX] = {
         [CHANGE_KILL] = "kill",
         [CHANGE_KILL_FOR_REBOOT] = "kill for a reboot",
         [CHANGE_ABORT_MIGRATION] = "abort the migration of",
         [CHANGE_REMOVE_MANAGED_SAVE] = "remove the managed save image of",
         [CHANGE_START] = "start",
+        [CHANGE_RESTART] = "restart",
 };
 
 static bool is_valid(const ChangeRequest *q) {
@@ -81,7 +83,7 @@ static int answer(const ChangeRequest *q, IpcFraming framing, virConnectPtr *c) 
         if (q->kind == CHANGE_OPEN_READ_ONLY)
                 return send_read_only_socket(q->uri);
         ChangeReply a = execute(q, framing, c);
-        if (q->uuid[0] != '\0')
+        if (changes[q->kind])
                 log_info("Asked to %s domain %s: %s", changes[q->kind], q->uuid,
                         a.error == 0 ? "done" : a.message);
         if (a.error != 0 && *c && virConnectIsAlive(*c) != 1)

@@ -18,7 +18,7 @@ typedef struct IntentFile {
         int dir, fd; /* -1: there is no directory */
         char uuid[WORKER_UUID_SIZE];
         IntentRecord content;
-        /* owned; definition of a transient domain, which libvirt discards when it stops; or NULL */
+        /* owned; live definition of a domain that is being rebooted, or NULL */
         char *xml;
 } IntentFile;
 

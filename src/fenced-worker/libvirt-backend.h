@@ -61,8 +61,8 @@ int libvirt_begin(Libvirt *l, Job *j);
 /* Makes fenced-change connect to libvirt, which socket-activates the daemon. */
 bool libvirt_activate_daemon(Libvirt *l);
 
-/* Calls change_domain(), directly or through fenced-change if the connection is read-only. Only fenced-change saves the
- * definition of a transient domain. */
+/* Calls change_domain(), directly or through fenced-change if the connection is read-only. Only fenced-change saves
+ * live definitions. */
 ChangeReply libvirt_change(Libvirt *l, const char *uuid, ChangeKind kind);
 
 /* libvirt-lookup.c */

@@ -21,6 +21,7 @@
 #define NOTICED_USEC (600 * USEC_PER_SEC)
 /* libvirt 9.0 returns the XML of a running domain even if QEMU hangs; 11.3 blocks. */
 #define VERSION_WAITS_FOR_COMMANDS 9001000UL
+#define MONITOR_BUSY_USEC          (200 * USEC_PER_MSEC)
 
 /* A kill in progress. */
 typedef struct Kill {
@@ -302,26 +303,41 @@ static bool started_after_request(const Kill *k) {
                qemu_is_cold_boot(&p, k->run.pid);
 }
 
+/* Waits briefly, because a monitor command of a healthy QEMU, such as a statistics query, looks like a hung one. */
 static bool can_get_xml(const Kill *k) {
-        return k->l->version < VERSION_WAITS_FOR_COMMANDS || !libvirt_command_hangs(k->d);
+        uint64_t end = now_monotonic() + MONITOR_BUSY_USEC;
+
+        while (k->l->version >= VERSION_WAITS_FOR_COMMANDS && libvirt_command_hangs(k->d)) {
+                if (now_monotonic() >= end)
+                        return false;
+                (void) loop_wait(-1, NULL, now_monotonic() + POLL_USEC / 10);
+        }
+        return true;
 }
 
-/* libvirt discards the definition of a transient domain when it stops. Fencing proceeds even if it cannot be saved: a
- * node that keeps running is worse than one that does not come back. */
+/* libvirt discards the live definition when a domain stops: the hot-plugged devices, and all of a transient domain.
+ * Fencing proceeds even if it cannot be saved: a node that keeps running is worse than one that does not come back. */
 static void keep_definition(Kill *k) {
+        bool reboot = k->j->request.request.action == ACTION_REBOOT,
+             transient = virDomainIsPersistent(k->d) == 0;
         char *xml;
 
-        if (virDomainIsPersistent(k->d) != 0 || !can_get_xml(k))
+        /* That of an earlier instance may have a disk that belongs to another domain by now. */
+        intent_remove_xml(k->f);
+        if (reboot)
+                (void) libvirt_change(k->l, k->j->request.request.uuid, CHANGE_FORGET_DEFINITION);
+        if ((!reboot && !transient) || !can_get_xml(k))
                 return;
-        k->f->content.only_here =
-                k->j->request.flags & WORKER_JOB_ONLY_HOST || !libvirt_is_shared(k->l, k->d);
-        if (k->j->request.request.action != ACTION_REBOOT)
+        if (transient)
+                k->f->content.only_here =
+                        k->j->request.flags & WORKER_JOB_ONLY_HOST || !libvirt_is_shared(k->l, k->d);
+        if (!reboot)
                 return;
         if (k->l->is_read_only) {
                 k->kind = CHANGE_KILL_FOR_REBOOT;
                 return;
         }
-        xml = virDomainGetXMLDesc(k->d, VIR_DOMAIN_XML_SECURE | VIR_DOMAIN_XML_MIGRATABLE);
+        xml = change_live_definition(k->d);
         if (xml)
                 intent_keep_xml(k->f, xml);
 }

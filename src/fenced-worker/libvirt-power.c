@@ -63,20 +63,16 @@ static bool survives(const Libvirt *l, Job *j, virDomainPtr d) {
                         p.name);
         else
                 job_set_message(j,
-                        "QEMU exited immediately after starting; see /var/log/libvirt/qemu/%s.log",
-                        p.name);
+                        "QEMU exited immediately after starting; see /var/log/libvirt/qemu/%s.log", p.name);
         return false;
 }
 
-/* xml: the definition of a transient domain; NULL if fenced-change has it or none was saved. */
-static ChangeReply start_once(Libvirt *l, const char *uuid, const char *xml) {
-        _cleanup_domain_ virDomainPtr d = NULL;
-        ChangeReply a = libvirt_change(l, uuid, CHANGE_START);
-
-        if (a.error != VIR_ERR_NO_DOMAIN || !xml)
-                return a;
-        d = virDomainCreateXML(l->connection, xml, 0);
-        return d ? (ChangeReply){} : change_libvirt_failed();
+/* xml: the live definition for a reboot; NULL if fenced-change has it or none was saved. */
+static ChangeReply start_once(Libvirt *l, const FenceRequest *request, const char *xml) {
+        if (request->action != ACTION_REBOOT)
+                return libvirt_change(l, request->uuid, CHANGE_START);
+        return xml ? change_restart(l->connection, request->uuid, xml)
+                   : libvirt_change(l, request->uuid, CHANGE_RESTART);
 }
 
 static bool has_migrated_away(const Libvirt *l, const char *uuid) {
@@ -124,7 +120,7 @@ static int try_to_start(Libvirt *l, Job *j, const IntentFile *f, bool maybe_star
                 return -ESTALE;
         }
         if (!d || !is_active(d))
-                a = start_once(l, uuid, f->xml);
+                a = start_once(l, &j->request.request, f->xml);
         if (!d)
                 d = virDomainLookupByUUIDString(l->connection, uuid);
         if (a.error == 0)

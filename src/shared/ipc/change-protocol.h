@@ -13,7 +13,7 @@ typedef enum ChangeKind {
         CHANGE_CONNECT = 1,
         /* Destroys the domain */
         CHANGE_KILL,
-        /* The same, but saves the definition of a transient domain for CHANGE_START */
+        /* The same, but saves its live definition for CHANGE_RESTART */
         CHANGE_KILL_FOR_REBOOT,
         /* Aborts its outgoing migration */
         CHANGE_ABORT_MIGRATION,
@@ -26,6 +26,10 @@ typedef enum ChangeKind {
         CHANGE_FREE_SLOT,
         /* Connects to the read-only libvirt socket at the path `uri`, and attaches the descriptor to the reply */
         CHANGE_OPEN_READ_ONLY,
+        /* Deletes the saved definition of the domain, which is that of an earlier instance */
+        CHANGE_FORGET_DEFINITION,
+        /* Like CHANGE_START, but prefers the saved definition, which includes hot-plugged devices */
+        CHANGE_RESTART,
         _CHANGE_KIND_MAX,
 } ChangeKind;
 

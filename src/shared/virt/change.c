@@ -30,22 +30,27 @@ static ChangeReply make_reply(int r) {
         return r < 0 ? change_libvirt_failed() : (ChangeReply){};
 }
 
+char *change_live_definition(virDomainPtr d) {
+        return virDomainGetXMLDesc(d, VIR_DOMAIN_XML_SECURE | VIR_DOMAIN_XML_MIGRATABLE);
+}
+
 /* Failure is not fatal: the domain is killed anyway, since staying off is safer than running on. */
 static void keep_definition(virDomainPtr d, const char *directory, const char *uuid) {
         _cleanup_free_ char *xml = NULL;
         int r = -EIO;
 
-        if (!directory || virDomainIsPersistent(d) != 0)
+        /* If the domain is off, this is a repeated request, and the first one has saved the live definition. */
+        if (!directory || virDomainGetID(d) == (unsigned) -1)
                 return;
-        xml = virDomainGetXMLDesc(d, VIR_DOMAIN_XML_SECURE | VIR_DOMAIN_XML_MIGRATABLE);
+        bool persistent = virDomainIsPersistent(d) != 0;
+        xml = change_live_definition(d);
         if (xml) {
-                r = definition_keep(directory, uuid, xml);
+                r = definition_keep(directory, persistent, uuid, xml);
                 explicit_bzero(xml, strlen(xml));
         }
         if (r < 0)
-                log_warning_errno(r,
-                        "Cannot save the definition of domain %s, so it will stay off after the reboot: %m",
-                        uuid);
+                log_warning_errno(r, "Cannot save the live definition of domain %s, so it will %s: %m", uuid,
+                        persistent ? "restart from its stored one" : "stay off after the reboot");
 }
 
 /* Aborts only a migration, not a backup or a dump. */
@@ -80,25 +85,44 @@ static ChangeReply remove_managed_save(virDomainPtr d) {
         return reply.error != 0 && virDomainHasManagedSaveImage(d, 0) == 0 ? (ChangeReply){} : reply;
 }
 
-static ChangeReply start_transient(virConnectPtr c, const char *directory, const char *uuid) {
-        _cleanup_free_ char *xml = directory ? definition_find(directory, uuid) : NULL;
-        _cleanup_domain_ virDomainPtr d = NULL;
+ChangeReply change_restart(virConnectPtr c, const char *uuid, const char *xml) {
+        _cleanup_domain_ virDomainPtr d = virDomainCreateXML(c, xml, 0);
+
+        if (d)
+                return (ChangeReply){};
+        ChangeReply refused = change_libvirt_failed();
+        d = virDomainLookupByUUIDString(c, uuid);
+        if (!d || virDomainGetID(d) != (unsigned) -1)
+                return refused;
+        log_warning("Cannot restart domain %s from its live definition, trying the stored one: %s", uuid,
+                refused.message);
+        return start(d);
+}
+
+/* d: NULL if libvirt does not know the domain. */
+static ChangeReply restart(virConnectPtr c, virDomainPtr d, const char *directory, const char *uuid) {
+        _cleanup_free_ char *xml = directory ? definition_find(directory, d != NULL, uuid) : NULL;
 
         if (!xml)
-                return change_refuse(
-                        VIR_ERR_NO_DOMAIN, "the domain is undefined, and no definition was saved");
-        d = virDomainCreateXML(c, xml, 0);
+                return d ? start(d)
+                         : change_refuse(VIR_ERR_NO_DOMAIN,
+                                   "the domain is undefined, and no definition was saved");
+        ChangeReply reply = change_restart(c, uuid, xml);
         explicit_bzero(xml, strlen(xml));
-        return make_reply(d ? 0 : -1);
+        return reply;
 }
 
 ChangeReply change_domain(virConnectPtr c, const char *directory, ChangeKind kind, const char *uuid) {
+        if (kind == CHANGE_FORGET_DEFINITION) {
+                if (directory)
+                        definition_forget(directory, uuid);
+                return (ChangeReply){};
+        }
         _cleanup_domain_ virDomainPtr d = virDomainLookupByUUIDString(c, uuid);
-
         if (!d) {
                 ChangeReply reply = change_libvirt_failed();
-                return kind == CHANGE_START && reply.error == VIR_ERR_NO_DOMAIN
-                               ? start_transient(c, directory, uuid)
+                return (kind == CHANGE_START || kind == CHANGE_RESTART) && reply.error == VIR_ERR_NO_DOMAIN
+                               ? restart(c, NULL, directory, uuid)
                                : reply;
         }
         switch (kind) {
@@ -113,6 +137,8 @@ ChangeReply change_domain(virConnectPtr c, const char *directory, ChangeKind kin
                 return remove_managed_save(d);
         case CHANGE_START:
                 return start(d);
+        case CHANGE_RESTART:
+                return restart(c, d, directory, uuid);
         default:
                 return change_refuse(VIR_ERR_INVALID_ARG, "Unknown request type");
         }

@@ -20,13 +20,20 @@ static inline void libvirt_domain_freep(virDomainPtr *d) {
 ChangeReply change_refuse(int error, const char *format, ...) _printf_(2, 3);
 ChangeReply change_libvirt_failed(void);
 
-/* directory: where the definitions of transient domains are saved, or NULL. */
+/* directory: where live definitions are saved during a reboot, or NULL. */
 ChangeReply change_domain(virConnectPtr c, const char *directory, ChangeKind kind, const char *uuid);
 
-/* transient-definition.c saves the definitions of transient domains across a reboot. They contain display passwords. Only root
- * may write to the directory, since the domains in it get started. */
+/* The definition that a domain runs with, including display passwords. The caller wipes and frees it. NULL on failure. */
+char *change_live_definition(virDomainPtr d);
+
+/* Boots a domain from its live definition. If libvirt refuses that, a persistent domain boots from its stored one. */
+ChangeReply change_restart(virConnectPtr c, const char *uuid, const char *xml);
+
+/* saved-definition.c saves live definitions across a reboot. Only root may write to the directory, since the domains in
+ * it get started. Those of persistent domains are kept apart, so that a domain that is undefined meanwhile stays off. */
 
 /* Also deletes old definitions. 0 or negative errno. */
-int definition_keep(const char *directory, const char *uuid, const char *xml);
+int definition_keep(const char *directory, bool persistent, const char *uuid, const char *xml);
 /* The caller frees the result. NULL: no definition. */
-char *definition_find(const char *directory, const char *uuid);
+char *definition_find(const char *directory, bool persistent, const char *uuid);
+void definition_forget(const char *directory, const char *uuid);

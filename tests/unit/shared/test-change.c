@@ -74,11 +74,63 @@ Test(change, a_transient_domain_is_restarted_from_its_saved_definition) {
         cr_expect_eq(runs(TRANSIENT), -1);
         cr_assert_eq(stat(scratch_path("kept/" TRANSIENT), &st), 0);
         cr_expect_eq(st.st_mode & 0777, 0600, "it has passwords");
-        cr_expect_eq(change(CHANGE_START, TRANSIENT), 0);
+        cr_expect_eq(change(CHANGE_RESTART, TRANSIENT), 0);
         cr_expect_eq(runs(TRANSIENT), 1);
 
-        cr_expect_eq(change(CHANGE_KILL_FOR_REBOOT, WEB), 0);
-        cr_expect_neq(stat(scratch_path("kept/" WEB), &st), 0, "libvirt knows this one");
+        /* as a worker of an earlier release asks */
+        cr_expect_eq(change(CHANGE_KILL_FOR_REBOOT, TRANSIENT), 0);
+        cr_expect_eq(change(CHANGE_START, TRANSIENT), 0);
+        cr_expect_eq(runs(TRANSIENT), 1);
+}
+
+static bool has_live_change(virDomainPtr d, unsigned flags) {
+        _cleanup_free_ char *xml = virDomainGetXMLDesc(d, flags);
+
+        cr_assert_not_null(xml);
+        return strstr(xml, "live-only");
+}
+
+Test(change, only_a_reboot_keeps_the_live_definition) {
+        static const struct {
+                ChangeKind steps[4];
+                bool kept;
+        } table[] = {
+                { { CHANGE_KILL_FOR_REBOOT, CHANGE_RESTART }, true },
+                { { CHANGE_KILL_FOR_REBOOT, CHANGE_KILL_FOR_REBOOT, CHANGE_RESTART }, true },
+                { { CHANGE_KILL_FOR_REBOOT, CHANGE_RESTART, CHANGE_KILL_FOR_REBOOT, CHANGE_RESTART }, true },
+                { { CHANGE_KILL_FOR_REBOOT, CHANGE_START }, false },
+                { { CHANGE_KILL, CHANGE_START }, false },
+                { { CHANGE_FORGET_DEFINITION, CHANGE_KILL, CHANGE_RESTART }, false },
+        };
+        _cleanup_domain_ virDomainPtr d = virDomainLookupByUUIDString(connection, WEB);
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                cr_assert_eq(virDomainSetMetadata(d, VIR_DOMAIN_METADATA_TITLE, "live-only", NULL, NULL,
+                                     VIR_DOMAIN_AFFECT_LIVE),
+                        0);
+                for (size_t k = 0; k < ELEMENTSOF(table[i].steps) && table[i].steps[k]; k++)
+                        (void) change(table[i].steps[k], WEB);
+                cr_assert_eq(runs(WEB), 1, "row %zu", i);
+                cr_expect_eq(has_live_change(d, 0), table[i].kept, "row %zu", i);
+                cr_expect_not(has_live_change(d, VIR_DOMAIN_XML_INACTIVE), "row %zu", i);
+                cr_expect_eq(virDomainIsPersistent(d), 1, "row %zu", i);
+        }
+}
+
+Test(change, the_stored_definition_replaces_a_live_one_that_is_refused) {
+        cr_assert_eq(change(CHANGE_KILL, WEB), 0);
+        cr_assert_eq(definition_keep(scratch_path("kept"), true, WEB, "<domain/>"), 0);
+        cr_expect_eq(change(CHANGE_RESTART, WEB), 0);
+        cr_expect_eq(runs(WEB), 1);
+}
+
+Test(change, a_domain_that_is_undefined_during_its_reboot_stays_off) {
+        _cleanup_domain_ virDomainPtr d = virDomainLookupByUUIDString(connection, WEB);
+
+        cr_assert_eq(change(CHANGE_KILL_FOR_REBOOT, WEB), 0);
+        cr_assert_eq(virDomainUndefine(d), 0);
+        cr_expect_eq(change(CHANGE_RESTART, WEB), VIR_ERR_NO_DOMAIN);
+        cr_expect_eq(runs(WEB), -1);
 }
 
 Test(change, only_migration_jobs_are_aborted) {
@@ -96,11 +148,11 @@ Test(change, a_saved_definition_expires) {
         const struct timespec old[2] = { { .tv_sec = time(NULL) - 3600 }, { .tv_sec = time(NULL) - 3600 } };
         const char *kept = scratch_path("kept");
 
-        cr_assert_eq(definition_keep(kept, WEB, "<domain/>"), 0);
-        _cleanup_free_ char *xml = definition_find(kept, WEB);
+        cr_assert_eq(definition_keep(kept, false, WEB, "<domain/>"), 0);
+        _cleanup_free_ char *xml = definition_find(kept, false, WEB);
         cr_expect_str_eq(xml, "<domain/>");
         cr_assert_eq(utimensat(AT_FDCWD, scratch_path("kept/" WEB), old, 0), 0);
-        cr_expect_null(definition_find(kept, WEB));
-        cr_assert_eq(definition_keep(kept, TRANSIENT, "<domain/>"), 0);
+        cr_expect_null(definition_find(kept, false, WEB));
+        cr_assert_eq(definition_keep(kept, false, TRANSIENT, "<domain/>"), 0);
         cr_expect_neq(access(scratch_path("kept/" WEB), F_OK), 0);
 }

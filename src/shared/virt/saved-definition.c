@@ -5,6 +5,8 @@
 #include "wire.h"
 
 #include <dirent.h>
+#include <limits.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <time.h>
@@ -22,8 +24,23 @@ static bool is_fresh(int directory, const char *name) {
                (now > st.st_mtime ? now - st.st_mtime : st.st_mtime - now) < KEEP_SEC;
 }
 
-static void sweep(const char *directory) {
-        _cleanup_(closedirp) DIR *dir = opendir(directory);
+static void make_path(const char *directory, bool persistent, char ret[static PATH_MAX]) {
+        (void) snprintf(ret, PATH_MAX, "%s%s", directory, persistent ? "/persistent" : "");
+}
+
+static int open_directory(const char *directory, bool persistent) {
+        char path[PATH_MAX];
+
+        make_path(directory, persistent, path);
+        (void) mkdir(path, 0700);
+        return open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+}
+
+static void sweep(const char *directory, bool persistent) {
+        char path[PATH_MAX];
+
+        make_path(directory, persistent, path);
+        _cleanup_(closedirp) DIR *dir = opendir(path);
         const struct dirent *e;
 
         while (dir && (e = readdir(dir)))
@@ -31,14 +48,23 @@ static void sweep(const char *directory) {
                         (void) unlinkat(dirfd(dir), e->d_name, 0);
 }
 
-int definition_keep(const char *directory, const char *uuid, const char *xml) {
-        _cleanup_close_ int dir = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC), fd = -1;
+void definition_forget(const char *directory, const char *uuid) {
+        for (int persistent = 0; persistent <= 1; persistent++) {
+                _cleanup_close_ int dir = open_directory(directory, persistent);
+
+                if (dir >= 0)
+                        (void) unlinkat(dir, uuid, 0);
+        }
+}
+
+int definition_keep(const char *directory, bool persistent, const char *uuid, const char *xml) {
+        _cleanup_close_ int dir = open_directory(directory, persistent), fd = -1;
         size_t size = strlen(xml);
 
-        sweep(directory);
         if (dir < 0)
                 return -errno;
-        (void) unlinkat(dir, uuid, 0);
+        sweep(directory, persistent);
+        definition_forget(directory, uuid);
         fd = openat(dir, uuid, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
         if (fd < 0)
                 return -errno;
@@ -48,8 +74,8 @@ int definition_keep(const char *directory, const char *uuid, const char *xml) {
         return -EIO;
 }
 
-char *definition_find(const char *directory, const char *uuid) {
-        _cleanup_close_ int dir = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC), fd = -1;
+char *definition_find(const char *directory, bool persistent, const char *uuid) {
+        _cleanup_close_ int dir = open_directory(directory, persistent), fd = -1;
         _cleanup_free_ char *xml = NULL;
         struct stat st;
 
