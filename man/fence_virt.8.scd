@@ -18,8 +18,8 @@ or to report its state. The host runs *fence-virt*(7) or fence_virtd.
 Invoked as *fence_xvm*, the agent uses multicast. Invoked as *fence_virt*, it uses TCP (*-T*), vsock (*-S*), a serial device
 or virtio port (*-D*), or the VM channel (*-A*). Without these options, see _Transport detection_.
 
-Without arguments, the agent reads one _name=value_ parameter per line from standard input, as passed by Pacemaker. Unknown
-names are reported and ignored.
+Without arguments, the agent reads one _name=value_ parameter per line from standard input, as passed by Pacemaker. See
+PARAMETERS.
 
 The exit status reflects the host's reply. If a key is used, the host must authenticate too. Errors are written to standard
 error.
@@ -43,6 +43,27 @@ Multicast requests reach several hosts, and one that does not have the domain ma
 agent therefore retries a failed _off_, _on_ or _reboot_ for 10 seconds.
 
 If Pacemaker has a fallback device, such as the host's power switch, give this device a shorter *-t*.
+
+# PARAMETERS
+
+Standard input is UTF-8 text of at most 64 KiB. Names are case-insensitive. Byte order marks, carriage returns, blanks around
+names and values, and lines that begin with _#_ are ignored. An empty value selects the default. _0_, _n_, _no_, _off_ and
+_false_ turn a switch off.
+
+Unknown names are reported and ignored. The default action is not used, however, if a line may be a mistyped action, such as
+_action: status_ or _acton=status_: the agent fails. So it does for an empty action and for two different ones. _action_
+takes precedence over its old name _option_.
+
+## The domain under Pacemaker
+
+Name the domains either in _pcmk\_host\_map_, with one device for all nodes, or in _plug_, with one device for each node and
+_pcmk\_host\_list=NODE_. _port_ and _domain_ are older names of _plug_.
+
+Pacemaker adds the node's name, or its entry in _pcmk\_host\_map_, as _port_ (up to 3.0.0) or _plug_ (since 3.0.1). If the agent
+gets two different domains, it disregards the _port_ or _plug_ that equals _nodename_. If neither does, it fails.
+
+With a domain on standard input, _list_ prints only that domain. Pacemaker would otherwise use the device for other nodes,
+and take the fence of this domain for theirs.
 
 # OPTIONS
 
@@ -95,7 +116,8 @@ Parameter names for standard input are shown in brackets.
 
 The host connects back to the agent, so open the *-p* port (1229/tcp) in the guest's firewall. If another agent is using the
 port, the agent waits. It accepts up to 16 concurrent connections, and uses the first that authenticates. With *-T*,
-fence_xvm uses TCP, like *fence_virt*.
+fence_xvm uses TCP, like *fence_virt*. The legacy fence_xvm ignores _ipaddr_ on standard input, so with that parameter TCP is
+used only if the address accepts a connection within a second.
 
 ## fence_virt
 
@@ -202,6 +224,7 @@ fence_xvm -o status -n web2
 
 pcs stonith create fence-web fence_virt ipaddr=192.168.122.1 \\
 	pcmk_host_map="node1:web1;node2:web2" meta failure-timeout=30s
+pcs stonith create fence-node2 fence_virt plug=web2 pcmk_host_list=node2
 ```
 
 # SEE ALSO

@@ -109,3 +109,22 @@ const TransportProbe *discover(const TransportProbe *probes, size_t n, Options *
         }
         return NULL;
 }
+
+void discover_optional_host(Options *o, uint64_t deadline) {
+        uint64_t now = now_monotonic(), half = (deadline > now ? deadline - now : 0) / 2;
+        Address addresses[ADDRESSES_MAX];
+
+        if (!o->optional_host)
+                return;
+        deadline = now + min_usec(half, USEC_PER_SEC);
+        int n = address_resolve(o->optional_host, (uint16_t) o->port, deadline, addresses);
+        for (int i = 0; i < n; i++) {
+                _cleanup_close_ int fd = address_connect(&addresses[i], deadline);
+
+                if (fd >= 0) {
+                        o->host = o->optional_host;
+                        return;
+                }
+        }
+        log_debug("Not using tcp: %s accepts no connection on port %u", o->optional_host, o->port);
+}

@@ -22,3 +22,7 @@ extern const size_t discover_n_probes;
 
 /* Returns the first probe that succeeds, or NULL with *o unchanged. */
 const TransportProbe *discover(const TransportProbe *probes, size_t n, Options *o, uint64_t deadline);
+
+/* The legacy fence_xvm ignores ipaddr=, so devices may have a stale one. Selects TCP only if that host accepts a
+ * connection within a second. */
+void discover_optional_host(Options *o, uint64_t deadline);

@@ -25,21 +25,31 @@ static char *read_input(void) {
                 return NULL;
         n = fread(text, 1, INPUT_MAX + 1, stdin);
         if (n > INPUT_MAX || ferror(stdin) || memchr(text, 0, n)) {
-                log_error("Standard input cannot be read, or is not a list of parameters");
+                log_error(
+                        "Standard input cannot be read, or is not a list of parameters (UTF-8, at most 64 KiB)");
                 return NULL;
         }
         text[n] = 0;
         return TAKE(text, NULL);
 }
 
-static void print_records(const ReplyParser *rp) {
-        for (size_t i = 0; i < rp->n_records; i++)
-                printf("%-32s %s %s\n", rp->records[i].name, rp->records[i].uuid,
-                        rp->records[i].state == 1 ? "on" : "off");
+static bool is_target(const Record *r, const char *target) {
+        return strcmp(r->name, target) == 0 || strcasecmp(r->uuid, target) == 0;
+}
+
+/* Without pcmk_host_list, Pacemaker uses a device for every node that it lists. One with a fixed domain would then
+ * fence that domain in place of another node. fence_virtd ignores the case of names. */
+static void print_records(const Options *o, const ReplyParser *rp) {
+        for (size_t i = 0; i < rp->n_records; i++) {
+                const Record *r = &rp->records[i];
+
+                if (!o->list_target_only || is_target(r, o->target) || strcasecmp(r->name, o->target) == 0)
+                        printf("%-32s %s %s\n", r->name, r->uuid, r->state == 1 ? "on" : "off");
+        }
 }
 
 /* Prints the result and returns the exit status. */
-static int report(const ReplyParser *rp) {
+static int report(const Options *o, const ReplyParser *rp) {
         static const struct {
                 int status;
                 const char *error;
@@ -57,7 +67,7 @@ static int report(const ReplyParser *rp) {
                 log_error("%s", outcomes[rp->verdict].error);
         else if (rp->action == ACTION_STATUS)
                 puts(rp->verdict == VERDICT_OFF ? "Status: OFF" : "Status: ON");
-        print_records(rp);
+        print_records(o, rp);
         return outcomes[rp->verdict].status;
 }
 
@@ -71,8 +81,7 @@ static void log_visible_domains(const Transport *t, const RequestSpec *spec) {
         for (size_t i = 0; i < list.n_records; i++) {
                 const Record *r = &list.records[i];
 
-                if (strcmp(r->name, spec->options->target) == 0 ||
-                        strcasecmp(r->uuid, spec->options->target) == 0)
+                if (is_target(r, spec->options->target))
                         return;
                 if (n < sizeof(names))
                         n += (size_t) snprintf(names + n, sizeof(names) - n, " %s", r->name);
@@ -123,6 +132,7 @@ static int run_request(Options *o) {
         const Transport *t;
         RequestSpec spec;
 
+        discover_optional_host(o, deadline);
         /* Report configuration errors before the delay. */
         if (!transport_choose(o) && !discover(discover_probes, discover_n_probes, o, deadline)) {
                 log_no_transport(o);
@@ -142,7 +152,7 @@ static int run_request(Options *o) {
                 .action = o->action,
                 .deadline = deadline + now_monotonic() - delay_began };
         request_with_retry(t, &spec, &parser);
-        int status = report(&parser);
+        int status = report(o, &parser);
         if ((parser.verdict == VERDICT_FAILED || parser.verdict == VERDICT_DENIED) && !parser.reason[0] &&
                 spec.action != ACTION_NULL)
                 log_hint(t, &spec);

@@ -35,5 +35,7 @@ extern const OptionRow option_rows[OPTIONS_MAX];
 const OptionRow *option_by_letter(const Program *p, int letter);
 const OptionRow *option_by_name(const Program *p, const char *name);
 
+bool options_is_action(const char *name);
+
 OptionParser parse_action, parse_debug, parse_family, parse_flag, parse_group, parse_hash, parse_key,
         parse_line, parse_number, parse_string, parse_target;

@@ -48,20 +48,24 @@ int parse_string(const OptionRow *row, const char *value, Options *o) {
         return 0;
 }
 
+/* Pacemaker's spellings. */
+static bool is_false(const char *value) {
+        static const char *const words[] = { "0", "n", "no", "off", "false" };
+
+        for (size_t i = 0; value && i < ELEMENTSOF(words); i++)
+                if (strcasecmp(value, words[i]) == 0)
+                        return true;
+        return false;
+}
+
 /* `value` is NULL on the command line, and for "name" without "=1" on standard input. */
 int parse_flag(const OptionRow *row, const char *value, Options *o) {
-        static const char *const off[] = { "0", "no", "off", "false" };
-        bool on = true;
-
-        for (size_t i = 0; value && i < ELEMENTSOF(off); i++)
-                if (strcasecmp(value, off[i]) == 0)
-                        on = false;
-        *(bool *) ((char *) o + row->offset) = on;
+        *(bool *) ((char *) o + row->offset) = !is_false(value);
         return 0;
 }
 
 int parse_debug(const OptionRow *row, const char *value, Options *o) {
-        unsigned long n = 1; /* also for "debug=yes" */
+        unsigned long n = !is_false(value);
 
         if (value)
                 (void) parse_digits(value, 1000, &n);
@@ -69,12 +73,14 @@ int parse_debug(const OptionRow *row, const char *value, Options *o) {
         return 0;
 }
 
-int parse_action(const OptionRow *row, const char *value, Options *o) {
-        static const struct {
-                const char *name;
-                Task task;
-                Action action;
-        } names[] = {
+typedef struct ActionName {
+        const char *name;
+        Task task;
+        Action action;
+} ActionName;
+
+static const ActionName *find_action(const char *name) {
+        static const ActionName names[] = {
                 { "null", TASK_REQUEST, ACTION_NULL },
                 { "off", TASK_REQUEST, ACTION_OFF },
                 { "reboot", TASK_REQUEST, ACTION_REBOOT },
@@ -88,12 +94,23 @@ int parse_action(const OptionRow *row, const char *value, Options *o) {
         };
 
         for (size_t i = 0; i < ELEMENTSOF(names); i++)
-                if (strcasecmp(value, names[i].name) == 0) {
-                        o->task = names[i].task;
-                        o->action = names[i].action;
-                        return 0;
-                }
-        return log_error_errno(EINVAL, "Unsupported operation: %s", value);
+                if (strcasecmp(name, names[i].name) == 0)
+                        return &names[i];
+        return NULL;
+}
+
+bool options_is_action(const char *name) {
+        return find_action(name) != NULL;
+}
+
+int parse_action(const OptionRow *row, const char *value, Options *o) {
+        const ActionName *a = find_action(value);
+
+        if (!a)
+                return log_error_errno(EINVAL, "Unsupported operation: %s", value);
+        o->task = a->task;
+        o->action = a->action;
+        return 0;
 }
 
 int parse_target(const OptionRow *row, const char *value, Options *o) {

@@ -4,10 +4,8 @@
 #include "options-table.h"
 #include "transport.h"
 
-#include <ctype.h>
 #include <getopt.h>
 #include <string.h>
-#include <strings.h>
 #include <sys/socket.h>
 
 void options_init(Options *o, const Program *program) {
@@ -48,64 +46,6 @@ unsigned options_parse_arguments(Options *o, int argc, char *argv[]) {
         for (; optind < argc; optind++) {
                 log_error("%s: unexpected argument '%s'", p->name, argv[optind]);
                 n_errors++;
-        }
-        return n_errors;
-}
-
-static char *strip(char *s) {
-        char *end;
-
-        while (isspace((unsigned char) *s))
-                s++;
-        end = s + strlen(s);
-        while (end > s && isspace((unsigned char) end[-1]))
-                *--end = 0;
-        return s;
-}
-
-/* Parameters that Pacemaker and older cluster managers add, and that agents ignore. */
-static bool is_ignored(const char *name) {
-        static const char *const names[] = { "nodename", "self", "agent" };
-
-        for (size_t i = 0; i < ELEMENTSOF(names); i++)
-                if (strcasecmp(name, names[i]) == 0)
-                        return true;
-        return false;
-}
-
-static bool parse_line_of_input(Options *o, char *line) {
-        char *name = strip(line), *value;
-        const OptionRow *row;
-
-        if (!*name || *name == '#')
-                return true;
-        value = strchr(name, '=');
-        if (value) {
-                *value++ = 0;
-                name = strip(name);
-                value = strip(value);
-        }
-        if (is_ignored(name))
-                return true;
-        row = option_by_name(o->program, name);
-        if (!row) {
-                log_error("Parse error: Ignoring unknown option '%s'", name);
-                return true;
-        }
-        if (!value && row->argument)
-                value = name + strlen(name);
-        return row->parse(row, value, o) >= 0;
-}
-
-unsigned options_parse_input(Options *o, char *text) {
-        unsigned n_errors = 0;
-
-        for (char *line = text, *next; line; line = next) {
-                next = strchr(line, '\n');
-                if (next)
-                        *next++ = 0;
-                if (!parse_line_of_input(o, line))
-                        n_errors++;
         }
         return n_errors;
 }

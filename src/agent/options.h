@@ -30,6 +30,7 @@ typedef struct Options {
         Task task;
         Action action;
         const char *target; /* NULL when none was given */
+        bool list_target_only; /* a device for one domain must not offer Pacemaker the others */
         bool use_uuid;
         unsigned timeout_sec, delay_sec;
         unsigned retransmit_tenths;
@@ -41,6 +42,7 @@ typedef struct Options {
         int family; /* AF_UNSPEC: the family of `group` */
         const char *group; /* NULL: the family's default */
         const char *host; /* tcp, NULL when none was given */
+        const char *optional_host; /* ipaddr= of fence_xvm: see discover_optional_host() */
         unsigned cid; /* vsock, 0 when none was given */
         const char *device; /* serial, NULL when none was given */
         const char *line_parameters;
@@ -57,7 +59,8 @@ void options_init(Options *o, const Program *program);
 /* The functions that return `unsigned` log every error and return the number of errors. */
 unsigned options_parse_arguments(Options *o, int argc, char *argv[]);
 
-/* Parses "name=value" lines in place. Unknown names are only logged, because Pacemaker adds its own. */
+/* Parses "name=value" lines in place. Unknown names are only logged, because Pacemaker adds its own, unless one may be a
+ * mistyped action. An empty value means the default, except for the action. */
 unsigned options_parse_input(Options *o, char *text);
 
 /* Checks combinations of options, for instance that an action has the domain it needs. */

@@ -260,7 +260,9 @@ Test(options, standard_input_knows_the_old_names) {
 Test(options, ignores_unknown_names_on_standard_input) {
         Options o;
 
-        cr_assert_eq(parse_input(&o, "fence_xvm", "foo=bar\nbaz\nserial_device=/dev/x\n=\nport=vm1\n"), 0);
+        cr_assert_eq(
+                parse_input(&o, "fence_xvm", "foo=bar\nbaz\nserial_device=/dev/x\n=\nport=vm1\naction=off"),
+                0);
         cr_expect_str_eq(o.target, "vm1");
         cr_expect_null(o.device, "fence_xvm has no serial device");
 }
@@ -271,15 +273,11 @@ Test(options, counts_errors_on_standard_input) {
                 unsigned n_errors;
         } table[] = {
                 { "port=vm1\nplug=vm2\n", 1 },
-                { "port=\n", 1 },
                 { "port\n", 1 },
                 { "action=\n", 1 },
                 { "action=\"off\"\n", 1 },
                 { "timeout=x\nipport=0\n", 2 },
                 { "vsock=1\n", 1 },
-                { "key_file=\n", 1 },
-                { "ipaddr=\n", 1 },
-                { "channel_address=\n", 1 },
                 { "debug\nuse_uuid\n", 0 },
                 { "", 0 },
         };
@@ -290,6 +288,132 @@ Test(options, counts_errors_on_standard_input) {
                 cr_expect_eq(parse_input(&o, "fence_virt", table[i].lines), table[i].n_errors, "%s",
                         table[i].lines);
         }
+}
+
+#define BOM  "\xef\xbb\xbf"
+#define NBSP "\xc2\xa0"
+
+Test(options, a_question_never_becomes_a_reboot) {
+        enum { REFUSED = _ACTION_MAX };
+        static const struct {
+                const char *lines;
+                unsigned action;
+        } table[] = {
+                { BOM "action=status\nplug=vm1\n", ACTION_STATUS },
+                { "plug=vm1\n" BOM "action=status\n", ACTION_STATUS },
+                { "plug=vm1\r\nAction = STATUS \r\n", ACTION_STATUS },
+                { "plug=vm1\raction=status\r", ACTION_STATUS },
+                { NBSP "action" NBSP "=\tstatus" NBSP "\nplug=vm1" NBSP, ACTION_STATUS },
+                { "action=status\naction=STATUS\nplug=vm1", ACTION_STATUS },
+                { "action=monitor\noption=off\nplug=vm1", ACTION_MONITOR },
+                { "option=off\naction=monitor\nplug=vm1", ACTION_MONITOR },
+                { "plug=vm1\n# action=status\nlogin=root\n", ACTION_REBOOT },
+                { "action: status\nplug=vm1", REFUSED },
+                { "action status\nplug=vm1", REFUSED },
+                { "action\nplug=vm1", REFUSED },
+                { "action=\nplug=vm1", REFUSED },
+                { "action==status\nplug=vm1", REFUSED },
+                { "status\nplug=vm1", REFUSED },
+                { "-o status\nplug=vm1", REFUSED },
+                { "--action=status\nplug=vm1", REFUSED },
+                { "\"action=status\"\nplug=vm1", REFUSED },
+                { "\xe2\x80\x8b"
+                  "action=status\nplug=vm1",
+                        REFUSED },
+                { "acton=stats\nplug=vm1", REFUSED },
+                { "operation=status\nplug=vm1", REFUSED },
+                { "debug=1 action=status\nplug=vm1", REFUSED },
+                { "action=status\naction=reboot\nplug=vm1", REFUSED },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                Options o;
+                unsigned n_errors = parse_input(&o, "fence_virt", table[i].lines);
+
+                cr_expect_eq(n_errors > 0 ? REFUSED : o.action, table[i].action, "%s", table[i].lines);
+                cr_expect_str_eq(o.target, "vm1", "%s", table[i].lines);
+        }
+}
+
+Test(options, the_configured_domain_wins_over_the_one_that_pacemaker_added) {
+        static const struct {
+                const char *lines[3];
+                const char *target; /* NULL: refused */
+        } table[] = {
+                { { "nodename=node2", "port=node2", "plug=web2" }, "web2" }, /* up to 3.0.0 */
+                { { "nodename=node2", "plug=node2", "port=web2" }, "web2" }, /* since 3.0.1 */
+                { { "nodename=node2", "port=node2", "domain=web2" }, "web2" },
+                { { "nodename=node2", "plug=node2", "domain=web2" }, "web2" },
+                { { "nodename=node2", "port=node2", "plug=node2" }, "node2" },
+                { { "nodename=node2", "port=node2", "plug=" }, "node2" },
+                { { "nodename=node2", "port=web2", "plug=web2" }, "web2" }, /* also in pcmk_host_map */
+                { { "nodename=node2", "port=web2", "" }, "web2" },
+                { { "nodename=node2", "port=web3", "plug=web2" }, NULL },
+                { { "nodename=node2", "port=web2", "domain=node2" }, NULL },
+                { { "nodename=node2", "port=node2", "port=web2" }, NULL },
+                { { "nodename=node2\nport=node2", "plug=node2", "domain=web2" }, NULL },
+                { { "", "port=node2", "plug=web2" }, NULL },
+                { { "nodename=a-node-whose-name-is-longer-than-that-of-any-domain.cluster.example.org",
+                          "port=a-node-whose-name-is-longer-than-that-of-any-domain.cluster.example.org",
+                          "plug=web2" },
+                        "web2" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++)
+                for (size_t order = 0; order < 6; order++) {
+                        const char *const *l = table[i].lines;
+                        size_t step = 1 + order / 3;
+                        char text[512];
+                        Options o;
+
+                        (void) snprintf(text, sizeof(text), "%s\n%s\n%s\n", l[order % 3],
+                                l[(order + step) % 3], l[(order + 2 * step) % 3]);
+                        cr_expect_eq(parse_input(&o, "fence_virt", text), !table[i].target, "%s", text);
+                        if (table[i].target)
+                                cr_expect_str_eq(o.target, table[i].target, "%s", text);
+                }
+}
+
+Test(options, an_empty_value_means_the_default) {
+        Options o, defaults;
+
+        cr_assert_eq(parse_input(&defaults, "fence_virt", ""), 0);
+        for (const OptionRow *row = option_rows; row < option_rows + OPTIONS_MAX; row++) {
+                char text[64];
+
+                if (!row->name || row->parse == parse_action)
+                        continue;
+                (void) snprintf(text, sizeof(text), "%s= \r\n", row->name);
+                cr_expect_eq(parse_input(&o, "fence_xvm", text), 0, "%s", row->name);
+                cr_expect_eq(parse_input(&o, "fence_virt", text), 0, "%s", row->name);
+                cr_expect(!o.target && !o.debug && !o.use_uuid && !o.has_key_file && !transport_choose(&o) &&
+                                  o.timeout_sec == defaults.timeout_sec && o.port == defaults.port,
+                        "%s", row->name);
+        }
+}
+
+Test(options, booleans_are_spelt_as_in_pacemaker) {
+        static const char *const words[2][5] = { { "0", "n", "no", "Off", "FALSE" },
+                { "1", "y", "yes", "On", "TRUE" } };
+
+        for (unsigned on = 0; on < 2; on++)
+                for (size_t i = 0; i < ELEMENTSOF(words[on]); i++) {
+                        char text[64];
+                        Options o;
+
+                        (void) snprintf(
+                                text, sizeof(text), "debug=%s\nuse_uuid=%s", words[on][i], words[on][i]);
+                        cr_expect_eq(parse_input(&o, "fence_xvm", text), 0);
+                        cr_expect(o.debug == on && o.use_uuid == on, "%s", text);
+                }
+}
+
+Test(options, ipaddr_alone_does_not_take_fence_xvm_off_multicast) {
+        Options o;
+
+        cr_assert_eq(parse_input(&o, "fence_xvm", "ipaddr=10.0.0.1\n"), 0);
+        cr_expect_str_eq(transport_choose(&o)->name, "multicast");
+        cr_expect_str_eq(o.optional_host, "10.0.0.1");
 }
 
 Test(options, a_domain_is_needed_where_one_is_acted_upon) {
