@@ -48,10 +48,12 @@ class Key:
     """Sections 2 and 3."""
 
     def __init__(self, data):
-        self.only = data.startswith(KEY_MARK)
+        text = data[2:].replace(b'\0', b'') if data[:2] in (b'\xff\xfe', b'\xfe\xff') else data
+        text = re.sub(rb'\xef\xbb\xbf|\xc2\xa0|[ \t]', b'', text).replace(b'\r', b'\n')
+        self.only = KEY_MARK in text
         need(len(data) <= 4096, 'key too long')
         if self.only:
-            form = re.fullmatch(KEY_MARK + rb'\n([A-Za-z0-9+/\n]+(=\n*){0,2})', data)
+            form = re.fullmatch(rb'(?:(?:#.*)?\n)*' + KEY_MARK + rb'\n([A-Za-z0-9+/\n]+(=\n*){0,2})', text)
             need(form, 'not the form of an FX2-only key')
             text = form.group(1).replace(b'\n', b'')
             need(len(text) % 4 == 0, 'base64 without its padding')

@@ -76,14 +76,16 @@ def key_files():
     for name, data in {
         'no newline at the end': mark + b'\n' + text,
         'newlines before the base64': mark + b'\n\n\n' + text,
+        'CRLF': mark + b'\r\n' + text + b'\r\n',
+        'a blank': mark + b'\n' + text[:8] + b' ' + text[8:],
+        'byte order mark and comment': b'\xef\xbb\xbf# web\n' + mark + b'\n' + text,
         'wrapped': mark + b'\n' + text[:20] + b'\n' + text[20:43] + b'\n\n' + text[43:] + b'\n\n',
     }.items():
         check(name, fx2.Key(data).secret, bytes(range(32)))
     for name, data in {
         'only the mark': mark,
         'no base64': mark + b'\n',
-        'CRLF': mark + b'\r\n' + text + b'\r\n',
-        'a blank': mark + b'\n' + text[:8] + b' ' + text[8:],
+        'text before the mark': b'key:\n' + mark + b'\n' + text,
         'no padding': mark + b'\n' + text[:-1],
         'bits behind the end': mark + b'\n' + text[:-2] + b'9=',
         '31 bytes': mark + b'\n' + text[:-4] + b'Hg==',

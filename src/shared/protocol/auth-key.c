@@ -91,20 +91,59 @@ static int decode_base64(const uint8_t *text, size_t n_text, uint8_t *ret, size_
         return 0;
 }
 
-/* A file that starts with AUTH_KEY_FX2 is never used as a raw key, which would compute v1 MACs. */
-static int parse_key(AuthKey *k, const uint8_t *bytes, size_t size) {
-        const size_t n_line = strlen(AUTH_KEY_FX2);
+static bool begins_with(const uint8_t *bytes, size_t size, const char *prefix) {
+        return size >= strlen(prefix) && memcmp(bytes, prefix, strlen(prefix)) == 0;
+}
 
-        k->fx2_only = size >= n_line && memcmp(bytes, AUTH_KEY_FX2, n_line) == 0;
-        if (!k->fx2_only) {
+/* Copies a text without what editors add: byte order marks, blanks, and the zero bytes of UTF-16. CR becomes LF. */
+static size_t normalize(const uint8_t *bytes, size_t size, uint8_t *ret) {
+        bool utf16 = begins_with(bytes, size, "\xff\xfe") || begins_with(bytes, size, "\xfe\xff");
+        size_t n = 0;
+
+        for (size_t i = utf16 ? 2 : 0; i < size; i++)
+                if (begins_with(bytes + i, size - i, "\xef\xbb\xbf"))
+                        i += 2;
+                else if (begins_with(bytes + i, size - i, "\xc2\xa0"))
+                        i++;
+                else if (bytes[i] != ' ' && bytes[i] != '\t' && !(utf16 && bytes[i] == 0))
+                        ret[n++] = bytes[i] == '\r' ? '\n' : bytes[i];
+        return n;
+}
+
+/* Returns the length of the empty lines and comments at the start. */
+static size_t skip_comments(const uint8_t *text, size_t size) {
+        size_t i = 0;
+
+        for (bool comment = false; i < size && (comment || text[i] == '\n' || text[i] == '#'); i++)
+                comment = text[i] != '\n';
+        return i;
+}
+
+static int parse_fx2_key(AuthKey *k, const uint8_t *text, size_t size) {
+        size_t start = skip_comments(text, size);
+
+        if (!begins_with(text + start, size - start, AUTH_KEY_FX2 "\n"))
+                return -EBADMSG;
+        start += strlen(AUTH_KEY_FX2);
+        int r = decode_base64(text + start, size - start, k->bytes, &k->size);
+        return r >= 0 && k->size < AUTH_KEY_RECOMMENDED ? -EBADMSG : r;
+}
+
+/* A file that contains AUTH_KEY_FX2 is never used as a raw key, which would compute v1 MACs. */
+static int parse_key(AuthKey *k, const uint8_t *bytes, size_t size) {
+        uint8_t text[AUTH_KEY_MAX];
+        size_t n = normalize(bytes, size, text);
+        int r = 0;
+
+        k->fx2_only = memmem(text, n, AUTH_KEY_FX2, strlen(AUTH_KEY_FX2)) != NULL;
+        if (k->fx2_only)
+                r = parse_fx2_key(k, text, n);
+        else {
                 memcpy(k->bytes, bytes, size);
                 k->size = size;
-                return 0;
         }
-        if (size == n_line || bytes[n_line] != '\n')
-                return -EBADMSG;
-        int r = decode_base64(bytes + n_line, size - n_line, k->bytes, &k->size);
-        return r >= 0 && k->size < AUTH_KEY_RECOMMENDED ? -EBADMSG : r;
+        OPENSSL_cleanse(text, n);
+        return r;
 }
 
 int auth_key_new(const void *bytes, size_t size, AuthKey **ret, unsigned *ret_warnings) {
@@ -171,7 +210,8 @@ const char *auth_key_error_hint(int error) {
                 [EINVAL] = "this is not a regular file; a key is a regular file of 16 to 4096 bytes",
                 [EPERM] =
                         "others may access the file; chmod 0600 it, and make a new key if they have read it",
-                [EBADMSG] = "this is not a valid FX2 key; make one with: fence-virt-keygen --fx2",
+                [EBADMSG] =
+                        "this is not a valid FX2 key; copy it again, or make one with: fence-virt-keygen --fx2",
                 [EMSGSIZE] = "a key has 16 to 4096 bytes; make one with: fence-virt-keygen",
                 [EOPNOTSUPP] =
                         "OpenSSL does not provide SHA-2, HMAC or HKDF; check the providers in openssl.cnf",

@@ -269,14 +269,24 @@ Test(auth_key, a_file_with_the_fx2_header_is_never_a_raw_key) {
                 { "FENCE-FX2-KEY\n\n\n", 0 },
                 { "FENCE-FX2-KEY-2\n" BASE64_32 "\n", 0 },
                 { "FENCE-FX2-KEY " BASE64_32 "\n", 0 },
-                { "FENCE-FX2-KEY\r\n" BASE64_32 "\r\n", 0 },
+                { "FENCE-FX2-KEY\r\n" BASE64_32 "\r\n", 32 },
+                { "FENCE-FX2-KEY\r" BASE64_32 "\r", 32 },
+                { "FENCE-FX2-KEY \t\n" BASE64_32 " \xc2\xa0\n", 32 },
+                { "\xef\xbb\xbf"
+                  "FENCE-FX2-KEY\n" BASE64_32 "\n",
+                        32 },
+                { "\n\n  FENCE-FX2-KEY\n  " BASE64_32 "\n", 32 },
+                { "# web cluster\n\n#\nFENCE-FX2-KEY\n" BASE64_32 "\n", 32 },
+                { "# FENCE-FX2-KEY\n" BASE64_32 "\n", 0 },
+                { "key:\nFENCE-FX2-KEY\n" BASE64_32 "\n", 0 },
+                { "\"FENCE-FX2-KEY\\n" BASE64_32 "\"\n", 0 },
                 { "FENCE-FX2-KEY\nAAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHg==\n", 0 }, /* 31 bytes */
                 { "FENCE-FX2-KEY\nAAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8\n", 0 }, /* no padding */
                 { "FENCE-FX2-KEY\nAAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh9=\n", 0 }, /* bits left over */
                 { "FENCE-FX2-KEY\nAAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=AAAA\n", 0 },
                 { "FENCE-FX2-KEY\nAAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8g====\n", 0 },
                 { "FENCE-FX2-KEY\nAAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8gA===\n", 0 },
-                { "FENCE-FX2-KEY\n AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=\n", 0 },
+                { "FENCE-FX2-KEY\n AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=\n", 32 },
                 { "FENCE-FX2-KEY\n# " BASE64_32 "\n", 0 },
                 { "FENCE-FX2-KEY\nAAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwd-_8=\n", 0 },
         };
@@ -301,6 +311,33 @@ Test(auth_key, a_file_with_the_fx2_header_is_never_a_raw_key) {
                 cr_expect_eq(k->size, table[i].size, "row %zu", i);
                 cr_expect_arr_eq(k->bytes, expected, table[i].size, "row %zu", i);
         }
+}
+
+Test(auth_key, an_fx2_key_in_utf16_is_the_same_key) {
+        static const char file[] = "FENCE-FX2-KEY\r\n" BASE64_32 "\r\n";
+        _cleanup_(auth_key_freep) AuthKey *plain = NULL;
+
+        cr_assert_eq(auth_key_new(file, strlen(file), &plain, NULL), 0);
+        for (size_t big_endian = 0; big_endian < 2; big_endian++) {
+                _cleanup_(auth_key_freep) AuthKey *k = NULL;
+                uint8_t wide[2 * sizeof(file)] = {};
+
+                wide[big_endian] = 0xff;
+                wide[1 - big_endian] = 0xfe;
+                for (size_t i = 0; file[i]; i++)
+                        wide[2 + 2 * i + big_endian] = (uint8_t) file[i];
+                cr_assert_eq(auth_key_new(wide, sizeof(wide), &k, NULL), 0);
+                cr_expect(auth_key_equal(plain, k));
+        }
+}
+
+Test(auth_key, a_raw_key_keeps_every_byte) {
+        static const char file[] = "\xef\xbb\xbf a raw key\twith blanks \r\n";
+        _cleanup_(auth_key_freep) AuthKey *k = NULL;
+
+        cr_assert_eq(auth_key_new(file, strlen(file), &k, NULL), 0);
+        cr_assert_eq(k->size, strlen(file));
+        cr_expect_arr_eq(k->bytes, file, k->size);
 }
 
 Test(auth_key, only_a_whole_first_line_makes_a_key_one_for_fx2) {
