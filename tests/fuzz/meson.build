@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # fuzz-NAME.c -> what it links. With -Dfuzz=true, libFuzzer runs each target for FUZZ_SECONDS (10); otherwise its corpus is replayed.
-fuzz_targets = {'conf': shared_dep, 'corosync': shared_dep, 'record': shared_dep, 'serial': shared_dep, 'wire': auth_dep}
+fuzz_targets = {'conf': shared_dep, 'corosync': shared_dep, 'key': auth_dep, 'record': shared_dep, 'serial': shared_dep, 'wire': auth_dep}
 if want_host
         fuzz_targets += {
                 'bus-filter': exec_shell_dep,
@@ -12,7 +12,20 @@ if want_host
                 'mounts': worker_dep,
                 'neighbour': exec_shell_dep,
                 'policy': exec_core_dep,
+                'gate': gate_dep,
+                'host-states': exec_shell_dep,
+                'intent-log': audit_dep,
+                'inventory': exec_shell_dep,
+                'job': job_dep,
+                'names': [channel_dep, exec_core_dep],
+                'procfs': worker_dep,
+                'replay-file': exec_core_dep,
+                'stop-marker': shared_dep,
+                'worker-xml': worker_dep,
         }
+endif
+if backends['corosync']
+        fuzz_targets += {'outage-state': outage_dep, 'pacemaker': outage_dep}
 endif
 if backends['amqp']
         fuzz_targets += {'amqp-frame': amqp_dep}

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Fuzzes the state file of fenced-outage. Only a file of the current ring is restored, with a valid number of nodes. */
+
+#include "fuzz-file.h"
+#include "state-file.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+        const char *path = fuzz_write("state", data, size);
+        State file = {};
+
+        if (size > 0)
+                memcpy(&file, data, size < sizeof(file) ? size : sizeof(file));
+        State same = { .ring_node = file.ring_node, .history.ring = file.history.ring }, other = same;
+        other.history.ring++;
+        state_restore(path, &same);
+        state_restore(path, &other);
+        check(same.history.n <= HISTORY_NODES_MAX && other.history.n == 0);
+        check(same.history.n == 0 || (size >= sizeof(file) && file.version == STATE_VERSION));
+        return 0;
+}

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Reads the input as a process's stat and cmdline, which its owner controls, and as a PID file. */
+
+#include "fuzz-file.h"
+#include "procfs.h"
+
+#define UUID "00000000-0000-4000-8000-000000000001"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+        _cleanup_close_ int fd = open_readonly(AT_FDCWD, fuzz_write("1/stat", data, size), 0);
+        _cleanup_close_ int dir = open_readonly(AT_FDCWD, fuzz_directory(), 0);
+        ProcessStat s;
+        pid_t pid;
+
+        check(fd >= 0 && dir >= 0);
+        if (process_stat(dir, 1, &s) == 0)
+                check(memchr(s.comm, 0, sizeof(s.comm)));
+        if (process_read_pid(fd, &pid) == 0)
+                check(pid > 0);
+        if (process_has_uuid(dir, "1/stat", UUID) > 0)
+                check(memmem(data, size, "-uuid\0" UUID, sizeof("-uuid\0" UUID) - 1));
+        if (process_is_incoming(dir, "1/stat") > 0)
+                check(memmem(data, size, "-incoming", strlen("-incoming")));
+        return 0;
+}

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Fuzzes what a worker reads from libvirt's XML: the CID, labels, ports, filter and disks. Storage that is not known to be local has a printable reason. */
+
+#include "domain-xml.h"
+#include "fuzz-file.h"
+#include "storage/storage.h"
+
+static bool check_port(const char *port, void *userdata) {
+        check(port);
+        return false;
+}
+
+static char *find_volume(const char *pool, const char *volume, void *userdata) {
+        return strcmp(pool, "default") == 0 ? strdup(volume) : NULL;
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+        static const char mounts[] =
+                "22 1 0:1 / / rw - tmpfs tmpfs rw\n30 22 0:30 / /srv rw - nfs4 nas:/vm rw\n";
+        _cleanup_free_ char *xml = fuzz_take_string(&data, &size);
+        char labels[WORKER_LABELS_SIZE], why[STORAGE_WHY_SIZE];
+
+        (void) fuzz_write("proc/1/mountinfo", mounts, strlen(mounts));
+        (void) fuzz_write("web1.img", "", 0);
+        (void) domain_xml_cid(xml);
+        (void) filter_xml_is_clean(xml);
+        check(!domain_xml_any_port(xml, check_port, NULL));
+        metadata_labels(xml, labels);
+        check(fuzz_is_printable(labels, sizeof(labels)) && !strstr(labels, "  "));
+        if (!storage_is_local(
+                    xml, &(StorageHost){ .root = fuzz_directory(), .find_volume = find_volume }, why))
+                check(why[0] && fuzz_is_printable(why, sizeof(why)));
+        return 0;
+}
