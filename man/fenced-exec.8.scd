@@ -8,7 +8,7 @@ fenced-exec, fenced-worker - authenticate, authorize and execute fence requests
 
 fence-virt-exec.service++
 fence-virt-exec.socket++
-_/usr/lib/fence-virt/fenced-exec_ [--check]++
+_/usr/lib/fence-virt/fenced-exec_ [--check|--show-settings]++
 _/usr/lib/fence-virt/fenced-worker_ --backend=libvirt --uri=_URI_
 
 # DESCRIPTION
@@ -107,6 +107,9 @@ the last reload, or files changed since they were loaded. Denial records also me
 valid configuration stays in effect, even after a restart, from its copy in _/var/lib/fence-virt/accepted_. Credentials are
 not copied, and removed keys are not restored. *fenced-exec --check* only reports errors. Keys passed as credentials require
 a restart, see *fence-virt-keys*(5).
+
+*fenced-exec --show-settings* prints the backend and the URIs that the files select, for *fence-virtctl*(8). The format is
+not stable.
 
 To find out why a request is allowed or denied, see *org.fencevirt1*(5).
 

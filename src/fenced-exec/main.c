@@ -268,6 +268,27 @@ static int check(const char *directory, bool start) {
         return start && r != -ENOPKG && configuration_load_last_good(&old, &e) >= 0 ? 0 : r;
 }
 
+/* For fence-virtctl, which needs these values also while the executor is stopped. */
+static int show_settings(void) {
+        _cleanup_(settings_freep) Settings *s = NULL;
+        char rejected[600];
+        ConfError e = {};
+
+        int r = settings_load(CONFDIR "/fence-virt.conf", CONFDIR "/fence-virt.conf.d", &s, &e);
+        if (r >= 0)
+                r = settings_choose_backend(s, "", CONFDIR "/fence-virt.conf", &e);
+        if (r < 0) {
+                describe_error(&e, r, rejected, sizeof(rejected));
+                return log_error_errno(r, "%s", rejected);
+        }
+        printf("Backend=%s\nHasPeers=%d\nIsRemote=%d\nDefault=%s\n", backend_kind_name(s->backend),
+                backend_kind_has_peers(s->backend), backend_kind_is_remote(s->backend),
+                s->policy_default == POLICY_DEFAULT_ALLOW ? "allow" : "deny");
+        for (char *const *uri = s->uris; *uri; uri++)
+                printf("URI=%s\n", *uri);
+        return 0;
+}
+
 int main(int argc, char *argv[]) {
         if (argc <= 1)
                 return run() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
@@ -277,6 +298,8 @@ int main(int argc, char *argv[]) {
                 return check(NULL, true) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
         if (argc == 2 && strcmp(argv[1], "--copy-cluster-key") == 0)
                 return cluster_key_copy() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+        if (argc == 2 && strcmp(argv[1], "--show-settings") == 0)
+                return show_settings() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
         if (argc == 2 && strcmp(argv[1], "--version") == 0) {
                 (void) puts("fenced-exec " BUILD_VERSION);
                 return EXIT_SUCCESS;
