@@ -8,6 +8,7 @@
 typedef struct Port {
         bool is_unix, connects, binds;
         bool named; /* a virtio channel named CHANNEL_NAME */
+        bool reconnects, keeps_owner; /* <reconnect enabled='yes'>, and no relabelling by the DAC driver */
         char path[SOCKET_PATH_SIZE];
         int path_error; /* of path_normalize(). -ENOENT: libvirt has not chosen a path yet */
 } Port;

@@ -30,10 +30,19 @@ static bool has(const xmlNode *n, const char *name, const char *value) {
         return v && strcmp(v, value) == 0;
 }
 
+static bool keeps_owner(const xmlNode *source) {
+        for (const xmlNode *n = source ? source->children : NULL; n; n = n->next)
+                if (is_element(n, "seclabel") && has(n, "model", "dac") && has(n, "relabel", "no"))
+                        return true;
+        return false;
+}
+
 static void read_device(const xmlNode *device, char *const *bind_directories, Channels *c) {
         const xmlNode *source = find(device->children, "source"), *target = NULL;
         Port p = { .is_unix = has(device, "type", "unix"), .path_error = -ENOENT };
 
+        if (is_element(device, "controller") && has(device, "type", "virtio-serial"))
+                c->has_controller = true;
         if (is_element(device, "channel"))
                 target = find(device->children, "target");
         else if (!is_element(device, "serial") && !is_element(device, "console"))
@@ -41,6 +50,8 @@ static void read_device(const xmlNode *device, char *const *bind_directories, Ch
         p.connects = has(source, "mode", "connect");
         p.binds = has(source, "mode", "bind");
         p.named = has(target, "type", "virtio") && has(target, "name", CHANNEL_NAME);
+        p.reconnects = source && has(find(source->children, "reconnect"), "enabled", "yes");
+        p.keeps_owner = keeps_owner(source);
         const char *path = get(source, "path");
         if (path)
                 p.path_error = path_normalize(path, strlen(path), p.path);

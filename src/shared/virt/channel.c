@@ -34,7 +34,8 @@ static void add(Channels *c, Sockets *s, const char *path) {
                 (void) snprintf(s->paths[s->n++], SOCKET_PATH_SIZE, "%s", path);
 }
 
-static void add_connect_port(Channels *c, const char *path, bool for_fencing) {
+static void add_connect_port(Channels *c, const Port *p, bool for_fencing) {
+        const char *path = p->path;
         char own[SOCKET_PATH_SIZE];
 
         (void) snprintf(own, sizeof(own), CHANNEL_VM_DIR "/%s.sock", c->uuid);
@@ -45,8 +46,16 @@ static void add_connect_port(Channels *c, const char *path, bool for_fencing) {
                               "in lower case";
                 return;
         }
-        if (for_fencing || below(path, CHANNEL_DIR))
-                add(c, &c->connects, path);
+        if (!for_fencing && !below(path, CHANNEL_DIR))
+                return;
+        add(c, &c->connects, path);
+        if (!p->reconnects)
+                c->flaw =
+                        "without <reconnect enabled='yes' timeout='1'/>, QEMU does not connect again after "
+                        "the listener restarts";
+        else if (strcmp(path, CHANNEL_SHARED) == 0 && !p->keeps_owner)
+                c->flaw = "without <seclabel model='dac' relabel='no'/>, libvirt changes the owner of the "
+                          "shared socket";
 }
 
 static void add_bind_port(Channels *c, const char *path, bool for_fencing) {
@@ -62,15 +71,18 @@ static void add_bind_port(Channels *c, const char *path, bool for_fencing) {
 }
 
 void channels_add_port(Channels *c, const Port *p, char *const *bind_directories) {
+        c->has_name = c->has_name || p->named;
         if (!p->is_unix || (!p->connects && !p->binds))
                 return;
         if (p->path_error < 0) {
-                if (p->binds && p->named && p->path_error != -ENOENT)
+                if (p->binds && p->named && p->path_error == -ENOENT)
+                        c->unassigned = true;
+                else if (p->binds && p->named)
                         c->unserved = "its path is not a valid socket path";
                 return;
         }
         if (p->connects)
-                add_connect_port(c, p->path, is_fence_port(p, bind_directories));
+                add_connect_port(c, p, is_fence_port(p, bind_directories));
         else
                 add_bind_port(c, p->path, is_fence_port(p, bind_directories));
 }
@@ -89,6 +101,10 @@ static bool has(const Sockets *s, const char *path) {
                 if (is_same(s->paths[i], path))
                         return true;
         return false;
+}
+
+bool channels_any(const Channels *c) {
+        return c->binds.n > 0 || c->connects.n > 0 || c->unassigned;
 }
 
 bool channels_have(const Channels *c, const char *path) {
