@@ -22,7 +22,7 @@ typedef struct GroupWord {
         char *text; /* without quotes */
         unsigned line; /* from 1 */
         size_t start, end; /* of the word in GroupFile.text, with its quotes */
-        size_t setting_start, setting_end; /* of its assignment: whole lines, including continuations */
+        size_t setting_start, setting_end; /* of its assignment: whole lines, up to the last that has text */
 } GroupWord;
 
 typedef struct GroupWords {
@@ -33,6 +33,7 @@ typedef struct GroupWords {
 typedef struct GroupFile {
         char *name, *path, *text;
         GroupWords words[_GROUP_KEY_MAX];
+        bool has_section;
         int error; /* negative if the file is unreadable or has a syntax error. It then has no words */
         ConfError why;
 } GroupFile;
@@ -54,7 +55,8 @@ void group_file_done(GroupFile *g);
 
 const char *group_key_name(GroupKey key);
 
-/* True if a word of a group file denotes this domain. Either of name and uuid may be NULL. Labels never match. */
+bool group_word_is_label(const char *word);
+/* True if a word of a group file denotes this domain. Either of name and uuid may be NULL. Labels are not resolved. */
 bool group_word_is_domain(const char *word, const char *name, const char *uuid);
 /* The first word of Members= or Sources= that denotes this domain, or NULL. */
 const GroupWord *group_file_find(const GroupFile *g, GroupKey key, const char *name, const char *uuid);

@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Runs other programs, without a shell. */
+
+#include "base.h"
+
+#define COMMAND(...) ((const char *const[]){ __VA_ARGS__, NULL })
+
+/* Waits for the program, which is looked up in $PATH. True if it succeeds. *ret_output is what it wrote to
+ * stdout and stderr, without the last newline, or why it could not be run. The caller frees it. */
+bool command_run(const char *const argv[], char **ret_output);

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The settings of fence-virt.conf(5) as the executor would load them now. It need not run. */
+
+#include "base.h"
+
+typedef struct HostSettings {
+        char backend[16]; /* never "auto" */
+        bool has_peers, is_remote, default_allow;
+        char **uris; /* NULL-terminated */
+} HostSettings;
+
+/* On failure, *ret_error is a message that the caller frees. */
+int host_settings_load(HostSettings *ret, char **ret_error);
+void host_settings_done(HostSettings *s);
