@@ -1,0 +1,274 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* fence-virtctl add: lets domains fence each other. */
+
+#include "command.h"
+#include "host-map.h"
+#include "setup/channel-device.h"
+#include "setup/fence-device.h"
+#include "setup/key-files.h"
+#include "suggestion.h"
+#include "verbs.h"
+
+#include <getopt.h>
+#include <stdio.h>
+#include <string.h>
+
+typedef struct Add {
+        Membership m;
+        bool exact, allow_absent;
+        char **domains; /* in argv, cut off before the node */
+        const char **nodes, **keys; /* one for each domain, or NULL; NULL-terminated */
+        size_t n;
+} Add;
+
+/* A node name has no '=', but a domain's may. */
+static const char *cut_node(char *argument) {
+        char *separator = strrchr(argument, '=');
+
+        if (!separator)
+                return NULL;
+        *separator = '\0';
+        return separator[1] ? separator + 1 : NULL;
+}
+
+static int check_presence(Add *a, const char *word) {
+        Membership *m = &a->m;
+        Suggestion closest = {};
+
+        if (group_word_is_label(word) || domains_find(&m->domains, word))
+                return 0;
+        if (!m->domains.complete || a->allow_absent ||
+                group_file_find(&m->group, GROUP_MEMBERS, word, word)) {
+                if (m->domains.has_qemu)
+                        report_state(&m->t, word, "not on this host");
+                return 0;
+        }
+        for (size_t i = 0; i < m->domains.n; i++)
+                suggestion_consider(&closest, word, m->domains.list[i].name);
+        return transaction_fail(&m->t,
+                "This host has no domain \"%s\". %s%s%s If it is on another host, connect the hosts first, or use --allow-absent",
+                word, *closest.name ? "Did you mean " : "See virsh list --all.", closest.name,
+                *closest.name ? "?" : "");
+}
+
+static int check_argument(Add *a, size_t i) {
+        const char *word = a->domains[i], *node = a->nodes[i];
+        Identity id = membership_identify(&a->m, word);
+        Transaction *t = &a->m.t;
+
+        if (!*word)
+                return transaction_fail(t, "A domain name is empty. Write DOMAIN or DOMAIN=NODE");
+        if (node && (group_word_is_label(word) || !host_map_is_plain(node)))
+                return transaction_fail(t,
+                        "Invalid node \"%s\" for %s: a node belongs to one domain, and its name has only letters, digits, '.', '_' and '-'",
+                        node, word);
+        for (size_t k = 0; k < i; k++)
+                if (group_word_is_domain(a->domains[k], id.name, id.uuid))
+                        return transaction_fail(t, "%s is named twice", word);
+        return check_presence(a, word);
+}
+
+static int add_member(Add *a, const char *word, const char *node) {
+        Membership *m = &a->m;
+        Identity id = membership_identify(m, word);
+        const char *subject = id.name ? id.name : word;
+        /* Hosts that do not have the domain cannot match its name with its UUID, and must get the same file. */
+        bool literal = a->exact || m->settings.has_peers;
+        const GroupWord *member = literal ? group_file_find(&m->group, GROUP_MEMBERS, word, word)
+                                          : group_file_find(&m->group, GROUP_MEMBERS, id.name, id.uuid);
+        _cleanup_free_ char *written = must(strdup(member ? member->text : word));
+
+        if (!member) {
+                int r = membership_append(m, GROUP_MEMBERS, word);
+                if (r < 0)
+                        return r;
+                report_change(&m->t, subject, "added to %s", m->group.name);
+        }
+        const char *before = group_file_node(&m->group, written, written);
+        if (!node || (before && strcmp(before, node) == 0))
+                return 0;
+        _cleanup_free_ char *pair = text_format("%s=%s", written, node);
+        report_change(&m->t, subject, "node %s", node);
+        int r = membership_forget_node(m, word);
+        return r < 0 ? r : membership_append(m, GROUP_NODES, pair);
+}
+
+static int drop_unnamed(Add *a) {
+        int r = 0;
+
+        for (size_t i = a->m.group.words[GROUP_MEMBERS].n; r >= 0 && i-- > 0;) {
+                const GroupWord *member = &a->m.group.words[GROUP_MEMBERS].list[i];
+                bool named = false;
+
+                for (size_t k = 0; k < a->n; k++)
+                        named = named || group_word_is_domain(member->text, a->domains[k], a->domains[k]);
+                if (!named)
+                        r = membership_drop(&a->m, member);
+        }
+        return r;
+}
+
+static int add_key(Membership *m, const char *name) {
+        _cleanup_free_ char *source = text_format("key:%s", name), *quoted = shell_quote(name);
+
+        if (key_check_name(&m->t, name) < 0)
+                return -ECANCELED;
+        if (strcmp(name, KEY_AMQP) == 0)
+                return transaction_fail(
+                        &m->t, "The key " KEY_AMQP " is for hosts. Create another one for guests");
+        if (!key_is_available(name) && !m->t.dry_run)
+                return transaction_fail(&m->t,
+                        "There is no key %s. To create it, run: fence-virtctl key new %s --fx2", name,
+                        quoted);
+        if (!key_is_available(name))
+                report_warning(&m->t, "There is no key %s yet.", name);
+        if (group_file_find(&m->group, GROUP_SOURCES, source, NULL))
+                return 0;
+        report_change(&m->t, m->group.name, "%s allowed", source);
+        return membership_append(m, GROUP_SOURCES, source);
+}
+
+static int edit_group(Add *a) {
+        int r = membership_require_valid(&a->m);
+
+        for (size_t i = 0; r >= 0 && i < a->n; i++)
+                r = check_argument(a, i);
+        for (size_t i = 0; r >= 0 && i < a->n; i++)
+                r = add_member(a, a->domains[i], a->nodes[i]);
+        if (r >= 0 && a->exact)
+                r = drop_unnamed(a);
+        for (const char **key = a->keys; r >= 0 && *key; key++)
+                r = add_key(&a->m, *key);
+        return r < 0 ? r : fence_device_check(&a->m);
+}
+
+/* The socket is needed even if no member is here, because one may migrate to this host. */
+static int add_channels(Add *a) {
+        json_object *pending = put_array(a->m.t.document, "pending");
+        Membership *m = &a->m;
+
+        if (m->no_channel || !m->domains.has_qemu)
+                return 0;
+        int r = channel_socket_enable(&m->t);
+        for (size_t i = 0; r >= 0 && i < a->n; i++) {
+                const Domain *d = domains_find(&m->domains, a->domains[i]);
+
+                r = d ? channel_device_add(&m->t, d, m->channels.bind_directories) : 0;
+                if (r > 0)
+                        put_string(pending, NULL, d->name);
+        }
+        return r;
+}
+
+static bool has_listener(void) {
+        _cleanup_free_ char *states = NULL;
+
+        return command_run(COMMAND("systemctl", "is-active", "fence-virt-listen@tcp.socket",
+                                   "fence-virt-listen@multicast.socket", "fence-virt-listen@vsock.socket"),
+                &states);
+}
+
+static void report_group(Add *a) {
+        Membership *m = &a->m;
+        const GroupFile *g = &m->group;
+        size_t n = g->words[GROUP_MEMBERS].n;
+
+        report_state(&m->t, g->name, "%zu member%s in %s", n, n == 1 ? "" : "s", g->path);
+        if (g->words[GROUP_ACTIONS].n > 0 && !group_file_find(g, GROUP_ACTIONS, "off", NULL) &&
+                !group_file_find(g, GROUP_ACTIONS, "reboot", NULL))
+                report_warning(&m->t, "Actions= in %s allows neither off nor reboot.", g->path);
+        if (m->settings.default_allow && m->all.n == 0)
+                report_warning(&m->t,
+                        "Default=allow ends with this first group: domains outside of groups can no longer be fenced.");
+        if (!m->no_channel && !m->domains.has_qemu && g->words[GROUP_SOURCES].n == 0)
+                report_warning(
+                        &m->t, "This host cannot give the members a channel. Allow a key with --key=NAME.");
+        if (*a->keys && !has_listener())
+                report_warning(&m->t,
+                        "No transport accepts keys. Run: systemctl enable --now fence-virt-listen@tcp.socket");
+        fence_device_report(m, true);
+}
+
+static int add(Add *a, const char *group) {
+        int r = membership_begin(&a->m, group);
+
+        if (r >= 0)
+                r = edit_group(a);
+        if (r >= 0)
+                r = membership_store(&a->m);
+        if (r >= 0)
+                r = add_channels(a);
+        if (r >= 0)
+                r = membership_activate(&a->m, true);
+        if (r >= 0)
+                report_group(a);
+        return membership_end(&a->m, r);
+}
+
+static void print_help(FILE *f) {
+        (void) fputs(
+                "Usage: fence-virtctl add GROUP DOMAIN[=NODE]... [OPTION...]\n\n"
+                "Lets these domains fence each other: writes the group, gives each domain a channel, enables the\n"
+                "socket and reloads. NODE is the domain's name in its cluster, if that differs.\n\n"
+                "  --dry-run       show what would change\n"
+                "  --key=NAME      also allow the holders of this key to fence the members\n"
+                "  --no-channel    change neither domains nor sockets\n"
+                "  --exact         remove the members that are not named\n"
+                "  --allow-absent  accept domains that this host does not have\n"
+                "  --json          print the result as JSON\n\n"
+                "Example: fence-virtctl add web web1=node1 web2=node2\n",
+                f);
+}
+
+int verb_add(int argc, char *argv[]) {
+        static const struct option options[] = {
+                { "allow-absent", no_argument, NULL, 'a' },
+                { "dry-run", no_argument, NULL, 'n' },
+                { "exact", no_argument, NULL, 'e' },
+                { "help", no_argument, NULL, 'h' },
+                { "json", no_argument, NULL, 'j' },
+                { "key", required_argument, NULL, 'k' },
+                { "no-channel", no_argument, NULL, 'c' },
+                {},
+        };
+        _cleanup_free_ const char **nodes = must(calloc((size_t) argc, sizeof(*nodes))),
+                                  **keys = must(calloc((size_t) argc, sizeof(*keys)));
+        Add a = { .nodes = nodes, .keys = keys };
+
+        for (int option, n_keys = 0; (option = getopt_long(argc, argv, "h", options, NULL)) >= 0;)
+                switch (option) {
+                case 'a':
+                        a.allow_absent = true;
+                        break;
+                case 'c':
+                        a.m.no_channel = true;
+                        break;
+                case 'e':
+                        a.exact = true;
+                        break;
+                case 'j':
+                        a.m.t.json = true;
+                        break;
+                case 'k':
+                        keys[n_keys++] = optarg;
+                        break;
+                case 'n':
+                        a.m.t.dry_run = true;
+                        break;
+                case 'h':
+                        print_help(stdout);
+                        return EXIT_SUCCESS;
+                default:
+                        return EXIT_USAGE;
+                }
+        if (argc - optind < 2) {
+                print_help(stderr);
+                return EXIT_USAGE;
+        }
+        a.domains = argv + optind + 1;
+        a.n = (size_t) (argc - optind - 1);
+        for (size_t i = 0; i < a.n; i++)
+                nodes[i] = cut_node(a.domains[i]);
+        return add(&a, argv[optind]);
+}

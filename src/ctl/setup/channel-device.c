@@ -1,0 +1,276 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "setup/channel-device.h"
+#include "command.h"
+#include "domain-channel.h"
+#include "xml.h"
+
+#include <libvirt/virterror.h>
+#include <poll.h>
+#include <string.h>
+
+#define SOCKET_UNIT "fence-virt-listen@serial.socket"
+#define NAMED       "/domain/devices/channel[target/@type='virtio' and target/@name='" CHANNEL_NAME "']"
+#define OURS        NAMED "[source/@mode='connect' and source/@path='" CHANNEL_SHARED "']"
+#define XML_HEAD                                                                 \
+        "<channel type='unix'><source mode='connect' path='" CHANNEL_SHARED "'>" \
+        "<reconnect enabled='yes' timeout='1'/><seclabel model='dac' relabel='no'/>"
+#define XML_TAIL "</source><target type='virtio' name='" CHANNEL_NAME "'/></channel>"
+
+enum { CONNECT_WAIT_MSEC = 3000, CONNECT_POLL_MSEC = 20 };
+
+static bool xml_matches(const char *xml, const char *xpath) {
+        _cleanup_(xmlFreeDocp) xmlDocPtr document = xml ? xml_parse(xml, strlen(xml)) : NULL;
+
+        return xml_first(xmlDocGetRootElement(document), xpath, "");
+}
+
+const char *channel_device_xml(const char *capabilities, const char *domain) {
+        /* sVirt would give the shared socket the categories of one domain. libvirt refuses this label where it has no
+         * SELinux driver, and in a domain that it does not relabel. */
+        if (xml_matches(capabilities, "/capabilities/host/secmodel[model='selinux']") &&
+                !xml_matches(domain,
+                        "/domain/seclabel[(not(@model) or @model='selinux') and (@type='none' or @relabel='no')]"))
+                return XML_HEAD "<seclabel model='selinux' relabel='no'/>" XML_TAIL;
+        return XML_HEAD XML_TAIL;
+}
+
+static const char *channel_xml(const Domain *d) {
+        _cleanup_free_ char *capabilities = virConnectGetCapabilities(virDomainGetConnect(d->handle)),
+                            *domain = virDomainGetXMLDesc(d->handle, 0);
+
+        return channel_device_xml(capabilities, domain);
+}
+
+static int undo_systemctl(Transaction *t, const Undo *u) {
+        _cleanup_free_ char *output = NULL;
+
+        return command_run(COMMAND("systemctl", u->name, SOCKET_UNIT), &output)
+                       ? 0
+                       : transaction_fail(t, "systemctl %s failed: %s", u->name, output);
+}
+
+int channel_socket_enable(Transaction *t) {
+        static const struct {
+                const char *query, *state, *verb, *opposite, *done;
+        } steps[] = {
+                { "is-enabled", "enabled", "enable", "disable", "enabled" },
+                { "is-active", "active", "start", "stop", "started" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(steps); i++) {
+                _cleanup_free_ char *state = NULL;
+
+                if (command_run(COMMAND("systemctl", steps[i].query, SOCKET_UNIT), &state) &&
+                        strcmp(state, steps[i].state) == 0)
+                        continue;
+                int r = transaction_run(t, COMMAND("systemctl", steps[i].verb, SOCKET_UNIT));
+                if (r < 0)
+                        return r;
+                if (!t->dry_run)
+                        transaction_on_undo(
+                                t, (Undo){ .run = undo_systemctl, .name = must(strdup(steps[i].opposite)) });
+                report_change(t, "socket", SOCKET_UNIT " %s", steps[i].done);
+        }
+        return 0;
+}
+
+static int fail_in_libvirt(Transaction *t, const char *operation, const char *name) {
+        return transaction_fail(
+                t, "Cannot %s the channel of %s: %s", operation, name, virGetLastErrorMessage());
+}
+
+/* where: VIR_DOMAIN_AFFECT_LIVE or _CONFIG. *ret is NULL if no device matches. */
+static int find_device(Transaction *t, virDomainPtr domain, unsigned where, const char *xpath, char **ret) {
+        _cleanup_free_ char *xml =
+                virDomainGetXMLDesc(domain, where == VIR_DOMAIN_AFFECT_LIVE ? 0 : VIR_DOMAIN_XML_INACTIVE);
+
+        if (!xml)
+                return fail_in_libvirt(t, "inspect", virDomainGetName(domain));
+        _cleanup_(xmlFreeDocp) xmlDocPtr document = xml_parse(xml, strlen(xml));
+        xmlNodePtr device = xml_first(xmlDocGetRootElement(document), xpath, "");
+        xmlBufferPtr buffer = must(xmlBufferCreate());
+        *ret = device && xmlNodeDump(buffer, document, device, 0, 0) >= 0
+                       ? must(strdup((const char *) xmlBufferContent(buffer)))
+                       : NULL;
+        xmlBufferFree(buffer);
+        return 0;
+}
+
+static int undo_attach(Transaction *t, const Undo *u) {
+        _cleanup_free_ char *device = NULL;
+        int r = find_device(t, u->object, u->flags, NAMED, &device);
+
+        if (r >= 0 && device && virDomainDetachDeviceFlags(u->object, device, u->flags) < 0)
+                return fail_in_libvirt(t, "remove", virDomainGetName(u->object));
+        return r;
+}
+
+static int undo_detach(Transaction *t, const Undo *u) {
+        return virDomainAttachDeviceFlags(u->object, u->text, u->flags) < 0
+                       ? fail_in_libvirt(t, "restore", virDomainGetName(u->object))
+                       : 0;
+}
+
+static int undo_definition(Transaction *t, const Undo *u) {
+        virDomainPtr domain = virDomainDefineXML(virDomainGetConnect(u->object), u->text);
+
+        if (!domain)
+                return fail_in_libvirt(t, "remove", virDomainGetName(u->object));
+        (void) virDomainFree(domain);
+        return 0;
+}
+
+static int attach_live(Transaction *t, const Domain *d) {
+        int r = transaction_step(t);
+
+        if (r <= 0)
+                return r;
+        if (virDomainAttachDeviceFlags(d->handle, channel_xml(d), VIR_DOMAIN_AFFECT_LIVE) < 0)
+                return transaction_fail(t,
+                        "Cannot add a channel to the running domain %s: %s. Try again, or shut the domain down first",
+                        d->name, virGetLastErrorMessage());
+        transaction_on_undo(
+                t, (Undo){ .run = undo_attach, .object = d->handle, .flags = VIR_DOMAIN_AFFECT_LIVE });
+        return 0;
+}
+
+/* libvirt adds a controller if there is none, so undoing this takes the whole old definition. */
+static int attach_persistent(Transaction *t, const Domain *d) {
+        int r = transaction_step(t);
+
+        if (r <= 0)
+                return r;
+        _cleanup_free_ char *before =
+                virDomainGetXMLDesc(d->handle, VIR_DOMAIN_XML_INACTIVE | VIR_DOMAIN_XML_SECURE);
+        if (!before || virDomainAttachDeviceFlags(d->handle, channel_xml(d), VIR_DOMAIN_AFFECT_CONFIG) < 0)
+                return fail_in_libvirt(t, "add", d->name);
+        transaction_on_undo(
+                t, (Undo){ .run = undo_definition, .object = d->handle, .text = TAKE(before, NULL) });
+        return 0;
+}
+
+/* Returns 1 if there was such a device. */
+static int detach(Transaction *t, const Domain *d, unsigned where, const char *xpath) {
+        _cleanup_free_ char *device = NULL;
+        int r = find_device(t, d->handle, where, xpath, &device);
+
+        if (r < 0 || !device)
+                return r;
+        r = transaction_step(t);
+        if (r <= 0)
+                return r < 0 ? r : 1;
+        if (virDomainDetachDeviceFlags(d->handle, device, where) < 0)
+                return transaction_fail(t,
+                        "Cannot remove the channel of %s: %s. To keep it, use --no-channel", d->name,
+                        virGetLastErrorMessage());
+        transaction_on_undo(t, (Undo){ .run = undo_detach,
+                                       .object = d->handle,
+                                       .text = TAKE(device, NULL),
+                                       .flags = where });
+        return 1;
+}
+
+static int inspect(Transaction *t, const Domain *d, char *const *bind_directories, DomainChannel *ret) {
+        int r = domain_channel_inspect(d->handle, bind_directories, ret);
+
+        if (r == -EIO)
+                return fail_in_libvirt(t, "inspect", d->name);
+        return r < 0 ? transaction_fail(t, "Cannot read the XML of %s: %s", d->name, strerror(-r)) : 0;
+}
+
+/* Returns what was done, "added" or "replaced", in *ret_done. */
+static int complete_definition(
+        Transaction *t, const Domain *d, const DomainChannel *c, const char **ret_done) {
+        const Channels *now = &c->definition;
+        /* With several channels, the flaw may belong to one that has another name. */
+        bool is_bad = now->flaw && now->connects.n + now->binds.n == 1 && !now->unassigned && now->has_name;
+
+        if (!c->persistent || (c->defined && !is_bad))
+                return 0;
+        int r = now->has_name ? detach(t, d, VIR_DOMAIN_AFFECT_CONFIG, NAMED) : 0;
+        *ret_done = now->has_name ? "replaced" : "added";
+        return r < 0 ? r : attach_persistent(t, d);
+}
+
+/* QEMU connects in the background, and nothing reports when it has. */
+static bool stays_disconnected(const Domain *d, const DomainChannel *c) {
+        uint64_t deadline = now_monotonic() + CONNECT_WAIT_MSEC * USEC_PER_MSEC;
+
+        while (domain_channel_link(d->name, c) == LINK_DISCONNECTED) {
+                if (now_monotonic() >= deadline)
+                        return true;
+                (void) poll(NULL, 0, CONNECT_POLL_MSEC);
+        }
+        return false;
+}
+
+static const char *describe(Transaction *t, const Domain *d, const DomainChannel *c, bool *ret_pending) {
+        *ret_pending = true;
+        if (c->running && !c->live)
+                return "active after the next power-off and start";
+        if (!c->running && virDomainHasManagedSaveImage(d->handle, 0) > 0)
+                return "not active in its managed save image";
+        if (c->running && !t->dry_run && stays_disconnected(d, c)) {
+                report_warning(t,
+                        "The QEMU of %s does not connect to its channel. Run: fence-virtctl doctor",
+                        d->name);
+                return "not connected";
+        }
+        *ret_pending = false;
+        return c->running ? "active now" : "active after the next start";
+}
+
+int channel_device_add(Transaction *t, const Domain *d, char *const *bind_directories) {
+        const char *done = NULL;
+        DomainChannel c = {};
+        bool pending;
+
+        int r = inspect(t, d, bind_directories, &c);
+        if (r >= 0)
+                r = complete_definition(t, d, &c, &done);
+        if (r < 0)
+                return r;
+        if (c.instance.flaw || (c.definition.flaw && !done))
+                report_warning(t, "%s %s a channel that will stop working: %s.", d->name,
+                        c.instance.flaw ? "runs with" : "is defined with",
+                        c.instance.flaw ? c.instance.flaw : c.definition.flaw);
+        /* libvirt cannot hot-plug the controller. */
+        if (c.running && !c.live && c.instance.has_controller && !c.instance.has_name) {
+                r = attach_live(t, d);
+                if (r >= 0)
+                        r = inspect(t, d, bind_directories, &c);
+                if (r < 0)
+                        return r;
+                c.live = true;
+                done = done ? done : "added";
+        }
+        if (!c.persistent && (done || !c.live))
+                report_warning(t,
+                        "%s is transient. Add this to the devices in the XML that it is created from: %s",
+                        d->name, channel_xml(d));
+        if (done)
+                report_change(t, d->name, "channel %s, %s", done, describe(t, d, &c, &pending));
+        else if (c.persistent || c.live)
+                report_state(t, d->name, "has a channel, %s", describe(t, d, &c, &pending));
+        else
+                pending = true;
+        return pending;
+}
+
+int channel_device_remove(Transaction *t, const Domain *d, char *const *bind_directories) {
+        DomainChannel c = {};
+        int r = inspect(t, d, bind_directories, &c);
+
+        if (r >= 0 && c.defined)
+                r = detach(t, d, VIR_DOMAIN_AFFECT_CONFIG, OURS);
+        /* Unplugging a channel that libvirt has relabelled would take the shared socket from the other domains. */
+        int k = r >= 0 && c.live && !c.instance.flaw ? detach(t, d, VIR_DOMAIN_AFFECT_LIVE, OURS) : 0;
+        if (r < 0 || k < 0)
+                return -ECANCELED;
+        if (r > 0 || k > 0)
+                report_change(t, d->name, "channel removed");
+        else if (c.defined || c.live)
+                report_state(t, d->name, "channel kept, because it was set up manually");
+        return 0;
+}

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Gives domains a channel and takes it away, as steps of a transaction. See fence-virt-channels(5). */
+
+#include "setup/domains.h"
+
+/* The form of channel that works for a domain, given libvirt's capabilities and the domain's XML. No I/O. */
+const char *channel_device_xml(const char *capabilities, const char *domain);
+
+/* Enables and starts the socket that channels connect to. */
+int channel_socket_enable(Transaction *t);
+
+/* Does nothing to a domain that has a working channel of any form. Returns 1 if the domain runs without a connected
+ * channel afterwards. */
+int channel_device_add(Transaction *t, const Domain *d, char *const *bind_directories);
+
+/* Removes only a channel of the form that channel_device_add() makes. */
+int channel_device_remove(Transaction *t, const Domain *d, char *const *bind_directories);

@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "setup/domains.h"
+#include "daemon-uri.h"
+#include "group-file.h"
+
+#include <libvirt/virterror.h>
+#include <string.h>
+
+static void ignore_error(void *userdata, virErrorPtr error) {}
+
+/* Each domain holds a reference to the connection. On failure, returns libvirt's message. */
+static char *list_domains(const char *uri, bool read_only, Domains *all) {
+        _cleanup_free_ char *read_only_uri = must(daemon_uri_read_only(uri));
+        _cleanup_free_ virDomainPtr *handles = NULL;
+        virConnectPtr connection = read_only ? virConnectOpenReadOnly(read_only_uri) : virConnectOpen(uri);
+        int n = connection ? virConnectListAllDomains(connection, &handles, 0) : -1;
+        char *error = n < 0 ? must(strdup(virGetLastErrorMessage())) : NULL;
+
+        for (int i = 0; i < n; i++) {
+                all->list = must(reallocarray(all->list, all->n + 1, sizeof(*all->list)));
+                Domain *d = &all->list[all->n++];
+                *d = (Domain){ .handle = handles[i], .name = virDomainGetName(handles[i]) };
+                (void) virDomainGetUUIDString(d->handle, d->uuid);
+        }
+        if (connection)
+                (void) virConnectClose(connection);
+        return error;
+}
+
+static bool is_local_qemu(const HostSettings *s, const char *uri) {
+        char socket[DAEMON_SOCKET_SIZE];
+        DaemonUri daemon;
+
+        if (!daemon_uri_parse(uri, &daemon) || strcmp(daemon.driver, "qemu") != 0)
+                return false;
+        /* An engine owns the definitions of its domains. A host that only delegates may have no libvirt. */
+        daemon_uri_socket(&daemon, socket);
+        return !s->is_remote || (strcmp(s->backend, "delegate") == 0 && access(socket, F_OK) == 0);
+}
+
+int domains_load(Transaction *t, const HostSettings *s, bool read_only, bool optional, Domains *ret) {
+        _cleanup_(domains_done) Domains all = { .complete = !s->has_peers && !s->is_remote };
+
+        virSetErrorFunc(NULL, ignore_error);
+        for (char *const *uri = s->uris; *uri; uri++) {
+                if (!is_local_qemu(s, *uri)) {
+                        all.complete = false;
+                        continue;
+                }
+                _cleanup_free_ char *error = list_domains(*uri, read_only, &all);
+                if (error && !optional)
+                        return transaction_fail(t,
+                                "Cannot list the domains of %s: %s. Start libvirt, or use --no-channel to "
+                                "change only the group",
+                                *uri, error);
+                if (error)
+                        report_warning(t, "Cannot list the domains of %s, so names are not checked: %s",
+                                *uri, error);
+                all.complete = all.complete && !error;
+                all.has_qemu = all.has_qemu || !error;
+        }
+        *ret = TAKE(all, (Domains){});
+        return 0;
+}
+
+void domains_done(Domains *all) {
+        for (size_t i = 0; i < all->n; i++)
+                (void) virDomainFree(all->list[i].handle);
+        free(all->list);
+        *all = (Domains){};
+}
+
+const Domain *domains_find(const Domains *all, const char *word) {
+        for (size_t i = 0; i < all->n; i++)
+                if (group_word_is_domain(word, all->list[i].name, all->list[i].uuid))
+                        return &all->list[i];
+        return NULL;
+}

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Finds domains in the QEMU drivers of this host. Other hypervisors are not contacted: they have no channels. */
+
+#include "host-settings.h"
+#include "setup/transaction.h"
+#include "wire.h"
+
+#include <libvirt/libvirt.h>
+
+typedef struct Domain {
+        virDomainPtr handle;
+        const char *name;
+        char uuid[WIRE_UUID_SIZE + 1];
+} Domain;
+
+typedef struct Domains {
+        Domain *list;
+        size_t n;
+        bool has_qemu; /* a driver answered */
+        bool complete; /* the executor can fence no domain beyond these */
+} Domains;
+
+/* optional: an unreachable libvirt is only a warning. */
+int domains_load(Transaction *t, const HostSettings *s, bool read_only, bool optional, Domains *ret);
+void domains_done(Domains *all);
+
+/* The domain that a word of Members= denotes, or NULL. */
+const Domain *domains_find(const Domains *all, const char *word);

@@ -1,0 +1,180 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "setup/membership.h"
+#include "setup/channel-device.h"
+#include "setup/group-edit.h"
+#include "setup/group-store.h"
+
+#include <string.h>
+
+static int read_groups(Membership *m, const char *name) {
+        _cleanup_free_ char *path = text_format(GROUP_FILES_DIR "/%s.conf", name);
+        int r = group_files_load(GROUP_FILES_DIR, &m->all);
+
+        if (r >= 0) {
+                m->old = group_files_find(&m->all, name);
+                const char *text = m->old && m->old->error >= 0 ? m->old->text : "";
+                r = group_file_parse(name, path, text, strlen(text), &m->group);
+        }
+        return r < 0 ? transaction_fail(&m->t, "Cannot read " GROUP_FILES_DIR ": %s", strerror(-r)) : 0;
+}
+
+int membership_begin(Membership *m, const char *group) {
+        _cleanup_free_ char *error = NULL;
+        ConfError why = {};
+
+        int r = transaction_begin(&m->t);
+        if (r < 0)
+                return r;
+        if (!wire_target_is_valid(group) || group[0] == '.' || strchr(group, '/'))
+                return transaction_fail(&m->t,
+                        "Invalid group name \"%s\": use 1 to %d bytes of text, without a slash or a leading dot",
+                        group, WIRE_TARGET_MAX);
+        if (host_settings_load(&m->settings, &error) < 0)
+                return transaction_fail(&m->t, "Cannot read the settings: %s", error);
+        if (!m->no_channel && channels_conf_load(CHANNELS_PATH, &m->channels, &why) < 0)
+                return transaction_fail(&m->t, CHANNELS_PATH ":%u: %s", why.line, why.message);
+        r = read_groups(m, group);
+        return r < 0 ? r
+                     : domains_load(&m->t, &m->settings, m->no_channel || m->t.dry_run, m->no_channel,
+                               &m->domains);
+}
+
+int membership_require_valid(Membership *m) {
+        if (!m->old || m->old->error >= 0)
+                return 0;
+        return transaction_fail(&m->t, "%s:%u: %s. Correct the file first", m->old->path, m->old->why.line,
+                m->old->why.message);
+}
+
+int membership_append(Membership *m, GroupKey key, const char *word) {
+        return group_edit_append(&m->group, key, word) < 0
+                       ? transaction_fail(&m->t, "Cannot add \"%s\" to %s= in %s. Use the domain's UUID",
+                                 word, group_key_name(key), m->group.path)
+                       : 0;
+}
+
+static int remove_word(Membership *m, GroupKey key, const GroupWord *word) {
+        return group_edit_remove(&m->group, key, word) < 0
+                       ? transaction_fail(&m->t, "Cannot remove \"%s\" from %s:%u. Edit the file manually",
+                                 word->text, m->group.path, word->line)
+                       : 0;
+}
+
+Identity membership_identify(const Membership *m, const char *word) {
+        const Domain *d = domains_find(&m->domains, word);
+
+        if (d)
+                return (Identity){ d->name, d->uuid };
+        return wire_is_uuid(word) ? (Identity){ .uuid = word } : (Identity){ .name = word };
+}
+
+int membership_forget_node(Membership *m, const char *member) {
+        Identity id = membership_identify(m, member);
+        int n = 0;
+
+        for (size_t i = m->group.words[GROUP_NODES].n; i-- > 0;) {
+                const GroupWord *word = &m->group.words[GROUP_NODES].list[i];
+
+                if (!group_word_node(word->text, id.name, id.uuid))
+                        continue;
+                int r = remove_word(m, GROUP_NODES, word);
+                if (r < 0)
+                        return r;
+                n++;
+        }
+        return n;
+}
+
+int membership_drop(Membership *m, const GroupWord *member) {
+        _cleanup_free_ char *word = must(strdup(member->text));
+        Identity id = membership_identify(m, word);
+
+        int r = remove_word(m, GROUP_MEMBERS, member);
+        if (r >= 0 && !group_file_find(&m->group, GROUP_MEMBERS, id.name, id.uuid))
+                r = membership_forget_node(m, word);
+        if (r < 0)
+                return r;
+        report_change(&m->t, id.name ? id.name : word, "removed from %s", m->group.name);
+        if (group_file_find(&m->group, GROUP_SOURCES, NULL, id.uuid))
+                report_warning(
+                        &m->t, "%s may still fence the members, because Sources= has its UUID.", word);
+        return 0;
+}
+
+static bool is_empty(const Membership *m) {
+        return m->group.words[GROUP_MEMBERS].n == 0;
+}
+
+int membership_store(Membership *m) {
+        int r = 0;
+
+        if (m->old && is_empty(m)) {
+                if (m->settings.default_allow && m->all.n == 1)
+                        return transaction_fail(&m->t,
+                                "%s is the last group, and without it Default=allow would let every key holder fence "
+                                "every domain. Set Default=deny, or delete %s manually",
+                                m->group.name, m->group.path);
+                r = group_store_delete(&m->t, m->group.path);
+                report_change(&m->t, m->group.name, "%s deleted", m->group.path);
+        } else if (!is_empty(m) && (!m->old || strcmp(m->old->text, m->group.text) != 0))
+                r = group_store_write(&m->t, m->group.path, m->old ? m->old->text : NULL, m->group.text);
+        return r < 0 ? r : transaction_check(&m->t);
+}
+
+static bool has_labels(const GroupFile *g) {
+        for (size_t i = 0; i < g->words[GROUP_MEMBERS].n; i++)
+                if (group_word_is_label(g->words[GROUP_MEMBERS].list[i].text))
+                        return true;
+        return false;
+}
+
+/* The first group that has the domain as a member or source, or may have it through a label. */
+static const GroupFile *find_user(const Membership *m, const Domain *d) {
+        _cleanup_free_ char *labels =
+                virDomainGetMetadata(d->handle, VIR_DOMAIN_METADATA_ELEMENT, METADATA_URI, 0);
+
+        for (size_t i = 0; i < m->all.n; i++) {
+                const GroupFile *g = &m->all.list[i] == m->old ? &m->group : &m->all.list[i];
+
+                if (g->words[GROUP_MEMBERS].n > 0 &&
+                        (group_file_find(g, GROUP_MEMBERS, d->name, d->uuid) ||
+                                group_file_find(g, GROUP_SOURCES, NULL, d->uuid) ||
+                                (labels && has_labels(g))))
+                        return g;
+        }
+        return NULL;
+}
+
+int membership_activate(Membership *m, bool start) {
+        int r = transaction_reload(&m->t, start);
+
+        for (size_t i = 0; r >= 0 && m->old && !m->no_channel && i < m->domains.n; i++) {
+                const Domain *d = &m->domains.list[i];
+
+                if (!group_file_find(m->old, GROUP_MEMBERS, d->name, d->uuid) ||
+                        group_file_find(&m->group, GROUP_MEMBERS, d->name, d->uuid))
+                        continue;
+                const GroupFile *user = find_user(m, d);
+                if (user)
+                        report_state(&m->t, d->name, "channel kept for group %s", user->name);
+                else
+                        r = channel_device_remove(&m->t, d, m->channels.bind_directories);
+        }
+        if (r >= 0 && m->settings.has_peers)
+                report_advice(&m->t,
+                        "Run the same command on the other hosts. fence-virtctl reports groups that differ.");
+        return r;
+}
+
+int membership_end(Membership *m, int result) {
+        if (result >= 0)
+                group_store_commit(&m->t);
+        int status = transaction_end(&m->t, result);
+        group_file_done(&m->group);
+        group_files_done(&m->all);
+        domains_done(&m->domains);
+        channels_conf_done(&m->channels);
+        host_settings_done(&m->settings);
+        return status;
+}

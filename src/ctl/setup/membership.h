@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* What "add" and "remove" share: one group is edited in memory, and then applied to the host. */
+
+#include "channels-conf.h"
+#include "group-file.h"
+#include "setup/domains.h"
+
+typedef struct Membership {
+        Transaction t;
+        bool no_channel; /* set by the caller, like the options in t */
+        HostSettings settings;
+        ChannelsConf channels;
+        Domains domains;
+        GroupFiles all; /* as on disk */
+        const GroupFile *old; /* in `all`; NULL for a new group */
+        GroupFile group; /* the edited copy */
+} Membership;
+
+/* Begins the transaction and reads the host. */
+int membership_begin(Membership *m, const char *group);
+/* Fails if the group's file has a syntax error. */
+int membership_require_valid(Membership *m);
+
+/* These edit the copy, and fail through the transaction. */
+int membership_append(Membership *m, GroupKey key, const char *word);
+/* Removes the words of Nodes= about a member. Returns their number. */
+int membership_forget_node(Membership *m, const char *member);
+/* Removes a word of Members=, and its node unless another word denotes the same domain. */
+int membership_drop(Membership *m, const GroupWord *member);
+
+/* The name and UUID that a word may stand for: those of a local domain, else the word itself. */
+typedef struct Identity {
+        const char *name, *uuid;
+} Identity;
+Identity membership_identify(const Membership *m, const char *word);
+
+/* Writes the file, or deletes it if no member is left, and checks the configuration. */
+int membership_store(Membership *m);
+/* Reloads, and removes the channels of former members that no group needs. */
+int membership_activate(Membership *m, bool start);
+
+/* Ends the transaction, and frees everything. Returns the exit status. */
+int membership_end(Membership *m, int result);

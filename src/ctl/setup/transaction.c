@@ -1,0 +1,237 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "setup/transaction.h"
+#include "command.h"
+#include "group-file.h"
+#include "log.h"
+
+#include <fcntl.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/file.h>
+
+static const int interrupts[] = { SIGHUP, SIGINT, SIGTERM };
+
+static _printf_(1, 0) char *format_list(const char *format, va_list ap) {
+        char *text = NULL;
+
+        return must(vasprintf(&text, format, ap) < 0 ? NULL : text);
+}
+
+int transaction_fail(Transaction *t, const char *format, ...) {
+        va_list ap;
+
+        va_start(ap, format);
+        char *error = format_list(format, ap);
+        va_end(ap);
+        for (char *p = error; (p = strchr(p, '\n'));)
+                *p = ' ';
+        free(t->error);
+        t->error = error;
+        return -ECANCELED;
+}
+
+int transaction_begin(Transaction *t) {
+        t->document = output_document();
+        t->lock = -1;
+        t->denied = geteuid() != 0;
+        if (t->denied)
+                return transaction_fail(t, "Permission denied. Run this command as root");
+        /* Other users cannot open this directory, and so cannot hold the lock. */
+        t->lock = open(GROUP_FILES_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        if (t->lock < 0)
+                return transaction_fail(t, "Cannot open " GROUP_FILES_DIR
+                                           ": %m. Run: systemd-tmpfiles --create fence-virt.conf");
+        if (flock(t->lock, LOCK_EX | LOCK_NB) == 0)
+                return 0;
+        log_notice("Waiting for another fence-virtctl to finish.");
+        return flock(t->lock, LOCK_EX) < 0 ? transaction_fail(t, "Cannot lock " GROUP_FILES_DIR ": %m") : 0;
+}
+
+int transaction_step(Transaction *t) {
+        sigset_t set;
+
+        if (t->dry_run)
+                return 0;
+        sigemptyset(&set);
+        if (!t->blocks_signals) {
+                for (size_t i = 0; i < ELEMENTSOF(interrupts); i++)
+                        sigaddset(&set, interrupts[i]);
+                t->blocks_signals = sigprocmask(SIG_BLOCK, &set, &t->signals_before) == 0;
+        }
+        (void) sigpending(&set);
+        for (size_t i = 0; i < ELEMENTSOF(interrupts); i++)
+                if (sigismember(&set, interrupts[i]) > 0)
+                        return transaction_fail(t, "Interrupted");
+        return 1;
+}
+
+void transaction_on_undo(Transaction *t, Undo undo) {
+        t->undos = must(reallocarray(t->undos, t->n_undos + 1, sizeof(*t->undos)));
+        t->undos[t->n_undos++] = undo;
+}
+
+int transaction_run(Transaction *t, const char *const argv[]) {
+        _cleanup_free_ char *output = NULL;
+        int r = transaction_step(t);
+
+        if (r <= 0 || command_run(argv, &output))
+                return r < 0 ? r : 0;
+        return transaction_fail(t, "%s %s failed: %s", argv[0], argv[1], output);
+}
+
+int transaction_check(Transaction *t) {
+        _cleanup_free_ char *output = NULL;
+        int r = transaction_step(t);
+
+        if (r <= 0 || command_run(COMMAND(LIBEXECDIR "/fenced-exec", "--check"), &output))
+                return r < 0 ? r : 0;
+        return transaction_fail(t, "The configuration would be invalid: %s", output);
+}
+
+int transaction_reload(Transaction *t, bool start) {
+        return transaction_run(t,
+                COMMAND("systemctl", start ? "reload-or-restart" : "try-reload-or-restart", EXECUTOR_UNIT));
+}
+
+static _printf_(4, 0) void add_line(
+        Transaction *t, int kind, const char *subject, const char *format, va_list ap) {
+        t->lines = must(reallocarray(t->lines, t->n_lines + 1, sizeof(*t->lines)));
+        t->lines[t->n_lines++] = (ReportLine){
+                .subject = must(strdup(subject)), .text = format_list(format, ap), .kind = kind
+        };
+}
+
+void report_change(Transaction *t, const char *subject, const char *format, ...) {
+        va_list ap;
+
+        va_start(ap, format);
+        add_line(t, LINE_CHANGE, subject, format, ap);
+        va_end(ap);
+}
+
+void report_state(Transaction *t, const char *subject, const char *format, ...) {
+        va_list ap;
+
+        va_start(ap, format);
+        add_line(t, LINE_STATE, subject, format, ap);
+        va_end(ap);
+}
+
+void report_warning(Transaction *t, const char *format, ...) {
+        va_list ap;
+
+        va_start(ap, format);
+        add_line(t, LINE_WARNING, "", format, ap);
+        va_end(ap);
+}
+
+void report_advice(Transaction *t, const char *format, ...) {
+        va_list ap;
+
+        va_start(ap, format);
+        add_line(t, LINE_ADVICE, "", format, ap);
+        va_end(ap);
+}
+
+static bool has_changes(const Transaction *t) {
+        for (size_t i = 0; i < t->n_lines; i++)
+                if (t->lines[i].kind == LINE_CHANGE)
+                        return true;
+        return false;
+}
+
+static void print_json(Transaction *t) {
+        put_bool(t->document, "changed", has_changes(t));
+        json_object *changes = put_array(t->document, "changes"),
+                    *warnings = put_array(t->document, "warnings");
+        for (size_t i = 0; i < t->n_lines; i++) {
+                const ReportLine *l = &t->lines[i];
+                _cleanup_free_ char *text = text_format("%s: %s", l->subject, l->text);
+
+                if (l->kind == LINE_CHANGE)
+                        put_string(changes, NULL, text);
+                else if (l->kind == LINE_WARNING)
+                        put_string(warnings, NULL, l->text);
+        }
+        output_print(TAKE(t->document, NULL));
+}
+
+/* Joins all texts about the subject of a line. NULL unless that is the first such line. */
+static char *join_subject(const Transaction *t, size_t first) {
+        char *joined = NULL;
+
+        for (size_t i = 0; i < t->n_lines; i++) {
+                if (strcmp(t->lines[i].subject, t->lines[first].subject) != 0)
+                        continue;
+                if (i < first)
+                        return NULL;
+                _cleanup_free_ char *before = joined;
+                joined = text_format("%s%s%s", before ? before : "", before ? "; " : "", t->lines[i].text);
+        }
+        return joined;
+}
+
+static void print_text(const Transaction *t) {
+        _cleanup_(table_done) Table table = { .n_columns = 2 };
+
+        for (size_t i = 0; i < t->n_lines; i++) {
+                _cleanup_free_ char *text = *t->lines[i].subject ? join_subject(t, i) : NULL;
+
+                if (text)
+                        table_add_row(&table, (const char *const[]){ t->lines[i].subject, text });
+        }
+        table_print(&table);
+        for (size_t i = 0; i < t->n_lines; i++)
+                if (t->lines[i].kind == LINE_WARNING)
+                        output_labelled(COLOUR_YELLOW, "Warning:", " %s", t->lines[i].text);
+        if (t->dry_run || !has_changes(t))
+                output_line("Nothing was changed%s.", t->dry_run ? ", because of --dry-run" : "");
+        for (size_t i = 0; i < t->n_lines; i++)
+                if (t->lines[i].kind == LINE_ADVICE)
+                        output_line("%s", t->lines[i].text);
+}
+
+static int roll_back(Transaction *t) {
+        _cleanup_free_ char *error = TAKE(t->error, NULL), *output = NULL;
+        bool undone = true;
+
+        for (size_t i = t->n_undos; i-- > 0;)
+                if (t->undos[i].run(t, &t->undos[i]) < 0) {
+                        log_error("Failed to undo a change: %s", t->error);
+                        undone = false;
+                }
+        /* The executor may have loaded the new files. If the old ones are invalid, it keeps what it has. */
+        if (t->n_undos > 0)
+                (void) command_run(COMMAND("systemctl", "try-reload-or-restart", EXECUTOR_UNIT), &output);
+        size_t n = error ? strlen(error) : 0;
+        return output_error(t->json, t->denied ? "permission-denied" : "failed", "%s%s %s",
+                error ? error : "Failed", n > 0 && strchr(".?", error[n - 1]) ? "" : ".",
+                undone ? "Nothing was changed." : "Some changes remain; run fence-virtctl doctor.");
+}
+
+int transaction_end(Transaction *t, int result) {
+        int status = result < 0 ? roll_back(t) : EXIT_SUCCESS;
+
+        if (result >= 0 && t->json)
+                print_json(t);
+        else if (result >= 0)
+                print_text(t);
+        for (size_t i = 0; i < t->n_undos; i++) {
+                free(t->undos[i].name);
+                free(t->undos[i].text);
+        }
+        for (size_t i = 0; i < t->n_lines; i++) {
+                free(t->lines[i].subject);
+                free(t->lines[i].text);
+        }
+        free(t->undos);
+        free(t->lines);
+        free(t->error);
+        json_object_put(t->document);
+        (void) safe_close(t->lock);
+        if (t->blocks_signals)
+                (void) sigprocmask(SIG_SETMASK, &t->signals_before, NULL);
+        return status;
+}
