@@ -73,6 +73,7 @@ foreach name, built : backends
 endforeach
 config.set_quoted('PROJECT_VERSION', meson.project_version())
 config.set_quoted('LIBEXECDIR', libexecdir)
+config.set_quoted('SBINDIR', sbindir)
 config.set_quoted('CONFDIR', sysconfdir / 'fence-virt')
 config.set_quoted('LIBVIRT_CONFDIR', libvirt_confdir)
 configure_file(output: 'config.h', configuration: config)

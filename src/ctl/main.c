@@ -17,6 +17,9 @@ typedef struct Verb {
 
 static const Verb verbs[] = {
         { "status", "", "Show readiness, listeners, groups and recent fencing", verb_status },
+        { "add", "GROUP DOMAIN...", "Let domains fence each other", verb_add },
+        { "remove", "GROUP [DOMAIN]", "Remove domains from a group, or the whole group", verb_remove },
+        { "key", "VERB [NAME]", "Manage the keys: list, new, rotate", verb_key },
         { "check", "", "Check the configuration in " CONFDIR, verb_check },
         { "host", "[NAME VERB]", "List the other hosts, or mark one: off (no power), unknown, forget",
                 verb_host },

@@ -9,9 +9,12 @@ enum {
         EXIT_USAGE = 2,
 };
 
+int verb_add(int argc, char *argv[]);
 int verb_check(int argc, char *argv[]);
 int verb_host(int argc, char *argv[]);
 int verb_import(int argc, char *argv[]);
+int verb_key(int argc, char *argv[]);
+int verb_remove(int argc, char *argv[]);
 int verb_status(int argc, char *argv[]);
 
 /* True if the socket of the corosync or AMQP transport exists. */

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 ctl_tests = {
+        'channel-device': [ctl_dep],
+        'group-file': [ctl_dep],
         'import': [ctl_dep],
         'legacy-tree': [ctl_dep],
         'output': [ctl_dep],
