@@ -1,12 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Parses fence_virt.conf, rejecting what fence_virtd rejects. */
+/* Parses fence_virt.conf, rejecting what fence_virtd rejects. Byte order marks and no-break spaces are white space. */
 
 #include "import/legacy-tree-builder.h"
 
 #include <string.h>
-
-#define WHITESPACE " \t\r\n"
 
 typedef enum Token {
         TOKEN_END,
@@ -35,16 +33,18 @@ static bool is(const Lexer *l, char sign) {
         return l->token == TOKEN_PUNCTUATION && *l->view.text == sign;
 }
 
-/* A comment starts only at the start of a token: a#b is a word. */
-static void skip_whitespace(Lexer *l) {
-        while (l->next < l->end && (is_one_of(*l->next, WHITESPACE) || *l->next == '#')) {
-                if (*l->next == '#') {
-                        const char *nl = memchr(l->next, '\n', (size_t) (l->end - l->next));
+static size_t blank(const Lexer *l) {
+        return legacy_blank(l->next, (size_t) (l->end - l->next));
+}
 
-                        l->next = nl ? nl : l->end;
-                        continue;
-                }
-                l->line += *l->next++ == '\n';
+/* A comment starts only at the start of a token: a#b is a word. It ends at a CR too, or one would hide the rest of a file
+ * that has no LF. */
+static void skip_whitespace(Lexer *l) {
+        for (bool comment = false; l->next < l->end && (comment || blank(l) > 0 || *l->next == '#');) {
+                comment = (comment || *l->next == '#') && !is_one_of(*l->next, "\r\n");
+                l->line += *l->next == '\n' ||
+                           (*l->next == '\r' && (l->next + 1 == l->end || l->next[1] != '\n'));
+                l->next += comment ? 1 : blank(l);
         }
 }
 
@@ -73,7 +73,7 @@ static int next_token(Lexer *l) {
                 l->next++;
         } else
                 l->token = TOKEN_WORD;
-        while (l->token == TOKEN_WORD && l->next < l->end && !is_one_of(*l->next, WHITESPACE "{}=;\""))
+        while (l->token == TOKEN_WORD && l->next < l->end && blank(l) == 0 && !is_one_of(*l->next, "{}=;\""))
                 l->next++;
         l->view = (StringView){ start, (size_t) (l->next - start) };
         return 0;
@@ -99,13 +99,11 @@ static int read_node(Lexer *l, size_t *parent) {
                 return refuse(l, line, "a name must be followed by = or {");
         if (!is(l, '{') && !is(l, ';'))
                 return refuse(l, line, "missing ; after the setting");
-        ssize_t i = legacy_add(l->reader, *parent, name, value, line);
+        ssize_t i = (is(l, '{') ? legacy_add_block : legacy_add)(l->reader, *parent, name, value, line);
         if (i < 0)
                 return (int) i;
-        if (is(l, '{')) {
-                l->reader->conf.nodes[i].is_block = true;
+        if (is(l, '{'))
                 *parent = (size_t) i;
-        }
         return 0;
 }
 

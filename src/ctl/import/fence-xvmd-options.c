@@ -7,8 +7,6 @@
 
 #include <string.h>
 
-#define WHITESPACE " \t\r\n"
-
 typedef struct Setting {
         const char *attribute;
         const char *name; /* in fence_virt.conf */
@@ -67,7 +65,8 @@ int legacy_xvmd_add(
         return add(r, b[LEGACY_DAEMON], attribute, value, line);
 }
 
-/* fence_xvmd derived the family from the address, and had a different IPv6 default address. */
+/* fence_xvmd derived the family from the address. Its manual gives ff02::3:1 as the default for IPv6, but its
+ * source has ff05::3:1, like fence_virtd. */
 static int add_family(LegacyReader *r, const LegacyBlocks b, unsigned line) {
         const LegacyNode *listener = &r->conf.nodes[b[LEGACY_LISTENER]],
                          *address = legacy_conf_find(&r->conf, listener, "address"),
@@ -75,8 +74,6 @@ static int add_family(LegacyReader *r, const LegacyBlocks b, unsigned line) {
 
         if (!family && address && strchr(address->value, ':'))
                 return add(r, b[LEGACY_LISTENER], "family", "ipv6", line);
-        if (family && !address && strcmp(family->value, "ipv6") == 0)
-                return add(r, b[LEGACY_LISTENER], "address", "ff02::3:1", line);
         return 0;
 }
 
@@ -93,8 +90,76 @@ static const Setting *find_option(char option) {
         return NULL;
 }
 
+/* The NUL-terminated words of a command line. */
+typedef struct Words {
+        char *next, *end;
+} Words;
+
+static const char *next_word(Words *w) {
+        char *word = w->next;
+
+        if (word >= w->end)
+                return NULL;
+        w->next += strlen(word) + 1;
+        return word;
+}
+
+/* Returns the length of the backslash and line end at the start of the text, or 0. */
+static size_t continuation(const char *text, size_t size) {
+        if (size >= 2 && memcmp(text, "\\\n", 2) == 0)
+                return 2;
+        return size >= 3 && memcmp(text, "\\\r\n", 3) == 0 ? 3 : 0;
+}
+
+/* Copies the word at text[*i] without its quotes and backslashes. */
+static int unquote(LegacyReader *r, const char *text, size_t size, size_t *i, Words *w) {
+        char quote = 0;
+
+        while (*i < size && (quote || legacy_blank(text + *i, size - *i) == 0)) {
+                size_t n = quote == '\'' ? 0 : continuation(text + *i, size - *i);
+                char c = text[*i];
+
+                *i += n > 0 ? n : 1;
+                if (n > 0)
+                        continue;
+                if (quote ? c == quote : c == '"' || c == '\'')
+                        quote = (char) (quote ? 0 : c);
+                else if (quote != '\'' && (c == '$' || c == '`'))
+                        return conf_refuse(r->error, r->path, 1,
+                                "shell variables and commands are not expanded; write their values");
+                else if (c == '\\' && *i < size && (!quote || (quote == '"' && strchr("\"\\$`", text[*i]))))
+                        *w->end++ = text[(*i)++];
+                else
+                        *w->end++ = c;
+        }
+        *w->end++ = 0;
+        return quote ? conf_refuse(r->error, r->path, 1, "missing closing quote") : 0;
+}
+
+/* Splits like a shell, or at NULs as in /proc/PID/cmdline. w has room for size + 1 bytes, which are zero. */
+static int split(LegacyReader *r, const char *text, size_t size, Words *w) {
+        int k = 0;
+
+        if (memchr(text, 0, size)) {
+                w->end = mempcpy(w->end, text, size);
+                return 0;
+        }
+        for (size_t i = 0; i < size && k >= 0;) {
+                size_t n = legacy_blank(text + i, size - i) + continuation(text + i, size - i);
+
+                if (n > 0)
+                        i += n;
+                else if (text[i] == '#')
+                        while (i < size && text[i] != '\n' && text[i] != '\r')
+                                i++;
+                else
+                        k = unquote(r, text, size, &i, w);
+        }
+        return k;
+}
+
 /* Parses one argument as getopt() does: "-LX", "-I" with the next argument, or "-Ibr0". */
-static int read_options(LegacyReader *r, const LegacyBlocks b, const char *word, char **save, bool *local) {
+static int read_options(LegacyReader *r, const LegacyBlocks b, const char *word, Words *rest, bool *local) {
         for (const char *option = word + 1; *option; option++) {
                 const Setting *s = find_option(*option);
 
@@ -105,7 +170,7 @@ static int read_options(LegacyReader *r, const LegacyBlocks b, const char *word,
                         return conf_refuse(r->error, r->path, 1, "fence_xvmd has no option -%c", *option);
                 const char *value = "1";
                 if (s->has_value)
-                        value = option[1] ? option + 1 : strtok_r(NULL, WHITESPACE, save);
+                        value = option[1] ? option + 1 : next_word(rest);
                 if (!value)
                         return conf_refuse(r->error, r->path, 1, "-%c needs a value", *option);
                 int k = legacy_xvmd_add(r, b, s->attribute, value, 1);
@@ -116,19 +181,19 @@ static int read_options(LegacyReader *r, const LegacyBlocks b, const char *word,
 }
 
 int legacy_xvmd_read(LegacyReader *r, const char *text, size_t size) {
-        _cleanup_free_ char *words = calloc(size + 1, 1);
-        char *save = NULL;
+        _cleanup_free_ char *buffer = calloc(size + 1, 1);
+        Words words = { buffer, buffer };
         bool local = false;
         LegacyBlocks b;
 
-        if (!words)
+        if (!buffer)
                 return -ENOMEM;
-        for (size_t i = 0; i < size; i++) /* /proc/PID/cmdline separates arguments with NUL */
-                words[i] = text[i] ? text[i] : ' ';
-        int k = legacy_xvmd_begin(r, "multicast", 1, b);
-        (void) strtok_r(words, WHITESPACE, &save);
-        for (const char *word; k >= 0 && (word = strtok_r(NULL, WHITESPACE, &save));)
-                k = *word == '-' ? read_options(r, b, word, &save, &local)
+        int k = split(r, text, size, &words);
+        if (k >= 0)
+                k = legacy_xvmd_begin(r, "multicast", 1, b);
+        (void) next_word(&words);
+        for (const char *word; k >= 0 && (word = next_word(&words));)
+                k = *word == '-' ? read_options(r, b, word, &words, &local)
                                  : conf_refuse(r->error, r->path, 1, "fence_xvmd takes options only");
         return k < 0 ? k : legacy_xvmd_end(r, b, local, 1);
 }

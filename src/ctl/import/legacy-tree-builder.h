@@ -9,6 +9,7 @@ typedef struct LegacyReader {
         const char *path;
         ConfError *error;
         LegacyConf conf;
+        unsigned skipped_lines; /* before the text that the reader got */
 } LegacyReader;
 
 /* A string that need not be NUL-terminated. */
@@ -19,8 +20,20 @@ typedef struct StringView {
 
 StringView string_view(const char *text);
 
+/* Returns the length of the white space, no-break space or byte order mark at the start of the text, or 0. */
+size_t legacy_blank(const char *text, size_t size);
+
+/* Removes those from both ends. */
+StringView string_view_strip(StringView v);
+
 /* Adds a setting, or a block if value.text is NULL. Returns its index, -ENOMEM, or -EBADMSG with r->error. */
 ssize_t legacy_add(LegacyReader *r, size_t parent, StringView name, StringView value, unsigned line);
+
+/* The same for a block, with or without a value. */
+ssize_t legacy_add_block(LegacyReader *r, size_t parent, StringView name, StringView value, unsigned line);
+
+/* Adds a LEGACY_NOTE. Returns 0 or the errors of legacy_add(). */
+int legacy_note(LegacyReader *r, unsigned line, const char *format, ...) _printf_(3, 4);
 
 /* One reader for each format. They return 0, -ENOMEM, or -EBADMSG with r->error. */
 int legacy_virtd_read(LegacyReader *r, const char *text, size_t size);

@@ -3,8 +3,9 @@
 #include "import/legacy-tree-builder.h"
 #include "wire.h"
 
+#include <stdarg.h>
+#include <stdio.h>
 #include <string.h>
-#include <strings.h>
 
 void legacy_conf_done(LegacyConf *c) {
         for (size_t i = 0; i < c->n; i++) {
@@ -12,16 +13,20 @@ void legacy_conf_done(LegacyConf *c) {
                 free(c->nodes[i].value);
         }
         free(c->nodes);
+        name_index_done(&c->last);
         *c = (LegacyConf){};
+}
+
+static size_t scope_of(size_t parent, bool is_block) {
+        return 2 * parent + is_block;
 }
 
 static const LegacyNode *find(
         const LegacyConf *c, const LegacyNode *parent, const char *name, bool is_block) {
-        for (size_t i = c->n; parent && i-- > 1;)
-                if (&c->nodes[c->nodes[i].parent] == parent && c->nodes[i].is_block == is_block &&
-                        strcasecmp(c->nodes[i].name, name) == 0)
-                        return &c->nodes[i];
-        return NULL;
+        size_t i = parent ? name_index_get(&c->last, scope_of((size_t) (parent - c->nodes), is_block), name)
+                          : 0;
+
+        return i > 0 ? &c->nodes[i] : NULL;
 }
 
 const LegacyNode *legacy_conf_find(const LegacyConf *c, const LegacyNode *parent, const char *name) {
@@ -36,11 +41,45 @@ StringView string_view(const char *text) {
         return (StringView){ text, text ? strlen(text) : 0 };
 }
 
+size_t legacy_blank(const char *text, size_t size) {
+        if (size >= 1 && *text && strchr(" \t\r\n", *text))
+                return 1;
+        if (size >= 2 && memcmp(text, "\xc2\xa0", 2) == 0)
+                return 2;
+        return size >= 3 && memcmp(text, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
+}
+
+StringView string_view_strip(StringView v) {
+        size_t n, end = 0;
+
+        while ((n = legacy_blank(v.text, v.size)) > 0)
+                v = (StringView){ v.text + n, v.size - n };
+        for (size_t i = 0; i<v.size; i += n> 0 ? n : 1) {
+                n = legacy_blank(v.text + i, v.size - i);
+                if (n == 0)
+                        end = i + 1;
+        }
+        return (StringView){ v.text, end };
+}
+
+static int link_node(LegacyConf *c, size_t i) {
+        const LegacyNode *node = &c->nodes[i];
+        LegacyNode *parent = &c->nodes[node->parent];
+
+        if (parent->last_child > 0)
+                c->nodes[parent->last_child].next = i;
+        else
+                parent->first_child = i;
+        parent->last_child = i;
+        return name_index_set(&c->last, scope_of(node->parent, node->is_block), node->name, i);
+}
+
 static bool is_printable(StringView p) {
         return !p.text || utf8_is_printable((const uint8_t *) p.text, p.size);
 }
 
-ssize_t legacy_add(LegacyReader *r, size_t parent, StringView name, StringView value, unsigned line) {
+static ssize_t add(
+        LegacyReader *r, size_t parent, StringView name, StringView value, unsigned line, bool is_block) {
         LegacyConf *c = &r->conf;
 
         if (!is_printable(name) || !is_printable(value))
@@ -62,8 +101,30 @@ ssize_t legacy_add(LegacyReader *r, size_t parent, StringView name, StringView v
                 .name = strndup(name.text, name.size),
                 .value = value.text ? strndup(value.text, value.size) : NULL,
                 .line = line,
-                .is_block = !value.text,
+                .is_block = is_block,
                 .parent = parent,
         };
-        return !node->name || (value.text && !node->value) ? -ENOMEM : (ssize_t) c->n - 1;
+        if (!node->name || (value.text && !node->value) || link_node(c, c->n - 1) < 0)
+                return -ENOMEM;
+        return (ssize_t) c->n - 1;
+}
+
+ssize_t legacy_add(LegacyReader *r, size_t parent, StringView name, StringView value, unsigned line) {
+        return add(r, parent, name, value, line, !value.text);
+}
+
+ssize_t legacy_add_block(LegacyReader *r, size_t parent, StringView name, StringView value, unsigned line) {
+        return add(r, parent, name, value, line, true);
+}
+
+int legacy_note(LegacyReader *r, unsigned line, const char *format, ...) {
+        char text[512];
+        va_list ap;
+
+        va_start(ap, format);
+        (void) vsnprintf(text, sizeof(text), format, ap);
+        va_end(ap);
+        utf8_make_printable(text, strlen(text));
+        ssize_t i = legacy_add(r, LEGACY_TOP, string_view(LEGACY_NOTE), string_view(text), line);
+        return i < 0 ? (int) i : 0;
 }

@@ -11,6 +11,7 @@
 
 #include "base.h"
 #include "conf.h"
+#include "import/name-index.h"
 
 enum {
         LEGACY_TOP = 0, /* the root node, an unnamed block */
@@ -20,16 +21,21 @@ enum {
 /* Group setting that admits every holder of the key. The space keeps it from occurring in fence_virt.conf. */
 #define LEGACY_ANY_KEY "any key"
 
+/* A setting whose value is a note for the user, about something that the reader has left out. */
+#define LEGACY_NOTE "a note"
+
 typedef struct LegacyNode {
         char *name, *value; /* printable; value is NULL for a block without one */
         unsigned line;
         bool is_block;
         size_t parent;
+        size_t first_child, last_child, next; /* in file order; 0: none */
 } LegacyNode;
 
 typedef struct LegacyConf {
         LegacyNode *nodes; /* in file order */
         size_t n, allocated;
+        NameIndex last; /* the last setting and the last block of each name and parent */
 } LegacyConf;
 
 void legacy_conf_done(LegacyConf *c);

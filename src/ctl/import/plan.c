@@ -15,6 +15,7 @@ void plan_done(Plan *p) {
         for (size_t i = 0; i < p->n_notes; i++)
                 free(p->notes[i].text);
         free(p->files);
+        name_index_done(&p->by_path);
         free(p->notes);
         free(p->legacy_key);
         free(p->new_key);
@@ -41,66 +42,78 @@ void plan_set(Plan *p, char **target, const char *format, ...) {
         *target = text;
 }
 
-static PlanFile *find_file(const Plan *p, const char *path) {
-        for (size_t i = 0; i < p->n_files; i++)
-                if (strcmp(p->files[i].path, path) == 0)
-                        return &p->files[i];
-        return NULL;
+/* Returns the array with room for n elements, or NULL with the array unchanged. */
+static void *grow(Plan *p, void *array, size_t *allocated, size_t n, size_t size) {
+        if (n <= *allocated)
+                return array;
+        array = reallocarray(array, 2 * n, size);
+        if (array)
+                *allocated = 2 * n;
+        else
+                p->out_of_memory = true;
+        return array;
 }
 
 bool plan_has_file(const Plan *p, const char *path) {
-        return find_file(p, path) != NULL;
+        return name_index_get(&p->by_path, 0, path) > 0;
 }
 
-static PlanFile *add_file(Plan *p, const char *path) {
-        PlanFile *files = reallocarray(p->files, p->n_files + 1, sizeof(*files));
+static PlanFile *get_file(Plan *p, const char *path) {
+        size_t i = name_index_get(&p->by_path, 0, path);
 
-        if (!files) {
-                p->out_of_memory = true;
+        if (i > 0)
+                return &p->files[i - 1];
+        PlanFile *files = grow(p, p->files, &p->allocated_files, p->n_files + 1, sizeof(*files));
+        if (!files)
                 return NULL;
-        }
         p->files = files;
-        files[p->n_files] = (PlanFile){ .path = strdup(path), .text = strdup("") };
-        if (files[p->n_files].path && files[p->n_files].text)
-                return &files[p->n_files++];
-        free(files[p->n_files].path);
-        free(files[p->n_files].text);
-        p->out_of_memory = true;
-        return NULL;
+        PlanFile *file = &files[p->n_files++];
+        *file = (PlanFile){ .path = strdup(path) };
+        if (!file->path || name_index_set(&p->by_path, 0, path, p->n_files) < 0)
+                p->out_of_memory = true;
+        return file;
 }
 
 void plan_write(Plan *p, const char *path, const char *format, ...) {
-        PlanFile *file = find_file(p, path);
+        PlanFile *file = get_file(p, path);
         va_list ap;
 
-        if (!file)
-                file = add_file(p, path);
-        if (!file)
-                return;
         va_start(ap, format);
         _cleanup_free_ char *more = format_text(p, format, ap);
         va_end(ap);
-        if (more)
-                plan_set(p, &file->text, "%s%s", file->text, more);
+        if (!file || !more)
+                return;
+        size_t n = strlen(more);
+        char *text = grow(p, file->text, &file->allocated, file->size + n + 1, 1);
+        if (!text)
+                return;
+        memcpy(text + file->size, more, n + 1);
+        file->text = text;
+        file->size += n;
 }
 
 void plan_note(Plan *p, unsigned line, const char *format, ...) {
-        PlanNote *notes = reallocarray(p->notes, p->n_notes + 1, sizeof(*notes));
-        size_t i = p->n_notes;
+        PlanNote *notes = grow(p, p->notes, &p->allocated_notes, p->n_notes + 1, sizeof(*notes));
         va_list ap;
 
-        if (!notes) {
-                p->out_of_memory = true;
+        if (!notes)
                 return;
-        }
         p->notes = notes;
         va_start(ap, format);
-        char *text = format_text(p, format, ap);
+        notes[p->n_notes] = (PlanNote){ line, format_text(p, format, ap), p->n_notes };
         va_end(ap);
-        if (!text)
-                return;
-        for (; i > 0 && notes[i - 1].line > line; i--)
-                notes[i] = notes[i - 1];
-        notes[i] = (PlanNote){ line, text };
         p->n_notes++;
+}
+
+static int compare_notes(const void *a, const void *b) {
+        const PlanNote *x = a, *y = b;
+
+        if (x->line != y->line)
+                return x->line < y->line ? -1 : 1;
+        return (x->order > y->order) - (x->order < y->order);
+}
+
+void plan_sort_notes(Plan *p) {
+        if (p->n_notes > 0)
+                qsort(p->notes, p->n_notes, sizeof(*p->notes), compare_notes);
 }

@@ -3,23 +3,26 @@
 
 /* The files and notes that an import would produce. Does no I/O. */
 
-#include "base.h"
+#include "import/name-index.h"
 
 typedef struct PlanFile {
         char *path, *text;
+        size_t size, allocated; /* of the text */
         char *current; /* the contents on disk; NULL if the file does not exist */
 } PlanFile;
 
 typedef struct PlanNote {
         unsigned line; /* in the legacy file */
         char *text;
+        size_t order; /* in which they were added */
 } PlanNote;
 
 typedef struct Plan {
         PlanFile *files;
-        size_t n_files;
-        PlanNote *notes; /* sorted by line */
-        size_t n_notes;
+        size_t n_files, allocated_files;
+        NameIndex by_path; /* the index in `files`, plus one */
+        PlanNote *notes;
+        size_t n_notes, allocated_notes;
 
         const char *transport; /* the listener that replaces fence_virtd, such as "tcp" */
         bool allows_all; /* [Policy] Default=allow, which applies only without groups */
@@ -38,6 +41,9 @@ void plan_write(Plan *p, const char *path, const char *format, ...) _printf_(3, 
 bool plan_has_file(const Plan *p, const char *path);
 
 void plan_note(Plan *p, unsigned line, const char *format, ...) _printf_(3, 4);
+
+/* Sorts the notes by line. */
+void plan_sort_notes(Plan *p);
 
 /* Frees *target and sets it to the formatted string. */
 void plan_set(Plan *p, char **target, const char *format, ...) _printf_(3, 4);

@@ -17,29 +17,44 @@
 /* A group that is being translated. */
 typedef struct Group {
         const LegacyNode *block;
-        char path[sizeof(GROUPS_DIR) + FILE_NAME_SIZE + 16];
+        char path[sizeof(GROUPS_DIR) + FILE_NAME_SIZE + 32];
+        const char *key; /* of the line that is being written */
+        size_t column;
         bool has_members, has_sources;
 } Group;
 
-static bool is_child(const Translation *t, size_t i, const LegacyNode *parent, const char *name) {
-        const LegacyNode *node = &t->old->nodes[i];
-
-        return i != LEGACY_TOP && &t->old->nodes[node->parent] == parent &&
-               strcasecmp(node->name, name) == 0;
-}
-
-static void choose_path(Translation *t, Group *g) {
+/* suffixes: the last number that was appended to each base name. */
+static void choose_path(Translation *t, NameIndex *suffixes, Group *g) {
         const LegacyNode *name = translation_find(t, g->block, "name");
         char base[FILE_NAME_SIZE];
 
-        translation_file_name(name ? name->value : g->block->value ? g->block->value : "group", base);
+        translation_file_name(name                                  ? name->value
+                              : g->block->value && *g->block->value ? g->block->value
+                                                                    : "group",
+                base);
         (void) snprintf(g->path, sizeof(g->path), GROUPS_DIR "/%s.conf", base);
-        for (unsigned n = 2; plan_has_file(t->plan, g->path); n++)
-                (void) snprintf(g->path, sizeof(g->path), GROUPS_DIR "/%s-%u.conf", base, n);
+        size_t n = name_index_get(suffixes, 0, base);
+        while (plan_has_file(t->plan, g->path))
+                (void) snprintf(g->path, sizeof(g->path), GROUPS_DIR "/%s-%zu.conf", base, ++n + 1);
+        if (n > 0 && name_index_set(suffixes, 0, base, n) < 0)
+                t->plan->out_of_memory = true;
+}
+
+/* Appends to the list that is being written, and repeats its key before a line gets too long. */
+static void add_word(Translation *t, Group *g, const char *key, const char *word) {
+        bool continues = g->key && strcmp(g->key, key) == 0 && g->column + 1 + strlen(word) < CONF_LINE_MAX;
+
+        if (continues)
+                plan_write(t->plan, g->path, " %s", word);
+        else
+                plan_write(t->plan, g->path, "%s\n%s=%s", g->key ? "" : "[Group]", key, word);
+        g->column = (continues ? g->column : strlen(key)) + 1 + strlen(word);
+        g->key = key;
 }
 
 static void add_member(Translation *t, Group *g, const LegacyNode *uuid) {
-        if (strpbrk(uuid->value, " ,\\") || strncmp(uuid->value, "metadata:", strlen("metadata:")) == 0) {
+        if (strlen(uuid->value) >= IMPORT_NAME_SIZE ||
+                strncmp(uuid->value, "metadata:", strlen("metadata:")) == 0) {
                 plan_note(t->plan, uuid->line,
                         "%s: \"%s\" is not valid in Members=; if a domain has this name, add its UUID instead",
                         uuid->name, uuid->value);
@@ -52,7 +67,8 @@ static void add_member(Translation *t, Group *g, const LegacyNode *uuid) {
                         "Compare them with: virsh list --all --name",
                         uuid->name);
         }
-        plan_write(t->plan, g->path, "%s%s", g->has_members ? " " : "[Group]\nMembers=", uuid->value);
+        _cleanup_free_ char *word = translation_quote(t, uuid->value);
+        add_word(t, g, "Members", word ? word : "");
         g->has_members = true;
 }
 
@@ -85,7 +101,7 @@ static bool find_source(const char *transport, const char *ip, char ret[static I
 }
 
 static void add_source(Translation *t, Group *g, const char *source) {
-        plan_write(t->plan, g->path, "%s%s", g->has_sources ? " " : "\nSources=", source);
+        add_word(t, g, "Sources", source);
         g->has_sources = true;
 }
 
@@ -105,8 +121,8 @@ static size_t for_each(Translation *t, Group *g, const char *name,
         void (*add)(Translation *t, Group *g, const LegacyNode *node)) {
         size_t n = 0;
 
-        for (size_t i = 0; i < t->old->n; i++)
-                if (is_child(t, i, g->block, name) && !t->old->nodes[i].is_block &&
+        for (size_t i = g->block->first_child; i > 0; i = t->old->nodes[i].next)
+                if (strcasecmp(t->old->nodes[i].name, name) == 0 && !t->old->nodes[i].is_block &&
                         *t->old->nodes[i].value) {
                         t->handled[i] = true;
                         n++;
@@ -132,14 +148,17 @@ static void note_missing(Translation *t, const Group *g) {
                         transport, t->key, g->path);
 }
 
-static int translate_group(Translation *t, const LegacyNode *block) {
+static int translate_group(Translation *t, NameIndex *suffixes, const LegacyNode *block) {
         Group g = { .block = block };
 
         if (for_each(t, &g, "uuid", NULL) + for_each(t, &g, "ip", NULL) == 0)
                 return conf_refuse(t->error, t->path, block->line,
                         "empty group, which makes fence_virtd ignore all groups above it; remove it and import again");
-        choose_path(t, &g);
+        choose_path(t, suffixes, &g);
         (void) for_each(t, &g, "uuid", add_member);
+        if (g.has_members && ++t->n_groups > IMPORT_GROUPS_MAX)
+                return conf_refuse(t->error, t->path, block->line,
+                        "there are more than %d groups; merge or remove some", IMPORT_GROUPS_MAX);
         if (g.has_members) {
                 (void) for_each(t, &g, "ip", add_ip);
                 if (translation_find(t, block, LEGACY_ANY_KEY)) {
@@ -156,11 +175,12 @@ static int translate_group(Translation *t, const LegacyNode *block) {
 
 int translate_groups(Translation *t) {
         const LegacyNode *groups = translation_find_block(t, legacy_top(t->old), "groups");
+        _cleanup_(name_index_done) NameIndex suffixes = {};
         size_t n = 0;
 
-        for (size_t i = 0; groups && i < t->old->n; i++)
-                if (is_child(t, i, groups, "group") && t->old->nodes[i].is_block) {
-                        int r = translate_group(t, &t->old->nodes[i]);
+        for (size_t i = groups ? groups->first_child : 0; i > 0; i = t->old->nodes[i].next)
+                if (strcasecmp(t->old->nodes[i].name, "group") == 0 && t->old->nodes[i].is_block) {
+                        int r = translate_group(t, &suffixes, &t->old->nodes[i]);
 
                         if (r < 0)
                                 return r;

@@ -218,9 +218,11 @@ static int translate_vsock(Translation *t, const LegacyNode *listener, const Leg
 static int translate_serial(Translation *t, const LegacyNode *listener, const LegacyNode *block) {
         const LegacyNode *path = translation_find(t, block, "path");
 
-        if (path && *path->value == '/' && !strpbrk(path->value, " \\"))
-                plan_write(t->plan, CHANNELS_PATH, "[Channels]\nBindDirectory=%s\n", path->value);
-        else
+        if (path && *path->value == '/') {
+                _cleanup_free_ char *word = translation_quote(t, path->value);
+
+                plan_write(t->plan, CHANNELS_PATH, "[Channels]\nBindDirectory=%s\n", word ? word : "");
+        } else
                 plan_note(t->plan, path ? path->line : listener->line,
                         "%s: set the directory of the guests' sockets in " CHANNELS_PATH
                         ", see fence-virt-channels(5)",

@@ -24,7 +24,6 @@ static const struct {
         { "checkpoint", "name_mode", "fence-virt accepts both domain names and UUIDs" },
         { "serial", "mode", "fence-virt serves serial ports and channels" },
         { "serial", "uri", "fence-virt serves all domains of the local libvirtd" },
-        { "group", "device", "this device specifies no domain" },
 };
 
 /* Returns false if fence-virt cannot use it. */
@@ -43,7 +42,8 @@ static bool translate_uri(Translation *t, const LegacyNode *uri) {
                         uri->value);
                 return false;
         }
-        plan_write(t->plan, IMPORTED_CONF, "URI=%s\n", uri->value);
+        _cleanup_free_ char *word = translation_quote(t, uri->value);
+        plan_write(t->plan, IMPORTED_CONF, "URI=%s\n", word ? word : "");
         if (strstr(uri->value, ":///session"))
                 plan_note(t->plan, uri->line,
                         "%s: off and reboot fail for domains of a session libvirtd, because fence-virt "
@@ -103,6 +103,10 @@ static void note_dropped(Translation *t) {
 
                 if (t->handled[i] || !t->handled[node->parent])
                         continue;
+                if (strcmp(node->name, LEGACY_NOTE) == 0) {
+                        plan_note(t->plan, node->line, "%s", node->value);
+                        continue;
+                }
                 const LegacyNode *last = node->is_block ? legacy_conf_find_block(t->old, parent, node->name)
                                                         : legacy_conf_find(t->old, parent, node->name);
                 if (last != node)
@@ -139,6 +143,7 @@ int translate(const char *path, const LegacyConf *old, Plan *ret, ConfError *ret
         if (r < 0)
                 return r;
         note_dropped(&t);
+        plan_sort_notes(&plan);
         if (plan.out_of_memory)
                 return -ENOMEM;
         *ret = TAKE(plan, (Plan){});

@@ -12,5 +12,8 @@
 #define GROUPS_DIR    CONFDIR "/groups.d"
 #define IMPORTED_CONF CONFDIR "/fence-virt.conf.d/imported.conf"
 
+/* The limits of the executor. */
+enum { IMPORT_GROUPS_MAX = 4096, IMPORT_NAME_SIZE = 256 };
+
 /* Returns -EBADMSG with *ret_error if the configuration cannot be translated. `path` is for messages. */
 int translate(const char *path, const LegacyConf *old, Plan *ret, ConfError *ret_error);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "import/translation.h"
+#include "conf-list.h"
 
 #include <string.h>
 
@@ -22,6 +23,14 @@ const LegacyNode *translation_find(Translation *t, const LegacyNode *parent, con
 
 const LegacyNode *translation_find_block(Translation *t, const LegacyNode *parent, const char *name) {
         return mark_handled(t, legacy_conf_find_block(t->old, parent, name));
+}
+
+char *translation_quote(Translation *t, const char *word) {
+        char *quoted = conf_list_quote(word);
+
+        if (!quoted)
+                t->plan->out_of_memory = true;
+        return quoted;
 }
 
 void translation_section(Translation *t, const char *name) {

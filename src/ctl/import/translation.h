@@ -14,6 +14,7 @@ typedef struct Translation {
         Plan *plan;
         ConfError *error;
         char key[FILE_NAME_SIZE]; /* the name of the key: key:NAME */
+        size_t n_groups; /* written so far */
         bool warned_about_case;
 } Translation;
 
@@ -21,6 +22,9 @@ typedef struct Translation {
  * gets its note here and is treated as missing. */
 const LegacyNode *translation_find(Translation *t, const LegacyNode *parent, const char *name);
 const LegacyNode *translation_find_block(Translation *t, const LegacyNode *parent, const char *name);
+
+/* Returns the word as a list needs it, to be freed. NULL, and the plan fails, if memory is short. */
+char *translation_quote(Translation *t, const char *word);
 
 /* Starts a section in IMPORTED_CONF. */
 void translation_section(Translation *t, const char *name);

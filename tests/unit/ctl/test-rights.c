@@ -62,8 +62,9 @@ static Policy *new_policy(const Plan *plan) {
 }
 
 /* Returns false if the text is not a valid requester for this transport. */
-static bool requester_of(const char *transport, const char *text, Requester *ret, char source[static 64]) {
-        const char *reason;
+static bool requester_of(const Plan *plan, const char *text, Requester *ret, char source[static 64]) {
+        const char *transport = plan->transport, *reason;
+        const char *key = plan->new_key ? strrchr(plan->new_key, '/') + 1 : "fence_xvm";
         char words[128];
 
         *ret = (Requester){};
@@ -71,7 +72,7 @@ static bool requester_of(const char *transport, const char *text, Requester *ret
                 (void) snprintf(source, 64, "%s", text);
                 return wire_is_uuid(text) && requester_parse(text, ret, &reason) == 0;
         }
-        (void) snprintf(words, sizeof(words), "key:fence_xvm %s%s",
+        (void) snprintf(words, sizeof(words), "key:%.*s %s%s", (int) strcspn(key, "."), key,
                 strcmp(transport, "vsock") == 0 ? "cid:" : "", text);
         if (!*text || wire_is_uuid(text) || requester_parse(words, ret, &reason) < 0)
                 return false;
@@ -84,7 +85,7 @@ static bool requester_of(const char *transport, const char *text, Requester *ret
 
 /* Members= cannot express such a name, and import adds a note about it. */
 static bool is_lost(const char *target) {
-        return strpbrk(target, " ,") || strncmp(target, "metadata:", strlen("metadata:")) == 0;
+        return strncmp(target, "metadata:", strlen("metadata:")) == 0;
 }
 
 static unsigned compare(const char *file, const LegacyConf *old, const Plan *plan) {
@@ -100,7 +101,7 @@ static unsigned compare(const char *file, const LegacyConf *old, const Plan *pla
                         Requester requester;
 
                         if (!who || !target || !*target || is_lost(target) ||
-                                !requester_of(plan->transport, who, &requester, source))
+                                !requester_of(plan, who, &requester, source))
                                 continue;
                         const PolicyDomain domain = { wire_is_uuid(target) ? "" : target,
                                 wire_is_uuid(target) ? target : "", "" };
