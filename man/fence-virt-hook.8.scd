@@ -88,10 +88,25 @@ _virtqemud.service_ where applicable). Domains keep running.
 systemctl try-reload-or-restart libvirtd.service
 ```
 
-libvirt runs a wrapper script. The program itself is _/usr/sbin/fence-virt-hook_, where libvirtd's AppArmor profile allows
-execution; _/usr/lib/fence-virt/fence-virt-hook_ is a link to it.
+The two files in _/etc/libvirt/hooks_ are links to _/usr/sbin/fence-virt-hook-wrapper_, a script that runs
+_/usr/sbin/fence-virt-hook_ and hides its failures. _/usr/lib/fence-virt/fence-virt-hook_ is a link to the program.
+
+*Do not replace the links by copies.* SELinux lets libvirt execute the files of _/usr/sbin_, but not those of
+_/etc/libvirt/hooks_. If libvirt cannot execute a hook, it starts no domain, and kills the running ones when it restarts.
+
+# WITHOUT THE HOOK
 
 The hook may be removed while domains are running. Their sockets remain until the listener is stopped or the host reboots.
+
+The hook also counts as absent if SELinux is enabled, even in permissive mode, and the policy module is not loaded; see
+*fence-virt-selinux*(7). Without the hook:
+
+- The other hosts do not rely on this host's start gate, see *fenced-gate*(8).
+- No domain is known to have stopped here. A domain that is shut off counts as off only if all hosts confirm that, even if
+  its disks are local. A single host cannot notice that a domain with local disks has migrated to a host without fence-virt.
+- Only the shared socket and vsock are sure to be served, see *fence-virt-channels*(5).
+
+*fence-virtctl doctor* reports an absent hook.
 
 # EXIT STATUS
 

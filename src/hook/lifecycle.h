@@ -2,7 +2,7 @@
 #pragma once
 
 /* Records domain lifecycle events as markers (migration-state.h), and logs failures. After a failure the "ended"
- * markers are unreliable, and 50-fence-virt removes them. */
+ * markers are unreliable, and fence-virt-hook-wrapper removes them. */
 
 #include "base.h"
 

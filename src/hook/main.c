@@ -2,7 +2,7 @@
 
 /* The libvirt hook: records domain lifecycle events, and starts and stops the channel units. To never harm the domain,
  * it has a time limit and prints nothing, since libvirt may parse the output as XML. It must not call libvirt, which
- * holds the domain's lock. The exit status tells 50-fence-virt whether everything was recorded. */
+ * holds the domain's lock. The exit status tells the wrapper whether everything was recorded. */
 
 #include "channel-units.h"
 #include "domain-files.h"
@@ -24,7 +24,7 @@
 #define AGAIN_PATH "/run/fence-virt/arm-again"
 
 enum {
-        EXIT_START_REFUSED = 3, /* 50-fence-virt tests for these two */
+        EXIT_START_REFUSED = 3, /* fence-virt-hook-wrapper tests for these two */
         EXIT_GATE_CLOSED = 4,
         /* A domain's start is delayed by less than 2 s, even on a busy host. If it has its own socket, "prepare" and
          * "started" share this time; otherwise "started" has all of it. */

@@ -17,10 +17,9 @@ foreach component : libexecdir.strip('/').split('/')
         to_root += '..'
 endforeach
 install_symlink('fence-virt-hook', install_dir: libexecdir, pointing_to: '/'.join(to_root) + sbindir / 'fence-virt-hook')
-configure_file(input: '50-fence-virt.in', output: '50-fence-virt',
+
+# libvirt kills domains if it finds a hook that it may not execute, and SELinux policies forbid that for files in /etc/libvirt/hooks. So
+# only links go there. Every policy lets libvirt execute the programs of /usr/sbin and /usr/bin, as AppArmor does, whatever the prefix.
+wrapper = configure_file(input: 'fence-virt-hook-wrapper.in', output: 'fence-virt-hook-wrapper',
         configuration: {'SBINDIR': sbindir, 'ENDED_DIR': '/run/fence-virt-hook/ended'})
-# The daemon hook inspects the state that the previous libvirtd left behind.
-foreach driver : ['daemon', 'qemu']
-        install_data(meson.current_build_dir() / '50-fence-virt', install_mode: 'rwxr-xr-x',
-                install_dir: libvirt_confdir / 'hooks' / driver + '.d')
-endforeach
+meson.add_install_script('install-wrapper', wrapper, sbindir == '/usr/bin' ? sbindir : '/usr/sbin', libvirt_confdir / 'hooks')
