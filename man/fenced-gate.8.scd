@@ -24,7 +24,7 @@ this one, have acknowledged it. corosync's quorum is not used. If a missing host
 *fence-virtctl host* _NAME_ *off*.
 
 A host has a gate while fence-virt-cluster.socket or fence-virt-amqp.socket is _enabled_. The other hosts rely on it if, in
-addition, the hook is installed and every _URI=_ is the local QEMU driver. Otherwise their status shows a warning, fencing by
+addition, the hook is usable and every _URI=_ is the local QEMU driver. Otherwise their status shows a warning, fencing by
 Pacemaker does not count, and manual confirmations expire after ten minutes.
 
 # WHEN THE GATE OPENS

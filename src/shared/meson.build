@@ -10,7 +10,7 @@ shared_dep = declare_dependency(include_directories: shared_inc, link_with: stat
         'conf/corosync-conf.c', 'conf/secret.c', 'conf/suggestion.c',
         'ipc/host-command.c', 'ipc/ipc.c', 'ipc/node-number.c',
         'protocol/action.c', 'protocol/wire.c',
-        'virt/daemon-uri.c', 'virt/migration-state.c', 'virt/start-lock.c',
+        'virt/daemon-uri.c', 'virt/hook-state.c', 'virt/migration-state.c', 'virt/start-lock.c',
         include_directories: shared_inc))
 
 libauth = static_library('auth', 'protocol/auth.c', 'protocol/auth-fx2.c', 'protocol/auth-key.c', dependencies: [shared_dep, libcrypto])

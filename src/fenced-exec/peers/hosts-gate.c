@@ -4,6 +4,7 @@
 
 #include "daemon-uri.h"
 #include "gate.h"
+#include "hook-state.h"
 #include "log.h"
 #include "peers/hosts-private.h"
 #include "text-file.h"
@@ -140,10 +141,10 @@ void hosts_gate_update(Hosts *all) {
 
         if (all->can_gate && open_if_unenforced(paths) < 0)
                 all->can_gate = false;
-        host_states_declare(
-                s, all->can_gate && access(paths->enabled, F_OK) == 0 && access(paths->hook, X_OK) == 0
-                           ? GATE_HOOK
-                           : GATE_NONE);
+        host_states_declare(s, all->can_gate && access(paths->enabled, F_OK) == 0 &&
+                                               hook_state(paths->hook, paths->hook_program) == HOOK_USABLE
+                                       ? GATE_HOOK
+                                       : GATE_NONE);
         bool is_open = has_file(paths->gate_dir, GATE_OPEN) || !has_file(paths->state_dir, GATE_FENCEABLE),
              final = has_file(paths->gate_dir, GATE_FINAL);
         if (s->own.evidence == EVIDENCE_MAINTENANCE &&

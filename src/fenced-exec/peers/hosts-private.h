@@ -54,7 +54,7 @@ struct Hosts {
         size_t n_unlisted;
         Logged unlisted_logged;
 
-        sd_event_source *update, *tick, *inventory_timer, *post, *watches[4];
+        sd_event_source *update, *tick, *inventory_timer, *post, *watches[5];
         char *saved; /* the states as last written */
         bool upgraded; /* from release 0.1.0, in this boot */
         bool save_failed, report_due;

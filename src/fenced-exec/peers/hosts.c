@@ -55,6 +55,9 @@ static void watch_gate(Hosts *all) {
                 all, path_join(all->paths->gate_dir, GATE_OPEN), IN_MOVED_TO, on_file, &all->watches[2]);
         watch_parent(all, path_join(all->paths->hook, ""), IN_ATTRIB | IN_CREATE | IN_DELETE | IN_MOVE,
                 on_file, &all->watches[3]);
+        /* The hook is a link, so a change of its target's mode does not show in its directory. */
+        (void) sd_event_add_inotify(
+                all->dispatcher->event, &all->watches[4], all->paths->hook, IN_ATTRIB, on_file, all);
         (void) on_unit_directory(NULL, NULL, all);
 }
 

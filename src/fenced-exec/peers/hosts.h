@@ -15,6 +15,7 @@ typedef struct HostsPaths {
         const char *enabled; /* exists if the socket unit of the link is enabled */
         const char *hook; /* the hook script */
         const char *state_dir, *run_dir, *gate_dir;
+        const char *hook_program; /* as for hook_state() */
 } HostsPaths;
 
 /* Borrows the dispatcher and the paths. Takes over the cluster, also if it fails. hosts_configure() must follow. */

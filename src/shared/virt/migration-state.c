@@ -2,6 +2,7 @@
 
 #include "migration-state.h"
 #include "file-io.h"
+#include "hook-state.h"
 #include "names.h"
 #include "wire.h"
 
@@ -21,6 +22,7 @@ const MarkerPaths marker_paths = {
         .state = HOOK_STATE_DIR,
         .run = HOOK_RUN_DIR,
         .script = HOOK_SCRIPT_PATH,
+        .program = HOOK_PROGRAM_PATH,
 };
 
 static int make_path(
@@ -74,7 +76,7 @@ static uint64_t read_stop_time(const MarkerPaths *p, const char *uuid) {
 
         if (make_path(p, uuid, MARKER_STOPPED, path) < 0 ||
                 read_file_string(AT_FDCWD, path, O_NOFOLLOW, record, sizeof(record)) <= 0 ||
-                identify_hook(p->script, hook) < 0)
+                identify_hook(p->script, hook) < 0 || hook_state(p->script, p->program) != HOOK_USABLE)
                 return 0;
         uint64_t usec = strtoull(record, NULL, 10);
         int n = snprintf(want, sizeof(want), "%" PRIu64 "%s\n", usec, hook);
@@ -98,7 +100,7 @@ MigrationState migration_state_read(const MarkerPaths *p, const char *uuid, uint
 }
 
 bool migration_state_has_migrated(const MarkerPaths *p, const char *uuid) {
-        return marker_exists(p, uuid, MARKER_MIGRATED);
+        return marker_exists(p, uuid, MARKER_MIGRATED) || hook_state(p->script, p->program) != HOOK_USABLE;
 }
 
 int migration_marker_stamp(const MarkerPaths *p, const char *uuid, char ret[static MARKER_STAMP_SIZE]) {

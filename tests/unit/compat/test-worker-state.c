@@ -44,7 +44,7 @@ Test(state, a_completed_fence_of_a_remote_backend_is_found) {
 Test(state, migration_markers_keep_their_meaning) {
         const MarkerPaths p = { .state = GOLDEN_DIR "/state/hook-lib",
                 .run = GOLDEN_DIR "/state/hook-run",
-                .script = "/nonexistent" };
+                .script = "/bin/sh" };
         uint64_t usec;
 
         cr_expect_eq(migration_state_read(&p, SAMPLE_UUID(1), &usec), MIGRATION_OTHER_HOST);
@@ -66,6 +66,7 @@ Test(state, markers_that_name_inodes_keep_their_format) {
         scratch_mkdir(levels[2]);
         scratch_mkdir(levels[1]);
         scratch_write_text(levels[0], "");
+        cr_assert_eq(chmod(script, 0755), 0);
         for (size_t i = 0; i < ELEMENTSOF(levels); i++) {
                 cr_assert_eq(stat(scratch_path(levels[i]), &st), 0);
                 (void) snprintf(text + strlen(text), sizeof(text) - strlen(text), " %lx:%lu:%ld.%09ld%s",

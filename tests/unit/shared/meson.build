@@ -18,6 +18,7 @@ shared_tests = {
         'daemon-uri': [shared_dep],
         'ellipsize': [shared_dep],
         'file-io': [shared_dep],
+        'hook-state': [shared_dep],
         'suggestion': [shared_dep],
         'ipc': [shared_dep],
         'journal': [audit_dep],

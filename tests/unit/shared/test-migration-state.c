@@ -55,6 +55,12 @@ static void tear_down(void) {
 
 TestSuite(migration_state, .init = set_up, .fini = tear_down);
 
+Test(migration_state, without_the_hook_any_domain_may_have_migrated) {
+        cr_expect_not(migration_state_has_migrated(&paths, UUID));
+        cr_assert_eq(unlink(script), 0);
+        cr_expect(migration_state_has_migrated(&paths, UUID));
+}
+
 static void expect(const char *what, MigrationState want, bool timed) {
         uint64_t usec = 1;
 

@@ -131,7 +131,7 @@ void start_host(ClusterFixture *t, uint32_t node, uint8_t id, const char *key, P
         (void) snprintf(sa.sun_path, sizeof(sa.sun_path), "%s", m->path);
         (void) snprintf(m->directory, sizeof(m->directory), "%s/state%u", t->directory, node);
         (void) mkdir(m->directory, 0700);
-        m->paths = (HostsPaths){ m->path, t->host_state_path, m->directory, m->directory, m->directory,
+        m->paths = (HostsPaths){ m->path, t->host_state_path, m->directory, "/bin/sh", m->directory,
                 m->directory, m->directory };
         m->listening = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
         cr_assert_eq(bind(m->listening, (const void *) &sa, sizeof(sa)), 0);
