@@ -42,6 +42,13 @@ mandir = prefix / get_option('mandir')
 datadir = prefix / get_option('datadir')
 libvirt_confdir = sysconfdir / 'libvirt'
 
+# The group that the distribution's libvirt gives to QEMU.
+qemu_group = get_option('qemu-group')
+if qemu_group == ''
+        family = run_command('sh', '-c', '. /etc/os-release && echo "$ID $ID_LIKE"', check: false).stdout().split()
+        qemu_group = 'ubuntu' in family ? 'kvm' : 'debian' in family ? 'libvirt-qemu' : 'qemu'
+endif
+
 want_host = get_option('host').allowed()
 want_agent = get_option('agent').allowed()
 
@@ -52,7 +59,7 @@ libvirt = dependency('libvirt', version: '>= 9.0', required: want_host)
 libvirt_admin = dependency('libvirt-admin', version: '>= 9.0', required: want_host)
 jsonc = dependency('json-c', version: '>= 0.14', required: want_host)
 libseccomp = dependency('libseccomp', version: '>= 2.5', required: want_host)
-libxml2 = dependency('libxml-2.0', version: '>= 2.9.14', required: want_host)
+libxml2 = dependency('libxml-2.0', version: '>= 2.9.12', required: want_host)
 
 corosync_option = get_option('corosync').disable_auto_if(not want_host)
 libcpg = dependency('libcpg', version: '>= 3.1', required: corosync_option)
@@ -73,6 +80,7 @@ foreach name, built : backends
 endforeach
 config.set_quoted('PROJECT_VERSION', meson.project_version())
 config.set_quoted('LIBEXECDIR', libexecdir)
+config.set_quoted('QEMU_GROUP', qemu_group)
 config.set_quoted('SBINDIR', sbindir)
 config.set_quoted('CONFDIR', sysconfdir / 'fence-virt')
 config.set_quoted('LIBVIRT_CONFDIR', libvirt_confdir)
@@ -124,5 +132,5 @@ subdir('tests')
 
 summary({'host side': want_host, 'guest side': want_agent, 'unit tests': criterion.found(),
          'fuzz targets': get_option('fuzz'), 'sanitizers': get_option('b_sanitize'),
-         'programs': libexecdir, 'configuration': sysconfdir / 'fence-virt'}, bool_yn: true)
+         'programs': libexecdir, 'configuration': sysconfdir / 'fence-virt', 'group of QEMU': qemu_group}, bool_yn: true)
 summary(backends, section: 'Optional backends', bool_yn: true)

@@ -5,8 +5,8 @@ unitdir = systemd.get_variable(pkgconfig: 'systemdsystemunitdir')
 # Without the prefix fence-virt-. NAME.in is a template, NAME.d a directory of drop-ins.
 units = ['.service.d', 'arm.path', 'arm.service.in', 'callback.service.d', 'callback.service.in', 'callback.socket', 'change.socket',
          'change@.service.in', 'dial@.service.in', 'exec.service.in', 'exec.socket', 'keygen.service.in', 'listen@.service.d',
-         'listen@.service.in', 'listen@multicast.service.d', 'listen@multicast.socket', 'listen@serial.service.d', 'listen@serial.socket',
-         'listen@tcp.socket', 'listen@vsock.socket', 'vm@.service.in', 'vm@.socket']
+         'listen@.service.in', 'listen@multicast.service.d', 'listen@multicast.socket', 'listen@serial.service.d', 'listen@serial.socket.in',
+         'listen@tcp.socket', 'listen@vsock.socket', 'vm@.service.in', 'vm@.socket.in']
 helper_sockets = ['fence-virt-change.socket']
 if backends['corosync']
         units += ['cluster.service.d', 'cluster.service.in', 'cluster.socket', 'nodes.path', 'nodes.service', 'outage.service.d',
@@ -34,7 +34,7 @@ if backends['ovirt']
 endif
 
 unit_paths = configuration_data({'CONFDIR': sysconfdir / 'fence-virt', 'LIBEXECDIR': libexecdir, 'SBINDIR': sbindir,
-                                 'HELPER_SOCKETS': ' '.join(helper_sockets)})
+                                 'QEMU_GROUP': qemu_group, 'HELPER_SOCKETS': ' '.join(helper_sockets)})
 foreach name : units
         unit = 'fence-virt-' + name
         if unit.endswith('.in')
