@@ -57,6 +57,7 @@ int channel_socket_enable(Transaction *t) {
                 { "is-enabled", "enabled", "enable", "disable", "enabled" },
                 { "is-active", "active", "start", "stop", "started" },
         };
+        bool is_named = false;
 
         for (size_t i = 0; i < ELEMENTSOF(steps); i++) {
                 _cleanup_free_ char *state = NULL;
@@ -70,7 +71,8 @@ int channel_socket_enable(Transaction *t) {
                 if (!t->dry_run)
                         transaction_on_undo(
                                 t, (Undo){ .run = undo_systemctl, .name = must(strdup(steps[i].opposite)) });
-                report_change(t, "socket", SOCKET_UNIT " %s", steps[i].done);
+                report_change(t, "socket", "%s%s", is_named ? "" : SOCKET_UNIT " ", steps[i].done);
+                is_named = true;
         }
         return 0;
 }

@@ -91,8 +91,14 @@ int transaction_check(Transaction *t) {
 }
 
 int transaction_reload(Transaction *t, bool start) {
-        return transaction_run(t,
-                COMMAND("systemctl", start ? "reload-or-restart" : "try-reload-or-restart", EXECUTOR_UNIT));
+        _cleanup_free_ char *state = NULL;
+        int r = 0;
+
+        /* An executor that is starting may have read the old files, and cannot be reloaded yet. */
+        if (!command_run(COMMAND("systemctl", "is-active", EXECUTOR_UNIT), &state) &&
+                (start || strcmp(state, "activating") == 0))
+                r = transaction_run(t, COMMAND("systemctl", "start", EXECUTOR_UNIT));
+        return r < 0 ? r : transaction_run(t, COMMAND("systemctl", "try-reload-or-restart", EXECUTOR_UNIT));
 }
 
 static _printf_(4, 0) void add_line(
