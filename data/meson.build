@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
+subdir('completion')
 install_data('fence-virt.catalog', install_dir: systemd.get_variable(pkgconfig: 'catalogdir'))
 install_data('firewalld/fence-virt.xml', install_dir: prefix / 'lib' / 'firewalld' / 'services')
 install_data('polkit/50-fence-virt.rules', install_dir: datadir / 'polkit-1' / 'rules.d')
