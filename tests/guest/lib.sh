@@ -14,6 +14,7 @@
 #                                       idle-serial, idle-channel       reads everything and does nothing: ttyS2, port "idle"
 #                                       nic-BRIDGE                      a network card on a bridge of the host: eth0
 #                                       clean-BRIDGE:ADDRESS            the same, with the filter clean-traffic for that address
+#                                       cable-PORT:PEER                 a card that is wired to the guest with cable-PEER:PORT only
 #                                     NAME is unique among all hosts
 #   guest_victim HOST NAME            defines and starts a domain that exists only to be fenced
 #   guest_boot NAME...                starts them and waits until they accept commands
@@ -95,6 +96,12 @@ guest_port() { # NAME FORM; the device of a form
         clean-*)
                 path=${2#clean-}
                 guest_card "$1" "${path%:*}" "${path#*:}"
+                return
+                ;;
+        cable-*)
+                path=${2#cable-}
+                printf "<interface type='udp'><mac address='%s'/><model type='virtio'/>" "$(guest_mac "$1")"
+                printf "<source address='127.0.0.1' port='%s'><local address='127.0.0.1' port='%s'/></source></interface>\n" "${path#*:}" "${path%:*}"
                 return
                 ;;
         shared-*) path=/run/fence-virt/serial.sock source="mode='connect'" ;;
