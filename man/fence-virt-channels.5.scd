@@ -14,17 +14,18 @@ _/etc/fence-virt/channels.conf_
 A guest can send fence requests over a _channel_, that is, a serial port or a virtio channel, without a network or key. The
 host identifies the requesting domain by the QEMU process at the other end, and applies *fence-virt-groups*(5).
 
-On the host, run:
+*fence-virtctl add* enables the socket and gives each domain a channel of the first form below, see *fence-virtctl*(8). It leaves
+a working channel of any other form alone.
+
+To set up a channel manually, save its XML as _channel.xml_, and run:
 
 ```
 systemctl enable --now fence-virt-listen@serial.socket
-```
-
-Then add a channel to each domain, in one of the forms below. If in doubt, use the first. Save the XML as _channel.xml_, and run:
-
-```
 virsh attach-device web1 channel.xml --persistent
 ```
+
+libvirt cannot hot-plug a virtio-serial controller. If the domain runs without one, use _--config_ instead of _--persistent_, then
+shut the domain down and start it.
 
 Test it in the guest with *fence_virt -o list*.
 
@@ -103,7 +104,7 @@ fence_virtd, this is _path_ in _fence_virt.conf_:
 ```
 
 fence-virt connects to every socket in such a directory, so use it for fence channels only. The sockets must be writable by
-the group libvirt-qemu, which is libvirt's default.
+QEMU's group (libvirt-qemu, kvm or qemu, depending on the distribution), which is libvirt's default.
 
 *Never let QEMU listen below* _/run/fence-virt_: libvirt removes what is there. Such channels are not served.
 
@@ -139,8 +140,15 @@ directory to *channels.conf*. This is not needed for channels named _org.fencevi
 libvirt's AppArmor driver allows QEMU to use every UNIX socket in the domain XML, in all forms. With a path below _/etc_,
 _/usr_ or _/lib_, the domain fails to start.
 
-SELinux in enforcing mode is not supported: Debian 13's policy forbids libvirt to run the hook, and QEMU to connect to a
-listener.
+With SELinux, every form needs the policy module, see *fence-virt-selinux*(7). Use the shared socket, with a second label in
+_<source>_; otherwise libvirt gives the socket the categories of one domain, and the others cannot connect:
+
+```
+<seclabel model='selinux' relabel='no'/>
+```
+
+libvirt refuses this line on a host without its SELinux driver, and in a domain that it does not relabel. *fence-virtctl add*
+writes it where it is needed.
 
 # CONFIGURATION
 

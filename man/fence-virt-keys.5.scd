@@ -8,19 +8,18 @@ fence-virt-keys - keys shared between guests and host
 
 _/etc/fence-virt/keys/NAME.key_++
 _/etc/fence-virt/keys/NAME.next.key_++
-*fence-virt-keygen* [*--fx2*] _FILE_
+*fence-virtctl key* list|new|rotate [_NAME_]
 
 # DESCRIPTION
 
 Requests over a network are authenticated with a shared key. Use one key per guest cluster: any holder of a key can
 impersonate all others, including the host.
 
-Generate a key on the host with *fence-virt-keygen*(8), and copy it to _/etc/cluster/fence_xvm.key_ (mode 0600) in each
-guest. Omit _--fx2_ if a guest uses a legacy agent, that is, one from fence_virtd.
+Create a key on the host, and copy it to _/etc/cluster/fence_xvm.key_ (mode 0600) in each guest, with the command that is
+printed. Omit _--fx2_ if a guest uses a legacy agent, that is, one from fence_virtd.
 
 ```
-fence-virt-keygen --fx2 /etc/fence-virt/keys/web.key
-systemctl reload fence-virt-exec
+fence-virtctl key new web --fx2
 ```
 
 Keys are named after their files: _web.key_ is _key:web_ in *fence-virt-groups*(5). A name has 1 to 63 bytes and no
@@ -70,13 +69,17 @@ attacks on fence_virtd.
 _NAME.next.key_ is a second key that also matches _key:NAME_. The two keys may differ in type, so rotation also migrates from
 v1 to FX2 without interruption.
 
-. Generate the new key on one host: *fence-virt-keygen --fx2 /etc/fence-virt/keys/web.next.key*. Install it as above on all
-  hosts that the guests use.
-. On every host, run *systemctl reload fence-virt-exec.service*.
-. Replace the key in one guest after another.
-. Check for remaining users of _web.key_: *journalctl -t fence-virt FENCE_KEY_FILE=web*.
-. On every host, run *mv /etc/fence-virt/keys/web.next.key /etc/fence-virt/keys/web.key* and reload. This revokes the old
-  key.
+. On one host, run *fence-virtctl key rotate web*. The new key has the type of the old one, unless _--fx2_ is given.
+. Copy it to the other hosts that the guests ask, and run *systemctl reload fence-virt-exec* there.
+. Replace the key in one guest after another, and send a request from each, such as *fence_virt -o monitor*. The first command,
+  repeated, shows which key each guest last used.
+. On every host, run *fence-virtctl key rotate web --finish*. This renames _web.next.key_ to _web.key_, which revokes the old key.
+
+_--finish_ refuses if this host's journal has no request with the new key, or if the latest request from some address was signed
+with the old key. It looks back seven days from the start of the rotation, and cannot know of a guest that has not asked in that
+time. _--force_ skips the check, for a host that no guest asks or a guest that no longer exists.
+
+Credentials are rotated as described below. _amqp.key_ cannot be rotated without an interruption.
 
 A request in progress keeps the key that it started with.
 
@@ -158,5 +161,5 @@ down and start it. The key is exposed to root in the guest and to any user who c
 
 # SEE ALSO
 
-*fence-virt*(7), *fence-virt-keygen*(8), *fence-virt.conf*(5), *fence-virt-journal*(7), *fence-virt-groups*(5),
+*fence-virt*(7), *fence-virtctl*(8), *fence-virt-keygen*(8), *fence-virt.conf*(5), *fence-virt-journal*(7), *fence-virt-groups*(5),
 *fence_virt*(8), *fenced-exec*(8), *systemd-creds*(1)
