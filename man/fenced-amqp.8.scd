@@ -135,6 +135,7 @@ rabbitmq-plugins enable rabbitmq_auth_mechanism_ssl
 cat >> /etc/rabbitmq/rabbitmq.conf <<END
 ssl_options.cacertfile = /etc/rabbitmq/hosts-ca.pem
 ssl_options.verify = verify_peer
+ssl_options.fail_if_no_peer_cert = false
 auth_mechanisms.1 = PLAIN
 auth_mechanisms.2 = EXTERNAL
 ssl_cert_login_from = common_name
@@ -144,6 +145,9 @@ rabbitmqctl add_user kvm3 unused
 rabbitmqctl clear_password kvm3
 rabbitmqctl set_permissions -p fence-virt kvm3 '^fence-virt' '^fence-virt' '^fence-virt'
 ```
+
+_fail_if_no_peer_cert = false_ lets the other hosts keep their passwords. Without that line, a broker on Erlang 26 or later,
+such as RabbitMQ 4, rejects every host that has no certificate. Set it to _true_ once all hosts have one.
 
 On kvm3, remove _User=_ and _Password=_ from _amqp.conf_, and store the certificate and its key in a file readable only by
 root:
