@@ -5,6 +5,7 @@
 #include <curl/curl.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 struct Http {
         CURLM *multi;
@@ -13,6 +14,7 @@ struct Http {
         char *body;
         size_t size;
         bool too_large;
+        int64_t date;
         char error[CURL_ERROR_SIZE];
 };
 
@@ -55,19 +57,42 @@ static size_t on_body(char *data, size_t one, size_t n, void *userdata) {
         return n;
 }
 
+static size_t on_header(char *data, size_t one, size_t n, void *userdata) {
+        static const char name[] = "Date:";
+        Http *h = userdata;
+        char value[64];
+
+        if (n > strlen(name) && strncasecmp(data, name, strlen(name)) == 0) {
+                (void) snprintf(value, sizeof(value), "%.*s", (int) (n - strlen(name)), data + strlen(name));
+                h->date = curl_getdate(value, NULL);
+        }
+        return n;
+}
+
 #define SET(option, value) (curl_easy_setopt(h->easy, option, value) == CURLE_OK)
+
+static bool set_versioned_options(Http *h) {
+#if CURL_AT_LEAST_VERSION(7, 87, 0)
+        /* Do not wait for a hung DNS lookup. Older versions wait for the resolver's own timeout. */
+        return SET(CURLOPT_PROTOCOLS_STR, "https") && SET(CURLOPT_QUICK_EXIT, 1L);
+#elif CURL_AT_LEAST_VERSION(7, 85, 0)
+        return SET(CURLOPT_PROTOCOLS_STR, "https");
+#else
+        return SET(CURLOPT_PROTOCOLS, (long) CURLPROTO_HTTPS);
+#endif
+}
 
 static bool prepare(Http *h, const HttpCall *c, struct curl_slist *headers) {
         curl_easy_reset(h->easy);
-        return SET(CURLOPT_URL, c->url) && SET(CURLOPT_PROTOCOLS_STR, "https") && SET(CURLOPT_PROXY, "") &&
+        return SET(CURLOPT_URL, c->url) && set_versioned_options(h) && SET(CURLOPT_PROXY, "") &&
                SET(CURLOPT_FOLLOWLOCATION, 0L) && SET(CURLOPT_SSL_VERIFYPEER, 1L) &&
                SET(CURLOPT_SSL_VERIFYHOST, 2L) &&
                /* A configured CA replaces the system's trust store. */
                (!h->ca_file || (SET(CURLOPT_CAINFO, h->ca_file) && SET(CURLOPT_CAPATH, NULL))) &&
                SET(CURLOPT_HTTPHEADER, headers) && SET(CURLOPT_ERRORBUFFER, h->error) &&
                SET(CURLOPT_WRITEFUNCTION, on_body) && SET(CURLOPT_WRITEDATA, h) &&
+               SET(CURLOPT_HEADERFUNCTION, on_header) && SET(CURLOPT_HEADERDATA, h) &&
                SET(CURLOPT_NOSIGNAL, 1L) &&
-               SET(CURLOPT_QUICK_EXIT, 1L) && /* do not wait for a hung DNS lookup */
                (!c->token ||
                        (SET(CURLOPT_HTTPAUTH, CURLAUTH_BEARER) && SET(CURLOPT_XOAUTH2_BEARER, c->token))) &&
                (!c->user || (SET(CURLOPT_HTTPAUTH, CURLAUTH_BASIC) && SET(CURLOPT_USERNAME, c->user) &&
@@ -108,8 +133,7 @@ static int finish(Http *h, HttpResponse *ret) {
         int left;
         const CURLMsg *m = curl_multi_info_read(h->multi, &left);
         CURLcode code = m ? m->data.result : CURLE_FAILED_INIT;
-        struct curl_header *date;
-        HttpResponse a = { .date = -1, .body = h->body, .size = h->size };
+        HttpResponse a = { .date = h->date, .body = h->body, .size = h->size };
 
         if (code != CURLE_OK && !h->error[0])
                 (void) snprintf(h->error, sizeof(h->error), "%s", curl_easy_strerror(code));
@@ -120,8 +144,6 @@ static int finish(Http *h, HttpResponse *ret) {
                 return was_not_sent(code) ? -EHOSTUNREACH : -EIO;
         h->body[h->size] = '\0';
         (void) curl_easy_getinfo(h->easy, CURLINFO_RESPONSE_CODE, &a.status);
-        if (curl_easy_header(h->easy, "Date", 0, CURLH_HEADER, -1, &date) == CURLHE_OK)
-                a.date = curl_getdate(date->value, NULL);
         *ret = a;
         return 0;
 }
@@ -132,6 +154,7 @@ int http_call(Http *h, const HttpCall *c, HttpResponse *ret) {
 
         h->size = 0;
         h->too_large = false;
+        h->date = -1;
         h->error[0] = '\0';
         for (const char *const *s = c->headers; *s; s++) {
                 struct curl_slist *l = curl_slist_append(headers, *s);
