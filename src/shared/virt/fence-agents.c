@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "fence-agents.h"
+
+#include <string.h>
+
+static const FenceAgent agents[] = {
+        /* Management controllers and power distribution units */
+        { "fence_alom", AGENT_POWER },
+        { "fence_amt_ws", AGENT_POWER },
+        { "fence_apc", AGENT_POWER },
+        { "fence_apc_snmp", AGENT_POWER },
+        { "fence_bladecenter", AGENT_POWER },
+        { "fence_cdu", AGENT_POWER },
+        { "fence_cisco_ucs", AGENT_POWER },
+        { "fence_cyberpower_ssh", AGENT_POWER },
+        { "fence_drac", AGENT_POWER },
+        { "fence_drac5", AGENT_POWER },
+        { "fence_eaton_snmp", AGENT_POWER },
+        { "fence_eaton_ssh", AGENT_POWER },
+        { "fence_emerson", AGENT_POWER },
+        { "fence_eps", AGENT_POWER },
+        { "fence_epsr2", AGENT_POWER },
+        { "fence_hds_cb", AGENT_POWER },
+        { "fence_hpblade", AGENT_POWER },
+        { "fence_ibmblade", AGENT_POWER },
+        { "fence_idrac", AGENT_POWER },
+        { "fence_ilo", AGENT_POWER },
+        { "fence_ilo2", AGENT_POWER },
+        { "fence_ilo3", AGENT_POWER },
+        { "fence_ilo3_ssh", AGENT_POWER },
+        { "fence_ilo4", AGENT_POWER },
+        { "fence_ilo4_ssh", AGENT_POWER },
+        { "fence_ilo5", AGENT_POWER },
+        { "fence_ilo5_ssh", AGENT_POWER },
+        { "fence_ilo_moonshot", AGENT_POWER },
+        { "fence_ilo_mp", AGENT_POWER },
+        { "fence_ilo_ssh", AGENT_POWER },
+        { "fence_imm", AGENT_POWER },
+        { "fence_intelmodular", AGENT_POWER },
+        { "fence_ipdu", AGENT_POWER },
+        { "fence_ipmilan", AGENT_POWER },
+        { "fence_ipmilanplus", AGENT_POWER },
+        { "fence_ironic", AGENT_POWER },
+        { "fence_lindypdu", AGENT_POWER },
+        { "fence_netio", AGENT_POWER },
+        { "fence_powerman", AGENT_POWER },
+        { "fence_raritan", AGENT_POWER },
+        { "fence_raritan_px3", AGENT_POWER },
+        { "fence_redfish", AGENT_POWER },
+        { "fence_rsa", AGENT_POWER },
+        { "fence_rsb", AGENT_POWER },
+        { "fence_shelly_gen2", AGENT_POWER },
+        { "fence_tripplite_snmp", AGENT_POWER },
+        { "fence_wti", AGENT_POWER },
+        /* Platforms whose agents report a suspended machine as on, or as unknown */
+        { "fence_docker", AGENT_POWER },
+        { "fence_gce", AGENT_POWER },
+        { "fence_hetzner_cloud", AGENT_POWER },
+        { "fence_ibm_powervs", AGENT_POWER },
+        { "fence_ibm_vpc", AGENT_POWER },
+        { "fence_kubevirt", AGENT_POWER },
+        { "fence_ldom", AGENT_POWER },
+        { "fence_openstack", AGENT_POWER },
+        { "fence_rhevm", AGENT_POWER },
+        { "fence_virt", AGENT_POWER },
+        { "fence_xenapi", AGENT_POWER },
+        { "fence_xvm", AGENT_POWER },
+        { "fence_zvmip", AGENT_POWER },
+        /* cluster-glue */
+        { "apcmaster", AGENT_POWER },
+        { "apcmastersnmp", AGENT_POWER },
+        { "baytech", AGENT_POWER },
+        { "bladehpi", AGENT_POWER },
+        { "cyclades", AGENT_POWER },
+        { "drac3", AGENT_POWER },
+        { "ibmhmc", AGENT_POWER },
+        { "ipmilan", AGENT_POWER },
+        { "wti_mpc", AGENT_POWER },
+        { "wti_nps", AGENT_POWER },
+        { "external/drac5", AGENT_POWER },
+        { "external/ibmrsa", AGENT_POWER },
+        { "external/ipmi", AGENT_POWER },
+        { "external/rackpdu", AGENT_POWER },
+        { "external/riloe", AGENT_POWER },
+        { "external/vcenter", AGENT_POWER },
+
+        { "fence_aliyun", AGENT_POWER_IF_RUNNING, "hibernated" },
+        { "fence_amt", AGENT_POWER_IF_RUNNING, "sleeping" },
+        { "fence_aws", AGENT_POWER_IF_RUNNING, "hibernated" },
+        { "fence_azure_arm", AGENT_POWER_IF_RUNNING, "hibernated" },
+        { "fence_ibmz", AGENT_POWER_IF_RUNNING, "paused or degraded" },
+        { "fence_lpar", AGENT_POWER_IF_RUNNING, "suspended or migrating" },
+        { "fence_nutanix_ahv", AGENT_POWER_IF_RUNNING, "paused" },
+        { "fence_ovm", AGENT_POWER_IF_RUNNING, "suspended" },
+        { "fence_pve", AGENT_POWER_IF_RUNNING, "hibernated" },
+        { "fence_vbox", AGENT_POWER_IF_RUNNING, "saved" },
+        { "fence_virsh", AGENT_POWER_IF_RUNNING, "suspended or saved" },
+        { "fence_vmware", AGENT_POWER_IF_RUNNING, "suspended" },
+        { "fence_vmware_rest", AGENT_POWER_IF_RUNNING, "suspended" },
+        { "fence_vmware_soap", AGENT_POWER_IF_RUNNING, "suspended" },
+        { "fence_vmware_vcloud", AGENT_POWER_IF_RUNNING, "suspended" },
+        { "external/libvirt", AGENT_POWER_IF_RUNNING, "saved" },
+
+        { "fence_ecloud", AGENT_UNTRUSTED, "offline" },
+        { "fence_skalar", AGENT_UNTRUSTED, "suspended or unreachable" },
+
+        { "fence_sbd", AGENT_WATCHDOG },
+        { "fence_watchdog", AGENT_WATCHDOG },
+        { "external/sbd", AGENT_WATCHDOG },
+
+        { "fence_aws_vpc_net", AGENT_FABRIC },
+        { "fence_brocade", AGENT_FABRIC },
+        { "fence_cisco_mds", AGENT_FABRIC },
+        { "fence_ifmib", AGENT_FABRIC },
+        { "fence_mpath", AGENT_FABRIC },
+        { "fence_sanbox2", AGENT_FABRIC },
+        { "fence_scsi", AGENT_FABRIC },
+
+        { "fence_ack_manual", AGENT_NO_POWER },
+        { "fence_compute", AGENT_NO_POWER },
+        { "fence_crosslink", AGENT_NO_POWER },
+        { "fence_dummy", AGENT_NO_POWER },
+        { "fence_evacuate", AGENT_NO_POWER },
+        { "fence_heuristics_ping", AGENT_NO_POWER },
+        { "fence_kdump", AGENT_NO_POWER },
+        { "fence_manual", AGENT_NO_POWER },
+};
+
+const FenceAgent *fence_agent_find(const char *name) {
+        static const FenceAgent unknown = { "", AGENT_UNTRUSTED };
+
+        for (size_t i = 0; i < ELEMENTSOF(agents); i++)
+                if (strcmp(agents[i].name, name) == 0)
+                        return &agents[i];
+        return &unknown;
+}
+
+const FenceAgent *fence_agent_at(size_t index) {
+        return index < ELEMENTSOF(agents) ? &agents[index] : NULL;
+}
