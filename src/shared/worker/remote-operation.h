@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Runs the ACT jobs of fenced-manager and fenced-delegate: one at a time for each machine, and to the end even if the
+ * worker dies. The file UUID.lock is the machine's lock, and holds the progress of its last operation.
+ *
+ * An interrupted operation is resumed by the next process that takes the lock: the worker to which the executor gives
+ * the job again, a worker with another request for that machine, or the ExecStopPost= command of the dead worker's unit. */
+
+#include "serve.h"
+
+#define REMOTE_RESUME_USEC (300 * USEC_PER_SEC)
+
+typedef struct RemoteOperation RemoteOperation;
+
+typedef struct RemoteBackend {
+        const char *directory; /* shared by all workers */
+        const char *proof; /* FENCE_PROOF */
+        uint64_t
+                resume_usec; /* this long after its deadline, an operation is recorded as failed instead of resumed */
+        void *state;
+        /* Powers the machine on, or off for "off" and "reboot", and sets the result. Calls remote_begin() before any change. */
+        void (*act)(void *state, Job *j, RemoteOperation *op);
+        /* The start phase of a reboot; the machine may already be starting. On false the job's message is set. */
+        bool (*start)(void *state, Job *j);
+} RemoteBackend;
+
+/* RuntimeDirectory= of the unit, or else the fallback. */
+const char *remote_directory(const char *fallback);
+
+/* Executes and records an ACT job. */
+void remote_act(const RemoteBackend *b, Job *j);
+
+/* Like job_begin(), and saves the request. ran: the machine may be running. */
+int remote_begin(RemoteOperation *op, Job *j, bool ran);
+
+/* Executes a FINISH job: resumes the operations of dead workers. */
+void remote_finish(const RemoteBackend *b, Job *j);
+
+/* The main function of "--finish": runs a FINISH job if the directory has an interrupted operation. Returns the exit status. */
+int remote_finish_main(const Backend *b, const char *directory);
