@@ -10,7 +10,7 @@ shared_dep = declare_dependency(include_directories: shared_inc, link_with: stat
         'conf/corosync-conf.c', 'conf/secret.c', 'conf/suggestion.c',
         'ipc/host-command.c', 'ipc/ipc.c', 'ipc/node-number.c',
         'protocol/action.c', 'protocol/wire.c',
-        'virt/daemon-uri.c', 'virt/hook-state.c', 'virt/migration-state.c', 'virt/start-lock.c',
+        'virt/daemon-uri.c', 'virt/fence-agents.c', 'virt/hook-state.c', 'virt/migration-state.c', 'virt/start-lock.c',
         include_directories: shared_inc))
 
 libauth = static_library('auth', 'protocol/auth.c', 'protocol/auth-fx2.c', 'protocol/auth-key.c', dependencies: [shared_dep, libcrypto])
@@ -20,7 +20,7 @@ audit_dep = declare_dependency(dependencies: shared_dep, link_with: static_libra
         'audit/audit.c', 'audit/fence-request.c', 'audit/journal.c', 'worker/intent-log.c', 'worker/outcome.c', dependencies: shared_dep))
 
 job_dep = declare_dependency(dependencies: audit_dep, link_with: static_library('job',
-        'worker/fence-record.c', 'worker/job.c', 'worker/job-wait.c', 'worker/serve.c', 'worker/serve-socket.c', dependencies: shared_dep))
+        'worker/fence-record.c', 'worker/job.c', 'worker/job-wait.c', 'worker/remote-operation.c', 'worker/serve.c', 'worker/serve-socket.c', dependencies: shared_dep))
 
 if not want_host
         subdir_done()

@@ -25,6 +25,7 @@ shared_tests = {
         'fence-record': [job_dep],
         'log': [shared_dep],
         'outcome': [audit_dep],
+        'remote-operation': [job_dep],
         'rtnetlink': [shared_dep],
         'migration-state': [shared_dep],
         'wire': [shared_dep, vectors_dep],
