@@ -87,6 +87,8 @@ typedef enum Restart {
 
 /* In `proof` of RESOLVE: the domain is not running, but has a managed save image. */
 #define WORKER_SAVED "managed-save"
+/* In `proof` of RESOLVE: the domain can be fenced only while it is running; `message` says why. */
+#define WORKER_OFF_UNTRUSTED "off-untrusted"
 
 typedef struct WorkerGrant {
         uint64_t id; /* of the job */
