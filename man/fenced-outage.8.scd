@@ -30,21 +30,21 @@ its power:
 - Otherwise every device, including disabled ones, must use a power agent, unless its _pcmk_host_list_ or _pcmk_host_map_
   excludes the node. No device may be registered outside the CIB. Watchdog fencing without a device counts.
 
-A device does not count if it sets _network_fencing_ or _missing_as_off_, or maps off or reboot to another action. Each fence
-is evaluated once, against the configuration when it is first seen. Devices are also checked every minute, and
-*fence-virtctl* warns if a fence would not count.
+A device does not count if it maps off or reboot to another action, or sets _network_fencing_ or _missing_as_off_. Remove
+these two instead of setting them to _false_, which the agents also treat as enabled. Each fence is evaluated once, against
+the configuration when it is first seen. Devices are also checked every minute, and *fence-virtctl* warns if a fence would
+not count.
 
 The known power agents are, with the prefix "fence\_":
 
 ```
-alom amt amt_ws apc apc_snmp bladecenter cdu cisco_ucs cyberpower_ssh
-drac drac5 eaton_snmp eaton_ssh emerson eps hds_cb hpblade ibmblade ibmz
+alom amt_ws apc apc_snmp bladecenter cdu cisco_ucs cyberpower_ssh drac
+drac5 eaton_snmp eaton_ssh emerson eps epsr2 hds_cb hpblade ibmblade
 idrac ilo ilo2 ilo3 ilo3_ssh ilo4 ilo4_ssh ilo5 ilo5_ssh ilo_moonshot
 ilo_mp ilo_ssh imm intelmodular ipdu ipmilan ipmilanplus ironic lindypdu
-netio powerman raritan raritan_px3 redfish rsa rsb tripplite_snmp wti
-sbd watchdog aliyun aws azure_arm gce ibm_powervs ibm_vpc kubevirt ldom
-lpar openstack pve rhevm vbox virsh virt vmware vmware_rest vmware_soap
-xenapi xvm zvmip
+netio powerman raritan raritan_px3 redfish rsa rsb shelly_gen2
+tripplite_snmp wti sbd watchdog docker gce hetzner_cloud ibm_powervs
+ibm_vpc kubevirt ldom openstack rhevm virt xenapi xvm zvmip
 ```
 
 And from cluster-glue:
@@ -52,12 +52,16 @@ And from cluster-glue:
 ```
 apcmaster apcmastersnmp baytech bladehpi cyclades drac3 ibmhmc ipmilan
 wti_mpc wti_nps external/drac5 external/ibmrsa external/ipmi
-external/rackpdu external/riloe external/sbd external/libvirt
-external/vcenter
+external/rackpdu external/riloe external/sbd external/vcenter
 ```
 
-Add others with _PowerAgents=_ in *fence-virt.conf*(5). Never add an agent that only cuts a host off from storage or the
-network.
+Add others with _PowerAgents=_ in *fence-virt.conf*(5).
+
+Some agents report a suspended or saved machine as off, and succeed without stopping it. Such a host could resume with its
+guests running. These are _external/libvirt_ and those in the table of *fenced-delegate*(8), such as _fence_virsh_,
+_fence_pve_ and _fence_vmware_rest_. List one in _PowerAgents=_ only if the hosts are never in such a state.
+
+Agents that are known to cut only storage or network access, such as _fence_scsi_, do not count even if they are listed.
 
 # SEE ALSO
 

@@ -2,36 +2,12 @@
 
 #include "power-agents.h"
 
+#include "fence-agents.h"
 #include "text-file.h"
 
 #include <regex.h>
 #include <string.h>
 #include <strings.h>
-
-/* fenced-outage(8) lists these, too. */
-static const char *const power_agents[] = {
-        /* Management controllers and power distribution units */
-        "fence_alom", "fence_amt", "fence_amt_ws", "fence_apc", "fence_apc_snmp", "fence_bladecenter",
-        "fence_cdu", "fence_cisco_ucs", "fence_cyberpower_ssh", "fence_drac", "fence_drac5",
-        "fence_eaton_snmp", "fence_eaton_ssh", "fence_emerson", "fence_eps", "fence_hds_cb", "fence_hpblade",
-        "fence_ibmblade", "fence_ibmz", "fence_idrac", "fence_ilo", "fence_ilo2", "fence_ilo3",
-        "fence_ilo3_ssh", "fence_ilo4", "fence_ilo4_ssh", "fence_ilo5", "fence_ilo5_ssh",
-        "fence_ilo_moonshot", "fence_ilo_mp", "fence_ilo_ssh", "fence_imm", "fence_intelmodular",
-        "fence_ipdu", "fence_ipmilan", "fence_ipmilanplus", "fence_ironic", "fence_lindypdu", "fence_netio",
-        "fence_powerman", "fence_raritan", "fence_raritan_px3", "fence_redfish", "fence_rsa", "fence_rsb",
-        "fence_tripplite_snmp", "fence_wti",
-        /* The same in cluster-glue */
-        "apcmaster", "apcmastersnmp", "baytech", "bladehpi", "cyclades", "drac3", "ibmhmc", "ipmilan",
-        "wti_mpc", "wti_nps", "external/drac5", "external/ibmrsa", "external/ipmi", "external/rackpdu",
-        "external/riloe",
-        /* Watchdogs */
-        "external/sbd", "fence_sbd", "fence_watchdog",
-        /* For hosts that are virtual machines themselves */
-        "fence_aliyun", "fence_aws", "fence_azure_arm", "fence_gce", "fence_ibm_powervs", "fence_ibm_vpc",
-        "fence_kubevirt", "fence_ldom", "fence_lpar", "fence_openstack", "fence_pve", "fence_rhevm",
-        "fence_vbox", "fence_virsh", "fence_virt", "fence_vmware", "fence_vmware_rest", "fence_vmware_soap",
-        "fence_xenapi", "fence_xvm", "fence_zvmip", "external/libvirt", "external/vcenter"
-};
 
 typedef struct Device {
         const char *agent;
@@ -47,11 +23,12 @@ static bool is_one_of(const char *word, const char *const *list) {
 
 #define ONE_OF(word, ...) is_one_of(word, (const char *const[]){ __VA_ARGS__, NULL })
 
+/* A suspended host is the one that gets fenced, so an agent that skips it does not count unless the operator lists it. */
 static bool is_allowed(const FenceDevices *d, const char *agent) {
-        for (size_t i = 0; i < ELEMENTSOF(power_agents); i++)
-                if (strcmp(agent, power_agents[i]) == 0)
-                        return true;
-        return text_has_line(d->site_agents, "", agent);
+        AgentKind kind = fence_agent_find(agent)->kind;
+
+        return kind == AGENT_POWER || kind == AGENT_WATCHDOG ||
+               (kind != AGENT_FABRIC && text_has_line(d->site_agents, "", agent));
 }
 
 /* Also matches the plugs of a host map, which errs on the safe side. */
@@ -81,8 +58,9 @@ static void read_option(
                 device->ignores_list = true;
         else if ((ONE_OF(name, "action", "pcmk_off_action", "pcmk_reboot_action") &&
                          !ONE_OF(value, "", "off", "reboot", "poweroff", "reset")) ||
+                 /* The agents test only whether these are present, so "false" enables them too. */
                  (ONE_OF(name, "network_fencing", "network-fencing", "missing_as_off", "missing-as-off") &&
-                         !ONE_OF(value, "0", "false", "no", "off")))
+                         *value))
                 device->bad_option = name;
 }
 
@@ -168,6 +146,19 @@ static bool check_levels(const FenceDevices *d, const char *node, char ret[stati
         return any;
 }
 
+static void reject_agent(const char *device, const char *name, char ret[static REJECTION_SIZE]) {
+        const FenceAgent *agent = fence_agent_find(name);
+
+        if (agent->also_off)
+                (void) snprintf(ret, REJECTION_SIZE,
+                        "device %.64s uses %.32s, which reports %.32s machines as off", device, name,
+                        agent->also_off);
+        else
+                (void) snprintf(ret, REJECTION_SIZE, "device %.64s uses %.64s, which %s", device, name,
+                        agent->kind == AGENT_FABRIC ? "only cuts storage or network access"
+                                                    : "is not a known power agent");
+}
+
 static bool check_devices(const FenceDevices *d, const char *node, char ret[static REJECTION_SIZE]) {
         _cleanup_nodes_ xmlXPathObjectPtr primitives = xml_select(d->configuration,
                 "resources//primitive[@class='stonith' or @template=//template[@class='stonith']/@id]", "");
@@ -184,9 +175,7 @@ static bool check_devices(const FenceDevices *d, const char *node, char ret[stat
                         (void) snprintf(ret, REJECTION_SIZE, "device %.64s sets %.64s",
                                 xml_get(primitive, "id"), device.bad_option);
                 else if (!cuts_power(d, &device))
-                        (void) snprintf(ret, REJECTION_SIZE,
-                                "device %.64s uses %.64s, which is not a known power agent",
-                                xml_get(primitive, "id"), device.agent);
+                        reject_agent(xml_get(primitive, "id"), device.agent, ret);
         }
         return any;
 }

@@ -38,8 +38,16 @@ Test(power_agents, every_way_to_fence_the_node_must_cut_power) {
                 { "sets network-fencing", DEVICE("x", "fence_azure_arm", OPTION("network-fencing", "on")) },
                 { "sets pcmk_reboot_action",
                         DEVICE("x", "fence_ipmilan", OPTION("pcmk_reboot_action", "diag")) },
-                { NULL, DEVICE("x", "fence_ipmilan",
-                                OPTION("pcmk_reboot_action", "off") OPTION("missing_as_off", "false")) },
+                { NULL, DEVICE("x", "fence_ipmilan", OPTION("pcmk_reboot_action", "off")) },
+                { "sets missing_as_off",
+                        DEVICE("x", "fence_bladecenter", OPTION("missing_as_off", "false")) },
+                { NULL, DEVICE("x", "fence_sbd", "") },
+                { NULL, DEVICE("x", "fence_xenapi", "") },
+                { "reports suspended machines as off", DEVICE("x", "fence_vmware_rest", "") },
+                { "reports saved machines as off", DEVICE("x", "external/libvirt", "") },
+                { NULL, DEVICE("listed", "fence_pve", "") },
+                { "only cuts storage or network", DEVICE("listed", "fence_mpath", "") },
+                { "level 1", DEVICE("listed", "fence_mpath", ""), LEVEL("target='kvm2'", "1", "listed") },
                 { "sets missing_as_off", DEVICE("x", "fence_virsh", "<nvpair id-ref='o'/>"),
                         .properties = "<nvpair id='o' name='missing_as_off' value='1'/>" },
                 { NULL, IPMI PING, LEVEL("target='kvm2'", "1", "ping,ipmi") },
@@ -63,8 +71,9 @@ Test(power_agents, every_way_to_fence_the_node_must_cut_power) {
                                                  registered = xml_parse(rows[i].registered ?: "",
                                                          strlen(rows[i].registered ?: ""));
 
-                power_agents_check(&(FenceDevices){ xmlDocGetRootElement(cib),
-                                           xmlDocGetRootElement(registered), "fence_site\n" },
+                power_agents_check(
+                        &(FenceDevices){ xmlDocGetRootElement(cib), xmlDocGetRootElement(registered),
+                                "fence_site\nfence_pve\nfence_mpath\n" },
                         "kvm2", rejection);
                 cr_expect(rows[i].rejection ? strstr(rejection, rows[i].rejection) != NULL : !rejection[0],
                         "row %zu: %s", i, rejection);
