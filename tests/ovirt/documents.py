@@ -14,7 +14,7 @@ def page(title):
 
 def root(base, release, version):
     """The entry of the API. A release is like 4.3."""
-    major, minor = release.split('.')
+    major, minor = release.split('.')[:2]
     if version == 3:
         number = (f'        <version major="{major}" minor="{minor}" build="0" revision="0"/>\n'
                   f'        <full_version>{release}.0</full_version>\n')

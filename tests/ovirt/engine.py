@@ -9,7 +9,8 @@ The engine writes into DIRECTORY: ca.pem for clients to trust, and `control`, a 
 "ready PORT". The engine is at https://127.0.0.1:PORT/ovirt-engine/api, and is called localhost and engine.test. With a PORT, other machines can
 reach it, too.
 
-Users (password "secret"): admin@internal sees all VMs, fence@internal those that were granted.
+Users (password "secret"): admin@internal sees all VMs, fence@internal those that were granted. So does
+fence@ovirt@internalsso, a user of Keycloak, whose tokens are much longer.
 
 A command is a line of words, quoted as for a shell; it comes over `control` or standard input. The answer is one line:
 "ok", "ok VALUE" or "error WHY".
@@ -24,7 +25,8 @@ A command is a line of words, quoted as for a shell; it comes over `control` or 
     behave
     expire                      invalidates all tokens and cookies issued so far
     certificate good|expired|foreign-name|foreign-ca|none   for new connections; none: TLS never begins
-    release 3.6|4.3|4.5         3.6 knows API 3 only, and no tokens; 4.3 both, 4.5 only API 4
+    release 3.5|3.6|4.1|4.3|4.4.7|4.5   3.x knows API 3 only, and no tokens; 4.1 and 4.3 both, later ones only API 4. For their
+                                lists, see select_for() in search.py
     requests [REGEX]            the request log, in JSON, without passwords and tokens
     count [REGEX]               the number of requests
     forget                      clears the request log
@@ -38,6 +40,8 @@ Keys of a VM:
     tasks=yes|no (no)           yes: the reply is 202, or waits until the operation completes if the client wants that
     granted=yes|no (yes)        fence@internal sees it
     may=yes|no (yes)            fence@internal may stop and start it
+    backup=yes|no (no)          it cannot be started, and "stop" needs <force>, which 4.3 ignores
+    pooled=yes|no (no)          a member of a pool, on which the user's role is inherited
 
 HOW: unauthorized, error (500), html (instead of XML), redirect, fault (in a reply that says 200), silent (no answer), or a
 file of replies/: a recorded real reply. After executing the request: large (10 MB), half, slow, lost (no answer)."""
@@ -61,10 +65,10 @@ import machines
 import web
 
 User = collections.namedtuple('User', 'name password admin')
-USERS = (User('admin@internal', 'secret', True), User('fence@internal', 'secret', False))
+USERS = (User('admin@internal', 'secret', True), User('fence@internal', 'secret', False), User('fence@ovirt@internalsso', 'secret', False))
 MISBEHAVIOURS = ('unauthorized', 'error', 'html', 'redirect', 'fault', 'silent', 'large', 'half', 'slow', 'lost',
                  *(name for name in os.listdir(web.REPLIES) if name.endswith('.xml')))
-VERSIONS = {'3.6': (3,), '4.3': (3, 4), '4.5': (4,)}
+VERSIONS = {'3.5': (3,), '3.6': (3,), '4.1': (3, 4), '4.3': (3, 4), '4.4.7': (4,), '4.5': (4,)}
 YES = {'yes': True, 'no': False}
 
 
@@ -159,7 +163,7 @@ class Control:
             key, value = word.split('=', 1)
             if key == 'takes':
                 value = None if value == 'never' else float(value)
-            elif key in ('tasks', 'granted', 'may'):
+            elif key in ('tasks', 'granted', 'may', 'backup', 'pooled'):
                 value = YES[value]
             elif key == 'status':
                 vm.coming = None

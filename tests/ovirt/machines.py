@@ -13,6 +13,7 @@ STATUSES = STOPPABLE + BUSY + ('unknown', 'unassigned', 'down', 'image_locked', 
 SAVING = 'Cannot stop VM. VM is saving or restoring its state.'
 NOT_RUNNING = 'VM is not running.'
 IS_RUNNING = 'Cannot run VM. VM is running.'
+BACKUP = 'Cannot stop VM. The VM is during a backup operation.'
 LOCKED = 'Cannot run VM. Related operation is currently in progress.'
 
 
@@ -30,6 +31,8 @@ class Machine:
         self.tasks = False          # an operation starts tasks in the engine: the reply is 202, or waits for them
         self.granted = True         # to users who are not administrators
         self.may = True             # such a user may also stop and start it
+        self.backup = False         # a backup is in progress
+        self.pooled = False         # a member of a pool, on which the user's role is inherited
         self.coming = None          # the status after that time
         self.due = None
 

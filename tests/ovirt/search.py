@@ -114,3 +114,19 @@ def select(vms, text, case_sensitive=False, most=None, filtered=False):
     if search.order != 'name':
         found.sort(key=lambda vm: getattr(vm, search.order))
     return cut(found[::-1] if search.descending else found, most, search.page)
+
+
+def select_for(release, vms, text, case_sensitive, most):
+    """The VMs that a request with a filter finds, after BackendVmsResource.list() and getBackendCollection() of that release. One
+    query finds the user's VMs, another searches all VMs, and the result is their intersection."""
+    own = sorted((vm for vm in vms if vm.granted), key=lambda vm: vm.id)
+    if release < '3.6' or not text:
+        return own[:most]
+    if release >= '4.2.3' and most is not None and 'sortby name asc' in text.lower():
+        return select([vm for vm in own if not vm.pooled], text, case_sensitive, most, True)
+    if release < '4.4.7':
+        return [vm for vm in select(vms, text, case_sensitive, most) if vm in own[:most]]
+    found = [vm for vm in select(vms, text, case_sensitive) if vm in own]
+    if release == '4.4.7' and most is not None and len(found) < most:
+        raise IndexError('subList() beyond the end')
+    return found[:most]

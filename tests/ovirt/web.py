@@ -103,16 +103,20 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.act(next((vm for vm in vms if vm.id == path[1]), None), path[2], user)
         if self.command != 'GET':
             raise Answer(404)
+        filtered = self.parameter('filter', str(not user.admin and self.engine.release >= '4.2')).lower() == 'true'
+        # 3.x cannot compose the entry point without its statistics, which are for administrators
+        if not filtered and not user.admin and (path or self.engine.is_old()):
+            raise Answer(400, documents.fault('Query execution failed due to insufficient permissions.'))
         if not path:
             raise Answer(200, documents.root(self.base, self.engine.release, self.version))
-        filtered = self.parameter('filter', str(not user.admin)).lower() == 'true'
-        if not filtered and not user.admin:
-            raise Answer(400, documents.fault('Query execution failed due to insufficient permissions.'))
         visible = [vm for vm in vms if vm.granted or not filtered]
         if path == ['vms']:
             most = self.parameter('max')
-            found = search.select(visible, self.parameter('search', ''), self.parameter('case_sensitive') == 'true',
-                                  int(most) if most else None, filtered)
+            query = self.parameter('search', ''), self.parameter('case_sensitive') == 'true', int(most) if most else None
+            try:
+                found = search.select_for(self.engine.release, vms, *query) if filtered else search.select(vms, *query)
+            except IndexError:
+                raise Answer(500, documents.fault('Internal Engine Error')) from None
             raise Answer(200, documents.HEAD + documents.vms(self.base, found, self.version))
         for vm in visible:
             if path == ['vms', vm.id]:
@@ -129,6 +133,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
             refuse(400, 'VM does not exist.')
         if not user.admin and not (vm.granted and vm.may):
             refuse(403, 'User is not authorized to perform this action.')
+        forced = action == 'stop' and self.engine.release > '4.4.5' and re.search(r'<force>\s*true\s*</force>', self.body)
+        if vm.backup and not forced and (action, vm.status) != ('stop', 'down'):
+            refuse(409, machines.BACKUP)
         try:
             getattr(vm, action)()
         except machines.Refused as refused:
@@ -152,7 +159,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         user = self.engine.user(self.form.get('username'), self.form.get('password'))
         if not user:
             refuse('access_denied', f"Cannot authenticate user '{self.form.get('username')}': The user name or password is incorrect..")
-        token = secrets.token_urlsafe(64)
+        token = secrets.token_urlsafe(1500 if user.name.endswith('@internalsso') else 64)
         # without this scope a token is issued, but the API rejects it
         if 'ovirt-app-api' in self.form.get('scope', '').split():
             self.engine.sessions[token] = user
