@@ -16,13 +16,15 @@
 
 enum { URL_SIZE = 2048 };
 
-static int call(Engine *e, Job *j, const char *path, const char *const *headers, const char *body) {
+static int call(
+        Engine *e, Job *j, const char *path, const char *const *headers, const char *body, bool is_list) {
         uint64_t latest = now_monotonic() + CALL_TIMEOUT_USEC;
         char url[URL_SIZE];
         HttpCall c = {
                 .url = url,
                 .body = body,
                 .headers = headers,
+                .is_list = is_list,
                 .token = e->login->token.text[0] ? e->login->token.text : NULL,
                 .user = e->is_legacy ? e->login->user : NULL,
                 .password = e->login->password.text,
@@ -47,17 +49,27 @@ static int call(Engine *e, Job *j, const char *path, const char *const *headers,
 static int refuse_user(Engine *e, Job *j, const char *why) {
         (void) job_fail(j, "Login to the engine as %.48s failed. Check " MANAGER_CONF ". Reason: %s",
                 e->login->user, why);
+        /* Every request needs the default login for its lookup. */
+        if (!j->granted && e->login == &e->settings.login)
+                j->result.result = WORKER_UNREACHABLE;
         return -EACCES;
+}
+
+static const char *filter_header(const Engine *e) {
+        return e->settings.filter ? "Filter: true" : "Filter: false";
 }
 
 /* A 3.x engine needs basic authentication on each call. Sets e->is_legacy if this is one. */
 static int try_legacy_api(Engine *e, Job *j) {
-        static const char *const headers[] = { "Accept: application/xml", "Version: 3", NULL };
+        /* Without the filter, the entry point includes statistics that only administrators may query. */
+        const char *const headers[] = { "Accept: application/xml", "Version: 3", filter_header(e), NULL };
 
         e->is_legacy = true;
-        int r = call(e, j, LEGACY_API, headers, NULL);
+        int r = call(e, j, LEGACY_API, headers, NULL, false);
         if (r >= 0 && e->response.status == 401)
                 r = refuse_user(e, j, "Unauthorized");
+        else if (r >= 0 && e->response.status == 400)
+                r = engine_fail_http(e, j);
         e->is_legacy = r >= 0 && e->response.status == 200 &&
                        reply_is_legacy_api(e->response.body, e->response.size);
         return r;
@@ -72,7 +84,7 @@ static int log_in(Engine *e, Job *j) {
                 http_escape(e->login->password.text, password, sizeof(password))) {
                 (void) snprintf(body, sizeof(body),
                         "grant_type=password&scope=ovirt-app-api&username=%s&password=%s", user, password);
-                r = call(e, j, SSO, headers, body);
+                r = call(e, j, SSO, headers, body, false);
         } else
                 (void) job_fail(j, "User= in " MANAGER_CONF " is too long");
         explicit_bzero(password, sizeof(password));
@@ -98,7 +110,7 @@ static int log_in(Engine *e, Job *j) {
         return r;
 }
 
-int engine_call(Engine *e, Job *j, const char *path, const char *body) {
+static int call_api(Engine *e, Job *j, const char *path, const char *body, bool is_list) {
         char correlation[64], id[AUDIT_ID_SIZE], whole[URL_SIZE];
 
         audit_id_text(j->request.request.id, id);
@@ -109,11 +121,10 @@ int engine_call(Engine *e, Job *j, const char *path, const char *body) {
                 if (r < 0)
                         return r;
                 const char *const headers[] = { "Accept: application/xml",
-                        e->is_legacy ? "Version: 3" : "Version: 4",
-                        e->settings.filter ? "Filter: true" : "Filter: false", body ? correlation : NULL,
-                        "Content-Type: application/xml", NULL };
+                        e->is_legacy ? "Version: 3" : "Version: 4", filter_header(e),
+                        body ? correlation : NULL, "Content-Type: application/xml", NULL };
                 (void) snprintf(whole, sizeof(whole), "%s%s", e->is_legacy ? LEGACY_API : API, path);
-                r = call(e, j, whole, headers, body);
+                r = call(e, j, whole, headers, body, is_list);
                 if (r < 0)
                         return r;
                 if (e->response.status != 401)
@@ -123,6 +134,14 @@ int engine_call(Engine *e, Job *j, const char *path, const char *body) {
                 if (again)
                         return engine_fail_http(e, j);
         }
+}
+
+int engine_call(Engine *e, Job *j, const char *path, const char *body) {
+        return call_api(e, j, path, body, false);
+}
+
+int engine_get_list(Engine *e, Job *j, const char *path) {
+        return call_api(e, j, path, NULL, true);
 }
 
 int engine_fail_http(Engine *e, Job *j) {
@@ -143,6 +162,8 @@ int engine_fail_http(Engine *e, Job *j) {
         for (size_t i = 0; i < ELEMENTSOF(table); i++)
                 if (table[i].status == e->response.status)
                         advice = table[i].advice;
+        if (e->response.status == 400 && !e->settings.filter && !j->granted)
+                advice = "Filter=no needs an administrator.";
         (void) reply_is_accepted(e->response.body, e->response.size, why);
         (void) job_fail(j, "The engine refused a call by %.48s (HTTP %ld). %s %s", e->login->user,
                 e->response.status, advice, why);

@@ -4,9 +4,11 @@
 /* Client for the oVirt engine's REST API. A function that returns a negative errno has set the job's result. */
 
 #include "http.h"
-#include "job.h"
+#include "remote-operation.h"
 #include "reply.h"
 #include "settings.h"
+
+#define MANAGER_RUNTIME_DIR "/run/fence-virt-manager" /* RuntimeDirectory= of the unit */
 
 typedef struct Engine {
         ConfError conf_error; /* why the settings could not be loaded */
@@ -23,6 +25,9 @@ typedef struct Engine {
  * may have received the call; after any other error it has not. -EACCES: it rejects the user. */
 int engine_call(Engine *e, Job *j, const char *path, const char *body);
 
+/* A GET whose response may have up to HTTP_LIST_MAX bytes. */
+int engine_get_list(Engine *e, Job *j, const char *path);
+
 /* Fails the job with the engine's last HTTP error and a hint. Returns -EACCES. */
 int engine_fail_http(Engine *e, Job *j);
 
@@ -33,12 +38,14 @@ void engine_log_out(Engine *e);
 /* Fetches a VM by UUID. Returns 1, or 0 if the user cannot see it, which does not prove that it does not exist. */
 int engine_get_vm(Engine *e, Job *j, const char *uuid, Vm *ret);
 
-/* RESOLVE and LIST. */
+/* PING, RESOLVE and LIST. */
+void engine_ping(Engine *e, Job *j);
 void engine_resolve(Engine *e, Job *j);
 void engine_list(Engine *e, Job *j);
 
 /* Sets the name, UUID, power and state in the job's result. */
 void engine_describe(Job *j, const Vm *vm);
 
-/* power.c: ACT. */
+/* power.c: ACT and FINISH. */
 void engine_act(Engine *e, Job *j);
+void engine_finish(Engine *e, Job *j);

@@ -12,7 +12,7 @@ struct Http {
         CURL *easy;
         const char *ca_file;
         char *body;
-        size_t size;
+        size_t size, size_max;
         bool too_large;
         int64_t date;
         char error[CURL_ERROR_SIZE];
@@ -39,7 +39,7 @@ int http_new(const char *ca_file, Http **ret) {
         h->ca_file = ca_file;
         h->multi = curl_multi_init();
         h->easy = curl_easy_init();
-        h->body = malloc(HTTP_BODY_MAX + 1);
+        h->body = malloc(HTTP_LIST_MAX + 1); /* only the pages that are used take memory */
         if (!h->multi || !h->easy || !h->body)
                 return -ENOMEM;
         *ret = TAKE(h, NULL);
@@ -49,7 +49,7 @@ int http_new(const char *ca_file, Http **ret) {
 static size_t on_body(char *data, size_t one, size_t n, void *userdata) {
         Http *h = userdata;
 
-        h->too_large = n > HTTP_BODY_MAX - h->size;
+        h->too_large = n > h->size_max - h->size;
         if (h->too_large)
                 return 0;
         memcpy(h->body + h->size, data, n);
@@ -138,8 +138,7 @@ static int finish(Http *h, HttpResponse *ret) {
         if (code != CURLE_OK && !h->error[0])
                 (void) snprintf(h->error, sizeof(h->error), "%s", curl_easy_strerror(code));
         if (h->too_large)
-                (void) snprintf(
-                        h->error, sizeof(h->error), "response has more than %d bytes", HTTP_BODY_MAX);
+                (void) snprintf(h->error, sizeof(h->error), "response has more than %zu bytes", h->size_max);
         if (code != CURLE_OK)
                 return was_not_sent(code) ? -EHOSTUNREACH : -EIO;
         h->body[h->size] = '\0';
@@ -153,6 +152,7 @@ int http_call(Http *h, const HttpCall *c, HttpResponse *ret) {
         int r = -ENOMEM;
 
         h->size = 0;
+        h->size_max = c->is_list ? HTTP_LIST_MAX : HTTP_BODY_MAX;
         h->too_large = false;
         h->date = -1;
         h->error[0] = '\0';

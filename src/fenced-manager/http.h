@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* HTTPS client that always verifies the certificate, follows no redirects, uses no proxy, and accepts bodies of up to
- * HTTP_BODY_MAX bytes. */
+/* HTTPS client that always verifies the certificate, follows no redirects, and uses no proxy. */
 
 #include "base.h"
 
-enum { HTTP_BODY_MAX = 4 * 1024 * 1024 };
+enum { HTTP_BODY_MAX = 4 * 1024 * 1024, HTTP_LIST_MAX = 64 * 1024 * 1024 }; /* bytes of a response */
 
 typedef struct Http Http;
 
@@ -16,6 +15,7 @@ typedef struct HttpCall {
         const char *const *headers; /* NULL-terminated */
         const char *token; /* bearer token, or NULL */
         const char *user, *password; /* basic authentication, or NULL */
+        bool is_list; /* HTTP_LIST_MAX applies instead of HTTP_BODY_MAX */
         uint64_t deadline_usec; /* CLOCK_MONOTONIC; must be near */
         int watch; /* cancels the call when readable; -1: none */
 } HttpCall;

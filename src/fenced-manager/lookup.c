@@ -13,8 +13,7 @@ enum {
         PAGE_SIZE = 100, /* VMs; real engines send up to 20 KB for each */
 };
 
-#define PERMISSION_HINT \
-        "Give the user a role of type \"user\" (UserRole) for the machines; an administrator needs Filter=no"
+#define PERMISSION_HINT "Give the user UserRole on the machines; an administrator needs Filter=no"
 
 /* A VM that may be running must not be listed as off. */
 static uint8_t state_of(const Vm *vm) {
@@ -76,35 +75,66 @@ static bool is_plain(const char *name) {
                strlen(name);
 }
 
+typedef int (*TakeVm)(Job *j, const Vm *vm, void *userdata);
+
+/* Calls `take` for each VM of one response. Returns their number, or a negative errno with the job's result set. */
+static int fetch_vms(Engine *e, Job *j, const char *path, TakeVm take, void *userdata) {
+        _cleanup_free_ Vm *vms = NULL;
+        size_t n = 0;
+        int r = engine_get_list(e, j, path);
+
+        if (r >= 0)
+                r = r == 200 ? read_vms(e, j, &vms, &n) : engine_fail_http(e, j);
+        for (size_t i = 0; r >= 0 && take && i < n; i++)
+                r = take(j, &vms[i], userdata);
+        return r < 0 ? r : (int) n;
+}
+
 /* Calls `take` for each VM that may have this name, or for all VMs if it is NULL. A VM may appear twice, because pages
- * shift while VMs are created. On a negative errno the job's result is set. */
-static int each_vm(Engine *e, Job *j, const char *name, int (*take)(Job *j, const Vm *vm, void *userdata),
-        void *userdata) {
-        size_t n = PAGE_SIZE;
-        int r = 0;
+ * shift while VMs are created. On a negative errno the job's result is set.
+ *
+ * With the filter, no release answers completely if the request has "max":
+ *   up to 3.5   the search is ignored, so every page is the first
+ *   to 4.2.2    a page is cut from the VMs of all users and then filtered, so it may be short or empty
+ *   to 4.4.6    the user's VMs are cut to "max" before the search
+ *   4.4.7       a search with fewer results than "max" fails
+ *   from 4.2.3  pages omit the members of pools on which the user has only an inherited role */
+static int each_vm(Engine *e, Job *j, const char *name, TakeVm take, void *userdata) {
+        char path[DOMAIN_NAME_SIZE + 64];
+        int r = PAGE_SIZE;
 
-        /* One page is enough for a name. With "sortby", the engine ignores the name for a filtered user. */
-        for (unsigned page = 1; r >= 0 && n >= PAGE_SIZE && (!name || page == 1); page++) {
-                char search[DOMAIN_NAME_SIZE + 64], escaped[3 * sizeof(search)], path[sizeof(escaped) + 64];
-                _cleanup_free_ Vm *vms = NULL;
-
-                if (name)
-                        (void) snprintf(search, sizeof(search), "name=%s", name);
-                else
-                        (void) snprintf(search, sizeof(search), "sortby name asc page %u", page);
-                (void) http_escape(search, escaped, sizeof(escaped));
-                /* API 3 allows only the search in the query string. */
-                (void) snprintf(
-                        path, sizeof(path), "/vms;case_sensitive=true;max=%d?search=%s", PAGE_SIZE, escaped);
-                r = engine_call(e, j, path, NULL);
-                if (r >= 0 && r != 200)
-                        r = engine_fail_http(e, j);
-                if (r < 0 || (r = read_vms(e, j, &vms, &n)) < 0)
-                        return r;
-                for (size_t i = 0; r >= 0 && i < n; i++)
-                        r = take(j, &vms[i], userdata);
+        /* API 3 allows only the search in the query string. A plain name needs no escaping. */
+        if (name) {
+                (void) snprintf(path, sizeof(path), "/vms;case_sensitive=true?search=name%%3D%s", name);
+                return fetch_vms(e, j, path, take, userdata);
+        }
+        if (e->settings.filter)
+                return fetch_vms(e, j, "/vms", take, userdata);
+        for (unsigned page = 1; r >= PAGE_SIZE; page++) {
+                (void) snprintf(path, sizeof(path), "/vms;max=%d?search=sortby%%20name%%20asc%%20page%%20%u",
+                        PAGE_SIZE, page);
+                r = fetch_vms(e, j, path, take, userdata);
         }
         return r;
+}
+
+void engine_ping(Engine *e, Job *j) {
+        int r = engine_call(e, j, "", NULL);
+
+        if (r == 200 && !reply_is_api(e->response.body, e->response.size))
+                (void) job_fail(j, "The response is not from the engine's API. Check Url= in manager.conf");
+        else if (r >= 0 && r != 200)
+                (void) engine_fail_http(e, j);
+        else if (r >= 0) {
+                r = fetch_vms(e, j, "/vms;max=1", NULL, NULL); /* without a search, "max" is reliable */
+                if (r == 0)
+                        job_set_message(j, "The engine shows no machine. " PERMISSION_HINT);
+                if (r > 0) {
+                        j->result.result = WORKER_OK;
+                        return;
+                }
+        }
+        j->result.result = WORKER_UNREACHABLE;
 }
 
 typedef struct Named {

@@ -5,11 +5,14 @@
 
 #include <ctype.h>
 #include <json.h>
+#include <libxml/xmlreader.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 
 DEFINE_CLEANUP(json_object *, json_object_put)
 DEFINE_CLEANUP(json_tokener *, json_tokener_free)
+DEFINE_CLEANUP(xmlTextReader *, xmlFreeTextReader)
 
 /* From VMStatus.java of ovirt-engine. Any other status is VM_UNKNOWN. */
 static const struct {
@@ -113,24 +116,47 @@ static xmlDoc *parse(const char *xml, size_t size) {
         return doc && !doc->intSubset ? TAKE(doc, NULL) : NULL;
 }
 
+static int append_vm(xmlTextReader *reader, Vm **vms, size_t *n) {
+        const xmlNode *node = xmlTextReaderExpand(reader);
+
+        if ((*n & (*n - 1)) == 0) { /* zero or a power of two */
+                Vm *more = reallocarray(*vms, *n > 0 ? 2 * *n : 1, sizeof(**vms));
+
+                if (!more)
+                        return -ENOMEM;
+                *vms = more;
+        }
+        return node && take_vm(node, &(*vms)[(*n)++]) ? 0 : -EBADMSG;
+}
+
+/* Reads one VM at a time: the tree of a long list would take ten times its size. */
 int reply_vms(const char *xml, size_t size, Vm **ret, size_t *ret_n) {
-        _cleanup_(xmlFreeDocp) xmlDoc *doc = parse(xml, size);
-        xmlNode *root = doc ? xmlDocGetRootElement(doc) : NULL,
-                *first = root && xml_is_element(root, "vms") ? root->children : root;
+        _cleanup_(xmlFreeTextReaderp) xmlTextReader *reader =
+                size > INT_MAX ? NULL
+                               : xmlReaderForMemory(xml, (int) size, NULL, NULL,
+                                         XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
         _cleanup_free_ Vm *vms = NULL;
         size_t n = 0;
+        int more = reader ? xmlTextReaderRead(reader) : -1;
+        bool has_root = false;
 
-        if (!xml_is_element(root, "vms") && !xml_is_element(root, "vm"))
+        while (more > 0) {
+                const xmlNode *node = xmlTextReaderCurrentNode(reader);
+                int type = xmlTextReaderNodeType(reader), r = 0;
+                bool is_element = type == XML_READER_TYPE_ELEMENT, is_root = is_element && !has_root,
+                     is_list = is_root && xml_is_element(node, "vms");
+
+                has_root = has_root || is_root;
+                if (is_element && xml_is_element(node, "vm"))
+                        r = append_vm(reader, &vms, &n);
+                else if (type == XML_READER_TYPE_DOCUMENT_TYPE || (is_root && !is_list))
+                        r = -EBADMSG;
+                if (r < 0)
+                        return r;
+                more = is_list ? xmlTextReaderRead(reader) : xmlTextReaderNext(reader);
+        }
+        if (more < 0 || !has_root)
                 return -EBADMSG;
-        for (xmlNode *i = first; i; i = i->next)
-                n += xml_is_element(i, "vm");
-        vms = calloc(n + 1, sizeof(*vms));
-        if (!vms)
-                return -ENOMEM;
-        n = 0;
-        for (xmlNode *i = first; i; i = i->next)
-                if (xml_is_element(i, "vm") && !take_vm(i, &vms[n++]))
-                        return -EBADMSG;
         *ret = TAKE(vms, NULL);
         *ret_n = n;
         return 0;
