@@ -7,7 +7,7 @@ fenced-manager - fence virtual machines through an oVirt engine
 # SYNOPSIS
 
 fence-virt-manager.socket++
-_/usr/lib/fence-virt/fenced-manager_
+_/usr/lib/fence-virt/fenced-manager_ [*--finish*]
 
 # DESCRIPTION
 
@@ -61,7 +61,9 @@ _Url=_
 	_/etc/vdsm-reg/vdsm-reg.conf_.
 
 _User=_
-	The user name with its profile, as in _fence@internal_.
+	The user name with its profile, as in _fence@internal_. If the engine uses Keycloak, the default of new installations
+	since oVirt 4.5.1, append _@internalsso_ to the name that the web portal takes: _admin@ovirt_ becomes
+	_admin@ovirt@internalsso_.
 
 _Password=_
 	The rest of the line, without surrounding whitespace. Must not end in a backslash.
@@ -78,6 +80,9 @@ _CaFile=_
 _Filter=_
 	If _yes_, the default, the engine shows only machines on which the user has a role of type "user". If _no_, it shows
 	all machines, but only to administrators.
+
+	The engine cannot page a filtered list reliably, so with _yes_ the user's machines are fetched in one response of at
+	most 64 MiB, which is about 3000 machines.
 
 # PER-GROUP USERS
 
@@ -101,7 +106,8 @@ every group has one, give this account a role of type "user" that can neither st
 
 # ROLES
 
-If the engine returns no machines, the user has no role on any machine, or a role of the wrong type:
+If the engine refuses the login or shows no machine, _monitor_ fails and *fence-virtctl* reports the reason. In the latter
+case the user has no role on any machine, or a role of the wrong type:
 
 - _UserRole_ and _UserVmManager_ may also be assigned on a cluster or data center.
 - _UserVmRunTimeManager_ and _UserInstanceManager_ must be assigned on the machine itself.
@@ -119,6 +125,16 @@ if the host is powered off or has rebooted.
 
 The engine refuses to stop a machine that is being saved or has locked disks. fenced-manager retries until the request times
 out.
+
+A backup does not prevent fencing: the stop is forced, which may make the backup fail. Engines from 4.3 to 4.4.4 ignore that,
+and refuse until the backup has ended. The engine may also refuse to start the machine until then, in which case a reboot
+succeeds and leaves it off.
+
+# INTERRUPTED OPERATIONS
+
+If fenced-manager is killed during an operation, such as between the stop and the start of a reboot, the executor's next
+worker finishes and records it. Otherwise *fenced-manager --finish* does, which systemd runs when an instance has ended. An
+operation that could not be resumed within five minutes of its deadline is only recorded, as failed.
 
 # RESTARTED MACHINES
 

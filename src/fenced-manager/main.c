@@ -2,9 +2,14 @@
 
 /* Executes fence requests through an oVirt engine. */
 
+#include "engine.h"
 #include "manager.h"
 #include "serve-socket.h"
 
-int main(void) {
+#include <string.h>
+
+int main(int argc, char **argv) {
+        if (argc == 2 && strcmp(argv[1], "--finish") == 0)
+                return remote_finish_main(&backend_manager, remote_directory(MANAGER_RUNTIME_DIR));
         return serve_socket(&backend_manager, "fence-virt-manager.socket");
 }

@@ -29,22 +29,12 @@ static int manager_open(const char *credentials, void **ret) {
         return 0;
 }
 
-static void ping(Engine *e, Job *j) {
-        int r = engine_call(e, j, "", NULL);
-
-        if (r == 200 && reply_is_api(e->response.body, e->response.size))
-                j->result.result = WORKER_OK;
-        else if (r == 200)
-                (void) job_fail(j, "The response is not from the engine's API. Check Url= in manager.conf");
-        else if (r >= 0)
-                (void) engine_fail_http(e, j);
-}
-
 static void (*const steps[_WORKER_JOB_MAX])(Engine *e, Job *j) = {
-        [WORKER_JOB_PING] = ping,
+        [WORKER_JOB_PING] = engine_ping,
         [WORKER_JOB_RESOLVE] = engine_resolve,
         [WORKER_JOB_ACT] = engine_act,
         [WORKER_JOB_LIST] = engine_list,
+        [WORKER_JOB_FINISH] = engine_finish,
 };
 
 static void manager_run(void *state, Job *j) {

@@ -3,15 +3,13 @@
 /* Stops and starts a VM through the engine, and waits for its status to confirm that. */
 
 #include "engine.h"
-#include "fence-record.h"
 
 #include <libxml/entities.h>
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
 
-#define FENCE_RECORD_DIR "/run/fence-virt-manager" /* RuntimeDirectory= of the unit */
-#define PROOF            "engine" /* it reports "down" */
+#define PROOF "engine" /* it reports "down" */
 
 enum {
         POLL_MSEC = 200,
@@ -41,8 +39,9 @@ static SubmitStatus submit(Engine *e, Job *j, const char *verb) {
         int r;
 
         (void) snprintf(path, sizeof(path), "/vms/%s/%s", j->request.request.uuid, verb);
-        (void) snprintf(body, sizeof(body), "<action><reason>fence-virt, asked by %s</reason></action>",
-                who ? (const char *) who : "");
+        /* Without <force>, the engine refuses to stop a VM during its backup. */
+        (void) snprintf(body, sizeof(body), "<action>%s<reason>fence-virt, asked by %s</reason></action>",
+                strcmp(verb, "stop") == 0 ? "<force>true</force>" : "", who ? (const char *) who : "");
         xmlFree(who);
         if (e->is_legacy) /* API 3 rejects unknown elements */
                 (void) snprintf(body, sizeof(body), "<action/>");
@@ -98,8 +97,16 @@ static bool change_power(Engine *e, Job *j, const char *verb, VmState wanted, ui
         }
 }
 
+/* A resumed operation may belong to another group than the job that found it. */
+static void select_login(Engine *e, const Job *j) {
+        e->login = settings_login(&e->settings, j->request.request.group);
+}
+
 static bool start_again(void *state, Job *j) {
-        return change_power(state, j, "start", VM_RUNNING, now_monotonic() + START_USEC);
+        Engine *e = state;
+
+        select_login(e, j);
+        return change_power(e, j, "start", VM_RUNNING, now_monotonic() + START_USEC);
 }
 
 /* On false the job's result is set. */
@@ -132,10 +139,10 @@ static bool request_applies(const Engine *e, Job *j, const Vm *vm) {
         return false;
 }
 
-static void switch_off(Engine *e, Job *j, Vm *vm) {
-        uint64_t deadline = j->request.deadline_usec; /* job_begin() changes it */
+static void switch_off(Engine *e, Job *j, RemoteOperation *op, Vm *vm) {
+        uint64_t deadline = j->request.deadline_usec; /* remote_begin() changes it */
 
-        if (!request_applies(e, j, vm) || job_begin(j) < 0)
+        if (!request_applies(e, j, vm) || remote_begin(op, j, vm_power(vm) != POWER_OFF) < 0)
                 return;
         /* Waiting for the grant may have made the status stale. */
         if (now_boottime() > e->received_usec + STATUS_MAX_AGE_USEC &&
@@ -143,11 +150,11 @@ static void switch_off(Engine *e, Job *j, Vm *vm) {
                 return;
         bool ran = vm_power(vm) != POWER_OFF;
         if (change_power(e, j, "stop", VM_DOWN, deadline))
-                fence_record_complete(FENCE_RECORD_DIR, j, ran, PROOF, start_again, e);
+                job_succeed(j, ran ? WORKER_OFF_PROVEN : WORKER_ALREADY_OFF, PROOF);
 }
 
-static void switch_on(Engine *e, Job *j, const Vm *vm) {
-        uint64_t deadline = j->request.deadline_usec; /* job_begin() changes it */
+static void switch_on(Engine *e, Job *j, RemoteOperation *op, const Vm *vm) {
+        uint64_t deadline = j->request.deadline_usec; /* remote_begin() changes it */
         VmState state = vm_state(vm);
 
         if (state == VM_UNKNOWN)
@@ -156,7 +163,7 @@ static void switch_on(Engine *e, Job *j, const Vm *vm) {
                 job_succeed(j, WORKER_ALREADY_ON, PROOF);
                 return;
         }
-        if (job_begin(j) < 0)
+        if (remote_begin(op, j, false) < 0)
                 return;
         /* Discard the saved memory, or the VM would resume work that has failed over. */
         if ((state == VM_SUSPENDED || state == VM_SUSPENDING) &&
@@ -166,17 +173,36 @@ static void switch_on(Engine *e, Job *j, const Vm *vm) {
                 job_succeed(j, WORKER_ON, PROOF);
 }
 
-void engine_act(Engine *e, Job *j) {
-        const FenceRequest *o = &j->request.request;
+static void act(void *state, Job *j, RemoteOperation *op) {
+        Engine *e = state;
         Vm vm;
 
-        if (o->action != ACTION_ON && fence_record_satisfies(FENCE_RECORD_DIR, j, PROOF))
-                return;
+        select_login(e, j);
         if (!refresh_vm(e, j, &vm))
                 return;
-        if (o->action == ACTION_ON)
-                switch_on(e, j, &vm);
+        if (j->request.request.action == ACTION_ON)
+                switch_on(e, j, op, &vm);
         else
-                switch_off(e, j, &vm);
-        job_record(j);
+                switch_off(e, j, op, &vm);
+}
+
+static RemoteBackend remote_backend(Engine *e) {
+        return (RemoteBackend){ .directory = remote_directory(MANAGER_RUNTIME_DIR),
+                .proof = PROOF,
+                .resume_usec = REMOTE_RESUME_USEC,
+                .state = e,
+                .act = act,
+                .start = start_again };
+}
+
+void engine_act(Engine *e, Job *j) {
+        const RemoteBackend b = remote_backend(e);
+
+        remote_act(&b, j);
+}
+
+void engine_finish(Engine *e, Job *j) {
+        const RemoteBackend b = remote_backend(e);
+
+        remote_finish(&b, j);
 }

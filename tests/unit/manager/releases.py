@@ -1,0 +1,133 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""releases.py PROGRAM: tests fenced-manager against each release of the mock engine, and with workers that are killed. Prints TAP.
+Runs in a network and mount namespace of its own, with a socket in place of the journal."""
+
+import os
+import pathlib
+import re
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
+from harness.engine import Engine  # noqa: E402
+from harness.worker import DEAD, READY, Worker, drain  # noqa: E402
+
+JOURNAL = '/run/systemd/journal/socket'
+RELEASES = ('3.5', '3.6', '4.1', '4.3', '4.4.7', '4.5')
+USER = {'User': 'fence@internal', 'Password': 'secret', 'Filter': 'yes'}
+ADMIN = {**USER, 'User': 'admin@internal', 'Filter': 'no'}
+n_checks = 0
+
+
+def check(name, good, got):
+    global n_checks
+    n_checks += 1
+    print(f'ok {n_checks} - {name}' if good else f'not ok {n_checks} - {name}\n# {str(got)[:400]}', flush=True)
+
+
+def credentials(account):
+    directory = pathlib.Path(tempfile.mkdtemp(dir='/run'))
+    lines = {'Url': engine.url, 'CaFile': '/run/engine/ca.pem', **account}
+    (directory / 'manager.conf').write_text('[Manager]\n' + ''.join(f'{key}={value}\n' for key, value in lines.items()))
+    return directory
+
+
+def new_worker(account):
+    return Worker(sys.argv[1], credentials(account))
+
+
+def once(account, *job, **options):
+    worker = new_worker(account)
+    got = worker.do(*job, **options)
+    worker.end()
+    return got
+
+
+def pings():
+    engine.tell('add hidden granted=no')
+    for release in '3.6', '4.5':
+        engine.tell(f'release {release}')
+        for what, account, result, cause in (
+                ('an administrator', ADMIN, 'ok', ''),
+                ('a user without machines', USER, 'unreachable', 'shows no machine.*Filter=no'),
+                ('a filtered administrator', {**ADMIN, 'Filter': 'yes'}, 'unreachable', 'shows no machine.*Filter=no'),
+                ('an unfiltered user', {**USER, 'Filter': 'no'}, 'unreachable', 'Filter=no needs an administrator'),
+                ('a wrong password', {**ADMIN, 'Password': 'wrong'}, 'unreachable', 'Login to the engine as admin@internal failed')):
+            got = once(account, 'ping')
+            check(f'{release}: ping with {what} is {result}', got[0] == result and re.search(cause, got[2]), got)
+
+
+def lookups():
+    """Other users' machines fill the first page by name, and the user's own ones the first page by ID."""
+    for i in range(110):
+        engine.tell(f'add a{i} granted=no')
+        engine.tell(f'add m{i} id=00000{i:03}-0000-4000-8000-000000000000')
+    engine.tell('add web id=f0000000-0000-4000-8000-000000000001')
+    engine.tell("add 'web 2' id=f0000000-0000-4000-8000-000000000002 pooled=yes")
+    for release in RELEASES:
+        engine.tell(f'release {release}')
+        for account, n_machines in (USER, 112), (ADMIN, 223):
+            worker = new_worker(account)
+            for job, target, result, n_records in (('ping', '', 'ok', 0), ('list', '', 'ok', n_machines), ('resolve', 'web', 'found', 0),
+                                                   ('resolve', 'web 2', 'found', 0), ('resolve', 'no such', 'not-found', 0)):
+                got = worker.do(job, target, 30)
+                check(f'{release}, {account["User"]}: {job} {target}', (got[0], len(got[3])) == (result, n_records), (got[:3], len(got[3])))
+            worker.end()
+
+
+def operations():
+    for release, user, keys, deadline, result, cause in (
+            ('3.5', 'fence@internal', '', 30, 'off-proven', ''),
+            ('4.3', 'fence@internal', 'backup=yes', 1, 'failed', 'backup'),
+            ('4.5', 'fence@internal', 'backup=yes', 30, 'off-proven', ''),
+            ('4.5', 'fence@ovirt@internalsso', '', 30, 'off-proven', '')):
+        engine.tell(f'release {release}')
+        uuid = engine.tell(f'add victim {keys}')
+        worker = new_worker({**USER, 'User': user})
+        worker.do('ping', '', 30)   # the login does not count against the deadline
+        got = worker.do('off', uuid, deadline)
+        worker.end()
+        is_down = engine.tell(f'status {uuid}') == 'down'
+        check(f'{release}, {user}: off {keys} is {result}', got[0] == result and cause in got[2] and is_down == (result != 'failed'), got)
+
+
+def interrupted():
+    """tests/unit/shared/test-remote-operation.c has the other moments and successors."""
+    for successor in 'the same job', '--finish':
+        uuid = engine.tell('add interrupted')
+        asked = time.clock_gettime_ns(time.CLOCK_BOOTTIME) // 1000
+        worker = new_worker(USER)
+        worker.send('reboot', uuid, 30, asked=asked)
+        events = worker.event()[0], worker.grant(), worker.event()[0]
+        worker.process.kill()
+        worker.end()
+        drain(journal)
+        if successor == '--finish':
+            subprocess.run([sys.argv[1], successor], env={'CREDENTIALS_DIRECTORY': credentials(USER)}, check=True)
+        else:
+            once(USER, 'reboot', uuid, 30, asked=asked)
+        got = events, engine.tell(f'status {uuid}'), engine.stops(uuid), re.findall(rb'FENCE_RESULT=(.*)', drain(journal))
+        check(f'a reboot whose worker dies before the start is finished by {successor}', got == ((READY, None, DEAD), 'up', 1, [b'rebooted']), got)
+
+
+if 'RELEASES_ALONE' not in os.environ:
+    os.execvpe('unshare', ['unshare', '--mount', '--net', sys.executable, *sys.argv], {**os.environ, 'RELEASES_ALONE': 'yes'})
+subprocess.run(['ip', 'link', 'set', 'lo', 'up'], check=True)
+subprocess.run(['mount', '-t', 'tmpfs', 'none', '/run'], check=True)
+os.makedirs(os.path.dirname(JOURNAL))
+os.mkdir('/run/fence-virt-manager')
+journal = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+journal.bind(JOURNAL)
+engine = Engine('/run/engine')
+pings()
+lookups()
+operations()
+interrupted()
+engine.process.stdin.close()
+engine.process.wait()
+print(f'1..{n_checks}')
