@@ -66,6 +66,12 @@ static int parse_only_host(const char *value, void *target, const char **reason)
         return a ? conf_parse_bool(value, &a->only_host, reason) : -EINVAL;
 }
 
+static int parse_trust_off(const char *value, void *target, const char **reason) {
+        Agent *a = last_agent(target, reason);
+
+        return a ? conf_parse_bool(value, &a->trust_off, reason) : -EINVAL;
+}
+
 /* The UUID that `uuidgen --sha1 --namespace @dns --name NAME` makes (RFC 4122, version 5). */
 static void make_uuid(const char *name, char ret[static DOMAIN_UUID_SIZE]) {
         static const uint8_t dns[] = { 0x6b, 0xa7, 0xb8, 0x10, 0x9d, 0xad, 0x11, 0xd1, 0x80, 0xb4, 0x00,
@@ -144,6 +150,7 @@ static const ConfItem items[] = {
         { "Delegate", "Option", parse_option, 0, CONF_REPEATABLE },
         { "Delegate", "OnlyHost", parse_only_host, 0, CONF_REPEATABLE },
         { "Delegate", "Domain", parse_domain, 0, CONF_REPEATABLE },
+        { "Delegate", "TrustOff", parse_trust_off, 0, CONF_REPEATABLE },
 };
 
 static int check(const Map *m, ConfError *ret_error) {

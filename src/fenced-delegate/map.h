@@ -20,6 +20,7 @@ enum {
 typedef struct Agent {
         char name[64]; /* like fence_pve */
         char options[OPTIONS_SIZE]; /* "name=value" lines for stdin; includes passwords */
+        bool trust_off; /* the operator accepts its "off" as proof */
         bool only_host; /* no other host runs its machines */
 } Agent;
 
