@@ -7,7 +7,7 @@ fenced-delegate - fence virtual machines through fence agents
 # SYNOPSIS
 
 fence-virt-delegate.socket++
-_/usr/lib/fence-virt/fenced-delegate_
+_/usr/lib/fence-virt/fenced-delegate_ [*--finish*]
 
 # DESCRIPTION
 
@@ -54,8 +54,8 @@ _Agent=_
 	The name of a fence agent in /usr/sbin. Subsequent lines apply to this agent. Repeat _Agent=_ for another platform or
 	account.
 
-	Agents are rejected if they call back into fence-virt (_fence_virt_, _fence_xvm_), only block storage access
-	(_fence_scsi_, _fence_mpath_), or power nothing off (_fence_dummy_, _fence_kdump_). For oVirt, use
+	Agents are rejected if they call back into fence-virt (_fence_virt_, _fence_xvm_), only cut storage or network access
+	(_fence_scsi_, _fence_ifmib_), or power nothing off (_fence_dummy_, _fence_kdump_). For oVirt, use
 	*fenced-manager*(8).
 
 _Option=NAME=VALUE_
@@ -81,6 +81,50 @@ _OnlyHost=_
 	_yes_ declares that no other host can run this agent's domains. Required for _fence_virsh_ and _fence_vbox_, which
 	query a single host and report a migrated machine as off.
 
+_TrustOff=_
+	_yes_ accepts this agent's "off" as proof although it may mean something else, see AGENTS. Set it only if the machines
+	are never in such a state, or after verifying that an unknown agent powers machines off. Default: _no_.
+
+# AGENTS
+
+For the power agents that *fenced-outage*(8) lists, such as _fence_openstack_, _fence_xenapi_ and _fence_kubevirt_, "off"
+means that the machine is powered off. They need no further setting.
+
+These agents also report other states as off, and then succeed without stopping the machine:
+
+```
+fence_virsh            suspended to RAM, managed save, crashed
+fence_vbox             saved
+fence_pve              hibernated
+fence_vmware           suspended
+fence_vmware_rest      suspended
+fence_vmware_soap      suspended
+fence_vmware_vcloud    suspended
+fence_ovm              suspended
+fence_nutanix_ahv      paused
+fence_aliyun           hibernated
+fence_aws              hibernated
+fence_azure_arm        hibernated
+fence_amt              sleeping
+fence_ibmz             any state except operating or active
+fence_lpar             suspended, migrating, not available
+```
+
+Such a machine could resume work that has failed over. With these agents, fencing therefore succeeds only if the agent found
+the machine running and powered it off. *Fencing a machine that they already report as off fails*, even if it is really off,
+and so does _status_, unless fence-virt has powered the machine off itself. To get past that, start the machine, or confirm
+the fence in the guests' cluster with *stonith_admin --confirm* after checking its state, or set _TrustOff=yes_. If the
+platform takes longer to stop a machine than the agent waits, raise _Option=power_timeout=_.
+
+Without _TrustOff=yes_, _off_, _reboot_ and _status_ always fail with unknown agents, and with these two:
+
+```
+fence_ecloud           any state except online
+fence_skalar           suspended, starting, or on a node that is offline
+```
+
+_list_ shows a machine as off if the agent's _list-status_ does so for its PLUG, and otherwise as on. That is no proof.
+
 # CONFIRMING POWER-OFF
 
 The agent's success is not taken as proof. After each power-off, fenced-delegate queries the machine's status, and the
@@ -94,6 +138,12 @@ unreachable, fence-virt cannot detect this. Check with the vendor before relying
 
 An agent that times out is killed with all its child processes, and the request fails. The platform may still execute what
 was already submitted.
+
+# INTERRUPTED OPERATIONS
+
+If fenced-delegate is killed during an operation, the operation is finished and recorded as described in
+*fenced-manager*(8). With an agent of the table above, a power-off that was not yet confirmed fails, and the machine is not
+restarted.
 
 # RESTARTED MACHINES
 

@@ -144,6 +144,27 @@ PowerState agent_get_power(Delegate *d, Job *j, const Machine *m, bool ran, uint
         return POWER_OFF;
 }
 
+AgentKind agent_kind(const Agent *a) {
+        AgentKind kind = a->trust_off ? AGENT_POWER : fence_agent_find(a->name)->kind;
+
+        return kind == AGENT_POWER || kind == AGENT_POWER_IF_RUNNING ? kind : AGENT_UNTRUSTED;
+}
+
+void agent_explain_distrust(Job *j, const Agent *a) {
+        const FenceAgent *known = fence_agent_find(a->name);
+
+        if (known->also_off)
+                job_set_message(j,
+                        "%s also reports %s machines as off, so %s. To accept that risk, set TrustOff=yes in " DELEGATE_CONF,
+                        a->name, known->also_off,
+                        known->kind == AGENT_POWER_IF_RUNNING ? "it can fence only a running machine"
+                                                              : "its status proves nothing");
+        else
+                job_set_message(j,
+                        "%s is not known to power machines off. If it does, set TrustOff=yes in " DELEGATE_CONF,
+                        a->name);
+}
+
 uint64_t half_time(const Job *j) {
         uint64_t now = now_monotonic(), end = j->request.deadline_usec;
 

@@ -4,6 +4,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 static void delegate_close(void *state) {
         Delegate *d = state;
@@ -25,6 +26,15 @@ static int delegate_open(const char *credentials, void **ret) {
 }
 
 static void ping(Delegate *d, Job *j) {
+        const Machine *m = d->map->machines, *end = m + d->map->n_machines;
+
+        while (m < end && agent_kind(m->agent) == AGENT_UNTRUSTED)
+                m++;
+        if (m == end) {
+                agent_explain_distrust(j, d->map->machines->agent);
+                j->result.result = WORKER_UNREACHABLE;
+                return;
+        }
         for (const Agent *a = d->map->agents; a < d->map->agents + d->map->n_agents; a++)
                 if (agent_call(d, j, a, "monitor", "", half_time(j), NULL) != 0) {
                         j->result.result = WORKER_UNREACHABLE;
@@ -36,6 +46,20 @@ static void ping(Delegate *d, Job *j) {
 /* A machine that may be running must not be reported as off. */
 static uint8_t state_of(PowerState power) {
         return power == POWER_OFF ? WORKER_STATE_SHUTOFF : WORKER_STATE_RUNNING;
+}
+
+/* Tells beforehand that "off" would fail, now or once the machine has stopped. Returns the state to report. */
+static PowerState apply_trust(Job *j, const Machine *m, PowerState power) {
+        AgentKind kind = agent_kind(m->agent);
+
+        if (kind == AGENT_POWER || power == POWER_UNKNOWN)
+                return power;
+        agent_explain_distrust(j, m->agent);
+        (void) snprintf(j->result.proof, sizeof(j->result.proof), WORKER_OFF_UNTRUSTED);
+        if (power == POWER_ON)
+                machine_set_left_off(m, false);
+        return kind == AGENT_UNTRUSTED || (power == POWER_OFF && !machine_was_left_off(m)) ? POWER_UNKNOWN
+                                                                                           : power;
 }
 
 static void resolve(Delegate *d, Job *j) {
@@ -52,6 +76,7 @@ static void resolve(Delegate *d, Job *j) {
         PowerState power = agent_get_power(d, j, m, false, half_time(j));
         d->seen = power == POWER_UNKNOWN ? NULL : m;
         d->seen_power = power;
+        power = apply_trust(j, m, power);
         j->result.result = WORKER_FOUND;
         j->result.power = (uint32_t) power;
         j->result.state = state_of(power);
@@ -59,16 +84,18 @@ static void resolve(Delegate *d, Job *j) {
         memcpy(j->result.uuid, m->uuid, sizeof(j->result.uuid));
 }
 
-/* Lines of "list-status" look like "101,web1,OFF". */
+/* Lines of "list-status" look like "101,web1,off". Agents differ in the case of the state. */
 static bool is_listed_off(const char *list, const char *plug) {
+        static const char off[] = ",off";
         size_t n = strlen(plug);
 
-        for (const char *line = list, *end; line && *line; line = end ? end + 1 : NULL) {
-                end = strchr(line, '\n');
-                size_t length = end ? (size_t) (end - line) : strlen(line);
-                if (length > n + 4 && strncmp(line, plug, n) == 0 && line[n] == ',' &&
-                        strncmp(line + length - 4, ",OFF", 4) == 0)
+        for (const char *line = list; line && *line; line += strspn(line, "\r\n")) {
+                size_t length = strcspn(line, "\r\n");
+
+                if (length > n + strlen(off) && strncmp(line, plug, n) == 0 && line[n] == ',' &&
+                        strncasecmp(line + length - strlen(off), off, strlen(off)) == 0)
                         return true;
+                line += length;
         }
         return false;
 }
@@ -106,6 +133,7 @@ static void (*const steps[_WORKER_JOB_MAX])(Delegate *d, Job *j) = {
         [WORKER_JOB_RESOLVE] = resolve,
         [WORKER_JOB_ACT] = delegate_act,
         [WORKER_JOB_LIST] = list,
+        [WORKER_JOB_FINISH] = delegate_finish,
 };
 
 static void delegate_run(void *state, Job *j) {

@@ -3,8 +3,11 @@
 
 /* The backend that delegates jobs to other fence agents. */
 
+#include "fence-agents.h"
 #include "map.h"
-#include "serve.h"
+#include "remote-operation.h"
+
+#define DELEGATE_RUNTIME_DIR "/run/fence-virt-delegate" /* RuntimeDirectory= of the unit */
 
 typedef struct Delegate {
         ConfError conf_error; /* why the map could not be loaded */
@@ -32,12 +35,26 @@ extern const Backend backend_delegate;
 int agent_call(Delegate *d, Job *j, const Agent *a, const char *action, const char *plug,
         uint64_t deadline_usec, char **ret_output);
 
-/* Queries the power state. POWER_OFF is proof; POWER_UNKNOWN sets the job's message. ran: the agent has just reported
+/* Queries the power state. POWER_OFF is proof only for AGENT_POWER; POWER_UNKNOWN sets the job's message. ran: the agent has just reported
  * the machine as on. */
 PowerState agent_get_power(Delegate *d, Job *j, const Machine *m, bool ran, uint64_t deadline_usec);
+
+/* What the agent's "off" proves, considering TrustOff=: AGENT_POWER, AGENT_POWER_IF_RUNNING or AGENT_UNTRUSTED. */
+AgentKind agent_kind(const Agent *a);
+
+/* Sets the job's message to why the agent is not AGENT_POWER, and how to override that. */
+void agent_explain_distrust(Job *j, const Agent *a);
 
 /* A deadline halfway to the job's, for calls that must leave time for others. */
 uint64_t half_time(const Job *j);
 
-/* power.c: ACT */
+/* power.c */
+
+/* ACT and FINISH */
 void delegate_act(Delegate *d, Job *j);
+void delegate_finish(Delegate *d, Job *j);
+
+/* Whether fence-virt has powered the machine off, and has not seen it running since. Good enough for "status", but no
+ * proof: it may have been started and suspended unnoticed. */
+bool machine_was_left_off(const Machine *m);
+void machine_set_left_off(const Machine *m, bool off);

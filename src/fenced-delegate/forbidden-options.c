@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "forbidden-options.h"
+#include "fence-agents.h"
 
 #include <string.h>
 
@@ -8,33 +9,18 @@ typedef struct Forbidden {
         const char *name, *why;
 } Forbidden;
 
-static const char loop[] = "it would call fence-virt again; use the platform's own agent",
-                  no_proof[] = "it does not switch machines off; use a power agent",
-                  storage[] =
-                          "it only cuts access to disks and leaves the machine running; use a power agent",
-                  engine[] = "use Backend=ovirt, which tells VMs apart and needs no agent";
+static const char loop
+        [] = "it would call fence-virt again; use the platform's own agent",
+    no_proof[] = "it does not switch machines off; use a power agent",
+    storage[] =
+            "it only cuts access to disks or the network and leaves the machine running; use a power agent",
+    engine[] = "use Backend=ovirt, which tells VMs apart and needs no agent";
 
 static const Forbidden agents[] = {
         { "fence_virt", loop },
         { "fence_virtd", loop },
         { "fence_xvm", loop },
-        { "fence_ack_manual", no_proof },
-        { "fence_compute", no_proof },
-        { "fence_crosslink", no_proof },
-        { "fence_dummy", no_proof },
-        { "fence_evacuate", no_proof },
-        { "fence_heuristics_ping", no_proof },
-        { "fence_kdump", no_proof },
         { "fence_legacy", no_proof },
-        { "fence_manual", no_proof },
-        { "fence_sbd", no_proof },
-        { "fence_watchdog", no_proof },
-        { "fence_brocade", storage },
-        { "fence_cisco_mds", storage },
-        { "fence_ifmib", storage },
-        { "fence_mpath", storage },
-        { "fence_sanbox2", storage },
-        { "fence_scsi", storage },
         { "fence_rhevm", engine },
 };
 
@@ -76,7 +62,15 @@ static const char *find(const Forbidden *list, size_t n, const char *name) {
 }
 
 const char *agent_forbidden_reason(const char *name) {
-        return find(agents, ELEMENTSOF(agents), name);
+        switch (fence_agent_find(name)->kind) {
+        case AGENT_FABRIC:
+                return storage;
+        case AGENT_WATCHDOG:
+        case AGENT_NO_POWER:
+                return no_proof;
+        default:
+                return find(agents, ELEMENTSOF(agents), name);
+        }
 }
 
 bool agent_sees_one_host(const char *name) {

@@ -5,6 +5,10 @@
 #include "delegate.h"
 #include "serve-socket.h"
 
-int main(void) {
+#include <string.h>
+
+int main(int argc, char **argv) {
+        if (argc == 2 && strcmp(argv[1], "--finish") == 0)
+                return remote_finish_main(&backend_delegate, remote_directory(DELEGATE_RUNTIME_DIR));
         return serve_socket(&backend_delegate, "fence-virt-delegate.socket");
 }

@@ -3,16 +3,15 @@
 /* Powers a machine off or on through its fence agent, and verifies the result. */
 
 #include "delegate.h"
-#include "fence-record.h"
+#include "log.h"
 
 #include <fcntl.h>
+#include <limits.h>
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/file.h>
 
-#define FENCE_RECORD_DIR "/run/fence-virt-delegate" /* RuntimeDirectory= of the unit */
-#define PROOF            "agent" /* its "status" action reports off */
+#define PROOF "agent" /* its "status" action reports off */
 
 enum { POLL_MSEC = 500 };
 
@@ -25,27 +24,67 @@ typedef struct PowerOperation {
         Delegate *delegate;
         const Machine *machine;
         bool ran; /* the agent has just reported it as on */
+        bool switched_off; /* the agent found it running, and powered it off */
 } PowerOperation;
+
+static void left_off_path(const Machine *m, char ret[static PATH_MAX]) {
+        (void) snprintf(ret, PATH_MAX, "%s/%s.off", remote_directory(DELEGATE_RUNTIME_DIR), m->uuid);
+}
+
+bool machine_was_left_off(const Machine *m) {
+        char path[PATH_MAX];
+
+        left_off_path(m, path);
+        return access(path, F_OK) == 0;
+}
+
+void machine_set_left_off(const Machine *m, bool off) {
+        char path[PATH_MAX];
+
+        left_off_path(m, path);
+        if (off)
+                (void) safe_close(open(path, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
+        else
+                (void) unlink(path);
+}
+
+/* Returns true if the action need not be repeated. Otherwise sets the job's message. */
+static bool run_action(PowerOperation *x, Job *j, PowerState wanted, uint64_t deadline) {
+        const Agent *a = x->machine->agent;
+        _cleanup_free_ char *output = NULL;
+
+        if (agent_call(x->delegate, j, a, wanted == POWER_ON ? "on" : "off", x->machine->plug, deadline,
+                    &output) != 0)
+                return false;
+        if (wanted == POWER_ON || agent_kind(a) == AGENT_POWER)
+                return true;
+        /* If the machine was suspended after our query, the agent does nothing and prints "Success: Already OFF". */
+        x->switched_off = output && strstr(output, "Success: Powered OFF");
+        if (!x->switched_off)
+                agent_explain_distrust(j, a);
+        return x->switched_off;
+}
 
 /* Runs the action, retrying until the deadline, and trusts only "status" for the outcome. On false the job's result is
  * set. */
-static bool change_power(
-        const PowerOperation *x, Job *j, const char *verb, PowerState wanted, uint64_t deadline) {
+static bool change_power(PowerOperation *x, Job *j, PowerState wanted, uint64_t deadline) {
         char why[WORKER_MESSAGE_SIZE] = ""; /* the first failure; the last may be a mere timeout */
         bool done = false;
 
         for (;;) {
                 if (!done && now_monotonic() < deadline) {
-                        done = agent_call(x->delegate, j, x->machine->agent, verb, x->machine->plug,
-                                       deadline, NULL) == 0;
+                        done = run_action(x, j, wanted, deadline);
                         if (!done && !why[0])
                                 memcpy(why, j->result.message, sizeof(why));
                 }
                 PowerState power = x->delegate->stuck ? POWER_UNKNOWN
                                                       : agent_get_power(x->delegate, j, x->machine, x->ran,
                                                                 deadline + FINISH_USEC);
-                if (power == wanted)
+                if (power == wanted) {
+                        if (why[0])
+                                log_warning("%s: %s", x->machine->name, why);
                         return true;
+                }
                 if (x->delegate->stuck || x->delegate->unreliable || now_monotonic() >= deadline) {
                         if (!done)
                                 (void) job_fail(
@@ -53,63 +92,99 @@ static bool change_power(
                         else if (power != POWER_UNKNOWN)
                                 (void) job_fail(j,
                                         "%s reported success for \"%s\", but the machine is still %s",
-                                        x->machine->agent->name, verb, power == POWER_ON ? "on" : "off");
+                                        x->machine->agent->name, wanted == POWER_ON ? "on" : "off",
+                                        power == POWER_ON ? "on" : "off");
                         return false;
                 }
                 (void) poll(NULL, 0, POLL_MSEC);
         }
 }
 
-static bool start_again(void *state, Job *j) {
-        return change_power(state, j, "on", POWER_ON, now_monotonic() + START_USEC);
-}
-
-/* Serializes operations on a machine, including those whose executor has exited. A request that waits here too long is
- * no longer granted. */
-static int lock(const FenceRequest *o) {
-        char path[128];
-
-        (void) snprintf(path, sizeof(path), FENCE_RECORD_DIR "/%s.lock", o->uuid);
-        _cleanup_close_ int fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
-        if (fd < 0 || TEMP_FAILURE_RETRY(flock(fd, LOCK_EX)) < 0)
-                return -errno;
-        return TAKE(fd, -1);
-}
-
-static void act(Delegate *d, Job *j, const Machine *m) {
-        uint64_t deadline = j->request.deadline_usec; /* job_begin() changes it */
-        bool on = j->request.request.action == ACTION_ON;
-        PowerOperation x = { .delegate = d, .machine = m };
-
-        if (!on && fence_record_satisfies(FENCE_RECORD_DIR, j, PROOF))
-                return;
-        bool known = TAKE(d->seen, NULL) == m && !on && d->seen_usec > j->request.request.received_usec;
-        PowerState power = known ? d->seen_power : agent_get_power(d, j, m, false, half_time(j));
-        if (power == (on ? POWER_ON : POWER_OFF)) {
-                job_succeed(j, on ? WORKER_ALREADY_ON : WORKER_ALREADY_OFF, PROOF);
-                return;
-        }
-        x.ran = power == POWER_ON;
-        if (d->stuck || job_begin(j) < 0)
-                return;
-        if (on && change_power(&x, j, "on", POWER_ON, deadline))
-                job_succeed(j, WORKER_ON, PROOF);
-        else if (!on && change_power(&x, j, "off", POWER_OFF, deadline))
-                fence_record_complete(FENCE_RECORD_DIR, j, true, PROOF, start_again, &x);
-        job_record(j);
-}
-
-void delegate_act(Delegate *d, Job *j) {
+/* On NULL the job's result is set. */
+static const Machine *find_machine(const Delegate *d, Job *j) {
         const Machine *m = map_find(d->map, j->request.request.uuid);
-        _cleanup_close_ int lock_fd = lock(&j->request.request);
 
-        if (lock_fd < 0) {
-                errno = -lock_fd;
-                (void) job_fail(j, "Cannot lock the domain in " FENCE_RECORD_DIR ": %m");
-        } else if (m)
-                act(d, j, m);
-        else {
+        if (!m) {
                 j->result.result = WORKER_NOT_FOUND;
                 job_set_message(j, "Domain is no longer listed in " DELEGATE_CONF);
         }
+        return m;
+}
+
+static bool start_again(void *state, Job *j) {
+        PowerOperation x = { .delegate = state, .machine = find_machine(state, j), .ran = true };
+
+        x.delegate->seen = NULL;
+        if (!x.machine)
+                return false;
+        machine_set_left_off(x.machine, false);
+        return change_power(&x, j, POWER_ON, now_monotonic() + START_USEC);
+}
+
+static void switch_on(PowerOperation *x, Job *j, RemoteOperation *op) {
+        uint64_t deadline = j->request.deadline_usec; /* remote_begin() changes it */
+
+        if (agent_get_power(x->delegate, j, x->machine, false, half_time(j)) == POWER_ON) {
+                job_succeed(j, WORKER_ALREADY_ON, PROOF);
+                return;
+        }
+        if (x->delegate->stuck || remote_begin(op, j, false) < 0)
+                return;
+        machine_set_left_off(x->machine, false);
+        if (change_power(x, j, POWER_ON, deadline))
+                job_succeed(j, WORKER_ON, PROOF);
+}
+
+/* power: what the agent has reported since the request was received. */
+static void switch_off(PowerOperation *x, Job *j, RemoteOperation *op, PowerState power) {
+        uint64_t deadline = j->request.deadline_usec; /* remote_begin() changes it */
+
+        x->ran = power == POWER_ON;
+        if (power != POWER_OFF && (x->delegate->stuck || remote_begin(op, j, true) < 0 ||
+                                          !change_power(x, j, POWER_OFF, deadline)))
+                return;
+        if (x->switched_off)
+                machine_set_left_off(x->machine, true);
+        if (x->switched_off || agent_kind(x->machine->agent) == AGENT_POWER)
+                job_succeed(j, power == POWER_OFF ? WORKER_ALREADY_OFF : WORKER_OFF_PROVEN, PROOF);
+        else
+                agent_explain_distrust(j, x->machine->agent);
+}
+
+static void act(void *state, Job *j, RemoteOperation *op) {
+        Delegate *d = state;
+        const Machine *m = find_machine(d, j), *seen = TAKE(d->seen, NULL);
+        PowerOperation x = { .delegate = d, .machine = m };
+
+        if (!m)
+                return;
+        if (j->request.request.action == ACTION_ON)
+                switch_on(&x, j, op);
+        else if (agent_kind(m->agent) == AGENT_UNTRUSTED)
+                agent_explain_distrust(j, m->agent);
+        else if (seen == m && !j->granted && d->seen_usec > j->request.request.received_usec)
+                switch_off(&x, j, op, d->seen_power);
+        else
+                switch_off(&x, j, op, agent_get_power(d, j, m, false, half_time(j)));
+}
+
+static RemoteBackend remote_backend(Delegate *d) {
+        return (RemoteBackend){ .directory = remote_directory(DELEGATE_RUNTIME_DIR),
+                .proof = PROOF,
+                .resume_usec = REMOTE_RESUME_USEC,
+                .state = d,
+                .act = act,
+                .start = start_again };
+}
+
+void delegate_act(Delegate *d, Job *j) {
+        const RemoteBackend b = remote_backend(d);
+
+        remote_act(&b, j);
+}
+
+void delegate_finish(Delegate *d, Job *j) {
+        const RemoteBackend b = remote_backend(d);
+
+        remote_finish(&b, j);
 }

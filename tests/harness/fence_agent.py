@@ -89,11 +89,14 @@ if action == 'status':
     print(f'Status: {state().upper()}')
     sys.exit(2 if state() == 'off' else 0)
 elif action in ('on', 'off'):
+    if state() == action:
+        print(f'Success: Already {action.upper()}')
+        sys.exit(0)
     time.sleep(0.2)
     change(action)
-    print('Success')
+    print(f'Success: Powered {action.upper()}')
 elif action == 'list-status':
     for plug in os.listdir(place / 'machines'):
-        print(f'{plug},,{state().upper()}')
+        print(f'{plug},,{state()}')
 elif action != 'monitor':
     fail(f'no such action: {action}')

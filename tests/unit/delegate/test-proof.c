@@ -1,0 +1,234 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* What fenced-delegate concludes from each kind of agent. No agent is run: subprocess_run() models fencing.py. */
+
+#include <criterion/criterion.h>
+
+#include "delegate.h"
+#include "file-io.h"
+#include "forbidden-options.h"
+#include "scratch.h"
+#include "subprocess.h"
+
+TestSuite(proof, .init = scratch_set_up, .fini = scratch_tear_down);
+
+/* DOZING is suspended just before the agent's "off" action looks at it. */
+typedef enum State { RUNNING, STOPPED, SUSPENDED, DOZING } State;
+
+static State machine;
+static const char *listing = "";
+
+static int answer(Subprocess *r, const char *output, int status) {
+        r->output = strdup(output);
+        return status;
+}
+
+int subprocess_run(Subprocess *r) {
+        if (strstr(r->input, NONEXISTENT_PLUG))
+                return answer(r, "", 1);
+        if (strstr(r->input, "action=status\n"))
+                return machine == RUNNING || machine == DOZING ? answer(r, "Status: ON\n", 0)
+                                                               : answer(r, "Status: OFF\n", 2);
+        if (strstr(r->input, "action=on\n")) {
+                machine = RUNNING;
+                return answer(r, "Success: Powered ON\n", 0);
+        }
+        if (!strstr(r->input, "action=off\n"))
+                return answer(r, listing, 0);
+        if (machine == DOZING)
+                machine = SUSPENDED;
+        if (machine != RUNNING)
+                return answer(r, "Success: Already OFF\n", 0);
+        machine = STOPPED;
+        return answer(r, "Success: Powered OFF\n", 0);
+}
+
+void subprocess_done(Subprocess *r) {
+        free(TAKE(r->output, NULL));
+}
+
+static int discard(const struct iovec *fields, int n, void *userdata) {
+        return 0;
+}
+
+/* Each call configures a machine without a history. */
+static Delegate *configure(const char *agent) {
+        static unsigned n_machines;
+        char text[256];
+        void *state;
+
+        (void) snprintf(text, sizeof(text), "[Delegate]\nAgent=%s\nOnlyHost=yes\nDomain=web%u=101\n", agent,
+                n_machines++);
+        scratch_write_text("delegate.conf", text);
+        cr_assert_eq(setenv("RUNTIME_DIRECTORY", scratch, 1), 0);
+        cr_assert_eq(backend_delegate.open(scratch, &state), 0);
+        Delegate *d = state;
+        cr_assert(d->map, "%s: %s", agent, d->conf_error.message);
+        return d;
+}
+
+static Job run(Delegate *d, WorkerJobKind kind, Action action) {
+        static uint8_t n_jobs;
+        _cleanup_(audit_freep) Audit *audit = NULL;
+        Job j = { .fd = -1,
+                .request = { .kind = kind, .deadline_usec = now_monotonic() + 60 * USEC_PER_SEC } };
+
+        cr_assert_eq(audit_new(discard, NULL, &audit), 0);
+        n_jobs++;
+        j.audit = audit;
+        j.request.request = (FenceRequest){ .id = { n_jobs },
+                .idempotency_key = { n_jobs },
+                .action = action,
+                .received_usec = now_boottime() };
+        memcpy(j.request.request.uuid, d->map->machines->uuid, DOMAIN_UUID_SIZE);
+        memcpy(j.request.target, d->map->machines->name, DOMAIN_NAME_SIZE);
+        backend_delegate.run(d, &j);
+        j.audit = NULL;
+        return j;
+}
+
+#define TRUSTED "\nTrustOff=yes"
+
+Test(proof, off_succeeds_only_with_proof_and_a_lookup_predicts_it) {
+        static const struct {
+                const char *agent;
+                State before;
+                PowerState lookup;
+                Action action;
+                WorkerResult result;
+                State after;
+                const char *distrust; /* in the lookup's message, and in that of a failure */
+        } rows[] = {
+                { "fence_xenapi", RUNNING, POWER_ON, ACTION_OFF, WORKER_OFF_PROVEN, STOPPED },
+                { "fence_xenapi", STOPPED, POWER_OFF, ACTION_OFF, WORKER_ALREADY_OFF, STOPPED },
+                { "fence_virsh", RUNNING, POWER_ON, ACTION_OFF, WORKER_OFF_PROVEN, STOPPED, "saved" },
+                { "fence_virsh", RUNNING, POWER_ON, ACTION_REBOOT, WORKER_REBOOTED, RUNNING, "saved" },
+                { "fence_virsh", SUSPENDED, POWER_UNKNOWN, ACTION_OFF, WORKER_FAILED, SUSPENDED, "saved" },
+                { "fence_virsh", SUSPENDED, POWER_UNKNOWN, ACTION_REBOOT, WORKER_FAILED, SUSPENDED,
+                        "saved" },
+                { "fence_virsh", DOZING, POWER_ON, ACTION_OFF, WORKER_FAILED, SUSPENDED, "saved" },
+                { "fence_virsh", DOZING, POWER_ON, ACTION_REBOOT, WORKER_FAILED, SUSPENDED, "saved" },
+                { "fence_virsh", STOPPED, POWER_UNKNOWN, ACTION_OFF, WORKER_FAILED, STOPPED,
+                        "TrustOff=yes" },
+                { "fence_virsh", STOPPED, POWER_UNKNOWN, ACTION_ON, WORKER_ON, RUNNING, "saved" },
+                { "fence_virsh" TRUSTED, STOPPED, POWER_OFF, ACTION_OFF, WORKER_ALREADY_OFF, STOPPED },
+                { "fence_pve", SUSPENDED, POWER_UNKNOWN, ACTION_OFF, WORKER_FAILED, SUSPENDED,
+                        "hibernated" },
+                { "fence_vmware_rest", SUSPENDED, POWER_UNKNOWN, ACTION_OFF, WORKER_FAILED, SUSPENDED,
+                        "suspended" },
+                { "fence_nutanix_ahv", SUSPENDED, POWER_UNKNOWN, ACTION_OFF, WORKER_FAILED, SUSPENDED,
+                        "paused" },
+                { "fence_skalar", RUNNING, POWER_UNKNOWN, ACTION_OFF, WORKER_FAILED, RUNNING,
+                        "unreachable" },
+                { "fence_site", RUNNING, POWER_UNKNOWN, ACTION_OFF, WORKER_FAILED, RUNNING, "TrustOff=yes" },
+                { "fence_site" TRUSTED, RUNNING, POWER_ON, ACTION_OFF, WORKER_OFF_PROVEN, STOPPED },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                Delegate *d = configure(rows[i].agent);
+                const char *distrust = rows[i].distrust;
+
+                machine = rows[i].before;
+                WorkerEvent e = run(d, WORKER_JOB_RESOLVE, ACTION_NULL).result;
+                cr_expect(e.result == WORKER_FOUND && e.power == rows[i].lookup, "row %zu: %u", i, e.power);
+                cr_expect_str_eq(e.proof, distrust ? WORKER_OFF_UNTRUSTED : "", "row %zu", i);
+                cr_expect(distrust ? strstr(e.message, distrust) != NULL : !e.message[0], "row %zu: %s", i,
+                        e.message);
+                e = run(d, WORKER_JOB_ACT, rows[i].action).result;
+                cr_expect(e.result == rows[i].result && machine == rows[i].after, "row %zu: %u %s", i,
+                        e.result, e.message);
+                cr_expect(e.result != WORKER_FAILED || (distrust && strstr(e.message, distrust)),
+                        "row %zu: %s", i, e.message);
+                backend_delegate.close(d);
+        }
+}
+
+Test(proof, an_earlier_power_off_gives_a_status_but_no_proof) {
+        Delegate *d = configure("fence_virsh");
+
+        machine = RUNNING;
+        cr_expect_eq(run(d, WORKER_JOB_ACT, ACTION_OFF).result.result, WORKER_OFF_PROVEN);
+        cr_expect_eq(run(d, WORKER_JOB_RESOLVE, ACTION_NULL).result.power, POWER_OFF);
+        machine = SUSPENDED;
+        cr_expect_eq(run(d, WORKER_JOB_ACT, ACTION_OFF).result.result, WORKER_FAILED);
+        machine = RUNNING;
+        cr_expect_eq(run(d, WORKER_JOB_RESOLVE, ACTION_NULL).result.power, POWER_ON);
+        machine = SUSPENDED;
+        cr_expect_eq(run(d, WORKER_JOB_RESOLVE, ACTION_NULL).result.power, POWER_UNKNOWN);
+        backend_delegate.close(d);
+}
+
+Test(proof, ping_fails_if_no_machine_can_be_fenced) {
+        static const struct {
+                const char *agent;
+                WorkerResult result;
+        } rows[] = { { "fence_virsh", WORKER_OK }, { "fence_site", WORKER_UNREACHABLE },
+                { "fence_site" TRUSTED, WORKER_OK },
+                { "fence_site\nDomain=other=1\nAgent=fence_xenapi", WORKER_OK } };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                Delegate *d = configure(rows[i].agent);
+
+                cr_expect_eq(
+                        run(d, WORKER_JOB_PING, ACTION_NULL).result.result, rows[i].result, "row %zu", i);
+                backend_delegate.close(d);
+        }
+}
+
+Test(proof, list_reads_the_state_in_any_case) {
+        static const struct {
+                const char *listing;
+                bool off;
+        } rows[] = { { "101,,off\n", true }, { "101,web,OFF\n", true },
+                { "100,,on\r\n\r\n101,a,b,Off\r\n", true }, { "101,,off", true }, { "101,,on\n", false },
+                { "101,off,UNKNOWN\n", false }, { "1010,,off\n", false }, { "102,101,off\n", false },
+                { "101,off\n", false }, { "", false } };
+        Delegate *d = configure("fence_virsh");
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                listing = rows[i].listing;
+                Job j = run(d, WORKER_JOB_LIST, ACTION_NULL);
+                cr_assert_eq(j.result.n_records, 1);
+                cr_expect_eq(j.records->state, rows[i].off ? WORKER_STATE_SHUTOFF : WORKER_STATE_RUNNING,
+                        "row %zu", i);
+                job_done(&j);
+        }
+        backend_delegate.close(d);
+}
+
+Test(proof, agents_that_leave_the_machine_running_are_refused) {
+        static const char *const refused[] = { "fence_scsi", "fence_mpath", "fence_brocade",
+                "fence_cisco_mds", "fence_ifmib", "fence_sanbox2", "fence_aws_vpc_net", "fence_sbd",
+                "fence_kdump", "fence_crosslink", "fence_dummy" };
+
+        for (size_t i = 0; i < ELEMENTSOF(refused); i++)
+                cr_expect_not_null(agent_forbidden_reason(refused[i]), "%s", refused[i]);
+}
+
+static bool has_word(const char *text, const char *word) {
+        for (const char *p = text + 1; (p = strstr(p, word)); p++)
+                if (strchr(" \n", p[-1]) && strchr(" \n", p[strlen(word)]))
+                        return true;
+        return false;
+}
+
+Test(proof, the_manual_lists_the_agents_of_the_table) {
+        static char outage[32768], delegate[32768];
+        const FenceAgent *a;
+
+        cr_assert_gt(
+                read_file_string(AT_FDCWD, MAN_DIR "/fenced-outage.8.scd", 0, outage, sizeof(outage)), 0);
+        cr_assert_gt(
+                read_file_string(AT_FDCWD, MAN_DIR "/fenced-delegate.8.scd", 0, delegate, sizeof(delegate)),
+                0);
+        const char *power_agents = strstr(outage, "```");
+        cr_assert(power_agents);
+        for (size_t i = 0; (a = fence_agent_at(i)); i++) {
+                bool has_prefix = strncmp(a->name, "fence_", strlen("fence_")) == 0;
+
+                cr_expect_eq(fence_agent_find(a->name), a, "%s is in the table twice", a->name);
+                cr_expect_eq(has_word(power_agents, a->name + (has_prefix ? strlen("fence_") : 0)),
+                        a->kind == AGENT_POWER || a->kind == AGENT_WATCHDOG, "%s", a->name);
+                cr_expect(!a->also_off || !has_prefix || has_word(delegate, a->name), "%s", a->name);
+        }
+}
