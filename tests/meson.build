@@ -23,6 +23,9 @@ if criterion.found()
         if backends['amqp']
                 subdir('unit/amqp')
         endif
+        if backends['delegate']
+                subdir('unit/delegate')
+        endif
         if backends['ovirt']
                 subdir('unit/manager')
         endif
