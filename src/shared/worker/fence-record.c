@@ -47,24 +47,3 @@ bool fence_record_satisfies(const char *directory, Job *j, const char *proof) {
         job_set_message(j, "Already killed for the request %s", id);
         return true;
 }
-
-void fence_record_complete(const char *directory, Job *j, bool ran, const char *proof,
-        bool (*start)(void *state, Job *j), void *state) {
-        char why[WORKER_MESSAGE_SIZE];
-
-        fence_record_write(directory, &j->request.request);
-        job_succeed(j, ran ? WORKER_OFF_PROVEN : WORKER_ALREADY_OFF, proof);
-        if (!ran || j->request.request.action != ACTION_REBOOT)
-                return;
-        if (!job_may_start_again(j)) {
-                job_set_message(j, "Not restarted: another request wants it off");
-                return;
-        }
-        if (start(state, j)) {
-                job_succeed(j, WORKER_REBOOTED, proof);
-                return;
-        }
-        memcpy(why, j->result.message, sizeof(why));
-        job_succeed(j, WORKER_OFF_START_FAILED, proof);
-        job_set_message(j, "Powered off, but failed to restart: %s", why);
-}

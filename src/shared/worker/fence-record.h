@@ -22,8 +22,3 @@ bool fence_record_find(const char *directory, const FenceRequest *request, Fence
 
 /* The same for a job, whose result is set to this proof on true. */
 bool fence_record_satisfies(const char *directory, Job *j, const char *proof);
-
-/* Records that the target of an off or reboot job is down, and sets the result. For a reboot, `start` restarts the
- * machine, or sets the message and returns false. ran: the machine was running before. */
-void fence_record_complete(const char *directory, Job *j, bool ran, const char *proof,
-        bool (*start)(void *state, Job *j), void *state);
