@@ -2,32 +2,43 @@
 
 #include "settings.h"
 #include "names.h"
+#include "secret-file.h"
 
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 
-#define SYSTEM_CA_PATH "/etc/ssl/certs/ca-certificates.crt"
+/* The system's trust store on Debian, the RHEL family or SUSE. */
+static const char *system_ca_path(void) {
+        static const char *const paths[] = { "/etc/ssl/certs/ca-certificates.crt",
+                "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem" };
 
-/* A URL with a password is treated as unset, because an error would print it. */
+        for (size_t i = 0; i < ELEMENTSOF(paths); i++)
+                if (access(paths[i], F_OK) >= 0)
+                        return paths[i];
+        return paths[0];
+}
+
 static int parse_url(const char *value, void *target, const char **reason) {
         static const char scheme[] = "amqps://";
 
         *reason = "expected amqps://HOST[:PORT][/VHOST], with the name in the broker's certificate";
-        if (strchr(value, '@'))
-                return 0;
+        if (strchr(value, '@')) {
+                *reason = "expected Url=amqps://HOST; write the login in User= and Password=";
+                return -EINVAL;
+        }
         if (strncmp(value, scheme, strlen(scheme)) != 0 || !value[strlen(scheme)])
                 return -EINVAL;
         return secret_parse_text(value, target, reason);
 }
 
 static const ConfItem items[] = {
-        { "Amqp", "Url", parse_url, offsetof(Settings, url), 0 },
-        { "Amqp", "User", secret_parse_text, offsetof(Settings, user), 0 },
-        { "Amqp", "Password", secret_parse, offsetof(Settings, password), 0 },
-        { "Amqp", "CaFile", secret_parse_text, offsetof(Settings, ca_file), 0 },
-        { "Amqp", "Name", secret_parse_text, offsetof(Settings, name), 0 },
+        { "Amqp", "Url", parse_url, offsetof(Settings, url), CONF_SCALAR | CONF_SECRET },
+        { "Amqp", "User", secret_parse_text, offsetof(Settings, user), CONF_SCALAR },
+        { "Amqp", "Password", secret_parse, offsetof(Settings, password), CONF_SECRET },
+        { "Amqp", "CaFile", secret_parse_text, offsetof(Settings, ca_file), CONF_SCALAR },
+        { "Amqp", "Name", secret_parse_text, offsetof(Settings, name), CONF_SCALAR },
 };
 
 /* systemd substitutes a short placeholder for a missing credential. */
@@ -37,38 +48,61 @@ static bool has_certificate(const char *path) {
         return stat(path, &st) >= 0 && st.st_size > 16;
 }
 
-static int complete(Settings *a, ConfError *ret_error) {
+static int complete(const SecretSource *source, Settings *a, ConfError *ret_error) {
         char name[HOST_NAME_MAX + 1] = "";
 
         if (!has_certificate(a->certificate))
                 a->certificate[0] = '\0';
         if (!a->url || (!a->certificate[0] && (!a->user || !a->password.text[0])))
-                return conf_refuse(ret_error, AMQP_CONF, 0,
+                return conf_refuse(ret_error, source->shown, 0,
                         "does not say how to reach the broker. Write: [Amqp], Url=amqps://HOST, User=, Password=, "
                         "each on a line; or put a certificate into " AMQP_CERTIFICATE
                         "; see fenced-amqp(8)");
         if (!a->name && (gethostname(name, sizeof(name) - 1) < 0 || !(a->name = strdup(name))))
                 return -errno;
-        if (!a->ca_file && !(a->ca_file = strdup(SYSTEM_CA_PATH)))
-                return -ENOMEM;
-        return 0;
+        if (a->ca_file || source->checking)
+                return 0;
+        a->ca_file = strdup(system_ca_path());
+        return a->ca_file ? 0 : -ENOMEM;
 }
 
-int settings_read(const char *directory, Settings *ret, ConfError *ret_error) {
+static int read_source(const SecretSource *source, void *ret, ConfError *ret_error) {
         Settings a = {};
-        char path[4096];
 
-        (void) snprintf(path, sizeof(path), "%s/amqp.conf", directory);
-        (void) snprintf(a.certificate, sizeof(a.certificate), "%s/amqp.pem", directory);
-        int r = secret_parse_file(path, AMQP_CONF, items, ELEMENTSOF(items), &a, ret_error);
-        if (r >= 0)
-                r = complete(&a, ret_error);
-        if (r < 0)
+        (void) snprintf(a.certificate, sizeof(a.certificate), "%s/amqp.pem", source->directory);
+        int r = secret_source_parse(source, items, ELEMENTSOF(items), &a, ret_error);
+        /* An objection names the line, and so is the better message. */
+        int k = r < 0 ? r : complete(source, &a, r == CONF_OBJECTION ? &(ConfError){} : ret_error);
+        if (k < 0)
                 settings_done(&a);
         else
-                *ret = a;
+                *(Settings *) ret = a;
         secret_cleanse(&a.password);
-        return r;
+        return k < 0 ? k : r;
+}
+
+static int verify(const void *settings, ConfError *ret_error) {
+        const Settings *a = settings;
+
+        return a->ca_file ? secret_verify_ca_file(a->ca_file, ret_error) : 0;
+}
+
+static void done(void *settings) {
+        settings_done(settings);
+}
+
+static const char *host_name(const void *settings) {
+        return ((const Settings *) settings)->name;
+}
+
+static const SecretFile file = { "amqp.conf", "fence-virt-amqp", read_source, verify, done, host_name };
+
+int settings_read(const char *directory, Settings *ret, ConfError *ret_error) {
+        return secret_file_load(&file, directory, ret, ret_error);
+}
+
+int settings_check(const char *directory) {
+        return secret_file_check(&file, directory, &(Settings){});
 }
 
 void settings_done(Settings *a) {

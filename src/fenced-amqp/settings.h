@@ -14,7 +14,10 @@ typedef struct Settings {
         Secret password;
 } Settings;
 
-/* Reads the credentials amqp.conf and amqp.pem. Returns 0, -ENOMEM, or -EBADMSG with *ret_error set. */
+/* Reads the credentials amqp.conf and amqp.pem. Returns like secret_file_load(). */
 int settings_read(const char *directory, Settings *ret, ConfError *ret_error);
+
+/* See secret_file_check(). */
+int settings_check(const char *directory);
 
 void settings_done(Settings *a);

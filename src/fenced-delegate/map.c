@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "map.h"
+#include "conf-list.h"
 #include "forbidden-options.h"
+#include "node-number.h"
+#include "secret-file.h"
+#include "utf8.h"
 #include "wire.h"
 
 #include <ctype.h>
@@ -55,8 +59,10 @@ static int parse_option(const char *value, void *target, const char **reason) {
                 r = refuse(reason, "the options of this agent are too long");
         else if (r >= 0)
                 (void) snprintf(a->options + used, sizeof(a->options) - used, "%s\n", value);
-        /* Wipe conf.c's copy of the value, which an error would also print. */
-        explicit_bzero((char *) value + n_name, n - n_name);
+        if (r >= 0 && option_is_harmless(value) && (strstr(value, " #") || strstr(value, " ;"))) {
+                *reason = "the agent receives the rest of the line; move the comment to a line of its own";
+                return CONF_WARNING;
+        }
         return r;
 }
 
@@ -90,101 +96,198 @@ static void make_uuid(const char *name, char ret[static DOMAIN_UUID_SIZE]) {
                 h[3], h[4], h[5], h[6], h[7], h[8], h[9], h[10], h[11], h[12], h[13], h[14], h[15]);
 }
 
+/* Removes blanks from the end, and returns the last word if there are several. */
+static char *trim(char *s) {
+        char *end = s, *last = NULL;
+
+        for (char *p = s; *p;) {
+                size_t n = utf8_blank_length(p);
+
+                if (n == 0 && p > end)
+                        last = p;
+                p += n > 0 ? n : 1;
+                if (n == 0)
+                        end = p;
+        }
+        *end = '\0';
+        return last;
+}
+
+static bool is_quoted(const char *s) {
+        return *s == '"' || *s == '\'';
+}
+
 /* Parses "NAME" or "NAME UUID". Without a UUID, uses the plug if that is one, or else derives one from the name. */
 static bool take_names(Machine *x, const char *names, size_t n) {
-        const char *uuid = wire_is_uuid(x->plug) ? x->plug : NULL;
+        char text[DOMAIN_NAME_SIZE + DOMAIN_UUID_SIZE + 16];
 
-        while (n > 0 && names[n - 1] == ' ')
-                n--;
-        if (n >= sizeof(x->name))
+        if (n >= sizeof(text))
                 return false;
-        memcpy(x->name, names, n);
-        x->name[n] = '\0';
-        char *last = strrchr(x->name, ' ');
-        if (last && wire_is_uuid(last + 1))
-                uuid = last + 1;
-        else
-                last = NULL;
-        if (uuid)
-                for (size_t i = 0; i <= WIRE_UUID_SIZE; i++)
-                        x->uuid[i] = (char) tolower(uuid[i]);
-        else
-                make_uuid(x->name, x->uuid);
-        while (last && last > x->name && last[-1] == ' ')
-                last--;
-        if (last)
+        memcpy(text, names, n);
+        text[n] = '\0';
+        char *last = trim(text);
+        if (last && (wire_is_uuid(last) || conf_list_dashless_uuid(last, x->uuid))) {
+                if (!x->uuid[0])
+                        memcpy(x->uuid, last, sizeof(x->uuid));
                 *last = '\0';
+                (void) trim(text);
+        } else if (wire_is_uuid(x->plug))
+                memcpy(x->uuid, x->plug, sizeof(x->uuid));
+        if (is_quoted(text))
+                (void) conf_scalar_clean(text);
+        if (strlen(text) >= sizeof(x->name))
+                return false;
+        memcpy(x->name, text, strlen(text) + 1);
+        if (!x->uuid[0])
+                make_uuid(x->name, x->uuid);
+        for (char *c = x->uuid; *c; c++)
+                *c = (char) tolower((unsigned char) *c);
         return x->name[0] && !wire_is_uuid(x->name);
+}
+
+/* An unquoted plug keeps what looks like a comment: cutting "Server # 2" would fence another machine. */
+static int take_plug(Machine *x, const char *plug, const char **reason) {
+        while (utf8_blank_length(plug) > 0)
+                plug += utf8_blank_length(plug);
+        _cleanup_free_ char *written = strdup(plug), *clean = strdup(plug);
+        if (!written || !clean)
+                return -ENOMEM;
+        (void) trim(written);
+        bool glued = conf_scalar_clean(clean) != NULL;
+        plug = is_quoted(plug) && *clean != *plug ? clean : written;
+        if (!*plug || strlen(plug) >= sizeof(x->plug))
+                return refuse(
+                        reason, "write Domain=NAME=PLUG, where PLUG is what the agent calls the machine");
+        if (strpbrk(plug, ",\""))
+                return refuse(reason, "fence agents split a plug at a comma and strip quotation marks");
+        memcpy(x->plug, plug, strlen(plug) + 1);
+        if (strcmp(plug, clean) == 0)
+                return 0;
+        *reason = "# or ; may begin a comment or be part of the plug; put the plug in quotes";
+        return glued ? CONF_WARNING : CONF_OBJECTION;
+}
+
+typedef enum Key { KEY_NAME, KEY_UUID, KEY_PLUG, KEY_COUNT } Key;
+
+static const char *key_of(const Machine *x, Key key) {
+        if (key == KEY_PLUG)
+                return x->plug;
+        return key == KEY_NAME ? x->name : x->uuid;
+}
+
+/* Enters the machine that follows the last one into a hash table. False if another machine has the same key. */
+static bool enter(Map *m, Key key) {
+        const Machine *x = &m->machines[m->n_machines];
+        uint16_t *slots = m->slots[key];
+        size_t i = node_number(key_of(x, key)) % ELEMENTSOF(*m->slots);
+
+        for (; slots[i] != 0; i = (i + 1) % ELEMENTSOF(*m->slots)) {
+                const Machine *y = &m->machines[slots[i] - 1];
+
+                if (strcmp(key_of(x, key), key_of(y, key)) == 0 && (key != KEY_PLUG || x->agent == y->agent))
+                        return false;
+        }
+        slots[i] = (uint16_t) (m->n_machines + 1);
+        return true;
 }
 
 static int parse_domain(const char *value, void *target, const char **reason) {
         Map *m = target;
         const Agent *a = last_agent(m, reason);
-        const char *plug = strchr(value, '=');
+        size_t n_names = strcspn(value, "=");
         Machine *x = &m->machines[m->n_machines];
 
         if (!a)
                 return -EINVAL;
         if (m->n_machines == MACHINES_MAX)
                 return refuse(reason, "at most 4096 domains are allowed");
-        plug += plug ? 1 + strspn(plug + 1, " \t") : 0;
-        if (!plug || !*plug || strlen(plug) >= sizeof(x->plug))
-                return refuse(
-                        reason, "write Domain=NAME=PLUG, where PLUG is what the agent calls the machine");
-        if (strpbrk(plug, ",\""))
-                return refuse(reason, "fence agents split a plug at a comma and strip quotation marks");
         *x = (Machine){ .agent = a };
-        (void) snprintf(x->plug, sizeof(x->plug), "%s", plug);
+        int r = take_plug(x, value + n_names + (value[n_names] == '='), reason);
+        if (r < 0)
+                return r;
+        while (utf8_blank_length(value) > 0)
+                value += utf8_blank_length(value);
         if (!take_names(x, value, strcspn(value, "=")))
                 return refuse(reason, "write Domain=NAME=PLUG, or Domain=NAME UUID=PLUG");
-        for (const Machine *y = m->machines; y < x; y++)
-                if (strcmp(x->name, y->name) == 0 || strcmp(x->uuid, y->uuid) == 0 ||
-                        (x->agent == y->agent && strcmp(x->plug, y->plug) == 0))
+        for (Key key = 0; key < KEY_COUNT; key++)
+                if (!enter(m, key))
                         return refuse(reason, "another line has the same name, UUID or plug");
         m->n_machines++;
-        return 0;
+        return r;
 }
 
 static const ConfItem items[] = {
-        { "Delegate", "Agent", parse_agent, 0, CONF_REPEATABLE },
-        { "Delegate", "Option", parse_option, 0, CONF_REPEATABLE },
-        { "Delegate", "OnlyHost", parse_only_host, 0, CONF_REPEATABLE },
+        { "Delegate", "Agent", parse_agent, 0, CONF_SCALAR | CONF_REPEATABLE },
+        { "Delegate", "Option", parse_option, 0, CONF_SECRET | CONF_REPEATABLE },
+        { "Delegate", "OnlyHost", parse_only_host, 0, CONF_SCALAR | CONF_REPEATABLE },
         { "Delegate", "Domain", parse_domain, 0, CONF_REPEATABLE },
         { "Delegate", "TrustOff", parse_trust_off, 0, CONF_REPEATABLE },
 };
 
-static int check(const Map *m, ConfError *ret_error) {
+static int check(const Map *m, const char *path, ConfError *ret_error) {
         for (const Agent *a = m->agents; a < m->agents + m->n_agents; a++)
                 if (agent_sees_one_host(a->name) && !a->only_host)
-                        return conf_refuse(ret_error, DELEGATE_CONF, 0,
+                        return conf_refuse(ret_error, path, 0,
                                 "%s queries only one host. Set OnlyHost=yes if no other host can run these domains, or use "
                                 "another agent",
                                 a->name);
         if (m->n_machines > 0)
                 return 0;
-        return conf_refuse(ret_error, DELEGATE_CONF, 0,
+        return conf_refuse(ret_error, path, 0,
                 "has no domain. Write: [Delegate], Agent=fence_..., Option=NAME=VALUE for each option, and Domain=NAME=PLUG "
                 "for each domain; see fenced-delegate(8)");
 }
 
-int map_new(const char *directory, Map **ret, ConfError *ret_error) {
+static int read_source(const SecretSource *source, void *ret, ConfError *ret_error) {
         _cleanup_(map_freep) Map *m = calloc(1, sizeof(*m));
-        char path[4096];
 
         if (m)
                 m->machines = calloc(MACHINES_MAX + 1, sizeof(*m->machines));
         if (!m || !m->machines)
                 return -ENOMEM;
-        (void) snprintf(path, sizeof(path), "%s/delegate.conf", directory);
-        int r = conf_parse_file(path, items, ELEMENTSOF(items), m, ret_error);
-        if (r == -EBADMSG) /* report the original path, not the credential's */
-                (void) snprintf(ret_error->path, sizeof(ret_error->path), "%s", DELEGATE_CONF);
-        if (r >= 0 || r == -ENOENT)
-                r = check(m, ret_error);
-        if (r < 0)
-                return r;
-        *ret = TAKE(m, NULL);
+        int r = secret_source_parse(source, items, ELEMENTSOF(items), m, ret_error);
+        int k = r < 0 ? r : check(m, source->shown, ret_error);
+        if (k < 0)
+                return k;
+        *(Map **) ret = TAKE(m, NULL);
+        return r;
+}
+
+static int verify(const void *map, ConfError *ret_error) {
+        const Map *m = *(Map *const *) map;
+
+        for (const Agent *a = m->agents; a < m->agents + m->n_agents; a++) {
+                char path[sizeof(AGENTS_DIR) + sizeof(a->name)];
+
+                (void) snprintf(path, sizeof(path), AGENTS_DIR "%s", a->name);
+                if (access(path, X_OK) >= 0)
+                        continue;
+                return errno == EACCES
+                               ? conf_refuse(ret_error, path, 0,
+                                         "the user " DELEGATE_USER
+                                         " cannot run this agent; run: chmod a+rx %s",
+                                         path)
+                               : conf_refuse(ret_error, path, 0,
+                                         "this agent is not installed; install it, or correct Agent= in "
+                                         "delegate.conf");
+        }
         return 0;
+}
+
+static void done(void *map) {
+        (void) map_free(TAKE(*(Map **) map, NULL));
+}
+
+static const SecretFile file = { "delegate.conf", DELEGATE_USER, read_source, verify, done };
+
+int map_new(const char *directory, Map **ret, ConfError *ret_error) {
+        return secret_file_load(&file, directory, (void *) ret, ret_error);
+}
+
+int map_check(const char *directory) {
+        Map *m = NULL;
+
+        return secret_file_check(&file, directory, (void *) &m);
 }
 
 Map *map_free(Map *m) {

@@ -35,13 +35,17 @@ typedef struct Map {
         size_t n_agents, n_machines;
         Machine *machines;
         Agent agents[AGENTS_MAX];
+        uint16_t slots[3]
+                      [2 * MACHINES_MAX]; /* hash tables of names, UUIDs and plugs: 1 + index in machines */
 } Map;
 
-/* Reads the credential delegate.conf. Returns 0, -ENOMEM, or -EBADMSG with *ret_error set. map_free() wipes the
- * options. */
+/* Reads the credential delegate.conf. Returns like secret_file_load(). map_free() wipes the options. */
 int map_new(const char *directory, Map **ret, ConfError *ret_error);
 Map *map_free(Map *m);
 DEFINE_CLEANUP(Map *, map_free)
+
+/* See secret_file_check(). */
+int map_check(const char *directory);
 
 /* By name or UUID. NULL if there is none. */
 const Machine *map_find(const Map *m, const char *target);

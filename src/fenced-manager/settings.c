@@ -2,13 +2,27 @@
 
 #include "settings.h"
 #include "file-io.h"
+#include "group-names.h"
 #include "names.h"
+#include "suggestion.h"
+#include "utf8.h"
 
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
 
 #define HOST_CA_PATH "/etc/pki/vdsm/certs/cacert.pem" /* the engine's CA, on each of its hosts */
+
+enum { LOGINS_MAX = 1024 };
+
+typedef struct Reading {
+        Settings settings;
+        const SecretSource *source;
+        ConfList groups;
+        bool knows_groups;
+        size_t n_logins;
+        char reason[256];
+} Reading;
 
 /* Accepts URLs copied from a browser or from another client's configuration. */
 static int parse_url(const char *value, void *target, const char **reason) {
@@ -19,8 +33,10 @@ static int parse_url(const char *value, void *target, const char **reason) {
         char **url = target;
 
         *reason = "expected https://HOST, with the name in the engine's certificate";
-        if (strchr(value, '@'))
-                return 0; /* treat as unset: an error would print the password in it */
+        if (strchr(value, '@')) {
+                *reason = "expected Url=https://HOST; write the login in User= and Password=";
+                return CONF_OBJECTION;
+        }
         if (strncasecmp(value, scheme, n) != 0)
                 return -EINVAL;
         size_t host =
@@ -33,34 +49,86 @@ static int parse_url(const char *value, void *target, const char **reason) {
         return -EINVAL;
 }
 
-/* Parses GROUP USER PASSWORD. Errors are deferred, because conf.c would print the value. */
-static int parse_group(const char *value, void *target, const char **reason) {
-        Settings *a = target;
-        size_t n = strcspn(value, " \t"), user = n + strspn(value + n, " \t"),
-               n_user = strcspn(value + user, " \t"),
-               password = user + n_user + strspn(value + user + n_user, " \t");
-        Login *l = calloc(1, sizeof(*l));
+/* Copies the next field of Group= and returns what follows it. Unlike in a list, a comma is part of a user name. */
+static const char *take_field(const char *s, char *ret) {
+        size_t n = 0;
 
+        while (utf8_blank_length(s) > 0)
+                s += utf8_blank_length(s);
+        ConfListReader list = { .next = s };
+        if ((*s == '"' || *s == '\'') && conf_list_next(&list, ret) && list.start == s && *ret != *s)
+                return list.next + utf8_blank_length(list.next);
+        while (s[n] && utf8_blank_length(s + n) == 0)
+                n++;
+        memcpy(ret, s, n);
+        ret[n] = '\0';
+        return s + n + utf8_blank_length(s + n);
+}
+
+/* The name is shown only if it resembles a group: with the fields in another order, it would be the password. */
+static int check_group_exists(Reading *r, Login *l, const char **reason) {
+        const char *nearest = NULL;
+
+        for (size_t i = 0; i < r->groups.n; i++)
+                if (strcmp(r->groups.words[i], l->group) == 0)
+                        return 0;
+        l->unmatched = true;
+        for (size_t i = 0; i < r->groups.n; i++)
+                if (group_name_is_near(l->group, r->groups.words[i]) &&
+                        (!nearest || suggestion_distance(l->group, r->groups.words[i]) <
+                                             suggestion_distance(l->group, nearest)))
+                        nearest = r->groups.words[i];
+        *reason =
+                "the first word is not the name of a file in groups.d, without .conf; correct or remove the line";
+        if (nearest) {
+                (void) snprintf(r->reason, sizeof(r->reason),
+                        "there is no group %s; did you mean %.63s? Correct or remove the line Group=%s",
+                        l->group, nearest, l->group);
+                *reason = r->reason;
+        }
+        /* The last valid copy may lack this line, and would then use the default login. */
+        return r->source->checking ? CONF_OBJECTION : CONF_WARNING;
+}
+
+static int parse_group(const char *value, void *target, const char **reason) {
+        _cleanup_free_ char *group = calloc(1, strlen(value) + 1), *user = calloc(1, strlen(value) + 1);
+        Reading *r = target;
+        Login *first = &r->settings.login;
+
+        if (!group || !user)
+                return -ENOMEM;
+        const char *password = take_field(take_field(value, group), user);
+        password += strspn(password, " \t");
+        *reason = "expected GROUP USER PASSWORD, with a password of up to 4095 bytes; see fenced-manager(8)";
+        if (!*password || strlen(group) >= sizeof(first->group) ||
+                strlen(password) >= sizeof(first->password.text))
+                return -EINVAL;
+        *reason = "at most 1024 groups can have a login of their own";
+        if (r->n_logins++ == LOGINS_MAX)
+                return -E2BIG;
+        bool again = settings_login(&r->settings, group) != first;
+        Login *l = calloc(1, sizeof(*l));
         if (!l)
                 return -ENOMEM;
-        l->next = a->login.next;
-        a->login.next = l;
-        l->user = strndup(value + user, n_user);
-        if (!l->user)
-                return -ENOMEM;
-        a->bad_group |= n == 0 || n >= sizeof(l->group) || n_user == 0 || !value[password];
-        if (!a->bad_group)
-                memcpy(l->group, value, n);
-        return secret_parse(value + password, &l->password, reason);
+        l->next = first->next;
+        first->next = l;
+        l->user = TAKE(user, NULL);
+        memcpy(l->group, group, strlen(group) + 1);
+        (void) secret_parse(password, &l->password, reason);
+        int k = r->knows_groups ? check_group_exists(r, l, reason) : 0;
+        if (!again)
+                return k;
+        *reason = "an earlier line names the same group; keep one of the two";
+        return CONF_OBJECTION;
 }
 
 static const ConfItem items[] = {
-        { "Manager", "Url", parse_url, offsetof(Settings, url), 0 },
-        { "Manager", "User", secret_parse_text, offsetof(Settings, login.user), 0 },
-        { "Manager", "Password", secret_parse, offsetof(Settings, login.password), 0 },
-        { "Manager", "Group", parse_group, 0, CONF_REPEATABLE },
-        { "Manager", "CaFile", secret_parse_text, offsetof(Settings, ca_file), 0 },
-        { "Manager", "Filter", conf_parse_bool, offsetof(Settings, filter), 0 },
+        { "Manager", "Url", parse_url, offsetof(Reading, settings.url), CONF_SCALAR | CONF_SECRET },
+        { "Manager", "User", secret_parse_text, offsetof(Reading, settings.login.user), CONF_SCALAR },
+        { "Manager", "Password", secret_parse, offsetof(Reading, settings.login.password), CONF_SECRET },
+        { "Manager", "Group", parse_group, 0, CONF_SECRET | CONF_REPEATABLE },
+        { "Manager", "CaFile", secret_parse_text, offsetof(Reading, settings.ca_file), CONF_SCALAR },
+        { "Manager", "Filter", conf_parse_bool, offsetof(Reading, settings.filter), CONF_SCALAR },
 };
 
 /* Extracts the first word of a value from one of oVirt's own files. Python's "None" counts as unset. */
@@ -87,19 +155,20 @@ static bool find_value(const char *text, const char *key, char *ret, size_t size
 }
 
 /* A host that is registered with an engine may have its address on file. */
-static void find_url(const char *directory, char **ret) {
+static void find_url(const SecretSource *source, char **ret) {
         static const struct {
-                const char *file, *host, *port;
+                const char *original, *file, *host, *port;
         } places[] = {
-                { "hosted-engine.conf", "fqdn", "" },
-                { "vdsm-reg.conf", "vdc_host_name", "vdc_host_port" },
+                { "/etc/ovirt-hosted-engine", "hosted-engine.conf", "fqdn", "" },
+                { "/etc/vdsm-reg", "vdsm-reg.conf", "vdc_host_name", "vdc_host_port" },
         };
 
         for (size_t i = 0; !*ret && i < ELEMENTSOF(places); i++) {
                 char path[4096], text[16 * 1024], host[256], port[8], url[300];
                 const char *reason;
 
-                (void) snprintf(path, sizeof(path), "%s/%s", directory, places[i].file);
+                (void) snprintf(path, sizeof(path), "%s/%s",
+                        source->checking ? places[i].original : source->directory, places[i].file);
                 if (read_file_string(AT_FDCWD, path, 0, text, sizeof(text)) <= 0 ||
                         !find_value(text, places[i].host, host, sizeof(host)))
                         continue;
@@ -110,44 +179,72 @@ static void find_url(const char *directory, char **ret) {
         }
 }
 
-static int complete(Settings *a, const char *ca_path, ConfError *ret_error) {
-        for (const Login *l = a->login.next; l; l = l->next)
-                a->bad_group |= !l->password.text[0];
-        if (a->bad_group)
-                return conf_refuse(ret_error, MANAGER_CONF, 0,
-                        "has a malformed Group= line, expected GROUP USER PASSWORD; see fenced-manager(8)");
+static int complete(const SecretSource *source, Settings *a, ConfError *ret_error) {
+        char credential[4096];
+
+        if (!a->url)
+                find_url(source, &a->url);
         if (!a->url || !a->login.user || !a->login.password.text[0])
-                return conf_refuse(ret_error, MANAGER_CONF, 0,
+                return conf_refuse(ret_error, source->shown, 0,
                         "does not say how to reach the oVirt engine. Write: [Manager], Url=https://HOST, User=, "
                         "Password= (up to %zu bytes), each on a line; see fenced-manager(8)",
                         sizeof(a->login.password.text) - 1);
-        if (a->ca_file)
+        if (a->ca_file || source->checking)
                 return 0;
-        if (access(ca_path, F_OK) < 0)
-                ca_path = HOST_CA_PATH;
+        (void) snprintf(credential, sizeof(credential), "%s/manager-ca.pem", source->directory);
+        const char *ca_path = access(credential, F_OK) < 0 ? HOST_CA_PATH : credential;
         if (access(ca_path, F_OK) < 0)
                 return 0;
         a->ca_file = strdup(ca_path);
         return a->ca_file ? 0 : -ENOMEM;
 }
 
-int settings_read(const char *directory, Settings *ret, ConfError *ret_error) {
-        Settings a = { .filter = true };
-        char path[2][4096];
+static int read_source(const SecretSource *source, void *ret, ConfError *ret_error) {
+        Reading reading = { .settings.filter = true, .source = source };
+        Settings *a = &reading.settings;
 
-        (void) snprintf(path[0], sizeof(path[0]), "%s/manager.conf", directory);
-        (void) snprintf(path[1], sizeof(path[1]), "%s/manager-ca.pem", directory);
-        int r = secret_parse_file(path[0], MANAGER_CONF, items, ELEMENTSOF(items), &a, ret_error);
-        if (r >= 0 && !a.url)
-                find_url(directory, &a.url);
+        int r = group_names_load(source, &reading.groups);
+        reading.knows_groups = r > 0;
         if (r >= 0)
-                r = complete(&a, path[1], ret_error);
-        if (r < 0)
-                settings_done(&a);
+                r = secret_source_parse(source, items, ELEMENTSOF(items), &reading, ret_error);
+        /* An objection names the line, and so is the better message. */
+        int k = r < 0 ? r : complete(source, a, r == CONF_OBJECTION ? &(ConfError){} : ret_error);
+        if (k < 0)
+                settings_done(a);
         else
-                *ret = a;
-        secret_cleanse(&a.login.password);
-        return r;
+                *(Settings *) ret = *a;
+        secret_cleanse(&a->login.password);
+        conf_list_done(&reading.groups);
+        return k < 0 ? k : r;
+}
+
+static int verify(const void *settings, ConfError *ret_error) {
+        const Settings *a = settings;
+
+        return a->ca_file ? secret_verify_ca_file(a->ca_file, ret_error) : 0;
+}
+
+static void done(void *settings) {
+        settings_done(settings);
+}
+
+static const SecretFile file = { "manager.conf", MANAGER_USER, read_source, verify, done };
+
+int settings_read(const char *directory, Settings *ret, ConfError *ret_error) {
+        return secret_file_load(&file, directory, ret, ret_error);
+}
+
+int settings_check(const char *directory) {
+        return secret_file_check(&file, directory, &(Settings){});
+}
+
+const char *settings_misspelt_group(Settings *a, const char *group) {
+        if (settings_login(a, group) != &a->login)
+                return NULL;
+        for (const Login *l = a->login.next; l; l = l->next)
+                if (l->unmatched && group_name_is_near(l->group, group))
+                        return l->group;
+        return NULL;
 }
 
 Login *settings_login(Settings *a, const char *group) {

@@ -9,6 +9,7 @@
 typedef struct Login {
         struct Login *next;
         char group[64]; /* used for this group's requests; "": all others, and lookups */
+        bool unmatched; /* there is no such group */
         char *user;
         Secret password;
         Secret token; /* "": not logged in */
@@ -18,15 +19,20 @@ typedef struct Settings {
         char *url; /* "https://HOST" or "https://HOST:PORT" */
         char *ca_file; /* NULL: the system's trust store */
         bool filter; /* the engine shows only what the user was given a role for */
-        bool bad_group; /* a Group= line is malformed */
         Login login; /* the default login, and head of the list */
 } Settings;
 
 /* Returns the group's login, or the default one. */
 Login *settings_login(Settings *a, const char *group);
 
-/* Reads the credentials manager.conf and, if present, manager-ca.pem. Returns 0, -ENOMEM, or -EBADMSG with *ret_error
- * set. */
+/* If the group has no login, but a Group= that names no group may have been meant for it, returns that name. Its
+ * requests must then fail: the default login may have more rights. Otherwise NULL. */
+const char *settings_misspelt_group(Settings *a, const char *group);
+
+/* Reads the credentials manager.conf and, if present, manager-ca.pem and groups. Returns like secret_file_load(). */
 int settings_read(const char *directory, Settings *ret, ConfError *ret_error);
+
+/* See secret_file_check(). */
+int settings_check(const char *directory);
 
 void settings_done(Settings *a);

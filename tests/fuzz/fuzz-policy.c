@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "log.h"
+#include "policy/never-list.h"
 #include "policy/policy-data.h"
 #include "wire.h"
 
@@ -66,6 +67,22 @@ static void check_pair(const Policy *p, const char *source, const char *member) 
         }
 }
 
+/* Whatever the parser of Never= accepts, a policy accepts too. It reads the values of Members=. */
+static void check_never(const uint8_t *data, size_t size) {
+        static const ConfItem item = { "Group", "Members", never_list_parse, 0,
+                CONF_LIST | CONF_REPEATABLE };
+        _cleanup_(never_list_done) NeverList l = {};
+        _cleanup_(policy_unrefp) Policy *p = policy_new(POLICY_DEFAULT_ALLOW);
+        const char *reason = NULL;
+
+        check(p);
+        if (conf_parse("fuzz.conf", (const char *) data, size, &item, 1, &l, &(ConfError){}) == -ENOMEM)
+                return;
+        for (size_t i = 0; i < l.entries.n; i++)
+                check(policy_add_never(p, l.entries.words[i], &reason) == 0);
+        check(policy_add_never_aliases(p, l.aliases.words) == 0);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         _cleanup_(policy_unrefp) Policy *p = policy_new(POLICY_DEFAULT_ALLOW);
         ConfError e = {};
@@ -73,6 +90,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
 
         check(p);
         log_set_max_level(LOG_ERR);
+        check_never(data, size);
         r = policy_parse_group(p, "fuzz", "fuzz.conf", (const char *) data, size, &e);
         check(r == 0 || r == -EBADMSG);
         if (r < 0) {

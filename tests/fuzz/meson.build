@@ -28,10 +28,13 @@ if backends['corosync']
         fuzz_targets += {'outage-state': outage_dep, 'pacemaker': outage_dep}
 endif
 if backends['amqp']
-        fuzz_targets += {'amqp-frame': amqp_dep}
+        fuzz_targets += {'amqp-conf': amqp_dep, 'amqp-frame': amqp_dep}
 endif
 if backends['ovirt']
-        fuzz_targets += {'ovirt': manager_dep}
+        fuzz_targets += {'manager-conf': manager_dep, 'ovirt': manager_dep}
+endif
+if backends['delegate']
+        fuzz_targets += {'delegate-conf': delegate_dep}
 endif
 if want_agent
         fuzz_targets += {'reply': agent_dep, 'options': agent_dep}

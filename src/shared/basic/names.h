@@ -31,13 +31,15 @@
 #define STALE_MARKER_DIR     STATE_DIR "/refuted" /* fenced-worker/stale-marker.h */
 #define REPLAY_STATE_PATH    STATE_DIR "/replay"
 #define LAST_GOOD_CONF_DIR   STATE_DIR "/accepted" /* last valid copy of CONFDIR */
-#define CHANNELS_PATH        CONFDIR "/channels.conf" /* read by the hook */
-#define AMQP_CONF            CONFDIR "/amqp.conf" /* contains a password */
-#define AMQP_KEY             CONFDIR "/keys/amqp.key" /* authenticates peer messages */
-#define AMQP_CERTIFICATE     CONFDIR "/amqp.pem" /* a certificate and its key */
-#define DELEGATE_CONF        CONFDIR "/delegate.conf" /* contains passwords */
-#define MANAGER_CONF         CONFDIR "/manager.conf" /* contains a password */
-#define LEGACY_KEY_PATH      "/etc/cluster/fence_xvm.key"
+#define ROOT_ACCEPTED_DIR \
+        "/var/lib/fence-virt-accepted" /* the same for the next files; only root writes it */
+#define CHANNELS_PATH    CONFDIR "/channels.conf" /* read by the hook */
+#define AMQP_CONF        CONFDIR "/amqp.conf" /* contains a password */
+#define AMQP_KEY         CONFDIR "/keys/amqp.key" /* authenticates peer messages */
+#define AMQP_CERTIFICATE CONFDIR "/amqp.pem" /* a certificate and its key */
+#define DELEGATE_CONF    CONFDIR "/delegate.conf" /* contains passwords */
+#define MANAGER_CONF     CONFDIR "/manager.conf" /* contains a password */
+#define LEGACY_KEY_PATH  "/etc/cluster/fence_xvm.key"
 
 /* The hook's markers (migration-state.h). Not in STATE_DIR, where the user fence-virt could plant symlinks for root to
  * follow. */

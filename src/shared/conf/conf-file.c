@@ -80,6 +80,11 @@ static bool is_symlink(const char *path) {
 
 int conf_parse_file(
         const char *path, const ConfItem *items, size_t n_items, void *userdata, ConfError *ret_error) {
+        return conf_parse_file_as(path, path, items, n_items, userdata, ret_error);
+}
+
+int conf_parse_file_as(const char *path, const char *shown, const ConfItem *items, size_t n_items,
+        void *userdata, ConfError *ret_error) {
         _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
         _cleanup_free_ char *text = NULL;
         size_t size = 0;
@@ -88,9 +93,9 @@ int conf_parse_file(
                 return -ENOENT;
         if (fd < 0)
                 return conf_refuse_access(ret_error, path, "cannot be opened", errno);
-        int r = read_conf(path, fd, &text, &size, ret_error);
+        int r = read_conf(shown, fd, &text, &size, ret_error);
         if (text) {
-                r = conf_parse(path, text, size, items, n_items, userdata, ret_error);
+                r = conf_parse(shown, text, size, items, n_items, userdata, ret_error);
                 explicit_bzero(text, size); /* some files have passwords */
         }
         return r;

@@ -18,6 +18,8 @@ typedef struct ConfError {
         char message[320]; /* one printable sentence */
 } ConfError;
 
+enum { CONF_ERROR_SIZE = sizeof(ConfError) + 16 }; /* for conf_error_format() */
+
 /* Fills *ret_error and returns -EBADMSG. */
 int conf_refuse(ConfError *ret_error, const char *path, unsigned line, const char *format, ...)
         _printf_(4, 5);
@@ -65,6 +67,10 @@ int conf_parse(const char *path, const char *text, size_t size, const ConfItem *
 /* The same for a file. -ENOENT: it is missing, and *ret_error is untouched. */
 int conf_parse_file(
         const char *path, const ConfItem *items, size_t n_items, void *userdata, ConfError *ret_error);
+
+/* The same for a copy, with the path of the original in messages. */
+int conf_parse_file_as(const char *path, const char *shown, const ConfItem *items, size_t n_items,
+        void *userdata, ConfError *ret_error);
 
 /* Calls `each` for all names in a directory that end in suffix (".conf") and do not begin with a
  * dot, in the order of strcmp(). They need not be regular files. stem: the name without suffix.

@@ -2,6 +2,7 @@
 
 #include "corosync-conf.h"
 #include "file-io.h"
+#include "utf8.h"
 
 #include <arpa/inet.h>
 #include <ctype.h>
@@ -163,6 +164,7 @@ const char *nodes_parse(const char *text, Nodes *ret, CorosyncKey *ret_key, unsi
         char line[COROSYNC_LINE_SIZE];
         Parser p = { .nodes = ret, .key = ret_key };
 
+        text += utf8_bom_length(text, strlen(text));
         for (*ret_line = 1; *text; ++*ret_line) {
                 size_t n = strcspn(text, "\n");
 
@@ -184,11 +186,12 @@ int nodes_read(const char *path, Nodes *ret, CorosyncKey *ret_key, ConfError *re
 
         _cleanup_close_ int fd = open_readonly(AT_FDCWD, path, 0);
         ssize_t n = fd < 0 ? fd : read_all_alloc(fd, CONF_SIZE_MAX, &text);
-        if (!text || strlen(text) < (size_t) n) {
-                errno = n < 0 ? (int) -n : EFBIG;
-                return conf_refuse(
-                        ret_error, path, 0, "Backend=cluster needs this file, and it cannot be read: %m");
-        }
+        if (!text)
+                return conf_refuse_access(
+                        ret_error, path, "Backend=cluster needs this file, and it cannot be read", (int) n);
+        if (strlen(text) < (size_t) n)
+                return conf_refuse(ret_error, path, 0,
+                        "Backend=cluster needs this file, and it contains a NUL byte; save it as UTF-8");
         const char *why = nodes_parse(text, ret, ret_key, &line);
         return why ? conf_refuse(ret_error, path, line, "%s", why) : 0;
 }

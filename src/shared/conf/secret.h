@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Reads files that contain passwords. systemd passes each to a single service, as a credential. */
+/* Passwords in configuration files. See secret-file.h for the files. */
 
 #include "base.h"
 #include "conf.h"
@@ -13,15 +13,8 @@ typedef struct Secret {
 
 void secret_cleanse(Secret *s);
 
-/* A ConfParser. Leaves no copy of the secret in conf.c. */
+/* A ConfParser. Its item needs CONF_SECRET. */
 int secret_parse(const char *value, void *target /* Secret */, const char **reason);
-
-/* Reads a credential. Returns the number of bytes; 0 if there is none. */
-size_t secret_read(const char *path, char *buffer, size_t size);
-
-/* Like conf_parse_file() for a credential; a missing one is empty. name: the original file, for messages. */
-int secret_parse_file(const char *path, const char *name, const ConfItem *items, size_t n_items,
-        void *userdata, ConfError *ret_error);
 
 /* A ConfParser for a non-empty string. */
 int secret_parse_text(const char *value, void *target /* char * */, const char **reason);

@@ -3,6 +3,7 @@
 #include "suggestion.h"
 
 #include <ctype.h>
+#include <limits.h>
 #include <string.h>
 
 static unsigned min3(unsigned a, unsigned b, unsigned c) {
@@ -36,12 +37,16 @@ static unsigned distance(const char *a, size_t n_a, const char *b, size_t n_b) {
         return last[n_b];
 }
 
+unsigned suggestion_distance(const char *a, const char *b) {
+        size_t n_a = strlen(a), n_b = strlen(b);
+
+        return n_a < SUGGESTION_SIZE && n_b < SUGGESTION_SIZE ? distance(a, n_a, b, n_b) : UINT_MAX;
+}
+
 void suggestion_consider(Suggestion *g, const char *written, const char *name) {
         size_t n_written = strlen(written), n_name = strlen(name);
+        unsigned d = suggestion_distance(written, name);
 
-        if (n_written >= SUGGESTION_SIZE || n_name >= SUGGESTION_SIZE)
-                return;
-        unsigned d = distance(written, n_written, name, n_name);
         if (d > 1 + n_written / 5 || (g->name[0] && d >= g->distance))
                 return;
         g->distance = d;

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "channels-conf.h"
+#include "log.h"
+#include "names.h"
 #include "unit-name.h"
 
 #include <string.h>
@@ -37,16 +39,28 @@ static int parse_directory(const char *value, void *target, const char **reason)
 
 static const ConfItem items[] = {
         { "Channels", "BindDirectory", parse_directory, offsetof(ChannelsConf, bind_directories),
-                CONF_REPEATABLE },
+                CONF_SCALAR | CONF_REPEATABLE },
 };
 
-int channels_conf_load(const char *path, ChannelsConf *ret, ConfError *ret_error) {
+int channels_conf_read(const char *path, ChannelsConf *ret, ConfError *ret_error) {
         _cleanup_(channels_conf_done) ChannelsConf c = {};
         int r = conf_parse_file(path, items, ELEMENTSOF(items), &c, ret_error);
 
         if (r < 0 && r != -ENOENT)
                 return r;
         *ret = TAKE(c, (ChannelsConf){});
+        return 0;
+}
+
+int channels_conf_load(const char *path, ChannelsConf *ret, ConfError *ret_error) {
+        static const char copy[] = ROOT_ACCEPTED_DIR "/channels.conf";
+        char why[CONF_ERROR_SIZE];
+        int r = channels_conf_read(path, ret, ret_error);
+
+        if (r != -EBADMSG || strcmp(path, CHANNELS_PATH) != 0 || access(copy, F_OK) < 0 ||
+                channels_conf_read(copy, ret, &(ConfError){}) < 0)
+                return r;
+        log_error("Keeping the old channels.conf. %s", conf_error_format(ret_error, why, sizeof(why)));
         return 0;
 }
 

@@ -59,10 +59,10 @@ Test(settings, says_what_is_wrong_but_never_the_password) {
                 { "[Amqp]\n" ABOUT, "Url=amqps://HOST" },
                 { "[Amqp]\nUrl=amqps://mq.test\nUser=kvm1\nPassword=\n", "Password=" },
                 { "[Amqp]\nUrl=amqps://kvm1:secret@mq.test\n" ABOUT, "Url=amqps://HOST" },
-                { "[Amqp]\nUrl=amqp://mq.test\n" ABOUT,
-                        "amqp.conf:2: Url=amqp://mq.test: expected amqps://" },
+                { "[Amqp]\nUrl=amqp://mq.test\n" ABOUT, "amqp.conf:2: Url=: expected amqps://" },
                 { "[Amqp]\nUrl=amqps://\n" ABOUT, "amqp.conf:2: Url=" },
                 { "[Amqp]\nPassword=secret\nPassword=secret\n", "given twice" },
+                { "[Amqp]\nPassword: secret==\n", "amqp.conf:2: unknown key" },
                 { "[Amqp]\nName=\n", "amqp.conf:2: Name=" },
         };
 

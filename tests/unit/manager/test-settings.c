@@ -78,12 +78,18 @@ Test(settings, says_what_is_wrong_but_never_the_password) {
                 { "[Manager]\n" ABOUT, "Url=https://HOST" },
                 { "[Manager]\nUrl=https://engine.test\nUser=fence\nPassword=\n", "Password=" },
                 { "[Manager]\nUrl=https://fence:secret@engine.test\n" ABOUT, "Url=https://HOST" },
-                { "[Manager]\nUrl=http://engine.test\n" ABOUT,
-                        "manager.conf:2: Url=http://engine.test: expected https://" },
+                { "[Manager]\nUrl=http://engine.test\n" ABOUT, "manager.conf:2: Url=: expected https://" },
                 { "[Manager]\nUrl=https://\n" ABOUT, "manager.conf:2: Url=" },
                 { "[Manager]\nUrl=https://engine.test/other\n" ABOUT, "manager.conf:2: Url=" },
                 { "[Manager]\nPassword=secret\nPassword=secret\n", "given twice" },
                 { "[Manager]\nPassword secret\n", "manager.conf:2: " },
+                { "[Manager]\nPassword: secret==\n", "manager.conf:2: unknown key" },
+                { "[Manager]\nPassword=\nsecret=\n", "manager.conf:3: unknown key" },
+                { "[Manager]\npassword=secret\n", "did you mean Password=?" },
+                { "secret=\n", "manager.conf:1: this line is outside" },
+                { "[Manager]\n[secret]\n", "manager.conf:2: unknown section" },
+                { "[Manager]\nFilter=no Password=secret\n", "manager.conf:2: Filter=no...: expected" },
+                { "[Manager]\nUrl=secret@engine.test\n", "manager.conf:2: Url=" },
                 { "[Manager]\nUser=\n", "manager.conf:2: User=" },
                 { "[Manager]\nFilter=perhaps\n", "expected yes or no" },
                 { "[Manager]\nUrl=https://engine.test\nGroup=secret\n" ABOUT, "GROUP USER PASSWORD" },
@@ -145,4 +151,81 @@ Test(settings, prefers_the_ca_of_the_file_then_that_of_the_credential) {
         cr_expect_str_eq(a.ca_file, "/etc/ca.pem");
         cr_expect_not(a.filter);
         settings_done(&a);
+}
+
+Test(settings, a_password_is_literal_and_the_other_values_are_not) {
+        static const struct {
+                const char *lines, *password;
+        } rows[] = {
+                { "User=a # the login\nPassword=b # c\n", "b # c" },
+                { "User=\"a\"\r\nPassword=\"b\" \r\n", "\"b\"" },
+                { "User=a\u00a0\nPassword=\u00a0b,;\u00a0\n", "\u00a0b,;\u00a0" },
+                { "Password=b\\\nUser=a\n", "b\\" },
+                { "User=a\nPassword=b\\", "b\\" },
+                { "User=a\nPassword=b\\\nc\n", "b c" },
+                { "User=a \\\nPassword=b\n", "b" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                char text[256], why[600];
+                Settings a = {};
+
+                (void) snprintf(
+                        text, sizeof(text), "\ufeff[Manager]\nUrl='https://e' ; x\n%s", rows[i].lines);
+                cr_assert_eq(read_text(text, &a, why), 0, "%zu: %s", i, why);
+                cr_expect_str_eq(a.login.user, "a", "%zu", i);
+                cr_expect_str_eq(a.login.password.text, rows[i].password, "%zu", i);
+                settings_done(&a);
+        }
+}
+
+Test(settings, a_misspelt_group_does_not_get_the_default_login) {
+        static const struct {
+                const char *written;
+                bool web_fails;
+        } rows[] = { { "web" }, { "\"web\"" }, { "web2" }, { "storage" }, { "Web", true }, { "wbe", true },
+                { "www", true }, { "web.conf", true }, { "webservers", true } };
+
+        scratch_write_text("groups", "mail\nweb\nweb2\n");
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                char text[256], why[600];
+                Settings a = {};
+
+                (void) snprintf(text, sizeof(text), "[Manager]\nUrl=https://e\nGroup=%s u p\n" ABOUT,
+                        rows[i].written);
+                cr_assert_eq(read_text(text, &a, why), 0, "%s", why);
+                cr_expect_eq(settings_misspelt_group(&a, "web") != NULL, rows[i].web_fails, "%s",
+                        rows[i].written);
+                cr_expect_null(settings_misspelt_group(&a, "mail"));
+                cr_expect_null(settings_misspelt_group(&a, ""));
+                settings_done(&a);
+        }
+}
+
+Test(settings, the_last_valid_copy_replaces_an_invalid_file_but_not_a_removed_one) {
+        static const char old[] = "[Manager]\nUrl=https://old\n" ABOUT;
+        static const struct {
+                const char *text, *copy, *url; /* NULL: refused */
+        } rows[] = {
+                { "[Manager]\nUrl=https://new\n" ABOUT, old, "https://new" },
+                { "[Manager]\nURL=https://new\n" ABOUT, old, "https://old" },
+                { "[Manager]\nURL=https://new\n" ABOUT, "#", NULL },
+                { "", old, "https://old" },
+                { "#", old, NULL },
+                { "[Manager]\nUrl=https://new\nCaFile=/nonexistent\n" ABOUT, old, "https://old" },
+                { "[Manager]\nUrl=https://new\nGroup=a b c\nGroup=a d e\n" ABOUT, old, "https://old" },
+                { "[Manager]\nUrl=https://new\nGroup=a b c\nGroup=a d e\n" ABOUT, "#", "https://new" },
+                { "[Manager]\nUrl=https://new\nGroup=a b c\nGroup=a d e\n" ABOUT, "damaged", "https://new" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                char why[600];
+                Settings a = {};
+
+                scratch_write_text("manager.conf.accepted", rows[i].copy);
+                cr_expect_eq(
+                        read_text(rows[i].text, &a, why), rows[i].url ? 0 : -EBADMSG, "%zu: %s", i, why);
+                cr_expect_str_eq(a.url ? a.url : "", rows[i].url ? rows[i].url : "", "%zu", i);
+                settings_done(&a);
+        }
 }

@@ -50,6 +50,8 @@ Test(channels_conf, directories_add_up_in_normal_form_until_an_empty_one_resets_
                 { "BindDirectory=/var/run/a\nBindDirectory=/run/a\nBindDirectory=//run/./a", { "/run/a" } },
                 { "BindDirectory=/run/a\nBindDirectory=\nBindDirectory=/run/b", { "/run/b" } },
                 { "BindDirectory=/run/a\nBindDirectory=", {} },
+                { "BindDirectory=/run/a # guests\r\nBindDirectory=\"/run/b #1\" \r",
+                        { "/run/a", "/run/b #1" } },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {

@@ -70,3 +70,14 @@ Test(corosync_conf, accepts_the_forms_that_corosync_accepts) {
         cr_expect_eq(nodes_find(&c, "192.0.2.2"), 0x40000202);
         cr_expect(nodes_find(&c, "") == 0 && nodes_find(&c, "kvm") == 0 && nodes_find(&c, "2") == 0);
 }
+
+Test(corosync_conf, a_byte_order_mark_crlf_and_trailing_blanks_change_nothing) {
+        Nodes c = {};
+        unsigned line = 0;
+
+        cr_assert_null(
+                nodes_parse("\ufeffnodelist { \r\n node {\r\n name: kvm1 \t\r\n nodeid: 1 \r\n } \r\n}\r\n",
+                        &c, NULL, &line));
+        cr_assert_eq(c.n, 1);
+        cr_expect_str_eq(c.list[0].name, "kvm1");
+}
