@@ -248,9 +248,11 @@ static int run(Relay *c) {
         return r;
 }
 
-int main(void) {
+int main(int argc, char **argv) {
         static Relay c = { .backoff_msec = BACKOFF_MIN_MSEC };
 
+        if (argc == 3 && strcmp(argv[1], "--check") == 0)
+                return settings_check(argv[2]);
         /* Keep the password out of core dumps: librabbitmq and OpenSSL do not wipe their copies. */
         if (prctl(PR_SET_DUMPABLE, 0) < 0 || signal(SIGPIPE, SIG_IGN) == SIG_ERR)
                 return EXIT_FAILURE;

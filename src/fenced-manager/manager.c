@@ -39,11 +39,15 @@ static void (*const steps[_WORKER_JOB_MAX])(Engine *e, Job *j) = {
 
 static void manager_run(void *state, Job *j) {
         Engine *e = state;
+        const char *misspelt = settings_misspelt_group(&e->settings, j->request.request.group);
 
         if (!steps[j->request.kind])
                 (void) job_fail(j, "The oVirt backend cannot run jobs of type %u", j->request.kind);
         else if (e->conf_error.path[0])
                 job_refuse(j, &e->conf_error);
+        else if (misspelt && (j->request.kind == WORKER_JOB_ACT || j->request.kind == WORKER_JOB_RESOLVE))
+                (void) job_fail(j, "Group=%s in manager.conf names no group. Correct it to %s, or remove it",
+                        misspelt, j->request.request.group);
         else {
                 e->login = settings_login(&e->settings, j->request.request.group);
                 steps[j->request.kind](e, j);
