@@ -3,6 +3,7 @@
 #include "configuration.h"
 #include "log.h"
 #include "names.h"
+#include "suggestion.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -65,10 +66,37 @@ static int load_cluster(const char *credentials, Configuration *c, ConfError *re
 }
 
 static void warn_of_unknown_nodes(const Configuration *c) {
-        for (char **name = c->settings->voting_only.words; c->cluster && name && *name; name++)
-                if (nodes_find(&c->cluster->nodes, *name) == 0)
-                        log_warning(
-                                "VotingOnly= names %s, which is not in %s.", *name, c->cluster->kind->nodes);
+        for (char **name = c->settings->voting_only.words; c->cluster && name && *name; name++) {
+                const Nodes *nodes = &c->cluster->nodes;
+                Suggestion g = {};
+
+                if (nodes_find(nodes, *name) != 0)
+                        continue;
+                for (size_t i = 0; i < nodes->n; i++)
+                        suggestion_consider(&g, *name, nodes->list[i].name);
+                log_warning("VotingOnly= names %s, which is not in %s.%s%s%s", *name,
+                        c->cluster->kind->nodes, g.name[0] ? " Did you mean " : "", g.name,
+                        g.name[0] ? "?" : "");
+        }
+}
+
+static void warn_if_not_in_hosts(const ConfList *hosts, const char *self) {
+        const char *same_short_name = NULL;
+        size_t n = strcspn(self, ".");
+        Suggestion g = {};
+
+        for (size_t i = 0; i < hosts->n; i++) {
+                if (strcmp(hosts->words[i], self) == 0)
+                        return;
+                if (strcspn(hosts->words[i], ".") == n && strncasecmp(hosts->words[i], self, n) == 0)
+                        same_short_name = hosts->words[i];
+                suggestion_consider(&g, self, hosts->words[i]);
+        }
+        const char *nearest = same_short_name ? same_short_name : g.name;
+        log_warning(
+                "[Amqp] Hosts= does not list this host, %s%s%s. Correct Hosts= on all hosts, or set Name= "
+                "in amqp.conf.",
+                self, *nearest ? "; the nearest name is " : "", nearest);
 }
 
 int configuration_load(
@@ -104,6 +132,31 @@ int configuration_load_current(Configuration *ret, ConfError *ret_error) {
         int r = check_legacy_key(ret_error);
 
         return r < 0 ? r : configuration_load(CONFDIR, getenv("CREDENTIALS_DIRECTORY"), ret, ret_error);
+}
+
+bool configuration_has_objection(const Settings *s, const char *directory, OtherFiles *o) {
+        if (s->backend == BACKEND_AMQP && o->amqp_name[0])
+                warn_if_not_in_hosts(&s->amqp_hosts, o->amqp_name);
+        other_files_check_channels(directory, o);
+        if (s->objection.message[0])
+                *o = (OtherFiles){ .objection = s->objection };
+        return o->objection.message[0] != '\0';
+}
+
+int configuration_reload(Configuration *ret, ConfError *ret_error) {
+        _cleanup_(configuration_done) Configuration c = {};
+        OtherFiles o = {};
+
+        other_files_recall_secret(&o);
+        int r = configuration_load_current(&c, ret_error);
+        if (r < 0)
+                return r;
+        if (configuration_has_objection(c.settings, CONFDIR, &o)) {
+                *ret_error = o.objection;
+                return -EBADMSG;
+        }
+        *ret = TAKE(c, (Configuration){});
+        return 0;
 }
 
 int configuration_load_last_good(Configuration *ret, ConfError *ret_error) {

@@ -4,6 +4,7 @@
 /* Loads the files in /etc/fence-virt as a unit: if any file is invalid, none takes effect. */
 
 #include "identity/keyring.h"
+#include "other-files.h"
 #include "peers/cluster-config.h"
 #include "policy/policy.h"
 #include "policy/settings.h"
@@ -24,6 +25,13 @@ int configuration_load(
 
 /* The same for the files in CONFDIR and the key of fence_virtd. */
 int configuration_load_current(Configuration *ret, ConfError *ret_error);
+
+/* Completes *o, which has the result for the files with passwords, with channels.conf and the settings. True if there is
+ * an objection (see CONF_OBJECTION), which o->objection then describes. */
+bool configuration_has_objection(const Settings *s, const char *directory, OtherFiles *o);
+
+/* configuration_load_current() for a reload, where an objection is an error too. */
+int configuration_reload(Configuration *ret, ConfError *ret_error);
 
 /* The last known good settings and groups, as saved by accept-configuration, with the current keys. -ENOENT if there is
  * no copy. */

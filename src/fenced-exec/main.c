@@ -51,10 +51,8 @@ static void notify_status(Manager *m) {
 static void describe_error(const ConfError *e, int error, char *buffer, size_t size) {
         if (error != -EBADMSG && error != -ENOPKG)
                 (void) snprintf(buffer, size, "Cannot load the configuration: %s", strerror(-error));
-        else if (e->line > 0)
-                (void) snprintf(buffer, size, "%s:%u: %s", e->path, e->line, e->message);
         else
-                (void) snprintf(buffer, size, "%s: %s", e->path, e->message);
+                (void) conf_error_format(e, buffer, size);
 }
 
 /* On failure, m->rejected has the error message. */
@@ -103,13 +101,28 @@ static void accept_configuration(Manager *m) {
                 log_warning_errno(r, "Cannot keep a copy of the configuration: %m");
 }
 
+/* An earlier version started with these files, so this one does too. */
+static void start_despite_objections(Manager *m) {
+        const Settings *s = m->dispatcher.rules.settings;
+        char why[CONF_ERROR_SIZE];
+        OtherFiles o = {};
+
+        other_files_recall_secret(&o);
+        if (configuration_has_objection(s, CONFDIR, &o))
+                log_error("%s", conf_error_format(&o.objection, why, sizeof(why)));
+        if (o.has_copy)
+                (void) conf_error_format(&o.objection, m->rejected, sizeof(m->rejected));
+        if (!s->objection.message[0])
+                accept_configuration(m);
+}
+
 /* Falls back to the last known good configuration if the files are invalid. */
 static int load_first(Manager *m) {
         char rejected[sizeof(m->rejected)];
         manager_watch(m, CONFDIR);
         int r = load(m, configuration_load_current);
         if (r >= 0) {
-                accept_configuration(m);
+                start_despite_objections(m);
                 return 0;
         }
         memcpy(rejected, m->rejected, sizeof(rejected));
@@ -124,7 +137,7 @@ static int on_reload(sd_event_source *s, const struct signalfd_siginfo *si, void
 
         (void) sd_notify(false, "RELOADING=1");
         manager_watch(m, CONFDIR);
-        if (load(m, configuration_load_current) < 0) {
+        if (load(m, configuration_reload) < 0) {
                 log_error("Keeping the old configuration. %s", m->rejected);
                 manager_reload_nodes(m);
         } else {
@@ -252,13 +265,23 @@ static int check(const char *directory, bool start) {
         ConfError e = {}, key_error = {};
         /* Only root can read the original. */
         bool lacks_key = geteuid() == 0 && !start && cluster_key_check(&key_error) < 0;
+        OtherFiles others = {};
 
+        if (!start && (directory || geteuid() == 0))
+                other_files_check_secret(directory ? directory : CONFDIR, &others);
+        else if (!start)
+                other_files_recall_secret(&others);
         if (geteuid() == 0 && become_executor() < 0)
                 return -EPERM;
         int r = directory ? configuration_load(directory, getenv("CREDENTIALS_DIRECTORY"), &c, &e)
                           : configuration_load_current(&c, &e);
         if (r >= 0 && lacks_key && c.settings->backend == BACKEND_CLUSTER) {
                 e = key_error;
+                r = -EBADMSG;
+        }
+        if (r >= 0 && !start &&
+                configuration_has_objection(c.settings, directory ? directory : CONFDIR, &others)) {
+                e = others.objection;
                 r = -EBADMSG;
         }
         if (r >= 0)
@@ -289,6 +312,13 @@ static int show_settings(void) {
         return 0;
 }
 
+/* The steps of a start or reload that need root. */
+static int prepare(bool starting) {
+        int r = cluster_key_copy(), k = other_files_prepare(starting);
+
+        return r < 0 ? r : k;
+}
+
 int main(int argc, char *argv[]) {
         if (argc <= 1)
                 return run() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
@@ -296,6 +326,9 @@ int main(int argc, char *argv[]) {
                 return check(argv[2], false) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
         if (argc == 2 && strcmp(argv[1], "--check-start") == 0)
                 return check(NULL, true) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+        if (argc == 2 &&
+                (strcmp(argv[1], "--prepare=start") == 0 || strcmp(argv[1], "--prepare=reload") == 0))
+                return prepare(strcmp(argv[1], "--prepare=start") == 0) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
         if (argc == 2 && strcmp(argv[1], "--copy-cluster-key") == 0)
                 return cluster_key_copy() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
         if (argc == 2 && strcmp(argv[1], "--show-settings") == 0)

@@ -13,7 +13,7 @@ exec_core_dep = declare_dependency(link_with: libexec_core, include_directories:
 
 # The event-driven part: buses, backends and request handling. A library, so that tests can link it.
 libexec_shell = static_library('exec-shell',
-        'configuration.c', 'manager.c',
+        'configuration.c', 'manager.c', 'other-files.c',
         'backends/absence.c', 'backends/backend.c', 'backends/backends.c', 'backends/query.c', 'backends/location-cache.c', 'backends/resolve.c',
         'peers/cluster-key.c', 'peers/cluster-config.c', 'peers/host-states-file.c', 'peers/host-states.c', 'peers/host-write.c', 'peers/host.c',
         'peers/hosts-command.c',
@@ -31,8 +31,8 @@ libexec_shell = static_library('exec-shell',
         'management/member-check.c', 'management/members.c',
         'request/reply.c', 'request/inventory.c', 'request/decision.c', 'request/pipeline.c', 'request/listing.c', 'request/operation-queue.c',
         'request/reply-cache.c', 'request/recovery.c', 'request/restart-lock.c', 'request/authorization.c',
-        include_directories: exec_inc, dependencies: [exec_core_dep, ipc_server_dep, libsystemd])
-exec_shell_dep = declare_dependency(link_with: libexec_shell, dependencies: [exec_core_dep, ipc_server_dep, libsystemd])
+        include_directories: exec_inc, dependencies: [channel_dep, exec_core_dep, ipc_server_dep, libsystemd])
+exec_shell_dep = declare_dependency(link_with: libexec_shell, dependencies: [channel_dep, exec_core_dep, ipc_server_dep, libsystemd])
 
 configure_file(input: 'accept-configuration.in', output: 'accept-configuration', install: true, install_dir: libexecdir,
         install_mode: 'rwxr-xr-x',

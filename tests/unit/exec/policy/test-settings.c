@@ -303,3 +303,35 @@ Test(settings, takes_16_uris_and_refuses_the_next) {
 Test(settings, free_takes_null) {
         cr_expect_null(settings_free(NULL));
 }
+
+Test(settings, single_values_and_lists_take_comments_and_quotes) {
+        _cleanup_(settings_freep) Settings *s = load_text(
+                "\ufeff[Policy]\r\nDefault='allow' # for now\r\n[Executor]\nOperationTimeoutSec=5 s ; short\n"
+                "[Libvirt]\nURI=\"lxc:///\"\u00a0\n[Cluster]\nPowerAgents=fence_a, fence_b # fence_c\nVotingOnly='q'\n");
+
+        cr_expect_eq(s->policy_default, POLICY_DEFAULT_ALLOW);
+        cr_expect_eq(s->operation_timeout_usec, 5 * USEC_PER_SEC);
+        cr_expect_str_eq(s->uris[0], "lxc:///");
+        cr_assert_eq(s->power_agents.n, 2);
+        cr_expect_str_eq(s->power_agents.words[0], "fence_a");
+        cr_expect_str_eq(s->voting_only.words[0], "q");
+}
+
+Test(settings, hosts_are_read_like_earlier_versions_and_anything_but_names_is_objected_to) {
+        static const struct {
+                const char *text, *first;
+                unsigned line; /* of the objection */
+        } table[] = {
+                { "[Amqp]\nHosts=a\tb.test \\\n c\n", "a", 0 },
+                { "[Amqp]\nHosts=a, b\n", "a,", 2 },
+                { "[Amqp]\nHosts=\"a b\"\n", "\"a", 2 },
+                { "[Amqp]\nHosts=a\nHosts=b # rack 4\n", "a", 3 },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                _cleanup_(settings_freep) Settings *s = load_text(table[i].text);
+
+                cr_expect_str_eq(s->amqp_hosts.words[0], table[i].first);
+                cr_expect_eq(s->objection.line, table[i].line, "%s", table[i].text);
+        }
+}
