@@ -15,14 +15,17 @@ Each file defines one group, usually a guest cluster: the domains that may be fe
 applies only while no group exists.
 
 After a change, run *systemctl reload fence-virt-exec*. If any file is invalid, the reload fails, reporting file and line,
-and the previous configuration stays in effect. A group without members is an error.
+and the previous configuration stays in effect. A group without _Members=_ is an error.
+
+All settings are lists, with the syntax of LISTS in *fence-virt.conf*(5). Quote a name that has a space, comma, _#_ or _;_.
 
 # [Group]
 
 *Members=*
-	A space-separated list of domains. Required; may be repeated. Each entry is one of:
+	Domains. Required; may be repeated. Each entry is one of:
 
 	A UUID, case-insensitive: this domain, even after a rename. An entry in UUID format is never treated as a name.
+	32 hexadecimal digits without dashes match both the UUID and the name.
 
 	A name, matched exactly: the domain that has this name at the time of the request. After a rename, the next domain to
 	take the name becomes the member. *Use UUIDs if untrusted users can name domains.*
@@ -33,7 +36,7 @@ and the previous configuration stays in effect. A group without members is an er
 	Requests may use the name or the UUID, regardless of the form used here.
 
 *Sources=*
-	A space-separated list of requesters that may fence the members. May be repeated. One matching entry suffices:
+	Requesters that may fence the members. May be repeated. One matching entry suffices:
 
 	_key:NAME_: the request is signed with _/etc/fence-virt/keys/NAME.key_ or _NAME.next.key_.
 
@@ -54,7 +57,11 @@ and the previous configuration stays in effect. A group without members is an er
 	Any of _off on reboot status list_. Default: all. _monitor_ needs no entry: it succeeds if the requester may power
 	off or reboot at least one domain, so that the cluster immediately detects a fence device without permissions.
 
-The limits are 4096 groups, and 65536 members and sources in all groups and _Never=_ combined.
+*Nodes=*
+	_DOMAIN=NODE_ pairs, such as _web1=node1 "my vm=node2"_: the members' node names in the guest cluster, where they differ
+	from the domain names. May be repeated. Grants nothing; only *fence-virtctl*(8) uses it.
+
+For the number of groups and members, see SIZE LIMITS in *fence-virt.conf*(5).
 
 # EVALUATION
 

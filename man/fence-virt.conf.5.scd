@@ -17,13 +17,46 @@ values override earlier ones.
 
 Unknown sections and keys, out-of-range values and malformed lines are errors, reported with file and line. The reload then
 fails, and the last valid settings, groups and keys stay in effect, even across restarts and reboots. If there has never been
-a valid configuration, neither the executor nor a listener starts. To check the files without applying them, run:
+a valid configuration, neither the executor nor a listener starts. To check all files in _/etc/fence-virt_ without applying
+them, run as root:
 
 ```
-/usr/lib/fence-virt/fenced-exec --check
+fence-virtctl check
 ```
 
 Listening addresses are set in the socket units, see *fenced-listen*(8).
+
+# SYNTAX
+
+This section applies to all _.conf_ files in _/etc/fence-virt_. They are UTF-8. A byte order mark, CRLF line endings and
+blanks around keys and values are ignored; no-break spaces count as blanks. A backslash at the end of a line continues it.
+
+_#_ or _;_ begins a comment at the start of a line, and after a blank within one. A single value may be enclosed in quotes.
+
+Passwords are literal up to the end of the line, apart from enclosing spaces and tabs: _Password=_, the last field of
+_Group=_, and _Option=_. They cannot be followed by a comment. In _Domain=_ of _delegate.conf_, a comment needs a quoted plug.
+Messages never quote a line that may hold a password.
+
+# LISTS
+
+_Members=_, _Sources=_, _Actions=_, _Nodes=_, _Never=_, _PowerAgents=_ and _VotingOnly=_ share one syntax:
+
+```
+Members=web1 web2, web3    # blanks or commas separate words
+Members="my vm" 'a,b' "#1" # quotes enclose a whole word
+```
+
+Within double quotes, a backslash escapes a double quote or a backslash. A comment ends with its line, even if a backslash
+continues the list.
+
+Text that can be read in two ways loads with a warning, which quotes or a space remove:
+
+- An unmatched quote, or _#_ or _;_ within a word (_db1;web1_), is part of the name.
+- _#_ or _;_ directly before a word (_#db1_) begins a comment.
+- In _Never=_, a comment should have a line of its own, because version 0.1.0 protected the names in it. Those after _#_ and a
+  blank are no longer protected. Those after _;_, or directly after _#_, still are.
+
+_Hosts=_ takes only names and spaces, because it must mean the same to all versions.
 
 # [Libvirt]
 
@@ -58,9 +91,10 @@ Listening addresses are set in the socket units, see *fenced-listen*(8).
 	every domain with a channel, like fence_virtd without groups. Ignored once a group exists. Default: _deny_.
 
 *Never=*
-	Space-separated domains for which _off_ and _reboot_ are always denied, regardless of keys, groups and _Default=_.
+	A list of domains for which _off_ and _reboot_ are always denied, regardless of keys, groups and _Default=_.
 	Other actions are unaffected. The syntax is that of _Members=_ in *fence-virt-groups*(5). May be repeated; an empty
-	value resets the list. A domain listed by name rather than UUID loses its protection when renamed.
+	value resets the list. A domain listed by name rather than UUID loses its protection when renamed. Names are
+	case-sensitive. After each start and reload, entries that match no domain are logged with the nearest name.
 
 # [Authentication]
 
@@ -188,9 +222,11 @@ Listening addresses are set in the socket units, see *fenced-listen*(8).
 	For _Backend=amqp_: the space-separated names of all hosts that may run guests, including this one; at most 32. Must
 	be identical on all hosts. May be repeated; an empty value resets the list. See *fenced-amqp*(8).
 
+	Quotes, commas and trailing comments fail a check or a reload. A list without this host's name causes a warning.
+
 # [Cluster]
 
-Both settings take space-separated lists and may be repeated. Use the same values on all hosts.
+Both settings take lists and may be repeated. Use the same values on all hosts.
 
 *PowerAgents=*
 	Fence agents that cut a host's power, in addition to those listed in *fenced-outage*(8), spelled as the _type_ of the
@@ -248,6 +284,55 @@ limit, and a record of priority "critical" reports the storm once a minute.
 
 *FencesPerMinuteHost=*
 	For all requesters on this host. Default: _600_.
+
+# SIZE LIMITS
+
+Input above a limit is refused.
+
+[[ *Object*
+:< *Maximum*
+|  Configuration file
+:  4 MiB
+|  Line, with its continuations
+:  64 KiB
+|  _manager.conf_, _delegate.conf_, _amqp.conf_
+:  1000 KiB; a last valid copy is kept up to 500 KiB
+|  Groups
+:  4096
+|  Members, sources and _Never=_ entries, together
+:  65536
+|  Name of a group, key or label, or in _Hosts=_; target of a request
+:  63 bytes
+|  Labels of one domain
+:  127 bytes
+|  Keys
+:  64, each of 16 to 4096 bytes
+|  _URI=_
+:  16
+|  _PowerAgents=_
+:  1022 bytes
+|  Hosts in _Hosts=_ or _corosync.conf_
+:  32
+|  _corosync.conf_
+:  256 KiB, in lines of 1023 bytes
+|  _BindDirectory=_
+:  64
+|  _Group=_ in _manager.conf_
+:  1024
+|  Password of an engine or broker
+:  4095 bytes
+|  _Agent=_
+:  32, each with 16 KiB of options
+|  _Domain=_
+:  4096, each with a plug of 511 bytes
+|  Input of *fence-virtctl import*
+:  4 MiB and 65536 settings
+|  Standard input of the agent
+:  64 KiB
+|  Domains listed by one backend
+:  16384
+|  Pending requests
+:  4096; see also [Limits]
 
 # EXAMPLE
 

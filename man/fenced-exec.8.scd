@@ -8,7 +8,7 @@ fenced-exec, fenced-worker - authenticate, authorize and execute fence requests
 
 fence-virt-exec.service++
 fence-virt-exec.socket++
-_/usr/lib/fence-virt/fenced-exec_ [--check|--show-settings]++
+_/usr/lib/fence-virt/fenced-exec_ [--check [_DIRECTORY_]|--show-settings]++
 _/usr/lib/fence-virt/fenced-worker_ --backend=libvirt --uri=_URI_
 
 # DESCRIPTION
@@ -112,6 +112,20 @@ a restart, see *fence-virt-keys*(5).
 not stable.
 
 To find out why a request is allowed or denied, see *org.fencevirt1*(5).
+
+# FILES OF OTHER PROGRAMS
+
+A check and a reload also validate _channels.conf_, _manager.conf_, _delegate.conf_ and _amqp.conf_, and test that the
+service's user can read _CaFile=_ and run each _Agent=_. An error in one of them fails the reload, but does not prevent a
+start.
+
+The executor cannot read the files with passwords. Before each start and reload, systemd runs *fenced-exec --prepare* as
+root, which has each backend check its file. It copies valid files to _/var/lib/fence-virt-accepted_, where only root can
+read the passwords, and deletes the copy of a removed file. A program that finds its file invalid logs the error and uses the
+copy. SIGHUP alone skips this step.
+
+In _manager.conf_, two _Group=_ lines for one group are an error, and so is a line for a group that does not exist. While
+such a line is present, a group with a similar name and no line of its own cannot fence, rather than use the default login.
 
 # SIGNALS
 
