@@ -14,112 +14,6 @@
 
 DEFINE_CLEANUP(DIR *, closedir)
 
-static const struct {
-        char character;
-        const char *reference;
-} references[] = { { '&', "&amp;" }, { '<', "&lt;" }, { '>', "&gt;" }, { '"', "&quot;" },
-        { '\'', "&apos;" } };
-
-int qemu_pid_file_name(const char *domain, char *ret, size_t size) {
-        size_t n = 0;
-
-        for (const char *p = domain; *p; p++) {
-                const char *text = NULL;
-
-                for (size_t i = 0; i < ELEMENTSOF(references); i++)
-                        if (references[i].character == *p)
-                                text = references[i].reference;
-                n += (size_t) snprintf(ret + n, size - n, "%.*s", text ? INT_MAX : 1, text ? text : p);
-                if (n + sizeof(".pid") > size)
-                        return -ENAMETOOLONG;
-        }
-        memcpy(ret + n, ".pid", sizeof(".pid"));
-        return 0;
-}
-
-bool qemu_domain_name(char *file) {
-        size_t n = strlen(file);
-        char *out = file;
-
-        if (n <= 4 || strcmp(file + n - 4, ".pid") != 0)
-                return false;
-        file[n - 4] = '\0';
-        for (const char *p = file; *p; out++) {
-                size_t skip = 1;
-
-                *out = *p;
-                for (size_t i = 0; i < ELEMENTSOF(references) && *p == '&'; i++)
-                        if (strncmp(p, references[i].reference, strlen(references[i].reference)) == 0) {
-                                *out = references[i].character;
-                                skip = strlen(references[i].reference);
-                                break;
-                        }
-                p += skip;
-        }
-        *out = '\0';
-        return true;
-}
-
-/* Returns the file descriptor or a negative errno. */
-static int open_pid_file(const QemuDomain *d, pid_t *ret_pid) {
-        char path[PATH_MAX], file[NAME_MAX + 1];
-        _cleanup_close_ int fd = -1;
-
-        if (qemu_pid_file_name(d->name, file, sizeof(file)) < 0 ||
-                (size_t) snprintf(path, sizeof(path), "%s/%s", d->pids, file) >= sizeof(path))
-                return -ENAMETOOLONG;
-        fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
-        if (fd < 0)
-                return -errno;
-        int r = process_read_pid(fd, ret_pid);
-        return r < 0 ? r : TAKE(fd, -1);
-}
-
-/* libvirt locks the pid file in the process that becomes QEMU, which keeps the descriptor open. */
-bool qemu_holds_lock(int pid_file, pid_t pid) {
-        struct flock l = { .l_type = F_WRLCK, .l_whence = SEEK_SET };
-
-        return fcntl(pid_file, F_GETLK, &l) >= 0 && l.l_type == F_WRLCK && l.l_pid == pid;
-}
-
-static int confirm(const QemuDomain *d, int pid_file, pid_t pid) {
-        char path[PATH_MAX];
-        int r;
-
-        if (qemu_holds_lock(pid_file, pid))
-                return 0;
-        (void) snprintf(path, sizeof(path), "%s/%d/cmdline", d->proc, (int) pid);
-        r = process_has_uuid(AT_FDCWD, path, d->uuid);
-        if (r == -ENOENT)
-                return -ESRCH;
-        if (r == 0 || r == -ENODATA)
-                return -EBADMSG;
-        return r < 0 ? r : 0;
-}
-
-int qemu_pidfd_open(const QemuDomain *d, pid_t *ret_pid) {
-        pid_t pid = 0, again = 0;
-        _cleanup_close_ int before = open_pid_file(d, &pid), after = -1, pidfd = -1;
-
-        if (before < 0)
-                return before;
-        pidfd = pidfd_open(pid, 0);
-        if (pidfd < 0)
-                return -errno;
-
-        /* The PID may have been reused before pidfd_open(), so read everything again. */
-        after = open_pid_file(d, &again);
-        if (after < 0)
-                return after;
-        if (again != pid)
-                return -ESRCH;
-        int r = confirm(d, after, pid);
-        if (r < 0)
-                return r;
-        *ret_pid = pid;
-        return TAKE(pidfd, -1);
-}
-
 int qemu_instance(const QemuDomain *d, pid_t pid, DomainInstance *ret) {
         _cleanup_close_ int proc = open(d->proc, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         ProcessStat stat = {};
@@ -210,7 +104,7 @@ static QemuFound check_process(const QemuDomain *d, int proc, pid_t pid) {
 /* Finds a QEMU that libvirt has lost track of, even if the name now has a different UUID. 0 if there is none. */
 static pid_t find_by_pid_file(const QemuDomain *d) {
         pid_t pid = 0;
-        _cleanup_close_ int fd = d->name[0] ? open_pid_file(d, &pid) : -1;
+        _cleanup_close_ int fd = d->name[0] ? qemu_pid_file_open(d, &pid) : -1;
 
         return fd >= 0 && qemu_holds_lock(fd, pid) ? pid : 0;
 }

@@ -5,40 +5,13 @@
  * reports a successful destroy while the process is stuck in the kernel and may still write to the disk. */
 
 #include "intent-log.h"
-
-#include <sys/types.h>
-
-#define PROC_DIR      "/proc"
-#define QEMU_PIDS_DIR "/run/libvirt/qemu"
-
-/* The name of a domain's pid file. libvirt escapes it like XML: "a&b" has "a&amp;b.pid". */
-int qemu_pid_file_name(const char *domain, char *ret, size_t size);
-
-/* The reverse, in place. Returns false if the name is not that of a PID file. */
-bool qemu_domain_name(char *file);
-
-/* A domain, and the directories in which to find its process. */
-typedef struct QemuDomain {
-        const char *proc; /* PROC_DIR */
-        const char *pids; /* QEMU_PIDS_DIR */
-        const char *name;
-        const char *uuid;
-} QemuDomain;
-
-/* Opens a pidfd for the process in the domain's PID file. QEMU can write to that file, so the process must also hold
- * the lock on it or have "-uuid UUID" on its command line. The file is read again once the pidfd is open. Returns
- * -ENOENT if there is no PID file, -ESRCH if the process is gone, -EBADMSG if the file names another process or none,
- * or another negative errno if the check failed. */
-int qemu_pidfd_open(const QemuDomain *d, pid_t *ret_pid);
+#include "qemu-pid-file.h"
 
 /* Gets the PID and start time that identify this instance. Returns a negative errno if the process does not exist. */
 int qemu_instance(const QemuDomain *d, pid_t pid, DomainInstance *ret);
 
 /* True if this is a QEMU with the domain's UUID that was neither migrated in nor restored. False before the exec(). */
 bool qemu_is_cold_boot(const QemuDomain *d, pid_t pid);
-
-/* True if the process holds the lock on the open PID file. This comes from the kernel, so QEMU cannot fake it. */
-bool qemu_holds_lock(int pid_file, pid_t pid);
 
 typedef enum QemuFound {
         QEMU_UNKNOWN = 0, /* errno is set, for example because processes are hidden */
