@@ -26,6 +26,25 @@ fence-virt-exec.service starts the socket _/run/fence-virt/change.sock_ automati
 user fence-virt and root may connect. Each worker that makes a change gets its own fenced-change process, which exits with
 the worker. If the socket is masked, status and list work, but all power actions fail.
 
+# HUNG QEMU
+
+To destroy a domain, libvirt sends SIGTERM to QEMU, and SIGKILL ten seconds later. If QEMU leaves that SIGTERM pending for half
+a second, because it is stopped or blocked in the kernel, fenced-change sends SIGKILL itself and logs it. It signals only the
+process in the domain's PID file, and only if that has the domain's UUID on its command line. The request still waits for
+libvirt, which tells a destroyed domain from one that has migrated.
+
+The full ten seconds pass if QEMU handles SIGTERM but does not exit, as in a deadlock; if it had a SIGTERM pending before the
+request; or if libvirt runs in another PID namespace. A process in uninterruptible sleep survives SIGKILL until it wakes up, and
+is not reported as off before.
+
+This needs _CAP_KILL_, the only capability of the service. To withdraw it, run *systemctl edit fence-virt-change@.service* and
+enter:
+
+```
+[Service]
+CapabilityBoundingSet=
+```
+
 # REBOOT
 
 _reboot_ restarts a domain from the definition that it was running with, as fence_virtd does. Hot-plugged devices stay, and

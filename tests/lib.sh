@@ -60,6 +60,8 @@
 #                                  has it, in libvirt's format. Read-only access (virsh -r) needs none
 #   late_kills HOST MSEC SEED [PROCEDURE...]   delays "destroy" calls to libvirtd by up to MSEC, as on a busy host; or these procedures
 #                                  of its protocol
+#   slow_kills HOST                takes CAP_KILL from fenced-change, so that the kill of a stopped QEMU lasts ten seconds. Call it
+#                                  before the first request
 #
 # Audit
 #   audit HOST [FIELD=VALUE...]    the records that match, oldest first, one JSON object a line
@@ -369,6 +371,11 @@ late_kills() { # HOST MSEC SEED [PROCEDURE...]
                 python3 "$top/tests/harness/late-kill.py" /run/libvirt/libvirt-sock "${@:2}"
         wait_until 20 host "$1" grep -q ready /run/late-kill || die "nothing delays what libvirtd hears on $1"
         host "$1" systemctl restart 'fence-virt-exec*.service' 'debian@*.service' # make the fencing daemons reconnect through the proxy
+}
+
+slow_kills() {
+        printf '[Service]\nCapabilityBoundingSet=\n' | put "$1" /etc/systemd/system/fence-virt-change@.service.d/slow-kills.conf
+        host "$1" systemctl daemon-reload || die "cannot slow down kills on $1"
 }
 
 status_is() {

@@ -4,6 +4,7 @@ unitdir = systemd.get_variable(pkgconfig: 'systemdsystemunitdir')
 
 # Without the prefix fence-virt-. NAME.in is a template, NAME.d a directory of drop-ins.
 units = ['.service.d', 'arm.path', 'arm.service.in', 'callback.service.d', 'callback.service.in', 'callback.socket', 'change.socket',
+         'change@.service.d',
          'change@.service.in', 'dial@.service.in', 'exec.service.in', 'exec.socket', 'keygen.service.in', 'listen@.service.d',
          'listen@.service.in', 'listen@multicast.service.d', 'listen@multicast.socket', 'listen@serial.service.d', 'listen@serial.socket.in',
          'listen@tcp.socket', 'listen@vsock.socket', 'vm@.service.in', 'vm@.socket.in']

@@ -104,8 +104,9 @@ static int conclude(Kill *k, const char *proof) {
         return OFF_TERMINATED;
 }
 
-/* Blocks as long as libvirt does: usually 0.2 s, but 10 s for a process that ignores SIGTERM. The process often exits
- * earlier, but only libvirt knows whether the domain was terminated or migrated away at that moment.
+/* Blocks as long as libvirt does: usually 0.2 s, 0.6 s for a stopped process (hung-qemu.h), and 10 s for one that takes
+ * SIGTERM without exiting. The process often exits earlier, but only libvirt knows whether the domain was terminated or
+ * migrated away at that moment.
  * VIR_DOMAIN_DESTROY_GRACEFUL would not help: libvirt 9.0 eventually kills anyway, and later versions give up. Returns
  * -EAGAIN if the state must be checked again. */
 static int destroy(Kill *k) {

@@ -3,6 +3,7 @@
 /* Executes off, on and reboot requests, and resumes those of workers that died. */
 
 #include "event-loop.h"
+#include "hung-qemu.h"
 #include "libvirt-backend.h"
 #include "names.h"
 #include "start-lock.h"
@@ -17,10 +18,10 @@
  * the start returns or shortly after. 11.3 checks which QEMU exited. */
 #define VERSION_EXIT_RACE_FIXED 11003000UL
 #define SURVIVES_USEC           (100 * USEC_PER_MSEC)
-/* The thread is only involved when a QEMU ignored SIGTERM for ten seconds. If several such QEMUs
+/* The thread is only involved when a QEMU needed SIGKILL. If several such QEMUs
  * die at once, the thread may reach the last one seconds later, because it first kills the new
  * QEMUs of the others. Where it finds no new QEMU, it is done in time. */
-#define STUCK_USEC        (5 * USEC_PER_SEC)
+#define STUCK_USEC        HUNG_QEMU_GRACE_USEC
 #define EXIT_HANDLER_USEC USEC_PER_SEC
 /* After this time the domain may have been started on another host, so it is only started here if no other host can run
  * it. */

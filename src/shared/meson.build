@@ -30,7 +30,7 @@ xml_dep = declare_dependency(dependencies: libxml2, link_with: static_library('x
 
 # NAME_dep -> sources, external libraries
 foreach name, library : {
-        'change': [['virt/change.c', 'virt/procfs.c', 'virt/qemu-pid-file.c', 'virt/saved-definition.c'], libvirt],
+        'change': [['virt/change.c', 'virt/hung-qemu.c', 'virt/procfs.c', 'virt/qemu-pid-file.c', 'virt/saved-definition.c'], libvirt],
         'channel': [['virt/channel.c', 'virt/channel-xml.c', 'virt/channels-conf.c', 'virt/unit-name.c'], xml_dep],
         'gate': [['virt/domain-files.c', 'virt/gate.c', 'virt/systemd.c'], [libsystemd, xml_dep]],
         'ipc_server': ['ipc/ipc-server.c', libsystemd],

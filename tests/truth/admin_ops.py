@@ -116,7 +116,7 @@ def crash(state, _, guest):
 
 
 def freeze(state, rng, guest):
-    """Stops QEMU with SIGSTOP. Only SIGKILL terminates it then, which libvirt sends after ten seconds."""
+    """Stops QEMU with SIGSTOP. Only SIGKILL terminates it then, which fenced-change sends after half a second, and libvirt after ten."""
     send(state, guest, signal.SIGSTOP)
     state.wait(rng, 12)
     send(state, guest, signal.SIGCONT)

@@ -2,6 +2,7 @@
 
 #include "change.h"
 #include "ellipsize.h"
+#include "hung-qemu.h"
 #include "log.h"
 
 #include <stdarg.h>
@@ -51,6 +52,15 @@ static void keep_definition(virDomainPtr d, const char *directory, const char *u
         if (r < 0)
                 log_warning_errno(r, "Cannot save the live definition of domain %s, so it will %s: %m", uuid,
                         persistent ? "restart from its stored one" : "stay off after the reboot");
+}
+
+static ChangeReply destroy(virDomainPtr d, const char *uuid, bool is_local) {
+        const QemuDomain qemu = { PROC_DIR, QEMU_PIDS_DIR, virDomainGetName(d), uuid };
+        pid_t watcher = is_local && qemu.name ? hung_qemu_watch(&qemu, HUNG_QEMU_GRACE_USEC) : -ESRCH;
+        ChangeReply reply = make_reply(virDomainDestroyFlags(d, 0));
+
+        hung_qemu_unwatch(watcher);
+        return reply;
 }
 
 /* Aborts only a migration, not a backup or a dump. */
@@ -128,9 +138,9 @@ ChangeReply change_domain(virConnectPtr c, const char *directory, ChangeKind kin
         switch (kind) {
         case CHANGE_KILL_FOR_REBOOT:
                 keep_definition(d, directory, uuid);
-                return make_reply(virDomainDestroyFlags(d, 0));
+                return destroy(d, uuid, directory != NULL);
         case CHANGE_KILL:
-                return make_reply(virDomainDestroyFlags(d, 0));
+                return destroy(d, uuid, directory != NULL);
         case CHANGE_ABORT_MIGRATION:
                 return abort_migration(d);
         case CHANGE_REMOVE_MANAGED_SAVE:

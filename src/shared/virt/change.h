@@ -20,7 +20,8 @@ static inline void libvirt_domain_freep(virDomainPtr *d) {
 ChangeReply change_refuse(int error, const char *format, ...) _printf_(2, 3);
 ChangeReply change_libvirt_failed(void);
 
-/* directory: where live definitions are saved during a reboot, or NULL. */
+/* directory: where fenced-change saves live definitions during a reboot. NULL in a worker, which then does not speed up
+ * the kill of a hung QEMU either (hung-qemu.h). */
 ChangeReply change_domain(virConnectPtr c, const char *directory, ChangeKind kind, const char *uuid);
 
 /* The definition that a domain runs with, including display passwords. The caller wipes and frees it. NULL on failure. */

@@ -70,6 +70,24 @@ int process_is_incoming(int dir, const char *path) {
         return r < 0 ? r : a.incoming;
 }
 
+int process_has_pending(int dir, const char *path, int signal_number) {
+        static const char key[] = "\nShdPnd:\t";
+        char text[8192];
+        ssize_t n = read_file_string(dir, path, 0, text, sizeof(text));
+
+        if (n < 0)
+                return (int) n;
+        const char *mask = strstr(text, key);
+        if (!mask)
+                return -EBADMSG;
+        mask += strlen(key);
+        /* The mask has 128 bits on MIPS. Its last 8 digits have the standard signals. */
+        size_t digits = strspn(mask, "0123456789abcdef");
+        if (digits < 8 || mask[digits] != '\n')
+                return -EBADMSG;
+        return (strtoul(mask + digits - 8, NULL, 16) >> (signal_number - 1) & 1) != 0;
+}
+
 int process_stat(int dir, pid_t pid, ProcessStat *ret) {
         char path[32], line[1024];
         ProcessStat s = {};

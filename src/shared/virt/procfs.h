@@ -14,6 +14,10 @@ int process_has_uuid(int dir, const char *path, const char *uuid);
 /* The same for "-incoming", which QEMU gets for an incoming migration or a restore. */
 int process_is_incoming(int dir, const char *path);
 
+/* Returns 1 if the file (/proc/PID/status) shows a signal that was sent to the process and that no thread has taken, 0
+ * if not, or a negative errno. */
+int process_has_pending(int dir, const char *path, int signal_number);
+
 typedef struct ProcessStat {
         char comm[64];
         char state;

@@ -39,6 +39,7 @@ if want_host
                 'change': [change_dep],
                 'channel': [channel_dep],
                 'channels-conf': [channel_dep],
+                'hung-qemu': [change_dep],
                 'unit-name': [channel_dep],
                 'xml': [shared_dep, xml_dep],
         }
