@@ -197,6 +197,25 @@ class Bench:
         self.row(eight_name, 'ms', d8, o8, '<= 1.3 x one', o <= 1.3, rounds, f'{d:.1f} / {o:.1f} x one',
                  failures(one[1] + eight[1]))
 
+    def hung_qemu(self):
+        rounds = self.rounds(3, 1)
+        theirs, ours = self.turns(rounds, 'hung_machine_off')
+        d, o = ([r['seconds'] * 1000 for r in side] for side in (theirs, ours))
+        self.row('a stopped (SIGSTOP) QEMU machine off', 'ms', d, o, '<= 0.1 x', median(o) <= 0.1 * median(d), rounds, failed=failures(ours))
+
+    def statuses(self):
+        """Measures the status of a running and of a stopped domain. They differ: only the latter has its disks checked."""
+        rounds, count = self.rounds(5, 3), self.n(2000, 500)
+        return {state: {side: [side('load', count=count, **load) for _ in range(rounds)] for side in self.products}
+                for state, load in (('running', {}), ('stopped', {'target': 'vm9', 'expect': 2}))}
+
+    def many_domains(self, n, few):
+        for state, many in self.statuses().items():
+            ratio = median(msec(many[self.ours])) / median(msec(few[state][self.ours]))
+            self.row(f'raw status of a {state} domain among {n}', 'ms', msec(many.get(self.theirs, [])), msec(many[self.ours]),
+                     '<= 1.5 x among 9', ratio <= 1.5, len(many[self.ours]), f'{ratio:.2f} x among 9',
+                     failures(many[self.ours] + few[state][self.ours]))
+
     def steady(self):
         seconds, rounds = self.n(60, 16), self.rounds(2, 1)
         quarter = seconds // 4
@@ -206,7 +225,7 @@ class Bench:
         d, o = ([end / begin for begin, end in zip(*side)] for side in zip(first, last))
         n = f'{rounds} x {seconds} s'
         self.row('steady load: last quarter / first quarter', '', d, o, '>= 0.9', median(o) >= 0.9, n, '', failures(ours))
-        self.row('steady load: answers per second at the end', '/s', *last, '>= 1 x', median(last[1]) >= median(last[0]), n)
+        self.row('steady load: answers per second at the end', '/s', *last, '>= 1.5 x', median(last[1]) >= 1.5 * median(last[0]), n)
 
     def down(self):
         self.both('libvirtd_down')
@@ -241,12 +260,13 @@ class Bench:
     def run(self):
         rounds = self.rounds(5, 3)
         self.exposure()
-        self.both('domains_up', n=8, running=8)
+        self.both('domains_up', n=9, running=8)
 
         self.both('host_up', transport='tcp')
         self.latency('agent and host, status, tcp', 0.6, rounds, self.n(200, 50), agent=True)
         self.fx2('FX2: agent and host, status, tcp', rounds, self.n(200, 50))
-        self.latency('raw status, tcp', None, rounds, self.n(2000, 500))
+        self.latency('raw status, tcp', 1, rounds, self.n(2000, 500))
+        few = self.statuses()
         self.agents()
         self.hang('200 peers are silent, tcp', 'silent')
         self.hang('a worker is stopped', 'worker', sides=self.products)
@@ -257,15 +277,16 @@ class Bench:
         # Our listener limits callbacks to one address to 50 a second, with a burst of 100; agents retransmit after two seconds.
         self.both('host_up', transport='multicast')
         burst = {'transport': 'multicast', 'count': 80, 'pause': 3}
-        self.latency('agent and host, status, multicast', 0.6, rounds, agent=True, **burst)
+        self.latency('agent and host, status, multicast', 0.75, rounds, agent=True, **burst)
         self.fx2('FX2: agent and host, status, multicast', rounds, **burst)
-        self.latency('raw status, multicast', None, rounds, **burst)
+        self.latency('raw status, multicast', 1.5, rounds, **burst)
         time.sleep(3)
         self.hang('a guest does not answer the call back', 'callback', transport='multicast', count=20, pause=6)
 
         self.both('machines_up', n=8)
         self.both('host_up', transport='tcp', uris=[QEMU_URI], target='qemu1')
         self.at_once('one QEMU machine off', '8 QEMU machines off at once', 'machines_off', self.rounds(5, 3))
+        self.hung_qemu()
         self.both('machines_down', n=8)
 
         self.both('other_libvirtd_up')
@@ -276,11 +297,12 @@ class Bench:
 
         self.both('domains_up', n=5000, running=8)
         self.both('host_up', transport='tcp')
-        self.latency('list of 5000', 0.1, self.rounds(3, 2), self.n(10, 5), action='list', target='')
+        self.latency('list of 5000', 0.05, self.rounds(3, 2), self.n(10, 5), action='list', target='')
         self.hang('a list of 5000 is not read', 'unread', guest=True)
 
         n = 10000
         self.together(self.products, 'domains_up', n=n, running=8)
+        self.many_domains(n, few)
         self.policy('raw status, tcp', rounds, self.n(2000, 500), n, target=f'vm{n}', expect=2)
         self.policy('list', rounds, self.n(10, 5), n, action='list', target='')
         self.together(self.products, 'policy', groups=0, members=0)

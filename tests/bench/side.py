@@ -7,6 +7,7 @@ alternately. Reads one JSON object a line from standard input, {"do": NAME, ...}
 import glob
 import json
 import os
+import signal
 import sys
 import threading
 import time
@@ -145,6 +146,14 @@ class Side:
         answer = self.at_once(wire.OFF, 'qemu', n)
         for i in range(1, n + 1):
             hosts.run('virsh', '-q', '-c', hosts.QEMU_URI, 'start', f'qemu{i}', check=False)
+        return answer
+
+    def hung_machine_off(self):
+        with open('/run/libvirt/qemu/qemu1.pid', encoding='ascii') as file:
+            os.kill(int(file.read()), signal.SIGSTOP)
+        answer = self.at_once(wire.OFF, 'qemu', 1)
+        time.sleep(1)       # after a SIGKILL, libvirt 9.0 may kill a QEMU that starts at once, too
+        hosts.run('virsh', '-q', '-c', hosts.QEMU_URI, 'start', 'qemu1')
         return answer
 
     # --- stalls ---
