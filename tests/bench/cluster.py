@@ -1,12 +1,16 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """Measures the cluster that tests/bench/cluster has set up.
 
-    cluster.py LAB LOAD_PROGRAM --quick|'' off|answers|broker HOST..."""
+    cluster.py LAB LOAD_PROGRAM off|answers|broker|idle HOST... [--quick] [--json FILE]
 
+Appends its rows to FILE."""
+
+import argparse
 import json
 import os
 import subprocess
 import sys
+import time
 from statistics import median
 
 KEY = '/etc/fence-virt/keys/default.key'
@@ -36,10 +40,24 @@ class Cluster:
         script = 'grep ^Pss_Anon: /proc/$(systemctl show -P MainPID fence-virt-exec)/smaps_rollup'
         return [int(self.on(host, 'sh', '-c', script).split()[1]) for host in self.hosts]
 
+    def counters(self):
+        """Bytes that all hosts have sent, and CPU nanoseconds of their fence-virt services and libvirtd."""
+        script = 'cat /sys/class/net/eth0/statistics/tx_bytes; systemctl show -P CPUUsageNSec fence-virt-exec fence-virt-cluster libvirtd'
+        values = [[int(word) for word in self.on(host, 'sh', '-c', script).split()] for host in self.hosts]
+        return sum(v[0] for v in values), sum(sum(v[1:]) for v in values)
 
-def show(name, value, goal, met):
-    print(f'{name:58} {"-":>13} {value:>12} {"":>16}  {goal:21} {"met" if met else "MISSED"}')
-    return met
+    def idle(self, seconds):
+        """Bytes and CPU milliseconds per second and host, once earlier changes have been exchanged."""
+        time.sleep(20)
+        before, begin = self.counters(), time.monotonic()
+        time.sleep(seconds)
+        sent, cpu = ((new - old) / (time.monotonic() - begin) / len(self.hosts) for new, old in zip(self.counters(), before))
+        return sent, cpu / 1e6
+
+
+def row(name, value, unit, goal, met):
+    """The same fields as a row of bench.py. Debian takes no part."""
+    return {'row': name, 'unit': unit, 'debian': None, 'ours': value, 'ratio': None, 'goal': goal, 'met': met}
 
 
 def measure_off(cluster, quick):
@@ -48,7 +66,7 @@ def measure_off(cluster, quick):
         for target, host in ((HERE, cluster.hosts[0]), (THERE, cluster.hosts[1]))[::1 if i % 2 else -1]:
             times[target].append(cluster.off(target, host))
     more = median(times[THERE]) - median(times[HERE])
-    return show('3 hosts: a QEMU machine off on another host, more than here', f'{more:.1f} ms', '<= 5 ms', more <= 5)
+    return [row('3 hosts: a QEMU machine off on another host, more than here', round(more, 1), 'ms', '<= 5 ms', more <= 5)]
 
 
 def measure_answers(cluster, quick, link=''):
@@ -60,20 +78,52 @@ def measure_answers(cluster, quick, link=''):
     grown = max(after / old for after, old in zip(cluster.memory(), before))
     failed = answer['failed']
     hosts = len(cluster.hosts)
-    return all([
-        show(f'{hosts} hosts{link}, {400 * hosts} domains: answers per second', f'{failed} failed' if failed else f'{answer["rate"]:.0f} /s', '>= 200 /s',
-             not failed and answer['rate'] >= 200),
-        show('the same: memory of the executors afterwards', f'{grown:.2f} x', '<= 1.05 x before', grown <= 1.05)])
+    return [row(f'{hosts} hosts{link}, {400 * hosts} domains: answers per second', f'{failed} failed' if failed else round(answer['rate']), '/s',
+                '>= 200 /s', not failed and answer['rate'] >= 200),
+            row(f'{hosts} hosts{link}: memory of the executors afterwards', round(grown, 2), 'x', '<= 1.05 x before', grown <= 1.05)]
 
 
 def measure_broker(cluster, quick):
     return measure_answers(cluster, quick, ', a broker')
 
 
+def measure_idle(cluster, quick):
+    """Undefines the stopped domains. The traffic includes corosync's own, which does not depend on them."""
+    seconds = 30 if quick else 120
+    many = cluster.idle(seconds)
+    for host in cluster.hosts:
+        cluster.on(host, 'sh', '-c', 'virsh -q list --inactive --name | sed -n "s/^./undefine &/p" | virsh -q')
+    few = cluster.idle(seconds)
+    rows = []
+    for what, unit, goal, of_many, of_few in zip(('traffic', 'CPU'), ('B/s', 'ms/s'), (1.2, 1.5), many, few):
+        name = f'{len(cluster.hosts)} idle hosts: {what} of each'
+        rows += [row(f'{name}, 4 domains', round(of_few, 3), unit, '', None),
+                 row(f'{name}, 400 domains', round(of_many, 3), unit, f'<= {goal} x 4 domains', of_many <= goal * of_few)]
+    return rows
+
+
 def main():
-    lab, load, quick, row, *hosts = sys.argv[1:]
-    measure = {'off': measure_off, 'answers': measure_answers, 'broker': measure_broker}[row]
-    return 0 if measure(Cluster(lab, load, hosts), quick) else 1
+    measures = {'off': measure_off, 'answers': measure_answers, 'broker': measure_broker, 'idle': measure_idle}
+    parser = argparse.ArgumentParser()
+    parser.add_argument('lab')
+    parser.add_argument('load')
+    parser.add_argument('measure', choices=measures)
+    parser.add_argument('hosts', nargs='+')
+    parser.add_argument('--quick', action='store_true')
+    parser.add_argument('--json')
+    arguments = parser.parse_args()
+    rows = measures[arguments.measure](Cluster(arguments.lab, arguments.load, arguments.hosts), arguments.quick)
+    for r in rows:
+        mark = '' if r['met'] is None else 'met' if r['met'] else 'MISSED'
+        value = r['ours'] if isinstance(r['ours'], str) else f'{r["ours"]} {r["unit"]}'
+        print(f'{r["row"]:58} {"-":>13} {value:>12} {"":>16}  {r["goal"]:21} {mark}')
+    lines = ''.join(json.dumps(r) + '\n' for r in rows)
+    if arguments.json == '-':
+        print(lines, end='')
+    elif arguments.json:
+        with open(arguments.json, 'a', encoding='utf-8') as file:
+            file.write(lines)
+    return 1 if any(r['met'] is False for r in rows) else 0
 
 
 if __name__ == '__main__':
