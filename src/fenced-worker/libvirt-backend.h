@@ -60,6 +60,8 @@ int libvirt_begin(Libvirt *l, Job *j);
 
 /* Makes fenced-change connect to libvirt, which socket-activates the daemon. */
 bool libvirt_activate_daemon(Libvirt *l);
+/* Sets the message if an off request for a running domain would be refused. Does not wait for a restart. */
+void libvirt_check_change(Libvirt *l, Job *j);
 
 /* Calls change_domain(), directly or through fenced-change if the connection is read-only. Only fenced-change saves
  * live definitions. */

@@ -69,6 +69,19 @@ bool libvirt_activate_daemon(Libvirt *l) {
         return a.error == 0 || needs_password(&a);
 }
 
+void libvirt_check_change(Libvirt *l, Job *j) {
+        int kept = TAKE(l->change_fd, -1); /* another worker would need a new connection */
+        ChangeReply a = l->is_read_only ? change_reconnect(l) : (ChangeReply){};
+
+        safe_close(TAKE(l->change_fd, kept));
+        if (a.error != 0)
+                job_set_message(j, "%s%s", a.message,
+                        needs_password(&a) ? ". libvirt needs a password, see fenced-change(8)" : "");
+        else if (l->proof_method == PROOF_UNAVAILABLE)
+                job_set_message(j,
+                        "Termination of its domains cannot be proven. Use this host's qemu:///system, or libvirt 11.3 there");
+}
+
 ChangeReply libvirt_change(Libvirt *l, const char *uuid, ChangeKind kind) {
         ChangeRequest q = { .kind = kind };
         ChangeReply a;

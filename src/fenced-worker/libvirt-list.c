@@ -116,7 +116,11 @@ static int list(Libvirt *l, Job *j, bool (*wanted)(const Libvirt *l, virDomainPt
 }
 
 int libvirt_list(Libvirt *l, Job *j) {
-        return list(l, j, NULL);
+        int r = list(l, j, NULL);
+
+        if (r >= 0 && j->result.result == WORKER_OK && j->request.flags & WORKER_JOB_CHECK_CHANGE)
+                libvirt_check_change(l, j);
+        return r;
 }
 
 int libvirt_list_shared(Libvirt *l, Job *j) {

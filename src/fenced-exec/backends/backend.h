@@ -24,6 +24,7 @@ typedef struct TaskRequest {
         const char *domain; /* IDENTIFY: the UUID found last time; NULL for none */
         bool granted; /* ACT on a peer: may start at once */
         bool labels;
+        bool survey; /* LIST: for the health model; see WORKER_JOB_CHECK_CHANGE. A peer also describes its groups */
         /* ABSENCE: take the start lock, because the domain is about to be started elsewhere */
         bool lock_start;
         bool needs_reply; /* ABSENCE: the host must reply; being down is not enough */

@@ -61,8 +61,10 @@ typedef enum WorkerJobFlags {
         WORKER_JOB_ONLY_HOST = 1 << 1, /* OnlyHost=yes: no other host runs these domains */
         WORKER_JOB_LOCK_START = 1 << 2, /* ABSENCE: take the start lock for another host */
         WORKER_JOB_HAS_PEERS = 1 << 3, /* a reboot needs the start lock of the other hosts */
-        _WORKER_JOB_FLAGS_ALL =
-                WORKER_JOB_HAS_PEERS | WORKER_JOB_LABELS | WORKER_JOB_ONLY_HOST | WORKER_JOB_LOCK_START,
+        WORKER_JOB_CHECK_CHANGE =
+                1 << 4, /* LIST: if libvirt could not destroy a domain, `message` says why */
+        _WORKER_JOB_FLAGS_ALL = WORKER_JOB_CHECK_CHANGE | WORKER_JOB_HAS_PEERS | WORKER_JOB_LABELS |
+                                WORKER_JOB_ONLY_HOST | WORKER_JOB_LOCK_START,
 } WorkerJobFlags;
 
 typedef struct WorkerJob {

@@ -392,6 +392,7 @@ static int queue_submit(Backend *b, const TaskRequest *request, Task **ret) {
                 .deadline_usec = request->deadline_usec,
                 .subject = request->subject,
                 .flags = (request->labels ? WORKER_JOB_LABELS : 0) |
+                         (request->survey ? WORKER_JOB_CHECK_CHANGE : 0) |
                          (q->only_host ? WORKER_JOB_ONLY_HOST : 0) |
                          (q->has_peers ? WORKER_JOB_HAS_PEERS : 0) |
                          (request->lock_start ? WORKER_JOB_LOCK_START : 0),
