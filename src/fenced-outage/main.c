@@ -53,8 +53,10 @@ static void make_reply(const Watch *w, uint64_t serial, OutageReply *ret) {
                 else if (history_is_pending(history, node) && !w->poll_error)
                         ret->nodes[i].kind = OUTAGE_PENDING;
                 for (size_t k = 0; k < w->n_nodes; k++)
-                        if (w->nodes[k].node == node)
+                        if (w->nodes[k].node == node) {
                                 memcpy(ret->nodes[i].rejection, w->nodes[k].rejection, REJECTION_SIZE);
+                                ret->nodes[i].devices_checked = true;
+                        }
         }
 }
 

@@ -7,7 +7,7 @@
 
 #include "ipc.h"
 
-enum { OUTAGE_NODES_MAX = 64, POWER_AGENTS_SIZE = 1024, REJECTION_SIZE = 200 };
+enum { OUTAGE_NODES_MAX = 64, POWER_AGENTS_SIZE = 1024, REJECTION_SIZE = 199 };
 
 typedef struct OutageQuery {
         uint64_t serial;
@@ -29,6 +29,7 @@ typedef struct OutageNode {
         uint32_t node;
         uint32_t kind; /* OutageKind */
         char rejection[REJECTION_SIZE]; /* why its fence devices do not prove a power cut, or "" */
+        uint8_t devices_checked; /* 1 if Pacemaker has reported them */
 } OutageNode;
 
 typedef struct OutageReply {
