@@ -168,8 +168,7 @@ static int add_directory(const char *directory, bool credentials, Loading *l) {
         int r = conf_each_file(directory, ".key", add_file, l);
         if (r >= 0 || r == -EBADMSG || r == -ENOMEM)
                 return r;
-        errno = -r;
-        return conf_refuse(l->error, directory, 0, "the directory cannot be read: %m");
+        return conf_refuse_access(l->error, directory, "the directory cannot be read", r);
 }
 
 /* Keeps the first of equal keys. */
