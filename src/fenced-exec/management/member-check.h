@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Warns about group members that match no domain name, since a guest whose name is misspelled cannot be fenced. */
+/* Warns about group members and entries of Never= that match no domain, since a guest whose name is misspelled cannot be
+ * fenced, or is not protected. */
 
 #include "request/pipeline.h"
 
