@@ -10,7 +10,7 @@ Service _org.fencevirt1_ on the system bus, object _/org/fencevirt1_, interface 
 
 # DESCRIPTION
 
-This interface of *fenced-exec*(8) explains why a request is allowed or denied.
+This interface of *fenced-exec*(8) explains why a request is allowed or denied, and whether fencing would work.
 
 The executor works without the system bus, and reconnects when it returns. However, libvirtd authorizes non-root clients
 through polkit, so the executor cannot open new libvirtd connections while the bus is down.
@@ -41,14 +41,53 @@ explains.
 Lists the members of all groups: group, name, UUID, and whether the domain is running. The UUID is empty if this host has no
 domain of that name.
 
+## GetHealth(t timeout_usec) → (a{ss} executor, a(ss) peers, a(sbb) groups, a(sssssssssss) members, a(ssss) findings)
+
+Makes a dry run of an _off_ request for every group member, for *fence-virtctl*(8). Nothing is changed, cached or audited.
+
+The executor lists the domains of all backends and peers, and checks that each hypervisor could stop one. On each backend, it
+then looks up 64 members as a request would, stopped ones first, one at a time. Further members, and those that it has no
+time for, are judged by the list and by their disks. That misses a stopped domain that has migrated to a host that is not a
+peer, a QEMU process that libvirt has lost, and a machine whose state the engine or fence agent cannot tell. The results pass
+through the authorization and decision code of a real request. What shows only during the operation is not predicted: a QEMU
+process that does not exit, a missing permission on the engine, or a rate limit.
+
+_timeout_usec_, from 10 ms to 60 s, limits the wait for backends and peers. One that has not answered is a finding, not an
+error.
+
+_executor_ has the keys _status_ (the unit's status line), _backend_, _host_ (its name) and _gate_ (_open_, _closed_, or
+empty without a start gate).
+
+_peers_ has the name and state of each, as in *fence-virtctl host*.
+
+_groups_ has the name of each, whether _Sources=_ has a key or an address, and whether it has a UUID or CID.
+
+_members_ has an entry for each word of _Members=_, and for each domain that has a label named there. With _Default=allow_, it
+has all domains that _Never=_ does not protect, in the group "". The fields are:
+
+. group
+. name of the domain, or the word if there is no such domain
+. UUID
+. host that runs it, was last known to, or defines it; empty with an engine or fence agents
+. state: _on_, _off_, _unknown_ or _absent_
+. whether it can be fenced now: _yes_, _no_ or _unknown_
+. likewise, after it has stopped by itself
+. likewise, without an operator, after its host has failed; _unknown_ without peers
+. cause of the first answer that is not _yes_: _absent_, _ambiguous_, _denied_, _denied-by-peer_, _unreachable_, _read-only_, _state-unknown_, _off-untrusted_, _shared-storage_, _ungated_, _transient_ or _host-failure_
+. detail of the cause
+. for an absent member, the most similar name
+
+_findings_ has the problems that concern no single member: ID, subject, detail and hint. The IDs are among those of
+*fence-virtctl status*. Later releases may add keys, causes and IDs.
+
 ## Access control
 
-root and the user fence-virt may call both methods. Other users need the polkit action _org.fencevirt1.explain_, which is
+root and the user fence-virt may call all methods. Other users need the polkit action _org.fencevirt1.explain_, which is
 granted to authenticated administrators. Without polkit, they are denied.
 
 Errors: _org.fencevirt1.Error.Unreached_ (a hypervisor is unresponsive), _org.freedesktop.DBus.Error.InvalidArgs_,
 _AccessDenied_ (also if 8 other calls are waiting for polkit), _Timeout_ (after two minutes), and _org.fencevirt1.Error.Busy_
-(16 calls are in progress).
+(16 calls are in progress; for GetHealth, also 4 dry runs or a quarter of _WorkersMax=_).
 
 If the user fence-virt was created after _org.fencevirt1.conf_ was installed, run *systemctl reload dbus.service* once, since
 dbus-daemon ignores rules for unknown users. The executor retries after one second, backing off to five minutes.

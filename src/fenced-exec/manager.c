@@ -22,6 +22,7 @@ int manager_new(
                 return -ENOMEM;
         m->event = sd_event_ref(event);
         m->paths = *paths;
+        m->view = (ExecutorView){ &m->dispatcher, &m->hosts, &m->guests.keyring, m->status, m->rejected };
         m->disks.dispatcher = &m->dispatcher;
         m->members.dispatcher = &m->dispatcher;
         m->guests.dispatcher = &m->dispatcher;

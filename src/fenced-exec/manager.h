@@ -5,6 +5,7 @@
 
 #include "configuration.h"
 #include "guests/session.h"
+#include "management/health.h"
 #include "management/member-check.h"
 #include "management/storage-check.h"
 #include "peers/hosts.h"
@@ -35,6 +36,7 @@ typedef struct Manager {
         bool accepts_again; /* the configuration changed while it was running */
         char rejected[600]; /* why the files on disk were rejected, or "" */
         char status[1000]; /* the last STATUS= sent */
+        ExecutorView view;
 } Manager;
 
 /* Borrows the paths. Loads no configuration. */

@@ -8,30 +8,45 @@
 #define PAUSE_MIN_USEC USEC_PER_SEC
 #define PAUSE_MAX_USEC (5 * 60 * USEC_PER_SEC)
 
-/* Any local user can send messages on the system bus, so fencing has priority. */
-enum { PRIORITY = SD_EVENT_PRIORITY_NORMAL + 10 };
-
 struct BusManager {
         Dispatcher *dispatcher;
         Explains explains;
+        HealthCalls health;
         sd_bus *bus; /* NULL between two attempts */
         sd_event_source *retry;
         uint64_t pause_usec;
         bool warned;
 };
 
+static int on_explain(sd_bus_message *call, void *userdata, sd_bus_error *error) {
+        return explain(call, &((BusManager *) userdata)->explains, error);
+}
+
+static int on_list_members(sd_bus_message *call, void *userdata, sd_bus_error *error) {
+        return explain_members(call, &((BusManager *) userdata)->explains, error);
+}
+
+static int on_get_health(sd_bus_message *call, void *userdata, sd_bus_error *error) {
+        return health_call(call, &((BusManager *) userdata)->health, error);
+}
+
 static const sd_bus_vtable manager_vtable[] = {
         SD_BUS_VTABLE_START(0),
         SD_BUS_METHOD_WITH_ARGS("Explain", SD_BUS_ARGS("s", requester, "s", action, "s", target),
-                SD_BUS_RESULT("b", allowed, "s", group, "s", reason, "s", name, "s", uuid), explain,
+                SD_BUS_RESULT("b", allowed, "s", group, "s", reason, "s", name, "s", uuid), on_explain,
                 SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD_WITH_ARGS("ListMembers", SD_BUS_NO_ARGS, SD_BUS_RESULT("a(sssb)", members),
-                explain_members, SD_BUS_VTABLE_UNPRIVILEGED),
+                on_list_members, SD_BUS_VTABLE_UNPRIVILEGED),
+        SD_BUS_METHOD_WITH_ARGS("GetHealth", SD_BUS_ARGS("t", timeout_usec),
+                SD_BUS_RESULT("a{ss}", executor, "a(ss)", peers, "a(sbb)", groups, "a(sssssssssss)", members,
+                        "a(ssss)", findings),
+                on_get_health, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_VTABLE_END,
 };
 
 static void drop(BusManager *b) {
         explains_clear(&b->explains);
+        health_calls_clear(&b->health);
         b->bus = sd_bus_close_unref(b->bus);
 }
 
@@ -79,8 +94,7 @@ static int connect_bus(BusManager *b) {
         if (r >= 0)
                 r = sd_bus_set_watch_bind(b->bus, true);
         if (r >= 0)
-                r = sd_bus_add_object_vtable(
-                        b->bus, NULL, BUS_PATH, MANAGER_INTERFACE, manager_vtable, &b->explains);
+                r = sd_bus_add_object_vtable(b->bus, NULL, BUS_PATH, MANAGER_INTERFACE, manager_vtable, b);
         if (r >= 0)
                 r = sd_bus_match_signal(b->bus, NULL, NULL, "/org/freedesktop/DBus/Local",
                         "org.freedesktop.DBus.Local", "Disconnected", on_disconnected, b);
@@ -88,7 +102,7 @@ static int connect_bus(BusManager *b) {
                 r = sd_bus_start(b->bus);
         if (r >= 0)
                 r = sd_bus_request_name_async(b->bus, NULL, MANAGER_NAME, 0, on_name, b);
-        return r < 0 ? r : sd_bus_attach_event(b->bus, b->dispatcher->event, PRIORITY);
+        return r < 0 ? r : sd_bus_attach_event(b->bus, b->dispatcher->event, MANAGEMENT_PRIORITY);
 }
 
 static int on_retry(sd_event_source *s, uint64_t usec, void *userdata) {
@@ -99,13 +113,15 @@ static int on_retry(sd_event_source *s, uint64_t usec, void *userdata) {
         return 0;
 }
 
-int bus_manager_new(Dispatcher *dispatcher, BusManager **ret) {
+int bus_manager_new(const ExecutorView *executor, BusManager **ret) {
+        Dispatcher *dispatcher = executor->dispatcher;
         _cleanup_(bus_manager_freep) BusManager *b = calloc(1, sizeof(*b));
         if (!b)
                 return -ENOMEM;
-        *b = (BusManager){
-                .dispatcher = dispatcher, .explains.dispatcher = dispatcher, .pause_usec = PAUSE_MIN_USEC
-        };
+        *b = (BusManager){ .dispatcher = dispatcher,
+                .explains.dispatcher = dispatcher,
+                .health.executor = executor,
+                .pause_usec = PAUSE_MIN_USEC };
         int r = sd_event_add_time(
                 dispatcher->event, &b->retry, CLOCK_MONOTONIC, 0, USEC_PER_SEC, on_retry, b);
         if (r < 0)

@@ -28,6 +28,7 @@ struct Host {
         int version;
         int64_t offset_usec;
         Clocks clocks;
+        GroupDigests groups;
 };
 
 static inline const Layout *record_layout_of(const Host *h) {

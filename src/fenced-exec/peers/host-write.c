@@ -46,6 +46,31 @@ void host_write_ready(Host *h, const HostCall *call) {
         host_write_report(h, MESSAGE_READY, call, &report);
 }
 
+void host_write_survey(Host *h, const HostCall *call, const PeerQuery *query) {
+        const MessageHeader head = head_of(h, MESSAGE_QUERY, call);
+        PeerMessage m;
+
+        if (!h->link || !h->connected)
+                return;
+        peer_link_begin(h->link, &head, &m);
+        message_put(&m, &query_layout, query);
+        message_put_extension(&m, PEER_TAG_SURVEY, "", 0);
+        peer_link_send(h->link, h->backend.node, &m);
+}
+
+void host_write_survey_result(
+        Host *h, const HostCall *call, const WorkerEvent *result, const Policy *policy) {
+        const MessageHeader head = head_of(h, MESSAGE_RESULT, call);
+        PeerMessage m;
+
+        if (!h->link || !h->connected)
+                return;
+        peer_link_begin(h->link, &head, &m);
+        message_put(&m, &event_layout, result);
+        group_digests_put(&m, policy);
+        peer_link_send(h->link, h->backend.node, &m);
+}
+
 void host_write_list(Host *h, const HostCall *call, const WorkerRecord *records, size_t n) {
         const MessageHeader head = head_of(h, MESSAGE_RECORDS, call);
         PeerMessage l;

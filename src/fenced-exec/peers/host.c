@@ -27,7 +27,7 @@ typedef struct HostTask {
         bool is_request;
         bool is_ready; /* waits for the grant */
         bool told_unresponsive;
-        bool needs_reply; /* see TaskRequest */
+        bool needs_reply, survey; /* see TaskRequest */
         uint64_t number;
         uint64_t sent_usec; /* CLOCK_BOOTTIME; 0: not sent yet */
         uint64_t deadline_usec; /* CLOCK_MONOTONIC */
@@ -56,6 +56,10 @@ int host_version(const Host *h) {
 
 int64_t host_clock_offset(const Host *h) {
         return h->offset_usec;
+}
+
+const GroupDigests *host_groups(const Host *h) {
+        return &h->groups;
 }
 
 void host_configure(Host *h, const char *name, uint64_t connect_timeout_usec) {
@@ -180,7 +184,10 @@ static void send_query(Host *h, HostTask *t) {
 
         t->sent_usec = now_boottime();
         t->query.left_usec = time_left(t->deadline_usec);
-        host_write(h, MESSAGE_QUERY, &call, &query_layout, &t->query);
+        if (t->survey)
+                host_write_survey(h, &call, &t->query);
+        else
+                host_write(h, MESSAGE_QUERY, &call, &query_layout, &t->query);
         event_arm(t->timer, t->deadline_usec);
 }
 
@@ -227,6 +234,7 @@ static int host_submit(Backend *b, const TaskRequest *request, Task **ret) {
         *t = (HostTask){ .is_request = request->kind == WORKER_JOB_ACT,
                 .told_unresponsive = b->unresponsive,
                 .needs_reply = request->needs_reply,
+                .survey = request->survey,
                 .deadline_usec = request->deadline_usec,
                 .query = { .kind = request->kind,
                         .labels = request->labels,
@@ -282,6 +290,7 @@ static void host_cancel(Task *task) {
 static void host_free(Backend *b) {
         sd_event_source_disable_unref(((Host *) b)->watch);
         sd_event_source_disable_unref(((Host *) b)->answer_down);
+        free(((Host *) b)->groups.list);
         free(b);
 }
 
@@ -325,6 +334,8 @@ static void take_result(HostTask *t, PeerMessage *l) {
                 give_up(t, "sent a malformed reply");
                 return;
         }
+        if (t->survey)
+                group_digests_get(l, &((Host *) t->task.backend)->groups);
         if (t->query.kind == WORKER_JOB_LIST)
                 host_explain((Host *) t->task.backend, e.result == WORKER_OK ? "" : e.message);
         received = e;

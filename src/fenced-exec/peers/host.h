@@ -5,7 +5,9 @@
  * authorizes them again by its own policy, and proves each result itself. */
 
 #include "backends/backend.h"
+#include "peers/group-digests.h"
 #include "peers/host-states.h"
+#include "peers/message-layout.h"
 #include "peers/peer-link.h"
 
 typedef struct Host Host;
@@ -29,6 +31,7 @@ uint32_t host_node(const Host *h);
 int host_version(const Host *h); /* of the peer protocol; 0 before the first HELLO */
 int64_t host_clock_offset(const Host *h); /* its clock minus ours, at least */
 const HostId *host_id(const Host *h); /* NULL if it is not connected */
+const GroupDigests *host_groups(const Host *h); /* from its reply to the last survey */
 
 /* The peer is unresponsive after this timeout without a message, or after one second at most. */
 void host_configure(Host *h, const char *name, uint64_t connect_timeout_usec);
@@ -62,4 +65,8 @@ void host_write(Host *h, MessageType kind, const HostCall *call, const Layout *l
 void host_write_report(Host *h, MessageType kind, const HostCall *call, const HostReport *report);
 /* READY includes our report, so that the transport cannot deliver the one and drop the other. */
 void host_write_ready(Host *h, const HostCall *call);
+/* A query and its result, with the extension fields of a survey (TaskRequest). */
+void host_write_survey(Host *h, const HostCall *call, const PeerQuery *query);
+void host_write_survey_result(
+        Host *h, const HostCall *call, const WorkerEvent *result, const Policy *policy);
 void host_write_list(Host *h, const HostCall *call, const WorkerRecord *records, size_t n);

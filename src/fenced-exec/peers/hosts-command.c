@@ -40,16 +40,13 @@ static void print_expiry(FILE *f, const HostRecord *r) {
 static void print_peer(FILE *f, int width, const Peer *p) {
         const HostState *s = peer_state(p);
         const Backend *b = host_backend(p->host);
-        const char *state = !b->unresponsive                             ? "up"
-                            : !b->off                                    ? "unresponsive"
-                            : s->record.evidence == EVIDENCE_MAINTENANCE ? "maintenance"
-                                                                         : "down";
         const char *detail = b->off             ? evidence_to_string((Evidence) s->record.evidence)
                              : b->unresponsive  ? b->remedy
                              : b->last_error[0] ? b->last_error
                                                 : "-";
 
-        (void) fprintf(f, "%-*s  %-10u  %-12s  %s", width, s->name, s->record.node, state, detail);
+        (void) fprintf(f, "%-*s  %-10u  %-12s  %s", width, s->name, s->record.node, peer_state_to_string(p),
+                detail);
         if (b->off && !s->record.lasting) {
                 (void) fputs(", expires at ", f);
                 print_expiry(f, &s->record);

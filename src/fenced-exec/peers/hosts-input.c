@@ -264,26 +264,36 @@ const PeerLinkHandler hosts_link_handler = {
         .changed = on_changed, .message = on_message, .rejected = on_rejected
 };
 
-static void apply_outage(Peer *p, const OutageReply *reply) {
-        HostState *s = peer_state(p);
+static OutageNode find_outage(const OutageReply *reply, uint32_t id) {
         OutageNode node = {};
 
         for (size_t i = 0; reply && i < reply->n; i++)
-                if (reply->nodes[i].node == s->record.node)
+                if (reply->nodes[i].node == id)
                         node = reply->nodes[i];
+        node.rejection[REJECTION_SIZE - 1] = '\0';
+        return node;
+}
+
+static void apply_outage(Peer *p, const OutageReply *reply) {
+        HostState *s = peer_state(p);
+        const OutageNode node = find_outage(reply, s->record.node);
         Membership membership = !reply                       ? MEMBERSHIP_UNKNOWN
                                 : node.kind == OUTAGE_MEMBER ? MEMBERSHIP_PRESENT
                                                              : MEMBERSHIP_ABSENT;
         host_states_set_membership(s, membership);
         p->fencing_pending = node.kind == OUTAGE_PENDING;
-        (void) snprintf(p->rejection, sizeof(p->rejection), "%.*s", REJECTION_SIZE - 1, node.rejection);
+        memcpy(p->rejection, node.rejection, sizeof(p->rejection));
+        p->devices_checked = node.devices_checked;
         if (reply)
                 host_states_set_fenced(&p->all->states, s, node.kind == OUTAGE_FENCED);
 }
 
 void hosts_on_outage(const OutageReply *reply, void *userdata) {
         Hosts *all = userdata;
+        const OutageNode own = find_outage(reply, all->states.own.node);
 
+        memcpy(all->own_rejection, own.rejection, sizeof(all->own_rejection));
+        all->own_devices_checked = own.devices_checked;
         all->ring = reply ? reply->ring : 0;
         if (reply)
                 host_states_set_quorate(&all->states, reply->quorate);

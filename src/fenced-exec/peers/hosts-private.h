@@ -25,6 +25,7 @@ typedef struct Peer {
         bool has_replied; /* since its HELLO, which is therefore not a replay */
         bool fencing_pending;
         char rejection[REJECTION_SIZE]; /* see OutageNode */
+        bool devices_checked; /* likewise */
         char warning[400];
         Logged logged; /* so that forged or replayed messages cannot flood the log */
 } Peer;
@@ -41,6 +42,8 @@ struct Hosts {
         uint64_t generation; /* of our domain list */
         uint64_t started_usec; /* CLOCK_MONOTONIC, like the times below */
         uint64_t ring; /* corosync's; 0: unknown */
+        char own_rejection[REJECTION_SIZE]; /* as in Peer, for this host */
+        bool own_devices_checked;
 
         HostStates states;
         Peer *peers[NODES_MAX];
@@ -103,6 +106,9 @@ bool hosts_is_voting_only(const Hosts *all, uint32_t node);
 HostState *hosts_add(Hosts *all, uint32_t node);
 void hosts_send_report(Peer *p, bool wants_reply);
 const char *evidence_to_string(Evidence evidence);
+const char *peer_state_to_string(const Peer *p);
+/* For a peer that is down: false if its start gate does not hold the domain, and no operator keeps it powered off. */
+bool peer_down_covers(const Peer *p, const char *uuid);
 /* Frees the peers that are no longer in the set of hosts. */
 void hosts_remove_peers(Hosts *all);
 /* Makes the peers and the dispatcher's backends match the set of hosts. */

@@ -64,14 +64,19 @@ static void on_needed(void *userdata) {
         outage_client_poll(&((Peer *) userdata)->all->outage);
 }
 
+bool peer_down_covers(const Peer *p, const char *uuid) {
+        const HostRecord *r = &peer_state(p)->record;
+
+        return now_boottime() < r->until_usec ||
+               inventory_count(&p->all->dispatcher->inventory, r->node, uuid, DOMAIN_UNGATED) == 0;
+}
+
 static bool record_off(const char *uuid, void *userdata) {
         Peer *p = userdata;
-        HostState *s = peer_state(p);
 
-        if (now_boottime() >= s->record.until_usec &&
-                inventory_count(&p->all->dispatcher->inventory, s->record.node, uuid, DOMAIN_UNGATED) > 0)
+        if (!peer_down_covers(p, uuid))
                 return false;
-        host_states_record_off(s, uuid);
+        host_states_record_off(peer_state(p), uuid);
         hosts_save(p->all);
         return true;
 }
@@ -218,6 +223,15 @@ const char *evidence_to_string(Evidence evidence) {
         return evidence == EVIDENCE_FENCED        ? "fenced by Pacemaker"
                : evidence == EVIDENCE_MAINTENANCE ? "left with no fenceable domain running"
                                                   : "confirmed by an operator";
+}
+
+const char *peer_state_to_string(const Peer *p) {
+        const Backend *b = host_backend(p->host);
+
+        return !b->unresponsive                                         ? "up"
+               : !b->off                                                ? "unresponsive"
+               : peer_state(p)->record.evidence == EVIDENCE_MAINTENANCE ? "maintenance"
+                                                                        : "down";
 }
 
 static void update_peer(Peer *p) {

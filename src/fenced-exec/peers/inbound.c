@@ -6,6 +6,7 @@
 #include "ellipsize.h"
 #include "log.h"
 #include "peers/message-layout.h"
+#include "peers/negotiation.h"
 #include "request/listing.h"
 
 #include <stdio.h>
@@ -23,6 +24,7 @@ struct InboundRequest {
         Host *host;
         HostCall call;
         Query *query;
+        bool survey; /* see TaskRequest */
         Absence *absence;
         RequestContext *context;
         uint64_t grant_expiry_usec; /* of the grant inside the request (CLOCK_BOOTTIME); 0: none */
@@ -83,7 +85,8 @@ static void on_resolved(const QueryResult *result, void *userdata) {
         inbound_free(f);
 }
 
-static void send_list(InboundRequest *f, const WorkerRecord *listed, size_t n) {
+static void send_list(InboundRequest *f, const WorkerRecord *listed, size_t n, const char *message) {
+        WorkerEvent e = { .result = WORKER_OK, .n_records = (uint32_t) n };
         _cleanup_free_ WorkerRecord *records = calloc(n + 1, sizeof(*records));
 
         if (!records) {
@@ -96,7 +99,11 @@ static void send_list(InboundRequest *f, const WorkerRecord *listed, size_t n) {
                         &(PolicyDomain){ listed[i].name, listed[i].uuid, list_labels_of(listed, n, i) });
         }
         host_write_list(f->host, &f->call, records, n);
-        answer(f->host, &f->call, &(WorkerEvent){ .result = WORKER_OK, .n_records = (uint32_t) n });
+        (void) snprintf(e.message, sizeof(e.message), "%s", message);
+        if (f->survey)
+                host_write_survey_result(f->host, &f->call, &e, f->all->dispatcher->rules.policy);
+        else
+                answer(f->host, &f->call, &e);
 }
 
 static void on_listed(const QueryResult *result, void *userdata) {
@@ -106,7 +113,7 @@ static void on_listed(const QueryResult *result, void *userdata) {
         if (result->n_answered < result->n_asked)
                 refuse(f->host, &f->call, WORKER_UNREACHABLE, result->last_error);
         else
-                send_list(f, result->records, result->n_records);
+                send_list(f, result->records, result->n_records, result->last_error);
         inbound_free(f);
 }
 
@@ -146,9 +153,11 @@ static int query_local(InboundRequest *f, PeerMessage *l) {
 
         if (!message_get(l, &query_layout, &q))
                 return -EBADMSG;
+        f->survey = message_get_extension(l, PEER_TAG_SURVEY, &(uint8_t){ 0 }, 0) > 0;
         const TaskRequest request = { .kind = (WorkerJobKind) q.kind,
                 .target = q.kind == WORKER_JOB_LIST ? NULL : q.target,
                 .labels = q.labels || (q.kind == WORKER_JOB_LIST && policy_uses_labels(e->rules.policy)),
+                .survey = f->survey,
                 .lock_start = q.lock_start,
                 .deadline_usec = now + (q.left_usec < QUERY_USEC_MAX ? q.left_usec : QUERY_USEC_MAX) };
         switch (q.kind) {

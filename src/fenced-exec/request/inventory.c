@@ -348,6 +348,17 @@ size_t inventory_uuids(const Inventory *c, const char *name, char (*ret)[WORKER_
         return n;
 }
 
+Namesakes inventory_namesakes(const Inventory *c, const char *name, const char *uuid) {
+        char uuids[NAMESAKES_MAX][DOMAIN_UUID_SIZE];
+        size_t n = inventory_uuids(c, name, uuids, NAMESAKES_MAX);
+        Namesakes found = n < NAMESAKES_MAX ? NAMESAKES_NONE : NAMESAKES_LISTED;
+
+        for (size_t i = 0; i < n && found != NAMESAKES_LISTED; i++)
+                if (strcasecmp(uuids[i], uuid) != 0)
+                        found = inventory_is_present(c, uuids[i]) ? NAMESAKES_LISTED : NAMESAKES_GONE;
+        return found;
+}
+
 LockSet inventory_lock_set(const Inventory *c, const FenceRequest *request) {
         LockSet set = { .n = 1 };
 

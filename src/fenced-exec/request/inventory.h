@@ -5,6 +5,7 @@
  * down, and the UUIDs behind a name whose host is down or whose transient domain has stopped. No I/O; peers/inventory-sync.c keeps it current. */
 
 #include "backends/query.h"
+#include "request/decision.h"
 
 /* Node IDs of this host, and of the entries that release 0.1.0 stored without a host. */
 #define INVENTORY_LOCAL 0U
@@ -66,6 +67,11 @@ bool inventory_find(const Inventory *c, const char *text, CachedLocation *ret);
 bool inventory_is_undefined(const Inventory *c, const Lookup *domain);
 /* Finds up to `max` UUIDs that have had this name. */
 size_t inventory_uuids(const Inventory *c, const char *name, char (*ret)[WORKER_UUID_SIZE], size_t max);
+
+enum { NAMESAKES_MAX = 16 };
+
+/* Whether a domain other than the one with this UUID has or had this name. */
+Namesakes inventory_namesakes(const Inventory *c, const char *name, const char *uuid);
 
 typedef struct LockSet {
         char uuids[BACKENDS_MAX][WORKER_UUID_SIZE];

@@ -3,6 +3,7 @@
 #include "names.h"
 #include "outcome.h"
 #include "request/authorization.h"
+#include "request/monitor.h"
 #include "request/reply.h"
 
 #include <stdio.h>
@@ -13,8 +14,6 @@
 #define ABSENCE_USEC (3 * USEC_PER_SEC)
 /* The host that will start the domain waits for its grant only briefly (GRANT_WAIT_USEC). */
 #define START_LOCK_TIMEOUT_USEC (2 * USEC_PER_SEC)
-
-enum { NAMESAKES_MAX = 16 };
 
 static const char too_many[] = "too many requests are waiting for the hypervisors";
 
@@ -79,15 +78,7 @@ static size_t add_uuid(char (*uuids)[DOMAIN_UUID_SIZE], size_t n, const char *uu
 }
 
 static Namesakes find_namesakes(const RequestContext *e) {
-        char uuids[NAMESAKES_MAX][DOMAIN_UUID_SIZE];
-        size_t n = inventory_uuids(&e->all->inventory, e->request.target, uuids, NAMESAKES_MAX);
-        Namesakes found = n < NAMESAKES_MAX ? NAMESAKES_NONE : NAMESAKES_LISTED;
-
-        for (size_t i = 0; i < n && found != NAMESAKES_LISTED; i++)
-                if (strcasecmp(uuids[i], e->request.uuid) != 0)
-                        found = inventory_is_present(&e->all->inventory, uuids[i]) ? NAMESAKES_LISTED
-                                                                                   : NAMESAKES_GONE;
-        return found;
+        return inventory_namesakes(&e->all->inventory, e->request.target, e->request.uuid);
 }
 
 /* Covers every domain that has or had this name: it may have been renamed or redefined. */
@@ -395,7 +386,7 @@ static int ask(RequestContext *e) {
         e->inventory_serial = e->all->inventory.serial;
         int r = query_new(e->where, &request,
                 action_has_target((Action) e->request.action) && e->decision.wait != WAIT_FOR_NONE,
-                request.kind == WORKER_JOB_PING   ? request_on_pinged
+                request.kind == WORKER_JOB_PING   ? monitor_on_pinged
                 : request.kind == WORKER_JOB_LIST ? request_on_listed
                                                   : on_resolved,
                 e, &e->query);

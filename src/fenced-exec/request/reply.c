@@ -147,18 +147,6 @@ void request_deny_in_time(RequestContext *e, const char *reason) {
                 request_reply(e, REPLY_DENIED);
 }
 
-void request_on_pinged(const QueryResult *result, void *userdata) {
-        RequestContext *e = userdata;
-
-        e->query = NULL;
-        if (result->n_answered < result->n_asked) {
-                request_fail(e, result->last_error, "unreachable");
-                return;
-        }
-        request_record(e, AUDIT_DONE, "allow", "every hypervisor answers", "ok", NULL);
-        request_reply(e, REPLY_SUCCESS);
-}
-
 void request_on_listed(const QueryResult *result, void *userdata) {
         RequestContext *e = userdata;
         QueryResult list = *result;

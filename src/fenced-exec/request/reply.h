@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Finishes a request with one reply and one audit record. Private to pipeline.c. */
+/* Finishes a request with one reply and one audit record. Private to pipeline.c and monitor.c. */
 
 #include "backends/absence.h"
 #include "backends/query.h"
@@ -54,6 +54,5 @@ int request_reply_at(RequestContext *e, Reply reply, uint64_t usec);
 /* Writes the audit record, and replies at the next multiple of REQUEST_GRID_USEC. */
 void request_deny_in_time(RequestContext *e, const char *reason);
 
-/* Query callbacks for the requests without a target. */
-void request_on_pinged(const QueryResult *result, void *userdata);
+/* The query callback of a list request. */
 void request_on_listed(const QueryResult *result, void *userdata);

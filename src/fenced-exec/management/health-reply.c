@@ -1,0 +1,378 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "management/health-reply.h"
+#include "management/assessment.h"
+#include "suggestion.h"
+
+#include <stdio.h>
+#include <string.h>
+
+/* Each is compared with the names of all domains. */
+enum { SUGGESTIONS_MAX = 16 };
+
+typedef struct Target {
+        const char *group; /* borrowed from the policy */
+        char *text;
+} Target;
+
+struct HealthReply {
+        const ExecutorView *executor;
+        const Survey *survey;
+        sd_bus_message *message;
+        int error; /* the first one; later writes are skipped */
+        char host[NODE_NAME_SIZE + 1];
+        GroupSummary *groups;
+        bool *never_matched;
+        Target *targets;
+        size_t n_targets, next;
+        unsigned n_suggestions;
+};
+
+HealthReply *health_reply_free(HealthReply *h) {
+        if (!h)
+                return NULL;
+        for (size_t i = 0; i < h->n_targets; i++)
+                free(h->targets[i].text);
+        free(h->targets);
+        free(h->groups);
+        free(h->never_matched);
+        sd_bus_message_unref(h->message);
+        free(h);
+        return NULL;
+}
+
+/* Messages of peers and backends may be truncated or invalid UTF-8, which sd-bus would refuse. */
+static void put_strings(HealthReply *h, char container, const char *signature, const char *const values[]) {
+        if (h->error >= 0)
+                h->error = sd_bus_message_open_container(h->message, container, signature);
+        for (size_t i = 0; signature[i] && h->error >= 0; i++) {
+                char text[1024];
+
+                (void) snprintf(text, sizeof(text), "%s", values[i]);
+                utf8_make_printable(text, strlen(text));
+                h->error = sd_bus_message_append_basic(h->message, 's', text);
+        }
+        if (h->error >= 0)
+                h->error = sd_bus_message_close_container(h->message);
+}
+
+static void open_array(HealthReply *h, const char *signature) {
+        if (h->error >= 0)
+                h->error = sd_bus_message_open_container(h->message, 'a', signature);
+}
+
+static void close_array(HealthReply *h) {
+        if (h->error >= 0)
+                h->error = sd_bus_message_close_container(h->message);
+}
+
+static void put_property(HealthReply *h, const char *key, const char *value) {
+        put_strings(h, 'e', "ss", (const char *const[]){ key, value });
+}
+
+static void put_finding(
+        HealthReply *h, const char *id, const char *subject, const char *detail, const char *hint) {
+        put_strings(h, 'r', "ssss", (const char *const[]){ id, subject, detail, hint });
+}
+
+/* Targets */
+
+typedef void (*DomainVisitor)(HealthReply *h, const PolicyDomain *d, void *userdata);
+
+/* The inventory stands in for the hosts that have not answered. A domain is visited once for each host that defines it. */
+static void visit_domains(HealthReply *h, DomainVisitor visit, void *userdata) {
+        const Inventory *inventory = &h->executor->dispatcher->inventory;
+
+        for (const SurveyPart *p = h->survey->parts; p < h->survey->parts + h->survey->n; p++) {
+                for (const SurveyDomain *d = p->domains; d && d < p->domains + p->n_domains; d++)
+                        visit(h, &(PolicyDomain){ d->record->name, d->record->uuid, d->labels }, userdata);
+                for (size_t i = 0; p->state != SURVEY_LISTED && i < inventory->n; i++) {
+                        const KnownDomain *d = &inventory->list[i];
+
+                        if (d->node == p->backend->node && d->flags & DOMAIN_PRESENT)
+                                visit(h, &(PolicyDomain){ d->name, d->uuid, d->labels }, userdata);
+                }
+        }
+}
+
+static void add_target(HealthReply *h, const char *group, const char *text) {
+        /* The array is full whenever its length is 0 or a power of two. */
+        bool full = (h->n_targets & (h->n_targets - 1)) == 0;
+        Target *targets =
+                full ? reallocarray(h->targets, 2 * h->n_targets + 1, sizeof(*targets)) : h->targets;
+        char *copy = targets ? strdup(text) : NULL;
+
+        if (targets)
+                h->targets = targets;
+        if (copy)
+                targets[h->n_targets++] = (Target){ group, copy };
+        else
+                h->error = -ENOMEM;
+}
+
+/* Adds a domain that is a member through a label, or through Default=allow. */
+static void add_domain(HealthReply *h, const PolicyDomain *d, void *userdata) {
+        const Policy *policy = h->survey->policy;
+        const char *text = wire_is_uuid(d->name) || !wire_target_is_valid(d->name) ? d->uuid : d->name,
+                   *group;
+
+        policy_mark_never(policy, d, h->never_matched);
+        if (policy_n_groups(policy) == 0 && policy_is_fenceable(policy, d))
+                add_target(h, "", text);
+        if (!d->labels[0])
+                return;
+        const PolicyGroupSet groups = policy_groups_of(policy, &(PolicyDomain){ "", "", d->labels });
+        for (size_t i = 0; policy_next_group(policy, &groups, &i, &group);)
+                add_target(h, group, text);
+}
+
+static int compare_targets(const void *a, const void *b) {
+        const Target *x = a, *y = b;
+        int r = strcmp(x->group, y->group);
+
+        return r != 0 ? r : strcmp(x->text, y->text);
+}
+
+static void find_targets(HealthReply *h) {
+        const char *entry, *group;
+
+        visit_domains(h, add_domain, NULL);
+        for (size_t i = 0; policy_next_entry(h->survey->policy, &i, &entry, &group);)
+                add_target(h, group, entry);
+        if (h->n_targets > 0)
+                qsort(h->targets, h->n_targets, sizeof(*h->targets), compare_targets);
+}
+
+/* Members */
+
+typedef struct Search {
+        const char *text;
+        Suggestion nearest;
+        bool found;
+} Search;
+
+static void consider_name(HealthReply *h, const PolicyDomain *d, void *userdata) {
+        Search *s = userdata;
+
+        suggestion_consider(&s->nearest, s->text, wire_is_uuid(s->text) ? d->uuid : d->name);
+}
+
+static Suggestion suggest(HealthReply *h, const char *text) {
+        Search s = { text };
+
+        if (h->n_suggestions++ < SUGGESTIONS_MAX)
+                visit_domains(h, consider_name, &s);
+        return s.nearest;
+}
+
+static void match_label(HealthReply *h, const PolicyDomain *d, void *userdata) {
+        Search *s = userdata;
+        size_t n = strlen(s->text);
+
+        for (const char *p = d->labels; !s->found && (p = strstr(p, s->text)); p++)
+                s->found = (p == d->labels || p[-1] == ' ') && (p[n] == ' ' || p[n] == '\0');
+}
+
+static bool all_have_answered(const Survey *s) {
+        for (size_t i = 0; i < s->n; i++)
+                if (s->parts[i].state < SURVEY_DOWN)
+                        return false;
+        return true;
+}
+
+/* The domains with this label are targets of their own. */
+static bool label_is_unused(HealthReply *h, const char *label) {
+        Search s = { label };
+
+        visit_domains(h, match_label, &s);
+        return !s.found && all_have_answered(h->survey);
+}
+
+static const char *host_of(const HealthReply *h, const Backend *b) {
+        if (!b || !(b->type->can & 1U << WORKER_JOB_ABSENCE))
+                return "";
+        return b->type->is_peer || !strstr(b->address, ":///") ? b->address : h->host;
+}
+
+static void put_member(HealthReply *h, const Target *t) {
+        static const char *const answers[] = {
+                [ANSWER_UNKNOWN] = "unknown", [ANSWER_NO] = "no", [ANSWER_YES] = "yes"
+        };
+        bool is_label = strncmp(t->text, POLICY_LABEL_PREFIX, strlen(POLICY_LABEL_PREFIX)) == 0;
+        Assessment a = { .state = "absent", .now = ANSWER_NO, .if_crashed = ANSWER_NO, .cause = "absent" };
+
+        if (is_label && !label_is_unused(h, t->text + strlen(POLICY_LABEL_PREFIX)))
+                return;
+        if (!is_label)
+                a = assess(h->survey, *h->executor->hosts, t->text);
+        Suggestion nearest =
+                !is_label && strcmp(a.cause, "absent") == 0 ? suggest(h, t->text) : (Suggestion){};
+        put_strings(h, 'r', "sssssssssss",
+                (const char *const[]){ t->group, a.name[0] ? a.name : t->text, a.uuid, host_of(h, a.backend),
+                        a.state, answers[a.now], answers[a.if_crashed], answers[a.if_host_dies], a.cause,
+                        a.detail, strcmp(nearest.name, t->text) != 0 ? nearest.name : "" });
+}
+
+/* Findings */
+
+static void put_configuration(HealthReply *h) {
+        const Rules *rules = &h->executor->dispatcher->rules;
+        const Keyring *keyring = *h->executor->keyring;
+        const Policy *policy = h->survey->policy;
+        const char *entry, *group;
+        char names[256];
+
+        if (h->executor->rejected[0])
+                put_finding(h, "configuration-rejected", "", h->executor->rejected, "");
+        else if (rules->outdated)
+                put_finding(h, "configuration-outdated", "", "", "");
+        if (policy_n_groups(policy) == 0 && rules->settings->policy_default == POLICY_DEFAULT_DENY)
+                put_finding(h, "no-groups", "", "", "");
+        else if (h->n_targets == 0 && all_have_answered(h->survey))
+                put_finding(h, "no-domains", "", "", "");
+        if (keyring_size(keyring) == 0)
+                put_finding(h, "no-keys", "", "", "");
+        for (size_t i = 0; policy_next_key(policy, &i, &entry, &group);)
+                if (!keyring_has(keyring, entry))
+                        put_finding(h, "key-missing", entry, group,
+                                keyring_names(keyring, names, sizeof(names)));
+        for (size_t i = 0;
+                all_have_answered(h->survey) && policy_next_never(policy, h->never_matched, &i, &entry);)
+                put_finding(h, "never-unmatched", entry, "", suggest(h, entry).name);
+}
+
+static PolicyGroupSet groups_on(const Survey *s, const SurveyPart *part) {
+        PolicyGroupSet all = {};
+
+        for (const SurveyDomain *d = part->domains; d < part->domains + part->n_domains; d++) {
+                if (!d->is_member)
+                        continue;
+                const PolicyGroupSet groups = policy_groups_of(
+                        s->policy, &(PolicyDomain){ d->record->name, d->record->uuid, d->labels });
+                for (size_t i = 0; i < ELEMENTSOF(all.bits); i++)
+                        all.bits[i] |= groups.bits[i];
+        }
+        return all;
+}
+
+static void put_differences(HealthReply *h, const SurveyPart *part, const PeerHealth *peer) {
+        const PolicyGroupSet used = groups_on(h->survey, part);
+        size_t n_common = 0;
+
+        for (size_t i = 0; i < policy_n_groups(h->survey->policy); i++) {
+                const GroupDigest *theirs = group_digests_find(peer->groups, h->groups[i].name);
+
+                n_common += theirs != NULL;
+                if (!theirs || theirs->digest != h->groups[i].digest)
+                        put_finding(h, "groups-differ", peer->name, h->groups[i].name,
+                                theirs                            ? "different"
+                                : used.bits[i / 64] >> i % 64 & 1 ? "missing"
+                                                                  : "unused");
+        }
+        if (peer->groups->n > n_common)
+                put_finding(h, "groups-differ", peer->name, "", "additional");
+}
+
+static void put_backend(HealthReply *h, const SurveyPart *part) {
+        const Backend *b = part->backend;
+        PeerHealth peer;
+
+        if (part->state == SURVEY_TIMED_OUT)
+                put_finding(h, "backend-timeout", b->address, "", "");
+        else if (part->error[0])
+                put_finding(h, b->type->is_peer ? "peer-unreachable" : "backend-unreachable", b->address,
+                        part->error, b->remedy);
+        if (part->read_only[0])
+                put_finding(h, "backend-read-only", b->address, part->read_only, "");
+        if (!b->type->is_peer || !*h->executor->hosts ||
+                !hosts_peer_health(*h->executor->hosts, b->node, &peer))
+                return;
+        if (part->state == SURVEY_DOWN)
+                put_finding(h, "peer-down", peer.name, peer.evidence, "");
+        if (peer.warning[0])
+                put_finding(h, "peer-warning", peer.name, peer.warning, "");
+        if (part->state == SURVEY_LISTED && peer.groups->list)
+                put_differences(h, part, &peer);
+}
+
+static void put_findings(HealthReply *h) {
+        const Hosts *hosts = *h->executor->hosts;
+
+        open_array(h, "(ssss)");
+        put_configuration(h);
+        for (size_t i = 0; i < h->survey->n; i++)
+                put_backend(h, &h->survey->parts[i]);
+        if (hosts && hosts_gate_reason(hosts)[0])
+                put_finding(h, "gate-closed", h->host, hosts_gate_reason(hosts), "");
+        if (hosts && hosts_save_failed(hosts))
+                put_finding(h, "states-not-saved", h->host, "", "");
+        close_array(h);
+}
+
+/* The reply */
+
+static void put_head(HealthReply *h) {
+        const Hosts *hosts = *h->executor->hosts;
+        PeerHealth peer;
+
+        open_array(h, "{ss}");
+        put_property(h, "status", h->executor->status);
+        put_property(h, "backend", backend_kind_name(h->executor->dispatcher->rules.settings->backend));
+        put_property(h, "host", h->host);
+        put_property(h, "gate", hosts ? hosts_gate_state(hosts) : "");
+        close_array(h);
+
+        open_array(h, "(ss)");
+        for (size_t i = 0; hosts && i < h->survey->n; i++)
+                if (hosts_peer_health(hosts, h->survey->parts[i].backend->node, &peer))
+                        put_strings(h, 'r', "ss", (const char *const[]){ peer.name, peer.state });
+        close_array(h);
+
+        open_array(h, "(sbb)");
+        for (size_t i = 0; h->error >= 0 && i < policy_n_groups(h->survey->policy); i++)
+                h->error = sd_bus_message_append(h->message, "(sbb)", h->groups[i].name,
+                        h->groups[i].has_network_sources, h->groups[i].has_guest_sources);
+        close_array(h);
+}
+
+int health_reply_new(
+        sd_bus_message *call, const ExecutorView *executor, const Survey *survey, HealthReply **ret) {
+        _cleanup_(health_reply_freep) HealthReply *h = calloc(1, sizeof(*h));
+        const char *node = *executor->hosts ? hosts_own_name(*executor->hosts) : NULL;
+
+        if (!h)
+                return -ENOMEM;
+        h->executor = executor;
+        h->survey = survey;
+        h->groups = policy_summarize(survey->policy);
+        h->never_matched = calloc(policy_n_never(survey->policy) + 1, sizeof(*h->never_matched));
+        if (!h->groups || !h->never_matched)
+                return -ENOMEM;
+        if (node)
+                (void) snprintf(h->host, sizeof(h->host), "%s", node);
+        else
+                (void) gethostname(h->host, sizeof(h->host) - 1);
+        h->error = sd_bus_message_new_method_return(call, &h->message);
+        find_targets(h);
+        put_head(h);
+        open_array(h, "(sssssssssss)");
+        if (h->error < 0)
+                return h->error;
+        *ret = TAKE(h, NULL);
+        return 0;
+}
+
+int health_reply_step(HealthReply *h) {
+        if (h->next < h->n_targets) {
+                const Target *t = &h->targets[h->next++];
+
+                if (t == h->targets || compare_targets(t - 1, t) != 0)
+                        put_member(h, t);
+                return h->error < 0 ? h->error : 1;
+        }
+        close_array(h);
+        put_findings(h);
+        if (h->error >= 0)
+                h->error = sd_bus_send(NULL, h->message, NULL);
+        return h->error < 0 ? h->error : 0;
+}

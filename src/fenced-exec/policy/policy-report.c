@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "policy/policy-report.h"
+#include "policy/policy-data.h"
+
+#include <string.h>
+
+bool policy_next_entry(const Policy *p, size_t *i, const char **ret_entry, const char **ret_group) {
+        if (*i >= p->members.n)
+                return false;
+        const PolicyEntry *e = &p->members.entries[(*i)++];
+        *ret_entry = e->text;
+        *ret_group = p->groups[e->group].name;
+        return true;
+}
+
+/* 64-bit FNV-1a of the setting's name, "=" and the word. It detects mistakes, not attacks. */
+static uint64_t hash_word(const char *setting, const char *word) {
+        const char *const parts[] = { setting, "=", word };
+        uint64_t h = UINT64_C(14695981039346656037);
+
+        for (size_t i = 0; i < ELEMENTSOF(parts); i++)
+                for (const char *c = parts[i]; *c; c++)
+                        h = (h ^ (uint8_t) *c) * UINT64_C(1099511628211);
+        return h;
+}
+
+uint32_t group_name_hash(const char *name) {
+        return (uint32_t) hash_word("Group", name);
+}
+
+static void add_table(const PolicyTable *t, const char *setting, GroupSummary *groups) {
+        for (size_t i = 0; i < t->n; i++) {
+                const PolicyEntry *e = &t->entries[i];
+
+                if (!e->again || t->entries[i - 1].group != e->group)
+                        groups[e->group].digest += hash_word(setting, e->text);
+        }
+}
+
+GroupSummary *policy_summarize(const Policy *p) {
+        static const Action actions[] = { ACTION_OFF, ACTION_REBOOT, ACTION_ON, ACTION_STATUS, ACTION_LIST };
+        GroupSummary *groups = calloc(p->n_groups + 1, sizeof(*groups));
+
+        if (!groups)
+                return NULL;
+        for (size_t i = 0; i < p->n_groups; i++) {
+                groups[i].name = p->groups[i].name;
+                for (size_t k = 0; k < ELEMENTSOF(actions); k++)
+                        if (p->groups[i].actions & 1U << actions[k])
+                                groups[i].digest += hash_word("Actions", action_to_string(actions[k]));
+        }
+        add_table(&p->members, "Members", groups);
+        add_table(&p->sources, "Sources", groups);
+        for (size_t i = 0; i < p->sources.n; i++) {
+                const PolicyEntry *e = &p->sources.entries[i];
+
+                if (wire_is_uuid(e->text) || strncmp(e->text, "cid:", strlen("cid:")) == 0)
+                        groups[e->group].has_guest_sources = true;
+                else
+                        groups[e->group].has_network_sources = true;
+        }
+        return groups;
+}

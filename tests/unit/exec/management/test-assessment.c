@@ -1,0 +1,252 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The health model on three hosts. Each verdict is compared with a real off request. */
+
+#include <stdio.h>
+#include <string.h>
+
+#include "management/assessment.h"
+#include "peers/cluster-fixture.h"
+#include "peers/negotiation.h"
+#include "policy/policy-data.h"
+
+#define ALL "Members=web1 web2 web3 spare nosuch"
+
+static void set_group(Member *m, const char *lines) {
+        Policy *p = policy_new(POLICY_DEFAULT_DENY);
+        char text[256];
+
+        (void) snprintf(text, sizeof(text), "[Group]\n%s\n", lines);
+        cr_assert_eq(policy_parse_group(p, "web", "web.conf", text, strlen(text), &(ConfError){}), 0);
+        policy_sort(p);
+        policy_unref(TAKE(m->dispatcher.rules.policy, p));
+        hosts_configure(m->hosts);
+        settle(m->fixture);
+}
+
+static void start(ClusterFixture *t) {
+        fixture_start(t);
+        for (size_t i = 0; i < HOSTS; i++)
+                set_group(&t->members[i], ALL "\nSources=key:default");
+}
+
+static void on_surveyed(void *userdata) {
+        *(bool *) userdata = true;
+}
+
+static Survey *survey(ClusterFixture *t) {
+        bool done = false;
+        Survey *s;
+
+        cr_assert_eq(survey_new(&t->members[0].dispatcher, LOOP_LIMIT_USEC / 2, on_surveyed, &done, &s), 0);
+        cr_assert_not(done);
+        loop_until(t->event, done);
+        return s;
+}
+
+static void nothing(ClusterFixture *t) {}
+
+static void lose_host(ClusterFixture *t) {
+        stop_host(&t->members[1]);
+        settle(t);
+}
+
+static void fence_host(ClusterFixture *t) {
+        lose_host(t);
+        switch_off(t, 2);
+}
+
+static void silence_host(ClusterFixture *t) {
+        t->members[1].deaf = true;
+}
+
+static void stop_local_guest(ClusterFixture *t) {
+        t->members[0].domains[0].power = POWER_OFF;
+        lose_host(t);
+}
+
+static void narrow_peer(ClusterFixture *t) {
+        set_group(&t->members[1], "Members=web1 web3\nSources=key:default");
+}
+
+static void forbid_off(ClusterFixture *t) {
+        set_group(&t->members[0], ALL "\nSources=key:default\nActions=status");
+}
+
+static void duplicate_name(ClusterFixture *t) {
+        t->members[2].domains[0].name = "web2";
+}
+
+static void run_twice(ClusterFixture *t) {
+        t->members[1].domains[1].power = t->members[2].domains[1].power = POWER_ON;
+}
+
+static void rename_guest(ClusterFixture *t) {
+        t->members[1].domains[0].name = "renamed";
+        hosts_domain_changed(t->members[1].hosts, NULL);
+        settle(t);
+}
+
+typedef struct Row {
+        void (*prepare)(ClusterFixture *t);
+        const char *target, *state, *host;
+        Answer now, if_crashed;
+        const char *cause;
+} Row;
+
+static void expect_rows(const Row *rows, size_t n) {
+        for (const Row *row = rows; row < rows + n; row++) {
+                long i = row - rows;
+                ClusterFixture t;
+                Outcome o;
+
+                start(&t);
+                row->prepare(&t);
+                Survey *s = survey(&t);
+                const Assessment a = assess(s, t.members[0].hosts, row->target);
+                cr_expect_str_eq(a.state, row->state, "row %ld: %s", i, a.state);
+                cr_expect_str_eq(a.backend ? a.backend->address : "", row->host, "row %ld", i);
+                cr_expect_eq(a.now, row->now, "row %ld: %s", i, a.detail);
+                cr_expect_eq(a.if_crashed, row->if_crashed, "row %ld: %s", i, a.detail);
+                cr_expect_str_eq(a.cause, row->cause, "row %ld: %s", i, a.cause);
+                cr_expect_eq(t.members[0].n_records, 0, "row %ld: a survey is not audited", i);
+                survey_free(s);
+
+                request(&t, ACTION_OFF, row->target,
+                        row->now == ANSWER_YES ? LOOP_LIMIT_USEC / 2 : USEC_PER_SEC / 2, &o);
+                loop_until(t.event, o.done);
+                cr_expect_eq(o.reply == REPLY_SUCCESS, row->now == ANSWER_YES, "row %ld: %s", i,
+                        t.members[0].record);
+                fixture_stop(&t);
+        }
+}
+
+/* The fake fenced-outage reports no fence devices, hence "host-failure". */
+Test(assessment, agrees_with_a_real_request_while_all_hosts_answer) {
+        static const Row rows[] = {
+                { nothing, "web1", "on", "fake", ANSWER_YES, ANSWER_YES, "host-failure" },
+                { nothing, "web2", "on", "kvm2", ANSWER_YES, ANSWER_YES, "host-failure" },
+                { nothing, "spare", "off", "fake", ANSWER_YES, ANSWER_YES, "host-failure" },
+                { nothing, "nosuch", "absent", "", ANSWER_NO, ANSWER_NO, "absent" },
+                { rename_guest, "web2", "absent", "", ANSWER_NO, ANSWER_NO, "absent" },
+                { narrow_peer, "web2", "on", "kvm2", ANSWER_NO, ANSWER_NO, "denied-by-peer" },
+                { forbid_off, "web2", "on", "kvm2", ANSWER_NO, ANSWER_NO, "denied" },
+        };
+
+        expect_rows(rows, ELEMENTSOF(rows));
+}
+
+Test(assessment, agrees_with_a_real_request_when_a_host_is_lost) {
+        static const Row rows[] = {
+                { lose_host, "web2", "unknown", "kvm2", ANSWER_NO, ANSWER_NO, "unreachable" },
+                { lose_host, "spare", "unknown", "fake", ANSWER_NO, ANSWER_NO, "unreachable" },
+                { lose_host, "web3", "on", "kvm3", ANSWER_YES, ANSWER_UNKNOWN, "unreachable" },
+                { stop_local_guest, "web1", "off", "fake", ANSWER_YES, ANSWER_YES, "host-failure" },
+        };
+
+        expect_rows(rows, ELEMENTSOF(rows));
+}
+
+Test(assessment, agrees_with_a_real_request_when_a_host_hangs_or_is_fenced) {
+        static const Row rows[] = {
+                { silence_host, "web2", "unknown", "kvm2", ANSWER_NO, ANSWER_NO, "unreachable" },
+                { fence_host, "web2", "off", "kvm2", ANSWER_YES, ANSWER_YES, "" },
+        };
+
+        expect_rows(rows, ELEMENTSOF(rows));
+}
+
+Test(assessment, two_running_domains_of_one_name_are_ambiguous) {
+        static const Row row = { duplicate_name, "web2", "on", "", ANSWER_NO, ANSWER_NO, "ambiguous" };
+
+        expect_rows(&row, 1);
+}
+
+Test(assessment, a_domain_that_runs_twice_can_be_fenced) {
+        ClusterFixture t;
+
+        start(&t);
+        run_twice(&t);
+        Survey *s = survey(&t);
+        cr_expect_eq(assess(s, t.members[0].hosts, "spare").now, ANSWER_YES);
+        survey_free(s);
+        fixture_stop(&t);
+}
+
+Test(assessment, the_failure_of_a_host_needs_accepted_fence_devices) {
+        ClusterFixture t;
+
+        start(&t);
+        Survey *s = survey(&t);
+        Hosts *hosts = t.members[0].hosts;
+        Peer *p = hosts_find(hosts, 2);
+        cr_expect_eq(assess(s, hosts, "web2").if_host_dies, ANSWER_UNKNOWN);
+        p->devices_checked = true;
+        cr_expect_eq(assess(s, hosts, "web2").if_host_dies, ANSWER_YES);
+        cr_expect_eq(assess(s, hosts, "web1").if_host_dies, ANSWER_UNKNOWN);
+        (void) snprintf(p->rejection, sizeof(p->rejection), "it only cuts the network");
+        const Assessment a = assess(s, hosts, "web2");
+        cr_expect_eq(a.if_host_dies, ANSWER_NO);
+        cr_expect_str_eq(a.detail, "it only cuts the network");
+        survey_free(s);
+        fixture_stop(&t);
+}
+
+Test(assessment, peers_report_whether_their_groups_differ) {
+        static const struct {
+                const char *lines;
+                bool same;
+        } rows[] = {
+                { "Sources=key:default\nMembers=nosuch spare web3 web3\nMembers=web2 web1", true },
+                { ALL "\nSources=key:default\nActions=list status on reboot off", true },
+                { ALL " web4\nSources=key:default", false },
+                { ALL "\nSources=key:other", false },
+                { ALL "\nSources=key:default\nActions=off", false },
+        };
+        ClusterFixture t;
+
+        start(&t);
+        _cleanup_free_ GroupSummary *ours = policy_summarize(t.members[0].dispatcher.rules.policy);
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                PeerHealth peer;
+
+                set_group(&t.members[1], rows[i].lines);
+                survey_free(survey(&t));
+                cr_assert(hosts_peer_health(t.members[0].hosts, 2, &peer));
+                cr_assert_eq(peer.groups->n, 1, "row %zu", i);
+                cr_expect_eq(group_digests_find(peer.groups, "web")->digest == ours->digest, rows[i].same,
+                        "row %zu", i);
+                cr_expect_null(group_digests_find(peer.groups, "db"));
+        }
+        fixture_stop(&t);
+}
+
+Test(assessment, a_result_without_valid_digests_has_none) {
+        static const uint8_t truncated[] = { 2, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12 };
+        _cleanup_free_ PeerMessage *m = calloc(1, sizeof(*m));
+        GroupDigests digests = { calloc(1, sizeof(GroupDigest)), 1 };
+
+        group_digests_get(m, &digests);
+        cr_expect_null(digests.list, "as from an older release");
+        message_put_extension(m, PEER_TAG_GROUPS, truncated, sizeof(truncated));
+        group_digests_get(m, &digests);
+        cr_expect_null(digests.list);
+}
+
+Test(monitor, fails_if_no_host_has_a_target_but_not_because_a_host_is_lost) {
+        ClusterFixture t;
+
+        start(&t);
+        set_group(&t.members[0], "Members=web2\nSources=key:default");
+        cr_expect_eq(ask(&t, ACTION_MONITOR, ""), REPLY_SUCCESS);
+        set_group(&t.members[0], "Members=nosuch\nSources=key:default");
+        cr_expect_eq(ask(&t, ACTION_MONITOR, ""), REPLY_FAILURE);
+        expect_record(&t.members[0], "none of the domains that the requester may fence exists");
+        lose_host(&t);
+        cr_expect_eq(ask(&t, ACTION_MONITOR, ""), REPLY_SUCCESS, "the lost host may have it");
+        set_group(&t.members[0], "Members=web2\nSources=key:default");
+        cr_expect_eq(ask(&t, ACTION_MONITOR, ""), REPLY_SUCCESS);
+        switch_off(&t, 2);
+        cr_expect_eq(ask(&t, ACTION_MONITOR, ""), REPLY_SUCCESS);
+        fixture_stop(&t);
+}
