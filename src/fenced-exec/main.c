@@ -223,7 +223,7 @@ static int run(void) {
         }
         r = bus_server_new(&m->guests, fd, listeners ? listeners->gr_gid : getegid(), &server);
         if (r >= 0)
-                r = bus_manager_new(&m->dispatcher, &management);
+                r = bus_manager_new(&m->view, &management);
         if (r >= 0)
                 r = recovery_new(&m->dispatcher, &recovery);
         if (r >= 0)

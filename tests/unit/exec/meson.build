@@ -67,6 +67,7 @@ shell_tests = {
         'identity/peer-process': [],
         'identity/port-cache': [],
         'management/bus-manager': ['bus-fixture.c'],
+        'management/assessment': ['fake-backend.c', 'peers/cluster-fixture.c'],
         'request/inventory': [],
         'request/pipeline': ['fake-backend.c'],
         'request/decision': [],
