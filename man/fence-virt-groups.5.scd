@@ -55,7 +55,8 @@ All settings are lists, with the syntax of LISTS in *fence-virt.conf*(5). Quote 
 
 *Actions=*
 	Any of _off on reboot status list_. Default: all. _monitor_ needs no entry: it succeeds if the requester may power
-	off or reboot at least one domain, so that the cluster immediately detects a fence device without permissions.
+	off or reboot at least one domain that exists, so that the cluster immediately detects a useless fence device. A peer host
+	that does not answer is assumed to have one.
 
 *Nodes=*
 	_DOMAIN=NODE_ pairs, such as _web1=node1 "my vm=node2"_: the members' node names in the guest cluster, where they differ
