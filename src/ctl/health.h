@@ -13,7 +13,7 @@
  *   configuration-outdated  ""              the files have changed since they were loaded
  *   no-groups               ""
  *   no-domains              ""              Default=allow, and the backend shows no domain
- *   no-keys                 ""              a warning, unless a group depends on a key
+ *   no-keys                 ""              a warning
  *   key-missing             the key         named in Sources=
  *   no-requester            the group       neither a member nor a source can send a request
  *   backend-unreachable     its address     the cause is its last error
@@ -58,8 +58,9 @@ typedef struct HealthMember {
         HealthAnswer fenceable; /* an off request would succeed now */
         HealthAnswer fenceable_if_crashed; /* and also after the domain has stopped by itself */
         HealthAnswer fenceable_if_host_dies; /* and also, without an operator, after its host has failed */
-        const char *cause; /* ID of the problem that prevents fencing now */
-        const char *reason; /* a sentence for the first answer that is not HEALTH_YES */
+        /* Why the first of these answers is not HEALTH_YES: as in org.fencevirt1(5), or "no-requester"; and as a sentence */
+        const char *cause, *detail, *reason;
+        const char *nearest; /* for an absent member: the most similar name of a domain */
 } HealthMember;
 
 typedef struct HealthHost {
@@ -80,6 +81,7 @@ typedef struct Health {
         const char *transports
                 [HEALTH_TRANSPORTS_MAX]; /* "serial", "vsock", "tcp", "multicast", "corosync", "AMQP" */
         size_t n_transports;
+        bool knows_transports; /* systemd has answered */
         HealthHost *hosts; /* this host first */
         size_t n_hosts;
         HealthMember *members; /* sorted by group and name; a domain has an entry for each of its groups */
@@ -94,6 +96,12 @@ int health_load(uint64_t timeout_usec, Health *ret);
 void health_done(Health *h);
 
 bool health_has_transport(const Health *h, const char *transport);
+
+/* For a verb's --timeout=SECONDS. Logs why a value is invalid. */
+int health_parse_timeout(const char *text, uint64_t *ret_usec);
+
+/* Reports an error of health_load() with output_error(). */
+int health_report_error(int error, bool json);
 
 /* The "hosts" array of the JSON documents. */
 json_object *health_hosts_to_json(const Health *h);

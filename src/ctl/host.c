@@ -2,6 +2,7 @@
 
 /* fence-virtctl host [NAME off|unknown|forget]: lists the peer hosts or sets the state of one. */
 
+#include "health.h"
 #include "host-command.h"
 #include "log.h"
 #include "names.h"
@@ -10,6 +11,10 @@
 
 #include <stdio.h>
 #include <string.h>
+
+#define USAGE \
+        "Usage: fence-virtctl host [NAME off|unknown|forget] [--json], with a node name, address or node ID"
+#define NEEDS_PEERS "This needs the cluster or AMQP backend; see fence-virtctl status."
 
 enum { TIMEOUT_SEC = 10 };
 
@@ -28,26 +33,74 @@ static int parse(int argc, char *argv[], HostCommand *ret) {
         return argc == 1 ? 0 : -EINVAL;
 }
 
+static int list_as_json(void) {
+        _cleanup_(health_done) Health h = {};
+        int r = health_load(HEALTH_TIMEOUT_USEC, &h);
+
+        if (r < 0)
+                return health_report_error(r, true);
+        if (!h.executor_answered)
+                return output_error(true, "executor-unavailable", "%s", h.summary);
+        if (strcmp(h.backend, "cluster") != 0 && strcmp(h.backend, "amqp") != 0)
+                return output_error(true, "failed", "Failed to list the hosts. " NEEDS_PEERS);
+        json_object *document = output_document();
+        json_object_object_add(document, "hosts", health_hosts_to_json(&h));
+        put_string(document, "gate", h.gate[0] ? h.gate : NULL);
+        output_print(document);
+        return EXIT_SUCCESS;
+}
+
+static void print_reply(HostReply *reply, bool json) {
+        if (json && reply->error != 0)
+                (void) output_error(true, "failed", "%s", reply->text);
+        else if (json) {
+                json_object *document = output_document();
+
+                put_string(document, "message", reply->text);
+                output_print(document);
+        } else
+                for (char *rest = reply->text, *line; (line = strsep(&rest, "\n"));) {
+                        utf8_make_printable(line, strlen(line));
+                        (void) fprintf(reply->error != 0 ? stderr : stdout, "%s\n", line);
+                }
+}
+
+/* Removes this option from the arguments. */
+static bool take_option(int *argc, char *argv[], const char *option) {
+        int n = 1;
+
+        for (int i = 1; i < *argc; i++)
+                if (strcmp(argv[i], option) != 0)
+                        argv[n++] = argv[i];
+        return TAKE(*argc, n) != n;
+}
+
 int verb_host(int argc, char *argv[]) {
+        bool json = take_option(&argc, argv, "--json");
         HostCommand command;
         HostReply reply;
 
+        if (take_option(&argc, argv, "--help") || take_option(&argc, argv, "-h")) {
+                (void) puts(USAGE
+                        "\n\n"
+                        "  fence-virtctl host                list the other hosts and their states\n"
+                        "  fence-virtctl host kvm2 off       confirm that kvm2 has no power; its guests then count as off\n"
+                        "  fence-virtctl host kvm2 unknown   withdraw that\n"
+                        "  fence-virtctl host kvm2 forget    drop a host that was removed from the cluster");
+                return EXIT_SUCCESS;
+        }
         if (parse(argc, argv, &command) < 0) {
-                log_error(
-                        "Usage: fence-virtctl host [NAME off|unknown|forget], with a node name, address or node ID");
+                log_error(USAGE);
                 return EXIT_USAGE;
         }
+        if (json && command.verb == HOST_LIST)
+                return list_as_json();
         int r = host_command(&command, has_peer_socket() ? TIMEOUT_SEC : 1, &reply);
-        if (r < 0) {
-                log_error_errno(r, "Failed to send the host command to " EXECUTOR_UNIT ": %m. %s",
-                        r == -EACCES ? "Run this command as root."
-                                     : "This needs the cluster or AMQP backend; see fence-virtctl status.");
-                return EXIT_FAILURE;
-        }
-        for (char *rest = reply.text, *line; (line = strsep(&rest, "\n"));) {
-                utf8_make_printable(line, strlen(line));
-                (void) fprintf(reply.error != 0 ? stderr : stdout, "%s\n", line);
-        }
+        if (r < 0)
+                return output_error(json, r == -EACCES ? "permission-denied" : "executor-unavailable",
+                        "Failed to send the host command to " EXECUTOR_UNIT ": %s. %s", strerror(-r),
+                        r == -EACCES ? "Run this command as root." : NEEDS_PEERS);
+        print_reply(&reply, json);
         if (reply.error != 0)
                 return EXIT_FAILURE;
         /* So that the operator's next command finds the gate open. */

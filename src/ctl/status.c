@@ -1,197 +1,167 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* fence-virtctl status: shows readiness, the active listeners, and the group members with their recent activity. */
+/* fence-virtctl status: shows the health model, and the recent activity of each member. */
 
+#include "health.h"
 #include "history.h"
 #include "log.h"
-#include "names.h"
 #include "verbs.h"
 
 #include <stdio.h>
 #include <string.h>
-#include <systemd/sd-bus.h>
 
-typedef struct Member {
-        char *group, *name;
-        bool is_here, on;
-        char requested[AGO_SIZE], fenced[AGO_SIZE];
-} Member;
+#define USAGE "Usage: fence-virtctl status [--json] [--timeout=SECONDS]"
 
-typedef struct Members {
-        Member *list; /* sorted by group and name */
-        size_t n;
-} Members;
+/* After the timeout of the health model. Members that were not looked up by then show no activity. */
+#define HISTORY_USEC (500 * USEC_PER_MSEC)
 
-static void members_done(Members *m) {
-        for (size_t i = 0; i < m->n; i++) {
-                free(m->list[i].group);
-                free(m->list[i].name);
+static MemberHistory *load_history(const Health *h, uint64_t deadline_usec) {
+        MemberHistory *all = must(calloc(h->n_members + 1, sizeof(*all)));
+        _cleanup_(history_freep) History *history = NULL;
+
+        if (h->n_members > 0)
+                (void) history_open(&history);
+        for (size_t i = 0; i < h->n_members; i++) {
+                if (now_monotonic() > deadline_usec) {
+                        log_warning(
+                                "Reading the journal takes too long; the times of %zu members are missing.",
+                                h->n_members - i);
+                        break;
+                }
+                all[i] = history_of_member(history, h->members[i].uuid);
         }
-        free(m->list);
+        return all;
 }
 
-/* Returns NULL if the query fails. The caller frees the result. */
-static char *unit_property(sd_bus *bus, const char *unit, const char *interface, const char *property) {
-        _cleanup_free_ char *path = NULL;
-        char *value = NULL;
-
-        if (sd_bus_path_encode("/org/freedesktop/systemd1/unit", unit, &path) >= 0)
-                (void) sd_bus_get_property_string(
-                        bus, "org.freedesktop.systemd1", path, interface, property, NULL, &value);
-        return value;
+static const char *or_null(const char *text) {
+        return text[0] ? text : NULL;
 }
 
-static char *state_of(sd_bus *bus, const char *unit) {
-        return unit_property(bus, unit, "org.freedesktop.systemd1.Unit", "ActiveState");
+static const char *ago(uint64_t usec, char buffer[static AGO_SIZE]) {
+        uint64_t now = clock_usec(CLOCK_REALTIME);
+
+        if (usec == 0)
+                return NULL;
+        history_format_ago(now > usec ? now - usec : 0, buffer);
+        return buffer;
 }
 
-static bool show_executor(sd_bus *bus, bool *ret_degraded) {
-        _cleanup_free_ char *state = state_of(bus, EXECUTOR_UNIT),
-                            *text = unit_property(
-                                    bus, EXECUTOR_UNIT, "org.freedesktop.systemd1.Service", "StatusText");
-        bool ready = state && strcmp(state, "active") == 0,
-             explained = text && strncmp(text, STATUS_NOT_READY, strlen(STATUS_NOT_READY)) == 0;
+static void print_members(const Health *h, const MemberHistory *history) {
+        static const char
+                *const heading[] = { "GROUP", "DOMAIN", "STATE", "LAST ASKED", "LAST FENCED", "NODE", "HOST",
+                        "PROVEN", "FENCEABLE" },
+                       *const answers[] = {
+                               [HEALTH_UNKNOWN] = "unknown", [HEALTH_NO] = "no", [HEALTH_YES] = "yes"
+                       };
+        _cleanup_(table_done) Table t = { .n_columns = ELEMENTSOF(heading) };
 
-        if (ready || explained)
-                (void) puts(text ? text : "");
+        table_add_row(&t, heading);
+        for (size_t i = 0; i < h->n_members; i++) {
+                const HealthMember *m = &h->members[i];
+                char asked[AGO_SIZE], fenced[AGO_SIZE], proven[AGO_SIZE];
+
+                table_add_row(
+                        &t, (const char *const[]){ or_null(m->group), m->name,
+                                    strcmp(m->state, "absent") == 0 ? "not here" : m->state,
+                                    ago(history[i].asked_usec, asked), ago(history[i].fenced_usec, fenced),
+                                    or_null(m->node), or_null(m->host), ago(history[i].proven_usec, proven),
+                                    answers[m->fenceable] });
+        }
+        (void) puts("");
+        table_print(&t);
+}
+
+static void print_text(const Health *h, const MemberHistory *history) {
+        output_line("%s", h->summary);
+        for (size_t i = 0; i < h->n_transports; i++)
+                printf("%s%s", i == 0 ? "Accepting requests over " : ", ", h->transports[i]);
+        if (h->n_transports > 0)
+                (void) puts(".");
+        else if (h->knows_transports)
+                (void) puts(
+                        "No listener is active. For channels, run: systemctl enable --now fence-virt-listen@serial.socket");
+        if (h->n_members > 0)
+                print_members(h, history);
+        if (h->problems.n > 0)
+                (void) puts("");
+        for (Severity severity = SEVERITY_FAIL; severity <= SEVERITY_WARN; severity++)
+                for (size_t i = 0; i < h->problems.n; i++)
+                        if (h->problems.list[i]->severity == severity)
+                                problem_print(h->problems.list[i]);
+}
+
+static void put_answer(json_object *parent, const char *key, HealthAnswer answer) {
+        if (answer == HEALTH_UNKNOWN)
+                put_null(parent, key);
         else
-                printf(STATUS_NOT_READY EXECUTOR_UNIT
-                        " is %s. For details, run: systemctl status " EXECUTOR_UNIT "\n",
-                        state ? state : "unknown");
-        *ret_degraded = has_peer_socket() && (!text || strncmp(text, "Ready", strlen("Ready")) != 0);
-        return ready;
+                put_bool(parent, key, answer == HEALTH_YES);
 }
 
-static bool show_listeners(sd_bus *bus) {
-        static const struct {
-                const char *unit, *transport;
-        } listeners[] = {
-                { "fence-virt-listen@serial.socket", "serial" },
-                { "fence-virt-listen@vsock.socket", "vsock" },
-                { "fence-virt-listen@tcp.socket", "tcp" },
-                { "fence-virt-listen@multicast.socket", "multicast" },
-                { "fence-virt-cluster.socket", "corosync" },
-                { "fence-virt-amqp.socket", "AMQP" },
-        };
-        unsigned n = 0;
+static void put_member(json_object *o, const HealthMember *m, const MemberHistory *history) {
+        put_string(o, "name", m->name);
+        put_string(o, "uuid", or_null(m->uuid));
+        put_string(o, "node", or_null(m->node));
+        put_string(o, "host", or_null(m->host));
+        put_string(o, "state", m->state);
+        put_bool(o, "fenceable", m->fenceable == HEALTH_YES);
+        put_answer(o, "fenceable_if_crashed", m->fenceable_if_crashed);
+        put_answer(o, "fenceable_if_host_dies", m->fenceable_if_host_dies);
+        put_string(o, "reason", m->reason);
+        put_time(o, "last_asked", history->asked_usec);
+        put_time(o, "last_fenced", history->fenced_usec);
+        put_time(o, "last_proven", history->proven_usec);
+}
 
-        for (size_t i = 0; i < ELEMENTSOF(listeners); i++) {
-                _cleanup_free_ char *state = state_of(bus, listeners[i].unit);
+static void print_json(const Health *h, const MemberHistory *history) {
+        json_object *document = output_document(), *members = NULL;
 
-                if (state && strcmp(state, "active") == 0)
-                        printf("%s%s", n++ == 0 ? "Accepting requests over " : ", ", listeners[i].transport);
+        put_bool(document, "ready", h->ready);
+        put_string(document, "summary", h->summary);
+        put_string(document, "host", h->host);
+        put_string(document, "backend", or_null(h->backend));
+        json_object *transports = put_array(document, "transports");
+        for (size_t i = 0; i < h->n_transports; i++)
+                put_string(transports, NULL, h->transports[i]);
+        problems_put(document, "problems", &h->problems);
+        json_object_object_add(document, "hosts", health_hosts_to_json(h));
+        json_object *groups = put_array(document, "groups");
+        for (size_t i = 0; i < h->n_members; i++) {
+                if (i == 0 || strcmp(h->members[i - 1].group, h->members[i].group) != 0) {
+                        json_object *group = put_object(groups, NULL);
+
+                        put_string(group, "name", h->members[i].group);
+                        members = put_array(group, "members");
+                }
+                put_member(put_object(members, NULL), &h->members[i], &history[i]);
         }
-        (void) puts(n > 0 ? "."
-                          : "No listener is active. For channels, run: "
-                            "systemctl enable --now fence-virt-listen@serial.socket");
-        return n > 0;
-}
-
-static void load_history(sd_journal *journal, const char *uuid, Member *m) {
-        char requested[80], fenced[80];
-
-        (void) snprintf(requested, sizeof(requested), "FENCE_SOURCE_UUID=%s", uuid);
-        (void) snprintf(fenced, sizeof(fenced), "FENCE_TARGET_UUID=%s", uuid);
-        history_find_last(journal, (const char *const[]){ requested, NULL }, m->requested);
-        history_find_last(journal,
-                (const char *const[]){ fenced, "FENCE_RESULT=off-proven", "FENCE_RESULT=rebooted", NULL },
-                m->fenced);
-}
-
-static int add_member(
-        Members *all, sd_journal *journal, const char *group, const char *name, const char *uuid, bool on) {
-        Member *list = reallocarray(all->list, all->n + 1, sizeof(*list));
-
-        if (!list)
-                return -ENOMEM;
-        all->list = list;
-        Member *m = &list[all->n++];
-        *m = (Member){ .group = strdup(group),
-                .name = strdup(name),
-                .is_here = *uuid,
-                .on = on,
-                .requested = "-",
-                .fenced = "-" };
-        if (!m->group || !m->name)
-                return -ENOMEM;
-        if (*uuid)
-                load_history(journal, uuid, m);
-        return 0;
-}
-
-static int compare(const void *a, const void *b) {
-        const Member *x = a, *y = b;
-        int r = strcmp(x->group, y->group);
-
-        return r != 0 ? r : strcmp(x->name, y->name);
-}
-
-static int read_members(sd_bus_message *reply, sd_journal *journal, Members *all) {
-        const char *group, *name, *uuid;
-        int on, r = sd_bus_message_enter_container(reply, 'a', "(sssb)");
-
-        while (r >= 0 && (r = sd_bus_message_read(reply, "(sssb)", &group, &name, &uuid, &on)) > 0)
-                r = add_member(all, journal, group, name, uuid, on);
-        if (r >= 0 && all->n > 0)
-                qsort(all->list, all->n, sizeof(*all->list), compare);
-        return r;
-}
-
-static void print_members(const Members *all) {
-        size_t group = strlen("GROUP"), name = strlen("DOMAIN");
-
-        for (size_t i = 0; i < all->n; i++) {
-                group = strlen(all->list[i].group) > group ? strlen(all->list[i].group) : group;
-                name = strlen(all->list[i].name) > name ? strlen(all->list[i].name) : name;
-        }
-        if (all->n > 0)
-                printf("\n%-*s  %-*s  %-8s  %-11s  %s\n", (int) group, "GROUP", (int) name, "DOMAIN",
-                        "STATE", "LAST ASKED", "LAST FENCED");
-        for (size_t i = 0; i < all->n; i++) {
-                const Member *m = &all->list[i];
-
-                printf("%-*s  %-*s  %-8s  %-11s  %s\n", (int) group, m->group, (int) name, m->name,
-                        !m->is_here ? "not here"
-                        : m->on     ? "on"
-                                    : "off",
-                        m->requested, m->fenced);
-        }
-}
-
-static int show_members(sd_bus *bus) {
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
-        _cleanup_(sd_bus_error_free) sd_bus_error error = SD_BUS_ERROR_NULL;
-        _cleanup_(members_done) Members all = {};
-        sd_journal *journal = NULL;
-
-        int r = sd_bus_call_method(
-                bus, MANAGER_NAME, BUS_PATH, MANAGER_INTERFACE, "ListMembers", &error, &reply, "");
-        if (r < 0) {
-                log_error("Failed to list group members: %s", error.message ? error.message : "");
-                return r;
-        }
-        r = sd_journal_open(&journal, SD_JOURNAL_LOCAL_ONLY);
-        if (r >= 0)
-                r = read_members(reply, journal, &all);
-        sd_journal_close(journal);
-        if (r < 0)
-                return log_error_errno(r, "Failed to show group members: %m");
-        print_members(&all);
-        return 0;
+        output_print(document);
 }
 
 int verb_status(int argc, char *argv[]) {
-        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        uint64_t began = now_monotonic(), timeout_usec = HEALTH_TIMEOUT_USEC;
+        _cleanup_(health_done) Health h = {};
+        bool json = false;
 
-        if (argc > 1) {
-                log_error("status takes no arguments.");
-                return EXIT_USAGE;
-        }
-        int r = sd_bus_open_system(&bus);
-        if (r < 0) {
-                log_error_errno(r, "Failed to connect to the system bus: %m");
-                return EXIT_FAILURE;
-        }
-        bool degraded, ready = show_executor(bus, &degraded), listening = show_listeners(bus);
-        return ready && show_members(bus) >= 0 && listening && !degraded ? EXIT_SUCCESS : EXIT_FAILURE;
+        for (int i = 1; i < argc; i++)
+                if (strcmp(argv[i], "--json") == 0)
+                        json = true;
+                else if (strncmp(argv[i], "--timeout=", strlen("--timeout=")) == 0) {
+                        if (health_parse_timeout(argv[i] + strlen("--timeout="), &timeout_usec) < 0)
+                                return EXIT_USAGE;
+                } else if (strcmp(argv[i], "--help") == 0 || strcmp(argv[i], "-h") == 0) {
+                        (void) puts(USAGE
+                                "\n\nShows whether every group member could be fenced now, and exits with 1 if not.\n\n"
+                                "  fence-virtctl status                 answers within three seconds\n"
+                                "  fence-virtctl status --timeout=30    waits for a slow engine or fence agent");
+                        return EXIT_SUCCESS;
+                } else {
+                        log_error("status takes no arguments. " USAGE);
+                        return EXIT_USAGE;
+                }
+        int r = health_load(timeout_usec, &h);
+        if (r < 0)
+                return health_report_error(r, json);
+        _cleanup_free_ MemberHistory *history = load_history(&h, began + timeout_usec + HISTORY_USEC);
+        (json ? print_json : print_text)(&h, history);
+        return h.ready ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Shared by health*.c. */
+
+#include "group-file.h"
+#include "health.h"
+
+#include <limits.h>
+#include <string.h>
+#include <systemd/sd-bus.h>
+
+/* A reply from the system bus. Both fields are empty if none arrived. */
+typedef struct BusReply {
+        sd_bus_message *message;
+        sd_bus_error error;
+} BusReply;
+
+typedef struct HealthGroup {
+        const char *name;
+        bool has_network_sources, has_guest_sources;
+} HealthGroup;
+
+/* An entry of "findings" in the reply to GetHealth. */
+typedef struct Finding {
+        const char *id, *subject, *detail, *hint;
+} Finding;
+
+typedef struct HealthStorage {
+        sd_bus *bus;
+        BusReply units, status_text, health;
+        const char *unit_state, *status; /* of the executor; "" if unknown */
+        char host[HOST_NAME_MAX + 1];
+        GroupFiles files;
+        HealthGroup *groups;
+        size_t n_groups;
+        bool has_keys;
+        char **texts;
+        size_t n_texts;
+} HealthStorage;
+
+static inline bool streq(const char *a, const char *b) {
+        return strcmp(a, b) == 0;
+}
+
+static inline bool starts_with(const char *text, const char *prefix) {
+        return strncmp(text, prefix, strlen(prefix)) == 0;
+}
+
+/* health-bus.c */
+
+void bus_reply_done(BusReply *r);
+/* Asks systemd and the executor in parallel, and fills in the replies, unit_state and status. Fails only without a bus. */
+int health_ask(HealthStorage *s, uint64_t timeout_usec);
+/* Iterates over the active sockets of fence-virt. Start with *started = false; returns NULL at the end. */
+const char *health_next_socket(HealthStorage *s, bool *started);
+
+/* health-problems.c */
+
+void health_add_executor_problem(Health *h, int bus_error);
+void health_add_listener_problem(Health *h);
+void health_add_finding(Health *h, const Finding *f);
+
+/* health-members.c */
+
+/* The sentence for HealthMember.reason, from the cause and detail of GetHealth. The caller frees it. */
+char *health_member_reason(const HealthMember *m);
+void health_add_member_problems(Health *h);
+
+/* health-requesters.c */
+
+/* Marks the members that no requester could fence, because none can reach a listener. */
+void health_check_requesters(Health *h);

@@ -1,0 +1,278 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Builds the health model from the replies of systemd and the executor. */
+
+#include "health-private.h"
+#include "log.h"
+
+/* Makes room for one more element of an array that grows from empty, and returns the array. */
+static void *grow(void *array, size_t n, size_t size) {
+        return (n & (n - 1)) == 0 ? must(reallocarray(array, 2 * n + 1, size)) : array;
+}
+
+static const char *keep(HealthStorage *s, char *text) {
+        s->texts = grow(s->texts, s->n_texts, sizeof(*s->texts));
+        s->texts[s->n_texts++] = text;
+        return text;
+}
+
+bool health_has_transport(const Health *h, const char *transport) {
+        for (size_t i = 0; i < h->n_transports; i++)
+                if (streq(h->transports[i], transport))
+                        return true;
+        return false;
+}
+
+static void read_transports(Health *h) {
+        static const struct {
+                const char *unit, *transport;
+        } listeners[] = {
+                { "fence-virt-listen@serial.", "serial" },
+                { "fence-virt-vm@", "serial" },
+                { "fence-virt-listen@vsock.", "vsock" },
+                { "fence-virt-listen@tcp.", "tcp" },
+                { "fence-virt-listen@multicast.", "multicast" },
+                { "fence-virt-cluster.", "corosync" },
+                { "fence-virt-amqp.", "AMQP" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(listeners); i++) {
+                bool started = false;
+
+                for (const char *unit; (unit = health_next_socket(h->storage, &started));)
+                        if (starts_with(unit, listeners[i].unit) &&
+                                !health_has_transport(h, listeners[i].transport))
+                                h->transports[h->n_transports++] = listeners[i].transport;
+        }
+}
+
+/* Each of these reads one element of an array in the reply to GetHealth. They return 0 at its end. */
+
+static int read_property(Health *h, sd_bus_message *m) {
+        const char *key, *value;
+        int r = sd_bus_message_read(m, "{ss}", &key, &value);
+
+        if (r <= 0)
+                return r;
+        const char **field = streq(key, "status")    ? &h->storage->status
+                             : streq(key, "backend") ? &h->backend
+                             : streq(key, "host")    ? &h->host
+                             : streq(key, "gate")    ? &h->gate
+                                                     : NULL;
+        if (field)
+                *field = value;
+        return r;
+}
+
+static int read_peer(Health *h, sd_bus_message *m) {
+        HealthHost host = {};
+        int r = sd_bus_message_read(m, "(ss)", &host.name, &host.state);
+
+        if (r > 0) {
+                h->hosts = grow(h->hosts, h->n_hosts, sizeof(host));
+                h->hosts[h->n_hosts++] = host;
+        }
+        return r;
+}
+
+static int read_group(Health *h, sd_bus_message *m) {
+        HealthStorage *s = h->storage;
+        const char *name;
+        int network, guests, r = sd_bus_message_read(m, "(sbb)", &name, &network, &guests);
+
+        if (r > 0) {
+                s->groups = grow(s->groups, s->n_groups, sizeof(*s->groups));
+                s->groups[s->n_groups++] = (HealthGroup){ name, network, guests };
+        }
+        return r;
+}
+
+static HealthAnswer answer_of(const char *text) {
+        return streq(text, "yes") ? HEALTH_YES : streq(text, "no") ? HEALTH_NO : HEALTH_UNKNOWN;
+}
+
+static int read_member(Health *h, sd_bus_message *m) {
+        const char *now, *crashed, *host_dies;
+        HealthMember x = {};
+        int r = sd_bus_message_read(m, "(sssssssssss)", &x.group, &x.name, &x.uuid, &x.host, &x.state, &now,
+                &crashed, &host_dies, &x.cause, &x.detail, &x.nearest);
+
+        if (r <= 0)
+                return r;
+        const GroupFile *file = group_files_find(&h->storage->files, x.group);
+        x.node = (file ? group_file_node(file, x.name, x.uuid[0] ? x.uuid : NULL) : NULL) ?: "";
+        x.fenceable = answer_of(now);
+        x.fenceable_if_crashed = answer_of(crashed);
+        x.fenceable_if_host_dies = answer_of(host_dies);
+        h->members = grow(h->members, h->n_members, sizeof(x));
+        h->members[h->n_members++] = x;
+        return r;
+}
+
+static int read_finding(Health *h, sd_bus_message *m) {
+        Finding f;
+        int r = sd_bus_message_read(m, "(ssss)", &f.id, &f.subject, &f.detail, &f.hint);
+
+        if (r > 0)
+                health_add_finding(h, &f);
+        return r;
+}
+
+static int read_reply(Health *h, sd_bus_message *m) {
+        static const struct {
+                const char *signature;
+                int (*read)(Health *h, sd_bus_message *m);
+        } arrays[] = {
+                { "{ss}", read_property },
+                { "(ss)", read_peer },
+                { "(sbb)", read_group },
+                { "(sssssssssss)", read_member },
+                { "(ssss)", read_finding },
+        };
+        int r = 0;
+
+        for (size_t i = 0; r >= 0 && i < ELEMENTSOF(arrays); i++) {
+                r = sd_bus_message_enter_container(m, 'a', arrays[i].signature);
+                while (r > 0)
+                        r = arrays[i].read(h, m);
+                if (r >= 0)
+                        r = sd_bus_message_exit_container(m);
+        }
+        return r;
+}
+
+/* Of two members with one name, the one that cannot be fenced comes first. */
+static int compare_members(const void *a, const void *b) {
+        const HealthMember *x = a, *y = b;
+        int r = strcmp(x->group, y->group);
+
+        if (r == 0)
+                r = strcmp(x->name, y->name);
+        if (r == 0)
+                r = (x->fenceable == HEALTH_YES) - (y->fenceable == HEALTH_YES);
+        return r != 0 ? r : strcmp(x->uuid, y->uuid);
+}
+
+/* A group may have a domain by name, by UUID and by label. */
+static void sort_members(Health *h) {
+        size_t n = 0;
+
+        if (h->n_members > 0)
+                qsort(h->members, h->n_members, sizeof(*h->members), compare_members);
+        for (const HealthMember *m = h->members; m < h->members + h->n_members; m++) {
+                const HealthMember *last = n > 0 ? &h->members[n - 1] : NULL;
+
+                if (!last || !streq(last->group, m->group) || !streq(last->name, m->name) ||
+                        !streq(last->uuid, m->uuid))
+                        h->members[n++] = *m;
+        }
+        h->n_members = n;
+}
+
+/* The executor's own line is kept if it agrees with the verdict. */
+static void summarize(Health *h) {
+        const char *status = h->executor_answered ? h->storage->status : "";
+        const Problem *first = NULL;
+
+        for (size_t i = 0; i < h->problems.n && !first; i++)
+                if (h->problems.list[i]->severity == SEVERITY_FAIL)
+                        first = h->problems.list[i];
+        h->ready = !first;
+        if (status[0] && starts_with(status, "Ready") == h->ready)
+                h->summary = text_format("%s", status);
+        else if (first)
+                h->summary = text_format(STATUS_NOT_READY "%s", first->summary);
+        else
+                h->summary = text_format("Ready. %s", status);
+}
+
+int health_load(uint64_t timeout_usec, Health *ret) {
+        HealthStorage *s = must(calloc(1, sizeof(*s)));
+        _cleanup_(health_done) Health h = { .host = s->host, .backend = "", .gate = "", .storage = s };
+
+        s->unit_state = s->status = "";
+        s->has_keys = true;
+        (void) gethostname(s->host, sizeof(s->host) - 1);
+        int bus_error = health_ask(s, timeout_usec);
+        if (sd_bus_error_has_names(&s->health.error, SD_BUS_ERROR_ACCESS_DENIED,
+                    SD_BUS_ERROR_INTERACTIVE_AUTHORIZATION_REQUIRED))
+                return -EACCES;
+
+        h.hosts = grow(NULL, h.n_hosts++, sizeof(*h.hosts));
+        h.executor_answered = s->health.message;
+        h.knows_transports = s->units.message;
+        read_transports(&h);
+        if (h.executor_answered) {
+                (void) group_files_load(GROUP_FILES_DIR, &s->files); /* only for the nodes */
+                int r = read_reply(&h, s->health.message);
+                if (r < 0)
+                        return r;
+        } else
+                health_add_executor_problem(&h, bus_error);
+        h.hosts[0] = (HealthHost){ h.host, h.executor_answered ? "up" : "unresponsive", true };
+        health_add_listener_problem(&h);
+        sort_members(&h);
+        health_check_requesters(&h);
+        for (size_t i = 0; i < h.n_members; i++)
+                h.members[i].reason = keep(s, health_member_reason(&h.members[i]));
+        health_add_member_problems(&h);
+        summarize(&h);
+        *ret = TAKE(h, (Health){});
+        return 0;
+}
+
+void health_done(Health *h) {
+        HealthStorage *s = h->storage;
+
+        if (s) {
+                bus_reply_done(&s->units);
+                bus_reply_done(&s->status_text);
+                bus_reply_done(&s->health);
+                sd_bus_close_unref(s->bus); /* a flush would wait for a hung bus */
+                group_files_done(&s->files);
+                for (size_t i = 0; i < s->n_texts; i++)
+                        free(s->texts[i]);
+                free(s->texts);
+                free(s->groups);
+                free(s);
+        }
+        problems_done(&h->problems);
+        free(h->summary);
+        free(h->hosts);
+        free(h->members);
+        *h = (Health){};
+}
+
+int health_parse_timeout(const char *text, uint64_t *ret_usec) {
+        char *end;
+        unsigned long seconds = strtoul(text, &end, 10);
+
+        if (*end || text[0] < '1' || text[0] > '9' || seconds > HEALTH_TIMEOUT_MAX_USEC / USEC_PER_SEC) {
+                log_error("--timeout= takes a number of seconds from 1 to %u.",
+                        (unsigned) (HEALTH_TIMEOUT_MAX_USEC / USEC_PER_SEC));
+                return -EINVAL;
+        }
+        *ret_usec = seconds * USEC_PER_SEC;
+        return 0;
+}
+
+int health_report_error(int error, bool json) {
+        if (error == -EACCES)
+                return output_error(json, "permission-denied",
+                        "Failed to query the executor: polkit does not allow " POLKIT_ACTION_EXPLAIN
+                        ". Run this command as root.");
+        return output_error(json, "failed", "Failed to read the executor's reply: %s", strerror(-error));
+}
+
+json_object *health_hosts_to_json(const Health *h) {
+        json_object *array = must(json_object_new_array());
+
+        for (size_t i = 0; i < h->n_hosts; i++) {
+                json_object *o = put_object(array, NULL);
+
+                put_string(o, "name", h->hosts[i].name);
+                put_string(o, "state", h->hosts[i].state);
+                put_bool(o, "local", h->hosts[i].local);
+        }
+        return array;
+}

@@ -1,0 +1,253 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* fence-virtctl metrics */
+
+#include "metrics.h"
+#include "log.h"
+#include "utf8.h"
+#include "verbs.h"
+
+#include <fcntl.h>
+#include <inttypes.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#define USAGE "Usage: fence-virtctl metrics [--output=FILE] [--timeout=SECONDS] [--json]"
+
+/* Nobody waits for the result, so slow engines and fence agents get more time than in status. */
+#define TIMEOUT_USEC (20 * USEC_PER_SEC)
+
+/* Receives the samples as text or as JSON. */
+typedef struct Sink {
+        FILE *file;
+        json_object *samples;
+        const char *name; /* of the current metric, without the prefix */
+} Sink;
+
+static void begin(Sink *s, const char *name, const char *help) {
+        s->name = name;
+        if (s->file)
+                (void) fprintf(
+                        s->file, "# HELP fence_virt_%s %s\n# TYPE fence_virt_%s gauge\n", name, help, name);
+}
+
+static void write_label_value(FILE *f, const char *value) {
+        _cleanup_free_ char *text = must(strdup(value));
+
+        utf8_make_printable(text, strlen(text));
+        for (const char *c = text; *c; c++)
+                (void) fprintf(f, "%s%c", *c == '"' || *c == '\\' ? "\\" : "", *c);
+}
+
+/* labels: names and values in turn, followed by NULL. */
+static void sample(Sink *s, uint64_t value, const char *const labels[]) {
+        if (!s->file) {
+                _cleanup_free_ char *name = text_format("fence_virt_%s", s->name);
+                json_object *o = put_object(s->samples, NULL);
+
+                put_string(o, "name", name);
+                json_object *pairs = put_object(o, "labels");
+                for (size_t i = 0; labels[i]; i += 2)
+                        put_string(pairs, labels[i], labels[i + 1]);
+                put_number(o, "value", (int64_t) value);
+                return;
+        }
+        (void) fprintf(s->file, "fence_virt_%s", s->name);
+        for (size_t i = 0; labels[i]; i += 2) {
+                (void) fprintf(s->file, "%c%s=\"", i == 0 ? '{' : ',', labels[i]);
+                write_label_value(s->file, labels[i + 1]);
+                (void) fputc('"', s->file);
+        }
+        (void) fprintf(s->file, "%s %" PRIu64 "\n", labels[0] ? "}" : "", value);
+}
+
+static void single(Sink *s, const char *name, const char *help, uint64_t value) {
+        begin(s, name, help);
+        sample(s, value, (const char *const[]){ NULL });
+}
+
+static bool same_kind(const Problem *a, const Problem *b) {
+        return a->severity == b->severity && strcmp(a->id, b->id) == 0;
+}
+
+static void put_problems(Sink *s, const Problems *all) {
+        begin(s, "problems", "Number of problems of this kind that fence-virtctl status shows.");
+        for (size_t i = 0; i < all->n; i++) {
+                const Problem *p = all->list[i];
+                size_t first = 0, n = 0;
+
+                while (!same_kind(all->list[first], p))
+                        first++;
+                for (size_t k = i; first == i && k < all->n; k++)
+                        n += same_kind(all->list[k], p);
+                if (n > 0)
+                        sample(s, n,
+                                (const char *const[]){ "id", p->id, "severity",
+                                        p->severity == SEVERITY_FAIL ? "fail" : "warn", NULL });
+        }
+}
+
+static void put_hosts(Sink *s, const Health *h) {
+        static const char *const states[] = { "up", "unresponsive", "down", "maintenance" };
+
+        begin(s, "peer_state", "1 for the state that this host sees the peer in.");
+        for (const HealthHost *host = h->hosts; host < h->hosts + h->n_hosts; host++)
+                for (size_t i = 0; !host->local && i < ELEMENTSOF(states); i++)
+                        sample(s, strcmp(host->state, states[i]) == 0,
+                                (const char *const[]){ "peer", host->name, "state", states[i], NULL });
+}
+
+typedef enum MemberMetric {
+        FENCEABLE,
+        IF_CRASHED,
+        IF_HOST_DIES,
+        RUNNING,
+        ASKED,
+        FENCED,
+        PROVEN,
+        _MEMBER_METRIC_MAX
+} MemberMetric;
+
+static int64_t value_of_answer(HealthAnswer a) {
+        return a == HEALTH_UNKNOWN ? -1 : a == HEALTH_YES;
+}
+
+/* Negative: unknown, so there is no sample. */
+static int64_t value_of(MemberMetric metric, const HealthMember *m, const MemberHistory *history) {
+        switch (metric) {
+        case FENCEABLE:
+                return m->fenceable == HEALTH_YES;
+        case IF_CRASHED:
+                return value_of_answer(m->fenceable_if_crashed);
+        case IF_HOST_DIES:
+                return value_of_answer(m->fenceable_if_host_dies);
+        case RUNNING:
+                return strcmp(m->state, "unknown") == 0 ? -1 : strcmp(m->state, "on") == 0;
+        default:
+                return (int64_t) ((metric == ASKED           ? history->asked_usec
+                                          : metric == FENCED ? history->fenced_usec
+                                                             : history->proven_usec) /
+                                  USEC_PER_SEC);
+        }
+}
+
+static void put_members(Sink *s, const Health *h, const MemberHistory *history) {
+        static const char *const metrics[][2] = {
+                [FENCEABLE] = { "member_fenceable", "1 if an off request would succeed now." },
+                [IF_CRASHED] = { "member_fenceable_if_crashed",
+                        "1 if it would also succeed after the domain has stopped by itself." },
+                [IF_HOST_DIES] = { "member_fenceable_if_host_dies",
+                        "1 if it would also succeed, without an operator, after a failure of the domain's host." },
+                [RUNNING] = { "member_running", "1 if the domain is running." },
+                [ASKED] = { "member_last_asked_timestamp_seconds",
+                        "When the domain last sent a request to this host, or 0." },
+                [FENCED] = { "member_last_fenced_timestamp_seconds",
+                        "When this host last recorded that the domain was fenced, or 0." },
+                [PROVEN] = { "member_last_proven_timestamp_seconds",
+                        "When a real test on this host last fenced the domain, or 0." },
+        };
+
+        for (MemberMetric metric = 0; metric < _MEMBER_METRIC_MAX; metric++) {
+                begin(s, metrics[metric][0], metrics[metric][1]);
+                for (size_t i = 0; i < h->n_members; i++) {
+                        const HealthMember *m = &h->members[i];
+                        int64_t value = value_of(metric, m, &history[i]);
+                        /* Two domains can have one name, and node_exporter refuses repeated labels. */
+                        bool repeated = i > 0 && strcmp(m[-1].group, m->group) == 0 &&
+                                        strcmp(m[-1].name, m->name) == 0;
+
+                        if (value >= 0 && !repeated)
+                                sample(s, (uint64_t) value,
+                                        (const char *const[]){ "group", m->group, "domain", m->name, NULL });
+                }
+        }
+}
+
+static void put_all(Sink *s, const Health *h, const MemberHistory *history, uint64_t now_usec) {
+        single(s, "ready", "1 if fence-virtctl status would exit with 0.", h->ready);
+        single(s, "executor_up", "1 if the executor answers.", h->executor_answered);
+        single(s, "check_timestamp_seconds", "When these metrics were collected.", now_usec / USEC_PER_SEC);
+        put_problems(s, &h->problems);
+        put_hosts(s, h);
+        put_members(s, h, history);
+}
+
+void metrics_write(FILE *f, const Health *h, const MemberHistory *history, uint64_t now_usec) {
+        put_all(&(Sink){ .file = f }, h, history, now_usec);
+        (void) fputs("# EOF\n", f);
+}
+
+/* node_exporter must never read a partial file, and ignores the temporary one, whose name does not end in .prom. */
+static int write_file(const char *path, const Health *h, const MemberHistory *history) {
+        _cleanup_free_ char *temporary = text_format("%s.XXXXXX", path);
+        struct stat st;
+
+        if (lstat(path, &st) == 0 && !S_ISREG(st.st_mode))
+                return -EBADFD;
+        int fd = mkostemp(temporary, O_CLOEXEC), r = 0;
+        if (fd < 0)
+                return -errno;
+        FILE *f = must(fdopen(fd, "w"));
+        metrics_write(f, h, history, clock_usec(CLOCK_REALTIME));
+        if (fflush(f) != 0 || ferror(f) || fchmod(fd, 0644) < 0 || rename(temporary, path) < 0) {
+                r = -errno;
+                (void) unlink(temporary);
+        }
+        (void) fclose(f);
+        return r;
+}
+
+static int output(const Health *h, const char *path, bool json) {
+        _cleanup_free_ MemberHistory *all = must(calloc(h->n_members + 1, sizeof(*all)));
+        _cleanup_(history_freep) History *history = NULL;
+
+        (void) history_open(&history);
+        for (size_t i = 0; i < h->n_members; i++)
+                all[i] = history_of_member(history, h->members[i].uuid);
+        if (json) {
+                json_object *document = output_document();
+
+                put_all(&(Sink){ .samples = put_array(document, "metrics") }, h, all,
+                        clock_usec(CLOCK_REALTIME));
+                output_print(document);
+                return EXIT_SUCCESS;
+        }
+        if (!path)
+                metrics_write(stdout, h, all, clock_usec(CLOCK_REALTIME));
+        int r = path ? write_file(path, h, all) : fflush(stdout) != 0 ? -errno : 0;
+        if (r < 0)
+                return output_error(false, "failed",
+                        "Failed to write the metrics to %s: %s. See fence-virt-metrics(8).",
+                        path ?: "standard output", r == -EBADFD ? "Not a regular file" : strerror(-r));
+        return EXIT_SUCCESS;
+}
+
+int verb_metrics(int argc, char *argv[]) {
+        _cleanup_(health_done) Health h = {};
+        uint64_t timeout_usec = TIMEOUT_USEC;
+        const char *path = NULL;
+        bool json = false, valid = true;
+
+        for (int i = 1; i < argc; i++)
+                if (strcmp(argv[i], "--json") == 0)
+                        json = true;
+                else if (strncmp(argv[i], "--output=", strlen("--output=")) == 0)
+                        path = argv[i] + strlen("--output=");
+                else if (strncmp(argv[i], "--timeout=", strlen("--timeout=")) == 0)
+                        valid = health_parse_timeout(argv[i] + strlen("--timeout="), &timeout_usec) >= 0 &&
+                                valid;
+                else if (strcmp(argv[i], "--help") == 0 || strcmp(argv[i], "-h") == 0) {
+                        (void) puts(USAGE
+                                "\n\nPrints the status as OpenMetrics text, or replaces FILE with it.\n\n"
+                                "  fence-virtctl metrics --output=/var/lib/prometheus/node-exporter/fence-virt.prom\n"
+                                "  systemctl enable --now fence-virt-metrics.timer    does that every minute");
+                        return EXIT_SUCCESS;
+                } else
+                        valid = false;
+        if (!valid || (path && (json || !path[0]))) {
+                log_error(USAGE ". --output= and --json exclude each other.");
+                return EXIT_USAGE;
+        }
+        int r = health_load(timeout_usec, &h);
+        return r < 0 ? health_report_error(r, json) : output(&h, path, json);
+}
