@@ -23,6 +23,7 @@ static const Verb verbs[] = {
         { "check", "", "Check the configuration in " CONFDIR, verb_check },
         { "host", "[NAME VERB]", "List the other hosts, or mark one: off (no power), unknown, forget",
                 verb_host },
+        { "metrics", "", "Print the status as OpenMetrics text", verb_metrics },
         { "import", "FILE [--apply]", "Import the configuration of fence_virtd or fence_xvmd", verb_import },
 };
 

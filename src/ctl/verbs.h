@@ -14,6 +14,7 @@ int verb_check(int argc, char *argv[]);
 int verb_host(int argc, char *argv[]);
 int verb_import(int argc, char *argv[]);
 int verb_key(int argc, char *argv[]);
+int verb_metrics(int argc, char *argv[]);
 int verb_remove(int argc, char *argv[]);
 int verb_status(int argc, char *argv[]);
 

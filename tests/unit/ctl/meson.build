@@ -2,6 +2,7 @@
 ctl_tests = {
         'channel-device': [ctl_dep],
         'group-file': [ctl_dep],
+        'health': [ctl_dep],
         'import': [ctl_dep],
         'import-forms': [ctl_dep, exec_core_dep],
         'legacy-tree': [ctl_dep],
