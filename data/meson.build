@@ -5,3 +5,4 @@ install_data('firewalld/fence-virt.xml', install_dir: prefix / 'lib' / 'firewall
 install_data('polkit/50-fence-virt.rules', install_dir: datadir / 'polkit-1' / 'rules.d')
 install_data('dbus/org.fencevirt1.conf', install_dir: datadir / 'dbus-1' / 'system.d')
 install_data('polkit/org.fencevirt1.policy', install_dir: datadir / 'polkit-1' / 'actions')
+install_data('prometheus/fence-virt.rules.yml', install_dir: datadir / 'fence-virt' / 'prometheus')

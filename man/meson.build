@@ -10,6 +10,7 @@ pages = {
                               'fence-virt-hook-wrapper.8', 'fence-virt-vm@.service.8', 'fence-virt-vm@.socket.8'],
         'fence-virt-keygen.8': ['fence-virt-keygen.service.8'],
         'fence-virt-keys.5': [],
+        'fence-virt-metrics.8': ['fence-virt-metrics.service.8', 'fence-virt-metrics.timer.8'],
         'fence-virt-security.7': [],
         'fence-virtctl.8': [],
         'fenced-amqp.8': ['fence-virt-amqp.service.8', 'fence-virt-amqp.socket.8'],
