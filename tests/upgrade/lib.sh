@@ -72,6 +72,7 @@ rolling_upgrade() {
                 check "kvm$n unpacked: the old executor fences with new workers" fences kvm$n kvm$n web$n
                 check "kvm$n is upgraded" configure kvm$n
                 site_works "$n upgraded"
+                check_fails "$n upgraded: the status of kvm1 is ready, and covers kvm3" 0 ' web3 +on .* kvm3 .* yes$' host kvm1 fence-virtctl
         done
         for n in 1 3; do
                 check "kvm1 has negotiated version $n with kvm3" host kvm1 journalctl -g "peer protocol version $n with kvm3"
