@@ -1,0 +1,50 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""Runs in the host that tests/bench/status has set up.
+
+    status.py fill MEMBERS RECORDS      writes audit records; every 100th is a fence
+    status.py measure MEMBERS RUNS"""
+
+import json
+import socket
+import subprocess
+import sys
+import time
+from statistics import median
+
+GOAL_SECONDS = 1
+
+
+def uuid(number):
+    return f'5b1f0c52-7a44-4d0e-9c11-{number:012}'
+
+
+def fill(members, records):
+    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as journal:
+        journal.connect('/run/systemd/journal/socket')
+        for i in range(records):
+            fence = i % 100 == 0
+            target = (i // 100 if fence else i) % members + 1
+            fields = {'MESSAGE': f'request {i}', 'SYSLOG_IDENTIFIER': 'fence-virt', 'FENCE_REQUEST_ID': f'{i:032x}',
+                      'FENCE_SOURCE_UUID': uuid((i + 1) % members + 1), 'FENCE_TARGET': f'vm{target}', 'FENCE_TARGET_UUID': uuid(target),
+                      'FENCE_ACTION': 'off' if fence else 'status', 'FENCE_DECISION': 'allow', 'FENCE_RESULT': 'off-proven' if fence else 'status-on'}
+            journal.send(''.join(f'{name}={value}\n' for name, value in fields.items()).encode())
+
+
+def seconds(*argv):
+    began = time.monotonic()
+    subprocess.run(argv, check=True, stdout=subprocess.DEVNULL)
+    return time.monotonic() - began
+
+
+def measure(members, runs):
+    document = json.loads(subprocess.run(['fence-virtctl', '--json', '--timeout=30'], check=False, stdout=subprocess.PIPE).stdout)
+    complete = [m for group in document['groups'] for m in group['members'] if m['fenceable'] and m['last_asked'] and m['last_fenced']]
+    assert len(complete) == members, f'{len(complete)} members are fenceable and have a history: {document["summary"]}'
+    status, virsh = (median(times) for times in zip(*((seconds('fence-virtctl'), seconds('virsh', 'list', '--all')) for _ in range(runs))))
+    met = status < GOAL_SECONDS
+    print(f'fence-virtctl status, {members} members: {status:.2f} s, {status / virsh:.1f} times virsh list --all '
+          f'(goal: under {GOAL_SECONDS} s, {"met" if met else "MISSED"})')
+    return not met
+
+
+sys.exit({'fill': fill, 'measure': measure}[sys.argv[1]](*map(int, sys.argv[2:])))
