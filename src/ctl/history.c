@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <systemd/sd-journal.h>
 
 enum { MATCH_SIZE = 96, UUID_LENGTH = 36 };
 
@@ -205,15 +206,4 @@ void history_format_ago(uint64_t usec, char ret[static AGO_SIZE]) {
                 i++;
         (void) snprintf(
                 ret, AGO_SIZE, "%llu %s ago", (unsigned long long) (sec / units[i].sec), units[i].name);
-}
-
-void history_find_last(sd_journal *j, const char *const matches[], char ret[static AGO_SIZE]) {
-        History h = { .journal = j };
-
-        find_authors(&h);
-        uint64_t then = time_of_last(&h, matches), now = clock_usec(CLOCK_REALTIME);
-        if (then == 0)
-                (void) snprintf(ret, AGO_SIZE, "-");
-        else
-                history_format_ago(now > then ? now - then : 0, ret);
 }

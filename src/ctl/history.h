@@ -6,8 +6,6 @@
 
 #include "base.h"
 
-#include <systemd/sd-journal.h>
-
 /* One file for each target's UUID, with a line for each proof. Root writes it, so it is not in STATE_DIR. */
 #define PROOF_DIR "/var/lib/fence-virtctl"
 
@@ -61,9 +59,6 @@ bool history_is_readable(History *h);
 
 /* Large enough for "59 min ago". */
 enum { AGO_SIZE = 32 };
-
-/* Formats the age of the newest audit record that matches, or "-". */
-void history_find_last(sd_journal *j, const char *const matches[], char ret[static AGO_SIZE]);
 
 /* Formats an age. */
 void history_format_ago(uint64_t usec, char ret[static AGO_SIZE]);

@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* fence-virtctl doctor */
+
+#include "doctor/doctor.h"
+#include "doctor/checks.h"
+#include "log.h"
+#include "verbs.h"
+
+#include <getopt.h>
+#include <stdio.h>
+#include <string.h>
+
+static const char usage[] =
+        "Usage: fence-virtctl doctor [--json]\n\n"
+        "Looks for every known reason why fencing would fail, and prints its cause and cure.\n"
+        "Changes nothing. Exits with 1 if a check fails.";
+
+static bool is_about_another_group(const Doctor *d, const Problem *p) {
+        if (!d->group)
+                return false;
+        if (strcmp(p->id, "no-requester") == 0)
+                return strcmp(p->subject, d->group) != 0;
+        if (strcmp(p->id, "key-missing") == 0) {
+                const GroupFile *g = group_files_find(&d->groups, d->group);
+                _cleanup_free_ char *source = text_format("key:%s", p->subject);
+
+                return g && !group_file_find(g, GROUP_SOURCES, source, NULL);
+        }
+        return strncmp(p->id, "member-", strlen("member-")) == 0 && *p->subject &&
+               !doctor_find_member(d, p->subject);
+}
+
+static void adopt_problems(Doctor *d) {
+        Problems *from = &d->health.problems, *to = &d->checks;
+        size_t n_left = 0;
+
+        to->list = must(reallocarray(to->list, to->n + from->n + 1, sizeof(*to->list)));
+        for (size_t i = 0; i < from->n; i++)
+                if (is_about_another_group(d, from->list[i]))
+                        from->list[n_left++] = from->list[i];
+                else
+                        to->list[to->n++] = from->list[i];
+        from->n = n_left;
+}
+
+static void count_fenceable(Doctor *d) {
+        for (size_t i = 0, n; i < d->health.n_members; i += n) {
+                const HealthMember *members = &d->health.members[i];
+                size_t n_fenceable = 0;
+
+                n = doctor_group_size(d, i);
+                for (size_t k = 0; k < n; k++)
+                        n_fenceable += members[k].fenceable == HEALTH_YES;
+                if (n_fenceable == n && !d->group)
+                        problem_add(&d->checks, SEVERITY_OK, "fenceable", members->group,
+                                "every %s%s can be fenced (%zu)",
+                                *members->group ? "member of group " : "domain", members->group, n);
+        }
+}
+
+void doctor_examine(Doctor *d) {
+        /* The causes on this host come first, since the problems of the model are often their effects. */
+        doctor_check_configuration(d);
+        doctor_check_libvirt(d);
+        doctor_check_listeners(d);
+        doctor_check_peers(d);
+        doctor_check_remote(d);
+        doctor_check_names(d);
+        doctor_check_channels(d);
+        adopt_problems(d);
+        count_fenceable(d);
+        doctor_check_firewall(d);
+        doctor_check_multicast(d);
+        doctor_check_activity(d);
+}
+
+int doctor_load_error(bool json, int error) {
+        return error == -EACCES
+                       ? output_error(json, "permission-denied",
+                                 "Cannot examine the keys, groups and domains of this host. Run this command as root.")
+                       : output_error(json, "failed", "Failed to examine this host: %s", strerror(-error));
+}
+
+void doctor_print(const Problems *checks) {
+        size_t n_failures = problems_count(checks, SEVERITY_FAIL),
+               n_warnings = problems_count(checks, SEVERITY_WARN);
+
+        for (size_t i = 0; i < checks->n; i++)
+                problem_print(checks->list[i]);
+        output_line("%zu failure%s, %zu warning%s", n_failures, n_failures == 1 ? "" : "s", n_warnings,
+                n_warnings == 1 ? "" : "s");
+}
+
+int verb_doctor(int argc, char *argv[]) {
+        static const struct option options[] = { { "help", no_argument, NULL, 'h' },
+                { "json", no_argument, NULL, 'j' }, {} };
+        _cleanup_(doctor_done) Doctor d = {};
+        bool json = false;
+
+        for (int c; (c = getopt_long(argc, argv, "h", options, NULL)) >= 0; json = true) {
+                if (c == 'h')
+                        (void) puts(usage);
+                if (c != 'j')
+                        return c == 'h' ? EXIT_SUCCESS : EXIT_USAGE;
+        }
+        if (optind < argc) {
+                log_error("doctor takes no arguments. To check one group, run: fence-virtctl test GROUP");
+                return EXIT_USAGE;
+        }
+        int r = doctor_load(&d, NULL);
+        if (r < 0)
+                return doctor_load_error(json, r);
+        doctor_examine(&d);
+
+        bool ok = problems_count(&d.checks, SEVERITY_FAIL) == 0;
+        if (json) {
+                json_object *document = output_document();
+
+                put_bool(document, "ok", ok);
+                problems_put(document, "checks", &d.checks);
+                output_print(document);
+        } else
+                doctor_print(&d.checks);
+        return ok ? EXIT_SUCCESS : EXIT_FAILURE;
+}

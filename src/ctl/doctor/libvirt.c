@@ -1,0 +1,124 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Checks the units through which the executor reaches its backend, and the libvirt hook. */
+
+#include "daemon-uri.h"
+#include "doctor/checks.h"
+#include "gate.h"
+#include "hook-state.h"
+
+#include <stdio.h>
+#include <string.h>
+
+enum { UNIT_SIZE = 64 };
+
+/* Like libvirt's client, prefers the driver's own daemon if its socket file exists. */
+static void choose_daemon(const Doctor *d, const DaemonUri *uri, char ret[static UNIT_SIZE]) {
+        char path[DAEMON_SOCKET_SIZE], socket[2 * UNIT_SIZE];
+
+        (void) snprintf(ret, UNIT_SIZE, "virt%sd", uri->driver);
+        (void) snprintf(socket, sizeof(socket), "%s.socket", ret);
+        daemon_uri_socket(uri, path);
+
+        DoctorUnit modular = doctor_unit(d, socket), monolithic = doctor_unit(d, "libvirtd.socket");
+        if (!modular.exists || modular.masked ||
+                !(strstr(path, ret) || modular.enabled || !monolithic.exists || monolithic.masked))
+                (void) snprintf(ret, UNIT_SIZE, "libvirtd");
+}
+
+static void refine_daemon(const Doctor *d, Problem *p, const DaemonUri *uri) {
+        char daemon[UNIT_SIZE];
+
+        choose_daemon(d, uri, daemon);
+        _cleanup_free_ char *service_name = text_format("%s.service", daemon),
+                            *socket_name = text_format("%s.socket", daemon),
+                            *read_only_name = text_format("%s-ro.socket", daemon);
+        DoctorUnit service = doctor_unit(d, service_name), socket = doctor_unit(d, socket_name),
+                   read_only = doctor_unit(d, read_only_name);
+        if (!socket.exists)
+                return;
+
+        doctor_clear_commands(p);
+        if (service.masked || socket.masked || read_only.masked)
+                problem_command(p, "systemctl unmask %s %s %s", service_name, socket_name, read_only_name);
+        if (socket.active && read_only.active) {
+                problem_cure(p,
+                        "restart %s; its domains keep running. If it fails again, see journalctl -u %s",
+                        daemon, daemon);
+                problem_command(p, "systemctl restart %s", service_name);
+                return;
+        }
+        problem_cause(p, "%s is not active", socket.active ? read_only_name : socket_name);
+        problem_cure(p, "start the sockets of %s. Running domains are not affected", daemon);
+        if (service.active) /* systemd refuses to start the socket of a running service */
+                problem_command(p, "systemctl stop %s", service_name);
+        problem_command(p, "systemctl %s %s %s", socket.enabled ? "start" : "enable --now", socket_name,
+                read_only_name);
+}
+
+/* The executor starts these itself, so they are down only if they are masked or fail. */
+static void check_helper(Doctor *d, const char *unit) {
+        DoctorUnit u = doctor_unit(d, unit);
+
+        if (!u.masked && !u.failed)
+                return;
+        Problem *p = problem_add(&d->checks, SEVERITY_FAIL, "unit-unavailable", unit, "%s is %s", unit,
+                u.masked ? "masked" : "failed");
+        problem_cause(p, "the executor needs this unit to serve requests");
+        doctor_start_unit(d, p, unit);
+}
+
+static void check_hook(Doctor *d) {
+        HookState state = hook_state(HOOK_SCRIPT_PATH, HOOK_PROGRAM_PATH);
+        char daemon[UNIT_SIZE];
+
+        if (!d->domains || (state == HOOK_USABLE && access(GATE_HOOK_ACTIVE, F_OK) == 0))
+                return;
+        Problem *p = problem_add(&d->checks, SEVERITY_WARN, "hook-inactive", HOOK_SCRIPT_PATH,
+                "the libvirt hook is inactive: migrations are not recorded, and there is no start gate");
+        if (state == HOOK_NO_POLICY) {
+                problem_cause(p,
+                        "SELinux is active without the policy of fence-virt. If it is enforcing, no channel connects either");
+                problem_cure(p, "install fence-virt-selinux; see fence-virt-selinux(7)");
+                return;
+        }
+        if (access(HOOK_SCRIPT_PATH, F_OK) < 0 || access(HOOK_PROGRAM_PATH, X_OK) < 0) {
+                problem_cause(p, HOOK_SCRIPT_PATH " or " HOOK_PROGRAM_PATH " is missing");
+                problem_cure(p, "reinstall the package, then reload libvirt");
+                return;
+        }
+        if (state == HOOK_MISSING) {
+                problem_cause(p, HOOK_SCRIPT_PATH " is not executable");
+                problem_command(p, "chmod 0755 " HOOK_SCRIPT_PATH);
+        } else
+                problem_cause(
+                        p, "libvirt has not called it, so it was started before the hook was installed");
+        choose_daemon(d, &(DaemonUri){ .driver = "qemu" }, daemon);
+        problem_command(p, "systemctl try-reload-or-restart %s.service", daemon);
+}
+
+void doctor_check_libvirt(Doctor *d) {
+        const char *backend = d->health.backend;
+        DaemonUri uri;
+
+        check_helper(d, "fence-virt-exec.socket");
+        check_helper(d, strcmp(backend, "delegate") == 0 ? "fence-virt-delegate.socket"
+                        : strcmp(backend, "ovirt") == 0 || strcmp(backend, "rhevm") == 0
+                                ? "fence-virt-manager.socket"
+                                : "fence-virt-change.socket");
+        if (health_has_transport(&d->health, "multicast"))
+                check_helper(d, "fence-virt-callback.socket");
+        for (size_t i = 0; i < d->health.problems.n; i++) {
+                Problem *p = d->health.problems.list[i];
+
+                if ((strcmp(p->id, "backend-unreachable") == 0 || strcmp(p->id, "backend-timeout") == 0) &&
+                        daemon_uri_parse(p->subject, &uri))
+                        refine_daemon(d, p, &uri);
+        }
+        if (d->domains)
+                problem_add(&d->checks, SEVERITY_OK, "libvirt", "qemu:///system",
+                        "libvirt answers in %llu ms, and has %zu domain%s",
+                        (unsigned long long) (d->domains->latency_usec / USEC_PER_MSEC), d->domains->n,
+                        d->domains->n == 1 ? "" : "s");
+        check_hook(d);
+}

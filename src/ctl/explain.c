@@ -1,0 +1,273 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* fence-virtctl explain: asks the executor whether it would allow a request, and shows the lines that decide it. */
+
+#include "action.h"
+#include "domain-probe.h"
+#include "explain-rules.h"
+#include "file-io.h"
+#include "health.h"
+#include "log.h"
+#include "verbs.h"
+
+#include <arpa/inet.h>
+#include <getopt.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+#include <systemd/sd-bus.h>
+
+#define CALL_TIMEOUT_USEC (40 * USEC_PER_SEC)
+
+enum { SOURCES_MAX = 2 }; /* a key, and an address or CID */
+
+typedef struct Explanation {
+        Health health;
+        DomainProbe *domains;
+        char *words; /* holds the parts of REQUESTER */
+        const char *sources[SOURCES_MAX], *action;
+        size_t n_sources;
+        RuleDomain requester, target; /* .shown is NULL if there is none */
+        sd_bus_message *reply;
+        int allowed;
+        const char *group, *reason, *found_name, *found_uuid;
+        Rules rules;
+} Explanation;
+
+static const char usage[] =
+        "Usage: fence-virtctl explain [--json] REQUESTER ACTION [DOMAIN]\n\n"
+        "Shows whether a request would be allowed, and the lines that decide it. Changes nothing.\n\n"
+        "  REQUESTER  a domain's name or UUID, key:NAME, cid:N, an address, or several as one argument\n"
+        "  ACTION     off, on, reboot, status, list or monitor\n\n"
+        "Examples:\n"
+        "  fence-virtctl explain web1 off web2\n"
+        "  fence-virtctl explain 'key:web 192.168.122.11' reboot web2";
+
+static void explanation_done(Explanation *e) {
+        rules_done(&e->rules);
+        sd_bus_message_unref(e->reply);
+        free(e->words);
+        domain_probe_free(e->domains);
+        health_done(&e->health);
+}
+
+static RuleDomain find_domain(const Explanation *e, const char *word) {
+        const ProbedDomain *local = domain_probe_find(e->domains, word);
+        bool is_uuid = wire_is_uuid(word);
+
+        if (local)
+                return (RuleDomain){ word, local->name, local->uuid };
+        for (size_t i = 0; i < e->health.n_members; i++) {
+                const HealthMember *m = &e->health.members[i];
+
+                if (*m->uuid && (is_uuid ? strcasecmp(m->uuid, word) == 0 : strcmp(m->name, word) == 0))
+                        return (RuleDomain){ word, m->name, m->uuid };
+        }
+        return is_uuid ? (RuleDomain){ word, NULL, word } : (RuleDomain){ word, word, NULL };
+}
+
+static bool is_source(const char *word) {
+        uint8_t address[16];
+
+        return strncmp(word, "key:", 4) == 0 || strncmp(word, "cid:", 4) == 0 ||
+               inet_pton(AF_INET, word, address) == 1 || inet_pton(AF_INET6, word, address) == 1;
+}
+
+/* Returns NULL, or the word that is not understood. */
+static const char *parse_requester(Explanation *e, const char *text) {
+        RuleDomain whole = find_domain(e, text);
+
+        if (whole.uuid && !is_source(text)) {
+                e->requester = whole;
+                return NULL;
+        }
+        e->words = must(strdup(text));
+        for (char *save = NULL, *word = strtok_r(e->words, " ", &save); word;
+                word = strtok_r(NULL, " ", &save))
+                if (is_source(word) && e->n_sources < SOURCES_MAX)
+                        e->sources[e->n_sources++] = word;
+                else if (e->requester.shown || !(e->requester = find_domain(e, word)).uuid)
+                        return word;
+        return NULL;
+}
+
+/* Returns -1 to continue, or an exit status. */
+static int ask(Explanation *e, bool json) {
+        _cleanup_(sd_bus_close_unrefp) sd_bus *bus = NULL;
+        _cleanup_(sd_bus_error_free) sd_bus_error error = SD_BUS_ERROR_NULL;
+        _cleanup_free_ char *requester = text_format("%s %s %s", e->requester.uuid ? e->requester.uuid : "",
+                e->sources[0] ? e->sources[0] : "", e->sources[1] ? e->sources[1] : "");
+        const char *target = e->target.shown ? e->target.shown : "";
+
+        /* Guests can name such a domain only by its UUID. */
+        if (!wire_target_is_valid(target) && e->target.uuid)
+                target = e->target.uuid;
+        int r = sd_bus_open_system(&bus);
+        if (r >= 0)
+                r = sd_bus_set_method_call_timeout(bus, CALL_TIMEOUT_USEC);
+        if (r >= 0)
+                r = sd_bus_call_method(bus, MANAGER_NAME, BUS_PATH, MANAGER_INTERFACE, "Explain", &error,
+                        &e->reply, "sss", requester, e->action, target);
+        if (r >= 0)
+                r = sd_bus_message_read(e->reply, "bssss", &e->allowed, &e->group, &e->reason,
+                        &e->found_name, &e->found_uuid);
+        if (r >= 0)
+                return -1;
+        const char *why = error.message ? error.message : strerror(-r);
+        if (r == -EINVAL) {
+                log_error("Invalid request: %s.", why);
+                return EXIT_USAGE;
+        }
+        if (r == -EACCES)
+                return output_error(json, "permission-denied",
+                        "Cannot ask the executor: %s. Run this command as root.", why);
+        return output_error(
+                json, "executor-unavailable", "Cannot ask the executor: %s. Run: fence-virtctl doctor", why);
+}
+
+static bool is_member(const Explanation *e, const RuleDomain *domain, const char *group) {
+        for (size_t i = 0; domain->uuid && i < e->health.n_members; i++)
+                if (strcmp(e->health.members[i].uuid, domain->uuid) == 0 &&
+                        strcmp(e->health.members[i].group, group) == 0)
+                        return true;
+        return false;
+}
+
+static int find_never(const char *path, const char *stem, void *userdata) {
+        _cleanup_close_ int fd = open_readonly(AT_FDCWD, path, 0);
+        _cleanup_free_ char *text = NULL;
+        Explanation *e = userdata;
+
+        if (fd >= 0 && read_all_alloc(fd, CONF_FILE_MAX, &text) >= 0)
+                rules_add_never(&e->rules, path, text, &e->target);
+        return 0;
+}
+
+/* Shows the deciding group or, if there is none, all groups of the requester and of the target. */
+static void find_rules(Explanation *e) {
+        _cleanup_(group_files_done) GroupFiles groups = {};
+
+        if (*e->found_uuid)
+                e->target = (RuleDomain){ e->target.shown, e->found_name, e->found_uuid };
+        if (!e->allowed && e->target.shown && strstr(e->reason, "protected by Never=")) {
+                (void) find_never(CONFDIR "/fence-virt.conf", NULL, e);
+                (void) conf_each_file(CONFDIR "/fence-virt.conf.d", ".conf", find_never, e);
+                return;
+        }
+        if (group_files_load(GROUP_FILES_DIR, &groups) < 0)
+                log_notice("Cannot read " GROUP_FILES_DIR ". To see the lines, run this command as root.");
+        for (const GroupFile *g = groups.list; g && g < groups.list + groups.n; g++) {
+                if (*e->group && strcmp(g->name, e->group) != 0)
+                        continue;
+                if (e->requester.shown)
+                        rules_add_domain(
+                                &e->rules, g, &e->requester, is_member(e, &e->requester, g->name), true);
+                for (size_t i = 0; i < e->n_sources; i++)
+                        rules_add_source(&e->rules, g, e->sources[i]);
+                if (*e->group)
+                        rules_add_actions(&e->rules, g, e->action);
+                if (e->target.shown)
+                        rules_add_domain(&e->rules, g, &e->target, is_member(e, &e->target, g->name), false);
+        }
+}
+
+static bool files_are_in_force(const Health *h) {
+        for (size_t i = 0; i < h->problems.n; i++)
+                if (strncmp(h->problems.list[i]->id, "configuration-", strlen("configuration-")) == 0)
+                        return false;
+        return true;
+}
+
+static bool would_be_executed(const Explanation *e) {
+        return e->allowed && (!e->target.shown || *e->found_uuid);
+}
+
+static void print_json(const Explanation *e) {
+        json_object *document = output_document();
+
+        put_bool(document, "allowed", e->allowed);
+        put_string(document, "group", *e->group ? e->group : NULL);
+        put_string(document, "reason", e->reason);
+        put_string(document, "target", *e->found_uuid ? e->found_name : NULL);
+        put_string(document, "target_uuid", *e->found_uuid ? e->found_uuid : NULL);
+        put_bool(document, "files_in_force", files_are_in_force(&e->health));
+        json_object *rules = put_array(document, "rules");
+        for (size_t i = 0; i < e->rules.n; i++) {
+                json_object *o = put_object(rules, NULL);
+
+                put_string(o, "subject", e->rules.list[i].subject);
+                put_string(o, "file", e->rules.list[i].file);
+                put_number(o, "line", e->rules.list[i].line);
+                put_string(o, "text", e->rules.list[i].text);
+        }
+        output_print(document);
+}
+
+static void print_text(const Explanation *e) {
+        _cleanup_(table_done) Table table = { .n_columns = 4 };
+
+        if (!e->allowed)
+                output_labelled(COLOUR_RED, "DENIED   ", "%s", e->reason);
+        else if (would_be_executed(e))
+                output_labelled(COLOUR_GREEN, "ALLOWED  ", "%s", e->reason);
+        else
+                output_labelled(COLOUR_YELLOW, "ALLOWED  ", "but it would fail: %s", e->reason);
+        for (size_t i = 0; i < e->rules.n; i++) {
+                const Rule *rule = &e->rules.list[i];
+                _cleanup_free_ char *place = text_format("%s:%u", rule->file, rule->line);
+
+                table_add_row(&table, (const char *const[]){ "       ", rule->subject, place, rule->text });
+        }
+        table_print(&table);
+        if (!files_are_in_force(&e->health))
+                output_line(
+                        "The files differ from the configuration in force. Run: systemctl reload fence-virt-exec");
+}
+
+static int explain(const char *requester, const char *action, const char *target, bool json) {
+        _cleanup_(explanation_done) Explanation e = { .action = action };
+
+        if (health_load(HEALTH_TIMEOUT_USEC, &e.health) == -EACCES)
+                return output_error(json, "permission-denied",
+                        "polkit does not allow " POLKIT_ACTION_EXPLAIN ". Run this command as root.");
+        e.domains = domain_probe(HEALTH_TIMEOUT_USEC, NULL, NULL);
+        const char *unknown = parse_requester(&e, requester);
+        if (unknown && !e.health.executor_answered)
+                return output_error(json, "executor-unavailable",
+                        "The executor does not answer. Run: fence-virtctl doctor");
+        if (unknown)
+                return output_error(json, "failed",
+                        "Cannot find the requester \"%s\". Give one domain of this host or of a group, a UUID, key:NAME, cid:N or an address.",
+                        unknown);
+        if (target)
+                e.target = find_domain(&e, target);
+        int r = ask(&e, json);
+        if (r >= 0)
+                return r;
+        find_rules(&e);
+        if (json)
+                print_json(&e);
+        else
+                print_text(&e);
+        return would_be_executed(&e) ? EXIT_SUCCESS : EXIT_FAILURE;
+}
+
+int verb_explain(int argc, char *argv[]) {
+        static const struct option options[] = { { "help", no_argument, NULL, 'h' },
+                { "json", no_argument, NULL, 'j' }, {} };
+        bool json = false;
+        Action action;
+
+        for (int c; (c = getopt_long(argc, argv, "h", options, NULL)) >= 0; json = true) {
+                if (c == 'h')
+                        (void) puts(usage);
+                if (c != 'j')
+                        return c == 'h' ? EXIT_SUCCESS : EXIT_USAGE;
+        }
+        if (argc - optind < 2 || argc - optind > 3 || action_from_string(argv[optind + 1], &action) < 0) {
+                log_error(
+                        "Usage: fence-virtctl explain REQUESTER off|on|reboot|status|list|monitor [DOMAIN]");
+                return EXIT_USAGE;
+        }
+        return explain(argv[optind], argv[optind + 1], argv[optind + 2], json);
+}

@@ -1,0 +1,176 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* fence-virtctl history: lists the requests that changed, or tried to change, the power state of a domain. */
+
+#include "conf.h"
+#include "history-time.h"
+#include "history.h"
+#include "log.h"
+#include "output.h"
+#include "verbs.h"
+#include "wire.h"
+
+#include <ctype.h>
+#include <getopt.h>
+#include <stdio.h>
+#include <string.h>
+
+enum { LIMIT_DEFAULT = 50 };
+
+typedef struct Arguments {
+        bool json;
+        time_t since;
+        unsigned limit; /* 0: none */
+        const char *domain;
+} Arguments;
+
+static const char usage[] =
+        "Usage: fence-virtctl history [--since TIME] [--limit N] [--json] [DOMAIN]\n\n"
+        "Lists the off, on and reboot requests in this host's journal, the newest first.\n\n"
+        "  DOMAIN        only requests from or for this name or UUID\n"
+        "  --since TIME  such as \"2026-03-01 12:30\", today, yesterday, 2h, 3d or @SECONDS\n"
+        "  --limit N     at most N requests; 0 for all. Default: 50\n\n"
+        "Example:\n"
+        "  fence-virtctl history --since yesterday web2";
+
+/* Returns -1 to continue, or an exit status. */
+static int parse(int argc, char *argv[], Arguments *a) {
+        static const struct option options[] = { { "help", no_argument, NULL, 'h' },
+                { "json", no_argument, NULL, 'j' }, { "limit", required_argument, NULL, 'l' },
+                { "since", required_argument, NULL, 's' }, {} };
+        const char *reason;
+
+        for (int c; (c = getopt_long(argc, argv, "h", options, NULL)) >= 0;)
+                if (c == 'h') {
+                        (void) puts(usage);
+                        return EXIT_SUCCESS;
+                } else if (c == 'j')
+                        a->json = true;
+                else if (c == 'l' && conf_parse_unsigned(optarg, &a->limit, &reason) < 0) {
+                        log_error("Invalid --limit \"%s\". Give a number, or 0 for all requests.", optarg);
+                        return EXIT_USAGE;
+                } else if (c == 's' && history_parse_time(optarg, time(NULL), &a->since) < 0) {
+                        log_error(
+                                "Invalid --since \"%s\". Give a time such as \"2026-03-01 12:30\", today, 2h or 3d.",
+                                optarg);
+                        return EXIT_USAGE;
+                } else if (c == '?')
+                        return EXIT_USAGE;
+        if (argc - optind > 1) {
+                log_error("history takes at most one domain.");
+                return EXIT_USAGE;
+        }
+        a->domain = argv[optind];
+        return -1;
+}
+
+static int select_records(History *h, const char *domain) {
+#define ACTIONS "FENCE_ACTION=off", "FENCE_ACTION=on", "FENCE_ACTION=reboot"
+        if (!domain)
+                return history_select(h, (const char *const[]){ ACTIONS, NULL });
+
+        _cleanup_free_ char *value = must(strdup(domain));
+        const char *suffix = wire_is_uuid(domain) ? "_UUID" : "";
+        for (char *p = value; *suffix && *p; p++)
+                *p = (char) tolower(*p);
+        utf8_make_printable(value, strlen(value)); /* as in the records */
+        _cleanup_free_ char *source = text_format("FENCE_SOURCE%s=%s", suffix, value),
+                            *target = text_format("FENCE_TARGET%s=%s", suffix, value);
+        return history_select(h, (const char *const[]){ ACTIONS, source, "+", ACTIONS, target, NULL });
+#undef ACTIONS
+}
+
+static const char *or_null(const char *text) {
+        return *text ? text : NULL;
+}
+
+static void put_record(json_object *records, const HistoryRecord *r) {
+        json_object *o = put_object(records, NULL);
+
+        put_time(o, "time", r->usec);
+        put_string(o, "id", r->id);
+        put_string(o, "requester", *r->source ? r->source : r->source_uuid);
+        put_string(o, "requester_uuid", or_null(r->source_uuid));
+        put_string(o, "key", or_null(r->key));
+        put_string(o, "action", r->action);
+        put_string(o, "target", *r->target ? r->target : r->target_uuid);
+        put_string(o, "target_uuid", or_null(r->target_uuid));
+        put_string(o, "decision", r->decision);
+        put_string(o, "result", r->result);
+        put_string(o, "reason", r->reason);
+        put_string(o, "proof", or_null(r->proof));
+        put_string(o, "transport", r->transport);
+        if (r->duration_usec > 0)
+                put_number(o, "duration_usec", (int64_t) r->duration_usec);
+        else
+                put_null(o, "duration_usec");
+}
+
+static void add_row(Table *t, const HistoryRecord *r) {
+        time_t sec = (time_t) (r->usec / USEC_PER_SEC);
+        char when[32] = "-", took[32] = "-";
+        struct tm tm;
+
+        if (localtime_r(&sec, &tm))
+                (void) strftime(when, sizeof(when), "%F %T", &tm);
+        if (r->duration_usec > 0)
+                (void) snprintf(took, sizeof(took), "%.2f s", (double) r->duration_usec / USEC_PER_SEC);
+        _cleanup_free_ char *requester = text_format(
+                                    "%s%s%s", *r->source ? r->source : "-", *r->key ? " key:" : "", r->key),
+                            *result = text_format("%s%s%s", *r->result ? r->result : "refused",
+                                    *r->reason ? ": " : "", r->reason);
+        table_add_row(t, (const char *const[]){ when, requester, r->action,
+                                 or_null(*r->target ? r->target : r->target_uuid), took, result });
+}
+
+int verb_history(int argc, char *argv[]) {
+        _cleanup_(table_done) Table table = { .n_columns = 6 };
+        _cleanup_(history_freep) History *h = NULL;
+        Arguments a = { .limit = LIMIT_DEFAULT };
+        bool more = false;
+        HistoryRecord record;
+        size_t n = 0;
+
+        int r = parse(argc, argv, &a);
+        if (r >= 0)
+                return r;
+        r = history_open(&h);
+        if (r == -EACCES || (r >= 0 && !history_is_readable(h)))
+                return output_error(a.json, "permission-denied",
+                        "Cannot read the system journal. Run this command as root, or as a member of the group systemd-journal.");
+        if (r >= 0)
+                r = select_records(h, a.domain);
+
+        json_object *document = output_document(), *records = put_array(document, "records");
+        table_add_row(
+                &table, (const char *const[]){ "TIME", "REQUESTER", "ACTION", "DOMAIN", "TOOK", "RESULT" });
+        while (r >= 0 && (r = history_previous(h, &record)) > 0 &&
+                record.usec >= (uint64_t) a.since * USEC_PER_SEC) {
+                if (strcmp(record.result, "repeated") == 0)
+                        continue;
+                more = a.limit > 0 && n++ == a.limit;
+                if (more)
+                        break;
+                if (a.json)
+                        put_record(records, &record);
+                else
+                        add_row(&table, &record);
+        }
+        if (r >= 0 && a.json) {
+                put_bool(document, "truncated", more);
+                output_print(document);
+                return EXIT_SUCCESS;
+        }
+        json_object_put(document);
+        if (r < 0)
+                return output_error(a.json, "failed",
+                        "Failed to read the audit records from the journal: %s",
+                        r == -ESRCH ? "the user fence-virt does not exist" : strerror(-r));
+        if (table.n_cells > table.n_columns)
+                table_print(&table);
+        else
+                output_line("No such off, on or reboot request is in this host's journal.");
+        if (more)
+                output_line("Older requests are not shown; use --limit 0 for all.");
+        return EXIT_SUCCESS;
+}

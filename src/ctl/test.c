@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* fence-virtctl test: checks one group without touching a domain, and with --real then watches a fence. */
+
+#include "doctor/doctor.h"
+#include "log.h"
+#include "test-real.h"
+#include "verbs.h"
+
+#include <getopt.h>
+#include <stdio.h>
+#include <string.h>
+
+#define TIMEOUT_DEFAULT_USEC (120 * USEC_PER_SEC)
+#define TIMEOUT_MAX_USEC     (3600 * USEC_PER_SEC)
+
+typedef struct Arguments {
+        const char *group;
+        bool real;
+        RealTest test;
+} Arguments;
+
+static const char usage[] =
+        "Usage: fence-virtctl test GROUP [--json]\n"
+        "       fence-virtctl test GROUP --real [DOMAIN] [--yes] [--timeout SECONDS] [--json]\n\n"
+        "Checks that every member of a group could be fenced. No domain is touched.\n\n"
+        "  --real             then has you fence a member through its cluster, and watches that\n"
+        "  DOMAIN             that member. Default: the one whose last proof is oldest\n"
+        "  --yes              does not ask for confirmation\n"
+        "  --timeout SECONDS  for the request, and again for the guest's return. Default: 120\n\n"
+        "Example:\n"
+        "  fence-virtctl test web --real web2";
+
+/* Returns -1 to continue, or an exit status. */
+static int parse(int argc, char *argv[], Arguments *a) {
+        static const struct option options[] = { { "help", no_argument, NULL, 'h' },
+                { "json", no_argument, NULL, 'j' }, { "real", no_argument, NULL, 'r' },
+                { "timeout", required_argument, NULL, 't' }, { "yes", no_argument, NULL, 'y' }, {} };
+        const char *reason;
+
+        for (int c; (c = getopt_long(argc, argv, "h", options, NULL)) >= 0;)
+                if (c == 'h') {
+                        (void) puts(usage);
+                        return EXIT_SUCCESS;
+                } else if (c == 'j')
+                        a->test.json = true;
+                else if (c == 'r')
+                        a->real = true;
+                else if (c == 'y')
+                        a->test.confirmed = true;
+                else if (c != 't')
+                        return EXIT_USAGE;
+                else if (conf_parse_sec(optarg, &a->test.timeout_usec, &reason) < 0 ||
+                         a->test.timeout_usec < USEC_PER_SEC || a->test.timeout_usec > TIMEOUT_MAX_USEC) {
+                        log_error("Invalid --timeout \"%s\". Give 1 to 3600 seconds.", optarg);
+                        return EXIT_USAGE;
+                }
+        if (optind == argc || !*argv[optind] || argc - optind > 1 + a->real) {
+                log_error("Usage: fence-virtctl test GROUP [--real [DOMAIN]]");
+                return EXIT_USAGE;
+        }
+        a->group = argv[optind];
+        a->test.target = argv[optind + 1];
+        return -1;
+}
+
+static void check_member(Doctor *d, const HealthMember *m) {
+        Problem *p;
+
+        if (m->fenceable == HEALTH_YES)
+                p = problem_add(&d->checks, SEVERITY_OK, "fenceable", m->name, "%s is %s, and can be fenced",
+                        m->name, m->state);
+        else
+                p = problem_add(
+                        &d->checks, SEVERITY_FAIL, "not-fenceable", m->name, "%s cannot be fenced", m->name);
+        if (m->fenceable != HEALTH_YES)
+                problem_cause(p, "%s", m->reason);
+}
+
+static void report_no_members(Doctor *d) {
+        Problem *p = problem_add(&d->checks, SEVERITY_FAIL, "not-fenceable", d->group,
+                "the executor knows no member of group %s", d->group);
+
+        problem_cause(
+                p, "it does not answer, has not loaded the group, or no domain has the group's labels");
+}
+
+static void print_real(const Problems *checks, size_t first) {
+        for (size_t i = first; i < checks->n; i++)
+                if (checks->list[i]->severity == SEVERITY_OK)
+                        output_labelled(COLOUR_GREEN, "PROVEN  ", "%s", checks->list[i]->summary);
+                else
+                        problem_print(checks->list[i]);
+}
+
+int verb_test(int argc, char *argv[]) {
+        Arguments a = { .test.timeout_usec = TIMEOUT_DEFAULT_USEC };
+        _cleanup_(doctor_done) Doctor d = {};
+        size_t first = 0;
+
+        int r = parse(argc, argv, &a);
+        if (r >= 0)
+                return r;
+        r = doctor_load(&d, a.group);
+        if (r < 0)
+                return doctor_load_error(a.test.json, r);
+        while (first < d.health.n_members && !doctor_wants_group(&d, d.health.members[first].group))
+                first++;
+        size_t n = doctor_group_size(&d, first);
+        if (n == 0 && !group_files_find(&d.groups, a.group))
+                return output_error(a.test.json, "failed",
+                        "There is no group \"%s\". fence-virtctl status lists the groups.", a.group);
+
+        doctor_examine(&d);
+        for (size_t i = 0; i < n; i++)
+                check_member(&d, &d.health.members[first + i]);
+        if (n == 0)
+                report_no_members(&d);
+
+        size_t n_harmless = d.checks.n;
+        bool watches = a.real && problems_count(&d.checks, SEVERITY_FAIL) == 0;
+        if (watches)
+                test_real(&d, &d.health.members[first], n, &a.test);
+
+        bool ok = problems_count(&d.checks, SEVERITY_FAIL) == 0;
+        if (a.test.json) {
+                json_object *document = output_document();
+
+                put_bool(document, "ok", ok);
+                put_string(document, "group", a.group);
+                problems_put(document, "checks", &d.checks);
+                output_print(document);
+        } else if (watches)
+                print_real(&d.checks, n_harmless);
+        else {
+                doctor_print(&d.checks);
+                if (a.real)
+                        output_line("The real test was not started. Correct the failures first.");
+        }
+        return ok ? EXIT_SUCCESS : EXIT_FAILURE;
+}
