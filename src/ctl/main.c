@@ -19,6 +19,10 @@ static const Verb verbs[] = {
         { "status", "", "Show readiness, listeners, groups and recent fencing", verb_status },
         { "add", "GROUP DOMAIN...", "Let domains fence each other", verb_add },
         { "remove", "GROUP [DOMAIN]", "Remove domains from a group, or the whole group", verb_remove },
+        { "test", "GROUP [--real]", "Check a group, or watch a real fence by its cluster", verb_test },
+        { "doctor", "", "Find out why fencing would fail, and how to repair it", verb_doctor },
+        { "explain", "FROM ACTION TO", "Show the rule that allows or denies a request", verb_explain },
+        { "history", "[DOMAIN]", "Show who fenced whom", verb_history },
         { "key", "VERB [NAME]", "Manage the keys: list, new, rotate", verb_key },
         { "check", "", "Check the configuration in " CONFDIR, verb_check },
         { "host", "[NAME VERB]", "List the other hosts, or mark one: off (no power), unknown, forget",
@@ -30,7 +34,7 @@ static const Verb verbs[] = {
 static void print_help(FILE *f) {
         (void) fputs("Usage: fence-virtctl [VERB [ARGUMENTS]]\n\n", f);
         for (size_t i = 0; i < ELEMENTSOF(verbs); i++)
-                (void) fprintf(f, "  %-6s %-15s %s\n", verbs[i].name, verbs[i].arguments, verbs[i].help);
+                (void) fprintf(f, "  %-7s %-15s %s\n", verbs[i].name, verbs[i].arguments, verbs[i].help);
         (void) fputs("\nExamples:\n"
                      "  fence-virtctl                                         the same as status\n"
                      "  fence-virtctl import /etc/fence_virt.conf             show what would be written\n"

@@ -11,12 +11,16 @@ enum {
 
 int verb_add(int argc, char *argv[]);
 int verb_check(int argc, char *argv[]);
+int verb_doctor(int argc, char *argv[]);
+int verb_explain(int argc, char *argv[]);
+int verb_history(int argc, char *argv[]);
 int verb_host(int argc, char *argv[]);
 int verb_import(int argc, char *argv[]);
 int verb_key(int argc, char *argv[]);
 int verb_metrics(int argc, char *argv[]);
 int verb_remove(int argc, char *argv[]);
 int verb_status(int argc, char *argv[]);
+int verb_test(int argc, char *argv[]);
 
 /* True if the socket of the corosync or AMQP transport exists. */
 bool has_peer_socket(void);

@@ -1,8 +1,11 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 ctl_tests = {
         'channel-device': [ctl_dep],
+        'doctor': [ctl_dep],
+        'explain-rules': [ctl_dep],
         'group-file': [ctl_dep],
         'health': [ctl_dep],
+        'history': [ctl_dep],
         'import': [ctl_dep],
         'import-forms': [ctl_dep, exec_core_dep],
         'legacy-tree': [ctl_dep],
