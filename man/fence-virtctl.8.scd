@@ -2,35 +2,166 @@ fence-virtctl(8)
 
 # NAME
 
-fence-virtctl - show fencing status, check and import configuration, manage host states
+fence-virtctl - set up, check and test fencing on a host
 
 # SYNOPSIS
 
-*fence-virtctl* [status]++
+*fence-virtctl* [status] [--timeout=_SECONDS_]++
+*fence-virtctl* add _GROUP_ _DOMAIN_[=_NODE_]... [_OPTION_...]++
+*fence-virtctl* remove _GROUP_ [_DOMAIN_...] [_OPTION_...]++
+*fence-virtctl* test _GROUP_ [--real [_DOMAIN_] [--yes] [--timeout=_SECONDS_]]++
+*fence-virtctl* doctor++
+*fence-virtctl* explain _REQUESTER_ _ACTION_ [_DOMAIN_]++
+*fence-virtctl* history [--since=_TIME_] [--limit=_N_] [_DOMAIN_]++
+*fence-virtctl* key list++
+*fence-virtctl* key new _NAME_ [--fx2]++
+*fence-virtctl* key rotate _NAME_ [--fx2|--finish [--force]]++
 *fence-virtctl* check++
 *fence-virtctl* host [_NAME_ off|unknown|forget]++
+*fence-virtctl* metrics [--output=_FILE_] [--timeout=_SECONDS_]++
 *fence-virtctl* import _FILE_ [--apply] [--root=_DIR_]++
-*fence-virtctl* --help++
-*fence-virtctl* --version
+*fence-virtctl* import --verify++
+*fence-virtctl* --help|--version
+
+# DESCRIPTION
+
+Every command except *import* takes *--json*; see *fence-virtctl-json*(5). Completion for bash and zsh is installed.
+
+*status*, *explain* and *metrics* need root or the polkit action _org.fencevirt1.explain_. *history* needs read access to the
+system journal. The other commands need root.
+
+Control characters in names are printed as "?", and names in printed commands are quoted. Colour is used only on a terminal,
+and not if _$NO\_COLOR_ is set.
 
 # COMMANDS
 
-*status*
-	Show the executor's status, the active transports, and the members of all groups:
+*status* [--timeout=_SECONDS_]
+	Show whether every group member could be fenced now, on whichever host it runs. The executor finds out by a dry run of
+	an _off_ request for each member; see GetHealth in *org.fencevirt1*(5) for its limits.
 
 	```
-	Ready. Keys: 1, groups: 1, hypervisors: 1. Backend: libvirt, because nothing else is set up.
-	Accepting requests over serial.
+	Not ready: wbe3 of group web cannot be fenced: no such domain. Did you mean web3?
+	Accepting requests over serial, corosync.
 
-	GROUP  DOMAIN  STATE     LAST ASKED   LAST FENCED
-	web    web1    on        12 s ago     -
-	web    web2    on        9 s ago      3 days ago
-	web    web3    not here  -            -
+	GROUP  DOMAIN  STATE     LAST ASKED  LAST FENCED  NODE   HOST  PROVEN      FENCEABLE
+	web    wbe3    not here  -           -            node3  -     -           no
+	web    web1    on        12 s ago    -            node1  kvm1  -           yes
+	web    web2    on        -           3 days ago   node2  kvm2  3 days ago  yes
 	```
 
-	_not here_ means that this host has no such domain. Times are taken from the journal; _-_ means no record. Hosts
-	confirmed down, whose guests count as off, are appended to the first line, as in _Off: kvm3_. LAST ASKED requires a
-	serial port, virtio channel or vsock, which identify the requesting domain.
+	Each problem follows, with its cause and cure. The first line starts with _Ready_, and the exit status is 0, only if
+	every member can be fenced and no problem is a failure. Failures include an unresponsive peer, a group that differs on
+	a peer, a missing key, and files that were changed but not reloaded. With _Default=allow_, all domains are listed, and
+	one that cannot be fenced is only a warning.
+
+	STATE is _on_, _off_, _unknown_, or _not here_ if no host has such a domain. _off_ means that a request would confirm it.
+	Times are from this host's journal; _-_ means no record. LAST ASKED requires a transport that identifies the requesting
+	domain. *--json* also tells whether a member could be confirmed off after a crash, and without an operator after a failure of
+	its host. Only for root does the verdict include the members' channels.
+
+	The command answers within three seconds, whatever hangs, and shows what did not answer as _unknown_. For a slow engine
+	or fence agent, raise the limit with *--timeout*, to at most 60.
+
+*add* _GROUP_ _DOMAIN_[=_NODE_]...
+	Let these domains fence each other: add them to the group's file, enable _fence-virt-listen@serial.socket_, give each a
+	channel in its definition and in its running instance, and reload. Prints the commands that create the fence device.
+
+	_DOMAIN_ is a name, a UUID or _metadata:LABEL_, see *fence-virt-groups*(5). _NODE_ is its name in the guests' cluster, if
+	that differs. The argument is split at its last "=", so append "=" to a name that contains one.
+
+	A domain that runs without a virtio-serial controller gets its channel at its next power-off and start. For a transient
+	domain, the XML to keep is printed. Channels are made only in this host's QEMU driver, and not under oVirt.
+
+	A domain that this host does not have is refused, unless the host has peers or a remote backend. With several hosts, run
+	the same command on each.
+
+*remove* _GROUP_ [_DOMAIN_...]
+	Remove these members, or all, and reload. A group without members is deleted, except the last one while _Default=allow_
+	is set. A domain that no group needs loses its channel, if that is of the form that *add* makes. The socket stays
+	enabled. Naming a domain or group that does not exist is only a warning.
+
+*test* _GROUP_
+	Run the checks of *doctor* for one group, and show for each member whether it could be fenced. No domain is touched.
+
+*test* _GROUP_ --real [_DOMAIN_] [--yes] [--timeout=_SECONDS_]
+	If those checks pass, watch a real fence. *The member is power-cycled.* After you have typed its name, or with *--yes*,
+	the command prints what to run on another node of the guests' cluster. It sends no request itself, because only the
+	cluster's own request shows that its host map is right.
+
+	```
+	This power-cycles web2. Type its name to go on: web2
+	Now run on node1:  pcs stonith fence node2   (or: crm node fence node2)
+	   4.1 s  web1 asks for a reboot of web2
+	   5.0 s  web2 is off: its QEMU process has exited
+	   5.0 s  web2 is started again
+	Waiting for a request from web2. The proof is saved, so you may press Ctrl-C.
+	  48.2 s  web2 asks again
+	PROVEN  web1 can fence web2
+	```
+
+	The progress is read from the audit records, so the lines of a request appear when it has ended. The test fails if the
+	request fails, names another domain, or does not arrive within the timeout (default: 120 seconds, at most 3600). If the
+	guest has been identified before, the command then waits as long for a request from it; a missing one is only a warning.
+
+	_DOMAIN_ must run on this host. The default is the member whose last proof is oldest. The proof is kept on this host,
+	and *status* shows it as PROVEN.
+
+*doctor*
+	Look for every known reason why fencing would fail, and print its cause and cure. Nothing is changed. Besides the
+	problems of *status*, it checks this host's files, units, channels, firewall and bridges, and the last hour's denied and
+	refused requests. *fence-virtctl-json*(5) lists the checks.
+
+	```
+	ok    libvirt answers in 3 ms, and has 14 domains
+	FAIL  web2 has no channel, so it cannot fence the other members
+	      cause  its definition has none, and the group has no Sources=...
+	      cure   fence-virtctl add web web2
+	1 failure, 0 warnings
+	```
+
+	Commands on lines of their own are for *bash*(1) on this host, in the order shown. A cure that stops a guest, declares a
+	host powered off, or belongs on another machine is given in words only. Run *doctor* again afterwards, since one fault
+	can hide another. It waits 15 seconds for the backend, and 10 more for libvirt.
+
+	It cannot see into guests. Of firewalls, it reads the zones of firewalld and the IPv4 rules of iptables, but not other
+	nftables rules.
+
+*explain* _REQUESTER_ _ACTION_ [_DOMAIN_]
+	Show whether the configuration in force would allow a request, and the lines that decide it. _REQUESTER_ is a domain's
+	name or UUID, _key:NAME_, _cid:N_, an address, or several of these as one argument. A domain counts as identified, as on
+	a channel. For the actions, see *org.fencevirt1*(5). With several hosts, the target's host checks its own groups too.
+
+	For _explain web1 off db1_:
+
+	```
+	DENIED   db1 is not in any of the requester's groups
+	         web1  /etc/fence-virt/groups.d/web.conf:2  Members=web1
+	         db1   /etc/fence-virt/groups.d/db.conf:2   Members=db1
+	```
+
+*history* [--since=_TIME_] [--limit=_N_] [_DOMAIN_]
+	List the _off_, _on_ and _reboot_ requests in this host's journal, including failed and denied ones, the newest first.
+	_DOMAIN_, a name or UUID, selects the requests from or for it. A forwarded request is recorded on the requester's host
+	and on the target's. For the results, see *fence-virt-journal*(7).
+
+	_TIME_ is _2026-03-01_, _"2026-03-01 12:30"_, _today_, _yesterday_, _@SECONDS_ since the epoch, or an age such as _90s_,
+	_30min_, _2h_, _3d_ or _1w_. The default limit is 50; 0 means none.
+
+*key* list
+	List the keys with their type and groups, but not their contents.
+
+*key* new _NAME_
+	Create a key, reload, and print the commands that copy it to guests and other hosts. Never replaces a key. With *--fx2*,
+	the key is FX2-only; see *fence-virt-keys*(5).
+
+*key* rotate _NAME_
+	Create a second key of this name, so that both are accepted. If there is one, show which key each guest last used.
+	*--finish* revokes the old key; it refuses if the journal shows a guest that still uses it, or none that uses the new one,
+	unless *--force* is given.
+
+*add*, *remove* and *key* need root. Except for *key new*, they can be repeated. They keep the comments in group files. If a step
+fails, or on SIGINT, SIGTERM or SIGHUP, they undo the earlier steps. A reload also activates all other changes in
+_/etc/fence-virt_, so they fail while any file there is invalid.
 
 *check*
 	Validate all files in _/etc/fence-virt_, as _systemctl reload fence-virt-exec_ would. Errors are printed with file,
@@ -58,6 +189,10 @@ fence-virtctl - show fencing status, check and import configuration, manage host
 	Drop a host that is no longer configured, and permanently treat its guests as off. Needed only if it had domains and
 	was not down when removed.
 
+*metrics* [--output=_FILE_] [--timeout=_SECONDS_]
+	Print the status as OpenMetrics text, or atomically replace _FILE_ with it. The timeout is 20 seconds by default. The exit
+	status is 0 even if the host is not ready. See *fence-virt-metrics*(8) for the metrics, a timer and alert rules.
+
 *import* _FILE_
 	Translate a legacy configuration. Prints the new files as a diff, and every line of _FILE_ that has no equivalent or
 	changes meaning. _FILE_, or _-_ for standard input, is one of:
@@ -70,6 +205,23 @@ fence-virtctl - show fencing status, check and import configuration, manage host
 
 	Nothing is written without _--apply_.
 
+# OPTIONS OF ADD AND REMOVE
+
+*--dry-run*
+	Show what would change. The rest of the configuration is not validated.
+
+*--no-channel*
+	Change neither domains nor sockets. This also works while libvirt is down.
+
+*--key*=_NAME_
+	Also let the holders of this key fence the members. May be repeated. No network socket is enabled. Only for *add*.
+
+*--exact*
+	Remove the members that are not named. Only for *add*.
+
+*--allow-absent*
+	Accept domains that this host does not have. Only for *add*.
+
 # IMPORT OPTIONS
 
 *--apply*
@@ -78,6 +230,11 @@ fence-virtctl - show fencing status, check and import configuration, manage host
 *--root*=_DIR_
 	Read the old key and write the new files below _DIR_ instead of _/_. Links are followed, so _DIR_ must be writable
 	only by root.
+
+*--verify*
+	Instead of reading a file, check that the running executor could fence, by the dry run of *status*. A missing listener
+	is expected. Absent members and shared disks are warnings; any other failure gives exit status 1. The commands that
+	_--apply_ prints run this before they stop fence_virtd.
 
 # IMPORTED SETTINGS
 
@@ -110,15 +267,32 @@ Permissions are preserved exactly, with two exceptions:
 |  _path_ of the serial listener
 :  _BindDirectory=_ in _/etc/fence-virt/channels.conf_
 
+In a guest cluster's _cluster.conf_, the first _<device>_ with its _<fencedevice>_ determines the listener and the key:
+fence_xvm means multicast; fence_virt means TCP with _ipaddr_, vsock with _vsock_, and otherwise serial. _key_file_ must
+exist at the same path on the host. Every attribute that is not translated is reported, as are devices that differ from the
+first. A command line is split as by a shell, without expansion.
+
 # EXIT STATUS
 
-0 on success, 1 on failure (including an invalid configuration or a blocked import), 2 on a usage error.
+0 on success, 1 on failure, 2 on a usage error.
 
-*status* fails if the executor or all transports are inactive, or the members cannot be listed. With several hosts, it also
-fails unless the status is _Ready_. On a single host, it can succeed although no group or key is configured, so check the
-first line.
+*status* fails unless it says _Ready_. *doctor* and *test* fail if a check fails; warnings do not count. *explain* fails if the
+request is denied, or its target is not found. *check* fails for an invalid configuration, and *import* if it is blocked.
+
+# FILES
+
+_/var/lib/fence-virtctl/UUID_
+	The proofs of *test --real* for this domain: the time and the requester, one per line. Its modification time is that of
+	the last proof.
 
 # EXAMPLES
+
+Let two guests fence each other, and prove it once their cluster has the fence device:
+
+```
+fence-virtctl add web web1=node1 web2=node2
+fence-virtctl test web --real
+```
 
 Migrate from fence_virtd:
 
@@ -138,4 +312,4 @@ ps -o args= -C fence_xvmd | fence-virtctl import -
 
 # SEE ALSO
 
-*fence-virt*(7), *fence-virt.conf*(5), *fence-virt-groups*(5), *fence-virt-keys*(5), *fenced-exec*(8)
+*fence-virt*(7), *fence-virtctl-json*(5), *fence-virt.conf*(5), *fence-virt-groups*(5), *fence-virt-keys*(5), *fenced-exec*(8)
