@@ -13,6 +13,7 @@ pages = {
         'fence-virt-metrics.8': ['fence-virt-metrics.service.8', 'fence-virt-metrics.timer.8'],
         'fence-virt-security.7': [],
         'fence-virtctl.8': [],
+        'fence-virtctl-json.5': [],
         'fenced-amqp.8': ['fence-virt-amqp.service.8', 'fence-virt-amqp.socket.8'],
         'fenced-callback.8': ['fence-virt-callback.service.8', 'fence-virt-callback.socket.8'],
         'fenced-change.8': ['fence-virt-change.socket.8', 'fence-virt-change@.service.8'],
