@@ -46,7 +46,11 @@ libvirt_confdir = sysconfdir / 'libvirt'
 qemu_group = get_option('qemu-group')
 if qemu_group == ''
         family = run_command('sh', '-c', '. /etc/os-release && echo "$ID $ID_LIKE"', check: false).stdout().split()
-        qemu_group = 'ubuntu' in family ? 'kvm' : 'debian' in family ? 'libvirt-qemu' : 'qemu'
+        if 'ubuntu' in family
+                qemu_group = 'kvm'
+        else
+                qemu_group = 'debian' in family ? 'libvirt-qemu' : 'qemu'
+        endif
 endif
 
 want_host = get_option('host').allowed()
