@@ -114,10 +114,10 @@ static int parse_group(const char *value, void *target, const char **reason) {
         first->next = l;
         l->user = TAKE(user, NULL);
         memcpy(l->group, group, strlen(group) + 1);
-        (void) secret_parse(password, &l->password, reason);
-        int k = r->knows_groups ? check_group_exists(r, l, reason) : 0;
+        int k = secret_parse(password, &l->password, reason);
+        int missing = r->knows_groups ? check_group_exists(r, l, reason) : 0;
         if (!again)
-                return k;
+                return missing ? missing : k;
         *reason = "an earlier line names the same group; keep one of the two";
         return CONF_OBJECTION;
 }

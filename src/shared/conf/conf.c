@@ -241,7 +241,8 @@ static int check_text(Parser *p, const char *text, size_t size) {
                 n = text_next(text + i, size - i);
                 if (n == 0)
                         return conf_refuse(p->error, p->path, p->line,
-                                "this line is not valid UTF-8, or has control characters");
+                                "this line is not valid UTF-8, or has control characters%s",
+                                text[i] == '\r' ? ": a CR without LF; save the file with LF or CRLF" : "");
                 p->line += text[i] == '\n';
         }
         p->line = 1;

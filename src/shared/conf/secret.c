@@ -17,7 +17,8 @@ int secret_parse(const char *value, void *target, const char **reason) {
         if (n >= sizeof(s->text))
                 return CONF_OBJECTION;
         memcpy(s->text, value, n + 1);
-        return 0;
+        *reason = "the quotes count as part of the password; remove them if they are not";
+        return n >= 2 && (*value == '"' || *value == '\'') && value[n - 1] == *value ? CONF_WARNING : 0;
 }
 
 int secret_parse_text(const char *value, void *target, const char **reason) {

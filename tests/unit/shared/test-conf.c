@@ -133,7 +133,7 @@ static const struct {
         { "[Group]\n# \xc0\xaf\n", 2, "not valid UTF-8" },
         { "[Group]\nText=\x1b[2J\n", 2, "not valid UTF-8, or has control characters" },
         { "[Group]\nText=a\vb\n", 2, "control characters" },
-        { "[Group]\nText=a\rFlag=yes\n", 2, "control characters" },
+        { "[Group]\nText=a\rFlag=yes\n", 2, "a CR without LF" },
         { "[Group]\nText=a\r\r\n", 2, "control characters" },
         { "[Group]\nText=a\x7f\n", 2, "control characters" },
         { "[Group]\nText=a\xc2\x9b\n", 2, "control characters" },
