@@ -221,7 +221,7 @@ static const ConfItem items[] = {
         { "Delegate", "Option", parse_option, 0, CONF_SECRET | CONF_REPEATABLE },
         { "Delegate", "OnlyHost", parse_only_host, 0, CONF_SCALAR | CONF_REPEATABLE },
         { "Delegate", "Domain", parse_domain, 0, CONF_REPEATABLE },
-        { "Delegate", "TrustOff", parse_trust_off, 0, CONF_REPEATABLE },
+        { "Delegate", "TrustOff", parse_trust_off, 0, CONF_SCALAR | CONF_REPEATABLE },
 };
 
 static int check(const Map *m, const char *path, ConfError *ret_error) {
