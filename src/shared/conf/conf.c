@@ -303,7 +303,7 @@ static bool continues(
         return true;
 }
 
-/* Reads one logical line into a buffer of CONF_LINE_MAX + 1 bytes, advances *text, and returns the
+/* Reads one logical line into a buffer that fits the text or CONF_LINE_MAX, advances *text, and returns the
  * number of physical lines. As in systemd.syntax(7), a comment that ends in a backslash does not
  * swallow the next line. */
 static int next_line(Parser *p, const char **text, const char *end, char *buffer) {
@@ -335,7 +335,8 @@ static int next_line(Parser *p, const char **text, const char *end, char *buffer
 int conf_parse(const char *path, const char *text, size_t size, const ConfItem *items, size_t n_items,
         void *userdata, ConfError *ret_error) {
         _cleanup_free_ bool *seen = calloc(n_items ? n_items : 1, sizeof(bool));
-        _cleanup_free_ char *buffer = malloc(CONF_LINE_MAX + 1);
+        size_t buffer_size = (size < CONF_LINE_MAX ? size : CONF_LINE_MAX) + 1;
+        _cleanup_free_ char *buffer = calloc(1, buffer_size);
         const char *end = text + size;
         Parser p = {
                 .path = path,
@@ -361,7 +362,7 @@ int conf_parse(const char *path, const char *text, size_t size, const ConfItem *
                 p.line += (unsigned) n;
         }
         if (p.has_secrets)
-                explicit_bzero(buffer, CONF_LINE_MAX + 1);
+                explicit_bzero(buffer, buffer_size);
         if (r < 0)
                 return r;
         return p.objected ? CONF_OBJECTION : 0;
