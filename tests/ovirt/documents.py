@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """Generates the mock engine's replies: XML for API 3 or 4, and the HTML pages of the web servers in front of it."""
 
+import time
 from xml.sax.saxutils import escape
 
 HEAD = '<?xml version="1.0" encoding="UTF-8" standalone="yes"?>\n'
@@ -39,10 +40,11 @@ def state(status, version):
 def vm(base, machine, version):
     href = f'{base}/vms/{machine.id}'
     links = ''.join(f'        <link href="{href}/{action}" rel="{action}"/>\n' for action in ACTIONS)
+    started = time.strftime('    <start_time>%Y-%m-%dT%H:%M:%S.000Z</start_time>\n', time.gmtime()) if machine.fresh else ''
     return (f'<vm href="{href}" id="{machine.id}">\n    <actions>\n{links}    </actions>\n'
             f'    <name>{escape(machine.name)}</name>\n'
             f'    <display>\n        <monitors>1</monitors>\n        <type>vnc</type>\n    </display>\n'
-            f'{state(machine.status, version)}</vm>\n')
+            f'{started}{state(machine.status, version)}</vm>\n')
 
 
 def vms(base, machines, version):

@@ -41,6 +41,7 @@ Keys of a VM:
     granted=yes|no (yes)        fence@internal sees it
     may=yes|no (yes)            fence@internal may stop and start it
     backup=yes|no (no)          it cannot be started, and "stop" needs <force>, which 4.3 ignores
+    fresh=yes|no (no)           it has just been started; otherwise replies have no start time
     pooled=yes|no (no)          a member of a pool, on which the user's role is inherited
 
 HOW: unauthorized, error (500), html (instead of XML), redirect, fault (in a reply that says 200), silent (no answer), or a
@@ -163,7 +164,7 @@ class Control:
             key, value = word.split('=', 1)
             if key == 'takes':
                 value = None if value == 'never' else float(value)
-            elif key in ('tasks', 'granted', 'may', 'backup', 'pooled'):
+            elif key in ('tasks', 'granted', 'may', 'backup', 'pooled', 'fresh'):
                 value = YES[value]
             elif key == 'status':
                 vm.coming = None

@@ -31,6 +31,7 @@ class Machine:
         self.tasks = False          # an operation starts tasks in the engine: the reply is 202, or waits for them
         self.granted = True         # to users who are not administrators
         self.may = True             # such a user may also stop and start it
+        self.fresh = False          # its start time is the time of the reply
         self.backup = False         # a backup is in progress
         self.pooled = False         # a member of a pool, on which the user's role is inherited
         self.coming = None          # the status after that time

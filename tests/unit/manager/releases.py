@@ -85,15 +85,16 @@ def operations():
             ('3.5', 'fence@internal', '', 30, 'off-proven', ''),
             ('4.3', 'fence@internal', 'backup=yes', 1, 'failed', 'backup'),
             ('4.5', 'fence@internal', 'backup=yes', 30, 'off-proven', ''),
+            ('4.5', 'fence@internal', 'fresh=yes', 30, 'cancelled', 'started after this request'),
             ('4.5', 'fence@ovirt@internalsso', '', 30, 'off-proven', '')):
         engine.tell(f'release {release}')
         uuid = engine.tell(f'add victim {keys}')
         worker = new_worker({**USER, 'User': user})
         worker.do('ping', '', 30)   # the login does not count against the deadline
-        got = worker.do('off', uuid, deadline)
+        got = worker.do('off', uuid, deadline, asked=1)   # received at boot
         worker.end()
         is_down = engine.tell(f'status {uuid}') == 'down'
-        check(f'{release}, {user}: off {keys} is {result}', got[0] == result and cause in got[2] and is_down == (result != 'failed'), got)
+        check(f'{release}, {user}: off {keys} is {result}', got[0] == result and cause in got[2] and is_down == (result == 'off-proven'), got)
 
 
 def interrupted():

@@ -83,6 +83,26 @@ Test(reply, detects_the_legacy_api) {
         }
 }
 
+/* libxml2 limits several of its buffers to 10 MB. */
+Test(reply, reads_a_list_of_twelve_megabytes) {
+        enum { N_VMS = 600, PADDING = 20000 };
+        _cleanup_free_ char *xml = NULL;
+        _cleanup_free_ Vm *vms = NULL;
+        size_t size = 0, n = 0;
+        FILE *f = open_memstream(&xml, &size);
+
+        cr_assert(f);
+        fputs("<vms>", f);
+        for (int i = 0; i < N_VMS; i++)
+                fprintf(f, "<vm id='" ID "'><comment>%*d</comment><name>vm%d</name></vm>", PADDING, i, i);
+        fputs("</vms>", f);
+        cr_assert_eq(fclose(f), 0);
+        cr_expect_eq(reply_vms(xml, size - 1, &vms, &n), -EBADMSG, "a truncated list");
+        cr_assert_eq(reply_vms(xml, size, &vms, &n), 0);
+        cr_assert_eq(n, N_VMS);
+        cr_expect_str_eq(vms[N_VMS - 1].name, "vm599");
+}
+
 Test(reply, reads_names_as_they_are) {
         Vm vm = read_one("<vm id='0D37CA3B-CDBC-4B78-B0B9-7CD71DDC7E35'><name> a&lt;b &amp; c </name></vm>");
 
