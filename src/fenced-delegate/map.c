@@ -259,7 +259,7 @@ static int verify(const void *map, ConfError *ret_error) {
         for (const Agent *a = m->agents; a < m->agents + m->n_agents; a++) {
                 char path[sizeof(AGENTS_DIR) + sizeof(a->name)];
 
-                (void) snprintf(path, sizeof(path), AGENTS_DIR "%s", a->name);
+                (void) snprintf(path, sizeof(path), AGENTS_DIR "%.63s", a->name);
                 if (access(path, X_OK) >= 0)
                         continue;
                 return errno == EACCES

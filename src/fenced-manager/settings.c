@@ -21,7 +21,7 @@ typedef struct Reading {
         ConfList groups;
         bool knows_groups;
         size_t n_logins;
-        char reason[256];
+        char reason[320];
 } Reading;
 
 /* Accepts URLs copied from a browser or from another client's configuration. */

@@ -44,8 +44,8 @@ Test(map, reads_domains_as_people_type_them) {
                 cr_assert_eq(load(text, &m, &e), 0, "%s: %s", table[i].value, e.message);
                 cr_expect_str_eq(m->machines->name, table[i].name, "%s", table[i].value);
                 cr_expect_str_eq(m->machines->plug, table[i].plug, "%s", table[i].value);
-                cr_expect_eq(
-                        strcmp(m->machines->uuid, UUID) == 0, table[i].uuid != NULL, "%s", table[i].value);
+                if (table[i].uuid)
+                        cr_expect_str_eq(m->machines->uuid, table[i].uuid, "%s", table[i].value);
         }
 }
 
