@@ -271,7 +271,7 @@ static bool next_stands_alone(const Parser *p, const char *text, const char *end
 
                 line += blanks_length(line, line_end);
                 if (!is_comment(line, line_end))
-                        return line == line_end ||
+                        return line == line_end || (*line == '\\' && !p->has_secrets) ||
                                (*line == '[' && memchr(line, ']', (size_t) (line_end - line))) ||
                                find_item(p, line, line_end);
         }

@@ -85,6 +85,7 @@ Test(conf, reads_what_unit_files_look_like) {
                 { "[Group]\u00a0\n\u00a0\n\u00a0Members\u00a0=\u00a0a\u00a0\n", "a", NULL },
                 { "[Group]\nMembers=a \\ \t\r\n b\n", "a|b", NULL },
                 { "[Group]\nMembers=a \\ \nText=x\n", "a|\\", "x" },
+                { "[Group]\nMembers=a \\ \n\\\nText=x\n", "a|\\", "x" },
                 { "[Group]\nMembers=a # b \\\n c\n", "a|c", NULL },
                 { "[Group]\nMembers=a\nMembers=# b\nMembers=\"\"\nMembers=\u00a0\n", "a", NULL },
                 { "[Group]\nText=a \\\nb\n", "", "a  b" },
