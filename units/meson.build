@@ -14,8 +14,7 @@ if backends['corosync']
         units += ['cluster.service.d', 'cluster.service.in', 'cluster.socket', 'nodes.path', 'nodes.service', 'outage.service.d',
                   'outage.service.in', 'outage.socket', 'pacemaker.socket', 'pacemaker@.service', 'pacemaker@.service.d']
         # A local copy of 0.1.0's unit blocks libvirt until it reaches corosync.
-        install_symlink('10-corosync.conf', install_dir: unitdir / 'fence-virt-seen.service.d',
-                pointing_to: '../fence-virt-cluster.service.d/10-corosync.conf')
+        install_data('fence-virt-cluster.service.d/10-corosync.conf', install_dir: unitdir / 'fence-virt-seen.service.d')
 endif
 if backends['corosync'] or backends['amqp']
         units += ['gate.path', 'gate.service.d', 'gate.service.in', 'leave.service.in', 'seen.service.in']

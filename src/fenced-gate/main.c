@@ -49,7 +49,5 @@ static int run(const char *verb) {
 
 int main(int argc, char *argv[]) {
         (void) signal(SIGPIPE, SIG_IGN);
-        if (strcmp(program_invocation_short_name, "goodbye") == 0)
-                return run("leave") < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
         return run(argc == 2 ? argv[1] : "") < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
 }
