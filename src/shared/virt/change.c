@@ -96,13 +96,16 @@ static ChangeReply remove_managed_save(virDomainPtr d) {
 }
 
 ChangeReply change_restart(virConnectPtr c, const char *uuid, const char *xml) {
-        _cleanup_domain_ virDomainPtr d = virDomainCreateXML(c, xml, 0);
+        _cleanup_domain_ virDomainPtr d = virDomainLookupByUUIDString(c, uuid), created = NULL;
 
-        if (d)
+        /* It was started and saved since the kill. Creating it would leave the image for a later start to resume. */
+        if (d && virDomainHasManagedSaveImage(d, 0) > 0)
+                return start(d);
+        created = virDomainCreateXML(c, xml, 0);
+        if (created)
                 return (ChangeReply){};
         ChangeReply refused = change_libvirt_failed();
-        d = virDomainLookupByUUIDString(c, uuid);
-        if (!d || virDomainGetID(d) != (unsigned) -1)
+        if (!d || virDomainIsActive(d) != 0)
                 return refused;
         log_warning("Cannot restart domain %s from its live definition, trying the stored one: %s", uuid,
                 refused.message);

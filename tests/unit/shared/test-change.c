@@ -124,6 +124,17 @@ Test(change, the_stored_definition_replaces_a_live_one_that_is_refused) {
         cr_expect_eq(runs(WEB), 1);
 }
 
+Test(change, a_restart_never_leaves_a_managed_save_image_behind) {
+        _cleanup_domain_ virDomainPtr d = virDomainLookupByUUIDString(connection, WEB);
+
+        cr_assert_eq(change(CHANGE_KILL_FOR_REBOOT, WEB), 0);
+        cr_assert_eq(virDomainCreate(d), 0);
+        cr_assert_eq(virDomainManagedSave(d, 0), 0);
+        /* The test driver cannot discard an image at the start, and so refuses. */
+        cr_expect_neq(change(CHANGE_RESTART, WEB), 0);
+        cr_expect_eq(runs(WEB), 0);
+}
+
 Test(change, a_domain_that_is_undefined_during_its_reboot_stays_off) {
         _cleanup_domain_ virDomainPtr d = virDomainLookupByUUIDString(connection, WEB);
 
