@@ -4,7 +4,6 @@
 
 #include "libvirt-backend.h"
 
-#include <stdio.h>
 #include <string.h>
 #include <strings.h>
 
@@ -39,7 +38,7 @@ static bool describe(virDomainPtr d, WorkerRecord *ret) {
 
         if (!name || strlen(name) >= sizeof(ret->name) || !get_uuid(d, ret->uuid))
                 return false;
-        (void) snprintf(ret->name, sizeof(ret->name), "%s", name);
+        memcpy(ret->name, name, strlen(name) + 1);
         ret->state = virDomainGetID(d) == (unsigned) -1 ? VIR_DOMAIN_SHUTOFF : VIR_DOMAIN_RUNNING;
         return true;
 }
@@ -55,10 +54,13 @@ static void domain_list_done(DomainList *list) {
         free(list->domains);
 }
 
-static DomainList list_transient(const Libvirt *l) {
+/* libvirt visits every domain for this, so it is skipped unless the inventory or the health model may need it. */
+static DomainList list_transient(const Libvirt *l, const Job *j) {
         DomainList list = {};
 
-        list.n = virConnectListAllDomains(l->connection, &list.domains, VIR_CONNECT_LIST_DOMAINS_TRANSIENT);
+        if (j->request.flags & (WORKER_JOB_HAS_PEERS | WORKER_JOB_CHECK_CHANGE))
+                list.n = virConnectListAllDomains(
+                        l->connection, &list.domains, VIR_CONNECT_LIST_DOMAINS_TRANSIENT);
         return list;
 }
 
@@ -81,10 +83,7 @@ static int list(Libvirt *l, Job *j, bool (*wanted)(const Libvirt *l, virDomainPt
         /* one record for the domain, directly followed by one for its labels */
         size_t n_each = j->request.flags & WORKER_JOB_LABELS ? 2 : 1, n_used = 0;
         /* Listed before and after, or a transient domain that stops in between would look undefined. */
-        _cleanup_(domain_list_done) DomainList before = j->request.flags & WORKER_JOB_HAS_PEERS
-                                                                ? list_transient(l)
-                                                                : (DomainList){},
-                                               after = {};
+        _cleanup_(domain_list_done) DomainList before = list_transient(l, j), after = {};
         int n = virConnectListAllDomains(l->connection, &l->listed, 0);
         WorkerRecord *records;
 
@@ -105,7 +104,7 @@ static int list(Libvirt *l, Job *j, bool (*wanted)(const Libvirt *l, virDomainPt
                         n_used += n_each;
                 }
         qsort(records, n_used / n_each, n_each * sizeof(*records), compare);
-        after = list_transient(l);
+        after = list_transient(l, j);
         mark_transient(&before, records, n_used / n_each, n_each);
         mark_transient(&after, records, n_used / n_each, n_each);
         for (size_t i = 0; i < n_used; i++)

@@ -163,7 +163,7 @@ typedef struct WorkerRecord {
         char uuid[WORKER_UUID_SIZE];
         char port[WORKER_PORT_SIZE]; /* LIST_PORTS, and alone with IDENTIFY_PORT */
         uint8_t state; /* LIST: virDomainState. LIST_PORTS: 1 if protected against spoofing */
-        uint8_t transient; /* LIST: 1 if the domain is transient */
+        uint8_t transient; /* LIST with HAS_PEERS or CHECK_CHANGE: 1 if the domain is transient */
         uint8_t ungated; /* between hosts: 1 if the start gate does not hold it */
 } WorkerRecord;
 

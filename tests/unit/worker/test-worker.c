@@ -150,6 +150,24 @@ Test(worker, distrusts_shut_off_when_there_are_other_hosts) {
         cr_assert_eq(drive_stop(&d), 0);
 }
 
+Test(worker, marks_transient_domains_for_peers_and_the_health_model) {
+        static const uint32_t flags[] = { WORKER_JOB_HAS_PEERS, WORKER_JOB_CHECK_CHANGE };
+        Drive d = drive_test_domains();
+
+        for (size_t i = 0; i < ELEMENTSOF(flags); i++) {
+                _cleanup_free_ WorkerRecord *records = NULL;
+                WorkerJob j = drive_job(WORKER_JOB_LIST, ACTION_NULL, "");
+
+                j.flags |= flags[i];
+                WorkerEvent e = drive_send(&d, &j, NULL, &records);
+                cr_assert_gt(e.n_records, 0);
+                for (size_t k = 0; k < e.n_records; k++)
+                        cr_expect_eq(records[k].transient, strcmp(records[k].uuid, TRANSIENT) == 0, "%s",
+                                records[k].name);
+        }
+        cr_assert_eq(drive_stop(&d), 0);
+}
+
 Test(worker, lists_all_domains_in_order) {
         static const struct {
                 const char *name;
