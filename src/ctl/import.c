@@ -4,6 +4,7 @@
 
 #include "auth.h"
 #include "file-io.h"
+#include "import-verify.h"
 #include "import/install-file.h"
 #include "import/report.h"
 #include "import/translate.h"
@@ -219,10 +220,12 @@ static int import(Import *i) {
 
 static void print_help(FILE *f) {
         (void) fputs(
-                "Usage: fence-virtctl import FILE [--apply]\n\n"
+                "Usage: fence-virtctl import FILE [--apply]\n"
+                "       fence-virtctl import --verify\n\n"
                 "Translates a legacy host configuration: fence_virt.conf, cluster.conf, or the command line\n"
                 "of fence_xvmd. FILE may be - for standard input. Without --apply, nothing is written.\n\n"
                 "  --apply      write the new files; existing files are never changed\n"
+                "  --verify     check that the running executor could fence, before it replaces fence_virtd\n"
                 "  --root=DIR   operate on DIR instead of /; other users must not have write access to it\n",
                 f);
 }
@@ -230,16 +233,21 @@ static void print_help(FILE *f) {
 int verb_import(int argc, char *argv[]) {
         static const struct option options[] = {
                 { "apply", no_argument, NULL, 'a' },
+                { "verify", no_argument, NULL, 'v' },
                 { "root", required_argument, NULL, 'r' },
                 { "help", no_argument, NULL, 'h' },
                 {},
         };
         _cleanup_(import_done) Import i = { .root = "" };
+        bool verify = false;
 
         for (int option; (option = getopt_long(argc, argv, "h", options, NULL)) >= 0;)
                 switch (option) {
                 case 'a':
                         i.apply = true;
+                        break;
+                case 'v':
+                        verify = true;
                         break;
                 case 'r':
                         i.root = optarg;
@@ -250,10 +258,12 @@ int verb_import(int argc, char *argv[]) {
                 default:
                         return EXIT_USAGE;
                 }
-        if (argc - optind != 1) {
+        if (verify ? argc != 2 : argc - optind != 1) {
                 print_help(stderr);
                 return EXIT_USAGE;
         }
+        if (verify)
+                return import_verify();
         i.file = argv[optind];
         return import(&i) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
 }

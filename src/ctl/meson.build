@@ -35,6 +35,7 @@ ctl_sources = files(
         'host.c',
         'host-map.c',
         'host-settings.c',
+        'import-verify.c',
         'import.c',
         'import/cluster-conf.c',
         'import/cluster-devices.c',

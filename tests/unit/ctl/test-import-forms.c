@@ -3,6 +3,7 @@
 /* Imports configurations as people save and type them, and at their limits. */
 
 #include "configurations.h"
+#include "import-verify.h"
 #include "import/report.h"
 #include "import/translate.h"
 #include "policy/policy-data.h"
@@ -176,4 +177,25 @@ Test(import_forms, the_result_is_within_the_limits_of_the_executor) {
                 DAEMON "groups {", "group { uuid = \"", "\"; }", IMPORT_GROUPS_MAX, "}", "/group-4096.conf");
         expect_repeated(DAEMON "groups {", "group { uuid = \"", "\"; }", IMPORT_GROUPS_MAX + 1, "}",
                 "refused:2: there are more than 4096 groups");
+}
+
+Test(import_forms, only_known_problems_allow_the_swap) {
+        static const struct {
+                const char *id;
+                Severity severity;
+                bool prevents;
+        } table[] = {
+                { "backend-unreachable", SEVERITY_FAIL, true },
+                { "backend-read-only", SEVERITY_FAIL, true },
+                { "key-missing", SEVERITY_FAIL, true },
+                { "of-a-later-release", SEVERITY_FAIL, true },
+                { "never-unmatched", SEVERITY_WARN, false },
+                { "no-listener", SEVERITY_FAIL, false },
+                { "member-absent", SEVERITY_FAIL, false },
+                { "shared-storage", SEVERITY_FAIL, false },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++)
+                cr_expect_eq(import_is_prevented_by(&(Problem){ table[i].severity, (char *) table[i].id }),
+                        table[i].prevents, "%s", table[i].id);
 }

@@ -152,6 +152,7 @@ Test(program, exit_status_distinguishes_usage_errors) {
                 { "import", "Usage", 2 },
                 { "import --aply old.conf", "unrecognized", 2 },
                 { "check x", "takes no arguments", 2 },
+                { "import --verify old.conf", "Usage", 2 },
                 { "import missing", "Failed to read missing", 1 },
                 { "import old.key", "old.key:1: ", 1 },
         };
