@@ -13,6 +13,7 @@ if want_host
                 'neighbour': exec_shell_dep,
                 'policy': exec_core_dep,
                 'gate': gate_dep,
+                'group-file': ctl_dep,
                 'host-states': exec_shell_dep,
                 'intent-log': audit_dep,
                 'inventory': exec_shell_dep,
@@ -20,6 +21,7 @@ if want_host
                 'names': [channel_dep, exec_core_dep],
                 'procfs': worker_dep,
                 'replay-file': exec_core_dep,
+                'settings': [channel_dep, exec_core_dep],
                 'stop-marker': shared_dep,
                 'worker-xml': worker_dep,
         }
