@@ -105,7 +105,7 @@ typedef enum MemberMetric {
         ASKED,
         FENCED,
         PROVEN,
-        _MEMBER_METRIC_MAX
+        N_MEMBER_METRICS
 } MemberMetric;
 
 static int64_t value_of_answer(HealthAnswer a) {
@@ -147,7 +147,7 @@ static void put_members(Sink *s, const Health *h, const MemberHistory *history) 
                         "When a real test on this host last fenced the domain, or 0." },
         };
 
-        for (MemberMetric metric = 0; metric < _MEMBER_METRIC_MAX; metric++) {
+        for (MemberMetric metric = 0; metric < N_MEMBER_METRICS; metric++) {
                 begin(s, metrics[metric][0], metrics[metric][1]);
                 for (size_t i = 0; i < h->n_members; i++) {
                         const HealthMember *m = &h->members[i];

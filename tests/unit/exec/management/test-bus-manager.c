@@ -248,3 +248,96 @@ Test(bus_manager, comes_with_the_bus_and_comes_back_with_it) {
         wait_for_it(&s);
         tear_down(&s);
 }
+
+/* Appends each entry of an array of string structs as a line. */
+static void read_lines(sd_bus_message *m, const char *fields, FILE *f) {
+        char signature[32];
+
+        (void) snprintf(signature, sizeof(signature), "(%s)", fields);
+        cr_assert_gt(sd_bus_message_enter_container(m, 'a', signature), 0);
+        while (sd_bus_message_enter_container(m, 'r', fields) > 0) {
+                for (const char *value; sd_bus_message_read(m, "s", &value) > 0;)
+                        (void) fprintf(f, "%s|", value);
+                (void) fputc('\n', f);
+                cr_assert_geq(sd_bus_message_exit_container(m), 0);
+        }
+        cr_assert_geq(sd_bus_message_exit_container(m), 0);
+}
+
+typedef struct HealthText {
+        bool done;
+        char text[4096]; /* members and findings, or the name of the error */
+} HealthText;
+
+static int on_health(sd_bus_message *m, void *userdata, sd_bus_error *error) {
+        HealthText *h = userdata;
+        FILE *f = fmemopen(h->text, sizeof(h->text), "w");
+
+        if (sd_bus_message_is_method_error(m, NULL))
+                (void) fputs(sd_bus_message_get_error(m)->name, f);
+        else {
+                cr_assert_geq(sd_bus_message_skip(m, "a{ss}a(ss)a(sbb)"), 0);
+                read_lines(m, "sssssssssss", f);
+                read_lines(m, "ssss", f);
+        }
+        cr_assert_eq(fclose(f), 0);
+        h->done = true;
+        return 0;
+}
+
+static void send_health(System *s, uint64_t timeout_usec, HealthText *h) {
+        *h = (HealthText){};
+        cr_assert_geq(sd_bus_call_method_async(s->client, NULL, MANAGER_NAME, BUS_PATH, MANAGER_INTERFACE,
+                              "GetHealth", on_health, h, "t", timeout_usec),
+                0);
+}
+
+Test(bus_manager, reports_the_health_of_each_member) {
+        static const char *const lines[] = {
+                "web|vm1|" VM("1") "|",
+                "|on|no|no|unknown|denied|vm1 is protected by Never=||\n",
+                "web|vm4|" VM("4") "|",
+                "|on|yes|yes|unknown||||\n",
+                "|off|yes|yes|unknown||||\n",
+                "web|metadata:blue|||absent|no|no|unknown|absent|||\n",
+                "web|slwo|||absent|no|no|unknown|absent||slow|\n",
+                "key-missing|wbe|web|web|\n",
+                "never-unmatched|Mortal||mortal|\n",
+        };
+        System s = set_up();
+        HealthText h;
+
+        write_file(s.f->groups, "web.conf",
+                "[Group]\nMembers=vm1 slwo metadata:red metadata:blue\nSources=key:wbe\n", 0600);
+        set_conf(s.f, "[Policy]\nNever=vm1 Mortal\n");
+        bus_up(&s);
+        send_health(&s, LOOP_LIMIT_USEC / 2, &h);
+        loop_until(s.f->event, h.done);
+        for (size_t i = 0; i < ELEMENTSOF(lines); i++)
+                cr_expect(strstr(h.text, lines[i]), "no %s in %s", lines[i], h.text);
+        cr_expect_null(strstr(h.text, "metadata:red"));
+        cr_expect_eq(n_acts(s.f), 0);
+        cr_expect_eq(s.f->n_audit, 0);
+        send_health(&s, 0, &h);
+        loop_until(s.f->event, h.done);
+        cr_expect_str_eq(h.text, SD_BUS_ERROR_INVALID_ARGS);
+        tear_down(&s);
+}
+
+Test(bus_manager, health_checks_of_a_hung_backend_are_limited_and_do_not_block_fencing) {
+        System s = set_up();
+        HealthText h[SURVEYS_MAX + 1];
+
+        set_conf(s.f, "[Libvirt]\nURI=fake:silent\n");
+        bus_up(&s);
+        send_health(&s, 100 * USEC_PER_MSEC, h);
+        loop_until(s.f->event, h->done);
+        cr_expect(strstr(h->text, "|fake:silent|"), "a finding names the backend: %s", h->text);
+        for (size_t i = 0; i < ELEMENTSOF(h); i++)
+                send_health(&s, 60 * USEC_PER_SEC, &h[i]);
+        loop_until(s.f->event, h[SURVEYS_MAX].done);
+        cr_expect_str_eq(h[SURVEYS_MAX].text, BUS_ERROR_BUSY);
+        cr_expect_eq(request(s.f, ACTION_OFF, "vm1"), REPLY_SUCCESS);
+        cr_expect_not(h->done);
+        tear_down(&s);
+}
