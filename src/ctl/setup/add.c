@@ -3,6 +3,7 @@
 /* fence-virtctl add: lets domains fence each other. */
 
 #include "command.h"
+#include "hook-state.h"
 #include "host-map.h"
 #include "setup/channel-device.h"
 #include "setup/fence-device.h"
@@ -150,6 +151,9 @@ static int add_channels(Add *a) {
 
         if (m->no_channel || !m->domains.has_qemu)
                 return 0;
+        if (hook_state(HOOK_SCRIPT_PATH, HOOK_PROGRAM_PATH) == HOOK_NO_POLICY)
+                report_warning(&m->t,
+                        "SELinux blocks channels without the policy module. See fence-virt-selinux(7).");
         int r = channel_socket_enable(&m->t);
         for (size_t i = 0; r >= 0 && i < a->n; i++) {
                 const Domain *d = domains_find(&m->domains, a->domains[i]);
@@ -175,9 +179,6 @@ static void report_group(Add *a) {
         size_t n = g->words[GROUP_MEMBERS].n;
 
         report_state(&m->t, g->name, "%zu member%s in %s", n, n == 1 ? "" : "s", g->path);
-        if (g->words[GROUP_ACTIONS].n > 0 && !group_file_find(g, GROUP_ACTIONS, "off", NULL) &&
-                !group_file_find(g, GROUP_ACTIONS, "reboot", NULL))
-                report_warning(&m->t, "Actions= in %s allows neither off nor reboot.", g->path);
         if (m->settings.default_allow && m->all.n == 0)
                 report_warning(&m->t,
                         "Default=allow ends with this first group: domains outside of groups can no longer be fenced.");

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "setup/membership.h"
+#include "health.h"
 #include "setup/channel-device.h"
 #include "setup/group-edit.h"
 #include "setup/group-store.h"
@@ -146,6 +147,25 @@ static const GroupFile *find_user(const Membership *m, const Domain *d) {
         return NULL;
 }
 
+/* Asks the executor whether the result works. What it finds is no reason to undo the change: the cause may be a host on
+ * which the command has not been run yet. */
+static void report_health(Membership *m) {
+        _cleanup_(health_done) Health h = {};
+
+        if (health_load(HEALTH_TIMEOUT_USEC, &h) < 0 || !h.executor_answered) {
+                report_warning(&m->t, "The executor does not confirm the change. Run: fence-virtctl status");
+                return;
+        }
+        for (size_t i = 0; i < h.n_members; i++)
+                if (strcmp(h.members[i].group, m->group.name) == 0 && h.members[i].fenceable == HEALTH_NO)
+                        report_warning(&m->t, "%s cannot be fenced now: %s", h.members[i].name,
+                                h.members[i].reason);
+        for (size_t i = 0; i < h.problems.n; i++)
+                if (strcmp(h.problems.list[i]->id, "groups-differ") == 0)
+                        report_warning(&m->t, "%s. Run the same command on each host.",
+                                h.problems.list[i]->summary);
+}
+
 int membership_activate(Membership *m, bool start) {
         int r = transaction_reload(&m->t, start);
 
@@ -161,9 +181,8 @@ int membership_activate(Membership *m, bool start) {
                 else
                         r = channel_device_remove(&m->t, d, m->channels.bind_directories);
         }
-        if (r >= 0 && m->settings.has_peers)
-                report_advice(&m->t,
-                        "Run the same command on the other hosts. fence-virtctl reports groups that differ.");
+        if (r >= 0 && !m->t.dry_run && (start || m->settings.has_peers))
+                report_health(m);
         return r;
 }
 

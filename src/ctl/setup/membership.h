@@ -38,7 +38,7 @@ Identity membership_identify(const Membership *m, const char *word);
 
 /* Writes the file, or deletes it if no member is left, and checks the configuration. */
 int membership_store(Membership *m);
-/* Reloads, and removes the channels of former members that no group needs. */
+/* Reloads, removes the channels of former members that no group needs, and warns of members that cannot be fenced. */
 int membership_activate(Membership *m, bool start);
 
 /* Ends the transaction, and frees everything. Returns the exit status. */
