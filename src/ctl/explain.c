@@ -166,9 +166,10 @@ static void find_rules(Explanation *e) {
                         rules_add_source(&e->rules, g, e->sources[i]);
                 if (*e->group)
                         rules_add_actions(&e->rules, g, e->action);
-                if (e->target.shown)
-                        rules_add_domain(&e->rules, g, &e->target, is_member(e, &e->target, g->name), false);
         }
+        for (const GroupFile *g = groups.list; g && e->target.shown && g < groups.list + groups.n; g++)
+                if (!*e->group || strcmp(g->name, e->group) == 0)
+                        rules_add_domain(&e->rules, g, &e->target, is_member(e, &e->target, g->name), false);
 }
 
 static bool files_are_in_force(const Health *h) {

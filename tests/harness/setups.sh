@@ -23,8 +23,11 @@ declare -F finish >/dev/null || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 site='' victim='' selected=${1:-.}
 mkdir "$scratch/json"
 
+# The executor answers the ping only after it has read the files.
 on() {
-        host "$site" bash -ec "cd /etc/fence-virt; reload() { systemctl reload fence-virt-exec; }; $1"
+        host "$site" bash -ec "cd /etc/fence-virt
+                reload() { systemctl reload fence-virt-exec && busctl -q call org.fencevirt1 / org.freedesktop.DBus.Peer Ping; }
+                $1"
 }
 
 ctl() {
