@@ -18,9 +18,8 @@ with the name of its section below, such as _status.json_.
 Every object has *schema*, which is 1. While it is 1, fields keep their names, types and meanings. Fields and IDs may be added,
 so ignore those that you do not know. The wording of sentences may change.
 
-Times are seconds since the epoch, or null if there is no record. Names are unchanged, except that invalid UTF-8 becomes "?";
-in fields taken from the journal, so do control characters. They may contain quotes and markup, so escape them before use in
-HTML or a shell.
+Times are seconds since the epoch, or null if there is no record. In names, invalid UTF-8 becomes "?", and control characters may
+too; identify a domain by its UUID. Names may contain quotes and markup, so escape them before use in HTML or a shell.
 
 # DOCUMENTS
 
@@ -209,7 +208,7 @@ Each of *metrics* has *name*, *labels* and *value*; see *fence-virt-metrics*(8).
 |  *peers-not-connected*
 :  the socket for other hosts is not enabled
 |  *restart-needed*
-:  a key or password has changed since a service read it
+:  the broker's settings have changed since they were read
 |  *request-denied*, *request-refused*
 :  the last such request, within an hour, has not succeeded since
 |  *never-heard*, *never-proven*

@@ -147,7 +147,8 @@ static void report_request(const Watch *w, const HistoryRecord *r) {
         say(w, r->usec - r->duration_usec, "%s asks for %s of %s", requester_of(r),
                 strcmp(r->action, "off") == 0 ? "a power-off" : "a reboot", target);
         if (!history_record_is_fence(r)) {
-                say(w, r->usec, "%s: %s", *r->result ? r->result : "refused", r->reason);
+                say(w, r->usec, "%s%s%s", *r->result ? r->result : "refused", *r->reason ? ": " : "",
+                        r->reason);
                 return;
         }
         say(w, r->usec, "%s is off: %s", target,

@@ -14,7 +14,7 @@ static bool has_other_path(const Doctor *d, const HealthMember *m, const ProbedD
         bool network =
                 health_has_transport(&d->health, "tcp") || health_has_transport(&d->health, "multicast");
 
-        return !g || g->words[GROUP_SOURCES].n > 0 || (domain->has_filter && network) ||
+        return !g || g->error < 0 || g->words[GROUP_SOURCES].n > 0 || (domain->has_filter && network) ||
                (domain->has_vsock && health_has_transport(&d->health, "vsock"));
 }
 

@@ -21,7 +21,7 @@ static void check_credential(Doctor *d, const char *path, const char *service) {
                         u.active_since_usec)
                 return;
         Problem *p = problem_add(
-                &d->checks, SEVERITY_FAIL, "restart-needed", path, "%s has changed since it was read", path);
+                &d->checks, SEVERITY_WARN, "restart-needed", path, "%s has changed since it was read", path);
         problem_cause(p, "%s reads it only when it starts", service);
         problem_command(p, "systemctl restart %s", service);
 }
@@ -74,7 +74,6 @@ void doctor_check_peers(Doctor *d) {
         if (strcmp(d->health.backend, "cluster") == 0) {
                 check_corosync(d);
                 check_transport(d, CLUSTER_UNIT);
-                check_credential(d, "/etc/corosync/authkey", EXECUTOR_UNIT);
         } else if (strcmp(d->health.backend, "amqp") == 0) {
                 check_transport(d, AMQP_UNIT);
                 check_credential(d, AMQP_CONF, "fence-virt-amqp.service");
