@@ -10,7 +10,7 @@
 
 #include <systemd/sd-bus.h>
 
-#define RELOAD_COMMAND "systemctl reload-or-restart fence-virt-exec"
+#define RELOAD_COMMAND "systemctl reload fence-virt-exec"
 
 typedef struct Doctor {
         const char *group; /* NULL, or only this group is of interest */

@@ -59,6 +59,17 @@ static void count_fenceable(Doctor *d) {
         }
 }
 
+/* "reload-or-restart" would join a start that is already failing. */
+static void restart_instead_of_reload(Problems *checks) {
+        for (size_t i = 0; i < checks->n; i++)
+                for (size_t k = 0; k < checks->list[i]->n_commands; k++) {
+                        char **command = &checks->list[i]->commands[k];
+
+                        if (strcmp(*command, RELOAD_COMMAND) == 0)
+                                free(TAKE(*command, must(strdup("systemctl restart fence-virt-exec"))));
+                }
+}
+
 void doctor_examine(Doctor *d) {
         /* The causes on this host come first, since the problems of the model are often their effects. */
         doctor_check_configuration(d);
@@ -68,6 +79,8 @@ void doctor_examine(Doctor *d) {
         doctor_check_remote(d);
         doctor_check_names(d);
         doctor_check_channels(d);
+        if (doctor_find_problem(d, "executor-not-running"))
+                restart_instead_of_reload(&d->checks);
         adopt_problems(d);
         count_fenceable(d);
         doctor_check_firewall(d);
