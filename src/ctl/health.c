@@ -186,7 +186,7 @@ static void summarize(Health *h) {
                 h->summary = text_format("Ready. %s", status);
 }
 
-int health_load(uint64_t timeout_usec, Health *ret) {
+static int load(uint64_t timeout_usec, bool listeners, Health *ret) {
         HealthStorage *s = must(calloc(1, sizeof(*s)));
         _cleanup_(health_done) Health h = { .host = s->host, .backend = "", .gate = "", .storage = s };
 
@@ -210,15 +210,25 @@ int health_load(uint64_t timeout_usec, Health *ret) {
         } else
                 health_add_executor_problem(&h, bus_error);
         h.hosts[0] = (HealthHost){ h.host, h.executor_answered ? "up" : "unresponsive", true };
-        health_add_listener_problem(&h);
         sort_members(&h);
-        health_check_requesters(&h);
+        if (listeners) {
+                health_add_listener_problem(&h);
+                health_check_requesters(&h);
+        }
         for (size_t i = 0; i < h.n_members; i++)
                 h.members[i].reason = keep(s, health_member_reason(&h.members[i]));
         health_add_member_problems(&h);
         summarize(&h);
         *ret = TAKE(h, (Health){});
         return 0;
+}
+
+int health_load(uint64_t timeout_usec, Health *ret) {
+        return load(timeout_usec, true, ret);
+}
+
+int health_load_executor(uint64_t timeout_usec, Health *ret) {
+        return load(timeout_usec, false, ret);
 }
 
 void health_done(Health *h) {

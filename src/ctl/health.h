@@ -93,6 +93,8 @@ typedef struct Health {
 /* Returns within the timeout, whatever hangs. A dead executor, bus or backend is a problem in *ret, not an error. Logs
  * nothing. -EACCES: polkit denies the caller org.fencevirt1.explain. */
 int health_load(uint64_t timeout_usec, Health *ret);
+/* The same, assuming that requests reach the executor. */
+int health_load_executor(uint64_t timeout_usec, Health *ret);
 void health_done(Health *h);
 
 bool health_has_transport(const Health *h, const char *transport);
