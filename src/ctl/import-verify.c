@@ -9,11 +9,6 @@
 /* libvirt may have to start first. */
 #define VERIFY_TIMEOUT_USEC (20 * USEC_PER_SEC)
 
-/* These depend on the listener, which starts afterwards. */
-static bool is_expected(const Problem *p) {
-        return strcmp(p->id, "no-listener") == 0 || strcmp(p->id, "no-requester") == 0;
-}
-
 bool import_is_prevented_by(const Problem *p) {
         /* fence_virtd can fence nothing more in these cases. With shared storage, running domains can be fenced. */
         static const char *const tolerated[] = { "member-absent", "no-domains", "no-groups",
@@ -22,12 +17,12 @@ bool import_is_prevented_by(const Problem *p) {
         for (size_t i = 0; i < ELEMENTSOF(tolerated); i++)
                 if (strcmp(p->id, tolerated[i]) == 0)
                         return false;
-        return p->severity == SEVERITY_FAIL && !is_expected(p);
+        return p->severity == SEVERITY_FAIL;
 }
 
 int import_verify(void) {
         _cleanup_(health_done) Health h = {};
-        int r = health_load(VERIFY_TIMEOUT_USEC, &h);
+        int r = health_load_executor(VERIFY_TIMEOUT_USEC, &h); /* the listener starts afterwards */
 
         if (r < 0) {
                 log_error_errno(r, "Failed to query the executor: %m. Run this command as root.");
@@ -37,7 +32,7 @@ int import_verify(void) {
         for (size_t i = 0; i < h.problems.n; i++) {
                 Problem p = *h.problems.list[i];
 
-                if (p.severity == SEVERITY_OK || is_expected(&p))
+                if (p.severity == SEVERITY_OK)
                         continue;
                 if (import_is_prevented_by(&p))
                         prevented = true;

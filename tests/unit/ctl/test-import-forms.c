@@ -190,7 +190,6 @@ Test(import_forms, only_known_problems_allow_the_swap) {
                 { "key-missing", SEVERITY_FAIL, true },
                 { "of-a-later-release", SEVERITY_FAIL, true },
                 { "never-unmatched", SEVERITY_WARN, false },
-                { "no-listener", SEVERITY_FAIL, false },
                 { "member-absent", SEVERITY_FAIL, false },
                 { "shared-storage", SEVERITY_FAIL, false },
         };
