@@ -7,7 +7,7 @@ fenced-delegate - fence virtual machines through fence agents
 # SYNOPSIS
 
 fence-virt-delegate.socket++
-_/usr/lib/fence-virt/fenced-delegate_ [*--finish*]
+_/usr/lib/fence-virt/fenced-delegate_
 
 # DESCRIPTION
 

@@ -7,7 +7,7 @@ fenced-manager - fence virtual machines through an oVirt engine
 # SYNOPSIS
 
 fence-virt-manager.socket++
-_/usr/lib/fence-virt/fenced-manager_ [*--finish*]
+_/usr/lib/fence-virt/fenced-manager_
 
 # DESCRIPTION
 
@@ -133,8 +133,8 @@ succeeds and leaves it off.
 # INTERRUPTED OPERATIONS
 
 If fenced-manager is killed during an operation, such as between the stop and the start of a reboot, the executor's next
-worker finishes and records it. Otherwise *fenced-manager --finish* does, which systemd runs when an instance has ended. An
-operation that could not be resumed within five minutes of its deadline is only recorded, as failed.
+worker finishes and records it. If the executor has exited too, that happens with the next request, such as _monitor_. An
+operation that is not resumed within five minutes of its deadline is only recorded, as failed.
 
 # RESTARTED MACHINES
 

@@ -133,7 +133,6 @@ static void (*const steps[_WORKER_JOB_MAX])(Delegate *d, Job *j) = {
         [WORKER_JOB_RESOLVE] = resolve,
         [WORKER_JOB_ACT] = delegate_act,
         [WORKER_JOB_LIST] = list,
-        [WORKER_JOB_FINISH] = delegate_finish,
 };
 
 static void delegate_run(void *state, Job *j) {
@@ -149,8 +148,10 @@ static void delegate_run(void *state, Job *j) {
 
 /* On exit, systemd kills the remaining processes of the service. */
 static void delegate_rest(void *state) {
-        const Delegate *d = state;
+        Delegate *d = state;
 
+        if (!d->stuck && !d->conf_error.path[0])
+                delegate_idle(d);
         if (d->stuck)
                 _exit(EXIT_FAILURE);
 }

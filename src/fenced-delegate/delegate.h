@@ -6,6 +6,7 @@
 #include "fence-agents.h"
 #include "map.h"
 #include "remote-operation.h"
+#include "serve.h"
 
 #define DELEGATE_RUNTIME_DIR "/run/fence-virt-delegate" /* RuntimeDirectory= of the unit */
 
@@ -18,6 +19,7 @@ typedef struct Delegate {
         PowerState seen_power;
         bool unreliable; /* the agent's status proves nothing, so do not retry */
         bool stuck; /* an agent cannot be killed: exit, and leave it to systemd */
+        uint64_t search_usec; /* see remote_idle() */
 } Delegate;
 
 /* open() takes the credentials directory and succeeds even without a valid map; each job then fails with the
@@ -50,9 +52,9 @@ uint64_t half_time(const Job *j);
 
 /* power.c */
 
-/* ACT and FINISH */
+/* ACT, and remote_idle() */
 void delegate_act(Delegate *d, Job *j);
-void delegate_finish(Delegate *d, Job *j);
+void delegate_idle(Delegate *d);
 
 /* Whether fence-virt has powered the machine off, and has not seen it running since. Good enough for "status", but no
  * proof: it may have been started and suspended unnoticed. */

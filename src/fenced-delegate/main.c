@@ -8,8 +8,6 @@
 #include <string.h>
 
 int main(int argc, char **argv) {
-        if (argc == 2 && strcmp(argv[1], "--finish") == 0)
-                return remote_finish_main(&backend_delegate, remote_directory(DELEGATE_RUNTIME_DIR));
         if (argc == 3 && strcmp(argv[1], "--check") == 0)
                 return map_check(argv[2]);
         return serve_socket(&backend_delegate, "fence-virt-delegate.socket");

@@ -183,8 +183,8 @@ void delegate_act(Delegate *d, Job *j) {
         remote_act(&b, j);
 }
 
-void delegate_finish(Delegate *d, Job *j) {
+void delegate_idle(Delegate *d) {
         const RemoteBackend b = remote_backend(d);
 
-        remote_finish(&b, j);
+        remote_idle(&b, &d->search_usec);
 }

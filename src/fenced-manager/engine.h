@@ -18,6 +18,7 @@ typedef struct Engine {
         bool is_legacy; /* RHEV-M or oVirt 3.x: API 3, no tokens */
         HttpResponse response; /* of the last call */
         uint64_t received_usec; /* start of the last call, CLOCK_BOOTTIME */
+        uint64_t search_usec; /* see remote_idle() */
 } Engine;
 
 /* Sends a GET, or a POST if there is a body, and returns the HTTP status. Logs in first if necessary, and again if the
@@ -46,6 +47,6 @@ void engine_list(Engine *e, Job *j);
 /* Sets the name, UUID, power and state in the job's result. */
 void engine_describe(Job *j, const Vm *vm);
 
-/* power.c: ACT and FINISH. */
+/* power.c: ACT, and remote_idle(). */
 void engine_act(Engine *e, Job *j);
-void engine_finish(Engine *e, Job *j);
+void engine_idle(Engine *e);

@@ -34,7 +34,6 @@ static void (*const steps[_WORKER_JOB_MAX])(Engine *e, Job *j) = {
         [WORKER_JOB_RESOLVE] = engine_resolve,
         [WORKER_JOB_ACT] = engine_act,
         [WORKER_JOB_LIST] = engine_list,
-        [WORKER_JOB_FINISH] = engine_finish,
 };
 
 static void manager_run(void *state, Job *j) {
@@ -54,7 +53,12 @@ static void manager_run(void *state, Job *j) {
         }
 }
 
-static void manager_rest(void *state) {}
+static void manager_rest(void *state) {
+        Engine *e = state;
+
+        if (!e->conf_error.path[0])
+                engine_idle(e);
+}
 
 const Backend backend_manager = {
         .name = "manager",

@@ -201,8 +201,8 @@ void engine_act(Engine *e, Job *j) {
         remote_act(&b, j);
 }
 
-void engine_finish(Engine *e, Job *j) {
+void engine_idle(Engine *e) {
         const RemoteBackend b = remote_backend(e);
 
-        remote_finish(&b, j);
+        remote_idle(&b, &e->search_usec);
 }

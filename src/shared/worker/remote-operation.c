@@ -7,21 +7,18 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <limits.h>
-#include <poll.h>
-#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/file.h>
-#include <sys/prctl.h>
+#include <sys/socket.h>
 
 /* Change this whenever Progress changes. Files of other versions are ignored. */
 #define PROGRESS_VERSION "remote 1"
 #define LOCK_SUFFIX      ".lock"
 
 /* How long a resumed operation may retry its action. */
-#define RETRY_USEC (30 * USEC_PER_SEC)
-/* "--finish" lets the executor's new worker go first, which can ask whether another request wants the machine off. */
-enum { EXECUTOR_FIRST_MSEC = 2000 };
+#define RETRY_USEC           (30 * USEC_PER_SEC)
+#define SEARCH_INTERVAL_USEC (10 * USEC_PER_SEC)
 
 typedef enum Phase {
         PHASE_NONE = 0,
@@ -224,13 +221,12 @@ static bool next_abandoned(const char *directory, DIR *dir, RemoteOperation *op)
         return false;
 }
 
-void remote_finish(const RemoteBackend *b, Job *j) {
+void remote_finish(const RemoteBackend *b, Audit *audit) {
         _cleanup_(operation_close) RemoteOperation op = { .fd = -1 };
         _cleanup_(closedirp) DIR *dir = opendir(b->directory);
 
         while (next_abandoned(b->directory, dir, &op))
-                resume_abandoned(b, &op, j->audit, false);
-        j->result.result = WORKER_OK;
+                resume_abandoned(b, &op, audit, false);
 }
 
 static bool has_abandoned(const char *directory) {
@@ -240,29 +236,14 @@ static bool has_abandoned(const char *directory) {
         return next_abandoned(directory, dir, &op);
 }
 
-int remote_finish_main(const Backend *b, const char *directory) {
-        const char *credentials = getenv("CREDENTIALS_DIRECTORY");
+void remote_idle(const RemoteBackend *b, uint64_t *next_usec) {
         _cleanup_(audit_freep) Audit *audit = NULL;
-        void *state = NULL;
 
-        if (!has_abandoned(directory))
-                return EXIT_SUCCESS;
-        (void) poll(NULL, 0, EXECUTOR_FIRST_MSEC);
-        /* Keep the password out of core dumps. */
-        int r = prctl(PR_SET_DUMPABLE, 0) < 0 || signal(SIGPIPE, SIG_IGN) == SIG_ERR
-                        ? -errno
-                        : audit_new(NULL, NULL, &audit);
-        if (r >= 0)
-                r = b->open(credentials ? credentials : "", &state);
-        if (r < 0) {
-                (void) log_error_errno(r, "Cannot set up the %s: %m", b->name);
-                return EXIT_FAILURE;
-        }
-        Job j = { .fd = -1, .audit = audit, .request.kind = WORKER_JOB_FINISH };
-        b->run(state, &j);
-        b->close(state);
-        if (j.result.result == WORKER_OK)
-                return EXIT_SUCCESS;
-        log_error("Cannot finish an interrupted operation: %s", j.result.message);
-        return EXIT_FAILURE;
+        if (now_monotonic() < *next_usec)
+                return;
+        *next_usec = now_monotonic() + SEARCH_INTERVAL_USEC;
+        if (!has_abandoned(b->directory) || audit_new(NULL, NULL, &audit) < 0)
+                return;
+        (void) shutdown(WORKER_FD, SHUT_RDWR);
+        remote_finish(b, audit);
 }

@@ -5,9 +5,9 @@
  * worker dies. The file UUID.lock is the machine's lock, and holds the progress of its last operation.
  *
  * An interrupted operation is resumed by the next process that takes the lock: the worker to which the executor gives
- * the job again, a worker with another request for that machine, or the ExecStopPost= command of the dead worker's unit. */
+ * the job again, a worker with another request for that machine, or any worker that has become idle. */
 
-#include "serve.h"
+#include "job.h"
 
 #define REMOTE_RESUME_USEC (300 * USEC_PER_SEC)
 
@@ -34,8 +34,9 @@ void remote_act(const RemoteBackend *b, Job *j);
 /* Like job_begin(), and saves the request. ran: the machine may be running. */
 int remote_begin(RemoteOperation *op, Job *j, bool ran);
 
-/* Executes a FINISH job: resumes the operations of dead workers. */
-void remote_finish(const RemoteBackend *b, Job *j);
+/* Resumes the operations of dead workers. */
+void remote_finish(const RemoteBackend *b, Audit *audit);
 
-/* The main function of "--finish": runs a FINISH job if the directory has an interrupted operation. Returns the exit status. */
-int remote_finish_main(const Backend *b, const char *directory);
+/* For Backend.idle. If there is such an operation, disconnects from the executor, so that no job waits for this process,
+ * and resumes it. *next_usec limits the rate of the search, and is initially 0. */
+void remote_idle(const RemoteBackend *b, uint64_t *next_usec);

@@ -99,7 +99,7 @@ def operations():
 
 def interrupted():
     """tests/unit/shared/test-remote-operation.c has the other moments and successors."""
-    for successor in 'the same job', '--finish':
+    for successor in 'the same job', 'an idle worker':
         uuid = engine.tell('add interrupted')
         asked = time.clock_gettime_ns(time.CLOCK_BOOTTIME) // 1000
         worker = new_worker(USER)
@@ -108,8 +108,10 @@ def interrupted():
         worker.process.kill()
         worker.end()
         drain(journal)
-        if successor == '--finish':
-            subprocess.run([sys.argv[1], successor], env={'CREDENTIALS_DIRECTORY': credentials(USER)}, check=True)
+        if successor == 'an idle worker':
+            worker = new_worker(USER)
+            worker.do('ping', '', 30)
+            worker.process.wait(60)     # it disconnects by itself
         else:
             once(USER, 'reboot', uuid, 30, asked=asked)
         got = events, engine.tell(f'status {uuid}'), engine.stops(uuid), re.findall(rb'FENCE_RESULT=(.*)', drain(journal))

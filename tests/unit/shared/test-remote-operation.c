@@ -88,7 +88,7 @@ Test(remote_operation, an_interrupted_operation_is_finished_and_recorded_once) {
                 Action action;
                 Death death;
                 Successor successor;
-                WorkerResult result; /* of the successor */
+                WorkerResult result; /* of the successor; FINISH has none */
                 const char *records;
                 unsigned n_stops;
                 bool running, stale;
@@ -99,20 +99,20 @@ Test(remote_operation, an_interrupted_operation_is_finished_and_recorded_once) {
                 { ACTION_REBOOT, AFTER_STOP, SAME_JOB, WORKER_REBOOTED, "rebooted ", 1, true },
                 { ACTION_REBOOT, BEFORE_START, SAME_JOB, WORKER_REBOOTED, "rebooted ", 1, true },
                 { ACTION_REBOOT, AFTER_START, SAME_JOB, WORKER_REBOOTED, "rebooted ", 1, true },
-                { ACTION_REBOOT, NEVER, FINISH, WORKER_OK, "rebooted ", 1, true },
-                { ACTION_REBOOT, BEFORE_GRANT, FINISH, WORKER_OK, "", 0, true },
-                { ACTION_REBOOT, BEFORE_STOP, FINISH, WORKER_OK, "rebooted ", 1, true },
-                { ACTION_REBOOT, AFTER_STOP, FINISH, WORKER_OK, "rebooted ", 1, true },
-                { ACTION_REBOOT, BEFORE_START, FINISH, WORKER_OK, "rebooted ", 1, true },
-                { ACTION_REBOOT, AFTER_START, FINISH, WORKER_OK, "rebooted ", 1, true },
+                { ACTION_REBOOT, NEVER, FINISH, WORKER_FAILED, "rebooted ", 1, true },
+                { ACTION_REBOOT, BEFORE_GRANT, FINISH, WORKER_FAILED, "", 0, true },
+                { ACTION_REBOOT, BEFORE_STOP, FINISH, WORKER_FAILED, "rebooted ", 1, true },
+                { ACTION_REBOOT, AFTER_STOP, FINISH, WORKER_FAILED, "rebooted ", 1, true },
+                { ACTION_REBOOT, BEFORE_START, FINISH, WORKER_FAILED, "rebooted ", 1, true },
+                { ACTION_REBOOT, AFTER_START, FINISH, WORKER_FAILED, "rebooted ", 1, true },
                 { ACTION_REBOOT, AFTER_STOP, NEW_OFF, WORKER_ALREADY_FENCED, "off-proven ", 1, false },
                 { ACTION_REBOOT, AFTER_STOP, NEW_REBOOT, WORKER_ALREADY_FENCED, "rebooted ", 1, true },
                 /* The earlier stop does not count for the machine that has been restarted since. */
                 { ACTION_REBOOT, AFTER_START, NEW_OFF, WORKER_OFF_PROVEN, "rebooted off-proven ", 2, false },
-                { ACTION_REBOOT, BEFORE_STOP, FINISH, WORKER_OK, "failed ", 0, true, .stale = true },
-                { ACTION_OFF, BEFORE_STOP, FINISH, WORKER_OK, "off-proven ", 1, false },
+                { ACTION_REBOOT, BEFORE_STOP, FINISH, WORKER_FAILED, "failed ", 0, true, .stale = true },
+                { ACTION_OFF, BEFORE_STOP, FINISH, WORKER_FAILED, "off-proven ", 1, false },
                 { ACTION_OFF, AFTER_STOP, SAME_JOB, WORKER_OFF_PROVEN, "off-proven ", 1, false },
-                { ACTION_ON, BEFORE_START, FINISH, WORKER_OK, "on ", 0, true },
+                { ACTION_ON, BEFORE_START, FINISH, WORKER_FAILED, "on ", 0, true },
                 { ACTION_ON, BEFORE_START, NEW_OFF, WORKER_ALREADY_OFF, "failed ", 0, false },
         };
         Platform *p = mmap(NULL, sizeof(*p), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
@@ -136,10 +136,11 @@ Test(remote_operation, an_interrupted_operation_is_finished_and_recorded_once) {
                 b.resume_usec = rows[i].stale ? 0 : REMOTE_RESUME_USEC;
                 if (rows[i].successor == NEW_OFF || rows[i].successor == NEW_REBOOT)
                         j = new_job(audit, i, rows[i].successor == NEW_OFF ? ACTION_OFF : ACTION_REBOOT, 2);
-                (rows[i].successor == FINISH ? remote_finish : remote_act)(&b, &j);
+                if (rows[i].successor != FINISH)
+                        remote_act(&b, &j);
                 cr_expect_eq(j.result.result, rows[i].result, "row %zu: %u", i, j.result.result);
                 cr_expect(rows[i].successor != SAME_JOB || j.result.recorded, "row %zu", i);
-                remote_finish(&b, &j);
+                remote_finish(&b, audit);
                 cr_expect_str_eq(p->records, rows[i].records, "row %zu: %s", i, p->records);
                 cr_expect(p->running == rows[i].running && p->n_stops == rows[i].n_stops, "row %zu", i);
         }
