@@ -141,6 +141,8 @@ static Answer judge_execution(const Sighting *x, const Hosts *hosts, const DryRu
                 return because(a, ANSWER_NO, "denied-by-peer", "", part->backend->address);
         if (run->prediction == PREDICT_STOPS && part->read_only[0])
                 return because(a, ANSWER_NO, "read-only", part->backend->address, part->read_only);
+        if (d && d->probe && strcmp(d->probe->proof, WORKER_UNFENCEABLE) == 0)
+                return because(a, ANSWER_NO, "off-untrusted", "", d->probe->message);
         if (run->prediction == PREDICT_STOPS)
                 return ANSWER_YES;
         if (d && d->probe && strcmp(d->probe->proof, WORKER_OFF_UNTRUSTED) == 0)

@@ -91,6 +91,8 @@ typedef enum Restart {
 #define WORKER_SAVED "managed-save"
 /* In `proof` of RESOLVE: the domain can be fenced only while it is running; `message` says why. */
 #define WORKER_OFF_UNTRUSTED "off-untrusted"
+/* In `proof` of RESOLVE: it cannot be fenced even while it is running; `message` says why. */
+#define WORKER_UNFENCEABLE "unfenceable"
 
 typedef struct WorkerGrant {
         uint64_t id; /* of the job */
