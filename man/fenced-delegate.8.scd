@@ -116,7 +116,8 @@ and so does _status_, unless fence-virt has powered the machine off itself. To g
 the fence in the guests' cluster with *stonith_admin --confirm* after checking its state, or set _TrustOff=yes_. If the
 platform takes longer to stop a machine than the agent waits, raise _Option=power_timeout=_.
 
-Without _TrustOff=yes_, _off_, _reboot_ and _status_ always fail with unknown agents, and with these two:
+Without _TrustOff=yes_, _off_ and _reboot_ always fail with unknown agents and these two, and _status_ does unless the
+machine is on:
 
 ```
 fence_ecloud           any state except online

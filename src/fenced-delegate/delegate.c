@@ -55,11 +55,11 @@ static PowerState apply_trust(Job *j, const Machine *m, PowerState power) {
         if (kind == AGENT_POWER || power == POWER_UNKNOWN)
                 return power;
         agent_explain_distrust(j, m->agent);
-        (void) snprintf(j->result.proof, sizeof(j->result.proof), WORKER_OFF_UNTRUSTED);
+        (void) snprintf(j->result.proof, sizeof(j->result.proof), "%s",
+                kind == AGENT_UNTRUSTED ? WORKER_UNFENCEABLE : WORKER_OFF_UNTRUSTED);
         if (power == POWER_ON)
                 machine_set_left_off(m, false);
-        return kind == AGENT_UNTRUSTED || (power == POWER_OFF && !machine_was_left_off(m)) ? POWER_UNKNOWN
-                                                                                           : power;
+        return power == POWER_OFF && !machine_was_left_off(m) ? POWER_UNKNOWN : power;
 }
 
 static void resolve(Delegate *d, Job *j) {

@@ -118,9 +118,9 @@ Test(proof, off_succeeds_only_with_proof_and_a_lookup_predicts_it) {
                         "suspended" },
                 { "fence_nutanix_ahv", SUSPENDED, POWER_UNKNOWN, ACTION_OFF, WORKER_FAILED, SUSPENDED,
                         "paused" },
-                { "fence_skalar", RUNNING, POWER_UNKNOWN, ACTION_OFF, WORKER_FAILED, RUNNING,
-                        "unreachable" },
-                { "fence_site", RUNNING, POWER_UNKNOWN, ACTION_OFF, WORKER_FAILED, RUNNING, "TrustOff=yes" },
+                { "fence_skalar", RUNNING, POWER_ON, ACTION_OFF, WORKER_FAILED, RUNNING, "unreachable" },
+                { "fence_site", STOPPED, POWER_UNKNOWN, ACTION_OFF, WORKER_FAILED, STOPPED, "TrustOff=yes" },
+                { "fence_site", RUNNING, POWER_ON, ACTION_OFF, WORKER_FAILED, RUNNING, "TrustOff=yes" },
                 { "fence_site" TRUSTED, RUNNING, POWER_ON, ACTION_OFF, WORKER_OFF_PROVEN, STOPPED },
         };
 
@@ -131,7 +131,12 @@ Test(proof, off_succeeds_only_with_proof_and_a_lookup_predicts_it) {
                 machine = rows[i].before;
                 WorkerEvent e = run(d, WORKER_JOB_RESOLVE, ACTION_NULL).result;
                 cr_expect(e.result == WORKER_FOUND && e.power == rows[i].lookup, "row %zu: %u", i, e.power);
-                cr_expect_str_eq(e.proof, distrust ? WORKER_OFF_UNTRUSTED : "", "row %zu", i);
+                bool never = fence_agent_find(d->map->agents->name)->kind == AGENT_UNTRUSTED;
+                cr_expect_str_eq(e.proof,
+                        !distrust ? ""
+                        : never   ? WORKER_UNFENCEABLE
+                                  : WORKER_OFF_UNTRUSTED,
+                        "row %zu", i);
                 cr_expect(distrust ? strstr(e.message, distrust) != NULL : !e.message[0], "row %zu: %s", i,
                         e.message);
                 e = run(d, WORKER_JOB_ACT, rows[i].action).result;
