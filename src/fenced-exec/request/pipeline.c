@@ -329,7 +329,7 @@ static void on_resolved(const QueryResult *result, void *userdata) {
                 request_reply_status(e, result, why.text);
                 break;
         case STEP_FAIL_NOT_FOUND:
-                request_reply_not_found(e, found.cached);
+                request_reply_not_found(e, found.cached, result->last_error);
                 break;
         case STEP_FAIL_UNREACHABLE:
                 request_fail_unreachable(e, result);

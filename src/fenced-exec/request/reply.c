@@ -102,7 +102,7 @@ void request_reply_status(RequestContext *e, const QueryResult *result, const ch
         request_reply(e, o.reply);
 }
 
-void request_reply_not_found(RequestContext *e, const CachedLocation *known) {
+void request_reply_not_found(RequestContext *e, const CachedLocation *known, const char *hint) {
         static const WorkerEvent event = { .result = WORKER_NOT_FOUND };
         const char *reason = known && inventory_is_undefined(&e->all->inventory, &known->domain)
                                      ? "no host has this domain any more: it was undefined or renamed"
@@ -115,6 +115,12 @@ void request_reply_not_found(RequestContext *e, const CachedLocation *known) {
                         e, AUDIT_DONE, "allow", "no such domain; UnknownIsOff=yes", "status-off", NULL);
                 request_reply(e, REPLY_OFF);
                 return;
+        }
+        /* A remote backend may only be hiding it, and says how to correct that. */
+        char hinted[2 * WORKER_MESSAGE_SIZE];
+        if (hint[0] && backend_kind_is_remote(e->all->rules.settings->backend)) {
+                (void) snprintf(hinted, sizeof(hinted), "%s. %.255s", reason, hint);
+                reason = hinted;
         }
         request_record(e, AUDIT_FAILED, "allow", reason, "not-found", NULL);
         request_reply_with(e, &(RequestResult){ .reply = REPLY_FAILURE, .reason = reason, .event = &event });

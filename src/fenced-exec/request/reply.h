@@ -46,7 +46,7 @@ void request_fail(RequestContext *e, const char *reason, const char *result);
 
 void request_reply_off(RequestContext *e);
 void request_reply_status(RequestContext *e, const QueryResult *result, const char *allowed_by);
-void request_reply_not_found(RequestContext *e, const CachedLocation *known);
+void request_reply_not_found(RequestContext *e, const CachedLocation *known, const char *hint);
 void request_fail_unreachable(RequestContext *e, const QueryResult *result);
 
 /* Replies at usec (CLOCK_MONOTONIC). Returns a negative errno if that cannot be scheduled. */
