@@ -48,7 +48,7 @@ static void read_device(const xmlNode *device, char *const *bind_directories, Ch
         else if (!is_element(device, "serial") && !is_element(device, "console"))
                 return;
         p.connects = has(source, "mode", "connect");
-        p.binds = has(source, "mode", "bind");
+        p.binds = !source || has(source, "mode", "bind"); /* libvirt omits a source that has no path yet */
         p.named = has(target, "type", "virtio") && has(target, "name", CHANNEL_NAME);
         p.reconnects = source && has(find(source->children, "reconnect"), "enabled", "yes");
         p.keeps_owner = keeps_owner(source);

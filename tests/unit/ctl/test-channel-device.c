@@ -56,6 +56,7 @@ Test(channel_device, channels_that_do_not_work_are_recognised) {
                 { "", false, false, NULL },
                 { "<channel type='pty'>" TARGET, false, true, NULL },
                 { "<channel type='unix'><source mode='bind'/>" TARGET, true, true, NULL },
+                { "<channel type='unix'>" TARGET, true, true, NULL },
                 { SHARED("<seclabel model='dac' relabel='no'/>"), true, true, "<reconnect" },
                 { SHARED("<reconnect enabled='yes' timeout='1'/>"), true, true, "<seclabel" },
         };
