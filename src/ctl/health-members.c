@@ -39,6 +39,7 @@ static const Kind kinds[] = {
                 "off cannot be confirmed without OnlyHost= when these guests have stopped",
                 "if no other host can run them, set OnlyHost=yes in [Libvirt] of fence-virt.conf(5) and reload. Otherwise connect the hosts with Backend=cluster or amqp" },
         { "read-only", NULL, "its backend cannot stop a domain" },
+        { "group-differs", NULL, "its group differs on its host, which may deny the request" },
         { "no-requester", NULL, "no requester of its group can reach a listener" },
         { "transient", NULL, "it is transient, so it cannot be confirmed off after a crash" },
         { "host-failure", NULL, "a failure of its host may need a manual confirmation" },

@@ -194,6 +194,20 @@ static const char *host_of(const HealthReply *h, const Backend *b) {
         return b->type->is_peer || !strstr(b->address, ":///") ? b->address : h->host;
 }
 
+/* The member's host authorizes a request again, and its version of the group may exclude the requester. */
+static bool group_differs_on(const HealthReply *h, const char *group, const Backend *b) {
+        const Hosts *hosts = *h->executor->hosts;
+        PeerHealth peer;
+
+        if (!hosts || !b || b->off || !hosts_peer_health(hosts, b->node, &peer) || !peer.groups->list)
+                return false;
+        const GroupDigest *theirs = group_digests_find(peer.groups, group);
+        for (size_t i = 0; i < policy_n_groups(h->survey->policy); i++)
+                if (strcmp(h->groups[i].name, group) == 0)
+                        return !theirs || theirs->digest != h->groups[i].digest;
+        return false;
+}
+
 static void put_member(HealthReply *h, const Target *t) {
         static const char *const answers[] = {
                 [ANSWER_UNKNOWN] = "unknown", [ANSWER_NO] = "no", [ANSWER_YES] = "yes"
@@ -205,6 +219,11 @@ static void put_member(HealthReply *h, const Target *t) {
                 return;
         if (!is_label)
                 a = assess(h->survey, *h->executor->hosts, t->text);
+        if (a.now == ANSWER_YES && group_differs_on(h, t->group, a.backend)) {
+                a.now = a.if_crashed = a.if_host_dies = ANSWER_UNKNOWN;
+                a.cause = "group-differs";
+                a.detail[0] = '\0';
+        }
         Suggestion nearest =
                 !is_label && strcmp(a.cause, "absent") == 0 ? suggest(h, t->text) : (Suggestion){};
         put_strings(h, 'r', "sssssssssss",
