@@ -40,7 +40,7 @@ def measure(members, runs):
     document = json.loads(subprocess.run(['fence-virtctl', '--json', '--timeout=30'], check=False, stdout=subprocess.PIPE).stdout)
     complete = [m for group in document['groups'] for m in group['members'] if m['fenceable'] and m['last_asked'] and m['last_fenced']]
     assert len(complete) == members, f'{len(complete)} members are fenceable and have a history: {document["summary"]}'
-    pairs = [(seconds('fence-virtctl', '--timeout=30'), seconds('virsh', 'list', '--all')) for _ in range(runs)]
+    pairs = [(seconds('fence-virtctl', 'status', '--timeout=30'), seconds('virsh', 'list', '--all')) for _ in range(runs)]
     status, virsh = (median(times) for times in zip(*pairs))
     met = status < GOAL_SECONDS
     print(f'fence-virtctl status, {members} members: {status:.2f} s, {status / virsh:.1f} times virsh list --all '
