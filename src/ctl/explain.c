@@ -75,13 +75,13 @@ static bool is_source(const char *word) {
 
 /* Returns NULL, or the word that is not understood. */
 static const char *parse_requester(Explanation *e, const char *text) {
+        e->words = must(strdup(text));
         RuleDomain whole = find_domain(e, text);
 
-        if (whole.uuid && !is_source(text)) {
+        if (!is_source(text) && whole.uuid) {
                 e->requester = whole;
                 return NULL;
         }
-        e->words = must(strdup(text));
         for (char *save = NULL, *word = strtok_r(e->words, " ", &save); word;
                 word = strtok_r(NULL, " ", &save))
                 if (is_source(word) && e->n_sources < SOURCES_MAX)
