@@ -11,13 +11,13 @@
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-."
 
 /* Parameters that are evaluated together, after the last line: Pacemaker writes them in no particular order. */
-typedef enum Deferred { PLUG, PORT, DOMAIN, NODENAME, ACTION, OPTION, _DEFERRED_MAX } Deferred;
+typedef enum Deferred { PLUG, PORT, DOMAIN, NODENAME, ACTION, OPTION, N_DEFERRED } Deferred;
 
-static const char *const deferred_names[_DEFERRED_MAX] = { "plug", "port", "domain", "nodename", "action",
+static const char *const deferred_names[N_DEFERRED] = { "plug", "port", "domain", "nodename", "action",
         "option" };
 
 typedef struct Input {
-        const char *values[_DEFERRED_MAX];
+        const char *values[N_DEFERRED];
         unsigned line;
         unsigned doubtful_line; /* the first ignored line that may have been meant as the action */
 } Input;
@@ -92,7 +92,7 @@ static int parse_parameter(Input *in, Options *o, char *line) {
         /* Older cluster managers add these. */
         if (strcasecmp(name, "self") == 0 || strcasecmp(name, "agent") == 0)
                 return 0;
-        for (Deferred d = 0; d < _DEFERRED_MAX; d++)
+        for (Deferred d = 0; d < N_DEFERRED; d++)
                 if (strcasecmp(name, deferred_names[d]) == 0 && (value || d == NODENAME))
                         return defer(in, d, value ? value : "");
         const OptionRow *row = option_by_name(o->program, name);
@@ -124,13 +124,13 @@ static void drop_added_domain(Input *in) {
 }
 
 static int take_domain(Input *in, Options *o) {
-        Deferred chosen = _DEFERRED_MAX;
+        Deferred chosen = N_DEFERRED;
 
         drop_added_domain(in);
         for (Deferred d = PLUG; d <= DOMAIN; d++) {
                 if (!in->values[d])
                         continue;
-                if (chosen == _DEFERRED_MAX)
+                if (chosen == N_DEFERRED)
                         chosen = d;
                 if (is_same(in->values[d], in->values[chosen]))
                         continue;
@@ -143,7 +143,7 @@ static int take_domain(Input *in, Options *o) {
                 (void) parse_target(NULL, in->values[chosen], o); /* or it would be reported as missing */
                 return r;
         }
-        return chosen == _DEFERRED_MAX ? 0 : parse_target(NULL, in->values[chosen], o);
+        return chosen == N_DEFERRED ? 0 : parse_target(NULL, in->values[chosen], o);
 }
 
 /* action= wins over its old name, which Pacemaker would pass on from the device even for "monitor". */

@@ -31,7 +31,7 @@ typedef enum Parameter {
         P_HASH,
         P_AUTH,
         P_KEY_FILE,
-        _PARAMETER_MAX,
+        N_PARAMETERS,
 } Parameter;
 
 static const struct {
@@ -39,7 +39,7 @@ static const struct {
         unsigned transports; /* on which it has an effect */
         const char *setting, *fallback; /* its name in fence_virt.conf, and the agent's default */
         const char *note;
-} parameters[_PARAMETER_MAX] = {
+} parameters[N_PARAMETERS] = {
         [P_DOMAIN] = { "domain", ANY },
         [P_PORT] = { "port", ANY },
         [P_PLUG] = { "plug", ANY },
@@ -60,7 +60,7 @@ static const struct {
 /* A <fencedevice>, or a <device> combined with it. */
 typedef struct Device {
         const xmlNode *node;
-        const xmlAttr *given[_PARAMETER_MAX];
+        const xmlAttr *given[N_PARAMETERS];
         bool multicast, used;
         bool ours; /* its agent is fence_xvm or fence_virt */
 } Device;
@@ -115,9 +115,9 @@ static int read_attribute(Reader *r, const xmlAttr *a, Device *d) {
         if (strcmp(name, "name") == 0 ||
                 (strcmp(name, "agent") == 0 && xml_is_element(a->parent, "fencedevice")))
                 return 0;
-        while (p < _PARAMETER_MAX && strcasecmp(name, parameters[p].name) != 0)
+        while (p < N_PARAMETERS && strcasecmp(name, parameters[p].name) != 0)
                 p++;
-        if (p == _PARAMETER_MAX)
+        if (p == N_PARAMETERS)
                 return report(r, a,
                         is_for_the_agent(name) ? "concerns only the guests' agent"
                                                : "not a parameter of fence_xvm or fence_virt");
@@ -178,7 +178,7 @@ static int begin(Reader *r, const xmlNode *root, const Device *d) {
         r->first = *d;
         if (k >= 0 && t == TCP) /* ipaddr is only one of the host's addresses, and may be a name */
                 k = add(r, r->blocks[LEGACY_LISTENER], "address", "0.0.0.0", root);
-        for (Parameter p = 0; p < _PARAMETER_MAX && k >= 0; p++)
+        for (Parameter p = 0; p < N_PARAMETERS && k >= 0; p++)
                 if (d->given[p] && parameters[p].setting && parameters[p].transports & 1U << t &&
                         (p != P_IP_FAMILY || strcasecmp(value_of(d, p), "auto") != 0))
                         k = add(r, r->blocks[LEGACY_LISTENER], parameters[p].setting, value_of(d, p),
@@ -221,7 +221,7 @@ static int compare(Reader *r, const Device *d) {
                         "device: uses %s, but only %s is imported. Also enable fence-virt-listen@%s.socket, "
                         "and compare its settings with this device's",
                         transport_names[t], transport_names[transport_of(&r->first)], transport_names[t]);
-        for (Parameter p = 0; p < _PARAMETER_MAX && k >= 0; p++) {
+        for (Parameter p = 0; p < N_PARAMETERS && k >= 0; p++) {
                 k = compare_parameter(r, d, p);
                 if (k >= 0 && d->given[p] && parameters[p].setting && parameters[p].transports & 1U << t &&
                         !(parameters[p].transports & 1U << transport_of(&r->first)))
