@@ -14,6 +14,7 @@ const tests = new Map();
 /** @type {[Outcome<Status>, Outcome<FenceHistory>] | null} */
 let loaded = null;
 let loading = false;
+let wasReady = false;
 
 /** @returns {void} */
 function render() {
@@ -40,6 +41,17 @@ async function runTest(group) {
     render();
 }
 
+/**
+ * @param {boolean} ready
+ * @returns {void}
+ */
+function forgetOutdatedTests(ready) {
+    for (const [group, test] of tests)
+        if (ready !== wasReady && test !== "running")
+            tests.delete(group);
+    wasReady = ready;
+}
+
 /** @returns {Promise<void>} */
 async function refresh() {
     if (cockpit.hidden) { // an old verdict must not be shown as the current one
@@ -47,6 +59,7 @@ async function refresh() {
     } else if (!loading) {
         loading = true;
         loaded = await Promise.all([readStatus(), readHistory()]).finally(() => { loading = false; });
+        forgetOutdatedTests(Boolean(loaded[0].value && loaded[0].value.ready));
     }
     render();
 }

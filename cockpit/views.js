@@ -56,7 +56,7 @@ const problemViews = problems => problems.filter(problem => problem.severity !==
 export function verdictView({ value, error }) {
     if (error)
         return empty(error.id === "permission-denied" ? "Administrative access is required" : "The fencing status is unknown", error.message);
-    return notice(value.ready ? "ok" : "fail", value.ready ? "Ready: every member can be fenced" : "Not ready: fencing would fail",
+    return notice(value.ready ? "ok" : "fail", value.ready ? "Every member can be fenced" : "Fencing would fail",
         element("p", {}, value.summary), ...problemViews(value.problems));
 }
 

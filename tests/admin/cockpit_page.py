@@ -78,6 +78,7 @@ class Page:
         self.check(name, lambda: all(word in self.text(selector) for word in words))
 
     def screenshot(self, name):
+        self.browser.execute_script("scrollTo(0, 0)")
         self.browser.save_screenshot(f"{SCREENSHOTS}/{name}.png")
 
     def set_style(self, style):
@@ -115,7 +116,7 @@ def working_site(page):
 
     page.all("h1")[0].click()
     page.press(Keys.TAB, Keys.ENTER)
-    page.shows("the keyboard starts the test", "#groups .test", "The last test")
+    page.shows("the keyboard starts the test", "#groups .test", "The last test passed")
     page.check("which keeps the focus", lambda: page.browser.switch_to.active_element.get_attribute("id") == "test-web")
     page.check("no other button exists", lambda: len(page.all("button, a")) == 1)
     page.screenshot("test")
@@ -136,6 +137,7 @@ def broken_site(page):
     lab("cut", "kvm2")
     page.shows("a cut peer turns the verdict to a failure, with its cure", "#verdict .alert.fail .cure", "fence-virtctl host kvm2 off")
     page.check("in red", lambda: page.colour("#verdict .alert", "border-top-color") == "rgba(201, 25, 11, 1)")
+    page.check("and the passed test is no longer shown", lambda: not page.text("#groups .test").strip())
     page.screenshot("cut")
     page.set_style("dark")
     page.check("the page follows the dark style", lambda: page.colour("body", "background-color") == "rgba(15, 18, 20, 1)")

@@ -20,11 +20,12 @@ machines_up() {
         put desk /root/.ssh/config <<<'StrictHostKeyChecking accept-new'
         printf '%s\n' '[fence_virt_hosts]' "${1// /$'\n'}" '[fence_virt_guests]' "${2// /$'\n'}" | put desk /root/inventory
         printf '%s\n' '[defaults]' inventory=/root/inventory "roles_path=$top/ansible/roles" interpreter_python=/usr/bin/python3 \
-                gather_subset=min '[ssh_connection]' pipelining=true | put desk /root/.ansible.cfg
+                remote_user=root gather_subset=min '[ssh_connection]' pipelining=true | put desk /root/.ansible.cfg
 }
 
+exec {log}>&2 # check() keeps only the last line of a command's output
 play() {
-        host desk env HOME=/root LC_ALL=C.UTF-8 ansible-playbook --diff -v /root/site.yml "$@" </dev/null 2>&1 | tee "$scratch/play" >&2
+        host desk env HOME=/root LC_ALL=C.UTF-8 ansible-playbook --diff -v /root/site.yml "$@" </dev/null 2>&1 | tee "$scratch/play" >&"$log"
 }
 
 changes() {
