@@ -2,12 +2,15 @@
 project('fence-virt', 'c',
         version: '0.2.0',
         license: 'LGPL-2.1-or-later',
-        meson_version: '>= 1.0.1',
+        meson_version: '>= 0.63.3',
         default_options: ['c_std=gnu17', 'warning_level=2', 'buildtype=debugoptimized',
                           'b_pie=true', 'b_ndebug=false', 'prefix=/usr', 'sysconfdir=/etc', 'localstatedir=/var', 'libexecdir=lib'])
 
 cc = meson.get_compiler('c')
 add_project_arguments('-D_GNU_SOURCE', language: 'c')
+if not cc.has_header('sys/pidfd.h')
+        add_project_arguments('-I' + meson.project_source_root() / 'compat', language: 'c')
+endif
 add_project_arguments(cc.get_supported_arguments(
         '-Wshadow', '-Wstrict-prototypes', '-Wmissing-prototypes', '-Wold-style-definition', '-Wvla',
         '-Wundef', '-Wpointer-arith', '-Wwrite-strings', '-Wformat=2', '-Wformat-nonliteral', '-Wnull-dereference',
