@@ -81,6 +81,12 @@ backends = {
         'delegate': want_host and get_option('delegate').allowed(),
 }
 
+# By default, the policy module is built only on a machine that runs SELinux.
+fs = import('fs')
+selinux_makefile = '/usr/share/selinux/devel/Makefile'
+want_selinux = get_option('selinux').disable_auto_if(not want_host or not fs.exists('/sys/fs/selinux/enforce')).require(
+        want_host and fs.exists(selinux_makefile), error_message: 'it needs the host side, and ' + selinux_makefile).allowed()
+
 config = configuration_data()
 foreach name, built : backends
         config.set10('HAVE_' + name.to_upper(), built)
@@ -111,6 +117,9 @@ if want_host
         subdir('sysusers.d')
         subdir('tmpfiles.d')
 endif
+if want_selinux
+        subdir('selinux')
+endif
 if backends['corosync']
         subdir('src/fenced-cluster')
         subdir('src/fenced-outage')
@@ -137,7 +146,7 @@ endif
 subdir('man')
 subdir('tests')
 
-summary({'host side': want_host, 'guest side': want_agent, 'unit tests': criterion.found(),
+summary({'host side': want_host, 'guest side': want_agent, 'SELinux module': want_selinux, 'unit tests': criterion.found(),
          'fuzz targets': get_option('fuzz'), 'sanitizers': get_option('b_sanitize'),
          'programs': libexecdir, 'configuration': sysconfdir / 'fence-virt', 'group of QEMU': qemu_group}, bool_yn: true)
 summary(backends, section: 'Optional backends', bool_yn: true)
