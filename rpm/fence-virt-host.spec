@@ -1,0 +1,174 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+# For Fedora and the RHEL family; docs/platforms.md says what has been tested. It uses only rpm's own macros, so that tools/package can
+# build it on Debian. Those distributions have a package fence-virt, the agent that fence-virt-agent replaces.
+%global programs %{_libexecdir}/fence-virt
+
+Name:           fence-virt-host
+Version:        0.2.0
+Release:        1%{?dist}
+Summary:        Fencing for virtual machines: host services
+License:        LGPL-2.1-or-later
+URL:            https://fence-virt.org
+Source0:        fence-virt-%{version}.tar.gz
+
+BuildRequires:  gcc
+BuildRequires:  make
+BuildRequires:  meson >= 0.63.3
+BuildRequires:  pkgconfig(json-c)
+BuildRequires:  pkgconfig(libcpg)
+BuildRequires:  pkgconfig(libcrypto)
+BuildRequires:  pkgconfig(libcurl)
+BuildRequires:  pkgconfig(libquorum)
+BuildRequires:  pkgconfig(librabbitmq)
+BuildRequires:  pkgconfig(libseccomp)
+BuildRequires:  pkgconfig(libsystemd)
+BuildRequires:  pkgconfig(libvirt)
+BuildRequires:  pkgconfig(libvirt-admin)
+BuildRequires:  pkgconfig(libxml-2.0)
+BuildRequires:  pkgconfig(systemd)
+BuildRequires:  python3
+BuildRequires:  scdoc
+BuildRequires:  selinux-policy-devel
+
+Requires:       diffutils
+Requires:       findutils
+Requires:       systemd >= 252
+Requires:       util-linux
+Requires:       (fence-virt-selinux = %{version}-%{release} if selinux-policy-targeted)
+Requires(post): systemd
+Requires(preun): systemd
+Recommends:     libvirt-daemon-kvm
+Recommends:     polkit
+Suggests:       corosync
+
+%description
+When a cluster node fails, the cluster must fence it before recovering its
+resources elsewhere. If the node is a virtual machine, its host powers it off.
+
+These services receive fence requests over virtio channels, serial ports,
+vsock, TCP and multicast, authorize them, destroy the domain through libvirt,
+and report success only after its QEMU process has exited. They replace
+fence_virtd and can be installed alongside it.
+
+%package -n fence-virt-agent
+Summary:        Fencing for virtual machines: agent for Pacemaker
+Conflicts:      fence-virt < 99
+# The version exceeds the distribution's, so that no upgrade reinstalls its agent, which cannot use virtio channels.
+Provides:       fence-virt = 99
+Provides:       fence-virt%{?_isa} = 99
+Requires(post): systemd
+
+%description -n fence-virt-agent
+The fence agents fence_virt and fence_xvm let a cluster of virtual machines
+fence a node through the node's host. They replace the distribution's agents of
+the same names, and work with hosts that run fence_virtd or fence-virt-host.
+
+%package -n fence-virt-selinux
+Summary:        Fencing for virtual machines: SELinux policy module
+BuildArch:      noarch
+Requires:       fence-virt-host = %{version}-%{release}
+Requires:       selinux-policy-targeted
+Requires:       libselinux-utils
+Requires:       policycoreutils
+
+%description -n fence-virt-selinux
+This module labels the files and services of fence-virt-host, lets virtual
+machines connect to their fence channels, and lets the libvirt hook do its work.
+
+%package -n fence-virt-cockpit
+Summary:        Fencing for virtual machines: Cockpit page
+BuildArch:      noarch
+Requires:       cockpit-bridge
+Requires:       fence-virt-host = %{version}-%{release}
+
+%description -n fence-virt-cockpit
+The page "Fencing" shows whether every member of a fence group can be fenced,
+the states of the hosts, and the history. It cannot fence a guest.
+
+%prep
+%setup -q -n fence-virt-%{version}
+
+%build
+%set_build_flags
+# These distributions have no static libcrypto, and RHEL has no Criterion for the unit tests.
+meson setup build --buildtype=plain --auto-features=enabled --prefix=%{_prefix} --sbindir=%{_sbindir} --libexecdir=%{_libexecdir} \
+        --sysconfdir=%{_sysconfdir} -Dstatic-agent=disabled -Dtests=disabled -Dqemu-group=qemu
+ninja -C build %{?_smp_mflags}
+
+%install
+DESTDIR=%{buildroot} meson install -C build --no-rebuild
+# Whatever no other package claims belongs to the host's, with the directories that are named after the project.
+(cd %{buildroot} && find . ! -type d -o -path '*fence-virt*') | sed 's/^[.]//' | while read -r path; do
+        case $path in
+        */cockpit/*) list=cockpit ;;
+        */fence_virt.pp | */selinux-module) list=selinux ;;
+        */fence_virt* | */fence_xvm* | */udev/* | */fence-virt-agent.conf) list=agent ;;
+        *) list=host ;;
+        esac
+        if [ ! -L "%{buildroot}$path" ] && [ -d "%{buildroot}$path" ]; then
+                path="%%dir $path"
+        fi
+        case $path in
+        %{_mandir}/*) path="$path*" ;;
+        esac
+        echo "$path" >>$list.files
+done
+
+%check
+build/src/agent/fence_virt -o metadata >/dev/null
+
+# The preset leaves all units disabled: the administrator chooses the listeners.
+%post
+systemd-sysusers fence-virt.conf || :
+systemd-tmpfiles --create fence-virt.conf || :
+%{programs}/restart-units ||
+        echo "Failed to restart fence-virt. See fence-virtctl, then run %{programs}/restart-units." >&2
+if [ -d /run/systemd/system ] && { [ "$1" = 1 ] || [ ! -e /run/fence-virt-hook/active ]; }; then
+        # libvirt looks for hooks only when it starts or reloads. Domains keep running.
+        systemctl try-reload-or-restart 'libvirtd*.service' 'virtqemud*.service' || :
+fi
+
+%preun
+if [ "$1" = 0 ]; then
+        # Disable first, so that the executor tells its peers that the start gate is gone.
+        systemctl --quiet disable fence-virt-amqp.socket fence-virt-cluster.socket fence-virt-listen@multicast.socket \
+                fence-virt-listen@serial.socket fence-virt-listen@tcp.socket fence-virt-listen@vsock.socket || :
+        [ ! -d /run/systemd/system ] || systemctl stop fence-virt.target fence-virt-seen.service || :
+fi
+
+%postun
+[ "$1" != 0 ] || [ ! -d /run/systemd/system ] || systemctl daemon-reload || :
+
+%post -n fence-virt-agent
+systemd-sysusers fence-virt-agent.conf || :
+# Apply the rule to existing ports. udev resolves the group when it loads the rule.
+if [ -S /run/udev/control ]; then
+        udevadm control --reload || :
+        udevadm trigger --subsystem-match=virtio-ports || :
+fi
+
+# After the transaction, when the files to label are all there.
+%posttrans -n fence-virt-selinux
+%{programs}/selinux-module install ||
+        echo "Failed to load the SELinux module of fence-virt. Run %{programs}/selinux-module install." >&2
+
+%preun -n fence-virt-selinux
+[ "$1" != 0 ] || %{programs}/selinux-module remove || :
+
+%files -f host.files
+%license LICENSES/LGPL-2.1-or-later.txt
+%doc NEWS README.md docs/*.md
+%ghost %dir %attr(0755, root, root) %{_sysconfdir}/fence-virt
+%ghost %dir %attr(0755, root, root) /var/lib/fence-virtctl
+%ghost %attr(0644, root, root) /var/lib/fence-virt-sockets
+
+%files -n fence-virt-agent -f agent.files
+%license LICENSES/LGPL-2.1-or-later.txt
+
+%files -n fence-virt-selinux -f selinux.files
+
+%files -n fence-virt-cockpit -f cockpit.files
+
+%changelog
+* Fri Dec 25 2026 fence-virt maintainers <maintainers@fence-virt.org> - 0.2.0-1
+- See NEWS.
