@@ -1,0 +1,83 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+# shellcheck shell=bash
+# Functions that use each helper service once, in a host, on top of inside.sh. They show that its policy suffices; other stages test the
+# services themselves.
+conf=/etc/fence-virt
+
+secret() { # FILE
+        install -m 0600 /dev/stdin "$conf/$1" && restorecon "$conf/$1"
+}
+
+multicast() { # OPTION...; from a network namespace at a bridge
+        ip netns add guest && ip link add br0 up type bridge mcast_snooping 0 && ip address add 10.9.0.1/24 dev br0 &&
+                ip link add port up master br0 type veth peer name eth0 netns guest &&
+                ip -n guest address add 10.9.0.2/24 dev eth0 && ip -n guest link set eth0 up && ip -n guest link set lo up
+        printf '[Executor]\nLocalGuestsOnly=no\n' >$conf/fence-virt.conf.d/multicast.conf &&
+                systemctl reload fence-virt-exec && systemctl start fence-virt-listen@multicast.socket &&
+                ip netns exec guest fence_xvm -t 120 -k "${key:?}" "$@"
+}
+
+delegate() { # OPTION...
+        install /dev/stdin /usr/sbin/fence_file <<'END'
+#!/bin/sh
+grep -qx 'p[a-z]*=1' || exit 1
+echo "Status: ON"
+END
+        printf '[Delegate]\nAgent=fence_file\nDomain=web4=1\n' | secret delegate.conf
+        systemctl restart fence-virt-exec && by_tcp "$@"
+}
+
+# There is neither an engine nor a broker, so these succeed when the service connects to a local port.
+connects() { # CMD...
+        rm -f /run/connected
+        timeout 180 socat TCP-LISTEN:8443,bind=127.0.0.1,reuseaddr SYSTEM:'touch /run/connected' &
+        "$@"
+        wait $! && test -e /run/connected
+}
+
+ovirt() {
+        printf '[Manager]\nUrl=https://localhost:8443\nUser=fence@internal\nPassword=secret\n' | secret manager.conf
+        systemctl restart fence-virt-exec && by_tcp -o status -n web4
+}
+
+amqp() {
+        printf '[Amqp]\nUrl=amqp://localhost:8443/fence-virt\nUser=fence-virt\nPassword=secret\n' | secret amqp.conf
+        printf '[Amqp]\nHosts=vm other\n' >$conf/fence-virt.conf.d/hosts.conf
+        fence-virt-keygen --fx2 $conf/keys/amqp.key && systemctl start fence-virt-amqp.socket && systemctl restart fence-virt-exec
+}
+
+back_to_libvirt() {
+        systemctl disable --now fence-virt-{amqp,cluster}.socket
+        rm -f $conf/{amqp,delegate,manager}.conf $conf/fence-virt.conf.d/hosts.conf $conf/keys/amqp.key
+        systemctl restart fence-virt-exec
+}
+
+# This host is one of two. The other never appears, so the start gate stays closed.
+cluster() {
+        head -c 256 /dev/urandom | install -m 0400 /dev/stdin /etc/corosync/authkey
+        cat >/etc/corosync/corosync.conf <<'END'
+totem {
+        version: 2
+        cluster_name: vm
+        crypto_cipher: aes256
+        crypto_hash: sha256
+        token: 30000
+}
+quorum {
+        provider: corosync_votequorum
+}
+nodelist {
+        node {
+                name: vm
+                nodeid: 1
+                ring0_addr: 10.9.0.1
+        }
+        node {
+                name: other
+                nodeid: 2
+                ring0_addr: 10.9.0.3
+        }
+}
+END
+        systemctl start corosync && systemctl enable --now fence-virt-cluster.socket
+}
