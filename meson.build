@@ -73,7 +73,7 @@ libcpg = dependency('libcpg', version: '>= 3.1', required: corosync_option)
 libquorum = dependency('libquorum', version: '>= 3.1', required: corosync_option)
 librabbitmq = dependency('librabbitmq', version: '>= 0.11', required: get_option('amqp').disable_auto_if(not want_host))
 ovirt_option = get_option('ovirt').disable_auto_if(not want_host)
-libcurl = dependency('libcurl', version: '>= 7.88', required: ovirt_option)
+libcurl = dependency('libcurl', version: '>= 7.76', required: ovirt_option)
 backends = {
         'corosync': want_host and libcpg.found() and libquorum.found(),
         'amqp': want_host and librabbitmq.found(),
