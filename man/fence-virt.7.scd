@@ -164,5 +164,6 @@ _/run/fence-virt/exec.sock_, _/run/fence-virt/callback.sock_, _/run/fence-virt/c
 
 *fence_virt*(8), *fence-virtctl*(8), *fence-virt-keygen*(8), *fence-virt-hook*(8), *fence-virt.conf*(5),
 *fence-virt-channels*(5), *fence-virt-groups*(5), *fence-virt-keys*(5), *org.fencevirt1*(5), *fence-virt-journal*(7),
-*fence-virt-security*(7), *fenced-amqp*(8), *fenced-callback*(8), *fenced-change*(8), *fenced-cluster*(8),
+*fence-virt-security*(7), *fence-virt-selinux*(7), *fenced-amqp*(8), *fenced-callback*(8),
+*fenced-change*(8), *fenced-cluster*(8),
 *fenced-delegate*(8), *fenced-exec*(8), *fenced-gate*(8), *fenced-listen*(8), *fenced-manager*(8), *fenced-outage*(8)

@@ -12,6 +12,7 @@ pages = {
         'fence-virt-keys.5': [],
         'fence-virt-metrics.8': ['fence-virt-metrics.service.8', 'fence-virt-metrics.timer.8'],
         'fence-virt-security.7': [],
+        'fence-virt-selinux.7': [],
         'fence-virtctl.8': [],
         'fence-virtctl-json.5': [],
         'fenced-amqp.8': ['fence-virt-amqp.service.8', 'fence-virt-amqp.socket.8'],

@@ -6,6 +6,7 @@
 #   vm COMMAND                         runs a shell command there, with the functions of inside.sh
 #   vm_configure                       lets all domains fence each other, and starts the listeners
 #   unharmed WHEN                      restarts libvirtd, and checks that the processes in $running still are the domains
+#   last_fence TARGET                  prints the requester's UUID and the listener of its last "off"
 . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 
 vm_dir=$scratch/vm
@@ -55,4 +56,8 @@ vm_configure() {
 unharmed() {
         [ -n "$running" ] || die "no domain runs"
         check_equal "$1, the domains survive a restart of libvirtd" "$running" "$(vm 'systemctl restart libvirtd && domains')"
+}
+
+last_fence() { # TARGET
+        vm "journalctl --sync; journalctl -t fence-virt -o cat --output-fields=FENCE_SOURCE_UUID,FENCE_LISTENER -n 1 FENCE_ACTION=off FENCE_TARGET=$1 | xargs"
 }
