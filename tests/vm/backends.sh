@@ -12,9 +12,8 @@ multicast() { # OPTION...; from a network namespace at a bridge
         ip netns add guest && ip link add br0 up type bridge mcast_snooping 0 && ip address add 10.9.0.1/24 dev br0 &&
                 ip link add port up master br0 type veth peer name eth0 netns guest &&
                 ip -n guest address add 10.9.0.2/24 dev eth0 && ip -n guest link set eth0 up && ip -n guest link set lo up
-        printf '[Executor]\nLocalGuestsOnly=no\n' >$conf/fence-virt.conf.d/multicast.conf &&
-                systemctl reload fence-virt-exec && systemctl start fence-virt-listen@multicast.socket &&
-                ip netns exec guest fence_xvm -t 120 -k "${key:?}" "$@"
+        printf '[Multicast]\nLocalGuestsOnly=no\n' >$conf/fence-virt.conf.d/multicast.conf && systemctl reload fence-virt-exec &&
+                systemctl start fence-virt-listen@multicast.socket && ip netns exec guest fence_xvm -t 60 -k "${key:?}" "$@"
 }
 
 delegate() { # OPTION...
@@ -30,18 +29,19 @@ END
 # There is neither an engine nor a broker, so these succeed when the service connects to a local port.
 connects() { # CMD...
         rm -f /run/connected
-        timeout 180 socat TCP-LISTEN:8443,bind=127.0.0.1,reuseaddr SYSTEM:'touch /run/connected' &
+        install -m 0644 /mnt/ca.pem $conf
+        timeout 90 socat TCP-LISTEN:8443,bind=127.0.0.1,reuseaddr SYSTEM:'touch /run/connected' &
         "$@"
         wait $! && test -e /run/connected
 }
 
 ovirt() {
-        printf '[Manager]\nUrl=https://localhost:8443\nUser=fence@internal\nPassword=secret\n' | secret manager.conf
-        systemctl restart fence-virt-exec && by_tcp -o status -n web4
+        printf '[Manager]\nUrl=https://localhost:8443\nCaFile=/etc/fence-virt/ca.pem\nUser=fence@internal\nPassword=secret\n' | secret manager.conf
+        systemctl restart fence-virt-exec && by_tcp -t 15 -o status -n web4
 }
 
 amqp() {
-        printf '[Amqp]\nUrl=amqp://localhost:8443/fence-virt\nUser=fence-virt\nPassword=secret\n' | secret amqp.conf
+        printf '[Amqp]\nUrl=amqps://localhost:8443\nCaFile=/etc/fence-virt/ca.pem\nUser=fence-virt\nPassword=secret\n' | secret amqp.conf
         printf '[Amqp]\nHosts=vm other\n' >$conf/fence-virt.conf.d/hosts.conf
         fence-virt-keygen --fx2 $conf/keys/amqp.key && systemctl start fence-virt-amqp.socket && systemctl restart fence-virt-exec
 }
