@@ -7,6 +7,7 @@ Name:           fence-virt-host
 Version:        0.2.0
 Release:        1%{?dist}
 Summary:        Fencing for virtual machines: host services
+Group:          System Environment/Daemons
 License:        LGPL-2.1-or-later
 URL:            https://fence-virt.org
 Source0:        fence-virt-%{version}.tar.gz
@@ -52,6 +53,7 @@ fence_virtd and can be installed alongside it.
 
 %package -n fence-virt-agent
 Summary:        Fencing for virtual machines: agent for Pacemaker
+Group:          System Environment/Daemons
 Conflicts:      fence-virt < 99
 # The version exceeds the distribution's, so that no upgrade reinstalls its agent, which cannot use virtio channels.
 Provides:       fence-virt = 99
@@ -65,18 +67,19 @@ the same names, and work with hosts that run fence_virtd or fence-virt-host.
 
 %package -n fence-virt-selinux
 Summary:        Fencing for virtual machines: SELinux policy module
+Group:          System Environment/Daemons
 BuildArch:      noarch
 Requires:       fence-virt-host = %{version}-%{release}
 Requires:       selinux-policy-targeted
-Requires:       libselinux-utils
 Requires:       policycoreutils
 
 %description -n fence-virt-selinux
 This module labels the files and services of fence-virt-host, lets virtual
-machines connect to their fence channels, and lets the libvirt hook do its work.
+machines connect to their fence channels, and lets the libvirt hook work.
 
 %package -n fence-virt-cockpit
 Summary:        Fencing for virtual machines: Cockpit page
+Group:          System Environment/Daemons
 BuildArch:      noarch
 Requires:       cockpit-bridge
 Requires:       fence-virt-host = %{version}-%{release}

@@ -59,7 +59,7 @@ start() { # NAME [DEVICES]
 # web1 runs Linux, and takes commands as tools/guest-init describes.
 guest_start() { # [DEVICES]
         cp /mnt/guest/{vmlinuz,initrd} /var/lib/libvirt/boot &&
-                define web1 "<serial type='unix'><source mode='bind' path='/var/lib/libvirt/qemu/console'/></serial>${1:-}" \
+                define web1 "<serial type='unix'><source mode='bind' path='$images/console'/></serial>${1:-}" \
                         "<kernel>/var/lib/libvirt/boot/vmlinuz</kernel><initrd>/var/lib/libvirt/boot/initrd</initrd>
                         <cmdline>console=ttyS0 quiet loglevel=1 mitigations=off no_timer_check</cmdline>" &&
                 virsh -q start web1
@@ -68,7 +68,7 @@ guest_start() { # [DEVICES]
 guest() ( # COMMAND; prints its output
         local nonce=$RANDOM$RANDOM word end=$((SECONDS + 600)) first status output errors
         word=$(printf %s "$1" | base64 -w 0)
-        coproc socat - UNIX-CONNECT:/var/lib/libvirt/qemu/console
+        coproc socat - "UNIX-CONNECT:$images/console"
         trap 'kill $COPROC_PID' EXIT
         while ((SECONDS < end)); do
                 printf '\n%s %d %s\n' "$nonce" ${#word} "$word" >&"${COPROC[1]}" || return
