@@ -17,8 +17,8 @@ of fence-virt and restart its running units. Domains keep running, and their cha
 Without the module, no domain is harmed, but an enforcing policy lets no channel connect, and the hook counts as absent; see
 *fence-virt-hook*(8). *fence-virtctl doctor* reports that.
 
-The module has been run, enforcing, with Debian 13's policy. *With the policy of Fedora and RHEL it has only been compiled and
-linked.* Its domains are therefore permissive there: SELinux logs their denials, and only systemd's sandboxes confine them.
+The module has been run, enforcing, with Debian 13's policy. *It has not been run with the policy of Fedora and RHEL,* only
+compiled and linked with that of CentOS Stream 9. Its domains are therefore permissive there: SELinux logs their denials, and only systemd's sandboxes confine them.
 
 # CHANNELS
 

@@ -49,7 +49,7 @@ vm_up() {
 
 vm_configure() {
         vm 'printf "[Group]\nMembers=web1 web2 web3 web4\nSources=key:default\n" >/etc/fence-virt/groups.d/web.conf &&
-                printf "[Executor]\nOperationTimeoutSec=110\n" >/etc/fence-virt/fence-virt.conf &&
+                printf "[Executor]\nOperationTimeoutSec=110\nConnectTimeoutSec=30\n" >/etc/fence-virt/fence-virt.conf &&
                 systemctl enable --now fence-virt-listen@{serial,tcp,vsock}.socket && systemctl start fence-virt-exec'
 }
 
