@@ -12,16 +12,22 @@
 
 enum { EXIT_STATUS_OFF = 2 };
 
-static void mask(char *text, const char *secret, size_t n) {
-        for (char *p = text; n > 0 && (p = memmem(p, strlen(p), secret, n)); p += n)
-                memset(p, '*', n);
+/* Searches the original text, because one value can be part of another. */
+static void mask(char *text, const char *original, const char *secret, size_t n) {
+        for (const char *p = original; n > 0 && (p = memmem(p, strlen(p), secret, n)); p += n)
+                memset(text + (p - original), '*', n);
 }
 
 /* Masks option values in an agent's output, except booleans and those that are never secret. */
 static void mask_secrets(const Agent *a, char *text) {
+        _cleanup_free_ char *original = strdup(text);
         const char *end;
         bool is_switch;
 
+        if (!original) {
+                memset(text, '*', strlen(text));
+                return;
+        }
         for (const char *line = a->options; *line; line = end + 1) {
                 const char *value = strchr(line, '=') + 1, *reason;
                 char word[8];
@@ -33,9 +39,11 @@ static void mask_secrets(const Agent *a, char *text) {
                         (n < sizeof(word) && conf_parse_bool(word, &is_switch, &reason) >= 0))
                         continue;
                 if (n > 2 && value[0] == '"' && end[-1] == '"') /* agents strip the quotes */
-                        mask(text, value + 1, n - 2);
-                mask(text, value, n);
+                        mask(text, original, value + 1, n - 2);
+                else
+                        mask(text, original, value, n);
         }
+        explicit_bzero(original, strlen(original));
 }
 
 /* Returns the first ERROR line, or else the last line. Modifies the text. */
