@@ -174,6 +174,8 @@ static bool is_device_local(Search *s, const char *name) {
                 return search_fail_errno(s, r);
         if (r == 0)
                 *strrchr(path, '/') = '\0'; /* continue with the whole disk */
+        if (!strchr(path, '/'))
+                return search_fail_errno(s, -EBADMSG);
         s->depth++;
         local = is_whole_local(s, path);
         s->depth--;
