@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Reads the input as a process's stat and cmdline, which its owner controls, and as a PID file. */
+/* Reads the input as a process's stat, status, cmdline and SELinux context, which its owner controls, and as a PID file. */
 
 #include "fuzz-file.h"
+#include "hook-state.h"
 #include "procfs.h"
+
+#include <signal.h>
 
 #define UUID "00000000-0000-4000-8000-000000000001"
 
@@ -22,5 +25,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
                 check(memmem(data, size, "-uuid\0" UUID, sizeof("-uuid\0" UUID) - 1));
         if (process_is_incoming(dir, "1/stat") > 0)
                 check(memmem(data, size, "-incoming", strlen("-incoming")));
+        if (process_has_pending(dir, "1/stat", SIGKILL) >= 0)
+                check(memmem(data, size, "\nShdPnd:\t", strlen("\nShdPnd:\t")));
+
+        _cleanup_free_ char *context = fuzz_take_string(&data, &size);
+        if (selinux_context_has_type(context, "virtd_t"))
+                check(strstr(context, ":virtd_t") && selinux_context_has_type(context, NULL));
         return 0;
 }

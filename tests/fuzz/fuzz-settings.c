@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Reads the input as fence-virt.conf and as channels.conf. A refusal has a printable message, and accepted values are within their limits. */
+/* Reads the input as fence-virt.conf, channels.conf and os-release. A refusal has a printable message, and accepted values are within
+ * their limits. */
 
 #include "channels-conf.h"
 #include "fuzz-file.h"
+#include "policy/backend-detect.h"
 #include "policy/settings.h"
 
 static void check_result(int r, const ConfError *e) {
@@ -24,5 +26,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         check_result(channels_conf_read(path, &channels, &e), &e);
         for (char **d = channels.bind_directories; d && *d; d++)
                 check(**d == '/');
+
+        const char *why = NULL;
+        (void) fuzz_write("etc/os-release", data, size);
+        check(backend_kind_detect(fuzz_directory(), false, &why) == BACKEND_LIBVIRT ||
+                memchr(data, 'V', size));
+        check(why && *why);
         return 0;
 }

@@ -4,6 +4,7 @@ fuzz_targets = {'conf': shared_dep, 'corosync': shared_dep, 'key': auth_dep, 're
 if want_host
         fuzz_targets += {
                 'bus-filter': exec_shell_dep,
+                'ctl-text': ctl_dep,
                 'domain-xml': channel_dep,
                 'domain-status': hook_core_dep,
                 'frame': listen_dep,
@@ -14,15 +15,18 @@ if want_host
                 'policy': exec_core_dep,
                 'gate': gate_dep,
                 'group-file': ctl_dep,
+                'history': ctl_dep,
                 'host-states': exec_shell_dep,
                 'intent-log': audit_dep,
                 'inventory': exec_shell_dep,
                 'job': job_dep,
                 'names': [channel_dep, exec_core_dep],
                 'procfs': worker_dep,
+                'remote-state': job_dep,
                 'replay-file': exec_core_dep,
                 'settings': [channel_dep, exec_core_dep],
                 'stop-marker': shared_dep,
+                'sysfs': worker_dep,
                 'worker-xml': worker_dep,
         }
 endif
@@ -36,7 +40,7 @@ if backends['ovirt']
         fuzz_targets += {'manager-conf': manager_dep, 'ovirt': manager_dep}
 endif
 if backends['delegate']
-        fuzz_targets += {'delegate-conf': delegate_dep}
+        fuzz_targets += {'agent-output': delegate_dep, 'delegate-conf': delegate_dep}
 endif
 if want_agent
         fuzz_targets += {'reply': agent_dep, 'options': agent_dep}

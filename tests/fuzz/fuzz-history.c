@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Input, separated by NULs: the argument of "history --since", then the fields of an audit record. A record proves a fence only if it
+ * names the target and reports that it was powered off. */
+
+#include "fuzz.h"
+#include "history-time.h"
+#include "test-verdict.h"
+
+#include <systemd/sd-journal.h>
+
+#define UUID "00000000-0000-4000-8000-000000000001"
+#define NOW  1798042200
+
+static const uint8_t *fields;
+static size_t fields_size;
+static void *value;
+
+/* These replace libsystemd's, which can only read the files of journald. */
+int sd_journal_open(sd_journal **ret, int flags) {
+        *ret = NULL;
+        return 0;
+}
+
+int sd_journal_previous(sd_journal *j) {
+        return 1;
+}
+
+int sd_journal_get_realtime_usec(sd_journal *j, uint64_t *ret) {
+        *ret = NOW * USEC_PER_SEC;
+        return 0;
+}
+
+/* The data has no terminator, and is valid until the next call. */
+int sd_journal_get_data(sd_journal *j, const char *name, const void **ret, size_t *ret_size) {
+        const uint8_t *data = fields;
+        size_t size = fields_size, n = strlen(name);
+
+        free(TAKE(value, NULL));
+        while (size > 0) {
+                _cleanup_free_ char *field = fuzz_take_string(&data, &size);
+
+                if (strncmp(field, name, n) != 0 || field[n] != '=')
+                        continue;
+                *ret_size = strlen(field);
+                value = malloc(*ret_size);
+                check(value);
+                *ret = memcpy(value, field, *ret_size);
+                return 0;
+        }
+        return -ENOENT;
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+        static History *history;
+        _cleanup_free_ char *since = fuzz_take_string(&data, &size);
+        const HealthMember member = { .name = "web1", .uuid = UUID };
+        HistoryRecord record;
+        time_t t = -1;
+
+        int r = history_parse_time(since, NOW, &t);
+        check(r == 0 ? t >= 0 : r == -EINVAL && t == -1);
+
+        fields = data;
+        fields_size = size;
+        memset(&record, 'x', sizeof(record));
+        check(history || history_open(&history) == 0);
+        check(history_previous(history, &record) == 1);
+        check(memchr(record.id, 0, sizeof(record.id)) && memchr(record.reason, 0, sizeof(record.reason)) &&
+                memchr(record.proof, 0, sizeof(record.proof)));
+        if (test_verdict(&record, &member, &member, 1, (NOW - 60) * USEC_PER_SEC) != TEST_FENCED)
+                return 0;
+        check(memmem(data, size, "FENCE_RESULT=off-", strlen("FENCE_RESULT=off-")) ||
+                memmem(data, size, "FENCE_RESULT=rebooted", strlen("FENCE_RESULT=rebooted")));
+        check(strcmp(record.target_uuid, UUID) == 0 || strcmp(record.target, "web1") == 0 ||
+                strcasecmp(record.target, UUID) == 0);
+        return 0;
+}
