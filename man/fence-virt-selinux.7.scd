@@ -17,12 +17,17 @@ of fence-virt and restart its running units. Domains keep running, and their cha
 Without the module, no domain is harmed, but an enforcing policy lets no channel connect, and the hook counts as absent; see
 *fence-virt-hook*(8). *fence-virtctl doctor* reports that.
 
-The module has been run, enforcing, with Debian 13's policy. *It has not been run with the policy of Fedora and RHEL,* only
-compiled and linked with that of CentOS Stream 9. Its domains are therefore permissive there: SELinux logs their denials, and only systemd's sandboxes confine them.
+*The module is only partly tested.* On Debian 13, enforcing, all forms of channels have connected, and a request over TCP has
+fenced a domain. No request over a channel, vsock or multicast has been tested, nor several hosts, nor another backend. The
+domains of the programs that have not run are permissive: amqp, callback, cluster, delegate, gate and manager. SELinux logs
+their denials, and only systemd's sandboxes confine them.
+
+With the policy of Fedora and RHEL, all domains of the module are permissive. It has only been compiled and linked with that
+of CentOS Stream 9.
 
 # CHANNELS
 
-All forms of *fence-virt-channels*(5) work. The shared socket needs a second label in the domain's XML, which *fence-virtctl
+The module has rules for all forms of *fence-virt-channels*(5). The shared socket needs a second label in the domain's XML, which *fence-virtctl
 add* writes.
 
 # DOMAINS

@@ -66,9 +66,11 @@ guest_start() { # [DEVICES]
 }
 
 guest() ( # COMMAND; prints its output
-        local nonce=$RANDOM$RANDOM word end=$((SECONDS + 600)) first status output errors
+        local nonce=$RANDOM$RANDOM word end=$((SECONDS + 600)) first status output errors level=()
         word=$(printf %s "$1" | base64 -w 0)
-        coproc socat - "UNIX-CONNECT:$images/console"
+        # The accepted socket inherits the client's categories, and QEMU may read it only if it has them all.
+        [ ! -e /sys/fs/selinux/enforce ] || level=(runcon -l s0)
+        coproc "${level[@]}" socat - "UNIX-CONNECT:$images/console"
         trap 'kill $COPROC_PID' EXIT
         while ((SECONDS < end)); do
                 printf '\n%s %d %s\n' "$nonce" ${#word} "$word" >&"${COPROC[1]}" || return
