@@ -72,7 +72,8 @@ static void check_hook(Doctor *d) {
         HookState state = hook_state(HOOK_SCRIPT_PATH, HOOK_PROGRAM_PATH);
         char daemon[UNIT_SIZE];
 
-        if (!d->domains || (state == HOOK_USABLE && access(GATE_HOOK_ACTIVE, F_OK) == 0))
+        if ((!d->domains && state != HOOK_NO_POLICY) ||
+                (state == HOOK_USABLE && access(GATE_HOOK_ACTIVE, F_OK) == 0))
                 return;
         Problem *p = problem_add(&d->checks, SEVERITY_WARN, "hook-inactive", HOOK_SCRIPT_PATH,
                 "the libvirt hook is inactive: migrations are not recorded, and there is no start gate");
