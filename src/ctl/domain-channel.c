@@ -50,22 +50,25 @@ static bool is_channel_address(const Channels *c, const struct sockaddr_un *addr
 }
 
 static bool is_connected_channel(int fd, const Channels *c) {
-        struct sockaddr_un own = {}, peer = {};
+        union {
+                struct sockaddr_un un;
+                struct sockaddr any;
+        } own = {}, peer = {};
         socklen_t n_own = sizeof(own), n_peer = sizeof(peer);
         struct pollfd hang_up = { .fd = fd };
 
-        if (getpeername(fd, (struct sockaddr *) &peer, &n_peer) < 0 ||
-                getsockname(fd, (struct sockaddr *) &own, &n_own) < 0 || poll(&hang_up, 1, 0) != 0)
+        if (getpeername(fd, &peer.any, &n_peer) < 0 || getsockname(fd, &own.any, &n_own) < 0 ||
+                poll(&hang_up, 1, 0) != 0)
                 return false;
-        return is_channel_address(c, &peer) || is_channel_address(c, &own);
+        return is_channel_address(c, &peer.un) || is_channel_address(c, &own.un);
 }
 
 /* Duplicating a network socket would move it to this process's net_cls class. */
 static bool is_unix_socket(const char *directory, const char *fd) {
         char path[PATH_MAX], protocol[32] = "";
 
-        (void) snprintf(path, sizeof(path), "%s/%s", directory, fd);
-        return getxattr(path, "system.sockprotoname", protocol, sizeof(protocol) - 1) > 0 &&
+        return snprintf(path, sizeof(path), "%s/%s", directory, fd) < (int) sizeof(path) &&
+               getxattr(path, "system.sockprotoname", protocol, sizeof(protocol) - 1) > 0 &&
                strncmp(protocol, "UNIX", strlen("UNIX")) == 0;
 }
 
