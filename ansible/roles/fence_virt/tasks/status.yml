@@ -19,7 +19,12 @@
     that: fence_virt_status.rc == 0
     success_msg: "{{ [fence_virt_result.summary | default('')] + fence_virt_added.results | map(attribute='stdout') | map('from_json')
       | map(attribute='next.pcs') }}"
-    fail_msg: "{{ fence_virt_result.problems | default([fence_virt_status.stderr]) }}"
+    fail_msg: >-
+      {%- set lines = [fence_virt_result.summary | default(fence_virt_status.stderr)] -%}
+      {%- for problem in fence_virt_result.problems | default([]) -%}
+        {{- lines.extend([problem.summary, '  cause: ' ~ problem.cause, '  cure: ' ~ problem.cure] + problem.commands) or '' -}}
+      {%- endfor -%}
+      {{- lines -}}
   # What check mode has not done yet cannot be held against the host.
   ignore_errors: "{{ ansible_check_mode }}"
   when: fence_virt_present | length > 0
