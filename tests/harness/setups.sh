@@ -13,6 +13,7 @@
 #   broken NAME ID CHANGE [REPAIR] status fails, and so does off. doctor reports ID, a regular expression. Its commands repair it; or, where no command can,
 #                                  REPAIR does what its text says
 #   degraded NAME ID CHANGE [REPAIR]   the same, but the victim is not affected: status says so, and off succeeds
+#   uncertain NAME ID CHANGE [REPAIR]  the same, but status cannot know that off succeeds
 #   latent NAME ID CHANGE [REPAIR] status succeeds, and so does off, but doctor reports ID
 #   unseen NAME ID CHANGE [REPAIR] the request does not reach the executor, which status cannot see. doctor reports ID
 #
@@ -150,6 +151,14 @@ degraded() {
         check "$1: status says not ready" verdict_is 1
         check "$1: but that $victim can be fenced" victim_is_fenceable
         check "$1: off works" off_works
+        repair "$1" "$2" "${4:-}"
+}
+
+uncertain() {
+        diagnose "$1" "$2" "$3" || return 0
+        check "$1: status says not ready" verdict_is 1
+        check "$1: and does not promise that $victim can be fenced" not victim_is_fenceable
+        check "$1: although off works" off_works
         repair "$1" "$2" "${4:-}"
 }
 
