@@ -9,6 +9,13 @@
 #include "file-io.h"
 #include "health-private.h"
 
+bool health_has_transport(const Health *h, const char *transport) {
+        for (size_t i = 0; i < h->n_transports; i++)
+                if (streq(h->transports[i], transport))
+                        return true;
+        return false;
+}
+
 static bool has_network(const Health *h) {
         return h->storage->has_keys &&
                (health_has_transport(h, "tcp") || health_has_transport(h, "multicast") ||

@@ -16,13 +16,6 @@ static const char *keep(HealthStorage *s, char *text) {
         return text;
 }
 
-bool health_has_transport(const Health *h, const char *transport) {
-        for (size_t i = 0; i < h->n_transports; i++)
-                if (streq(h->transports[i], transport))
-                        return true;
-        return false;
-}
-
 static void read_transports(Health *h) {
         static const struct {
                 const char *unit, *transport;
