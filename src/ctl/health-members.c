@@ -76,7 +76,7 @@ typedef struct Affected {
 static Affected find_affected(const Health *h, const Kind *kind, bool failures) {
         Affected a = {};
 
-        for (const HealthMember *m = h->members; m < h->members + h->n_members; m++) {
+        for (const HealthMember *m = h->members; m && m < h->members + h->n_members; m++) {
                 bool wanted = m->cause[0] && kind_of(m) == kind && is_failure(m) == failures &&
                               (m->fenceable != HEALTH_YES || m->fenceable_if_crashed == HEALTH_NO);
 
@@ -134,7 +134,7 @@ void health_add_member_problems(Health *h) {
                                 (kind->common ? add_common : add_each)(h, kind, severity, &a);
                 }
         /* Whatever the cause, even one of a newer executor, such a member rules out "Ready". */
-        for (const HealthMember *m = h->members; m < h->members + h->n_members; m++)
+        for (const HealthMember *m = h->members; m && m < h->members + h->n_members; m++)
                 if (is_failure(m) && !has_failure(h))
                         add_each(h, kind_of(&(HealthMember){ .cause = "" }), SEVERITY_FAIL,
                                 &(Affected){ { m }, 1 });

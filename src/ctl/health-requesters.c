@@ -105,7 +105,7 @@ void health_check_requesters(Health *h) {
         for (size_t first = 0, end = 0; first < h->n_members; first = end) {
                 while (end < h->n_members && streq(h->members[end].group, h->members[first].group))
                         end++;
-                for (const HealthGroup *g = s->groups; g < s->groups + s->n_groups; g++)
+                for (const HealthGroup *g = s->groups; g && g < s->groups + s->n_groups; g++)
                         if (streq(g->name, h->members[first].group) && !has_usable_source(h, g))
                                 check_group(h, g, h->members + first, end - first, conf.bind_directories);
         }

@@ -152,7 +152,7 @@ static void sort_members(Health *h) {
 
         if (h->n_members > 0)
                 qsort(h->members, h->n_members, sizeof(*h->members), compare_members);
-        for (const HealthMember *m = h->members; m < h->members + h->n_members; m++) {
+        for (const HealthMember *m = h->members; m && m < h->members + h->n_members; m++) {
                 const HealthMember *last = n > 0 ? &h->members[n - 1] : NULL;
 
                 if (!last || !streq(last->group, m->group) || !streq(last->name, m->name) ||

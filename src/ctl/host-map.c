@@ -31,7 +31,7 @@ char *host_map_format(const HostMapEntry *entries, size_t n) {
 
         if (!f)
                 return NULL;
-        for (const HostMapEntry *e = entries; e < entries + n; e++)
+        for (const HostMapEntry *e = entries; e && e < entries + n; e++)
                 if (host_map_node(e)) {
                         (void) fprintf(f, "%s%s:%s", separator, host_map_node(e), target_of(e));
                         separator = ";";

@@ -91,7 +91,7 @@ static void put_hosts(Sink *s, const Health *h) {
         static const char *const states[] = { "up", "unresponsive", "down", "maintenance" };
 
         begin(s, "peer_state", "1 for the state that this host sees the peer in.");
-        for (const HealthHost *host = h->hosts; host < h->hosts + h->n_hosts; host++)
+        for (const HealthHost *host = h->hosts; host && host < h->hosts + h->n_hosts; host++)
                 for (size_t i = 0; !host->local && i < ELEMENTSOF(states); i++)
                         sample(s, strcmp(host->state, states[i]) == 0,
                                 (const char *const[]){ "peer", host->name, "state", states[i], NULL });

@@ -59,7 +59,7 @@ static const HealthMember *choose_target(const Watch *w) {
         const HealthMember *best = NULL;
         uint64_t oldest = UINT64_MAX;
 
-        for (const HealthMember *m = w->members; m < w->members + w->n_members; m++) {
+        for (const HealthMember *m = w->members; m && m < w->members + w->n_members; m++) {
                 uint64_t proven = history_of_member(NULL, m->uuid).proven_usec;
 
                 if (is_on(m) && is_local(w, m) && proven <= oldest &&

@@ -83,7 +83,7 @@ typedef void (*DomainVisitor)(HealthReply *h, const PolicyDomain *d, void *userd
 static void visit_domains(HealthReply *h, DomainVisitor visit, void *userdata) {
         const Inventory *inventory = &h->executor->dispatcher->inventory;
 
-        for (const SurveyPart *p = h->survey->parts; p < h->survey->parts + h->survey->n; p++) {
+        for (const SurveyPart *p = h->survey->parts; p && p < h->survey->parts + h->survey->n; p++) {
                 for (const SurveyDomain *d = p->domains; d && d < p->domains + p->n_domains; d++)
                         visit(h, &(PolicyDomain){ d->record->name, d->record->uuid, d->labels }, userdata);
                 for (size_t i = 0; p->state != SURVEY_LISTED && i < inventory->n; i++) {
@@ -263,7 +263,7 @@ static void put_configuration(HealthReply *h) {
 static PolicyGroupSet groups_on(const Survey *s, const SurveyPart *part) {
         PolicyGroupSet all = {};
 
-        for (const SurveyDomain *d = part->domains; d < part->domains + part->n_domains; d++) {
+        for (const SurveyDomain *d = part->domains; d && d < part->domains + part->n_domains; d++) {
                 if (!d->is_member)
                         continue;
                 const PolicyGroupSet groups = policy_groups_of(

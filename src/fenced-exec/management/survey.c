@@ -130,7 +130,7 @@ static SurveyDomain *next_probe(SurveyPart *part) {
 static bool needs_shared(const SurveyPart *part) {
         if (part->survey->has_peers || part->survey->dispatcher->rules.settings->only_host)
                 return false;
-        for (const SurveyDomain *d = part->domains; d < part->domains + part->n_domains; d++)
+        for (const SurveyDomain *d = part->domains; d && d < part->domains + part->n_domains; d++)
                 if (d->is_member && (!d->probe || d->record->state == WORKER_STATE_RUNNING))
                         return true;
         return false;
@@ -288,7 +288,7 @@ int survey_new(
 Survey *survey_free(Survey *s) {
         if (!s)
                 return NULL;
-        for (SurveyPart *part = s->parts; part < s->parts + s->n; part++) {
+        for (SurveyPart *part = s->parts; part && part < s->parts + s->n; part++) {
                 cancel(part);
                 for (size_t i = 0; i < part->n_domains; i++)
                         free(part->domains[i].probe);
