@@ -34,12 +34,15 @@ static const Verb verbs[] = {
 static void print_help(FILE *f) {
         (void) fputs("Usage: fence-virtctl [VERB [ARGUMENTS]]\n\n", f);
         for (size_t i = 0; i < ELEMENTSOF(verbs); i++)
-                (void) fprintf(f, "  %-7s %-15s %s\n", verbs[i].name, verbs[i].arguments, verbs[i].help);
-        (void) fputs("\nExamples:\n"
-                     "  fence-virtctl                                         the same as status\n"
-                     "  fence-virtctl import /etc/fence_virt.conf             show what would be written\n"
-                     "  fence-virtctl import /etc/fence_virt.conf --apply     write it\n"
-                     "\nSee fence-virtctl(8).\n",
+                (void) fprintf(f, "  %s %-*s %s\n", verbs[i].name, 22 - (int) strlen(verbs[i].name),
+                        verbs[i].arguments, verbs[i].help);
+        (void) fputs(
+                "\nExamples:\n"
+                "  fence-virtctl                                         the same as status\n"
+                "  fence-virtctl add web web1=node1 web2=node2           let two guests fence each other\n"
+                "  fence-virtctl import /etc/fence_virt.conf             show what would be written\n"
+                "  fence-virtctl import /etc/fence_virt.conf --apply     write it\n"
+                "\nSee fence-virtctl(8).\n",
                 f);
 }
 
