@@ -73,7 +73,7 @@ and not if _$NO\_COLOR_ is set.
 	domain, the XML to keep is printed. Channels are made only in this host's QEMU driver, and not under oVirt.
 
 	A domain that this host does not have is refused, unless the host has peers or a remote backend. With several hosts, run
-	the same command on each.
+	the same command on each. If a member cannot be fenced yet, or a peer's groups differ, that is only a warning.
 
 *remove* _GROUP_ [_DOMAIN_...]
 	Remove these members, or all, and reload. A group without members is deleted, except the last one while _Default=allow_
