@@ -1,48 +1,21 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "check.h"
+#include "command.h"
 #include "log.h"
 #include "names.h"
 #include "output.h"
 #include "verbs.h"
 
-#include <fcntl.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/wait.h>
-
-static int spawn(int error_fd, pid_t *ret) {
-        char *const arguments[] = { (char *) "fenced-exec", (char *) "--check", NULL };
-        posix_spawn_file_actions_t actions;
-        int r = posix_spawn_file_actions_init(&actions);
-
-        if (r != 0)
-                return -r;
-        r = posix_spawn_file_actions_adddup2(&actions, error_fd, STDERR_FILENO);
-        if (r == 0)
-                r = posix_spawn(ret, LIBEXECDIR "/fenced-exec", &actions, NULL, arguments, environ);
-        (void) posix_spawn_file_actions_destroy(&actions);
-        return -r;
-}
 
 int check_configuration(char **ret_messages) {
-        _cleanup_free_ char *messages = must(strdup(""));
-        int fds[2], status;
-        pid_t pid = -1;
+        _cleanup_free_ char *messages = NULL;
+        int status = command_capture(COMMAND(LIBEXECDIR "/fenced-exec", "--check"), &messages);
 
-        if (pipe2(fds, O_CLOEXEC) < 0)
-                return -errno;
-        FILE *f = must(fdopen(fds[0], "r"));
-        int r = spawn(fds[1], &pid);
-        (void) close(fds[1]);
-        if (r >= 0 && getdelim(&messages, &(size_t){ 1 }, '\0', f) < 0)
-                messages[0] = '\0';
-        (void) fclose(f);
-        if (r < 0)
-                return r;
-        if (waitpid(pid, &status, 0) < 0)
-                return -errno;
+        if (status < 0)
+                return status;
         *ret_messages = TAKE(messages, NULL);
         return status == 0;
 }
@@ -73,7 +46,8 @@ int verb_check(int argc, char *argv[]) {
                                 put_string(lines, NULL, line);
                 output_print(document);
         } else {
-                (void) fputs(messages, stderr);
+                if (*messages)
+                        (void) fprintf(stderr, "%s\n", messages);
                 if (r > 0)
                         (void) puts("The configuration in " CONFDIR " is valid.");
         }

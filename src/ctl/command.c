@@ -25,8 +25,7 @@ static int spawn(const char *const argv[], int output, pid_t *ret) {
         return -r;
 }
 
-/* Returns the wait status. */
-static int run(const char *const argv[], char **ret_output) {
+int command_capture(const char *const argv[], char **ret_output) {
         int fds[2], status = 0;
         pid_t pid = -1;
 
@@ -45,7 +44,7 @@ static int run(const char *const argv[], char **ret_output) {
 
 bool command_run(const char *const argv[], char **ret_output) {
         _cleanup_free_ char *output = NULL;
-        int status = run(argv, &output);
+        int status = command_capture(argv, &output);
 
         *ret_output = status < 0 ? text_format("Cannot run %s: %s", argv[0], strerror(-status))
                                  : TAKE(output, NULL);

@@ -10,3 +10,6 @@
 /* Waits for the program, which is looked up in $PATH. True if it succeeds. *ret_output is what it wrote to
  * stdout and stderr, without the last newline, or why it could not be run. The caller frees it. */
 bool command_run(const char *const argv[], char **ret_output);
+
+/* The same, but returns the wait status, or a negative errno if the program could not be run. */
+int command_capture(const char *const argv[], char **ret_output);
