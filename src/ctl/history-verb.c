@@ -80,10 +80,6 @@ static int select_records(History *h, const char *domain) {
 #undef ACTIONS
 }
 
-static const char *or_null(const char *text) {
-        return *text ? text : NULL;
-}
-
 static void put_record(json_object *records, const HistoryRecord *r) {
         json_object *o = put_object(records, NULL);
 

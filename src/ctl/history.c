@@ -193,12 +193,13 @@ int history_add_proof(const char *uuid, const char *requester) {
         return write_all(fd, line, strlen(line));
 }
 
-void history_format_ago(uint64_t usec, char ret[static AGO_SIZE]) {
+void history_format_ago(uint64_t then_usec, char ret[static AGO_SIZE]) {
         static const struct {
                 uint64_t sec;
                 const char *name;
         } units[] = { { 24 * 3600, "days" }, { 3600, "h" }, { 60, "min" }, { 1, "s" } };
-        uint64_t sec = usec / USEC_PER_SEC;
+        uint64_t now = clock_usec(CLOCK_REALTIME),
+                 sec = now > then_usec ? (now - then_usec) / USEC_PER_SEC : 0;
         size_t i = 0;
 
         /* Use the smaller unit up to twice the larger one, for precision. */

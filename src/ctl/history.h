@@ -60,5 +60,5 @@ bool history_is_readable(History *h);
 /* Large enough for "59 min ago". */
 enum { AGO_SIZE = 32 };
 
-/* Formats an age. */
-void history_format_ago(uint64_t usec, char ret[static AGO_SIZE]);
+/* Formats how long ago a time was. */
+void history_format_ago(uint64_t then_usec, char ret[static AGO_SIZE]);

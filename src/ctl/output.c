@@ -16,7 +16,7 @@ void *must(void *p) {
         return p;
 }
 
-_printf_(1, 0) static char *format_list(const char *format, va_list arguments) {
+char *text_vformat(const char *format, va_list arguments) {
         char *text = NULL;
 
         return must(vasprintf(&text, format, arguments) < 0 ? NULL : text);
@@ -26,7 +26,7 @@ char *text_format(const char *format, ...) {
         va_list arguments;
 
         va_start(arguments, format);
-        char *text = format_list(format, arguments);
+        char *text = text_vformat(format, arguments);
         va_end(arguments);
         return text;
 }
@@ -54,7 +54,7 @@ char *shell_quote(const char *word) {
 }
 
 _printf_(1, 0) static void print_line(const char *format, va_list arguments) {
-        _cleanup_free_ char *text = format_list(format, arguments);
+        _cleanup_free_ char *text = text_vformat(format, arguments);
 
         utf8_make_printable(text, strlen(text));
         (void) puts(text);
@@ -217,7 +217,7 @@ int output_error(bool json, const char *id, const char *format, ...) {
         va_list arguments;
 
         va_start(arguments, format);
-        _cleanup_free_ char *message = format_list(format, arguments);
+        _cleanup_free_ char *message = text_vformat(format, arguments);
         va_end(arguments);
         log_error("%s", message);
         if (json) {

@@ -7,16 +7,23 @@
 #include "base.h"
 
 #include <json-c/json.h>
+#include <stdarg.h>
 
 enum { OUTPUT_SCHEMA = 1 };
 
 /* Returns p, or exits if it is NULL. */
 void *must(void *p) __attribute__((returns_nonnull));
 
-/* The caller frees the results of these two. */
+/* The caller frees the results of these three. */
 char *text_format(const char *format, ...) _printf_(1, 2) __attribute__((returns_nonnull));
+char *text_vformat(const char *format, va_list arguments) _printf_(1, 0) __attribute__((returns_nonnull));
 /* One word for sh, quoted only if necessary. Unprintable bytes are written as $'\xNN', which needs bash, zsh or ksh. */
 char *shell_quote(const char *word) __attribute__((returns_nonnull));
+
+/* For an empty string, which tables show as "-" and JSON as null. */
+static inline const char *or_null(const char *text) {
+        return *text ? text : NULL;
+}
 
 /* Prints a line and flushes it. Unprintable bytes, including newlines, become '?'. */
 void output_line(const char *format, ...) _printf_(1, 2);

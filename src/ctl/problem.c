@@ -15,14 +15,6 @@ static const struct {
         [SEVERITY_OK] = { "ok", "ok    ", COLOUR_GREEN },
 };
 
-_printf_(2, 0) static void replace(char **field, const char *format, va_list arguments) {
-        char *text = NULL;
-
-        text = must(vasprintf(&text, format, arguments) < 0 ? NULL : text);
-        free(*field);
-        *field = text;
-}
-
 Problem *problem_add(
         Problems *all, Severity severity, const char *id, const char *subject, const char *format, ...) {
         Problem *p = must(malloc(sizeof(*p)));
@@ -32,7 +24,7 @@ Problem *problem_add(
                 .severity = severity, .id = must(strdup(id)), .subject = must(strdup(subject ? subject : ""))
         };
         va_start(arguments, format);
-        replace(&p->summary, format, arguments);
+        p->summary = text_vformat(format, arguments);
         va_end(arguments);
         all->list = must(reallocarray(all->list, all->n + 1, sizeof(*all->list)));
         all->list[all->n++] = p;
@@ -43,7 +35,7 @@ void problem_cause(Problem *p, const char *format, ...) {
         va_list arguments;
 
         va_start(arguments, format);
-        replace(&p->cause, format, arguments);
+        free(TAKE(p->cause, text_vformat(format, arguments)));
         va_end(arguments);
 }
 
@@ -51,16 +43,15 @@ void problem_cure(Problem *p, const char *format, ...) {
         va_list arguments;
 
         va_start(arguments, format);
-        replace(&p->cure, format, arguments);
+        free(TAKE(p->cure, text_vformat(format, arguments)));
         va_end(arguments);
 }
 
 void problem_command(Problem *p, const char *format, ...) {
-        char *command = NULL;
         va_list arguments;
 
         va_start(arguments, format);
-        replace(&command, format, arguments);
+        char *command = text_vformat(format, arguments);
         va_end(arguments);
         p->commands = must(reallocarray(p->commands, p->n_commands + 1, sizeof(*p->commands)));
         p->commands[p->n_commands++] = command;

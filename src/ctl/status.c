@@ -33,16 +33,10 @@ static MemberHistory *load_history(const Health *h, uint64_t deadline_usec) {
         return all;
 }
 
-static const char *or_null(const char *text) {
-        return text[0] ? text : NULL;
-}
-
 static const char *ago(uint64_t usec, char buffer[static AGO_SIZE]) {
-        uint64_t now = clock_usec(CLOCK_REALTIME);
-
         if (usec == 0)
                 return NULL;
-        history_format_ago(now > usec ? now - usec : 0, buffer);
+        history_format_ago(usec, buffer);
         return buffer;
 }
 

@@ -20,12 +20,11 @@ typedef struct Watch {
 
 /* Prints a line of progress, with the time of the event unless that is 0. */
 _printf_(3, 4) static void say(const Watch *w, uint64_t usec, const char *format, ...) {
-        _cleanup_free_ char *text = NULL;
         char when[32] = "";
         va_list arguments;
 
         va_start(arguments, format);
-        text = must(vasprintf(&text, format, arguments) < 0 ? NULL : text);
+        _cleanup_free_ char *text = text_vformat(format, arguments);
         va_end(arguments);
         if (usec > 0)
                 (void) snprintf(when, sizeof(when), "%6.1f s  ",

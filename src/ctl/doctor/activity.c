@@ -57,7 +57,7 @@ static void check_rejection(Doctor *d, const char *match, const char *id, const 
         if (strcmp(r.result, "cancelled") == 0 &&
                 !*cures[i].reason) /* with multicast, each host but one cancels */
                 return;
-        history_format_ago(now > r.usec ? now - r.usec : 0, ago);
+        history_format_ago(r.usec, ago);
         Problem *p = problem_add(&d->checks, SEVERITY_WARN, id, r.source,
                 "a request from %s%s%s%s%s was %s %s", *r.source ? r.source : "an unknown client",
                 *r.action ? " for " : "", r.action, *r.target ? " " : "", r.target, verb, ago);
@@ -81,7 +81,7 @@ static void check_heard(Doctor *d, const HealthMember *m, const MemberHistory *h
 }
 
 static void check_group(Doctor *d, const HealthMember *members, size_t n) {
-        uint64_t now = clock_usec(CLOCK_REALTIME), proven = 0, fenced = 0;
+        uint64_t proven = 0, fenced = 0;
         const char *group = members->group;
         char ago[AGO_SIZE];
 
@@ -95,9 +95,7 @@ static void check_group(Doctor *d, const HealthMember *members, size_t n) {
         if (!*group)
                 return;
         if (proven > 0 || fenced > 0) {
-                uint64_t then = proven > 0 ? proven : fenced;
-
-                history_format_ago(now > then ? now - then : 0, ago);
+                history_format_ago(proven > 0 ? proven : fenced, ago);
                 problem_add(&d->checks, SEVERITY_OK, "proven", group,
                         proven > 0 ? "fencing in group %s was proven %s"
                                    : "a member of group %s was fenced %s",

@@ -13,17 +13,11 @@
 
 static const int interrupts[] = { SIGHUP, SIGINT, SIGTERM };
 
-static _printf_(1, 0) char *format_list(const char *format, va_list ap) {
-        char *text = NULL;
-
-        return must(vasprintf(&text, format, ap) < 0 ? NULL : text);
-}
-
 int transaction_fail(Transaction *t, const char *format, ...) {
         va_list ap;
 
         va_start(ap, format);
-        char *error = format_list(format, ap);
+        char *error = text_vformat(format, ap);
         va_end(ap);
         for (char *p = error; (p = strchr(p, '\n'));)
                 *p = ' ';
@@ -105,7 +99,7 @@ static _printf_(4, 0) void add_line(
         Transaction *t, int kind, const char *subject, const char *format, va_list ap) {
         t->lines = must(reallocarray(t->lines, t->n_lines + 1, sizeof(*t->lines)));
         t->lines[t->n_lines++] = (ReportLine){
-                .subject = must(strdup(subject)), .text = format_list(format, ap), .kind = kind
+                .subject = must(strdup(subject)), .text = text_vformat(format, ap), .kind = kind
         };
 }
 
