@@ -94,20 +94,32 @@ void problems_put(json_object *parent, const char *key, const Problems *all) {
         }
 }
 
-void problems_done(Problems *all) {
-        for (size_t i = 0; i < all->n; i++) {
-                Problem *p = all->list[i];
+static void problem_free(Problem *p) {
+        for (size_t k = 0; k < p->n_commands; k++)
+                free(p->commands[k]);
+        free(p->commands);
+        free(p->id);
+        free(p->subject);
+        free(p->summary);
+        free(p->cause);
+        free(p->cure);
+        free(p);
+}
 
-                for (size_t k = 0; k < p->n_commands; k++)
-                        free(p->commands[k]);
-                free(p->commands);
-                free(p->id);
-                free(p->subject);
-                free(p->summary);
-                free(p->cause);
-                free(p->cure);
-                free(p);
-        }
+void problems_remove(Problems *all, const Problem *p) {
+        size_t n = 0;
+
+        for (size_t i = 0; i < all->n; i++)
+                if (all->list[i] == p)
+                        problem_free(all->list[i]);
+                else
+                        all->list[n++] = all->list[i];
+        all->n = n;
+}
+
+void problems_done(Problems *all) {
+        for (size_t i = 0; i < all->n; i++)
+                problem_free(all->list[i]);
         free(all->list);
         *all = (Problems){};
 }

@@ -31,4 +31,6 @@ void problem_command(Problem *p, const char *format, ...) _printf_(2, 3);
 size_t problems_count(const Problems *all, Severity severity);
 void problem_print(const Problem *p);
 void problems_put(json_object *parent, const char *key, const Problems *all);
+/* Frees it. p may be NULL. */
+void problems_remove(Problems *all, const Problem *p);
 void problems_done(Problems *all);

@@ -65,16 +65,13 @@ static int parse(int argc, char *argv[], Arguments *a) {
 }
 
 static void check_member(Doctor *d, const HealthMember *m) {
-        Problem *p;
-
         if (m->fenceable == HEALTH_YES)
-                p = problem_add(&d->checks, SEVERITY_OK, "fenceable", m->name, "%s is %s, and can be fenced",
+                problem_add(&d->checks, SEVERITY_OK, "fenceable", m->name, "%s is %s, and can be fenced",
                         m->name, m->state);
         else
-                p = problem_add(
-                        &d->checks, SEVERITY_FAIL, "not-fenceable", m->name, "%s cannot be fenced", m->name);
-        if (m->fenceable != HEALTH_YES)
-                problem_cause(p, "%s", m->reason);
+                problem_cause(problem_add(&d->checks, SEVERITY_FAIL, "not-fenceable", m->name,
+                                      "%s cannot be fenced", m->name),
+                        "%s", m->reason);
 }
 
 static void report_no_members(Doctor *d) {

@@ -249,6 +249,6 @@ void doctor_check_configuration(Doctor *d) {
         if (!is_reported(d, first, error))
                 report_error(d, error);
         /* Their cure is a reload, which would fail. */
-        doctor_drop_problem(d, doctor_find_problem(d, "configuration-rejected"));
-        doctor_drop_problem(d, doctor_find_problem(d, "configuration-outdated"));
+        doctor_drop_problem(d, "configuration-rejected");
+        doctor_drop_problem(d, "configuration-outdated");
 }

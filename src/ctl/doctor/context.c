@@ -99,20 +99,8 @@ Problem *doctor_find_problem(const Doctor *d, const char *id) {
         return NULL;
 }
 
-void doctor_drop_problem(Doctor *d, Problem *p) {
-        Problems *all = &d->health.problems;
-        size_t n = 0;
-
-        if (!p)
-                return;
-        for (size_t i = 0; i < all->n; i++)
-                if (all->list[i] != p)
-                        all->list[n++] = all->list[i];
-        all->n = n;
-
-        Problems dropped = { .list = must(malloc(sizeof(p))), .n = 1 };
-        dropped.list[0] = p;
-        problems_done(&dropped);
+void doctor_drop_problem(Doctor *d, const char *id) {
+        problems_remove(&d->health.problems, doctor_find_problem(d, id));
 }
 
 void doctor_clear_commands(Problem *p) {

@@ -35,8 +35,8 @@ size_t doctor_group_size(const Doctor *d, size_t first);
 
 /* The first problem of the health model with this ID, or NULL. */
 Problem *doctor_find_problem(const Doctor *d, const char *id);
-/* Removes a problem of the health model, for which a check has a more precise one. p may be NULL. */
-void doctor_drop_problem(Doctor *d, Problem *p);
+/* Removes that problem, if any, for which a check has a more precise one. */
+void doctor_drop_problem(Doctor *d, const char *id);
 void doctor_clear_commands(Problem *p);
 
 /* For a defect that does not always prevent fencing: a failure if the health model has one, too. */

@@ -125,7 +125,7 @@ void doctor_check_listeners(Doctor *d) {
                         report_stopped(d, unit, &units[i], transports[i].has_port, fence_virtd);
                         /* Its cure would enable a transport that this host was not set up for. */
                         if (strstr(unit, "-listen@"))
-                                doctor_drop_problem(d, doctor_find_problem(d, "no-listener"));
+                                doctor_drop_problem(d, "no-listener");
                 }
         }
 }

@@ -1,41 +1,29 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "setup/key-list.h"
+#include "conf-list.h"
 #include "group-file.h"
 #include "setup/key-files.h"
 
 #include <string.h>
 
-typedef struct Names {
-        char **list;
-        size_t n;
-} Names;
-
-static void names_done(Names *names) {
-        for (size_t i = 0; i < names->n; i++)
-                free(names->list[i]);
-        free(names->list);
-}
-
 static int add_name(const char *path, const char *stem, void *userdata) {
         const char *suffix = strrchr(stem, '.');
         _cleanup_free_ char *name = must(strndup(
                 stem, suffix && strcmp(suffix, KEY_NEXT) == 0 ? (size_t) (suffix - stem) : strlen(stem)));
-        Names *names = userdata;
+        ConfList *names = userdata;
 
         for (size_t i = 0; i < names->n; i++)
-                if (strcmp(names->list[i], name) == 0)
+                if (strcmp(names->words[i], name) == 0)
                         return 0;
-        names->list = must(reallocarray(names->list, names->n + 1, sizeof(*names->list)));
-        names->list[names->n++] = TAKE(name, NULL);
-        return 0;
+        return conf_list_add(names, name);
 }
 
 static int compare(const void *a, const void *b) {
         return strcmp(*(char *const *) a, *(char *const *) b);
 }
 
-static int find_names(Names *names) {
+static int find_names(ConfList *names) {
         int r = conf_each_file(KEYS_DIR, ".key", add_name, names);
 
         if (r >= 0)
@@ -43,7 +31,7 @@ static int find_names(Names *names) {
         if (r >= 0 && key_is_credential(KEY_LEGACY))
                 r = add_name(NULL, KEY_LEGACY, names);
         if (names->n > 0)
-                qsort(names->list, names->n, sizeof(*names->list), compare);
+                qsort(names->words, names->n, sizeof(*names->words), compare);
         return r;
 }
 
@@ -81,7 +69,7 @@ static void list_key(const char *name, const GroupFiles *groups, json_object *ke
 int key_list(bool json) {
         _cleanup_(group_files_done) GroupFiles groups = {};
         _cleanup_(table_done) Table table = { .n_columns = 5 };
-        _cleanup_(names_done) Names names = {};
+        _cleanup_(conf_list_done) ConfList names = {};
 
         int r = find_names(&names);
         if (r >= 0)
@@ -93,7 +81,7 @@ int key_list(bool json) {
         json_object *document = output_document(), *keys = put_array(document, "keys");
         table_add_row(&table, (const char *const[]){ "KEY", "TYPE", "ROTATING", "GROUPS", "FILE" });
         for (size_t i = 0; i < names.n; i++)
-                list_key(names.list[i], &groups, keys, &table);
+                list_key(names.words[i], &groups, keys, &table);
         if (json) {
                 output_print(document);
                 return EXIT_SUCCESS;
