@@ -14,8 +14,6 @@
 #include <sys/un.h>
 #include <sys/xattr.h>
 
-DEFINE_CLEANUP(DIR *, closedir)
-
 static int read_channels(virDomainPtr domain, unsigned flags, char *const *bind_directories, Channels *ret) {
         _cleanup_free_ char *xml = virDomainGetXMLDesc(domain, flags);
         const char *reason;
@@ -69,7 +67,7 @@ static bool is_unix_socket(const char *directory, const char *fd) {
 
         return snprintf(path, sizeof(path), "%s/%s", directory, fd) < (int) sizeof(path) &&
                getxattr(path, "system.sockprotoname", protocol, sizeof(protocol) - 1) > 0 &&
-               strncmp(protocol, "UNIX", strlen("UNIX")) == 0;
+               starts_with(protocol, "UNIX");
 }
 
 /* Uses pidfd_getfd(), because sock_diag does not show a connection that was made from another network namespace. */

@@ -71,7 +71,7 @@ void rules_add_actions(Rules *all, const GroupFile *g, const char *action) {
 /* The value if the line assigns Never=, or NULL. */
 static char *never_value(char *line) {
         line += strspn(line, " \t");
-        if (strncmp(line, "Never", strlen("Never")) != 0)
+        if (!starts_with(line, "Never"))
                 return NULL;
         line += strlen("Never");
         line += strspn(line, " \t");

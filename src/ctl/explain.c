@@ -134,11 +134,10 @@ static bool is_member(const Explanation *e, const RuleDomain *domain, const char
 }
 
 static int find_never(const char *path, const char *stem, void *userdata) {
-        _cleanup_close_ int fd = open_readonly(AT_FDCWD, path, 0);
         _cleanup_free_ char *text = NULL;
         Explanation *e = userdata;
 
-        if (fd >= 0 && read_all_alloc(fd, CONF_FILE_MAX, &text) >= 0)
+        if (read_file_alloc(AT_FDCWD, path, CONF_FILE_MAX, &text) >= 0)
                 rules_add_never(&e->rules, path, text, &e->target);
         return 0;
 }
@@ -174,7 +173,7 @@ static void find_rules(Explanation *e) {
 
 static bool files_are_in_force(const Health *h) {
         for (size_t i = 0; i < h->problems.n; i++)
-                if (strncmp(h->problems.list[i]->id, "configuration-", strlen("configuration-")) == 0)
+                if (starts_with(h->problems.list[i]->id, "configuration-"))
                         return false;
         return true;
 }

@@ -155,7 +155,6 @@ int group_file_parse(const char *name, const char *path, const char *text, size_
 }
 
 static int load_file(const char *path, const char *name, void *userdata) {
-        _cleanup_close_ int fd = open_readonly(AT_FDCWD, path, 0);
         _cleanup_free_ char *text = NULL;
         GroupFiles *all = userdata;
         GroupFile *list = reallocarray(all->list, all->n + 1, sizeof(*list));
@@ -163,7 +162,7 @@ static int load_file(const char *path, const char *name, void *userdata) {
         if (!list)
                 return -ENOMEM;
         all->list = list;
-        ssize_t size = fd < 0 ? fd : read_all_alloc(fd, CONF_FILE_MAX, &text);
+        ssize_t size = read_file_alloc(AT_FDCWD, path, CONF_FILE_MAX, &text);
         int r = group_file_parse(
                 name, path, size < 0 ? "" : text, size < 0 ? 0 : (size_t) size, &list[all->n]);
         if (r < 0)
@@ -201,7 +200,7 @@ const GroupFile *group_files_find(const GroupFiles *all, const char *name) {
 }
 
 bool group_word_is_label(const char *word) {
-        return strncmp(word, GROUP_LABEL, strlen(GROUP_LABEL)) == 0;
+        return starts_with(word, GROUP_LABEL);
 }
 
 bool group_word_is_domain(const char *word, const char *name, const char *uuid) {

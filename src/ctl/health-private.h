@@ -43,10 +43,6 @@ static inline bool streq(const char *a, const char *b) {
         return strcmp(a, b) == 0;
 }
 
-static inline bool starts_with(const char *text, const char *prefix) {
-        return strncmp(text, prefix, strlen(prefix)) == 0;
-}
-
 /* health-bus.c */
 
 void bus_reply_done(BusReply *r);

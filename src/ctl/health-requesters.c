@@ -31,10 +31,10 @@ static bool has_usable_source(const Health *h, const HealthGroup *g) {
  * protected against spoofing. */
 static bool can_ask(const Health *h, const HealthMember *m, char *const *bind_directories) {
         _cleanup_free_ char *path = text_format(LIBVIRT_STATUS_DIR "/%s.xml", m->name), *xml = NULL;
-        _cleanup_close_ int fd = streq(m->host, h->host) ? open_readonly(AT_FDCWD, path, 0) : -1;
         DomainChannel c = {};
         const char *reason;
-        ssize_t size = fd < 0 ? fd : read_all_alloc(fd, DOMAIN_XML_MAX, &xml);
+        ssize_t size =
+                streq(m->host, h->host) ? read_file_alloc(AT_FDCWD, path, DOMAIN_XML_MAX, &xml) : -ENOENT;
 
         if (size < 0 || channels_parse(xml, (size_t) size, bind_directories, &c.instance, &reason) < 0)
                 return true;

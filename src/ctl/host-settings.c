@@ -15,7 +15,7 @@ static char **values_of(const char *text, const char *prefix) {
         size_t n = 0;
 
         for (char *rest = copy, *line; (line = strsep(&rest, "\n"));)
-                if (strncmp(line, prefix, strlen(prefix)) == 0) {
+                if (starts_with(line, prefix)) {
                         values = must(reallocarray(values, n + 2, sizeof(*values)));
                         values[n++] = must(strdup(line + strlen(prefix)));
                         values[n] = NULL;

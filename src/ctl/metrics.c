@@ -231,9 +231,9 @@ int verb_metrics(int argc, char *argv[]) {
         for (int i = 1; i < argc; i++)
                 if (strcmp(argv[i], "--json") == 0)
                         json = true;
-                else if (strncmp(argv[i], "--output=", strlen("--output=")) == 0)
+                else if (starts_with(argv[i], "--output="))
                         path = argv[i] + strlen("--output=");
-                else if (strncmp(argv[i], "--timeout=", strlen("--timeout=")) == 0)
+                else if (starts_with(argv[i], "--timeout="))
                         valid = health_parse_timeout(argv[i] + strlen("--timeout="), &timeout_usec) >= 0 &&
                                 valid;
                 else if (strcmp(argv[i], "--help") == 0 || strcmp(argv[i], "-h") == 0) {

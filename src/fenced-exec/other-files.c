@@ -151,17 +151,11 @@ void other_files_recall_secret(OtherFiles *o) {
                 *o = r.files;
 }
 
-static ssize_t read_whole(const char *path, char **ret) {
-        _cleanup_close_ int fd = open_readonly(AT_FDCWD, path, 0);
-
-        return fd < 0 ? fd : read_all_alloc(fd, CONF_FILE_MAX, ret);
-}
-
 /* changed: the ctime of the file before it was checked. */
 static int save_copy(const OtherFile *f, const struct timespec *changed) {
         _cleanup_free_ char *text = NULL, *old = NULL;
         char path[PATH_MAX], copy[PATH_MAX];
-        ssize_t n = read_whole(join(CONFDIR, f, path), &text);
+        ssize_t n = read_file_alloc(AT_FDCWD, join(CONFDIR, f, path), CONF_FILE_MAX, &text);
         bool too_large = f->program && n > SECRET_FILE_MAX / 2;
 
         (void) join(ROOT_ACCEPTED_DIR, f, copy);
@@ -172,8 +166,8 @@ static int save_copy(const OtherFile *f, const struct timespec *changed) {
                 return is_missing(copy) || unlink(copy) >= 0 ? 0 : -errno;
         if (!text)
                 return (int) n;
-        if (has_changed(path, changed) ||
-                (read_whole(copy, &old) == n && old && memcmp(old, text, (size_t) n) == 0))
+        if (has_changed(path, changed) || (read_file_alloc(AT_FDCWD, copy, CONF_FILE_MAX, &old) == n &&
+                                                  old && memcmp(old, text, (size_t) n) == 0))
                 return 0;
         const FileContents c = {
                 .bytes = text, .size = (size_t) n, .group_readable = !f->program, .durable = true

@@ -3,6 +3,7 @@
 /* Announces maintenance once no fenceable domain is running on this host. */
 
 #include "domain-files.h"
+#include "file-io.h"
 #include "host-command.h"
 #include "log.h"
 #include "text-file.h"
@@ -18,8 +19,6 @@
 /* For QEMU processes to exit after their managers have stopped. */
 #define EXIT_USEC (5 * USEC_PER_SEC)
 enum { POLL_MSEC = 250, REPLY_SEC = 3 };
-
-DEFINE_CLEANUP(DIR *, closedir)
 
 typedef struct Scan {
         const char *fenceable;

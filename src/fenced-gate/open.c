@@ -4,6 +4,7 @@
 
 #include "change.h"
 #include "domain-files.h"
+#include "file-io.h"
 #include "log.h"
 #include "node-number.h"
 #include "text-file.h"
@@ -13,7 +14,6 @@
 #include <dirent.h>
 #include <limits.h>
 
-DEFINE_CLEANUP(DIR *, closedir)
 DEFINE_CLEANUP(virConnectPtr, virConnectClose)
 
 typedef struct Opening {

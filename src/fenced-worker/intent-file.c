@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "intent-file.h"
+#include "file-io.h"
 #include "log.h"
 #include "names.h"
 #include "start-lock.h"
@@ -15,8 +16,6 @@
 #include <sys/stat.h>
 
 enum { XML_MAX = 4 * 1024 * 1024, MARKER_NAME_SIZE = WORKER_UUID_SIZE + sizeof(UNDELIVERED_SUFFIX) };
-
-DEFINE_CLEANUP(DIR *, closedir)
 
 /* Name of the marker file with this suffix next to the domain's intent file. */
 static void marker_name(const char *uuid, const char *suffix, char ret[static MARKER_NAME_SIZE]) {

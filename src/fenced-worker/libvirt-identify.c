@@ -5,6 +5,7 @@
 #include "channel.h"
 #include "channels-conf.h"
 #include "domain-xml.h"
+#include "file-io.h"
 #include "libvirt-backend.h"
 #include "names.h"
 #include "procfs.h"
@@ -13,8 +14,6 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
-
-DEFINE_CLEANUP(DIR *, closedir)
 
 int libvirt_refuse(Job *j, const char *why) {
         job_reset(j);

@@ -2,6 +2,7 @@
 
 /* Decides whether a domain that is shut off here may have migrated to, or been started on, another host. */
 
+#include "file-io.h"
 #include "libvirt-backend.h"
 #include "migration-state.h"
 #include "names.h"
@@ -13,8 +14,6 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
-
-DEFINE_CLEANUP(DIR *, closedir)
 
 /* Paths only mean something if libvirt and we see the same files. */
 static bool is_this_host(const Libvirt *l) {

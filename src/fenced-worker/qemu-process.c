@@ -2,6 +2,7 @@
 
 #include "qemu-process.h"
 #include "event-loop.h"
+#include "file-io.h"
 #include "job.h"
 #include "procfs.h"
 
@@ -11,8 +12,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/pidfd.h>
-
-DEFINE_CLEANUP(DIR *, closedir)
 
 int qemu_instance(const QemuDomain *d, pid_t pid, DomainInstance *ret) {
         _cleanup_close_ int proc = open(d->proc, O_RDONLY | O_DIRECTORY | O_CLOEXEC);

@@ -5,9 +5,8 @@
 
 #include "channel.h"
 #include "channels-conf.h"
+#include "names.h"
 #include "systemd.h"
-
-#define SERIAL_SOCKET_UNIT "fence-virt-listen@serial.socket"
 
 typedef enum ChannelUnitFlags {
         UNITS_SOCKET = 1 << 0, /* fence-virt-vm@UUID */

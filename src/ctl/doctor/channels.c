@@ -3,10 +3,9 @@
 /* Checks that each member on this host can send requests. */
 
 #include "doctor/checks.h"
+#include "names.h"
 
 #include <string.h>
-
-#define SERIAL_UNIT "fence-virt-listen@serial.socket"
 
 /* True if the member need not use a channel. */
 static bool has_other_path(const Doctor *d, const HealthMember *m, const ProbedDomain *domain) {
@@ -40,8 +39,8 @@ static void report_disconnected(
                 "the channel of %s is not connected", m->name);
 
         if (!health_has_transport(&d->health, "serial")) {
-                problem_cause(p, SERIAL_UNIT " is not active");
-                problem_command(p, "systemctl enable --now " SERIAL_UNIT);
+                problem_cause(p, SERIAL_SOCKET_UNIT " is not active");
+                problem_command(p, "systemctl enable --now " SERIAL_SOCKET_UNIT);
         } else if (domain->flaw) {
                 problem_cause(p, "its definition is wrong: %s", domain->flaw);
                 problem_cure(p, "replace the channel, then shut %s down and start it", m->name);
@@ -49,7 +48,7 @@ static void report_disconnected(
         } else {
                 problem_cause(p,
                         "no listener serves its socket, or QEMU may not connect to it. See journalctl -t fence-virt-hook");
-                problem_command(p, "systemctl restart " SERIAL_UNIT);
+                problem_command(p, "systemctl restart " SERIAL_SOCKET_UNIT);
         }
 }
 

@@ -121,10 +121,9 @@ static const char *find_line(const char *text, unsigned long number) {
 /* Adds a command if the message is about a misspelled key or section. */
 static void correct_spelling(Problem *p, const char *path, unsigned long number, const char *message) {
         const char *allowed = strstr(message, "allowed here: ");
-        _cleanup_close_ int fd = open_readonly(AT_FDCWD, path, 0);
         _cleanup_free_ char *text = NULL;
 
-        if (!allowed || fd < 0 || read_all_alloc(fd, CONF_FILE_MAX, &text) < 0)
+        if (!allowed || read_file_alloc(AT_FDCWD, path, CONF_FILE_MAX, &text) < 0)
                 return;
         const char *word = find_line(text, number);
         if (!word)
@@ -202,7 +201,7 @@ static bool is_reported(const Doctor *d, size_t first, const char *message) {
         for (size_t i = first; i < d->checks.n; i++) {
                 const char *path = d->checks.list[i]->subject;
 
-                if (strncmp(message, path, strlen(path)) == 0)
+                if (starts_with(message, path))
                         return true;
         }
         return false;

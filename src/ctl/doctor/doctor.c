@@ -27,8 +27,7 @@ static bool is_about_another_group(const Doctor *d, const Problem *p) {
 
                 return g && !group_file_find(g, GROUP_SOURCES, source, NULL);
         }
-        return strncmp(p->id, "member-", strlen("member-")) == 0 && *p->subject &&
-               !doctor_find_member(d, p->subject);
+        return starts_with(p->id, "member-") && *p->subject && !doctor_find_member(d, p->subject);
 }
 
 static void adopt_problems(Doctor *d) {

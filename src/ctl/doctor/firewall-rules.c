@@ -25,10 +25,6 @@ static const char *after(const char *text, const char *word) {
         return p ? p + strlen(word) : NULL;
 }
 
-static bool starts_with(const char *text, const char *prefix) {
-        return strncmp(text, prefix, strlen(prefix)) == 0;
-}
-
 static bool names_port(const char *rule, const char *protocol, unsigned port) {
         const char *used = after(rule, " -p "), *ports = after(rule, " --dport ");
 

@@ -17,8 +17,7 @@ static void check_credential(Doctor *d, const char *path, const char *service) {
         struct stat st;
 
         if (!doctor_find_problem(d, "peer-unreachable") || !u.active || stat(path, &st) < 0 ||
-                (uint64_t) st.st_ctim.tv_sec * USEC_PER_SEC + (uint64_t) st.st_ctim.tv_nsec / 1000 <=
-                        u.active_since_usec)
+                timespec_usec(&st.st_ctim) <= u.active_since_usec)
                 return;
         Problem *p = problem_add(
                 &d->checks, SEVERITY_WARN, "restart-needed", path, "%s has changed since it was read", path);

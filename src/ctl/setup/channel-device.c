@@ -3,15 +3,15 @@
 #include "setup/channel-device.h"
 #include "command.h"
 #include "domain-channel.h"
+#include "names.h"
 #include "xml.h"
 
 #include <libvirt/virterror.h>
 #include <poll.h>
 #include <string.h>
 
-#define SOCKET_UNIT "fence-virt-listen@serial.socket"
-#define NAMED       "/domain/devices/channel[target/@type='virtio' and target/@name='" CHANNEL_NAME "']"
-#define OURS        NAMED "[source/@mode='connect' and source/@path='" CHANNEL_SHARED "']"
+#define NAMED "/domain/devices/channel[target/@type='virtio' and target/@name='" CHANNEL_NAME "']"
+#define OURS  NAMED "[source/@mode='connect' and source/@path='" CHANNEL_SHARED "']"
 #define XML_HEAD                                                                 \
         "<channel type='unix'><source mode='connect' path='" CHANNEL_SHARED "'>" \
         "<reconnect enabled='yes' timeout='1'/><seclabel model='dac' relabel='no'/>"
@@ -45,7 +45,7 @@ static const char *channel_xml(const Domain *d) {
 static int undo_systemctl(Transaction *t, const Undo *u) {
         _cleanup_free_ char *output = NULL;
 
-        return command_run(COMMAND("systemctl", u->name, SOCKET_UNIT), &output)
+        return command_run(COMMAND("systemctl", u->name, SERIAL_SOCKET_UNIT), &output)
                        ? 0
                        : transaction_fail(t, "systemctl %s failed: %s", u->name, output);
 }
@@ -62,16 +62,16 @@ int channel_socket_enable(Transaction *t) {
         for (size_t i = 0; i < ELEMENTSOF(steps); i++) {
                 _cleanup_free_ char *state = NULL;
 
-                if (command_run(COMMAND("systemctl", steps[i].query, SOCKET_UNIT), &state) &&
+                if (command_run(COMMAND("systemctl", steps[i].query, SERIAL_SOCKET_UNIT), &state) &&
                         strcmp(state, steps[i].state) == 0)
                         continue;
-                int r = transaction_run(t, COMMAND("systemctl", steps[i].verb, SOCKET_UNIT));
+                int r = transaction_run(t, COMMAND("systemctl", steps[i].verb, SERIAL_SOCKET_UNIT));
                 if (r < 0)
                         return r;
                 if (!t->dry_run)
                         transaction_on_undo(
                                 t, (Undo){ .run = undo_systemctl, .name = must(strdup(steps[i].opposite)) });
-                report_change(t, "socket", "%s%s", is_named ? "" : SOCKET_UNIT " ", steps[i].done);
+                report_change(t, "socket", "%s%s", is_named ? "" : SERIAL_SOCKET_UNIT " ", steps[i].done);
                 is_named = true;
         }
         return 0;

@@ -27,9 +27,7 @@ int key_users_load(const char *name, KeyUsers *ret) {
 
         if (stat(path, &st) < 0)
                 return -errno;
-        uint64_t created =
-                         (uint64_t) st.st_mtim.tv_sec * USEC_PER_SEC + (uint64_t) st.st_mtim.tv_nsec / 1000,
-                 window = USEC_PER_SEC * KEY_USERS_DAYS * 24 * 3600;
+        uint64_t created = timespec_usec(&st.st_mtim), window = USEC_PER_SEC * KEY_USERS_DAYS * 24 * 3600;
         int r = history_open(&history);
         /* A refused request may be a replay from any address. */
         if (r >= 0)

@@ -55,7 +55,7 @@ GroupSummary *policy_summarize(const Policy *p) {
         for (size_t i = 0; i < p->sources.n; i++) {
                 const PolicyEntry *e = &p->sources.entries[i];
 
-                if (wire_is_uuid(e->text) || strncmp(e->text, "cid:", strlen("cid:")) == 0)
+                if (wire_is_uuid(e->text) || starts_with(e->text, "cid:"))
                         groups[e->group].has_guest_sources = true;
                 else
                         groups[e->group].has_network_sources = true;

@@ -8,6 +8,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>
+#include <string.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -33,11 +34,15 @@
 #define USEC_PER_SEC  ((uint64_t) 1000000)
 #define USEC_PER_MSEC ((uint64_t) 1000)
 
+static inline uint64_t timespec_usec(const struct timespec *t) {
+        return (uint64_t) t->tv_sec * USEC_PER_SEC + (uint64_t) t->tv_nsec / 1000;
+}
+
 static inline uint64_t clock_usec(clockid_t clock) {
         struct timespec t;
 
         (void) clock_gettime(clock, &t);
-        return (uint64_t) t.tv_sec * USEC_PER_SEC + (uint64_t) t.tv_nsec / 1000;
+        return timespec_usec(&t);
 }
 
 static inline uint64_t now_monotonic(void) {
@@ -46,6 +51,10 @@ static inline uint64_t now_monotonic(void) {
 
 static inline uint64_t now_boottime(void) {
         return clock_usec(CLOCK_BOOTTIME);
+}
+
+static inline bool starts_with(const char *text, const char *prefix) {
+        return strncmp(text, prefix, strlen(prefix)) == 0;
 }
 
 static inline void freep(void *p) {

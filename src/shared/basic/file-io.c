@@ -60,6 +60,12 @@ ssize_t read_all_alloc(int fd, size_t max, char **ret) {
         }
 }
 
+ssize_t read_file_alloc(int dir, const char *path, size_t max, char **ret) {
+        _cleanup_close_ int fd = open_readonly(dir, path, 0);
+
+        return fd < 0 ? fd : read_all_alloc(fd, max, ret);
+}
+
 int write_all(int fd, const void *buffer, size_t size) {
         for (size_t done = 0; done < size;) {
                 ssize_t n = write(fd, (const uint8_t *) buffer + done, size - done);

@@ -5,8 +5,11 @@
 
 #include "base.h"
 
+#include <dirent.h>
 #include <fcntl.h>
 #include <sys/types.h>
+
+DEFINE_CLEANUP(DIR *, closedir)
 
 /* Opens a file for reading, without blocking on a FIFO. flags: 0 or O_NOFOLLOW. */
 int open_readonly(int dir, const char *path, int flags);
@@ -22,6 +25,9 @@ ssize_t read_file_string(int dir, const char *path, int flags, char *buffer, siz
 
 /* Reads until end of file into a new NUL-terminated buffer. Returns its length, or -EFBIG beyond max bytes. */
 ssize_t read_all_alloc(int fd, size_t max, char **ret);
+
+/* open_readonly() without flags, and read_all_alloc(). */
+ssize_t read_file_alloc(int dir, const char *path, size_t max, char **ret);
 
 int write_all(int fd, const void *buffer, size_t size);
 

@@ -17,6 +17,7 @@
 #define EXEC_SOCKET_PATH     EXEC_SOCKET_DIR "/" EXEC_SOCKET_NAME
 #define STATE_DIR            "/var/lib/fence-virt"
 #define EXECUTOR_UNIT        "fence-virt-exec.service"
+#define SERIAL_SOCKET_UNIT   "fence-virt-listen@serial.socket"
 #define STATUS_NOT_READY     "Not ready: " /* prefix of its STATUS= when it cannot start */
 #define PACEMAKER_SOCKET_PATH \
         "/run/fence-virt/pacemaker.sock" /* fence-virt-pacemaker@.service writes to it */

@@ -21,10 +21,6 @@ static const char unmatched[] = "a quote does not enclose a whole word, and coun
                   glued[] = "a word that begins with # or ; begins a comment; put a space after that "
                             "character, or quote the name";
 
-static bool starts_with(const char *s, const char *prefix) {
-        return strncmp(s, prefix, strlen(prefix)) == 0;
-}
-
 static size_t separator_length(const char *s) {
         return *s == ',' || *s == '\n' ? 1 : utf8_blank_length(s);
 }

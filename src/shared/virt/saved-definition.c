@@ -14,8 +14,6 @@
 /* If a reboot takes longer, the domain may be running on another host by then, so it is not restarted. */
 enum { KEEP_SEC = 600, SIZE_MAX_XML = 4 * 1024 * 1024 };
 
-DEFINE_CLEANUP(DIR *, closedir)
-
 static bool is_fresh(int directory, const char *name) {
         time_t now = time(NULL);
         struct stat st;

@@ -14,7 +14,7 @@ bool start_lock_is_held(int dir, const char *uuid) {
         (void) snprintf(name, sizeof(name), "%.36s" START_LOCK_SUFFIX, uuid);
         if (fstatat(dir, name, &st, AT_SYMLINK_NOFOLLOW) < 0)
                 return false;
-        since = (uint64_t) st.st_mtim.tv_sec * USEC_PER_SEC + (uint64_t) st.st_mtim.tv_nsec / 1000;
+        since = timespec_usec(&st.st_mtim);
         return since <= now + START_LOCK_USEC &&
                now < since + START_LOCK_USEC; /* unless the clock was set */
 }

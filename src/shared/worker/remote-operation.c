@@ -2,6 +2,7 @@
 
 #include "remote-operation.h"
 #include "fence-record.h"
+#include "file-io.h"
 #include "log.h"
 
 #include <dirent.h>
@@ -40,8 +41,6 @@ struct RemoteOperation {
         int fd; /* locked */
         Progress progress;
 };
-
-DEFINE_CLEANUP(DIR *, closedir)
 
 const char *remote_directory(const char *fallback) {
         const char *directory = getenv("RUNTIME_DIRECTORY");
