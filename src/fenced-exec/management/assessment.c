@@ -6,16 +6,16 @@
 #include <string.h>
 
 /* The lookup of one target, as far as the survey tells. */
-typedef struct Sighting {
+typedef struct TargetLookup {
         const Survey *survey;
         const char *target;
         const SurveyDomain *domains[BACKENDS_MAX]; /* NULL where it is not listed */
         Lookup lookups[BACKENDS_MAX];
         bool is_guess[BACKENDS_MAX]; /* POWER_NOT_HERE was assumed, because its disks are unknown */
-} Sighting;
+} TargetLookup;
 
 /* What a lookup would report once the domain has stopped. */
-static void set_stopped(Sighting *x, size_t i, bool just_now) {
+static void set_stopped(TargetLookup *x, size_t i, bool just_now) {
         const Settings *settings = x->survey->dispatcher->rules.settings;
         const SurveyPart *part = &x->survey->parts[i];
         bool ended_here = settings->ended_here_usec > 0 && !x->survey->has_peers,
@@ -37,7 +37,7 @@ static void apply_probe(Lookup *l, const WorkerEvent *e) {
         l->saved = strcmp(e->proof, WORKER_SAVED) == 0;
 }
 
-static void look_up(Sighting *x, size_t i) {
+static void look_up(TargetLookup *x, size_t i) {
         const SurveyPart *part = &x->survey->parts[i];
         bool ambiguous = false;
         const SurveyDomain *d =
@@ -67,14 +67,14 @@ static void look_up(Sighting *x, size_t i) {
                 set_stopped(x, i, false);
 }
 
-static DryRun run_once(Sighting *x) {
+static DryRun run_once(TargetLookup *x) {
         return dry_run(
                 &x->survey->dispatcher->inventory, x->survey->policy, x->target, x->lookups, x->survey->n);
 }
 
 /* For a request that fails: true if it would succeed, had the disks turned out to be local. */
-static bool fails_by_guess(const Sighting *x) {
-        Sighting local = *x;
+static bool fails_by_guess(const TargetLookup *x) {
+        TargetLookup local = *x;
         bool guessed = false;
 
         for (size_t i = 0; i < x->survey->n; i++)
@@ -93,13 +93,13 @@ static Answer because(
         return answer;
 }
 
-static const char *message_of(const Sighting *x, size_t i) {
+static const char *message_of(const TargetLookup *x, size_t i) {
         const SurveyDomain *d = x->domains[i];
 
         return d && d->probe && d->probe->message[0] ? d->probe->message : x->survey->parts[i].error;
 }
 
-static Answer judge_unreachable(const Sighting *x, size_t i, Assessment *a) {
+static Answer judge_unreachable(const TargetLookup *x, size_t i, Assessment *a) {
         const SurveyPart *part = &x->survey->parts[i];
         const char *address = part->backend->address;
 
@@ -111,7 +111,7 @@ static Answer judge_unreachable(const Sighting *x, size_t i, Assessment *a) {
                 "state-unknown", address, message_of(x, i));
 }
 
-static Answer judge_failure(const Sighting *x, const DryRun *run, Assessment *a) {
+static Answer judge_failure(const TargetLookup *x, const DryRun *run, Assessment *a) {
         const char *message = "";
 
         switch (run->prediction) {
@@ -133,7 +133,7 @@ static Answer judge_failure(const Sighting *x, const DryRun *run, Assessment *a)
 }
 
 /* The decision succeeds. The backends that carry it out have conditions of their own. */
-static Answer judge_execution(const Sighting *x, const Hosts *hosts, const DryRun *run, Assessment *a) {
+static Answer judge_execution(const TargetLookup *x, const Hosts *hosts, const DryRun *run, Assessment *a) {
         const SurveyPart *part = &x->survey->parts[run->index];
         const SurveyDomain *d = x->domains[run->index];
 
@@ -154,7 +154,7 @@ static Answer judge_execution(const Sighting *x, const Hosts *hosts, const DryRu
         return ANSWER_YES;
 }
 
-static Answer judge(const Sighting *x, const Hosts *hosts, const DryRun *run, Assessment *a) {
+static Answer judge(const TargetLookup *x, const Hosts *hosts, const DryRun *run, Assessment *a) {
         if (run->verdict != VERDICT_ALLOW)
                 return because(a, ANSWER_NO, "denied", "", run->why.text);
         if (prediction_is_success(run->prediction))
@@ -164,7 +164,7 @@ static Answer judge(const Sighting *x, const Hosts *hosts, const DryRun *run, As
 }
 
 /* The instance on backend i has ended by itself. */
-static Answer judge_crash(Sighting *x, const Hosts *hosts, size_t i, Assessment *a) {
+static Answer judge_crash(TargetLookup *x, const Hosts *hosts, size_t i, Assessment *a) {
         bool transient = x->domains[i]->record->transient;
 
         if (transient)
@@ -190,7 +190,7 @@ static Answer judge_host_failure(const Survey *s, const Hosts *hosts, Assessment
         return answer == ANSWER_YES || a->cause[0] ? answer : because(a, answer, "host-failure", "", why);
 }
 
-static const Backend *find_backend(const Sighting *x, const DryRun *run) {
+static const Backend *find_backend(const TargetLookup *x, const DryRun *run) {
         const Inventory *inventory = &x->survey->dispatcher->inventory;
         const SurveyPart *parts = x->survey->parts;
         const Backend *best = NULL;
@@ -210,7 +210,7 @@ static const Backend *find_backend(const Sighting *x, const DryRun *run) {
         return best;
 }
 
-static const char *state_of(const Sighting *x, const DryRun *run) {
+static const char *state_of(const TargetLookup *x, const DryRun *run) {
         const SurveyDomain *d = x->domains[run->index];
 
         for (size_t i = 0; i < x->survey->n; i++)
@@ -225,7 +225,7 @@ static const char *state_of(const Sighting *x, const DryRun *run) {
 
 Assessment assess(const Survey *s, const Hosts *hosts, const char *target) {
         Assessment a = { .cause = "" };
-        Sighting x; /* large, and only s->n entries are used */
+        TargetLookup x; /* large, and only s->n entries are used */
 
         x.survey = s;
         x.target = target;
