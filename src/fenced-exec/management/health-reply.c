@@ -83,7 +83,7 @@ typedef void (*DomainVisitor)(HealthReply *h, const PolicyDomain *d, void *userd
 static void visit_domains(HealthReply *h, DomainVisitor visit, void *userdata) {
         const Inventory *inventory = &h->executor->dispatcher->inventory;
 
-        for (const SurveyPart *p = h->survey->parts; p && p < h->survey->parts + h->survey->n; p++) {
+        for (const SurveyPart *p = h->survey->parts; p < h->survey->parts + h->survey->n; p++) {
                 for (const SurveyDomain *d = p->domains; d && d < p->domains + p->n_domains; d++)
                         visit(h, &(PolicyDomain){ d->record->name, d->record->uuid, d->labels }, userdata);
                 for (size_t i = 0; p->state != SURVEY_LISTED && i < inventory->n; i++) {

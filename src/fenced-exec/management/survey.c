@@ -288,7 +288,7 @@ int survey_new(
 Survey *survey_free(Survey *s) {
         if (!s)
                 return NULL;
-        for (SurveyPart *part = s->parts; part && part < s->parts + s->n; part++) {
+        for (SurveyPart *part = s->parts; part < s->parts + s->n; part++) {
                 cancel(part);
                 for (size_t i = 0; i < part->n_domains; i++)
                         free(part->domains[i].probe);
