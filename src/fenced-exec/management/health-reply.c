@@ -212,10 +212,10 @@ static void put_member(HealthReply *h, const Target *t) {
         static const char *const answers[] = {
                 [ANSWER_UNKNOWN] = "unknown", [ANSWER_NO] = "no", [ANSWER_YES] = "yes"
         };
-        bool is_label = starts_with(t->text, POLICY_LABEL_PREFIX);
+        bool is_label = starts_with(t->text, POLICY_METADATA);
         Assessment a = { .state = "absent", .now = ANSWER_NO, .if_crashed = ANSWER_NO, .cause = "absent" };
 
-        if (is_label && !label_is_unused(h, t->text + strlen(POLICY_LABEL_PREFIX)))
+        if (is_label && !label_is_unused(h, t->text + strlen(POLICY_METADATA)))
                 return;
         if (!is_label)
                 a = assess(h->survey, *h->executor->hosts, t->text);

@@ -17,8 +17,7 @@
 
 #include <netinet/in.h>
 
-#define POLICY_METADATA "metadata:"
-#define POLICY_KEY      "key:"
+#define POLICY_KEY "key:"
 
 enum {
         POLICY_NAME_MAX = 63, /* bytes in the name of a group or a key, and in a label */

@@ -5,8 +5,6 @@
 
 #include "policy/policy.h"
 
-#define POLICY_LABEL_PREFIX "metadata:"
-
 /* Iterates over all entries of Members=: names, UUIDs and labels. Start with *i = 0; returns false at the end. */
 bool policy_next_entry(const Policy *p, size_t *i, const char **ret_entry, const char **ret_group);
 

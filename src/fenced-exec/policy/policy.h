@@ -20,6 +20,8 @@
 
 #include <stdio.h>
 
+#define POLICY_METADATA "metadata:" /* precedes a label in Members= and Never= */
+
 enum { POLICY_GROUPS_MAX = 4096, POLICY_ENTRIES_MAX = 65536 };
 
 typedef struct Policy Policy;
