@@ -7,7 +7,7 @@ libexec_core = static_library('exec-core',
         'guests/reply.c',
         'identity/keyring.c', 'identity/replay-file.c', 'identity/replay.c', 'identity/handshake.c',
         'policy/fence-limit.c', 'policy/backend-detect.c', 'policy/limits.c', 'policy/policy-file.c', 'policy/policy.c',
-        'policy/never-list.c', 'policy/requester.c', 'policy/settings.c',
+        'policy/policy-report.c', 'policy/never-list.c', 'policy/requester.c', 'policy/settings.c',
         include_directories: exec_inc, dependencies: [auth_dep, audit_dep])
 exec_core_dep = declare_dependency(link_with: libexec_core, include_directories: exec_inc, dependencies: [auth_dep, audit_dep])
 
@@ -16,7 +16,7 @@ libexec_shell = static_library('exec-shell',
         'configuration.c', 'manager.c', 'other-files.c',
         'backends/absence.c', 'backends/backend.c', 'backends/backends.c', 'backends/query.c', 'backends/location-cache.c', 'backends/resolve.c',
         'peers/cluster-key.c', 'peers/cluster-config.c', 'peers/host-states-file.c', 'peers/host-states.c', 'peers/host-write.c', 'peers/host.c',
-        'peers/hosts-command.c', 'peers/hosts-health.c', 'peers/group-digests.c', 'policy/policy-report.c',
+        'peers/hosts-command.c', 'peers/hosts-health.c', 'peers/group-digests.c',
         'peers/hosts-gate.c', 'peers/hosts-input.c', 'peers/hosts-store.c', 'peers/hosts-update.c', 'peers/hosts.c', 'peers/inventory-file.c',
         'peers/inventory-sync.c', 'peers/outage-client.c', 'peers/peer-link.c',
         'backends/libvirt/events.c', 'backends/libvirt/hypervisor.c', 'backends/libvirt/libvirt.c', 'backends/libvirt/client-slots.c',

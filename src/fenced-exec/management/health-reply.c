@@ -208,6 +208,15 @@ static bool group_differs_on(const HealthReply *h, const char *group, const Back
         return false;
 }
 
+static Assessment assess_target(const HealthReply *h, const Target *t) {
+        Assessment a = assess(h->survey, *h->executor->hosts, t->text);
+        const char *name = strcmp(a.cause, "absent") == 0 && wire_is_uuid(t->text)
+                                   ? policy_name_reading(h->survey->policy, t->group, t->text)
+                                   : NULL;
+
+        return name ? assess(h->survey, *h->executor->hosts, name) : a;
+}
+
 static void put_member(HealthReply *h, const Target *t) {
         static const char *const answers[] = {
                 [ANSWER_UNKNOWN] = "unknown", [ANSWER_NO] = "no", [ANSWER_YES] = "yes"
@@ -218,7 +227,7 @@ static void put_member(HealthReply *h, const Target *t) {
         if (is_label && !label_is_unused(h, t->text + strlen(POLICY_METADATA)))
                 return;
         if (!is_label)
-                a = assess(h->survey, *h->executor->hosts, t->text);
+                a = assess_target(h, t);
         if (a.now == ANSWER_YES && group_differs_on(h, t->group, a.backend)) {
                 a.now = a.if_crashed = a.if_host_dies = ANSWER_UNKNOWN;
                 a.cause = "group-differs";

@@ -56,6 +56,10 @@ struct Policy {
         bool prefix_used[32 + 1], prefix6_used[128 + 1];
 };
 
+/* Iterates over a table of p, without its aliases. */
+bool policy_table_next(
+        const Policy *p, const PolicyTable *t, size_t *i, const char **ret_text, const char **ret_group);
+
 /* Formats the address masked to `bits`, like "192.168.122.0/24". */
 void policy_network_text(
         int family, const uint8_t address[static 16], unsigned bits, char ret[static POLICY_TEXT_SIZE]);

@@ -1,17 +1,27 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "policy/policy-report.h"
+#include "conf-list.h"
 #include "policy/policy-data.h"
 
 #include <string.h>
+#include <strings.h>
 
 bool policy_next_entry(const Policy *p, size_t *i, const char **ret_entry, const char **ret_group) {
-        if (*i >= p->members.n)
-                return false;
-        const PolicyEntry *e = &p->members.entries[(*i)++];
-        *ret_entry = e->text;
-        *ret_group = p->groups[e->group].name;
-        return true;
+        return policy_table_next(p, &p->members, i, ret_entry, ret_group);
+}
+
+const char *policy_name_reading(const Policy *p, const char *group, const char *uuid) {
+        char dashed[WIRE_UUID_SIZE + 1];
+
+        for (size_t i = 0; i < p->members.n; i++) {
+                const PolicyEntry *e = &p->members.entries[i];
+
+                if (e->alias && conf_list_dashless_uuid(e->text, dashed) && strcasecmp(dashed, uuid) == 0 &&
+                        strcmp(p->groups[e->group].name, group) == 0)
+                        return e->text;
+        }
+        return NULL;
 }
 
 /* 64-bit FNV-1a of the setting's name, "=" and the word. It detects mistakes, not attacks. */
@@ -33,7 +43,7 @@ static void add_table(const PolicyTable *t, const char *setting, GroupSummary *g
         for (size_t i = 0; i < t->n; i++) {
                 const PolicyEntry *e = &t->entries[i];
 
-                if (!e->again || t->entries[i - 1].group != e->group)
+                if (!e->alias && (!e->again || t->entries[i - 1].group != e->group))
                         groups[e->group].digest += hash_word(setting, e->text);
         }
 }

@@ -8,6 +8,9 @@
 /* Iterates over all entries of Members=: names, UUIDs and labels. Start with *i = 0; returns false at the end. */
 bool policy_next_entry(const Policy *p, size_t *i, const char **ret_entry, const char **ret_group);
 
+/* 32 hex digits are listed as a UUID, but match a name too. Returns them as written in the group, or NULL. */
+const char *policy_name_reading(const Policy *p, const char *group, const char *uuid);
+
 typedef struct GroupSummary {
         const char *name; /* borrowed from the policy */
         /* Of the members, sources and actions; independent of their order and spelling. Peers compare it, see

@@ -45,7 +45,7 @@ size_t policy_n_groups(const Policy *p) {
         return p->n_groups;
 }
 
-static bool next_entry(
+bool policy_table_next(
         const Policy *p, const PolicyTable *t, size_t *i, const char **ret_text, const char **ret_group) {
         while (*i < t->n && t->entries[*i].alias)
                 (*i)++;
@@ -60,7 +60,7 @@ static bool next_entry(
 bool policy_next_key(const Policy *p, size_t *i, const char **ret_key, const char **ret_group) {
         const char *text, *group;
 
-        while (next_entry(p, &p->sources, i, &text, &group))
+        while (policy_table_next(p, &p->sources, i, &text, &group))
                 if (strncmp(text, POLICY_KEY, strlen(POLICY_KEY)) == 0) {
                         *ret_key = text + strlen(POLICY_KEY);
                         *ret_group = group;
@@ -72,7 +72,7 @@ bool policy_next_key(const Policy *p, size_t *i, const char **ret_key, const cha
 bool policy_next_member(const Policy *p, size_t *i, const char **ret_name, const char **ret_group) {
         const char *text, *group;
 
-        while (next_entry(p, &p->members, i, &text, &group))
+        while (policy_table_next(p, &p->members, i, &text, &group))
                 if (!wire_is_uuid(text) && strncmp(text, POLICY_METADATA, strlen(POLICY_METADATA)) != 0) {
                         *ret_name = text;
                         *ret_group = group;

@@ -4,6 +4,7 @@
 
 #include "policy/never-list.h"
 #include "policy/policy-data.h"
+#include "policy/policy-report.h"
 #include "scratch.h"
 
 #include "log.h"
@@ -173,4 +174,21 @@ Test(lists, whatever_an_earlier_version_loaded_loads_and_loses_no_protection_sil
                                 !warned_of_comment && !is_part_of_an_entry(p, word))
                                 cr_assert_fail("%s: %s is no longer protected", line, word);
         }
+}
+
+Test(lists, a_uuid_without_dashes_is_reported_once_and_has_the_same_digest) {
+        Policy *dashless = load_group("Members=" DASHLESS), *dashed = load_group("Members=" UUID);
+        _cleanup_free_ GroupSummary *a = policy_summarize(dashless), *b = policy_summarize(dashed);
+        const char *entry, *group;
+        size_t i = 0;
+
+        cr_assert(policy_next_entry(dashless, &i, &entry, &group));
+        cr_expect_str_eq(entry, UUID);
+        cr_expect_not(policy_next_entry(dashless, &i, &entry, &group));
+        cr_expect_eq(a->digest, b->digest);
+        cr_expect_str_eq(policy_name_reading(dashless, "g", UUID), DASHLESS);
+        cr_expect_null(policy_name_reading(dashless, "other", UUID));
+        cr_expect_null(policy_name_reading(dashed, "g", UUID));
+        policy_unref(dashless);
+        policy_unref(dashed);
 }
