@@ -21,10 +21,9 @@ enum { DOMAINS_MAX = 65536 };
 static void ignore_error(void *userdata, virErrorPtr error) {}
 
 static void inspect(virDomainPtr domain, char *const *bind_directories, ProbedDomain *d) {
-        _cleanup_free_ char *xml = virDomainGetXMLDesc(domain, 0);
         DomainChannel c;
 
-        if (!xml || domain_channel_inspect(domain, bind_directories, &c) < 0)
+        if (domain_channel_inspect(domain, bind_directories, &c) < 0)
                 return;
         const Channels *details = c.running ? &c.instance : &c.definition;
         d->inspected = true;
@@ -32,8 +31,8 @@ static void inspect(virDomainPtr domain, char *const *bind_directories, ProbedDo
         d->persistent = c.persistent;
         d->defined = c.defined;
         d->live = c.live;
-        d->has_vsock = strstr(xml, "<vsock ");
-        d->has_filter = strstr(xml, "<filterref filter='clean-traffic");
+        d->has_vsock = details->has_vsock;
+        d->has_filter = details->has_filter;
         d->link = domain_channel_link(d->name, &c);
         d->unserved = details->unserved;
         d->flaw = details->flaw;

@@ -10,8 +10,7 @@ typedef struct ProbedDomain {
         char name[256], uuid[WIRE_UUID_SIZE + 1];
         bool inspected; /* otherwise the rest is zero */
         bool running, persistent, defined, live; /* see DomainChannel */
-        bool has_vsock,
-                has_filter; /* has_filter: an interface has clean-traffic, which identifies the guest */
+        bool has_vsock, has_filter; /* see Channels */
         ChannelLink link;
         const char *unserved, *flaw; /* static; see Channels */
 } ProbedDomain;

@@ -16,10 +16,12 @@ bool health_has_transport(const Health *h, const char *transport) {
         return false;
 }
 
+static bool has_ip_listener(const Health *h) {
+        return health_has_transport(h, "tcp") || health_has_transport(h, "multicast");
+}
+
 static bool has_network(const Health *h) {
-        return h->storage->has_keys &&
-               (health_has_transport(h, "tcp") || health_has_transport(h, "multicast") ||
-                       health_has_transport(h, "vsock"));
+        return h->storage->has_keys && (has_ip_listener(h) || health_has_transport(h, "vsock"));
 }
 
 /* Requests of a source may also arrive at another host. */
@@ -40,13 +42,12 @@ static bool can_ask(const Health *h, const HealthMember *m, char *const *bind_di
                 return true;
         c.live = channels_any(&c.instance);
         return (c.live && domain_channel_link(m->name, &c) != LINK_DISCONNECTED) ||
-               (health_has_transport(h, "vsock") && strstr(xml, "<vsock ")) ||
-               (has_network(h) && strstr(xml, "<filterref "));
+               (health_has_transport(h, "vsock") && c.instance.has_vsock) ||
+               (h->storage->has_keys && has_ip_listener(h) && c.instance.has_filter);
 }
 
 static void add_problem(
         Health *h, const HealthGroup *g, const HealthMember *asker, const HealthMember *mute) {
-        _cleanup_free_ char *group = shell_quote(g->name), *domain = shell_quote(mute->name);
         Problem *p = problem_add(&h->problems, SEVERITY_FAIL, "no-requester", g->name,
                 "no requester of group %s can fence %s", g->name, asker ? asker->name : "its members");
 
@@ -60,7 +61,7 @@ static void add_problem(
                 problem_command(p, "systemctl enable --now fence-virt-listen@tcp.socket");
         } else {
                 problem_cure(p, "add a channel to each member, or name a key in Sources=");
-                problem_command(p, "fence-virtctl add %s %s", group, domain);
+                problem_command_add(p, g->name, mute->name);
         }
 }
 

@@ -57,6 +57,15 @@ void problem_command(Problem *p, const char *format, ...) {
         p->commands[p->n_commands++] = command;
 }
 
+void problem_command_add(Problem *p, const char *group, const char *member) {
+        /* After the last '=' comes the node. */
+        _cleanup_free_ char *argument = text_format("%s%s", member, strchr(member, '=') ? "=" : ""),
+                            *quoted_group = shell_quote(group), *quoted = shell_quote(argument);
+
+        problem_command(p, "fence-virtctl add %s%s %s", *group == '-' || *member == '-' ? "-- " : "",
+                quoted_group, quoted);
+}
+
 size_t problems_count(const Problems *all, Severity severity) {
         size_t n = 0;
 

@@ -27,6 +27,8 @@ void problem_cause(Problem *p, const char *format, ...) _printf_(2, 3);
 void problem_cure(Problem *p, const char *format, ...) _printf_(2, 3);
 /* Pass names through shell_quote(). */
 void problem_command(Problem *p, const char *format, ...) _printf_(2, 3);
+/* Adds the command "fence-virtctl add GROUP MEMBER". */
+void problem_command_add(Problem *p, const char *group, const char *member);
 
 size_t problems_count(const Problems *all, Severity severity);
 void problem_print(const Problem *p);

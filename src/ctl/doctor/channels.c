@@ -22,15 +22,10 @@ static void add_channel(const Doctor *d, Problem *p, const HealthMember *m) {
         const GroupFile *g = group_files_find(&d->groups, m->group);
         const GroupWord *word = g ? group_file_find(g, GROUP_MEMBERS, m->name, m->uuid) : NULL;
 
-        if (!word) {
+        if (word)
+                problem_command_add(p, g->name, word->text);
+        else
                 problem_cure(p, "add a channel as in fence-virt-channels(5)");
-                return;
-        }
-        /* After the last '=' comes the node. */
-        _cleanup_free_ char *argument = text_format("%s%s", word->text, strchr(word->text, '=') ? "=" : ""),
-                            *group = shell_quote(g->name), *member = shell_quote(argument);
-        problem_command(p, "fence-virtctl add %s%s %s", *g->name == '-' || *argument == '-' ? "-- " : "",
-                group, member);
 }
 
 static void report_disconnected(

@@ -37,12 +37,29 @@ static bool keeps_owner(const xmlNode *source) {
         return false;
 }
 
+/* Predicts filter_xml_is_clean() of the worker, which reads the port's binding. */
+static bool has_clean_filter(const xmlNode *interface) {
+        const xmlNode *filter = find(interface->children, "filterref");
+
+        if (!has(filter, "filter", "clean-traffic") && !has(filter, "filter", "clean-traffic-gateway"))
+                return false;
+        for (const xmlNode *n = filter->children; n; n = n->next)
+                if (is_element(n, "parameter") && has(n, "name", "IP") && get(n, "value"))
+                        return true;
+        return false;
+}
+
 static void read_device(const xmlNode *device, char *const *bind_directories, Channels *c) {
         const xmlNode *source = find(device->children, "source"), *target = NULL;
         Port p = { .is_unix = has(device, "type", "unix"), .path_error = -ENOENT };
 
         if (is_element(device, "controller") && has(device, "type", "virtio-serial"))
                 c->has_controller = true;
+        if (is_element(device, "vsock"))
+                c->has_vsock = true;
+        if (is_element(device, "interface") && (get(source, "bridge") || get(source, "network")) &&
+                has_clean_filter(device))
+                c->has_filter = true;
         if (is_element(device, "channel"))
                 target = find(device->children, "target");
         else if (!is_element(device, "serial") && !is_element(device, "console"))

@@ -33,6 +33,9 @@ typedef struct Channels {
         bool unassigned; /* QEMU will listen on a socket whose path libvirt chooses at the start */
         bool has_name; /* a virtio channel of any type is named CHANNEL_NAME */
         bool has_controller; /* for virtio channels */
+        /* The other ways in which the host can tell that a request is this domain's: */
+        bool has_vsock;
+        bool has_filter; /* a bridge port with clean-traffic and a fixed address */
 } Channels;
 
 /* Reads a <domain>, also inside libvirt's <domstatus>. Serial, console and channel devices of type

@@ -37,6 +37,22 @@ Test(output, a_shell_reads_a_quoted_name_back) {
         }
 }
 
+Test(output, the_add_command_keeps_a_member_from_being_an_option_or_a_node) {
+        static const char *const table[][3] = {
+                { "web", "web1", "fence-virtctl add web web1" },
+                { "web", "-n", "fence-virtctl add -- web -n" },
+                { "-g", "web1", "fence-virtctl add -- -g web1" },
+                { "web", "a =b", "fence-virtctl add web 'a =b='" },
+        };
+        _cleanup_(problems_done) Problems all = {};
+        Problem *p = problem_add(&all, SEVERITY_FAIL, "id", "", "summary");
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                problem_command_add(p, table[i][0], table[i][1]);
+                cr_expect_str_eq(p->commands[i], table[i][2]);
+        }
+}
+
 Test(output, json_keeps_names_and_has_no_control_character, .init = cr_redirect_stdout) {
         json_object *document = output_document(), *array = put_array(document, "names");
 
