@@ -201,8 +201,12 @@ int main(int argc, char *argv[]) {
         Options o;
 
 #ifdef STATIC_AGENT
-        /* The guest's openssl.cnf and provider modules belong to a different build of OpenSSL. */
-        (void) OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG, NULL);
+        /* The guest's openssl.cnf and provider modules belong to a different build of OpenSSL. The legacy algorithm
+         * names and the error strings are not used, and setting them up would be most of the agent's work. */
+        (void) OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG | OPENSSL_INIT_NO_ADD_ALL_CIPHERS |
+                                           OPENSSL_INIT_NO_ADD_ALL_DIGESTS |
+                                           OPENSSL_INIT_NO_LOAD_CRYPTO_STRINGS | OPENSSL_INIT_NO_ATEXIT,
+                NULL);
 #endif
         (void) signal(SIGPIPE, SIG_IGN);
         options_init(&o, program);
