@@ -57,6 +57,8 @@ int main(int argc, char *argv[]) {
                 (void) puts("fence-virtctl " BUILD_VERSION);
                 return EXIT_SUCCESS;
         }
+        if (starts_with(verb, "--timeout"))
+                return verb_status(argc, argv);
         if (strcmp(verb, "--json") == 0) {
                 /* "--json VERB" is "VERB --json" */
                 bool has_verb = argc > 2 && argv[2][0] != '-';
