@@ -16,23 +16,35 @@ multicast() { # OPTION...; from a network namespace at a bridge
                 systemctl start fence-virt-listen@multicast.socket && ip netns exec guest fence_xvm -t 60 -k "${key:?}" "$@"
 }
 
+# Like an agent that logs in with ssh, this one needs a pseudo-terminal. Its machine is on until /tmp/off exists in the service's sandbox.
 delegate() { # OPTION...
         install /dev/stdin /usr/sbin/fence_file <<'END'
 #!/bin/sh
-grep -qx 'p[a-z]*=1' || exit 1
-echo "Status: ON"
+options=$(cat)
+echo "$options" | grep -qx 'p[a-z]*=1' && script -qec true /dev/null </dev/null || exit 1
+if echo "$options" | grep -qx action=off; then
+        touch /tmp/off && echo "Success: Powered OFF"
+elif [ -e /tmp/off ]; then
+        echo "Status: OFF"
+        exit 2
+else
+        echo "Status: ON"
+fi
 END
-        printf '[Delegate]\nAgent=fence_file\nDomain=web4=1\n' | secret delegate.conf
+        printf '[Delegate]\nAgent=fence_file\nDomain=web4=1\nTrustOff=yes\n' | secret delegate.conf
         systemctl restart fence-virt-exec && by_tcp "$@"
 }
 
-# There is neither an engine nor a broker, so these succeed when the service connects to a local port.
+# There is neither an engine nor a broker, so these succeed when the service has sent something over TLS.
 connects() { # CMD...
-        rm -f /run/connected
+        rm -f /run/received
         install -m 0644 /mnt/ca.pem $conf
-        timeout 90 socat TCP-LISTEN:8443,bind=127.0.0.1,reuseaddr SYSTEM:'touch /run/connected' &
-        "$@"
-        wait $! && test -e /run/connected
+        timeout 200 socat -u OPENSSL-LISTEN:8443,bind=127.0.0.1,reuseaddr,cert=/mnt/ca.pem,key=/mnt/ca.key,verify=0 SYSTEM:'head -c 4 >/run/received' &
+        retry 20 sh -c 'ss -ltn | grep -q :8443' && "$@"
+        retry 40 test -s /run/received
+        local rc=$?
+        kill $! 2>/dev/null
+        return $rc
 }
 
 ovirt() {
@@ -52,15 +64,14 @@ back_to_libvirt() {
         systemctl restart fence-virt-exec
 }
 
-# This host is one of two. The other never appears, so the start gate stays closed.
+# This host is one of two. The other never appears, so the start gate stays closed. Debian's policy does not let corosync use knet.
 cluster() {
         head -c 256 /dev/urandom | install -m 0400 /dev/stdin /etc/corosync/authkey
         cat >/etc/corosync/corosync.conf <<'END'
 totem {
         version: 2
         cluster_name: vm
-        crypto_cipher: aes256
-        crypto_hash: sha256
+        transport: udpu
         token: 30000
 }
 quorum {
@@ -70,14 +81,14 @@ nodelist {
         node {
                 name: vm
                 nodeid: 1
-                ring0_addr: 10.9.0.1
+                ring0_addr: 127.0.0.1
         }
         node {
                 name: other
                 nodeid: 2
-                ring0_addr: 10.9.0.3
+                ring0_addr: 127.0.0.3
         }
 }
 END
-        systemctl start corosync && systemctl enable --now fence-virt-cluster.socket
+        systemctl enable --now corosync && systemctl enable --now fence-virt-cluster.socket
 }

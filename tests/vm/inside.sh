@@ -59,24 +59,21 @@ start() { # NAME [DEVICES]
 # web1 runs Linux, and takes commands as tools/guest-init describes.
 guest_start() { # [DEVICES]
         cp /mnt/guest/{vmlinuz,initrd} /var/lib/libvirt/boot &&
-                define web1 "<serial type='unix'><source mode='bind' path='$images/console'/></serial>${1:-}" \
+                define web1 "<serial type='pty'/>${1:-}" \
                         "<kernel>/var/lib/libvirt/boot/vmlinuz</kernel><initrd>/var/lib/libvirt/boot/initrd</initrd>
                         <cmdline>console=ttyS0 quiet loglevel=1 mitigations=off no_timer_check</cmdline>" &&
                 virsh -q start web1
 }
 
 guest() ( # COMMAND; prints its output
-        local nonce=$RANDOM$RANDOM word end=$((SECONDS + 600)) first status output errors level=()
+        local nonce=$RANDOM$RANDOM word end=$((SECONDS + 800)) first status output errors
         word=$(printf %s "$1" | base64 -w 0)
-        # The accepted socket inherits the client's categories, and QEMU may read it only if it has them all.
-        [ ! -e /sys/fs/selinux/enforce ] || level=(runcon -l s0)
-        coproc "${level[@]}" socat - "UNIX-CONNECT:$images/console"
-        trap 'kill $COPROC_PID' EXIT
+        exec 0<>"$(virsh ttyconsole web1)" && stty raw -echo || return
         while ((SECONDS < end)); do
-                printf '\n%s %d %s\n' "$nonce" ${#word} "$word" >&"${COPROC[1]}" || return
-                while read -rt 20 -u "${COPROC[0]}" first status output errors; do
+                printf '\n%s %d %s\n' "$nonce" ${#word} "$word" >&0 || return
+                while read -rt 30 first status output errors; do
                         [[ $first = "$nonce" && $errors ]] || continue
-                        head -c $((output + errors)) <&"${COPROC[0]}"
+                        head -c $((output + errors))
                         return "$status"
                 done
         done

@@ -3,6 +3,7 @@
 # Helpers for tests/vm, on top of tests/lib.sh. A script has one host of tools/vm-host, and the packages of tools/package.
 #
 #   vm_up RELEASE KERNEL-OPTION...     boots the host. /mnt/new has the packages, /mnt/old the same with a lower version
+#   vm_reboot KERNEL-OPTION...         shuts it down, and boots it again
 #   vm COMMAND                         runs a shell command there, with the functions of inside.sh
 #   vm_configure                       lets all domains fence each other, and starts the listeners
 #   unharmed WHEN                      restarts libvirtd, and checks that the processes in $running still are the domains
@@ -10,7 +11,7 @@
 . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 
 vm_dir=$scratch/vm
-running=
+vm_image='' running=''
 
 vm() {
         "$top/tools/vm-host" run "$vm_dir" ". /mnt/inside.sh; $1"
@@ -36,15 +37,24 @@ share_guest() {
         cp -r "$image" "$vm_dir/share/guest"
 }
 
+vm_boot() {
+        "$top/tools/vm-host" up "$vm_dir" "$vm_image" audit=1 audit_backlog_limit=8192 log_buf_len=8M sysctl.kernel.printk_ratelimit=0 "$@" >&2 ||
+                die "the host does not boot: $(tail -n 1 "$vm_dir/console")"
+}
+
 vm_up() {
-        local image
-        image=$("$top/tools/vm-image" "$1") || die "no image of $1"
+        vm_image=$("$top/tools/vm-image" "$1") || die "no image of $1"
         share_packages "$1"
         share_guest
         cp "$top/tests/vm/inside.sh" "$vm_dir/share"
         at_exit "$top/tools/vm-host" down "$vm_dir"
-        "$top/tools/vm-host" up "$vm_dir" "$image" audit=1 audit_backlog_limit=8192 log_buf_len=8M sysctl.kernel.printk_ratelimit=0 "${@:2}" >&2 ||
-                die "the host does not boot: $(tail -n 1 "$vm_dir/console")"
+        vm_boot "${@:2}"
+}
+
+vm_reboot() {
+        vm 'systemd-run -q --on-active=2 systemctl poweroff'
+        wait_until 600 test ! -e "$vm_dir/pid" || die "the host does not shut down: $(tail -n 1 "$vm_dir/console")"
+        vm_boot "$@"
 }
 
 vm_configure() {
