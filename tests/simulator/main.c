@@ -86,8 +86,8 @@ int main(int argc, char *argv[]) {
         }
         for (uint64_t seed = strtoull(argv[1], NULL, 10); done < strtoull(argv[2], NULL, 10);
                 done += n, seed++) {
-                World *w = world_new(seed, (unsigned) (2 + (seed % 3 == 2 ? seed / 3 % 15 : seed % 3)),
-                        seed % 2 ? 100 : 4, seed % 8 == 0);
+                uint64_t n_hosts = 2 + (seed % 3 == 2 ? seed / 3 % (WORLD_HOSTS_MAX - 1) : seed % 3);
+                World *w = world_new(seed, (unsigned) n_hosts, seed % 2 ? 100 : 4, seed % 8 == 0);
 
                 n = simulate(w, WORLD_EVENTS);
 

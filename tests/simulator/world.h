@@ -12,7 +12,7 @@
 #include "request/inventory.h"
 
 enum {
-        WORLD_HOSTS_MAX = 16,
+        WORLD_HOSTS_MAX = NODES_MAX,
         INSTANCES_MAX = 6, /* per domain; further starts are skipped */
 };
 
