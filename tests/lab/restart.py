@@ -18,7 +18,7 @@ from harness.stall import pids  # noqa: E402
 
 GUESTS, ROUNDS = 20, 6      # of stuck guests; 120 moments
 SPAN = 11.8         # duration of their reboot in seconds, ten of which libvirt waits for QEMU to exit
-PAUSE = 3.0         # between two reboots of the same domain, because the machine may be busy
+PAUSE = 1.0         # between two rounds
 HEALTHY, STEP = 16, 0.04    # healthy guests, whose reboot takes half a second, and seconds between two of them
 BACK = 60.0         # seconds allowed for a domain to run again and for its audit record to appear
 KILLS = ('rebooted', 'off-proven', 'off-start-failed')      # FENCE_RESULT values that mean a kill
@@ -148,23 +148,20 @@ def in_threads(function, machines, step):
     return threads
 
 
-def strike_stuck(machines, blow):
-    """Runs the rounds in sequence. Each fault hits every machine in a different phase."""
-    first = time.monotonic() + SPAN + 0.5
-    times = [first + i * (SPAN + PAUSE) for i in range(ROUNDS)]
+def strike_stuck(machines, blow, n):
+    """Runs round n, whose fault hits every machine in a different phase."""
+    when = time.monotonic() + SPAN + PAUSE
     step = SPAN / len(machines)
 
     def guest(machine, phase):
-        for n, when in enumerate(times):
-            at(when - phase - n * step / ROUNDS)
-            begin = time.monotonic()
-            answered = machine.reboot(True)
-            machine.n_hit += begin <= when <= answered
+        at(when - phase - n * step / ROUNDS)
+        begin = time.monotonic()
+        answered = machine.reboot(True)
+        machine.n_hit += begin <= when <= answered
 
     threads = in_threads(guest, machines, step)
-    for when in times:
-        at(when)
-        blow()
+    at(when)
+    blow()
     for thread in threads:
         thread.join()
 
@@ -210,7 +207,8 @@ def main():
         hosts.start_qemu(machine.name, machine.number)
     hosts.Ours('tcp', uri=[hosts.QEMU_URI], conf=CONF).start()
 
-    strike_stuck(machines, restart_executor)
+    for n in range(ROUNDS):
+        strike_stuck(machines, restart_executor, n)
     judge('the executor is restarted at every moment of a reboot', machines)
     n_hit = sum(machine.n_hit for machine in machines)
     enough = GUESTS * ROUNDS * 3 // 4
