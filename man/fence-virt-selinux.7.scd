@@ -17,10 +17,8 @@ of fence-virt and restart its running units. Domains keep running, and their cha
 Without the module, no domain is harmed, but an enforcing policy lets no channel connect, and the hook counts as absent; see
 *fence-virt-hook*(8). *fence-virtctl doctor* reports that.
 
-*The module is only partly tested.* On Debian 13, enforcing, all forms of channels have connected, and a request over TCP has
-fenced a domain. No request over a channel, vsock or multicast has been tested, nor several hosts, nor another backend. The
-domains of the programs that have not run are permissive: amqp, callback, cluster, delegate, gate and manager. SELinux logs
-their denials, and only systemd's sandboxes confine them.
+The module is tested on a single host with Debian 13, enforcing: every transport, the start gate and a simple fence agent. A
+live peer, Pacemaker, an oVirt engine and a broker have not been run under it. Check such a site with *fence-virtctl test* _GROUP_ *--real*.
 
 With the policy of Fedora and RHEL, all domains of the module are permissive. It has only been compiled and linked with that
 of CentOS Stream 9.
