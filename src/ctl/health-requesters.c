@@ -16,12 +16,12 @@ bool health_has_transport(const Health *h, const char *transport) {
         return false;
 }
 
-static bool has_ip_listener(const Health *h) {
+bool health_has_ip_listener(const Health *h) {
         return health_has_transport(h, "tcp") || health_has_transport(h, "multicast");
 }
 
 static bool has_network(const Health *h) {
-        return h->storage->has_keys && (has_ip_listener(h) || health_has_transport(h, "vsock"));
+        return h->storage->has_keys && (health_has_ip_listener(h) || health_has_transport(h, "vsock"));
 }
 
 /* Requests of a source may also arrive at another host. */
@@ -43,7 +43,7 @@ static bool can_ask(const Health *h, const HealthMember *m, char *const *bind_di
         c.live = channels_any(&c.instance);
         return (c.live && domain_channel_link(m->name, &c) != LINK_DISCONNECTED) ||
                (health_has_transport(h, "vsock") && c.instance.has_vsock) ||
-               (h->storage->has_keys && has_ip_listener(h) && c.instance.has_filter);
+               (h->storage->has_keys && health_has_ip_listener(h) && c.instance.has_filter);
 }
 
 static void add_problem(

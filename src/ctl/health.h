@@ -98,6 +98,8 @@ int health_load_executor(uint64_t timeout_usec, Health *ret);
 void health_done(Health *h);
 
 bool health_has_transport(const Health *h, const char *transport);
+/* TCP or multicast. */
+bool health_has_ip_listener(const Health *h);
 
 /* For a verb's --timeout=SECONDS. Logs why a value is invalid. */
 int health_parse_timeout(const char *text, uint64_t *ret_usec);

@@ -10,10 +10,9 @@
 /* True if the member need not use a channel. */
 static bool has_other_path(const Doctor *d, const HealthMember *m, const ProbedDomain *domain) {
         const GroupFile *g = group_files_find(&d->groups, m->group);
-        bool network =
-                health_has_transport(&d->health, "tcp") || health_has_transport(&d->health, "multicast");
 
-        return !g || g->error < 0 || g->words[GROUP_SOURCES].n > 0 || (domain->has_filter && network) ||
+        return !g || g->error < 0 || g->words[GROUP_SOURCES].n > 0 ||
+               (domain->has_filter && health_has_ip_listener(&d->health)) ||
                (domain->has_vsock && health_has_transport(&d->health, "vsock"));
 }
 
