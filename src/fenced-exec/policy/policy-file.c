@@ -70,7 +70,7 @@ static int add(Policy *p, PolicyTable *t, const char *text, uint32_t group, cons
 }
 
 static bool is_label(const char *word) {
-        return strncmp(word, POLICY_METADATA, strlen(POLICY_METADATA)) == 0;
+        return starts_with(word, POLICY_METADATA);
 }
 
 int policy_check_member_word(const char *word, const char **reason) {

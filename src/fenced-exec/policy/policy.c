@@ -61,7 +61,7 @@ bool policy_next_key(const Policy *p, size_t *i, const char **ret_key, const cha
         const char *text, *group;
 
         while (policy_table_next(p, &p->sources, i, &text, &group))
-                if (strncmp(text, POLICY_KEY, strlen(POLICY_KEY)) == 0) {
+                if (starts_with(text, POLICY_KEY)) {
                         *ret_key = text + strlen(POLICY_KEY);
                         *ret_group = group;
                         return true;
@@ -73,7 +73,7 @@ bool policy_next_member(const Policy *p, size_t *i, const char **ret_name, const
         const char *text, *group;
 
         while (policy_table_next(p, &p->members, i, &text, &group))
-                if (!wire_is_uuid(text) && strncmp(text, POLICY_METADATA, strlen(POLICY_METADATA)) != 0) {
+                if (!wire_is_uuid(text) && !starts_with(text, POLICY_METADATA)) {
                         *ret_name = text;
                         *ret_group = group;
                         return true;
@@ -169,7 +169,7 @@ static bool match_domain(const PolicyTable *t, const PolicyDomain *d, Matches m)
         char text[POLICY_TEXT_SIZE];
         bool found = false;
 
-        if (!wire_is_uuid(d->name) && strncmp(d->name, POLICY_METADATA, strlen(POLICY_METADATA)) != 0)
+        if (!wire_is_uuid(d->name) && !starts_with(d->name, POLICY_METADATA))
                 found = match_text(t, d->name, m);
         if (wire_is_uuid(d->uuid)) {
                 policy_uuid_text(d->uuid, text);
