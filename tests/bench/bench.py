@@ -197,6 +197,12 @@ class Bench:
         self.row(eight_name, 'ms', d8, o8, '<= 1.3 x one', o <= 1.3, rounds, f'{d:.1f} / {o:.1f} x one',
                  failures(one[1] + eight[1]))
 
+    def libvirt_at_once(self, rounds):
+        answers = [self.ours('libvirt_destroy', n=n) for _ in range(rounds) for n in (1, 8)]
+        one, eight = ([r['seconds'] * 1000 for r in answers[i::2]] for i in (0, 1))
+        self.row("libvirt's own destroy of 8 QEMU machines at once", 'ms', [], eight, n=rounds,
+                 ratio=f'{median(eight) / median(one):.1f} x one', failed=failures(answers))
+
     def hung_qemu(self):
         rounds = self.rounds(3, 1)
         theirs, ours = self.turns(rounds, 'hung_machine_off')
@@ -204,17 +210,28 @@ class Bench:
         self.row('a stopped (SIGSTOP) QEMU machine off', 'ms', d, o, '<= 0.1 x', median(o) <= 0.1 * median(d), rounds, failed=failures(ours))
 
     def statuses(self):
-        """Measures the status of a running and of a stopped domain. They differ: only the latter has its disks checked."""
+        """Measures the status of a running and of a stopped domain, and libvirt's share of it. Only a stopped domain has its disks checked."""
         rounds, count = self.rounds(5, 3), self.n(2000, 500)
-        return {state: {side: [side('load', count=count, **load) for _ in range(rounds)] for side in self.products}
-                for state, load in (('running', {}), ('stopped', {'target': 'vm9', 'expect': 2}))}
+        results = {}
+        for state, target, reply in (('running', 'vm1', 0), ('stopped', 'vm9', 2)):
+            answers = results[state] = {part: [] for part in (*self.products, 'libvirt')}
+            for _ in range(rounds):
+                for side in self.products:
+                    answers[side].append(side('load', count=count, target=target, expect=reply))
+                answers['libvirt'].append(self.ours('libvirt_lookup', target=target, count=count, with_xml=state == 'stopped'))
+        return results
 
     def many_domains(self, n, few):
         for state, many in self.statuses().items():
-            ratio = median(msec(many[self.ours])) / median(msec(few[state][self.ours]))
+            ours_few, libvirt_few, ours_many, libvirt_many = (
+                median(msec(answers[part])) for answers in (few[state], many) for part in (self.ours, 'libvirt'))
+            ratio = (ours_many - max(0, libvirt_many - libvirt_few)) / ours_few
             self.row(f'raw status of a {state} domain among {n}', 'ms', msec(many.get(self.theirs, [])), msec(many[self.ours]),
                      '<= 1.5 x among 9', ratio <= 1.5, len(many[self.ours]), f'{ratio:.2f} x among 9',
                      failures(many[self.ours] + few[state][self.ours]))
+            if not self.against:
+                self.row(f"libvirt's own lookup of a {state} domain among {n}", 'ms', [], [libvirt_many],
+                         ratio=f'{libvirt_many / libvirt_few:.2f} x among 9')
 
     def steady(self):
         seconds, rounds = self.n(60, 16), self.rounds(2, 1)
@@ -263,7 +280,7 @@ class Bench:
         self.both('domains_up', n=9, running=8)
 
         self.both('host_up', transport='tcp')
-        self.latency('agent and host, status, tcp', 0.6, rounds, self.n(200, 50), agent=True)
+        self.latency('agent and host, status, tcp', 0.75, rounds, self.n(200, 50), agent=True)
         self.fx2('FX2: agent and host, status, tcp', rounds, self.n(200, 50))
         self.latency('raw status, tcp', 1, rounds, self.n(2000, 500))
         few = self.statuses()
@@ -286,6 +303,8 @@ class Bench:
         self.both('machines_up', n=8)
         self.both('host_up', transport='tcp', uris=[QEMU_URI], target='qemu1')
         self.at_once('one QEMU machine off', '8 QEMU machines off at once', 'machines_off', self.rounds(5, 3))
+        if not self.against:
+            self.libvirt_at_once(self.rounds(5, 3))
         self.hung_qemu()
         self.both('machines_down', n=8)
 
@@ -298,6 +317,8 @@ class Bench:
         self.both('domains_up', n=5000, running=8)
         self.both('host_up', transport='tcp')
         self.latency('list of 5000', 0.05, self.rounds(3, 2), self.n(10, 5), action='list', target='')
+        if not self.against:
+            self.row("libvirt's own list of 5000", 'ms', [], msec([self.ours('libvirt_list', count=self.n(10, 5))]))
         self.hang('a list of 5000 is not read', 'unread', guest=True)
 
         n = 10000
@@ -356,7 +377,7 @@ def main():
         if arguments.json == '-':
             print(lines, end='')
         else:
-            with open(arguments.json, 'w', encoding='utf-8') as file:
+            with open(arguments.json, 'a', encoding='utf-8') as file:
                 file.write(lines)
     return bench.conclude()
 

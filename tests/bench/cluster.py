@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """Measures the cluster that tests/bench/cluster has set up.
 
-    cluster.py LAB LOAD_PROGRAM off|answers|broker|idle HOST... [--quick] [--json FILE]
+    cluster.py LAB LOAD_PROGRAM off|answers|broker|idle|cost HOST... [--quick] [--json FILE] [--baseline FILE]
 
-Appends its rows to FILE."""
+Appends its rows to the file of --json. The first measurement of cost writes the baseline, and later ones are compared with it."""
 
 import argparse
 import json
@@ -15,6 +15,7 @@ from statistics import median
 
 KEY = '/etc/fence-virt/keys/default.key'
 HERE, THERE = 'vm1', 'vm401'        # a domain of the first host, and one of the second
+UNITS = ('fence-virt-exec', 'fence-virt-cluster', 'libvirtd')
 
 
 class Cluster:
@@ -40,11 +41,14 @@ class Cluster:
         script = 'grep ^Pss_Anon: /proc/$(systemctl show -P MainPID fence-virt-exec)/smaps_rollup'
         return [int(self.on(host, 'sh', '-c', script).split()[1]) for host in self.hosts]
 
+    def cpu(self, *units):
+        """The CPU nanoseconds of these units on each host."""
+        return [sum(map(int, self.on(host, 'systemctl', 'show', '-P', 'CPUUsageNSec', *units).split())) for host in self.hosts]
+
     def counters(self):
         """Bytes that all hosts have sent, and CPU nanoseconds of their fence-virt services and libvirtd."""
-        script = 'cat /sys/class/net/eth0/statistics/tx_bytes; systemctl show -P CPUUsageNSec fence-virt-exec fence-virt-cluster libvirtd'
-        values = [[int(word) for word in self.on(host, 'sh', '-c', script).split()] for host in self.hosts]
-        return sum(v[0] for v in values), sum(sum(v[1:]) for v in values)
+        sent = sum(int(self.on(host, 'cat', '/sys/class/net/eth0/statistics/tx_bytes')) for host in self.hosts)
+        return sent, sum(self.cpu(*UNITS))
 
     def idle(self, seconds):
         """Bytes and CPU milliseconds per second and host, once earlier changes have been exchanged."""
@@ -102,8 +106,30 @@ def measure_idle(cluster, quick):
     return rows
 
 
+def measure_cost(cluster, quick, baseline_path):
+    """Measures the status of a domain of the second host, for which every host is asked."""
+    count, hosts, units = 300 if quick else 2000, len(cluster.hosts), (*UNITS, 'corosync', 'fence-virt-listen@tcp')
+    ask = {'action': 'status', 'target': cluster.on(cluster.hosts[1], 'virsh', '-q', 'list', '--name').split()[0]}
+    cluster.load(**ask, count=20)
+    before = cluster.cpu(*units)
+    answer = cluster.load(**ask, count=count)
+    cpu = [(new - old) / count / 1e6 for new, old in zip(cluster.cpu(*units), before)]
+    assert not answer['failed'], f'{answer["failed"]} requests failed'
+    costs = [('latency of a request', answer['p50_us'] / 1000, 'ms'), ('CPU of the busiest host for a request', max(cpu), 'ms'),
+             ('CPU of all hosts for a request', sum(cpu), 'ms'), ('memory of the largest executor', max(cluster.memory()), 'KiB')]
+    if not os.path.exists(baseline_path):
+        with open(baseline_path, 'w', encoding='utf-8') as file:
+            json.dump({name: value / hosts for name, value, _ in costs}, file)
+        return [row(f'{hosts} hosts: {name}', round(value, 2), unit, '', None) for name, value, unit in costs]
+    with open(baseline_path, encoding='utf-8') as file:
+        linear = {name: each * hosts for name, each in json.load(file).items()}
+    return [row(f'{hosts} hosts: {name}', round(value, 2), unit, f'<= {linear[name]:.2f} (linear)', value <= linear[name])
+            for name, value, unit in costs]
+
+
 def main():
-    measures = {'off': measure_off, 'answers': measure_answers, 'broker': measure_broker, 'idle': measure_idle}
+    measures = {'off': measure_off, 'answers': measure_answers, 'broker': measure_broker, 'idle': measure_idle,
+                'cost': lambda cluster, quick: measure_cost(cluster, quick, arguments.baseline)}
     parser = argparse.ArgumentParser()
     parser.add_argument('lab')
     parser.add_argument('load')
@@ -111,6 +137,7 @@ def main():
     parser.add_argument('hosts', nargs='+')
     parser.add_argument('--quick', action='store_true')
     parser.add_argument('--json')
+    parser.add_argument('--baseline')
     arguments = parser.parse_args()
     rows = measures[arguments.measure](Cluster(arguments.lab, arguments.load, arguments.hosts), arguments.quick)
     for r in rows:

@@ -13,6 +13,7 @@ import threading
 import time
 
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+import direct  # noqa: E402
 from harness import hosts, wire  # noqa: E402
 from harness.stall import Stallers, pids  # noqa: E402
 
@@ -29,6 +30,10 @@ def pss_kib(pid):
 def switches(pid):
     with open(f'/proc/{pid}/status', encoding='ascii') as file:
         return sum(int(line.split()[1]) for line in file if 'ctxt_switches' in line)
+
+
+def cpu_nsec(unit):
+    return int(hosts.run('systemctl', 'show', '-P', 'CPUUsageNSec', unit).stdout)
 
 
 class Side:
@@ -55,6 +60,16 @@ class Side:
         self.host = make(transport, uri=uris)
         self.host.start()
         self.load(transport=transport, count=20, target=target)
+        return self.settle()
+
+    def settle(self):
+        """Waits until libvirtd is idle. After a start or a reload, the executor examines the disks of all domains in the background."""
+        def is_idle():
+            before = cpu_nsec('libvirtd')
+            time.sleep(0.3)
+            return cpu_nsec('libvirtd') - before < 3e6
+
+        hosts.wait_until('an idle libvirtd', is_idle, 120)
         return {}
 
     def policy(self, groups, members):
@@ -65,7 +80,7 @@ class Side:
             names = ' '.join(f'vm{i * members + m}' for m in range(1, members + 1))
             hosts.write(f'/etc/fence-virt/groups.d/g{i:04}.conf', f'[Group]\nMembers={names}\nSources=key:contract\n')
         hosts.run('systemctl', 'reload', 'fence-virt-exec.service')
-        return {}
+        return self.settle()
 
     def machines_up(self, n):
         """qemu1..qemuN, real processes."""
@@ -111,6 +126,15 @@ class Side:
             argv += ['--transport', transport, '--key', hosts.KEY, '--action', action, '--target', target]
             argv += ['--own', hosts.GUEST_ADDRESS] if transport == 'multicast' else []
         return json.loads(hosts.run(*argv, timeout=900).stdout)
+
+    def libvirt_lookup(self, **order):
+        return direct.lookup(hosts.URI, **order)
+
+    def libvirt_list(self, count):
+        return direct.list_all(hosts.URI, count)
+
+    def libvirt_destroy(self, n):
+        return direct.destroy(hosts.QEMU_URI, [f'qemu{i}' for i in range(1, n + 1)])
 
     def once(self, action=wire.STATUS, target=TARGET, limit=LIMIT):
         """Sends one raw TCP request and returns its duration, whatever the result."""
