@@ -3,6 +3,7 @@
 #include "domain-channel.h"
 #include "domain-files.h"
 #include "file-io.h"
+#include "procfs.h"
 
 #include <dirent.h>
 #include <limits.h>
@@ -72,14 +73,15 @@ static bool is_unix_socket(const char *directory, const char *fd) {
 
 /* Uses pidfd_getfd(), because sock_diag does not show a connection that was made from another network namespace. */
 ChannelLink domain_channel_link(const char *name, const DomainChannel *c) {
-        char path[PATH_MAX], text[32];
+        char path[PATH_MAX];
+        pid_t pid = 0;
 
         (void) snprintf(path, sizeof(path), LIBVIRT_STATUS_DIR "/%s.pid", name);
-        if (!c->live || geteuid() != 0 || read_file_string(AT_FDCWD, path, 0, text, sizeof(text)) < 0)
+        _cleanup_close_ int pid_file = c->live && geteuid() == 0 ? open_readonly(AT_FDCWD, path, 0) : -1;
+        if (pid_file < 0 || process_read_pid(pid_file, &pid) < 0)
                 return LINK_UNKNOWN;
-        long pid = strtol(text, NULL, 10);
         _cleanup_close_ int process = (int) syscall(SYS_pidfd_open, pid, 0);
-        (void) snprintf(path, sizeof(path), "/proc/%ld/fd", pid);
+        (void) snprintf(path, sizeof(path), "/proc/%d/fd", (int) pid);
         _cleanup_(closedirp) DIR *fds = process < 0 ? NULL : opendir(path);
         if (!fds)
                 return LINK_UNKNOWN;

@@ -2,6 +2,7 @@
 
 /* Builds the health model from the replies of systemd and the executor. */
 
+#include "conf.h"
 #include "health-private.h"
 #include "log.h"
 
@@ -247,10 +248,10 @@ void health_done(Health *h) {
 }
 
 int health_parse_timeout(const char *text, uint64_t *ret_usec) {
-        char *end;
-        unsigned long seconds = strtoul(text, &end, 10);
+        unsigned seconds = 0;
 
-        if (*end || text[0] < '1' || text[0] > '9' || seconds > HEALTH_TIMEOUT_MAX_USEC / USEC_PER_SEC) {
+        if (conf_parse_unsigned(text, &seconds, &(const char *){ NULL }) < 0 || seconds == 0 ||
+                seconds > HEALTH_TIMEOUT_MAX_USEC / USEC_PER_SEC) {
                 log_error("--timeout= takes a number of seconds from 1 to %u.",
                         (unsigned) (HEALTH_TIMEOUT_MAX_USEC / USEC_PER_SEC));
                 return -EINVAL;

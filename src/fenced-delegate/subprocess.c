@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "subprocess.h"
+#include "conf.h"
 #include "file-io.h"
 
 #include <fcntl.h>
@@ -36,7 +37,12 @@ static pid_t kill_children(void) {
         (void) read_file_string(AT_FDCWD, "/proc/thread-self/children", 0, text, sizeof(text));
         /* A truncated PID has no trailing space and is skipped. */
         for (char *p = text, *end; (end = strchr(p, ' ')); p = end + 1) {
-                last = (pid_t) strtol(p, NULL, 10);
+                unsigned pid = 0;
+
+                *end = '\0';
+                if (conf_parse_unsigned(p, &pid, &(const char *){ NULL }) < 0 || pid == 0)
+                        continue;
+                last = (pid_t) pid;
                 (void) kill(last, SIGKILL);
         }
         return last;

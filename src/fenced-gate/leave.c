@@ -6,6 +6,7 @@
 #include "file-io.h"
 #include "host-command.h"
 #include "log.h"
+#include "procfs.h"
 #include "text-file.h"
 #include "verbs.h"
 
@@ -50,33 +51,20 @@ static int collect_unrelated(const char *name, int fd, void *userdata) {
         return 0;
 }
 
-static FILE *open_process_file(const char *pid, const char *name) {
-        char path[300];
-
-        (void) snprintf(path, sizeof(path), "/proc/%s/%s", pid, name);
-        return fopen(path, "re");
-}
-
 /* libvirt passes "-uuid UUID". A QEMU that is exiting has no arguments any more, but still its name. */
-static bool may_be_fenceable(Scan *s, const char *pid, const char *unrelated) {
-        _cleanup_(fclosep) FILE *comm = open_process_file(pid, "comm"),
-                                *arguments = comm ? open_process_file(pid, "cmdline") : NULL;
-        _cleanup_free_ char *word = NULL;
-        bool has_arguments = false, is_uuid = false;
-        size_t size = 0;
+static bool may_be_fenceable(Scan *s, int proc, pid_t pid, const char *unrelated) {
+        char path[32], uuid[PROCESS_ARGUMENT_SIZE];
+        ProcessStat stat = {};
 
-        if (!arguments)
-                return errno != ENOENT && errno != ESRCH;
-        while (getdelim(&word, &size, '\0', arguments) > 0) {
-                if (is_uuid) {
-                        s->any_qemu = true;
-                        return !text_has_line(unrelated, "", word);
-                }
-                has_arguments = true;
-                is_uuid = strcmp(word, "-uuid") == 0;
+        (void) snprintf(path, sizeof(path), "%d/cmdline", (int) pid);
+        int r = process_get_uuid(proc, path, uuid);
+        if (r > 0) {
+                s->any_qemu = true;
+                return !text_has_line(unrelated, "", uuid);
         }
-        return !has_arguments && getline(&word, &size, comm) > 0 &&
-               (strncmp(word, "qemu", 4) == 0 || strcmp(word, "kvm\n") == 0);
+        if (r == -ENODATA)
+                r = process_stat(proc, pid, &stat);
+        return r < 0 ? r != -ENOENT && r != -ESRCH : process_is_qemu(&stat);
 }
 
 /* Does not ask libvirt, which may have stopped, or lost a QEMU process. */
@@ -100,7 +88,7 @@ static bool is_evacuated(Scan *s) {
                 return false;
         while ((e = readdir(proc)))
                 if (e->d_name[0] >= '1' && e->d_name[0] <= '9' &&
-                        may_be_fenceable(s, e->d_name, unrelated)) {
+                        may_be_fenceable(s, dirfd(proc), (pid_t) strtol(e->d_name, NULL, 10), unrelated)) {
                         (void) snprintf(s->obstacle, sizeof(s->obstacle), "process %s is a fenceable domain",
                                 e->d_name);
                         return false;

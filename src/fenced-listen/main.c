@@ -3,6 +3,7 @@
 /* fenced-listen: receives requests from guests over one transport and relays them to the executor. */
 
 #include "accept.h"
+#include "conf.h"
 #include "dial.h"
 #include "log.h"
 #include "names.h"
@@ -25,12 +26,9 @@ typedef struct Arguments {
 } Arguments;
 
 static int parse_idle(Arguments *a, const char *s) {
-        char *end;
-        unsigned long n;
+        unsigned n = 0;
 
-        errno = 0;
-        n = strtoul(s, &end, 10);
-        if (*s < '0' || *s > '9' || *end != '\0' || errno != 0 || n > IDLE_MAX)
+        if (conf_parse_unsigned(s, &n, &(const char *){ NULL }) < 0 || n > IDLE_MAX)
                 return log_error_errno(
                         EINVAL, "--idle=%s: not a number of seconds between 0 and %d", s, IDLE_MAX);
         a->idle_given = true;

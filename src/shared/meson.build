@@ -10,7 +10,7 @@ shared_dep = declare_dependency(include_directories: shared_inc, link_with: stat
         'conf/corosync-conf.c', 'conf/secret.c', 'conf/secret-file.c', 'conf/suggestion.c',
         'ipc/host-command.c', 'ipc/ipc.c', 'ipc/node-number.c',
         'protocol/action.c', 'protocol/wire.c',
-        'virt/daemon-uri.c', 'virt/fence-agents.c', 'virt/hook-state.c', 'virt/migration-state.c', 'virt/start-lock.c',
+        'virt/daemon-uri.c', 'virt/fence-agents.c', 'virt/hook-state.c', 'virt/migration-state.c', 'virt/procfs.c', 'virt/start-lock.c',
         include_directories: shared_inc))
 
 libauth = static_library('auth', 'protocol/auth.c', 'protocol/auth-fx2.c', 'protocol/auth-key.c', dependencies: [shared_dep, libcrypto])
@@ -30,7 +30,7 @@ xml_dep = declare_dependency(dependencies: libxml2, link_with: static_library('x
 
 # NAME_dep -> sources, external libraries
 foreach name, library : {
-        'change': [['virt/change.c', 'virt/hung-qemu.c', 'virt/procfs.c', 'virt/qemu-pid-file.c', 'virt/saved-definition.c'], libvirt],
+        'change': [['virt/change.c', 'virt/hung-qemu.c', 'virt/qemu-pid-file.c', 'virt/saved-definition.c'], libvirt],
         'channel': [['virt/channel.c', 'virt/channel-xml.c', 'virt/channels-conf.c', 'virt/unit-name.c'], xml_dep],
         'gate': [['virt/domain-files.c', 'virt/gate.c', 'virt/systemd.c'], [libsystemd, xml_dep]],
         'ipc_server': ['ipc/ipc-server.c', libsystemd],

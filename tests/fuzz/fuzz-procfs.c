@@ -13,6 +13,7 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         _cleanup_close_ int fd = open_readonly(AT_FDCWD, fuzz_write("1/stat", data, size), 0);
         _cleanup_close_ int dir = open_readonly(AT_FDCWD, fuzz_directory(), 0);
+        char uuid[PROCESS_ARGUMENT_SIZE];
         ProcessStat s;
         pid_t pid;
 
@@ -23,6 +24,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
                 check(pid > 0);
         if (process_has_uuid(dir, "1/stat", UUID) > 0)
                 check(memmem(data, size, "-uuid\0" UUID, sizeof("-uuid\0" UUID) - 1));
+        if (process_get_uuid(dir, "1/stat", uuid) > 0)
+                check(memmem(data, size, uuid, strlen(uuid)) && process_has_uuid(dir, "1/stat", uuid) > 0);
         if (process_is_incoming(dir, "1/stat") > 0)
                 check(memmem(data, size, "-incoming", strlen("-incoming")));
         if (process_has_pending(dir, "1/stat", SIGKILL) >= 0)

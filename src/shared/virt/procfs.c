@@ -14,14 +14,16 @@
 
 /* Arguments are NUL-terminated, but a read may end anywhere. Long arguments are truncated; options and UUIDs fit. */
 typedef struct Arguments {
-        char current[64];
+        char current[PROCESS_ARGUMENT_SIZE], first_uuid[PROCESS_ARGUMENT_SIZE];
         size_t n;
         bool after_uuid, has_uuid, incoming;
 } Arguments;
 
 static void take_argument(Arguments *a, const char *uuid) {
         a->current[a->n] = '\0';
-        a->has_uuid = a->has_uuid || (a->after_uuid && *uuid && strcasecmp(a->current, uuid) == 0);
+        a->has_uuid = a->has_uuid || (a->after_uuid && uuid && *uuid && strcasecmp(a->current, uuid) == 0);
+        if (a->after_uuid && !a->first_uuid[0])
+                memcpy(a->first_uuid, a->current, a->n + 1);
         a->after_uuid = strcmp(a->current, "-uuid") == 0;
         a->incoming = a->incoming || strcmp(a->current, "-incoming") == 0;
         a->n = 0;
@@ -35,7 +37,7 @@ static void take_bytes(Arguments *a, const char *bytes, size_t n, const char *uu
                         a->current[a->n++] = bytes[i];
 }
 
-/* Stops as soon as the result is known, which saves a quarter of the time of a full process scan. */
+/* Stops at `uuid`, or at "-incoming" if that is empty, which saves a quarter of the time of a full process scan. NULL reads all. */
 static int read_arguments(int dir, const char *path, const char *uuid, Arguments *a) {
         _cleanup_close_ int fd = openat(dir, path, O_RDONLY | O_CLOEXEC);
         char buffer[4096];
@@ -50,7 +52,7 @@ static int read_arguments(int dir, const char *path, const char *uuid, Arguments
                         return -errno;
                 any = any || n > 0;
                 take_bytes(a, buffer, (size_t) n, uuid);
-        } while (n == (ssize_t) sizeof(buffer) && !(*uuid ? a->has_uuid : a->incoming));
+        } while (n == (ssize_t) sizeof(buffer) && !(uuid && (*uuid ? a->has_uuid : a->incoming)));
         /* the last NUL may be missing if the process has changed its arguments */
         take_argument(a, uuid);
         return any ? 0 : -ENODATA;
@@ -61,6 +63,14 @@ int process_has_uuid(int dir, const char *path, const char *uuid) {
         int r = read_arguments(dir, path, uuid, &a);
 
         return r < 0 ? r : a.has_uuid;
+}
+
+int process_get_uuid(int dir, const char *path, char ret[static PROCESS_ARGUMENT_SIZE]) {
+        Arguments a = {};
+        int r = read_arguments(dir, path, NULL, &a);
+
+        memcpy(ret, a.first_uuid, sizeof(a.first_uuid));
+        return r < 0 ? r : a.first_uuid[0] != '\0';
 }
 
 int process_is_incoming(int dir, const char *path) {

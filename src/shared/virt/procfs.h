@@ -11,6 +11,11 @@
  * if the command line is empty, or a negative errno from open() or read(). */
 int process_has_uuid(int dir, const char *path, const char *uuid);
 
+enum { PROCESS_ARGUMENT_SIZE = 64 };
+
+/* The same for any UUID. Returns the argument of the first "-uuid", truncated. */
+int process_get_uuid(int dir, const char *path, char ret[static PROCESS_ARGUMENT_SIZE]);
+
 /* The same for "-incoming", which QEMU gets for an incoming migration or a restore. */
 int process_is_incoming(int dir, const char *path);
 
