@@ -23,14 +23,9 @@ static char **values_of(const char *text, const char *prefix) {
         return values;
 }
 
-int host_settings_load(HostSettings *ret, char **ret_error) {
-        _cleanup_free_ char *text = NULL;
-
-        if (!command_run(COMMAND(LIBEXECDIR "/fenced-exec", "--show-settings"), &text)) {
-                *ret_error = TAKE(text, NULL);
-                return -EBADMSG;
-        }
+void host_settings_parse(const char *text, HostSettings *ret) {
         _cleanup_(strv_freep) char **backend = values_of(text, "Backend=");
+
         *ret = (HostSettings){
                 .has_peers = text_has_line(text, "HasPeers=", "1"),
                 .is_remote = text_has_line(text, "IsRemote=", "1"),
@@ -38,6 +33,16 @@ int host_settings_load(HostSettings *ret, char **ret_error) {
                 .uris = values_of(text, "URI="),
         };
         (void) snprintf(ret->backend, sizeof(ret->backend), "%s", backend[0] ? backend[0] : "");
+}
+
+int host_settings_load(HostSettings *ret, char **ret_error) {
+        _cleanup_free_ char *text = NULL;
+
+        if (!command_run(COMMAND(LIBEXECDIR "/fenced-exec", "--show-settings"), &text)) {
+                *ret_error = TAKE(text, NULL);
+                return -EBADMSG;
+        }
+        host_settings_parse(text, ret);
         return 0;
 }
 

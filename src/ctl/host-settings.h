@@ -11,6 +11,8 @@ typedef struct HostSettings {
         char **uris; /* NULL-terminated */
 } HostSettings;
 
+/* Parses the output of "fenced-exec --show-settings". */
+void host_settings_parse(const char *text, HostSettings *ret);
 /* On failure, *ret_error is a message that the caller frees. */
 int host_settings_load(HostSettings *ret, char **ret_error);
 void host_settings_done(HostSettings *s);

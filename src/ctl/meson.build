@@ -14,6 +14,7 @@ ctl_sources = files(
         'doctor/interfaces.c',
         'doctor/libvirt.c',
         'doctor/listeners.c',
+        'doctor/misspelling.c',
         'doctor/multicast.c',
         'doctor/names.c',
         'doctor/peers.c',

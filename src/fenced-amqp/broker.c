@@ -251,14 +251,20 @@ static int read_message(Broker *b, char *why) {
         return r;
 }
 
-/* The routing key identifies the unreachable node. */
-static int read_returned(Broker *b, const amqp_basic_return_t *method, BrokerEvent *ret, char *why) {
+uint32_t routing_key_node(const void *bytes, size_t n) {
         char key[16] = "";
         unsigned node = 0;
 
-        if (method->routing_key.len < sizeof(key))
-                memcpy(key, method->routing_key.bytes, method->routing_key.len);
-        if (sscanf(key, "to.%8x", &node) == 1)
+        if (n > 0 && n < sizeof(key))
+                memcpy(key, bytes, n);
+        return sscanf(key, "to.%8x", &node) == 1 ? node : 0;
+}
+
+/* The routing key identifies the unreachable node. */
+static int read_returned(Broker *b, const amqp_basic_return_t *method, BrokerEvent *ret, char *why) {
+        uint32_t node = routing_key_node(method->routing_key.bytes, method->routing_key.len);
+
+        if (node > 0)
                 *ret = (BrokerEvent){ .kind = BROKER_RETURNED, .node = node };
         return read_message(b, why);
 }

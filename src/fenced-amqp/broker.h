@@ -40,3 +40,6 @@ int broker_send(Broker *b, uint32_t node, const void *bytes, size_t n);
 int broker_read(Broker *b, BrokerEvent *ret, char why[static BROKER_WHY_SIZE]);
 /* False while too many messages are unconfirmed; call broker_read() then. */
 bool broker_is_ready(const Broker *b);
+
+/* The node that a routing key addresses, or 0. */
+uint32_t routing_key_node(const void *bytes, size_t n);

@@ -6,6 +6,7 @@
 #include "log.h"
 #include "names.h"
 #include "policy/backend-detect.h"
+#include "secret-file.h"
 #include "text-file.h"
 
 #include <limits.h>
@@ -75,24 +76,21 @@ static int run_check(const OtherFile *f, const char *directory, char *output, si
         return waitpid(pid, &status, 0) < 0 ? -errno : status;
 }
 
-/* See secret_file_check() for the output. */
 static int check_secret(const OtherFile *f, const char *directory, OtherFiles *o, ConfError *ret_error) {
-        char path[PATH_MAX], output[CONF_ERROR_SIZE] = "", *rest = output;
+        char path[PATH_MAX], output[CONF_ERROR_SIZE] = "";
         struct stat st;
-        unsigned line = 0;
 
         if (stat(join(directory, f, path), &st) >= 0 && st.st_size > SECRET_FILE_MAX)
                 return conf_refuse(ret_error, path, 0, "the file is larger than %d bytes", SECRET_FILE_MAX);
         int status = run_check(f, directory, output, sizeof(output));
-        const char *first = strsep(&rest, "\n"), *number = strsep(&rest, "\n"),
-                   *message = strsep(&rest, "\n");
         if (status == 0) {
+                output[strcspn(output, "\n")] = '\0';
                 if (f->backend == BACKEND_AMQP)
-                        (void) snprintf(o->amqp_name, sizeof(o->amqp_name), "%.*s", NODE_NAME_SIZE, first);
+                        (void) snprintf(o->amqp_name, sizeof(o->amqp_name), "%.*s", NODE_NAME_SIZE, output);
                 return 0;
         }
-        if (message && conf_parse_unsigned(number, &line, &(const char *){ NULL }) >= 0)
-                return conf_refuse(ret_error, first, line, "%s", message);
+        if (secret_file_parse_error(output, ret_error))
+                return -EBADMSG;
         return conf_refuse(ret_error, path, 0, "cannot be checked, because %s failed: %s", f->program,
                 status < 0 ? strerror(-status) : "it gave no result");
 }

@@ -20,6 +20,7 @@ if want_host
                 'intent-log': audit_dep,
                 'inventory': exec_shell_dep,
                 'job': job_dep,
+                'local-output': ctl_dep,
                 'names': [channel_dep, exec_core_dep],
                 'procfs': worker_dep,
                 'remote-state': job_dep,

@@ -4,9 +4,9 @@
 
 #include "check.h"
 #include "doctor/checks.h"
+#include "doctor/misspelling.h"
 #include "doctor/sed-command.h"
 #include "file-io.h"
-#include "suggestion.h"
 
 #include <ctype.h>
 #include <glob.h>
@@ -95,48 +95,19 @@ static void inspect_permissions(Doctor *d) {
                 inspect_key_mode(d, LEGACY_KEY_PATH, &st, "root");
 }
 
-/* Finds the closest name in a list such as "Members=, Sources=" or "[Group]". */
-static Suggestion closest(const char *written, const char *list) {
-        Suggestion g = {};
-
-        while (*list) {
-                char name[SUGGESTION_SIZE] = "";
-                int n = 0;
-
-                if (sscanf(list, "%63[A-Za-z]%n", name, &n) == 1)
-                        suggestion_consider(&g, written, name);
-                list += n > 0 ? n : 1;
-        }
-        return g;
-}
-
-static const char *find_line(const char *text, unsigned long number) {
-        for (; text && number > 1; number--) {
-                text = strchr(text, '\n');
-                text = text ? text + 1 : NULL;
-        }
-        return text;
-}
-
 /* Adds a command if the message is about a misspelled key or section. */
-static void correct_spelling(Problem *p, const char *path, unsigned long number, const char *message) {
-        const char *allowed = strstr(message, "allowed here: ");
+static void correct_spelling(Problem *p, const char *path, const char *message) {
         _cleanup_free_ char *text = NULL;
+        Misspelling m;
 
-        if (!allowed || read_file_alloc(AT_FDCWD, path, CONF_FILE_MAX, &text) < 0)
+        if (!strstr(message, MISSPELLING_MARKER) ||
+                read_file_alloc(AT_FDCWD, path, CONF_FILE_MAX, &text) < 0 ||
+                !misspelling_find(text, message, &m))
                 return;
-        const char *word = find_line(text, number);
-        if (!word)
-                return;
-        word += strspn(word, " \t[");
-        _cleanup_free_ char *written = must(strndup(word, strcspn(word, " \t=]\n")));
-        Suggestion g = closest(written, allowed + strlen("allowed here: "));
-        size_t start = (size_t) (word - text);
-        _cleanup_free_ char *command =
-                g.name[0] ? sed_command(path, text, start, start + strlen(written), g.name) : NULL;
+        _cleanup_free_ char *command = sed_command(path, text, m.start, m.end, m.right.name);
         if (!command)
                 return;
-        problem_cure(p, "write %s instead of %s", g.name, written);
+        problem_cure(p, "write %s instead of %.*s", m.right.name, (int) (m.end - m.start), text + m.start);
         problem_command(p, "%s", command);
         problem_command(p, RELOAD_COMMAND);
 }
@@ -168,7 +139,7 @@ static void report_error(Doctor *d, const char *message) {
         problem_cause(p, "%s", message);
         problem_cure(p, "correct the file, then run " RELOAD_COMMAND);
         if (*path && rest[0] == ':' && isdigit((unsigned char) rest[1]))
-                correct_spelling(p, path, strtoul(rest + 1, NULL, 10), rest);
+                correct_spelling(p, path, rest + 1);
         else if (*path && strstr(rest, "CaFile= cannot be opened"))
                 correct_ca_file(d, p, path);
 }

@@ -56,3 +56,16 @@ char **guest_interfaces(bool or_any) {
         free(bridges);
         return select_interfaces(is_connected);
 }
+
+/* The file has a line for each interface, followed by an indented one for each of its groups. */
+bool igmp_has_group(FILE *f, unsigned ifindex, struct in_addr group) {
+        unsigned long index = 0;
+        char line[256];
+
+        while (fgets(line, sizeof(line), f))
+                if (*line != '\t')
+                        index = strtoul(line, NULL, 10);
+                else if (index == ifindex && strtoul(line, NULL, 16) == group.s_addr)
+                        return true;
+        return false;
+}

@@ -19,18 +19,10 @@
 
 DEFINE_CLEANUP(struct ifaddrs *, freeifaddrs)
 
-/* /proc/net/igmp has a line for each interface, followed by an indented one for each of its groups. */
 static bool has_joined(const char *interface, struct in_addr group) {
         _cleanup_(fclosep) FILE *f = fopen("/proc/net/igmp", "re");
-        unsigned long wanted = if_nametoindex(interface), index = 0;
-        char line[256];
 
-        while (f && fgets(line, sizeof(line), f))
-                if (*line != '\t')
-                        index = strtoul(line, NULL, 10);
-                else if (index == wanted && strtoul(line, NULL, 16) == group.s_addr)
-                        return true;
-        return false;
+        return f && igmp_has_group(f, if_nametoindex(interface), group);
 }
 
 static bool has_ipv4_address(const char *interface) {

@@ -101,3 +101,14 @@ int secret_file_check(const SecretFile *f, const char *directory, void *scratch)
                 f->done(scratch);
         return r == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }
+
+bool secret_file_parse_error(char *output, ConfError *ret_error) {
+        const char *path = strsep(&output, "\n"), *number = strsep(&output, "\n"),
+                   *message = strsep(&output, "\n");
+        unsigned line = 0;
+
+        if (!message || conf_parse_unsigned(number, &line, &(const char *){ NULL }) < 0)
+                return false;
+        (void) conf_refuse(ret_error, path, line, "%s", message);
+        return true;
+}

@@ -36,6 +36,9 @@ int secret_file_load(const SecretFile *f, const char *directory, void *ret, Conf
  * the path, line and message of an error as three lines, or else the host name, if any. */
 int secret_file_check(const SecretFile *f, const char *directory, void *scratch);
 
+/* Parses those three lines, and modifies `output`. False if it is not such an error. */
+bool secret_file_parse_error(char *output, ConfError *ret_error);
+
 /* conf_parse_file() for a source. A missing file is empty. */
 int secret_source_parse(
         const SecretSource *s, const ConfItem *items, size_t n_items, void *userdata, ConfError *ret_error);
