@@ -114,6 +114,9 @@ Parameter names for standard input are shown in brackets.
 *-r* _TENTHS_ [_retrans_]
 	Retransmission interval, in tenths of a second. Default: 20.
 
+The request is sent from the first address of each interface, and from the other addresses if no host has authenticated
+within 20 ms.
+
 The host connects back to the agent, so open the *-p* port (1229/tcp) in the guest's firewall. If another agent is using the
 port, the agent waits. It accepts up to 16 concurrent connections, and uses the first that authenticates. With *-T*,
 fence_xvm uses TCP, like *fence_virt*. The legacy fence_xvm ignores _ipaddr_ on standard input, so with that parameter TCP is

@@ -18,6 +18,7 @@ bool datagram_source_is_usable(const Address *a, int family) {
 
 int datagram_sources(int family, Address ret[static SOURCES_MAX], unsigned ret_ifindex[static SOURCES_MAX]) {
         struct ifaddrs *list;
+        const char *previous = "";
         int n = 0;
 
         if (getifaddrs(&list) < 0)
@@ -31,7 +32,10 @@ int datagram_sources(int family, Address ret[static SOURCES_MAX], unsigned ret_i
                 if (!datagram_source_is_usable(&a, family))
                         continue;
                 ret[n] = a;
-                ret_ifindex[n++] = if_nametoindex(i->ifa_name);
+                ret_ifindex[n] = n > 0 && strcmp(previous, i->ifa_name) == 0 ? ret_ifindex[n - 1]
+                                                                             : if_nametoindex(i->ifa_name);
+                previous = i->ifa_name;
+                n++;
         }
         freeifaddrs(list);
         return n;
@@ -87,21 +91,32 @@ int datagram_send(const RequestSpec *spec, const Request *request, const Address
         return 0;
 }
 
-int datagram_send_all(const RequestSpec *spec, const Request *request, const Address *group, Sent *sent) {
-        unsigned ifindexes[SOURCES_MAX];
-        Address sources[SOURCES_MAX];
+static SourceRank rank_of(const unsigned *ifindexes, int i) {
+        for (int k = 0; k < i; k++)
+                if (ifindexes[k] == ifindexes[i])
+                        return SOURCES_SECONDARY;
+        return SOURCES_PRIMARY;
+}
+
+int datagram_send_all(
+        const RequestSpec *spec, const Request *request, const Address *group, SourceRank rank, Sent *sent) {
+        unsigned ifindexes[SOURCES_MAX] = {};
+        Address sources[SOURCES_MAX] = {};
         int n, n_sent = 0, r = -EADDRNOTAVAIL;
 
         n = datagram_sources(group->any.sa_family, sources, ifindexes);
         if (n < 0)
                 return n;
         for (int i = 0; i < n; i++) {
+                if (rank_of(ifindexes, i) != rank)
+                        continue;
                 r = datagram_send(spec, request, group, sources + i, ifindexes[i], sent);
                 if (r < 0)
                         log_debug("Cannot send from address %d of %d: %s", i + 1, n, strerror(-r));
                 else
                         n_sent++;
         }
-        log_debug("Sent the request from %d of %d addresses", n_sent, n);
+        if (n_sent > 0)
+                log_debug("Sent the request from %d of %d addresses", n_sent, n);
         return n_sent > 0 ? 0 : r;
 }

@@ -24,5 +24,12 @@ bool datagram_source_is_usable(const Address *a, int family);
 int datagram_send(const RequestSpec *spec, const Request *request, const Address *group,
         const Address *source, unsigned ifindex, Sent *sent);
 
-/* Sends from all local addresses. 0 if at least one datagram was sent, otherwise the last error. */
-int datagram_send_all(const RequestSpec *spec, const Request *request, const Address *group, Sent *sent);
+typedef enum SourceRank {
+        SOURCES_PRIMARY, /* the first address of each interface */
+        SOURCES_SECONDARY, /* the others */
+} SourceRank;
+
+/* Sends from these local addresses. 0 if at least one datagram was sent, -EADDRNOTAVAIL if there is no such address, otherwise the
+ * last error. */
+int datagram_send_all(
+        const RequestSpec *spec, const Request *request, const Address *group, SourceRank rank, Sent *sent);

@@ -17,6 +17,8 @@
 #define REPLY_DELAY_USEC USEC_PER_SEC
 /* How long to keep trying other hosts when one that lacks the domain has replied. */
 #define OTHERS_USEC (10 * USEC_PER_SEC)
+/* A host looks up the domain and calls back for each address, so the secondary ones are used only if no host has authenticated by then. */
+#define SECONDARY_DELAY_USEC (20 * USEC_PER_MSEC)
 
 static void group_address(const Options *o, Address *ret) {
         /* parse_group() has checked o->group. */
@@ -72,11 +74,19 @@ static bool wait_for_host(const RequestSpec *spec, const Request *request, const
                 return false;
         }
         do {
-                r = datagram_send_all(spec, request, group, sent);
-                if (callbacks_wait(&callbacks, spec, sent,
-                            min_usec(spec->deadline, now_monotonic() + spec->options->retransmit_tenths *
-                                                                               (USEC_PER_SEC / 10)),
-                            &fd, &client)) {
+                uint64_t now = now_monotonic(),
+                         until = min_usec(spec->deadline,
+                                 now + spec->options->retransmit_tenths * (USEC_PER_SEC / 10));
+
+                r = datagram_send_all(spec, request, group, SOURCES_PRIMARY, sent);
+                bool answered = callbacks_wait(
+                        &callbacks, spec, sent, min_usec(until, now + SECONDARY_DELAY_USEC), &fd, &client);
+                if (!answered) {
+                        if (datagram_send_all(spec, request, group, SOURCES_SECONDARY, sent) >= 0)
+                                r = 0;
+                        answered = callbacks_wait(&callbacks, spec, sent, until, &fd, &client);
+                }
+                if (answered) {
                         stream_finish(fd, spec, &client, ret);
                         return true;
                 }
