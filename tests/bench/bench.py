@@ -283,7 +283,10 @@ class Bench:
         self.latency('agent and host, status, tcp', 0.75, rounds, self.n(200, 50), agent=True)
         self.fx2('FX2: agent and host, status, tcp', rounds, self.n(200, 50))
         self.latency('raw status, tcp', 1, rounds, self.n(2000, 500))
+        self.latency('raw request without a lookup, tcp', None, rounds, self.n(2000, 500), action='null', expect=1)
         few = self.statuses()
+        if not self.against:
+            self.row("libvirt's own lookup of a running domain among 9", 'ms', [], msec(few['running']['libvirt']))
         self.agents()
         self.hang('200 peers are silent, tcp', 'silent')
         self.hang('a worker is stopped', 'worker', sides=self.products)

@@ -15,6 +15,7 @@ from statistics import median
 
 KEY = '/etc/fence-virt/keys/default.key'
 HERE, THERE = 'vm1', 'vm401'        # a domain of the first host, and one of the second
+CPU_PROGRAM = os.path.join(os.path.dirname(os.path.abspath(__file__)), 'cpu.py')
 UNITS = ('fence-virt-exec', 'fence-virt-cluster', 'libvirtd')
 
 
@@ -43,7 +44,7 @@ class Cluster:
 
     def cpu(self, *units):
         """The CPU nanoseconds of these units on each host."""
-        return [sum(map(int, self.on(host, 'systemctl', 'show', '-P', 'CPUUsageNSec', *units).split())) for host in self.hosts]
+        return [int(self.on(host, 'python3', CPU_PROGRAM, *units)) for host in self.hosts]
 
     def counters(self):
         """Bytes that all hosts have sent, and CPU nanoseconds of their fence-virt services and libvirtd."""

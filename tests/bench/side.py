@@ -13,6 +13,7 @@ import threading
 import time
 
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+import cpu  # noqa: E402
 import direct  # noqa: E402
 from harness import hosts, wire  # noqa: E402
 from harness.stall import Stallers, pids  # noqa: E402
@@ -30,10 +31,6 @@ def pss_kib(pid):
 def switches(pid):
     with open(f'/proc/{pid}/status', encoding='ascii') as file:
         return sum(int(line.split()[1]) for line in file if 'ctxt_switches' in line)
-
-
-def cpu_nsec(unit):
-    return int(hosts.run('systemctl', 'show', '-P', 'CPUUsageNSec', unit).stdout)
 
 
 class Side:
@@ -65,9 +62,9 @@ class Side:
     def settle(self):
         """Waits until libvirtd is idle. After a start or a reload, the executor examines the disks of all domains in the background."""
         def is_idle():
-            before = cpu_nsec('libvirtd')
+            before = cpu.nsec('libvirtd')
             time.sleep(0.3)
-            return cpu_nsec('libvirtd') - before < 3e6
+            return cpu.nsec('libvirtd') - before < 3e6
 
         hosts.wait_until('an idle libvirtd', is_idle, 120)
         return {}
