@@ -2,6 +2,7 @@
 
 /* The fence agent, installed as fence_virt and fence_xvm. */
 
+#include "auth.h"
 #include "discover.h"
 #include "io.h"
 #include "key-file.h"
@@ -10,7 +11,6 @@
 #include "retry.h"
 #include "version.h"
 
-#include <openssl/crypto.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -201,12 +201,10 @@ int main(int argc, char *argv[]) {
         Options o;
 
 #ifdef STATIC_AGENT
-        /* The guest's openssl.cnf and provider modules belong to a different build of OpenSSL. The legacy algorithm
-         * names and the error strings are not used, and setting them up would be most of the agent's work. */
-        (void) OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG | OPENSSL_INIT_NO_ADD_ALL_CIPHERS |
-                                           OPENSSL_INIT_NO_ADD_ALL_DIGESTS |
-                                           OPENSSL_INIT_NO_LOAD_CRYPTO_STRINGS | OPENSSL_INIT_NO_ATEXIT,
-                NULL);
+        auth_init(
+                false); /* the guest's openssl.cnf and provider modules belong to a different build of OpenSSL */
+#else
+        auth_init(true);
 #endif
         (void) signal(SIGPIPE, SIG_IGN);
         options_init(&o, program);

@@ -2,6 +2,7 @@
 
 /* fenced-exec: authenticates and authorizes fence requests, and dispatches them to the backends. */
 
+#include "auth.h"
 #include "gate.h"
 #include "guests/bus-server.h"
 #include "identity/replay-file.h"
@@ -205,6 +206,7 @@ static int run(void) {
         _cleanup_(recovery_freep) Recovery *recovery = NULL;
         const struct group *listeners = getgrnam(LISTEN_GROUP);
 
+        auth_init(true);
         int netlink, fd = take_sockets(&netlink);
         if (fd < 0)
                 return fd;
@@ -234,6 +236,7 @@ static int run(void) {
                 return log_error_errno(r, "Cannot set up the buses and event sources: %m");
         /* Domain lists are large and rare. By default, glibc would keep their memory for reuse. */
         (void) mallopt(M_MMAP_THRESHOLD, 64 * 1024);
+        (void) malloc_trim(0);
         lock_memory();
         notify_status(m);
         (void) sd_notify(false, "READY=1");

@@ -34,6 +34,14 @@ int random_bytes(void *buffer, size_t size) {
         return 0;
 }
 
+void auth_init(bool load_configuration) {
+        (void) OPENSSL_init_crypto((load_configuration ? 0 : OPENSSL_INIT_NO_LOAD_CONFIG) |
+                                           OPENSSL_INIT_NO_ADD_ALL_CIPHERS |
+                                           OPENSSL_INIT_NO_ADD_ALL_DIGESTS |
+                                           OPENSSL_INIT_NO_LOAD_CRYPTO_STRINGS | OPENSSL_INIT_NO_ATEXIT,
+                NULL);
+}
+
 /* Algorithms are fetched once and kept until exit, since a fetch costs more than hashing a packet. Not thread-safe. */
 static const EVP_MD *get_digest(HashType h) {
         static const char *const names[_HASH_MAX] = {

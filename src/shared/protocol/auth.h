@@ -27,6 +27,10 @@ typedef enum AuthKeyWarning {
         AUTH_KEY_LENGTH_EXTENSION = 1 << 1, /* allows length extension attacks on fence_virtd */
 } AuthKeyWarning;
 
+/* Optional, before any other use of OpenSSL. Skips its legacy algorithm names and error strings, which take most of its start-up time
+ * and heap. Not for programs that use TLS. */
+void auth_init(bool load_configuration);
+
 /* Creates a key from the contents of a key file: either 16 to 4096 raw bytes, including any newline (else -EINVAL), or
  * the line AUTH_KEY_FX2 and at least 32 bytes in base64 (else -EBADMSG). -EOPNOTSUPP if OpenSSL lacks an algorithm.
  * auth_key_free() wipes the key. */
