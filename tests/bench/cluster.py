@@ -107,17 +107,24 @@ def measure_idle(cluster, quick):
     return rows
 
 
-def measure_cost(cluster, quick, baseline_path):
-    """Measures the status of a domain of the second host, for which every host is asked."""
-    count, hosts, units = 300 if quick else 2000, len(cluster.hosts), (*UNITS, 'corosync', 'fence-virt-listen@tcp')
-    ask = {'action': 'status', 'target': cluster.on(cluster.hosts[1], 'virsh', '-q', 'list', '--name').split()[0]}
+def status_cost(cluster, count, state, reply):
+    """Measures the status of a domain of the second host. Only that host is asked about a running domain, but all about a stopped one."""
+    units = (*UNITS, 'corosync', 'fence-virt-listen@tcp')
+    target = cluster.on(cluster.hosts[1], 'virsh', '-q', 'list', '--name', *(['--inactive'] if state == 'stopped' else [])).split()[0]
+    ask = {'action': 'status', 'target': target, 'expect': reply}
     cluster.load(**ask, count=20)
     before = cluster.cpu(*units)
     answer = cluster.load(**ask, count=count)
     cpu = [(new - old) / count / 1e6 for new, old in zip(cluster.cpu(*units), before)]
     assert not answer['failed'], f'{answer["failed"]} requests failed'
-    costs = [('latency of a request', answer['p50_us'] / 1000, 'ms'), ('CPU of the busiest host for a request', max(cpu), 'ms'),
-             ('CPU of all hosts for a request', sum(cpu), 'ms'), ('memory of the largest executor', max(cluster.memory()), 'KiB')]
+    return [(f'{state} domain, latency', answer['p50_us'] / 1000, 'ms'), (f'{state} domain, CPU of the busiest host', max(cpu), 'ms'),
+            (f'{state} domain, CPU of all hosts', sum(cpu), 'ms')]
+
+
+def measure_cost(cluster, quick, baseline_path):
+    count, hosts = 300 if quick else 2000, len(cluster.hosts)
+    costs = [*status_cost(cluster, count, 'running', 0), *status_cost(cluster, count, 'stopped', 2),
+             ('memory of the largest executor', max(cluster.memory()), 'KiB')]
     if not os.path.exists(baseline_path):
         with open(baseline_path, 'w', encoding='utf-8') as file:
             json.dump({name: value / hosts for name, value, _ in costs}, file)
