@@ -20,7 +20,7 @@ Without the module, no domain is harmed, but an enforcing policy lets no channel
 The module is tested on a single host with Debian 13, enforcing: every transport, the start gate and a simple fence agent. A
 live peer, Pacemaker, an oVirt engine and a broker have not been run under it. Check such a site with *fence-virtctl test* _GROUP_ *--real*.
 
-With the policy of Fedora and RHEL, all domains of the module are permissive. It has only been compiled and linked with that
+With the policy of Fedora and RHEL, all domains of the module are permissive. It has only been compiled with that
 of CentOS Stream 9.
 
 # CHANNELS
