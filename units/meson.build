@@ -6,8 +6,8 @@ unitdir = systemd.get_variable(pkgconfig: 'systemdsystemunitdir')
 units = ['.service.d', 'arm.path', 'arm.service.in', 'callback.service.d', 'callback.service.in', 'callback.socket', 'change.socket',
          'change@.service.d',
          'change@.service.in', 'dial@.service.in', 'exec.service.in', 'exec.socket', 'keygen.service.in', 'listen@.service.d',
-         'listen@.service.in', 'listen@multicast.service.d', 'listen@multicast.socket', 'listen@serial.service.d', 'listen@serial.socket.in',
-         'listen@tcp.socket', 'listen@vsock.socket', 'vm@.service.in', 'vm@.socket.in']
+         'listen@.service.in', 'listen@multicast.service.d', 'listen@multicast.socket', 'listen@serial.service.d',
+         'listen@tcp.socket', 'listen@vsock.socket', 'vm@.service.in']
 units += ['metrics.service.in', 'metrics.timer']
 helper_sockets = ['fence-virt-change.socket']
 if backends['corosync']
@@ -45,6 +45,10 @@ foreach name : units
         else
                 install_data(unit, install_dir: unitdir)
         endif
+endforeach
+# All socket units keep their installed names in the source tree, also these two, which name QEMU's group.
+foreach unit : ['fence-virt-listen@serial.socket', 'fence-virt-vm@.socket']
+        configure_file(input: unit, output: unit, configuration: unit_paths, install_dir: unitdir)
 endforeach
 install_data('90-fence-virt.preset', install_dir: unitdir + '-preset')
 install_data('fence-virt.target', install_dir: unitdir)
