@@ -15,13 +15,15 @@
 /* Arguments are NUL-terminated, but a read may end anywhere. Long arguments are truncated; options and UUIDs fit. */
 typedef struct Arguments {
         char current[PROCESS_ARGUMENT_SIZE], first_uuid[PROCESS_ARGUMENT_SIZE];
+        const char *wanted_uuid; /* may be NULL */
         size_t n;
         bool after_uuid, has_uuid, incoming;
 } Arguments;
 
-static void take_argument(Arguments *a, const char *uuid) {
+static void take_argument(Arguments *a) {
         a->current[a->n] = '\0';
-        a->has_uuid = a->has_uuid || (a->after_uuid && uuid && *uuid && strcasecmp(a->current, uuid) == 0);
+        a->has_uuid = a->has_uuid ||
+                      (a->after_uuid && a->wanted_uuid && strcasecmp(a->current, a->wanted_uuid) == 0);
         if (a->after_uuid && !a->first_uuid[0])
                 memcpy(a->first_uuid, a->current, a->n + 1);
         a->after_uuid = strcmp(a->current, "-uuid") == 0;
@@ -29,16 +31,16 @@ static void take_argument(Arguments *a, const char *uuid) {
         a->n = 0;
 }
 
-static void take_bytes(Arguments *a, const char *bytes, size_t n, const char *uuid) {
+static void take_bytes(Arguments *a, const char *bytes, size_t n) {
         for (size_t i = 0; i < n; i++)
                 if (bytes[i] == '\0')
-                        take_argument(a, uuid);
+                        take_argument(a);
                 else if (a->n < sizeof(a->current) - 1)
                         a->current[a->n++] = bytes[i];
 }
 
-/* Stops at `uuid`, or at "-incoming" if that is empty, which saves a quarter of the time of a full process scan. NULL reads all. */
-static int read_arguments(int dir, const char *path, const char *uuid, Arguments *a) {
+/* Stops once *done, a field of *a, is true, which saves a quarter of the time of a full process scan. NULL reads all. */
+static int read_arguments(int dir, const char *path, Arguments *a, const bool *done) {
         _cleanup_close_ int fd = openat(dir, path, O_RDONLY | O_CLOEXEC);
         char buffer[4096];
         bool any = false;
@@ -51,23 +53,23 @@ static int read_arguments(int dir, const char *path, const char *uuid, Arguments
                 if (n < 0)
                         return -errno;
                 any = any || n > 0;
-                take_bytes(a, buffer, (size_t) n, uuid);
-        } while (n == (ssize_t) sizeof(buffer) && !(uuid && (*uuid ? a->has_uuid : a->incoming)));
+                take_bytes(a, buffer, (size_t) n);
+        } while (n == (ssize_t) sizeof(buffer) && !(done && *done));
         /* the last NUL may be missing if the process has changed its arguments */
-        take_argument(a, uuid);
+        take_argument(a);
         return any ? 0 : -ENODATA;
 }
 
 int process_has_uuid(int dir, const char *path, const char *uuid) {
-        Arguments a = {};
-        int r = read_arguments(dir, path, uuid, &a);
+        Arguments a = { .wanted_uuid = uuid && *uuid ? uuid : NULL };
+        int r = read_arguments(dir, path, &a, &a.has_uuid);
 
         return r < 0 ? r : a.has_uuid;
 }
 
 int process_get_uuid(int dir, const char *path, char ret[static PROCESS_ARGUMENT_SIZE]) {
         Arguments a = {};
-        int r = read_arguments(dir, path, NULL, &a);
+        int r = read_arguments(dir, path, &a, NULL);
 
         memcpy(ret, a.first_uuid, sizeof(a.first_uuid));
         return r < 0 ? r : a.first_uuid[0] != '\0';
@@ -75,7 +77,7 @@ int process_get_uuid(int dir, const char *path, char ret[static PROCESS_ARGUMENT
 
 int process_is_incoming(int dir, const char *path) {
         Arguments a = {};
-        int r = read_arguments(dir, path, "", &a);
+        int r = read_arguments(dir, path, &a, &a.incoming);
 
         return r < 0 ? r : a.incoming;
 }
