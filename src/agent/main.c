@@ -200,12 +200,8 @@ int main(int argc, char *argv[]) {
         unsigned n_errors;
         Options o;
 
-#ifdef STATIC_AGENT
-        auth_init(
-                false); /* the guest's openssl.cnf and provider modules belong to a different build of OpenSSL */
-#else
-        auth_init(true);
-#endif
+        /* For a static agent, the guest's openssl.cnf and provider modules belong to a different build of OpenSSL. */
+        auth_init(!STATIC_AGENT);
         (void) signal(SIGPIPE, SIG_IGN);
         options_init(&o, program);
         if (from_input) {

@@ -5,6 +5,7 @@ libcrypto_static = dependency('libcrypto', static: true, required: get_option('s
 static_agent = get_option('b_sanitize') == 'none' and libcrypto_static.found() and cc.links(
         'int main(void) { return 0; }', args: '-static-pie', name: 'static programs')
 assert(static_agent or not get_option('static-agent').enabled(), 'a static agent needs libc.a and no sanitizers')
+static_agent_arg = '-DSTATIC_AGENT=@0@'.format(static_agent.to_int())
 libcrypto_agent = static_agent ? libcrypto_static : libcrypto
 
 # everything but main(): the tests link it as well
@@ -16,6 +17,6 @@ libagent = static_library('agent', 'address.c', 'reply-parser.c', 'retry.c', 'ca
 agent_dep = declare_dependency(link_with: libagent, dependencies: [shared_dep, libcrypto_agent],
         include_directories: include_directories('.'))
 
-fence_virt = executable('fence_virt', 'main.c', version_h, dependencies: agent_dep, c_args: static_agent ? '-DSTATIC_AGENT' : [],
+fence_virt = executable('fence_virt', 'main.c', version_h, dependencies: agent_dep, c_args: static_agent_arg,
         link_args: static_agent ? '-static-pie' : [], install: true, install_dir: sbindir)
 install_symlink('fence_xvm', pointing_to: 'fence_virt', install_dir: sbindir)
