@@ -76,7 +76,12 @@ int key_file_load(const Options *o, AuthKey **ret) {
         struct stat st;
         int r;
 
-        r = fd < 0 ? fd : auth_key_load_fd(fd, 0, ret, NULL);
+        if (fd < 0)
+                r = fd;
+        else if (o->task == TASK_VALIDATE)
+                r = auth_key_load_fd(fd, 0, ret, NULL);
+        else
+                r = auth_key_load_fd_lazy(fd, ret);
         if (r == -ENOENT && !o->has_key_file && transport_choose(o)->key == KEY_UNLESS_ABSENT)
                 return check_keyless(o);
         if (r < 0)

@@ -79,6 +79,8 @@ static bool wait_for_host(const RequestSpec *spec, const Request *request, const
                                  now + spec->options->retransmit_tenths * (USEC_PER_SEC / 10));
 
                 r = datagram_send_all(spec, request, group, SOURCES_PRIMARY, sent);
+                if (!stream_derive_keys(spec, ret))
+                        return false;
                 bool answered = callbacks_wait(
                         &callbacks, spec, sent, min_usec(until, now + SECONDARY_DELAY_USEC), &fd, &client);
                 if (!answered) {

@@ -19,6 +19,14 @@ int stream_start(const RequestSpec *spec, Handshake *ret) {
         return r;
 }
 
+bool stream_derive_keys(const RequestSpec *spec, ReplyParser *rp) {
+        int r = auth_key_derive(spec->key);
+
+        if (r < 0)
+                reply_parser_fail(rp, VERDICT_FAILED, "Cannot use the key: %s", auth_key_error_hint(r));
+        return r >= 0;
+}
+
 static int make_packet(const RequestSpec *spec, WireKind kind, uint8_t ret[static WIRE_PACKET_SIZE]) {
         Request request;
         int r = request_build(spec, &request);
@@ -130,6 +138,8 @@ void stream_session(int fd, const RequestSpec *spec, ReplyParser *ret) {
         sent_add(&sent, hello);
         memcpy(hello + WIRE_PACKET_SIZE, client.challenge, sizeof(client.challenge));
         r = io_write(fd, hello, sizeof(hello), spec->deadline);
+        if (!stream_derive_keys(spec, ret))
+                return;
         if (r >= 0)
                 r = io_read(fd, proof, sizeof(proof), spec->deadline);
         if (r < 0) {

@@ -16,6 +16,9 @@ unsigned vsock_port(const Options *o, bool has_key);
 /* Starts a handshake with a new nonce. */
 int stream_start(const RequestSpec *spec, Handshake *ret);
 
+/* Call it after sending the packet, so that it runs while the host works. Returns false after failing *rp. */
+bool stream_derive_keys(const RequestSpec *spec, ReplyParser *rp);
+
 /* Exchanges request, handshake and reply over a connected socket. */
 void stream_session(int fd, const RequestSpec *spec, ReplyParser *ret);
 

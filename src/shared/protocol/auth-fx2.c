@@ -22,25 +22,27 @@ static bool verify(
 }
 
 void fx2_host_proof(const AuthKey *k, const Fx2Transcript *t, uint8_t ret[static WIRE_MAC_SIZE]) {
-        auth_hmac_sha512(k->host_key, sizeof(k->host_key), t->bytes, sizeof(t->bytes), ret);
+        auth_hmac_sha512(
+                auth_key_derived(k)->host_key, sizeof(k->host_key), t->bytes, sizeof(t->bytes), ret);
 }
 
 bool fx2_verify_host_proof(
         const AuthKey *k, const Fx2Transcript *t, const uint8_t proof[static WIRE_MAC_SIZE]) {
-        return verify(k->host_key, t, proof);
+        return verify(auth_key_derived(k)->host_key, t, proof);
 }
 
 void fx2_guest_proof(const AuthKey *k, const Fx2Transcript *t, uint8_t ret[static WIRE_MAC_SIZE]) {
-        auth_hmac_sha512(k->guest_key, sizeof(k->guest_key), t->bytes, sizeof(t->bytes), ret);
+        auth_hmac_sha512(
+                auth_key_derived(k)->guest_key, sizeof(k->guest_key), t->bytes, sizeof(t->bytes), ret);
 }
 
 bool fx2_verify_guest_proof(
         const AuthKey *k, const Fx2Transcript *t, const uint8_t proof[static WIRE_MAC_SIZE]) {
-        return verify(k->guest_key, t, proof);
+        return verify(auth_key_derived(k)->guest_key, t, proof);
 }
 
 void fx2_tag_begin(const AuthKey *k, const Fx2Transcript *t, Fx2Tag *ret) {
-        ret->hmac = auth_hmac_new(k->result_key, sizeof(k->result_key));
+        ret->hmac = auth_hmac_new(auth_key_derived(k)->result_key, sizeof(k->result_key));
         fx2_tag_add(ret, t->bytes, sizeof(t->bytes));
 }
 

@@ -3,48 +3,9 @@
 #include "auth-key.h"
 #include "file-io.h"
 
-#include <openssl/core_names.h>
 #include <openssl/crypto.h>
-#include <openssl/kdf.h>
 #include <string.h>
 #include <sys/stat.h>
-
-DEFINE_CLEANUP(EVP_KDF *, EVP_KDF_free)
-DEFINE_CLEANUP(EVP_KDF_CTX *, EVP_KDF_CTX_free)
-
-/* Derives a separate 64-byte key for each purpose, with HKDF-SHA-512 (RFC 5869). The labels are part of the
- * protocol. */
-static int derive(AuthKey *k) {
-        static const char salt[] = "fence-fx2";
-        const struct {
-                const char *info;
-                uint8_t *key;
-        } purposes[] = {
-                { "fx2 tag", k->tag_key },
-                { "fx2 host", k->host_key },
-                { "fx2 guest", k->guest_key },
-                { "fx2 result", k->result_key },
-                { "fx2 packet", k->packet_key },
-                { "hosts letter", k->message_key },
-        };
-        _cleanup_(EVP_KDF_freep) EVP_KDF *kdf = EVP_KDF_fetch(NULL, "HKDF", NULL);
-
-        for (size_t i = 0; i < ELEMENTSOF(purposes); i++) {
-                const char *info = purposes[i].info;
-                const OSSL_PARAM params[] = {
-                        OSSL_PARAM_construct_utf8_string(OSSL_KDF_PARAM_DIGEST, (char *) "SHA512", 0),
-                        OSSL_PARAM_construct_octet_string(OSSL_KDF_PARAM_KEY, k->bytes, k->size),
-                        OSSL_PARAM_construct_octet_string(OSSL_KDF_PARAM_SALT, (char *) salt, strlen(salt)),
-                        OSSL_PARAM_construct_octet_string(OSSL_KDF_PARAM_INFO, (char *) info, strlen(info)),
-                        OSSL_PARAM_END,
-                };
-                _cleanup_(EVP_KDF_CTX_freep) EVP_KDF_CTX *c = kdf ? EVP_KDF_CTX_new(kdf) : NULL;
-
-                if (!c || EVP_KDF_derive(c, purposes[i].key, 64, params) != 1)
-                        return -EOPNOTSUPP;
-        }
-        return 0;
-}
 
 /* The v1 MAC is open to length extension if the key's last hash block leaves space for the start of a packet. */
 static unsigned size_warnings(size_t size) {
@@ -146,7 +107,7 @@ static int parse_key(AuthKey *k, const uint8_t *bytes, size_t size) {
         return r;
 }
 
-int auth_key_new(const void *bytes, size_t size, AuthKey **ret, unsigned *ret_warnings) {
+static int key_new(const void *bytes, size_t size, bool lazy, AuthKey **ret, unsigned *ret_warnings) {
         _cleanup_(auth_key_freep) AuthKey *k = NULL;
 
         if (size < AUTH_KEY_MIN || size > AUTH_KEY_MAX)
@@ -155,14 +116,20 @@ int auth_key_new(const void *bytes, size_t size, AuthKey **ret, unsigned *ret_wa
         if (!k)
                 return -ENOMEM;
         int r = parse_key(k, bytes, size);
-        if (r >= 0)
-                r = auth_has_algorithms() ? derive(k) : -EOPNOTSUPP;
+        if (r >= 0 && !auth_has_sha256())
+                r = -EOPNOTSUPP;
+        if (r >= 0 && (!lazy || k->fx2_only))
+                r = auth_key_derive(k);
         if (r < 0)
                 return r;
         if (ret_warnings)
                 *ret_warnings = k->fx2_only ? 0 : size_warnings(size);
         *ret = TAKE(k, NULL);
         return 0;
+}
+
+int auth_key_new(const void *bytes, size_t size, AuthKey **ret, unsigned *ret_warnings) {
+        return key_new(bytes, size, false, ret, ret_warnings);
 }
 
 bool auth_key_is_fx2_only(const AuthKey *k) {
@@ -184,7 +151,7 @@ bool auth_key_equal(const AuthKey *a, const AuthKey *b) {
         return auth_key_same_bytes(a, b) && a->fx2_only == b->fx2_only;
 }
 
-int auth_key_load_fd(int fd, mode_t forbidden, AuthKey **ret, unsigned *ret_warnings) {
+static int key_load(int fd, mode_t forbidden, bool lazy, AuthKey **ret, unsigned *ret_warnings) {
         uint8_t buffer[AUTH_KEY_MAX + 1];
         struct stat st;
 
@@ -197,9 +164,17 @@ int auth_key_load_fd(int fd, mode_t forbidden, AuthKey **ret, unsigned *ret_warn
         if (st.st_mode & forbidden)
                 return -EPERM;
         ssize_t n = read_all(fd, buffer, sizeof(buffer)); /* one byte more than a key may have */
-        int r = n < 0 ? (int) n : auth_key_new(buffer, (size_t) n, ret, ret_warnings);
+        int r = n < 0 ? (int) n : key_new(buffer, (size_t) n, lazy, ret, ret_warnings);
         OPENSSL_cleanse(buffer, sizeof(buffer));
         return n >= 0 && r == -EINVAL ? -EMSGSIZE : r;
+}
+
+int auth_key_load_fd(int fd, mode_t forbidden, AuthKey **ret, unsigned *ret_warnings) {
+        return key_load(fd, forbidden, false, ret, ret_warnings);
+}
+
+int auth_key_load_fd_lazy(int fd, AuthKey **ret) {
+        return key_load(fd, 0, true, ret, NULL);
 }
 
 const char *auth_key_error_hint(int error) {

@@ -10,13 +10,17 @@
 struct AuthKey {
         bool fx2_only;
         size_t size;
-        /* derived from the bytes */
+        /* derived from the bytes; access them through auth_key_derived() */
+        bool derived;
         uint8_t tag_key[64], host_key[64], guest_key[64], result_key[64], packet_key[64], message_key[64];
         uint8_t bytes[AUTH_KEY_MAX];
 };
 
-/* True if OpenSSL provides SHA-256 and HMAC-SHA-512, which the functions that abort on failure need. */
-bool auth_has_algorithms(void);
+/* Returns k after auth_key_derive(). Aborts on failure. */
+const AuthKey *auth_key_derived(const AuthKey *k);
+
+/* True if OpenSSL provides SHA-256, without which auth_sha256() aborts. */
+bool auth_has_sha256(void);
 
 /* HMAC-SHA-512 (RFC 2104). Aborts on failure. */
 void auth_hmac_sha512(

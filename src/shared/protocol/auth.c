@@ -5,11 +5,14 @@
 
 #include <openssl/core_names.h>
 #include <openssl/crypto.h>
+#include <openssl/kdf.h>
 #include <string.h>
 #include <sys/random.h>
 
 enum { TAG_SIZE = 32 };
 
+DEFINE_CLEANUP(EVP_KDF *, EVP_KDF_free)
+DEFINE_CLEANUP(EVP_KDF_CTX *, EVP_KDF_CTX_free)
 DEFINE_CLEANUP(EVP_MAC *, EVP_MAC_free)
 DEFINE_CLEANUP(EVP_MAC_CTX *, EVP_MAC_CTX_free)
 DEFINE_CLEANUP(EVP_MD_CTX *, EVP_MD_CTX_free)
@@ -71,8 +74,55 @@ static const EVP_MAC_CTX *get_hmac_template(void) {
         return template;
 }
 
-bool auth_has_algorithms(void) {
-        return get_digest(HASH_SHA256) && get_hmac_template();
+bool auth_has_sha256(void) {
+        return get_digest(HASH_SHA256);
+}
+
+/* Derives a separate 64-byte key for each purpose, with HKDF-SHA-512 (RFC 5869). The labels are part of the
+ * protocol. */
+static int derive(AuthKey *k) {
+        static const char salt[] = "fence-fx2";
+        const struct {
+                const char *info;
+                uint8_t *key;
+        } purposes[] = {
+                { "fx2 tag", k->tag_key },
+                { "fx2 host", k->host_key },
+                { "fx2 guest", k->guest_key },
+                { "fx2 result", k->result_key },
+                { "fx2 packet", k->packet_key },
+                { "hosts letter", k->message_key },
+        };
+        _cleanup_(EVP_KDF_freep) EVP_KDF *kdf = EVP_KDF_fetch(NULL, "HKDF", NULL);
+
+        for (size_t i = 0; i < ELEMENTSOF(purposes); i++) {
+                const char *info = purposes[i].info;
+                const OSSL_PARAM params[] = {
+                        OSSL_PARAM_construct_utf8_string(OSSL_KDF_PARAM_DIGEST, (char *) "SHA512", 0),
+                        OSSL_PARAM_construct_octet_string(OSSL_KDF_PARAM_KEY, k->bytes, k->size),
+                        OSSL_PARAM_construct_octet_string(OSSL_KDF_PARAM_SALT, (char *) salt, strlen(salt)),
+                        OSSL_PARAM_construct_octet_string(OSSL_KDF_PARAM_INFO, (char *) info, strlen(info)),
+                        OSSL_PARAM_END,
+                };
+                _cleanup_(EVP_KDF_CTX_freep) EVP_KDF_CTX *c = kdf ? EVP_KDF_CTX_new(kdf) : NULL;
+
+                if (!c || EVP_KDF_derive(c, purposes[i].key, 64, params) != 1)
+                        return -EOPNOTSUPP;
+        }
+        k->derived = true;
+        return 0;
+}
+
+int auth_key_derive(const AuthKey *k) {
+        if (k->derived)
+                return 0;
+        return get_hmac_template() ? derive((AuthKey *) k) : -EOPNOTSUPP;
+}
+
+const AuthKey *auth_key_derived(const AuthKey *k) {
+        if (auth_key_derive(k) < 0)
+                abort();
+        return k;
 }
 
 EVP_MAC_CTX *auth_hmac_new(const void *key, size_t n_key) {
@@ -135,7 +185,10 @@ static int packet_mac(
                 return prefix_mac((HashType) packet[1], k, message, sizeof(message), ret);
         if (!k->fx2_only)
                 return -EINVAL;
-        return hmac(k->packet_key, sizeof(k->packet_key), message, sizeof(message), ret) ? 0 : -EOPNOTSUPP;
+        if (auth_key_derive(k) < 0 ||
+                !hmac(k->packet_key, sizeof(k->packet_key), message, sizeof(message), ret))
+                return -EOPNOTSUPP;
+        return 0;
 }
 
 bool auth_matches(uint8_t expected[static WIRE_MAC_SIZE], const uint8_t given[static WIRE_MAC_SIZE]) {
@@ -171,14 +224,14 @@ int auth_verify_response(const AuthKey *k, HashType h, const uint8_t challenge[s
 }
 
 void auth_peer_mac(const AuthKey *k, const void *data, size_t size, uint8_t ret[static 64]) {
-        auth_hmac_sha512(k->message_key, sizeof(k->message_key), data, size, ret);
+        auth_hmac_sha512(auth_key_derived(k)->message_key, sizeof(k->message_key), data, size, ret);
 }
 
 void auth_host_challenge(
         const AuthKey *k, const uint8_t random[static 32], uint8_t ret[static WIRE_CHALLENGE_SIZE]) {
         uint8_t tag[64];
 
-        auth_hmac_sha512(k->tag_key, sizeof(k->tag_key), random, 32, tag);
+        auth_hmac_sha512(auth_key_derived(k)->tag_key, sizeof(k->tag_key), random, 32, tag);
         memcpy(ret, random, 32);
         memcpy(ret + 32, tag, TAG_SIZE);
 }
@@ -186,6 +239,6 @@ void auth_host_challenge(
 bool auth_is_host_challenge(const AuthKey *k, const uint8_t challenge[static WIRE_CHALLENGE_SIZE]) {
         uint8_t tag[64];
 
-        auth_hmac_sha512(k->tag_key, sizeof(k->tag_key), challenge, 32, tag);
+        auth_hmac_sha512(auth_key_derived(k)->tag_key, sizeof(k->tag_key), challenge, 32, tag);
         return auth_equal(tag, challenge + 32, TAG_SIZE);
 }

@@ -42,6 +42,14 @@ DEFINE_CLEANUP(AuthKey *, auth_key_free)
  * not 16 to 4096 bytes. Other errors are those of auth_key_new(). */
 int auth_key_load_fd(int fd, mode_t forbidden, AuthKey **ret, unsigned *ret_warnings);
 
+/* The same, but leaves the FX2 keys to auth_key_derive() unless the first packet needs them. The agent can then set up HMAC
+ * and HKDF while it waits for the host. */
+int auth_key_load_fd_lazy(int fd, AuthKey **ret);
+
+/* Derives and caches the FX2 keys, once. -EOPNOTSUPP if OpenSSL lacks an algorithm. Functions that need these keys call it
+ * too, but abort on failure. */
+int auth_key_derive(const AuthKey *k);
+
 bool auth_key_is_fx2_only(const AuthKey *k);
 
 /* True if both have the same bytes, and both or neither are for FX2 only. */

@@ -2,6 +2,7 @@
 
 #include <criterion/criterion.h>
 #include <string.h>
+#include <sys/mman.h>
 
 #include "auth-fx2.h"
 #include "auth-key.h"
@@ -14,6 +15,17 @@ static AuthKey *new_key(void) {
                 if (strcmp(vector_keys[i].name, vector_fx2.key) == 0)
                         cr_assert_eq(auth_key_new(vector_keys[i].bytes, vector_keys[i].size, &k, NULL), 0);
         cr_assert_not_null(k);
+        return k;
+}
+
+static AuthKey *new_lazy_key(void) {
+        _cleanup_(auth_key_freep) AuthKey *model = new_key();
+        _cleanup_close_ int fd = memfd_create("key", MFD_CLOEXEC);
+        AuthKey *k = NULL;
+
+        cr_assert_eq(pwrite(fd, model->bytes, model->size, 0), (ssize_t) model->size);
+        cr_assert_eq(auth_key_load_fd_lazy(fd, &k), 0);
+        cr_assert_not(k->derived);
         return k;
 }
 
@@ -60,6 +72,35 @@ Test(auth_fx2, computes_the_handshake_of_the_vectors) {
         cr_expect_arr_eq(mac, vector_fx2.result_tag, sizeof(mac));
         cr_expect(fx2_verify_host_proof(k, &t, vector_fx2.host_proof));
         cr_expect(fx2_verify_guest_proof(k, &t, vector_fx2.guest_proof));
+}
+
+/* An underived key is all zeros, which anyone could use. */
+Test(auth_fx2, every_function_derives_the_keys_of_a_lazy_key_before_it_uses_them) {
+        _cleanup_(auth_key_freep) AuthKey *eager = new_key();
+        uint8_t mac[WIRE_MAC_SIZE], expected[WIRE_MAC_SIZE];
+        Fx2Transcript t = transcript();
+        AuthKey *k[8];
+        Fx2Tag tag;
+
+        for (size_t i = 0; i < ELEMENTSOF(k); i++)
+                k[i] = new_lazy_key();
+        cr_expect(fx2_verify_host_proof(k[0], &t, vector_fx2.host_proof));
+        cr_expect(fx2_verify_guest_proof(k[1], &t, vector_fx2.guest_proof));
+        cr_expect(auth_is_host_challenge(k[2], vector_fx2.host_challenge));
+        auth_host_challenge(k[3], vector_fx2.host_challenge, mac);
+        cr_expect_arr_eq(mac, vector_fx2.host_challenge, sizeof(mac));
+        fx2_host_proof(k[4], &t, mac);
+        cr_expect_arr_eq(mac, vector_fx2.host_proof, sizeof(mac));
+        fx2_guest_proof(k[5], &t, mac);
+        cr_expect_arr_eq(mac, vector_fx2.guest_proof, sizeof(mac));
+        fx2_tag_begin(k[6], &t, &tag);
+        fx2_tag_add(&tag, vector_fx2.body, 1);
+        cr_expect(fx2_tag_verify(&tag, vector_fx2.result_tag));
+        auth_peer_mac(k[7], "message", 7, mac);
+        auth_peer_mac(eager, "message", 7, expected);
+        cr_expect_arr_eq(mac, expected, sizeof(mac));
+        for (size_t i = 0; i < ELEMENTSOF(k); i++)
+                auth_key_free(k[i]);
 }
 
 Test(auth_fx2, computes_the_handshake_of_an_fx2_only_key) {

@@ -319,6 +319,13 @@ Test(auth_no_algorithms, nothing_is_signed_and_a_zero_mac_does_not_verify) {
         }
 }
 
+Test(auth_no_algorithms, no_key_is_derived) {
+        _cleanup_(auth_key_freep) AuthKey *k = key_by_name("key32");
+
+        cr_expect_eq(auth_key_derive(k), -EOPNOTSUPP);
+        cr_expect_not(k->derived);
+}
+
 Test(auth_no_algorithms, hmac_aborts, .signal = SIGABRT) {
         uint8_t mac[64];
 
