@@ -29,13 +29,15 @@ typedef struct ExecOrigin {
         const char *transport;
         const Address *source; /* of a datagram, else NULL */
         uint32_t ifindex; /* of a datagram */
+        bool prove; /* Open may also read the guest's challenge, and answer as Prove does */
 } ExecOrigin;
 
 /* Each call sets its own fields. They are valid until the handler returns. */
 typedef struct ExecAnswer {
         ExecSession session; /* Open */
         int call_fd; /* Open with a datagram: borrowed, for callback_take(). Else -1 */
-        const uint8_t *response, *challenge; /* Prove: WIRE_MAC_SIZE, WIRE_CHALLENGE_SIZE bytes */
+        const uint8_t *response,
+                *challenge; /* Prove: WIRE_MAC_SIZE, WIRE_CHALLENGE_SIZE bytes. Open: may be NULL */
         const void *reply; /* Commit */
         size_t reply_size;
 } ExecAnswer;

@@ -80,8 +80,9 @@ static int error_reply(int r, sd_bus_error *error) {
         }
 }
 
+/* fd: the guest's connection, or -1 for a datagram. */
 static int open_session(
-        BusPeer *p, sd_bus_message *m, Origin *origin, const uint8_t *bytes, sd_bus_error *error) {
+        BusPeer *p, sd_bus_message *m, Origin *origin, const uint8_t *bytes, int fd, sd_bus_error *error) {
         Session *c;
 
         if (!bus_process_open(p->process))
@@ -92,6 +93,8 @@ static int open_session(
                 return error_reply(r, error);
         }
         attach_session(p, c);
+        if (origin->prove && fd >= 0)
+                session_read_challenge(c, fd);
         const char *reason = session_identify(c, m);
         if (reason)
                 session_refuse(c, reason);
@@ -115,7 +118,7 @@ static int method_open(sd_bus_message *m, void *userdata, sd_bus_error *error) {
                 session_report(p->guests, &origin, "there is no request on the guest's connection");
                 return error_reply(-EACCES, error);
         }
-        return open_session(p, m, &origin, bytes, error);
+        return open_session(p, m, &origin, bytes, fd, error);
 }
 
 static int method_open_datagram(sd_bus_message *m, void *userdata, sd_bus_error *error) {
@@ -132,11 +135,10 @@ static int method_open_datagram(sd_bus_message *m, void *userdata, sd_bus_error 
                 return -EINVAL;
         if (size != WIRE_PACKET_SIZE)
                 return -EMSGSIZE;
-        return open_session(userdata, m, &origin, bytes, error);
+        return open_session(userdata, m, &origin, bytes, -1, error);
 }
 
 static int method_prove(sd_bus_message *m, void *userdata, sd_bus_error *error) {
-        uint8_t response[WIRE_MAC_SIZE], challenge[WIRE_CHALLENGE_SIZE];
         const void *guest_challenge;
         Session *c;
         uint64_t id;
@@ -152,19 +154,10 @@ static int method_prove(sd_bus_message *m, void *userdata, sd_bus_error *error) 
         r = find_in(userdata, id, PHASE_OPENED, &c);
         if (r < 0)
                 return r;
-        const char *reason = session_prove(c, guest_challenge, response, challenge);
-        if (reason) {
+        const char *reason = session_prove(c, guest_challenge, m);
+        if (reason)
                 session_refuse(c, reason);
-                return error_reply(-EACCES, error);
-        }
-
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
-        r = sd_bus_message_new_method_return(m, &reply);
-        if (r >= 0)
-                r = sd_bus_message_append_array(reply, 'y', response, sizeof(response));
-        if (r >= 0)
-                r = sd_bus_message_append_array(reply, 'y', challenge, sizeof(challenge));
-        return r < 0 ? r : sd_bus_send(NULL, reply, NULL);
+        return 1;
 }
 
 static int method_commit(sd_bus_message *m, void *userdata, sd_bus_error *error) {
@@ -213,17 +206,29 @@ static int method_report(sd_bus_message *m, void *userdata, sd_bus_error *error)
         return sd_bus_reply_method_return(m, "");
 }
 
-static const sd_bus_vtable session_vtable[] = {
-        SD_BUS_VTABLE_START(0),
-        SD_BUS_METHOD("Open", "ha{sv}", "t", method_open, SD_BUS_VTABLE_UNPRIVILEGED),
-        SD_BUS_METHOD("OpenDatagram", "ayha{sv}", "th", method_open_datagram, SD_BUS_VTABLE_UNPRIVILEGED),
-        SD_BUS_METHOD("Prove", "tay", "ayay", method_prove, SD_BUS_VTABLE_UNPRIVILEGED),
-        SD_BUS_METHOD("Commit", "th", "ay", method_commit, SD_BUS_VTABLE_UNPRIVILEGED),
-        SD_BUS_METHOD("Abort", "t", "", method_abort, SD_BUS_VTABLE_UNPRIVILEGED),
-        SD_BUS_METHOD("Report", "yha{sv}", "", method_report, SD_BUS_VTABLE_UNPRIVILEGED),
-        SD_BUS_VTABLE_END,
-};
+/* Not a vtable, which would allow Open only one type of reply. The filter has checked the signature of the call. */
+static int on_call(sd_bus_message *m, void *userdata, sd_bus_error *error) {
+        static const struct {
+                const char *member;
+                sd_bus_message_handler_t handler;
+        } methods[] = {
+                { "Open", method_open },
+                { "OpenDatagram", method_open_datagram },
+                { "Prove", method_prove },
+                { "Commit", method_commit },
+                { "Abort", method_abort },
+                { "Report", method_report },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(methods); i++)
+                if (sd_bus_message_is_method_call(m, BUS_INTERFACE, methods[i].member) > 0) {
+                        int r = methods[i].handler(m, userdata, error);
+
+                        return r < 0 ? r : 1;
+                }
+        return 0;
+}
 
 int bus_session_serve(BusPeer *p) {
-        return sd_bus_add_object_vtable(p->bus, NULL, BUS_PATH, BUS_INTERFACE, session_vtable, p);
+        return sd_bus_add_object(p->bus, NULL, BUS_PATH, on_call, p);
 }

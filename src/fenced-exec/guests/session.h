@@ -38,7 +38,7 @@ typedef struct Guests {
 typedef enum Phase {
         PHASE_IDENTIFYING, /* none: Open is pending */
         PHASE_OPENED, /* Prove */
-        PHASE_PROVED, /* Commit; follows Open directly if the request is unsigned */
+        PHASE_PROVED, /* Commit; follows Open directly if the request is unsigned, or came with its challenge */
         PHASE_COMMITTED, /* none: Commit is pending */
         PHASE_DETACHED, /* none: the guest or listener is gone, but the operation continues */
 } Phase;
@@ -54,6 +54,8 @@ struct Session {
         RequestFormat format;
         bool keyless; /* unsigned: the requester's domain must be identified */
         Handshake handshake; /* if keyless, only .request is valid */
+        bool has_challenge; /* Open also does the work of Prove */
+        uint8_t guest_challenge[WIRE_CHALLENGE_SIZE];
         Keyring *keyring; /* as of Open */
         Policy *policy; /* as of Open */
         Identify identify;
@@ -64,7 +66,7 @@ struct Session {
         RequestContext *context; /* from Commit on */
 
         /* the listener and the guest */
-        sd_bus_message *call; /* the pending Open or Commit */
+        sd_bus_message *call; /* the pending call */
         int fd; /* the guest's connection, from Commit on */
         sd_event_source *hangup;
         size_t answer_size; /* sent to the listener */
@@ -76,14 +78,18 @@ struct Session {
  * session has this request. -EBUSY, -ENOMEM. */
 int session_open(Guests *all, Origin *origin, const uint8_t *bytes, Session **ret);
 
+/* Optional, before session_identify(). Reads the guest's challenge from its connection, if the request needs one and all of
+ * it has arrived. */
+void session_read_challenge(Session *c, int fd);
+
 /* The steps of a session. Each returns NULL, or the reason to refuse the session. */
 
 /* Identifies the requester and applies the multicast delay. Answers `call` (Open) now or later. */
 const char *session_identify(Session *c, sd_bus_message *call);
 
-/* PHASE_OPENED */
-const char *session_prove(Session *c, const uint8_t guest_challenge[static WIRE_CHALLENGE_SIZE],
-        uint8_t ret_response[static WIRE_MAC_SIZE], uint8_t ret_challenge[static WIRE_CHALLENGE_SIZE]);
+/* PHASE_OPENED. Answers `call` (Prove). */
+const char *session_prove(
+        Session *c, const uint8_t guest_challenge[static WIRE_CHALLENGE_SIZE], sd_bus_message *call);
 
 /* PHASE_PROVED. Takes the guest's connection, on which its response to our challenge is queued. Answers `call` (Commit)
  * later. */

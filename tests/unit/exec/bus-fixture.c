@@ -157,7 +157,9 @@ static int on_reply(sd_bus_message *m, void *userdata, sd_bus_error *error) {
                 cr_assert_geq(sd_bus_message_read(m, "th", &c->id, &c->call), 0);
                 c->call = fcntl(c->call, F_DUPFD_CLOEXEC, 3);
                 cr_assert_geq(c->call, 0);
-        } else if (strcmp(signature, "ayay") == 0) {
+        } else if (strcmp(signature, "ayay") == 0 || strcmp(signature, "tayay") == 0) {
+                if (signature[0] == 't')
+                        cr_assert_geq(sd_bus_message_read(m, "t", &c->id), 0);
                 cr_assert_geq(sd_bus_message_read_array(m, 'y', &p, &n), 0);
                 cr_assert_eq(n, 64);
                 memcpy(c->first, p, n);

@@ -50,6 +50,7 @@ shell_tests = {
         'guests/bus-header': ['bus-fixture.c'],
         'guests/bus-limits': ['bus-fixture.c'],
         'guests/bus-process': [],
+        'guests/bus-prove': ['bus-fixture.c'],
         'guests/callback': ['bus-fixture.c'],
         'guests/delivery-check': [],
         'guests/phases': ['bus-fixture.c'],

@@ -26,6 +26,7 @@ typedef struct Session {
         char target[WIRE_TARGET_MAX + 1];
         size_t size; /* of the request */
         bool keyless;
+        bool proved; /* by Open */
         uint8_t frame[WIRE_SERIAL_SIZE];
         CallbackRequest callback; /* by multicast */
 } Session;
@@ -80,23 +81,46 @@ static int ask_for_call(const CallbackRequest *request) {
         return fd;
 }
 
+static int reply_with_proof(sd_bus_message *m, uint64_t id) {
+        const struct VectorHandshake *v = fake_handshake();
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
+
+        must(sd_bus_message_new_method_return(m, &reply) >= 0 &&
+                        sd_bus_message_append(reply, "t", id) >= 0 &&
+                        sd_bus_message_append_array(reply, 'y', v->host_response, 64) >= 0 &&
+                        sd_bus_message_append_array(reply, 'y', v->host_challenge, 64) >= 0,
+                "reply");
+        return sd_bus_send(NULL, reply, NULL);
+}
+
 static int open_session(Client *c, sd_bus_message *m, const Session *session) {
         unsigned id = c->n_sessions++;
         _cleanup_close_ int call = -1;
 
         must(id < SESSIONS_MAX, "sessions");
         c->sessions[id] = *session;
+        if (session->proved)
+                return reply_with_proof(m, (uint64_t) id + 1);
         if (session->callback.family == 0)
                 return sd_bus_reply_method_return(m, "t", (uint64_t) id + 1);
         call = ask_for_call(&session->callback);
         return sd_bus_reply_method_return(m, "th", (uint64_t) id + 1, call);
 }
 
+/* Reads the origin. */
+static bool may_prove(sd_bus_message *m) {
+        const char *transport, *key;
+        int value;
+
+        return sd_bus_message_read(m, "a{sv}", 2, &key, "s", &transport, &key, "b", &value) > 0 &&
+               strcmp(key, ORIGIN_PROVE) == 0 && value;
+}
+
 /* Reads the request from the guest's connection or from the datagram. */
 static Session read_request(sd_bus_message *m) {
         uint8_t bytes[WIRE_PACKET_SIZE];
         const void *datagram;
-        int fd, family = AF_UNSPEC;
+        int fd = -1, family = AF_UNSPEC;
         Session s = {};
         Request r;
 
@@ -120,6 +144,11 @@ static Session read_request(sd_bus_message *m) {
                 memcpy(s.callback.address, r.address, sizeof(r.address));
         }
         memcpy(s.target, bytes + (s.size == WIRE_SERIAL_SIZE ? 6 : 4), sizeof(s.target));
+        s.proved = strcmp(s.target, "open-proves") == 0 && may_prove(m);
+        if (s.proved)
+                must(recv(fd, bytes, 64, MSG_DONTWAIT) == 64 &&
+                                memcmp(bytes, fake_handshake()->guest_challenge, 64) == 0,
+                        "challenge of the guest");
         return s;
 }
 
@@ -254,9 +283,14 @@ static int method_report(sd_bus_message *m, void *userdata, sd_bus_error *error)
         return sd_bus_reply_method_return(m, "");
 }
 
+/* Open has two types of reply, which a vtable does not allow. */
+static int on_call(sd_bus_message *m, void *userdata, sd_bus_error *error) {
+        return sd_bus_message_is_method_call(m, BUS_INTERFACE, "Open") > 0 ? method_open(m, userdata, error)
+                                                                           : 0;
+}
+
 static const sd_bus_vtable vtable[] = {
         SD_BUS_VTABLE_START(0),
-        SD_BUS_METHOD("Open", "ha{sv}", "t", method_open, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD("OpenDatagram", "ayha{sv}", "th", method_open, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD("Prove", "tay", "ayay", method_prove, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD("Commit", "th", "ay", method_commit, SD_BUS_VTABLE_UNPRIVILEGED),
@@ -277,6 +311,7 @@ static int on_client(sd_event_source *s, int fd, uint32_t revents, void *userdat
                                 SD_ID128_MAKE(00, 11, 22, 33, 44, 55, 66, 77, 88, 99, aa, bb, cc, dd, ee,
                                         ff)) >= 0 &&
                         sd_bus_negotiate_fds(c->bus, true) >= 0 &&
+                        sd_bus_add_object(c->bus, NULL, BUS_PATH, on_call, c) >= 0 &&
                         sd_bus_add_object_vtable(c->bus, NULL, BUS_PATH, BUS_INTERFACE, vtable, c) >= 0 &&
                         sd_bus_start(c->bus) >= 0 && sd_bus_attach_event(c->bus, e->event, 0) >= 0,
                 "bus");
