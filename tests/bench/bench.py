@@ -280,10 +280,12 @@ class Bench:
         self.both('domains_up', n=9, running=8)
 
         self.both('host_up', transport='tcp')
-        self.latency('agent and host, status, tcp', 0.75, rounds, self.n(200, 50), agent=True)
+        # The speed of a shared machine drifts within a second, which short turns even out. A spread needs long ones.
+        turns = 1 if self.against else 10
+        self.latency('agent and host, status, tcp', 0.75, rounds * turns, self.n(200, 100) // turns, agent=True)
         self.fx2('FX2: agent and host, status, tcp', rounds, self.n(200, 50))
-        self.latency('raw status, tcp', 1, rounds, self.n(2000, 500))
-        self.latency('raw request without a lookup, tcp', None, rounds, self.n(2000, 500), action='null', expect=1)
+        self.latency('raw status, tcp', 1, rounds * turns, self.n(2000, 500) // turns)
+        self.latency('raw request without a lookup, tcp', None, rounds * turns, self.n(2000, 500) // turns, action='null', expect=1)
         few = self.statuses()
         if not self.against:
             self.row("libvirt's own lookup of a running domain among 9", 'ms', [], msec(few['running']['libvirt']))
