@@ -5,7 +5,7 @@
  * One process serves one executor. If the broker is lost, it reports that all hosts have left, and reconnects. */
 
 #include "broker.h"
-#include "link.h"
+#include "link-relay.h"
 #include "log.h"
 #include "names.h"
 #include "node-number.h"

@@ -4,7 +4,7 @@
  *
  * One process serves one executor and exits when it disconnects; corosync then notifies the other hosts. */
 
-#include "link.h"
+#include "link-relay.h"
 #include "log.h"
 
 #include <corosync/cpg.h>

@@ -34,7 +34,7 @@ foreach name, library : {
         'channel': [['virt/channel.c', 'virt/channel-xml.c', 'virt/channels-conf.c', 'virt/unit-name.c'], xml_dep],
         'gate': [['virt/domain-files.c', 'virt/gate.c', 'virt/systemd.c'], [libsystemd, xml_dep]],
         'ipc_server': ['ipc/ipc-server.c', libsystemd],
-        'link': ['ipc/link.c', libsystemd],
+        'link': ['ipc/link-relay.c', libsystemd],
 }
         deps = [shared_dep, library[1]]
         set_variable(name + '_dep', declare_dependency(dependencies: deps, link_with: static_library(name, library[0], dependencies: deps)))

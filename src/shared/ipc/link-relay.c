@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "link.h"
+#include "link-relay.h"
 #include "log.h"
 
 #include <sys/socket.h>
