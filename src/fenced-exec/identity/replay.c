@@ -6,11 +6,14 @@
 #include <string.h>
 #include <sys/mman.h>
 
-/* A hash table with one chain per slot, so a chain has one entry on average. Only key holders can add digests, so
- * unauthenticated clients cannot lengthen a chain. An entry is a slot index plus 1; 0 ends a chain. */
+/* A few hundred requests touch every page of the chain heads, so there are few: a full ring has eight entries in a chain. */
+enum { N_CHAINS = REPLAY_MAX / 8 };
+
+/* A hash table. Only key holders can add digests, so unauthenticated clients cannot lengthen a chain. An entry is a slot
+ * index plus 1; 0 ends a chain. */
 struct Replay {
         ReplayRing *ring;
-        uint32_t chains[REPLAY_MAX];
+        uint32_t chains[N_CHAINS];
         uint32_t next[REPLAY_MAX];
 };
 
@@ -36,7 +39,7 @@ static uint32_t *chain_of(Replay *r, const uint8_t digest[static REPLAY_DIGEST_S
         uint32_t hash;
 
         memcpy(&hash, digest, sizeof(hash));
-        return r->chains + hash % REPLAY_MAX;
+        return r->chains + hash % N_CHAINS;
 }
 
 static void link_entry(Replay *r, uint32_t slot) {
