@@ -11,6 +11,7 @@ MARGIN = 0.5        # seconds between an event and its observation
 PRECISION = 0.1       # seconds between an event and its timestamp from the kernel or the product
 LINGERING = 30      # seconds that an incoming QEMU may keep waiting after its migration has failed
 DELAYING = 'hang_libvirtd', 'restart_libvirtd', 'kill_libvirtd', 'freeze', 'cut_power', 'lose_host', 'fence_host', 'maintain_host'
+ENDING_EXECUTOR = 'kill_all', 'kill_executor', 'restart_executor'
 HARMLESS = 'freeze', 'suspend', 'undefine', 'take_snapshot', 'change_uuid'    # neither start nor stop a QEMU
 OPERATION_TIMEOUT = 20     # seconds that a fence operation may take
 
@@ -121,11 +122,25 @@ def request_of(entries, record):
     return max(requests, key=lambda request: request['end'], default=None)
 
 
+def outlived_executor(entries, record, request):
+    """Whether the record is of an operation that was in progress when its executor ended, which failed the request. Only a granted
+    operation outlives its executor. It must then be completed, though the requester has seen a failure."""
+    return request['begin'] <= record['begin'] and \
+        any(op['name'] in ENDING_EXECUTOR and record['begin'] < op['begin'] < request['end'] and record['end'] < op['begin'] + OPERATION_TIMEOUT
+            for op in of(entries, 'operation', host=record['host']))
+
+
+def was_completed(entries, process, request):
+    """Whether the process was killed by such an operation."""
+    return any(killed is process and process['begin'] < record['begin'] + PRECISION and outlived_executor(entries, record, request)
+               for record, killed in recorded_deaths(entries))
+
+
 def late_deaths(entries):
     """A kill that has not begun when the requester gives up is never executed."""
     for record in of(entries, 'record'):
         request = request_of(entries, record) if record['result'] in KILLED else None
-        if request and request['status']:
+        if request and request['status'] and not outlived_executor(entries, record, request):
             first = min((process['end'] for process in deaths(entries, record)), default=0)
             if first > request['end'] + MARGIN and not any(op['name'] in DELAYING and overlaps(op, request['begin'], first)
                                                            for op in of(entries, 'operation')):

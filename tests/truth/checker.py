@@ -8,7 +8,7 @@ import math
 
 from fence_race import both_die
 from audit import MARGIN, DELAYING, deaths_of_next_runs, deaths_without_record, ended_by_others, late_deaths, records_without_death, \
-    records_without_start, starts_without_record
+    records_without_start, starts_without_record, was_completed
 from timeline import has_left, of, overlaps
 
 EXIT_DELAY = 1       # seconds that a killed QEMU may take to exit
@@ -89,12 +89,13 @@ def false_status(entries):
 
 
 def unwanted_deaths(entries):
-    """No guest is killed after the last request for it has failed, unless a fault delayed an operation already in progress."""
+    """No guest is killed after the last request for it has failed, unless a fault delayed or interrupted an operation already in progress."""
     for process in of(entries, 'process'):
         requests = [request for request in of(entries, 'request', guest=process['guest'])
                     if request['action'] in ('off', 'reboot') and process['end'] and request['begin'] < process['end']]
         last = max(requests, key=lambda request: request['end'], default=None)
         if last and last['status'] and last['end'] + MARGIN < process['end'] and not ended_by_others(entries, process) \
+                and not was_completed(entries, process, last) \
                 and not any(op['name'] in DELAYING and overlaps(op, last['begin'], process['end']) for op in
                             of(entries, 'operation', guest=process['guest']) + of(entries, 'operation', host=process['host'])):
             yield process, f'killed {process["end"] - last["end"]:.2f} s after the last request failed'

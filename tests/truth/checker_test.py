@@ -38,6 +38,10 @@ LOST = [process(0, 3.2), heartbeat(1, 3, 'old'), request(3, 5, 'off', 255), reco
         op(5, 6, 'start', guest='vm'), process(6, None, host='b'), heartbeat(7, 30, 'new'), request(10, 10.1, 'off', 0),
         record(10, 10.1, 'off', 'already-fenced')]
 
+INTERRUPTED = [process(0, 13), request(10, 10.8, 'off', 1)]
+EXECUTOR_DIES = op(10.6, 10.7, 'kill_all', host='a')
+LATE = ['late deaths', 'unwanted deaths']
+
 RACE = [request(10, 11, 'off', None, guest='bob', by='alice'), request(10.2, 11.5, 'off', 0, guest='alice', by='bob')]
 ALICE_DIES = [process(0, 11, guest='alice'), record(10.2, 11.1, 'off', 'off-proven', guest='alice')]
 BOTH_DIE = ALICE_DIES + [process(0, 12, guest='bob'), record(10, 12.1, 'off', 'off-proven', guest='bob')]
@@ -89,8 +93,26 @@ CASES = {
     'a guest that is rebooted, and resumes without an admin operation': (
         [process(0, 10.5), record(10, 14, 'reboot', 'rebooted'), process(12, None, incoming=True)], ['records without start']),
     'a guest that is killed after the request has failed': (
-        [process(0, 15), request(10, 12, 'off', 255, timeout=2), record(10, 15.1, 'off', 'off-proven')],
-        ['late deaths', 'unwanted deaths']),
+        [process(0, 15), request(10, 12, 'off', 255, timeout=2), record(10, 15.1, 'off', 'off-proven')], LATE),
+    'a guest that is killed by an operation that outlives its executor': (
+        INTERRUPTED + [EXECUTOR_DIES, record(10.1, 13.1, 'off', 'off-proven')], []),
+    'a guest that is killed by such an operation, for a request through another host': (
+        [process(0, 13), request(10, 10.8, 'off', 1, host='b'), EXECUTOR_DIES, record(10.1, 13.1, 'off', 'off-proven')], []),
+    'a guest that is killed by an operation that the next executor began': (
+        INTERRUPTED + [EXECUTOR_DIES, record(10.75, 13.1, 'off', 'off-proven')], LATE),
+    'a guest that is killed late, and whose executor died only after the request had failed': (
+        INTERRUPTED + [op(12, 12.1, 'kill_all', host='a'), record(10.1, 13.1, 'off', 'off-proven')], LATE),
+    'a guest that is killed late, while the executor of another host died': (
+        INTERRUPTED + [op(10.6, 10.7, 'kill_all', host='b'), record(10.1, 13.1, 'off', 'off-proven')], LATE),
+    'a guest that is killed late, while only the listeners died': (
+        INTERRUPTED + [op(10.6, 10.7, 'kill_listeners', host='a'), record(10.1, 13.1, 'off', 'off-proven')], LATE),
+    'a guest that is killed long after its executor died': (
+        [process(0, 40), request(10, 10.8, 'off', 1), EXECUTOR_DIES, record(10.1, 40.1, 'off', 'off-proven')], LATE),
+    'a guest that is killed without a record after its executor died': (
+        INTERRUPTED + [EXECUTOR_DIES], ['deaths without record', 'unwanted deaths']),
+    'a guest whose next instance is killed by an operation that outlives its executor': (
+        [process(0, 5), op(4.9, 5, 'power_off', guest='vm'), op(11, 11.5, 'start', guest='vm'), process(11.2, 13), request(10, 10.8, 'off', 1),
+         EXECUTOR_DIES, record(10.1, 13.1, 'off', 'off-proven')], ['deaths of next runs', 'unwanted deaths']),
     'a guest that is killed for a request aimed at its previous instance': (
         FENCED + [op(10.8, 11, 'start', guest='vm'), process(11, 13), record(10.1, 13.1, 'off', 'off-proven')], ['deaths of next runs']),
     'a guest that dies late, since it was frozen': (
