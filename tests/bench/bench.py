@@ -299,9 +299,10 @@ class Bench:
         # Our listener limits callbacks to one address to 50 a second, with a burst of 100; agents retransmit after two seconds.
         self.both('host_up', transport='multicast')
         burst = {'transport': 'multicast', 'count': 80, 'pause': 3}
-        self.latency('agent and host, status, multicast', 0.75, rounds, agent=True, **burst)
+        short = {'transport': 'multicast', 'count': 80 // turns, 'pause': 3 / turns}
+        self.latency('agent and host, status, multicast', 0.75, rounds * turns, agent=True, **short)
         self.fx2('FX2: agent and host, status, multicast', rounds, **burst)
-        self.latency('raw status, multicast', 1.5, rounds, **burst)
+        self.latency('raw status, multicast', 1.5, rounds * turns, **short)
         time.sleep(3)
         self.hang('a guest does not answer the call back', 'callback', transport='multicast', count=20, pause=6)
 
