@@ -2,12 +2,12 @@
 systemd = dependency('systemd', version: '>= 252')
 unitdir = systemd.get_variable(pkgconfig: 'systemdsystemunitdir')
 
-# Without the prefix fence-virt-. NAME.in is a template, NAME.d a directory of drop-ins.
+# Without the prefix fence-virt-. NAME.in and NAME.socket are templates, NAME.d is a directory of drop-ins.
 units = ['.service.d', 'arm.path', 'arm.service.in', 'callback.service.d', 'callback.service.in', 'callback.socket', 'change.socket',
          'change@.service.d',
          'change@.service.in', 'dial@.service.in', 'exec.service.in', 'exec.socket', 'keygen.service.in', 'listen@.service.d',
          'listen@.service.in', 'listen@multicast.service.d', 'listen@multicast.socket', 'listen@serial.service.d',
-         'listen@tcp.socket', 'listen@vsock.socket', 'vm@.service.in']
+         'listen@serial.socket', 'listen@tcp.socket', 'listen@vsock.socket', 'vm@.service.in', 'vm@.socket']
 units += ['metrics.service.in', 'metrics.timer']
 helper_sockets = ['fence-virt-change.socket']
 if backends['corosync']
@@ -40,15 +40,13 @@ foreach name : units
         unit = 'fence-virt-' + name
         if unit.endswith('.in')
                 configure_file(input: unit, output: unit.substring(0, -3), configuration: unit_paths, install_dir: unitdir)
+        elif unit.endswith('.socket')
+                configure_file(input: unit, output: unit, configuration: unit_paths, install_dir: unitdir)
         elif unit.endswith('.d')
                 install_subdir(unit, install_dir: unitdir)
         else
                 install_data(unit, install_dir: unitdir)
         endif
-endforeach
-# All socket units keep their installed names in the source tree, also these two, which name QEMU's group.
-foreach unit : ['fence-virt-listen@serial.socket', 'fence-virt-vm@.socket']
-        configure_file(input: unit, output: unit, configuration: unit_paths, install_dir: unitdir)
 endforeach
 install_data('90-fence-virt.preset', install_dir: unitdir + '-preset')
 install_data('fence-virt.target', install_dir: unitdir)
