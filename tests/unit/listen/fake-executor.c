@@ -81,13 +81,14 @@ static int ask_for_call(const CallbackRequest *request) {
         return fd;
 }
 
-static int reply_with_proof(sd_bus_message *m, uint64_t id) {
+/* id: the new session for Open, 0 for Prove. */
+static int reply_with_proof(sd_bus_message *m, uint64_t id, size_t response_size) {
         const struct VectorHandshake *v = fake_handshake();
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
 
         must(sd_bus_message_new_method_return(m, &reply) >= 0 &&
-                        sd_bus_message_append(reply, "t", id) >= 0 &&
-                        sd_bus_message_append_array(reply, 'y', v->host_response, 64) >= 0 &&
+                        (id == 0 || sd_bus_message_append(reply, "t", id) >= 0) &&
+                        sd_bus_message_append_array(reply, 'y', v->host_response, response_size) >= 0 &&
                         sd_bus_message_append_array(reply, 'y', v->host_challenge, 64) >= 0,
                 "reply");
         return sd_bus_send(NULL, reply, NULL);
@@ -100,7 +101,7 @@ static int open_session(Client *c, sd_bus_message *m, const Session *session) {
         must(id < SESSIONS_MAX, "sessions");
         c->sessions[id] = *session;
         if (session->proved)
-                return reply_with_proof(m, (uint64_t) id + 1);
+                return reply_with_proof(m, (uint64_t) id + 1, 64);
         if (session->callback.family == 0)
                 return sd_bus_reply_method_return(m, "t", (uint64_t) id + 1);
         call = ask_for_call(&session->callback);
@@ -198,8 +199,6 @@ static void read_bytes(Client *c, sd_bus_message *m, const uint8_t *wanted, size
 }
 
 static int method_prove(sd_bus_message *m, void *userdata, sd_bus_error *error) {
-        const struct VectorHandshake *v = fake_handshake();
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
         Client *c = userdata;
         const Session *session;
 
@@ -207,13 +206,8 @@ static int method_prove(sd_bus_message *m, void *userdata, sd_bus_error *error) 
         session = read_session(c, m, error);
         if (!session)
                 return -EINVAL;
-        read_bytes(c, m, v->guest_challenge, 64);
-        must(sd_bus_message_new_method_return(m, &reply) >= 0 &&
-                        sd_bus_message_append_array(reply, 'y', v->host_response,
-                                strcmp(session->target, "short-proof") == 0 ? 63 : 64) >= 0 &&
-                        sd_bus_message_append_array(reply, 'y', v->host_challenge, 64) >= 0,
-                "reply");
-        return sd_bus_send(NULL, reply, NULL) < 0 ? -EIO : 1;
+        read_bytes(c, m, fake_handshake()->guest_challenge, 64);
+        return reply_with_proof(m, 0, strcmp(session->target, "short-proof") == 0 ? 63 : 64) < 0 ? -EIO : 1;
 }
 
 static size_t make_reply(const Session *s, uint8_t *ret) {
