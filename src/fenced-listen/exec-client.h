@@ -36,8 +36,9 @@ typedef struct ExecOrigin {
 typedef struct ExecAnswer {
         ExecSession session; /* Open */
         int call_fd; /* Open with a datagram: borrowed, for callback_take(). Else -1 */
-        const uint8_t *response,
-                *challenge; /* Prove: WIRE_MAC_SIZE, WIRE_CHALLENGE_SIZE bytes. Open: may be NULL */
+        /* Prove, and Open if it has answered the challenge; otherwise NULL */
+        const uint8_t *response; /* WIRE_MAC_SIZE bytes */
+        const uint8_t *challenge; /* WIRE_CHALLENGE_SIZE bytes */
         const void *reply; /* Commit */
         size_t reply_size;
 } ExecAnswer;
