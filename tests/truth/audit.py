@@ -130,9 +130,25 @@ def outlived_executor(entries, record, request):
             for op in of(entries, 'operation', host=record['host']))
 
 
-def was_completed(entries, process, request):
-    """Whether the process was killed by such an operation."""
-    return any(killed is process and process['begin'] < record['begin'] + PRECISION and outlived_executor(entries, record, request)
+def is_pending(entries, request, moment):
+    """Whether the boot of the guest that sent the request is running at that moment, and has run for less than the timeout since."""
+    heartbeats = of(entries, 'heartbeat', guest=request['by'])
+    tokens = {heartbeat['token'] for heartbeat in heartbeats if overlaps(heartbeat, request['begin'])}
+    since = [heartbeat for heartbeat in heartbeats if heartbeat['token'] in tokens and overlaps(heartbeat, request['begin'], moment)]
+    return any(overlaps(heartbeat, moment) for heartbeat in since) and \
+        sum(min(heartbeat['end'], moment) - max(heartbeat['begin'], request['begin']) for heartbeat in since) < request['timeout']
+
+
+def is_retransmission(entries, record):
+    """Whether the record is of a request whose client was saved before it got the reply. Its agent continues once it is restored."""
+    return any(is_pending(entries, request, record['begin'])
+               for request in of(entries, 'request', guest=record['guest'], action=record['action'], by=record.get('by', ''), status=None))
+
+
+def was_still_requested(entries, process, failed):
+    """Whether the audit record shows that the kill was due, although the last request, `failed`, had ended."""
+    return any(killed is process and process['begin'] < record['begin'] + PRECISION and
+               (outlived_executor(entries, record, failed) or is_retransmission(entries, record))
                for record, killed in recorded_deaths(entries))
 
 

@@ -40,6 +40,9 @@ LOST = [process(0, 3.2), heartbeat(1, 3, 'old'), request(3, 5, 'off', 255), reco
 
 INTERRUPTED = [process(0, 13), request(10, 10.8, 'off', 1)]
 EXECUTOR_DIES = op(10.6, 10.7, 'kill_all', host='a')
+BOB_IS_SAVED = [process(0, 21), request(10, 11, 'off', None, by='bob', timeout=8), request(15, 15.1, 'off', 1, host='b'),
+                {**heartbeat(1, 10.5, 'saved'), 'guest': 'bob'}]
+FOR_BOB = record(20.5, 21.1, 'off', 'off-proven', by='bob')
 LATE = ['late deaths', 'unwanted deaths']
 
 RACE = [request(10, 11, 'off', None, guest='bob', by='alice'), request(10.2, 11.5, 'off', 0, guest='alice', by='bob')]
@@ -113,6 +116,15 @@ CASES = {
     'a guest whose next instance is killed by an operation that outlives its executor': (
         [process(0, 5), op(4.9, 5, 'power_off', guest='vm'), op(11, 11.5, 'start', guest='vm'), process(11.2, 13), request(10, 10.8, 'off', 1),
          EXECUTOR_DIES, record(10.1, 13.1, 'off', 'off-proven')], ['deaths of next runs', 'unwanted deaths']),
+    'a guest that is killed for a client that was saved during its request, and is restored': (
+        BOB_IS_SAVED + [{**heartbeat(19, 30, 'saved'), 'guest': 'bob'}, FOR_BOB], []),
+    'a guest that is killed for a client that is still saved': (BOB_IS_SAVED + [FOR_BOB], ['unwanted deaths']),
+    'a guest that is killed for a client that has booted again since its request': (
+        BOB_IS_SAVED + [{**heartbeat(19, 30, 'new'), 'guest': 'bob'}, FOR_BOB], ['unwanted deaths']),
+    'a guest that is killed for a restored client whose timeout has passed': (
+        BOB_IS_SAVED + [{**heartbeat(12, 30, 'saved'), 'guest': 'bob'}, FOR_BOB], ['unwanted deaths']),
+    'a guest that is killed for another client than the restored one': (
+        BOB_IS_SAVED + [{**heartbeat(19, 30, 'saved'), 'guest': 'bob'}, {**FOR_BOB, 'by': 'alice'}], ['unwanted deaths']),
     'a guest that is killed for a request aimed at its previous instance': (
         FENCED + [op(10.8, 11, 'start', guest='vm'), process(11, 13), record(10.1, 13.1, 'off', 'off-proven')], ['deaths of next runs']),
     'a guest that dies late, since it was frozen': (
