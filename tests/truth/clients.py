@@ -15,21 +15,32 @@ TIMEOUTS = {20: 6, 8: 2, 2: 1}      # agent timeouts in seconds, with their weig
 P_TCP = 0.7                           # probability of TCP rather than multicast
 P_OTHER_HOST = 0.25                    # probability of asking a host that is not running the guest
 P_KILL_ALL = 0.1                       # probability of killing executor and workers right after the guest dies
+P_STALL = 0.15                         # probability that a request to kill a running guest times out while its worker is stalled
 KILL_WINDOW = 10                           # seconds after a request within which that may happen
 MIGRATING_WEIGHT = 5                          # how much more often a migrating guest is the target
 MEAN_INTERVAL = 2                           # seconds between two requests of a client
+INTENT_LOG = '/run/fence-virt-exec/orders'
 
 
 def choose(rng, weights):
     return rng.choices(list(weights), list(weights.values()))[0]
 
 
-def send_request(state, guest, action, timeout, host):
+def stall_worker(state, guest, seconds):
+    """Holds the lock of the guest's intent file, if it has one. A worker then finds the guest, but cannot ask for its grant."""
+    command = 'sh', '-c', f'exec 9<{INTENT_LOG}/{guest.uuid} && flock -n 9 && sleep {seconds}'
+    threading.Thread(target=state.home(guest).run, args=command, daemon=True).start()
+    time.sleep(0.1)
+
+
+def send_request(state, guest, action, timeout, host, stalled=False):
     """Sends a request to the host by TCP, or by multicast if host is None."""
     agent = ['fence_virt', '-T', host.address] if host else ['fence_xvm']
     with contextlib.nullcontext() if host else state.callback_port:
+        if stalled:
+            stall_worker(state, guest, timeout + 1)
         request = state.timeline.add('request', now(), None, guest=guest.name, action=action, timeout=timeout,
-                                     host=host.name if host else '*')
+                                     host=host.name if host else '*', **{'stalled': True} if stalled else {})
         with state.pending(request):
             request['status'], _ = state.client_host.run(*agent, '-k', state.key, '-t', str(timeout), '-o', action, '-n', guest.name,
                                                          seconds=timeout + 20)
@@ -65,7 +76,8 @@ class Client(threading.Thread):
             host, kills_all = self.pick_host(guest, elsewhere), self.rng.random() < P_KILL_ALL
             if kills_all and action in ('off', 'reboot'):
                 threading.Thread(target=kill_all_after_death, args=(self.state, random.Random(self.rng.random()), guest, host), daemon=True).start()
-            send_request(self.state, guest, action, timeout, host if by_tcp else None)
+            stalled = self.rng.random() < P_STALL and action in ('off', 'reboot') and self.state.observer.alive(guest)
+            send_request(self.state, guest, action, min(TIMEOUTS) if stalled else timeout, host if by_tcp else None, stalled)
 
     def pick_host(self, guest, elsewhere):
         """Picks the host to send the request to."""

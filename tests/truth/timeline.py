@@ -4,7 +4,7 @@ wall-clock seconds, as in the journals of all hosts; `end` is None while the ent
 
     run         seed, product, homes, transient, max_gap (longest time between two polls of the observer)
     request     guest, action, host ("*" for multicast), timeout, status; by: the requesting guest, if any
-                (status is None if that guest died before reporting it)
+                (status is None if that guest died before reporting it); stalled: its worker was held up beyond the timeout
     operation   name, guest or host, status, output: an admin operation or a fault
     down        host: it is powered off, and has been fenced or confirmed down
     process     guest, host, pid, incoming: a QEMU process; an incoming one is a migration target or restores a saved image
