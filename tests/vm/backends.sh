@@ -39,7 +39,7 @@ END
 connects() { # CMD...
         rm -f /run/received
         install -m 0644 /mnt/ca.pem $conf
-        timeout 200 socat -u OPENSSL-LISTEN:8443,bind=127.0.0.1,reuseaddr,cert=/mnt/ca.pem,key=/mnt/ca.key,verify=0 SYSTEM:'head -c 4 >/run/received' &
+        timeout 200 socat -u OPENSSL-LISTEN:8443,bind=127.0.0.1,reuseaddr,fork,cert=/mnt/ca.pem,key=/mnt/ca.key,verify=0 SYSTEM:'head -c 4 >>/run/received' &
         retry 20 sh -c 'ss -ltn | grep -q :8443' && "$@"
         retry 40 test -s /run/received
         local rc=$?
