@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Access to the files in tests/vectors/0303184. */
+/* Access to the files of one release: GOLDEN_DIR is its directory in tests/vectors. */
 
 #include "samples.h"
 #include "scratch.h"

@@ -1,19 +1,30 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-compat_tests = {'peer': exec_core_dep}
+# A row: name of the file test-NAME.c -> the release whose vectors it reads, and what it links.
+compat_tests = {
+        'gate-files': ['da320ab4', [exec_core_dep, change_dep, gate_dep]],
+        'peer': ['0303184', exec_core_dep],
+        'peer-3': ['da320ab4', exec_shell_dep],
+        'proofs': ['da320ab4', ctl_dep],
+        'text-state': ['da320ab4', [exec_shell_dep, change_dep]],
+}
 if backends['amqp']
-        compat_tests += {'amqp': amqp_dep}
+        compat_tests += {'amqp': ['0303184', amqp_dep]}
 endif
 # The binary state files were recorded on x86-64, whose struct layout AArch64 shares.
 if host_machine.cpu_family() in ['aarch64', 'x86_64'] and host_machine.endian() == 'little' and cc.sizeof('long') == 8
-        compat_tests += {'exec-state': exec_shell_dep, 'worker-state': worker_dep}
+        compat_tests += {
+                'exec-state': ['0303184', exec_shell_dep],
+                'remote-state': ['da320ab4', job_dep],
+                'worker-state': ['0303184', worker_dep],
+        }
         if backends['corosync']
-                compat_tests += {'host-state': outage_dep}
+                compat_tests += {'host-state': ['0303184', outage_dep]}
         endif
 endif
-foreach name, dep : compat_tests
+foreach name, row : compat_tests
         test('compat-' + name,
-                executable('test-compat-' + name, 'test-' + name + '.c', 'fixed-clock.c', dependencies: [dep, criterion],
-                        c_args: '-DGOLDEN_DIR="@0@"'.format(vectors_dir / '0303184'), include_directories: unit_inc,
+                executable('test-compat-' + name, 'test-' + name + '.c', 'fixed-clock.c', dependencies: [row[1], criterion],
+                        c_args: '-DGOLDEN_DIR="@0@"'.format(vectors_dir / row[0]), include_directories: unit_inc,
                         link_args: ['-Wl,--no-gc-sections', '-Wl,--wrap=clock_gettime']),
                 args: ['--tap'], protocol: 'tap', suite: 'unit')
 endforeach

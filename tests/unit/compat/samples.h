@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The values from which release 0303184 wrote the files in tests/vectors/0303184. */
+/* The values from which the releases wrote their files in tests/vectors. */
 
 #include "worker-protocol.h"
 
@@ -10,6 +10,10 @@
 #define SAMPLE_KEY       "0123456789abcdef0123456789abcdef"
 #define SAMPLE_UUID(n)   "00000000-0000-4000-8000-00000000000" #n
 #define SAMPLE_CLOCK_SEC 1000
+
+/* groups.d/web.conf */
+#define SAMPLE_GROUP \
+        "[Group]\nMembers=web1 " SAMPLE_UUID(2) " metadata:web db1\nSources=key:web 192.0.2.0/24\n"
 
 static const FenceRequest sample_request = {
         .id = "request-id-00001",

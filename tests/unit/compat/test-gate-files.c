@@ -1,0 +1,103 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The hook and fenced-gate read the files that the executor of release da320ab4 has written. They do so from the moment when
+ * a new package is unpacked. */
+
+#include "golden.h"
+
+#include "../../../src/fenced-gate/verbs.h"
+#include "change.h"
+#include "domain-files.h"
+
+static const char installed_paths[] =
+        STATE_DIR "/" GATE_FENCEABLE "\n" GATE_DIR "/" GATE_OPEN "\n" GATE_DIR "/" GATE_PERMIT "\n" GATE_DIR
+                  "/" GATE_REASON "\n" GATE_DIR "/" GATE_FINAL "\n" GATE_HELD_DIR "\n" GATE_STARTING_DIR
+                  "\n" GATE_HOOK_ACTIVE "\n";
+
+/* The module has fixed paths, so it is compiled here with paths below the working directory, and with libvirt's test driver. */
+#undef GATE_DIR
+#undef GATE_HELD_DIR
+#undef LIBVIRT_DEFINITION_DIR
+#undef LIBVIRT_SAVE_DIR
+#define GATE_DIR               "gate"
+#define GATE_HELD_DIR          "held"
+#define LIBVIRT_DEFINITION_DIR "definitions"
+#define LIBVIRT_SAVE_DIR       "save"
+#define virConnectOpen(uri)    virConnectOpen("test:///default")
+#include "../../../src/fenced-gate/open.c" /* NOLINT(bugprone-suspicious-include) */
+
+#define XML(uuid, labels)                                                                     \
+        "<domain><uuid>" uuid "</uuid><metadata><f:labels xmlns:f='" METADATA_URI "'>" labels \
+        "</f:labels></metadata></domain>"
+
+static void set_up(void) {
+        scratch_set_up();
+        cr_assert_eq(chdir(scratch), 0);
+}
+
+TestSuite(gate, .init = set_up, .fini = scratch_tear_down);
+
+Test(gate, the_files_keep_their_names) {
+        golden_expect("gate/paths", installed_paths, strlen(installed_paths));
+}
+
+Test(gate, the_same_domains_are_fenceable) {
+        static const struct {
+                const char *file, *name, *xml;
+                bool want;
+        } rows[] = {
+                { "gate/fenceable", "web1", XML(SAMPLE_UUID(1), ""), true },
+                { "gate/fenceable", "other", XML(SAMPLE_UUID(2), ""), true },
+                { "gate/fenceable", "other", XML(SAMPLE_UUID(3), "a web"), true },
+                { "gate/fenceable", "other", XML(SAMPLE_UUID(3), "a"), false },
+                { "gate/fenceable", "db1", XML(SAMPLE_UUID(3), ""), false },
+                { "gate/fenceable", "web1", XML(SAMPLE_UUID(1), "holy"), false },
+                { "gate/fenceable-all", "other", XML(SAMPLE_UUID(3), ""), true },
+                { "gate/fenceable-all", "db1", XML(SAMPLE_UUID(3), ""), false },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                char text[512] = "";
+
+                (void) golden_read(rows[i].file, text, sizeof(text));
+                cr_expect_eq(gate_match(text, rows[i].name, rows[i].xml, strlen(rows[i].xml)).fenceable,
+                        rows[i].want, "row %zu", i);
+        }
+}
+
+/* web1 and web2 have a managed save image. */
+static void open_with(const char *permit) {
+        char fenceable[512] = "";
+
+        scratch_mkdir(GATE_DIR);
+        scratch_mkdir(LIBVIRT_DEFINITION_DIR);
+        scratch_mkdir(LIBVIRT_SAVE_DIR);
+        scratch_write_text(LIBVIRT_DEFINITION_DIR "/web1.xml", XML(SAMPLE_UUID(1), ""));
+        scratch_write_text(LIBVIRT_DEFINITION_DIR "/web2.xml", XML(SAMPLE_UUID(2), ""));
+        scratch_write_text(LIBVIRT_SAVE_DIR "/web1.save", "");
+        scratch_write_text(LIBVIRT_SAVE_DIR "/web2.save", "");
+        golden_install(permit, GATE_DIR "/" GATE_PERMIT);
+        (void) golden_read("gate/fenceable", fenceable, sizeof(fenceable));
+        cr_assert_eq(gate_open(fenceable, false), 0);
+        cr_expect_eq(access(GATE_DIR "/" GATE_OPEN, F_OK), 0);
+}
+
+static bool can_resume(const char *image) {
+        return access(image, F_OK) == 0;
+}
+
+Test(gate, a_permit_names_the_fenced_and_the_running_domains) {
+        char text[512] = "";
+
+        open_with("gate/permit");
+        cr_expect_not(can_resume(LIBVIRT_SAVE_DIR "/web1.save"));
+        cr_expect(can_resume(LIBVIRT_SAVE_DIR "/web2.save"));
+        (void) golden_read("gate/permit", text, sizeof(text));
+        cr_expect(text_has_line(text, "running ", SAMPLE_UUID(2)));
+}
+
+Test(gate, a_permit_can_declare_all_domains_fenced) {
+        open_with("gate/permit-all");
+        cr_expect_not(can_resume(LIBVIRT_SAVE_DIR "/web1.save"));
+        cr_expect_not(can_resume(LIBVIRT_SAVE_DIR "/web2.save"));
+}

@@ -1,0 +1,194 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Messages of version 3 are encoded and decoded exactly as by release da320ab4. */
+
+#include "golden.h"
+
+#include "peers/group-digests.h"
+#include "peers/message-layout.h"
+#include "peers/negotiation.h"
+
+static AuthKey *key;
+
+static void set_up(void) {
+        scratch_set_up();
+        cr_assert_eq(auth_key_new(SAMPLE_KEY, strlen(SAMPLE_KEY), &key, NULL), 0);
+}
+
+static void tear_down(void) {
+        auth_key_free(key);
+        scratch_tear_down();
+}
+
+TestSuite(peer, .init = set_up, .fini = tear_down);
+
+static void begin(PeerMessage *m, MessageType kind) {
+        message_begin(m, &(MessageHeader){ .kind = kind,
+                                 .from = { "sending-host-001" },
+                                 .to = kind == MESSAGE_HELLO ? (HostId){} : (HostId){ "receiving-host-2" },
+                                 .boot = 0x0102030405060708,
+                                 .incarnation = 0x1112131415161718,
+                                 .clock_usec = 0x2122232425262728,
+                                 .number = 0x3132333435363738,
+                                 .arrived_usec = 0x4142434445464748 });
+}
+
+/* Compares the message with the file, and opens it for reading. Once the encoder is known to be right, the decoder is right
+ * if its output passes this, too. */
+static void expect_message(const char *name, PeerMessage *m) {
+        MessageHeader head;
+
+        cr_assert_eq(message_sign(m, key), 0, "%s", name);
+        golden_expect(name, m->bytes, m->n);
+        cr_assert_eq(message_open(m, key, &head), 0, "%s", name);
+}
+
+/* objects: n structs of `size` bytes each. */
+static void round_trip(const char *name, MessageType kind, const Layout *layout, const void *objects,
+        size_t size, size_t n) {
+        PeerMessage m, again;
+
+        begin(&m, kind);
+        for (size_t i = 0; i < n; i++)
+                message_put(&m, layout, (const char *) objects + i * size);
+        expect_message(name, &m);
+
+        begin(&again, kind);
+        for (size_t i = 0; i < n; i++) {
+                _cleanup_free_ void *decoded = calloc(1, size);
+
+                cr_assert(message_get(&m, layout, decoded), "%s", name);
+                message_put(&again, layout, decoded);
+        }
+        cr_expect(message_is_read(&m), "%s", name);
+        expect_message(name, &again);
+}
+
+static void report_round_trip(const char *name, MessageType kind, const HostReport *report) {
+        HostReport decoded = {};
+        PeerMessage m;
+
+        begin(&m, kind);
+        message_put_report(&m, report);
+        expect_message(name, &m);
+        cr_assert(message_get_report(&m, &decoded) && message_is_read(&m), "%s", name);
+        begin(&m, kind);
+        message_put_report(&m, &decoded);
+        expect_message(name, &m);
+}
+
+Test(peer, a_hello_of_da320ab4_negotiates_version_3) {
+        MessageHeader head;
+        PeerMessage m = {};
+
+        m.n = golden_read("peer/hello", m.bytes, sizeof(m.bytes));
+        cr_assert_eq(message_open(&m, key, &head), 0);
+        cr_expect_eq(head.kind, MESSAGE_HELLO);
+        cr_expect_eq(negotiation_accept(&m), 3);
+
+        /* A later release offers a wider range, in the same field. */
+        begin(&m, MESSAGE_HELLO);
+        message_put_extension(&m, PEER_TAG_VERSIONS, (const uint8_t[]){ 1, 3 }, 2);
+        expect_message("peer/hello", &m);
+}
+
+Test(peer, messages_without_a_body) {
+        round_trip("peer/ping", MESSAGE_PING, NULL, NULL, 0, 0);
+        round_trip("peer/pong", MESSAGE_PONG, NULL, NULL, 0, 0);
+        round_trip("peer/grant", MESSAGE_GRANT, NULL, NULL, 0, 0);
+        round_trip("peer/cancel", MESSAGE_CANCEL, NULL, NULL, 0, 0);
+}
+
+Test(peer, messages_with_a_body) {
+        static const WorkerRecord records[] = {
+                { .name = "web1", .uuid = SAMPLE_UUID(1), .state = WORKER_STATE_RUNNING, .transient = 1 },
+                { .name = "a b", .state = WORKER_STATE_LABELS },
+                { .name = "my vm", .uuid = SAMPLE_UUID(2), .state = WORKER_STATE_SHUTOFF, .ungated = 1 },
+        };
+        const PeerQuery query = {
+                .kind = WORKER_JOB_ABSENCE, .lock_start = 1, .left_usec = 5000000, .target = SAMPLE_UUID(1)
+        };
+        const ForwardedRequest request = { .lease = { .incarnation = 7, .written_usec = 8, .left_usec = 9 },
+                .granted = 1,
+                .request = sample_request };
+        const ShutdownNotice notice = { .node = 2, .ring = 0x1234 };
+
+        round_trip("peer/query", MESSAGE_QUERY, &query_layout, &query, sizeof(query), 1);
+        round_trip("peer/request", MESSAGE_REQUEST, &forwarded_request_layout, &request, sizeof(request), 1);
+        round_trip("peer/result", MESSAGE_RESULT, &event_layout, &sample_result, sizeof(sample_result), 1);
+        round_trip("peer/records", MESSAGE_RECORDS, &gated_record_layout, records, sizeof(*records),
+                ELEMENTSOF(records));
+        round_trip("peer/domain", MESSAGE_DOMAIN, &gated_record_layout, &records[2], sizeof(*records), 1);
+        round_trip("peer/shutdown", MESSAGE_SHUTDOWN, &shutdown_layout, &notice, sizeof(notice), 1);
+}
+
+Test(peer, messages_with_a_report) {
+        HostReport report = { .gate_open = 1,
+                .generation = 0x5152535455565758,
+                .own = { .node = 1, .gate = GATE_HOOK, .epoch = 11, .boot = 0x0102030405060708 },
+                .n = 2,
+                .peers = { { .node = 2,
+                                   .gate = GATE_HOOK,
+                                   .epoch = 21,
+                                   .boot = 22,
+                                   .version = 23,
+                                   .evidence = EVIDENCE_FENCED,
+                                   .lasting = 1 },
+                        { .node = 3,
+                                .gate = GATE_NONE,
+                                .epoch = 31,
+                                .boot = 32,
+                                .version = 33,
+                                .evidence = EVIDENCE_CONFIRMED,
+                                .until_usec = 1600000000 } } };
+
+        report_round_trip("peer/ready", MESSAGE_READY, &report);
+        report.gate_open = 0;
+        report.wants_reply = 1;
+        report.fenced = (FencedSet){ 2, { 0x61626364, 0x71727374 } };
+        report_round_trip("peer/state", MESSAGE_STATE, &report);
+        report.fenced.n = FENCED_MAX + 1;
+        report_round_trip("peer/state-all-fenced", MESSAGE_STATE, &report);
+}
+
+Test(peer, a_list_query_for_the_status_has_its_extension_field) {
+        PeerQuery query = { .kind = WORKER_JOB_LIST, .labels = 1, .left_usec = 5000000 };
+        PeerMessage m;
+
+        begin(&m, MESSAGE_QUERY);
+        message_put(&m, &query_layout, &query);
+        message_put_extension(&m, PEER_TAG_SURVEY, "", 0);
+        expect_message("peer/survey", &m);
+        cr_assert(message_get(&m, &query_layout, &query));
+        cr_expect_eq(message_get_extension(&m, PEER_TAG_SURVEY, &(uint8_t){ 0 }, 0), 1);
+}
+
+/* Otherwise hosts of different releases report that their identical groups differ. */
+Test(peer, a_group_keeps_its_digest) {
+        _cleanup_(policy_unrefp) Policy *policy = NULL;
+        WorkerEvent result = { .result = WORKER_OK };
+        GroupDigests digests = {};
+        ConfError e = {};
+        PeerMessage m;
+
+        scratch_write_text("web.conf", SAMPLE_GROUP);
+        cr_assert_geq(policy_load(scratch, POLICY_DEFAULT_DENY, NULL, &policy, &e), 0, "%s", e.message);
+        begin(&m, MESSAGE_RESULT);
+        message_put(&m, &event_layout, &result);
+        group_digests_put(&m, policy);
+        expect_message("peer/survey-result", &m);
+
+        cr_assert(message_get(&m, &event_layout, &result));
+        group_digests_get(&m, &digests);
+        _cleanup_free_ GroupSummary *summary = policy_summarize(policy);
+        const GroupDigest *web = group_digests_find(&digests, "web");
+        cr_expect(summary && web && web->digest == summary->digest);
+        free(digests.list);
+}
+
+Test(peer, the_enumerations_of_a_report_keep_their_wire_numbers) {
+        static const uint8_t numbers[] = { GATE_UNKNOWN, GATE_NONE, GATE_QUORUM, GATE_HOOK, EVIDENCE_NONE,
+                EVIDENCE_FENCED, EVIDENCE_MAINTENANCE, EVIDENCE_CONFIRMED, EVIDENCE_FORGOTTEN };
+
+        golden_expect("peer/enumerations", numbers, sizeof(numbers));
+}
