@@ -4,7 +4,7 @@
 %global programs %{_libexecdir}/fence-virt
 
 Name:           fence-virt-host
-Version:        0.2.0
+Version:        0.3.0
 Release:        1%{?dist}
 Summary:        Fencing for virtual machines: host services
 Group:          System Environment/Daemons
@@ -173,5 +173,8 @@ fi
 %files -n fence-virt-cockpit -f cockpit.files
 
 %changelog
+* Sat Dec 26 2026 fence-virt maintainers <maintainers@fence-virt.org> - 0.3.0-1
+- See NEWS.
+
 * Fri Dec 25 2026 fence-virt maintainers <maintainers@fence-virt.org> - 0.2.0-1
 - See NEWS.
