@@ -4,9 +4,10 @@
 #
 #   release_build COMMIT           builds it once from the git history; sets $release to the build directory
 #   unpack HOST                    installs the files of $BUILD, and restarts nothing
-#   configure HOST                 runs the package's postinst
+#   configure HOST [VERSION]       runs the package's postinst, as for an upgrade from that version [0.1.0]
 #   fences HOST OWNER DOMAIN       a request to HOST kills the domain on OWNER, and another one starts it again
-#   rolling_upgrade                upgrades kvm1 to kvm3, which run web1 to web3 on 0303184
+#   rolling_upgrade COMMIT VERSION PEER-VERSION   upgrades kvm1 to kvm3, which run web1 to web3 on that release
+#   corosync_site                  sets these hosts up as a corosync cluster; needs tests/harness/cluster.sh
 [ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 
 release_build() {
@@ -30,7 +31,7 @@ unpack() {
 configure() {
         local pid
         host "$1" sh -ec 'systemd-sysusers; systemd-tmpfiles --create fence-virt.conf; systemctl try-reload-or-restart dbus' &&
-                host "$1" sh "$top/debian/fence-virt-host.postinst" configure 0.1.0 &&
+                host "$1" sh "$top/debian/fence-virt-host.postinst" configure "${2:-0.1.0}" &&
                 pid=$(host "$1" systemctl show -P MainPID fence-virt-exec.service) &&
                 host "$1" cmp "/proc/$pid/exe" /usr/lib/fence-virt/fenced-exec
 }
@@ -58,6 +59,20 @@ site_works() { # STEP
         done
 }
 
+corosync_site() {
+        local n
+        for n in 1 2 3; do
+                host_up kvm$n
+                libvirt_up kvm$n
+                domain_start kvm$n web$n
+                printf '[Group]\nMembers=web1 web2 web3\nSources=key:default\n' | put kvm$n /etc/fence-virt/groups.d/web.conf
+        done
+        corosync_up kvm1 kvm2 kvm3
+        for n in 1 2 3; do
+                host kvm$n systemctl start fence-virt-cluster.socket
+        done
+}
+
 rolling_upgrade() {
         local n
         for n in 1 2 3; do
@@ -65,20 +80,22 @@ rolling_upgrade() {
                 host kvm$n systemctl start fence-virt-listen@tcp.socket
                 host kvm$n systemctl reload-or-restart fence-virt-exec.service
         done
-        site_works "0303184"
+        site_works "$1"
         for n in 1 2 3; do
                 unpack kvm$n
                 host kvm$n pkill -P "$(host kvm$n systemctl show -P MainPID fence-virt-exec.service)" -KILL
                 check "kvm$n unpacked: the old executor fences with new workers" fences kvm$n kvm$n web$n
-                check "kvm$n is upgraded" configure kvm$n
+                check "kvm$n is upgraded" configure kvm$n "$2"
                 site_works "$n upgraded"
                 check_fails "$n upgraded: the status of kvm1 is ready, and covers kvm3" 0 ' web3 +on .* kvm3 .* yes$' host kvm1 fence-virtctl
         done
-        for n in 1 3; do
+        for n in $(printf '%s\n' "$3" 3 | uniq); do
                 check "kvm1 has negotiated version $n with kvm3" host kvm1 journalctl -g "peer protocol version $n with kvm3"
         done
         for n in 1 2 3; do
                 check "kvm$n has rejected no message" journal_lacks kvm$n 'wrong seal|failed authentication|incompatible peer'
+                check "kvm$n has read its state files" journal_lacks kvm$n 'Failed to read /(run|var/lib)/fence-virt'
+                check "the start gate of kvm$n is open" host kvm$n test -e /run/fence-virt-gate/open
                 check "kvm$n has no failed unit" prints_nothing host kvm$n systemctl list-units --failed --no-legend 'fence-virt*'
         done
 }
