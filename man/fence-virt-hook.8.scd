@@ -52,6 +52,10 @@ it, and *fenced-exec*(8) consults it before reporting a domain as off.
 
 Domains that stop while libvirtd is not running are not recorded.
 
+Snapshots are not migrations. The paused QEMU that libvirt starts to delete an external snapshot counts neither as a start
+nor as a stop. With newer versions of libvirt, such as 11.3, a revert that starts QEMU paused looks the same at first, as with
+an internal snapshot of a running guest. An existing migration marker then stays until the reverted guest stops here.
+
 *If the journal warns that a domain may be running on two hosts*, check the other host and destroy one instance, or they will
 corrupt their shared disks. Restarting libvirtd at the end of a migration can cause this.
 
@@ -140,6 +144,9 @@ _/var/lib/fence-virt-hook/moved/UUID_
 
 _/run/fence-virt-hook/torn/UUID_
 	The domain may be running here as well.
+
+_/run/fence-virt-hook/job-UUID_
+	The domain's QEMU may exist only for a job of libvirt, such as a snapshot deletion.
 
 _/run/fence-virt-hook/ended/UUID_
 	The domain stopped here. Contains the time in microseconds since boot, and the hook's identity.

@@ -19,6 +19,7 @@ static void take_element(xmlTextReader *reader, const char *name, Status *s) {
                 s->has_job = true;
                 take(reader, "async", s->job, sizeof(s->job));
                 take(reader, "phase", s->phase, sizeof(s->phase));
+                take(reader, "asyncStarted", s->job_id, sizeof(s->job_id));
         } else if (strcmp(name, "devices") == 0)
                 s->complete = true;
 }
@@ -64,8 +65,18 @@ static bool is(const char *value, const char *wanted) {
         return strcmp(value, wanted) == 0;
 }
 
-bool status_is_local_start(const Status *s) {
-        return is(s->job, "start");
+bool status_has_local_job(const Status *s) {
+        /* Up to libvirt 11.3, only "snapshot" starts QEMU. */
+        return is(s->job, "snapshot") || is(s->job, "backup") || is(s->job, "dump") || is(s->job, "save");
+}
+
+StartKind status_start_kind(const Status *s) {
+        if (is(s->job, "start"))
+                return START_BOOT;
+        if (!status_has_local_job(s))
+                return START_ARRIVAL;
+        /* libvirt loads a memory image as it does an incoming migration. */
+        return is(s->state, "running") || is(s->reason, "migration") ? START_BOOT : START_UNDECIDED;
 }
 
 StopKind status_stop_kind(const Status *s) {
@@ -73,7 +84,8 @@ StopKind status_stop_kind(const Status *s) {
                 return STOP_MIGRATED;
         if (is(s->job, "migration in"))
                 return STOP_BEFORE_ARRIVAL;
-        if (!s->complete || is(s->job, "start"))
+        /* libvirt 9.0 also reverts under "start", and first stops the running guest. */
+        if (!s->complete || (is(s->job, "start") && !is(s->state, "running")))
                 return STOP_BEFORE_START;
         return s->has_job ? STOP_HERE : STOP_UNSEEN;
 }

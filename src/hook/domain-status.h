@@ -9,15 +9,28 @@
 typedef struct Status {
         char state[16], reason[32]; /* as in virDomainGetState() */
         bool has_job;
-        char job[32], phase[32]; /* "start", "migration in", "migration out" or "none" */
+        char job[32], phase[32]; /* the asynchronous job, such as "start" or "migration in", or "none" */
+        char job_id[24]; /* when that job began; tells it from other jobs of its kind */
         bool complete; /* libvirt has queried the devices, so all guest memory is here */
 } Status;
 
 /* -EBADMSG for an invalid status. */
 int status_parse(const char *xml, size_t size, Status *ret);
 
-/* For the hook's "started". False for an incoming migration. */
-bool status_is_local_start(const Status *s);
+typedef enum StartKind {
+        START_ARRIVAL = 0, /* an incoming migration, or a job that is not known to be local */
+        START_BOOT, /* the guest was booted, restored or reverted here */
+        /* A local job has started QEMU paused. A snapshot revert goes on to run the guest. A snapshot deletion only merges
+         * disks, and stops QEMU before it ends. The status is the same for both. */
+        START_UNDECIDED,
+} StartKind;
+
+/* For the hook's "started". */
+StartKind status_start_kind(const Status *s);
+
+/* True under a job other than "start" that concerns only this host. Such a job can stop a guest that was running, but also a
+ * QEMU that it has started itself; see job-instance.h. */
+bool status_has_local_job(const Status *s);
 
 typedef enum StopKind {
         STOP_BEFORE_START = 0, /* the guest never ran; existing markers remain valid */

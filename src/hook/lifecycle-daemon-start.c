@@ -5,6 +5,7 @@
 #include "channel.h"
 #include "domain-files.h"
 #include "domain-status.h"
+#include "job-instance.h"
 #include "lifecycle.h"
 #include "log.h"
 #include "migration-state.h"
@@ -55,6 +56,13 @@ static int check_status(const char *name, int fd, void *userdata) {
 
         if (r >= 0)
                 r = status_parse(xml, size, &s);
+        if (r >= 0 && status_has_local_job(&s) && read_uuid(xml, size, uuid) >= 0) {
+                int k = job_instance_abandon(HOOK_RUN_DIR, uuid, &s);
+
+                if (k < 0)
+                        log_warning_errno(
+                                k, "Domain %s: cannot record its interrupted %s job: %m", name, s.job);
+        }
         a = r >= 0 ? status_restart_state(&s) : RESTART_UNSETTLED;
         if (a == RESTART_SETTLED || (a == RESTART_FROZEN && !lifecycle_has_open_migration(name)))
                 return 0;

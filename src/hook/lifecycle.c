@@ -4,6 +4,7 @@
 #include "domain-files.h"
 #include "domain-status.h"
 #include "file-io.h"
+#include "job-instance.h"
 #include "log.h"
 #include "migration-state.h"
 #include "names.h"
@@ -63,7 +64,9 @@ int lifecycle_prepare(const char *name, const char *uuid) {
         if (intent_dir >= 0 && start_lock_is_held(intent_dir, uuid))
                 return log_error_errno(EALREADY,
                         "Not starting domain %s: another host is starting it for a fence request", name);
-        return report(name, migration_marker_remove(&marker_paths, uuid, MARKER_STOPPED));
+        int r = migration_marker_remove(&marker_paths, uuid, MARKER_STOPPED),
+            k = job_instance_prepare(HOOK_RUN_DIR, uuid);
+        return report(name, r < 0 ? r : k);
 }
 
 int lifecycle_migrate(const char *name, const char *uuid) {
@@ -83,7 +86,12 @@ int lifecycle_started(const char *name, const char *uuid) {
 
         if (r < 0)
                 return r;
-        if (status_is_local_start(&s))
+        StartKind start = status_start_kind(&s);
+        if (start ==
+                START_UNDECIDED) /* existing markers remain valid, until lifecycle_stopped() knows better */
+                return report(name, job_instance_bind(HOOK_RUN_DIR, uuid, &s));
+        job_instance_forget(HOOK_RUN_DIR, uuid);
+        if (start == START_BOOT)
                 return report(name, migration_marker_remove(
                                             &marker_paths, uuid, MARKER_OTHER_HOST | MARKER_SPLIT_BRAIN));
         /* libvirt calls no hook when the migration completes; lifecycle_stopped() learns the outcome. */
@@ -111,10 +119,12 @@ static const char *why_on_other_host(const char *name, const char *uuid, StopKin
 
 int lifecycle_stopped(const char *name, const char *uuid) {
         Status s;
-        StopKind end = read_status(name, &s) < 0 ? STOP_BEFORE_START : status_stop_kind(&s);
+        StopKind end = read_status(name, &s) < 0 ? STOP_BEFORE_START
+                                                 : job_instance_stop_kind(HOOK_RUN_DIR, uuid, &s);
         const char *why = why_on_other_host(name, uuid, end);
         int r = 0;
 
+        job_instance_forget(HOOK_RUN_DIR, uuid);
         if (why) {
                 r = migration_marker_write(&marker_paths, uuid, MARKER_OTHER_HOST | MARKER_DURABLE, why);
                 if (r < 0) /* needs no disk, and is equivalent for a stopped domain */

@@ -5,7 +5,7 @@ hook_inc = include_directories('.')
 libhook_core = static_library('hook-core', 'domain-status.c', include_directories: hook_inc, dependencies: [shared_dep, xml_dep])
 hook_core_dep = declare_dependency(link_with: libhook_core, include_directories: hook_inc,
         dependencies: [shared_dep, xml_dep])
-libhook = static_library('hook', 'channel-units.c', 'start-gate.c', 'lifecycle.c', 'lifecycle-daemon-start.c',
+libhook = static_library('hook', 'channel-units.c', 'job-instance.c', 'start-gate.c', 'lifecycle.c', 'lifecycle-daemon-start.c',
         dependencies: [channel_dep, gate_dep, hook_core_dep, libsystemd])
 hook_dep = declare_dependency(link_with: libhook, dependencies: [channel_dep, gate_dep, hook_core_dep, libsystemd])
 

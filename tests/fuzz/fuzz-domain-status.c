@@ -20,8 +20,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
                 check(s.state[0] && memchr(s.state, '\0', sizeof(s.state)) &&
                         memchr(s.reason, '\0', sizeof(s.reason)));
                 check(memchr(s.job, '\0', sizeof(s.job)) && memchr(s.phase, '\0', sizeof(s.phase)));
-                check(!status_is_local_start(&s) || status_stop_kind(&s) == STOP_BEFORE_START);
-                check(!status_is_local_start(&s) || status_restart_state(&s) == RESTART_SETTLED);
+                check(memchr(s.job_id, '\0', sizeof(s.job_id)));
+                bool local = status_start_kind(&s) != START_ARRIVAL;
+                check(!local || (status_stop_kind(&s) != STOP_MIGRATED &&
+                                        status_stop_kind(&s) != STOP_BEFORE_ARRIVAL));
+                check(!local || status_has_local_job(&s) || status_restart_state(&s) == RESTART_SETTLED);
+                check(!local || status_has_local_job(&s) || strcmp(s.state, "running") == 0 ||
+                        status_stop_kind(&s) == STOP_BEFORE_START);
         }
         check(!log_has_open_migration(text, size) || memmem(text, size, ": initiating migration\n", 23));
         return 0;

@@ -51,6 +51,8 @@ Test(domain_status, shows_how_a_domain_stopped) {
                         STOP_BEFORE_START },
                 { "the guest was not started", "state='paused' reason='starting up'",
                         JOB("async='start'") DEVICES, STOP_BEFORE_START },
+                { "reverted by libvirt 9.0", "state='running' reason='migrated'",
+                        JOB("async='start'") DEVICES, STOP_HERE },
                 { "QEMU ended without libvirtd", "state='running' reason='booted'", DEVICES, STOP_UNSEEN },
         };
 
@@ -62,14 +64,36 @@ Test(domain_status, shows_how_a_domain_stopped) {
 }
 
 Test(domain_status, distinguishes_a_start_from_an_incoming_migration) {
-        Status s;
+        static const struct {
+                const char *what, *attributes, *elements;
+                StartKind want;
+        } table[] = {
+                { "started", "state='running' reason='booted'", JOB("async='start'") DEVICES, START_BOOT },
+                { "started paused", "state='paused' reason='user'", JOB("async='start'") DEVICES,
+                        START_BOOT },
+                { "restored", "state='paused' reason='migration'", JOB("async='start'") DEVICES,
+                        START_BOOT },
+                { "reverted to disks", "state='running' reason='booted'", JOB("async='snapshot'") DEVICES,
+                        START_BOOT },
+                { "reverted to a memory image", "state='paused' reason='migration'", JOB("async='snapshot'"),
+                        START_BOOT },
+                { "reverted to an internal snapshot, or deleting one", "state='paused' reason='user'",
+                        JOB("async='snapshot'") DEVICES, START_UNDECIDED },
+                { "for a backup", "state='paused' reason='user'", JOB("async='backup'") DEVICES,
+                        START_UNDECIDED },
+                { "migrated", "state='paused' reason='migration'",
+                        JOB("async='migration in' phase='prepare'"), START_ARRIVAL },
+                { "an unknown job", "state='running' reason='booted'", JOB("async='teleport'"),
+                        START_ARRIVAL },
+                { "no job", "state='running' reason='booted'", "", START_ARRIVAL },
+        };
 
-        s = parse("state='running' reason='booted'", JOB("async='start'") DEVICES);
-        cr_expect(status_is_local_start(&s), "started");
-        s = parse("state='paused' reason='migration'", JOB("async='start'") DEVICES);
-        cr_expect(status_is_local_start(&s), "restored");
-        s = parse("state='paused' reason='migration'", JOB("async='migration in' phase='prepare'"));
-        cr_expect_not(status_is_local_start(&s), "migrated");
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                Status s = parse(table[i].attributes, table[i].elements);
+
+                cr_expect_eq(status_start_kind(&s), table[i].want, "%s", table[i].what);
+        }
+        cr_expect_str_eq(parse("state='paused'", JOB("async='snapshot'")).job_id, "1797494972524");
 }
 
 Test(domain_status, shows_whether_a_migration_was_settled) {
