@@ -93,7 +93,7 @@ means that the machine is powered off. They need no further setting.
 These agents also report other states as off, and then succeed without stopping the machine:
 
 ```
-fence_virsh            suspended to RAM, managed save, crashed
+fence_virsh            suspended to RAM, managed save, crashed, in shutdown
 fence_vbox             saved
 fence_pve              hibernated
 fence_vmware           suspended
@@ -115,6 +115,10 @@ the machine running and powered it off. *Fencing a machine that they already rep
 and so does _status_, unless fence-virt has powered the machine off itself. To get past that, start the machine, or confirm
 the fence in the guests' cluster with *stonith_admin --confirm* after checking its state, or set _TrustOff=yes_. If the
 platform takes longer to stop a machine than the agent waits, raise _Option=power_timeout=_.
+
+_fence_virsh_ also reports success when libvirt fails to kill QEMU, for example on hung storage. libvirt gives up after 40
+seconds, so a power-off that takes that long, including the login, fails. _TrustOff=yes_ accepts this risk too: a QEMU that
+cannot be killed then counts as off.
 
 Without _TrustOff=yes_, _off_ and _reboot_ always fail with unknown agents and these two, and _status_ does unless the
 machine is on:

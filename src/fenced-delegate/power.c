@@ -25,6 +25,8 @@ typedef struct PowerOperation {
         const Machine *machine;
         bool ran; /* the agent has just reported it as on */
         bool switched_off; /* the agent found it running, and powered it off */
+        uint64_t first_off_usec; /* when "off" was first run; its effect can outlast the agent */
+        bool too_slow; /* the agent has reported success, but only after FenceAgent.gives_up_sec */
 } PowerOperation;
 
 static void left_off_path(const Machine *m, char ret[static PATH_MAX]) {
@@ -48,20 +50,38 @@ void machine_set_left_off(const Machine *m, bool off) {
                 (void) unlink(path);
 }
 
+static void explain_missing_proof(const PowerOperation *x, Job *j) {
+        const Agent *a = x->machine->agent;
+
+        if (x->too_slow)
+                job_set_message(j,
+                        "%s took %u s or more, after which it reports success even if the machine could not be killed. "
+                        "Check on its host that the machine's process has exited, then use stonith_admin --confirm",
+                        a->name, fence_agent_find(a->name)->gives_up_sec);
+        else
+                agent_explain_distrust(j, a);
+}
+
 /* Returns true if the action need not be repeated. Otherwise sets the job's message. */
 static bool run_action(PowerOperation *x, Job *j, PowerState wanted, uint64_t deadline) {
         const Agent *a = x->machine->agent;
         _cleanup_free_ char *output = NULL;
 
+        if (wanted == POWER_OFF && x->first_off_usec == 0)
+                x->first_off_usec = now_monotonic();
         if (agent_call(x->delegate, j, a, wanted == POWER_ON ? "on" : "off", x->machine->plug, deadline,
                     &output) != 0)
                 return false;
         if (wanted == POWER_ON || agent_kind(a) == AGENT_POWER)
                 return true;
         /* If the machine was suspended after our query, the agent does nothing and prints "Success: Already OFF". */
-        x->switched_off = output && strstr(output, "Success: Powered OFF");
+        bool acted = output && strstr(output, "Success: Powered OFF");
+        uint64_t limit_usec = fence_agent_find(a->name)->gives_up_sec * USEC_PER_SEC;
+
+        x->too_slow = acted && limit_usec > 0 && now_monotonic() - x->first_off_usec >= limit_usec;
+        x->switched_off = acted && !x->too_slow;
         if (!x->switched_off)
-                agent_explain_distrust(j, a);
+                explain_missing_proof(x, j);
         return x->switched_off;
 }
 
@@ -148,7 +168,7 @@ static void switch_off(PowerOperation *x, Job *j, RemoteOperation *op, PowerStat
         if (x->switched_off || agent_kind(x->machine->agent) == AGENT_POWER)
                 job_succeed(j, power == POWER_OFF ? WORKER_ALREADY_OFF : WORKER_OFF_PROVEN, PROOF);
         else
-                agent_explain_distrust(j, x->machine->agent);
+                explain_missing_proof(x, j);
 }
 
 static void act(void *state, Job *j, RemoteOperation *op) {

@@ -95,7 +95,8 @@ static const FenceAgent agents[] = {
         { "fence_ovm", AGENT_POWER_IF_RUNNING, "suspended" },
         { "fence_pve", AGENT_POWER_IF_RUNNING, "hibernated" },
         { "fence_vbox", AGENT_POWER_IF_RUNNING, "saved" },
-        { "fence_virsh", AGENT_POWER_IF_RUNNING, "suspended or saved" },
+        /* It ignores the result of "virsh destroy", which waits at least 40 s for QEMU to exit. "in shutdown" is off to it. */
+        { "fence_virsh", AGENT_POWER_IF_RUNNING, "suspended, saved or terminating", 40 },
         { "fence_vmware", AGENT_POWER_IF_RUNNING, "suspended" },
         { "fence_vmware_rest", AGENT_POWER_IF_RUNNING, "suspended" },
         { "fence_vmware_soap", AGENT_POWER_IF_RUNNING, "suspended" },

@@ -26,6 +26,8 @@ typedef struct FenceAgent {
         const char *name;
         AgentKind kind;
         const char *also_off; /* the other states that it reports as off, as in "... machines"; or NULL */
+        /* After this time the platform may give up stopping a machine, which the agent then reports as powered off. 0: never */
+        unsigned gives_up_sec;
 } FenceAgent;
 
 /* Never NULL: an unknown agent is AGENT_UNTRUSTED, with the name "". */

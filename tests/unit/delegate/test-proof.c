@@ -12,11 +12,25 @@
 
 TestSuite(proof, .init = scratch_set_up, .fini = scratch_tear_down);
 
-/* DOZING is suspended just before the agent's "off" action looks at it. */
-typedef enum State { RUNNING, STOPPED, SUSPENDED, DOZING } State;
+/* DOZING is suspended just before the agent's "off" action looks at it. UNKILLABLE runs, and "off" leaves it IN_SHUTDOWN. */
+typedef enum State { RUNNING, STOPPED, SUSPENDED, DOZING, UNKILLABLE, IN_SHUTDOWN } State;
 
 static State machine;
 static const char *listing = "";
+
+static unsigned off_sec, n_off_failures; /* how long each "off" action takes, and how many fail first */
+static time_t clock_sec = 1000;
+
+int test_clock(clockid_t clock, struct timespec *ret) __asm__("__wrap_clock_gettime");
+
+/* Advances by itself, so that loops reach their deadline. */
+int test_clock(clockid_t clock, struct timespec *ret) {
+        static long msec;
+
+        msec++;
+        *ret = (struct timespec){ .tv_sec = clock_sec + msec / 1000, .tv_nsec = msec % 1000 * 1000000 };
+        return 0;
+}
 
 static int answer(Subprocess *r, const char *output, int status) {
         r->output = strdup(output);
@@ -27,14 +41,24 @@ int subprocess_run(Subprocess *r) {
         if (strstr(r->input, NONEXISTENT_PLUG))
                 return answer(r, "", 1);
         if (strstr(r->input, "action=status\n"))
-                return machine == RUNNING || machine == DOZING ? answer(r, "Status: ON\n", 0)
-                                                               : answer(r, "Status: OFF\n", 2);
+                return machine == RUNNING || machine == DOZING || machine == UNKILLABLE
+                               ? answer(r, "Status: ON\n", 0)
+                               : answer(r, "Status: OFF\n", 2);
         if (strstr(r->input, "action=on\n")) {
                 machine = RUNNING;
                 return answer(r, "Success: Powered ON\n", 0);
         }
         if (!strstr(r->input, "action=off\n"))
                 return answer(r, listing, 0);
+        clock_sec += off_sec;
+        if (n_off_failures > 0) {
+                n_off_failures--;
+                return answer(r, "", 1);
+        }
+        if (machine == UNKILLABLE) {
+                machine = IN_SHUTDOWN;
+                return answer(r, "Success: Powered OFF\n", 0);
+        }
         if (machine == DOZING)
                 machine = SUSPENDED;
         if (machine != RUNNING)
@@ -144,6 +168,43 @@ Test(proof, off_succeeds_only_with_proof_and_a_lookup_predicts_it) {
                         e.result, e.message);
                 cr_expect(e.result != WORKER_FAILED || (distrust && strstr(e.message, distrust)),
                         "row %zu: %s", i, e.message);
+                backend_delegate.close(d);
+        }
+}
+
+Test(proof, fence_virsh_proves_nothing_once_libvirt_may_have_given_up) {
+        static const struct {
+                const char *agent;
+                State before;
+                unsigned off_sec, n_failures;
+                Action action;
+                WorkerResult result;
+                State after;
+        } rows[] = {
+                { "fence_virsh", RUNNING, 39, 0, ACTION_OFF, WORKER_OFF_PROVEN, STOPPED },
+                { "fence_virsh", UNKILLABLE, 40, 0, ACTION_OFF, WORKER_FAILED, IN_SHUTDOWN },
+                { "fence_virsh", UNKILLABLE, 40, 0, ACTION_REBOOT, WORKER_FAILED, IN_SHUTDOWN },
+                /* The agent times out, and its first "virsh destroy" fails during the second attempt. */
+                { "fence_virsh", UNKILLABLE, 20, 1, ACTION_OFF, WORKER_FAILED, IN_SHUTDOWN },
+                { "fence_virsh" TRUSTED, RUNNING, 40, 0, ACTION_OFF, WORKER_OFF_PROVEN, STOPPED },
+                { "fence_pve", RUNNING, 40, 0, ACTION_OFF, WORKER_OFF_PROVEN, STOPPED },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                Delegate *d = configure(rows[i].agent);
+                bool fails = rows[i].result == WORKER_FAILED;
+
+                machine = rows[i].before;
+                off_sec = rows[i].off_sec;
+                n_off_failures = rows[i].n_failures;
+                WorkerEvent e = run(d, WORKER_JOB_ACT, rows[i].action).result;
+                cr_expect(e.result == rows[i].result && machine == rows[i].after, "row %zu: %u %s", i,
+                        e.result, e.message);
+                cr_expect(!fails || (strstr(e.message, "40 s") &&
+                                            strstr(e.message, "stonith_admin --confirm")),
+                        "row %zu: %s", i, e.message);
+                cr_expect_eq(run(d, WORKER_JOB_RESOLVE, ACTION_NULL).result.power,
+                        fails ? POWER_UNKNOWN : POWER_OFF, "row %zu", i);
                 backend_delegate.close(d);
         }
 }
