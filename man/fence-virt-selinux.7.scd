@@ -46,7 +46,7 @@ add* writes.
 :  fenced-worker
 :  connect to libvirt, read the state of processes, and look up any path
 |  fence_virt_change_t
-:  fenced-change
+:  fenced-change, fenced-restore-limit
 :  connect to libvirt, and kill QEMU
 |  fence_virt_cluster_t
 :  fenced-cluster, fenced-outage

@@ -92,6 +92,10 @@ whether a limit has been reached. If so:
 
 A warning with the number of connections is logged.
 
+If fenced-change crashes, is killed or gives up on a hung libvirt while the limit is raised, systemd starts
+_fence-virt-restore-limit.service_. Its program, fenced-restore-limit, restores the limit as soon as libvirt responds, unless
+it was changed meanwhile.
+
 # LIBVIRT AUTHENTICATION
 
 On hosts managed by an oVirt engine, vdsm locks libvirt (_auth_unix_rw="sasl"_ in libvirtd.conf): read-only access remains

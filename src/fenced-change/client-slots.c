@@ -7,24 +7,30 @@
 #include "client-slots.h"
 
 #include "change-protocol.h"
+#include "limit-record.h"
 #include "log.h"
 #include "names.h"
 
 #include <libvirt/libvirt-admin.h>
+#include <libvirt/virterror.h>
 #include <poll.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/signalfd.h>
 #include <sys/socket.h>
 
 enum { POLL_MS = 100, TIMEOUT_SEC = 10, USERS_MAX = 256 };
 
 #define ADMIN_SERVER "admin"
+#define RESTORE_UNIT "fence-virt-restore-limit.service"
 
 typedef struct Admin {
         const char *uri;
         virAdmConnectPtr connection;
         virAdmServerPtr server;
-        unsigned unauth_max; /* the configured limit while we have raised it, otherwise 0 */
+        LimitRecord limit; /* configured is 0 unless we may have raised it */
+        int record; /* the locked file with that limit, or -1 */
         unsigned long long newest_id; /* highest client ID at the last poll */
         unsigned n_closed;
 } Admin;
@@ -161,16 +167,34 @@ static void admin_disconnect(Admin *c) {
                 (void) virAdmConnectClose(TAKE(c->connection, NULL));
 }
 
-/* Reconnects if libvirt was restarted, which also resets its client IDs. */
+/* Reconnects if the connection was lost. libvirt may have been restarted, which resets its client IDs. */
 static bool admin_connect(Admin *c) {
         if (c->server && virAdmConnectIsAlive(c->connection) == 1)
                 return true;
         admin_disconnect(c);
-        c->unauth_max = 0;
         c->newest_id = 0;
         c->connection = virAdmConnectOpen(c->uri, 0);
         c->server = c->connection ? find_server(c->connection) : NULL;
         return c->server;
+}
+
+/* The record comes first: libvirt may execute the call after this process has died. Fencing goes on without a record, but not
+ * while another process is responsible for the limit. */
+static void raise_limit(Admin *c, const ClientLimits *p) {
+        int r = c->record >= 0 ? c->record : limit_record_open(c->uri);
+
+        if (r == -EWOULDBLOCK)
+                return;
+        c->limit = (LimitRecord){ .configured = p->unauth_max, .raised = p->max };
+        (void) snprintf(c->limit.uri, sizeof(c->limit.uri), "%s", c->uri);
+        if (r >= 0) {
+                c->record = r;
+                r = limit_record_write(c->record, &c->limit);
+        }
+        if (r < 0)
+                log_warning_errno(r, "Failed to record libvirt's client limit in " LIMIT_RECORD_DIR
+                                     ": %m. If this process is killed, restart libvirt to restore it.");
+        (void) set_unauth_max(c->server, p->max);
 }
 
 /* Returns true if a client limit was reached and action was taken. */
@@ -179,41 +203,97 @@ static bool free_slots(Admin *c) {
 
         if (!admin_connect(c) || !get_limits(c->server, &p))
                 return false;
-        if (p.unauth_max > 0 && p.unauth >= p.unauth_max && p.unauth_max < p.max) {
-                if (set_unauth_max(c->server, p.max))
-                        c->unauth_max = p.unauth_max;
-        } else if (p.current >= p.max)
+        if (p.unauth_max > 0 && p.unauth >= p.unauth_max && p.unauth_max < p.max)
+                raise_limit(c, &p);
+        else if (p.current >= p.max)
                 close_clients(c, true);
         else
                 return false;
         return true;
 }
 
-/* Closes the idle connections that the raised limit admitted, and restores the configured limit. */
-static void restore_limit(Admin *c) {
-        if (c->unauth_max == 0 || !admin_connect(c) || c->unauth_max == 0)
-                return;
+/* After admin_connect() has failed. The daemon's next start reads the limit from its configuration. */
+static bool daemon_has_exited(void) {
+        const virError *e = virGetLastError();
+
+        return e && e->code == VIR_ERR_SYSTEM_ERROR && (e->int1 == ENOENT || e->int1 == ECONNREFUSED);
+}
+
+/* Closes the idle connections that the raised limit admitted, and restores the configured limit. False if it may still be
+ * raised. */
+static bool restore_limit(Admin *c) {
+        ClientLimits p = {};
+
+        if (!admin_connect(c))
+                return daemon_has_exited();
+        if (!get_limits(c->server, &p))
+                return false;
+        if (p.unauth_max != c->limit.raised) /* a restart or the administrator has set it since */
+                return true;
         close_clients(c, false);
-        (void) set_unauth_max(c->server, c->unauth_max);
+        return set_unauth_max(c->server, c->limit.configured);
+}
+
+/* systemd takes death by these signals for success, and does not start fenced-restore-limit. Returns a descriptor that is
+ * readable while one is pending, or -1. */
+static int defer_termination(sigset_t *ret_old) {
+        sigset_t signals;
+
+        (void) sigemptyset(&signals);
+        (void) sigaddset(&signals, SIGHUP);
+        (void) sigaddset(&signals, SIGINT);
+        (void) sigaddset(&signals, SIGTERM);
+        (void) sigprocmask(SIG_BLOCK, &signals, ret_old);
+        return signalfd(-1, &signals, SFD_CLOEXEC);
 }
 
 void client_slots_keep_free(const DaemonUri *uri, int fd, IpcFraming framing) {
         _cleanup_free_ char *admin = admin_uri(uri);
-        struct pollfd hang_up = { .fd = fd, .events = POLLIN };
-        Admin c = { .uri = admin };
+        Admin c = { .uri = admin, .record = -1 };
+        sigset_t old_mask;
 
         if (!admin)
                 return;
+        _cleanup_close_ int signals = defer_termination(&old_mask);
+        struct pollfd end[] = { { .fd = fd, .events = POLLIN }, { .fd = signals, .events = POLLIN } };
         do {
                 (void) alarm(TIMEOUT_SEC); /* SIGALRM terminates us if libvirt hangs */
                 if (free_slots(&c))
                         (void) ipc_send(fd, framing, IPC_CHANGE_REPLY, &(ChangeReply){}, sizeof(ChangeReply),
                                 MSG_DONTWAIT);
-                if (c.unauth_max > 0)
+                if (c.limit.configured > 0 && c.server)
                         record_newest_client(&c);
-        } while (poll(&hang_up, 1, POLL_MS) == 0);
-        restore_limit(&c);
-        if (c.unauth_max > 0 || c.n_closed > 0)
+        } while (poll(end, ELEMENTSOF(end), POLL_MS) == 0);
+        if (c.limit.configured > 0 && !restore_limit(&c)) {
+                log_error("Failed to restore libvirt's client limit: %s. " RESTORE_UNIT " will retry.",
+                        virGetLastErrorMessage());
+                exit(EXIT_FAILURE);
+        }
+        limit_record_release(c.record);
+        if (c.limit.configured > 0 || c.n_closed > 0)
                 log_warning("libvirt reached its client limit. Closed %u connections", c.n_closed);
         admin_disconnect(&c);
+        (void) alarm(0);
+        (void) sigprocmask(SIG_SETMASK, &old_mask, NULL);
+}
+
+static bool restore_abandoned(const LimitRecord *record) {
+        _cleanup_(admin_disconnect) Admin c = { .uri = record->uri, .limit = *record, .record = -1 };
+
+        if (admin_connect(&c)) {
+                record_newest_client(&c);
+                (void) poll(NULL, 0, POLL_MS);
+        }
+        if (!restore_limit(&c)) {
+                log_error(
+                        "Failed to restore the client limit of %s: %s. Restarting libvirt restores it, too.",
+                        record->uri, virGetLastErrorMessage());
+                return false;
+        }
+        log_notice("libvirt's client limit is no longer raised. Closed %u connections", c.n_closed);
+        return true;
+}
+
+int client_slots_restore_abandoned(void) {
+        return limit_records_each_abandoned(restore_abandoned);
 }
