@@ -102,9 +102,17 @@ Or add them to the domain XML:
 </metadata>
 ```
 
-Labels are separated by whitespace. Each has 1 to 63 bytes, and all together at most 127. An element that is longer, or
-contains anything but text, is ignored. The live labels (_--live_) apply to a running domain, otherwise the persistent ones
-(_--config_).
+The live labels (_--live_) apply to a running domain, otherwise the persistent ones (_--config_). They are written as in
+*LISTS* of *fence-virt.conf*(5), separated by whitespace or commas. A label has 1 to 63 printable bytes and no space. All
+labels together, with one byte between each two, have at most 127 bytes. The element contains only text.
+
+A domain whose labels break these rules or cannot be read is a member by no label. With a stray quote, _#_ or _;_, or with an
+attribute, the words still count as labels, but others may have been meant. In all these cases, any _metadata:_ entry of
+_Never=_ *protects the domain*, and *fence-virtctl status* gives the reason. Without such an entry, a member by name or UUID
+can be fenced whatever its labels are.
+
+Releases before 0.3.0 report invalid labels as none. While another host runs such a release, a _metadata:_ entry of _Never=_
+therefore also protects that host's domains without labels. Give them any label before upgrading the first host.
 
 Using _metadata:_ in any group or in _Never=_ costs one additional libvirt call per action, and *one per domain for a list*.
 

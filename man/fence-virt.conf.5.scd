@@ -95,6 +95,7 @@ _Hosts=_ takes only names and spaces, because it must mean the same to all versi
 	Other actions are unaffected. The syntax is that of _Members=_ in *fence-virt-groups*(5). May be repeated; an empty
 	value resets the list. A domain listed by name rather than UUID loses its protection when renamed. Names are
 	case-sensitive. After each start and reload, entries that match no domain are logged with the nearest name.
+	_metadata:LABEL_ also protects every domain whose labels are invalid or cannot be read.
 
 # [Authentication]
 

@@ -156,6 +156,8 @@ Each of *metrics* has *name*, *labels* and *value*; see *fence-virt-metrics*(8).
 :  no domain has this name, or several do
 |  *member-denied*, *member-denied-by-peer*
 :  this host, or the member's, does not allow off
+|  *member-labels*, *labels-invalid*
+:  the labels of a member, or of another domain, are invalid or unknown
 |  *member-state-unknown*, *member-unreachable*
 :  the backend or a host cannot tell whether it runs
 |  *member-ungated*

@@ -200,7 +200,7 @@ const GroupFile *group_files_find(const GroupFiles *all, const char *name) {
 }
 
 bool group_word_is_label(const char *word) {
-        return starts_with(word, GROUP_LABEL);
+        return starts_with(word, LABEL_PREFIX);
 }
 
 bool group_word_is_domain(const char *word, const char *name, const char *uuid) {

@@ -5,10 +5,10 @@
  * decides what is valid. See fence-virt-groups(5). */
 
 #include "conf.h"
+#include "labels.h"
 #include "names.h"
 
 #define GROUP_FILES_DIR CONFDIR "/groups.d"
-#define GROUP_LABEL     "metadata:" /* prefix of a member that stands for all domains with a label */
 
 typedef enum GroupKey {
         GROUP_MEMBERS,

@@ -22,6 +22,8 @@ static const Kind kinds[] = {
                 "rename one of the domains, or name the member by its UUID, here and in the cluster's host map" },
         { "denied", "member-denied", "", NULL,
                 "remove it from Never=, or add off to Actions=. If it only sends requests, move its UUID from Members= to Sources=" },
+        { "labels", "member-labels", "", NULL,
+                "see METADATA in fence-virt-groups(5). Alternatively, replace each metadata: entry of Never= by names or UUIDs" },
         { "denied-by-peer", "member-denied-by-peer",
                 "it is in no group, or protected by Never=, on its host", NULL,
                 "give that host the same group files and Never=, then reload there" },

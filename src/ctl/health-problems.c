@@ -143,6 +143,14 @@ static void add_never(Health *h, const Finding *f) {
         problem_cure(p, "correct or remove the entry in " CONFDIR "/fence-virt.conf, then reload");
 }
 
+static void add_labels(Health *h, const Finding *f) {
+        Problem *p =
+                problem_add(&h->problems, SEVERITY_WARN, f->id, f->subject, "%s: %s", f->subject, f->detail);
+
+        problem_cause(p, "Members=metadata: may miss this domain, and any Never=metadata: protects it");
+        problem_cure(p, "correct its labels; see METADATA in fence-virt-groups(5)");
+}
+
 static void add_unreachable(Health *h, const Finding *f) {
         Problem *p =
                 problem_add(&h->problems, SEVERITY_FAIL, f->id, f->subject, "%s: %s", f->subject, f->detail);
@@ -246,6 +254,7 @@ void health_add_finding(Health *h, const Finding *f) {
                 { "no-keys", add_no_keys },
                 { "key-missing", add_key_missing },
                 { "never-unmatched", add_never },
+                { "labels-invalid", add_labels },
                 { "backend-unreachable", add_unreachable },
                 { "backend-timeout", add_timeout },
                 { "backend-read-only", add_read_only },

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "domain-xml.h"
-#include "wire.h"
 #include "xml.h"
 
 #include <string.h>
@@ -43,43 +42,6 @@ uint32_t domain_xml_cid(const char *xml) {
 
         (void) any_value(xml, "/domain/devices/vsock/cid/@address", take_cid, &cid);
         return cid;
-}
-
-static bool has_only_text(const xmlNode *n) {
-        for (const xmlNode *child = n->children; child; child = child->next)
-                if (child->type != XML_TEXT_NODE)
-                        return false;
-        return true;
-}
-
-/* Returns false if a label is invalid. Modifies `words`. */
-static bool take_labels(char *words, char ret[static WORKER_LABELS_SIZE]) {
-        char *save = NULL;
-        size_t used = 0;
-
-        for (char *word = strtok_r(words, " \t\r\n", &save); word; word = strtok_r(NULL, " \t\r\n", &save)) {
-                size_t n = strlen(word);
-
-                if (!wire_target_is_valid(word) || used + (used > 0) + n >= WORKER_LABELS_SIZE)
-                        return false;
-                if (used > 0)
-                        ret[used++] = ' ';
-                memcpy(ret + used, word, n + 1);
-                used += n;
-        }
-        return true;
-}
-
-void metadata_labels(const char *xml, char ret[static WORKER_LABELS_SIZE]) {
-        _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml_parse(xml, strlen(xml));
-        const xmlNode *root = doc ? xmlDocGetRootElement(doc) : NULL;
-
-        memset(ret, 0, WORKER_LABELS_SIZE);
-        if (!root || !xml_is_element(root, "labels") || !has_only_text(root))
-                return;
-        _cleanup_(xmlFreep) xmlChar *content = xmlNodeGetContent(root);
-        if (!content || !take_labels((char *) content, ret))
-                memset(ret, 0, WORKER_LABELS_SIZE);
 }
 
 bool domain_xml_any_port(const char *xml, bool (*each)(const char *port, void *userdata), void *userdata) {

@@ -10,11 +10,6 @@
 /* The domain's current vsock context identifier; 0 for none. */
 uint32_t domain_xml_cid(const char *xml);
 
-/* Extracts the labels from <fence:labels xmlns:fence="METADATA_URI">web db</fence:labels>, separated by single spaces.
- * virDomainGetMetadata() returns the element with or without its namespace. Each label must have 1 to 63 printable
- * bytes and all must fit; otherwise the result is "", because a partial list would be confusing. */
-void metadata_labels(const char *xml, char ret[static WORKER_LABELS_SIZE]);
-
 /* Calls `each` with the host-side name of each bridged interface until it returns true. Returns the last result. */
 bool domain_xml_any_port(const char *xml, bool (*each)(const char *port, void *userdata), void *userdata);
 

@@ -78,8 +78,7 @@ int libvirt_lookup(Libvirt *l, Job *j, virDomainPtr (*lookup)(virConnectPtr, con
  * -ENOENT with WORKER_FAILED if the domain no longer exists, or fails like libvirt_fail(). */
 int libvirt_describe(Libvirt *l, Job *j, virDomainPtr d, int *ret_reason);
 
-/* Reads the labels from the domain's metadata if the job requests them. They remain "" on failure: the domain then
- * matches no group by label, but other rules still apply. */
+/* Reads the labels from the domain's metadata if the job requests them. Otherwise, and on failure, they are LABELS_UNREAD. */
 void libvirt_labels(const Job *j, virDomainPtr d, char ret[static WORKER_LABELS_SIZE]);
 
 /* The domain in j->result, for qemu-process.h. Valid as long as j. */

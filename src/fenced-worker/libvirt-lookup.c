@@ -2,8 +2,9 @@
 
 /* Looks up a domain and maps its libvirt state to a power state. */
 
-#include "domain-xml.h"
+#include "labels-xml.h"
 #include "libvirt-backend.h"
+#include "names.h"
 #include "qemu-process.h"
 
 #include <stdio.h>
@@ -38,13 +39,17 @@ static PowerState power_of(virDomainPtr d, int state, int reason) {
 }
 
 void libvirt_labels(const Job *j, virDomainPtr d, char ret[static WORKER_LABELS_SIZE]) {
-        _cleanup_free_ char *xml = NULL;
+        static_assert((int) WORKER_LABELS_SIZE == LABELS_SIZE, "see labels.h");
 
-        if (j->request.flags & WORKER_JOB_LABELS)
-                xml = virDomainGetMetadata(
-                        d, VIR_DOMAIN_METADATA_ELEMENT, METADATA_URI, VIR_DOMAIN_AFFECT_CURRENT);
+        labels_set_flaw(ret, LABELS_UNREAD);
+        if (!(j->request.flags & WORKER_JOB_LABELS))
+                return;
+        _cleanup_free_ char *xml = virDomainGetMetadata(
+                d, VIR_DOMAIN_METADATA_ELEMENT, METADATA_URI, VIR_DOMAIN_AFFECT_CURRENT);
         if (xml)
-                metadata_labels(xml, ret);
+                labels_from_metadata(xml, ret);
+        else if (libvirt_error_code() == VIR_ERR_NO_DOMAIN_METADATA)
+                memset(ret, 0, WORKER_LABELS_SIZE);
 }
 
 int libvirt_describe(Libvirt *l, Job *j, virDomainPtr d, int *ret_reason) {

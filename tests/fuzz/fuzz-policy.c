@@ -46,9 +46,9 @@ static Requester requester_of(const char *source) {
 
 static void check_pair(const Policy *p, const char *source, const char *member) {
         const Requester who = requester_of(source), nobody = { .key = "\001" };
-        bool is_label = strncmp(member, POLICY_METADATA, strlen(POLICY_METADATA)) == 0;
+        bool is_label = strncmp(member, LABEL_PREFIX, strlen(LABEL_PREFIX)) == 0;
         const PolicyDomain d = { is_label || wire_is_uuid(member) ? "" : member,
-                wire_is_uuid(member) ? member : "", is_label ? member + strlen(POLICY_METADATA) : "" },
+                wire_is_uuid(member) ? member : "", is_label ? member + strlen(LABEL_PREFIX) : "" },
                            other = { "\002", "", "" };
 
         check(*member && is_printable(member));

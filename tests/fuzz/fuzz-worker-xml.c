@@ -4,6 +4,7 @@
 
 #include "domain-xml.h"
 #include "fuzz-file.h"
+#include "labels-xml.h"
 #include "storage/storage.h"
 
 static bool check_port(const char *port, void *userdata) {
@@ -26,8 +27,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         (void) domain_xml_cid(xml);
         (void) filter_xml_is_clean(xml);
         check(!domain_xml_any_port(xml, check_port, NULL));
-        metadata_labels(xml, labels);
-        check(fuzz_is_printable(labels, sizeof(labels)) && !strstr(labels, "  "));
+        labels_from_metadata(xml, labels);
+        check(fuzz_is_printable(labels, sizeof(labels)) && labels_flaw(labels) != LABELS_UNREAD);
         if (!storage_is_local(
                     xml, &(StorageHost){ .root = fuzz_directory(), .find_volume = find_volume }, why))
                 check(why[0] && fuzz_is_printable(why, sizeof(why)));

@@ -2,10 +2,12 @@
 
 #include "setup/membership.h"
 #include "health.h"
+#include "labels-xml.h"
 #include "setup/channel-device.h"
 #include "setup/group-edit.h"
 #include "setup/group-store.h"
 
+#include <libvirt/virterror.h>
 #include <string.h>
 
 static int read_groups(Membership *m, const char *name) {
@@ -123,25 +125,34 @@ int membership_store(Membership *m) {
         return r < 0 ? r : transaction_check(&m->t);
 }
 
-static bool has_labels(const GroupFile *g) {
-        for (size_t i = 0; i < g->words[GROUP_MEMBERS].n; i++)
-                if (group_word_is_label(g->words[GROUP_MEMBERS].list[i].text))
+static bool may_have_by_label(const GroupFile *g, const char *labels) {
+        for (size_t i = 0; i < g->words[GROUP_MEMBERS].n; i++) {
+                const char *word = g->words[GROUP_MEMBERS].list[i].text;
+
+                if (group_word_is_label(word) &&
+                        (labels_flaw(labels) != LABELS_COMPLETE || labels_contain(labels, word)))
                         return true;
+        }
         return false;
 }
 
 /* The first group that has the domain as a member or source, or may have it through a label. */
 static const GroupFile *find_user(const Membership *m, const Domain *d) {
-        _cleanup_free_ char *labels =
+        _cleanup_free_ char *xml =
                 virDomainGetMetadata(d->handle, VIR_DOMAIN_METADATA_ELEMENT, METADATA_URI, 0);
+        char labels[LABELS_SIZE] = "";
 
+        if (xml)
+                labels_from_metadata(xml, labels);
+        else if (virGetLastErrorCode() != VIR_ERR_NO_DOMAIN_METADATA)
+                labels_set_flaw(labels, LABELS_UNREAD);
         for (size_t i = 0; i < m->all.n; i++) {
                 const GroupFile *g = &m->all.list[i] == m->old ? &m->group : &m->all.list[i];
 
                 if (g->words[GROUP_MEMBERS].n > 0 &&
                         (group_file_find(g, GROUP_MEMBERS, d->name, d->uuid) ||
                                 group_file_find(g, GROUP_SOURCES, NULL, d->uuid) ||
-                                (labels && has_labels(g))))
+                                may_have_by_label(g, labels)))
                         return g;
         }
         return NULL;

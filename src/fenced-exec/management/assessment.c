@@ -156,7 +156,8 @@ static Answer judge_execution(const TargetLookup *x, const Hosts *hosts, const D
 
 static Answer judge(const TargetLookup *x, const Hosts *hosts, const DryRun *run, Assessment *a) {
         if (run->verdict != VERDICT_ALLOW)
-                return because(a, ANSWER_NO, "denied", "", run->why.text);
+                return because(
+                        a, ANSWER_NO, run->why.by_labels_flaw ? "labels" : "denied", "", run->why.text);
         if (prediction_is_success(run->prediction))
                 return judge_execution(x, hosts, run, a);
         Answer answer = judge_failure(x, run, a);

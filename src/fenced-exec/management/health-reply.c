@@ -9,6 +9,7 @@
 
 /* Each is compared with the names of all domains. */
 enum { SUGGESTIONS_MAX = 16 };
+enum { LABELS_FINDINGS_MAX = 16 };
 
 typedef struct Target {
         const char *group; /* borrowed from the policy */
@@ -167,10 +168,8 @@ static Suggestion suggest(HealthReply *h, const char *text) {
 
 static void match_label(HealthReply *h, const PolicyDomain *d, void *userdata) {
         Search *s = userdata;
-        size_t n = strlen(s->text);
 
-        for (const char *p = d->labels; !s->found && (p = strstr(p, s->text)); p++)
-                s->found = (p == d->labels || p[-1] == ' ') && (p[n] == ' ' || p[n] == '\0');
+        s->found = s->found || labels_contain(d->labels, s->text);
 }
 
 static bool all_have_answered(const Survey *s) {
@@ -221,10 +220,10 @@ static void put_member(HealthReply *h, const Target *t) {
         static const char *const answers[] = {
                 [ANSWER_UNKNOWN] = "unknown", [ANSWER_NO] = "no", [ANSWER_YES] = "yes"
         };
-        bool is_label = starts_with(t->text, POLICY_METADATA);
+        bool is_label = starts_with(t->text, LABEL_PREFIX);
         Assessment a = { .state = "absent", .now = ANSWER_NO, .if_crashed = ANSWER_NO, .cause = "absent" };
 
-        if (is_label && !label_is_unused(h, t->text + strlen(POLICY_METADATA)))
+        if (is_label && !label_is_unused(h, t->text))
                 return;
         if (!is_label)
                 a = assess_target(h, t);
@@ -242,6 +241,19 @@ static void put_member(HealthReply *h, const Target *t) {
 }
 
 /* Findings */
+
+/* A member has a verdict of its own. Any other domain may have been meant to be one. */
+static void put_labels_flaw(HealthReply *h, const PolicyDomain *d, void *userdata) {
+        const Policy *policy = h->survey->policy;
+        LabelsFlaw flaw = labels_flaw(d->labels);
+        unsigned *n = userdata;
+
+        if (flaw == LABELS_COMPLETE || flaw == LABELS_OLD_PEER ||
+                (policy_n_groups(policy) > 0 && policy_has_member(policy, d) && policy_protects(policy, d)))
+                return;
+        if ((*n)++ < LABELS_FINDINGS_MAX)
+                put_finding(h, "labels-invalid", d->name, labels_explain(d->labels), "");
+}
 
 static void put_configuration(HealthReply *h) {
         const Rules *rules = &h->executor->dispatcher->rules;
@@ -267,6 +279,8 @@ static void put_configuration(HealthReply *h) {
         for (size_t i = 0;
                 all_have_answered(h->survey) && policy_next_never(policy, h->never_matched, &i, &entry);)
                 put_finding(h, "never-unmatched", entry, "", suggest(h, entry).name);
+        if (policy_uses_labels(policy))
+                visit_domains(h, put_labels_flaw, &(unsigned){ 0 });
 }
 
 static PolicyGroupSet groups_on(const Survey *s, const SurveyPart *part) {

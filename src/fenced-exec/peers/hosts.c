@@ -181,10 +181,15 @@ void hosts_domain_changed(Hosts *all, const WorkerRecord *record) {
                 hosts_changed(all);
                 return;
         }
-        /* An event has no labels; they arrive with the next list. */
+        /* An event has no labels. Those of a new domain arrive with the next list. */
+        const KnownDomain *known = inventory_get(&all->dispatcher->inventory, INVENTORY_LOCAL, record);
+        char unread[LABELS_SIZE];
         WorkerRecord event = *record;
-        event.ungated = !policy_uses_labels(policy) &&
-                        !policy_is_fenceable(policy, &(PolicyDomain){ record->name, record->uuid, "" });
+
+        labels_set_flaw(unread, LABELS_UNREAD);
+        event.ungated = !policy_is_fenceable(
+                policy, &(PolicyDomain){ record->name, record->uuid,
+                                known && known->flags & DOMAIN_PRESENT ? known->labels : unread });
         inventory_event(&all->dispatcher->inventory, INVENTORY_LOCAL, record);
         for (size_t i = 0; i < all->n; i++)
                 if (host_version(all->peers[i]->host) >= PEER_VERSION_STATES)

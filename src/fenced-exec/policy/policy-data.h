@@ -22,7 +22,7 @@
 enum {
         POLICY_NAME_MAX = 63, /* bytes in the name of a group or a key, and in a label */
         /* fits any entry except a domain name */
-        POLICY_TEXT_SIZE = sizeof(POLICY_METADATA) + POLICY_NAME_MAX,
+        POLICY_TEXT_SIZE = sizeof(LABEL_PREFIX) + POLICY_NAME_MAX,
 };
 
 typedef struct PolicyEntry {
@@ -52,7 +52,7 @@ struct Policy {
         size_t n_groups;
         PolicyTable members, sources, never;
         size_t n_written; /* entries of all tables, without aliases */
-        bool uses_labels;
+        bool uses_labels, never_has_labels;
         bool prefix_used[32 + 1], prefix6_used[128 + 1];
 };
 

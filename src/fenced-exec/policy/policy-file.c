@@ -70,14 +70,13 @@ static int add(Policy *p, PolicyTable *t, const char *text, uint32_t group, cons
 }
 
 static bool is_label(const char *word) {
-        return starts_with(word, POLICY_METADATA);
+        return starts_with(word, LABEL_PREFIX);
 }
 
 int policy_check_member_word(const char *word, const char **reason) {
         if (strchr(word, '\t'))
                 *reason = "a name cannot contain a tab; write the UUID instead";
-        else if (is_label(word) &&
-                 (!wire_target_is_valid(word + strlen(POLICY_METADATA)) || strchr(word, ' ')))
+        else if (is_label(word) && (!wire_target_is_valid(word + strlen(LABEL_PREFIX)) || strchr(word, ' ')))
                 *reason = "metadata: needs a label, 1 to 63 bytes without spaces";
         else
                 return 0;
@@ -97,6 +96,7 @@ static int add_member(Policy *p, PolicyTable *t, const char *word, uint32_t grou
 }
 
 int policy_add_never(Policy *p, const char *word, const char **reason) {
+        p->never_has_labels |= is_label(word);
         return add_member(p, &p->never, word, 0, reason);
 }
 
@@ -107,6 +107,7 @@ int policy_add_never_aliases(Policy *p, char *const *words) {
                 return 0;
         for (; *words && r >= 0; words++) {
                 p->uses_labels |= is_label(*words);
+                p->never_has_labels |= is_label(*words);
                 r = append(&p->never, *words, 0, true);
         }
         policy_sort(p);

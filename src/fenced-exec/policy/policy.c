@@ -73,7 +73,7 @@ bool policy_next_member(const Policy *p, size_t *i, const char **ret_name, const
         const char *text, *group;
 
         while (policy_table_next(p, &p->members, i, &text, &group))
-                if (!wire_is_uuid(text) && !starts_with(text, POLICY_METADATA)) {
+                if (!wire_is_uuid(text) && !starts_with(text, LABEL_PREFIX)) {
                         *ret_name = text;
                         *ret_group = group;
                         return true;
@@ -169,21 +169,14 @@ static bool match_domain(const PolicyTable *t, const PolicyDomain *d, Matches m)
         char text[POLICY_TEXT_SIZE];
         bool found = false;
 
-        if (!wire_is_uuid(d->name) && !starts_with(d->name, POLICY_METADATA))
+        if (!wire_is_uuid(d->name) && !starts_with(d->name, LABEL_PREFIX))
                 found = match_text(t, d->name, m);
         if (wire_is_uuid(d->uuid)) {
                 policy_uuid_text(d->uuid, text);
                 found |= match_text(t, text, m);
         }
-        for (const char *label = d->labels; *label;) {
-                size_t n = strcspn(label, " ");
-
-                if (n == 0 || n > POLICY_NAME_MAX)
-                        break;
-                (void) snprintf(text, sizeof(text), POLICY_METADATA "%.*s", (int) n, label);
+        for (const char *rest = d->labels; labels_next(&rest, text);)
                 found |= match_text(t, text, m);
-                label += n + (label[n] == ' ');
-        }
         return found;
 }
 
@@ -248,10 +241,15 @@ static bool group_fences(const Policy *p, size_t group) {
         return p->groups[group].actions & (1U << ACTION_OFF | 1U << ACTION_REBOOT);
 }
 
+bool policy_protects(const Policy *p, const PolicyDomain *domain) {
+        return match_domain(&p->never, domain, (Matches){}) ||
+               (p->never_has_labels && labels_flaw(domain->labels) != LABELS_COMPLETE);
+}
+
 bool policy_is_fenceable(const Policy *p, const PolicyDomain *domain) {
         const PolicyGroupSet groups = policy_groups_of(p, domain);
 
-        if (add_groups_of_domain(&p->never, domain, &(PolicyGroupSet){}))
+        if (policy_protects(p, domain))
                 return false;
         for (size_t i = 0; i < p->n_groups; i++)
                 if (groups.bits[i / 64] >> i % 64 & 1 && group_fences(p, i))
@@ -302,6 +300,7 @@ static _printf_(4, 5) Verdict decide(Verdict v, Reason *ret, const char *group, 
 
         if (!ret)
                 return v;
+        ret->by_labels_flaw = false;
         (void) snprintf(ret->group, sizeof(ret->group), "%s", group);
         va_start(ap, format);
         (void) vsnprintf(ret->text, sizeof(ret->text), format, ap);
@@ -376,23 +375,42 @@ static PolicyScope scope_of(const Policy *p, const Requester *requester, Action 
         return s;
 }
 
-static Verdict check_domain(const PolicyScope *s, const PolicyDomain *domain, Reason *ret_reason) {
-        const char *shown = *domain->name ? domain->name : domain->uuid;
+static const char *shown_name(const PolicyDomain *domain) {
+        return *domain->name ? domain->name : domain->uuid;
+}
+
+static Verdict check_groups(const PolicyScope *s, const PolicyDomain *domain, Reason *ret_reason) {
         const Policy *p = s->policy;
-        PolicyGroupSet groups = {};
+
+        if (p->n_groups == 0)
+                return s->verdict;
+        const PolicyGroupSet groups = policy_groups_of(p, domain);
+        const PolicyGroup *group = deciding_group(p, s->action, &s->sources, &groups);
+        if (group)
+                return decide_by_group(group, s->action, "", ret_reason);
+        LabelsFlaw flaw = labels_flaw(domain->labels);
+        bool explains = p->uses_labels && flaw != LABELS_COMPLETE && flaw != LABELS_OLD_PEER;
+        return decide(VERDICT_DENY, ret_reason, "", "%.*s is not in any of the requester's groups%s%s",
+                SHOWN, shown_name(domain), explains ? ": " : "",
+                explains ? labels_explain(domain->labels) : "");
+}
+
+static Verdict check_domain(const PolicyScope *s, const PolicyDomain *domain, Reason *ret_reason) {
+        bool fences = s->action == ACTION_OFF || s->action == ACTION_REBOOT;
 
         if (s->verdict != VERDICT_ALLOW || !touches_domains(s->action))
                 return s->verdict;
-        if ((s->action == ACTION_OFF || s->action == ACTION_REBOOT) &&
-                add_groups_of_domain(&p->never, domain, &groups))
-                return decide(VERDICT_DENY, ret_reason, "", "%.*s is protected by Never=", SHOWN, shown);
-        if (p->n_groups == 0)
-                return s->verdict;
-        (void) add_groups_of_domain(&p->members, domain, &groups);
-        const PolicyGroup *group = deciding_group(p, s->action, &s->sources, &groups);
-        return group ? decide_by_group(group, s->action, "", ret_reason)
-                     : decide(VERDICT_DENY, ret_reason, "", "%.*s is not in any of the requester's groups",
-                               SHOWN, shown);
+        if (fences && match_domain(&s->policy->never, domain, (Matches){}))
+                return decide(VERDICT_DENY, ret_reason, "", "%.*s is protected by Never=", SHOWN,
+                        shown_name(domain));
+        Verdict v = check_groups(s, domain, ret_reason);
+        if (v != VERDICT_ALLOW || !fences || !policy_protects(s->policy, domain))
+                return v;
+        v = decide(VERDICT_DENY, ret_reason, "", "%.*s may be protected by Never=: %s", SHOWN,
+                shown_name(domain), labels_explain(domain->labels));
+        if (ret_reason)
+                ret_reason->by_labels_flaw = true;
+        return v;
 }
 
 Verdict policy_check(const Policy *p, const Requester *requester, Action action, const PolicyDomain *domain,

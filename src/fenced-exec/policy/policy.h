@@ -16,11 +16,10 @@
 #include "action.h"
 #include "base.h"
 #include "conf.h"
+#include "labels.h"
 #include "policy/requester.h"
 
 #include <stdio.h>
-
-#define POLICY_METADATA "metadata:" /* precedes a label in Members= and Never= */
 
 enum { POLICY_GROUPS_MAX = 4096, POLICY_ENTRIES_MAX = 65536 };
 
@@ -30,7 +29,7 @@ typedef enum PolicyDefault { POLICY_DEFAULT_DENY = 0, POLICY_DEFAULT_ALLOW } Pol
 
 typedef enum Verdict { VERDICT_DENY = 0, VERDICT_ALLOW } Verdict;
 
-/* Unknown fields are "", never NULL. Labels are separated by single spaces. */
+/* Unknown fields are "", never NULL. labels: see labels.h. */
 typedef struct PolicyDomain {
         const char *name, *uuid, *labels;
 } PolicyDomain;
@@ -39,6 +38,7 @@ typedef struct PolicyDomain {
 typedef struct Reason {
         char group[64];
         char text[192];
+        bool by_labels_flaw; /* denied only because the labels may be incomplete */
 } Reason;
 
 /* Reads all group files. If any is invalid, returns -EBADMSG and sets *ret_error; the caller keeps its old policy. A
@@ -102,6 +102,9 @@ bool policy_next_group(const Policy *p, const PolicyGroupSet *groups, size_t *i,
 
 /* True if the domain is in any group or covered by Default=allow. */
 bool policy_has_member(const Policy *p, const PolicyDomain *domain);
+
+/* True if Never= names the domain, or names any label while the domain's labels have a flaw. */
+bool policy_protects(const Policy *p, const PolicyDomain *domain);
 
 /* True if any requester could be allowed to power off or reboot this domain. */
 bool policy_is_fenceable(const Policy *p, const PolicyDomain *domain);

@@ -16,7 +16,29 @@ LookupResult lookup_result_of(const QueryResult *result, const char *text, const
                 location_cache_find(locations, text) };
 }
 
-Verdict authorize_target(const Policy *p, const Requester *requester, Action action,
+static bool is_protected(const Policy *p, const Lookup *l) {
+        const PolicyDomain d = domain_of(l);
+
+        return l->kind == LOOKUP_FOUND && policy_protects(p, &d);
+}
+
+/* Any instance may be stopped if there are two, and any host's managed save image may be removed. */
+static const Lookup *find_protected(const Policy *p, const LookupResult *found) {
+        bool any_found = false;
+
+        for (const Lookup *l = found->lookups; l && l < found->lookups + found->n_lookups; l++) {
+                if ((found->outcome != RESOLVE_FOUND || (l->saved && found->domain->power != POWER_ON)) &&
+                        is_protected(p, l))
+                        return l;
+                any_found = any_found || l->kind == LOOKUP_FOUND;
+        }
+        return found->outcome != RESOLVE_FOUND && !any_found && found->cached &&
+                               is_protected(p, &found->cached->domain)
+                       ? &found->cached->domain
+                       : NULL;
+}
+
+static Verdict check_candidates(const Policy *p, const Requester *requester, Action action,
         const LookupResult *found, Reason *ret_reason) {
         PolicyDomain d;
 
@@ -46,4 +68,17 @@ Verdict authorize_target(const Policy *p, const Requester *requester, Action act
                 }
         }
         return VERDICT_DENY;
+}
+
+Verdict authorize_target(const Policy *p, const Requester *requester, Action action,
+        const LookupResult *found, Reason *ret_reason) {
+        Verdict v = check_candidates(p, requester, action, found, ret_reason);
+        const Lookup *protected = v == VERDICT_ALLOW && (action == ACTION_OFF || action == ACTION_REBOOT)
+                                          ? find_protected(p, found)
+                                          : NULL;
+
+        if (!protected)
+                return v;
+        const PolicyDomain d = domain_of(protected);
+        return policy_check(p, requester, action, &d, ret_reason);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "request/inventory.h"
+#include "labels.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -101,8 +102,14 @@ int inventory_put(Inventory *c, const KnownDomain *d) {
                 inventory_set_complete(c, d->node, false);
                 return -ENOMEM;
         }
-        char *labels = strcmp(known->labels, d->labels) != 0 ? strdup(d->labels) : NULL;
-        if (labels) {
+        /* A transient domain that stops during a list has no labels to read any more. */
+        if (labels_flaw(d->labels) != LABELS_UNREAD && strcmp(known->labels, d->labels) != 0) {
+                char *labels = strdup(d->labels);
+
+                if (!labels) {
+                        inventory_set_complete(c, d->node, false);
+                        return -ENOMEM;
+                }
                 free(TAKE(known->labels, labels));
                 c->changed = true;
         }
@@ -205,6 +212,12 @@ size_t inventory_count(const Inventory *c, uint32_t node, const char *uuid, Doma
                 n += c->list[i].node == node && (c->list[i].flags & flags) == flags &&
                      (!uuid || strcasecmp(c->list[i].uuid, uuid) == 0);
         return n;
+}
+
+const KnownDomain *inventory_get(const Inventory *c, uint32_t node, const WorkerRecord *record) {
+        const KnownDomain key = entry(node, record->uuid, record->name, "", 0);
+
+        return find(c, &key);
 }
 
 bool inventory_is_present(const Inventory *c, const char *uuid) {

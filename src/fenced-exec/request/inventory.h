@@ -56,6 +56,8 @@ bool inventory_is_complete(const Inventory *c, uint32_t node);
 size_t inventory_count(const Inventory *c, uint32_t node, const char *uuid, DomainFlags flags);
 /* Sets `listed` in each lookup, for the domains with this name or this UUID. */
 void inventory_annotate(const Inventory *c, const char *name, const char *uuid, Lookup *lookups, size_t n);
+/* The node's entry with the name and UUID of this record, or NULL. */
+const KnownDomain *inventory_get(const Inventory *c, uint32_t node, const WorkerRecord *record);
 bool inventory_is_present(const Inventory *c, const char *uuid);
 bool inventory_is_on_peer(const Inventory *c, const char *name, const char *uuid);
 

@@ -22,7 +22,7 @@ enum {
         WORKER_UUID_SIZE = DOMAIN_UUID_SIZE,
         WORKER_MESSAGE_SIZE = 256,
         WORKER_PORT_SIZE = 16, /* name of a network interface */
-        WORKER_LABELS_SIZE = DOMAIN_LABELS_SIZE, /* separated by single spaces */
+        WORKER_LABELS_SIZE = DOMAIN_LABELS_SIZE, /* see labels.h */
         WORKER_DOMAINS_MAX = 16384, /* in a list */
         WORKER_RECORDS_MAX = 2 * WORKER_DOMAINS_MAX,
         WORKER_FD = 3, /* the worker's end of the socketpair */
@@ -148,7 +148,7 @@ typedef struct WorkerEvent {
         uint32_t migration; /* WorkerMigration */
         char name[WORKER_NAME_SIZE];
         char uuid[WORKER_UUID_SIZE];
-        char labels[WORKER_LABELS_SIZE]; /* with WORKER_JOB_LABELS, else "" */
+        char labels[WORKER_LABELS_SIZE]; /* read only with WORKER_JOB_LABELS */
         char proof[32]; /* how termination was verified: "pidfd", "state" */
         char message[WORKER_MESSAGE_SIZE]; /* printable, for the journal */
 } WorkerEvent;

@@ -2,6 +2,7 @@
 
 #include "gate.h"
 
+#include "labels-xml.h"
 #include "text-file.h"
 #include "wire.h"
 #include "xml.h"
@@ -29,34 +30,34 @@ static char *find_text(xmlDocPtr doc, const char *xpath) {
 /* Matches as policy_check() does: a name cannot stand for a UUID or a label. */
 static bool is_listed(
         const char *list, const char *prefix, const char *name, const char *uuid, const char *labels) {
-        char word[128];
+        char word[sizeof(LABEL_PREFIX) + LABEL_MAX];
 
-        while (labels && *labels) {
-                size_t n = strcspn(labels, " ");
-
-                (void) snprintf(word, sizeof(word), "metadata:%.*s", (int) n, labels);
+        while (labels_next(&labels, word))
                 if (text_has_line(list, prefix, word))
                         return true;
-                labels += n + (labels[n] == ' ');
-        }
         return text_has_line(list, prefix, uuid) ||
-               (!wire_is_uuid(name) && strncmp(name, "metadata:", strlen("metadata:")) != 0 &&
+               (!wire_is_uuid(name) && !starts_with(name, LABEL_PREFIX) &&
                        text_has_line(list, prefix, name));
+}
+
+static bool protects_by_label(const char *list) {
+        return starts_with(list, "never " LABEL_PREFIX) || strstr(list, "\nnever " LABEL_PREFIX);
 }
 
 GateDomain gate_match(const char *fenceable, const char *name, const char *xml, size_t size) {
         _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml_parse(xml, size);
         _cleanup_free_ char *uuid =
                 find_text(doc, "translate(normalize-space(" DOMAIN "/uuid), 'ABCDEF', 'abcdef')");
-        _cleanup_free_ char *labels =
-                find_text(doc, "normalize-space(" DOMAIN
-                               "/metadata/*[local-name()='labels' and namespace-uri()='" METADATA_URI "'])");
+        char labels[LABELS_SIZE];
         GateDomain d = {};
 
+        /* Invalid XML gives no flaw: the executor may have read the labels, and told the peers that the domain is held. */
+        labels_from_domain(xml_first(doc ? xmlDocGetRootElement(doc) : NULL, DOMAIN, ""), labels);
         if (uuid && wire_is_uuid(uuid))
                 memcpy(d.uuid, uuid, sizeof(d.uuid));
         d.fenceable = (text_has_line(fenceable, "", "all") ||
                               is_listed(fenceable, "member ", name, d.uuid, labels)) &&
-                      !is_listed(fenceable, "never ", name, d.uuid, labels);
+                      !is_listed(fenceable, "never ", name, d.uuid, labels) &&
+                      (labels_flaw(labels) == LABELS_COMPLETE || !protects_by_label(fenceable));
         return d;
 }

@@ -118,6 +118,11 @@ static int on_later(sd_event_source *s, void *userdata) {
                         r->transient = d->transient;
                         (void) snprintf(r->name, sizeof(r->name), "%s", d->name);
                         (void) snprintf(r->uuid, sizeof(r->uuid), "%s", d->uuid);
+                        if (!d->labels)
+                                continue;
+                        r = &records[e.n_records++];
+                        r->state = WORKER_STATE_LABELS;
+                        (void) snprintf(r->name, sizeof(r->name), "%s", d->labels);
                 }
         else if (t->kind != WORKER_JOB_PING) {
                 FakeDomain *d = find(b, t->target);
@@ -131,6 +136,7 @@ static int on_later(sd_event_source *s, void *userdata) {
                 e.migration = d && d->arrived && (t->kind == WORKER_JOB_ACT || d->power == POWER_OFF);
                 (void) snprintf(e.name, sizeof(e.name), "%s", d ? d->name : "");
                 (void) snprintf(e.uuid, sizeof(e.uuid), "%s", d ? d->uuid : "");
+                (void) snprintf(e.labels, sizeof(e.labels), "%s", d && d->labels ? d->labels : "");
         }
         if (t->task.handler)
                 t->task.handler->done(&t->task, &e, records, t->task.userdata);

@@ -14,6 +14,7 @@ typedef struct FakeDomain {
         struct FakeDomain *migrates_to; /* migrates there at the moment when it is killed */
         const Task *holder; /* the task that has locked the domain for a proof or an operation */
         const char *error; /* lookups fail as unreachable with this message */
+        const char *labels; /* for lookups and lists; NULL: none */
 } FakeDomain;
 
 /* Updates the domains in place. The array ends with an entry without a name. */

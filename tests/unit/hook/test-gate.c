@@ -10,6 +10,9 @@
         "<domain><uuid>" UUID "</uuid><metadata><f:labels xmlns:f='" METADATA_URI \
         "'> web\n db </f:labels><labels>other</labels></metadata></domain>"
 
+#define LABELLED(text) \
+        "<domain><metadata><f:labels xmlns:f='" METADATA_URI "'>" text "</f:labels></metadata></domain>"
+
 Test(gate, holds_only_fenceable_domains) {
         static const struct {
                 const char *list, *name, *xml;
@@ -25,6 +28,13 @@ Test(gate, holds_only_fenceable_domains) {
                 { "member web1\nnever metadata:web\n", "web1", XML, false },
                 { "all\nnever web1\n", "web1", XML, false },
                 { "member web1\n", "web1", "<dom", true },
+                { "member web1\nnever metadata:web\n", "web1", "<dom", true },
+                { "member metadata:db\n", "web1", LABELLED("db, web"), true },
+                { "member web1\nnever metadata:db\n", "web1", LABELLED("db, web"), false },
+                { "member web1\nnever metadata:db\n", "web1", LABELLED("web<x/>"), false },
+                { "member web1\nnever metadata:db\n", "web1", "<domain/>", true },
+                { "member web1\nmember metadata:db\nnever dns\n", "web1", LABELLED("web<x/>"), true },
+                { "member metadata:web\n", "web1", LABELLED("web<x/>"), false },
                 { "member web1\n", "dns", "<dom", false },
         };
 

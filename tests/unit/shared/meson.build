@@ -40,6 +40,7 @@ if want_host
                 'channel': [channel_dep],
                 'channels-conf': [channel_dep],
                 'hung-qemu': [change_dep],
+                'labels': [shared_dep, xml_dep],
                 'unit-name': [channel_dep],
                 'xml': [shared_dep, xml_dep],
         }

@@ -207,7 +207,7 @@ Test(worker, reads_labels_when_they_are_wanted) {
                 const char *labels;
         } table[] = {
                 { WORKER_JOB_RESOLVE, "web1", true, "web db" },
-                { WORKER_JOB_RESOLVE, "web1", false, "" },
+                { WORKER_JOB_RESOLVE, "web1", false, " unread" },
                 { WORKER_JOB_RESOLVE, RUNNING, true, "web db" },
                 { WORKER_JOB_RESOLVE, "Web1", true, "" }, /* has none */
                 { WORKER_JOB_LIST, "", true, "web db" },

@@ -7,17 +7,21 @@
 
 #include "management/assessment.h"
 #include "peers/cluster-fixture.h"
+#include "peers/host-private.h"
 #include "peers/negotiation.h"
 #include "policy/policy-data.h"
 
 #define ALL "Members=web1 web2 web3 spare nosuch"
 
+/* A group with a label comes with Never=metadata:keep. */
 static void set_group(Member *m, const char *lines) {
         Policy *p = policy_new(POLICY_DEFAULT_DENY);
         char text[256];
 
         (void) snprintf(text, sizeof(text), "[Group]\n%s\n", lines);
         cr_assert_eq(policy_parse_group(p, "web", "web.conf", text, strlen(text), &(ConfError){}), 0);
+        if (strstr(lines, "metadata:"))
+                cr_assert_eq(policy_add_never(p, "metadata:keep", &(const char *){ NULL }), 0);
         policy_sort(p);
         policy_unref(TAKE(m->dispatcher.rules.policy, p));
         hosts_configure(m->hosts);
@@ -87,6 +91,43 @@ static void rename_guest(ClusterFixture *t) {
         settle(t);
 }
 
+static void spoil_labels(ClusterFixture *t) {
+        t->members[0].domains[0].labels = t->members[1].domains[0].labels = " too-long";
+}
+
+static void protect_by_label(ClusterFixture *t) {
+        set_group(&t->members[0], ALL " metadata:web\nSources=key:default");
+}
+
+static void protect_spoilt(ClusterFixture *t) {
+        spoil_labels(t);
+        protect_by_label(t);
+}
+
+static void fence_spoilt_host(ClusterFixture *t) {
+        protect_spoilt(t);
+        fence_host(t);
+}
+
+static void make_peer_old(ClusterFixture *t) {
+        hosts_find(t->members[0].hosts, 2)->host->marks_flaws = false;
+}
+
+static void protect_on_old_peer(ClusterFixture *t) {
+        make_peer_old(t);
+        protect_by_label(t);
+}
+
+static void label_on_old_peer(ClusterFixture *t) {
+        t->members[1].domains[0].labels = "db";
+        protect_on_old_peer(t);
+}
+
+static void comma_on_old_peer(ClusterFixture *t) {
+        t->members[1].domains[0].labels = "keep, db";
+        protect_on_old_peer(t);
+}
+
 typedef struct Row {
         void (*prepare)(ClusterFixture *t);
         const char *target, *state, *host;
@@ -131,6 +172,22 @@ Test(assessment, agrees_with_a_real_request_while_all_hosts_answer) {
                 { rename_guest, "web2", "absent", "", ANSWER_NO, ANSWER_NO, "absent" },
                 { narrow_peer, "web2", "on", "kvm2", ANSWER_NO, ANSWER_NO, "denied-by-peer" },
                 { forbid_off, "web2", "on", "kvm2", ANSWER_NO, ANSWER_NO, "denied" },
+        };
+
+        expect_rows(rows, ELEMENTSOF(rows));
+}
+
+Test(assessment, agrees_with_a_real_request_when_labels_are_unknown) {
+        static const Row rows[] = {
+                { spoil_labels, "web2", "on", "kvm2", ANSWER_YES, ANSWER_YES, "host-failure" },
+                { protect_by_label, "web2", "on", "kvm2", ANSWER_YES, ANSWER_YES, "host-failure" },
+                { protect_spoilt, "web1", "on", "fake", ANSWER_NO, ANSWER_NO, "labels" },
+                { protect_spoilt, "web2", "on", "kvm2", ANSWER_NO, ANSWER_NO, "labels" },
+                { fence_spoilt_host, "web2", "off", "kvm2", ANSWER_NO, ANSWER_NO, "labels" },
+                { make_peer_old, "web2", "on", "kvm2", ANSWER_YES, ANSWER_YES, "host-failure" },
+                { protect_on_old_peer, "web2", "on", "kvm2", ANSWER_NO, ANSWER_NO, "labels" },
+                { label_on_old_peer, "web2", "on", "kvm2", ANSWER_YES, ANSWER_YES, "host-failure" },
+                { comma_on_old_peer, "web2", "on", "kvm2", ANSWER_NO, ANSWER_NO, "denied" },
         };
 
         expect_rows(rows, ELEMENTSOF(rows));

@@ -23,9 +23,12 @@ static const Lookup lookups[] = {
         ['C'] = { .kind = LOOKUP_FOUND, .name = "moved", .uuid = UUID_B },
         ['N'] = { .kind = LOOKUP_FOUND, .name = "named", .uuid = UUID_B },
         ['L'] = { .kind = LOOKUP_FOUND, .name = "web1", .uuid = UUID_B, .labels = "red" },
+        ['P'] = { .kind = LOOKUP_FOUND, .name = "named", .uuid = UUID_B, .labels = "keep" },
+        ['F'] = { .kind = LOOKUP_FOUND, .name = "named", .uuid = UUID_B, .labels = " too-long" },
+        ['S'] = { .kind = LOOKUP_FOUND, .name = "named", .uuid = UUID_B, .labels = "keep", .saved = true },
 };
 
-/* The requester may act on A, on the domain "named", and on domains labelled "red". */
+/* The requester may act on A, on the domain "named", and on domains labelled "red". Never= has the label "keep". */
 static const struct {
         const char *text;
         char cached; /* 0 for nothing */
@@ -64,6 +67,17 @@ static const struct {
         { "named", 0, RESOLVE_AMBIGUOUS, "??", VERDICT_ALLOW },
         { UUID_A, 0, RESOLVE_AMBIGUOUS, "?", VERDICT_ALLOW },
         { UUID_B, 0, RESOLVE_AMBIGUOUS, "?", VERDICT_DENY },
+        /* the text is a member, but a domain behind it is protected */
+        { "named", 0, RESOLVE_FOUND, "P", VERDICT_DENY },
+        { "named", 0, RESOLVE_FOUND, "F", VERDICT_DENY },
+        { "named", 0, RESOLVE_FOUND, "NP", VERDICT_ALLOW }, /* an inactive definition */
+        { "named", 0, RESOLVE_FOUND, "NS", VERDICT_DENY },
+        { "named", 0, RESOLVE_TWICE, "NN", VERDICT_ALLOW },
+        { "named", 0, RESOLVE_TWICE, "PP", VERDICT_DENY },
+        { "named", 0, RESOLVE_TWICE, "NF", VERDICT_DENY },
+        { "named", 'P', RESOLVE_TWICE, "NN", VERDICT_ALLOW },
+        { "named", 'P', RESOLVE_NOT_FOUND, "nn", VERDICT_DENY },
+        { "named", 'F', RESOLVE_UNREACHABLE, "xn", VERDICT_DENY },
 };
 
 static Policy *policy(void) {
@@ -74,6 +88,7 @@ static Policy *policy(void) {
 
         cr_assert_not_null(p);
         cr_assert_eq(policy_parse_group(p, "g", "g.conf", text, strlen(text), &e), 0, "%s", e.message);
+        cr_assert_eq(policy_add_never(p, "metadata:keep", &(const char *){ NULL }), 0);
         policy_sort(p);
         return p;
 }
