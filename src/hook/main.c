@@ -130,14 +130,16 @@ static bool concerns(const Phase *phase, const Channels *c) {
 
 static int hook(const char *name, const Phase *phase) {
         _cleanup_(channels_conf_done) ChannelsConf conf = {};
-        _cleanup_free_ char *fenceable = gate_load(), *xml = NULL;
+        /* Reading the list can stall, and libvirt waits for the hook also when it destroys a domain. */
+        bool starts = strcmp(phase->operation, "prepare") == 0;
+        _cleanup_free_ char *fenceable = starts ? gate_load() : NULL, *xml = NULL;
         Channels c = {};
         size_t size = 0;
         int r;
 
         /* Before the time limit, whose expiry lets the domain start. */
         if (fenceable && domain_file_read(STDIN_FILENO, &xml, &size) >= 0 &&
-                !start_gate_admits(fenceable, name, phase->operation, xml, size))
+                !start_gate_admits(fenceable, name, xml, size))
                 return -ESHUTDOWN;
 
         uint64_t start = now_monotonic(), deadline;
@@ -149,6 +151,8 @@ static int hook(const char *name, const Phase *phase) {
                 : channel_units_read(&conf, name, STDIN_FILENO, &c);
         if (r < 0)
                 return r;
+        if (!starts)
+                start_gate_end_start(c.uuid);
         r = phase->record ? phase->record(name, c.uuid) : 0;
         if (r == -EALREADY)
                 return r;

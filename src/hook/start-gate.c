@@ -77,14 +77,16 @@ static void explain(bool autostart) {
                 autostart ? "The domain will be started when the gate opens. " : "");
 }
 
-bool start_gate_admits(
-        const char *fenceable, const char *name, const char *operation, const char *xml, size_t size) {
+void start_gate_end_start(const char *uuid) {
+        mark(GATE_STARTING_DIR, uuid, false);
+}
+
+bool start_gate_admits(const char *fenceable, const char *name, const char *xml, size_t size) {
         const GateDomain d = gate_match(fenceable, name, xml, size);
-        bool starts = d.fenceable && strcmp(operation, "prepare") == 0;
 
         /* Both markers are set before the gate is read, so that fenced-gate sees them if it closes or opens the gate now. */
-        mark(GATE_STARTING_DIR, d.uuid, starts);
-        if (!starts)
+        mark(GATE_STARTING_DIR, d.uuid, d.fenceable);
+        if (!d.fenceable)
                 return true;
         bool autostart = has_autostart(name);
         mark(GATE_HELD_DIR, d.uuid, autostart);

@@ -6,9 +6,11 @@
 #include "base.h"
 
 /* Returns false if libvirt must not start the domain; the reason is then on standard error, which libvirt passes to its client. Waits up
- * to three seconds for the gate to open. Only "prepare" is ever refused. fenceable: from gate_load(). */
-bool start_gate_admits(
-        const char *fenceable, const char *name, const char *operation, const char *xml, size_t size);
+ * to three seconds for the gate to open. For "prepare" only. fenceable: from gate_load(). */
+bool start_gate_admits(const char *fenceable, const char *name, const char *xml, size_t size);
+
+/* For every other operation: the domain has a QEMU process now, or will get none. */
+void start_gate_end_start(const char *uuid);
 
 /* Records that libvirt calls the hook. It looks for hooks only when it starts or reloads. */
 void start_gate_mark_active(void);
