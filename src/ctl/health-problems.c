@@ -238,8 +238,8 @@ static void add_not_saved(Health *h, const Finding *f) {
         Problem *p = problem_add(
                 &h->problems, SEVERITY_WARN, f->id, f->subject, "the host states cannot be written to disk");
 
-        problem_cause(p, STATE_DIR " is full or read-only; see journalctl -u " EXECUTOR_UNIT);
-        problem_cure(p, "make it writable");
+        problem_cause(p, STATE_DIR " is full, read-only or stalled; see journalctl -u " EXECUTOR_UNIT);
+        problem_cure(p, "make it writable, or repair its storage");
 }
 
 void health_add_finding(Health *h, const Finding *f) {

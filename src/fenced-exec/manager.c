@@ -83,7 +83,8 @@ static int load_hosts(Manager *m, BackendKind backend, Cluster **cluster) {
 
         if (m->hosts && *cluster && hosts_set_nodes(m->hosts, *cluster))
                 return 0;
-        if (!*cluster)
+        /* This waits for the disk, so a host that has no peers already does it only at its start. */
+        if (!*cluster && (m->hosts || !m->dispatcher.rules.settings))
                 hosts_remove_gate(m->hosts, paths);
         m->events = domain_events_free(m->events);
         m->hosts = hosts_free(m->hosts);

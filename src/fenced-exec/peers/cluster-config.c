@@ -41,7 +41,8 @@ int cluster_load(const char *path, const char *credentials, Cluster **ret, ConfE
         if (r < 0)
                 return r;
         /* A cluster may shrink to one node. A new one with one node is the example file of the distribution. */
-        if (c->nodes.n < (access(STATE_DIR "/hosts", F_OK) == 0 ? 1 : 2))
+        if (c->nodes.n == 0 || (c->nodes.n == 1 && access(EXEC_RUN_DIR "/hosts", F_OK) < 0 &&
+                                       access(STATE_DIR "/hosts", F_OK) < 0))
                 return conf_refuse(
                         ret_error, path, 0, "Backend=cluster needs a nodelist with several nodes");
         c->kind = &cluster_corosync;

@@ -167,12 +167,18 @@ int host_states_forget(HostState *h) {
         return 0;
 }
 
-static void fenced_add(FencedSet *set, uint32_t hash) {
+static bool fenced_has(const FencedSet *set, uint32_t hash) {
         if (set->n > FENCED_MAX)
-                return;
+                return true;
         for (size_t i = 0; i < set->n; i++)
                 if (set->hashes[i] == hash)
-                        return;
+                        return true;
+        return false;
+}
+
+static void fenced_add(FencedSet *set, uint32_t hash) {
+        if (fenced_has(set, hash))
+                return;
         if (set->n < FENCED_MAX)
                 set->hashes[set->n] = hash;
         set->n++;
@@ -181,6 +187,10 @@ static void fenced_add(FencedSet *set, uint32_t hash) {
 void host_states_record_off(HostState *h, const char *uuid) {
         fenced_add(&h->fenced, node_number(uuid));
         h->fenced_epoch = h->record.epoch;
+}
+
+bool host_states_has_off(const HostState *h, const char *uuid) {
+        return h->fenced_epoch == h->record.epoch && fenced_has(&h->fenced, node_number(uuid));
 }
 
 void host_states_report(const HostStates *s, const HostState *to, int64_t offset_usec, HostReport *ret) {

@@ -106,6 +106,8 @@ int host_states_forget(HostState *h);
 void host_states_withdraw(HostState *h);
 /* Call this before a domain is reported off because the peer is down. */
 void host_states_record_off(HostState *h, const char *uuid);
+/* True if host_states_record_off() would change nothing. */
+bool host_states_has_off(const HostState *h, const char *uuid);
 
 bool host_states_is_down(const HostStates *s, const HostState *h, uint64_t now_usec);
 

@@ -35,15 +35,16 @@ void host_write_report(Host *h, MessageType kind, const HostCall *call, const Ho
         peer_link_send(h->link, h->backend.node, &m);
 }
 
-void host_write_ready(Host *h, const HostCall *call) {
+bool host_write_ready(Host *h, const HostCall *call) {
         HostReport report;
 
-        if (!h->owner || h->version < PEER_VERSION_STATES) {
+        if (!h->owner || h->version < PEER_VERSION_STATES)
                 host_write(h, MESSAGE_READY, call, NULL, NULL);
-                return;
-        }
-        h->owner->make_report(&report, h->userdata);
-        host_write_report(h, MESSAGE_READY, call, &report);
+        else if (h->owner->make_report(&report, h->userdata))
+                host_write_report(h, MESSAGE_READY, call, &report);
+        else
+                return false;
+        return true;
 }
 
 void host_write_survey(Host *h, const HostCall *call, const PeerQuery *query) {

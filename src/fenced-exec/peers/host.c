@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "ellipsize.h"
+#include "names.h"
 #include "peers/host-private.h"
 #include "peers/old-labels.h"
 
@@ -28,6 +29,7 @@ typedef struct HostTask {
         bool is_request;
         bool is_ready; /* waits for the grant */
         bool told_unresponsive;
+        bool awaits_disk; /* see OFF_PENDING */
         bool needs_reply, survey; /* see TaskRequest */
         uint64_t number;
         uint64_t sent_usec; /* CLOCK_BOOTTIME; 0: not sent yet */
@@ -127,9 +129,11 @@ static int on_timer(sd_event_source *s, uint64_t usec, void *userdata) {
         const char *last_error = t->task.backend->last_error;
 
         send_cancel(t);
-        give_up(t, t->sent_usec > 0 ? "did not answer in time"
-                   : last_error[0]  ? last_error
-                                    : "cannot be reached");
+        give_up(t, t->awaits_disk ? "is down, but writing that to " STATE_DIR
+                                    " on this host is stalled; check its storage"
+                   : t->sent_usec > 0 ? "did not answer in time"
+                   : last_error[0]    ? last_error
+                                      : "cannot be reached");
         return 0;
 }
 
@@ -451,20 +455,29 @@ void host_explain(Host *h, const char *last_error) {
 
 static void answer_down(Host *h, HostTask *t) {
         bool absence = t->query.kind == WORKER_JOB_ABSENCE;
+        char why[WORKER_MESSAGE_SIZE];
 
-        if (!h->owner->is_down(h->userdata))
+        if (!h->owner->is_down(h->userdata)) {
                 give_up(t, "may be running again");
-        else if (absence && !t->task.granted)
+                return;
+        }
+        if (absence && !t->task.granted) {
                 become_ready(t);
-        else if (absence && !h->owner->record_off(t->query.target, h->userdata)) {
-                char why[WORKER_MESSAGE_SIZE];
-
+                return;
+        }
+        switch (absence ? h->owner->record_off(t->query.target, h->userdata) : OFF_STORED) {
+        case OFF_STORED:
+                finish(t, &(WorkerEvent){ .kind = WORKER_EVENT_RESULT, .result = WORKER_NOT_FOUND });
+                break;
+        case OFF_PENDING:
+                t->awaits_disk = true;
+                break;
+        default:
                 (void) snprintf(why, sizeof(why),
                         "its start gate does not hold this domain, which is in no group there. %.180s",
                         h->backend.remedy);
                 give_up(t, why);
-        } else
-                finish(t, &(WorkerEvent){ .kind = WORKER_EVENT_RESULT, .result = WORKER_NOT_FOUND });
+        }
 }
 
 /* One task at a time, because a handler may free any other. */
@@ -473,7 +486,7 @@ static int on_answer_down(sd_event_source *s, void *userdata) {
         HostTask *t;
 
         LIST_FOREACH(t, &h->tasks, entry)
-                if (h->owner && !h->connected && is_answered_by_down(t) &&
+                if (h->owner && !h->connected && is_answered_by_down(t) && !t->awaits_disk &&
                         (t->is_ready ? t->task.granted : h->backend.off)) {
                         check_down(h);
                         answer_down(h, t);
@@ -489,9 +502,11 @@ void host_set_state(Host *h, bool down, bool fencing_pending) {
                 return;
         h->backend.off = down;
         h->backend.recovery_usec = fencing_pending && !down ? UINT64_MAX : h->return_usec;
-        LIST_FOREACH(t, &h->tasks, entry)
+        LIST_FOREACH(t, &h->tasks, entry) {
+                t->awaits_disk = false;
                 if (!t->is_request)
                         wait_for_host(h, t);
+        }
         check_down(h);
 }
 

@@ -12,13 +12,20 @@
 
 typedef struct Host Host;
 
+typedef enum OffRecord {
+        OFF_NOT_COVERED = 0, /* "down" does not cover the domain */
+        OFF_PENDING, /* not on disk yet: ask again after host_set_state() */
+        OFF_STORED,
+} OffRecord;
+
 typedef struct HostOwner {
         bool (*is_down)(void *userdata);
         /* A query is waiting for the host, which is neither connected nor down. */
         void (*needed)(void *userdata);
-        /* The host is down, and this domain is about to be reported off. False if "down" does not cover it. */
-        bool (*record_off)(const char *uuid, void *userdata);
-        void (*make_report)(HostReport *ret, void *userdata);
+        /* The host is down, and this domain is about to be reported off. */
+        OffRecord (*record_off)(const char *uuid, void *userdata);
+        /* False if no report may be sent yet. */
+        bool (*make_report)(HostReport *ret, void *userdata);
 } HostOwner;
 
 /* link and owner may be NULL, and are borrowed until host_disown(). */
@@ -64,8 +71,9 @@ typedef struct HostCall {
 /* layout: NULL for a message without a body. */
 void host_write(Host *h, MessageType kind, const HostCall *call, const Layout *layout, const void *object);
 void host_write_report(Host *h, MessageType kind, const HostCall *call, const HostReport *report);
-/* READY includes our report, so that the transport cannot deliver the one and drop the other. */
-void host_write_ready(Host *h, const HostCall *call);
+/* READY includes our report, so that the transport cannot deliver the one and drop the other. False if nothing was
+ * sent because the report must wait. */
+bool host_write_ready(Host *h, const HostCall *call);
 /* A query and its result, with the extension fields of a survey (TaskRequest). */
 void host_write_survey(Host *h, const HostCall *call, const PeerQuery *query);
 void host_write_survey_result(

@@ -29,12 +29,11 @@ static _printf_(3, 4) int print_reply(FILE *f, int error, const char *format, ..
 
 static void print_expiry(FILE *f, const HostRecord *r) {
         time_t when = time(NULL) + (time_t) ((r->until_usec - now_boottime()) / USEC_PER_SEC);
-        char text[64] = "";
         struct tm tm;
 
+        /* strftime() may read /etc/localtime again. */
         if (localtime_r(&when, &tm))
-                (void) strftime(text, sizeof(text), "%H:%M:%S %Z", &tm);
-        (void) fputs(text, f);
+                (void) fprintf(f, "%02d:%02d:%02d %s", tm.tm_hour, tm.tm_min, tm.tm_sec, tm.tm_zone);
 }
 
 static void print_peer(FILE *f, int width, const Peer *p) {
@@ -174,7 +173,8 @@ static int change(Hosts *all, const HostCommand *c, FILE *f) {
                 const Backend *b = host_backend(other->host);
 
                 if (other != p && !b->off &&
-                        (b->unresponsive || host_version(other->host) < PEER_VERSION_STATES))
+                        (b->unresponsive || host_version(other->host) < PEER_VERSION_STATES ||
+                                !hosts_own_epoch_is_stored(all)))
                         (void) fprintf(f,
                                 "\n%s was not notified. If it is running, run the same command there.",
                                 b->address);
@@ -214,7 +214,7 @@ static int check_settled(const Hosts *all) {
         for (size_t i = 0; i < all->states.n; i++)
                 if (all->states.peers[i].connected && !all->states.peers[i].synced)
                         return EAGAIN;
-        return all->admitted_usec > 0 ? EAGAIN : 0;
+        return all->admitted_usec > 0 || !hosts_own_epoch_is_stored(all) ? EAGAIN : 0;
 }
 
 /* Returns the errno for the reply. */
@@ -268,6 +268,7 @@ int hosts_listen(Hosts *all) {
 
         if (fd < 0)
                 return -errno;
+        tzset(); /* otherwise the first command would read /etc/localtime */
         (void) snprintf(sa.sun_path, sizeof(sa.sun_path), "%s/" HOSTS_SOCKET_NAME, all->paths->run_dir);
         (void) unlink(sa.sun_path);
         if (bind(fd, (const void *) &sa, sizeof(sa)) < 0 || listen(fd, IPC_CLIENTS_MAX) < 0)

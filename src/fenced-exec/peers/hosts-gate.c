@@ -4,7 +4,6 @@
 
 #include "daemon-uri.h"
 #include "gate.h"
-#include "hook-state.h"
 #include "log.h"
 #include "peers/hosts-private.h"
 #include "text-file.h"
@@ -32,9 +31,8 @@ static int write_file(const HostsPaths *paths, const char *name, const char *tex
 }
 
 /* Domains could start at any time, so there is nothing to wait for. The permit starts those that were held earlier. */
-static int open_if_unenforced(const HostsPaths *paths) {
-        if (has_file(paths->gate_dir, GATE_OPEN) ||
-                (access(paths->enabled, F_OK) == 0 && has_file(paths->state_dir, GATE_FENCEABLE)))
+static int open_unenforced(const HostsPaths *paths) {
+        if (has_file(paths->gate_dir, GATE_OPEN))
                 return 0;
         int r = write_file(paths, GATE_OPEN, "");
         return r < 0 ? r : write_file(paths, GATE_PERMIT, "");
@@ -42,31 +40,19 @@ static int open_if_unenforced(const HostsPaths *paths) {
 
 void hosts_gate_remove(const HostsPaths *paths) {
         if (paths->state_dir && unlink(path_join(paths->state_dir, GATE_FENCEABLE).text) >= 0)
-                (void) open_if_unenforced(paths);
+                (void) open_unenforced(paths);
 }
 
-static int write_fenceable(const Hosts *all) {
-        const Path path = path_join(all->paths->state_dir, GATE_FENCEABLE);
-        _cleanup_free_ char *text = NULL, *old = NULL;
-        size_t size;
-        FILE *f = open_memstream(&text, &size);
-
-        if (!f)
-                return -ENOMEM;
-        policy_print_fenceable(all->dispatcher->rules.policy, f);
-        int r = text_stream_close(f);
-        if (r >= 0 && (text_file_read(path.text, &old) < 0 || strcmp(old, text) != 0))
-                r = text_file_write(path.text, text, true);
-        return r < 0 ? log_error_errno(r,
-                               "Failed to write %s: %m. The other hosts will not rely on this host's start gate.",
-                               path.text)
-                     : 0;
+static bool is_enforced(const Hosts *all) {
+        return all->store.gate.enabled && all->store.gate.has_fenceable;
 }
 
 void hosts_gate_configure(Hosts *all) {
         DaemonUri u;
 
-        all->can_gate = open_if_unenforced(all->paths) >= 0 && write_fenceable(all) >= 0;
+        all->can_gate = is_enforced(all) || open_unenforced(all->paths) >= 0;
+        all->store.fenceable_due = true;
+        hosts_changed(all);
         /* The hook sees only the local QEMU driver. */
         for (char **uri = all->dispatcher->rules.settings->uris; *uri; uri++)
                 if (!daemon_uri_parse(*uri, &u) || strcmp(u.driver, "qemu") != 0)
@@ -118,6 +104,10 @@ static void explain(Hosts *all, bool final) {
         else if (all->states.own.evidence == EVIDENCE_MAINTENANCE)
                 (void) snprintf(
                         reason, sizeof(reason), "this host is in maintenance until it rejoins the cluster");
+        else if (!hosts_own_epoch_is_stored(all))
+                (void) snprintf(reason, sizeof(reason),
+                        "waiting for a write to %s. If this lasts, check its storage",
+                        all->paths->state_dir);
         else if (all->admitted_usec > 0)
                 (void) snprintf(reason, sizeof(reason), "waiting for fence-virt-gate.service to open it");
         else if (!missing || !all->link || all->cluster->nodes.n == 0)
@@ -138,14 +128,16 @@ static void explain(Hosts *all, bool final) {
 void hosts_gate_update(Hosts *all) {
         const HostsPaths *paths = all->paths;
         HostStates *s = &all->states;
+        const GateFiles *files = &all->store.gate;
+        bool unenforced = TAKE(all->store.was_unenforced, false) || !is_enforced(all);
 
-        if (all->can_gate && open_if_unenforced(paths) < 0)
+        if (all->can_gate && unenforced && open_unenforced(paths) < 0)
                 all->can_gate = false;
-        host_states_declare(s, all->can_gate && access(paths->enabled, F_OK) == 0 &&
-                                               hook_state(paths->hook, paths->hook_program) == HOOK_USABLE
-                                       ? GATE_HOOK
-                                       : GATE_NONE);
-        bool is_open = has_file(paths->gate_dir, GATE_OPEN) || !has_file(paths->state_dir, GATE_FENCEABLE),
+        host_states_declare(
+                s, all->can_gate && !all->store.fenceable_failed && files->enabled && files->has_hook
+                           ? GATE_HOOK
+                           : GATE_NONE);
+        bool is_open = has_file(paths->gate_dir, GATE_OPEN) || !files->has_fenceable,
              final = has_file(paths->gate_dir, GATE_FINAL);
         if (s->own.evidence == EVIDENCE_MAINTENANCE &&
                 (is_open || event_now(all->dispatcher->event) >= all->resume_usec))
@@ -153,7 +145,8 @@ void hosts_gate_update(Hosts *all) {
         if (TAKE(s->gate_open, is_open) != is_open)
                 all->report_due = true;
 
-        Admission admission = is_open || final || host_backend(all->unlisted)->unresponsive
+        Admission admission = is_open || final || host_backend(all->unlisted)->unresponsive ||
+                                              !hosts_own_epoch_is_stored(all)
                                       ? ADMISSION_NONE
                                       : host_states_admission(s, now_boottime());
         if (admission == ADMISSION_NONE) {

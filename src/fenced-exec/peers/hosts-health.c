@@ -29,7 +29,7 @@ const char *hosts_gate_state(const Hosts *all) {
 }
 
 bool hosts_save_failed(const Hosts *all) {
-        return all->save_failed;
+        return all->store.states_failed || all->store.stalled;
 }
 
 /* As has_majority() in host-states.c, once this peer is gone. lost: NULL for this host. */

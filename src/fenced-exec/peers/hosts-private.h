@@ -4,13 +4,12 @@
 /* Shared by hosts*.c, which connect host-states.c to the peers, the disk, the start gate and the operator. */
 
 #include "ipc-server.h"
+#include "peers/disk-job.h"
 #include "peers/host-states.h"
 #include "peers/hosts.h"
 #include "peers/inbound.h"
 #include "peers/inventory-sync.h"
 #include "peers/outage-client.h"
-
-#include <limits.h>
 
 typedef struct Logged {
         bool wrong_key, wrong_version;
@@ -29,6 +28,19 @@ typedef struct Peer {
         char warning[400];
         Logged logged; /* so that forged or replayed messages cannot flood the log */
 } Peer;
+
+/* One DiskJob runs at a time. What becomes due meanwhile goes into the next. */
+typedef struct Store {
+        bool states_due, fenceable_due, inventory_due, check_due; /* every job checks the GateFiles */
+        DiskJob job;
+        sd_event_source *child, *timer; /* timer: notices a stall, or repeats a job that could not run */
+        int pipe; /* valid with child */
+        uint64_t retry_usec;
+        HostStates stored, writing; /* either may be on disk. A write that has failed counts, too */
+        bool stalled, states_failed, fenceable_failed;
+        GateFiles gate;
+        bool was_unenforced; /* according to any check since hosts_gate_update() */
+} Store;
 
 struct Hosts {
         Dispatcher *dispatcher;
@@ -58,9 +70,11 @@ struct Hosts {
         Logged unlisted_logged;
 
         sd_event_source *update, *tick, *inventory_timer, *post, *watches[5];
-        char *saved; /* the states as last written */
+        Store store;
+        char *saved; /* the states as last written to /run */
         bool upgraded; /* from release 0.1.0, in this boot */
-        bool save_failed, report_due;
+        bool report_due;
+        bool report_withheld; /* in whole or in part, until the states are on disk */
         uint64_t heartbeat_usec, inventory_saved_usec;
 
         bool can_gate, gate_permitted;
@@ -79,16 +93,21 @@ static inline void hosts_changed(const Hosts *all) {
 
 /* hosts-store.c */
 
-typedef struct Path {
-        char text[PATH_MAX];
-} Path;
-
-Path path_join(const char *directory, const char *name);
 /* Loads states and inventory, and saves the inventory whenever it changes. */
 int hosts_restore(Hosts *all);
-/* Writes the states if they have changed. This precedes every report, so that no acknowledgement is forgotten. */
+/* Writes the states to /run if they have changed, and schedules their write to disk. */
 void hosts_save(Hosts *all);
 void hosts_save_inventory(Hosts *all);
+/* Schedules a check of the GateFiles. */
+void hosts_check_files(Hosts *all);
+/* Blocks until everything that is due is on disk. Only for starting and stopping to use peers. */
+void hosts_flush(Hosts *all);
+void hosts_store_done(Hosts *all);
+
+/* Whether a reboot would keep this host's epoch, a peer's epoch, or that a domain was reported off during it. */
+bool hosts_own_epoch_is_stored(const Hosts *all);
+bool hosts_epoch_is_stored(const Hosts *all, const HostState *peer);
+bool hosts_off_is_stored(const Hosts *all, const HostState *peer, const char *uuid);
 
 /* hosts-gate.c */
 

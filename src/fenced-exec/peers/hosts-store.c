@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* The states are written twice. The copy in /run is read after a service restart. The one in /var/lib is read after a boot, without
- * its evidence, so a failed write there cannot revive a withdrawn "down". */
+ * its evidence, so a failed write there cannot revive a withdrawn "down". A child process writes to /var/lib (disk-job.h). */
 
+#include "gate.h"
 #include "log.h"
 #include "peers/host-states-file.h"
 #include "peers/hosts-private.h"
@@ -10,18 +11,12 @@
 #include "text-file.h"
 
 #include <string.h>
+#include <sys/wait.h>
 
-#define STATES_NAME        "hosts"
-#define INVENTORY_NAME     "inventory"
 #define OLD_INVENTORY_NAME "census" /* of release 0.1.0, in /run */
 #define SAVE_INTERVAL_USEC (200 * USEC_PER_MSEC)
-
-Path path_join(const char *directory, const char *name) {
-        Path p;
-
-        (void) snprintf(p.text, sizeof(p.text), "%s/%s", directory, name);
-        return p;
-}
+#define STALL_USEC         (10 * USEC_PER_SEC)
+#define RETRY_USEC         USEC_PER_SEC
 
 void hosts_save(Hosts *all) {
         const Path runtime = path_join(all->paths->run_dir, STATES_NAME);
@@ -32,30 +27,226 @@ void hosts_save(Hosts *all) {
                 return;
         if (r < 0 || text_file_write(runtime.text, text, false) < 0)
                 (void) unlink(runtime.text);
-        if (r >= 0)
-                r = text_file_write(path_join(all->paths->state_dir, STATES_NAME).text, text, true);
-        if (r < 0 && !all->save_failed)
-                log_error_errno(r, "Failed to write %s/" STATES_NAME ": %m", all->paths->state_dir);
-        all->save_failed = r < 0;
         free(all->saved);
         all->saved = TAKE(text, NULL);
-        all->report_due = true;
+        all->store.states_due = all->report_due = true;
         hosts_changed(all);
 }
 
 void hosts_save_inventory(Hosts *all) {
-        const Path path = path_join(all->paths->state_dir, INVENTORY_NAME);
+        const Path path = path_join(all->paths->run_dir, PENDING_INVENTORY_NAME);
         Inventory *c = &all->dispatcher->inventory;
 
         if (!TAKE(c->changed, false))
                 return;
         all->inventory_saved_usec = now_monotonic();
+        all->store.inventory_due = true;
         int r = inventory_save(c, path.text);
         if (r >= 0)
                 return;
-        /* An outdated list could lack a domain. Without a list, an unresponsive peer vetoes every domain. */
         log_warning_errno(r, "Failed to write %s, removing it: %m", path.text);
         (void) unlink(path.text);
+}
+
+void hosts_check_files(Hosts *all) {
+        all->store.check_due = true;
+        hosts_changed(all);
+}
+
+bool hosts_own_epoch_is_stored(const Hosts *all) {
+        return all->store.stored.own.epoch == all->states.own.epoch;
+}
+
+/* uuid: NULL to compare only the epoch. */
+static bool has_peer(const HostStates *s, const HostState *peer, const char *uuid) {
+        const HostState *h = host_states_find(s, peer->record.node);
+
+        return h && h->record.epoch == peer->record.epoch && h->record.boot == peer->record.boot &&
+               (!uuid || host_states_has_off(h, uuid));
+}
+
+bool hosts_epoch_is_stored(const Hosts *all, const HostState *peer) {
+        return has_peer(&all->store.stored, peer, NULL) && has_peer(&all->store.writing, peer, NULL);
+}
+
+bool hosts_off_is_stored(const Hosts *all, const HostState *peer, const char *uuid) {
+        return has_peer(&all->store.stored, peer, uuid) && has_peer(&all->store.writing, peer, uuid);
+}
+
+static bool is_due(const Store *s) {
+        return s->states_due || s->fenceable_due || s->inventory_due || s->check_due;
+}
+
+static int format_fenceable(const Policy *policy, char **ret) {
+        size_t size;
+        FILE *f = open_memstream(ret, &size);
+
+        if (!f)
+                return -ENOMEM;
+        policy_print_fenceable(policy, f);
+        return text_stream_close(f);
+}
+
+static int prepare_job(Hosts *all) {
+        Policy *policy = all->dispatcher->rules.policy;
+        Store *s = &all->store;
+        int r = s->states_due ? host_states_format(&all->states, &s->job.states) : 0;
+
+        if (r >= 0 && s->fenceable_due)
+                r = format_fenceable(policy, &s->job.fenceable);
+        if (r < 0)
+                return r;
+        if (s->states_due)
+                s->writing = all->states;
+        if (s->fenceable_due)
+                policy_unref(TAKE(all->inbound.gate.writing, policy_ref(policy)));
+        s->job.inventory = s->inventory_due;
+        s->states_due = s->fenceable_due = s->inventory_due = s->check_due = false;
+        return 0;
+}
+
+static void repeat_job(Hosts *all, int error) {
+        Store *s = &all->store;
+
+        if (!TAKE(s->stalled, true))
+                log_error_errno(error, "Failed to run the process that writes %s, retrying: %m",
+                        all->paths->state_dir);
+        s->states_due = s->states_due || s->job.states;
+        s->fenceable_due = s->fenceable_due || s->job.fenceable;
+        s->inventory_due = s->inventory_due || s->job.inventory;
+        s->check_due = true;
+        disk_job_done(&s->job);
+        s->retry_usec = now_monotonic() + RETRY_USEC;
+        event_arm(s->timer, s->retry_usec);
+}
+
+static void apply_states(Hosts *all, int error) {
+        Store *s = &all->store;
+
+        if (error < 0 && !s->states_failed)
+                log_error_errno(error, "Failed to write %s/" STATES_NAME ": %m", all->paths->state_dir);
+        s->states_failed = error < 0;
+        s->stored = s->writing;
+        if (TAKE(all->report_withheld, false))
+                all->report_due = true;
+}
+
+static void apply_fenceable(Hosts *all, int error) {
+        GatePolicies *gate = &all->inbound.gate;
+        Store *s = &all->store;
+
+        if (error < 0)
+                log_error_errno(error,
+                        "Failed to write %s/" GATE_FENCEABLE
+                        ": %m. The other hosts will not rely on this host's start gate.",
+                        all->paths->state_dir);
+        s->fenceable_failed = error < 0;
+        s->gate.has_fenceable = s->gate.has_fenceable || error >= 0;
+        policy_unref(TAKE(gate->stored, policy_ref(gate->writing)));
+        /* The peers list again, and learn that the gate holds the new members. */
+        all->generation++;
+        all->report_due = true;
+}
+
+static void finish_job(Hosts *all, const DiskResult *result) {
+        Store *s = &all->store;
+
+        (void) sd_event_source_set_enabled(s->timer, SD_EVENT_OFF);
+        if (TAKE(s->stalled, false))
+                log_notice("Access to %s works again.", all->paths->state_dir);
+        s->gate = result->gate;
+        s->was_unenforced = s->was_unenforced || !s->gate.enabled || !s->gate.has_fenceable;
+        if (s->job.states)
+                apply_states(all, result->states);
+        if (s->job.fenceable)
+                apply_fenceable(all, result->fenceable);
+        if (result->inventory < 0)
+                log_warning_errno(result->inventory,
+                        "Failed to write %s/" INVENTORY_NAME ", removing it: %m", all->paths->state_dir);
+        if (s->job.inventory && !s->inventory_due)
+                (void) unlink(path_join(all->paths->run_dir, PENDING_INVENTORY_NAME).text);
+        disk_job_done(&s->job);
+        hosts_changed(all);
+}
+
+/* Blocks unless the child has exited. */
+static void collect_child(Hosts *all) {
+        Store *s = &all->store;
+        DiskResult result;
+        bool finished = disk_job_receive(s->pipe, &result);
+
+        s->pipe = safe_close(s->pipe);
+        s->child = sd_event_source_disable_unref(s->child);
+        if (finished)
+                finish_job(all, &result);
+        else
+                repeat_job(all, -ECHILD);
+}
+
+static int on_child(sd_event_source *source, const siginfo_t *si, void *userdata) {
+        collect_child(userdata);
+        return 0;
+}
+
+static int start_child(Hosts *all) {
+        sd_event *event = all->dispatcher->event;
+        Store *s = &all->store;
+        pid_t pid;
+        _cleanup_close_ int fd = disk_job_fork(all->paths, &s->job, &pid);
+
+        if (fd < 0)
+                return fd;
+        int r = sd_event_add_child(event, &s->child, pid, WEXITED, on_child, all);
+        if (r < 0) {
+                /* The next child must not overtake one that cannot be watched. */
+                (void) sd_event_exit(event, r);
+                return r;
+        }
+        (void) sd_event_source_set_child_process_own(s->child, true);
+        s->pipe = TAKE(fd, -1);
+        event_arm(s->timer, now_monotonic() + STALL_USEC);
+        return 0;
+}
+
+static int on_job_timer(sd_event_source *source, uint64_t usec, void *userdata) {
+        Hosts *all = userdata;
+
+        if (all->store.child && !TAKE(all->store.stalled, true))
+                log_warning(
+                        "Access to %s or /etc is stalled. Until it completes, no host can rejoin, and the guests "
+                        "of a host that is down cannot be confirmed off. Check the storage.",
+                        all->paths->state_dir);
+        return 0;
+}
+
+void hosts_flush(Hosts *all) {
+        Store *s = &all->store;
+
+        if (s->child)
+                collect_child(all);
+        if (!is_due(s))
+                return;
+        int r = prepare_job(all);
+        if (r < 0) {
+                repeat_job(all, r);
+                return;
+        }
+        const DiskResult result = disk_job_run(all->paths, &s->job);
+        finish_job(all, &result);
+}
+
+void hosts_store_done(Hosts *all) {
+        if (all->saved)
+                hosts_save(all);
+        hosts_save_inventory(all);
+        all->store.check_due = false;
+        hosts_flush(all);
+        sd_event_source_disable_unref(all->store.timer);
+        sd_event_source_disable_unref(all->inventory_timer);
+        sd_event_source_disable_unref(all->post);
+        policy_unref(all->inbound.gate.stored);
+        policy_unref(all->inbound.gate.writing);
+        free(all->saved);
 }
 
 static int on_inventory_timer(sd_event_source *s, uint64_t usec, void *userdata) {
@@ -68,6 +259,13 @@ static int on_post(sd_event_source *s, void *userdata) {
 
         if (all->dispatcher->inventory.changed)
                 event_arm(all->inventory_timer, all->inventory_saved_usec + SAVE_INTERVAL_USEC);
+        if (all->store.child || !is_due(&all->store) || now_monotonic() < all->store.retry_usec)
+                return 0;
+        int r = prepare_job(all);
+        if (r >= 0)
+                r = start_child(all);
+        if (r < 0)
+                repeat_job(all, r);
         return 0;
 }
 
@@ -91,8 +289,12 @@ static int load_states(Hosts *all, const char *directory) {
 static void load_inventory(Hosts *all) {
         Inventory *c = &all->dispatcher->inventory;
         const Path old = path_join(all->paths->run_dir, OLD_INVENTORY_NAME);
-        int r = inventory_load(c, path_join(all->paths->state_dir, INVENTORY_NAME).text);
+        int r = inventory_load(c, path_join(all->paths->run_dir, PENDING_INVENTORY_NAME).text);
 
+        if (r == -ENOENT)
+                r = inventory_load(c, path_join(all->paths->state_dir, INVENTORY_NAME).text);
+        else
+                c->changed = true;
         if (r < 0 && r != -ENOENT)
                 log_warning_errno(r,
                         "Failed to read %s/" INVENTORY_NAME
@@ -121,5 +323,12 @@ int hosts_restore(Hosts *all) {
 
         int r = sd_event_add_time(all->dispatcher->event, &all->inventory_timer, CLOCK_MONOTONIC, UINT64_MAX,
                 USEC_PER_MSEC, on_inventory_timer, all);
-        return r < 0 ? r : sd_event_add_post(all->dispatcher->event, &all->post, on_post, all);
+        if (r >= 0)
+                r = sd_event_add_time(all->dispatcher->event, &all->store.timer, CLOCK_MONOTONIC, UINT64_MAX,
+                        USEC_PER_MSEC, on_job_timer, all);
+        if (r < 0)
+                return r;
+        hosts_check_files(all);
+        hosts_flush(all);
+        return sd_event_add_post(all->dispatcher->event, &all->post, on_post, all);
 }

@@ -36,20 +36,32 @@ HostState *hosts_add(Hosts *all, uint32_t node) {
         return s;
 }
 
-static void make_report(HostReport *ret, void *userdata) {
+/* An epoch is announced or acknowledged only once it is on disk. The rest of a report does not wait. */
+static bool make_report(HostReport *ret, void *userdata) {
         Peer *p = userdata;
+        Hosts *all = p->all;
+        const HostState *to = peer_state(p);
 
-        hosts_save(p->all);
-        host_states_report(&p->all->states, peer_state(p), host_clock_offset(p->host), ret);
-        ret->generation = p->all->generation;
+        hosts_save(all);
+        if (!hosts_own_epoch_is_stored(all)) {
+                all->report_withheld = true;
+                return false;
+        }
+        host_states_report(&all->states, to, host_clock_offset(p->host), ret);
+        ret->generation = all->generation;
+        if (!hosts_epoch_is_stored(all, to)) {
+                all->report_withheld = true;
+                ret->n--;
+                ret->peers[to - all->states.peers] = ret->peers[ret->n];
+        }
+        return true;
 }
 
 void hosts_send_report(Peer *p, bool wants_reply) {
         HostReport report;
 
-        if (!host_id(p->host) || host_version(p->host) < PEER_VERSION_STATES)
+        if (!host_id(p->host) || host_version(p->host) < PEER_VERSION_STATES || !make_report(&report, p))
                 return;
-        make_report(&report, p);
         report.wants_reply = wants_reply;
         host_write_report(p->host, MESSAGE_STATE, &(HostCall){}, &report);
 }
@@ -71,14 +83,14 @@ bool peer_down_covers(const Peer *p, const char *uuid) {
                inventory_count(&p->all->dispatcher->inventory, r->node, uuid, DOMAIN_UNGATED) == 0;
 }
 
-static bool record_off(const char *uuid, void *userdata) {
+static OffRecord record_off(const char *uuid, void *userdata) {
         Peer *p = userdata;
 
         if (!peer_down_covers(p, uuid))
-                return false;
+                return OFF_NOT_COVERED;
         host_states_record_off(peer_state(p), uuid);
         hosts_save(p->all);
-        return true;
+        return hosts_off_is_stored(p->all, peer_state(p), uuid) ? OFF_STORED : OFF_PENDING;
 }
 
 static void peer_free(Peer *p) {
@@ -277,9 +289,9 @@ void hosts_update(Hosts *all) {
         hosts_gate_update(all);
         if (now >= all->heartbeat_usec) {
                 all->heartbeat_usec = now + HEARTBEAT_USEC;
-                all->report_due = true;
-                if (all->save_failed)
-                        free(TAKE(all->saved, NULL));
+                all->report_due = all->store.check_due = true;
+                if (all->store.states_failed)
+                        all->store.states_due = true;
         }
         hosts_save(all);
 
@@ -291,7 +303,10 @@ void hosts_update(Hosts *all) {
                         hosts_send_report(all->peers[i], !s->synced);
                 waiting = waiting || (s->connected && !s->synced);
         }
-        prune(all); /* after the reports, which propagate "forgotten" */
+        if (hosts_own_epoch_is_stored(all)) {
+                inbound_requests_resume(&all->inbound);
+                prune(all); /* after the reports, which propagate "forgotten" */
+        }
         /* On a fixed grid, so that frequent updates cannot postpone the tick. */
         event_arm(all->tick, waiting || !all->states.gate_open ? (now / RETRY_USEC + 1) * RETRY_USEC
                                                                : all->heartbeat_usec);

@@ -27,7 +27,7 @@ static int on_tick(sd_event_source *s, uint64_t usec, void *userdata) {
 }
 
 static int on_file(sd_event_source *s, const struct inotify_event *event, void *userdata) {
-        hosts_changed(userdata);
+        hosts_check_files(userdata);
         return 0;
 }
 
@@ -38,12 +38,19 @@ static void watch_parent(
         (void) sd_event_add_inotify(all->dispatcher->event, source, dirname(file.text), mask, handler, all);
 }
 
-/* systemctl creates the directory of the link when it enables the first socket. */
-static int on_unit_directory(sd_event_source *s, const struct inotify_event *event, void *userdata) {
-        Hosts *all = userdata;
-
+static void watch_link(Hosts *all) {
         watch_parent(all, path_join(all->paths->enabled, ""), IN_CREATE | IN_DELETE | IN_MOVE, on_file,
                 &all->watches[0]);
+}
+
+/* systemctl creates the directory of the link when it enables the first socket. The path of a directory that has just
+ * been created is in the kernel's cache. */
+static int on_unit_directory(sd_event_source *s, const struct inotify_event *event, void *userdata) {
+        Hosts *all = userdata;
+        Path link = path_join(all->paths->enabled, "");
+
+        if (event->len > 0 && strcmp(event->name, basename(dirname(link.text))) == 0)
+                watch_link(all);
         return on_file(s, event, userdata);
 }
 
@@ -58,7 +65,8 @@ static void watch_gate(Hosts *all) {
         /* The hook is a link, so a change of its target's mode does not show in its directory. */
         (void) sd_event_add_inotify(
                 all->dispatcher->event, &all->watches[4], all->paths->hook, IN_ATTRIB, on_file, all);
-        (void) on_unit_directory(NULL, NULL, all);
+        watch_link(all);
+        hosts_check_files(all);
 }
 
 int hosts_new(Dispatcher *dispatcher, const HostsPaths *paths, Cluster *cluster, Hosts **ret) {
@@ -107,9 +115,7 @@ int hosts_new(Dispatcher *dispatcher, const HostsPaths *paths, Cluster *cluster,
 Hosts *hosts_free(Hosts *all) {
         if (!all)
                 return NULL;
-        if (all->saved)
-                hosts_save(all);
-        hosts_save_inventory(all);
+        hosts_store_done(all);
         inbound_requests_done(&all->inbound);
         all->states.n = 0;
         hosts_remove_peers(all);
@@ -122,12 +128,9 @@ Hosts *hosts_free(Hosts *all) {
         ipc_server_done(&all->commands);
         sd_event_source_disable_unref(all->update);
         sd_event_source_disable_unref(all->tick);
-        sd_event_source_disable_unref(all->inventory_timer);
-        sd_event_source_disable_unref(all->post);
         for (size_t i = 0; i < ELEMENTSOF(all->watches); i++)
                 sd_event_source_disable_unref(all->watches[i]);
         cluster_free(all->cluster);
-        free(all->saved);
         free(all);
         return NULL;
 }
@@ -142,6 +145,7 @@ bool hosts_set_nodes(Hosts *all, const Cluster *c) {
 void hosts_configure(Hosts *all) {
         char *agents = all->outage.query.power_agents;
         size_t n = 0, before = all->n;
+        bool first = !all->inbound.gate.stored;
 
         agents[0] = '\0';
         for (char **name = all->dispatcher->rules.settings->power_agents.words;
@@ -154,26 +158,36 @@ void hosts_configure(Hosts *all) {
                 peer_link_reset(all->link);
         }
         hosts_gate_configure(all);
+        /* The gate is declared only with its list on disk. */
+        if (first)
+                hosts_flush(all);
         /* The policy decides which domains are gated, and whether labels are listed. */
         hosts_domain_changed(all, NULL);
         for (size_t i = 0; i < all->n; i++)
                 if (host_id(all->peers[i]->host))
                         inventory_sync_request(&all->peers[i]->inventory, 0);
+        if (first) {
+                hosts_gate_update(all);
+                hosts_save(all);
+                hosts_flush(all);
+        }
         hosts_update(all);
 }
 
 void hosts_remove_gate(Hosts *all, const HostsPaths *paths) {
-        if (all && all->link) {
+        if (all) {
                 all->can_gate = false;
                 hosts_update(all);
+                hosts_flush(all);
+        }
+        if (all && all->link) {
+                hosts_update(all); /* sends the reports that waited for the disk */
                 peer_link_close(all->link);
         }
         hosts_gate_remove(paths);
 }
 
 void hosts_domain_changed(Hosts *all, const WorkerRecord *record) {
-        const Policy *policy = all->dispatcher->rules.policy;
-
         all->generation++;
         inventory_sync_request(&all->inventory, record ? INVENTORY_DELAY_USEC : 0);
         if (!record) {
@@ -187,9 +201,9 @@ void hosts_domain_changed(Hosts *all, const WorkerRecord *record) {
         WorkerRecord event = *record;
 
         labels_set_flaw(unread, LABELS_UNREAD);
-        event.ungated = !policy_is_fenceable(
-                policy, &(PolicyDomain){ record->name, record->uuid,
-                                known && known->flags & DOMAIN_PRESENT ? known->labels : unread });
+        event.ungated = !inbound_is_gated(
+                &all->inbound, &(PolicyDomain){ record->name, record->uuid,
+                                       known && known->flags & DOMAIN_PRESENT ? known->labels : unread });
         inventory_event(&all->dispatcher->inventory, INVENTORY_LOCAL, record);
         for (size_t i = 0; i < all->n; i++)
                 if (host_version(all->peers[i]->host) >= PEER_VERSION_STATES)
@@ -202,7 +216,7 @@ const char *hosts_gate_reason(const Hosts *all) {
 }
 
 const char *hosts_warning(const Hosts *all) {
-        if (all->save_failed)
+        if (all->store.states_failed || all->store.stalled)
                 return "the host states cannot be written to disk; see journalctl -u fence-virt-exec";
         for (size_t i = 0; i < all->n; i++)
                 if (all->peers[i]->warning[0])

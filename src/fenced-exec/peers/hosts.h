@@ -18,7 +18,8 @@ typedef struct HostsPaths {
         const char *hook_program; /* as for hook_state() */
 } HostsPaths;
 
-/* Borrows the dispatcher and the paths. Takes over the cluster, also if it fails. hosts_configure() must follow. */
+/* Borrows the dispatcher and the paths. Takes over the cluster, also if it fails. hosts_configure() must follow.
+ * This, that first hosts_configure(), hosts_remove_gate() and hosts_free() wait for the disk. Nothing else does. */
 int hosts_new(Dispatcher *dispatcher, const HostsPaths *paths, Cluster *cluster, Hosts **ret);
 /* Remaining references to a peer's backend find it unreachable. */
 Hosts *hosts_free(Hosts *all);

@@ -25,6 +25,7 @@ struct InboundRequest {
         HostCall call;
         Query *query;
         bool survey; /* see TaskRequest */
+        bool ready_due;
         Absence *absence;
         RequestContext *context;
         uint64_t grant_expiry_usec; /* of the grant inside the request (CLOCK_BOOTTIME); 0: none */
@@ -85,6 +86,19 @@ static void on_resolved(const QueryResult *result, void *userdata) {
         inbound_free(f);
 }
 
+bool inbound_is_gated(const InboundRequests *all, const PolicyDomain *domain) {
+        const Policy *now = all->dispatcher->rules.policy;
+
+        return policy_is_fenceable(now, domain) &&
+               (all->gate.stored == now || policy_is_fenceable(all->gate.stored, domain)) &&
+               (all->gate.writing == now || policy_is_fenceable(all->gate.writing, domain));
+}
+
+static bool gate_uses_labels(const InboundRequests *all) {
+        return policy_uses_labels(all->dispatcher->rules.policy) || policy_uses_labels(all->gate.stored) ||
+               policy_uses_labels(all->gate.writing);
+}
+
 static void send_list(InboundRequest *f, const WorkerRecord *listed, size_t n, const char *message) {
         WorkerEvent e = { .result = WORKER_OK, .n_records = (uint32_t) n };
         _cleanup_free_ WorkerRecord *records = calloc(n + 1, sizeof(*records));
@@ -95,7 +109,7 @@ static void send_list(InboundRequest *f, const WorkerRecord *listed, size_t n, c
         }
         for (size_t i = 0; i < n; i++) {
                 records[i] = listed[i];
-                records[i].ungated = !policy_is_fenceable(f->all->dispatcher->rules.policy,
+                records[i].ungated = !inbound_is_gated(f->all,
                         &(PolicyDomain){ listed[i].name, listed[i].uuid, list_labels_of(listed, n, i) });
         }
         host_write_list(f->host, &f->call, records, n);
@@ -117,10 +131,20 @@ static void on_listed(const QueryResult *result, void *userdata) {
         inbound_free(f);
 }
 
-static void on_absence_ready(void *userdata) {
-        const InboundRequest *f = userdata;
+static void send_ready(InboundRequest *f) {
+        f->ready_due = !host_write_ready(f->host, &f->call);
+}
 
-        host_write_ready(f->host, &f->call);
+void inbound_requests_resume(InboundRequests *all) {
+        InboundRequest *f;
+
+        LIST_FOREACH(f, &all->list, entry)
+                if (f->ready_due)
+                        send_ready(f);
+}
+
+static void on_absence_ready(void *userdata) {
+        send_ready(userdata);
 }
 
 static void on_absence(const char *why, void *userdata) {
@@ -156,7 +180,7 @@ static int query_local(InboundRequest *f, PeerMessage *l) {
         f->survey = message_get_extension(l, PEER_TAG_SURVEY, &(uint8_t){ 0 }, 0) > 0;
         const TaskRequest request = { .kind = (WorkerJobKind) q.kind,
                 .target = q.kind == WORKER_JOB_LIST ? NULL : q.target,
-                .labels = q.labels || (q.kind == WORKER_JOB_LIST && policy_uses_labels(e->rules.policy)),
+                .labels = q.labels || (q.kind == WORKER_JOB_LIST && gate_uses_labels(f->all)),
                 .survey = f->survey,
                 .lock_start = q.lock_start,
                 .deadline_usec = now + (q.left_usec < QUERY_USEC_MAX ? q.left_usec : QUERY_USEC_MAX) };
@@ -230,7 +254,7 @@ static void on_ready(void *userdata) {
         if (request_has_started(f->context))
                 return;
         f->ready_usec = now_boottime();
-        host_write_ready(f->host, &f->call);
+        send_ready(f);
         f->grant_timer = sd_event_source_disable_unref(f->grant_timer);
         if (sd_event_add_time_relative(f->all->dispatcher->event, &f->grant_timer, CLOCK_MONOTONIC,
                     GRANT_WAIT_USEC, USEC_PER_MSEC, on_grant_timeout, f) < 0)

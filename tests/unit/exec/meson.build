@@ -59,6 +59,7 @@ shell_tests = {
         'peers/answers': ['fake-backend.c', 'peers/cluster-fixture.c'],
         'peers/inbound': ['fake-backend.c', 'peers/cluster-fixture.c'],
         'peers/shutdown': ['fake-backend.c', 'peers/cluster-fixture.c'],
+        'peers/stalled-disk': ['fake-backend.c', 'peers/cluster-fixture.c'],
         'peers/grant': ['fake-backend.c', 'peers/cluster-fixture.c'],
         'peers/negotiation': ['fake-backend.c', 'peers/cluster-fixture.c'],
         'peers/start': ['fake-backend.c', 'peers/cluster-fixture.c'],

@@ -2,16 +2,26 @@
 
 #include "cluster-fixture.h"
 
+#include <fcntl.h>
 #include <ftw.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
 
-/* Replaces the function of libc. All hosts share one thread here, so a slow disk would make each look unresponsive. */
+/* Replaces the function of libc. All hosts share one thread here, so a slow disk would make each look unresponsive. It
+ * blocks only on a directory that stall_disk() has locked. */
 int fsync(int fd) {
-        return 0;
+        return flock(fd, LOCK_SH) < 0 ? -1 : flock(fd, LOCK_UN);
+}
+
+int stall_disk(const Member *m) {
+        int fd = open(m->state_directory, O_RDONLY | O_CLOEXEC);
+
+        cr_assert_eq(flock(fd, LOCK_EX), 0);
+        return fd;
 }
 
 static int capture(const struct iovec *fields, int n, void *userdata) {
@@ -131,7 +141,9 @@ void start_host(ClusterFixture *t, uint32_t node, uint8_t id, const char *key, P
         (void) snprintf(sa.sun_path, sizeof(sa.sun_path), "%s", m->path);
         (void) snprintf(m->directory, sizeof(m->directory), "%s/state%u", t->directory, node);
         (void) mkdir(m->directory, 0700);
-        m->paths = (HostsPaths){ m->path, t->host_state_path, m->directory, "/bin/sh", m->directory,
+        (void) snprintf(m->state_directory, sizeof(m->state_directory), "%s/var%u", t->directory, node);
+        (void) mkdir(m->state_directory, 0700);
+        m->paths = (HostsPaths){ m->path, t->host_state_path, m->directory, "/bin/sh", m->state_directory,
                 m->directory, m->directory };
         m->listening = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
         cr_assert_eq(bind(m->listening, (const void *) &sa, sizeof(sa)), 0);
@@ -212,7 +224,7 @@ static bool is_settled(const Hosts *all) {
                 if (host_id(p->host) && (!peer_state(p)->synced || p->inventory.stale || p->inventory.query))
                         return false;
         }
-        return !all || !(all->inventory.stale || all->inventory.query);
+        return !all || !(all->inventory.stale || all->inventory.query || all->store.child);
 }
 
 void settle(ClusterFixture *t) {

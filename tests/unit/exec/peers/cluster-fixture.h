@@ -25,7 +25,7 @@ typedef struct Member {
         char record[2048]; /* the last audit record */
         unsigned n_records;
 
-        char path[64], directory[64];
+        char path[64], directory[64] /* as in /run */, state_directory[64];
         HostsPaths paths;
         int listening, relay; /* the relay's end; -1: not connected */
         bool deaf; /* messages to it are dropped */
@@ -73,6 +73,8 @@ void set_outage(ClusterFixture *t, uint32_t node, OutageKind kind);
 void switch_off(ClusterFixture *t, uint32_t node);
 /* Runs until all hosts have exchanged their states and domain lists. */
 void settle(ClusterFixture *t);
+/* The durable writes of this host block until the result is closed. */
+int stall_disk(const Member *m);
 /* Makes this host allow every request. */
 void allow_all(Member *m);
 void fixture_start(ClusterFixture *t);
