@@ -18,31 +18,15 @@
 
 enum { LOG_TAIL_SIZE = 1024 * 1024 }; /* an unfinished migration is at the end of a log */
 
-static int open_file(const char *directory, const char *name, const char *suffix) {
-        char path[PATH_MAX];
-
-        if (strchr(name, '/') ||
-                snprintf(path, sizeof(path), "%s/%s%s", directory, name, suffix) >= PATH_MAX)
-                return -EINVAL;
-        return open_readonly(AT_FDCWD, path, 0);
-}
-
 static int read_status(const char *name, Status *ret) {
-        _cleanup_close_ int fd = open_file(LIBVIRT_STATUS_DIR, name, ".xml");
-        _cleanup_free_ char *xml = NULL;
-        size_t size = 0;
-        int r = fd;
+        int r = domain_status_read(name, ret);
 
-        if (r >= 0)
-                r = domain_file_read(fd, &xml, &size);
-        if (r >= 0)
-                r = status_parse(xml, size, ret);
         return r < 0 ? log_error_errno(r, "Domain %s: cannot read its status: %m", name) : 0;
 }
 
 /* False without a log: libvirt can be configured not to write one. */
 bool lifecycle_has_open_migration(const char *name) {
-        _cleanup_close_ int fd = open_file(LIBVIRT_LOG_DIR, name, ".log");
+        _cleanup_close_ int fd = domain_file_open(LIBVIRT_LOG_DIR, name, ".log");
         _cleanup_free_ char *tail = malloc(LOG_TAIL_SIZE);
         off_t end = fd >= 0 ? lseek(fd, 0, SEEK_END) : 0;
         ssize_t n;

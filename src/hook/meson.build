@@ -1,13 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-hook_inc = include_directories('.')
-
-# The parser is a separate library, for the fuzzer.
-libhook_core = static_library('hook-core', 'domain-status.c', include_directories: hook_inc, dependencies: [shared_dep, xml_dep])
-hook_core_dep = declare_dependency(link_with: libhook_core, include_directories: hook_inc,
-        dependencies: [shared_dep, xml_dep])
 libhook = static_library('hook', 'channel-units.c', 'job-instance.c', 'start-gate.c', 'lifecycle.c', 'lifecycle-daemon-start.c',
-        dependencies: [channel_dep, gate_dep, hook_core_dep, libsystemd])
-hook_dep = declare_dependency(link_with: libhook, dependencies: [channel_dep, gate_dep, hook_core_dep, libsystemd])
+        dependencies: [channel_dep, gate_dep, libsystemd])
+hook_dep = declare_dependency(link_with: libhook, include_directories: include_directories('.'), dependencies: [channel_dep, gate_dep, libsystemd])
 
 # In sbin, because libvirtd's AppArmor profile lets its children execute programs there (PUx), but nothing below
 # /usr/lib/fence-virt, not even through a symlink.

@@ -29,11 +29,14 @@ endif
 xml_dep = declare_dependency(dependencies: libxml2, link_with: static_library('xml', 'basic/xml.c', 'virt/labels-xml.c',
         dependencies: [shared_dep, libxml2]))
 
+domain_files_dep = declare_dependency(dependencies: [shared_dep, xml_dep], link_with: static_library('domain-files',
+        'virt/domain-files.c', 'virt/domain-status.c', dependencies: [shared_dep, xml_dep]))
+
 # NAME_dep -> sources, external libraries
 foreach name, library : {
         'change': [['virt/change.c', 'virt/hung-qemu.c', 'virt/qemu-pid-file.c', 'virt/saved-definition.c'], libvirt],
         'channel': [['virt/channel.c', 'virt/channel-xml.c', 'virt/channels-conf.c', 'virt/unit-name.c'], xml_dep],
-        'gate': [['virt/domain-files.c', 'virt/gate.c', 'virt/systemd.c'], [libsystemd, xml_dep]],
+        'gate': [['virt/gate.c', 'virt/systemd.c'], [libsystemd, domain_files_dep]],
         'ipc_server': ['ipc/ipc-server.c', libsystemd],
         'link': ['ipc/link-relay.c', libsystemd],
 }

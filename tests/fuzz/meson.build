@@ -6,7 +6,7 @@ if want_host
                 'bus-filter': exec_shell_dep,
                 'ctl-text': ctl_dep,
                 'domain-xml': channel_dep,
-                'domain-status': hook_core_dep,
+                'domain-status': domain_files_dep,
                 'frame': listen_dep,
                 'import': [ctl_dep, exec_core_dep],
                 'peer-message': exec_core_dep,

@@ -6,6 +6,8 @@
 #include "log.h"
 
 #include <dirent.h>
+#include <limits.h>
+#include <stdio.h>
 #include <string.h>
 
 int domain_file_read(int fd, char **ret, size_t *ret_size) {
@@ -17,6 +19,26 @@ int domain_file_read(int fd, char **ret, size_t *ret_size) {
         *ret = TAKE(xml, NULL);
         *ret_size = (size_t) n;
         return 0;
+}
+
+int domain_file_open(const char *directory, const char *name, const char *suffix) {
+        char path[PATH_MAX];
+
+        if (strchr(name, '/') ||
+                snprintf(path, sizeof(path), "%s/%s%s", directory, name, suffix) >= PATH_MAX)
+                return -EINVAL;
+        return open_readonly(AT_FDCWD, path, 0);
+}
+
+int domain_status_read(const char *name, Status *ret) {
+        _cleanup_close_ int fd = domain_file_open(LIBVIRT_STATUS_DIR, name, ".xml");
+        _cleanup_free_ char *xml = NULL;
+        size_t size = 0;
+
+        if (fd < 0)
+                return fd;
+        int r = domain_file_read(fd, &xml, &size);
+        return r < 0 ? r : status_parse(xml, size, ret);
 }
 
 int domain_files_each(

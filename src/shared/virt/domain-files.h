@@ -4,6 +4,7 @@
 /* Reads libvirt's definition and status files, NAME.xml. */
 
 #include "base.h"
+#include "domain-status.h"
 #include "names.h"
 
 #define LIBVIRT_STATUS_DIR     "/run/libvirt/qemu" /* running domains */
@@ -11,6 +12,12 @@
 
 /* Reads until end of file, but at most DOMAIN_XML_MAX + 1 bytes, which parsers refuse. */
 int domain_file_read(int fd, char **ret, size_t *ret_size);
+
+/* Opens DIRECTORY/NAME with this suffix for reading. Returns the descriptor or a negative errno. */
+int domain_file_open(const char *directory, const char *name, const char *suffix);
+
+/* Reads the status of a running domain, which needs root. */
+int domain_status_read(const char *name, Status *ret);
 
 /* Calls |each| for every domain that has a file in the directory, also after an error. Returns the
  * first error. A missing directory is empty. Failures to read are logged here. */

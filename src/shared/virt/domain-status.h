@@ -6,6 +6,9 @@
 
 #include "base.h"
 
+#define STATUS_JOB_MIGRATION_IN  "migration in"
+#define STATUS_JOB_MIGRATION_OUT "migration out"
+
 typedef struct Status {
         char state[16], reason[32]; /* as in virDomainGetState() */
         bool has_job;
