@@ -52,10 +52,12 @@ static ChangeReply connect_to(const char *uri, virConnectPtr *c) {
 }
 
 static ChangeReply execute(const ChangeRequest *q, IpcFraming framing, virConnectPtr *c) {
+        uint64_t budget_usec = q->budget > 0 ? (q->budget - 1U) * CHANGE_BUDGET_UNIT_USEC : KILL_BUDGET_USEC;
         DaemonUri uri = {};
 
         if (q->uuid[0] != '\0')
-                return *c ? change_domain(*c, DEFINITIONS_DIR, (ChangeKind) q->kind, q->uuid)
+                return *c ? change_domain(*c, DEFINITIONS_DIR, (ChangeKind) q->kind, q->uuid,
+                                    now_monotonic() + budget_usec)
                           : change_refuse(VIR_ERR_INVALID_ARG, "Not connected to libvirt yet");
         if (!daemon_uri_parse(q->uri, &uri))
                 return change_refuse(VIR_ERR_INVALID_ARG, "This is not the URI of a daemon on this host");
@@ -85,7 +87,7 @@ static int answer(const ChangeRequest *q, IpcFraming framing, virConnectPtr *c) 
         ChangeReply a = execute(q, framing, c);
         if (changes[q->kind])
                 log_info("Asked to %s domain %s: %s", changes[q->kind], q->uuid,
-                        a.error == 0 ? "done" : a.message);
+                        a.message[0] ? a.message : "done");
         if (a.error != 0 && *c && virConnectIsAlive(*c) != 1)
                 return -ENOTCONN; /* the worker retries with a new process and connection */
         return ipc_send(STDIN_FILENO, framing, IPC_CHANGE_REPLY, &a, sizeof(a), 0);

@@ -34,6 +34,7 @@ int manager_new(
         int r = audit_new(sink, sink_userdata, &audit);
         if (r >= 0)
                 r = dispatcher_init(&m->dispatcher, event, audit);
+        m->dispatcher.completed_requests = COMPLETED_REQUESTS_DIR;
         if (r >= 0)
                 r = replay_open(paths->replay_run, paths->replay_state, &m->guests.replay);
         if (r >= 0)

@@ -15,6 +15,8 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 
+#define CANCELLED_SUFFIX ".nostart"
+
 enum { XML_MAX = 4 * 1024 * 1024, MARKER_NAME_SIZE = WORKER_UUID_SIZE + sizeof(UNDELIVERED_SUFFIX) };
 
 /* Name of the marker file with this suffix next to the domain's intent file. */
@@ -55,6 +57,7 @@ static void sweep(const char *directory) {
                         b.dead_usec + REPEAT_USEC < now_boottime()) {
                         remove_marker(dirfd(dir), e->d_name, UNDELIVERED_SUFFIX);
                         remove_marker(dirfd(dir), e->d_name, START_LOCK_SUFFIX);
+                        remove_marker(dirfd(dir), e->d_name, CANCELLED_SUFFIX);
                         (void) unlinkat(dirfd(dir), e->d_name, 0);
                 }
         }
@@ -124,21 +127,40 @@ bool intent_each(const char *directory, bool (*each)(const char *uuid, void *use
         return all;
 }
 
-static int write_marker(const IntentFile *f, const char *suffix) {
+static int write_marker(int dir, const char *uuid, const char *suffix) {
         char name[MARKER_NAME_SIZE];
 
-        marker_name(f->uuid, suffix, name);
-        remove_marker(f->dir, f->uuid, suffix); /* recreate it: its age matters */
-        _cleanup_close_ int fd = openat(f->dir, name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+        marker_name(uuid, suffix, name);
+        remove_marker(dir, uuid, suffix); /* recreate it: its age matters */
+        _cleanup_close_ int fd = openat(dir, name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
         return fd < 0 ? -errno : 0;
 }
 
 int intent_take_start_lock(const IntentFile *f) {
-        return write_marker(f, START_LOCK_SUFFIX);
+        return write_marker(f->dir, f->uuid, START_LOCK_SUFFIX);
 }
 
 void intent_drop_start_lock(const IntentFile *f) {
         remove_marker(f->dir, f->uuid, START_LOCK_SUFFIX);
+}
+
+void intent_peek(const char *directory, const char *uuid, IntentRecord *ret) {
+        _cleanup_close_ int dir = open_directory(directory), fd = open_readonly(dir, uuid, O_NOFOLLOW);
+
+        intent_log_read(fd, ret);
+}
+
+int intent_cancel_start(const char *directory, const char *uuid) {
+        _cleanup_close_ int dir = open_directory(directory);
+
+        return write_marker(dir, uuid, CANCELLED_SUFFIX);
+}
+
+bool intent_take_start_cancellation(const IntentFile *f) {
+        char name[MARKER_NAME_SIZE];
+
+        marker_name(f->uuid, CANCELLED_SUFFIX, name);
+        return unlinkat(f->dir, name, 0) >= 0;
 }
 
 void intent_save(IntentFile *f) {
@@ -183,7 +205,7 @@ void intent_close(IntentFile *f) {
 
 /* Call before the termination is saved, or an undelivered reply could pass for a delivered one. */
 static void mark_undelivered(IntentFile *f) {
-        f->content.undelivered = write_marker(f, UNDELIVERED_SUFFIX) >= 0;
+        f->content.undelivered = write_marker(f->dir, f->uuid, UNDELIVERED_SUFFIX) >= 0;
 }
 
 void intent_record_termination(

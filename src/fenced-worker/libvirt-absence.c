@@ -71,7 +71,8 @@ static int is_off(Libvirt *l, Job *j, virDomainPtr d) {
         r = virDomainHasManagedSaveImage(d, 0);
         if (r < 0 && libvirt_error_code() != VIR_ERR_NO_SUPPORT)
                 return libvirt_fail(l, j, "Cannot query managed save");
-        return r > 0 ? job_fail(j, "Would resume from its managed save image. Try virsh managedsave-remove")
+        return r > 0 ? job_fail(j,
+                               "Would resume from its managed save image. Try virsh managedsave-remove, and restart libvirtd if that finds no file")
                      : 1;
 }
 

@@ -32,6 +32,9 @@ typedef struct Libvirt {
         int opener_fd; /* to the fenced-change that opened `connection` (restricted-socket.h), or -1 */
         virDomainPtr *listed; /* by the last job; freed after the reply is sent */
         int n_listed;
+        uint64_t budget_end_usec; /* see KILL_BUDGET_USEC */
+        TimedCall *job_query; /* unanswered, or NULL */
+        bool has_stuck_call; /* so the connection is replaced after this job */
 } Libvirt;
 
 /* libvirt-connection.c */
@@ -52,6 +55,9 @@ int libvirt_fail(Libvirt *l, Job *j, const char *what);
 
 /* Selects the method by driver ("QEMU", ...), canonical URI and daemon version. */
 ProofMethod libvirt_proof_method(const char *driver, const char *uri, unsigned long version);
+
+/* Frees a call of this connection, which may not have returned. Accepts NULL, returns NULL. */
+TimedCall *libvirt_abandon(Libvirt *l, TimedCall *t);
 
 /* libvirt-change-client.c: every change of a domain goes through here. */
 
@@ -81,6 +87,9 @@ int libvirt_describe(Libvirt *l, Job *j, virDomainPtr d, int *ret_reason);
 /* Reads the labels from the domain's metadata if the job requests them. Otherwise, and on failure, they are LABELS_UNREAD. */
 void libvirt_labels(const Job *j, virDomainPtr d, char ret[static WORKER_LABELS_SIZE]);
 
+/* Like virDomainGetXMLDesc(), but gives up on a domain whose job is stuck, and then sets the optional *ret_stuck. */
+char *libvirt_xml_unless_stuck(Libvirt *l, virDomainPtr d, unsigned flags, bool *ret_stuck);
+
 /* The domain in j->result, for qemu-process.h. Valid as long as j. */
 QemuDomain libvirt_qemu_domain(const Job *j);
 
@@ -100,8 +109,10 @@ void libvirt_check_shut_off(Libvirt *l, Job *j, virDomainPtr d, bool to_start, c
 /* Like migration_state_read(), but ignores stale markers, and is MIGRATION_UNKNOWN where our hook does not run. */
 MigrationState libvirt_migration_state(const Libvirt *l, const char *uuid, uint64_t *ret_usec);
 
-/* True if another host may have access to the domain's disks. */
-bool libvirt_is_shared(const Libvirt *l, virDomainPtr d);
+/* True if another host may have access to the domain's disks, or if libvirt does not tell them in time. */
+bool libvirt_is_shared(Libvirt *l, virDomainPtr d);
+/* The same for a definition, which may be NULL. */
+bool libvirt_definition_is_shared(const Libvirt *l, const char *xml);
 
 /* libvirt-absence.c */
 
@@ -116,7 +127,11 @@ typedef struct Watch {
         bool got_event;
         bool stopped;
         bool migrated; /* its memory was sent to another host, and it has not resumed here since */
-        int state, reason; /* from the last virDomainGetState() in libvirt_settle() */
+        bool suspended; /* its CPUs were stopped, as for a save */
+        bool saved; /* a save has completed */
+        /* from the last libvirt_settle() */
+        int state, reason;
+        bool may_migrate; /* it is paused, so it can leave without an event, and a migration was not ruled out */
 } Watch;
 
 void libvirt_watch(Libvirt *l, virDomainPtr d, Watch *ret);
@@ -125,21 +140,20 @@ void libvirt_unwatch(Libvirt *l, Watch *w);
 
 typedef enum Settled {
         SETTLED_FAILED = 0, /* still migrating, or may run on another host; the result says why */
-        SETTLED_ACTIVE, /* running here and nowhere else */
+        SETTLED_ACTIVE, /* running here and, unless Watch.may_migrate, nowhere else */
         SETTLED_INACTIVE, /* not running here; see power and message */
 } Settled;
 
 /* True if this may be an incoming migration, still running on the source host. Call after libvirt_describe(). */
-bool libvirt_is_incoming(const Job *j, virDomainPtr d, int reason);
+bool libvirt_is_incoming(Libvirt *l, const Job *j, virDomainPtr d, int reason);
+
+/* Why a migration would make an off request fail now, or NULL. Call after libvirt_describe(). */
+const char *libvirt_migration_obstacle(Libvirt *l, const Job *j, virDomainPtr d, int reason);
 
 /* Waits for an incoming migration to complete. With may_stop, aborts an outgoing migration; without it, such a domain
- * counts as SETTLED_ACTIVE because the migration can still be aborted. Returns a Settled value, -ENOTCONN, or -ENOENT
- * with the result set if the domain no longer exists. */
+ * counts as SETTLED_ACTIVE because the migration can still be aborted. Waits for no other job. Returns a Settled value,
+ * -ENOTCONN, or -ENOENT with the result set if the domain no longer exists. */
 int libvirt_settle(Libvirt *l, Job *j, virDomainPtr d, Watch *w, bool may_stop);
-
-/* True if a QEMU monitor command hangs, for example because the process is stopped. Queries for the domain's job then
- * block for up to 30 s, and with newer libvirt so do queries for its XML. Takes up to a second. */
-bool libvirt_command_hangs(virDomainPtr d);
 
 /* libvirt-off.c */
 
@@ -173,11 +187,11 @@ int libvirt_refuse(Job *j, const char *why);
  * it is running, 0 with the result set if not, or fails like libvirt_describe(). */
 int libvirt_check_running(Libvirt *l, Job *j, virDomainPtr d);
 
-/* Finds the active domain that is_it() matches. While libvirt is killing an unresponsive QEMU (10 s or more), queries
- * for that domain and for the domain list block, so the domain named in the job is tried first. Returns 1 and sets
- * *ret, which the caller frees, 0 if there is no match, or fails like libvirt_fail(). */
+/* Finds the active domain whose live definition is_it() matches. While libvirt is killing an unresponsive QEMU, queries
+ * for that domain and for the domain list block, so the domain named in the job is tried first. Those with a stuck job
+ * come last. Returns 1 and sets *ret, which the caller frees, 0 if there is no match, or fails like libvirt_fail(). */
 int libvirt_find(
-        Libvirt *l, Job *j, bool (*is_it)(virDomainPtr d, const WorkerJob *what), virDomainPtr *ret);
+        Libvirt *l, Job *j, bool (*is_it)(const char *xml, const WorkerJob *what), virDomainPtr *ret);
 
 /* libvirt-port.c */
 int libvirt_identify_port(Libvirt *l, Job *j);

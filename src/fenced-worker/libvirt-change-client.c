@@ -87,10 +87,14 @@ ChangeReply libvirt_change(Libvirt *l, const char *uuid, ChangeKind kind) {
         ChangeReply a;
 
         if (!l->is_read_only)
-                return change_domain(l->connection, NULL, kind, uuid);
+                return change_domain(l->connection, NULL, kind, uuid, l->budget_end_usec);
         (void) snprintf(q.uuid, sizeof(q.uuid), "%s", uuid);
         a = change_connect(l);
-        return a.error != 0 ? a : change_call(l, &q);
+        if (a.error != 0)
+                return a;
+        uint64_t now = now_monotonic(), left = now < l->budget_end_usec ? l->budget_end_usec - now : 0;
+        q.budget = (uint8_t) (1 + left / CHANGE_BUDGET_UNIT_USEC);
+        return change_call(l, &q);
 }
 
 int libvirt_begin(Libvirt *l, Job *j) {

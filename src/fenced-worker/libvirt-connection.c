@@ -38,6 +38,12 @@ int libvirt_fail(Libvirt *l, Job *j, const char *what) {
         return libvirt_is_lost(l) ? -ENOTCONN : -EIO;
 }
 
+TimedCall *libvirt_abandon(Libvirt *l, TimedCall *t) {
+        if (t && !timed_call_wait(t, 0))
+                l->has_stuck_call = true;
+        return timed_call_free(t);
+}
+
 ProofMethod libvirt_proof_method(const char *driver, const char *uri, unsigned long version) {
         if (strcasecmp(driver, "QEMU") != 0)
                 return PROOF_BY_STATE;
@@ -98,6 +104,8 @@ static bool open_read_only(Libvirt *l, const DaemonUri *uri) {
 }
 
 static void close_connection(Libvirt *l) {
+        l->job_query = timed_call_free(l->job_query);
+        l->has_stuck_call = false;
         if (l->connection)
                 (void) virConnectClose(TAKE(l->connection, NULL));
         l->opener_fd = safe_close(l->opener_fd);

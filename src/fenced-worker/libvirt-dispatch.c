@@ -8,14 +8,21 @@
 static void print_nothing(void *userdata, virErrorPtr error) {}
 
 /* Runs after the reply is sent: freeing 5000 domains takes libvirt as long as listing them. */
-static void free_listed(void *state) {
-        Libvirt *l = state;
-
+static void free_listed(Libvirt *l) {
         for (int i = 0; i < l->n_listed; i++)
                 (void) virDomainFree(l->listed[i]);
         free(l->listed);
         l->listed = NULL;
         l->n_listed = 0;
+}
+
+static void backend_idle(void *state) {
+        Libvirt *l = state;
+
+        free_listed(l);
+        l->job_query = libvirt_abandon(l, l->job_query);
+        if (l->has_stuck_call)
+                libvirt_disconnect(l);
 }
 
 static void backend_close(void *state) {
@@ -70,6 +77,7 @@ static void backend_run(void *state, Job *j) {
 
         for (int tries = 0; tries < 2; tries++) {
                 job_reset(j);
+                l->budget_end_usec = now_monotonic() + KILL_BUDGET_USEC;
                 if (libvirt_connect(l, j) < 0 || steps[j->request.kind](l, j) != -ENOTCONN)
                         return;
                 free_listed(l);
@@ -82,7 +90,7 @@ const Backend backend_libvirt = {
         .name = "libvirt",
         .open = backend_open,
         .run = backend_run,
-        .idle = free_listed,
+        .idle = backend_idle,
         .report_events = libvirt_report_events,
         .close = backend_close,
 };

@@ -112,31 +112,49 @@ int libvirt_identify_process(Libvirt *l, Job *j) {
         return 0;
 }
 
-int libvirt_find(
-        Libvirt *l, Job *j, bool (*is_it)(virDomainPtr d, const WorkerJob *what), virDomainPtr *ret) {
+typedef bool (*DefinitionMatch)(const char *xml, const WorkerJob *what);
+
+/* Without ret_stuck, waits as long as libvirt does. */
+static bool matches(Libvirt *l, const Job *j, virDomainPtr d, DefinitionMatch is_it, bool *ret_stuck) {
+        _cleanup_free_ char *xml = ret_stuck ? libvirt_xml_unless_stuck(l, d, 0, ret_stuck) : live_xml(d);
+
+        return xml && is_it(xml, &j->request);
+}
+
+static virDomainPtr take_match(Libvirt *l, const Job *j, DefinitionMatch is_it, bool *ret_stuck) {
+        for (int i = 0; i < l->n_listed; i++)
+                if (matches(l, j, l->listed[i], is_it, ret_stuck)) {
+                        virDomainPtr d = l->listed[i];
+
+                        l->listed[i] = l->listed[--l->n_listed];
+                        return d;
+                }
+        return NULL;
+}
+
+int libvirt_find(Libvirt *l, Job *j, DefinitionMatch is_it, virDomainPtr *ret) {
         _cleanup_domain_ virDomainPtr before = NULL;
+        bool stuck = false;
 
         if (j->request.domain[0])
                 before = virDomainLookupByUUIDString(l->connection, j->request.domain);
-        if (before && virDomainIsActive(before) == 1 && is_it(before, &j->request)) {
+        if (before && virDomainIsActive(before) == 1 && matches(l, j, before, is_it, &stuck)) {
                 *ret = TAKE(before, NULL);
                 return 1;
         }
         l->n_listed = virConnectListAllDomains(l->connection, &l->listed, VIR_CONNECT_LIST_DOMAINS_ACTIVE);
         if (l->n_listed < 0)
                 return libvirt_fail(l, j, "Cannot list the domains");
-        for (int i = 0; i < l->n_listed; i++)
-                if (is_it(l->listed[i], &j->request)) {
-                        *ret = TAKE(l->listed[i], l->listed[--l->n_listed]);
-                        return 1;
-                }
-        return 0;
+        virDomainPtr d = take_match(l, j, is_it, &stuck);
+        if (!d && stuck)
+                d = take_match(l, j, is_it, NULL);
+        if (d)
+                *ret = d;
+        return d != NULL;
 }
 
-static bool has_cid(virDomainPtr d, const WorkerJob *what) {
-        _cleanup_free_ char *xml = live_xml(d);
-
-        return xml && domain_xml_cid(xml) == what->subject;
+static bool has_cid(const char *xml, const WorkerJob *what) {
+        return domain_xml_cid(xml) == what->subject;
 }
 
 int libvirt_identify_cid(Libvirt *l, Job *j) {

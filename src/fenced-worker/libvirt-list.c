@@ -79,7 +79,7 @@ static void mark_transient(const DomainList *transient, WorkerRecord *records, s
 
 /* Without labels, a few round trips fetch everything: name, UUID and, for an active domain, its ID. An active domain
  * counts as running in any state, because it must not be reported as off. */
-static int list(Libvirt *l, Job *j, bool (*wanted)(const Libvirt *l, virDomainPtr d)) {
+static int list(Libvirt *l, Job *j, bool (*wanted)(Libvirt *l, virDomainPtr d)) {
         /* one record for the domain, directly followed by one for its labels */
         size_t n_each = j->request.flags & WORKER_JOB_LABELS ? 2 : 1, n_used = 0;
         /* Listed before and after, or a transient domain that stops in between would look undefined. */

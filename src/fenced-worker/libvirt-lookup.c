@@ -10,6 +10,9 @@
 #include <stdio.h>
 #include <string.h>
 
+/* Since this version, reading a definition needs the domain's job. */
+#define VERSION_XML_NEEDS_JOB 11000000UL
+
 int libvirt_lookup(Libvirt *l, Job *j, virDomainPtr (*lookup)(virConnectPtr, const char *), const char *text,
         virDomainPtr *ret) {
         virDomainPtr d = lookup(l->connection, text);
@@ -93,6 +96,29 @@ int libvirt_fail_found(Job *j, QemuFound found, pid_t pid) {
                 return job_fail(j, "libvirt says shut off, but checking for a QEMU process failed: %s",
                         strerror(errno));
         }
+}
+
+/* Shows a hung monitor command, but not a job that waits for something else. */
+static bool monitor_is_stuck(virDomainPtr d) {
+        virDomainControlInfo info = {};
+
+        return virDomainGetControlInfo(d, &info, 0) >= 0 && info.state == VIR_DOMAIN_CONTROL_OCCUPIED &&
+               info.stateTime * USEC_PER_MSEC >= KILL_BUDGET_USEC;
+}
+
+char *libvirt_xml_unless_stuck(Libvirt *l, virDomainPtr d, unsigned flags, bool *ret_stuck) {
+        TimedCall *query = NULL;
+
+        if (l->version < VERSION_XML_NEEDS_JOB || virDomainGetID(d) == (unsigned) -1)
+                return virDomainGetXMLDesc(d, flags);
+        if (!monitor_is_stuck(d))
+                query = timed_call_start(call_get_xml, &(Call){ .domain = d, .flags = flags });
+        Call *answer = timed_call_wait(query, now_monotonic() + KILL_BUDGET_USEC);
+        char *xml = answer ? TAKE(answer->xml, NULL) : NULL;
+        if (!answer && ret_stuck)
+                *ret_stuck = true;
+        libvirt_abandon(l, query);
+        return xml;
 }
 
 QemuDomain libvirt_qemu_domain(const Job *j) {

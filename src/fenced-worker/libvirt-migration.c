@@ -2,16 +2,21 @@
 
 /* Detects migrations of a domain, and waits for or aborts them. */
 
+#include "domain-status.h"
 #include "event-loop.h"
 #include "libvirt-backend.h"
 #include "migration-state.h"
+
+#include <string.h>
 
 /* Not every step of a migration emits an event. */
 #define POLL_USEC (50 * USEC_PER_MSEC)
 /* The executor kills a worker without a grant at the deadline, so reply this much earlier. */
 #define REPLY_MARGIN_USEC (200 * USEC_PER_MSEC)
-/* A QEMU monitor command that takes longer is considered hung. */
-#define HANGS_USEC USEC_PER_SEC
+/* The share of KILL_BUDGET_USEC for a job query, if libvirt's status file can replace it. */
+#define JOB_QUERY_USEC (150 * USEC_PER_MSEC)
+/* How long to wait for the proof that a paused domain is not migrating, or for the process of one that is starting. */
+#define PATIENCE_USEC (6 * USEC_PER_SEC)
 
 static int on_lifecycle(virConnectPtr c, virDomainPtr d, int event, int detail, void *userdata) {
         Watch *w = userdata;
@@ -19,6 +24,7 @@ static int on_lifecycle(virConnectPtr c, virDomainPtr d, int event, int detail, 
         w->got_event = true;
         switch (event) {
         case VIR_DOMAIN_EVENT_SUSPENDED:
+                w->suspended = true;
                 w->migrated = w->migrated || detail == VIR_DOMAIN_EVENT_SUSPENDED_MIGRATED ||
                               detail == VIR_DOMAIN_EVENT_SUSPENDED_POSTCOPY ||
                               detail == VIR_DOMAIN_EVENT_SUSPENDED_POSTCOPY_FAILED;
@@ -28,6 +34,7 @@ static int on_lifecycle(virConnectPtr c, virDomainPtr d, int event, int detail, 
                 break;
         case VIR_DOMAIN_EVENT_STOPPED:
                 w->migrated = w->migrated || detail == VIR_DOMAIN_EVENT_STOPPED_MIGRATED;
+                w->saved = w->saved || detail == VIR_DOMAIN_EVENT_STOPPED_SAVED;
                 w->stopped = true;
                 break;
         default:
@@ -45,7 +52,7 @@ void libvirt_watch(Libvirt *l, virDomainPtr d, Watch *ret) {
 /* Events that libvirt has already sent are dropped, too. */
 void libvirt_watch_reset(Watch *w) {
         (void) loop_wait(-1, NULL, 0);
-        *w = (Watch){ .id = w->id, .state = w->state, .reason = w->reason };
+        *w = (Watch){ .id = w->id, .state = w->state, .reason = w->reason, .may_migrate = w->may_migrate };
 }
 
 void libvirt_unwatch(Libvirt *l, Watch *w) {
@@ -55,76 +62,77 @@ void libvirt_unwatch(Libvirt *l, Watch *w) {
 }
 
 typedef enum MigrationJob {
+        MIGRATION_JOB_UNKNOWN = 0, /* libvirt does not tell in time */
         MIGRATION_JOB_NONE,
         MIGRATION_JOB_IN,
         MIGRATION_JOB_OUT,
         MIGRATION_JOB_ENDED, /* a migration has just ended */
 } MigrationJob;
 
-/* "Occupied" means a monitor command without a background job, hence no migration: no need to wait. */
-bool libvirt_command_hangs(virDomainPtr d) {
-        uint64_t end = now_monotonic() + HANGS_USEC;
-
-        for (;;) {
-                virDomainControlInfo c = {};
-
-                if (virDomainGetControlInfo(d, &c, 0) < 0 || c.state == VIR_DOMAIN_CONTROL_OK)
-                        return false;
-                if (c.state == VIR_DOMAIN_CONTROL_OCCUPIED)
-                        return true;
-                if (now_monotonic() >= end)
-                        return c.state == VIR_DOMAIN_CONTROL_JOB;
-                (void) loop_wait(-1, NULL, now_monotonic() + POLL_USEC / 5);
-        }
-}
-
-/* The virDomainJobOperation of the current job or, depending on `flags`, the last one. -1 on a libvirt error. */
-static int last_operation(virDomainPtr d, unsigned flags) {
-        virTypedParameterPtr parameters = NULL;
-        int type = VIR_DOMAIN_JOB_NONE, n = 0, operation = VIR_DOMAIN_JOB_OPERATION_UNKNOWN;
-
-        if (virDomainGetJobStats(d, &type, &parameters, &n, flags) < 0)
-                return -1;
-        (void) virTypedParamsGetInt(parameters, n, VIR_DOMAIN_JOB_OPERATION, &operation);
-        virTypedParamsFree(parameters, n);
-        return type == VIR_DOMAIN_JOB_NONE ? VIR_DOMAIN_JOB_OPERATION_UNKNOWN : operation;
-}
-
-static MigrationJob migration_job(const Job *j, virDomainPtr d) {
-        if (j->result.state == VIR_DOMAIN_RUNNING && libvirt_command_hangs(d))
-                return MIGRATION_JOB_NONE;
-        int operation = last_operation(d, 0);
-        if (operation == VIR_DOMAIN_JOB_OPERATION_MIGRATION_OUT)
-                return MIGRATION_JOB_OUT;
-        if (operation >= 0)
-                return MIGRATION_JOB_NONE;
-        switch (libvirt_error_code()) {
+static MigrationJob job_of_answer(const Call *answer) {
+        if (answer->value >= 0)
+                return answer->value == VIR_DOMAIN_JOB_OPERATION_MIGRATION_OUT ? MIGRATION_JOB_OUT
+                                                                               : MIGRATION_JOB_NONE;
+        switch (answer->error) {
         /* only an incoming migration gives this error, immediately even if QEMU hangs */
         case VIR_ERR_OPERATION_UNSUPPORTED:
                 return MIGRATION_JOB_IN;
         case VIR_ERR_NO_SUPPORT: /* a driver without migration */
                 return MIGRATION_JOB_NONE;
-        default:
+        case VIR_ERR_OPERATION_INVALID: /* it is not running */
+        case VIR_ERR_NO_DOMAIN:
                 return MIGRATION_JOB_ENDED;
+        default:
+                return MIGRATION_JOB_UNKNOWN;
         }
 }
 
-bool libvirt_is_incoming(const Job *j, virDomainPtr d, int reason) {
-        return j->result.state == VIR_DOMAIN_PAUSED &&
-               (reason == VIR_DOMAIN_PAUSED_STARTING_UP ||
-                       (reason == VIR_DOMAIN_PAUSED_MIGRATION && migration_job(j, d) == MIGRATION_JOB_IN));
+static MigrationJob job_in_status_file(Libvirt *l, const Job *j) {
+        ChangeReply a = libvirt_change(l, j->result.uuid, CHANGE_READ_JOB);
+
+        if (a.error != 0)
+                return MIGRATION_JOB_UNKNOWN;
+        if (strcmp(a.message, STATUS_JOB_MIGRATION_IN) == 0)
+                return MIGRATION_JOB_IN;
+        return starts_with(a.message, STATUS_JOB_MIGRATION_OUT) ? MIGRATION_JOB_OUT : MIGRATION_JOB_NONE;
 }
 
-/* libvirt reports "starting up" for a cold boot, a restore and an incoming migration alike. For the first two, queries
- * block until the domain is running. */
-static bool is_cold_boot(const Libvirt *l, const Job *j) {
-        QemuDomain p = libvirt_qemu_domain(j);
-        pid_t pid;
+/* The query blocks behind a start or a snapshot, and on a hung monitor. It is not repeated while that lasts. */
+static MigrationJob migration_job(Libvirt *l, const Job *j, virDomainPtr d) {
+        bool has_status_file = l->proof_method == PROOF_BY_PIDFD;
+        MigrationJob job = MIGRATION_JOB_UNKNOWN;
 
-        if (l->proof_method != PROOF_BY_PIDFD)
-                return false;
-        _cleanup_close_ int pidfd = qemu_pidfd_open(&p, &pid);
-        return pidfd >= 0 && qemu_is_cold_boot(&p, pid);
+        if (timed_call_wait(l->job_query, 0))
+                l->job_query = timed_call_free(l->job_query); /* the answer is outdated */
+        if (!l->job_query) {
+                l->job_query = timed_call_start(call_get_job_operation, &(Call){ .domain = d });
+                const Call *answer = timed_call_wait(l->job_query,
+                        has_status_file ? now_monotonic() + JOB_QUERY_USEC : l->budget_end_usec);
+                if (answer)
+                        job = job_of_answer(answer);
+        }
+        return job == MIGRATION_JOB_UNKNOWN && has_status_file ? job_in_status_file(l, j) : job;
+}
+
+bool libvirt_is_incoming(Libvirt *l, const Job *j, virDomainPtr d, int reason) {
+        return j->result.state == VIR_DOMAIN_PAUSED &&
+               (reason == VIR_DOMAIN_PAUSED_STARTING_UP ||
+                       (reason == VIR_DOMAIN_PAUSED_MIGRATION &&
+                               migration_job(l, j, d) == MIGRATION_JOB_IN));
+}
+
+/* This query needs no job. */
+static bool last_job_was_migration_out(virDomainPtr d) {
+        Call query = { .domain = d,
+                .flags = VIR_DOMAIN_JOB_STATS_COMPLETED | VIR_DOMAIN_JOB_STATS_KEEP_COMPLETED };
+
+        return call_get_job_operation(&query) == VIR_DOMAIN_JOB_OPERATION_MIGRATION_OUT;
+}
+
+/* For a paused domain: its memory is being sent for the last time, or has been. */
+static bool is_switchover(int reason) {
+        return reason == VIR_DOMAIN_PAUSED_MIGRATION || reason == VIR_DOMAIN_PAUSED_POSTCOPY ||
+               reason == VIR_DOMAIN_PAUSED_POSTCOPY_FAILED;
 }
 
 /* True if the domain is paused for a migration that is no longer in progress because its client died. A domain that was
@@ -138,56 +146,147 @@ static bool is_migration_interrupted(const Job *j, virDomainPtr d, int reason) {
         if (reason == VIR_DOMAIN_PAUSED_POSTCOPY || reason == VIR_DOMAIN_PAUSED_POSTCOPY_FAILED)
                 return true;
         return reason == VIR_DOMAIN_PAUSED_MIGRATION &&
-               (last_operation(d, VIR_DOMAIN_JOB_STATS_COMPLETED | VIR_DOMAIN_JOB_STATS_KEEP_COMPLETED) ==
-                               VIR_DOMAIN_JOB_OPERATION_MIGRATION_OUT ||
+               (last_job_was_migration_out(d) ||
                        migration_state_read(&marker_paths, j->result.uuid, &when) == MIGRATION_SPLIT_BRAIN);
 }
 
-/* True if the migration is being aborted or has just ended ("no job"). Post-copy cannot be aborted. */
-static bool abort_migration(Libvirt *l, const Job *j, virDomainPtr d) {
-        return libvirt_change(l, j->result.uuid, CHANGE_ABORT_MIGRATION).error !=
-                       VIR_ERR_OPERATION_INVALID ||
-               migration_job(j, d) != MIGRATION_JOB_OUT;
+/* Only the status file tells this of a domain that was paused before its migration. */
+static bool has_sent_memory(Libvirt *l, const Job *j) {
+        return l->proof_method == PROOF_BY_PIDFD &&
+               strcmp(libvirt_change(l, j->result.uuid, CHANGE_READ_JOB).message, CHANGE_JOB_SENT) == 0;
 }
 
-/* Returns a Settled value, a negative errno, or 0 to poll again. */
-static int settle_once(Libvirt *l, Job *j, virDomainPtr d, Watch *w, bool may_stop, bool *stopped) {
-        int reason = 0, r = libvirt_describe(l, j, d, &reason);
+const char *libvirt_migration_obstacle(Libvirt *l, const Job *j, virDomainPtr d, int reason) {
+        bool paused = j->result.state == VIR_DOMAIN_PAUSED, running = j->result.state == VIR_DOMAIN_RUNNING,
+             alone = !(j->request.flags & WORKER_JOB_HAS_PEERS);
+        uint64_t when;
+
+        if (j->result.power != POWER_ON)
+                return NULL;
+        if (alone && ((running && reason == VIR_DOMAIN_RUNNING_MIGRATION_CANCELED) ||
+                             libvirt_migration_state(l, j->result.uuid, &when) == MIGRATION_SPLIT_BRAIN))
+                return "Its migration failed after all memory was sent, so it may also run on the destination";
+        if (!paused && !(running && (reason == VIR_DOMAIN_RUNNING_POSTCOPY ||
+                                            reason == VIR_DOMAIN_RUNNING_POSTCOPY_FAILED)))
+                return NULL;
+        MigrationJob job = migration_job(l, j, d);
+        /* With peers, a request waits for a migration that is making progress, or follows it. */
+        bool stays = alone || reason == (paused ? VIR_DOMAIN_PAUSED_POSTCOPY_FAILED
+                                                : VIR_DOMAIN_RUNNING_POSTCOPY_FAILED);
+        if (job == MIGRATION_JOB_IN && stays)
+                return "It is migrating from another host";
+        if (job == MIGRATION_JOB_OUT && stays && (is_switchover(reason) || has_sent_memory(l, j)))
+                return "It is migrating, and may already run on the destination";
+        if (job == MIGRATION_JOB_NONE && is_migration_interrupted(j, d, reason))
+                return "Its migration was interrupted after all memory was sent, so it may run on the destination";
+        return NULL;
+}
+
+/* One call of libvirt_settle(). Its steps return a Settled value, a negative errno, or POLL_AGAIN. */
+typedef struct Settling {
+        Libvirt *l;
+        Job *j;
+        virDomainPtr d;
+        Watch *watch;
+        bool may_stop;
+        bool aborted, abort_is_stuck;
+        uint64_t patience_end_usec;
+} Settling;
+
+enum { POLL_AGAIN = 0 };
+
+static bool has_patience(const Settling *s) {
+        return now_monotonic() < s->patience_end_usec;
+}
+
+/* For a domain that may be migrating out, and whose job does not respond. A running domain is paused, with an event, before
+ * its migration can complete. A paused one gives no such sign. From the switchover on it is not destroyed, because the
+ * destination may be running it. */
+static int settle_undecided(const Settling *s) {
+        Watch *w = s->watch;
+
+        if (w->state == VIR_DOMAIN_RUNNING || !s->may_stop)
+                return SETTLED_ACTIVE;
+        if (has_patience(s) || (w->state == VIR_DOMAIN_PAUSED && is_switchover(w->reason)))
+                return POLL_AGAIN;
+        w->may_migrate = true;
+        return SETTLED_ACTIVE;
+}
+
+/* True if the migration is being aborted or has just ended ("no job"). Post-copy cannot be aborted. */
+static bool abort_migration(Settling *s) {
+        if (s->abort_is_stuck)
+                return true;
+        int error = libvirt_change(s->l, s->j->result.uuid, CHANGE_ABORT_MIGRATION).error;
+        s->abort_is_stuck = error == VIR_ERR_OPERATION_TIMEOUT;
+        return error != VIR_ERR_OPERATION_INVALID || migration_job(s->l, s->j, s->d) != MIGRATION_JOB_OUT;
+}
+
+static int settle_outgoing(Settling *s) {
+        if (!s->may_stop)
+                return SETTLED_ACTIVE;
+        if (s->aborted && s->watch->state == VIR_DOMAIN_RUNNING)
+                return SETTLED_ACTIVE; /* no memory was sent, and none will be */
+        if (!abort_migration(s)) {
+                (void) job_fail(s->j,
+                        "Cannot abort post-copy migration: the domain already runs on the destination host. Fence it there");
+                return -EIO;
+        }
+        job_set_message(s->j, "Cannot abort the outgoing migration of the domain");
+        s->aborted = true;
+        return s->abort_is_stuck ? settle_undecided(s) : POLL_AGAIN;
+}
+
+/* libvirt reports "starting up" for a cold boot, a restore and an incoming migration alike. */
+static int settle_starting(const Settling *s) {
+        QemuDomain p = libvirt_qemu_domain(s->j);
+        bool sees_processes = s->l->proof_method == PROOF_BY_PIDFD;
+        pid_t pid;
+        _cleanup_close_ int pidfd = sees_processes ? qemu_pidfd_open(&p, &pid) : -1;
+
+        if (pidfd >= 0 && qemu_is_cold_boot(&p, pid))
+                return SETTLED_ACTIVE;
+        job_set_message(s->j, "An incoming migration or a restore of the domain is still in progress");
+        MigrationJob job = migration_job(s->l, s->j, s->d);
+        if (job == MIGRATION_JOB_IN || job == MIGRATION_JOB_ENDED)
+                return POLL_AGAIN;
+        if (job == MIGRATION_JOB_NONE && pidfd >= 0 && qemu_is_incoming(&p, pid))
+                return SETTLED_ACTIVE;
+        if (has_patience(s))
+                return POLL_AGAIN;
+        s->watch->may_migrate = job != MIGRATION_JOB_NONE;
+        return SETTLED_ACTIVE;
+}
+
+static int settle_once(Settling *s) {
+        Job *j = s->j;
+        Watch *w = s->watch;
+        int r = libvirt_describe(s->l, j, s->d, &w->reason);
 
         if (r < 0)
                 return r;
         w->state = (int) j->result.state;
-        w->reason = reason;
+        w->may_migrate = false;
         if (j->result.power != POWER_ON)
                 return SETTLED_INACTIVE;
-        if (j->result.state == VIR_DOMAIN_PAUSED && reason == VIR_DOMAIN_PAUSED_STARTING_UP) {
-                job_set_message(j, "An incoming migration or a restore of the domain is still in progress");
-                return is_cold_boot(l, j) ? SETTLED_ACTIVE : 0;
-        }
-        switch (migration_job(j, d)) {
+        if (w->state == VIR_DOMAIN_PAUSED && w->reason == VIR_DOMAIN_PAUSED_STARTING_UP)
+                return settle_starting(s);
+        switch (migration_job(s->l, j, s->d)) {
+        case MIGRATION_JOB_UNKNOWN:
+                job_set_message(j, "libvirt does not tell whether the paused domain is migrating");
+                return settle_undecided(s);
         case MIGRATION_JOB_ENDED:
-                return 0;
+                return POLL_AGAIN;
         case MIGRATION_JOB_IN:
                 job_set_message(j,
                         "An incoming migration is still in progress; the domain is running on the source host");
-                return 0;
+                return POLL_AGAIN;
         case MIGRATION_JOB_OUT:
-                if (!may_stop)
-                        return SETTLED_ACTIVE;
-                if (*stopped && j->result.state == VIR_DOMAIN_RUNNING)
-                        return SETTLED_ACTIVE; /* no memory was sent, and none will be */
-                *stopped = true;
-                if (abort_migration(l, j, d)) {
-                        job_set_message(j, "Cannot abort the outgoing migration of the domain");
-                        return 0;
-                }
-                (void) job_fail(j,
-                        "Cannot abort post-copy migration: the domain already runs on the destination host. Fence it there");
-                return -EIO;
+                return settle_outgoing(s);
         case MIGRATION_JOB_NONE:
                 break;
         }
-        if (!is_migration_interrupted(j, d, reason))
+        if (!is_migration_interrupted(j, s->d, w->reason))
                 return SETTLED_ACTIVE;
         (void) job_fail(j,
                 "Migration failed after all memory was sent: the domain is paused here and may run on the destination. Check there and destroy one instance");
@@ -195,20 +294,22 @@ static int settle_once(Libvirt *l, Job *j, virDomainPtr d, Watch *w, bool may_st
 }
 
 int libvirt_settle(Libvirt *l, Job *j, virDomainPtr d, Watch *w, bool may_stop) {
-        bool stopped = false;
+        Settling s = { l, j, d, w, may_stop, .patience_end_usec = now_monotonic() + PATIENCE_USEC };
 
         for (;;) {
                 uint64_t now = now_monotonic();
                 int r;
 
                 w->got_event = false;
-                r = settle_once(l, j, d, w, may_stop, &stopped);
-                if (r != 0)
+                r = settle_once(&s);
+                if (r != POLL_AGAIN)
                         return r == -EIO ? SETTLED_FAILED : r;
                 if (now + REPLY_MARGIN_USEC >= j->request.deadline_usec) {
                         j->result.result = WORKER_FAILED; /* the message is set */
                         return SETTLED_FAILED;
                 }
                 (void) loop_wait(-1, &w->got_event, now + POLL_USEC);
+                /* The wait for a migration is needed for the proof, and is not charged to the budget. */
+                l->budget_end_usec = now_monotonic() + KILL_BUDGET_USEC;
         }
 }

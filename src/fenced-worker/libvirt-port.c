@@ -12,10 +12,8 @@ static bool same_text(const char *value, void *userdata) {
         return strcmp(value, userdata) == 0;
 }
 
-static bool has_port(virDomainPtr d, const WorkerJob *what) {
-        _cleanup_free_ char *xml = virDomainGetXMLDesc(d, 0);
-
-        return xml && domain_xml_any_port(xml, same_text, (void *) what->target);
+static bool has_port(const char *xml, const WorkerJob *what) {
+        return domain_xml_any_port(xml, same_text, (void *) what->target);
 }
 
 /* The record array grows in steps of this size. */
@@ -121,7 +119,7 @@ int libvirt_list_ports(Libvirt *l, Job *j) {
         }
         listing.n_clean = j->result.n_records;
         for (int i = 0; i < l->n_listed; i++) {
-                _cleanup_free_ char *xml = virDomainGetXMLDesc(l->listed[i], 0);
+                _cleanup_free_ char *xml = libvirt_xml_unless_stuck(l, l->listed[i], 0, NULL);
 
                 listing.domain = l->listed[i];
                 if (xml)

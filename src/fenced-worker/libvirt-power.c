@@ -2,6 +2,7 @@
 
 /* Executes off, on and reboot requests, and resumes those of workers that died. */
 
+#include "completed-request.h"
 #include "event-loop.h"
 #include "hung-qemu.h"
 #include "libvirt-backend.h"
@@ -84,7 +85,7 @@ static bool has_migrated_away(const Libvirt *l, const char *uuid) {
 
 /* An earlier start may have succeeded unnoticed, but the domain is not running here now. True if it may have migrated
  * to another host in the meantime. */
-static bool may_have_migrated(const Libvirt *l, Job *j, const IntentRecord *b, virDomainPtr d) {
+static bool may_have_migrated(Libvirt *l, Job *j, const IntentRecord *b, virDomainPtr d) {
         uint64_t when,
                 since = b->dead_usec > b->request.received_usec ? b->dead_usec : b->request.received_usec;
         MigrationState w = libvirt_migration_state(l, b->request.uuid, &when);
@@ -143,6 +144,7 @@ static bool start(Libvirt *l, Job *j, const IntentFile *f, bool maybe_started) {
         bool was_started = false;
 
         intent_drop_start_lock(f); /* left by another host's failed attempt to start it */
+        (void) intent_take_start_cancellation(f); /* of an earlier start */
         for (unsigned n_failed = 0;;) {
                 int r = try_to_start(l, j, f, maybe_started, was_started);
 
@@ -150,6 +152,10 @@ static bool start(Libvirt *l, Job *j, const IntentFile *f, bool maybe_started) {
                         return true;
                 if (r == -ESTALE)
                         return false;
+                if (intent_take_start_cancellation(f)) {
+                        job_set_message(j, "an off request has ended the start");
+                        return false;
+                }
                 maybe_started = maybe_started || r == -ENOTCONN;
                 was_started = was_started || r == -EAGAIN;
                 /* libvirt's exit handler can also kill a starting QEMU, which looks like a failed start. */
@@ -204,7 +210,7 @@ static int start_again(Libvirt *l, Job *j, IntentFile *f, bool maybe_started) {
 }
 
 /* The start lock is needed if another host could also start the domain. */
-static bool needs_start_lock(const Libvirt *l, const Job *j, const IntentRecord *b) {
+static bool needs_start_lock(Libvirt *l, const Job *j, const IntentRecord *b) {
         const FenceRequest *request = &j->request.request;
 
         if (!(j->request.flags & WORKER_JOB_HAS_PEERS))
@@ -216,14 +222,23 @@ static bool needs_start_lock(const Libvirt *l, const Job *j, const IntentRecord 
         return d ? libvirt_is_shared(l, d) : !b->only_here;
 }
 
+static void record_for_repetition(const Job *j, const IntentFile *f, bool is_final) {
+        WorkerEvent result = j->result;
+
+        memcpy(result.labels, f->content.labels, sizeof(result.labels));
+        completed_request_write(COMPLETED_REQUESTS_DIR, &j->request.request, &result, is_final);
+}
+
 static int after_termination(Libvirt *l, Job *j, IntentFile *f) {
         bool reboot = j->request.request.action == ACTION_REBOOT,
              maybe_started = f->content.phase == INTENT_START;
         int r;
 
-        if (!maybe_started)
+        if (!maybe_started) {
                 intent_record_termination(f, l->uri, &j->request.request, j->result.proof,
                         reboot ? INTENT_START : INTENT_KILL);
+                record_for_repetition(j, f, reboot && j->result.migration == WORKER_MIGRATION_NONE);
+        }
         if (!reboot)
                 return succeed(j, WORKER_OFF_PROVEN);
         bool needs_lock = needs_start_lock(l, j, &f->content);
@@ -238,6 +253,8 @@ static int after_termination(Libvirt *l, Job *j, IntentFile *f) {
                 job_set_message(j, "The domain stays off because of a concurrent off request");
         } else
                 r = start_again(l, j, f, maybe_started);
+        if (j->result.result == WORKER_REBOOTED)
+                record_for_repetition(j, f, true);
         intent_remove_xml(f);
         return r;
 }
@@ -275,6 +292,13 @@ static int switch_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
         return after_termination(l, j, f);
 }
 
+static void start_for_on(Libvirt *l, Job *j, IntentFile *f, bool maybe_started) {
+        if (!start(l, j, f, maybe_started))
+                return;
+        f->content.started = true;
+        (void) succeed(j, WORKER_ON);
+}
+
 static int switch_on(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
         QemuDomain p = libvirt_qemu_domain(j);
         IntentRecord *b = &f->content;
@@ -305,10 +329,8 @@ static int switch_on(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
         b->request = j->request.request;
         (void) snprintf(b->uri, sizeof(b->uri), "%s", l->uri);
         save_phase(f, INTENT_START);
-        if (!start(l, j, f, false))
-                return 0;
-        b->started = true;
-        return succeed(j, WORKER_ON);
+        start_for_on(l, j, f, false);
+        return 0;
 }
 
 static void complete(Job *j, IntentFile *f) {
@@ -342,12 +364,12 @@ static int finish(Libvirt *l, const Job *j, IntentFile *f) {
         old.result = (WorkerEvent){ .kind = WORKER_EVENT_RESULT, .id = j->request.id };
         (void) snprintf(old.result.name, sizeof(old.result.name), "%s", b->request.name);
         (void) snprintf(old.result.uuid, sizeof(old.result.uuid), "%s", b->request.uuid);
-        if (b->phase == INTENT_START && b->request.action == ACTION_ON) {
-                if (start(l, &old, f, true))
-                        (void) succeed(&old, WORKER_ON);
-        } else if (b->phase == INTENT_START)
+        if (b->phase == INTENT_START && b->request.action == ACTION_ON)
+                start_for_on(l, &old, f, true);
+        else if (b->phase == INTENT_START) {
+                memcpy(old.result.proof, b->proof, sizeof(old.result.proof));
                 (void) after_termination(l, &old, f);
-        else {
+        } else {
                 r = libvirt_lookup(l, &old, virDomainLookupByUUIDString, b->request.uuid, &d);
                 if (r >= 0)
                         r = libvirt_off(l, &old, d, f);
@@ -400,12 +422,69 @@ static int act(Libvirt *l, Job *j, IntentFile *f) {
         return 0;
 }
 
+/* Another worker is starting the domain, which may take minutes or hang. Returns true, with the result set, if the request
+ * need not wait for that. An off request for the instance that is starting destroys it. */
+static bool bypass_start(Libvirt *l, Job *j, const IntentRecord *other) {
+        const FenceRequest *request = &j->request.request;
+        _cleanup_domain_ virDomainPtr d = NULL;
+        DomainInstance starting = {};
+        int reason = 0;
+        pid_t pid = 0;
+
+        if (other->dead_usec > request->received_usec) {
+                (void) reply_already_fenced(j, other);
+                return true;
+        }
+        if (l->proof_method != PROOF_BY_PIDFD ||
+                libvirt_lookup(l, j, virDomainLookupByUUIDString, request->uuid, &d) <= 0 ||
+                libvirt_describe(l, j, d, &reason) < 0 || j->result.state != VIR_DOMAIN_PAUSED ||
+                reason != VIR_DOMAIN_PAUSED_STARTING_UP)
+                return false;
+        const QemuDomain p = libvirt_qemu_domain(j);
+        _cleanup_close_ int pidfd = qemu_pidfd_open(&p, &pid);
+        if (pidfd < 0 || !qemu_is_cold_boot(&p, pid) || qemu_instance(&p, pid, &starting) < 0)
+                return false;
+        /* No guest code has run since that reboot has killed it. */
+        if (other->request.action == ACTION_REBOOT &&
+                (request->action == ACTION_REBOOT || instance_is_later(&starting, request))) {
+                (void) reply_already_fenced(j, other);
+                return true;
+        }
+        if (instance_is_later(&starting, request))
+                return false;
+        if (libvirt_begin(l, j) < 0)
+                return true;
+        if (intent_cancel_start(INTENT_LOG_DIR, request->uuid) >= 0)
+                (void) libvirt_change(l, request->uuid, CHANGE_KILL);
+        return false;
+}
+
+/* Returns 1, or 0 with the result set. */
+static int lock_intent_file(Libvirt *l, Job *j, IntentFile *ret) {
+        const FenceRequest *request = &j->request.request;
+        IntentRecord other;
+        int r;
+
+        while ((r = intent_open(INTENT_LOG_DIR, request->uuid, request->action == ACTION_ON, ret)) ==
+                -EAGAIN) {
+                intent_peek(INTENT_LOG_DIR, request->uuid, &other);
+                if (other.phase == INTENT_START && strcmp(other.uri, l->uri) == 0 &&
+                        bypass_start(l, j, &other))
+                        return 0;
+                job_reset(j);
+                (void) loop_wait(-1, NULL, now_monotonic() + TRY_AGAIN_USEC);
+        }
+        return r < 0 ? job_fail(j, "Cannot lock the intent file of the domain: %s", strerror(-r)) : 1;
+}
+
 int libvirt_act(Libvirt *l, Job *j) {
         IntentFile f;
-        int r = 0;
+        int r = lock_intent_file(l, j, &f);
 
-        if (intent_open(INTENT_LOG_DIR, j->request.request.uuid, true, &f) < 0)
-                return job_fail(j, "Cannot lock the intent file of the domain: %s", strerror(errno));
+        if (r <= 0) {
+                job_record(j);
+                return r;
+        }
         if (intent_is_unfinished(&f.content, l->uri))
                 r = finish(l, j, &f);
         if (r < 0) {

@@ -45,6 +45,15 @@ static void verify_paused(const Libvirt *l, Job *j) {
                 "libvirt says running, but the domain has no QEMU. Remove %s, and restart libvirtd", status);
 }
 
+static void check_migration(Libvirt *l, Job *j, virDomainPtr d, int reason) {
+        const char *obstacle = libvirt_migration_obstacle(l, j, d, reason);
+
+        if (!obstacle)
+                return;
+        memcpy(j->result.proof, WORKER_MIGRATING, sizeof(WORKER_MIGRATING));
+        job_set_message(j, "%s", obstacle);
+}
+
 /* "Off" implies local storage, but a host on which the domain once ran may have a copy of its disks. */
 static bool may_have_disk_copies(const Libvirt *l, const Job *j) {
         return j->result.power == POWER_OFF && l->proof_method == PROOF_BY_PIDFD &&
@@ -110,7 +119,7 @@ int libvirt_resolve(Libvirt *l, Job *j) {
                 return find_killed(l, j);
         if (r < 0)
                 return r;
-        j->result.migration = j->result.power == POWER_NOT_HERE || libvirt_is_incoming(j, d, reason);
+        j->result.migration = j->result.power == POWER_NOT_HERE || libvirt_is_incoming(l, j, d, reason);
         verify_off(l, j);
         verify_paused(l, j);
         if (j->result.power == POWER_OFF && j->request.flags & WORKER_JOB_HAS_PEERS &&
@@ -120,6 +129,8 @@ int libvirt_resolve(Libvirt *l, Job *j) {
                 libvirt_check_shut_off(l, j, d, false, NULL);
         if (may_have_disk_copies(l, j))
                 j->result.migration = WORKER_MIGRATION_RECENT;
+        if (j->request.flags & WORKER_JOB_CHECK_CHANGE)
+                check_migration(l, j, d, reason);
         j->result.result = WORKER_FOUND;
         return 0;
 }

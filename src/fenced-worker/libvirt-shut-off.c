@@ -35,26 +35,29 @@ static char *find_volume(const char *pool, const char *volume, void *userdata) {
         return path;
 }
 
-static bool has_local_storage(const Libvirt *l, virDomainPtr d, char why[static STORAGE_WHY_SIZE]) {
+static bool has_local_storage(const Libvirt *l, const char *xml, char why[static STORAGE_WHY_SIZE]) {
         const StorageHost host = { .root = "", .find_volume = find_volume, .userdata = (void *) l };
         bool here = is_this_host(l);
-        _cleanup_free_ char *xml = here ? virDomainGetXMLDesc(d, VIR_DOMAIN_XML_INACTIVE) : NULL;
 
         (void) snprintf(why, STORAGE_WHY_SIZE, "%s",
                 here ? "libvirt did not report its disks" : "its disks are on another host");
-        return xml && storage_is_local(xml, &host, why);
+        return here && xml && storage_is_local(xml, &host, why);
+}
+
+static bool is_local_domain(const Libvirt *l, virDomainPtr d, char why[static STORAGE_WHY_SIZE]) {
+        _cleanup_free_ char *xml = is_this_host(l) ? virDomainGetXMLDesc(d, VIR_DOMAIN_XML_INACTIVE) : NULL;
+
+        return has_local_storage(l, xml, why);
 }
 
 /* If corosync is running, a host cluster probably migrates and starts the guests. */
 static bool corosync_runs(void) {
         _cleanup_(closedirp) DIR *dir = opendir(PROC_DIR);
-        const struct dirent *e;
         ProcessStat stat;
+        pid_t pid;
 
-        while (dir && (e = readdir(dir)))
-                if (e->d_name[0] >= '1' && e->d_name[0] <= '9' &&
-                        process_stat(dirfd(dir), (pid_t) strtol(e->d_name, NULL, 10), &stat) >= 0 &&
-                        strcmp(stat.comm, "corosync") == 0)
+        while (dir && process_next(dir, &pid) > 0)
+                if (process_stat(dirfd(dir), pid, &stat) >= 0 && strcmp(stat.comm, "corosync") == 0)
                         return true;
         return !dir;
 }
@@ -87,7 +90,7 @@ void libvirt_check_shut_off(Libvirt *l, Job *j, virDomainPtr d, bool to_start, c
                 j->result.migration = WORKER_MIGRATION_RECENT;
                 job_set_message(j,
                         "Migrated to another host and may be running there. If it is not, start it here with virsh");
-        } else if (j->request.flags & WORKER_JOB_ONLY_HOST || has_local_storage(l, d, why) ||
+        } else if (j->request.flags & WORKER_JOB_ONLY_HOST || is_local_domain(l, d, why) ||
                    (!to_start && stopped_here_recently(j, w, when)))
                 j->result.power = POWER_OFF;
         else if (intent && intent_was_killed(intent, l->uri)) {
@@ -102,8 +105,15 @@ void libvirt_check_shut_off(Libvirt *l, Job *j, virDomainPtr d, bool to_start, c
         }
 }
 
-bool libvirt_is_shared(const Libvirt *l, virDomainPtr d) {
+bool libvirt_definition_is_shared(const Libvirt *l, const char *xml) {
         char why[STORAGE_WHY_SIZE];
 
-        return !has_local_storage(l, d, why);
+        return !has_local_storage(l, xml, why);
+}
+
+bool libvirt_is_shared(Libvirt *l, virDomainPtr d) {
+        _cleanup_free_ char *xml =
+                is_this_host(l) ? libvirt_xml_unless_stuck(l, d, VIR_DOMAIN_XML_INACTIVE, NULL) : NULL;
+
+        return libvirt_definition_is_shared(l, xml);
 }

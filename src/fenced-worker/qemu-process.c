@@ -26,6 +26,10 @@ int qemu_instance(const QemuDomain *d, pid_t pid, DomainInstance *ret) {
         return 0;
 }
 
+bool instance_is_later(const DomainInstance *instance, const FenceRequest *request) {
+        return instance->started_usec > request->received_usec + 20 * USEC_PER_MSEC;
+}
+
 bool qemu_is_cold_boot(const QemuDomain *d, pid_t pid) {
         char path[PATH_MAX];
 
@@ -33,9 +37,15 @@ bool qemu_is_cold_boot(const QemuDomain *d, pid_t pid) {
         return process_has_uuid(AT_FDCWD, path, d->uuid) == 1 && process_is_incoming(AT_FDCWD, path) == 0;
 }
 
-/* True if another domain's PID file names this process, whose command line is already gone. */
-static bool named_by_other(const QemuDomain *d, pid_t pid) {
-        _cleanup_(closedirp) DIR *dir = opendir(d->pids);
+bool qemu_is_incoming(const QemuDomain *d, pid_t pid) {
+        char path[PATH_MAX];
+
+        (void) snprintf(path, sizeof(path), "%s/%d/cmdline", d->proc, (int) pid);
+        return process_is_incoming(AT_FDCWD, path) == 1;
+}
+
+/* Opens the next PID file of another domain. Returns the descriptor, or -1 at the end. */
+static int next_other_pid_file(const QemuDomain *d, DIR *dir, pid_t *ret_pid) {
         char own[NAME_MAX + 1] = "";
         const struct dirent *e;
 
@@ -43,33 +53,40 @@ static bool named_by_other(const QemuDomain *d, pid_t pid) {
         while (dir && (e = readdir(dir))) {
                 _cleanup_close_ int fd = -1;
                 size_t n = strlen(e->d_name);
-                pid_t named;
 
                 if (n <= 4 || strcmp(e->d_name + n - 4, ".pid") != 0 || strcmp(e->d_name, own) == 0)
                         continue;
                 fd = openat(dirfd(dir), e->d_name, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
-                if (fd >= 0 && process_read_pid(fd, &named) == 0 && named == pid)
-                        return true;
+                if (fd >= 0 && process_read_pid(fd, ret_pid) == 0)
+                        return TAKE(fd, -1);
         }
-        return false;
+        return -1;
+}
+
+/* True if another domain's PID file names this process, whose command line is already gone. */
+static bool named_by_other(const QemuDomain *d, pid_t pid) {
+        _cleanup_(closedirp) DIR *dir = opendir(d->pids);
+        pid_t named = 0;
+
+        for (int fd; named != pid && (fd = next_other_pid_file(d, dir, &named)) >= 0;)
+                safe_close(fd);
+        return named == pid;
 }
 
 /* After the main thread has exited, the other threads still show the command line. -ENODATA if none does. */
 static int threads_have_uuid(const QemuDomain *d, pid_t pid) {
         _cleanup_(closedirp) DIR *dir = NULL;
-        const struct dirent *e;
         char path[PATH_MAX];
+        pid_t thread;
 
         (void) snprintf(path, sizeof(path), "%s/%d/task", d->proc, (int) pid);
         dir = opendir(path);
         if (!dir)
                 return -errno;
-        while ((e = readdir(dir))) {
-                char file[sizeof(e->d_name) + sizeof("/cmdline")];
+        while (process_next(dir, &thread) > 0) {
+                char file[sizeof("/cmdline") + 16];
 
-                if (e->d_name[0] < '1' || e->d_name[0] > '9')
-                        continue;
-                (void) snprintf(file, sizeof(file), "%s/cmdline", e->d_name);
+                (void) snprintf(file, sizeof(file), "%d/cmdline", (int) thread);
                 int r = process_has_uuid(dirfd(dir), file, d->uuid);
                 if (r != -ENODATA && r != -ENOENT && r != -ESRCH)
                         return r;
@@ -108,11 +125,61 @@ static pid_t find_by_pid_file(const QemuDomain *d) {
         return fd >= 0 && qemu_holds_lock(fd, pid) ? pid : 0;
 }
 
-QemuFound qemu_find(const QemuDomain *d, pid_t *ret_pid) {
+enum { OTHER_DOMAINS_MAX = 4096 };
+
+/* The search after a kill. */
+typedef struct Leftovers {
+        const QemuKilled *killed;
+        pid_t others[OTHER_DOMAINS_MAX]; /* the processes of other domains */
+        size_t n_others;
+} Leftovers;
+
+static void list_other_domains(const QemuDomain *d, Leftovers *x) {
+        _cleanup_(closedirp) DIR *dir = opendir(d->pids);
+        pid_t pid = 0;
+
+        for (int fd; x->n_others < OTHER_DOMAINS_MAX && (fd = next_other_pid_file(d, dir, &pid)) >= 0;) {
+                if (qemu_holds_lock(fd, pid))
+                        x->others[x->n_others++] = pid;
+                safe_close(fd);
+        }
+}
+
+/* libvirt writes the PID file before it executes the emulator, so call this after the process was found. */
+static bool is_of_later_instance(const QemuDomain *d, const QemuKilled *killed, const ProcessStat *stat) {
+        DomainInstance later = {};
+        pid_t pid = 0;
+        _cleanup_close_ int pidfd = qemu_pidfd_open(d, &pid);
+
+        return pidfd >= 0 && qemu_instance(d, pid, &later) >= 0 &&
+               later.started_usec > killed->instance.started_usec &&
+               stat->started_usec >= later.started_usec;
+}
+
+static QemuFound check_leftover(const QemuDomain *d, const Leftovers *x, int proc, pid_t pid) {
+        const QemuKilled *killed = x->killed;
+        ProcessStat stat = {};
+
+        for (size_t i = 0; i < x->n_others; i++)
+                if (x->others[i] == pid)
+                        return QEMU_NONE;
+        if (process_stat(proc, pid, &stat) < 0)
+                return check_process(d, proc, pid);
+        if (killed->had_vcpu && !process_is_qemu(&stat))
+                return QEMU_NONE;
+        QemuFound found = check_process(d, proc, pid);
+        bool may_be_child = !killed->had_vcpu && stat.started_usec >= killed->instance.started_usec;
+        if (found == QEMU_EXITING && !may_be_child)
+                return QEMU_NONE;
+        return found > QEMU_NONE && is_of_later_instance(d, killed, &stat) ? QEMU_NONE : found;
+}
+
+static QemuFound find(const QemuDomain *d, const QemuKilled *killed, pid_t *ret_pid) {
         _cleanup_(closedirp) DIR *dir = opendir(d->proc);
-        const struct dirent *e;
+        Leftovers leftovers = { killed };
         QemuFound found = QEMU_NONE;
-        pid_t whose = 0;
+        pid_t whose = 0, pid;
+        int r = 0;
 
         if (!dir)
                 return QEMU_UNKNOWN;
@@ -121,17 +188,11 @@ QemuFound qemu_find(const QemuDomain *d, pid_t *ret_pid) {
                 errno = EACCES;
                 return QEMU_UNKNOWN;
         }
-        while (found != QEMU_RUNNING) {
-                errno = 0;
-                e = readdir(dir);
-                if (!e && errno > 0)
-                        return QEMU_UNKNOWN;
-                if (!e)
-                        break;
-                if (e->d_name[0] < '1' || e->d_name[0] > '9')
-                        continue;
-                pid_t pid = (pid_t) strtol(e->d_name, NULL, 10);
-                QemuFound it = check_process(d, dirfd(dir), pid);
+        if (killed)
+                list_other_domains(d, &leftovers);
+        while (found != QEMU_RUNNING && (r = process_next(dir, &pid)) > 0) {
+                QemuFound it = killed ? check_leftover(d, &leftovers, dirfd(dir), pid)
+                                      : check_process(d, dirfd(dir), pid);
                 if (it == QEMU_UNKNOWN)
                         return it;
                 if (it != QEMU_NONE) {
@@ -139,7 +200,9 @@ QemuFound qemu_find(const QemuDomain *d, pid_t *ret_pid) {
                         whose = pid;
                 }
         }
-        if (found == QEMU_NONE) {
+        if (r < 0)
+                return QEMU_UNKNOWN;
+        if (found == QEMU_NONE && !killed) {
                 whose = find_by_pid_file(d);
                 found = whose > 0 ? QEMU_RUNNING : QEMU_NONE;
         }
@@ -148,13 +211,18 @@ QemuFound qemu_find(const QemuDomain *d, pid_t *ret_pid) {
         return found;
 }
 
-QemuFound qemu_wait_for_exit(const QemuDomain *d, uint64_t deadline_usec, pid_t *ret_pid, bool *ret_waited) {
+QemuFound qemu_find(const QemuDomain *d, pid_t *ret_pid) {
+        return find(d, NULL, ret_pid);
+}
+
+QemuFound qemu_wait_for_exit(const QemuDomain *d, const QemuKilled *killed, uint64_t deadline_usec,
+        pid_t *ret_pid, bool *ret_waited) {
         bool waited = false;
 
         for (;;) {
                 _cleanup_close_ int pidfd = -1;
                 pid_t pid;
-                QemuFound found = qemu_find(d, &pid);
+                QemuFound found = find(d, killed, &pid);
 
                 if (found == QEMU_NONE)
                         *ret_waited = waited;

@@ -10,8 +10,14 @@
 /* Gets the PID and start time that identify this instance. Returns a negative errno if the process does not exist. */
 int qemu_instance(const QemuDomain *d, pid_t pid, DomainInstance *ret);
 
+/* True if the process started after the request was received. */
+bool instance_is_later(const DomainInstance *instance, const FenceRequest *request);
+
 /* True if this is a QEMU with the domain's UUID that was neither migrated in nor restored. False before the exec(). */
 bool qemu_is_cold_boot(const QemuDomain *d, pid_t pid);
+
+/* True if this QEMU gets its memory from a migration or an image. */
+bool qemu_is_incoming(const QemuDomain *d, pid_t pid);
 
 typedef enum QemuFound {
         QEMU_UNKNOWN = 0, /* errno is set, for example because processes are hidden */
@@ -24,6 +30,16 @@ typedef enum QemuFound {
 /* Searches all processes for "-uuid UUID" or the lock on the domain's PID file. Sets *ret_pid only on a match. */
 QemuFound qemu_find(const QemuDomain *d, pid_t *ret_pid);
 
+/* An instance whose process in the PID file has exited. That may have been a wrapper, with QEMU as its child. */
+typedef struct QemuKilled {
+        DomainInstance instance; /* zero if unknown */
+        bool had_vcpu; /* it was no wrapper */
+} QemuKilled;
+
 /* Repeats qemu_find() and waits for each process to exit, until none is left or the deadline has passed (0: do not
- * wait). Returns the last result. With QEMU_NONE, *ret_waited tells whether an exit was observed. */
-QemuFound qemu_wait_for_exit(const QemuDomain *d, uint64_t deadline_usec, pid_t *ret_pid, bool *ret_waited);
+ * wait). Returns the last result. With QEMU_NONE, *ret_waited tells whether an exit was observed.
+ *
+ * With `killed`, ignores an instance that libvirt has started since. It then also avoids the command lines of unrelated
+ * processes, because reading that of a hung one blocks. */
+QemuFound qemu_wait_for_exit(const QemuDomain *d, const QemuKilled *killed, uint64_t deadline_usec,
+        pid_t *ret_pid, bool *ret_waited);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Connects read-only to a local libvirt daemon, even if the mode of its read-only socket excludes this user. */
+/* Connects read-only to a local libvirt daemon, even if the mode of its read-only socket excludes this user, or polkit
+ * does not admit it. */
 
 #include <libvirt/libvirt.h>
 

@@ -17,7 +17,7 @@ libauth = static_library('auth', 'protocol/auth.c', 'protocol/auth-fx2.c', 'prot
 auth_dep = declare_dependency(link_with: libauth, dependencies: [shared_dep, libcrypto])
 
 audit_dep = declare_dependency(dependencies: shared_dep, link_with: static_library('audit',
-        'audit/audit.c', 'audit/fence-request.c', 'audit/journal.c', 'worker/intent-log.c', 'worker/outcome.c', dependencies: shared_dep))
+        'audit/audit.c', 'audit/fence-request.c', 'audit/journal.c', 'worker/completed-request.c', 'worker/intent-log.c', 'worker/outcome.c', dependencies: shared_dep))
 
 job_dep = declare_dependency(dependencies: audit_dep, link_with: static_library('job',
         'worker/fence-record.c', 'worker/job.c', 'worker/job-wait.c', 'worker/remote-operation.c', 'worker/serve.c', 'worker/serve-socket.c', dependencies: shared_dep))
@@ -34,7 +34,8 @@ domain_files_dep = declare_dependency(dependencies: [shared_dep, xml_dep], link_
 
 # NAME_dep -> sources, external libraries
 foreach name, library : {
-        'change': [['virt/change.c', 'virt/hung-qemu.c', 'virt/qemu-pid-file.c', 'virt/saved-definition.c'], libvirt],
+        'change': [['virt/change.c', 'virt/hung-qemu.c', 'virt/qemu-pid-file.c', 'virt/restart-definition.c', 'virt/saved-definition.c',
+                'virt/timed-call.c'], [domain_files_dep, libvirt, dependency('threads')]],
         'channel': [['virt/channel.c', 'virt/channel-xml.c', 'virt/channels-conf.c', 'virt/unit-name.c'], xml_dep],
         'gate': [['virt/gate.c', 'virt/systemd.c'], [libsystemd, domain_files_dep]],
         'ipc_server': ['ipc/ipc-server.c', libsystemd],

@@ -24,7 +24,7 @@ typedef struct TaskRequest {
         const char *domain; /* IDENTIFY: the UUID found last time; NULL for none */
         bool granted; /* ACT on a peer: may start at once */
         bool labels;
-        bool survey; /* LIST: for the health model; see WORKER_JOB_CHECK_CHANGE. A peer also describes its groups */
+        bool survey; /* LIST, RESOLVE: for the health model; see WORKER_JOB_CHECK_CHANGE. A peer also describes its groups */
         /* ABSENCE: take the start lock, because the domain is about to be started elsewhere */
         bool lock_start;
         bool needs_reply; /* ABSENCE: the host must reply; being down is not enough */
@@ -37,8 +37,8 @@ typedef struct TaskHandler {
         void (*unresponsive)(Task *t, void *userdata);
         /* ACT: the task waits for task_grant(). */
         void (*ready)(Task *t, void *userdata);
-        /* ACT reboot: the domain was terminated, and the task waits for task_restart(). power: see WORKER_EVENT_DEAD */
-        void (*dead)(Task *t, PowerState power, void *userdata);
+        /* ACT reboot: the domain was terminated, and the task waits for task_restart(). See WORKER_EVENT_DEAD */
+        void (*dead)(Task *t, const WorkerEvent *event, void *userdata);
 } TaskHandler;
 
 typedef struct BackendType {

@@ -163,7 +163,10 @@ static int submit_probe(SurveyPart *part) {
         (void) snprintf(request.group, sizeof(request.group), "%s", group);
         memcpy(request.uuid, r->uuid, sizeof(request.uuid));
         return submit(part, PHASE_PROBE,
-                (TaskRequest){ .kind = WORKER_JOB_RESOLVE, .target = r->uuid, .request = &request });
+                (TaskRequest){ .kind = WORKER_JOB_RESOLVE,
+                        .target = r->uuid,
+                        .request = &request,
+                        .survey = !part->backend->type->is_peer });
 }
 
 /* Returns true if a task was submitted. */

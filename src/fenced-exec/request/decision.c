@@ -144,11 +144,12 @@ Step decision_operated(Decision *d, const WorkerEvent *result, uint64_t now_usec
         WorkerResult r = (WorkerResult) result->result;
         bool moved = r == WORKER_NOT_FOUND || (r == WORKER_FAILED && result->power == POWER_NOT_HERE),
              terminated = r == WORKER_OFF_PROVEN || r == WORKER_OFF_START_FAILED,
-             was_off = r == WORKER_ALREADY_OFF || r == WORKER_ALREADY_FENCED;
+             was_off = r == WORKER_ALREADY_OFF || r == WORKER_ALREADY_FENCED,
+             restarted = r == WORKER_REBOOTED || (r == WORKER_OFF_PROVEN && result->power == POWER_ON);
 
         if (d->was_running && moved && can_retry(d, now_usec))
                 return enter(d, STEP_RETRY);
-        if (!d->has_peers || d->action == ACTION_ON || r == WORKER_REBOOTED)
+        if (!d->has_peers || d->action == ACTION_ON || restarted)
                 return enter(d, STEP_REPLY_RESULT);
         if (was_off && d->needs_proof)
                 return decision_blocked(d, now_usec);
@@ -162,6 +163,15 @@ Step decision_operated(Decision *d, const WorkerEvent *result, uint64_t now_usec
         d->wait = d->needs_proof                              ? WAIT_FOR_ALL
                   : result->migration == WORKER_MIGRATION_OLD ? WAIT_FOR_NONE
                                                               : WAIT_IF_NEEDED;
+        return enter(d, STEP_VERIFY);
+}
+
+Step decision_repeated(Decision *d, bool is_final) {
+        if (!d->has_peers || is_final)
+                return enter(d, STEP_REPLY_OFF);
+        /* It is not known why the first attempt would have checked the other hosts, so they are asked in any case. */
+        d->killed = true;
+        d->action = ACTION_OFF;
         return enter(d, STEP_VERIFY);
 }
 

@@ -66,6 +66,9 @@ typedef struct Decision {
 
 Step decision_located(Decision *d, const Located *l, uint64_t now_usec);
 Step decision_operated(Decision *d, const WorkerEvent *result, uint64_t now_usec);
+/* Replaces the steps up to the operation, if an earlier attempt of the same request has terminated an instance. is_final:
+ * see CompletedRequest. */
+Step decision_repeated(Decision *d, bool is_final);
 Step decision_proven(Decision *d);
 Step decision_blocked(Decision *d, uint64_t now_usec);
 

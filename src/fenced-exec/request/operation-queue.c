@@ -34,7 +34,10 @@ struct Operation {
         Task *task; /* NULL: waits for another operation on the same domain */
         bool asks; /* the task waits for its grant */
         bool revoked; /* no longer wanted, and the peer was sent a cancellation */
-        sd_event_source *deadline, *poll;
+        bool starts; /* a reboot has killed the domain and may start it, or an "on" was granted */
+        bool is_slow; /* that start has taken SLOW_START_USEC */
+        WorkerEvent death; /* of a reboot: WORKER_EVENT_DEAD */
+        sd_event_source *deadline, *poll, *slow_start;
         RestartLock restart;
         LIST_HEAD(, Waiter) waiters;
         TAILQ_ENTRY(Operation) entry;
@@ -76,6 +79,7 @@ static void operation_free(Operation *op) {
         task_cancel(op->task);
         restart_lock_cancel(&op->restart);
         sd_event_source_disable_unref(op->poll);
+        sd_event_source_disable_unref(op->slow_start);
         sd_event_source_disable_unref(op->deadline);
         backend_unref(op->backend);
         free(op);
@@ -107,9 +111,9 @@ static bool is_for(const Operation *op, const char *uuid) {
         return strcasecmp(op->request.uuid, uuid) == 0;
 }
 
-/* A peer serializes its operations itself. */
+/* A peer serializes its operations itself, and so do the workers after a slow start. */
 static bool is_queued_for(const Operation *op, const char *uuid) {
-        return is_for(op, uuid) && !op->backend->type->is_peer;
+        return is_for(op, uuid) && !op->backend->type->is_peer && !op->is_slow;
 }
 
 static bool is_from(const Operation *op, const char *uuid) {
@@ -117,7 +121,7 @@ static bool is_from(const Operation *op, const char *uuid) {
 }
 
 static bool kills(const Operation *op) {
-        return op->request.action == ACTION_OFF || op->request.action == ACTION_REBOOT;
+        return action_kills((Action) op->request.action);
 }
 
 /* Tie-breaker for two domains on different hosts that fence each other when both requests are already granted: the
@@ -162,6 +166,11 @@ static bool is_permitted(const Operation *op) {
         return false;
 }
 
+static void begin_start(Operation *op) {
+        op->starts = true;
+        event_arm(op->slow_start, event_now(op->backend->event) + SLOW_START_USEC);
+}
+
 /* Grants the task, unless its requester is being fenced or no waiter permits it yet. */
 static void try_to_grant(Operation *op) {
         Waiter *w;
@@ -176,6 +185,8 @@ static void try_to_grant(Operation *op) {
         if (is_permitted(op)) {
                 op->asks = false;
                 task_grant(op->task);
+                if (op->request.action == ACTION_ON && !op->backend->type->is_peer)
+                        begin_start(op);
                 return;
         }
         LIST_FOREACH(w, &op->waiters, entry)
@@ -202,21 +213,24 @@ static bool is_wanted_off(const Operation *op) {
 }
 
 static void restart(bool locked, void *userdata) {
-        const Operation *op = userdata;
+        Operation *op = userdata;
+        Restart decision = is_wanted_off(op) ? RESTART_UNWANTED : locked ? RESTART_YES : RESTART_UNLOCKED;
 
-        task_restart(op->task, is_wanted_off(op) ? RESTART_UNWANTED
-                               : locked          ? RESTART_YES
-                                                 : RESTART_UNLOCKED);
+        if (decision == RESTART_YES && !op->starts)
+                begin_start(op);
+        task_restart(op->task, decision);
 }
 
-static void on_dead(Task *t, PowerState power, void *userdata) {
+static void on_dead(Task *t, const WorkerEvent *event, void *userdata) {
         Operation *op = userdata;
 
+        op->death = *event;
         restart_lock_cancel(&op->restart); /* of a worker that was lost */
         op->restart =
                 (RestartLock){ op->all->where, op->backend, op->all->inventory, &op->request, restart, op };
         if (!backends_have_peers(op->all->where) ||
-                decision_restart_lock(power, op->request.exclusive) == START_LOCK_NONE || is_wanted_off(op))
+                decision_restart_lock((PowerState) event->power, op->request.exclusive) == START_LOCK_NONE ||
+                is_wanted_off(op))
                 restart(true, op);
         else if (restart_lock_start(&op->restart) < 0)
                 restart(false, op);
@@ -242,11 +256,6 @@ static int on_poll(sd_event_source *s, uint64_t usec, void *userdata) {
         else
                 try_to_grant(op);
         return 0;
-}
-
-static bool is_termination(const WorkerEvent *result) {
-        return result->result == WORKER_OFF_PROVEN || result->result == WORKER_REBOOTED ||
-               result->result == WORKER_OFF_START_FAILED;
 }
 
 static Operation *find_request_of(const Operations *o, const char *uuid) {
@@ -290,7 +299,7 @@ static void run_next(Operations *o, const char *uuid);
 
 static void operation_end(Operation *op, const WorkerEvent *result) {
         Operations *o = op->all;
-        bool died = kills(op) && is_termination(result);
+        bool died = kills(op) && outcome_is_termination((WorkerResult) result->result) && !op->is_slow;
         char uuid[DOMAIN_UUID_SIZE];
 
         memcpy(uuid, op->request.uuid, sizeof(uuid));
@@ -346,11 +355,33 @@ static void answer_late(Operation *op) {
         answer(op, &late);
 }
 
+static int on_slow_start(sd_event_source *s, uint64_t usec, void *userdata) {
+        Operation *op = userdata;
+        bool was_slow = TAKE(op->is_slow, true);
+        WorkerEvent fenced = op->death;
+
+        task_let_wait(op->task);
+        if (kills(op)) {
+                fenced.kind = WORKER_EVENT_RESULT;
+                fenced.result = WORKER_OFF_PROVEN;
+                fenced.power = POWER_ON;
+                ellipsize(fenced.message, sizeof(fenced.message),
+                        "The domain is still starting. A later record will show the result");
+                answer(op, &fenced);
+        }
+        if (kills(op) && !was_slow)
+                drop_requests_of(op->all, op->request.uuid);
+        run_next(op->all, op->request.uuid);
+        return 0;
+}
+
 static int on_deadline(sd_event_source *s, uint64_t usec, void *userdata) {
         Operation *op = userdata;
 
         if (!op->task)
                 fail(op, WORKER_FAILED, "the deadline passed during another operation on this domain");
+        else if (op->starts && kills(op))
+                return on_slow_start(s, usec, op);
         else if (is_granted(op))
                 answer_late(op);
         /* Otherwise the task expires at the same deadline, with a more specific error. */
@@ -384,6 +415,8 @@ static void join(Operation *op, Waiter *w) {
         w->operation = op;
         op->revoked = false;
         LIST_INSERT_HEAD(&op->waiters, w, entry);
+        if (op->is_slow)
+                event_arm(op->slow_start, 0);
 }
 
 static int begin(Operations *o, const FenceRequest *request, Backend *b, bool labels, Waiter *w) {
@@ -407,6 +440,9 @@ static int begin(Operations *o, const FenceRequest *request, Backend *b, bool la
         if (r >= 0)
                 r = sd_event_add_time(
                         b->event, &op->poll, CLOCK_MONOTONIC, UINT64_MAX, USEC_PER_MSEC, on_poll, op);
+        if (r >= 0)
+                r = sd_event_add_time(b->event, &op->slow_start, CLOCK_MONOTONIC, UINT64_MAX,
+                        10 * USEC_PER_MSEC, on_slow_start, op);
         if (r >= 0 && (!busy || b->type->is_peer))
                 r = run(op);
         if (r < 0)
@@ -441,6 +477,15 @@ bool operation_is_awaited(const Operations *o, const FenceRequest *request) {
 
         TAILQ_FOREACH(op, &o->list, entry)
                 if (asks_the_same(op, request) && !LIST_EMPTY(&op->waiters))
+                        return true;
+        return false;
+}
+
+bool operation_is_pending(const Operations *o, const FenceRequest *request) {
+        const Operation *op;
+
+        TAILQ_FOREACH(op, &o->list, entry)
+                if (asks_the_same(op, request) && !op->is_slow)
                         return true;
         return false;
 }

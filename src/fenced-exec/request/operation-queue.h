@@ -8,11 +8,17 @@
  * recorded.
  *
  * Of two domains that fence each other, one survives: a domain's request is not granted while that domain is being
- * fenced, and is dropped once it is terminated. If reboot and off requests for a domain overlap, it stays off. */
+ * fenced, and is dropped once it is terminated. If reboot and off requests for a domain overlap, it stays off.
+ *
+ * A start that takes longer than SLOW_START_USEC holds up nothing: a reboot is answered, since it has fenced, and the next
+ * operation on the domain is submitted. */
 
 #include "request/inventory.h"
 
 enum { OPERATIONS_MAX = 512 };
+
+/* Not zero, because callers of a reboot expect a running domain afterwards, and an ordinary start takes a second. */
+#define SLOW_START_USEC (5 * USEC_PER_SEC)
 
 typedef struct Operations Operations;
 typedef struct Waiter Waiter;
@@ -51,6 +57,9 @@ bool operation_exists(const Operations *o, const FenceRequest *request);
 
 /* True if an operation with this idempotency key has a waiter. */
 bool operation_is_awaited(const Operations *o, const FenceRequest *request);
+
+/* True if an operation with this idempotency key exists, and is not in a slow start. */
+bool operation_is_pending(const Operations *o, const FenceRequest *request);
 
 const Backend *waiter_backend(const Waiter *w);
 

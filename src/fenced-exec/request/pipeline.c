@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "completed-request.h"
 #include "names.h"
 #include "outcome.h"
 #include "request/authorization.h"
@@ -16,6 +17,7 @@
 #define START_LOCK_TIMEOUT_USEC (2 * USEC_PER_SEC)
 
 static const char too_many[] = "too many requests are waiting for the hypervisors";
+static const char answered_before[] = "the same request was answered a moment ago";
 
 static bool wants_labels(const RequestContext *e) {
         return policy_uses_labels(e->then) || policy_uses_labels(e->all->rules.policy);
@@ -27,6 +29,7 @@ bool request_has_started(const RequestContext *e) {
 
 static int ask(RequestContext *e);
 static void execute(RequestContext *e, Step step, const char *why);
+static bool resume_repeated(RequestContext *e);
 
 static uint64_t now_usec(const RequestContext *e) {
         return event_now(e->all->event);
@@ -40,7 +43,8 @@ static int on_retry(sd_event_source *s, uint64_t usec, void *userdata) {
         RequestContext *e = userdata;
 
         e->retry = sd_event_source_disable_unref(e->retry);
-        execute(e, STEP_LOCATE, NULL);
+        if (!resume_repeated(e))
+                execute(e, STEP_LOCATE, NULL);
         return 0;
 }
 
@@ -168,10 +172,9 @@ static void operate(RequestContext *e, Backend *b) {
                 reply_cache_find(&e->all->reply_cache, &e->request, event_now(e->all->event));
 
         if (reply_cache) {
-                static const char reason[] = "the same request was answered a moment ago";
-
-                request_record(e, AUDIT_DONE, "allow", reason, "repeated", NULL);
-                request_reply_with(e, &(RequestResult){ .reply = reply_cache->reply, .reason = reason });
+                request_record(e, AUDIT_DONE, "allow", answered_before, "repeated", NULL);
+                request_reply_with(
+                        e, &(RequestResult){ .reply = reply_cache->reply, .reason = answered_before });
                 return;
         }
         if (is_rate_limited(e))
@@ -201,6 +204,53 @@ static Verdict authorize(const RequestContext *e, const LookupResult *found, Rea
         return v != VERDICT_ALLOW || now == e->then
                        ? v
                        : authorize_target(now, &e->request.requester, action, found, ret_why);
+}
+
+/* Finds an earlier attempt of this request that has terminated the domain. A pending operation is joined instead. */
+static bool find_repeated(const RequestContext *e, CompletedRequest *ret, Reason *ret_why) {
+        Lookup domain = { .kind = LOOKUP_FOUND };
+        const LookupResult found = {
+                .text = e->request.target, .outcome = RESOLVE_FOUND, .domain = &domain
+        };
+
+        if (!action_kills((Action) e->request.action) || e->killed.result != 0 ||
+                operation_is_pending(e->all->operations, &e->request) ||
+                !completed_request_find(e->all->completed_requests, &e->request, ret))
+                return false;
+        memcpy(domain.name, ret->result.name, sizeof(domain.name));
+        memcpy(domain.uuid, ret->result.uuid, sizeof(domain.uuid));
+        memcpy(domain.labels, ret->result.labels, sizeof(domain.labels));
+        return authorize(e, &found, ret_why) == VERDICT_ALLOW;
+}
+
+/* Continues where that attempt has ended. It needs no lookup, which blocks during a slow start. */
+static bool resume_repeated(RequestContext *e) {
+        CompletedRequest earlier;
+        char id[AUDIT_ID_SIZE];
+        Reason why = {};
+
+        if (!find_repeated(e, &earlier, &why))
+                return false;
+        memcpy(e->request.name, earlier.result.name, sizeof(e->request.name));
+        memcpy(e->request.uuid, earlier.result.uuid, sizeof(e->request.uuid));
+        memcpy(e->request.backend, earlier.backend, sizeof(e->request.backend));
+        memcpy(e->request.group, why.group, sizeof(e->request.group));
+        e->allowed = e->is_repeated = true;
+        e->killed = earlier.result;
+        e->killed.result = WORKER_ALREADY_FENCED;
+        e->killed.power = POWER_OFF;
+        if (earlier.is_final)
+                e->killed.migration = WORKER_MIGRATION_NONE;
+        audit_id_text(earlier.id, id);
+        (void) snprintf(
+                e->killed.message, sizeof(e->killed.message), "The domain was destroyed for request %s", id);
+        const ReplyCacheEntry *answered = reply_cache_find(&e->all->reply_cache, &e->request, now_usec(e));
+        if (answered && answered->reply == REPLY_SUCCESS)
+                request_record(e, AUDIT_DONE, "allow", answered_before, "repeated", NULL);
+        else
+                outcome_record(e->all->audit, &e->request, &e->killed);
+        execute(e, decision_repeated(&e->decision, earlier.is_final), NULL);
+        return true;
 }
 
 /* A backend may not answer queries about a domain while killing it. So an off request can still be waiting for its
@@ -303,6 +353,8 @@ static void on_resolved(const QueryResult *result, void *userdata) {
         CachedLocation known;
 
         e->query = NULL;
+        if (resume_repeated(e)) /* the lookup has waited for that kill */
+                return;
         record_lookup(e, result); /* before authorization, which uses the cache */
         LookupResult found = lookup_result_of(result, e->request.target, &e->where->locations);
         if (!found.domain && !found.cached && inventory_find(&e->all->inventory, e->request.target, &known))
@@ -414,6 +466,8 @@ static int begin(RequestContext *e) {
          * that it does not bury the audit records of real decisions. */
         if (action == ACTION_NULL)
                 return request_reply_at(e, REPLY_FAILURE, e->began_usec);
+        if (find_repeated(e, &(CompletedRequest){}, &why))
+                return sd_event_add_time(e->all->event, &e->retry, CLOCK_MONOTONIC, 0, 1, on_retry, e);
         if (ask_first(e) >= 0 || ask(e) >= 0)
                 return 0;
         request_record(e, AUDIT_FAILED, "allow", too_many, "failed", NULL);

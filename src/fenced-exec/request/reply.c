@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "request/reply.h"
+#include "completed-request.h"
 #include "outcome.h"
 #include "request/listing.h"
 
@@ -44,8 +45,19 @@ RequestContext *request_cancel(RequestContext *e, const char *reason) {
         return request_free(e);
 }
 
+/* For a forwarded request, the host that was asked has the last word. */
+static bool has_fenced(const RequestContext *e, const RequestResult *result) {
+        if (result->reply != REPLY_SUCCESS || !result->event || e->is_repeated ||
+                e->where != &e->all->backends)
+                return false;
+        return outcome_is_termination((WorkerResult) result->event->result) ||
+               (e->request.action == ACTION_REBOOT && result->event->result == WORKER_ALREADY_FENCED);
+}
+
 /* Only replies to power operations are cached. Any other reply is stale at once. */
 void request_reply_with(RequestContext *e, RequestResult *result) {
+        if (has_fenced(e, result))
+                completed_request_write(e->all->completed_requests, &e->request, result->event, true);
         result->request = &e->request;
         bool delivered = e->done(result, e->userdata);
 

@@ -28,6 +28,7 @@ struct RequestContext {
         Reply reply;
 
         WorkerEvent killed; /* result of terminating one instance */
+        bool is_repeated; /* `killed` is from an earlier attempt of this request */
         bool allowed; /* authorized, so the reply may be cached */
         LIST_ENTRY(RequestContext) entry;
 };

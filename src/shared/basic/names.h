@@ -21,17 +21,19 @@
 #define STATUS_NOT_READY     "Not ready: " /* prefix of its STATUS= when it cannot start */
 #define PACEMAKER_SOCKET_PATH \
         "/run/fence-virt/pacemaker.sock" /* fence-virt-pacemaker@.service writes to it */
-#define EXEC_RUN_DIR         "/run/fence-virt-exec"
-#define HOSTS_SOCKET_NAME    "hosts.sock" /* in EXEC_RUN_DIR: host-command.h */
-#define ENABLED_DIR          "/etc/systemd/system/sockets.target.wants"
-#define AMQP_ENABLED_PATH    ENABLED_DIR "/fence-virt-amqp.socket"
-#define CLUSTER_ENABLED_PATH ENABLED_DIR "/fence-virt-cluster.socket"
-#define REPLAY_RUN_PATH      "/run/fence-virt-exec/replay" /* the executor's RuntimeDirectory= */
-#define INTENT_LOG_DIR       "/run/fence-virt-exec/orders" /* fenced-worker/intent-file.h */
-#define UNDELIVERED_SUFFIX   ".unheard" /* there: the result was not delivered yet */
-#define STALE_MARKER_DIR     STATE_DIR "/refuted" /* fenced-worker/stale-marker.h */
-#define REPLAY_STATE_PATH    STATE_DIR "/replay"
-#define LAST_GOOD_CONF_DIR   STATE_DIR "/accepted" /* last valid copy of CONFDIR */
+#define EXEC_RUN_DIR           "/run/fence-virt-exec"
+#define HOSTS_SOCKET_NAME      "hosts.sock" /* in EXEC_RUN_DIR: host-command.h */
+#define ENABLED_DIR            "/etc/systemd/system/sockets.target.wants"
+#define AMQP_ENABLED_PATH      ENABLED_DIR "/fence-virt-amqp.socket"
+#define CLUSTER_ENABLED_PATH   ENABLED_DIR "/fence-virt-cluster.socket"
+#define REPLAY_RUN_PATH        "/run/fence-virt-exec/replay" /* the executor's RuntimeDirectory= */
+#define INTENT_LOG_DIR         "/run/fence-virt-exec/orders" /* fenced-worker/intent-file.h */
+#define UNDELIVERED_SUFFIX     ".unheard" /* there: the result was not delivered yet */
+#define COMPLETED_REQUESTS_DIR "/run/fence-virt-exec/completed" /* completed-request.h */
+#define POLKIT_UNUSABLE_PATH   "/run/fence-virt-exec/polkit-unusable" /* fenced-worker/restricted-socket.h */
+#define STALE_MARKER_DIR       STATE_DIR "/refuted" /* fenced-worker/stale-marker.h */
+#define REPLAY_STATE_PATH      STATE_DIR "/replay"
+#define LAST_GOOD_CONF_DIR     STATE_DIR "/accepted" /* last valid copy of CONFDIR */
 #define ROOT_ACCEPTED_DIR \
         "/var/lib/fence-virt-accepted" /* the same for the next files; only root writes it */
 #define CHANNELS_PATH    CONFDIR "/channels.conf" /* read by the hook */

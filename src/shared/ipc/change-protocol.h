@@ -8,6 +8,13 @@
 #include "fence-request.h"
 #include "ipc.h"
 
+/* The time that all queries before a destroy may wait for libvirt, together. */
+#define KILL_BUDGET_USEC        (500 * USEC_PER_MSEC)
+#define CHANGE_BUDGET_UNIT_USEC (10 * USEC_PER_MSEC)
+
+#define CHANGE_NO_IMAGE "there is none"
+#define CHANGE_JOB_SENT "migration out, all memory sent"
+
 typedef enum ChangeKind {
         /* Connects to the libvirt daemon at `uri`. Must come before any change of a domain */
         CHANGE_CONNECT = 1,
@@ -15,9 +22,9 @@ typedef enum ChangeKind {
         CHANGE_KILL,
         /* The same, but saves its live definition for CHANGE_RESTART */
         CHANGE_KILL_FOR_REBOOT,
-        /* Aborts its outgoing migration */
+        /* Aborts its outgoing migration. VIR_ERR_OPERATION_TIMEOUT: libvirt is still trying */
         CHANGE_ABORT_MIGRATION,
-        /* Removes its managed save image */
+        /* Removes its managed save image. The reply's message is CHANGE_NO_IMAGE if there was none */
         CHANGE_REMOVE_MANAGED_SAVE,
         /* Boots it, discarding any managed save image; a transient domain from its saved definition */
         CHANGE_START,
@@ -30,6 +37,9 @@ typedef enum ChangeKind {
         CHANGE_FORGET_DEFINITION,
         /* Like CHANGE_START, but prefers the saved definition, which includes hot-plugged devices */
         CHANGE_RESTART,
+        /* Reads its current job from libvirt's status file, for a domain whose job cannot be queried. The reply's message
+         * has libvirt's name of the job, or CHANGE_JOB_SENT */
+        CHANGE_READ_JOB,
         _CHANGE_KIND_MAX,
 } ChangeKind;
 
@@ -37,12 +47,14 @@ typedef struct ChangeRequest {
         uint32_t kind; /* ChangeKind */
         char uuid[DOMAIN_UUID_SIZE]; /* of the domain; "" if the request has a `uri` */
         char uri[256]; /* CONNECT, FREE_SLOT, OPEN_READ_ONLY: see daemon-uri.h; else "" */
-        char reserved[3];
+        /* KILL_FOR_REBOOT, ABORT_MIGRATION: what is left of KILL_BUDGET_USEC, in 10 ms plus one; 0: all of it */
+        uint8_t budget;
+        char reserved[2];
 } ChangeRequest;
 
 typedef struct ChangeReply {
         int32_t error; /* virErrorNumber, or an errno with OPEN_READ_ONLY; 0: done */
-        char message[252]; /* error message */
+        char message[252]; /* of the error, or as the ChangeKind says */
 } ChangeReply;
 
 static_assert(sizeof(ChangeRequest) == 300, "see IPC_VERSION");

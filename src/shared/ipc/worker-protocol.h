@@ -61,8 +61,8 @@ typedef enum WorkerJobFlags {
         WORKER_JOB_ONLY_HOST = 1 << 1, /* OnlyHost=yes: no other host runs these domains */
         WORKER_JOB_LOCK_START = 1 << 2, /* ABSENCE: take the start lock for another host */
         WORKER_JOB_HAS_PEERS = 1 << 3, /* a reboot needs the start lock of the other hosts */
-        WORKER_JOB_CHECK_CHANGE =
-                1 << 4, /* LIST: if libvirt could not destroy a domain, `message` says why */
+        /* LIST: if libvirt could not destroy a domain, `message` says why. RESOLVE: see WORKER_MIGRATING */
+        WORKER_JOB_CHECK_CHANGE = 1 << 4,
         _WORKER_JOB_FLAGS_ALL = WORKER_JOB_CHECK_CHANGE | WORKER_JOB_HAS_PEERS | WORKER_JOB_LABELS |
                                 WORKER_JOB_ONLY_HOST | WORKER_JOB_LOCK_START,
 } WorkerJobFlags;
@@ -93,6 +93,8 @@ typedef enum Restart {
 #define WORKER_OFF_UNTRUSTED "off-untrusted"
 /* In `proof` of RESOLVE: it cannot be fenced even while it is running; `message` says why. */
 #define WORKER_UNFENCEABLE "unfenceable"
+/* In `proof` of RESOLVE with CHECK_CHANGE: a migration prevents the proof; `message` says why. */
+#define WORKER_MIGRATING "migrating"
 
 typedef struct WorkerGrant {
         uint64_t id; /* of the job */
@@ -102,7 +104,7 @@ typedef struct WorkerGrant {
 
 typedef enum WorkerEventKind {
         WORKER_EVENT_READY = 1, /* ACT: requests the grant. ABSENCE: waits for the other hosts */
-        WORKER_EVENT_DEAD, /* ACT reboot: asks to restart. POWER_OFF if no other host has its disks */
+        WORKER_EVENT_DEAD, /* ACT reboot: asks to restart; has the proof. POWER_OFF if no other host has its disks */
         WORKER_EVENT_RESULT,
         _WORKER_EVENT_MAX,
 } WorkerEventKind;
@@ -115,7 +117,8 @@ typedef enum WorkerResult {
         WORKER_NOT_FOUND = 3, /* no such domain. IDENTIFY: no eligible one; see `message` */
         WORKER_AMBIGUOUS = 4, /* RESOLVE: the UUID of one domain is the name of another */
         WORKER_FOUND = 5, /* RESOLVE, IDENTIFY: name, uuid, power, state are set */
-        WORKER_OFF_PROVEN = 6, /* ACT off, reboot: it was running, and its termination was verified */
+        /* ACT off, reboot: it was running, and its termination was verified. With POWER_ON, it is being started again */
+        WORKER_OFF_PROVEN = 6,
         WORKER_ALREADY_OFF = 7, /* ACT off, reboot: it was not running. A reboot did not start it */
         WORKER_ALREADY_FENCED = 8, /* ACT off, reboot: another request killed that instance */
         WORKER_ON = 9, /* ACT on: it was started */

@@ -27,8 +27,12 @@ int action_from_string(const char *s, Action *ret) {
         return -EINVAL;
 }
 
+bool action_kills(Action a) {
+        return a == ACTION_OFF || a == ACTION_REBOOT;
+}
+
 bool action_changes_power(Action a) {
-        return a == ACTION_OFF || a == ACTION_REBOOT || a == ACTION_ON;
+        return action_kills(a) || a == ACTION_ON;
 }
 
 bool action_has_target(Action a) {

@@ -34,5 +34,8 @@ int action_from_string(const char *s, Action *ret);
 /* True for off, reboot, and on. */
 bool action_changes_power(Action a);
 
+/* True for off and reboot. */
+bool action_kills(Action a);
+
 /* True for the actions that name a domain: off, reboot, on, and status. */
 bool action_has_target(Action a);

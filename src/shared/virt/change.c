@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "change.h"
+#include "domain-files.h"
 #include "ellipsize.h"
 #include "hung-qemu.h"
 #include "log.h"
@@ -31,50 +32,121 @@ static ChangeReply make_reply(int r) {
         return r < 0 ? change_libvirt_failed() : (ChangeReply){};
 }
 
-char *change_live_definition(virDomainPtr d) {
-        return virDomainGetXMLDesc(d, VIR_DOMAIN_XML_SECURE | VIR_DOMAIN_XML_MIGRATABLE);
+static ChangeReply reply_of(const Call *c) {
+        return c->value < 0 ? change_refuse(c->error, "%s", c->message) : (ChangeReply){};
+}
+
+static int call_destroy(Call *c) {
+        return virDomainDestroyFlags(c->domain, 0);
+}
+
+/* Needs the domain's lock, but not its job. */
+static int call_is_active(Call *c) {
+        return virDomainIsActive(c->domain);
+}
+
+typedef struct Destroying {
+        virDomainPtr domain;
+        TimedCall *destroy, *probe;
+} Destroying;
+
+/* libvirtd reads the calls of a connection in order. So the domain is locked if a query about it is unanswered while a
+ * later call that needs no lock gets through. */
+static DestroyProgress wait_for_destroy(uint64_t deadline_usec, bool ask, void *userdata) {
+        Destroying *x = userdata;
+        unsigned long version;
+
+        if (ask && !x->probe)
+                x->probe = timed_call_start(call_is_active, &(Call){ .domain = x->domain });
+        if (timed_call_wait(x->destroy, deadline_usec))
+                return DESTROY_RETURNED;
+        if (!ask || !x->probe || virConnectGetLibVersion(virDomainGetConnect(x->domain), &version) < 0)
+                return DESTROY_CALLED;
+        if (!timed_call_wait(x->probe, 0))
+                return DESTROY_LOCKED;
+        x->probe = timed_call_free(x->probe);
+        return DESTROY_CALLED;
+}
+
+static ChangeReply destroy(virDomainPtr d, const char *uuid, bool is_local) {
+        const QemuDomain qemu = { PROC_DIR, QEMU_PIDS_DIR, virDomainGetName(d), uuid };
+        _cleanup_(hung_qemu_close) HungQemu process = { .pidfd = -1 };
+        Destroying x = { d };
+
+        if (is_local && qemu.name && hung_qemu_open(&qemu, &process) >= 0)
+                x.destroy = timed_call_start(call_destroy, &(Call){ .domain = d });
+        if (!x.destroy)
+                return make_reply(virDomainDestroyFlags(d, 0));
+        hung_qemu_watch(&process, HUNG_QEMU_GRACE_USEC, wait_for_destroy, &x);
+        ChangeReply reply = reply_of(timed_call_wait(x.destroy, UINT64_MAX));
+        if (reply.error == 0)
+                hung_qemu_kill_children(&process);
+        timed_call_free(x.destroy);
+        timed_call_free(x.probe);
+        return reply;
 }
 
 /* Failure is not fatal: the domain is killed anyway, since staying off is safer than running on. */
-static void keep_definition(virDomainPtr d, const char *directory, const char *uuid) {
-        _cleanup_free_ char *xml = NULL;
-        int r = -EIO;
+static void keep_definition(const Call *query, const char *directory, bool persistent, const char *uuid) {
+        int r = !query       ? -ETIME
+                : query->xml ? definition_keep(directory, persistent, uuid, query->xml)
+                             : -EIO;
 
-        /* If the domain is off, this is a repeated request, and the first one has saved the live definition. */
-        if (!directory || virDomainGetID(d) == (unsigned) -1)
-                return;
-        bool persistent = virDomainIsPersistent(d) != 0;
-        xml = change_live_definition(d);
-        if (xml) {
-                r = definition_keep(directory, persistent, uuid, xml);
-                explicit_bzero(xml, strlen(xml));
-        }
         if (r < 0)
                 log_warning_errno(r, "Cannot save the live definition of domain %s, so it will %s: %m", uuid,
                         persistent ? "restart from its stored one" : "stay off after the reboot");
 }
 
-static ChangeReply destroy(virDomainPtr d, const char *uuid, bool is_local) {
-        const QemuDomain qemu = { PROC_DIR, QEMU_PIDS_DIR, virDomainGetName(d), uuid };
-        pid_t watcher = is_local && qemu.name ? hung_qemu_watch(&qemu, HUNG_QEMU_GRACE_USEC) : -ESRCH;
-        ChangeReply reply = make_reply(virDomainDestroyFlags(d, 0));
+/* An answer that is too late for the budget may still arrive during the destroy. */
+static ChangeReply destroy_for_reboot(
+        virDomainPtr d, const char *directory, const char *uuid, uint64_t budget_end_usec) {
+        /* If the domain is off, this is a repeated request, and the first one has saved the live definition. */
+        if (!directory || virDomainGetID(d) == (unsigned) -1)
+                return destroy(d, uuid, directory != NULL);
 
-        hung_qemu_unwatch(watcher);
+        bool persistent = virDomainIsPersistent(d) != 0;
+        _cleanup_(timed_call_freep) TimedCall *query =
+                timed_call_start(call_get_xml, &(Call){ .domain = d, .flags = LIVE_DEFINITION_FLAGS });
+        const Call *in_time = timed_call_wait(query, budget_end_usec);
+        if (in_time)
+                keep_definition(in_time, directory, persistent, uuid);
+        ChangeReply reply = destroy(d, uuid, true);
+        if (!in_time)
+                keep_definition(timed_call_wait(query, 0), directory, persistent, uuid);
         return reply;
 }
 
-/* Aborts only a migration, not a backup or a dump. */
-static ChangeReply abort_migration(virDomainPtr d) {
-        int type = VIR_DOMAIN_JOB_NONE, n = 0, operation = VIR_DOMAIN_JOB_OPERATION_UNKNOWN;
-        virTypedParameterPtr parameters = NULL;
+/* Aborts only a migration, not a backup or a dump. Returns 0 if there is none. */
+static int call_abort_migration(Call *c) {
+        int operation = call_get_job_operation(c);
 
-        if (virDomainGetJobStats(d, &type, &parameters, &n, 0) < 0)
-                return change_libvirt_failed();
-        (void) virTypedParamsGetInt(parameters, n, VIR_DOMAIN_JOB_OPERATION, &operation);
-        virTypedParamsFree(parameters, n);
-        if (type == VIR_DOMAIN_JOB_NONE || operation != VIR_DOMAIN_JOB_OPERATION_MIGRATION_OUT)
-                return change_refuse(VIR_ERR_OPERATION_INVALID, "No outgoing migration is active");
-        return make_reply(virDomainAbortJob(d));
+        if (operation != VIR_DOMAIN_JOB_OPERATION_MIGRATION_OUT)
+                return operation < 0 ? -1 : 0;
+        return virDomainAbortJob(c->domain) < 0 ? -1 : 1;
+}
+
+static ChangeReply abort_migration(virDomainPtr d, uint64_t budget_end_usec) {
+        _cleanup_(timed_call_freep) TimedCall *call =
+                timed_call_start(call_abort_migration, &(Call){ .domain = d });
+        const Call *c = timed_call_wait(call, budget_end_usec);
+
+        if (!c)
+                return change_refuse(VIR_ERR_OPERATION_TIMEOUT, "libvirt did not answer in time");
+        return c->value == 0 ? change_refuse(VIR_ERR_OPERATION_INVALID, "No outgoing migration is active")
+                             : reply_of(c);
+}
+
+static ChangeReply read_job(virDomainPtr d) {
+        const char *name = virDomainGetName(d);
+        Status status;
+        int r = name ? domain_status_read(name, &status) : -ENOENT;
+
+        if (r < 0)
+                return change_refuse(VIR_ERR_SYSTEM_ERROR, "Cannot read its status file: %s", strerror(-r));
+        if (strcmp(status.job, STATUS_JOB_MIGRATION_OUT) == 0 &&
+                status_restart_state(&status) == RESTART_UNSETTLED)
+                return change_refuse(0, CHANGE_JOB_SENT);
+        return change_refuse(0, "%s", status.has_job ? status.job : "none");
 }
 
 /* FORCE_BOOT discards the managed save image, from which the guest would resume unaware that it was fenced. Some
@@ -88,11 +160,26 @@ static ChangeReply start(virDomainPtr d) {
         return make_reply(virDomainCreateWithFlags(d, 0));
 }
 
-/* A missing image is a success: the domain may just have been restored from it. */
+/* libvirt unlinks the file whether or not it knows of an image. A missing one is a success: the domain may just have been
+ * restored from it. */
 static ChangeReply remove_managed_save(virDomainPtr d) {
-        ChangeReply reply = make_reply(virDomainManagedSaveRemove(d, 0));
+        if (virDomainManagedSaveRemove(d, 0) >= 0)
+                return (ChangeReply){};
+        const virError *e = virGetLastError();
+        bool no_file = e && e->code == VIR_ERR_SYSTEM_ERROR && e->int1 == ENOENT;
+        ChangeReply reply = change_libvirt_failed();
 
-        return reply.error != 0 && virDomainHasManagedSaveImage(d, 0) == 0 ? (ChangeReply){} : reply;
+        return no_file || virDomainHasManagedSaveImage(d, 0) == 0 ? change_refuse(0, CHANGE_NO_IMAGE)
+                                                                  : reply;
+}
+
+static virDomainPtr create_from(virConnectPtr c, const char *live_xml) {
+        _cleanup_free_ char *xml = definition_for_restart(live_xml);
+        virDomainPtr d = virDomainCreateXML(c, xml ? xml : live_xml, 0);
+
+        if (xml)
+                explicit_bzero(xml, strlen(xml));
+        return d;
 }
 
 ChangeReply change_restart(virConnectPtr c, const char *uuid, const char *xml) {
@@ -101,7 +188,7 @@ ChangeReply change_restart(virConnectPtr c, const char *uuid, const char *xml) {
         /* It was started and saved since the kill. Creating it would leave the image for a later start to resume. */
         if (d && virDomainHasManagedSaveImage(d, 0) > 0)
                 return start(d);
-        created = virDomainCreateXML(c, xml, 0);
+        created = create_from(c, xml);
         if (created)
                 return (ChangeReply){};
         ChangeReply refused = change_libvirt_failed();
@@ -125,7 +212,8 @@ static ChangeReply restart(virConnectPtr c, virDomainPtr d, const char *director
         return reply;
 }
 
-ChangeReply change_domain(virConnectPtr c, const char *directory, ChangeKind kind, const char *uuid) {
+ChangeReply change_domain(virConnectPtr c, const char *directory, ChangeKind kind, const char *uuid,
+        uint64_t budget_end_usec) {
         if (kind == CHANGE_FORGET_DEFINITION) {
                 if (directory)
                         definition_forget(directory, uuid);
@@ -140,12 +228,13 @@ ChangeReply change_domain(virConnectPtr c, const char *directory, ChangeKind kin
         }
         switch (kind) {
         case CHANGE_KILL_FOR_REBOOT:
-                keep_definition(d, directory, uuid);
-                return destroy(d, uuid, directory != NULL);
+                return destroy_for_reboot(d, directory, uuid, budget_end_usec);
         case CHANGE_KILL:
                 return destroy(d, uuid, directory != NULL);
         case CHANGE_ABORT_MIGRATION:
-                return abort_migration(d);
+                return abort_migration(d, budget_end_usec);
+        case CHANGE_READ_JOB:
+                return read_job(d);
         case CHANGE_REMOVE_MANAGED_SAVE:
                 return remove_managed_save(d);
         case CHANGE_START:

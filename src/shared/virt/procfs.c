@@ -5,12 +5,41 @@
 
 #include <fcntl.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
 
 /* PF_KTHREAD in include/linux/sched.h; proc(5) shows it as "flags" */
 #define PROCESS_KTHREAD 0x00200000U
+
+int process_next(DIR *dir, pid_t *ret) {
+        for (;;) {
+                errno = 0;
+                const struct dirent *e = readdir(dir);
+
+                if (!e)
+                        return -errno;
+                if (e->d_name[0] >= '1' && e->d_name[0] <= '9') {
+                        *ret = (pid_t) strtol(e->d_name, NULL, 10);
+                        return 1;
+                }
+        }
+}
+
+bool process_has_vcpu(const char *proc, pid_t pid) {
+        char path[PATH_MAX];
+        ProcessStat stat;
+        pid_t thread;
+
+        (void) snprintf(path, sizeof(path), "%s/%d/task", proc, (int) pid);
+        _cleanup_(closedirp) DIR *dir = opendir(path);
+        while (dir && process_next(dir, &thread) > 0)
+                if (process_stat(dirfd(dir), thread, &stat) >= 0 &&
+                        (starts_with(stat.comm, "CPU 0/") || starts_with(stat.comm, "ALL CPUs/")))
+                        return true;
+        return false;
+}
 
 /* Arguments are NUL-terminated, but a read may end anywhere. Long arguments are truncated; options and UUIDs fit. */
 typedef struct Arguments {
@@ -120,8 +149,8 @@ int process_stat(int dir, pid_t pid, ProcessStat *ret) {
         *close_paren = '\0';
         (void) snprintf(s.comm, sizeof(s.comm), "%s", open_paren + 1);
         if (sscanf(close_paren + 1,
-                    " %c %*d %*d %*d %*d %*d %u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %ld %*d %" SCNu64,
-                    &s.state, &s.flags, &s.n_threads, &ticks) != 4)
+                    " %c %d %*d %*d %*d %*d %u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %ld %*d %" SCNu64,
+                    &s.state, &s.parent, &s.flags, &s.n_threads, &ticks) != 5)
                 return -EBADMSG;
         s.started_usec = ticks * (USEC_PER_SEC / (uint64_t) sysconf(_SC_CLK_TCK));
         *ret = s;

@@ -5,7 +5,14 @@
 
 #include "base.h"
 
+#include <dirent.h>
 #include <sys/types.h>
+
+/* Gets the next entry of /proc or /proc/PID/task. Returns 1, 0 at the end, or a negative errno. */
+int process_next(DIR *dir, pid_t *ret);
+
+/* True if one of its threads is named like a virtual CPU of QEMU: it runs a guest, and is not a wrapper. */
+bool process_has_vcpu(const char *proc, pid_t pid);
 
 /* Returns 1 if the file (/proc/PID/cmdline, relative to `dir`) contains "-uuid" followed by `uuid`, 0 if not, -ENODATA
  * if the command line is empty, or a negative errno from open() or read(). */
@@ -26,6 +33,7 @@ int process_has_pending(int dir, const char *path, int signal_number);
 typedef struct ProcessStat {
         char comm[64];
         char state;
+        pid_t parent;
         unsigned flags;
         long n_threads;
         uint64_t started_usec; /* CLOCK_BOOTTIME, to 10 ms */

@@ -194,6 +194,9 @@ static int send_all(int fd, const void *data, size_t size) {
 static int exchange(Job *j, WorkerEventKind what, PowerState power) {
         WorkerEvent e = { .kind = what, .id = j->request.id, .power = power };
         WorkerGrant grant;
+
+        memcpy(e.proof, j->result.proof, sizeof(e.proof));
+        memcpy(e.labels, j->result.labels, sizeof(e.labels));
         int r = ipc_send(j->fd, j->framing, IPC_WORKER_EVENT, &e, sizeof(e), 0);
 
         if (r >= 0)

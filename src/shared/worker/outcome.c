@@ -34,6 +34,10 @@ Outcome outcome_of_operation(Action action, WorkerResult result) {
                 result < _WORKER_RESULT_MAX && failures[result] ? failures[result] : "failed" };
 }
 
+bool outcome_is_termination(WorkerResult result) {
+        return result == WORKER_OFF_PROVEN || result == WORKER_REBOOTED || result == WORKER_OFF_START_FAILED;
+}
+
 Outcome outcome_of_status(PowerState power) {
         switch (power) {
         case POWER_ON:

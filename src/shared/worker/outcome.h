@@ -19,6 +19,9 @@ typedef struct Outcome {
  * match the action is a failure. */
 Outcome outcome_of_operation(Action action, WorkerResult result);
 
+/* True if the operation itself has terminated an instance. */
+bool outcome_is_termination(WorkerResult result);
+
 /* An unknown power state is a failure, neither on nor off. */
 Outcome outcome_of_status(PowerState power);
 

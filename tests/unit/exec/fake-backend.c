@@ -129,7 +129,8 @@ static int on_later(sd_event_source *s, void *userdata) {
 
                 e.result = !d ? WORKER_NOT_FOUND : t->kind == WORKER_JOB_ACT ? change(t, d) : WORKER_FOUND;
                 if (e.result == WORKER_UNFINISHED && t->task.handler) {
-                        t->task.handler->dead(&t->task, POWER_OFF, t->task.userdata);
+                        t->task.handler->dead(
+                                &t->task, &(WorkerEvent){ .power = POWER_OFF }, t->task.userdata);
                         return 0;
                 }
                 e.power = d ? d->power : POWER_UNKNOWN;

@@ -10,6 +10,7 @@ shared_tests = {
         'auth': [auth_dep, vectors_dep],
         'auth-fx2': [auth_dep, vectors_dep],
         'auth-key': [auth_dep],
+        'completed-request': [audit_dep],
         'conf': [shared_dep],
         'conf-file': [shared_dep],
         'conf-list': [shared_dep],
@@ -41,6 +42,8 @@ if want_host
                 'channels-conf': [channel_dep],
                 'hung-qemu': [change_dep],
                 'labels': [shared_dep, xml_dep],
+                'restart-definition': [change_dep],
+                'timed-call': [change_dep],
                 'unit-name': [channel_dep],
                 'xml': [shared_dep, xml_dep],
         }

@@ -27,7 +27,7 @@ typedef struct Qemu {
 } Qemu;
 
 /* The shell prints a line when it is ready. */
-static Qemu qemu_start(const char *uuid) {
+static Qemu shell_start(const char *program, const char *uuid) {
         int in[2], out[2];
         char text[16];
 
@@ -37,8 +37,7 @@ static Qemu qemu_start(const char *uuid) {
                 (void) dup2(in[0], STDIN_FILENO);
                 (void) dup2(out[1], STDOUT_FILENO);
                 (void) prctl(PR_SET_PDEATHSIG, SIGKILL);
-                (void) execl("/bin/sh", "sh", "-c", "trap : TERM; echo; while :; do read x; done", "sh",
-                        "-uuid", uuid, NULL);
+                (void) execl("/bin/sh", "sh", "-c", program, "sh", "-uuid", uuid, NULL);
                 _exit(127);
         }
         cr_assert_gt(pid, 0);
@@ -49,6 +48,10 @@ static Qemu qemu_start(const char *uuid) {
         (void) snprintf(text, sizeof(text), "%d", (int) pid);
         scratch_write_text("vm.pid", text);
         return q;
+}
+
+static Qemu qemu_start(const char *uuid) {
+        return shell_start("trap echo TERM; echo; while :; do read x; done", uuid);
 }
 
 static void qemu_stop(const Qemu *q) {
@@ -68,60 +71,106 @@ static void qemu_done(Qemu *q) {
         safe_close(q->output);
 }
 
-Test(hung_qemu, only_a_sigterm_that_stays_pending_during_the_destroy_is_escalated) {
-        /* s: SIGSTOP, t: SIGTERM, w: the destroy is called, u: it returns */
+/* Plays libvirt. s: SIGSTOP, t: SIGTERM, l: the domain is locked from now on. The destroy returns after some polls. */
+typedef struct Script {
+        const Qemu *qemu;
+        const char *steps;
+        unsigned n_polls;
+        bool locked;
+} Script;
+
+static void play(Script *s, char until) {
+        for (; *s->steps != until; s->steps++)
+                if (*s->steps == 's')
+                        qemu_stop(s->qemu);
+                else if (*s->steps == 't')
+                        cr_assert_eq(kill(s->qemu->pid, SIGTERM), 0);
+                else if (*s->steps == 'l')
+                        s->locked = true;
+}
+
+static DestroyProgress wait_for_destroy(uint64_t deadline_usec, bool ask, void *userdata) {
+        Script *s = userdata;
+        char line;
+
+        /* A running shell confirms the signal, which is no longer pending then. */
+        bool confirms = strchr(s->steps, 'T');
+        if (confirms)
+                cr_assert(kill(s->qemu->pid, SIGTERM) == 0 && read(s->qemu->output, &line, 1) == 1);
+        play(s, '\0');
+        (void) poll(NULL, 0, 25);
+        if (++s->n_polls > 10)
+                return DESTROY_RETURNED;
+        return ask && s->locked ? DESTROY_LOCKED : DESTROY_CALLED;
+}
+
+Test(hung_qemu, sigkill_is_sent_only_while_libvirt_waits_for_the_exit) {
+        /* w: the destroy is called. T: SIGTERM is sent and handled */
         static const struct {
-                const char *name, *uuid, *steps;
+                const char *name, *steps;
                 uint64_t grace_usec;
                 bool killed;
         } table[] = {
-                { "stopped", UUID, "swt", 0, true },
-                { "stopped after the call", UUID, "wst", 0, true },
-                { "within the grace period", UUID, "swt", 3600 * USEC_PER_SEC, false },
-                { "libvirt has not begun", UUID, "sw", 0, false },
-                { "libvirt has answered", UUID, "swut", 0, false },
-                { "the signal is not libvirt's", UUID, "stw", 0, false },
-                { "the PID file names another domain's process", OTHER, "swt", 0, false },
+                { "stopped", "swt", 0, true },
+                { "stopped after the call", "wst", 0, true },
+                { "within the grace period", "swtl", 3600 * USEC_PER_SEC, false },
+                { "libvirt has not begun", "sw", 0, false },
+                { "the signal is not libvirt's", "stw", 0, false },
+                { "an earlier signal hides libvirt's", "stwl", 0, true },
+                { "it takes the signal and stays", "wTl", 0, true },
+                { "it takes another's signal while the call is queued", "wT", 0, false },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
-                _cleanup_(qemu_done) Qemu q = qemu_start(table[i].uuid);
-                pid_t watcher = -1;
+                _cleanup_(qemu_done) Qemu q = qemu_start(UUID);
+                _cleanup_(hung_qemu_close) HungQemu hung = { .pidfd = -1 };
+                Script script = { &q, table[i].steps };
 
-                for (const char *step = table[i].steps; *step; step++)
-                        if (*step == 's')
-                                qemu_stop(&q);
-                        else if (*step == 't')
-                                cr_assert_eq(kill(q.pid, SIGTERM), 0);
-                        else if (*step == 'w')
-                                watcher = hung_qemu_watch(&domain, table[i].grace_usec);
-                        else
-                                hung_qemu_unwatch(TAKE(watcher, -1));
+                play(&script, 'w');
+                cr_assert_eq(hung_qemu_open(&domain, &hung), 0);
+                hung_qemu_watch(&hung, table[i].grace_usec, wait_for_destroy, &script);
                 cr_expect_eq(qemu_exits(&q, table[i].killed ? DIES_MS : SURVIVES_MS), table[i].killed, "%s",
                         table[i].name);
-                hung_qemu_unwatch(watcher);
         }
 }
 
 Test(hung_qemu, the_next_instance_of_the_domain_is_left_alone) {
         Qemu first = qemu_start(UUID);
-        pid_t watcher = hung_qemu_watch(&domain, 0);
-        _cleanup_(qemu_done) Qemu next = qemu_start(UUID);
+        _cleanup_(hung_qemu_close) HungQemu hung = { .pidfd = -1 };
 
-        cr_assert_gt(watcher, 0);
-        qemu_stop(&next);
-        cr_assert_eq(kill(next.pid, SIGTERM), 0);
+        cr_assert_eq(hung_qemu_open(&domain, &hung), 0);
+        _cleanup_(qemu_done) Qemu next = qemu_start(UUID);
+        Script script = { &next, "stl" };
         qemu_done(&first);
-        cr_assert_eq(waitpid(watcher, NULL, 0), watcher, "it exits with the process that it watches");
+        hung_qemu_watch(&hung, 0, wait_for_destroy, &script);
+        hung_qemu_kill_children(&hung);
+        cr_expect_eq(script.n_polls, 1, "it returns with the exit of the process that it watches");
         cr_expect_not(qemu_exits(&next, SURVIVES_MS));
+}
+
+Test(hung_qemu, only_its_descendants_with_the_uuid_are_killed_with_a_wrapper) {
+        _cleanup_(qemu_done) Qemu stranger = qemu_start(UUID);
+        _cleanup_(qemu_done) Qemu wrapper =
+                shell_start("exec 3<&0; sh -c 'echo; read x; :' sh \"$@\" <&3 & wait; echo; read x", UUID);
+        _cleanup_(hung_qemu_close) HungQemu hung = { .pidfd = -1 };
+        char line;
+
+        cr_assert_eq(hung_qemu_open(&domain, &hung), 0);
+        cr_expect_eq(hung.n_children, 1);
+        hung_qemu_kill_children(&hung);
+        cr_expect_eq(read(wrapper.output, &line, 1), 1, "the wrapper sees its child exit");
+        cr_expect_not(qemu_exits(&stranger, SURVIVES_MS));
 }
 
 Test(hung_qemu, nothing_is_watched_without_a_valid_pid_file) {
         static const char *const table[] = { "", "0", "-1", "x", "2147483647" };
+        HungQemu hung;
 
-        cr_expect_eq(hung_qemu_watch(&domain, 0), -ENOENT);
+        cr_expect_eq(hung_qemu_open(&domain, &hung), -ENOENT);
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 scratch_write_text("vm.pid", table[i]);
-                cr_expect_lt(hung_qemu_watch(&domain, 0), 0, "%s", table[i]);
+                cr_expect_lt(hung_qemu_open(&domain, &hung), 0, "%s", table[i]);
         }
+        _cleanup_(qemu_done) Qemu other = qemu_start(OTHER);
+        cr_expect_eq(hung_qemu_open(&domain, &hung), -EBADMSG, "it names another domain's process");
 }

@@ -196,26 +196,49 @@ Test(qemu_process, finds_a_process_until_it_is_gone) {
         bool waited = true;
 
         cr_expect_eq(qemu_find(&d, &found), QEMU_NONE);
-        cr_expect_eq(qemu_wait_for_exit(&d, 0, &found, &waited), QEMU_NONE);
+        cr_expect_eq(qemu_wait_for_exit(&d, NULL, 0, &found, &waited), QEMU_NONE);
         cr_expect_not(waited);
         pid = start(uuid, &end);
         cr_expect_eq(qemu_find(&d, &found), QEMU_RUNNING);
         cr_expect_eq(found, pid);
         found = 0;
-        cr_expect_eq(qemu_wait_for_exit(&d, 0, &found, &waited), QEMU_RUNNING);
-        cr_expect_eq(
-                qemu_wait_for_exit(&d, now_monotonic() + 20 * USEC_PER_MSEC, &found, &waited), QEMU_RUNNING);
+        cr_expect_eq(qemu_wait_for_exit(&d, NULL, 0, &found, &waited), QEMU_RUNNING);
+        cr_expect_eq(qemu_wait_for_exit(&d, NULL, now_monotonic() + 20 * USEC_PER_MSEC, &found, &waited),
+                QEMU_RUNNING);
         cr_expect_eq(found, pid);
         killer = fork();
         if (killer == 0) {
                 (void) poll(NULL, 0, 1000); /* it must still live during the first search */
                 _exit(kill(pid, SIGKILL) < 0);
         }
-        cr_expect_eq(
-                qemu_wait_for_exit(&d, now_monotonic() + 60 * USEC_PER_SEC, &found, &waited), QEMU_NONE);
+        cr_expect_eq(qemu_wait_for_exit(&d, NULL, now_monotonic() + 60 * USEC_PER_SEC, &found, &waited),
+                QEMU_NONE);
         cr_expect(waited);
         finish(killer, -1);
         finish(pid, end); /* until here it was a zombie, which counts as dead */
+}
+
+Test(qemu_process, after_a_kill_every_process_but_those_of_a_later_instance_counts) {
+        QemuDomain d = domain();
+        QemuKilled killed = {};
+        pid_t found = 0;
+        bool waited;
+        int end;
+
+        pid_t pid = start(uuid, &end);
+        cr_assert_eq(qemu_instance(&d, pid, &killed.instance), 0);
+        cr_expect_eq(
+                qemu_wait_for_exit(&d, &killed, 0, &found, &waited), QEMU_RUNNING, "the child of a wrapper");
+        cr_expect_eq(found, pid);
+        put_pid("other.pid", pid);
+        cr_expect_eq(qemu_wait_for_exit(&d, &killed, 0, &found, &waited), QEMU_RUNNING,
+                "an unlocked PID file hides nothing");
+        put_pid("vm.pid", pid);
+        cr_expect_eq(
+                qemu_wait_for_exit(&d, &killed, 0, &found, &waited), QEMU_RUNNING, "the killed one itself");
+        killed.instance.started_usec--;
+        cr_expect_eq(qemu_wait_for_exit(&d, &killed, 0, &found, &waited), QEMU_NONE, "a later instance");
+        finish(pid, end);
 }
 
 /* When QEMU is killed, its first thread may be a zombie while another one waits for its disk. */

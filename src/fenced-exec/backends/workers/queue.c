@@ -200,7 +200,7 @@ static void on_grant_request(Job *j, const WorkerEvent *event) {
 
         j->awaits_restart = event->kind == WORKER_EVENT_DEAD;
         if (j->awaits_restart && t->handler)
-                t->handler->dead(t, (PowerState) event->power, t->userdata);
+                t->handler->dead(t, event, t->userdata);
         else if (j->awaits_restart)
                 queue_restart(t, queue_of(j)->has_peers ? RESTART_UNLOCKED : RESTART_YES);
         else if (t->granted)

@@ -76,3 +76,32 @@ Test(decision, a_copied_domain_needs_the_start_lock) {
         cr_expect_eq(decision_restart_lock(POWER_OFF, true), START_LOCK_LIVE_HOSTS);
         cr_expect_eq(decision_restart_lock(POWER_OFF, false), START_LOCK_NONE);
 }
+
+Test(decision, a_repeated_request_needs_only_the_hosts_that_its_first_attempt_needed) {
+        Decision d = request(ACTION_REBOOT);
+
+        cr_expect_eq(decision_repeated(&d, true), STEP_REPLY_OFF);
+
+        d = request(ACTION_OFF);
+        cr_expect_eq(decision_repeated(&d, false), STEP_VERIFY);
+        cr_expect_eq(locate(&d, shared, unresponsive(LISTED_DEFINED)), STEP_REPLY_OFF);
+
+        d = request(ACTION_OFF);
+        cr_expect_eq(decision_repeated(&d, false), STEP_VERIFY);
+        cr_expect_eq(locate(&d, shared, unresponsive(LISTED_RUNNING)), STEP_LOCATE);
+        cr_expect_eq(locate(&d, shared, unresponsive(LISTED_RUNNING)), STEP_FAIL_UNREACHABLE);
+
+        d = request(ACTION_REBOOT);
+        cr_expect_eq(decision_repeated(&d, false), STEP_VERIFY);
+        cr_expect_eq(locate(&d, shared, running), STEP_OPERATE, "a second instance");
+        cr_expect_eq(d.action, ACTION_OFF);
+}
+
+Test(decision, a_reboot_whose_start_is_slow_is_answered_like_a_completed_one) {
+        const WorkerEvent starting = { .result = WORKER_OFF_PROVEN, .power = POWER_ON };
+        Decision d = request(ACTION_REBOOT);
+
+        cr_expect_eq(locate(&d, running, shared), STEP_OPERATE);
+        d.needs_proof = true;
+        cr_expect_eq(decision_operated(&d, &starting, 0), STEP_REPLY_RESULT);
+}

@@ -9,6 +9,7 @@
 #include "fake-backend.h"
 #include "loop.h"
 #include "request/pipeline.h"
+#include "scratch.h"
 
 #define VM(last) "00000000-0000-4000-8000-00000000000" last
 
@@ -67,9 +68,8 @@ static bool on_done(const RequestResult *result, void *userdata) {
         return true;
 }
 
-static Outcome execute(Fixture *s, Action action, const char *target) {
-        static uint8_t number;
-        FenceRequest request = { .idempotency_key = { ++number },
+static Outcome execute_as(Fixture *s, uint8_t idempotency_key, Action action, const char *target) {
+        FenceRequest request = { .idempotency_key = { idempotency_key },
                 .received_usec = now_boottime(),
                 .deadline_usec = now_monotonic() + LOOP_LIMIT_USEC,
                 .action = action,
@@ -82,6 +82,42 @@ static Outcome execute(Fixture *s, Action action, const char *target) {
         cr_assert_not(o.done, "never before it returns");
         loop_until(s->event, o.done);
         return o;
+}
+
+static Outcome execute(Fixture *s, Action action, const char *target) {
+        static uint8_t number;
+
+        return execute_as(s, ++number, action, target);
+}
+
+Test(context, a_reboot_that_is_repeated_after_a_restart_and_other_requests_is_not_executed,
+        .init = scratch_set_up, .fini = scratch_tear_down) {
+        Fixture s;
+
+        set_up(&s);
+        s.dispatcher.completed_requests = scratch;
+        cr_expect_eq(execute_as(&s, 201, ACTION_REBOOT, "web1").reply, REPLY_SUCCESS);
+        cr_expect_eq(execute_as(&s, 202, ACTION_REBOOT, "web1").reply, REPLY_SUCCESS);
+        cr_expect_not_null(strstr(s.record, "FENCE_RESULT=rebooted\n"), "%s", s.record);
+        tear_down(&s);
+
+        set_up(&s);
+        s.dispatcher.completed_requests = scratch;
+        s.here[0].error = "the lookup is not needed";
+        Outcome o = execute_as(&s, 201, ACTION_REBOOT, "web1");
+        cr_expect_eq(o.reply, REPLY_SUCCESS);
+        cr_expect_str_eq(o.uuid, VM("1"));
+        cr_expect_not_null(strstr(s.record, "FENCE_RESULT=already-fenced\n"), "%s", s.record);
+        cr_expect_eq(s.n_records, 1);
+        cr_expect_eq(execute_as(&s, 203, ACTION_REBOOT, "web1").reply, REPLY_FAILURE, "another request");
+
+        policy_unref(s.dispatcher.rules.policy);
+        cr_assert_eq(policy_load("/nonexistent", POLICY_DEFAULT_DENY, NULL, &s.dispatcher.rules.policy,
+                             &(ConfError){}),
+                0);
+        cr_expect_eq(
+                execute_as(&s, 202, ACTION_REBOOT, "web1").reply, REPLY_DENIED, "the policy still applies");
+        tear_down(&s);
 }
 
 Test(context, executes_every_action_on_any_backend) {
