@@ -33,6 +33,7 @@ static void inspect(virDomainPtr domain, char *const *bind_directories, ProbedDo
         d->live = c.live;
         d->has_vsock = details->has_vsock;
         d->has_filter = details->has_filter;
+        d->has_volatile_tpm = details->has_volatile_tpm;
         d->link = domain_channel_link(d->name, &c);
         d->unserved = details->unserved;
         d->flaw = details->flaw;

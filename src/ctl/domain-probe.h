@@ -10,7 +10,7 @@ typedef struct ProbedDomain {
         char name[256], uuid[WIRE_UUID_SIZE + 1];
         bool inspected; /* otherwise the rest is zero */
         bool running, persistent, defined, live; /* see DomainChannel */
-        bool has_vsock, has_filter; /* see Channels */
+        bool has_vsock, has_filter, has_volatile_tpm; /* see Channels */
         ChannelLink link;
         const char *unserved, *flaw; /* static; see Channels */
 } ProbedDomain;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Checks the units through which the executor reaches its backend, and the libvirt hook. */
+/* Checks the units through which the executor reaches its backend, the libvirt hook, and what a destroy would delete. */
 
 #include "daemon-uri.h"
 #include "doctor/checks.h"
@@ -98,6 +98,21 @@ static void check_hook(Doctor *d) {
         problem_command(p, "systemctl try-reload-or-restart %s.service", daemon);
 }
 
+static void check_tpms(Doctor *d) {
+        for (size_t i = 0; d->domains && i < d->domains->n; i++) {
+                const ProbedDomain *domain = &d->domains->list[i];
+
+                if (domain->persistent || !domain->has_volatile_tpm || !doctor_find_member(d, domain->uuid))
+                        continue;
+                Problem *p = problem_add(&d->checks, SEVERITY_WARN, "tpm-not-persistent", domain->name,
+                        "%s will lose the contents of its TPM when it is fenced", domain->name);
+                problem_cause(
+                        p, "libvirt deletes the state of an emulated TPM when a transient domain stops");
+                problem_cure(p,
+                        "make the domain persistent: save the output of virsh dumpxml --migratable --security-info, and pass it to virsh define. To keep it transient, add persistent_state='yes' to the TPM's <backend> as well, shut it down, undefine it with --keep-tpm --keep-nvram, and create it from that file");
+        }
+}
+
 void doctor_check_libvirt(Doctor *d) {
         const char *backend = d->health.backend;
         DaemonUri uri;
@@ -122,4 +137,5 @@ void doctor_check_libvirt(Doctor *d) {
                         (unsigned long long) (d->domains->latency_usec / USEC_PER_MSEC), d->domains->n,
                         d->domains->n == 1 ? "" : "s");
         check_hook(d);
+        check_tpms(d);
 }

@@ -49,6 +49,12 @@ static bool has_clean_filter(const xmlNode *interface) {
         return false;
 }
 
+static bool is_volatile_tpm(const xmlNode *tpm) {
+        const xmlNode *backend = find(tpm->children, "backend");
+
+        return has(backend, "type", "emulator") && !has(backend, "persistent_state", "yes");
+}
+
 static void read_device(const xmlNode *device, char *const *bind_directories, Channels *c) {
         const xmlNode *source = find(device->children, "source"), *target = NULL;
         Port p = { .is_unix = has(device, "type", "unix"), .path_error = -ENOENT };
@@ -57,6 +63,8 @@ static void read_device(const xmlNode *device, char *const *bind_directories, Ch
                 c->has_controller = true;
         if (is_element(device, "vsock"))
                 c->has_vsock = true;
+        if (is_element(device, "tpm") && is_volatile_tpm(device))
+                c->has_volatile_tpm = true;
         if (is_element(device, "interface") && (get(source, "bridge") || get(source, "network")) &&
                 has_clean_filter(device))
                 c->has_filter = true;

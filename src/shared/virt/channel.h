@@ -36,6 +36,7 @@ typedef struct Channels {
         /* The other ways in which the host can tell that a request is this domain's: */
         bool has_vsock;
         bool has_filter; /* a bridge port with clean-traffic and a fixed address */
+        bool has_volatile_tpm; /* libvirt deletes its state when a transient domain stops */
 } Channels;
 
 /* Reads a <domain>, also inside libvirt's <domstatus>. Serial, console and channel devices of type
