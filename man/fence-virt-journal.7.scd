@@ -90,6 +90,7 @@ Empty fields are omitted.
 _off-proven_, _on_, _rebooted_, _off-start-failed_
 	Success; with the last, the domain is off but failed to restart. The executing host logs one such record per
 	operation. A forwarding host logs another, with the same _FENCE_REQUEST_ID_ and _FENCE_BACKEND=host_.
+	A _reboot_ whose start is slow has _off-proven_ when it is answered, and a second record when the start has ended.
 
 _already-off_, _already-on_
 	Success: the domain was already in that state.

@@ -191,7 +191,8 @@ accepted once, before its deadline. Fencing within a host is unaffected. (_lab/b
 This attacker has the keys and the policy, and through *fenced-change*(8) *can* destroy and start every local domain, remove
 managed save images and abort migrations. The attacker *cannot* define or modify a domain, write files through libvirt, or
 talk to QEMU. (_lab/rights_) Read access to libvirt remains even where its sockets are closed to other users.
-(_smoke/libvirt_) The attacker cannot have any process signalled but the QEMU of a domain that libvirt is destroying.
+(_smoke/libvirt_) The attacker cannot have any process signalled but the QEMU of a domain that libvirt is destroying, or its
+wrapper.
 
 The executor has no network access. It parses fixed-size guest packets, D-Bus and netlink messages, and peer messages of up
 to 60,000 bytes. Only workers use libvirt and parse its XML. They run as the same user, and could falsely report a domain as

@@ -60,7 +60,7 @@ configuration error, the last valid configuration stays in effect.
 
 [[ *Target of an* off *request*
 :[ *Result*
-|  running on this host
+|  running or paused on this host, even if its QEMU or a job such as a backup hangs
 :  Success, once its QEMU process has exited. Its managed save image is removed, so that the guest cannot resume.
 |  migrating to another host
 :  The same, after aborting the migration. If it is too late to abort, failure; the guest keeps running on the destination.

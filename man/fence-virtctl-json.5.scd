@@ -160,6 +160,8 @@ Each of *metrics* has *name*, *labels* and *value*; see *fence-virt-metrics*(8).
 :  the labels of a member, or of another domain, are invalid or unknown
 |  *member-state-unknown*, *member-unreachable*
 :  the backend or a host cannot tell whether it runs
+|  *member-migrating*
+:  it may run on the other host of a migration
 |  *member-ungated*
 :  its host is down, but could start it unnoticed
 |  *shared-storage*
@@ -193,6 +195,8 @@ Each of *metrics* has *name*, *labels* and *value*; see *fence-virt-metrics*(8).
 :  the old daemon still runs
 |  *hook-inactive*
 :  libvirt does not run the hook
+|  *tpm-not-persistent*
+:  a fence would delete the TPM state of a transient member
 |  *channel-missing*, *channel-invalid*
 :  a member has no channel, or a faulty one
 |  *channel-not-live*, *channel-not-persistent*

@@ -71,7 +71,7 @@ Parameter names for standard input are shown in brackets.
 
 *-o* _ACTION_ [_action_]
 	_off_, _on_, _reboot_ (the default), _status_, _list_, _list-status_, _monitor_, _null_, _metadata_, _validate-all_.
-	_reboot_ does not start a domain that was off. _null_ does nothing, and always fails.
+	_reboot_ does not start a domain that was off, and waits for the start for five seconds at most. _null_ does nothing, and always fails.
 
 *-n* _DOMAIN_ [_plug_; _port_, _domain_ and *-H* are also accepted]
 	The target domain, by name (up to 63 bytes) or UUID.

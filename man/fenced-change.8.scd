@@ -19,6 +19,7 @@ UUID, and performs one of these operations:
 - start it, discarding its managed save image
 - remove its managed save image
 - abort its outgoing migration. Other libvirt jobs, such as backups, continue.
+- tell its current job, from libvirt's status file
 
 Definitions from sources other than libvirt are never accepted.
 
@@ -26,16 +27,32 @@ fence-virt-exec.service starts the socket _/run/fence-virt/change.sock_ automati
 user fence-virt and root may connect. Each worker that makes a change gets its own fenced-change process, which exits with
 the worker. If the socket is masked, status and list work, but all power actions fail.
 
+# STUCK JOBS
+
+Most libvirt queries about a domain wait for its job, and so block during a stuck backup, snapshot or save. Before a destroy,
+all of them together get half a second. If libvirt does not tell whether the domain is migrating, fenced-change reads that from
+_/run/libvirt/qemu/NAME.xml_.
+
+A paused domain can complete a migration without an event. If its migration cannot be aborted because QEMU hangs, or a remote
+libvirt does not tell its job, it is destroyed after six seconds, but not reported as off unless the other hosts confirm that.
+
+A fence does wait wherever *virsh destroy* waits: for a hook script that libvirt runs for this domain, and for a libvirtd that
+hangs. It also needs one of libvirtd's _max_workers_ threads to read labels and to look for a managed save image, and for a
+paused domain the directory of those images.
+
 # HUNG QEMU
 
-To destroy a domain, libvirt sends SIGTERM to QEMU, and SIGKILL ten seconds later. If QEMU leaves that SIGTERM pending for half
-a second, because it is stopped or blocked in the kernel, fenced-change sends SIGKILL itself and logs it. It signals only the
-process in the domain's PID file, and only if that has the domain's UUID on its command line. The request still waits for
-libvirt, which tells a destroyed domain from one that has migrated.
+To destroy a domain, libvirt sends SIGTERM to QEMU, and SIGKILL ten seconds later. If QEMU has not exited after half a second,
+because it is stopped, deadlocked or waits for its storage, fenced-change sends SIGKILL itself and logs it. As in a power cut,
+writes that the guest has not flushed may be lost. It does so only while libvirt's SIGTERM is pending or libvirt keeps the
+domain locked, and only to the process in the domain's PID file, if that has the domain's UUID on its command line. The request
+still waits for libvirt, which tells a destroyed domain from one that has migrated.
 
-The full ten seconds pass if QEMU handles SIGTERM but does not exit, as in a deadlock; if it had a SIGTERM pending before the
-request; or if libvirt runs in another PID namespace. A process in uninterruptible sleep survives SIGKILL until it wakes up, and
-is not reported as off before.
+If _<emulator>_ is a wrapper that runs QEMU as its child, libvirt ends only the wrapper. fenced-change then kills those of its
+descendants that have the UUID, up to 64.
+
+The full ten seconds pass if libvirt runs in another PID namespace. A process in uninterruptible sleep survives SIGKILL until it
+wakes up, and is not reported as off before.
 
 This needs _CAP_KILL_, the only capability of the service. To withdraw it, run *systemctl edit fence-virt-change@.service* and
 enter:
@@ -54,7 +71,13 @@ fenced-change keeps the live definition in _/run/fence-virt-change_, and uses it
 A persistent domain boots from its stored definition instead, and a transient one stays off, if:
 
 - libvirt refuses the live definition, for example because a hot-plugged disk no longer exists. fenced-change logs the cause.
-- a QEMU monitor command hangs, with libvirt newer than 9.0. Reading the definition would delay the fence by 30 seconds.
+- libvirt does not return the definition by the end of the destroy. Since libvirt 11.0, that happens if the domain's job is stuck.
+
+A _<transient/>_ disk gets a new overlay.
+
+When a transient domain stops, for _off_ as for _reboot_, libvirt deletes the metadata of its snapshots and checkpoints, and
+*the state of its emulated TPM*, which a power cut would keep. Set _persistent_state='yes'_ on the TPM's backend, or make the
+domain persistent. *fence-virtctl doctor* warns of such a TPM.
 
 # SUPPORTED HYPERVISORS
 
@@ -117,8 +140,13 @@ vdsm stores the password in _/etc/pki/vdsm/keys/libvirt_password_.
 
 # POLKIT
 
+libvirt asks polkit about every client but root. If polkit refuses a worker or fails, as with _hidepid=2_ on _/proc_, the worker
+uses root's read-only connection as under RESTRICTED SOCKETS. So it does if polkit has not answered after half a second; it then
+logs a warning, and for a minute no worker asks polkit. polkit rules therefore cannot protect a domain from fencing: use
+_Never=_, see *fence-virt.conf*(5).
+
 If libvirt's access control is enabled (_access_drivers = [ "polkit" ]_ in libvirtd.conf), workers need permission to read
-domains. The installed _/usr/share/polkit-1/rules.d/50-fence-virt.rules_ grants it.
+domains. The installed _/usr/share/polkit-1/rules.d/50-fence-virt.rules_ grants it. libvirt then needs polkit even for root.
 
 # SEE ALSO
 

@@ -32,8 +32,9 @@ A request is processed in this order:
 . Execute the operation, one per domain at a time, and verify its result.
 . Write the audit record, then reply.
 
-A repeated request joins the original and gets the same reply. If the guest disconnects before the operation starts, the
-request is cancelled.
+A repeated request joins the original and gets the same reply. Once it has fenced, repetitions succeed for two minutes without
+fencing again, also after a restart of the executor. If the guest disconnects before the operation starts, the request is
+cancelled.
 
 # CONCURRENT REQUESTS
 
@@ -47,8 +48,8 @@ and dropped afterwards. This requires that the requesting domain is known, which
 
 A worker obtains a grant from the executor before changing a domain. It then completes the operation and writes the record,
 even if the executor is stopped, restarted or killed; systemd logs it as a "left-over process". If the worker dies too, its
-successor completes the operation from the intent log in _/run/fence-virt-exec/orders_. The guest sees a failure and may
-retry.
+successor completes the operation from the intent log in _/run/fence-virt-exec/orders_. The guest loses its connection, and
+the agent repeats the request.
 
 # UPGRADES
 
@@ -86,10 +87,11 @@ descriptor, or leaves 2048 replies or 64 MiB unread. systemd restarts the listen
 
 libvirt 9.0 can report success while the process is still running. For local QEMU domains, the worker therefore opens a pidfd
 on the process in libvirt's PID file *before* having the domain destroyed, and replies only after the kernel reports its
-exit. If the process cannot be found, _off_ fails and nothing is destroyed. For other drivers, the proof is the domain state,
-queried again from a responsive hypervisor.
+exit. That process may be a wrapper, or the file may be missing, so the worker then also waits for every other process with the
+domain's UUID as _-uuid_ argument, except those of a later instance. For other drivers, the proof is the domain state, queried
+again from a responsive hypervisor.
 
-If libvirt reports a domain as already off, the worker checks that no local process has its UUID as _-uuid_ argument. If one
+If libvirt reports a domain as already off, the worker checks that no local process has its UUID as that argument. If one
 does, the status is "on", _on_ does not start a second instance, and _off_ waits for the process to exit.
 
 Before destroying a domain, the worker has its migration aborted, and monitors libvirt events until it has terminated. A
@@ -97,6 +99,10 @@ guest that migrates away at that moment is thus not reported as off. WHAT FENCED
 
 _reboot_ is a confirmed _off_ followed by a start. If the start fails, the request still succeeds, since the node is fenced,
 and the result is _off-start-failed_. A domain that was off stays off.
+
+If the start takes more than five seconds, the request succeeds then, with the result _off-proven_. The start continues, and
+gets a second record. Until the guest runs, another _reboot_ succeeds as _already-fenced_, and _off_ destroys the QEMU that is
+starting.
 
 # STATUS
 
