@@ -144,12 +144,6 @@ void intent_drop_start_lock(const IntentFile *f) {
         remove_marker(f->dir, f->uuid, START_LOCK_SUFFIX);
 }
 
-void intent_peek(const char *directory, const char *uuid, IntentRecord *ret) {
-        _cleanup_close_ int dir = open_directory(directory), fd = open_readonly(dir, uuid, O_NOFOLLOW);
-
-        intent_log_read(fd, ret);
-}
-
 int intent_cancel_start(const char *directory, const char *uuid) {
         _cleanup_close_ int dir = open_directory(directory);
 

@@ -34,10 +34,7 @@ bool intent_each(const char *directory, bool (*each)(const char *uuid, void *use
 int intent_take_start_lock(const IntentFile *f);
 void intent_drop_start_lock(const IntentFile *f);
 
-/* For a worker that waits for the lock: reads the record of its holder. All zero if there is none. */
-void intent_peek(const char *directory, const char *uuid, IntentRecord *ret);
-
-/* For the same worker: the holder must not try to start the domain again. */
+/* For a worker that waits for the lock: the holder must not try to start the domain again. */
 int intent_cancel_start(const char *directory, const char *uuid);
 /* For the holder: returns and clears that request. */
 bool intent_take_start_cancellation(const IntentFile *f);

@@ -448,7 +448,7 @@ static int off(Kill *k) {
         k->split_brain = migration_state_read(&marker_paths, k->j->request.request.uuid, &when) ==
                          MIGRATION_SPLIT_BRAIN;
         open_process(k);
-        if (started_after_request(k))
+        if (started_after_request(k) && !k->j->granted) /* granted: to end the start that has led to it */
                 return reply_instance_gone(k);
         k->was_incoming = k->l->proof_method == PROOF_BY_PIDFD && !was_cold_boot(k);
         uint64_t asked_usec = now_monotonic();

@@ -235,9 +235,10 @@ static int after_termination(Libvirt *l, Job *j, IntentFile *f) {
         int r;
 
         if (!maybe_started) {
+                /* First: an executor stops waiting for it when the phase changes. */
+                record_for_repetition(j, f, reboot && j->result.migration == WORKER_MIGRATION_NONE);
                 intent_record_termination(f, l->uri, &j->request.request, j->result.proof,
                         reboot ? INTENT_START : INTENT_KILL);
-                record_for_repetition(j, f, reboot && j->result.migration == WORKER_MIGRATION_NONE);
         }
         if (!reboot)
                 return succeed(j, WORKER_OFF_PROVEN);
@@ -444,13 +445,14 @@ static bool bypass_start(Libvirt *l, Job *j, const IntentRecord *other) {
         _cleanup_close_ int pidfd = qemu_pidfd_open(&p, &pid);
         if (pidfd < 0 || !qemu_is_cold_boot(&p, pid) || qemu_instance(&p, pid, &starting) < 0)
                 return false;
+        /* Once granted, it also ends a second attempt of that start. */
+        bool is_later = instance_is_later(&starting, request) && !j->granted;
         /* No guest code has run since that reboot has killed it. */
-        if (other->request.action == ACTION_REBOOT &&
-                (request->action == ACTION_REBOOT || instance_is_later(&starting, request))) {
+        if (other->request.action == ACTION_REBOOT && (request->action == ACTION_REBOOT || is_later)) {
                 (void) reply_already_fenced(j, other);
                 return true;
         }
-        if (instance_is_later(&starting, request))
+        if (is_later || request->action != ACTION_OFF)
                 return false;
         if (libvirt_begin(l, j) < 0)
                 return true;
@@ -467,7 +469,7 @@ static int lock_intent_file(Libvirt *l, Job *j, IntentFile *ret) {
 
         while ((r = intent_open(INTENT_LOG_DIR, request->uuid, request->action == ACTION_ON, ret)) ==
                 -EAGAIN) {
-                intent_peek(INTENT_LOG_DIR, request->uuid, &other);
+                intent_log_peek(INTENT_LOG_DIR, request->uuid, &other);
                 if (other.phase == INTENT_START && strcmp(other.uri, l->uri) == 0 &&
                         bypass_start(l, j, &other))
                         return 0;

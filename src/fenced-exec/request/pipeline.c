@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "completed-request.h"
 #include "names.h"
 #include "outcome.h"
 #include "request/authorization.h"
 #include "request/monitor.h"
-#include "request/reply.h"
+#include "request/repetition.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -16,8 +15,9 @@
 /* The host that will start the domain waits for its grant only briefly (GRANT_WAIT_USEC). */
 #define START_LOCK_TIMEOUT_USEC (2 * USEC_PER_SEC)
 
+#define INTENT_LOG_POLL_USEC (50 * USEC_PER_MSEC)
+
 static const char too_many[] = "too many requests are waiting for the hypervisors";
-static const char answered_before[] = "the same request was answered a moment ago";
 
 static bool wants_labels(const RequestContext *e) {
         return policy_uses_labels(e->then) || policy_uses_labels(e->all->rules.policy);
@@ -168,16 +168,7 @@ static bool is_rate_limited(RequestContext *e) {
 }
 
 static void operate(RequestContext *e, Backend *b) {
-        const ReplyCacheEntry *reply_cache =
-                reply_cache_find(&e->all->reply_cache, &e->request, event_now(e->all->event));
-
-        if (reply_cache) {
-                request_record(e, AUDIT_DONE, "allow", answered_before, "repeated", NULL);
-                request_reply_with(
-                        e, &(RequestResult){ .reply = reply_cache->reply, .reason = answered_before });
-                return;
-        }
-        if (is_rate_limited(e))
+        if (repetition_reply_from_cache(e) || is_rate_limited(e))
                 return;
         /* A forwarded off or on keeps what the forwarding host has decided. */
         if (e->request.action == ACTION_REBOOT)
@@ -206,49 +197,25 @@ static Verdict authorize(const RequestContext *e, const LookupResult *found, Rea
                        : authorize_target(now, &e->request.requester, action, found, ret_why);
 }
 
-/* Finds an earlier attempt of this request that has terminated the domain. A pending operation is joined instead. */
 static bool find_repeated(const RequestContext *e, CompletedRequest *ret, Reason *ret_why) {
-        Lookup domain = { .kind = LOOKUP_FOUND };
+        Lookup domain;
         const LookupResult found = {
                 .text = e->request.target, .outcome = RESOLVE_FOUND, .domain = &domain
         };
 
-        if (!action_kills((Action) e->request.action) || e->killed.result != 0 ||
-                operation_is_pending(e->all->operations, &e->request) ||
-                !completed_request_find(e->all->completed_requests, &e->request, ret))
-                return false;
-        memcpy(domain.name, ret->result.name, sizeof(domain.name));
-        memcpy(domain.uuid, ret->result.uuid, sizeof(domain.uuid));
-        memcpy(domain.labels, ret->result.labels, sizeof(domain.labels));
-        return authorize(e, &found, ret_why) == VERDICT_ALLOW;
+        return repetition_find(e, ret, &domain) && authorize(e, &found, ret_why) == VERDICT_ALLOW;
 }
 
-/* Continues where that attempt has ended. It needs no lookup, which blocks during a slow start. */
+/* Continues where an earlier attempt has ended. That needs no lookup, which blocks during a slow start. */
 static bool resume_repeated(RequestContext *e) {
         CompletedRequest earlier;
-        char id[AUDIT_ID_SIZE];
         Reason why = {};
 
         if (!find_repeated(e, &earlier, &why))
                 return false;
-        memcpy(e->request.name, earlier.result.name, sizeof(e->request.name));
-        memcpy(e->request.uuid, earlier.result.uuid, sizeof(e->request.uuid));
-        memcpy(e->request.backend, earlier.backend, sizeof(e->request.backend));
+        e->allowed = true;
         memcpy(e->request.group, why.group, sizeof(e->request.group));
-        e->allowed = e->is_repeated = true;
-        e->killed = earlier.result;
-        e->killed.result = WORKER_ALREADY_FENCED;
-        e->killed.power = POWER_OFF;
-        if (earlier.is_final)
-                e->killed.migration = WORKER_MIGRATION_NONE;
-        audit_id_text(earlier.id, id);
-        (void) snprintf(
-                e->killed.message, sizeof(e->killed.message), "The domain was destroyed for request %s", id);
-        const ReplyCacheEntry *answered = reply_cache_find(&e->all->reply_cache, &e->request, now_usec(e));
-        if (answered && answered->reply == REPLY_SUCCESS)
-                request_record(e, AUDIT_DONE, "allow", answered_before, "repeated", NULL);
-        else
-                outcome_record(e->all->audit, &e->request, &e->killed);
+        repetition_adopt(e, &earlier);
         execute(e, decision_repeated(&e->decision, earlier.is_final), NULL);
         return true;
 }
@@ -345,6 +312,15 @@ static Step decide(RequestContext *e, const QueryResult *result, const CachedLoc
         return step;
 }
 
+/* Without peers, the worker waits for that record. */
+static bool waits_for_earlier_attempt(RequestContext *e, const QueryResult *result) {
+        uint64_t next = now_usec(e) + INTENT_LOG_POLL_USEC;
+
+        return e->decision.has_peers && next < e->request.deadline_usec &&
+               repetition_is_unrecorded(e, result) &&
+               sd_event_add_time(e->all->event, &e->retry, CLOCK_MONOTONIC, next, 1, on_retry, e) >= 0;
+}
+
 static void on_resolved(const QueryResult *result, void *userdata) {
         RequestContext *e = userdata;
         /* Nothing more is done or revealed unless another instance was found. */
@@ -353,7 +329,7 @@ static void on_resolved(const QueryResult *result, void *userdata) {
         CachedLocation known;
 
         e->query = NULL;
-        if (resume_repeated(e)) /* the lookup has waited for that kill */
+        if (waits_for_earlier_attempt(e, result) || resume_repeated(e))
                 return;
         record_lookup(e, result); /* before authorization, which uses the cache */
         LookupResult found = lookup_result_of(result, e->request.target, &e->where->locations);

@@ -26,18 +26,29 @@ void intent_log_read(int fd, IntentRecord *ret) {
         *ret = is_valid(&b, pread(fd, &b, sizeof(b), 0)) ? b : (IntentRecord){};
 }
 
-RequesterState intent_log_requester_state(const char *directory, const FenceRequest *request) {
-        const char *uuid = requester_uuid(&request->requester);
+void intent_log_peek(const char *directory, const char *uuid, IntentRecord *ret) {
         char path[PATH_MAX];
+
+        (void) snprintf(path, sizeof(path), "%s/%s", directory, uuid);
+        _cleanup_close_ int fd = wire_is_uuid(uuid) ? open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW) : -1;
+        intent_log_read(fd, ret);
+}
+
+bool intent_log_is_killing_for(const char *directory, const char *uuid, const FenceRequest *request) {
         IntentRecord b;
 
-        if (!wire_is_uuid(uuid) || strcasecmp(uuid, request->uuid) == 0)
+        intent_log_peek(directory, uuid, &b);
+        return b.phase == INTENT_KILL && memcmp(b.request.idempotency_key, request->idempotency_key,
+                                                 sizeof(request->idempotency_key)) == 0;
+}
+
+RequesterState intent_log_requester_state(const char *directory, const FenceRequest *request) {
+        const char *uuid = requester_uuid(&request->requester);
+        IntentRecord b;
+
+        if (strcasecmp(uuid, request->uuid) == 0)
                 return REQUESTER_ALIVE;
-        (void) snprintf(path, sizeof(path), "%s/%s", directory, uuid);
-        _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
-        if (fd < 0)
-                return REQUESTER_ALIVE;
-        intent_log_read(fd, &b);
+        intent_log_peek(directory, uuid, &b);
         return b.dead_usec > request->received_usec ? REQUESTER_FENCED
                : b.phase == INTENT_KILL             ? REQUESTER_BEING_FENCED
                                                     : REQUESTER_ALIVE;

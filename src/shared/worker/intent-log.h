@@ -44,6 +44,12 @@ typedef struct IntentRecord {
 /* All zero if the file is empty, truncated or of another version. */
 void intent_log_read(int fd, IntentRecord *ret);
 
+/* The same for the file of a domain, without taking its lock. */
+void intent_log_peek(const char *directory, const char *uuid, IntentRecord *ret);
+
+/* True if a kill of the domain for an attempt of this request has begun, and its result is not recorded yet. */
+bool intent_log_is_killing_for(const char *directory, const char *uuid, const FenceRequest *request);
+
 typedef enum RequesterState { REQUESTER_ALIVE = 0, REQUESTER_BEING_FENCED, REQUESTER_FENCED } RequesterState;
 
 /* Tells whether the requester's own domain is being fenced or has been, also by an earlier executor process. */
