@@ -293,8 +293,19 @@ static int settle_once(Settling *s) {
         return -EIO;
 }
 
+/* A granted job may outlast its request, but must not kill the domain whenever a stuck migration ends. A resumed one gets a
+ * short time of its own. */
+static uint64_t settle_deadline(const Job *j) {
+        uint64_t now = now_monotonic(), requested = j->request.request.deadline_usec;
+
+        if (!j->granted)
+                return j->request.deadline_usec;
+        return requested > now + REPLY_MARGIN_USEC ? requested : now + 2 * PATIENCE_USEC;
+}
+
 int libvirt_settle(Libvirt *l, Job *j, virDomainPtr d, Watch *w, bool may_stop) {
         Settling s = { l, j, d, w, may_stop, .patience_end_usec = now_monotonic() + PATIENCE_USEC };
+        uint64_t deadline = settle_deadline(j);
 
         for (;;) {
                 uint64_t now = now_monotonic();
@@ -304,7 +315,7 @@ int libvirt_settle(Libvirt *l, Job *j, virDomainPtr d, Watch *w, bool may_stop) 
                 r = settle_once(&s);
                 if (r != POLL_AGAIN)
                         return r == -EIO ? SETTLED_FAILED : r;
-                if (now + REPLY_MARGIN_USEC >= j->request.deadline_usec) {
+                if (now + REPLY_MARGIN_USEC >= deadline) {
                         j->result.result = WORKER_FAILED; /* the message is set */
                         return SETTLED_FAILED;
                 }

@@ -33,6 +33,7 @@ Test(timed_call, a_late_result_can_still_be_taken) {
 static void print_nothing(void *userdata, virErrorPtr error) {}
 
 Test(timed_call, the_error_of_the_call_reaches_the_caller) {
+        cr_assert_eq(virInitialize(), 0);
         virSetErrorFunc(NULL, print_nothing);
         _cleanup_(timed_call_freep) TimedCall *t = timed_call_start(call_get_xml, &(Call){});
         const Call *c = timed_call_wait(t, UINT64_MAX);
