@@ -2,6 +2,8 @@
 
 #include "cluster-fixture.h"
 
+#include "peers/host-private.h"
+
 #include <fcntl.h>
 #include <ftw.h>
 #include <stdio.h>
@@ -230,6 +232,14 @@ static bool is_settled(const Hosts *all) {
 void settle(ClusterFixture *t) {
         loop_until(t->event, sd_event_run(t->event, 0) == 0 && is_settled(t->members[0].hosts) &&
                                      is_settled(t->members[1].hosts) && is_settled(t->members[2].hosts));
+        /* A ping that is left over from the set-up would overtake a held message, which its receiver then drops. */
+        for (const Member *m = t->members; m < t->members + HOSTS; m++)
+                for (size_t i = 0; m->hosts && i < m->hosts->n; i++) {
+                        const Host *h = m->hosts->peers[i]->host;
+
+                        if (LIST_EMPTY(&h->tasks))
+                                cr_assert_geq(sd_event_source_set_enabled(h->watch, SD_EVENT_OFF), 0);
+                }
 }
 
 void allow_all(Member *m) {
