@@ -111,8 +111,7 @@ attribute, the words still count as labels, but others may have been meant. In a
 _Never=_ *protects the domain*, and *fence-virtctl status* gives the reason. Without such an entry, a member by name or UUID
 can be fenced whatever its labels are.
 
-Releases before 0.3.0 report invalid labels as none. While another host runs such a release, a _metadata:_ entry of _Never=_
-therefore also protects that host's domains without labels. Give them any label before upgrading the first host.
+A host with a release before 0.3.0 still ignores such labels of its domains.
 
 Using _metadata:_ in any group or in _Never=_ costs one additional libvirt call per action, and *one per domain for a list*.
 

@@ -248,7 +248,7 @@ static void put_labels_flaw(HealthReply *h, const PolicyDomain *d, void *userdat
         LabelsFlaw flaw = labels_flaw(d->labels);
         unsigned *n = userdata;
 
-        if (flaw == LABELS_COMPLETE || flaw == LABELS_OLD_PEER ||
+        if (flaw == LABELS_COMPLETE ||
                 (policy_n_groups(policy) > 0 && policy_has_member(policy, d) && policy_protects(policy, d)))
                 return;
         if ((*n)++ < LABELS_FINDINGS_MAX)

@@ -26,7 +26,6 @@ struct Host {
         HostId id;
         uint64_t boot, incarnation, last_usec; /* from the header of its last message */
         int version;
-        bool marks_flaws; /* of labels */
         int64_t offset_usec;
         Clocks clocks;
         GroupDigests groups;

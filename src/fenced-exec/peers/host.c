@@ -3,7 +3,6 @@
 #include "ellipsize.h"
 #include "names.h"
 #include "peers/host-private.h"
-#include "peers/old-labels.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -339,10 +338,6 @@ static void take_result(HostTask *t, PeerMessage *l) {
                 give_up(t, "sent a malformed reply");
                 return;
         }
-        if (!((Host *) t->task.backend)->marks_flaws && old_labels_convert(&t->query, &e, &t->records) < 0) {
-                give_up(t, "sent a domain list that is too long");
-                return;
-        }
         if (t->survey)
                 group_digests_get(l, &((Host *) t->task.backend)->groups);
         if (t->query.kind == WORKER_JOB_LIST)
@@ -400,7 +395,7 @@ bool host_receive(Host *h, const MessageHeader *head, PeerMessage *l) {
 
 /* Connection state */
 
-bool host_receive_hello(Host *h, const MessageHeader *head, int version, bool marks_flaws) {
+bool host_receive_hello(Host *h, const MessageHeader *head, int version) {
         HostTask *t;
 
         if (head->boot == h->boot && head->clock_usec <= h->last_usec)
@@ -409,7 +404,6 @@ bool host_receive_hello(Host *h, const MessageHeader *head, int version, bool ma
         h->connected = true;
         h->id = head->from;
         h->version = version;
-        h->marks_flaws = marks_flaws;
         h->offset_usec = (int64_t) (head->clock_usec - now_boottime());
         h->boot = head->boot;
         h->incarnation = head->incarnation;

@@ -46,9 +46,8 @@ void host_configure(Host *h, const char *name, uint64_t connect_timeout_usec);
 /* Marks the backend as standing for the local host, which excludes it from queries. */
 void host_set_this(Host *h, bool is_this);
 
-/* Handles the peer's HELLO and sends the pending queries. Returns false for an outdated or replayed message.
- * marks_flaws: the peer reports labels as labels.h describes. */
-bool host_receive_hello(Host *h, const MessageHeader *head, int version, bool marks_flaws);
+/* Handles the peer's HELLO and sends the pending queries. Returns false for an outdated or replayed message. */
+bool host_receive_hello(Host *h, const MessageHeader *head, int version);
 /* The peer's executor has become unreachable. Queries wait for a while, since it may return. */
 void host_disconnect(Host *h);
 /* Sets why the peer is unreachable; "" if unknown. */

@@ -96,7 +96,6 @@ static void send_hello(Hosts *all, uint32_t node) {
 
         peer_link_begin(all->link, &(MessageHeader){ .kind = MESSAGE_HELLO }, &m);
         negotiation_offer(&m);
-        message_put_extension(&m, PEER_TAG_LABELS, "", 0);
         peer_link_send(all->link, node, &m);
 }
 
@@ -176,8 +175,7 @@ static void on_hello(Peer *p, const MessageHeader *head, PeerMessage *m) {
                 on_rejected(s->record.node, version, p->all);
                 return;
         }
-        bool marks_flaws = message_get_extension(m, PEER_TAG_LABELS, &(uint8_t){ 0 }, 0) > 0;
-        if (!host_receive_hello(p->host, head, version, marks_flaws))
+        if (!host_receive_hello(p->host, head, version))
                 return;
         if (version > p->logged.version) {
                 log_info("Using peer protocol version %d with %s.", version, s->name);

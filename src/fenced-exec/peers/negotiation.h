@@ -8,7 +8,7 @@
 enum { PEER_VERSION_MIN = 1, PEER_VERSION_STATES = 3, PEER_VERSION_MAX = 3 };
 
 /* Tags of extension fields */
-enum { PEER_TAG_VERSIONS = 1, PEER_TAG_SURVEY = 2, PEER_TAG_GROUPS = 3, PEER_TAG_LABELS = 4 };
+enum { PEER_TAG_VERSIONS = 1, PEER_TAG_SURVEY = 2, PEER_TAG_GROUPS = 3 };
 
 /* Adds the range of versions that this host supports to a HELLO. */
 void negotiation_offer(PeerMessage *hello);

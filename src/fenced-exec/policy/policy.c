@@ -389,7 +389,7 @@ static Verdict check_groups(const PolicyScope *s, const PolicyDomain *domain, Re
         if (group)
                 return decide_by_group(group, s->action, "", ret_reason);
         LabelsFlaw flaw = labels_flaw(domain->labels);
-        bool explains = p->uses_labels && flaw != LABELS_COMPLETE && flaw != LABELS_OLD_PEER;
+        bool explains = p->uses_labels && flaw != LABELS_COMPLETE;
         return decide(VERDICT_DENY, ret_reason, "", "%.*s is not in any of the requester's groups%s%s",
                 SHOWN, shown_name(domain), explains ? ": " : "",
                 explains ? labels_explain(domain->labels) : "");

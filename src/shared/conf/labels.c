@@ -19,8 +19,6 @@ static const struct {
                 "its metadata is not a <labels> element with only text; correct it with virsh metadata" },
         [LABELS_AMBIGUOUS] = { "ambiguous",
                 "its labels have a stray quote, # or ;, or an XML attribute; correct them with virsh metadata" },
-        [LABELS_OLD_PEER] = { "old-peer",
-                "its host's older release may omit labels; upgrade that host, or give the domain a plain label" },
         [LABELS_COMPLETE] = { "", "" },
 };
 
@@ -93,23 +91,6 @@ void labels_parse(const char *text, char ret[static LABELS_SIZE]) {
         }
         if (doubt)
                 labels_add_doubt(ret);
-}
-
-void labels_from_old_peer(char labels[static LABELS_SIZE]) {
-        char text[LABELS_SIZE];
-
-        /* During its upgrade, the old executor already starts new workers. */
-        if (labels_flaw(labels) != LABELS_COMPLETE)
-                return;
-        memcpy(text, labels, sizeof(text));
-        if (!text[0]) {
-                labels_set_flaw(labels, LABELS_OLD_PEER);
-                return;
-        }
-        labels_parse(text, labels);
-        /* The line breaks are lost, so a comment may hide the labels of later lines. */
-        if (strchr(text, '#'))
-                labels_add_doubt(labels);
 }
 
 bool labels_next(const char **labels, char ret_word[static sizeof(LABEL_PREFIX) + LABEL_MAX]) {

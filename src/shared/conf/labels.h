@@ -20,14 +20,11 @@ typedef enum LabelsFlaw {
         LABELS_INVALID,
         LABELS_NOT_TEXT,
         LABELS_AMBIGUOUS, /* the words are kept, but others may have been meant */
-        LABELS_OLD_PEER,
         LABELS_COMPLETE, /* no flaw */
 } LabelsFlaw;
 
 /* Reads a list in the syntax of conf-list.h. */
 void labels_parse(const char *text, char ret[static LABELS_SIZE]);
-/* Converts a field from a release before 0.3.0, which split at whitespace and sent "" for labels that it could not read. */
-void labels_from_old_peer(char labels[static LABELS_SIZE]);
 
 /* Sets a field without any label. */
 void labels_set_flaw(char ret[static LABELS_SIZE], LabelsFlaw flaw);

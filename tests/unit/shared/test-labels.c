@@ -78,20 +78,6 @@ Test(labels, another_element_is_a_flaw) {
         }
 }
 
-Test(labels, an_older_peer_proves_only_the_labels_that_it_sends) {
-        static const char *const rows[][2] = { { "", " old-peer" }, { "web db", "web db" },
-                { "protected, web", "protected web" }, { "web # note protected", "web  ambiguous" },
-                { " too-long", " too-long" } };
-
-        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
-                char labels[LABELS_SIZE];
-
-                (void) snprintf(labels, sizeof(labels), "%s", rows[i][0]);
-                labels_from_old_peer(labels);
-                cr_expect_str_eq(labels, rows[i][1], "row %zu: %s", i, labels);
-        }
-}
-
 Test(labels, a_flaw_is_explained_and_is_no_label) {
         for (LabelsFlaw flaw = 0; flaw < LABELS_COMPLETE; flaw++) {
                 char labels[LABELS_SIZE], word[sizeof(LABEL_PREFIX) + LABEL_MAX];

@@ -7,7 +7,6 @@
 
 #include "management/assessment.h"
 #include "peers/cluster-fixture.h"
-#include "peers/host-private.h"
 #include "peers/negotiation.h"
 #include "policy/policy-data.h"
 
@@ -109,25 +108,6 @@ static void fence_spoilt_host(ClusterFixture *t) {
         fence_host(t);
 }
 
-static void make_peer_old(ClusterFixture *t) {
-        hosts_find(t->members[0].hosts, 2)->host->marks_flaws = false;
-}
-
-static void protect_on_old_peer(ClusterFixture *t) {
-        make_peer_old(t);
-        protect_by_label(t);
-}
-
-static void label_on_old_peer(ClusterFixture *t) {
-        t->members[1].domains[0].labels = "db";
-        protect_on_old_peer(t);
-}
-
-static void comma_on_old_peer(ClusterFixture *t) {
-        t->members[1].domains[0].labels = "keep, db";
-        protect_on_old_peer(t);
-}
-
 typedef struct Row {
         void (*prepare)(ClusterFixture *t);
         const char *target, *state, *host;
@@ -184,10 +164,6 @@ Test(assessment, agrees_with_a_real_request_when_labels_are_unknown) {
                 { protect_spoilt, "web1", "on", "fake", ANSWER_NO, ANSWER_NO, "labels" },
                 { protect_spoilt, "web2", "on", "kvm2", ANSWER_NO, ANSWER_NO, "labels" },
                 { fence_spoilt_host, "web2", "off", "kvm2", ANSWER_NO, ANSWER_NO, "labels" },
-                { make_peer_old, "web2", "on", "kvm2", ANSWER_YES, ANSWER_YES, "host-failure" },
-                { protect_on_old_peer, "web2", "on", "kvm2", ANSWER_NO, ANSWER_NO, "labels" },
-                { label_on_old_peer, "web2", "on", "kvm2", ANSWER_YES, ANSWER_YES, "host-failure" },
-                { comma_on_old_peer, "web2", "on", "kvm2", ANSWER_NO, ANSWER_NO, "denied" },
         };
 
         expect_rows(rows, ELEMENTSOF(rows));
