@@ -20,6 +20,7 @@ UUID, and performs one of these operations:
 - remove its managed save image
 - abort its outgoing migration. Other libvirt jobs, such as backups, continue.
 - tell its current job, from libvirt's status file
+- save its live definition for a reboot
 
 Definitions from sources other than libvirt are never accepted.
 
@@ -30,14 +31,15 @@ the worker. If the socket is masked, status and list work, but all power actions
 # STUCK JOBS
 
 Most libvirt queries about a domain wait for its job, and so block during a stuck backup, snapshot or save. Before a destroy,
-all of them together get half a second. If libvirt does not tell whether the domain is migrating, fenced-change reads that from
-_/run/libvirt/qemu/NAME.xml_.
+all of them together get half a second. fenced-change reads from _/run/libvirt/qemu/NAME.xml_ whether the domain is
+migrating, unless it is paused and libvirt answers.
 
 A paused domain can complete a migration without an event. If its migration cannot be aborted because QEMU hangs, or a remote
 libvirt does not tell its job, it is destroyed after six seconds, but not reported as off unless the other hosts confirm that.
 
 A fence does wait wherever *virsh destroy* waits: for a hook script that libvirt runs for this domain, and for a libvirtd that
-hangs. It also needs one of libvirtd's _max_workers_ threads to read labels and to look for a managed save image, and for a
+hangs. A lookup that waits for such a hook also keeps libvirt from creating other domains. Requests avoid that lookup during a
+slow start by fence-virt, but not during one by others. A fence also needs one of libvirtd's _max_workers_ threads to read labels and to look for a managed save image, and for a
 paused domain the directory of those images.
 
 # HUNG QEMU
@@ -72,6 +74,9 @@ A persistent domain boots from its stored definition instead, and a transient on
 
 - libvirt refuses the live definition, for example because a hot-plugged disk no longer exists. fenced-change logs the cause.
 - libvirt does not return the definition by the end of the destroy. Since libvirt 11.0, that happens if the domain's job is stuck.
+
+A persistent domain also boots from its stored definition if that changes during the kill, as by an external snapshot. A
+transient domain, or one on a remote host, loses such a snapshot.
 
 A _<transient/>_ disk gets a new overlay.
 

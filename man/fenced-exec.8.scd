@@ -101,8 +101,8 @@ _reboot_ is a confirmed _off_ followed by a start. If the start fails, the reque
 and the result is _off-start-failed_. A domain that was off stays off.
 
 If the start takes more than five seconds, the request succeeds then, with the result _off-proven_. The start continues, and
-gets a second record. Until the guest runs, another _reboot_ succeeds as _already-fenced_, and _off_ destroys the QEMU that is
-starting.
+gets a second record. Until the guest runs, _status_ is "on", another _reboot_ succeeds at once, and _off_ destroys the new QEMU as
+soon as there is one. The same holds during the slow start of an _on_ request.
 
 # STATUS
 

@@ -72,7 +72,7 @@ has all domains that _Never=_ does not protect, in the group "". The fields are:
 . whether it can be fenced now: _yes_, _no_ or _unknown_
 . likewise, after it has stopped by itself
 . likewise, without an operator, after its host has failed; _unknown_ without peers
-. cause of the first answer that is not _yes_: _absent_, _ambiguous_, _denied_, _denied-by-peer_, _labels_, _group-differs_, _unreachable_, _read-only_, _state-unknown_, _off-untrusted_, _migrating_, _shared-storage_, _ungated_, _transient_ or _host-failure_
+. cause of the first answer that is not _yes_: _absent_, _ambiguous_, _denied_, _denied-by-peer_, _labels_, _group-differs_, _unreachable_, _read-only_, _state-unknown_, _off-untrusted_, _migrating_, _stray-process_, _shared-storage_, _ungated_, _transient_ or _host-failure_
 . detail of the cause
 . for an absent member, the most similar name
 

@@ -31,6 +31,8 @@ static const Kind kinds[] = {
                 "restore the backend's contact with the machine. If the backend is only slow, run: fence-virtctl status --timeout=30" },
         { "off-untrusted", "member-state-unknown", "", NULL,
                 "see what the agent's \"off\" proves in fenced-delegate(8)" },
+        { "stray-process", "member-state-unknown", "", NULL,
+                "libvirt no longer controls that process. Kill it, and check its storage if it survives SIGKILL" },
         { "migrating", "member-migrating", "", NULL,
                 "wait for the migration to end. If it has failed, check the other host, and destroy the instance that you do not want. If the one here is left, run virsh suspend and virsh resume on it, or shut it down and start it" },
         { "ungated", "member-ungated",

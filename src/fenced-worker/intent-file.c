@@ -210,6 +210,8 @@ void intent_record_termination(
         b->dead_usec = now_boottime();
         b->request = *request;
         b->started = false;
+        if (next == INTENT_START)
+                b->run = (DomainInstance){};
         memcpy(b->dead_request_id, request->id, sizeof(b->dead_request_id));
         memcpy(b->dead_idempotency_key, request->idempotency_key, sizeof(b->dead_idempotency_key));
         (void) snprintf(b->uri, sizeof(b->uri), "%s", uri);

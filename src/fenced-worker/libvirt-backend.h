@@ -109,6 +109,9 @@ void libvirt_check_shut_off(Libvirt *l, Job *j, virDomainPtr d, bool to_start, c
 /* Like migration_state_read(), but ignores stale markers, and is MIGRATION_UNKNOWN where our hook does not run. */
 MigrationState libvirt_migration_state(const Libvirt *l, const char *uuid, uint64_t *ret_usec);
 
+/* True if the hook has seen the domain leave for another host. */
+bool libvirt_has_migrated_away(const Libvirt *l, const char *uuid);
+
 /* True if another host may have access to the domain's disks, or if libvirt does not tell them in time. */
 bool libvirt_is_shared(Libvirt *l, virDomainPtr d);
 /* The same for a definition, which may be NULL. */
@@ -167,6 +170,30 @@ typedef enum Off {
  * NULL if libvirt no longer knows the domain. Returns an Off value with proof and message in j->result, or a negative
  * errno like a job handler. */
 int libvirt_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f);
+
+/* libvirt-slow-start.c */
+
+/* Bracket the start of a domain, so that other workers know of it. */
+void libvirt_start_begins(IntentFile *f);
+void libvirt_start_has_ended(IntentFile *f);
+
+/* Answers a lookup from the intent log if the target's start is slow. */
+bool libvirt_resolve_slow_start(const Libvirt *l, Job *j);
+
+/* True if the instance began after the request was received. For an off request, the instance of a slow start by the
+ * domain's last operation begins with that start, not with its process. */
+bool instance_is_later(
+        const DomainInstance *instance, const FenceRequest *request, const IntentRecord *last);
+
+typedef enum LockResult {
+        LOCK_FAILED = 0, /* the result says why */
+        LOCK_TAKEN,
+        LOCK_AFTER_KILL, /* taken, after this off request has destroyed the domain during its start */
+        LOCK_NOT_NEEDED, /* the guest has not run since the operation in ret->content found or left it off */
+} LockResult;
+
+/* Waits for the domain's intent file. An off or reboot request does not wait for another worker's start. */
+LockResult libvirt_lock_domain(Libvirt *l, Job *j, IntentFile *ret);
 
 /* libvirt-power.c */
 int libvirt_act(Libvirt *l, Job *j);

@@ -102,6 +102,11 @@ static MigrationJob migration_job(Libvirt *l, const Job *j, virDomainPtr d) {
         bool has_status_file = l->proof_method == PROOF_BY_PIDFD;
         MigrationJob job = MIGRATION_JOB_UNKNOWN;
 
+        /* A query that hangs keeps the job, and with it the definition. The proof for a running domain does not depend on it. */
+        if (has_status_file && j->result.state == VIR_DOMAIN_RUNNING)
+                job = job_in_status_file(l, j);
+        if (job != MIGRATION_JOB_UNKNOWN)
+                return job;
         if (timed_call_wait(l->job_query, 0))
                 l->job_query = timed_call_free(l->job_query); /* the answer is outdated */
         if (!l->job_query) {
@@ -177,6 +182,8 @@ const char *libvirt_migration_obstacle(Libvirt *l, const Job *j, virDomainPtr d,
                 return "It is migrating from another host";
         if (job == MIGRATION_JOB_OUT && stays && (is_switchover(reason) || has_sent_memory(l, j)))
                 return "It is migrating, and may already run on the destination";
+        if (job == MIGRATION_JOB_OUT && alone && paused && !timed_call_wait(l->job_query, 0))
+                return "It is migrating while paused, and its QEMU does not respond";
         if (job == MIGRATION_JOB_NONE && is_migration_interrupted(j, d, reason))
                 return "Its migration was interrupted after all memory was sent, so it may run on the destination";
         return NULL;
@@ -217,6 +224,9 @@ static int settle_undecided(const Settling *s) {
 static bool abort_migration(Settling *s) {
         if (s->abort_is_stuck)
                 return true;
+        /* An abort that hangs keeps the job, too. */
+        if (!s->aborted && s->j->request.request.action == ACTION_REBOOT)
+                (void) libvirt_change(s->l, s->j->result.uuid, CHANGE_KEEP_DEFINITION);
         int error = libvirt_change(s->l, s->j->result.uuid, CHANGE_ABORT_MIGRATION).error;
         s->abort_is_stuck = error == VIR_ERR_OPERATION_TIMEOUT;
         return error != VIR_ERR_OPERATION_INVALID || migration_job(s->l, s->j, s->d) != MIGRATION_JOB_OUT;

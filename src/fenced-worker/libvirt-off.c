@@ -353,7 +353,8 @@ static int verify_already_off(Kill *k) {
 
 /* A request refers to the instance that existed when it was received. Restore and migration continue an instance. */
 static bool started_after_request(const Kill *k) {
-        return instance_is_later(&k->process.instance, &k->j->request.request) && was_cold_boot(k);
+        return instance_is_later(&k->process.instance, &k->j->request.request, &k->f->content) &&
+               was_cold_boot(k);
 }
 
 /* True if this worker restarts the domain itself. Otherwise fenced-change saves the definition. */
@@ -448,7 +449,7 @@ static int off(Kill *k) {
         k->split_brain = migration_state_read(&marker_paths, k->j->request.request.uuid, &when) ==
                          MIGRATION_SPLIT_BRAIN;
         open_process(k);
-        if (started_after_request(k) && !k->j->granted) /* granted: to end the start that has led to it */
+        if (started_after_request(k))
                 return reply_instance_gone(k);
         k->was_incoming = k->l->proof_method == PROOF_BY_PIDFD && !was_cold_boot(k);
         uint64_t asked_usec = now_monotonic();

@@ -44,6 +44,19 @@ static bool is_active(virDomainPtr d) {
         return virDomainIsActive(d) == 1;
 }
 
+/* A start whose caller has died continues, unless libvirtd has died too. Then its successor kills the QEMU. */
+static bool is_starting(const Libvirt *l, const Job *j, virDomainPtr d) {
+        const QemuDomain p = { PROC_DIR, QEMU_PIDS_DIR, virDomainGetName(d), j->request.request.uuid };
+        int state, reason;
+        pid_t pid;
+
+        if (l->proof_method != PROOF_BY_PIDFD || virDomainGetState(d, &state, &reason, 0) < 0 ||
+                state != VIR_DOMAIN_PAUSED || reason != VIR_DOMAIN_PAUSED_STARTING_UP)
+                return false;
+        _cleanup_close_ int pidfd = qemu_pidfd_open(&p, &pid);
+        return pidfd >= 0;
+}
+
 /* Checks that a domain reported as running has a QEMU process that stays alive. If libvirtd died just before spawning
  * it, there will never be one. */
 static bool survives(const Libvirt *l, Job *j, virDomainPtr d) {
@@ -77,12 +90,6 @@ static ChangeReply start_once(Libvirt *l, const FenceRequest *request, const cha
                    : libvirt_change(l, request->uuid, CHANGE_RESTART);
 }
 
-static bool has_migrated_away(const Libvirt *l, const char *uuid) {
-        MigrationState w = libvirt_migration_state(l, uuid, &(uint64_t){ 0 });
-
-        return w == MIGRATION_OTHER_HOST || w == MIGRATION_SPLIT_BRAIN;
-}
-
 /* An earlier start may have succeeded unnoticed, but the domain is not running here now. True if it may have migrated
  * to another host in the meantime. */
 static bool may_have_migrated(Libvirt *l, Job *j, const IntentRecord *b, virDomainPtr d) {
@@ -90,7 +97,7 @@ static bool may_have_migrated(Libvirt *l, Job *j, const IntentRecord *b, virDoma
                 since = b->dead_usec > b->request.received_usec ? b->dead_usec : b->request.received_usec;
         MigrationState w = libvirt_migration_state(l, b->request.uuid, &when);
 
-        if (!has_migrated_away(l, b->request.uuid) &&
+        if (!libvirt_has_migrated_away(l, b->request.uuid) &&
                 (j->request.flags & WORKER_JOB_ONLY_HOST || (w == MIGRATION_STOPPED_HERE && when <= since) ||
                         (d ? !libvirt_is_shared(l, d) : b->only_here)))
                 return false;
@@ -100,7 +107,7 @@ static bool may_have_migrated(Libvirt *l, Job *j, const IntentRecord *b, virDoma
 }
 
 /* One start attempt. maybe_started: an earlier attempt may have succeeded. Returns 1 if the domain is running, 0 if it
- * cannot be started, -ENOTCONN if libvirtd is unreachable, -EAGAIN if QEMU is missing or has exited, or -ESTALE if the
+ * cannot be started, -ENOTCONN if libvirtd is unreachable, -EAGAIN if QEMU is missing or has exited, -EINPROGRESS, or -ESTALE if the
  * domain must not be started again. The message is set for 0 and -ESTALE. */
 static int try_to_start(Libvirt *l, Job *j, const IntentFile *f, bool maybe_started, bool was_started) {
         const char *uuid = j->request.request.uuid;
@@ -113,7 +120,7 @@ static int try_to_start(Libvirt *l, Job *j, const IntentFile *f, bool maybe_star
                 return -ENOTCONN;
         d = virDomainLookupByUUIDString(l->connection, uuid);
         /* The QEMU of the last attempt did not crash: the domain has already migrated away. */
-        if (was_started && (!d || !is_active(d)) && has_migrated_away(l, uuid))
+        if (was_started && (!d || !is_active(d)) && libvirt_has_migrated_away(l, uuid))
                 return 1;
         if ((!d || !is_active(d)) && maybe_started && may_have_migrated(l, j, &f->content, d))
                 return -ESTALE;
@@ -125,6 +132,8 @@ static int try_to_start(Libvirt *l, Job *j, const IntentFile *f, bool maybe_star
                 a = start_once(l, &j->request.request, f->xml);
         if (!d)
                 d = virDomainLookupByUUIDString(l->connection, uuid);
+        if (d && is_starting(l, j, d))
+                return -EINPROGRESS;
         if (a.error == 0)
                 return d && survives(l, j, d) ? 1 : -EAGAIN;
         job_set_message(j, "%s", a.message);
@@ -139,12 +148,11 @@ static bool is_late(const Job *j) {
 
 /* Starts the domain, waiting for libvirtd if it is restarting. Sets the message on failure. maybe_started: the worker
  * that was to start the domain died. */
-static bool start(Libvirt *l, Job *j, const IntentFile *f, bool maybe_started) {
+static bool start_with_retries(Libvirt *l, Job *j, const IntentFile *f, bool maybe_started) {
         uint64_t deadline = now_monotonic() + NO_QEMU_TIMEOUT_USEC;
         bool was_started = false;
 
         intent_drop_start_lock(f); /* left by another host's failed attempt to start it */
-        (void) intent_take_start_cancellation(f); /* of an earlier start */
         for (unsigned n_failed = 0;;) {
                 int r = try_to_start(l, j, f, maybe_started, was_started);
 
@@ -152,6 +160,13 @@ static bool start(Libvirt *l, Job *j, const IntentFile *f, bool maybe_started) {
                         return true;
                 if (r == -ESTALE)
                         return false;
+                if (r == -EINPROGRESS && now_monotonic() < j->request.deadline_usec) {
+                        job_set_message(j, "its start does not end");
+                        maybe_started = true;
+                        (void) loop_wait(-1, NULL, now_monotonic() + TRY_AGAIN_USEC);
+                        deadline = now_monotonic() + NO_QEMU_TIMEOUT_USEC;
+                        continue;
+                }
                 if (intent_take_start_cancellation(f)) {
                         job_set_message(j, "an off request has ended the start");
                         return false;
@@ -167,12 +182,19 @@ static bool start(Libvirt *l, Job *j, const IntentFile *f, bool maybe_started) {
         }
 }
 
+static bool start(Libvirt *l, Job *j, IntentFile *f, bool maybe_started) {
+        libvirt_start_begins(f);
+        f->content.started = start_with_retries(l, j, f, maybe_started);
+        libvirt_start_has_ended(f);
+        return f->content.started;
+}
+
 static void save_phase(IntentFile *f, IntentPhase phase) {
         f->content.phase = phase;
         intent_save(f);
 }
 
-/* True if the domain cannot have been started elsewhere in the meantime. */
+/* True if the domain cannot have been started elsewhere in the meantime, or is active here. */
 static bool may_start_late(Libvirt *l, Job *j) {
         _cleanup_domain_ virDomainPtr d = NULL;
 
@@ -183,7 +205,7 @@ static bool may_start_late(Libvirt *l, Job *j) {
                 return false;
         if (j->result.power == POWER_OFF)
                 libvirt_check_shut_off(l, j, d, true, NULL);
-        return j->result.power == POWER_OFF;
+        return j->result.power == POWER_OFF || j->result.power == POWER_ON;
 }
 
 static void wait_for_exit_handler(const Libvirt *l, const IntentRecord *b) {
@@ -199,10 +221,8 @@ static int start_again(Libvirt *l, Job *j, IntentFile *f, bool maybe_started) {
         char why[WORKER_MESSAGE_SIZE];
 
         wait_for_exit_handler(l, &f->content);
-        if ((!is_late(j) || may_start_late(l, j)) && start(l, j, f, maybe_started)) {
-                f->content.started = true;
+        if ((!is_late(j) || may_start_late(l, j)) && start(l, j, f, maybe_started))
                 return succeed(j, WORKER_REBOOTED);
-        }
         memcpy(why, j->result.message, sizeof(why));
         (void) succeed(j, WORKER_OFF_START_FAILED);
         job_set_message(j, "The domain is off, but was not restarted: %s", why);
@@ -276,7 +296,9 @@ static int switch_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
         int r;
 
         if ((b->dead_usec > j->request.request.received_usec && strcmp(b->uri, l->uri) == 0) ||
-                intent_is_repeated(b, l->uri, &j->request.request) || (!d && intent_was_killed(b, l->uri)))
+                intent_is_repeated(b, l->uri, &j->request.request) ||
+                (!d && intent_was_killed(b, l->uri) &&
+                        !libvirt_has_migrated_away(l, j->request.request.uuid)))
                 return reply_already_fenced(j, b);
         if (!d) {
                 j->result.result = WORKER_NOT_FOUND;
@@ -294,10 +316,8 @@ static int switch_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
 }
 
 static void start_for_on(Libvirt *l, Job *j, IntentFile *f, bool maybe_started) {
-        if (!start(l, j, f, maybe_started))
-                return;
-        f->content.started = true;
-        (void) succeed(j, WORKER_ON);
+        if (start(l, j, f, maybe_started))
+                (void) succeed(j, WORKER_ON);
 }
 
 static int switch_on(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
@@ -328,6 +348,8 @@ static int switch_on(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
         if (libvirt_begin(l, j) < 0)
                 return 0;
         b->request = j->request.request;
+        b->run = (DomainInstance){};
+        memcpy(b->labels, j->result.labels, sizeof(b->labels));
         (void) snprintf(b->uri, sizeof(b->uri), "%s", l->uri);
         save_phase(f, INTENT_START);
         start_for_on(l, j, f, false);
@@ -347,13 +369,21 @@ static bool is_mine(const Job *j, const IntentRecord *b) {
                memcmp(b->request.id, j->request.request.id, sizeof(b->request.id)) == 0;
 }
 
+/* Continues from INTENT_KILL. libvirt may no longer know the domain. */
+static int resume_kill(Libvirt *l, Job *j, IntentFile *f) {
+        _cleanup_domain_ virDomainPtr d = NULL;
+        int r = libvirt_lookup(l, j, virDomainLookupByUUIDString, j->request.request.uuid, &d);
+
+        if (r >= 0)
+                r = libvirt_off(l, j, d, f);
+        return r == OFF_TERMINATED ? after_termination(l, j, f) : r < 0 ? r : 0;
+}
+
 /* Finishes the operation of a worker that died; it has already been granted. Returns -ENOTCONN if libvirtd is
  * unreachable and the operation remains unfinished, otherwise 0. */
 static int finish(Libvirt *l, const Job *j, IntentFile *f) {
-        _cleanup_domain_ virDomainPtr d = NULL;
         const IntentRecord *b = &f->content;
         Job old = { .request = j->request, .fd = -1, .audit = j->audit, .granted = true };
-        int r;
 
         /* The executor is still waiting for this very request, and can take its start lock. */
         if (j->request.flags & WORKER_JOB_HAS_PEERS && j->request.kind == WORKER_JOB_ACT &&
@@ -370,15 +400,8 @@ static int finish(Libvirt *l, const Job *j, IntentFile *f) {
         else if (b->phase == INTENT_START) {
                 memcpy(old.result.proof, b->proof, sizeof(old.result.proof));
                 (void) after_termination(l, &old, f);
-        } else {
-                r = libvirt_lookup(l, &old, virDomainLookupByUUIDString, b->request.uuid, &d);
-                if (r >= 0)
-                        r = libvirt_off(l, &old, d, f);
-                if (r == -ENOTCONN)
-                        return r;
-                if (r == OFF_TERMINATED)
-                        (void) after_termination(l, &old, f);
-        }
+        } else if (resume_kill(l, &old, f) == -ENOTCONN)
+                return -ENOTCONN;
         complete(&old, f);
         return 0;
 }
@@ -423,69 +446,32 @@ static int act(Libvirt *l, Job *j, IntentFile *f) {
         return 0;
 }
 
-/* Another worker is starting the domain, which may take minutes or hang. Returns true, with the result set, if the request
- * need not wait for that. An off request for the instance that is starting destroys it. */
-static bool bypass_start(Libvirt *l, Job *j, const IntentRecord *other) {
-        const FenceRequest *request = &j->request.request;
-        _cleanup_domain_ virDomainPtr d = NULL;
-        DomainInstance starting = {};
-        int reason = 0;
-        pid_t pid = 0;
-
-        if (other->dead_usec > request->received_usec) {
-                (void) reply_already_fenced(j, other);
-                return true;
-        }
-        if (l->proof_method != PROOF_BY_PIDFD ||
-                libvirt_lookup(l, j, virDomainLookupByUUIDString, request->uuid, &d) <= 0 ||
-                libvirt_describe(l, j, d, &reason) < 0 || j->result.state != VIR_DOMAIN_PAUSED ||
-                reason != VIR_DOMAIN_PAUSED_STARTING_UP)
-                return false;
-        const QemuDomain p = libvirt_qemu_domain(j);
-        _cleanup_close_ int pidfd = qemu_pidfd_open(&p, &pid);
-        if (pidfd < 0 || !qemu_is_cold_boot(&p, pid) || qemu_instance(&p, pid, &starting) < 0)
-                return false;
-        /* Once granted, it also ends a second attempt of that start. */
-        bool is_later = instance_is_later(&starting, request) && !j->granted;
-        /* No guest code has run since that reboot has killed it. */
-        if (other->request.action == ACTION_REBOOT && (request->action == ACTION_REBOOT || is_later)) {
-                (void) reply_already_fenced(j, other);
-                return true;
-        }
-        if (is_later || request->action != ACTION_OFF)
-                return false;
-        if (libvirt_begin(l, j) < 0)
-                return true;
-        if (intent_cancel_start(INTENT_LOG_DIR, request->uuid) >= 0)
-                (void) libvirt_change(l, request->uuid, CHANGE_KILL);
-        return false;
+static int reply_not_run_since(Job *j, const IntentRecord *other) {
+        if (other->request.action == ACTION_REBOOT)
+                return reply_already_fenced(j, other);
+        job_succeed(j, WORKER_ALREADY_OFF, "no-process");
+        job_set_message(j, "The domain was off, and has not run since");
+        return 0;
 }
 
-/* Returns 1, or 0 with the result set. */
-static int lock_intent_file(Libvirt *l, Job *j, IntentFile *ret) {
-        const FenceRequest *request = &j->request.request;
-        IntentRecord other;
-        int r;
-
-        while ((r = intent_open(INTENT_LOG_DIR, request->uuid, request->action == ACTION_ON, ret)) ==
-                -EAGAIN) {
-                intent_log_peek(INTENT_LOG_DIR, request->uuid, &other);
-                if (other.phase == INTENT_START && strcmp(other.uri, l->uri) == 0 &&
-                        bypass_start(l, j, &other))
-                        return 0;
-                job_reset(j);
-                (void) loop_wait(-1, NULL, now_monotonic() + TRY_AGAIN_USEC);
-        }
-        return r < 0 ? job_fail(j, "Cannot lock the intent file of the domain: %s", strerror(-r)) : 1;
+/* The process table has to prove it, since the start may have had several processes. */
+static int prove_kill_during_start(Libvirt *l, Job *j, IntentFile *f) {
+        f->content.request = j->request.request;
+        f->content.run = (DomainInstance){};
+        save_phase(f, INTENT_KILL);
+        return resume_kill(l, j, f);
 }
 
 int libvirt_act(Libvirt *l, Job *j) {
         IntentFile f;
-        int r = lock_intent_file(l, j, &f);
+        LockResult lock = libvirt_lock_domain(l, j, &f);
+        int r = 0;
 
-        if (r <= 0) {
+        if (lock == LOCK_NOT_NEEDED)
+                return reply_not_run_since(j, &f.content);
+        if (lock == LOCK_FAILED) {
                 job_record(j);
-                return r;
+                return 0;
         }
         if (intent_is_unfinished(&f.content, l->uri))
                 r = finish(l, j, &f);
@@ -498,7 +484,7 @@ int libvirt_act(Libvirt *l, Job *j) {
                 j->result = f.content.result;
                 j->result.id = j->request.id;
         } else
-                r = act(l, j, &f);
+                r = lock == LOCK_AFTER_KILL ? prove_kill_during_start(l, j, &f) : act(l, j, &f);
         complete(j, &f);
         intent_close(&f);
         return r;

@@ -72,6 +72,8 @@ static int find_killed(const Libvirt *l, Job *j) {
                 return 0;
         }
         bool dead = intent_was_killed(&b, l->uri);
+        if (dead && libvirt_has_migrated_away(l, b.request.uuid))
+                b.only_here = false; /* it was created again since */
         if (!dead)
                 job_set_message(j, "The domain is being destroyed or restarted");
         else if (!b.only_here)
@@ -91,8 +93,11 @@ int libvirt_resolve(Libvirt *l, Job *j) {
         const char *target = j->request.target;
         _cleanup_domain_ virDomainPtr by_name = NULL, by_uuid = NULL;
         char uuid[VIR_UUID_STRING_BUFLEN] = "";
-        int reason = 0, r = libvirt_lookup(l, j, virDomainLookupByName, target, &by_name);
+        int reason = 0;
 
+        if (libvirt_resolve_slow_start(l, j))
+                return 0;
+        int r = libvirt_lookup(l, j, virDomainLookupByName, target, &by_name);
         if (r >= 0 && wire_is_uuid(target))
                 r = libvirt_lookup(l, j, virDomainLookupByUUIDString, target, &by_uuid);
         if (r < 0)

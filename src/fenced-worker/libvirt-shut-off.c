@@ -80,6 +80,12 @@ MigrationState libvirt_migration_state(const Libvirt *l, const char *uuid, uint6
         return w;
 }
 
+bool libvirt_has_migrated_away(const Libvirt *l, const char *uuid) {
+        MigrationState w = libvirt_migration_state(l, uuid, &(uint64_t){ 0 });
+
+        return w == MIGRATION_OTHER_HOST || w == MIGRATION_SPLIT_BRAIN;
+}
+
 void libvirt_check_shut_off(Libvirt *l, Job *j, virDomainPtr d, bool to_start, const IntentRecord *intent) {
         char why[STORAGE_WHY_SIZE];
         uint64_t when;

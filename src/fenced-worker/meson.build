@@ -3,7 +3,7 @@
 libworker = static_library('worker',
         'libvirt-dispatch.c', 'intent-file.c', 'storage/block-devices.c', 'domain-xml.c',
         'libvirt-absence.c', 'libvirt-change-client.c', 'libvirt-connection.c', 'libvirt-shut-off.c', 'libvirt-events.c', 'libvirt-identify.c', 'libvirt-list.c',
-        'libvirt-lookup.c', 'libvirt-migration.c', 'libvirt-off.c', 'libvirt-port.c', 'libvirt-power.c', 'libvirt-resolve.c',
+        'libvirt-lookup.c', 'libvirt-migration.c', 'libvirt-off.c', 'libvirt-port.c', 'libvirt-power.c', 'libvirt-resolve.c', 'libvirt-slow-start.c',
         'event-loop.c', 'storage/mounts.c', 'storage/filesystems.c', 'qemu-process.c', 'restricted-socket.c',
         'stale-marker.c', 'storage/search.c', 'storage/storage.c',
         dependencies: [change_dep, channel_dep, job_dep, xml_dep])

@@ -26,10 +26,6 @@ int qemu_instance(const QemuDomain *d, pid_t pid, DomainInstance *ret) {
         return 0;
 }
 
-bool instance_is_later(const DomainInstance *instance, const FenceRequest *request) {
-        return instance->started_usec > request->received_usec + 20 * USEC_PER_MSEC;
-}
-
 bool qemu_is_cold_boot(const QemuDomain *d, pid_t pid) {
         char path[PATH_MAX];
 

@@ -10,9 +10,6 @@
 /* Gets the PID and start time that identify this instance. Returns a negative errno if the process does not exist. */
 int qemu_instance(const QemuDomain *d, pid_t pid, DomainInstance *ret);
 
-/* True if the process started after the request was received. */
-bool instance_is_later(const DomainInstance *instance, const FenceRequest *request);
-
 /* True if this is a QEMU with the domain's UUID that was neither migrated in nor restored. False before the exec(). */
 bool qemu_is_cold_boot(const QemuDomain *d, pid_t pid);
 

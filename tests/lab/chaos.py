@@ -78,7 +78,8 @@ class Chaos:
     def take(self):
         with self.lock:
             self.left -= 1
-            return self.left >= 0
+            # quick requests leave time for few kills
+            return self.left >= 0 or (min(self.killed.values()) < 3 and self.left > -10 * REQUESTS)
 
     def guest(self, machine):
         # multicast agents need port 1229 for themselves: one guest uses it

@@ -143,6 +143,9 @@ static Answer judge_execution(const TargetLookup *x, const Hosts *hosts, const D
                 return because(a, ANSWER_NO, "read-only", part->backend->address, part->read_only);
         if (d && d->probe && strcmp(d->probe->proof, WORKER_UNFENCEABLE) == 0)
                 return because(a, ANSWER_NO, "off-untrusted", "", d->probe->message);
+        if (d && d->probe && d->probe->state == WORKER_STATE_SHUTOFF && d->probe->power == POWER_ON &&
+                !survey_is_remote(part))
+                return because(a, ANSWER_NO, "stray-process", "", d->probe->message);
         if (d && d->probe && strcmp(d->probe->proof, WORKER_MIGRATING) == 0)
                 return because(a, ANSWER_NO, "migrating", "", d->probe->message);
         if (run->prediction == PREDICT_STOPS)

@@ -40,6 +40,8 @@ typedef enum ChangeKind {
         /* Reads its current job from libvirt's status file, for a domain whose job cannot be queried. The reply's message
          * has libvirt's name of the job, or CHANGE_JOB_SENT */
         CHANGE_READ_JOB,
+        /* Saves its live definition now, in case CHANGE_KILL_FOR_REBOOT cannot */
+        CHANGE_KEEP_DEFINITION,
         _CHANGE_KIND_MAX,
 } ChangeKind;
 
@@ -47,7 +49,7 @@ typedef struct ChangeRequest {
         uint32_t kind; /* ChangeKind */
         char uuid[DOMAIN_UUID_SIZE]; /* of the domain; "" if the request has a `uri` */
         char uri[256]; /* CONNECT, FREE_SLOT, OPEN_READ_ONLY: see daemon-uri.h; else "" */
-        /* KILL_FOR_REBOOT, ABORT_MIGRATION: what is left of KILL_BUDGET_USEC, in 10 ms plus one; 0: all of it */
+        /* KILL_FOR_REBOOT, KEEP_DEFINITION, ABORT_MIGRATION: what is left of KILL_BUDGET_USEC, in 10 ms plus one; 0: all of it */
         uint8_t budget;
         char reserved[2];
 } ChangeRequest;

@@ -9,6 +9,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 
 ChangeReply change_refuse(int error, const char *format, ...) {
         ChangeReply reply = { .error = error };
@@ -86,18 +87,37 @@ static ChangeReply destroy(virDomainPtr d, const char *uuid, bool is_local) {
         return reply;
 }
 
-/* Failure is not fatal: the domain is killed anyway, since staying off is safer than running on. */
-static void keep_definition(const Call *query, const char *directory, bool persistent, const char *uuid) {
-        int r = !query       ? -ETIME
-                : query->xml ? definition_keep(directory, persistent, uuid, query->xml)
-                             : -EIO;
-
-        if (r < 0)
-                log_warning_errno(r, "Cannot save the live definition of domain %s, so it will %s: %m", uuid,
-                        persistent ? "restart from its stored one" : "stay off after the reboot");
+static TimedCall *query_definition(virDomainPtr d) {
+        return timed_call_start(call_get_xml, &(Call){ .domain = d, .flags = LIVE_DEFINITION_FLAGS });
 }
 
-/* An answer that is too late for the budget may still arrive during the destroy. */
+/* answer: NULL if there is none yet. */
+static int keep_definition(const Call *answer, const char *directory, bool persistent, const char *uuid) {
+        return !answer       ? -ETIME
+               : answer->xml ? definition_keep(directory, persistent, uuid, answer->xml)
+                             : -EIO;
+}
+
+static ChangeReply keep_definition_early(
+        virDomainPtr d, const char *directory, const char *uuid, uint64_t budget_end_usec) {
+        _cleanup_(timed_call_freep) TimedCall *query = directory ? query_definition(d) : NULL;
+        int r = keep_definition(
+                timed_call_wait(query, budget_end_usec), directory, virDomainIsPersistent(d) != 0, uuid);
+
+        return r < 0 ? change_refuse(VIR_ERR_OPERATION_FAILED, "%s", strerror(-r)) : (ChangeReply){};
+}
+
+/* An external snapshot or a pivot changes the disks in both definitions. */
+static bool stored_definition_has_changed(virDomainPtr d, uint64_t since_usec) {
+        _cleanup_close_ int fd = domain_file_open(LIBVIRT_DEFINITION_DIR, virDomainGetName(d), ".xml");
+        struct stat st;
+
+        return fd >= 0 && fstat(fd, &st) >= 0 && timespec_usec(&st.st_mtim) >= since_usec &&
+               timespec_usec(&st.st_mtim) <= clock_usec(CLOCK_REALTIME);
+}
+
+/* The domain is killed even without its definition, since staying off is safer than running on. An answer that is too late
+ * for the budget may still arrive during the destroy. */
 static ChangeReply destroy_for_reboot(
         virDomainPtr d, const char *directory, const char *uuid, uint64_t budget_end_usec) {
         /* If the domain is off, this is a repeated request, and the first one has saved the live definition. */
@@ -105,14 +125,21 @@ static ChangeReply destroy_for_reboot(
                 return destroy(d, uuid, directory != NULL);
 
         bool persistent = virDomainIsPersistent(d) != 0;
-        _cleanup_(timed_call_freep) TimedCall *query =
-                timed_call_start(call_get_xml, &(Call){ .domain = d, .flags = LIVE_DEFINITION_FLAGS });
-        const Call *in_time = timed_call_wait(query, budget_end_usec);
-        if (in_time)
-                keep_definition(in_time, directory, persistent, uuid);
+        uint64_t asked_usec = clock_usec(CLOCK_REALTIME_COARSE); /* the clock of file times */
+        _cleanup_(timed_call_freep) TimedCall *query = query_definition(d);
+        int r = keep_definition(timed_call_wait(query, budget_end_usec), directory, persistent, uuid);
         ChangeReply reply = destroy(d, uuid, true);
-        if (!in_time)
-                keep_definition(timed_call_wait(query, 0), directory, persistent, uuid);
+        if (r == -ETIME)
+                r = keep_definition(timed_call_wait(query, 0), directory, persistent, uuid);
+        if (persistent && stored_definition_has_changed(d, asked_usec)) {
+                log_notice(
+                        "Domain %s was changed during its kill, so it will restart from its stored definition.",
+                        uuid);
+                definition_forget(directory, uuid);
+        } else if (r < 0)
+                log_warning_errno(r,
+                        "Cannot save the live definition of domain %s: %m. Unless it was saved before, it will %s.",
+                        uuid, persistent ? "restart from its stored one" : "stay off after the reboot");
         return reply;
 }
 
@@ -233,6 +260,8 @@ ChangeReply change_domain(virConnectPtr c, const char *directory, ChangeKind kin
                 return destroy(d, uuid, directory != NULL);
         case CHANGE_ABORT_MIGRATION:
                 return abort_migration(d, budget_end_usec);
+        case CHANGE_KEEP_DEFINITION:
+                return keep_definition_early(d, directory, uuid, budget_end_usec);
         case CHANGE_READ_JOB:
                 return read_job(d);
         case CHANGE_REMOVE_MANAGED_SAVE:

@@ -34,8 +34,8 @@ static int sigterm_is_pending(const QemuDomain *d, pid_t pid) {
         return process_has_pending(AT_FDCWD, path, SIGTERM);
 }
 
-static bool has_exited(int pidfd) {
-        return poll(&(struct pollfd){ .fd = pidfd, .events = POLLIN }, 1, 0) != 0;
+static bool exits_within(int pidfd, uint64_t usec) {
+        return poll(&(struct pollfd){ .fd = pidfd, .events = POLLIN }, 1, (int) (usec / USEC_PER_MSEC)) > 0;
 }
 
 static bool is_descendant(int proc, pid_t pid, pid_t ancestor) {
@@ -93,7 +93,7 @@ static bool wait_until_hung(const HungQemu *q, uint64_t grace_usec, DestroyWait 
                 DestroyProgress progress =
                         wait(now + POLL_USEC, !pending && now >= began + EXIT_USEC, userdata);
 
-                if (progress == DESTROY_RETURNED || has_exited(q->pidfd))
+                if (progress == DESTROY_RETURNED || exits_within(q->pidfd, 0))
                         return false;
                 pending = !q->had_sigterm && sigterm_is_pending(q->domain, q->pid) == 1;
                 if (!pending && progress != DESTROY_LOCKED)
@@ -103,9 +103,7 @@ static bool wait_until_hung(const HungQemu *q, uint64_t grace_usec, DestroyWait 
         }
 }
 
-void hung_qemu_watch(const HungQemu *q, uint64_t grace_usec, DestroyWait wait, void *userdata) {
-        if (!wait_until_hung(q, grace_usec, wait, userdata))
-                return;
+static void kill_hung(const HungQemu *q) {
         log_info("QEMU process %d of domain %s does not exit on SIGTERM, sending SIGKILL", (int) q->pid,
                 q->domain->uuid);
         if (pidfd_send_signal(q->pidfd, SIGKILL, NULL, 0) < 0 && errno != ESRCH)
@@ -114,9 +112,17 @@ void hung_qemu_watch(const HungQemu *q, uint64_t grace_usec, DestroyWait wait, v
                         (int) q->pid, q->domain->uuid);
 }
 
+void hung_qemu_watch(const HungQemu *q, uint64_t grace_usec, DestroyWait wait, void *userdata) {
+        if (wait_until_hung(q, grace_usec, wait, userdata))
+                kill_hung(q);
+        /* Now, because libvirt may take long to clean up, or die in the meantime. */
+        if (q->n_children > 0 && exits_within(q->pidfd, EXIT_USEC))
+                hung_qemu_kill_children(q);
+}
+
 void hung_qemu_kill_children(const HungQemu *q) {
         for (size_t i = 0; i < q->n_children; i++) {
-                if (has_exited(q->children[i]))
+                if (exits_within(q->children[i], 0))
                         continue;
                 log_info("The emulator of domain %s has left a child process behind, sending SIGKILL",
                         q->domain->uuid);

@@ -38,7 +38,7 @@ int hung_qemu_open(const QemuDomain *d, HungQemu *ret);
 void hung_qemu_close(HungQemu *q);
 
 /* Kills the process once SIGTERM has been pending, or the domain locked, for grace_usec. Returns then, or when the
- * process has exited or the destroy has returned. */
+ * process has exited or the destroy has returned. Kills its children if it has exited. */
 void hung_qemu_watch(const HungQemu *q, uint64_t grace_usec, DestroyWait wait, void *userdata);
 
 /* Call after a successful destroy. */

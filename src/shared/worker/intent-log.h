@@ -27,6 +27,7 @@ typedef struct IntentRecord {
         char uri[256]; /* of the hypervisor */
         uint32_t phase; /* IntentPhase */
         FenceRequest request;
+        /* INTENT_KILL: the target. From the start on: when that began and, once it has ended, the new PID or -1 */
         DomainInstance run;
         char labels[WORKER_LABELS_SIZE];
         char proof[32];
