@@ -26,13 +26,13 @@ def run(*argv, check=True, text=True, timeout=60, **options):
                           stdout=subprocess.PIPE, stderr=subprocess.PIPE, **options)
 
 
-def wait_until(what, condition, seconds=20.0):
+def wait_until(what, condition, seconds=20.0, interval=0.01):
     """Polls for a condition. The limit is generous, and exceeding it is an error."""
     end = time.monotonic() + seconds
     while not condition():
         if time.monotonic() > end:
             raise TimeoutError(f'{what}: not within {seconds:.0f} s')
-        time.sleep(0.01)
+        time.sleep(interval)
 
 
 def port_is_open(kind, port=1229):

@@ -38,6 +38,9 @@ MEMORY_ADDRESS = 0x400000
 MEMORY_SIZE = 12 << 20      # of memory that is not zero: more than pipes and sockets buffer
 SERIAL_SLOT, SERIAL_PORTS = 10, 0xc000
 
+libvirt = ctypes.CDLL('libvirt.so.0')
+libvirt.virConnectOpenReadOnly.restype = libvirt.virDomainLookupByName.restype = ctypes.c_void_p
+
 # libvirt's iohelper copies a memory image to its file. This one first waits for a lock, and again before it exits.
 IOHELPER = f'''#!/bin/sh
 lock={FILES}/$(basename "$1")
@@ -68,13 +71,6 @@ def prepare():
     if not os.path.exists(f'{iohelper}.real'):
         os.rename(iohelper, f'{iohelper}.real')
         hosts.write(iohelper, IOHELPER, 0o755)
-
-
-@functools.cache
-def connection(uri):
-    libvirt = ctypes.CDLL('libvirt.so.0')
-    libvirt.virConnectOpenReadOnly.restype = libvirt.virDomainLookupByName.restype = ctypes.c_void_p
-    return libvirt, ctypes.c_void_p(libvirt.virConnectOpenReadOnly(uri.encode()))
 
 
 def pci_write(slot, function, register, value):
@@ -140,11 +136,12 @@ class Guest:
 
     def state(self, uri=hosts.QEMU_URI):
         """Returns the name of the state and, for a paused domain, of the reason: "RUNNING", "PAUSED_USER"."""
-        libvirt, handle = connection(uri)
         state, reason = ctypes.c_int(), ctypes.c_int()
-        domain = ctypes.c_void_p(libvirt.virDomainLookupByName(handle, self.name.encode()))
+        connection = ctypes.c_void_p(libvirt.virConnectOpenReadOnly(uri.encode()))
+        domain = ctypes.c_void_p(libvirt.virDomainLookupByName(connection, self.name.encode()))
         result = libvirt.virDomainGetState(domain, ctypes.byref(state), ctypes.byref(reason), 0)
         libvirt.virDomainFree(domain)
+        libvirt.virConnectClose(connection)
         if result < 0:
             raise RuntimeError(f'cannot get the state of {self.name} from {uri}')
         paused = state.value == enumeration('virDomainState')['VIR_DOMAIN_PAUSED']
@@ -165,7 +162,7 @@ class Guest:
                     raise RuntimeError(f'{what}: the job failed: {file.read().strip()}')
             return condition()
         try:
-            hosts.wait_until(what, holds, PATIENCE)
+            hosts.wait_until(what, holds, PATIENCE, 0.05)
         except TimeoutError as error:
             raise TimeoutError(f'{error}; the domain is {self.state()}') from None
 

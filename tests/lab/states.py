@@ -49,7 +49,8 @@ JOB_NAMES = {'START': 'start', 'RESTORE': 'start', 'SAVE': 'save', 'DUMP': 'dump
 
 @dataclasses.dataclass
 class Row:
-    """state: a regular expression for Guest.state(), if it differs between versions. refusal: one for the reason."""
+    """state: a regular expression for Guest.state(), if it differs between versions. refusal: one for the reason. may_crash: "virsh destroy"
+    itself sometimes crashes libvirtd, and then fails. Such a row runs alone, and after a crash only a false success fails it."""
     name: str
     produce: object
     state: str
@@ -57,6 +58,7 @@ class Row:
     variants: tuple = IDLE
     refusal: str = ''
     migrates: bool = False
+    may_crash: bool = False
     variant: str = ''
 
     def __str__(self):
@@ -101,7 +103,9 @@ TABLE = [
     Row('block copy', Guest.block_copy, 'RUNNING', variants=JOB),
     Row('block commit', Guest.block_commit, 'RUNNING'),
 
-    Row('outgoing migration', Guest.migrate, 'RUNNING', 'MIGRATION_OUT', (*IDLE, STOPPED_FIRST, DEADLOCKED), migrates=True),
+    Row('outgoing migration', Guest.migrate, 'RUNNING', 'MIGRATION_OUT', (HEALTHY, STOPPED_FIRST), migrates=True),
+    # libvirt 9.0 dereferences NULL in qemuMigrationSrcPerform() if the destroy completes before the migration has noticed it.
+    Row('outgoing migration', Guest.migrate, 'RUNNING', 'MIGRATION_OUT', (STOPPED, DEADLOCKED), migrates=True, may_crash=True),
     Row('outgoing migration of a suspended guest', call('migrate', paused=True), 'PAUSED_USER', 'MIGRATION_OUT', [HEALTHY], migrates=True),
     *(Row(*row, refusal='(?i)migrat', migrates=True) for row in (
         ('migration that has sent all memory', Guest.migrate_until_sent, 'PAUSED_MIGRATION', 'MIGRATION_OUT', (STUCK, STOPPED)),
@@ -125,6 +129,12 @@ def report(name, problem):
     print(f'FAIL {name}: {" ".join(problem.split())}' if problem else f'PASS {name}', flush=True)
 
 
+def libvirtd():
+    """Returns its PID, once it answers."""
+    hosts.wait_until('libvirtd', lambda: hosts.run('virsh', 'uri', check=False).returncode == 0, PATIENCE)
+    return hosts.run('systemctl', 'show', '-P', 'MainPID', 'libvirtd.service').stdout
+
+
 class Trial:
     """One action on a domain of its own in the state of a row."""
 
@@ -132,6 +142,7 @@ class Trial:
         self.row, self.action = row, action
         self.guest = Guest(f'{action}{number}', number, peer if row.migrates else None, row.variant == STOPPED_FIRST)
         self.problems, self.state, self.old, self.seconds, self.member = [], None, None, None, None
+        self.crashed = False
 
     def step(self, method):
         """A trial ends at its first exception."""
@@ -160,18 +171,20 @@ class Trial:
             raise RuntimeError(f'the state did not last: {self.state}, job {self.guest.job_status("async")}')
 
     def timed(self, *argv):
+        before = self.row.may_crash and libvirtd()
         timer = threading.Timer(HEALTHY_DELAY, self.guest.release if self.row.variant == HEALTHY else int)
         begin = time.monotonic()
         timer.start()
         done = hosts.run(*argv, check=False, timeout=90)
         self.seconds, has_exited = time.monotonic() - begin, not self.old or self.old.has_exited()
         timer.join()
+        self.crashed = self.row.may_crash and libvirtd() != before
         return done, has_exited
 
     def destroy(self):
         done, has_exited = self.timed('virsh', '-q', 'destroy', self.guest.name)
         # A healthy save may end the domain first.
-        if done.returncode and 'not running' not in done.stderr or not has_exited:
+        if done.returncode and 'not running' not in done.stderr and not self.crashed or not has_exited:
             self.problems.append(f'exit status {done.returncode}, QEMU has {"" if has_exited else "not "}exited: {done.stderr}')
 
     def reason(self):
@@ -182,6 +195,8 @@ class Trial:
     def fence(self):
         row, guest = self.row, self.guest
         done, has_exited = self.timed('fence_virt', '-T', '127.0.0.1', '-k', hosts.KEY, '-o', self.action, '-n', guest.name)
+        if self.crashed and done.returncode == 1:
+            return
         if self.member['fenceable'] != (done.returncode == 0):
             self.problems.append(f'status said fenceable={self.member["fenceable"]} ({self.member["reason"] or "no reason"})')
         if done.returncode != (1 if row.refusal else 0):
@@ -239,6 +254,7 @@ def run_batch(trials):
 
     each(Trial.produce, 4)
     each(Trial.confirm)
+    before = libvirtd()
     if trials[0].action == 'destroy':
         each(Trial.destroy)
     elif produced := [trial for trial in trials if not trial.problems]:
@@ -246,14 +262,18 @@ def run_batch(trials):
         each(Trial.fence)
     with ThreadPoolExecutor(len(trials)) as pool:
         list(pool.map(lambda trial: trial.guest.remove(), trials))
+    if libvirtd() != before and not trials[0].row.may_crash:
+        report(f'libvirtd survives {trials[0].action}', f'it crashed in one of: {"; ".join(str(trial.row) for trial in trials)}')
 
 
 def run(rows, action, peer, size):
     trials = [Trial(row, action, next(NUMBERS), peer) for row in rows]
-    for first in range(0, len(trials), size):
-        run_batch(trials[first:first + size])
-        for trial in trials[first:first + size]:
-            print(f'# {trial.row}: {action} {trial.seconds or 0:.1f} s in {trial.state}', *trial.problems, file=sys.stderr, flush=True)
+    safe = [trial for trial in trials if not trial.row.may_crash]
+    for batch in [safe[i:i + size] for i in range(0, len(safe), size)] + [[trial] for trial in trials if trial.row.may_crash]:
+        run_batch(batch)
+        for trial in batch:
+            print(f'# {trial.row}: {action} {trial.seconds or 0:.1f} s in {trial.state}', *['libvirtd crashed'] * trial.crashed, *trial.problems,
+                  file=sys.stderr, flush=True)
     return trials
 
 
@@ -274,7 +294,7 @@ def fence_all(controls, peer, settings):
     for action in 'off', 'reboot':
         for control, trial in zip(controls, run([control.row for control in controls], action, peer, BATCH)):
             needed = control.seconds - KILL_DELAY if control.seconds >= KILL_DELAY else control.seconds
-            if not trial.problems and not trial.row.refusal and trial.seconds > needed + SLACK[action]:
+            if not trial.problems and not trial.row.refusal and not trial.crashed and trial.seconds > needed + SLACK[action]:
                 trial.problems.append(f'took {trial.seconds:.1f} s, and virsh destroy {control.seconds:.1f} s')
             report(f'{trial.row}: {action} {"is refused" if trial.row.refusal else "succeeds"}, as status says', '; '.join(trial.problems))
 
