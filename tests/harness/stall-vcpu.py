@@ -13,7 +13,10 @@ WAIT_FOR_THREADS = 0x40000000       # __WALL
 
 def main(pid):
     libc = ctypes.CDLL(None, use_errno=True)
-    thread = next(int(task.name) for task in pathlib.Path(f'/proc/{pid}/task').iterdir() if 'TCG' in (task / 'comm').read_text())
+    try:
+        thread = next(int(task.name) for task in pathlib.Path(f'/proc/{pid}/task').iterdir() if 'TCG' in (task / 'comm').read_text())
+    except (OSError, StopIteration):
+        sys.exit(f'Process {pid} has exited, or has no vCPU thread')
     for request in PTRACE_SEIZE, PTRACE_INTERRUPT:
         if libc.ptrace(request, thread, None, None) < 0:
             sys.exit(f'Cannot stop thread {thread} of QEMU process {pid}: {os.strerror(ctypes.get_errno())}')

@@ -5,14 +5,19 @@ import contextlib
 import os
 import re
 import signal
+import subprocess
+import sys
 import threading
 import time
 import uuid
+from concurrent.futures import ThreadPoolExecutor
 
 import host_faults
 from observer import HEARTBEAT_TIMEOUT
 
 SNAPSHOT = 'before-update'
+HANG = 12       # the most seconds for which a QEMU hangs
+STALL_VCPU = os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', 'harness', 'stall-vcpu.py')
 PHASES = {      # libvirt's migration phases, and the host that records each: 0 source, 1 destination
     'begin3': 0, 'perform3': 0, 'perform3_done': 0, 'confirm3': 0, 'prepare': 1, 'finish3': 1,
 }
@@ -103,23 +108,19 @@ def shutdown(state, rng, guest):
     return host.virsh('destroy', '--graceful', guest.name)
 
 
-def send(state, guest, signum):
-    """Signals the guest's QEMU processes from outside the host."""
-    for process in state.observer.alive(guest):
+def processes(state, guest, host):
+    return [process for process in state.observer.alive(guest) if not host or process.host == host.name]
+
+
+def send(state, guest, signum, host=None):
+    """Signals the guest's QEMU processes, on one host or on all, from outside."""
+    for process in processes(state, guest, host):
         with contextlib.suppress(OSError):      # it has just ended
             signal.pidfd_send_signal(process.descriptor, signum)
 
 
 def crash(state, _, guest):
     send(state, guest, signal.SIGKILL)
-    return 0, ''
-
-
-def freeze(state, rng, guest):
-    """Stops QEMU with SIGSTOP. Only SIGKILL terminates it then, which fenced-change sends after half a second, and libvirt after ten."""
-    send(state, guest, signal.SIGSTOP)
-    state.wait(rng, 12)
-    send(state, guest, signal.SIGCONT)
     return 0, ''
 
 
@@ -161,6 +162,76 @@ def revert(state, _, guest):
     """Reverts to the snapshot, which brings back old memory as restore() does."""
     state.done.wait(HEARTBEAT_TIMEOUT)
     return state.home(guest).virsh('snapshot-revert', guest.name, SNAPSHOT)
+
+
+# --- hung guests --------------------------------------------------------------------------------------------------------
+@contextlib.contextmanager
+def frozen(state, guest, host=None):
+    """Stops QEMU with SIGSTOP. Only SIGKILL terminates it then, which fenced-change sends after half a second, and libvirt after ten."""
+    send(state, guest, signal.SIGSTOP, host)
+    guest.hangs = True
+    yield
+    guest.hangs = False
+    send(state, guest, signal.SIGCONT, host)
+
+
+@contextlib.contextmanager
+def deadlocked(state, guest, host=None):
+    """Stops a vCPU thread. QEMU answers its monitor and takes SIGTERM, but can neither pause the guest nor exit."""
+    with contextlib.ExitStack() as stack:
+        for process in processes(state, guest, host):
+            tracer = stack.enter_context(subprocess.Popen([sys.executable, STALL_VCPU, str(process.pid)], stdout=subprocess.PIPE))
+            stack.callback(tracer.kill)
+            tracer.stdout.readline()        # nothing if QEMU has just ended
+        guest.hangs = True
+        yield
+        guest.hangs = False
+
+
+HANGS = frozen, deadlocked
+
+
+def freeze(state, rng, guest):
+    with frozen(state, guest):
+        state.wait(rng, HANG)
+    return 0, ''
+
+
+def deadlock(state, rng, guest):
+    with deadlocked(state, guest):
+        state.wait(rng, HANG)
+    return 0, ''
+
+
+def stuck_backup(state, rng, guest):
+    """QEMU hangs during a backup in pull mode, which lasts until it is aborted."""
+    host, path = state.home(guest), f'/tmp/{guest.name}.backup'
+    xml = f"<domainbackup mode='pull'><server transport='unix' socket='{path}.socket'/>" \
+          f"<disks><disk name='vda' type='file'><scratch file='{path}'/></disk></disks></domainbackup>"
+    host.run('sh', '-c', 'rm -f "$0"*; echo "$1" >"$0.xml"', path, xml)
+    status, output = host.virsh('backup-begin', guest.name, f'{path}.xml')
+    if not status:
+        with rng.choice(HANGS)(state, guest):
+            state.wait(rng, HANG)
+    host.virsh('domjobabort', guest.name)
+    return status, output
+
+
+def stuck_job(state, rng, guest, *command):
+    """Runs a job that waits for a hung QEMU."""
+    with ThreadPoolExecutor() as pool, rng.choice(HANGS)(state, guest):
+        job = pool.submit(state.home(guest).virsh, *command)
+        state.wait(rng, HANG)
+    return job.result()
+
+
+def stuck_snapshot(state, rng, guest):
+    state.home(guest).virsh('snapshot-delete', guest.name, SNAPSHOT)
+    return stuck_job(state, rng, guest, 'snapshot-create-as', guest.name, SNAPSHOT)
+
+
+def stuck_save(state, rng, guest):
+    return stuck_job(state, rng, guest, 'managedsave', guest.name)
 
 
 # --- migration ----------------------------------------------------------------------------------------------------------
@@ -213,13 +284,21 @@ def phase(host, guest):
     return found and found[1]
 
 
+def reaches(host, guest, moment, done):
+    """Waits for a phase of the migration. Returns False if the migration ends first."""
+    while phase(host, guest) != moment:
+        if done.is_set():
+            return False
+        time.sleep(0.002)
+    return True
+
+
 def migrate_slowly(state, rng, guest):
     """Stops virsh for a few seconds. Once all memory is sent, the guest waits for virsh on both hosts, then resumes on the destination."""
     long = rng.uniform(0, 8)
 
     def hang(host, _, done):
-        while phase(host, guest) != 'perform3' and not done.is_set():
-            time.sleep(0.002)
+        reaches(host, guest, 'perform3', done)
         host.run('pkill', '-STOP', '-f', f'^virsh .* migrate .* {guest.name} ')
         done.wait(long)
         host.run('pkill', '-CONT', '-f', f'^virsh .* migrate .* {guest.name} ')
@@ -231,13 +310,22 @@ def migrate_and_fail(state, rng, guest):
     moment, side, fault, seed = rng.choice(list(PHASES)), rng.randrange(2), rng.choice(MIGRATION_FAULTS), rng.getrandbits(32)
 
     def inject(*hosts, done):
-        while phase(hosts[PHASES[moment]], guest) != moment:
-            if done.is_set():
-                return
-            time.sleep(0.002)
-        state.do(fault, hosts[side], seed, during=guest.name)
+        if reaches(hosts[PHASES[moment]], guest, moment, done):
+            state.do(fault, hosts[side], seed, during=guest.name)
     status, output = migrate(state, rng, guest, *rng.choice(((), ('--p2p',))), meanwhile=inject)
     return status, f'{moment}: {output}'
+
+
+def migrate_and_hang(state, rng, guest):
+    """The QEMU of the source or the destination hangs when the migration reaches a random phase."""
+    moment, side, hang, seconds = rng.choice(list(PHASES)), rng.randrange(2), rng.choice(HANGS), rng.uniform(0, HANG)
+
+    def inject(*hosts, done):
+        if reaches(hosts[PHASES[moment]], guest, moment, done):
+            with hang(state, guest, hosts[side]):
+                state.done.wait(seconds)
+    status, output = migrate(state, rng, guest, *rng.choice(((), ('--p2p',))), meanwhile=inject)
+    return status, f'{moment}, {("source", "destination")[side]} {hang.__name__}: {output}'
 
 
 def always(_):
@@ -265,12 +353,17 @@ RUNNING = {     # weight, and the guests to which it applies
     shutdown: (1, always),
     crash: (1, always),
     freeze: (1, always),
+    deadlock: (2, always),
+    stuck_backup: (2, always),
+    stuck_save: (2, is_persistent),
+    stuck_snapshot: (4, has_snapshots),
     migrate: (4, is_shared),
     migrate_by_libvirtd: (2, is_shared),
     migrate_and_cancel: (2, is_shared),
     migrate_and_lose_client: (2, is_shared),
     migrate_slowly: (4, is_shared),
     migrate_and_fail: (4, is_shared),
+    migrate_and_hang: (4, is_shared),
     save: (3, is_persistent),
     save_to_file: (1, always),
     suspend: (1, always),

@@ -10,9 +10,11 @@ STARTED = 'on', 'rebooted'
 MARGIN = 0.5        # seconds between an event and its observation
 PRECISION = 0.1       # seconds between an event and its timestamp from the kernel or the product
 LINGERING = 30      # seconds that an incoming QEMU may keep waiting after its migration has failed
-DELAYING = 'hang_libvirtd', 'restart_libvirtd', 'kill_libvirtd', 'freeze', 'cut_power', 'lose_host', 'fence_host', 'maintain_host'
+HANGS = 'freeze', 'deadlock', 'stuck_backup', 'stuck_snapshot', 'stuck_save', 'migrate_and_hang'    # of a guest's QEMU
+DELAYING = 'hang_libvirtd', 'restart_libvirtd', 'kill_libvirtd', 'cut_power', 'lose_host', 'fence_host', 'maintain_host'
 ENDING_EXECUTOR = 'kill_all', 'kill_executor', 'restart_executor'
-HARMLESS = 'freeze', 'suspend', 'undefine', 'take_snapshot', 'change_uuid'    # neither start nor stop a QEMU
+# These neither start nor stop a QEMU.
+HARMLESS = 'freeze', 'deadlock', 'stuck_backup', 'stuck_snapshot', 'suspend', 'undefine', 'take_snapshot', 'change_uuid'
 OPERATION_TIMEOUT = 20     # seconds that a fence operation may take
 
 
@@ -152,12 +154,18 @@ def was_still_requested(entries, process, failed):
                for record, killed in recorded_deaths(entries))
 
 
+def was_delayed(entries, process, request):
+    """Whether this guest hung, or its host had a fault, between the request and the exit of the process."""
+    faults = [op for op in of(entries, 'operation', guest=process['guest']) if op['name'] in HANGS] + \
+        [op for op in of(entries, 'operation', host=process['host']) if op['name'] in DELAYING]
+    return any(overlaps(op, request['begin'], process['end']) for op in faults)
+
+
 def late_deaths(entries):
     """A kill that has not begun when the requester gives up is never executed."""
     for record in of(entries, 'record'):
         request = request_of(entries, record) if record['result'] in KILLED else None
         if request and request['status'] and not outlived_executor(entries, record, request):
-            first = min((process['end'] for process in deaths(entries, record)), default=0)
-            if first > request['end'] + MARGIN and not any(op['name'] in DELAYING and overlaps(op, request['begin'], first)
-                                                           for op in of(entries, 'operation')):
-                yield request, f'the guest was killed {first - request["end"]:.2f} s after the request failed'
+            first = min(deaths(entries, record), key=lambda process: process['end'], default=None)
+            if first and first['end'] > request['end'] + MARGIN and not was_delayed(entries, first, request):
+                yield request, f'the guest was killed {first["end"] - request["end"]:.2f} s after the request failed'

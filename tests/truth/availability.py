@@ -9,10 +9,10 @@ NEEDED = 5        # seconds without a fault on the host that a request needs
 NEEDED_IF_FROZEN = 15      # the same for a guest whose QEMU is frozen: libvirt waits ten seconds for it
 REJOINS = 10    # seconds after a fault within which the hosts are in contact again
 SETTLED = 0.5   # seconds within which libvirt notices that a QEMU has started or exited
-TERMINATING = 'power_off', 'crash', 'save', 'shutdown', 'migrate', 'revert'
+TERMINATING = 'power_off', 'crash', 'save', 'stuck_save', 'shutdown', 'migrate', 'revert'
 CUTS = 'cut_cable', 'isolate_host', 'lose_host', 'fence_host', 'maintain_host'
 POWER_LOSSES = 'cut_power', 'lose_host', 'fence_host'
-STOPS = 'freeze', 'suspend'
+STOPS = 'freeze', 'deadlock', 'stuck_backup', 'stuck_snapshot', 'stuck_save', 'suspend'
 RENAMING = 'rename', 'change_uuid', 'undefine'
 
 
@@ -125,7 +125,7 @@ def is_provable_by_peers(entries, run_info, request):
     if any(overlaps(op, begin - SETTLED, end) for op in ops) or any(not is_alone(entries, request, run['host']) for run in runs):
         return False
     # "status" does not call a guest with a managed save image off, and a transient guest is unknown before its first start.
-    saved = request['action'] == 'status' and any(op['name'] == 'save' for op in ops)
+    saved = request['action'] == 'status' and any(op['name'] in ('save', 'stuck_save') for op in ops)
     return any(run['begin'] < begin for run in runs) or (not runs and not saved and guest not in run_info['transient'])
 
 

@@ -7,8 +7,8 @@ fenced only if its old token never appears again. Each rule yields the violating
 import math
 
 from fence_race import both_die
-from audit import MARGIN, DELAYING, deaths_of_next_runs, deaths_without_record, ended_by_others, late_deaths, records_without_death, \
-    records_without_start, starts_without_record, was_still_requested
+from audit import MARGIN, deaths_of_next_runs, deaths_without_record, ended_by_others, late_deaths, records_without_death, \
+    records_without_start, starts_without_record, was_delayed, was_still_requested
 from timeline import has_left, of, overlaps
 
 EXIT_DELAY = 1       # seconds that a killed QEMU may take to exit
@@ -95,9 +95,7 @@ def unwanted_deaths(entries):
                     if request['action'] in ('off', 'reboot') and process['end'] and request['begin'] < process['end']]
         last = max(requests, key=lambda request: request['end'], default=None)
         if last and last['status'] and last['end'] + MARGIN < process['end'] and not ended_by_others(entries, process) \
-                and not was_still_requested(entries, process, last) \
-                and not any(op['name'] in DELAYING and overlaps(op, last['begin'], process['end']) for op in
-                            of(entries, 'operation', guest=process['guest']) + of(entries, 'operation', host=process['host'])):
+                and not was_still_requested(entries, process, last) and not was_delayed(entries, process, last):
             yield process, f'killed {process["end"] - last["end"]:.2f} s after the last request failed'
 
 

@@ -43,6 +43,8 @@ EXECUTOR_DIES = op(10.6, 10.7, 'kill_all', host='a')
 BOB_IS_SAVED = [process(0, 21), request(10, 11, 'off', None, by='bob', timeout=8), request(15, 15.1, 'off', 1, host='b'),
                 {**heartbeat(1, 10.5, 'saved'), 'guest': 'bob'}]
 FOR_BOB = record(20.5, 21.1, 'off', 'off-proven', by='bob')
+KILLED_LATE = [process(0, 15), request(10, 12, 'off', 255, timeout=2), record(10, 15.1, 'off', 'off-proven')]
+HANGS = 'freeze', 'deadlock', 'stuck_backup', 'stuck_snapshot', 'stuck_save', 'migrate_and_hang'
 LATE = ['late deaths', 'unwanted deaths']
 
 RACE = [request(10, 11, 'off', None, guest='bob', by='alice'), request(10.2, 11.5, 'off', 0, guest='alice', by='bob')]
@@ -95,8 +97,23 @@ CASES = {
          process(12, None, incoming=True)], []),
     'a guest that is rebooted, and resumes without an admin operation': (
         [process(0, 10.5), record(10, 14, 'reboot', 'rebooted'), process(12, None, incoming=True)], ['records without start']),
-    'a guest that is killed after the request has failed': (
-        [process(0, 15), request(10, 12, 'off', 255, timeout=2), record(10, 15.1, 'off', 'off-proven')], LATE),
+    'a guest that is killed after the request has failed': (KILLED_LATE, LATE),
+    'a guest that is killed late, while libvirtd hung on its host': (KILLED_LATE + [op(9, 14, 'hang_libvirtd', host='a')], []),
+    'a guest that is killed late, while libvirtd hung on another host': (KILLED_LATE + [op(9, 14, 'hang_libvirtd', host='b')], LATE),
+    'a guest that is killed late, while libvirtd hung on the host that forwarded the request': (
+        [process(0, 15), request(10, 12, 'off', 255, timeout=2, host='b'), record(10, 15.1, 'off', 'off-proven'),
+         op(9, 14, 'hang_libvirtd', host='b')], ['unwanted deaths']),
+    **{f'a guest that is killed late, during its {name}': (KILLED_LATE + [op(9, 14, name, guest='vm')], []) for name in HANGS},
+    **{f'a guest that is killed late, during the {name} of another guest': (KILLED_LATE + [op(9, 14, name, guest='bob')], LATE) for name in HANGS},
+    'a guest that is killed late, and hung only before the request': (KILLED_LATE + [op(5, 9, 'deadlock', guest='vm')], LATE),
+    **{f'a guest that is killed without a record during its {name}': ([process(0, 10), op(9, 14, name, guest='vm')], ['deaths without record'])
+       for name in ('deadlock', 'stuck_backup', 'stuck_snapshot')},
+    'a guest that is reported off during a stuck save, and resumes from the image': (
+        [process(0, 10.5), heartbeat(1, 8, 'old'), op(8, 11, 'stuck_save', guest='vm'), request(10, 10.6, 'off', 0),
+         op(19, 20, 'start', guest='vm'), process(19, None, incoming=True), heartbeat(20, 30, 'old')], ['false fences']),
+    'a guest that is started after the reply to its reboot': (
+        [process(0, 10.5), heartbeat(1, 10.4, 'old'), request(10, 12.6, 'reboot', 0), process(18, None), heartbeat(19, 30, 'new'),
+         record(10, 18.5, 'reboot', 'rebooted')], []),
     'a guest that is killed by an operation that outlives its executor': (
         INTERRUPTED + [EXECUTOR_DIES, record(10.1, 13.1, 'off', 'off-proven')], []),
     'a guest that is killed by such an operation, for a request through another host': (
@@ -159,6 +176,8 @@ EXPECTED = {
     'a request while the guest is about to leave, and stays': ([RUNS, op(9, 12, 'migrate', guest='vm'), request(10, 12, 'off', 1)], 1),
     'a request about a frozen guest': ([RUNS, op(9, 20, 'freeze', guest='vm'), request(10, 30, 'off', 1)], 1),
     'a request about a frozen guest, that had no time': ([RUNS, op(9, 20, 'freeze', guest='vm'), request(10, 18, 'off', 1, timeout=8)], 0),
+    **{f'a request about a guest during its {name}': ([RUNS, op(9, 20, name, guest='vm'), request(10, 18, 'off', 1, timeout=8)], 1)
+       for name in HANGS if name != 'freeze'},
     'a request by multicast while the cable was cut': (
         [RUNS, request(10, 12, 'off', 1, host='*'), op(9, 11, 'cut_cable', host='a')], 0),
     'a request to start a guest that we kill meanwhile': ([process(0, 11), request(10, 12, 'on', 1)], 0),

@@ -18,6 +18,7 @@ P_KILL_ALL = 0.1                       # probability of killing executor and wor
 KILL_WINDOW = 10                           # seconds after a request within which that may happen
 P_STALL = 0.15                         # probability that a request to kill a running guest times out while its worker is stalled
 MIGRATING_WEIGHT = 5                          # how much more often a migrating guest is the target
+HUNG_WEIGHT = 5                               # the same for a guest whose QEMU hangs
 MEAN_INTERVAL = 2                           # seconds between two requests of a client
 INTENT_LOG = '/run/fence-virt-exec/orders'
 
@@ -58,8 +59,9 @@ def kill_all_after_death(state, rng, guest, host):
 
 
 def pick(state, rng, guests):
-    """Picks a target. Prefers migrating guests, which are the hardest to locate."""
-    return rng.choices(guests, [guest.weight * (MIGRATING_WEIGHT if len(state.observer.where(guest)) > 1 else 1) for guest in guests])[0]
+    """Picks a target. Prefers migrating guests, which are the hardest to locate, and hung ones, which are the hardest to kill."""
+    return rng.choices(guests, [guest.weight * (MIGRATING_WEIGHT if len(state.observer.where(guest)) > 1 else 1) * (HUNG_WEIGHT if guest.hangs else 1)
+                                for guest in guests])[0]
 
 
 class Client(threading.Thread):

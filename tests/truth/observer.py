@@ -137,6 +137,9 @@ class Observer(threading.Thread):
     def lived(self, guest, since):
         return any(process.guest == guest.name and (process.end is None or process.end > since) for process in list(self.processes))
 
+    def booted(self, guest, since):
+        return any(process.guest == guest.name and not process.incoming and process.begin > since for process in list(self.processes))
+
     def died(self, guest, host, since):
         return any(process.guest == guest.name and process.host == host.name and process.end and process.end > since
                    for process in list(self.processes))

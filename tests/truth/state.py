@@ -7,7 +7,7 @@ import threading
 
 from timeline import now
 
-FAILED_REQUEST_LIFETIME = 15      # seconds after which a failed request can no longer take effect
+REQUEST_LIFETIME = 15      # seconds after which an answered request can no longer take effect
 
 
 class SharedState:
@@ -50,9 +50,10 @@ class SharedState:
             request['end'] = now()
 
     def may_be_started(self, guest):
-        """Whether a reboot request may still start the guest. A careful administrator would not start it on another host meanwhile."""
+        """Whether a reboot request may still start the guest. A careful administrator would not start it on another host meanwhile.
+        The reply to a reboot, even a success, may come before the start."""
         with self.lock:
-            self.requests = [request for request in self.requests if not request['end'] or
-                             request['status'] != 0 and now() - request['end'] < FAILED_REQUEST_LIFETIME]
+            self.requests = [request for request in self.requests if not request['end'] or now() - request['end'] < REQUEST_LIFETIME]
             return any(request['guest'] == guest.name and request['action'] == 'reboot' and self.observer.lived(guest, request['begin'])
+                       and not (request['end'] and request['status'] == 0 and self.observer.booted(guest, request['begin']))
                        for request in self.requests)

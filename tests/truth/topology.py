@@ -95,7 +95,7 @@ class Guest:
         self.name, self.uuid, self.image, self.homes, self.alias = name, uuid, image, homes, f'{name}-renamed'
         self.shared, self.transient, self.snapshots = len(homes) > 1, form == 'transient', form == 'snapshots'
         self.is_client, self.weight = form == 'client', 0.08 if form == 'client' else 1
-        self.copied = form == 'copied'
+        self.copied, self.hangs = form == 'copied', False
         self.busy = threading.Lock()
 
     @classmethod
