@@ -2,7 +2,7 @@
 """Runs the benchmarks and prints the result table. Drives side.py in two lab hosts, which tools/bench has booted: `ours`, and `debian` or
 (--against) `theirs`. Measurements alternate between the two.
 
-    bench.py TOP LOAD_PROGRAM [--quick] [--json FILE] [--against COMMIT]"""
+    bench.py TOP LOAD_PROGRAM [--quick] [--json FILE] [--against COMMIT] [--hung]"""
 
 import argparse
 import json
@@ -18,6 +18,14 @@ sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 import compare  # noqa: E402
 from harness.hosts import QEMU_URI, URI  # noqa: E402
 from harness.stall import OTHER_URI  # noqa: E402
+
+STUCK_GOAL = 1500       # ms; 0.15 times what fence_virtd takes for a hung guest
+STUCK = {               # how harness/states.py produces each
+    'a QEMU machine off in a stuck backup': ['backup_pull', 'stop_qemu'],
+    'a QEMU machine off in a stuck snapshot': ['snapshot_internal'],
+    'a QEMU machine off whose agent hangs in a snapshot': ['snapshot_quiesce'],
+    'a QEMU machine off that deadlocks after SIGTERM': ['stalled_write'],
+}
 
 
 class Side:
@@ -208,6 +216,12 @@ class Bench:
         theirs, ours = self.turns(rounds, 'hung_machine_off')
         d, o = ([r['seconds'] * 1000 for r in side] for side in (theirs, ours))
         self.row('a stopped (SIGSTOP) QEMU machine off', 'ms', d, o, '<= 0.1 x', median(o) <= 0.1 * median(d), rounds, failed=failures(ours))
+        for name, steps in STUCK.items():
+            theirs, ours = self.turns(rounds, 'stuck_machine_off', steps=steps)
+            d, o = ([r['seconds'] * 1000 for r in side] for side in (theirs, ours))
+            if failures(theirs) and not self.against:
+                d = ['failed']
+            self.row(name, 'ms', d, o, f'<= {STUCK_GOAL} ms', median(o) <= STUCK_GOAL, rounds, failed=failures(ours))
 
     def statuses(self):
         """Measures the status of a running and of a stopped domain, and libvirt's share of it. Only a stopped domain has its disks checked."""
@@ -273,6 +287,11 @@ class Bench:
         self.row('idle: processes for tcp', '', [d['tcp'] if self.against else 1], [o['tcp']], '0', o['tcp'] == 0, n, ratio='')
         self.row('idle: memory (PSS)', 'KiB', [d['pss_kib']], [o['pss_kib']], '<= 0.5 x', o['pss_kib'] <= 0.5 * d['pss_kib'], n)
         self.row('idle: wakeups', '', [d['wakeups']], [o['wakeups']], '0', o['wakeups'] == 0 and o['same'], n, ratio='')
+
+    def run_hung(self):
+        self.both('machines_up', n=1)
+        self.both('host_up', transport='tcp', uris=[QEMU_URI], target='qemu1')
+        self.hung_qemu()
 
     def run(self):
         rounds = self.rounds(5, 3)
@@ -367,11 +386,15 @@ def main():
     parser.add_argument('--quick', action='store_true')
     parser.add_argument('--json')
     parser.add_argument('--against')
+    parser.add_argument('--hung', action='store_true')
     arguments = parser.parse_args()
     signal.signal(signal.SIGTERM, signal.default_int_handler)       # still print the results so far
     bench = Bench(arguments.top, arguments.load, arguments.quick, arguments.against)
     try:
-        bench.run()
+        if arguments.hung:
+            bench.run_hung()
+        else:
+            bench.run()
     except KeyboardInterrupt:
         return 1
     finally:

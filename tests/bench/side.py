@@ -15,7 +15,7 @@ import time
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 import cpu  # noqa: E402
 import direct  # noqa: E402
-from harness import hosts, wire  # noqa: E402
+from harness import hosts, states, wire  # noqa: E402
 from harness.stall import Stallers, pids  # noqa: E402
 
 TARGET = 'vm1'
@@ -81,6 +81,7 @@ class Side:
 
     def machines_up(self, n):
         """qemu1..qemuN, real processes."""
+        hosts.run('systemctl', 'start', 'libvirtd.socket')
         for i in range(1, n + 1):
             hosts.start_qemu(f'qemu{i}', 100 + i)
         return {}
@@ -176,6 +177,21 @@ class Side:
         time.sleep(1)       # after a SIGKILL, libvirt 9.0 may kill a QEMU that starts at once, too
         hosts.run('virsh', '-q', '-c', hosts.QEMU_URI, 'start', 'qemu1')
         return answer
+
+    def stuck_machine_off(self, steps):
+        """steps: the methods of states.Guest that produce the state. A success counts only if QEMU has exited."""
+        states.prepare()
+        guest = states.Guest('stuck1', 200)
+        try:
+            for step in steps:
+                getattr(guest, step)()
+            time.sleep(1)       # until the job waits
+            qemu = guest.qemu()
+            answer = self.at_once(wire.OFF, 'stuck', 1)
+            return {**answer, 'failed': int(answer['failed'] or not qemu.has_exited())}
+        finally:
+            time.sleep(1)       # as above
+            guest.remove()
 
     # --- stalls ---
     def stall(self, how):
