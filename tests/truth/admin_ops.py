@@ -16,7 +16,7 @@ import host_faults
 from observer import HEARTBEAT_TIMEOUT
 
 SNAPSHOT = 'before-update'
-HANG = 12       # the most seconds for which a QEMU hangs
+HANG = 45       # the most seconds for which a QEMU hangs: often longer than a request can wait
 STALL_VCPU = os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', 'harness', 'stall-vcpu.py')
 PHASES = {      # libvirt's migration phases, and the host that records each: 0 source, 1 destination
     'begin3': 0, 'perform3': 0, 'perform3_done': 0, 'confirm3': 0, 'prepare': 1, 'finish3': 1,
@@ -108,15 +108,16 @@ def shutdown(state, rng, guest):
     return host.virsh('destroy', '--graceful', guest.name)
 
 
-def processes(state, guest, host):
-    return [process for process in state.observer.alive(guest) if not host or process.host == host.name]
-
-
-def send(state, guest, signum, host=None):
-    """Signals the guest's QEMU processes, on one host or on all, from outside."""
-    for process in processes(state, guest, host):
-        with contextlib.suppress(OSError):      # it has just ended
+def send_to(process, signum):
+    """Signals a QEMU process from outside the host."""
+    with contextlib.suppress(OSError):      # it has just ended
+        if process.end is None:             # otherwise its descriptor is closed
             signal.pidfd_send_signal(process.descriptor, signum)
+
+
+def send(state, guest, signum):
+    for process in state.observer.alive(guest):
+        send_to(process, signum)
 
 
 def crash(state, _, guest):
@@ -166,41 +167,46 @@ def revert(state, _, guest):
 
 # --- hung guests --------------------------------------------------------------------------------------------------------
 @contextlib.contextmanager
-def frozen(state, guest, host=None):
+def frozen(process):
     """Stops QEMU with SIGSTOP. Only SIGKILL terminates it then, which fenced-change sends after half a second, and libvirt after ten."""
-    send(state, guest, signal.SIGSTOP, host)
-    guest.hangs = True
+    send_to(process, signal.SIGSTOP)
     yield
-    guest.hangs = False
-    send(state, guest, signal.SIGCONT, host)
+    send_to(process, signal.SIGCONT)
 
 
 @contextlib.contextmanager
-def deadlocked(state, guest, host=None):
+def deadlocked(process):
     """Stops a vCPU thread. QEMU answers its monitor and takes SIGTERM, but can neither pause the guest nor exit."""
-    with contextlib.ExitStack() as stack:
-        for process in processes(state, guest, host):
-            tracer = stack.enter_context(subprocess.Popen([sys.executable, STALL_VCPU, str(process.pid)], stdout=subprocess.PIPE))
-            stack.callback(tracer.kill)
-            tracer.stdout.readline()        # nothing if QEMU has just ended
-        guest.hangs = True
+    with subprocess.Popen([sys.executable, STALL_VCPU, str(process.pid)], stdout=subprocess.PIPE) as tracer:
+        tracer.stdout.readline()        # nothing if QEMU has just ended
         yield
-        guest.hangs = False
+        tracer.kill()
 
 
 HANGS = frozen, deadlocked
 
 
+def hang(state, guest, how, seconds, host=None, meanwhile=None):
+    """Makes the guest's QEMU, on one host or on all, hang until it is killed or the time has passed. Returns the result of `meanwhile`,
+    which may take until then."""
+    processes = [process for process in state.observer.alive(guest) if not host or process.host == host.name]
+    with ThreadPoolExecutor() as pool, contextlib.ExitStack() as stack:
+        for process in processes:
+            stack.enter_context(how(process))
+        job = meanwhile and pool.submit(meanwhile)
+        guest.hangs, end = True, time.monotonic() + seconds
+        while any(process.end is None for process in processes) and time.monotonic() < end and not state.done.is_set():
+            time.sleep(0.1)
+        guest.hangs = False
+    return job.result() if job else (0, '')
+
+
 def freeze(state, rng, guest):
-    with frozen(state, guest):
-        state.wait(rng, HANG)
-    return 0, ''
+    return hang(state, guest, frozen, rng.uniform(0, HANG))
 
 
 def deadlock(state, rng, guest):
-    with deadlocked(state, guest):
-        state.wait(rng, HANG)
-    return 0, ''
+    return hang(state, guest, deadlocked, rng.uniform(0, HANG))
 
 
 def stuck_backup(state, rng, guest):
@@ -211,18 +217,15 @@ def stuck_backup(state, rng, guest):
     host.run('sh', '-c', 'rm -f "$0"*; echo "$1" >"$0.xml"', path, xml)
     status, output = host.virsh('backup-begin', guest.name, f'{path}.xml')
     if not status:
-        with rng.choice(HANGS)(state, guest):
-            state.wait(rng, HANG)
-    host.virsh('domjobabort', guest.name)
+        hang(state, guest, rng.choice(HANGS), rng.uniform(0, HANG))
+        host.virsh('domjobabort', guest.name)
     return status, output
 
 
 def stuck_job(state, rng, guest, *command):
     """Runs a job that waits for a hung QEMU."""
-    with ThreadPoolExecutor() as pool, rng.choice(HANGS)(state, guest):
-        job = pool.submit(state.home(guest).virsh, *command)
-        state.wait(rng, HANG)
-    return job.result()
+    host = state.home(guest)
+    return hang(state, guest, rng.choice(HANGS), rng.uniform(0, HANG), meanwhile=lambda: host.virsh(*command))
 
 
 def stuck_snapshot(state, rng, guest):
@@ -318,14 +321,13 @@ def migrate_and_fail(state, rng, guest):
 
 def migrate_and_hang(state, rng, guest):
     """The QEMU of the source or the destination hangs when the migration reaches a random phase."""
-    moment, side, hang, seconds = rng.choice(list(PHASES)), rng.randrange(2), rng.choice(HANGS), rng.uniform(0, HANG)
+    moment, side, how, seconds = rng.choice(list(PHASES)), rng.randrange(2), rng.choice(HANGS), rng.uniform(0, HANG)
 
     def inject(*hosts, done):
         if reaches(hosts[PHASES[moment]], guest, moment, done):
-            with hang(state, guest, hosts[side]):
-                state.done.wait(seconds)
+            hang(state, guest, how, seconds, hosts[side])
     status, output = migrate(state, rng, guest, *rng.choice(((), ('--p2p',))), meanwhile=inject)
-    return status, f'{moment}, {("source", "destination")[side]} {hang.__name__}: {output}'
+    return status, f'{moment}, {("source", "destination")[side]} {how.__name__}: {output}'
 
 
 def always(_):
