@@ -24,7 +24,7 @@ from harness.states import PATIENCE, Guest, enumeration  # noqa: E402
 
 BATCH = 12
 CONTROL_BATCH = 36
-SLACK = {'off': 5, 'reboot': 7}     # seconds more than the control, on a busy machine. A reboot waits briefly for the start
+SLACK = {'off': 4, 'reboot': 9}     # seconds more than the control, on a busy machine. A reboot also waits up to 5 s for the start
 KILL_DELAY = 10                     # seconds between libvirt's SIGTERM and its SIGKILL, for which a fence must not wait
 REFUSAL_TIMEOUT = 8                 # OperationTimeoutSec= for refusals, which may wait that long for a migration to end
 HEALTHY_DELAY = 0.3                 # seconds
@@ -218,14 +218,15 @@ class Trial:
         if guest.client:
             guest.client.wait(PATIENCE)
             guest.client = None
-        if self.action == 'reboot':
+        starts = self.action == 'reboot' and self.old       # a reboot leaves a domain off that was off
+        if starts:
             try:
                 guest.wait_for_state('RUNNING')
             except TimeoutError as error:
                 self.problems.append(f'{error} ({self.reason()})')
                 return
         new, state = guest.qemu(), guest.state()
-        if not (new and new.is_cold_boot if self.action == 'reboot' else not new and state == 'SHUTOFF'):
+        if not (new and new.is_cold_boot if starts else not new and state == 'SHUTOFF'):
             self.problems.append(f'afterwards the domain is {state}, ' + ('with its old memory' if new and not new.is_cold_boot else
                                                                           'with a QEMU' if new else 'without a QEMU'))
         if os.path.exists(f'/var/lib/libvirt/qemu/save/{guest.name}.save'):
