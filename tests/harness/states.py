@@ -59,8 +59,10 @@ def enumeration(name):
 
 def control_queue():
     """A legacy virtqueue with one message for virtio-serial: the guest has opened port 1."""
-    descriptors = struct.pack('<QIHH', MEMORY_ADDRESS + 0x2000, 8, 0, 0).ljust(32 * 16, b'\0')
-    return (descriptors + struct.pack('<HHH', 0, 1, 0)).ljust(0x2000, b'\0') + struct.pack('<IHH', 1, 6, 1)
+    queue = bytearray(struct.pack('<QI', MEMORY_ADDRESS + 0x8000, 8).ljust(0x8000, b'\0'))
+    for size in 32, 1024:       # the available ring follows the descriptors, whose number depends on QEMU's version
+        struct.pack_into('<HHH', queue, 16 * size, 0, 1, 0)
+    return bytes(queue) + struct.pack('<IHH', 1, 6, 1)
 
 
 def prepare():
@@ -348,14 +350,10 @@ class Guest:
         self.begin_qemu('start', self.name)
 
     def restore(self):
-        """Half of the image arrives."""
-        self.boot()
+        self.boot(disk='nbd')
         self.virsh('save', f'{self.path}.save')
-        os.mkfifo(f'{self.path}.fifo')
-        stall = self.stall_image() + '.before'
-        self.spawn('sh', '-c', f'{{ head -c {MEMORY_SIZE // 2}; touch "$0.half"; flock -s "$1" cat; }} <"$0.save" >"$0.fifo"', self.path, stall)
-        self.begin_qemu('restore', f'{self.path}.fifo')
-        self.wait_for('half of the image', lambda: os.path.exists(f'{self.path}.half'))
+        self.stop(self.server)
+        self.begin_qemu('restore', f'{self.path}.save')
 
     def save(self):
         self.boot()
