@@ -179,8 +179,10 @@ class Guest:
         return None
 
     # --- definition ---
-    def define(self, devices='', settings='', disk='local', uri=hosts.QEMU_URI):
-        """disk: "local", "nbd" or None. It is a qcow2 image, and named hda."""
+    def define(self, devices='', settings='', disk='local', uri=hosts.QEMU_URI, copies=1):
+        """disk: "local", "nbd" or None. It is a qcow2 image, and named hda. copies: of the memory that is not zero."""
+        loaders = ''.join(f"<qemu:arg value='-device'/><qemu:arg value='loader,file={FILES}/memory,force-raw=on,"
+                          f"addr={MEMORY_ADDRESS + i * MEMORY_SIZE}'/>" for i in range(copies))
         if disk:
             self.run('qemu-img', 'create', '-q', '-f', 'qcow2', f'{self.path}.qcow2', '1M')
             kind, source = 'file', f"<source file='{self.path}.qcow2'/>"
@@ -191,12 +193,11 @@ class Guest:
             devices += f"""<disk type='{kind}'><driver type='qcow2' error_policy='stop' rerror_policy='stop'/>{source}
                 <target dev='hda' bus='ide'/></disk>"""
         hosts.write(f'{self.path}.xml', f"""<domain type='qemu' xmlns:qemu='http://libvirt.org/schemas/domain/qemu/1.0'>
-            <name>{self.name}</name><uuid>{hosts.uuid(self.number)}</uuid><memory unit='MiB'>32</memory>
+            <name>{self.name}</name><uuid>{hosts.uuid(self.number)}</uuid><memory unit='b'>{(20 << 20) + copies * MEMORY_SIZE}</memory>
             <os><type arch='x86_64' machine='pc'>hvm</type><loader readonly='yes' type='rom'>{FILES}/halt.rom</loader></os>
             <features><acpi/></features>{settings}
             <devices><controller type='usb' model='none'/><memballoon model='none'/>{devices}</devices>
-            <qemu:commandline><qemu:arg value='-device'/>
-              <qemu:arg value='loader,file={FILES}/memory,addr={MEMORY_ADDRESS},force-raw=on'/></qemu:commandline>
+            <qemu:commandline>{loaders}</qemu:commandline>
             <qemu:capabilities><qemu:del capability='cpu-unavailable-features'/></qemu:capabilities></domain>""")
         self.run('virsh', '-q', '-c', uri, 'define', f'{self.path}.xml')
 
@@ -462,11 +463,12 @@ class Guest:
 
     # --- migrations ---
     def migrate(self, *options, incoming=False, paused=False):
-        """Returns while memory is being copied, at a rate at which that takes minutes. Post-copy needs userfaultfd, hence root."""
+        """Returns while memory is being copied, which takes a minute or more: QEMU 10 sends 1.3 MiB/s whatever the limit.
+        Post-copy needs userfaultfd, hence root."""
         source = self.peer_uri if incoming else hosts.QEMU_URI
         root = "<seclabel type='static' model='dac' relabel='no'><label>+0:+0</label></seclabel>" if '--postcopy' in options else ''
         for uri in hosts.QEMU_URI, self.peer_uri:
-            self.define(disk=None, settings=root, uri=uri)
+            self.define(disk=None, settings=root, uri=uri, copies=7)
         self.virsh('start', *['--paused'] * paused, uri=source)
         with socket.socket(type=socket.SOCK_DGRAM) as probe:
             probe.connect((self.peer, 1))
