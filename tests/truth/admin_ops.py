@@ -14,6 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import host_faults
 from observer import HEARTBEAT_TIMEOUT
+from sites import wait_for
 
 SNAPSHOT = 'before-update'
 HANG = 45       # the most seconds for which a QEMU hangs: often longer than a request can wait
@@ -255,6 +256,9 @@ def migrate(state, rng, guest, *options, seconds=60, meanwhile=None):
     done.set()
     if meanwhile:
         helper.join()
+    if result[0] == 124 and '--p2p' in options:     # it goes on without virsh, and must not outlast this operation
+        host.virsh('domjobabort', guest.name)
+        wait_for(lambda: not phase(host, guest), seconds)
     return result
 
 
