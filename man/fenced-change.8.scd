@@ -39,7 +39,7 @@ libvirt does not tell its job, it is destroyed after six seconds, but not report
 
 A fence does wait wherever *virsh destroy* waits: for a hook script that libvirt runs for this domain, and for a libvirtd that
 hangs. A lookup that waits for such a hook also keeps libvirt from creating other domains. Requests avoid that lookup during a
-slow start by fence-virt, but not during one by others. A fence also needs one of libvirtd's _max_workers_ threads to read labels and to look for a managed save image, and for a
+slow start by fence-virt, but not during one by others. A fence also needs one of libvirtd's _max_workers_ threads to read labels and definitions and to look for a managed save image, and for a
 paused domain the directory of those images.
 
 # HUNG QEMU

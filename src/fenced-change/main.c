@@ -34,19 +34,11 @@ static bool is_valid(const ChangeRequest *q) {
                (has_uri ? q->uuid[0] == '\0' : wire_is_uuid(q->uuid) && q->uri[0] == '\0');
 }
 
-/* On a host managed by oVirt, libvirt requires credentials. It calls this if its own auth.conf has none. */
-static int refuse_credentials(virConnectCredentialPtr wanted, unsigned n, void *userdata) {
-        return -1;
-}
-
 static ChangeReply connect_to(const char *uri, virConnectPtr *c) {
-        static int types[] = { VIR_CRED_AUTHNAME, VIR_CRED_PASSPHRASE };
-        static virConnectAuth auth = { types, ELEMENTSOF(types), refuse_credentials, NULL };
-
         if (*c)
                 return change_refuse(VIR_ERR_INVALID_ARG, "Already connected to libvirt");
         (void) alarm(CONNECT_SEC); /* SIGALRM terminates us if libvirt hangs */
-        *c = virConnectOpenAuth(uri, &auth, 0);
+        *c = connection_open(uri, false);
         (void) alarm(0);
         return *c ? (ChangeReply){} : change_libvirt_failed();
 }

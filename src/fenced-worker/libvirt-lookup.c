@@ -10,9 +10,6 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Since this version, reading a definition needs the domain's job. */
-#define VERSION_XML_NEEDS_JOB 11000000UL
-
 int libvirt_lookup(Libvirt *l, Job *j, virDomainPtr (*lookup)(virConnectPtr, const char *), const char *text,
         virDomainPtr *ret) {
         virDomainPtr d = lookup(l->connection, text);
@@ -112,7 +109,8 @@ char *libvirt_xml_unless_stuck(Libvirt *l, virDomainPtr d, unsigned flags, bool 
         if (l->version < VERSION_XML_NEEDS_JOB || virDomainGetID(d) == (unsigned) -1)
                 return virDomainGetXMLDesc(d, flags);
         if (!monitor_is_stuck(d))
-                query = timed_call_start(call_get_xml, &(Call){ .domain = d, .flags = flags });
+                query = timed_call_get_xml(
+                        &(Call){ .domain = d, .flags = flags, .read_only = l->is_read_only });
         Call *answer = timed_call_wait(query, now_monotonic() + KILL_BUDGET_USEC);
         char *xml = answer ? TAKE(answer->xml, NULL) : NULL;
         if (!answer && ret_stuck)

@@ -102,15 +102,17 @@ static MigrationJob migration_job(Libvirt *l, const Job *j, virDomainPtr d) {
         bool has_status_file = l->proof_method == PROOF_BY_PIDFD;
         MigrationJob job = MIGRATION_JOB_UNKNOWN;
 
-        /* A query that hangs keeps the job, and with it the definition. The proof for a running domain does not depend on it. */
-        if (has_status_file && j->result.state == VIR_DOMAIN_RUNNING)
+        /* A query that hangs keeps the job, and with it the definition. The proof for a running domain does not depend on it.
+         * A worker that uses root's connection could not open another one for the query. */
+        if (has_status_file && (j->result.state == VIR_DOMAIN_RUNNING || l->opener_fd >= 0))
                 job = job_in_status_file(l, j);
         if (job != MIGRATION_JOB_UNKNOWN)
                 return job;
         if (timed_call_wait(l->job_query, 0))
                 l->job_query = timed_call_free(l->job_query); /* the answer is outdated */
         if (!l->job_query) {
-                l->job_query = timed_call_start(call_get_job_operation, &(Call){ .domain = d });
+                l->job_query = timed_call_start(
+                        call_get_job_operation, &(Call){ .domain = d, .read_only = l->is_read_only });
                 const Call *answer = timed_call_wait(l->job_query,
                         has_status_file ? now_monotonic() + JOB_QUERY_USEC : l->budget_end_usec);
                 if (answer)

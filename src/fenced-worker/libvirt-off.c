@@ -384,10 +384,9 @@ static void query_definition(Kill *k) {
         k->f->content.only_here = k->transient && k->j->request.flags & WORKER_JOB_ONLY_HOST;
         if (!k->transient && !needs_live_definition(k))
                 return;
-        k->definition = timed_call_start(
-                call_get_xml, &(Call){ .domain = k->d,
-                                      .flags = needs_live_definition(k) ? LIVE_DEFINITION_FLAGS
-                                                                        : VIR_DOMAIN_XML_INACTIVE });
+        k->definition = timed_call_get_xml(&(Call){ .domain = k->d,
+                .read_only = k->l->is_read_only,
+                .flags = needs_live_definition(k) ? LIVE_DEFINITION_FLAGS : VIR_DOMAIN_XML_INACTIVE });
         keep_definition(k, k->l->budget_end_usec);
 }
 

@@ -54,7 +54,7 @@ static bool is_local_domain(const Libvirt *l, virDomainPtr d, char why[static ST
 static bool corosync_runs(void) {
         _cleanup_(closedirp) DIR *dir = opendir(PROC_DIR);
         ProcessStat stat;
-        pid_t pid;
+        pid_t pid = 0;
 
         while (dir && process_next(dir, &pid) > 0)
                 if (process_stat(dirfd(dir), pid, &stat) >= 0 && strcmp(stat.comm, "corosync") == 0)

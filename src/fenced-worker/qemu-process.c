@@ -73,7 +73,7 @@ static bool named_by_other(const QemuDomain *d, pid_t pid) {
 static int threads_have_uuid(const QemuDomain *d, pid_t pid) {
         _cleanup_(closedirp) DIR *dir = NULL;
         char path[PATH_MAX];
-        pid_t thread;
+        pid_t thread = 0;
 
         (void) snprintf(path, sizeof(path), "%s/%d/task", d->proc, (int) pid);
         dir = opendir(path);
@@ -174,7 +174,7 @@ static QemuFound find(const QemuDomain *d, const QemuKilled *killed, pid_t *ret_
         _cleanup_(closedirp) DIR *dir = opendir(d->proc);
         Leftovers leftovers = { killed };
         QemuFound found = QEMU_NONE;
-        pid_t whose = 0, pid;
+        pid_t whose = 0, pid = 0;
         int r = 0;
 
         if (!dir)

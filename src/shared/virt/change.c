@@ -51,22 +51,19 @@ typedef struct Destroying {
         TimedCall *destroy, *probe;
 } Destroying;
 
-/* libvirtd reads the calls of a connection in order. So the domain is locked if a query about it is unanswered while a
- * later call that needs no lock gets through. */
+/* The domain is locked if libvirtd accepts a connection, but does not answer a query about the domain on it. */
 static DestroyProgress wait_for_destroy(uint64_t deadline_usec, bool ask, void *userdata) {
         Destroying *x = userdata;
-        unsigned long version;
 
+        if (timed_call_wait(x->probe, 0))
+                x->probe = timed_call_free(x->probe);
         if (ask && !x->probe)
-                x->probe = timed_call_start(call_is_active, &(Call){ .domain = x->domain });
+                x->probe = timed_call_start(
+                        call_is_active, &(Call){ .domain = x->domain, .how = CALL_ON_NEW_CONNECTION });
         if (timed_call_wait(x->destroy, deadline_usec))
                 return DESTROY_RETURNED;
-        if (!ask || !x->probe || virConnectGetLibVersion(virDomainGetConnect(x->domain), &version) < 0)
-                return DESTROY_CALLED;
-        if (!timed_call_wait(x->probe, 0))
-                return DESTROY_LOCKED;
-        x->probe = timed_call_free(x->probe);
-        return DESTROY_CALLED;
+        return timed_call_is_connected(x->probe) && !timed_call_wait(x->probe, 0) ? DESTROY_LOCKED
+                                                                                  : DESTROY_CALLED;
 }
 
 static ChangeReply destroy(virDomainPtr d, const char *uuid, bool is_local) {
@@ -75,7 +72,7 @@ static ChangeReply destroy(virDomainPtr d, const char *uuid, bool is_local) {
         Destroying x = { d };
 
         if (is_local && qemu.name && hung_qemu_open(&qemu, &process) >= 0)
-                x.destroy = timed_call_start(call_destroy, &(Call){ .domain = d });
+                x.destroy = timed_call_start(call_destroy, &(Call){ .domain = d, .how = CALL_ALONE });
         if (!x.destroy)
                 return make_reply(virDomainDestroyFlags(d, 0));
         hung_qemu_watch(&process, HUNG_QEMU_GRACE_USEC, wait_for_destroy, &x);
@@ -88,7 +85,7 @@ static ChangeReply destroy(virDomainPtr d, const char *uuid, bool is_local) {
 }
 
 static TimedCall *query_definition(virDomainPtr d) {
-        return timed_call_start(call_get_xml, &(Call){ .domain = d, .flags = LIVE_DEFINITION_FLAGS });
+        return timed_call_get_xml(&(Call){ .domain = d, .flags = LIVE_DEFINITION_FLAGS });
 }
 
 /* answer: NULL if there is none yet. */

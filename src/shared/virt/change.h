@@ -22,7 +22,7 @@ ChangeReply change_libvirt_failed(void);
 ChangeReply change_domain(
         virConnectPtr c, const char *directory, ChangeKind kind, const char *uuid, uint64_t budget_end_usec);
 
-/* The flags of call_get_xml() for the definition that a domain runs with, including display passwords. */
+/* The flags of timed_call_get_xml() for the definition that a domain runs with, including display passwords. */
 #define LIVE_DEFINITION_FLAGS (VIR_DOMAIN_XML_SECURE | VIR_DOMAIN_XML_MIGRATABLE)
 
 /* Boots a domain from its live definition. If libvirt refuses that, a persistent domain boots from its stored one. */

@@ -52,7 +52,7 @@ static bool is_descendant(int proc, pid_t pid, pid_t ancestor) {
 /* They can only be told from other processes while the wrapper is alive. */
 static void open_children(HungQemu *q) {
         _cleanup_(closedirp) DIR *proc = opendir(q->domain->proc);
-        pid_t pid;
+        pid_t pid = 0;
 
         while (proc && q->n_children < HUNG_QEMU_CHILDREN_MAX && process_next(proc, &pid) > 0) {
                 _cleanup_close_ int pidfd = pidfd_open(pid, 0);

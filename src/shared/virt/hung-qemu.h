@@ -26,7 +26,7 @@ typedef struct HungQemu {
 
 typedef enum DestroyProgress {
         DESTROY_CALLED = 0, /* nothing more is known */
-        DESTROY_LOCKED, /* libvirt has received the call, and the domain is locked */
+        DESTROY_LOCKED, /* libvirt responds, and the domain is locked */
         DESTROY_RETURNED,
 } DestroyProgress;
 

@@ -30,7 +30,7 @@ int process_next(DIR *dir, pid_t *ret) {
 bool process_has_vcpu(const char *proc, pid_t pid) {
         char path[PATH_MAX];
         ProcessStat stat;
-        pid_t thread;
+        pid_t thread = 0;
 
         (void) snprintf(path, sizeof(path), "%s/%d/task", proc, (int) pid);
         _cleanup_(closedirp) DIR *dir = opendir(path);

@@ -2,19 +2,32 @@
 #pragma once
 
 /* Limits the wait for a libvirt call. libvirt's calls have no timeout, and those that need a domain's job block for 30 s
- * behind a stuck backup, or for ever on a hung monitor. So such a call runs in a thread that touches nothing but its
- * Call, while the connection remains usable. libvirtd executes five calls of a connection at a time. */
+ * behind a stuck backup, or for ever on a hung monitor. So such a call runs in a thread that touches nothing but its Call.
+ *
+ * Before 11.0, libvirt's client may leave a call unsent while another thread waits on the same connection. The thread then
+ * opens a connection of its own. */
 
 #include "change-protocol.h"
 
 #include <libvirt/libvirt.h>
 #include <libvirt/virterror.h>
 
+/* Since this version of the daemon, reading a definition needs the domain's job. */
+#define VERSION_XML_NEEDS_JOB 11000000UL
+
+typedef enum CallConnection {
+        CALL_BESIDE_OTHERS = 0, /* the caller goes on using the domain's connection */
+        CALL_ALONE, /* it does not, until the call has returned */
+        CALL_ON_NEW_CONNECTION,
+} CallConnection;
+
 /* The arguments and results of a call. It owns them. */
 typedef struct Call {
         virDomainPtr domain;
         char *uri;
         unsigned flags;
+        CallConnection how;
+        bool read_only; /* for a new connection */
 
         int value; /* negative on failure */
         char *xml;
@@ -25,8 +38,15 @@ typedef struct Call {
 
 typedef struct TimedCall TimedCall;
 
-/* Starts `function`, which returns Call.value. Copies domain, uri and flags of the arguments. NULL if out of memory. */
+/* Starts `function`, which returns Call.value. Copies the arguments. NULL if out of memory. For a domain of another driver
+ * than QEMU, it returns only with the result. */
 TimedCall *timed_call_start(int (*function)(Call *c), const Call *arguments);
+
+/* The same for virDomainGetXMLDesc(), which sets `xml`. Returns only with the result if the daemon needs no job for it. */
+TimedCall *timed_call_get_xml(const Call *arguments);
+
+/* True once the daemon has accepted the call's new connection. */
+bool timed_call_is_connected(const TimedCall *t);
 
 /* Returns the result, which is valid until the call is freed, or NULL if there is none by the deadline
  * (CLOCK_MONOTONIC; UINT64_MAX for none). May be repeated. Accepts NULL. */
@@ -36,9 +56,8 @@ Call *timed_call_wait(TimedCall *t, uint64_t deadline_usec);
 TimedCall *timed_call_free(TimedCall *t);
 DEFINE_CLEANUP(TimedCall *, timed_call_free)
 
-/* Functions for timed_call_start(). */
+/* Opens a connection without ever asking for credentials. Those of libvirt's auth.conf are used. */
+virConnectPtr connection_open(const char *uri, bool read_only);
 
-/* Sets `xml` by virDomainGetXMLDesc(), which needs the job since libvirt 11.0. */
-int call_get_xml(Call *c);
-/* Returns the virDomainJobOperation of the current job or, depending on `flags`, the last one. */
+/* A function for timed_call_start(). Returns the virDomainJobOperation of the current job or, depending on `flags`, the last one. */
 int call_get_job_operation(Call *c);

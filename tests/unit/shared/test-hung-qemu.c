@@ -172,5 +172,6 @@ Test(hung_qemu, nothing_is_watched_without_a_valid_pid_file) {
                 cr_expect_lt(hung_qemu_open(&domain, &hung), 0, "%s", table[i]);
         }
         _cleanup_(qemu_done) Qemu other = qemu_start(OTHER);
-        cr_expect_eq(hung_qemu_open(&domain, &hung), -EBADMSG, "it names another domain's process");
+        cr_expect_eq(hung_qemu_open(&domain, &hung), -EBADMSG, "it names the process %d of another domain",
+                (int) other.pid);
 }

@@ -35,7 +35,7 @@ static void print_nothing(void *userdata, virErrorPtr error) {}
 Test(timed_call, the_error_of_the_call_reaches_the_caller) {
         cr_assert_eq(virInitialize(), 0);
         virSetErrorFunc(NULL, print_nothing);
-        _cleanup_(timed_call_freep) TimedCall *t = timed_call_start(call_get_xml, &(Call){});
+        _cleanup_(timed_call_freep) TimedCall *t = timed_call_start(call_get_job_operation, &(Call){});
         const Call *c = timed_call_wait(t, UINT64_MAX);
 
         cr_assert_not_null(c);
