@@ -39,21 +39,16 @@ static int check_backend_is_built(const Settings *s, const char *path, ConfError
 }
 
 static int load_rules(const char *directory, Configuration *c, ConfError *ret_error) {
-        char conf[4096], dropins[4096], groups[4096];
+        char conf[4096];
+        Rules rules;
+        int r = rules_load(directory, &rules, ret_error);
 
-        (void) snprintf(conf, sizeof(conf), "%s/fence-virt.conf", directory);
-        (void) snprintf(dropins, sizeof(dropins), "%s/fence-virt.conf.d", directory);
-        (void) snprintf(groups, sizeof(groups), "%s/groups.d", directory);
-        int r = settings_load(conf, dropins, &c->settings, ret_error);
         if (r < 0)
                 return r;
-        r = settings_choose_backend(c->settings, "", conf, ret_error);
-        if (r >= 0)
-                r = check_backend_is_built(c->settings, conf, ret_error);
-        if (r >= 0)
-                r = policy_load(groups, c->settings->policy_default, c->settings->never.entries.words,
-                        &c->policy, ret_error);
-        return r < 0 ? r : policy_add_never_aliases(c->policy, c->settings->never.aliases.words);
+        c->settings = rules.settings;
+        c->policy = rules.policy;
+        (void) snprintf(conf, sizeof(conf), "%s/fence-virt.conf", directory);
+        return check_backend_is_built(c->settings, conf, ret_error);
 }
 
 static int load_cluster(const char *credentials, Configuration *c, ConfError *ret_error) {

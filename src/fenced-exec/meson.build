@@ -6,10 +6,8 @@ libexec_core = static_library('exec-core',
         'peers/clocks.c', 'peers/message-layout.c', 'peers/message.c', 'peers/negotiation.c',
         'guests/reply.c',
         'identity/keyring.c', 'identity/replay-file.c', 'identity/replay.c', 'identity/handshake.c',
-        'policy/fence-limit.c', 'policy/backend-detect.c', 'policy/limits.c', 'policy/policy-file.c', 'policy/policy.c',
-        'policy/policy-report.c', 'policy/never-list.c', 'policy/requester.c', 'policy/settings.c',
-        include_directories: exec_inc, dependencies: [auth_dep, audit_dep])
-exec_core_dep = declare_dependency(link_with: libexec_core, include_directories: exec_inc, dependencies: [auth_dep, audit_dep])
+        include_directories: exec_inc, dependencies: [auth_dep, audit_dep, policy_dep])
+exec_core_dep = declare_dependency(link_with: libexec_core, include_directories: exec_inc, dependencies: [auth_dep, audit_dep, policy_dep])
 
 # The event-driven part: buses, backends and request handling. A library, so that tests can link it.
 libexec_shell = static_library('exec-shell',

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # One folder for each concern; tools/check.d/structure has their layers. Code that needs an external library is a static library of its own,
 # so that a program links only what it uses: without auth_dep, a listener cannot compute a MAC.
-shared_inc = [include_directories('audit', 'basic', 'conf', 'ipc', 'protocol', 'virt', 'worker'), generated_inc]
+shared_inc = [include_directories('.', 'audit', 'basic', 'conf', 'ipc', 'protocol', 'virt', 'worker'), generated_inc]
 
 shared_dep = declare_dependency(include_directories: shared_inc, link_with: static_library('shared',
         'basic/ellipsize.c',
@@ -25,6 +25,10 @@ job_dep = declare_dependency(dependencies: audit_dep, link_with: static_library(
 if not want_host
         subdir_done()
 endif
+
+policy_dep = declare_dependency(dependencies: audit_dep, link_with: static_library('policy',
+        'policy/backend-detect.c', 'policy/fence-limit.c', 'policy/limits.c', 'policy/never-list.c', 'policy/policy-file.c',
+        'policy/policy-report.c', 'policy/policy.c', 'policy/requester.c', 'policy/settings.c', dependencies: audit_dep))
 
 xml_dep = declare_dependency(dependencies: libxml2, link_with: static_library('xml', 'basic/xml.c', 'virt/labels-xml.c',
         dependencies: [shared_dep, libxml2]))

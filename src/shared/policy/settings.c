@@ -274,6 +274,35 @@ int settings_choose_backend(Settings *s, const char *root, const char *conf_path
                                  "Backend=ovirt, which is equivalent");
 }
 
+int rules_load(const char *directory, Rules *ret, ConfError *ret_error) {
+        _cleanup_(rules_done) Rules rules = {};
+        char conf[4096], dropins[4096], groups[4096];
+
+        (void) snprintf(conf, sizeof(conf), "%s/fence-virt.conf", directory);
+        (void) snprintf(dropins, sizeof(dropins), "%s/fence-virt.conf.d", directory);
+        (void) snprintf(groups, sizeof(groups), "%s/groups.d", directory);
+        int r = settings_load(conf, dropins, &rules.settings, ret_error);
+        if (r < 0)
+                return r;
+        r = settings_choose_backend(rules.settings, "", conf, ret_error);
+        if (r < 0)
+                return r;
+        const NeverList *never = &rules.settings->never;
+        r = policy_load(groups, rules.settings->policy_default, never->entries.words, &rules.policy, ret_error);
+        if (r < 0)
+                return r;
+        r = policy_add_never_aliases(rules.policy, never->aliases.words);
+        if (r < 0)
+                return r;
+        *ret = TAKE(rules, (Rules){});
+        return 0;
+}
+
+void rules_done(Rules *rules) {
+        rules->settings = settings_free(rules->settings);
+        rules->policy = policy_unref(rules->policy);
+}
+
 Settings *settings_free(Settings *s) {
         if (s) {
                 s->uris = strv_free(s->uris);

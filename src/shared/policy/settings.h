@@ -55,5 +55,9 @@ int settings_load(const char *conf_path, const char *dropin_dir, Settings **ret,
 /* Resolves Backend=auto; root as in backend-detect.h. -EBADMSG if the configured backend is not valid on this host. */
 int settings_choose_backend(Settings *s, const char *root, const char *conf_path, ConfError *ret_error);
 
+/* Loads the settings and the groups of a configuration directory, and resolves Backend=auto. Errors as for settings_load(). */
+int rules_load(const char *directory, Rules *ret, ConfError *ret_error);
+void rules_done(Rules *rules);
+
 Settings *settings_free(Settings *s);
 DEFINE_CLEANUP(Settings *, settings_free)
