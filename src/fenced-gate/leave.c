@@ -13,6 +13,7 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <glob.h>
+#include <inttypes.h>
 #include <poll.h>
 #include <string.h>
 #include <sys/file.h>
@@ -22,7 +23,7 @@
 enum { POLL_MSEC = 250, REPLY_SEC = 3 };
 
 typedef struct Scan {
-        const char *fenceable;
+        const Gate *gate;
         FILE *unrelated; /* collects the UUIDs of the active domains that cannot be fenced */
         bool any_qemu;
         char obstacle[300];
@@ -45,7 +46,7 @@ static int collect_unrelated(const char *name, int fd, void *userdata) {
 
         if (r < 0)
                 return r;
-        const GateDomain d = gate_match(s->fenceable, name, xml, size);
+        const GateDomain d = gate_match(s->gate, name, xml, size);
         if (!d.fenceable && d.uuid[0])
                 (void) fprintf(s->unrelated, "%s\n", d.uuid);
         return 0;
@@ -120,14 +121,14 @@ static int refuse(const char *why) {
         return 0;
 }
 
-int gate_leave(const char *fenceable, Systemd *systemd) {
+int gate_leave(const Gate *gate, Systemd *systemd) {
         bool shutdown = systemd_has_job(systemd, "shutdown.target", "start") > 0;
-        Scan s = { .fenceable = fenceable };
+        Scan s = { .gate = gate };
         HostReply reply;
 
         if (!shutdown && systemd_has_job(systemd, "corosync.service", "stop") <= 0)
                 return 0;
-        if (!fenceable)
+        if (!gate)
                 return refuse("this host has no start gate");
         if (access(GATE_HOOK_ACTIVE, F_OK) < 0 && access(LIBVIRT_STATUS_DIR "/driver.pid", F_OK) == 0)
                 return refuse("libvirt has not loaded the hook; reload libvirtd");
@@ -139,9 +140,10 @@ int gate_leave(const char *fenceable, Systemd *systemd) {
                 return log_error_errno(errno, "Failed to lock " GATE_DIR ": %m");
         if (!is_evacuated(&s))
                 return refuse(s.obstacle);
-        const HostCommand leave = { HOST_LEAVE,
+        HostCommand leave = { HOST_LEAVE,
                 (shutdown ? LEAVE_SHUTDOWN : 0) |
                         (s.any_qemu || exists(LIBVIRT_SAVE_DIR "/*.save") ? 0 : LEAVE_EMPTY) };
+        (void) snprintf(leave.name, sizeof(leave.name), "%" PRIu64, gate->digest);
         if (host_command(&leave, REPLY_SEC, &reply) < 0)
                 return refuse(EXECUTOR_UNIT " does not reply");
         if (reply.error != 0)

@@ -17,7 +17,8 @@
 DEFINE_CLEANUP(virConnectPtr, virConnectClose)
 
 typedef struct Opening {
-        const char *fenceable, *permit;
+        const Gate *gate;
+        const char *permit;
 } Opening;
 
 /* The domain keeps its connection alive. */
@@ -39,7 +40,7 @@ static int set_aside(const char *name, int fd, void *userdata) {
         int r = domain_file_read(fd, &xml, &size);
         if (r < 0)
                 return log_error_errno(r, "Failed to read the definition of %s: %m", name);
-        const GateDomain d = gate_match(o->fenceable, name, xml, size);
+        const GateDomain d = gate_match(o->gate, name, xml, size);
         (void) snprintf(hash, sizeof(hash), "%u", node_number(d.uuid));
         if (!d.fenceable ||
                 !(text_has_line(o->permit, "fenced ", "all") || text_has_line(o->permit, "fenced ", hash)))
@@ -90,15 +91,15 @@ static void start_held(const char *permit) {
                         start(e->d_name, permit);
 }
 
-int gate_open(const char *fenceable, bool override) {
+int gate_open(const Gate *gate, bool override) {
         _cleanup_free_ char *permit = NULL;
         int r = override ? 0 : text_file_read(GATE_DIR "/" GATE_PERMIT, &permit);
 
         if (r < 0)
                 return r == -ENOENT ? 0
                                     : log_error_errno(r, "Failed to read " GATE_DIR "/" GATE_PERMIT ": %m");
-        Opening o = { fenceable, override ? "fenced all\n" : permit };
-        if (fenceable && access(GATE_DIR "/" GATE_OPEN, F_OK) < 0)
+        Opening o = { gate, override ? "fenced all\n" : permit };
+        if (gate && access(GATE_DIR "/" GATE_OPEN, F_OK) < 0)
                 r = domain_files_each(LIBVIRT_DEFINITION_DIR, set_aside, &o);
         if (override)
                 r = text_file_write(GATE_DIR "/" GATE_OPEN, "", false);

@@ -6,11 +6,11 @@
 
 #define LIBVIRT_SAVE_DIR "/var/lib/libvirt/qemu/save"
 
-/* The verbs of fenced-gate. They log their errors. fenceable is the result of gate_load(). */
+/* The verbs of fenced-gate. They log their errors. gate is NULL if it is not enforced. */
 
 /* Sets aside the managed save images of fenced domains, opens the gate, and starts the autostart domains that it held. override: without
  * the executor's permit. */
-int gate_open(const char *fenceable, bool override);
+int gate_open(const Gate *gate, bool override);
 
 /* If corosync or the host is being stopped and no fenceable domain is running, has the executor announce maintenance. */
-int gate_leave(const char *fenceable, Systemd *systemd);
+int gate_leave(const Gate *gate, Systemd *systemd);

@@ -132,14 +132,15 @@ static int hook(const char *name, const Phase *phase) {
         _cleanup_(channels_conf_done) ChannelsConf conf = {};
         /* Reading the list can stall, and libvirt waits for the hook also when it destroys a domain. */
         bool starts = strcmp(phase->operation, "prepare") == 0;
-        _cleanup_free_ char *fenceable = starts ? gate_load() : NULL, *xml = NULL;
+        _cleanup_(gate_done) Gate gate = {};
+        _cleanup_free_ char *xml = NULL;
         Channels c = {};
         size_t size = 0;
         int r;
 
         /* Before the time limit, whose expiry lets the domain start. */
-        if (fenceable && domain_file_read(STDIN_FILENO, &xml, &size) >= 0 &&
-                !start_gate_admits(fenceable, name, xml, size))
+        if (starts && gate_load(&gate) && domain_file_read(STDIN_FILENO, &xml, &size) >= 0 &&
+                !start_gate_admits(&gate, name, xml, size))
                 return -ESHUTDOWN;
 
         uint64_t start = now_monotonic(), deadline;

@@ -81,8 +81,8 @@ void start_gate_end_start(const char *uuid) {
         mark(GATE_STARTING_DIR, uuid, false);
 }
 
-bool start_gate_admits(const char *fenceable, const char *name, const char *xml, size_t size) {
-        const GateDomain d = gate_match(fenceable, name, xml, size);
+bool start_gate_admits(const Gate *gate, const char *name, const char *xml, size_t size) {
+        const GateDomain d = gate_match(gate, name, xml, size);
 
         /* Both markers are set before the gate is read, so that fenced-gate sees them if it closes or opens the gate now. */
         mark(GATE_STARTING_DIR, d.uuid, d.fenceable);

@@ -3,11 +3,11 @@
 
 /* The hook's part of the start gate (gate.h). */
 
-#include "base.h"
+#include "gate.h"
 
 /* Returns false if libvirt must not start the domain; the reason is then on standard error, which libvirt passes to its client. Waits up
- * to three seconds for the gate to open. For "prepare" only. fenceable: from gate_load(). */
-bool start_gate_admits(const char *fenceable, const char *name, const char *xml, size_t size);
+ * to three seconds for the gate to open. For "prepare" only. */
+bool start_gate_admits(const Gate *gate, const char *name, const char *xml, size_t size);
 
 /* For every other operation: the domain has a QEMU process now, or will get none. */
 void start_gate_end_start(const char *uuid);

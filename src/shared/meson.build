@@ -27,7 +27,7 @@ if not want_host
 endif
 
 policy_dep = declare_dependency(dependencies: audit_dep, link_with: static_library('policy',
-        'policy/backend-detect.c', 'policy/fence-limit.c', 'policy/limits.c', 'policy/never-list.c', 'policy/policy-file.c',
+        'policy/backend-detect.c', 'policy/declaration.c', 'policy/fence-limit.c', 'policy/limits.c', 'policy/never-list.c', 'policy/policy-file.c',
         'policy/policy-report.c', 'policy/policy.c', 'policy/requester.c', 'policy/settings.c', dependencies: audit_dep))
 
 xml_dep = declare_dependency(dependencies: libxml2, link_with: static_library('xml', 'basic/xml.c', 'virt/labels-xml.c',
@@ -41,7 +41,7 @@ foreach name, library : {
         'change': [['virt/change.c', 'virt/hung-qemu.c', 'virt/qemu-pid-file.c', 'virt/restart-definition.c', 'virt/saved-definition.c',
                 'virt/timed-call.c'], [domain_files_dep, libvirt, dependency('threads')]],
         'channel': [['virt/channel.c', 'virt/channel-xml.c', 'virt/channels-conf.c', 'virt/unit-name.c'], xml_dep],
-        'gate': [['virt/gate.c', 'virt/systemd.c'], [libsystemd, domain_files_dep]],
+        'gate': [['virt/gate.c', 'virt/systemd.c'], [libsystemd, domain_files_dep, policy_dep]],
         'ipc_server': ['ipc/ipc-server.c', libsystemd],
         'link': ['ipc/link-relay.c', libsystemd],
 }

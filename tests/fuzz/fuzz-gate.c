@@ -19,16 +19,23 @@ static void fuzz_permit(const uint8_t *data, size_t size) {
         check(text_has_line(text, "fenced ", "all") == (strstr(lines, "\nfenced all\n") != NULL));
 }
 
+static GateDomain match(const char *list, const char *name, const char *xml, size_t size) {
+        _cleanup_(gate_done) Gate gate = {};
+
+        check(policy_parse_fenceable(list, &gate.old_list) == 0);
+        return gate_match(&gate, name, xml, size);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         fuzz_permit(data, size);
 
         _cleanup_free_ char *list = fuzz_take_string(&data, &size);
         _cleanup_free_ char *name = fuzz_take_string(&data, &size);
         const char *xml = size > 0 ? (const char *) data : "";
-        GateDomain d = gate_match(list, name, xml, size);
+        GateDomain d = match(list, name, xml, size);
 
         check(!d.uuid[0] || wire_is_uuid(d.uuid));
         check(!d.fenceable || strstr(list, "all") || strstr(list, "member "));
-        check(gate_match("all\n", name, xml, size).fenceable && !gate_match("", name, xml, size).fenceable);
+        check(match("all\n", name, xml, size).fenceable && !match("", name, xml, size).fenceable);
         return 0;
 }

@@ -13,7 +13,6 @@
 #include <string.h>
 #include <sys/wait.h>
 
-#define OLD_INVENTORY_NAME "census" /* of release 0.1.0, in /run */
 #define SAVE_INTERVAL_USEC (200 * USEC_PER_MSEC)
 #define STALL_USEC         (10 * USEC_PER_SEC)
 #define RETRY_USEC         USEC_PER_SEC

@@ -10,7 +10,9 @@ typedef enum HostVerb {
         HOST_OFF,
         HOST_UNKNOWN,
         HOST_FORGET,
-        HOST_LEAVE, /* enter maintenance. The caller holds the lock of gate.h until it has the reply */
+        /* Enter maintenance. name: the digest of the declaration whose domains are not running, in decimal. The caller holds the
+         * lock of gate.h until it has the reply */
+        HOST_LEAVE,
         HOST_SETTLED, /* EAGAIN until connected peers have acknowledged our state, or while the gate is opening */
 } HostVerb;
 

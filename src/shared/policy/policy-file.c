@@ -359,3 +359,33 @@ int policy_load(const char *groups_dir, PolicyDefault policy_default, char *cons
         *ret = TAKE(p, NULL);
         return 0;
 }
+
+int policy_parse_fenceable(const char *text, Policy **ret) {
+        _cleanup_(policy_unrefp) Policy *p = policy_new(POLICY_DEFAULT_DENY);
+        _cleanup_free_ char *copy = strdup(text);
+        const char *reason;
+
+        if (!p || !copy)
+                return -ENOMEM;
+        p->groups = calloc(1, sizeof(*p->groups));
+        if (!p->groups)
+                return -ENOMEM;
+        p->groups->actions = all_actions;
+        for (char *rest = copy; rest;) {
+                const char *line = strsep(&rest, "\n");
+                int r = 0;
+
+                if (strcmp(line, "all") == 0)
+                        p->policy_default = POLICY_DEFAULT_ALLOW;
+                else if (starts_with(line, "member "))
+                        r = add_member(p, &p->members, line + strlen("member "), 0, &reason);
+                else if (starts_with(line, "never "))
+                        r = policy_add_never(p, line + strlen("never "), &reason);
+                if (r == -ENOMEM)
+                        return r;
+        }
+        p->n_groups = p->policy_default == POLICY_DEFAULT_DENY;
+        policy_sort(p);
+        *ret = TAKE(p, NULL);
+        return 0;
+}

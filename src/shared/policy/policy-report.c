@@ -2,6 +2,7 @@
 
 #include "policy/policy-report.h"
 #include "conf-list.h"
+#include "hash.h"
 #include "policy/policy-data.h"
 
 #include <string.h>
@@ -24,15 +25,8 @@ const char *policy_name_reading(const Policy *p, const char *group, const char *
         return NULL;
 }
 
-/* 64-bit FNV-1a of the setting's name, "=" and the word. It detects mistakes, not attacks. */
 static uint64_t hash_word(const char *setting, const char *word) {
-        const char *const parts[] = { setting, "=", word };
-        uint64_t h = UINT64_C(14695981039346656037);
-
-        for (size_t i = 0; i < ELEMENTSOF(parts); i++)
-                for (const char *c = parts[i]; *c; c++)
-                        h = (h ^ (uint8_t) *c) * UINT64_C(1099511628211);
-        return h;
+        return hash64_add(hash64_add(hash64_add(HASH64_INIT, setting), "="), word);
 }
 
 uint32_t group_name_hash(const char *name) {

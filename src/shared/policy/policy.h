@@ -46,6 +46,9 @@ typedef struct Reason {
 int policy_load(const char *groups_dir, PolicyDefault policy_default, char *const *never, Policy **ret,
         ConfError *ret_error);
 
+/* Reads GATE_FENCEABLE (gate.h) as a policy that can fence the same domains. Skips invalid lines. */
+int policy_parse_fenceable(const char *text, Policy **ret);
+
 /* Also protects these words, which policy_next_never() does not report. Call it before the policy is used. */
 int policy_add_never_aliases(Policy *p, char *const *words);
 

@@ -3,6 +3,8 @@
 #include "gate.h"
 
 #include "labels-xml.h"
+#include "log.h"
+#include "policy/settings.h"
 #include "text-file.h"
 #include "wire.h"
 #include "xml.h"
@@ -11,12 +13,44 @@
 
 #define DOMAIN "(/domain|/domstatus/domain)"
 
-char *gate_load(void) {
-        char *text = NULL;
+static bool may_exist(const char *path) {
+        return access(path, F_OK) == 0 || (errno != ENOENT && errno != ENOTDIR);
+}
 
-        if (access(CLUSTER_ENABLED_PATH, F_OK) == 0 || access(AMQP_ENABLED_PATH, F_OK) == 0)
-                (void) text_file_read(STATE_DIR "/" GATE_FENCEABLE, &text);
-        return text;
+static void load_stored(Gate *gate) {
+        _cleanup_free_ char *declaration = NULL, *old_list = NULL;
+
+        if (text_file_read(STATE_DIR "/" GATE_DECLARATION, &declaration) >= 0) {
+                (void) declaration_parse(declaration, &gate->declaration);
+                gate->digest = declaration_digest(declaration);
+        }
+        if (text_file_read(STATE_DIR "/" GATE_FENCEABLE, &old_list) >= 0)
+                (void) policy_parse_fenceable(old_list, &gate->old_list);
+}
+
+bool gate_load(Gate *ret) {
+        _cleanup_(rules_done) Rules rules = {};
+
+        *ret = (Gate){};
+        if (!may_exist(CLUSTER_ENABLED_PATH) && !may_exist(AMQP_ENABLED_PATH))
+                return false;
+        load_stored(ret);
+        /* The executor reports the mistakes in these files. */
+        log_set_max_level(LOG_ERR);
+        (void) rules_load(CONFDIR, &rules, &(ConfError){});
+        log_set_max_level(LOG_INFO);
+        ret->groups = TAKE(rules.policy, NULL);
+        if (ret->old_list || may_exist(STATE_DIR "/" GATE_DECLARATION))
+                return true;
+        /* This host is new or reinstalled, so its peers may treat it as down. Nothing would open the gate of one without peers. */
+        return rules.settings && backend_kind_has_peers(rules.settings->backend) &&
+               access(EXEC_RUN_DIR "/" OLD_INVENTORY_NAME, F_OK) < 0;
+}
+
+void gate_done(Gate *gate) {
+        declaration_done(&gate->declaration);
+        gate->groups = policy_unref(gate->groups);
+        gate->old_list = policy_unref(gate->old_list);
 }
 
 static char *find_text(xmlDocPtr doc, const char *xpath) {
@@ -27,24 +61,7 @@ static char *find_text(xmlDocPtr doc, const char *xpath) {
         return found && found->stringval ? strdup((const char *) found->stringval) : NULL;
 }
 
-/* Matches as policy_check() does: a name cannot stand for a UUID or a label. */
-static bool is_listed(
-        const char *list, const char *prefix, const char *name, const char *uuid, const char *labels) {
-        char word[sizeof(LABEL_PREFIX) + LABEL_MAX];
-
-        while (labels_next(&labels, word))
-                if (text_has_line(list, prefix, word))
-                        return true;
-        return text_has_line(list, prefix, uuid) ||
-               (!wire_is_uuid(name) && !starts_with(name, LABEL_PREFIX) &&
-                       text_has_line(list, prefix, name));
-}
-
-static bool protects_by_label(const char *list) {
-        return starts_with(list, "never " LABEL_PREFIX) || strstr(list, "\nnever " LABEL_PREFIX);
-}
-
-GateDomain gate_match(const char *fenceable, const char *name, const char *xml, size_t size) {
+GateDomain gate_match(const Gate *gate, const char *name, const char *xml, size_t size) {
         _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml_parse(xml, size);
         _cleanup_free_ char *uuid =
                 find_text(doc, "translate(normalize-space(" DOMAIN "/uuid), 'ABCDEF', 'abcdef')");
@@ -55,9 +72,9 @@ GateDomain gate_match(const char *fenceable, const char *name, const char *xml, 
         labels_from_domain(xml_first(doc ? xmlDocGetRootElement(doc) : NULL, DOMAIN, ""), labels);
         if (uuid && wire_is_uuid(uuid))
                 memcpy(d.uuid, uuid, sizeof(d.uuid));
-        d.fenceable = (text_has_line(fenceable, "", "all") ||
-                              is_listed(fenceable, "member ", name, d.uuid, labels)) &&
-                      !is_listed(fenceable, "never ", name, d.uuid, labels) &&
-                      (labels_flaw(labels) == LABELS_COMPLETE || !protects_by_label(fenceable));
+        const PolicyDomain domain = { name, d.uuid, labels };
+        d.fenceable = declaration_lists(&gate->declaration, d.uuid, name) ||
+                      (gate->groups && policy_is_fenceable(gate->groups, &domain)) ||
+                      (gate->old_list && policy_is_fenceable(gate->old_list, &domain));
         return d;
 }

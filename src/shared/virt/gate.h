@@ -5,6 +5,7 @@
 
 #include "base.h"
 #include "names.h"
+#include "policy/declaration.h"
 
 /* Owned by the executor. The gate counts as closed while fenced-gate holds flock() on it to scan for running
  * domains. */
@@ -12,11 +13,20 @@
 #define GATE_OPEN   "open"
 #define GATE_REASON "reason" /* why it is closed, and the remedy */
 #define GATE_FINAL  "final" /* it stays closed until the next boot */
-/* fenced-gate renames this to GATE_OPEN. Lines: "fenced HASH" or "fenced all", and "running UUID" for domains on other
+/* fenced-gate renames this to GATE_OPEN. Lines: those of GATE_FENCED; release 0.2.0 also wrote "running UUID" for domains on other
  * hosts. */
 #define GATE_PERMIT "permit"
-/* In STATE_DIR. Lines: "all", "member WORD" and "never WORD", with the words of Members= and Never=. */
+/* Domains whose managed save images are older than a fence. Lines: "fenced HASH", with the node_number() of a UUID, or "fenced all" for
+ * all that the gate holds. The executor writes it only while it does not exist. fenced-gate removes it once none of these images can
+ * be restored any more, which lets the peers drop their records. */
+#define GATE_FENCED "fenced"
+
+/* In STATE_DIR: all that a peer may rely on (declaration.h). */
+#define GATE_DECLARATION "declaration"
+/* In its place, release 0.2.0 wrote the lines "all", "member WORD" and "never WORD", with the words of Members= and Never=. */
 #define GATE_FENCEABLE "fenceable"
+/* In EXEC_RUN_DIR, while the executor of release 0.1.0 runs, which opens no gate. */
+#define OLD_INVENTORY_NAME "census"
 
 /* These belong to the hook. The directories have an empty file for each UUID. */
 #define GATE_HELD_DIR     HOOK_RUN_DIR "/held" /* autostart domains that were refused */
@@ -26,13 +36,22 @@
 #define GATE_OVERRIDE_HINT \
         "To open the gate regardless, first run \"fence-virtctl host NAME unknown\" with this host's name on the other hosts, then run here: systemctl stop fence-virt-seen"
 
+/* The gate holds a domain if any of these applies to it. What cannot be read is empty or NULL. */
+typedef struct Gate {
+        Declaration declaration;
+        uint64_t digest; /* of GATE_DECLARATION as it was read, or 0 */
+        Policy *groups; /* the configuration files, whether or not the executor has loaded them */
+        Policy *old_list; /* GATE_FENCEABLE */
+} Gate;
+
+/* Returns false if the gate is not enforced now; *ret is set in any case. Reads /etc and /var, so it can stall. */
+bool gate_load(Gate *ret);
+void gate_done(Gate *gate);
+
 typedef struct GateDomain {
         char uuid[37]; /* "" if the XML is invalid */
-        bool fenceable;
+        bool fenceable; /* the gate holds it */
 } GateDomain;
 
-/* Returns the text of GATE_FENCEABLE, which the caller frees, or NULL if this host has no gate. */
-char *gate_load(void);
-
 /* xml: a <domain> or <domstatus>. If it is invalid, only the name is matched. No I/O. */
-GateDomain gate_match(const char *fenceable, const char *name, const char *xml, size_t size);
+GateDomain gate_match(const Gate *gate, const char *name, const char *xml, size_t size);

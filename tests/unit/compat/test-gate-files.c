@@ -57,16 +57,19 @@ Test(gate, the_same_domains_are_fenceable) {
         };
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                _cleanup_(gate_done) Gate gate = {};
                 char text[512] = "";
 
                 (void) golden_read(rows[i].file, text, sizeof(text));
-                cr_expect_eq(gate_match(text, rows[i].name, rows[i].xml, strlen(rows[i].xml)).fenceable,
+                cr_assert_eq(policy_parse_fenceable(text, &gate.old_list), 0);
+                cr_expect_eq(gate_match(&gate, rows[i].name, rows[i].xml, strlen(rows[i].xml)).fenceable,
                         rows[i].want, "row %zu", i);
         }
 }
 
 /* web1 and web2 have a managed save image. */
 static void open_with(const char *permit) {
+        _cleanup_(gate_done) Gate gate = {};
         char fenceable[512] = "";
 
         scratch_mkdir(GATE_DIR);
@@ -78,7 +81,8 @@ static void open_with(const char *permit) {
         scratch_write_text(LIBVIRT_SAVE_DIR "/web2.save", "");
         golden_install(permit, GATE_DIR "/" GATE_PERMIT);
         (void) golden_read("gate/fenceable", fenceable, sizeof(fenceable));
-        cr_assert_eq(gate_open(fenceable, false), 0);
+        cr_assert_eq(policy_parse_fenceable(fenceable, &gate.old_list), 0);
+        cr_assert_eq(gate_open(&gate, false), 0);
         cr_expect_eq(access(GATE_DIR "/" GATE_OPEN, F_OK), 0);
 }
 

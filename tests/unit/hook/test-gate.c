@@ -38,8 +38,23 @@ Test(gate, holds_only_fenceable_domains) {
                 { "member web1\n", "dns", "<dom", false },
         };
 
-        for (size_t i = 0; i < ELEMENTSOF(rows); i++)
-                cr_expect_eq(
-                        gate_match(rows[i].list, rows[i].name, rows[i].xml, strlen(rows[i].xml)).fenceable,
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                _cleanup_(gate_done) Gate gate = {};
+
+                cr_assert_eq(policy_parse_fenceable(rows[i].list, &gate.groups), 0);
+                cr_expect_eq(gate_match(&gate, rows[i].name, rows[i].xml, strlen(rows[i].xml)).fenceable,
                         rows[i].fenceable, "row %zu", i);
+        }
+}
+
+Test(gate, holds_a_declared_domain_whatever_the_groups_say) {
+        _cleanup_(gate_done) Gate gate = {};
+
+        cr_assert_eq(policy_parse_fenceable("never renamed\nnever web1\n", &gate.groups), 0);
+        cr_assert_eq(declaration_parse(
+                             "fence-virt declaration 1\nuuid " UUID "\nname web1\nend\n", &gate.declaration),
+                0);
+        cr_expect(gate_match(&gate, "renamed", XML, strlen(XML)).fenceable);
+        cr_expect(gate_match(&gate, "web1", "<dom", 4).fenceable);
+        cr_expect_not(gate_match(&gate, "dns", "<dom", 4).fenceable);
 }

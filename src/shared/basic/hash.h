@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* 64-bit FNV-1a. It detects mistakes, not attacks. Peers exchange these hashes, so the function never changes. */
+
+#include "base.h"
+
+#define HASH64_INIT UINT64_C(14695981039346656037)
+
+static inline uint64_t hash64_add(uint64_t hash, const char *text) {
+        for (; *text; text++)
+                hash = (hash ^ (uint8_t) *text) * UINT64_C(1099511628211);
+        return hash;
+}
