@@ -25,7 +25,7 @@
  *   member-denied-by-peer   the domain      the groups of its host do not allow it
  *   member-state-unknown    the domain      the backend cannot tell whether it runs
  *   member-unreachable      ""              names the members that depend on a host that does not answer
- *   member-ungated          the domain      its host is down, and its start gate does not hold it
+ *   member-ungated          the domain      a host that is down has not declared it
  *   shared-storage          ""              names the domains that cannot be confirmed off; a warning while they run
  *   never-unmatched         the entry       of Never=; a warning
  *   peer-unreachable        the host

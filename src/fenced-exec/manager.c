@@ -86,7 +86,7 @@ static int load_hosts(Manager *m, BackendKind backend, Cluster **cluster) {
                 return 0;
         /* This waits for the disk, so a host that has no peers already does it only at its start. */
         if (!*cluster && (m->hosts || !m->dispatcher.rules.settings))
-                hosts_remove_gate(m->hosts, paths);
+                hosts_remove_gate(m->hosts, &m->paths.cluster, &m->paths.amqp);
         m->events = domain_events_free(m->events);
         m->hosts = hosts_free(m->hosts);
         if (!*cluster)

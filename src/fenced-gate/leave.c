@@ -20,7 +20,7 @@
 
 /* For QEMU processes to exit after their managers have stopped. */
 #define EXIT_USEC (5 * USEC_PER_SEC)
-enum { POLL_MSEC = 250, REPLY_SEC = 3 };
+enum { POLL_MSEC = 250, REPLY_SEC = 3, ATTEMPTS = 4 };
 
 typedef struct Scan {
         const Gate *gate;
@@ -121,6 +121,27 @@ static int refuse(const char *why) {
         return 0;
 }
 
+/* Checks against the declaration as it is now. Returns NULL, or why the host is not in maintenance. */
+static const char *announce(Scan *s, bool shutdown, HostReply *reply) {
+        _cleanup_(gate_done) Gate gate = {};
+
+        *reply = (HostReply){};
+        if (!gate_load(&gate))
+                return "this host has no start gate";
+        const Gate *earlier = TAKE(s->gate, &gate);
+        bool evacuated = is_evacuated(s);
+        s->gate = earlier;
+        if (!evacuated)
+                return s->obstacle;
+        HostCommand leave = { HOST_LEAVE,
+                (shutdown ? LEAVE_SHUTDOWN : 0) |
+                        (s->any_qemu || exists(LIBVIRT_SAVE_DIR "/*.save") ? 0 : LEAVE_EMPTY) };
+        (void) snprintf(leave.name, sizeof(leave.name), "%" PRIu64, gate.digest);
+        if (host_command(&leave, REPLY_SEC, reply) < 0)
+                return EXECUTOR_UNIT " does not reply";
+        return reply->error != 0 ? reply->text : NULL;
+}
+
 int gate_leave(const Gate *gate, Systemd *systemd) {
         bool shutdown = systemd_has_job(systemd, "shutdown.target", "start") > 0;
         Scan s = { .gate = gate };
@@ -138,16 +159,13 @@ int gate_leave(const Gate *gate, Systemd *systemd) {
         _cleanup_close_ int lock = open(GATE_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         if (lock < 0 || flock(lock, LOCK_EX) < 0)
                 return log_error_errno(errno, "Failed to lock " GATE_DIR ": %m");
-        if (!is_evacuated(&s))
-                return refuse(s.obstacle);
-        HostCommand leave = { HOST_LEAVE,
-                (shutdown ? LEAVE_SHUTDOWN : 0) |
-                        (s.any_qemu || exists(LIBVIRT_SAVE_DIR "/*.save") ? 0 : LEAVE_EMPTY) };
-        (void) snprintf(leave.name, sizeof(leave.name), "%" PRIu64, gate->digest);
-        if (host_command(&leave, REPLY_SEC, &reply) < 0)
-                return refuse(EXECUTOR_UNIT " does not reply");
-        if (reply.error != 0)
-                return refuse(reply.text);
+        const char *why = announce(&s, shutdown, &reply);
+        for (unsigned i = 1; reply.error == ESTALE && i < ATTEMPTS; i++) {
+                (void) poll(NULL, 0, POLL_MSEC);
+                why = announce(&s, shutdown, &reply);
+        }
+        if (why)
+                return refuse(why);
         if (host_command(&(HostCommand){ HOST_SETTLED }, REPLY_SEC, &reply) < 0 || reply.error != 0)
                 log_warning("Announced maintenance, but not every connected host has acknowledged it.");
         else

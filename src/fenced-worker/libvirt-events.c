@@ -28,6 +28,8 @@ static int on_lifecycle(virConnectPtr c, virDomainPtr d, int event, int detail, 
                 e.state = WORKER_STATE_SHUTOFF;
         else if (event != VIR_DOMAIN_EVENT_DEFINED && event != VIR_DOMAIN_EVENT_UNDEFINED)
                 return 0;
+        if (event == VIR_DOMAIN_EVENT_STOPPED && detail == VIR_DOMAIN_EVENT_STOPPED_SAVED)
+                memcpy(e.proof, WORKER_SAVED, sizeof(WORKER_SAVED));
         (void) snprintf(e.name, sizeof(e.name), "%s", virDomainGetName(d));
         (void) virDomainGetUUIDString(d, e.uuid);
         report(&e);

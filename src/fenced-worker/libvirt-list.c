@@ -64,16 +64,25 @@ static DomainList list_transient(const Libvirt *l, const Job *j) {
         return list;
 }
 
-/* records holds n sorted entries of n_each records each. */
-static void mark_transient(const DomainList *transient, WorkerRecord *records, size_t n, size_t n_each) {
+static DomainList list_saved(const Libvirt *l, const Job *j) {
+        DomainList list = {};
 
-        for (int i = 0; i < transient->n; i++) {
+        if (j->request.flags & WORKER_JOB_HAS_PEERS)
+                list.n = virConnectListAllDomains(
+                        l->connection, &list.domains, VIR_CONNECT_LIST_DOMAINS_MANAGEDSAVE);
+        return list;
+}
+
+/* Sets the flag at this offset in the records of these domains. records holds n sorted entries of n_each records each. */
+static void mark(
+        const DomainList *list, size_t flag_offset, WorkerRecord *records, size_t n, size_t n_each) {
+        for (int i = 0; i < list->n; i++) {
                 WorkerRecord key = {}, *r = NULL;
 
-                if (n > 0 && describe(transient->domains[i], &key))
+                if (n > 0 && describe(list->domains[i], &key))
                         r = bsearch(&key, records, n, n_each * sizeof(*records), compare);
                 if (r && strcmp(r->uuid, key.uuid) == 0)
-                        r->transient = 1;
+                        ((uint8_t *) r)[flag_offset] = 1;
         }
 }
 
@@ -83,7 +92,7 @@ static int list(Libvirt *l, Job *j, bool (*wanted)(Libvirt *l, virDomainPtr d)) 
         /* one record for the domain, directly followed by one for its labels */
         size_t n_each = j->request.flags & WORKER_JOB_LABELS ? 2 : 1, n_used = 0;
         /* Listed before and after, or a transient domain that stops in between would look undefined. */
-        _cleanup_(domain_list_done) DomainList before = list_transient(l, j), after = {};
+        _cleanup_(domain_list_done) DomainList before = list_transient(l, j), after = {}, saved = {};
         int n = virConnectListAllDomains(l->connection, &l->listed, 0);
         WorkerRecord *records;
 
@@ -105,8 +114,12 @@ static int list(Libvirt *l, Job *j, bool (*wanted)(Libvirt *l, virDomainPtr d)) 
                 }
         qsort(records, n_used / n_each, n_each * sizeof(*records), compare);
         after = list_transient(l, j);
-        mark_transient(&before, records, n_used / n_each, n_each);
-        mark_transient(&after, records, n_used / n_each, n_each);
+        saved = list_saved(l, j);
+        if (saved.n < 0)
+                return libvirt_fail(l, j, "Cannot list the saved domains");
+        mark(&before, offsetof(WorkerRecord, transient), records, n_used / n_each, n_each);
+        mark(&after, offsetof(WorkerRecord, transient), records, n_used / n_each, n_each);
+        mark(&saved, offsetof(WorkerRecord, saved), records, n_used / n_each, n_each);
         for (size_t i = 0; i < n_used; i++)
                 if (records[i].name[0]) /* a domain without labels needs no record for them */
                         records[j->result.n_records++] = records[i];

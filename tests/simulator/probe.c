@@ -119,7 +119,7 @@ static void on_timeout(void *userdata, void *data) {
                 end(l, WORKER_UNREACHABLE);
         else if (a->second && off) {
                 if (peer_of(r->from, r->to))
-                        host_states_record_off(peer_of(r->from, r->to), l->domain->uuid);
+                        fence_records_add(peer_of(r->from, r->to), l->domain->uuid);
                 end(l, WORKER_NOT_FOUND);
         } else if (off) {
                 l->answered = l->off = true;

@@ -8,7 +8,7 @@
 #include "events.h"
 #include "fence-history.h"
 #include "peers/clocks.h"
-#include "peers/host-states.h"
+#include "peers/fence-records.h"
 #include "request/inventory.h"
 
 enum {

@@ -21,6 +21,7 @@ typedef enum Listed {
         LISTED_FORMERLY, /* the host has not answered, and may still have the disks of a domain that it once defined */
         LISTED_UNKNOWN,
         LISTED_DEFINED,
+        LISTED_SAVED,
         LISTED_RUNNING,
 } Listed;
 

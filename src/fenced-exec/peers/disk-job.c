@@ -7,6 +7,7 @@
 #include "hook-state.h"
 #include "text-file.h"
 
+#include <glob.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/file.h>
@@ -21,9 +22,15 @@ Path path_join(const char *directory, const char *name) {
         return p;
 }
 
+Path declaration_path(const HostsPaths *paths, uint32_t node) {
+        Path p;
+
+        (void) snprintf(p.text, sizeof(p.text), "%s/" GATE_DECLARATION ".%u", paths->state_dir, node);
+        return p;
+}
+
 void disk_job_done(DiskJob *job) {
         free(job->states);
-        free(job->fenceable);
         *job = (DiskJob){};
 }
 
@@ -32,6 +39,40 @@ static int write_if_changed(const char *path, const char *text) {
 
         return text_file_read(path, &old) >= 0 && strcmp(old, text) == 0 ? 0
                                                                          : text_file_write(path, text, true);
+}
+
+static int write_declaration(const HostsPaths *paths, const char *text) {
+        int r = write_if_changed(path_join(paths->state_dir, GATE_DECLARATION).text, text);
+
+        if (r >= 0)
+                (void) unlink(path_join(paths->state_dir, GATE_FENCEABLE).text);
+        return r;
+}
+
+static bool has_copy(const HostsPaths *paths, const DiskJob *job, const char *path) {
+        for (size_t i = 0; i < job->n_copies; i++)
+                if (job->copies[i].text &&
+                        strcmp(declaration_path(paths, job->copies[i].node).text, path) == 0)
+                        return true;
+        return false;
+}
+
+static int write_copies(const HostsPaths *paths, const DiskJob *job) {
+        glob_t found = {};
+        int r = 0;
+
+        (void) glob(path_join(paths->state_dir, GATE_DECLARATION ".[0-9]*").text, GLOB_NOSORT, NULL, &found);
+        for (size_t i = 0; i < found.gl_pathc; i++)
+                if (!has_copy(paths, job, found.gl_pathv[i]))
+                        (void) unlink(found.gl_pathv[i]);
+        globfree(&found);
+        for (const DeclarationCopy *copy = job->copies; copy < job->copies + job->n_copies; copy++) {
+                int k = copy->text ? write_if_changed(declaration_path(paths, copy->node).text, copy->text)
+                                   : 0;
+
+                r = r < 0 ? r : k;
+        }
+        return r;
 }
 
 static int copy_inventory(const HostsPaths *paths) {
@@ -58,18 +99,19 @@ static int take_lock(const HostsPaths *paths) {
 }
 
 DiskResult disk_job_run(const HostsPaths *paths, const DiskJob *job) {
-        const Path fenceable = path_join(paths->state_dir, GATE_FENCEABLE);
         int lock = take_lock(paths);
         DiskResult result = { .gate = { .enabled = access(paths->enabled, F_OK) == 0,
-                                      .has_hook =
-                                              hook_state(paths->hook, paths->hook_program) == HOOK_USABLE,
-                                      .has_fenceable = access(fenceable.text, F_OK) == 0 } };
+                                      .has_hook = hook_state(paths->hook, paths->hook_program) ==
+                                                  HOOK_USABLE } };
 
         if (job->states)
                 result.states =
                         text_file_write(path_join(paths->state_dir, STATES_NAME).text, job->states, true);
-        if (job->fenceable)
-                result.fenceable = write_if_changed(fenceable.text, job->fenceable);
+        if (job->declaration)
+                result.declaration = write_declaration(paths, job->declaration);
+        result.gate.has_declaration = access(path_join(paths->state_dir, GATE_DECLARATION).text, F_OK) == 0;
+        if (job->has_copies)
+                result.copies = write_copies(paths, job);
         if (job->inventory)
                 result.inventory = copy_inventory(paths);
         safe_close(lock);

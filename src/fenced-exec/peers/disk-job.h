@@ -18,21 +18,34 @@ typedef struct Path {
 
 Path path_join(const char *directory, const char *name);
 
+/* Of the copy of a peer's declaration. */
+Path declaration_path(const HostsPaths *paths, uint32_t node);
+
 /* What decides whether the start gate is enforced. */
 typedef struct GateFiles {
-        bool enabled, has_hook, has_fenceable;
+        bool enabled, has_hook, has_declaration;
 } GateFiles;
 
+typedef struct DeclarationCopy {
+        uint32_t node;
+        const char *text; /* NULL: there is none */
+} DeclarationCopy;
+
+/* The declarations are borrowed until the job is run or forked. */
 typedef struct DiskJob {
-        char *states, *fenceable; /* the texts to write durably, or NULL */
+        char *states; /* the text to write durably, or NULL */
+        const char *declaration; /* likewise. Every job restores it if the file differs */
+        bool has_copies; /* replace all copies of the peers' declarations */
+        DeclarationCopy copies[NODES_MAX];
+        size_t n_copies;
         bool inventory; /* copy the pending inventory. If that fails, the old one is removed */
 } DiskJob;
 
 void disk_job_done(DiskJob *job);
 
 typedef struct DiskResult {
-        GateFiles gate; /* before the writes */
-        int states, fenceable, inventory; /* 0 or a negative errno */
+        GateFiles gate;
+        int states, declaration, copies, inventory; /* 0 or a negative errno */
 } DiskResult;
 
 /* Blocks. Also waits for the job of an earlier executor, which must not overwrite a newer file. */

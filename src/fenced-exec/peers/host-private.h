@@ -30,7 +30,3 @@ struct Host {
         Clocks clocks;
         GroupDigests groups;
 };
-
-static inline const Layout *record_layout_of(const Host *h) {
-        return h->version >= PEER_VERSION_STATES ? &gated_record_layout : &record_layout;
-}

@@ -7,13 +7,17 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define HEADER  "fence-virt hosts 1"
-#define TRAILER "end\n"
+#define HEADER_1 "fence-virt hosts 1"
+#define HEADER   "fence-virt hosts 2"
+#define TRAILER  "end\n"
+
+enum { N_FIELDS_1 = 12, N_FIELDS = 16 }; /* the numbers before the hashes */
 
 static void format_host(FILE *f, const HostState *h) {
         const HostRecord *r = &h->record;
-        const uint64_t numbers[] = { r->node, r->gate, r->epoch, r->boot, r->version, r->evidence,
-                r->lasting, r->until_usec, h->seen, h->fence_used, h->fenced_epoch, h->fenced.n };
+        const uint64_t numbers[N_FIELDS] = { r->node, r->gate, r->epoch, r->boot, r->version, r->evidence,
+                r->lasting, r->until_usec, h->seen, h->fence_used, h->fenced_epoch, h->fenced.n, r->serial,
+                r->digest, h->awaits_report, h->fenced_unknown };
 
         for (size_t i = 0; i < ELEMENTSOF(numbers); i++)
                 (void) fprintf(f, "%" PRIu64 " ", numbers[i]);
@@ -36,19 +40,22 @@ int host_states_format(const HostStates *s, char **ret) {
         return text_stream_close(f);
 }
 
-static bool parse_host(char *line, HostState *ret) {
-        static const uint64_t limits[] = { UINT32_MAX, GATE_HOOK, INT64_MAX, UINT64_MAX, INT32_MAX,
-                EVIDENCE_FORGOTTEN, 1, INT64_MAX / 2, 1, 1, INT64_MAX, FENCED_MAX + 1 };
-        uint64_t v[ELEMENTSOF(limits)], hash;
+static bool parse_host(char *line, size_t n_fields, HostState *ret) {
+        static const uint64_t limits[N_FIELDS] = { UINT32_MAX, GATE_HOOK, INT64_MAX, UINT64_MAX, INT32_MAX,
+                EVIDENCE_FORGOTTEN, 1, INT64_MAX / 2, 1, 1, INT64_MAX, FENCED_MAX + 1, INT64_MAX, UINT64_MAX,
+                1, 1 };
+        uint64_t v[N_FIELDS] = {}, hash;
 
-        for (size_t i = 0; i < ELEMENTSOF(v); i++)
+        for (size_t i = 0; i < n_fields; i++)
                 if (!line || !text_take_number(&line, limits[i], &v[i]))
                         return false;
-        *ret = (HostState){ .record = { v[0], v[1], v[2], v[3], v[4], v[5], v[6], v[7] },
+        *ret = (HostState){ .record = { v[0], v[1], v[2], v[3], v[4], v[5], v[6], v[7], v[12], v[13] },
                 .seen = v[8],
                 .fence_used = v[9],
                 .fenced_epoch = v[10],
-                .fenced.n = v[11] };
+                .fenced.n = v[11],
+                .awaits_report = v[14],
+                .fenced_unknown = v[15] };
         for (size_t i = 0; i < ret->fenced.n && i < FENCED_MAX; i++) {
                 if (!text_take_number(&line, UINT32_MAX, &hash))
                         return false;
@@ -58,14 +65,18 @@ static bool parse_host(char *line, HostState *ret) {
 }
 
 int host_states_parse(char *text, HostStates *ret) {
+        const char *header = strsep(&text, "\n");
+        size_t n_fields = strcmp(header, HEADER) == 0     ? N_FIELDS
+                          : strcmp(header, HEADER_1) == 0 ? N_FIELDS_1
+                                                          : 0;
         HostStates s = {};
         HostState h;
 
-        if (strcmp(strsep(&text, "\n"), HEADER) != 0 || !parse_host(strsep(&text, "\n"), &h))
+        if (n_fields == 0 || !parse_host(strsep(&text, "\n"), n_fields, &h))
                 return -EBADMSG;
         s.own = h.record;
         while (!text || strcmp(text, TRAILER) != 0) {
-                if (!parse_host(strsep(&text, "\n"), &h) || host_states_find(&s, h.record.node) ||
+                if (!parse_host(strsep(&text, "\n"), n_fields, &h) || host_states_find(&s, h.record.node) ||
                         !host_states_add(&s, h.record.node))
                         return -EBADMSG;
                 s.peers[s.n - 1] = h;

@@ -4,12 +4,15 @@
 /* The set of hosts, which of them are down, and whether this host's start gate may open. No I/O: the simulator runs this code, and
  * tests/model/hosts.pml models it. docs/host-states.md explains why the rules are safe. Times are CLOCK_BOOTTIME. */
 
-#include "corosync-conf.h"
+#include "policy/declaration.h"
 
 /* Lifetime of a confirmation that cannot rely on a start gate. */
 #define CONFIRMATION_USEC (600 * USEC_PER_SEC)
 
 enum { FENCED_MAX = 64 };
+
+/* The high bits of an epoch are its generation, which changes when the host loses its state. */
+enum { GENERATION_SHIFT = 24 };
 
 /* The values of these two enumerations are wire numbers. */
 typedef enum GateKind {
@@ -31,15 +34,16 @@ typedef enum Evidence {
 typedef struct HostRecord {
         uint32_t node;
         uint32_t gate; /* GateKind */
-        uint64_t epoch; /* the host increments it when it boots or changes its declaration */
+        uint64_t epoch; /* the host increments it when it boots, or gains or loses its gate */
         uint64_t boot;
         uint32_t version; /* incremented by the peer that changes the evidence */
         uint32_t evidence; /* Evidence */
         uint32_t lasting; /* valid until the next epoch, because the host has a start gate */
         uint64_t until_usec; /* the operator keeps the host powered off until then; 0: no such promise */
+        uint64_t serial, digest; /* of its declaration; 0 for older releases, which have none */
 } HostRecord;
 
-/* Hashes of the UUIDs that were reported off while a host was down. n > FENCED_MAX stands for all domains. */
+/* Hashes of the UUIDs of fenced domains. n > FENCED_MAX stands for all domains. */
 typedef struct FencedSet {
         uint32_t n, hashes[FENCED_MAX];
 } FencedSet;
@@ -48,33 +52,64 @@ typedef struct HostReport {
         uint32_t gate_open, wants_reply, n;
         uint64_t generation; /* of the sender's domain list */
         HostRecord own, peers[NODES_MAX];
-        FencedSet fenced; /* while the receiver was down */
+        FencedSet fenced; /* the sender's records for the receiver */
+
+        bool is_version_3; /* which lacks the following fields, and the declarations in the records */
+        uint32_t wants_declaration;
+        uint32_t fenced_unknown;
+        uint64_t fenced_serial, fenced_cleared; /* cleared: the serial of the receiver's records */
 } HostReport;
+
+/* The serial numbers of a peer's fence records for this host, at each step of fence-records.h. */
+typedef struct RecordDelivery {
+        uint64_t received, handed, cleared;
+} RecordDelivery;
 
 typedef enum Membership { MEMBERSHIP_UNKNOWN = 0, MEMBERSHIP_PRESENT, MEMBERSHIP_ABSENT } Membership;
 
 typedef struct HostState {
         HostRecord record;
         char name[NODE_NAME_SIZE];
-        bool configured;
+        bool configured; /* in the node list, and not voting-only */
+        bool voting_only;
         bool seen; /* ever, by this host or a peer */
         Membership membership; /* in corosync */
         bool connected; /* its executor has sent HELLO */
         bool synced; /* and a report that acknowledges our epoch */
         bool acked; /* it has done so since our gate closed */
         bool fence_used; /* Pacemaker's current verdict was applied, so a withdrawal stays in force */
-        FencedSet fenced;
-        uint64_t fenced_epoch;
+
+        bool has_our_declaration; /* the current one, on disk */
+        bool awaits_report; /* it was seen running since its last report, perhaps reinstalled */
+        bool copy_is_outdated; /* its last report named a later declaration */
+        uint64_t copy_digest; /* of the declaration that this host has of it, or 0 */
+        HostSet copy_hosts;
+
+        FencedSet fenced; /* this host's records for it */
+        bool fenced_unknown; /* it may have been in the set before, with records that are gone */
+        uint64_t fenced_epoch; /* its epoch at the last record */
+        uint64_t fenced_serial; /* must not repeat within this host's epoch */
+        RecordDelivery delivery;
 } HostState;
 
 typedef struct HostStates {
         HostRecord own; /* node is 0 until the transport reports it */
         bool gate_open;
         bool quorate; /* according to corosync; matters only for peers with GATE_QUORUM */
-        FencedSet fenced; /* what the peers reported off while this host was down */
+        bool hosts_changed; /* a peer may rely on a declaration with another set of hosts */
+        FencedSet fenced; /* the peers' records that fenced-gate has yet to get */
         size_t n;
         HostState peers[NODES_MAX];
 } HostStates;
+
+/* To this host or a peer. Only then can it have a declaration of this host. */
+static inline bool host_has_reported(const HostState *h) {
+        return h->record.epoch > 0;
+}
+
+static inline bool host_has_current_copy(const HostState *h) {
+        return h->copy_digest != 0 && h->copy_digest == h->record.digest;
+}
 
 HostState *host_states_find(const HostStates *s, uint32_t node);
 /* Finds or adds a peer. NULL for this host, and when the set is full. */
@@ -84,9 +119,19 @@ void host_states_remove(HostStates *s, HostState *h);
 /* has_guests: the inventory lists fenceable domains there, or has no list. */
 bool host_states_may_remove(const HostStates *s, const HostState *h, bool has_guests, uint64_t now_usec);
 
+/* This host and its peers. */
+HostSet host_states_hosts(const HostStates *s);
+/* True if the peer has declared another set of hosts. */
+bool host_states_counts_others(const HostStates *s, const HostState *h);
+
+/* For a host without stored states. generation: higher than any that it had before, if possible; its peers correct a lower one. */
+void host_states_begin_generation(HostStates *s, uint64_t generation);
 /* After a boot or maintenance. Drops all evidence: the peers may have treated this host as down, and opened their gates without it. */
 void host_states_begin_epoch(HostStates *s, uint64_t boot);
 void host_states_declare(HostStates *s, GateKind gate);
+/* The declaration must be stored. */
+void host_states_set_declaration(HostStates *s, uint64_t digest);
+void host_states_revoke_declaration(HostStates *s);
 /* The gate must be closed, and no fenceable domain running. */
 void host_states_enter_maintenance(HostStates *s);
 
@@ -104,10 +149,8 @@ void host_states_set_fenced(HostStates *s, HostState *h, bool fenced);
 int host_states_confirm(HostStates *s, HostState *h, uint64_t now_usec);
 int host_states_forget(HostState *h);
 void host_states_withdraw(HostState *h);
-/* Call this before a domain is reported off because the peer is down. */
-void host_states_record_off(HostState *h, const char *uuid);
-/* True if host_states_record_off() would change nothing. */
-bool host_states_has_off(const HostState *h, const char *uuid);
+/* Something that may be another machine runs under the peer's node ID. */
+void host_states_doubt(HostState *h);
 
 bool host_states_is_down(const HostStates *s, const HostState *h, uint64_t now_usec);
 
@@ -115,7 +158,7 @@ typedef enum Admission {
         ADMISSION_NONE = 0, /* the gate stays closed */
         ADMISSION_MAJORITY, /* acknowledged by a majority; the others are unresponsive */
         ADMISSION_REST_DOWN, /* acknowledged by all peers that are not down */
-        ADMISSION_ALL, /* acknowledged by all peers. Only then is s->fenced complete */
+        ADMISSION_ALL, /* acknowledged by all peers */
 } Admission;
 
 Admission host_states_admission(const HostStates *s, uint64_t now_usec);

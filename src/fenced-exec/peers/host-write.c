@@ -31,7 +31,7 @@ void host_write_report(Host *h, MessageType kind, const HostCall *call, const Ho
         if (!h->link || !h->connected)
                 return;
         peer_link_begin(h->link, &head, &m);
-        message_put_report(&m, report);
+        message_put_report(&m, h->version, report);
         peer_link_send(h->link, h->backend.node, &m);
 }
 
@@ -79,7 +79,7 @@ void host_write_list(Host *h, const HostCall *call, const WorkerRecord *records,
         for (size_t i = 0; i < n && h->link && h->connected;) {
                 peer_link_begin(h->link, &head, &l);
                 for (size_t end = i + RECORDS_PER_MESSAGE; i < n && i < end; i++)
-                        message_put(&l, record_layout_of(h), &records[i]);
+                        message_put(&l, record_layout(h->version), &records[i]);
                 peer_link_send(h->link, h->backend.node, &l);
         }
 }

@@ -319,7 +319,8 @@ static bool add_record(HostTask *t, PeerMessage *l) {
                 t->records = p;
         }
         t->records[t->n_records] = (WorkerRecord){};
-        return message_get(l, record_layout_of((Host *) t->task.backend), &t->records[t->n_records]) &&
+        return message_get(
+                       l, record_layout(((Host *) t->task.backend)->version), &t->records[t->n_records]) &&
                ++t->n_records <= WORKER_RECORDS_MAX;
 }
 
@@ -468,7 +469,7 @@ static void answer_down(Host *h, HostTask *t) {
                 break;
         default:
                 (void) snprintf(why, sizeof(why),
-                        "its start gate does not hold this domain, which is in no group there. %.180s",
+                        "it has not declared that its start gate holds this domain. %.180s",
                         h->backend.remedy);
                 give_up(t, why);
         }

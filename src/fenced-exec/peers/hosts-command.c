@@ -81,18 +81,30 @@ static int refuse_running(const Peer *p, FILE *f) {
                 peer_state(p)->name, p->all->paths->outage ? "in the cluster" : "connected to the broker");
 }
 
-/* True if the peer has a domain that can be fenced from here, but that its gate does not hold. */
-static bool has_ungated_member(const Peer *p) {
+/* True if a domain can be fenced from here, but the peer has not declared that its gate holds it. */
+static bool has_undeclared_member(const Peer *p) {
         const Dispatcher *d = p->all->dispatcher;
 
         for (size_t i = 0; i < d->inventory.n; i++) {
                 const KnownDomain *k = &d->inventory.list[i];
 
-                if (k->node == host_node(p->host) && k->flags & DOMAIN_UNGATED &&
-                        policy_has_member(d->rules.policy, &(PolicyDomain){ k->name, k->uuid, k->labels }))
+                if (k->flags & (DOMAIN_PRESENT | DOMAIN_TRANSIENT) &&
+                        policy_has_member(d->rules.policy, &(PolicyDomain){ k->name, k->uuid, k->labels }) &&
+                        !policy_protects(d->rules.policy, &(PolicyDomain){ k->name, k->uuid, k->labels }) &&
+                        !peer_down_covers(p, k->uuid))
                         return true;
         }
         return false;
+}
+
+static const char *why_evidence_expires(const HostStates *all, const HostState *s) {
+        if (s->record.gate < GATE_QUORUM)
+                return "that host has declared no start gate";
+        if (host_states_counts_others(all, s))
+                return "that host counts other hosts than this one";
+        if (s->record.digest != 0 && (s->awaits_report || !host_has_current_copy(s)))
+                return "that host has not declared its start gate to this one since it last ran";
+        return "this host is not connected to a majority of the hosts";
 }
 
 static int confirm(Peer *p, FILE *f) {
@@ -100,13 +112,13 @@ static int confirm(Peer *p, FILE *f) {
 
         if (host_states_confirm(&p->all->states, s, now_boottime()) < 0)
                 return refuse_running(p, f);
-        if (has_ungated_member(p))
+        if (has_undeclared_member(p))
                 s->record.until_usec = now_boottime() + CONFIRMATION_USEC;
         if (s->record.until_usec == 0)
                 (void) fprintf(f, "The guests of %s now count as off, until it rejoins.", s->name);
         else if (s->record.lasting) {
                 (void) fprintf(f,
-                        "The guests of %s now count as off, until it rejoins. Keep it powered off for ten minutes: for the group members that its start gate does not hold, this confirmation expires at ",
+                        "The guests of %s now count as off, until it rejoins. Keep it powered off for ten minutes: for the group members that it has not declared, this confirmation expires at ",
                         s->name);
                 print_expiry(f, &s->record);
         } else {
@@ -114,11 +126,7 @@ static int confirm(Peer *p, FILE *f) {
                         "The guests of %s now count as off. Keep it powered off for ten minutes: this confirmation expires at ",
                         s->name);
                 print_expiry(f, &s->record);
-                (void) fprintf(f, ", because %s.",
-                        s->record.gate < GATE_QUORUM
-                                ? "that host has declared no start gate"
-
-                                : "this host is not connected to a majority of the hosts");
+                (void) fprintf(f, ", because %s.", why_evidence_expires(&p->all->states, s));
         }
         return 0;
 }
@@ -195,13 +203,18 @@ static void notify_older_peers(const Hosts *all) {
         }
 }
 
-static int leave(Hosts *all, uint32_t flags, FILE *f) {
+static int leave(Hosts *all, const HostCommand *c, FILE *f) {
+        uint32_t flags = c->flags;
         bool connected = false;
 
         for (size_t i = 0; i < all->states.n; i++)
                 connected = connected || all->states.peers[i].connected;
         if (!all->paths->outage && !(flags & LEAVE_SHUTDOWN))
                 return print_reply(f, EINVAL, "the AMQP backend does not depend on corosync");
+        if (all->states.own.gate == GATE_HOOK &&
+                strtoull(c->name, NULL, 10) != all->declaration.stored_digest)
+                return print_reply(f, ESTALE,
+                        "the declaration of the start gate is being changed, or cannot be written");
         const char *why = connected ? hosts_gate_close(all) : "no other host is connected";
         if (why)
                 return print_reply(f, EINVAL, "%s", why);
@@ -227,7 +240,7 @@ static int execute(Hosts *all, const HostCommand *c, FILE *f) {
         case HOST_FORGET:
                 return change(all, c, f);
         case HOST_LEAVE:
-                return leave(all, c->flags, f);
+                return leave(all, c, f);
         case HOST_SETTLED:
                 return check_settled(all);
         default:

@@ -30,28 +30,36 @@ static int write_file(const HostsPaths *paths, const char *name, const char *tex
                      : 0;
 }
 
-/* Domains could start at any time, so there is nothing to wait for. The permit starts those that were held earlier. */
-static int open_unenforced(const HostsPaths *paths) {
-        if (has_file(paths->gate_dir, GATE_OPEN))
-                return 0;
-        int r = write_file(paths, GATE_OPEN, "");
-        return r < 0 ? r : write_file(paths, GATE_PERMIT, "");
+/* True once after the socket was disabled while the gate was closed. That is an override, but does not open the gate. */
+static bool take_lifting(const HostsPaths *paths) {
+        if (unlink(path_join(paths->gate_dir, GATE_REASON).text) < 0 || has_file(paths->gate_dir, GATE_OPEN))
+                return false;
+        log_warning(
+                "The start gate is lifted while the socket is disabled. If another host treats this one as down, run there now: fence-virtctl host NAME unknown");
+        return true;
 }
 
-void hosts_gate_remove(const HostsPaths *paths) {
-        if (paths->state_dir && unlink(path_join(paths->state_dir, GATE_FENCEABLE).text) >= 0)
-                (void) open_unenforced(paths);
-}
+void hosts_gate_remove(const HostsPaths *paths, const char *enabled_socket) {
+        char reason[200];
 
-static bool is_enforced(const Hosts *all) {
-        return all->store.gate.enabled && all->store.gate.has_fenceable;
+        if (!enabled_socket) {
+                if (take_lifting(paths))
+                        (void) write_file(paths, GATE_FENCED, "fenced all\n");
+                return;
+        }
+        if (!has_file(paths->state_dir, GATE_DECLARATION))
+                return;
+        (void) snprintf(reason, sizeof(reason),
+                "the backend has no other hosts to ask. If this host has left the cluster, run: systemctl disable --now %s",
+                basename(enabled_socket));
+        log_warning("Warning: the start gate will not open after a boot, because %s", reason);
+        (void) write_file(paths, GATE_REASON, reason);
 }
 
 void hosts_gate_configure(Hosts *all) {
         DaemonUri u;
 
-        all->can_gate = is_enforced(all) || open_unenforced(all->paths) >= 0;
-        all->store.fenceable_due = true;
+        all->can_gate = true;
         hosts_changed(all);
         /* The hook sees only the local QEMU driver. */
         for (char **uri = all->dispatcher->rules.settings->uris; *uri; uri++)
@@ -59,25 +67,49 @@ void hosts_gate_configure(Hosts *all) {
                         all->can_gate = false;
 }
 
-static int write_permit(const Hosts *all, Admission admission) {
-        const Inventory *c = &all->dispatcher->inventory;
-        const FencedSet *fenced = &all->states.fenced;
-        _cleanup_free_ char *text = NULL;
-        size_t size;
-        FILE *f = open_memstream(&text, &size);
+static int write_fenced(const HostsPaths *paths, const FencedSet *fenced) {
+        char text[FENCED_MAX * sizeof("fenced 4294967295\n")] = "fenced all\n";
 
-        if (!f)
-                return -ENOMEM;
-        if (admission != ADMISSION_ALL || fenced->n > FENCED_MAX)
-                (void) fputs("fenced all\n", f);
-        else
-                for (size_t i = 0; i < fenced->n; i++)
-                        (void) fprintf(f, "fenced %u\n", fenced->hashes[i]);
-        for (size_t i = 0; i < c->n; i++)
-                if (c->list[i].flags & DOMAIN_RUNNING && host_states_find(&all->states, c->list[i].node))
-                        (void) fprintf(f, "running %s\n", c->list[i].uuid);
-        int r = text_stream_close(f);
-        return r < 0 ? r : write_file(all->paths, GATE_PERMIT, text);
+        for (size_t i = 0, n = 0; fenced->n <= FENCED_MAX && i < fenced->n; i++)
+                n += (size_t) snprintf(text + n, sizeof(text) - n, "fenced %u\n", fenced->hashes[i]);
+        return write_file(paths, GATE_FENCED, text);
+}
+
+/* Spares a run of fenced-gate. The inventory can be outdated after a boot, so only while the gate is open. */
+static bool concerns_this_host(const Hosts *all) {
+        const Inventory *inventory = &all->dispatcher->inventory;
+
+        if (!all->states.gate_open || !inventory_is_complete(inventory, INVENTORY_LOCAL) ||
+                all->inventory.stale || all->inventory.query)
+                return true;
+        for (size_t i = 0; i < inventory->n; i++)
+                if (inventory->list[i].node == INVENTORY_LOCAL &&
+                        fenced_set_has(&all->states.fenced, inventory->list[i].uuid))
+                        return true;
+        return false;
+}
+
+static void hand_over_records(Hosts *all) {
+        HostStates *s = &all->states;
+
+        if (!fence_records_are_pending(s) || has_file(all->paths->gate_dir, GATE_FENCED))
+                return;
+        if (s->fenced.n > 0 && !concerns_this_host(all))
+                s->fenced.n = 0;
+        if (s->fenced.n > 0 && write_fenced(all->paths, &s->fenced) < 0)
+                return;
+        fence_records_hand_over(s);
+        all->report_due = true;
+        /* There is no event for the removal of an image. */
+        if (inventory_count(&all->dispatcher->inventory, INVENTORY_LOCAL, NULL, DOMAIN_SAVED) > 0) {
+                all->generation++;
+                inventory_sync_request(&all->inventory, 0);
+        }
+}
+
+static int write_permit(const Hosts *all) {
+        return write_file(
+                all->paths, GATE_PERMIT, fence_records_are_complete(&all->states) ? "" : "fenced all\n");
 }
 
 static bool is_settled(Hosts *all, Admission admission) {
@@ -89,7 +121,7 @@ static bool is_settled(Hosts *all, Admission admission) {
         for (size_t i = 0; i < all->n; i++)
                 if (all->peers[i]->inventory.query || all->peers[i]->inventory.stale)
                         complete = false;
-        return complete || now >= all->admitted_usec + SETTLE_USEC;
+        return all->states.fenced.n == 0 && (complete || now >= all->admitted_usec + SETTLE_USEC);
 }
 
 static void explain(Hosts *all, bool final) {
@@ -129,21 +161,19 @@ void hosts_gate_update(Hosts *all) {
         const HostsPaths *paths = all->paths;
         HostStates *s = &all->states;
         const GateFiles *files = &all->store.gate;
-        bool unenforced = TAKE(all->store.was_unenforced, false) || !is_enforced(all);
+        bool has_gate = all->can_gate && files->enabled && files->has_hook && files->has_declaration &&
+                        s->own.digest != 0;
+        bool is_open = has_file(paths->gate_dir, GATE_OPEN), final = has_file(paths->gate_dir, GATE_FINAL);
 
-        if (all->can_gate && unenforced && open_unenforced(paths) < 0)
-                all->can_gate = false;
-        host_states_declare(
-                s, all->can_gate && !all->store.fenceable_failed && files->enabled && files->has_hook
-                           ? GATE_HOOK
-                           : GATE_NONE);
-        bool is_open = has_file(paths->gate_dir, GATE_OPEN) || !files->has_fenceable,
-             final = has_file(paths->gate_dir, GATE_FINAL);
+        host_states_declare(s, has_gate ? GATE_HOOK : GATE_NONE);
         if (s->own.evidence == EVIDENCE_MAINTENANCE &&
                 (is_open || event_now(all->dispatcher->event) >= all->resume_usec))
                 host_states_begin_epoch(s, s->own.boot);
         if (TAKE(s->gate_open, is_open) != is_open)
                 all->report_due = true;
+        if ((is_open || !files->enabled) && take_lifting(paths))
+                fenced_set_add_all(&s->fenced);
+        hand_over_records(all);
 
         Admission admission = is_open || final || host_backend(all->unlisted)->unresponsive ||
                                               !hosts_own_epoch_is_stored(all)
@@ -155,8 +185,8 @@ void hosts_gate_update(Hosts *all) {
                 if (!is_open)
                         (void) unlink(path_join(paths->gate_dir, GATE_PERMIT).text);
         } else if (!all->gate_permitted && is_settled(all, admission))
-                all->gate_permitted = write_permit(all, admission) >= 0;
-        if (is_open)
+                all->gate_permitted = write_permit(all) >= 0;
+        if (is_open || !files->enabled)
                 all->gate_reason[0] = '\0';
         else
                 explain(all, final);

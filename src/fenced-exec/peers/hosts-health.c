@@ -29,7 +29,7 @@ const char *hosts_gate_state(const Hosts *all) {
 }
 
 bool hosts_save_failed(const Hosts *all) {
-        return all->store.states_failed || all->store.stalled;
+        return hosts_store_has_failed(all);
 }
 
 /* As has_majority() in host-states.c, once this peer is gone. lost: NULL for this host. */
@@ -55,6 +55,8 @@ Answer hosts_confirms_failure(const Hosts *all, uint32_t node, const char **ret_
                 return answer(ANSWER_NO, "the AMQP backend has no host fencing", ret_why);
         if ((s ? s->record.gate : all->states.own.gate) < GATE_QUORUM)
                 return answer(ANSWER_NO, "it has no start gate", ret_why);
+        if (s && host_states_counts_others(&all->states, s))
+                return answer(ANSWER_NO, "it counts other hosts than this one", ret_why);
         if (rejection[0])
                 return answer(ANSWER_NO, rejection, ret_why);
         if (!keeps_majority(&all->states, s))

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Feeds the host states with what the configuration, the transport, the peers and fenced-outage report. */
+/* Feeds the host states with what the transport, the peers and fenced-outage report. */
 
 #include "log.h"
 #include "peers/hosts-private.h"
@@ -9,41 +9,6 @@
 
 #include <stdio.h>
 #include <string.h>
-
-void hosts_apply_nodes(Hosts *all) {
-        const Nodes *nodes = &all->cluster->nodes;
-        HostStates *s = &all->states;
-
-        all->overflow = false;
-        for (size_t i = s->n; i-- > 0;) {
-                HostState *h = &s->peers[i];
-                uint32_t node = h->record.node, renumbered = nodes_find(nodes, h->name);
-
-                h->configured = nodes->n == 0;
-                if (node == s->own.node || hosts_is_voting_only(all, node) ||
-                        (renumbered != 0 && renumbered != node && !h->connected)) {
-                        all->has_ignored = all->has_ignored || h->connected;
-                        inventory_set_complete(&all->dispatcher->inventory, node, false);
-                        inventory_clear(&all->dispatcher->inventory, node, DOMAIN_RUNNING);
-                        host_states_remove(s, h);
-                }
-        }
-        for (size_t i = 0; i < nodes->n; i++) {
-                HostState *h = hosts_add(all, nodes->list[i].id);
-
-                if (!h)
-                        continue;
-                h->configured = true;
-                memcpy(h->name, nodes->list[i].name, sizeof(h->name));
-                h->seen = h->seen || all->upgraded;
-                if (all->upgraded && all->paths->outage && h->record.gate == GATE_UNKNOWN)
-                        h->record.gate = GATE_QUORUM;
-        }
-        all->upgraded = false;
-        all->outage.query.local_node = s->own.node;
-        outage_client_refresh(&all->outage);
-        hosts_rebuild(all);
-}
 
 static void lose(Peer *p) {
         host_states_disconnect(peer_state(p));
@@ -152,7 +117,7 @@ static void on_rejected(uint32_t node, int error, void *userdata) {
         if (p && !host_id(p->host)) {
                 host_explain(p->host, wrong_key ? "its messages fail authentication"
                                                 : "incompatible peer protocol version");
-                host_states_withdraw(peer_state(p));
+                host_states_doubt(peer_state(p));
                 hosts_changed(all);
         }
         if (wrong_key && !TAKE(logged->wrong_key, true))
@@ -190,6 +155,7 @@ static void on_hello(Peer *p, const MessageHeader *head, PeerMessage *m) {
         inventory_sync_request(&p->inventory, 0);
         outage_client_refresh(&p->all->outage);
         hosts_send_report(p, true);
+        hosts_identify(p, &head->from);
         hosts_changed(p->all);
 }
 
@@ -198,7 +164,7 @@ static bool on_report(Peer *p, PeerMessage *m) {
         Hosts *all = p->all;
         HostReport report = {};
 
-        if (!message_get_report(m, &report) || report.own.node != host_node(p->host))
+        if (!message_get_report(m, host_version(p->host), &report) || report.own.node != host_node(p->host))
                 return false;
         bool was_synced = peer_state(p)->synced;
         host_states_receive(&all->states, peer_state(p), &report, now_boottime());
@@ -207,6 +173,10 @@ static bool on_report(Peer *p, PeerMessage *m) {
                 outage_client_refresh(&all->outage);
                 hosts_changed(all);
         }
+        p->wants_declaration = p->wants_declaration || report.wants_declaration;
+        if (p->wants_declaration || fence_records_are_pending(&all->states) ||
+                all->declaration.held_digest != all->declaration.wanted_digest)
+                hosts_changed(all);
         if (TAKE(p->generation, report.generation) != report.generation)
                 inventory_sync_request(&p->inventory, 0);
         if (report.wants_reply)
@@ -217,7 +187,7 @@ static bool on_report(Peer *p, PeerMessage *m) {
 static void on_domain(Peer *p, const MessageHeader *head, PeerMessage *m) {
         WorkerRecord record = {};
 
-        if (message_get(m, &gated_record_layout, &record) && wire_is_uuid(record.uuid))
+        if (message_get(m, record_layout(host_version(p->host)), &record) && wire_is_uuid(record.uuid))
                 inventory_event(&p->all->dispatcher->inventory, host_node(p->host), &record);
         p->generation = head->number;
         inventory_sync_request(&p->inventory, INVENTORY_DELAY_USEC);
@@ -254,6 +224,9 @@ static void on_message(uint32_t node, const MessageHeader *head, PeerMessage *m,
                 break;
         case MESSAGE_DOMAIN:
                 on_domain(p, head, m);
+                break;
+        case MESSAGE_DECLARATION:
+                peer_receive_declaration(p, m);
                 break;
         default:
                 on_call(p, head, m);

@@ -4,7 +4,9 @@
 /* Shared by hosts*.c, which connect host-states.c to the peers, the disk, the start gate and the operator. */
 
 #include "ipc-server.h"
+#include "peers/declarations.h"
 #include "peers/disk-job.h"
+#include "peers/fence-records.h"
 #include "peers/host-states.h"
 #include "peers/hosts.h"
 #include "peers/inbound.h"
@@ -16,11 +18,21 @@ typedef struct Logged {
         int version;
 } Logged;
 
+/* The parts of a declaration that have arrived. */
+typedef struct IncomingDeclaration {
+        char *text;
+        uint64_t epoch, serial;
+        size_t size, n;
+} IncomingDeclaration;
+
 typedef struct Peer {
         Hosts *all;
         Host *host;
         InventorySync inventory;
         uint64_t generation; /* of its domain list */
+        PeerDeclaration declaration;
+        IncomingDeclaration incoming;
+        bool wants_declaration; /* ours */
         bool has_replied; /* since its HELLO, which is therefore not a replay */
         bool fencing_pending;
         char rejection[REJECTION_SIZE]; /* see OutageNode */
@@ -31,15 +43,16 @@ typedef struct Peer {
 
 /* One DiskJob runs at a time. What becomes due meanwhile goes into the next. */
 typedef struct Store {
-        bool states_due, fenceable_due, inventory_due, check_due; /* every job checks the GateFiles */
+        bool states_due, copies_due, inventory_due;
+        bool check_due; /* every job checks the GateFiles and the declaration */
         DiskJob job;
         sd_event_source *child, *timer; /* timer: notices a stall, or repeats a job that could not run */
         int pipe; /* valid with child */
         uint64_t retry_usec;
         HostStates stored, writing; /* either may be on disk. A write that has failed counts, too */
-        bool stalled, states_failed, fenceable_failed;
+        uint64_t declaration_digest; /* of the job */
+        bool stalled, states_failed, declaration_failed, copies_failed;
         GateFiles gate;
-        bool was_unenforced; /* according to any check since hosts_gate_update() */
 } Store;
 
 struct Hosts {
@@ -58,6 +71,8 @@ struct Hosts {
         bool own_devices_checked;
 
         HostStates states;
+        OwnDeclaration declaration;
+        bool declaration_is_outdated; /* the groups, the inventory or the hosts have changed */
         Peer *peers[NODES_MAX];
         size_t n;
         /* A backend that never answers, while the set of hosts is known to be incomplete */
@@ -72,6 +87,7 @@ struct Hosts {
         sd_event_source *update, *tick, *inventory_timer, *post, *watches[5];
         Store store;
         char *saved; /* the states as last written to /run */
+        bool is_configured;
         bool upgraded; /* from release 0.1.0, in this boot */
         bool report_due;
         bool report_withheld; /* in whole or in part, until the states are on disk */
@@ -93,6 +109,11 @@ static inline void hosts_changed(const Hosts *all) {
 
 /* hosts-store.c */
 
+static inline bool hosts_store_has_failed(const Hosts *all) {
+        return all->store.stalled || all->store.states_failed || all->store.declaration_failed ||
+               all->store.copies_failed;
+}
+
 /* Loads states and inventory, and saves the inventory whenever it changes. */
 int hosts_restore(Hosts *all);
 /* Writes the states to /run if they have changed, and schedules their write to disk. */
@@ -108,11 +129,31 @@ void hosts_store_done(Hosts *all);
 bool hosts_own_epoch_is_stored(const Hosts *all);
 bool hosts_epoch_is_stored(const Hosts *all, const HostState *peer);
 bool hosts_off_is_stored(const Hosts *all, const HostState *peer, const char *uuid);
+/* The serial number of the peer's declaration that a reboot would keep. */
+uint64_t hosts_stored_serial(const Hosts *all, const HostState *peer);
+
+/* hosts-declaration.c */
+
+typedef struct MachineText {
+        char text[MACHINE_SIZE];
+} MachineText;
+
+MachineText machine_text(const HostId *id);
+/* These two block. The first needs the states and the inventory, the second the peers. */
+int hosts_load_own_declaration(Hosts *all);
+void hosts_load_peer_declarations(Hosts *all);
+void hosts_update_declaration(Hosts *all);
+/* If the peer wants it, and it may be sent yet. */
+void peer_send_declaration(Peer *p);
+void peer_receive_declaration(Peer *p, PeerMessage *m);
+/* For a peer that is down: false if it has not declared the domain, and no operator keeps it powered off. */
+bool peer_down_covers(const Peer *p, const char *uuid);
 
 /* hosts-gate.c */
 
 void hosts_gate_configure(Hosts *all);
-void hosts_gate_remove(const HostsPaths *paths);
+/* For a host without peers. enabled_socket: the path of its link, or NULL if none is enabled. */
+void hosts_gate_remove(const HostsPaths *paths, const char *enabled_socket);
 void hosts_gate_update(Hosts *all);
 /* Closes the gate and enters maintenance. Returns NULL, or why that is not possible. */
 const char *hosts_gate_close(Hosts *all);
@@ -126,8 +167,8 @@ HostState *hosts_add(Hosts *all, uint32_t node);
 void hosts_send_report(Peer *p, bool wants_reply);
 const char *evidence_to_string(Evidence evidence);
 const char *peer_state_to_string(const Peer *p);
-/* For a peer that is down: false if its start gate does not hold the domain, and no operator keeps it powered off. */
-bool peer_down_covers(const Peer *p, const char *uuid);
+/* An OperationKilling that records the domain for the peers. */
+void hosts_record_kill(const FenceRequest *request, void *userdata);
 /* Frees the peers that are no longer in the set of hosts. */
 void hosts_remove_peers(Hosts *all);
 /* Makes the peers and the dispatcher's backends match the set of hosts. */
@@ -143,4 +184,10 @@ int hosts_listen(Hosts *all);
 
 extern const PeerLinkHandler hosts_link_handler;
 void hosts_on_outage(const OutageReply *reply, void *userdata);
+
+/* hosts-nodes.c */
+
+/* Makes the set of hosts follow the node list and VotingOnly=, as far as that is safe. */
 void hosts_apply_nodes(Hosts *all);
+/* The peer has sent HELLO from this machine. */
+void hosts_identify(Peer *p, const HostId *id);

@@ -39,7 +39,8 @@ void hosts_save_inventory(Hosts *all) {
         if (!TAKE(c->changed, false))
                 return;
         all->inventory_saved_usec = now_monotonic();
-        all->store.inventory_due = true;
+        all->store.inventory_due = all->declaration_is_outdated = true;
+        hosts_changed(all);
         int r = inventory_save(c, path.text);
         if (r >= 0)
                 return;
@@ -61,7 +62,7 @@ static bool has_peer(const HostStates *s, const HostState *peer, const char *uui
         const HostState *h = host_states_find(s, peer->record.node);
 
         return h && h->record.epoch == peer->record.epoch && h->record.boot == peer->record.boot &&
-               (!uuid || host_states_has_off(h, uuid));
+               (!uuid || fence_records_have(h, uuid));
 }
 
 bool hosts_epoch_is_stored(const Hosts *all, const HostState *peer) {
@@ -72,35 +73,37 @@ bool hosts_off_is_stored(const Hosts *all, const HostState *peer, const char *uu
         return has_peer(&all->store.stored, peer, uuid) && has_peer(&all->store.writing, peer, uuid);
 }
 
-static bool is_due(const Store *s) {
-        return s->states_due || s->fenceable_due || s->inventory_due || s->check_due;
+uint64_t hosts_stored_serial(const Hosts *all, const HostState *peer) {
+        if (all->store.states_failed || !hosts_epoch_is_stored(all, peer))
+                return 0;
+        /* Within an epoch it only grows, so the write in progress cannot lower it. */
+        return host_states_find(&all->store.stored, peer->record.node)->record.serial;
 }
 
-static int format_fenceable(const Policy *policy, char **ret) {
-        size_t size;
-        FILE *f = open_memstream(ret, &size);
-
-        if (!f)
-                return -ENOMEM;
-        policy_print_fenceable(policy, f);
-        return text_stream_close(f);
+static bool is_due(const Store *s) {
+        return s->states_due || s->copies_due || s->inventory_due || s->check_due;
 }
 
 static int prepare_job(Hosts *all) {
-        Policy *policy = all->dispatcher->rules.policy;
+        OwnDeclaration *own = &all->declaration;
         Store *s = &all->store;
         int r = s->states_due ? host_states_format(&all->states, &s->job.states) : 0;
 
-        if (r >= 0 && s->fenceable_due)
-                r = format_fenceable(policy, &s->job.fenceable);
         if (r < 0)
                 return r;
         if (s->states_due)
                 s->writing = all->states;
-        if (s->fenceable_due)
-                policy_unref(TAKE(all->inbound.gate.writing, policy_ref(policy)));
+        s->job.declaration = own->held_text;
+        s->declaration_digest = own->held_digest;
+        if (own->stored_digest != own->held_digest)
+                own->stored_digest = 0;
+        s->job.has_copies = s->copies_due;
+        for (size_t i = 0; i < all->n; i++)
+                s->job.copies[i] =
+                        (DeclarationCopy){ host_node(all->peers[i]->host), all->peers[i]->declaration.text };
+        s->job.n_copies = all->n;
         s->job.inventory = s->inventory_due;
-        s->states_due = s->fenceable_due = s->inventory_due = s->check_due = false;
+        s->states_due = s->copies_due = s->inventory_due = s->check_due = false;
         return 0;
 }
 
@@ -111,7 +114,7 @@ static void repeat_job(Hosts *all, int error) {
                 log_error_errno(error, "Failed to run the process that writes %s, retrying: %m",
                         all->paths->state_dir);
         s->states_due = s->states_due || s->job.states;
-        s->fenceable_due = s->fenceable_due || s->job.fenceable;
+        s->copies_due = s->copies_due || s->job.has_copies;
         s->inventory_due = s->inventory_due || s->job.inventory;
         s->check_due = true;
         disk_job_done(&s->job);
@@ -130,21 +133,23 @@ static void apply_states(Hosts *all, int error) {
                 all->report_due = true;
 }
 
-static void apply_fenceable(Hosts *all, int error) {
-        GatePolicies *gate = &all->inbound.gate;
+static void apply_declaration(Hosts *all, int error) {
         Store *s = &all->store;
 
-        if (error < 0)
+        if (error < 0 && !s->declaration_failed)
                 log_error_errno(error,
-                        "Failed to write %s/" GATE_FENCEABLE
-                        ": %m. The other hosts will not rely on this host's start gate.",
+                        "Failed to write %s/" GATE_DECLARATION
+                        ": %m. The other hosts will not rely on this host's start gate for new members.",
                         all->paths->state_dir);
-        s->fenceable_failed = error < 0;
-        s->gate.has_fenceable = s->gate.has_fenceable || error >= 0;
-        policy_unref(TAKE(gate->stored, policy_ref(gate->writing)));
-        /* The peers list again, and learn that the gate holds the new members. */
-        all->generation++;
-        all->report_due = true;
+        s->declaration_failed = error < 0;
+        all->declaration.stored_digest = error < 0 ? 0 : s->declaration_digest;
+}
+
+static void apply_copies(Hosts *all, int error) {
+        if (error < 0 && !all->store.copies_failed)
+                log_error_errno(error, "Failed to write the declaration of another host to %s: %m",
+                        all->paths->state_dir);
+        all->store.copies_failed = error < 0;
 }
 
 static void finish_job(Hosts *all, const DiskResult *result) {
@@ -154,11 +159,12 @@ static void finish_job(Hosts *all, const DiskResult *result) {
         if (TAKE(s->stalled, false))
                 log_notice("Access to %s works again.", all->paths->state_dir);
         s->gate = result->gate;
-        s->was_unenforced = s->was_unenforced || !s->gate.enabled || !s->gate.has_fenceable;
         if (s->job.states)
                 apply_states(all, result->states);
-        if (s->job.fenceable)
-                apply_fenceable(all, result->fenceable);
+        if (s->job.declaration)
+                apply_declaration(all, result->declaration);
+        if (s->job.has_copies)
+                apply_copies(all, result->copies);
         if (result->inventory < 0)
                 log_warning_errno(result->inventory,
                         "Failed to write %s/" INVENTORY_NAME ", removing it: %m", all->paths->state_dir);
@@ -243,8 +249,6 @@ void hosts_store_done(Hosts *all) {
         sd_event_source_disable_unref(all->store.timer);
         sd_event_source_disable_unref(all->inventory_timer);
         sd_event_source_disable_unref(all->post);
-        policy_unref(all->inbound.gate.stored);
-        policy_unref(all->inbound.gate.writing);
         free(all->saved);
 }
 
@@ -304,6 +308,8 @@ static void load_inventory(Hosts *all) {
         if (all->upgraded) {
                 c->n_complete = 0;
                 hosts_save_inventory(all);
+                /* The peers of that release have seen this host, and its guests could start until now. */
+                (void) text_file_write(path_join(all->paths->gate_dir, GATE_OPEN).text, "", false);
                 (void) unlink(old.text);
         }
 }
@@ -316,6 +322,8 @@ int hosts_restore(Hosts *all) {
                 (void) load_states(all, all->paths->state_dir);
         for (size_t i = 0; !restarted && i < s->n; i++)
                 s->peers[i].fence_used = false;
+        if (s->own.epoch == 0)
+                host_states_begin_generation(s, clock_usec(CLOCK_REALTIME) / USEC_PER_SEC);
         if (!restarted || s->own.boot != all->cluster->boot || s->own.evidence == EVIDENCE_MAINTENANCE)
                 host_states_begin_epoch(s, all->cluster->boot);
         load_inventory(all);

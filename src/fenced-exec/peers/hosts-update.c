@@ -36,7 +36,7 @@ HostState *hosts_add(Hosts *all, uint32_t node) {
         return s;
 }
 
-/* An epoch is announced or acknowledged only once it is on disk. The rest of a report does not wait. */
+/* An epoch is announced or acknowledged, and a declaration acknowledged, only once it is on disk. The rest of a report does not wait. */
 static bool make_report(HostReport *ret, void *userdata) {
         Peer *p = userdata;
         Hosts *all = p->all;
@@ -49,10 +49,13 @@ static bool make_report(HostReport *ret, void *userdata) {
         }
         host_states_report(&all->states, to, host_clock_offset(p->host), ret);
         ret->generation = all->generation;
+        HostRecord *acknowledgement = &ret->peers[to - all->states.peers];
+        acknowledgement->serial = hosts_stored_serial(all, to);
+        if (acknowledgement->serial != to->record.serial)
+                all->report_withheld = true;
         if (!hosts_epoch_is_stored(all, to)) {
                 all->report_withheld = true;
-                ret->n--;
-                ret->peers[to - all->states.peers] = ret->peers[ret->n];
+                *acknowledgement = ret->peers[--ret->n];
         }
         return true;
 }
@@ -76,11 +79,33 @@ static void on_needed(void *userdata) {
         outage_client_poll(&((Peer *) userdata)->all->outage);
 }
 
-bool peer_down_covers(const Peer *p, const char *uuid) {
-        const HostRecord *r = &peer_state(p)->record;
+/* A connected peer can have an image only of a domain in its list. An older release would keep the record until its next boot, and
+ * then apply it to a newer image. */
+static bool needs_record(const Peer *p, const char *uuid) {
+        const Inventory *inventory = &p->all->dispatcher->inventory;
+        uint32_t node = host_node(p->host);
 
-        return now_boottime() < r->until_usec ||
-               inventory_count(&p->all->dispatcher->inventory, r->node, uuid, DOMAIN_UNGATED) == 0;
+        if (!host_id(p->host))
+                return true;
+        if (host_version(p->host) < PEER_VERSION_DECLARATIONS)
+                return !peer_state(p)->synced;
+        return !peer_state(p)->synced || p->inventory.stale || p->inventory.query ||
+               host_backend(p->host)->unresponsive ||
+               inventory_count(inventory, node, uuid, DOMAIN_PRESENT) > 0;
+}
+
+void hosts_record_kill(const FenceRequest *request, void *userdata) {
+        Hosts *all = userdata;
+        const LockSet namesakes = inventory_lock_set(&all->dispatcher->inventory, request);
+
+        for (size_t i = 0; i < all->n; i++)
+                for (size_t k = 0; k < namesakes.n; k++)
+                        if (needs_record(all->peers[i], namesakes.uuids[k])) {
+                                fence_records_add(peer_state(all->peers[i]), namesakes.uuids[k]);
+                                all->report_due = true;
+                                hosts_changed(all);
+                        }
+        hosts_save(all);
 }
 
 static OffRecord record_off(const char *uuid, void *userdata) {
@@ -88,13 +113,15 @@ static OffRecord record_off(const char *uuid, void *userdata) {
 
         if (!peer_down_covers(p, uuid))
                 return OFF_NOT_COVERED;
-        host_states_record_off(peer_state(p), uuid);
+        fence_records_add(peer_state(p), uuid);
         hosts_save(p->all);
         return hosts_off_is_stored(p->all, peer_state(p), uuid) ? OFF_STORED : OFF_PENDING;
 }
 
 static void peer_free(Peer *p) {
         inventory_sync_done(&p->inventory);
+        peer_declaration_drop(&p->declaration, NULL);
+        free(p->incoming.text);
         if (p->host) {
                 host_disconnect_permanently(p->host);
                 inbound_requests_drop(&p->all->inbound, p->host);
@@ -103,7 +130,7 @@ static void peer_free(Peer *p) {
         free(p);
 }
 
-static int add_peer(Hosts *all, const HostState *s) {
+static int add_peer(Hosts *all, HostState *s) {
         static const HostOwner owner = {
                 .is_down = is_down, .needed = on_needed, .record_off = record_off, .make_report = make_report
         };
@@ -112,6 +139,7 @@ static int add_peer(Hosts *all, const HostState *s) {
         if (!p)
                 return -ENOMEM;
         p->all = all;
+        s->fenced_serial = now_boottime(); /* above those of earlier executors */
         int r = host_new(all->dispatcher->event, all->link, &owner, p, s->record.node, s->name, &p->host);
         if (r >= 0) {
                 p->inventory = (InventorySync){ all->dispatcher, host_backend(p->host), all->update };
@@ -135,6 +163,7 @@ void hosts_remove_peers(Hosts *all) {
                 if (peer_state(p))
                         continue;
                 all->peers[i] = all->peers[--all->n];
+                all->store.copies_due = true;
                 if (host_node(p->host) == all->states.own.node)
                         host_set_this(p->host, true);
                 peer_free(p);
@@ -162,6 +191,7 @@ void hosts_rebuild(Hosts *all) {
         backends_replace(&d->backends, list, n);
         host_set_this(all->unlisted,
                 !all->overflow && all->n_unlisted == 0 && (all->n > 0 || all->cluster->nodes.n > 0));
+        all->declaration_is_outdated = true;
         hosts_changed(all);
 }
 
@@ -197,7 +227,7 @@ static void set_remedy(const Peer *p, const HostState *s) {
                 memcpy(word, s->name, sizeof(word));
         else
                 (void) snprintf(word, sizeof(word), "%u", s->record.node);
-        if (!s->connected && s->membership == MEMBERSHIP_PRESENT)
+        if (!s->connected && s->membership == MEMBERSHIP_PRESENT && !s->voting_only)
                 (void) snprintf(b->remedy, sizeof(b->remedy),
                         "Run there: systemctl restart fence-virt-cluster.socket (or, if it only votes, add it to VotingOnly=)");
         else if (s->connected)
@@ -222,6 +252,18 @@ static void set_warning(Peer *p, const HostState *s) {
                 (void) snprintf(text, sizeof(text),
                         "%s has no start gate, so only a manual confirmation can mark it down; enable %s there and see fenced-gate(8)",
                         s->name, basename(p->all->paths->enabled));
+        else if (s->record.gate == GATE_HOOK && s->record.digest == 0)
+                (void) snprintf(text, sizeof(text),
+                        "%s runs an older release, which does not declare the domains that its start gate holds; upgrade it",
+                        s->name);
+        else if (s->voting_only)
+                (void) snprintf(text, sizeof(text),
+                        "%s is in VotingOnly=, but still counts because it has run fence-virt; disable %s there, then run here: fence-virtctl host %u forget",
+                        s->name, basename(p->all->paths->enabled), s->record.node);
+        else if (host_states_counts_others(&p->all->states, s))
+                (void) snprintf(text, sizeof(text),
+                        "%s counts other hosts than this one, so only a manual confirmation can mark it down; compare %s, VotingOnly= and \"fence-virtctl host\" on both",
+                        s->name, p->all->cluster->kind->nodes);
         else if (p->rejection[0])
                 (void) snprintf(text, sizeof(text),
                         "fencing %s does not prove a power cut: %s; see PowerAgents= in fence-virt.conf(5)",
@@ -286,12 +328,15 @@ void hosts_update(Hosts *all) {
         for (size_t i = 0; i < all->n; i++)
                 update_peer(all->peers[i]);
         retire_old_inventory(all);
+        hosts_update_declaration(all);
         hosts_gate_update(all);
         if (now >= all->heartbeat_usec) {
                 all->heartbeat_usec = now + HEARTBEAT_USEC;
                 all->report_due = all->store.check_due = true;
                 if (all->store.states_failed)
                         all->store.states_due = true;
+                if (all->store.copies_failed)
+                        all->store.copies_due = true;
         }
         hosts_save(all);
 
@@ -301,6 +346,7 @@ void hosts_update(Hosts *all) {
 
                 if (report_due)
                         hosts_send_report(all->peers[i], !s->synced);
+                peer_send_declaration(all->peers[i]);
                 waiting = waiting || (s->connected && !s->synced);
         }
         if (hosts_own_epoch_is_stored(all)) {

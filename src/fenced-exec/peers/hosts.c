@@ -31,6 +31,11 @@ static int on_file(sd_event_source *s, const struct inotify_event *event, void *
         return 0;
 }
 
+static int on_gate_file(sd_event_source *s, const struct inotify_event *event, void *userdata) {
+        hosts_changed(userdata);
+        return 0;
+}
+
 /* If a directory cannot be watched, the next heartbeat notices the change. */
 static void watch_parent(
         Hosts *all, Path file, uint32_t mask, sd_event_inotify_handler_t handler, sd_event_source **source) {
@@ -58,8 +63,8 @@ static void watch_gate(Hosts *all) {
         Path link = path_join(all->paths->enabled, "");
 
         watch_parent(all, path_join(dirname(link.text), ""), IN_CREATE, on_unit_directory, &all->watches[1]);
-        watch_parent(
-                all, path_join(all->paths->gate_dir, GATE_OPEN), IN_MOVED_TO, on_file, &all->watches[2]);
+        watch_parent(all, path_join(all->paths->gate_dir, GATE_OPEN), IN_MOVED_TO | IN_DELETE, on_gate_file,
+                &all->watches[2]);
         watch_parent(all, path_join(all->paths->hook, ""), IN_ATTRIB | IN_CREATE | IN_DELETE | IN_MOVE,
                 on_file, &all->watches[3]);
         /* The hook is a link, so a change of its target's mode does not show in its directory. */
@@ -93,6 +98,8 @@ int hosts_new(Dispatcher *dispatcher, const HostsPaths *paths, Cluster *cluster,
         if (r >= 0)
                 r = hosts_restore(all);
         if (r >= 0)
+                r = hosts_load_own_declaration(all);
+        if (r >= 0)
                 r = hosts_listen(all);
         if (r >= 0)
                 r = host_new(event, NULL, NULL, NULL, 0, "an unlisted node of the cluster", &all->unlisted);
@@ -108,6 +115,7 @@ int hosts_new(Dispatcher *dispatcher, const HostsPaths *paths, Cluster *cluster,
                 "Correct %s, and run: systemctl reload fence-virt-exec", cluster->kind->nodes);
         all->generation = all->inbound.incarnation = all->link ? peer_link_incarnation(all->link) : 0;
         watch_gate(all);
+        operations_observe_kills(dispatcher->operations, hosts_record_kill, all);
         *ret = TAKE(all, NULL);
         return 0;
 }
@@ -115,6 +123,7 @@ int hosts_new(Dispatcher *dispatcher, const HostsPaths *paths, Cluster *cluster,
 Hosts *hosts_free(Hosts *all) {
         if (!all)
                 return NULL;
+        operations_observe_kills(all->dispatcher->operations, NULL, NULL);
         hosts_store_done(all);
         inbound_requests_done(&all->inbound);
         all->states.n = 0;
@@ -130,6 +139,7 @@ Hosts *hosts_free(Hosts *all) {
         sd_event_source_disable_unref(all->tick);
         for (size_t i = 0; i < ELEMENTSOF(all->watches); i++)
                 sd_event_source_disable_unref(all->watches[i]);
+        own_declaration_done(&all->declaration);
         cluster_free(all->cluster);
         free(all);
         return NULL;
@@ -145,8 +155,12 @@ bool hosts_set_nodes(Hosts *all, const Cluster *c) {
 void hosts_configure(Hosts *all) {
         char *agents = all->outage.query.power_agents;
         size_t n = 0, before = all->n;
-        bool first = !all->inbound.gate.stored;
+        bool first = !TAKE(all->is_configured, true);
 
+        if (first) {
+                hosts_rebuild(all);
+                hosts_load_peer_declarations(all);
+        }
         agents[0] = '\0';
         for (char **name = all->dispatcher->rules.settings->power_agents.words;
                 name && *name && n < POWER_AGENTS_SIZE; name++)
@@ -158,9 +172,12 @@ void hosts_configure(Hosts *all) {
                 peer_link_reset(all->link);
         }
         hosts_gate_configure(all);
-        /* The gate is declared only with its list on disk. */
-        if (first)
+        /* The gate is declared only with its declaration on disk. */
+        if (first) {
+                hosts_update_declaration(all);
                 hosts_flush(all);
+                hosts_update_declaration(all);
+        }
         /* The policy decides which domains are gated, and whether labels are listed. */
         hosts_domain_changed(all, NULL);
         for (size_t i = 0; i < all->n; i++)
@@ -174,7 +191,11 @@ void hosts_configure(Hosts *all) {
         hosts_update(all);
 }
 
-void hosts_remove_gate(Hosts *all, const HostsPaths *paths) {
+static bool is_enabled(const HostsPaths *paths) {
+        return access(paths->enabled, F_OK) == 0;
+}
+
+void hosts_remove_gate(Hosts *all, const HostsPaths *cluster, const HostsPaths *amqp) {
         if (all) {
                 all->can_gate = false;
                 hosts_update(all);
@@ -184,7 +205,10 @@ void hosts_remove_gate(Hosts *all, const HostsPaths *paths) {
                 hosts_update(all); /* sends the reports that waited for the disk */
                 peer_link_close(all->link);
         }
-        hosts_gate_remove(paths);
+        if (cluster->state_dir)
+                hosts_gate_remove(cluster, is_enabled(cluster) ? cluster->enabled
+                                           : is_enabled(amqp)  ? amqp->enabled
+                                                               : NULL);
 }
 
 void hosts_domain_changed(Hosts *all, const WorkerRecord *record) {
@@ -201,14 +225,14 @@ void hosts_domain_changed(Hosts *all, const WorkerRecord *record) {
         WorkerRecord event = *record;
 
         labels_set_flaw(unread, LABELS_UNREAD);
-        event.ungated = !inbound_is_gated(
-                &all->inbound, &(PolicyDomain){ record->name, record->uuid,
-                                       known && known->flags & DOMAIN_PRESENT ? known->labels : unread });
+        event.ungated = !policy_is_fenceable(all->dispatcher->rules.policy,
+                &(PolicyDomain){ record->name, record->uuid,
+                        known && known->flags & DOMAIN_PRESENT ? known->labels : unread });
         inventory_event(&all->dispatcher->inventory, INVENTORY_LOCAL, record);
         for (size_t i = 0; i < all->n; i++)
                 if (host_version(all->peers[i]->host) >= PEER_VERSION_STATES)
                         host_write(all->peers[i]->host, MESSAGE_DOMAIN, &(HostCall){ all->generation },
-                                &gated_record_layout, &event);
+                                record_layout(host_version(all->peers[i]->host)), &event);
 }
 
 const char *hosts_gate_reason(const Hosts *all) {
@@ -216,7 +240,7 @@ const char *hosts_gate_reason(const Hosts *all) {
 }
 
 const char *hosts_warning(const Hosts *all) {
-        if (all->store.states_failed || all->store.stalled)
+        if (hosts_store_has_failed(all))
                 return "the host states cannot be written to disk; see journalctl -u fence-virt-exec";
         for (size_t i = 0; i < all->n; i++)
                 if (all->peers[i]->warning[0])

@@ -30,8 +30,9 @@ bool hosts_set_nodes(Hosts *all, const Cluster *c);
 /* Applies the node list and the dispatcher's rules, and sets the dispatcher's backends. */
 void hosts_configure(Hosts *all);
 
-/* This host stops using peers. Tells them that it has no start gate any more (all may be NULL), and removes the gate. */
-void hosts_remove_gate(Hosts *all, const HostsPaths *paths);
+/* This host stops using peers. Tells them that it has no start gate any more (all may be NULL). The declaration stays in
+ * force whenever a socket is enabled. */
+void hosts_remove_gate(Hosts *all, const HostsPaths *cluster, const HostsPaths *amqp);
 
 /* A lifecycle event of a local domain, as for inventory_event(). NULL: events may have been missed. */
 void hosts_domain_changed(Hosts *all, const WorkerRecord *record);

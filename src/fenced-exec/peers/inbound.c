@@ -86,19 +86,6 @@ static void on_resolved(const QueryResult *result, void *userdata) {
         inbound_free(f);
 }
 
-bool inbound_is_gated(const InboundRequests *all, const PolicyDomain *domain) {
-        const Policy *now = all->dispatcher->rules.policy;
-
-        return policy_is_fenceable(now, domain) &&
-               (all->gate.stored == now || policy_is_fenceable(all->gate.stored, domain)) &&
-               (all->gate.writing == now || policy_is_fenceable(all->gate.writing, domain));
-}
-
-static bool gate_uses_labels(const InboundRequests *all) {
-        return policy_uses_labels(all->dispatcher->rules.policy) || policy_uses_labels(all->gate.stored) ||
-               policy_uses_labels(all->gate.writing);
-}
-
 static void send_list(InboundRequest *f, const WorkerRecord *listed, size_t n, const char *message) {
         WorkerEvent e = { .result = WORKER_OK, .n_records = (uint32_t) n };
         _cleanup_free_ WorkerRecord *records = calloc(n + 1, sizeof(*records));
@@ -109,7 +96,7 @@ static void send_list(InboundRequest *f, const WorkerRecord *listed, size_t n, c
         }
         for (size_t i = 0; i < n; i++) {
                 records[i] = listed[i];
-                records[i].ungated = !inbound_is_gated(f->all,
+                records[i].ungated = !policy_is_fenceable(f->all->dispatcher->rules.policy,
                         &(PolicyDomain){ listed[i].name, listed[i].uuid, list_labels_of(listed, n, i) });
         }
         host_write_list(f->host, &f->call, records, n);
@@ -180,7 +167,7 @@ static int query_local(InboundRequest *f, PeerMessage *l) {
         f->survey = message_get_extension(l, PEER_TAG_SURVEY, &(uint8_t){ 0 }, 0) > 0;
         const TaskRequest request = { .kind = (WorkerJobKind) q.kind,
                 .target = q.kind == WORKER_JOB_LIST ? NULL : q.target,
-                .labels = q.labels || (q.kind == WORKER_JOB_LIST && gate_uses_labels(f->all)),
+                .labels = q.labels || (q.kind == WORKER_JOB_LIST && policy_uses_labels(e->rules.policy)),
                 .survey = f->survey,
                 .lock_start = q.lock_start,
                 .deadline_usec = now + (q.left_usec < QUERY_USEC_MAX ? q.left_usec : QUERY_USEC_MAX) };

@@ -13,14 +13,8 @@ enum { INBOUND_REQUESTS_MAX = 4096 };
 
 typedef struct InboundRequest InboundRequest;
 
-/* After a reload, the hook may still read the list of fenceable domains of either of these policies. */
-typedef struct GatePolicies {
-        Policy *stored, *writing;
-} GatePolicies;
-
 typedef struct InboundRequests {
         Dispatcher *dispatcher;
-        GatePolicies gate; /* the owner sets both before the first message */
         uint64_t incarnation; /* of this executor: see MessageHeader */
         LIST_HEAD(, InboundRequest) list;
         size_t n;
@@ -30,8 +24,6 @@ typedef struct InboundRequests {
 void inbound_requests_receive(InboundRequests *all, Host *from, const MessageHeader *head, PeerMessage *l);
 /* Sends each READY that host_write_ready() has put off. */
 void inbound_requests_resume(InboundRequests *all);
-/* True if the peers may rely on this host's start gate for the domain. */
-bool inbound_is_gated(const InboundRequests *all, const PolicyDomain *domain);
 /* Cancels the requests of a peer that has become unreachable. */
 void inbound_requests_drop(InboundRequests *all, const Host *h);
 

@@ -2,6 +2,9 @@
 
 #include "peers/message-layout.h"
 
+#include "peers/fence-records.h"
+#include "peers/negotiation.h"
+
 static const Field shutdown_fields[] = {
         NUMBER(ShutdownNotice, node, UINT32_MAX),
         NUMBER(ShutdownNotice, ring, UINT64_MAX),
@@ -65,9 +68,26 @@ static const Field record_fields[] = {
         NUMBER(WorkerRecord, state, UINT8_MAX),
         NUMBER(WorkerRecord, transient, 1),
         NUMBER(WorkerRecord, ungated, 1),
+        NUMBER(WorkerRecord, saved, 1),
 };
-const Layout gated_record_layout = LAYOUT(record_fields);
-const Layout record_layout = { record_fields, ELEMENTSOF(record_fields) - 1 };
+
+const Layout *record_layout(int version) {
+        static const Layout first = { record_fields, 4 }, gated = { record_fields, 5 },
+                            latest = LAYOUT(record_fields);
+
+        return version >= PEER_VERSION_DECLARATIONS ? &latest
+               : version >= PEER_VERSION_STATES     ? &gated
+                                                    : &first;
+}
+
+static const Field declaration_part_fields[] = {
+        NUMBER(DeclarationPart, epoch, INT64_MAX),
+        NUMBER(DeclarationPart, serial, INT64_MAX),
+        NUMBER(DeclarationPart, size, DECLARATION_SIZE_MAX),
+        NUMBER(DeclarationPart, offset, DECLARATION_SIZE_MAX),
+        TEXT(DeclarationPart, text),
+};
+const Layout declaration_part_layout = LAYOUT(declaration_part_fields);
 
 static const Field report_fields[] = {
         NUMBER(HostReport, gate_open, 1),
@@ -75,6 +95,10 @@ static const Field report_fields[] = {
         NUMBER(HostReport, generation, UINT64_MAX),
         NUMBER(HostReport, n, NODES_MAX),
         NUMBER(HostReport, fenced.n, FENCED_MAX + 1),
+        NUMBER(HostReport, wants_declaration, 1),
+        NUMBER(HostReport, fenced_unknown, 1),
+        NUMBER(HostReport, fenced_serial, UINT64_MAX),
+        NUMBER(HostReport, fenced_cleared, UINT64_MAX),
 };
 static const Field host_fields[] = {
         NUMBER(HostRecord, node, UINT32_MAX),
@@ -85,25 +109,44 @@ static const Field host_fields[] = {
         NUMBER(HostRecord, evidence, EVIDENCE_FORGOTTEN),
         NUMBER(HostRecord, lasting, 1),
         NUMBER(HostRecord, until_usec, INT64_MAX / 2),
+        NUMBER(HostRecord, serial, INT64_MAX),
+        NUMBER(HostRecord, digest, UINT64_MAX),
 };
 static const Field hash_fields[] = { { FIELD_NUMBER, 0, sizeof(uint32_t), UINT32_MAX } };
-static const Layout report_layout = LAYOUT(report_fields), host_layout = LAYOUT(host_fields),
-                    hash_layout = LAYOUT(hash_fields);
+static const Layout hash_layout = LAYOUT(hash_fields);
 
-void message_put_report(PeerMessage *m, const HostReport *report) {
-        message_put(m, &report_layout, report);
-        message_put(m, &host_layout, &report->own);
-        for (size_t i = 0; i < report->n; i++)
-                message_put(m, &host_layout, &report->peers[i]);
-        for (size_t i = 0; i < report->fenced.n && i < FENCED_MAX; i++)
-                message_put(m, &hash_layout, &report->fenced.hashes[i]);
+typedef struct ReportLayouts {
+        Layout head, host;
+} ReportLayouts;
+
+static const ReportLayouts *report_layouts(int version) {
+        static const ReportLayouts first = { { report_fields, 5 }, { host_fields, 8 } },
+                                   latest = { LAYOUT(report_fields), LAYOUT(host_fields) };
+
+        return version >= PEER_VERSION_DECLARATIONS ? &latest : &first;
 }
 
-bool message_get_report(PeerMessage *m, HostReport *ret) {
-        bool valid = message_get(m, &report_layout, ret) && message_get(m, &host_layout, &ret->own);
+void message_put_report(PeerMessage *m, int version, const HostReport *report) {
+        const ReportLayouts *layouts = report_layouts(version);
+        HostReport sent = *report;
 
+        if (version < PEER_VERSION_DECLARATIONS && sent.fenced_unknown)
+                fenced_set_add_all(&sent.fenced);
+        message_put(m, &layouts->head, &sent);
+        message_put(m, &layouts->host, &sent.own);
+        for (size_t i = 0; i < sent.n; i++)
+                message_put(m, &layouts->host, &sent.peers[i]);
+        for (size_t i = 0; i < sent.fenced.n && i < FENCED_MAX; i++)
+                message_put(m, &hash_layout, &sent.fenced.hashes[i]);
+}
+
+bool message_get_report(PeerMessage *m, int version, HostReport *ret) {
+        const ReportLayouts *layouts = report_layouts(version);
+        bool valid = message_get(m, &layouts->head, ret) && message_get(m, &layouts->host, &ret->own);
+
+        ret->is_version_3 = version < PEER_VERSION_DECLARATIONS;
         for (size_t i = 0; valid && i < ret->n; i++)
-                valid = message_get(m, &host_layout, &ret->peers[i]);
+                valid = message_get(m, &layouts->host, &ret->peers[i]);
         for (size_t i = 0; valid && i < ret->fenced.n && i < FENCED_MAX; i++)
                 valid = message_get(m, &hash_layout, &ret->fenced.hashes[i]);
         return valid;

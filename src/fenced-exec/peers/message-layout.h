@@ -52,9 +52,22 @@ typedef struct ShutdownNotice {
                 ring; /* the corosync ring that the notice applies to; the host may be back in a later one */
 } ShutdownNotice;
 
-extern const Layout shutdown_layout, query_layout, forwarded_request_layout, event_layout, record_layout;
-/* Replaces record_layout from version 3 on. */
-extern const Layout gated_record_layout;
+enum { DECLARATION_PART_MAX = 32768 };
 
-void message_put_report(PeerMessage *m, const HostReport *report);
-bool message_get_report(PeerMessage *m, HostReport *ret);
+/* A piece of the text of a declaration. The pieces are sent in order. */
+typedef struct DeclarationPart {
+        uint64_t epoch, serial;
+        uint32_t size, offset; /* of the whole text, and of this piece */
+        char text[DECLARATION_PART_MAX + 1];
+} DeclarationPart;
+
+extern const Layout shutdown_layout, query_layout, forwarded_request_layout, event_layout,
+        declaration_part_layout;
+
+/* Of a WorkerRecord, in this version of the protocol. */
+const Layout *record_layout(int version);
+
+/* version: 3 or higher. */
+void message_put_report(PeerMessage *m, int version, const HostReport *report);
+/* *ret must be zeroed. */
+bool message_get_report(PeerMessage *m, int version, HostReport *ret);

@@ -28,6 +28,7 @@ typedef enum MessageType {
                 11, /* a ShutdownNotice: no guest runs on the sender, and none starts before its next boot */
         MESSAGE_STATE = 12, /* a HostReport */
         MESSAGE_DOMAIN = 13, /* a WorkerRecord: a lifecycle event */
+        MESSAGE_DECLARATION = 14, /* a DeclarationPart */
         _MESSAGE_TYPE_MAX,
 } MessageType;
 

@@ -5,7 +5,7 @@
 
 #include "peers/message.h"
 
-enum { PEER_VERSION_MIN = 1, PEER_VERSION_STATES = 3, PEER_VERSION_MAX = 3 };
+enum { PEER_VERSION_MIN = 1, PEER_VERSION_STATES = 3, PEER_VERSION_DECLARATIONS = 4, PEER_VERSION_MAX = 4 };
 
 /* Tags of extension fields */
 enum { PEER_TAG_VERSIONS = 1, PEER_TAG_SURVEY = 2, PEER_TAG_GROUPS = 3 };

@@ -86,6 +86,15 @@ static Step on_not_running(Decision *d, const Located *l) {
         return enter(d, STEP_PROVE);
 }
 
+/* except: a node to leave out, or NULL. */
+static bool has_image(const Located *l, const Lookup *except) {
+        for (const Lookup *other = l->lookups; other < l->lookups + l->n; other++)
+                if ((!except || other->node != except->node) &&
+                        (other->saved || other->listed == LISTED_SAVED))
+                        return true;
+        return false;
+}
+
 static Step on_found(Decision *d, const Located *l) {
         PowerState power = l->lookups[l->index].power;
 
@@ -95,6 +104,7 @@ static Step on_found(Decision *d, const Located *l) {
                 return is_off_by_disks(l) && !d->needs_proof ? operate(d, l->index) : on_not_running(d, l);
         if (find_missing(l, LISTED_RUNNING) < l->n)
                 require_proof(d);
+        d->has_other_image = has_image(l, &l->lookups[l->index]);
         /* It may stop, and be started on another host, before the operation begins. */
         if (d->action == ACTION_ON)
                 d->lock = START_LOCK_LIVE_HOSTS;
@@ -113,7 +123,7 @@ static Step on_duplicate(Decision *d, const Located *l, uint64_t now_usec) {
 /* A lookup that ends at the deadline does not suffice: Pacemaker is still fencing the missing host. */
 static bool termination_suffices(const Decision *d, const Located *l, uint64_t now_usec) {
         return !d->needs_proof && find_missing(l, LISTED_NOT) < l->n &&
-               find_missing(l, LISTED_RUNNING) == l->n && now_usec < d->deadline_usec;
+               find_missing(l, LISTED_RUNNING) == l->n && !has_image(l, NULL) && now_usec < d->deadline_usec;
 }
 
 Step decision_located(Decision *d, const Located *l, uint64_t now_usec) {
@@ -151,6 +161,9 @@ Step decision_operated(Decision *d, const WorkerEvent *result, uint64_t now_usec
                 return enter(d, STEP_RETRY);
         if (!d->has_peers || d->action == ACTION_ON || restarted)
                 return enter(d, STEP_REPLY_RESULT);
+        /* After a restart, its start lock has shown that the image is gone. */
+        if (d->has_other_image)
+                d->needs_proof = true;
         if (was_off && d->needs_proof)
                 return decision_blocked(d, now_usec);
         if (!result->migration && !(terminated && d->needs_proof))

@@ -61,6 +61,7 @@ typedef struct Decision {
 
         uint64_t first_retry_usec;
         bool was_running, killed;
+        bool has_other_image; /* another host could restore memory that is older than the running instance */
         bool needs_proof; /* the termination of one instance is not enough */
 } Decision;
 

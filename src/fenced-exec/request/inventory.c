@@ -7,6 +7,9 @@
 #include <string.h>
 #include <strings.h>
 
+/* The flags that describe the instance rather than the definition. */
+enum { INSTANCE_FLAGS = DOMAIN_RUNNING | DOMAIN_SAVED };
+
 enum { EXPIRY_SEC = 24 * 3600, ENTRIES_MAX = 16 * WORKER_DOMAINS_MAX };
 
 static uint64_t now_sec(void) {
@@ -134,7 +137,8 @@ static KnownDomain entry(
 
 static uint32_t flags_of(const WorkerRecord *r) {
         return DOMAIN_PRESENT | (r->state == WORKER_STATE_RUNNING ? DOMAIN_RUNNING : 0) |
-               (r->transient ? DOMAIN_TRANSIENT : 0) | (r->ungated ? DOMAIN_UNGATED : 0);
+               (r->transient ? DOMAIN_TRANSIENT : 0) | (r->ungated ? DOMAIN_UNGATED : 0) |
+               (r->saved ? DOMAIN_SAVED : 0);
 }
 
 void inventory_replace(Inventory *c, uint32_t node, const WorkerRecord *records, size_t n, uint64_t serial) {
@@ -152,7 +156,7 @@ void inventory_replace(Inventory *c, uint32_t node, const WorkerRecord *records,
 
                 d.flags = flags_of(&records[i]);
                 if (known && known->serial > serial)
-                        d.flags = (d.flags & ~DOMAIN_RUNNING) | (known->flags & DOMAIN_RUNNING);
+                        d.flags = (d.flags & ~INSTANCE_FLAGS) | (known->flags & INSTANCE_FLAGS);
                 (void) inventory_put(c, &d);
         }
         for (size_t i = 0; i < c->n; i++) {
@@ -178,7 +182,7 @@ void inventory_event(Inventory *c, uint32_t node, const WorkerRecord *record) {
                 d.labels = known->labels;
         if (present)
                 d.flags |= known->flags &
-                           (DOMAIN_UNGATED | (record->state == 0 ? DOMAIN_RUNNING : DOMAIN_TRANSIENT));
+                           (DOMAIN_UNGATED | (record->state == 0 ? INSTANCE_FLAGS : DOMAIN_TRANSIENT));
         else if (record->state != 0) /* it was started without being defined */
                 d.flags |= DOMAIN_TRANSIENT;
         (void) inventory_put(c, &d);
@@ -194,7 +198,8 @@ void inventory_record_lookup(Inventory *c, const Lookup *domain, uint64_t serial
         /* A worker still reports a transient domain for a while after killing it. */
         if (known && (known->serial > serial || (!runs && !(known->flags & DOMAIN_PRESENT))))
                 return;
-        d.flags |= (known ? known->flags & ~DOMAIN_RUNNING : 0) | (runs ? DOMAIN_RUNNING : 0);
+        d.flags |= (known ? known->flags & ~INSTANCE_FLAGS : 0) | (runs ? DOMAIN_RUNNING : 0) |
+                   (domain->saved ? DOMAIN_SAVED : 0);
         if (!known || known->flags != d.flags)
                 (void) inventory_put(c, &d);
 }
@@ -245,6 +250,7 @@ void inventory_annotate(const Inventory *c, const char *name, const char *uuid, 
                         continue;
                 Listed listed = !(d->flags & DOMAIN_PRESENT) ? LISTED_FORMERLY
                                 : d->flags & DOMAIN_RUNNING  ? LISTED_RUNNING
+                                : d->flags & DOMAIN_SAVED    ? LISTED_SAVED
                                                              : LISTED_DEFINED;
                 for (size_t k = 0; k < n; k++)
                         if (lookups[k].node == d->node &&

@@ -16,7 +16,8 @@ typedef enum DomainFlags {
         DOMAIN_PRESENT = 1 << 0, /* without it, the entry only records the name, and expires after a day */
         DOMAIN_RUNNING = 1 << 1,
         DOMAIN_TRANSIENT = 1 << 2,
-        DOMAIN_UNGATED = 1 << 3, /* the host's start gate does not hold it */
+        DOMAIN_UNGATED = 1 << 3, /* the host's groups cannot fence it */
+        DOMAIN_SAVED = 1 << 4, /* it has a managed save image there */
 } DomainFlags;
 
 typedef struct KnownDomain {

@@ -51,6 +51,8 @@ struct Operations {
         OperationWantedOff wanted_off;
         OperationDied died;
         void *userdata;
+        OperationKilling killing;
+        void *killing_userdata;
         TAILQ_HEAD(, Operation) list; /* in order of arrival, all domains */
         size_t n;
 };
@@ -71,6 +73,11 @@ int operations_new(Audit *audit, Backends *where, const Inventory *inventory, co
         TAILQ_INIT(&o->list);
         *ret = o;
         return 0;
+}
+
+void operations_observe_kills(Operations *o, OperationKilling killing, void *userdata) {
+        o->killing = killing;
+        o->killing_userdata = userdata;
 }
 
 static void operation_free(Operation *op) {
@@ -184,6 +191,8 @@ static void try_to_grant(Operation *op) {
         }
         if (is_permitted(op)) {
                 op->asks = false;
+                if (op->all->killing && kills(op) && !op->backend->type->is_peer)
+                        op->all->killing(&op->request, op->all->killing_userdata);
                 task_grant(op->task);
                 if (op->request.action == ACTION_ON && !op->backend->type->is_peer)
                         begin_start(op);

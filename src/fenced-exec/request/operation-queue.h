@@ -39,6 +39,12 @@ int operations_new(Audit *audit, Backends *where, const Inventory *inventory, co
 Operations *operations_free(Operations *o);
 DEFINE_CLEANUP(Operations *, operations_free)
 
+/* Called before a local backend may kill an instance of the request's domain. */
+typedef void (*OperationKilling)(const FenceRequest *request, void *userdata);
+
+/* killing: NULL for no observer. */
+void operations_observe_kills(Operations *o, OperationKilling killing, void *userdata);
+
 /* Called when the operation is ready to start, unless another waiter has already permitted it. */
 typedef void (*OperationReady)(void *userdata);
 

@@ -87,7 +87,7 @@ typedef enum Restart {
         RESTART_UNLOCKED = 2, /* the start lock was not obtained */
 } Restart;
 
-/* In `proof` of RESOLVE: the domain is not running, but has a managed save image. */
+/* In `proof` of RESOLVE and of a lifecycle event: the domain is not running, but has a managed save image. */
 #define WORKER_SAVED "managed-save"
 /* In `proof` of RESOLVE: the domain can be fenced only while it is running; `message` says why. */
 #define WORKER_OFF_UNTRUSTED "off-untrusted"
@@ -166,10 +166,13 @@ enum { WORKER_STATE_RUNNING = 1, WORKER_STATE_SHUTOFF = 5 };
 typedef struct WorkerRecord {
         char name[WORKER_NAME_SIZE];
         char uuid[WORKER_UUID_SIZE];
-        char port[WORKER_PORT_SIZE]; /* LIST_PORTS, and alone with IDENTIFY_PORT */
+        union {
+                char port[WORKER_PORT_SIZE]; /* LIST_PORTS, and alone with IDENTIFY_PORT */
+                uint8_t saved; /* LIST with HAS_PEERS: 1 if the domain has a managed save image */
+        };
         uint8_t state; /* LIST: virDomainState. LIST_PORTS: 1 if protected against spoofing */
         uint8_t transient; /* LIST with HAS_PEERS or CHECK_CHANGE: 1 if the domain is transient */
-        uint8_t ungated; /* between hosts: 1 if the start gate does not hold it */
+        uint8_t ungated; /* between hosts: 1 if the sender's groups cannot fence it */
 } WorkerRecord;
 
 static_assert(sizeof(WorkerGrant) == 16, "see IPC_VERSION");

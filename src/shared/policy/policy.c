@@ -257,16 +257,6 @@ bool policy_is_fenceable(const Policy *p, const PolicyDomain *domain) {
         return p->n_groups == 0 && p->policy_default == POLICY_DEFAULT_ALLOW;
 }
 
-void policy_print_fenceable(const Policy *p, FILE *f) {
-        if (p->n_groups == 0 && p->policy_default == POLICY_DEFAULT_ALLOW)
-                (void) fputs("all\n", f);
-        for (size_t i = 0; i < p->members.n; i++)
-                if (group_fences(p, p->members.entries[i].group))
-                        (void) fprintf(f, "member %s\n", p->members.entries[i].text);
-        for (size_t i = 0; i < p->never.n; i++)
-                (void) fprintf(f, "never %s\n", p->never.entries[i].text);
-}
-
 static void add_groups_of_requester(const Policy *p, const Requester *i, PolicyGroupSet *groups) {
         const bool *prefix_used = i->family == AF_INET ? p->prefix_used : p->prefix6_used;
         unsigned n_bits = i->family == AF_INET ? 32 : 128;

@@ -111,8 +111,6 @@ bool policy_protects(const Policy *p, const PolicyDomain *domain);
 
 /* True if any requester could be allowed to power off or reboot this domain. */
 bool policy_is_fenceable(const Policy *p, const PolicyDomain *domain);
-/* Prints the same rule for the hook: GATE_FENCEABLE in gate.h. */
-void policy_print_fenceable(const Policy *p, FILE *f);
 
 /* The requester's part of policy_check(), cached for checking many domains. Borrows the policy. */
 typedef struct PolicyScope {

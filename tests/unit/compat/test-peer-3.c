@@ -69,11 +69,11 @@ static void report_round_trip(const char *name, MessageType kind, const HostRepo
         PeerMessage m;
 
         begin(&m, kind);
-        message_put_report(&m, report);
+        message_put_report(&m, 3, report);
         expect_message(name, &m);
-        cr_assert(message_get_report(&m, &decoded) && message_is_read(&m), "%s", name);
+        cr_assert(message_get_report(&m, 3, &decoded) && message_is_read(&m), "%s", name);
         begin(&m, kind);
-        message_put_report(&m, &decoded);
+        message_put_report(&m, 3, &decoded);
         expect_message(name, &m);
 }
 
@@ -116,9 +116,9 @@ Test(peer, messages_with_a_body) {
         round_trip("peer/query", MESSAGE_QUERY, &query_layout, &query, sizeof(query), 1);
         round_trip("peer/request", MESSAGE_REQUEST, &forwarded_request_layout, &request, sizeof(request), 1);
         round_trip("peer/result", MESSAGE_RESULT, &event_layout, &sample_result, sizeof(sample_result), 1);
-        round_trip("peer/records", MESSAGE_RECORDS, &gated_record_layout, records, sizeof(*records),
+        round_trip("peer/records", MESSAGE_RECORDS, record_layout(3), records, sizeof(*records),
                 ELEMENTSOF(records));
-        round_trip("peer/domain", MESSAGE_DOMAIN, &gated_record_layout, &records[2], sizeof(*records), 1);
+        round_trip("peer/domain", MESSAGE_DOMAIN, record_layout(3), &records[2], sizeof(*records), 1);
         round_trip("peer/shutdown", MESSAGE_SHUTDOWN, &shutdown_layout, &notice, sizeof(notice), 1);
 }
 

@@ -63,8 +63,8 @@ Test(peer, messages_with_a_body) {
         round_trip("peer/query", MESSAGE_QUERY, &query_layout, &query, sizeof(query), 1);
         round_trip("peer/request", MESSAGE_REQUEST, &forwarded_request_layout, &request, sizeof(request), 1);
         round_trip("peer/result", MESSAGE_RESULT, &event_layout, &sample_result, sizeof(sample_result), 1);
-        round_trip("peer/records", MESSAGE_RECORDS, &record_layout, sample_records, sizeof(*sample_records),
-                ELEMENTSOF(sample_records));
+        round_trip("peer/records", MESSAGE_RECORDS, record_layout(1), sample_records,
+                sizeof(*sample_records), ELEMENTSOF(sample_records));
         round_trip("peer/shutdown", MESSAGE_SHUTDOWN, &shutdown_layout, &notice, sizeof(notice), 1);
 }
 

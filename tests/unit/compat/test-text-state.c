@@ -5,6 +5,7 @@
 #include "golden.h"
 
 #include "change.h"
+#include "peers/fence-records.h"
 #include "peers/host-states-file.h"
 #include "peers/inventory-file.h"
 
@@ -27,9 +28,9 @@ Test(state, the_host_states_are_restored) {
                   h->record.version == 23);
         cr_expect(h->record.evidence == EVIDENCE_FENCED && h->record.lasting && h->seen && h->fence_used);
         cr_expect(h->fenced_epoch == 21 && h->fenced.n == 1);
-        host_states_record_off(h, SAMPLE_UUID(1));
+        fence_records_add(h, SAMPLE_UUID(1));
         cr_expect_eq(h->fenced.n, 1, "the domain is recognized by its hash");
-        host_states_record_off(h, SAMPLE_UUID(2));
+        fence_records_add(h, SAMPLE_UUID(2));
         cr_expect_eq(h->fenced.n, 2);
 
         h = host_states_find(&s, 3);

@@ -22,7 +22,8 @@ struct DomainEvents {
 
 static void on_event(Worker *w, const WorkerEvent *event, const WorkerRecord *records, void *userdata) {
         const DomainEvents *e = userdata;
-        WorkerRecord record = { .state = (uint8_t) event->state };
+        WorkerRecord record = { .state = (uint8_t) event->state,
+                .saved = strcmp(event->proof, WORKER_SAVED) == 0 };
 
         memcpy(record.name, event->name, sizeof(record.name));
         memcpy(record.uuid, event->uuid, sizeof(record.uuid));

@@ -61,12 +61,12 @@ Test(host_states_file, has_the_layout_of_the_specification) {
         s.gate_open = true;
         host_states_report(&s, &s.peers[0], -500, &report);
         report.generation = 9;
-        message_put_report(&m, &report);
+        message_put_report(&m, 3, &report);
         cr_assert_eq(m.n, sizeof(expected) + 8);
         cr_expect_arr_eq(m.bytes, expected, sizeof(expected));
-        cr_expect(message_get_report(&m, &decoded) && decoded.peers[0].until_usec == 100 &&
+        cr_expect(message_get_report(&m, 3, &decoded) && decoded.peers[0].until_usec == 100 &&
                   decoded.fenced.hashes[1] == 12);
         m.at = 0;
         m.bytes[16] = NODES_MAX + 1;
-        cr_expect_not(message_get_report(&m, &decoded));
+        cr_expect_not(message_get_report(&m, 3, &decoded));
 }

@@ -194,8 +194,8 @@ Test(host_states, an_older_release_counts_as_down_only_with_quorum) {
 
 Test(host_states, a_returning_host_learns_which_domains_were_reported_off) {
         site(2, GATE_HOOK);
-        host_states_record_off(peer(1, 2), "a");
-        host_states_record_off(peer(1, 2), "a");
+        fence_records_add(peer(1, 2), "a");
+        fence_records_add(peer(1, 2), "a");
         for (int i = 0; i < 2; i++) {
                 boot(2);
                 meet(1, 2);
@@ -205,7 +205,7 @@ Test(host_states, a_returning_host_learns_which_domains_were_reported_off) {
         report(2, 1);
         cr_expect_eq(peer(1, 2)->fenced.n, 0);
         for (int c = 1; c < FENCED_MAX + 9; c++)
-                host_states_record_off(peer(1, 2), (char[]){ (char) c, 0 });
+                fence_records_add(peer(1, 2), (char[]){ (char) c, 0 });
         report(1, 2);
         cr_expect_eq(hosts[2].fenced.n, FENCED_MAX + 1);
 }

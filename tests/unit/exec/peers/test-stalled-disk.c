@@ -79,7 +79,7 @@ Test(stalled_disk, a_guest_of_a_down_host_is_off_only_once_that_is_stored_even_i
         const Store *store = &t.members[0].hosts->store;
         int stall = stall_disk(&t.members[0]);
         request(&t, ACTION_OFF, "web2", LOOP_LIMIT_USEC / 2, &o);
-        loop_until(t.event, store->job.states && host_states_has_off(state_of(&t, 0, 2), VM("2")));
+        loop_until(t.event, store->job.states && fence_records_have(state_of(&t, 0, 2), VM("2")));
         cr_assert_geq(sd_event_source_get_child_pid(store->child, &pid), 0);
         cr_assert_eq(kill(pid, SIGKILL), 0);
         loop_until(t.event, store->stalled && store->child);

@@ -1,0 +1,162 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Connects the declarations (declarations.h) to the groups, the peers and the stored files. */
+
+#include "gate.h"
+#include "log.h"
+#include "peers/hosts-private.h"
+#include "peers/negotiation.h"
+#include "text-file.h"
+
+#include <string.h>
+
+MachineText machine_text(const HostId *id) {
+        MachineText machine;
+
+        for (size_t i = 0; i < sizeof(id->bytes); i++)
+                (void) snprintf(machine.text + 2 * i, 3, "%02x", id->bytes[i]);
+        return machine;
+}
+
+static int build(const Hosts *all, const Policy *policy, Declaration *ret) {
+        int r = declaration_of_host(&all->states, policy, &all->dispatcher->inventory, ret);
+
+        if (r < 0)
+                return r;
+        memcpy(ret->machine, machine_text(&all->cluster->me).text, sizeof(ret->machine));
+        return 0;
+}
+
+/* The peers may still rely on the list of release 0.2.0. */
+static int import_old_list(Hosts *all) {
+        _cleanup_(declaration_done) Declaration old = {};
+        _cleanup_(policy_unrefp) Policy *policy = NULL;
+        _cleanup_free_ char *text = NULL;
+        int r = text_file_read(path_join(all->paths->state_dir, GATE_FENCEABLE).text, &text);
+
+        if (r < 0)
+                return r == -ENOMEM ? r : 0;
+        r = policy_parse_fenceable(text, &policy);
+        if (r < 0)
+                return r;
+        r = build(all, policy, &old);
+        return r < 0 ? r : own_declaration_hold(&all->declaration, &old);
+}
+
+int hosts_load_own_declaration(Hosts *all) {
+        const Path path = path_join(all->paths->state_dir, GATE_DECLARATION);
+        _cleanup_free_ char *text = NULL;
+        int read = text_file_read(path.text, &text);
+        int r = own_declaration_load(&all->declaration, &all->states, text);
+
+        if (read == -ENOMEM || r == -ENOMEM)
+                return -ENOMEM;
+        if (r < 0 || (read < 0 && read != -ENOENT))
+                log_error_errno(r < 0 ? r : read,
+                        "Failed to read %s, writing it anew: %m. If another host treats this one as down, run there: fence-virtctl host NAME unknown",
+                        path.text);
+        return import_old_list(all);
+}
+
+/* A peer whose copy cannot be read sends it again. Until then, only a confirmation marks it down. */
+void hosts_load_peer_declarations(Hosts *all) {
+        for (size_t i = 0; i < all->n; i++) {
+                Peer *p = all->peers[i];
+                _cleanup_free_ char *text = NULL;
+
+                if (text_file_read(declaration_path(all->paths, host_node(p->host)).text, &text) >= 0)
+                        (void) peer_declaration_load(&p->declaration, peer_state(p), text);
+        }
+}
+
+static int want(Hosts *all) {
+        _cleanup_(declaration_done) Declaration wanted = {};
+        int r = build(all, all->dispatcher->rules.policy, &wanted);
+
+        return r < 0 ? r : own_declaration_want(&all->declaration, &wanted);
+}
+
+void hosts_update_declaration(Hosts *all) {
+        OwnDeclaration *own = &all->declaration;
+        uint64_t held_before = own->held_digest;
+
+        if (TAKE(all->declaration_is_outdated, false)) {
+                int r = want(all);
+
+                all->declaration_is_outdated = r == -ENOMEM;
+                if (r < 0)
+                        log_error_errno(r,
+                                "Failed to update the declaration of the start gate: %m. The other hosts keep the previous one.");
+        }
+        if (own_declaration_update(own, &all->states) > 0)
+                for (size_t i = 0; i < all->n; i++)
+                        all->peers[i]->wants_declaration = true;
+        if (own->held_digest != held_before)
+                all->store.check_due = true;
+}
+
+/* After a reboot, this host must still know that it has to wait for the peer before its declaration shrinks. */
+static bool may_send(const Peer *p) {
+        const Hosts *all = p->all;
+
+        return all->declaration.declared_text && all->states.own.digest != 0 && host_id(p->host) &&
+               host_version(p->host) >= PEER_VERSION_DECLARATIONS && host_has_reported(peer_state(p)) &&
+               hosts_own_epoch_is_stored(all) && hosts_epoch_is_stored(all, peer_state(p));
+}
+
+void peer_send_declaration(Peer *p) {
+        const HostRecord *own = &p->all->states.own;
+        const char *text = p->all->declaration.declared_text;
+
+        if (!p->wants_declaration || !may_send(p))
+                return;
+        p->wants_declaration = false;
+        DeclarationPart part = {
+                .epoch = own->epoch, .serial = own->serial, .size = (uint32_t) strlen(text)
+        };
+        for (; part.offset < part.size; part.offset += (uint32_t) strlen(part.text)) {
+                size_t n = strnlen(text + part.offset, sizeof(part.text) - 1);
+
+                memcpy(part.text, text + part.offset, n);
+                part.text[n] = '\0';
+                host_write(p->host, MESSAGE_DECLARATION, &(HostCall){}, &declaration_part_layout, &part);
+        }
+}
+
+/* Returns the whole text after its last part. If a part is lost, the next report asks for all of them again. */
+static char *assemble(IncomingDeclaration *in, const DeclarationPart *part) {
+        size_t n = strlen(part->text);
+
+        if (part->offset == 0) {
+                free(in->text);
+                *in = (IncomingDeclaration){ calloc(1, part->size + 1), part->epoch, part->serial,
+                        part->size };
+        }
+        bool continues = in->text && part->epoch == in->epoch && part->serial == in->serial &&
+                         part->offset == in->n && n <= in->size - in->n;
+        if (!continues)
+                return NULL;
+        memcpy(in->text + in->n, part->text, n + 1);
+        in->n += n;
+        return in->n == in->size ? TAKE(in->text, NULL) : NULL;
+}
+
+void peer_receive_declaration(Peer *p, PeerMessage *m) {
+        DeclarationPart part;
+
+        if (!message_get(m, &declaration_part_layout, &part))
+                return;
+        _cleanup_free_ char *text = assemble(&p->incoming, &part);
+        if (!text ||
+                peer_declaration_receive(&p->declaration, peer_state(p), part.epoch, part.serial, text) < 0)
+                return;
+        p->all->store.copies_due = true;
+        hosts_changed(p->all);
+}
+
+bool peer_down_covers(const Peer *p, const char *uuid) {
+        const Dispatcher *dispatcher = p->all->dispatcher;
+
+        return peer_declaration_covers(&p->declaration, peer_state(p), dispatcher->rules.policy,
+                &dispatcher->inventory, uuid, now_boottime());
+}
