@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "conf-list.h"
-#include "conf.h"
 #include "utf8.h"
 
 #include <ctype.h>
@@ -146,6 +145,35 @@ void conf_list_truncate(ConfList *l, size_t n) {
 
 void conf_list_done(ConfList *l) {
         conf_list_truncate(l, 0);
+}
+
+int conf_words_add(
+        ConfWords *words, const ConfOrigin *origin, const ConfListReader *reader, const char *word) {
+        if (!origin->positions)
+                return 0;
+        if ((words->n & (words->n - 1)) == 0) { /* doubles at each power of two */
+                ConfWord *list = reallocarray(words->list, 2 * words->n + 1, sizeof(*list));
+
+                if (!list)
+                        return -ENOMEM;
+                words->list = list;
+        }
+        _cleanup_free_ char *text = strdup(word), *path = strdup(origin->path);
+        if (!text || !path)
+                return -ENOMEM;
+        const ConfPosition first = origin->positions[reader->start - origin->value];
+        words->list[words->n++] = (ConfWord){ TAKE(text, NULL), TAKE(path, NULL), first.line, first.offset,
+                first.offset + (size_t) (reader->next - reader->start), origin->start, origin->end };
+        return 0;
+}
+
+void conf_words_truncate(ConfWords *words, size_t n) {
+        for (; words->n > n; words->n--) {
+                free(words->list[words->n - 1].text);
+                free(words->list[words->n - 1].path);
+        }
+        if (words->n == 0)
+                free(TAKE(words->list, NULL));
 }
 
 static int split(ConfListReader *r, ConfList *l) {

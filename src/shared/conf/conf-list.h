@@ -10,7 +10,7 @@
  * Reading never fails: text that fits none of these forms is literal, as in earlier versions, and sets `doubt`. Give
  * the ConfItem of a list the flag CONF_LIST. */
 
-#include "base.h"
+#include "conf.h"
 
 #include <stdio.h>
 
@@ -42,6 +42,26 @@ int conf_list_split(const char *value, ConfList *l);
 
 /* A ConfParser that appends to a ConfList, and warns of ambiguous text. An empty value resets the list. */
 int conf_parse_list(const char *value, void *target /* ConfList */, const char **reason);
+
+/* A word of a list, and where it is written. */
+typedef struct ConfWord {
+        char *text; /* without quotes */
+        char *path;
+        unsigned line; /* from 1 */
+        size_t start, end; /* of the word in the file, with its quotes */
+        size_t setting_start, setting_end; /* of its assignment, as in ConfOrigin */
+} ConfWord;
+
+/* Start with {}. */
+typedef struct ConfWords {
+        ConfWord *list;
+        size_t n;
+} ConfWords;
+
+/* Appends the word that the reader has just taken from origin->value. Does nothing if the origin is not set. */
+int conf_words_add(
+        ConfWords *words, const ConfOrigin *origin, const ConfListReader *reader, const char *word);
+void conf_words_truncate(ConfWords *words, size_t n);
 
 /* False if the word is written as it is. */
 bool conf_list_needs_quotes(const char *word);

@@ -11,7 +11,9 @@
 #include <string.h>
 
 typedef struct Parser {
-        const char *path;
+        const char *path, *text, *end;
+        const char *buffer; /* the logical line */
+        ConfPosition *positions; /* of each byte of the buffer; NULL unless an item has CONF_LOCATED */
         const ConfItem *items;
         size_t n_items;
         void *userdata;
@@ -176,7 +178,27 @@ static void warn(Parser *p, const ConfItem *item, const char *reason) {
                 log_warning("%s:%u: %s=: %s.", p->path, p->line, item->key, reason);
 }
 
+/* Advances *text by one physical line, and returns the end of that line without CR and LF. */
+static const char *take_physical(const char **text, const char *end) {
+        const char *line = *text, *nl = memchr(line, '\n', (size_t) (end - line));
+
+        *text = nl ? nl + 1 : end;
+        if (nl)
+                end = nl;
+        return end > line && end[-1] == '\r' ? end - 1 : end;
+}
+
+static ConfOrigin origin_of(const Parser *p, const char *value) {
+        const ConfPosition *positions = p->positions + (value - p->buffer);
+        const char *rest =
+                p->text + positions[(ptrdiff_t) strlen(value) - 1].offset; /* the '=' if it is empty */
+
+        (void) take_physical(&rest, p->end);
+        return (ConfOrigin){ p->path, value, positions, p->positions[0].offset, (size_t) (rest - p->text) };
+}
+
 static int parse_value(Parser *p, const ConfItem *item, char *value) {
+        void *target = (uint8_t *) p->userdata + item->offset;
         const char *reason = NULL;
 
         if (p->seen[item - p->items] && !(item->flags & CONF_REPEATABLE))
@@ -189,7 +211,11 @@ static int parse_value(Parser *p, const ConfItem *item, char *value) {
                 join_with_spaces(value);
         if (item->flags & CONF_SCALAR)
                 warn(p, item, conf_scalar_clean(value));
-        int r = item->parse(value, (uint8_t *) p->userdata + item->offset, &reason);
+        if (item->flags & CONF_LOCATED)
+                *(ConfOrigin *) target = origin_of(p, value);
+        int r = item->parse(value, target, &reason);
+        if (item->flags & CONF_LOCATED)
+                *(ConfOrigin *) target = (ConfOrigin){};
         if (r < 0)
                 return r == -ENOMEM ? r : refuse_value(p, item, value, reason);
         if (r == CONF_WARNING)
@@ -247,16 +273,6 @@ static int check_text(Parser *p, const char *text, size_t size) {
         }
         p->line = 1;
         return 0;
-}
-
-/* Advances *text by one physical line, and returns the end of that line without CR and LF. */
-static const char *take_physical(const char **text, const char *end) {
-        const char *line = *text, *nl = memchr(line, '\n', (size_t) (end - line));
-
-        *text = nl ? nl + 1 : end;
-        if (nl)
-                end = nl;
-        return end > line && end[-1] == '\r' ? end - 1 : end;
 }
 
 static bool is_comment(const char *line, const char *end) {
@@ -324,6 +340,9 @@ static int next_line(Parser *p, const char **text, const char *end, char *buffer
                         return conf_refuse(p->error, p->path, p->line, "the line is longer than %d bytes",
                                 CONF_LINE_MAX);
                 memcpy(buffer + used, line, n);
+                for (size_t i = 0; p->positions && i < n; i++)
+                        p->positions[used + i] = (ConfPosition){ p->line + (unsigned) n_physical - 1,
+                                (unsigned) (line + i - p->text) };
                 used += n;
                 buffer[used] = '\0';
                 more = continues(p, buffer, &used, n, *text, end);
@@ -337,9 +356,14 @@ int conf_parse(const char *path, const char *text, size_t size, const ConfItem *
         _cleanup_free_ bool *seen = calloc(n_items ? n_items : 1, sizeof(bool));
         size_t buffer_size = (size < CONF_LINE_MAX ? size : CONF_LINE_MAX) + 1;
         _cleanup_free_ char *buffer = calloc(1, buffer_size);
+        _cleanup_free_ ConfPosition *positions = NULL;
         const char *end = text + size;
+        ConfFlags flags = 0;
         Parser p = {
                 .path = path,
+                .text = text,
+                .end = end,
+                .buffer = buffer,
                 .items = items,
                 .n_items = n_items,
                 .userdata = userdata,
@@ -353,7 +377,13 @@ int conf_parse(const char *path, const char *text, size_t size, const ConfItem *
         if (size > CONF_FILE_MAX)
                 return conf_refuse(ret_error, path, 0, "the file is larger than %d bytes", CONF_FILE_MAX);
         for (size_t i = 0; i < n_items; i++)
-                p.has_secrets |= (items[i].flags & CONF_SECRET) != 0;
+                flags |= items[i].flags;
+        p.has_secrets = flags & CONF_SECRET;
+        if (flags & CONF_LOCATED) {
+                p.positions = positions = calloc(buffer_size, sizeof(*positions));
+                if (!positions)
+                        return -ENOMEM;
+        }
         int r = check_text(&p, text, size);
         while (r >= 0 && text < end) {
                 int n = next_line(&p, &text, end, buffer);

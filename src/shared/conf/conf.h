@@ -42,7 +42,20 @@ typedef enum ConfFlags {
         CONF_SCALAR = 1 << 2, /* a trailing comment and enclosing quotes are removed */
         /* Never shown. If one item has this flag, messages quote no unrecognized text of the file either. */
         CONF_SECRET = 1 << 3,
+        CONF_LOCATED = 1 << 4, /* the target begins with a ConfOrigin. Not with CONF_SCALAR */
 } ConfFlags;
+
+typedef struct ConfPosition {
+        unsigned line; /* the physical line, from 1 */
+        unsigned offset; /* in the file */
+} ConfPosition;
+
+/* Where a value is written. Set only during the call of its ConfParser. */
+typedef struct ConfOrigin {
+        const char *path, *value;
+        const ConfPosition *positions; /* of each byte of the value */
+        size_t start, end; /* of the assignment in the file: whole lines, up to the last that has text */
+} ConfOrigin;
 
 typedef struct ConfItem {
         const char *section;
