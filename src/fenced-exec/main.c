@@ -310,15 +310,12 @@ static int check(const char *directory, bool start) {
         return start && r != -ENOPKG && configuration_load_last_good(&old, &e) >= 0 ? 0 : r;
 }
 
-/* For fence-virtctl, which needs these values also while the executor is stopped. */
 static int show_settings(void) {
         _cleanup_(settings_freep) Settings *s = NULL;
         char rejected[600];
         ConfError e = {};
 
-        int r = settings_load(CONFDIR "/fence-virt.conf", CONFDIR "/fence-virt.conf.d", &s, &e);
-        if (r >= 0)
-                r = settings_choose_backend(s, "", CONFDIR "/fence-virt.conf", &e);
+        int r = settings_load_directory(CONFDIR, &s, &e);
         if (r < 0) {
                 describe_error(&e, r, rejected, sizeof(rejected));
                 return log_error_errno(r, "%s", rejected);

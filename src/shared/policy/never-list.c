@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "policy/never-list.h"
-#include "policy/policy.h"
+#include "policy/policy-data.h"
 
 #include <string.h>
 
@@ -25,6 +25,8 @@ static int add_entries(ConfListReader *list, char *word, NeverList *l, const cha
                 }
                 if (r >= 0)
                         r = conf_list_add(&l->entries, word);
+                if (r >= 0)
+                        r = conf_words_add(&l->entry_words, &l->origin, list, word);
         }
         return r;
 }
@@ -42,8 +44,11 @@ static int add_aliases(const char *line, const char *comment, char *word, NeverL
                                 w->lost = "the comment protects nothing, but version 0.1.0 protected the "
                                           "names in it; list any such name before the #, and move the "
                                           "comment to a line of its own";
-                } else if (in_comment || (conf_list_needs_quotes(word) && !strchr(word, ',')))
+                } else if (in_comment || (conf_list_needs_quotes(word) && !strchr(word, ','))) {
                         r = conf_list_add(&l->aliases, word);
+                        if (r >= 0)
+                                r = conf_words_add(&l->alias_words, &l->origin, &old, word);
+                }
         }
         if (comment && !is_certain_comment(comment))
                 w->other = "the text after ; or # may be names rather than a comment, so they are protected "
@@ -58,6 +63,7 @@ static int parse_line(const char *line, char *word, NeverList *l, Warnings *w, c
         int r = add_entries(&list, word, l, reason);
         if (r == -EINVAL && !strchr(line, ',')) {
                 conf_list_truncate(&l->entries, n);
+                conf_words_truncate(&l->entry_words, n);
                 w->other = "this is not a valid list, so only spaces separate its words";
                 return add_entries(&(ConfListReader){ .next = line, .literal = true }, word, l, reason);
         }
@@ -69,19 +75,42 @@ static int parse_line(const char *line, char *word, NeverList *l, Warnings *w, c
 int never_list_parse(const char *value, void *target, const char **reason) {
         _cleanup_free_ char *copy = strdup(value), *word = strdup(value);
         int r = copy && word ? 0 : -ENOMEM;
+        NeverList *l = target;
         Warnings w = {};
 
+        l->origin.value = copy;
         if (!*value)
-                never_list_done(target);
+                never_list_done(l);
         for (char *rest = copy; r >= 0 && rest;)
-                r = parse_line(strsep(&rest, "\n"), word, target, &w, reason);
+                r = parse_line(strsep(&rest, "\n"), word, l, &w, reason);
+        l->origin.value = NULL;
         if (r < 0)
                 return r;
         *reason = w.lost ? w.lost : w.other;
         return *reason ? CONF_WARNING : 0;
 }
 
+void never_list_find(const NeverList *l, const PolicyDomain *domain,
+        void (*each)(const ConfWord *word, void *userdata), void *userdata) {
+        bool (*const tests[][2])(const char *word, const PolicyDomain *domain) = {
+                { policy_word_matches, policy_alias_matches },
+                { policy_label_may_match, policy_label_may_match },
+        };
+        const ConfWords *const lists[] = { &l->entry_words, &l->alias_words };
+        bool found = false;
+
+        for (size_t pass = 0; pass < ELEMENTSOF(tests) && !found; pass++)
+                for (size_t k = 0; k < ELEMENTSOF(lists); k++)
+                        for (size_t i = 0; i < lists[k]->n; i++)
+                                if (tests[pass][k](lists[k]->list[i].text, domain)) {
+                                        each(&lists[k]->list[i], userdata);
+                                        found = true;
+                                }
+}
+
 void never_list_done(NeverList *l) {
+        conf_words_truncate(&l->entry_words, 0);
+        conf_words_truncate(&l->alias_words, 0);
         conf_list_done(&l->entries);
         conf_list_done(&l->aliases);
 }

@@ -67,6 +67,15 @@ void policy_network_text(
 /* Copies a UUID in lower case. Both may be the same buffer. */
 void policy_uuid_text(const char *uuid, char ret[static WIRE_UUID_SIZE + 1]);
 
+/* The entry for a word of Members= or Never=: the word itself, or the buffer. In that case, the word is an alias. */
+const char *policy_member_text(const char *word, char buffer[static WIRE_UUID_SIZE + 1]);
+
+/* policy_word_matches() for an alias, which has no further reading. */
+bool policy_alias_matches(const char *word, const PolicyDomain *domain);
+
+/* Adds the groups on whose members the requester may act. */
+void policy_add_groups_of_requester(const Policy *p, const Requester *requester, PolicyGroupSet *groups);
+
 /* Takes decimal digits only, and only CIDs that a guest can have. */
 bool policy_parse_cid(const char *number, uint32_t *ret);
 

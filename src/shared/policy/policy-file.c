@@ -15,9 +15,12 @@ enum { SHOWN = 48 }; /* bytes of a word in a message, which has a fixed size */
 
 /* Parser state for one group file. */
 typedef struct Reading {
+        ConfOrigin origin;
         Policy *policy;
+        ConfWords *words; /* for policy_read_group(); otherwise NULL */
         uint32_t group;
         bool has_members;
+        bool literal; /* how the last value was split; see ConfListReader */
         char reason[192];
 } Reading;
 
@@ -69,14 +72,11 @@ static int add(Policy *p, PolicyTable *t, const char *text, uint32_t group, cons
         return append(t, text, group, false);
 }
 
-static bool is_label(const char *word) {
-        return starts_with(word, LABEL_PREFIX);
-}
-
 int policy_check_member_word(const char *word, const char **reason) {
         if (strchr(word, '\t'))
                 *reason = "a name cannot contain a tab; write the UUID instead";
-        else if (is_label(word) && (!wire_target_is_valid(word + strlen(LABEL_PREFIX)) || strchr(word, ' ')))
+        else if (policy_word_is_label(word) &&
+                 (!wire_target_is_valid(word + strlen(LABEL_PREFIX)) || strchr(word, ' ')))
                 *reason = "metadata: needs a label, 1 to 63 bytes without spaces";
         else
                 return 0;
@@ -85,18 +85,17 @@ int policy_check_member_word(const char *word, const char **reason) {
 
 static int add_member(Policy *p, PolicyTable *t, const char *word, uint32_t group, const char **reason) {
         char uuid[WIRE_UUID_SIZE + 1];
+        const char *text = policy_member_text(word, uuid);
         int r = policy_check_member_word(word, reason);
 
-        p->uses_labels |= is_label(word);
-        if (r >= 0 && conf_list_dashless_uuid(word, uuid)) {
+        p->uses_labels |= policy_word_is_label(word);
+        if (r >= 0 && text != word)
                 r = append(t, word, group, true);
-                word = uuid;
-        }
-        return r < 0 ? r : add(p, t, word, group, reason);
+        return r < 0 ? r : add(p, t, text, group, reason);
 }
 
 int policy_add_never(Policy *p, const char *word, const char **reason) {
-        p->never_has_labels |= is_label(word);
+        p->never_has_labels |= policy_word_is_label(word);
         return add_member(p, &p->never, word, 0, reason);
 }
 
@@ -106,8 +105,8 @@ int policy_add_never_aliases(Policy *p, char *const *words) {
         if (!words)
                 return 0;
         for (; *words && r >= 0; words++) {
-                p->uses_labels |= is_label(*words);
-                p->never_has_labels |= is_label(*words);
+                p->uses_labels |= policy_word_is_label(*words);
+                p->never_has_labels |= policy_word_is_label(*words);
                 r = append(&p->never, *words, 0, true);
         }
         policy_sort(p);
@@ -201,6 +200,20 @@ static int take_source(Reading *r, const char *word, const char **reason) {
         return add(r->policy, &r->policy->sources, word, r->group, reason);
 }
 
+int policy_source_matches(const char *word, const Requester *requester) {
+        _cleanup_(policy_unrefp) Policy *p = policy_new(POLICY_DEFAULT_DENY);
+        PolicyGroupSet groups = {};
+
+        if (!p)
+                return -ENOMEM;
+        int r = take_source(&(Reading){ .policy = p }, word, &(const char *){ NULL });
+        if (r < 0)
+                return r == -ENOMEM ? r : 0;
+        policy_sort(p);
+        policy_add_groups_of_requester(p, requester, &groups);
+        return groups.bits[0] != 0;
+}
+
 static int take_action(Reading *r, const char *word, const char **reason) {
         Action a;
 
@@ -242,6 +255,7 @@ static int take_list(ConfListReader *list, Reading *r, const char **reason, Take
 static int take_words(const char *value, Reading *r, const char **reason, TakeWord take) {
         ConfListReader list = { .next = value };
 
+        r->literal = false;
         if (*value == '\0')
                 return refuse(r, reason, "write a value, or delete the line");
         int k = take_list(&list, r, reason, take);
@@ -253,6 +267,7 @@ static int take_words(const char *value, Reading *r, const char **reason, TakeWo
                             &(const char *){ NULL }, take) >= 0) {
                         *reason = "this is not a valid list, so only spaces separate its words; quote a "
                                   "word that has a comma or a quote in it";
+                        r->literal = true;
                         return CONF_WARNING;
                 }
         }
@@ -262,13 +277,26 @@ static int take_words(const char *value, Reading *r, const char **reason, TakeWo
         return *reason ? CONF_WARNING : 0;
 }
 
+/* Returns the result of a ConfParser, unless the words are only to be listed. */
+static int list_words(Reading *r, GroupKey key, int result) {
+        if (!r->words || result == -ENOMEM)
+                return result;
+        _cleanup_free_ char *word = strdup(r->origin.value);
+        ConfListReader list = { .next = r->origin.value, .literal = r->literal };
+        int k = word ? 0 : -ENOMEM;
+
+        while (k >= 0 && conf_list_next(&list, word))
+                k = conf_words_add(&r->words[key], &r->origin, &list, word);
+        return k;
+}
+
 static int parse_members(const char *value, void *target, const char **reason) {
         ((Reading *) target)->has_members = true;
-        return take_words(value, target, reason, take_member);
+        return list_words(target, GROUP_MEMBERS, take_words(value, target, reason, take_member));
 }
 
 static int parse_sources(const char *value, void *target, const char **reason) {
-        return take_words(value, target, reason, take_source);
+        return list_words(target, GROUP_SOURCES, take_words(value, target, reason, take_source));
 }
 
 static int parse_actions(const char *value, void *target, const char **reason) {
@@ -276,21 +304,40 @@ static int parse_actions(const char *value, void *target, const char **reason) {
         int k = take_words(value, r, reason, take_action);
 
         /* Without an action, the group would allow all of them. */
-        return k >= 0 && r->policy->groups[r->group].actions == 0
-                       ? refuse(r, reason, "write a value, or delete the line")
-                       : k;
+        if (k >= 0 && r->policy->groups[r->group].actions == 0)
+                k = refuse(r, reason, "write a value, or delete the line");
+        return list_words(r, GROUP_ACTIONS, k);
 }
 
 static int parse_nodes(const char *value, void *target, const char **reason) {
-        return take_words(value, target, reason, take_node);
+        return list_words(target, GROUP_NODES, take_words(value, target, reason, take_node));
 }
 
-static const ConfItem items[] = {
-        { "Group", "Members", parse_members, 0, CONF_LIST | CONF_REPEATABLE },
-        { "Group", "Sources", parse_sources, 0, CONF_LIST | CONF_REPEATABLE },
-        { "Group", "Actions", parse_actions, 0, CONF_LIST },
-        { "Group", "Nodes", parse_nodes, 0, CONF_LIST | CONF_REPEATABLE },
+static const ConfItem items[_GROUP_KEY_MAX] = {
+        [GROUP_MEMBERS] = { "Group", "Members", parse_members, 0,
+                CONF_LIST | CONF_LOCATED | CONF_REPEATABLE },
+        [GROUP_SOURCES] = { "Group", "Sources", parse_sources, 0,
+                CONF_LIST | CONF_LOCATED | CONF_REPEATABLE },
+        [GROUP_ACTIONS] = { "Group", "Actions", parse_actions, 0, CONF_LIST | CONF_LOCATED },
+        [GROUP_NODES] = { "Group", "Nodes", parse_nodes, 0, CONF_LIST | CONF_LOCATED | CONF_REPEATABLE },
 };
+
+const char *group_key_name(GroupKey key) {
+        return items[key].key;
+}
+
+int policy_read_group(const char *path, const char *text, size_t size,
+        ConfWords words[static _GROUP_KEY_MAX], ConfError *ret_error) {
+        _cleanup_(policy_unrefp) Policy *p = policy_new(POLICY_DEFAULT_DENY);
+
+        if (!p)
+                return -ENOMEM;
+        p->groups = calloc(1, sizeof(*p->groups));
+        if (!p->groups)
+                return -ENOMEM;
+        return conf_parse(path, text, size, items, ELEMENTSOF(items),
+                &(Reading){ .policy = p, .words = words }, ret_error);
+}
 
 int policy_parse_group(
         Policy *p, const char *name, const char *path, const char *text, size_t size, ConfError *ret_error) {

@@ -180,6 +180,36 @@ static bool match_domain(const PolicyTable *t, const PolicyDomain *d, Matches m)
         return found;
 }
 
+bool policy_word_is_label(const char *word) {
+        return starts_with(word, LABEL_PREFIX);
+}
+
+const char *policy_member_text(const char *word, char buffer[static WIRE_UUID_SIZE + 1]) {
+        return conf_list_dashless_uuid(word, buffer) ? buffer : word;
+}
+
+bool policy_alias_matches(const char *word, const PolicyDomain *domain) {
+        char uuid[WIRE_UUID_SIZE + 1];
+
+        if (wire_is_uuid(word)) {
+                policy_uuid_text(word, uuid);
+                word = uuid;
+        }
+        PolicyEntry entry = { .text = (char *) word, .head = head_of(word) };
+        return match_domain(&(PolicyTable){ .entries = &entry, .n = 1 }, domain, (Matches){});
+}
+
+bool policy_word_matches(const char *word, const PolicyDomain *domain) {
+        char buffer[WIRE_UUID_SIZE + 1];
+        const char *text = policy_member_text(word, buffer);
+
+        return policy_alias_matches(text, domain) || (text != word && policy_alias_matches(word, domain));
+}
+
+bool policy_label_may_match(const char *word, const PolicyDomain *domain) {
+        return policy_word_is_label(word) && labels_flaw(domain->labels) != LABELS_COMPLETE;
+}
+
 static bool add_groups(const PolicyTable *t, const char *text, PolicyGroupSet *groups) {
         return match_text(t, text, (Matches){ .groups = groups });
 }
@@ -257,30 +287,30 @@ bool policy_is_fenceable(const Policy *p, const PolicyDomain *domain) {
         return p->n_groups == 0 && p->policy_default == POLICY_DEFAULT_ALLOW;
 }
 
-static void add_groups_of_requester(const Policy *p, const Requester *i, PolicyGroupSet *groups) {
-        const bool *prefix_used = i->family == AF_INET ? p->prefix_used : p->prefix6_used;
-        unsigned n_bits = i->family == AF_INET ? 32 : 128;
+void policy_add_groups_of_requester(const Policy *p, const Requester *requester, PolicyGroupSet *groups) {
+        const bool *prefix_used = requester->family == AF_INET ? p->prefix_used : p->prefix6_used;
+        unsigned n_bits = requester->family == AF_INET ? 32 : 128;
         char text[POLICY_TEXT_SIZE];
 
-        if (*i->key) {
-                (void) snprintf(text, sizeof(text), "key:%s", i->key);
+        if (*requester->key) {
+                (void) snprintf(text, sizeof(text), "key:%s", requester->key);
                 (void) add_groups(&p->sources, text, groups);
         }
-        if (wire_is_uuid(i->uuid)) {
-                policy_uuid_text(i->uuid, text);
+        if (wire_is_uuid(requester->uuid)) {
+                policy_uuid_text(requester->uuid, text);
                 (void) add_groups(&p->sources, text, groups);
-                (void) add_groups_of_domain(
-                        &p->members, &(PolicyDomain){ i->name, i->uuid, i->labels }, groups);
+                (void) add_groups_of_domain(&p->members,
+                        &(PolicyDomain){ requester->name, requester->uuid, requester->labels }, groups);
         }
-        if (i->family == AF_VSOCK) {
-                (void) snprintf(text, sizeof(text), "cid:%u", i->cid);
+        if (requester->family == AF_VSOCK) {
+                (void) snprintf(text, sizeof(text), "cid:%u", requester->cid);
                 (void) add_groups(&p->sources, text, groups);
         }
-        if (i->family != AF_INET && i->family != AF_INET6)
+        if (requester->family != AF_INET && requester->family != AF_INET6)
                 return;
         for (unsigned bits = 0; bits <= n_bits; bits++)
                 if (prefix_used[bits]) {
-                        policy_network_text(i->family, i->address, bits, text);
+                        policy_network_text(requester->family, requester->address, bits, text);
                         (void) add_groups(&p->sources, text, groups);
                 }
 }
@@ -290,7 +320,8 @@ static _printf_(4, 5) Verdict decide(Verdict v, Reason *ret, const char *group, 
 
         if (!ret)
                 return v;
-        ret->by_labels_flaw = false;
+        ret->by_labels_flaw = ret->by_never = false;
+        ret->domain = (PolicyDomain){};
         (void) snprintf(ret->group, sizeof(ret->group), "%s", group);
         va_start(ap, format);
         (void) vsnprintf(ret->text, sizeof(ret->text), format, ap);
@@ -346,7 +377,7 @@ static Verdict check_requester(const Policy *p, const Requester *requester, Acti
                 return decide(allow ? VERDICT_ALLOW : VERDICT_DENY, ret_reason, "",
                         "there are no groups, and Default= is %s", allow ? "allow" : "deny");
         }
-        add_groups_of_requester(p, requester, sources);
+        policy_add_groups_of_requester(p, requester, sources);
         const PolicyGroup *group = deciding_group(p, action, sources, sources);
         if (group)
                 return decide_by_group(group, action, " to its members", ret_reason);
@@ -385,29 +416,41 @@ static Verdict check_groups(const PolicyScope *s, const PolicyDomain *domain, Re
                 explains ? labels_explain(domain->labels) : "");
 }
 
+static Verdict deny_by_never(const PolicyDomain *domain, bool by_labels_flaw, Reason *ret_reason) {
+        if (!ret_reason)
+                return VERDICT_DENY;
+        if (by_labels_flaw)
+                (void) decide(VERDICT_DENY, ret_reason, "", "%.*s may be protected by Never=: %s", SHOWN,
+                        shown_name(domain), labels_explain(domain->labels));
+        else
+                (void) decide(VERDICT_DENY, ret_reason, "", "%.*s is protected by Never=", SHOWN,
+                        shown_name(domain));
+        ret_reason->by_never = true;
+        ret_reason->by_labels_flaw = by_labels_flaw;
+        return VERDICT_DENY;
+}
+
 static Verdict check_domain(const PolicyScope *s, const PolicyDomain *domain, Reason *ret_reason) {
         bool fences = s->action == ACTION_OFF || s->action == ACTION_REBOOT;
 
         if (s->verdict != VERDICT_ALLOW || !touches_domains(s->action))
                 return s->verdict;
         if (fences && match_domain(&s->policy->never, domain, (Matches){}))
-                return decide(VERDICT_DENY, ret_reason, "", "%.*s is protected by Never=", SHOWN,
-                        shown_name(domain));
+                return deny_by_never(domain, false, ret_reason);
         Verdict v = check_groups(s, domain, ret_reason);
         if (v != VERDICT_ALLOW || !fences || !policy_protects(s->policy, domain))
                 return v;
-        v = decide(VERDICT_DENY, ret_reason, "", "%.*s may be protected by Never=: %s", SHOWN,
-                shown_name(domain), labels_explain(domain->labels));
-        if (ret_reason)
-                ret_reason->by_labels_flaw = true;
-        return v;
+        return deny_by_never(domain, true, ret_reason);
 }
 
 Verdict policy_check(const Policy *p, const Requester *requester, Action action, const PolicyDomain *domain,
         Reason *ret_reason) {
         const PolicyScope s = scope_of(p, requester, action, ret_reason);
+        Verdict v = check_domain(&s, domain, ret_reason);
 
-        return check_domain(&s, domain, ret_reason);
+        if (ret_reason)
+                ret_reason->domain = *domain;
+        return v;
 }
 
 Verdict policy_check_requester(

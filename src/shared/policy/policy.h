@@ -15,7 +15,7 @@
 
 #include "action.h"
 #include "base.h"
-#include "conf.h"
+#include "conf-list.h"
 #include "labels.h"
 #include "policy/requester.h"
 
@@ -39,6 +39,8 @@ typedef struct Reason {
         char group[64];
         char text[192];
         bool by_labels_flaw; /* denied only because the labels may be incomplete */
+        bool by_never; /* denied by Never=, also in that case */
+        PolicyDomain domain; /* the argument of policy_check(), borrowed; otherwise all NULL */
 } Reason;
 
 /* Reads all group files. If any is invalid, returns -EBADMSG and sets *ret_error; the caller keeps its old policy. A
@@ -59,6 +61,23 @@ DEFINE_CLEANUP(Policy *, policy_unref)
 
 /* Validates a word of Members= or Never=. Sets *reason with -EINVAL. */
 int policy_check_member_word(const char *word, const char **reason);
+
+typedef enum GroupKey { GROUP_MEMBERS, GROUP_SOURCES, GROUP_ACTIONS, GROUP_NODES, _GROUP_KEY_MAX } GroupKey;
+
+const char *group_key_name(GroupKey key);
+
+/* Appends the words of a group file, split as policy_load() does it, to the list of their key. It includes invalid words, so
+ * that they can be removed, and logs nothing. Returns 0, -ENOMEM, or -EBADMSG for a syntax error. */
+int policy_read_group(const char *path, const char *text, size_t size,
+        ConfWords words[static _GROUP_KEY_MAX], ConfError *ret_error);
+
+/* The matching of policy_check() for a single word, as it is written in Members= or Never=. */
+bool policy_word_matches(const char *word, const PolicyDomain *domain);
+bool policy_word_is_label(const char *word);
+/* True if the word is a label, and the domain's labels are not known completely. */
+bool policy_label_may_match(const char *word, const PolicyDomain *domain);
+/* The same matching for a word of Sources=. Returns 1, 0 (also for an invalid word) or -ENOMEM. */
+int policy_source_matches(const char *word, const Requester *requester);
 
 size_t policy_n_groups(const Policy *p);
 

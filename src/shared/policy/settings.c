@@ -169,7 +169,8 @@ static const ConfItem items[] = {
         { "Libvirt", "OnlyHost", conf_parse_bool, offsetof(Settings, only_host), CONF_SCALAR },
         { "Libvirt", "EndedHereSec", parse_ended_here, offsetof(Settings, ended_here_usec), CONF_SCALAR },
         { "Policy", "Default", parse_default, offsetof(Settings, policy_default), CONF_SCALAR },
-        { "Policy", "Never", never_list_parse, offsetof(Settings, never), CONF_LIST | CONF_REPEATABLE },
+        { "Policy", "Never", never_list_parse, offsetof(Settings, never),
+                CONF_LIST | CONF_REPEATABLE | CONF_LOCATED },
         { "Authentication", "MinimumHash", parse_minimum_hash, offsetof(Settings, minimum_hash),
                 CONF_SCALAR },
         { "Authentication", "MulticastChallenge", parse_hash, offsetof(Settings, multicast_challenge),
@@ -274,21 +275,33 @@ int settings_choose_backend(Settings *s, const char *root, const char *conf_path
                                  "Backend=ovirt, which is equivalent");
 }
 
-int rules_load(const char *directory, Rules *ret, ConfError *ret_error) {
-        _cleanup_(rules_done) Rules rules = {};
-        char conf[4096], dropins[4096], groups[4096];
+int settings_load_directory(const char *directory, Settings **ret, ConfError *ret_error) {
+        _cleanup_(settings_freep) Settings *s = NULL;
+        char conf[4096], dropins[4096];
 
         (void) snprintf(conf, sizeof(conf), "%s/fence-virt.conf", directory);
         (void) snprintf(dropins, sizeof(dropins), "%s/fence-virt.conf.d", directory);
-        (void) snprintf(groups, sizeof(groups), "%s/groups.d", directory);
-        int r = settings_load(conf, dropins, &rules.settings, ret_error);
+        int r = settings_load(conf, dropins, &s, ret_error);
         if (r < 0)
                 return r;
-        r = settings_choose_backend(rules.settings, "", conf, ret_error);
+        r = settings_choose_backend(s, "", conf, ret_error);
+        if (r < 0)
+                return r;
+        *ret = TAKE(s, NULL);
+        return 0;
+}
+
+int rules_load(const char *directory, Rules *ret, ConfError *ret_error) {
+        _cleanup_(rules_done) Rules rules = {};
+        char groups[4096];
+
+        (void) snprintf(groups, sizeof(groups), "%s/groups.d", directory);
+        int r = settings_load_directory(directory, &rules.settings, ret_error);
         if (r < 0)
                 return r;
         const NeverList *never = &rules.settings->never;
-        r = policy_load(groups, rules.settings->policy_default, never->entries.words, &rules.policy, ret_error);
+        r = policy_load(
+                groups, rules.settings->policy_default, never->entries.words, &rules.policy, ret_error);
         if (r < 0)
                 return r;
         r = policy_add_never_aliases(rules.policy, never->aliases.words);

@@ -55,7 +55,10 @@ int settings_load(const char *conf_path, const char *dropin_dir, Settings **ret,
 /* Resolves Backend=auto; root as in backend-detect.h. -EBADMSG if the configured backend is not valid on this host. */
 int settings_choose_backend(Settings *s, const char *root, const char *conf_path, ConfError *ret_error);
 
-/* Loads the settings and the groups of a configuration directory, and resolves Backend=auto. Errors as for settings_load(). */
+/* Both of these for a configuration directory. */
+int settings_load_directory(const char *directory, Settings **ret, ConfError *ret_error);
+
+/* The same, and its groups. */
 int rules_load(const char *directory, Rules *ret, ConfError *ret_error);
 void rules_done(Rules *rules);
 
