@@ -35,6 +35,13 @@ _name_ and _uuid_ identify the resolved domain. They are empty if the requester 
 that no lookup is made; or if no unique domain was found, so that the request would fail although allowed, as _reason_
 explains.
 
+## ExplainDetails(s requester, s action, s target) → (b allowed, s group, s reason, s name, s uuid, b never, (sss) requester_domain, (sss) target_domain)
+
+The same as *Explain*, with the facts from which *fence-virtctl explain* finds the matching entries. _never_ is true if
+_Never=_ denies the request. Each domain is the name, UUID and labels that were compared with the policy; unknown ones are
+empty. Labels are separated by spaces, and are read only if the policy has any. If they may be incomplete, an empty word and
+a keyword for the cause follow.
+
 ## ListMembers() → a(sssb) members
 
 Lists the members of all groups: group, name, UUID, and whether the domain is running. The UUID is empty if this host has no

@@ -53,11 +53,26 @@ static void fail(Explain *e, const char *name, const char *message) {
         start_next_lookup(x);
 }
 
-static void reply(Explain *e, Verdict v, const char *group, const char *reason, const Lookup *domain) {
+/* Explain has the shorter signature, which leaves the last arguments unused. */
+static int send_reply(const Explain *e, Verdict v, const Reason *why, const char *reason,
+        const Lookup *domain, bool with_labels) {
+        const PolicyDomain judged = why->domain.name ? why->domain : (PolicyDomain){ "", "", "" };
+        const Requester *requester = &e->requester;
+        bool detailed = sd_bus_message_is_method_call(e->call, NULL, "ExplainDetails") > 0;
+
+        return sd_bus_reply_method_return(e->call, detailed ? "bssssb(sss)(sss)" : "bssss",
+                v == VERDICT_ALLOW, why->group, reason, domain ? domain->name : "",
+                domain ? domain->uuid : "", why->by_never, requester->name, requester->uuid,
+                with_labels ? requester->labels : "", judged.name, judged.uuid,
+                with_labels ? judged.labels : "");
+}
+
+static void reply(Explain *e, Verdict v, const Reason *why, const char *reason, const Lookup *domain) {
         Explains *x = e->all;
 
-        (void) sd_bus_reply_method_return(e->call, "bssss", v == VERDICT_ALLOW, group, reason,
-                domain ? domain->name : "", domain ? domain->uuid : "");
+        /* A label may have a Unicode noncharacter, which sd-bus refuses. */
+        if (send_reply(e, v, why, reason, domain, true) == -EINVAL)
+                (void) send_reply(e, v, why, reason, domain, false);
         explain_free(e);
         start_next_lookup(x);
 }
@@ -104,10 +119,10 @@ static void on_resolved(const QueryResult *result, void *userdata) {
         e->query = NULL;
         Verdict v = authorize_target(all->rules.policy, &e->requester, e->action, &found, &why);
         if (v != VERDICT_ALLOW || result->outcome == RESOLVE_FOUND)
-                reply(e, v, why.group, why.text, result->domain);
+                reply(e, v, &why, why.text, result->domain);
         else {
                 query_describe(result, last_error);
-                reply(e, v, why.group, last_error, NULL);
+                reply(e, v, &why, last_error, NULL);
         }
 }
 
@@ -116,7 +131,7 @@ static void decide(Explain *e) {
 
         Verdict v = policy_check_requester(e->all->dispatcher->rules.policy, &e->requester, e->action, &why);
         if (v != VERDICT_ALLOW || !e->target[0])
-                reply(e, v, why.group, why.text, NULL);
+                reply(e, v, &why, why.text, NULL);
         else
                 look_up(e, e->target, on_resolved);
 }

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Implements two read-only methods on the system bus. Explain reports whether a request would be allowed, and by which
- * rule; ListMembers lists the members of each group. Both use the current policy and query the hypervisors. Nothing is
- * cached or audited. */
+/* Implements read-only methods on the system bus. Explain and ExplainDetails report whether a request would be allowed, and
+ * by which rule; ListMembers lists the members of each group. All use the current policy and query the hypervisors. Nothing
+ * is cached or audited. */
 
 #include "request/pipeline.h"
 

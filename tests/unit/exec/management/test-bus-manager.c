@@ -152,6 +152,44 @@ Test(bus_manager, explains_what_would_become_of_a_request) {
         tear_down(&s);
 }
 
+static int on_details(sd_bus_message *m, void *userdata, sd_bus_error *error) {
+        const char *requester[3], *target[3];
+        int never;
+
+        cr_assert_geq(sd_bus_message_skip(m, "bssss"), 0);
+        cr_assert_gt(sd_bus_message_read(m, "b(sss)(sss)", &never, &requester[0], &requester[1],
+                             &requester[2], &target[0], &target[1], &target[2]),
+                0);
+        (void) snprintf(userdata, 512, "%d %s|%s|%s %s|%s|%s", never, requester[0], requester[1],
+                requester[2], target[0], target[1], target[2]);
+        return 0;
+}
+
+Test(bus_manager, the_details_have_the_domains_as_they_were_matched) {
+        static const char *const rows[][3] = {
+                { VM("4"), "vm1", "0 vm4|" VM("4") "|red vm1|" VM("1") "|" },
+                { "key:web", "vm4", "1 || vm4|" VM("4") "|red" },
+                { "key:web", "nosuch", "0 || nosuch||" },
+                { "key:no", "vm4", "0 || ||" },
+        };
+        System s = set_up();
+
+        write_file(s.f->groups, "web.conf", "[Group]\nMembers=metadata:red vm1\nSources=key:web\n", 0600);
+        set_conf(s.f, "[Policy]\nNever=vm4\n");
+        bus_up(&s);
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                char text[512] = "";
+
+                cr_assert_geq(
+                        sd_bus_call_method_async(s.client, NULL, MANAGER_NAME, BUS_PATH, MANAGER_INTERFACE,
+                                "ExplainDetails", on_details, text, "sss", rows[i][0], "off", rows[i][1]),
+                        0);
+                loop_until(s.f->event, text[0]);
+                cr_expect_str_eq(text, rows[i][2]);
+        }
+        tear_down(&s);
+}
+
 static int on_members(sd_bus_message *m, void *userdata, sd_bus_error *error) {
         const char *group, *name, *uuid;
         char *text = userdata;
