@@ -131,6 +131,9 @@ and not if _$NO\_COLOR_ is set.
 	name or UUID, _key:NAME_, _cid:N_, an address, or several of these as one argument. A domain counts as identified, as on
 	a channel. For the actions, see *org.fencevirt1*(5). With several hosts, the target's host checks its own groups too.
 
+	Only entries that match are shown. If _Never=_ protects a domain because its labels are unreadable, that is every label
+	of _Never=_. If the requester may not act on any domain, the target's labels are not read.
+
 	For _explain web1 off db1_:
 
 	```

@@ -114,8 +114,7 @@ valid configuration stays in effect, even after a restart, from its copy in _/va
 not copied, and removed keys are not restored. *fenced-exec --check* only reports errors. Keys passed as credentials require
 a restart, see *fence-virt-keys*(5).
 
-*fenced-exec --show-settings* prints the backend and the URIs that the files select, for *fence-virtctl*(8). The format is
-not stable.
+*fenced-exec --show-settings* prints the backend and the URIs that the files select. The format is not stable.
 
 To find out why a request is allowed or denied, see *org.fencevirt1*(5).
 

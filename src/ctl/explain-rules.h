@@ -1,33 +1,29 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Finds the lines of the configuration that bear on a request. The executor decides; these only show where to look. */
+/* Finds the entries of the configuration that match the parts of a request. The executor decides; these show where to look. */
 
 #include "group-file.h"
+#include "policy/never-list.h"
 
-typedef struct Rule {
+typedef struct Citation {
         char *subject; /* the part of the request that the line is about */
         char *file, *text; /* text: such as "Members=web1" */
         unsigned line;
-} Rule;
+} Citation;
 
-typedef struct Rules {
-        Rule *list;
+typedef struct Citations {
+        Citation *list;
         size_t n;
-} Rules;
+} Citations;
 
-/* A domain. name and uuid may be NULL if they are unknown. */
-typedef struct RuleDomain {
-        const char *shown, *name, *uuid;
-} RuleDomain;
-
-/* Adds the word of Members= for this domain, and with as_source also that of Sources=. If the executor lists the domain in the group
- * (is_member) but no word names it, adds the group's labels. */
-void rules_add_domain(
-        Rules *all, const GroupFile *g, const RuleDomain *domain, bool is_member, bool as_source);
+/* Adds the word of Members= that names the domain or, if there is none, those for its labels. With as_source, also adds its UUID in
+ * Sources=. */
+void cite_domain(
+        Citations *all, const GroupFile *g, const char *subject, const PolicyDomain *domain, bool as_source);
 /* Adds the words of Sources= that cover a key:NAME, cid:N or address. */
-void rules_add_source(Rules *all, const GroupFile *g, const char *source);
-void rules_add_actions(Rules *all, const GroupFile *g, const char *action);
-/* Adds the words of Never= in the text of a file that name this domain, or a label. */
-void rules_add_never(Rules *all, const char *path, const char *text, const RuleDomain *domain);
-void rules_done(Rules *all);
+void cite_source(Citations *all, const GroupFile *g, const char *source);
+void cite_actions(Citations *all, const GroupFile *g, const char *action);
+/* Adds the words of Never= that protect the domain. */
+void cite_never(Citations *all, const NeverList *never, const char *subject, const PolicyDomain *domain);
+void citations_done(Citations *all);

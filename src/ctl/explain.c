@@ -5,8 +5,8 @@
 #include "action.h"
 #include "domain-probe.h"
 #include "explain-rules.h"
-#include "file-io.h"
 #include "health.h"
+#include "host-settings.h"
 #include "log.h"
 #include "verbs.h"
 
@@ -21,17 +21,24 @@
 
 enum { SOURCES_MAX = 2 }; /* a key, and an address or CID */
 
+/* A domain on the command line. name and uuid are NULL if they are unknown. */
+typedef struct NamedDomain {
+        const char *shown, *name, *uuid;
+} NamedDomain;
+
 typedef struct Explanation {
         Health health;
         DomainProbe *domains;
         char *words; /* holds the parts of REQUESTER */
         const char *sources[SOURCES_MAX], *action;
         size_t n_sources;
-        RuleDomain requester, target; /* .shown is NULL if there is none */
+        NamedDomain requester, target; /* .shown is NULL if there is none */
         sd_bus_message *reply;
-        int allowed;
+        bool has_details; /* the executor has ExplainDetails */
+        int allowed, by_never;
         const char *group, *reason, *found_name, *found_uuid;
-        Rules rules;
+        PolicyDomain judged_requester, judged_target; /* as the executor compared them with the policy */
+        Citations rules;
 } Explanation;
 
 static const char usage[] =
@@ -44,26 +51,26 @@ static const char usage[] =
         "  fence-virtctl explain 'key:web 192.168.122.11' reboot web2";
 
 static void explanation_done(Explanation *e) {
-        rules_done(&e->rules);
+        citations_done(&e->rules);
         sd_bus_message_unref(e->reply);
         free(e->words);
         domain_probe_free(e->domains);
         health_done(&e->health);
 }
 
-static RuleDomain find_domain(const Explanation *e, const char *word) {
+static NamedDomain find_domain(const Explanation *e, const char *word) {
         const ProbedDomain *local = domain_probe_find(e->domains, word);
         bool is_uuid = wire_is_uuid(word);
 
         if (local)
-                return (RuleDomain){ word, local->name, local->uuid };
+                return (NamedDomain){ word, local->name, local->uuid };
         for (size_t i = 0; i < e->health.n_members; i++) {
                 const HealthMember *m = &e->health.members[i];
 
                 if (*m->uuid && (is_uuid ? strcasecmp(m->uuid, word) == 0 : strcmp(m->name, word) == 0))
-                        return (RuleDomain){ word, m->name, m->uuid };
+                        return (NamedDomain){ word, m->name, m->uuid };
         }
-        return is_uuid ? (RuleDomain){ word, NULL, word } : (RuleDomain){ word, word, NULL };
+        return is_uuid ? (NamedDomain){ word, NULL, word } : (NamedDomain){ word, word, NULL };
 }
 
 static bool is_source(const char *word) {
@@ -76,7 +83,7 @@ static bool is_source(const char *word) {
 /* Returns NULL, or the word that is not understood. */
 static const char *parse_requester(Explanation *e, const char *text) {
         e->words = must(strdup(text));
-        RuleDomain whole = find_domain(e, text);
+        NamedDomain whole = find_domain(e, text);
 
         if (!is_source(text) && whole.uuid) {
                 e->requester = whole;
@@ -91,9 +98,36 @@ static const char *parse_requester(Explanation *e, const char *text) {
         return NULL;
 }
 
+static int call_executor(Explanation *e, const char *requester, const char *target, sd_bus_error *error) {
+        _cleanup_(sd_bus_close_unrefp) sd_bus *bus = NULL;
+        PolicyDomain *from = &e->judged_requester, *to = &e->judged_target;
+
+        int r = sd_bus_open_system(&bus);
+        if (r < 0)
+                return r;
+        r = sd_bus_set_method_call_timeout(bus, CALL_TIMEOUT_USEC);
+        if (r < 0)
+                return r;
+        r = sd_bus_call_method(bus, MANAGER_NAME, BUS_PATH, MANAGER_INTERFACE, "ExplainDetails", error,
+                &e->reply, "sss", requester, e->action, target);
+        e->has_details = !sd_bus_error_has_name(error, SD_BUS_ERROR_UNKNOWN_METHOD);
+        if (!e->has_details) {
+                sd_bus_error_free(error);
+                r = sd_bus_call_method(bus, MANAGER_NAME, BUS_PATH, MANAGER_INTERFACE, "Explain", error,
+                        &e->reply, "sss", requester, e->action, target);
+        }
+        if (r < 0)
+                return r;
+        r = sd_bus_message_read(
+                e->reply, "bssss", &e->allowed, &e->group, &e->reason, &e->found_name, &e->found_uuid);
+        if (r < 0 || !e->has_details)
+                return r;
+        return sd_bus_message_read(e->reply, "b(sss)(sss)", &e->by_never, &from->name, &from->uuid,
+                &from->labels, &to->name, &to->uuid, &to->labels);
+}
+
 /* Returns -1 to continue, or an exit status. */
 static int ask(Explanation *e, bool json) {
-        _cleanup_(sd_bus_close_unrefp) sd_bus *bus = NULL;
         _cleanup_(sd_bus_error_free) sd_bus_error error = SD_BUS_ERROR_NULL;
         _cleanup_free_ char *requester = text_format("%s %s %s", e->requester.uuid ? e->requester.uuid : "",
                 e->sources[0] ? e->sources[0] : "", e->sources[1] ? e->sources[1] : "");
@@ -102,15 +136,7 @@ static int ask(Explanation *e, bool json) {
         /* Guests can name such a domain only by its UUID. */
         if (!wire_target_is_valid(target) && e->target.uuid)
                 target = e->target.uuid;
-        int r = sd_bus_open_system(&bus);
-        if (r >= 0)
-                r = sd_bus_set_method_call_timeout(bus, CALL_TIMEOUT_USEC);
-        if (r >= 0)
-                r = sd_bus_call_method(bus, MANAGER_NAME, BUS_PATH, MANAGER_INTERFACE, "Explain", &error,
-                        &e->reply, "sss", requester, e->action, target);
-        if (r >= 0)
-                r = sd_bus_message_read(e->reply, "bssss", &e->allowed, &e->group, &e->reason,
-                        &e->found_name, &e->found_uuid);
+        int r = call_executor(e, requester, target, &error);
         if (r >= 0)
                 return -1;
         const char *why = error.message ? error.message : strerror(-r);
@@ -125,50 +151,47 @@ static int ask(Explanation *e, bool json) {
                 json, "executor-unavailable", "Cannot ask the executor: %s. Run: fence-virtctl doctor", why);
 }
 
-static bool is_member(const Explanation *e, const RuleDomain *domain, const char *group) {
-        for (size_t i = 0; domain->uuid && i < e->health.n_members; i++)
-                if (strcmp(e->health.members[i].uuid, domain->uuid) == 0 &&
-                        strcmp(e->health.members[i].group, group) == 0)
-                        return true;
-        return false;
-}
+static void find_never(Explanation *e) {
+        _cleanup_(settings_freep) Settings *settings = NULL;
+        _cleanup_free_ char *error = NULL;
 
-static int find_never(const char *path, const char *stem, void *userdata) {
-        _cleanup_free_ char *text = NULL;
-        Explanation *e = userdata;
-
-        if (read_file_alloc(AT_FDCWD, path, CONF_FILE_MAX, &text) >= 0)
-                rules_add_never(&e->rules, path, text, &e->target);
-        return 0;
+        if (host_settings_load(&settings, &error) < 0)
+                log_notice("Cannot show the lines of Never=: %s", error);
+        else
+                cite_never(&e->rules, &settings->never, e->target.shown, &e->judged_target);
 }
 
 /* Shows the deciding group or, if there is none, all groups of the requester and of the target. */
 static void find_rules(Explanation *e) {
         _cleanup_(group_files_done) GroupFiles groups = {};
 
-        if (*e->found_uuid)
-                e->target = (RuleDomain){ e->target.shown, e->found_name, e->found_uuid };
-        if (!e->allowed && e->target.shown && strstr(e->reason, "protected by Never=")) {
-                (void) find_never(CONFDIR "/fence-virt.conf", NULL, e);
-                (void) conf_each_file(CONFDIR "/fence-virt.conf.d", ".conf", find_never, e);
+        if (!e->has_details) {
+                log_notice(
+                        "The executor is of an older release. To see the lines, run: systemctl restart fence-virt-exec");
                 return;
         }
+        if (e->by_never && e->target.shown) {
+                find_never(e);
+                return;
+        }
+        /* The executor does not look at the target if the requester may not act on any domain. */
+        if (!*e->judged_target.name && !*e->judged_target.uuid)
+                e->judged_target = (PolicyDomain){ e->target.name ?: "", e->target.uuid ?: "", "" };
         if (group_files_load(GROUP_FILES_DIR, &groups) < 0)
                 log_notice("Cannot read " GROUP_FILES_DIR ". To see the lines, run this command as root.");
         for (const GroupFile *g = groups.list; g && g < groups.list + groups.n; g++) {
                 if (*e->group && strcmp(g->name, e->group) != 0)
                         continue;
                 if (e->requester.shown)
-                        rules_add_domain(
-                                &e->rules, g, &e->requester, is_member(e, &e->requester, g->name), true);
+                        cite_domain(&e->rules, g, e->requester.shown, &e->judged_requester, true);
                 for (size_t i = 0; i < e->n_sources; i++)
-                        rules_add_source(&e->rules, g, e->sources[i]);
+                        cite_source(&e->rules, g, e->sources[i]);
                 if (*e->group)
-                        rules_add_actions(&e->rules, g, e->action);
+                        cite_actions(&e->rules, g, e->action);
         }
         for (const GroupFile *g = groups.list; g && e->target.shown && g < groups.list + groups.n; g++)
                 if (!*e->group || strcmp(g->name, e->group) == 0)
-                        rules_add_domain(&e->rules, g, &e->target, is_member(e, &e->target, g->name), false);
+                        cite_domain(&e->rules, g, e->target.shown, &e->judged_target, false);
 }
 
 static bool files_are_in_force(const Health *h) {
@@ -213,7 +236,7 @@ static void print_text(const Explanation *e) {
         else
                 output_labelled(COLOUR_YELLOW, "ALLOWED  ", "but it would fail: %s", e->reason);
         for (size_t i = 0; i < e->rules.n; i++) {
-                const Rule *rule = &e->rules.list[i];
+                const Citation *rule = &e->rules.list[i];
                 _cleanup_free_ char *place = text_format("%s:%u", rule->file, rule->line);
 
                 table_add_row(&table, (const char *const[]){ "       ", rule->subject, place, rule->text });

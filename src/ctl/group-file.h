@@ -1,38 +1,17 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Reads the group files as they are written, with the position of each word. It checks only the syntax; the executor
- * decides what is valid. See fence-virt-groups(5). */
+/* The group files as they are written, with the position of each word. The policy library splits and matches the words. Invalid
+ * ones are listed too; the executor decides what is valid. See fence-virt-groups(5). */
 
-#include "conf.h"
-#include "labels.h"
 #include "names.h"
+#include "policy/policy.h"
 
 #define GROUP_FILES_DIR CONFDIR "/groups.d"
 
-typedef enum GroupKey {
-        GROUP_MEMBERS,
-        GROUP_NODES, /* DOMAIN=NODE */
-        GROUP_SOURCES,
-        GROUP_ACTIONS,
-        _GROUP_KEY_MAX,
-} GroupKey;
-
-typedef struct GroupWord {
-        char *text; /* without quotes */
-        unsigned line; /* from 1 */
-        size_t start, end; /* of the word in GroupFile.text, with its quotes */
-        size_t setting_start, setting_end; /* of its assignment: whole lines, up to the last that has text */
-} GroupWord;
-
-typedef struct GroupWords {
-        GroupWord *list; /* in the order of the file */
-        size_t n;
-} GroupWords;
-
 typedef struct GroupFile {
         char *name, *path, *text;
-        GroupWords words[_GROUP_KEY_MAX];
+        ConfWords words[_GROUP_KEY_MAX];
         bool has_section;
         int error; /* negative if the file is unreadable or has a syntax error. It then has no words */
         ConfError why;
@@ -53,14 +32,27 @@ const GroupFile *group_files_find(const GroupFiles *all, const char *name);
 int group_file_parse(const char *name, const char *path, const char *text, size_t size, GroupFile *ret);
 void group_file_done(GroupFile *g);
 
-const char *group_key_name(GroupKey key);
+/* A domain, or what a word stands for. Unknown fields are NULL. */
+typedef struct Identity {
+        const char *name, *uuid;
+        const char *word; /* the same word always denotes it, even a label */
+} Identity;
 
-bool group_word_is_label(const char *word);
-/* True if a word of a group file denotes this domain. Either of name and uuid may be NULL. Labels are not resolved. */
-bool group_word_is_domain(const char *word, const char *name, const char *uuid);
-/* The first word of Members= or Sources= that denotes this domain, or NULL. */
-const GroupWord *group_file_find(const GroupFile *g, GroupKey key, const char *name, const char *uuid);
+/* For a word whose domain is not known. */
+Identity identity_of_word(const char *word);
+
+/* True if a word of a group file denotes this domain by its name or UUID. */
+bool group_word_is_domain(const char *word, Identity id);
+/* The first such word of Members=, or NULL. */
+const ConfWord *group_file_member(const GroupFile *g, Identity id);
 /* For a word of Nodes=: its node if it is about this domain, else NULL. */
-const char *group_word_node(const char *word, const char *name, const char *uuid);
+const char *group_word_node(const char *word, Identity id);
 /* The node that Nodes= assigns to this domain, or NULL. */
-const char *group_file_node(const GroupFile *g, const char *name, const char *uuid);
+const char *group_file_node(const GroupFile *g, Identity id);
+
+/* The next word of Sources= that matches, or NULL. Start with previous = NULL. */
+const ConfWord *group_file_next_source(
+        const GroupFile *g, const Requester *requester, const ConfWord *previous);
+/* The first word of Sources= for this key or UUID, or NULL. uuid may be NULL. */
+const ConfWord *group_file_key_source(const GroupFile *g, const char *key);
+const ConfWord *group_file_uuid_source(const GroupFile *g, const char *uuid);

@@ -94,7 +94,7 @@ static int read_member(Health *h, sd_bus_message *m) {
         if (r <= 0)
                 return r;
         const GroupFile *file = group_files_find(&h->storage->files, x.group);
-        x.node = (file ? group_file_node(file, x.name, x.uuid[0] ? x.uuid : NULL) : NULL) ?: "";
+        x.node = (file ? group_file_node(file, (Identity){ .name = x.name, .uuid = x.uuid }) : NULL) ?: "";
         x.fenceable = answer_of(now);
         x.fenceable_if_crashed = answer_of(crashed);
         x.fenceable_if_host_dies = answer_of(host_dies);

@@ -3,16 +3,7 @@
 
 /* The settings of fence-virt.conf(5) as the executor would load them now. It need not run. */
 
-#include "base.h"
+#include "policy/settings.h"
 
-typedef struct HostSettings {
-        char backend[16]; /* never "auto" */
-        bool has_peers, is_remote, default_allow;
-        char **uris; /* NULL-terminated */
-} HostSettings;
-
-/* Parses the output of "fenced-exec --show-settings". */
-void host_settings_parse(const char *text, HostSettings *ret);
-/* On failure, *ret_error is a message that the caller frees. */
-int host_settings_load(HostSettings *ret, char **ret_error);
-void host_settings_done(HostSettings *s);
+/* Logs nothing: "check" shows the warnings. On failure, *ret_error is a message that the caller frees. */
+int host_settings_load(Settings **ret, char **ret_error);

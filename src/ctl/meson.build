@@ -79,6 +79,7 @@ ctl_deps = [
         jsonc,
         libsystemd,
         libvirt,
+        policy_dep,
         shared_dep,
         xml_dep,
 ]

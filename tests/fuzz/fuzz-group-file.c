@@ -8,17 +8,25 @@
 #include "fuzz.h"
 
 static void fuzz_lines(const GroupFile *g, const uint8_t *data, size_t size) {
-        _cleanup_free_ char *text = fuzz_take_string(&data, &size);
-        const GroupWords *members = &g->words[GROUP_MEMBERS];
-        _cleanup_(rules_done) Rules rules = {};
+        static const ConfItem item = { "Policy", "Never", never_list_parse, 0,
+                CONF_LIST | CONF_LOCATED | CONF_REPEATABLE };
+        const PolicyDomain domain = { "web1", "", "infra" };
+        const ConfWords *members = &g->words[GROUP_MEMBERS];
+        _cleanup_(citations_done) Citations rules = {};
+        _cleanup_(never_list_done) NeverList never = {};
 
-        rules_add_source(&rules, g, "192.0.2.7");
-        rules_add_source(&rules, g, "2001:db8::7");
-        rules_add_never(&rules, "fence-virt.conf", text, &(RuleDomain){ .shown = "web1", .name = "web1" });
+        cite_domain(&rules, g, "web1", &domain, true);
+        cite_source(&rules, g, "192.0.2.7");
+        cite_source(&rules, g, "2001:db8::7");
+        if (size > 0 && conf_parse("fence-virt.conf", (const char *) data, size, &item, 1, &never,
+                                &(ConfError){}) >= 0) {
+                check(never.entry_words.n == never.entries.n && never.alias_words.n == never.aliases.n);
+                cite_never(&rules, &never, "web1", &domain);
+        }
         for (size_t i = 0; i < rules.n; i++)
-                check(rules.list[i].line >= 1 && rules.list[i].line <= strlen(text));
+                check(rules.list[i].line >= 1 && rules.list[i].line <= size);
         if (members->n > 0) {
-                const GroupWord *last = &members->list[members->n - 1];
+                const ConfWord *last = &members->list[members->n - 1];
                 _cleanup_free_ char *command = sed_command(g->path, g->text, last->start, last->end, "web2");
 
                 check(!command || fuzz_is_printable(command, strlen(command) + 1));
@@ -32,7 +40,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         check(group_file_parse("web", "web.conf", size > 0 ? (const char *) data : "", size, &g) == 0);
         for (GroupKey key = 0; key < _GROUP_KEY_MAX; key++)
                 for (size_t i = 0; i < g.words[key].n; i++) {
-                        const GroupWord *w = &g.words[key].list[i];
+                        const ConfWord *w = &g.words[key].list[i];
 
                         check(g.error >= 0 && w->text[0] && w->line >= 1);
                         check(w->setting_start <= w->start && w->start < w->end &&

@@ -1,18 +1,16 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Reads the input as /proc/net/igmp, and as what our programs print for each other: the settings, the result of checking a file with
+/* Reads the input as /proc/net/igmp, and as what our programs print for each other: the result of checking a file with
  * passwords, and a configuration error, which is followed by a NUL and the file. */
 
 #include "doctor/interfaces.h"
 #include "doctor/misspelling.h"
 #include "fuzz.h"
-#include "host-settings.h"
 #include "secret-file.h"
 #include "text-file.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         _cleanup_free_ char *text = fuzz_take_string(&data, &size), *file = fuzz_take_string(&data, &size);
-        _cleanup_(host_settings_done) HostSettings settings = {};
         ConfError error = {};
         Misspelling m;
 
@@ -22,11 +20,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
                 check(f);
                 check(!igmp_has_group(f, 2, (struct in_addr){ 0xc0000e1 }) || strchr(text, '\t'));
         }
-
-        host_settings_parse(text, &settings);
-        check(!settings.default_allow || strstr(text, "Default=allow"));
-        for (char **uri = settings.uris; *uri; uri++)
-                check(strstr(text, *uri) && !strchr(*uri, '\n'));
 
         if (misspelling_find(file, text, &m))
                 check(m.start <= m.end && m.end <= strlen(file) && strstr(text, m.right.name));

@@ -19,7 +19,8 @@ static bool has_other_path(const Doctor *d, const HealthMember *m, const ProbedD
 /* Names the member as the file does, so that the group stays the same. */
 static void add_channel(const Doctor *d, Problem *p, const HealthMember *m) {
         const GroupFile *g = group_files_find(&d->groups, m->group);
-        const GroupWord *word = g ? group_file_find(g, GROUP_MEMBERS, m->name, m->uuid) : NULL;
+        const ConfWord *word =
+                g ? group_file_member(g, (Identity){ .name = m->name, .uuid = m->uuid }) : NULL;
 
         if (word)
                 problem_command_add(p, g->name, word->text);

@@ -23,9 +23,8 @@ static bool is_about_another_group(const Doctor *d, const Problem *p) {
                 return strcmp(p->subject, d->group) != 0;
         if (strcmp(p->id, "key-missing") == 0) {
                 const GroupFile *g = group_files_find(&d->groups, d->group);
-                _cleanup_free_ char *source = text_format("key:%s", p->subject);
 
-                return g && !group_file_find(g, GROUP_SOURCES, source, NULL);
+                return g && !group_file_key_source(g, p->subject);
         }
         return starts_with(p->id, "member-") && *p->subject && !doctor_find_member(d, p->subject);
 }

@@ -55,7 +55,7 @@ static size_t replace_words(
 
                 /* backwards, so that a command does not shift the matches of the next */
                 for (size_t k = g->words[key].n; k-- > 0;) {
-                        const GroupWord *w = &g->words[key].list[k];
+                        const ConfWord *w = &g->words[key].list[k];
                         _cleanup_free_ char *command =
                                 strcmp(w->text, written) == 0
                                         ? sed_command(g->path, g->text, w->start, w->end, replacement)

@@ -7,6 +7,7 @@
  *     "ip" allows nothing, except over serial ports, where its "uuid" entries may fence each other. */
 
 #include "import/translation.h"
+#include "policy/policy.h"
 #include "wire.h"
 
 #include <arpa/inet.h>
@@ -53,8 +54,7 @@ static void add_word(Translation *t, Group *g, const char *key, const char *word
 }
 
 static void add_member(Translation *t, Group *g, const LegacyNode *uuid) {
-        if (strlen(uuid->value) >= IMPORT_NAME_SIZE ||
-                strncmp(uuid->value, "metadata:", strlen("metadata:")) == 0) {
+        if (strlen(uuid->value) >= IMPORT_NAME_SIZE || policy_word_is_label(uuid->value)) {
                 plan_note(t->plan, uuid->line,
                         "%s: \"%s\" is not valid in Members=; if a domain has this name, add its UUID instead",
                         uuid->name, uuid->value);

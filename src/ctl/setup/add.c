@@ -37,10 +37,10 @@ static int check_presence(Add *a, const char *word) {
         Membership *m = &a->m;
         Suggestion closest = {};
 
-        if (group_word_is_label(word) || domains_find(&m->domains, word))
+        if (policy_word_is_label(word) || domains_find(&m->domains, word))
                 return 0;
         if (!m->domains.complete || a->allow_absent ||
-                group_file_find(&m->group, GROUP_MEMBERS, word, word)) {
+                group_file_member(&m->group, identity_of_word(word))) {
                 if (m->domains.has_qemu)
                         report_state(&m->t, word, "not on this host");
                 return 0;
@@ -60,12 +60,12 @@ static int check_argument(Add *a, size_t i) {
 
         if (!*word)
                 return transaction_fail(t, "A domain name is empty. Write DOMAIN or DOMAIN=NODE");
-        if (node && (group_word_is_label(word) || !host_map_is_plain(node)))
+        if (node && (policy_word_is_label(word) || !host_map_is_plain(node)))
                 return transaction_fail(t,
                         "Invalid node \"%s\" for %s: a node belongs to one domain, and its name has only letters, digits, '.', '_' and '-'",
                         node, word);
         for (size_t k = 0; k < i; k++)
-                if (group_word_is_domain(a->domains[k], id.name, id.uuid))
+                if (group_word_is_domain(a->domains[k], id))
                         return transaction_fail(t, "%s is named twice", word);
         return check_presence(a, word);
 }
@@ -75,9 +75,8 @@ static int add_member(Add *a, const char *word, const char *node) {
         Identity id = membership_identify(m, word);
         const char *subject = id.name ? id.name : word;
         /* Hosts that do not have the domain cannot match its name with its UUID, and must get the same file. */
-        bool literal = a->exact || m->settings.has_peers;
-        const GroupWord *member = literal ? group_file_find(&m->group, GROUP_MEMBERS, word, word)
-                                          : group_file_find(&m->group, GROUP_MEMBERS, id.name, id.uuid);
+        bool literal = a->exact || backend_kind_has_peers(m->settings->backend);
+        const ConfWord *member = group_file_member(&m->group, literal ? identity_of_word(word) : id);
         _cleanup_free_ char *written = must(strdup(member ? member->text : word));
 
         if (!member) {
@@ -86,7 +85,7 @@ static int add_member(Add *a, const char *word, const char *node) {
                         return r;
                 report_change(&m->t, subject, "added to %s", m->group.name);
         }
-        const char *before = group_file_node(&m->group, written, written);
+        const char *before = group_file_node(&m->group, identity_of_word(written));
         if (!node || (before && strcmp(before, node) == 0))
                 return 0;
         _cleanup_free_ char *pair = text_format("%s=%s", written, node);
@@ -99,11 +98,11 @@ static int drop_unnamed(Add *a) {
         int r = 0;
 
         for (size_t i = a->m.group.words[GROUP_MEMBERS].n; r >= 0 && i-- > 0;) {
-                const GroupWord *member = &a->m.group.words[GROUP_MEMBERS].list[i];
+                const ConfWord *member = &a->m.group.words[GROUP_MEMBERS].list[i];
                 bool named = false;
 
                 for (size_t k = 0; k < a->n; k++)
-                        named = named || group_word_is_domain(member->text, a->domains[k], a->domains[k]);
+                        named = named || group_word_is_domain(member->text, identity_of_word(a->domains[k]));
                 if (!named)
                         r = membership_drop(&a->m, member);
         }
@@ -124,7 +123,7 @@ static int add_key(Membership *m, const char *name) {
                         quoted);
         if (!key_is_available(name))
                 report_warning(&m->t, "There is no key %s yet.", name);
-        if (group_file_find(&m->group, GROUP_SOURCES, source, NULL))
+        if (group_file_key_source(&m->group, name))
                 return 0;
         report_change(&m->t, m->group.name, "%s allowed", source);
         return membership_append(m, GROUP_SOURCES, source);
@@ -179,7 +178,7 @@ static void report_group(Add *a) {
         size_t n = g->words[GROUP_MEMBERS].n;
 
         report_state(&m->t, g->name, "%zu member%s in %s", n, n == 1 ? "" : "s", g->path);
-        if (m->settings.default_allow && m->all.n == 0)
+        if (m->settings->policy_default == POLICY_DEFAULT_ALLOW && m->all.n == 0)
                 report_warning(&m->t,
                         "Default=allow ends with this first group: domains outside of groups can no longer be fenced.");
         if (!m->no_channel && !m->domains.has_qemu && g->words[GROUP_SOURCES].n == 0)

@@ -2,7 +2,6 @@
 
 #include "setup/domains.h"
 #include "daemon-uri.h"
-#include "group-file.h"
 
 #include <libvirt/virterror.h>
 #include <string.h>
@@ -28,7 +27,7 @@ static char *list_domains(const char *uri, bool read_only, Domains *all) {
         return error;
 }
 
-static bool is_local_qemu(const HostSettings *s, const char *uri) {
+static bool is_local_qemu(const Settings *s, const char *uri) {
         char socket[DAEMON_SOCKET_SIZE];
         DaemonUri daemon;
 
@@ -36,11 +35,13 @@ static bool is_local_qemu(const HostSettings *s, const char *uri) {
                 return false;
         /* An engine owns the definitions of its domains. A host that only delegates may have no libvirt. */
         daemon_uri_socket(&daemon, socket);
-        return !s->is_remote || (strcmp(s->backend, "delegate") == 0 && access(socket, F_OK) == 0);
+        return !backend_kind_is_remote(s->backend) ||
+               (s->backend == BACKEND_DELEGATE && access(socket, F_OK) == 0);
 }
 
-int domains_load(Transaction *t, const HostSettings *s, bool read_only, bool optional, Domains *ret) {
-        _cleanup_(domains_done) Domains all = { .complete = !s->has_peers && !s->is_remote };
+int domains_load(Transaction *t, const Settings *s, bool read_only, bool optional, Domains *ret) {
+        _cleanup_(domains_done) Domains all = { .complete = !backend_kind_has_peers(s->backend) &&
+                                                            !backend_kind_is_remote(s->backend) };
 
         virSetErrorFunc(NULL, ignore_error);
         for (char *const *uri = s->uris; *uri; uri++) {
@@ -73,7 +74,7 @@ void domains_done(Domains *all) {
 
 const Domain *domains_find(const Domains *all, const char *word) {
         for (size_t i = 0; i < all->n; i++)
-                if (group_word_is_domain(word, all->list[i].name, all->list[i].uuid))
+                if (policy_word_matches(word, &(PolicyDomain){ all->list[i].name, all->list[i].uuid, "" }))
                         return &all->list[i];
         return NULL;
 }

@@ -3,7 +3,7 @@
 
 /* Finds domains in the QEMU drivers of this host. Other hypervisors are not contacted: they have no channels. */
 
-#include "host-settings.h"
+#include "policy/settings.h"
 #include "setup/transaction.h"
 #include "wire.h"
 
@@ -23,7 +23,7 @@ typedef struct Domains {
 } Domains;
 
 /* optional: an unreachable libvirt is only a warning. */
-int domains_load(Transaction *t, const HostSettings *s, bool read_only, bool optional, Domains *ret);
+int domains_load(Transaction *t, const Settings *s, bool read_only, bool optional, Domains *ret);
 void domains_done(Domains *all);
 
 /* The domain that a word of Members= denotes, or NULL. */

@@ -16,24 +16,25 @@ static void host_map_done(HostMap *map) {
 }
 
 static bool has_domain(const HostMap *map, const char *word) {
-        for (size_t i = 0; i < map->n; i++)
-                if (group_word_is_domain(word, map->list[i].name, map->list[i].uuid))
+        for (const HostMapEntry *e = map->list; e < map->list + map->n; e++)
+                if (group_word_is_domain(word, e->uuid ? (Identity){ .name = e->name, .uuid = e->uuid }
+                                                       : identity_of_word(e->name)))
                         return true;
         return false;
 }
 
 /* One entry for each domain, and for each label. */
 static HostMap host_map_of(const Membership *m, const GroupFile *g) {
-        const GroupWords *members = &g->words[GROUP_MEMBERS];
+        const ConfWords *members = &g->words[GROUP_MEMBERS];
         HostMap map = { .list = must(calloc(members->n + 1, sizeof(*map.list))) };
 
         for (size_t i = 0; i < members->n; i++) {
                 Identity id = membership_identify(m, members->list[i].text);
 
                 if (!has_domain(&map, members->list[i].text))
-                        map.list[map.n++] = (HostMapEntry){ .node = group_file_node(g, id.name, id.uuid),
-                                .name = id.name,
-                                .uuid = id.uuid };
+                        map.list[map.n++] = (HostMapEntry){
+                                .node = group_file_node(g, id), .name = id.name, .uuid = id.uuid
+                        };
         }
         return map;
 }
@@ -93,7 +94,7 @@ static void report_creation(Membership *m, const char *id, const char *map) {
         put_string(next, "crm", crm);
         warn_of_gaps(m);
         advise(m, "Next", pcs, crm);
-        if (m->no_channel || m->settings.is_remote)
+        if (m->no_channel || backend_kind_is_remote(m->settings->backend))
                 report_advice(&m->t, "For TCP, also set ipaddr= to this host's address.");
 }
 

@@ -14,12 +14,12 @@ enum { COLUMNS = 100 }; /* beyond which a new assignment is started */
 typedef struct Edit {
         GroupKey key;
         const char *appended;
-        const GroupWord *removed;
+        const ConfWord *removed;
         size_t start, end; /* of the bytes to replace */
         const char *replacement;
 } Edit;
 
-static bool has_exactly(const GroupWords *words, const GroupWords *before, const Edit *e) {
+static bool has_exactly(const ConfWords *words, const ConfWords *before, const Edit *e) {
         size_t n = 0;
 
         for (size_t i = 0; i < before->n; i++)
@@ -69,7 +69,7 @@ static char *format_assignment(const GroupFile *g, size_t at, GroupKey key, cons
         bool open = at > 0 && g->text[at - 1] != '\n', dangling = false;
 
         for (size_t i = 0; i < _GROUP_KEY_MAX; i++) {
-                const GroupWord *last = g->words[i].n > 0 ? &g->words[i].list[g->words[i].n - 1] : NULL;
+                const ConfWord *last = g->words[i].n > 0 ? &g->words[i].list[g->words[i].n - 1] : NULL;
 
                 dangling = dangling ||
                            (last && last->end <= at && memchr(g->text + last->end, '\\', at - last->end));
@@ -80,7 +80,7 @@ static char *format_assignment(const GroupFile *g, size_t at, GroupKey key, cons
 }
 
 int group_edit_append(GroupFile *g, GroupKey key, const char *word) {
-        const GroupWord *last = g->words[key].n > 0 ? &g->words[key].list[g->words[key].n - 1] : NULL;
+        const ConfWord *last = g->words[key].n > 0 ? &g->words[key].list[g->words[key].n - 1] : NULL;
         _cleanup_free_ char *quoted = conf_list_quote(word), *text = NULL;
         size_t at = last ? last->setting_end : strlen(g->text);
 
@@ -96,7 +96,7 @@ int group_edit_append(GroupFile *g, GroupKey key, const char *word) {
 }
 
 /* The comments of an assignment that has only this word, each on a line of its own. */
-static char *comments_around(const char *text, const GroupWord *word) {
+static char *comments_around(const char *text, const ConfWord *word) {
         char *comments = must(calloc(1, word->setting_end - word->setting_start + 1));
 
         for (size_t i = word->setting_start, used = 0; i < word->setting_end;)
@@ -118,8 +118,8 @@ static bool consists_of(const char *text, size_t start, size_t end, const char *
 }
 
 /* Widens the edit to the separators, and to the continuation line, that only this word needs. */
-static void widen(const GroupFile *g, const GroupWord *previous, const GroupWord *next, Edit *e) {
-        const GroupWord *word = e->removed;
+static void widen(const GroupFile *g, const ConfWord *previous, const ConfWord *next, Edit *e) {
+        const ConfWord *word = e->removed;
         size_t first = line_start(g->text, word->start), last = line_end(g->text, word->end);
 
         if (next && next->line == word->line)
@@ -135,15 +135,15 @@ static void widen(const GroupFile *g, const GroupWord *previous, const GroupWord
                 e->replacement = newline_of(g); /* a comment line would not end the continuation */
 }
 
-int group_edit_remove(GroupFile *g, GroupKey key, const GroupWord *word) {
-        const GroupWords *words = &g->words[key];
-        const GroupWord *previous = word > words->list && word[-1].setting_start == word->setting_start
-                                            ? word - 1
-                                            : NULL,
-                        *next = word + 1 < words->list + words->n &&
-                                                word[1].setting_start == word->setting_start
-                                        ? word + 1
-                                        : NULL;
+int group_edit_remove(GroupFile *g, GroupKey key, const ConfWord *word) {
+        const ConfWords *words = &g->words[key];
+        const ConfWord *previous = word > words->list && word[-1].setting_start == word->setting_start
+                                           ? word - 1
+                                           : NULL,
+                       *next = word + 1 < words->list + words->n &&
+                                               word[1].setting_start == word->setting_start
+                                       ? word + 1
+                                       : NULL;
         Edit e = { .key = key, .removed = word, .start = word->start, .end = word->end, .replacement = "" };
         _cleanup_free_ char *comments = NULL;
 

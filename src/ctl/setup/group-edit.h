@@ -10,4 +10,4 @@
 int group_edit_append(GroupFile *g, GroupKey key, const char *word);
 
 /* Also deletes the assignment if this was its last word. */
-int group_edit_remove(GroupFile *g, GroupKey key, const GroupWord *word);
+int group_edit_remove(GroupFile *g, GroupKey key, const ConfWord *word);

@@ -43,8 +43,7 @@ static char *readable_path(const char *name) {
 }
 
 static void list_key(const char *name, const GroupFiles *groups, json_object *keys, Table *table) {
-        _cleanup_free_ char *path = readable_path(name), *source = text_format("key:%s", name),
-                            *users = NULL;
+        _cleanup_free_ char *path = readable_path(name), *users = NULL;
         int fx2 = path ? key_is_fx2(path) : 0;
         const char *type = !path ? "credential" : fx2 < 0 ? "invalid" : fx2 ? "fx2" : "raw";
         json_object *key = put_object(keys, NULL);
@@ -56,7 +55,7 @@ static void list_key(const char *name, const GroupFiles *groups, json_object *ke
         put_bool(key, "rotating", rotating);
         json_object *names = put_array(key, "groups");
         for (size_t i = 0; i < groups->n; i++)
-                if (group_file_find(&groups->list[i], GROUP_SOURCES, source, NULL)) {
+                if (group_file_key_source(&groups->list[i], name)) {
                         _cleanup_free_ char *before = users;
 
                         put_string(names, NULL, groups->list[i].name);

@@ -2,6 +2,7 @@
 
 #include "setup/membership.h"
 #include "health.h"
+#include "host-settings.h"
 #include "labels-xml.h"
 #include "setup/channel-device.h"
 #include "setup/group-edit.h"
@@ -39,7 +40,7 @@ int membership_begin(Membership *m, const char *group) {
                 return transaction_fail(&m->t, CHANNELS_PATH ":%u: %s", why.line, why.message);
         r = read_groups(m, group);
         return r < 0 ? r
-                     : domains_load(&m->t, &m->settings, m->no_channel || m->t.dry_run, m->no_channel,
+                     : domains_load(&m->t, m->settings, m->no_channel || m->t.dry_run, m->no_channel,
                                &m->domains);
 }
 
@@ -57,7 +58,7 @@ int membership_append(Membership *m, GroupKey key, const char *word) {
                        : 0;
 }
 
-static int remove_word(Membership *m, GroupKey key, const GroupWord *word) {
+static int remove_word(Membership *m, GroupKey key, const ConfWord *word) {
         return group_edit_remove(&m->group, key, word) < 0
                        ? transaction_fail(&m->t, "Cannot remove \"%s\" from %s:%u. Edit the file manually",
                                  word->text, m->group.path, word->line)
@@ -68,8 +69,8 @@ Identity membership_identify(const Membership *m, const char *word) {
         const Domain *d = domains_find(&m->domains, word);
 
         if (d)
-                return (Identity){ d->name, d->uuid };
-        return wire_is_uuid(word) ? (Identity){ .uuid = word } : (Identity){ .name = word };
+                return (Identity){ .name = d->name, .uuid = d->uuid };
+        return identity_of_word(word);
 }
 
 int membership_forget_node(Membership *m, const char *member) {
@@ -77,9 +78,9 @@ int membership_forget_node(Membership *m, const char *member) {
         int n = 0;
 
         for (size_t i = m->group.words[GROUP_NODES].n; i-- > 0;) {
-                const GroupWord *word = &m->group.words[GROUP_NODES].list[i];
+                const ConfWord *word = &m->group.words[GROUP_NODES].list[i];
 
-                if (!group_word_node(word->text, id.name, id.uuid))
+                if (!group_word_node(word->text, id))
                         continue;
                 int r = remove_word(m, GROUP_NODES, word);
                 if (r < 0)
@@ -89,17 +90,17 @@ int membership_forget_node(Membership *m, const char *member) {
         return n;
 }
 
-int membership_drop(Membership *m, const GroupWord *member) {
+int membership_drop(Membership *m, const ConfWord *member) {
         _cleanup_free_ char *word = must(strdup(member->text));
         Identity id = membership_identify(m, word);
 
         int r = remove_word(m, GROUP_MEMBERS, member);
-        if (r >= 0 && !group_file_find(&m->group, GROUP_MEMBERS, id.name, id.uuid))
+        if (r >= 0 && !group_file_member(&m->group, id))
                 r = membership_forget_node(m, word);
         if (r < 0)
                 return r;
         report_change(&m->t, id.name ? id.name : word, "removed from %s", m->group.name);
-        if (group_file_find(&m->group, GROUP_SOURCES, NULL, id.uuid))
+        if (group_file_uuid_source(&m->group, id.uuid))
                 report_warning(
                         &m->t, "%s may still fence the members, because Sources= has its UUID.", word);
         return 0;
@@ -113,7 +114,7 @@ int membership_store(Membership *m) {
         int r = 0;
 
         if (m->old && is_empty(m)) {
-                if (m->settings.default_allow && m->all.n == 1)
+                if (m->settings->policy_default == POLICY_DEFAULT_ALLOW && m->all.n == 1)
                         return transaction_fail(&m->t,
                                 "%s is the last group, and without it Default=allow would let every key holder fence "
                                 "every domain. Set Default=deny, or delete %s manually",
@@ -125,12 +126,11 @@ int membership_store(Membership *m) {
         return r < 0 ? r : transaction_check(&m->t);
 }
 
-static bool may_have_by_label(const GroupFile *g, const char *labels) {
+static bool may_have_member(const GroupFile *g, const PolicyDomain *domain) {
         for (size_t i = 0; i < g->words[GROUP_MEMBERS].n; i++) {
                 const char *word = g->words[GROUP_MEMBERS].list[i].text;
 
-                if (group_word_is_label(word) &&
-                        (labels_flaw(labels) != LABELS_COMPLETE || labels_contain(labels, word)))
+                if (policy_word_matches(word, domain) || policy_label_may_match(word, domain))
                         return true;
         }
         return false;
@@ -150,9 +150,8 @@ static const GroupFile *find_user(const Membership *m, const Domain *d) {
                 const GroupFile *g = &m->all.list[i] == m->old ? &m->group : &m->all.list[i];
 
                 if (g->words[GROUP_MEMBERS].n > 0 &&
-                        (group_file_find(g, GROUP_MEMBERS, d->name, d->uuid) ||
-                                group_file_find(g, GROUP_SOURCES, NULL, d->uuid) ||
-                                may_have_by_label(g, labels)))
+                        (may_have_member(g, &(PolicyDomain){ d->name, d->uuid, labels }) ||
+                                group_file_uuid_source(g, d->uuid)))
                         return g;
         }
         return NULL;
@@ -182,9 +181,9 @@ int membership_activate(Membership *m, bool start) {
 
         for (size_t i = 0; r >= 0 && m->old && !m->no_channel && i < m->domains.n; i++) {
                 const Domain *d = &m->domains.list[i];
+                const Identity id = { .name = d->name, .uuid = d->uuid };
 
-                if (!group_file_find(m->old, GROUP_MEMBERS, d->name, d->uuid) ||
-                        group_file_find(&m->group, GROUP_MEMBERS, d->name, d->uuid))
+                if (!group_file_member(m->old, id) || group_file_member(&m->group, id))
                         continue;
                 const GroupFile *user = find_user(m, d);
                 if (user)
@@ -192,7 +191,7 @@ int membership_activate(Membership *m, bool start) {
                 else
                         r = channel_device_remove(&m->t, d, m->channels.bind_directories);
         }
-        if (r >= 0 && !m->t.dry_run && (start || m->settings.has_peers))
+        if (r >= 0 && !m->t.dry_run && (start || backend_kind_has_peers(m->settings->backend)))
                 report_health(m);
         return r;
 }
@@ -205,6 +204,6 @@ int membership_end(Membership *m, int result) {
         group_files_done(&m->all);
         domains_done(&m->domains);
         channels_conf_done(&m->channels);
-        host_settings_done(&m->settings);
+        m->settings = settings_free(m->settings);
         return status;
 }

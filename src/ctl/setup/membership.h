@@ -10,7 +10,7 @@
 typedef struct Membership {
         Transaction t;
         bool no_channel; /* set by the caller, like the options in t */
-        HostSettings settings;
+        Settings *settings;
         ChannelsConf channels;
         Domains domains;
         GroupFiles all; /* as on disk */
@@ -28,12 +28,9 @@ int membership_append(Membership *m, GroupKey key, const char *word);
 /* Removes the words of Nodes= about a member. Returns their number. */
 int membership_forget_node(Membership *m, const char *member);
 /* Removes a word of Members=, and its node unless another word denotes the same domain. */
-int membership_drop(Membership *m, const GroupWord *member);
+int membership_drop(Membership *m, const ConfWord *member);
 
 /* The name and UUID that a word may stand for: those of a local domain, else the word itself. */
-typedef struct Identity {
-        const char *name, *uuid;
-} Identity;
 Identity membership_identify(const Membership *m, const char *word);
 
 /* Writes the file, or deletes it if no member is left, and checks the configuration. */

@@ -10,18 +10,18 @@
 
 static int remove_domain(Membership *m, const char *word) {
         Identity id = membership_identify(m, word);
-        const GroupWord *member = group_file_find(&m->group, GROUP_MEMBERS, id.name, id.uuid);
+        const ConfWord *member = group_file_member(&m->group, id);
         int r = 0;
 
         if (!member)
                 report_warning(&m->t, "Members= in %s does not have %s.", m->group.path, word);
-        for (; r >= 0 && member; member = group_file_find(&m->group, GROUP_MEMBERS, id.name, id.uuid))
+        for (; r >= 0 && member; member = group_file_member(&m->group, id))
                 r = membership_drop(m, member);
         return r;
 }
 
 static int edit_group(Membership *m, char *const *domains) {
-        const GroupWords *members = &m->group.words[GROUP_MEMBERS];
+        const ConfWords *members = &m->group.words[GROUP_MEMBERS];
         int r = *domains ? membership_require_valid(m) : 0;
 
         while (r >= 0 && !*domains && members->n > 0)

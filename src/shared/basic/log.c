@@ -9,7 +9,6 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 
-/* Set once by main(). */
 static int max_level = LOG_INFO;
 
 void log_set_max_level(int level) {

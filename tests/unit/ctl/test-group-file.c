@@ -27,23 +27,65 @@ Test(group_file, words_have_their_lines_and_positions) {
 
         cr_assert_eq(g.words[GROUP_MEMBERS].n, ELEMENTSOF(expected));
         for (size_t i = 0; i < ELEMENTSOF(expected); i++) {
-                const GroupWord *word = &g.words[GROUP_MEMBERS].list[i];
+                const ConfWord *word = &g.words[GROUP_MEMBERS].list[i];
 
                 cr_expect_str_eq(word->text, expected[i].text);
                 cr_expect_eq(word->line, expected[i].line, "%s", word->text);
                 cr_expect_arr_eq(g.text + word->start, expected[i].written, strlen(expected[i].written));
         }
         cr_expect_eq(g.words[GROUP_SOURCES].list[0].line, 6);
-        cr_expect_str_eq(group_file_node(&g, "my vm", NULL), "n1");
-        cr_expect_str_eq(group_file_node(&g, "a=b", NULL), "n2");
-        cr_expect_null(group_file_node(&g, "a", NULL));
+        cr_expect_str_eq(group_file_node(&g, identity_of_word("my vm")), "n1");
+        cr_expect_str_eq(group_file_node(&g, identity_of_word("a=b")), "n2");
+        cr_expect_null(group_file_node(&g, identity_of_word("a")));
 }
 
 Test(group_file, a_uuid_is_never_a_name) {
-        cr_expect(group_word_is_domain("6EE9D9E2-43A5-4E8C-A0F6-F4F9BD2E3A11", NULL, UUID));
-        cr_expect(group_word_is_domain("6ee9d9e243a54e8ca0f6f4f9bd2e3a11", "web1", UUID));
-        cr_expect_not(group_word_is_domain(UUID, UUID, NULL));
-        cr_expect_not(group_word_is_domain("Web1", "web1", UUID));
+        cr_expect(group_word_is_domain("6EE9D9E2-43A5-4E8C-A0F6-F4F9BD2E3A11", (Identity){ .uuid = UUID }));
+        cr_expect(group_word_is_domain(
+                "6ee9d9e243a54e8ca0f6f4f9bd2e3a11", (Identity){ .name = "web1", .uuid = UUID }));
+        cr_expect_not(group_word_is_domain(UUID, (Identity){ .name = UUID }));
+        cr_expect_not(group_word_is_domain("Web1", (Identity){ .name = "web1", .uuid = UUID }));
+}
+
+Test(group_file, a_label_denotes_itself_but_no_domain_of_that_name) {
+        cr_expect(group_word_is_domain("metadata:web", identity_of_word("metadata:web")));
+        cr_expect_not(group_word_is_domain("metadata:web", identity_of_word("metadata:db")));
+        cr_expect_not(
+                group_word_is_domain("metadata:web", (Identity){ .name = "metadata:web", .uuid = UUID }));
+}
+
+Test(group_file, keys_are_those_that_the_executor_reads) {
+        static const struct {
+                const char *text, *key;
+                bool found;
+        } rows[] = {
+                { HEAD "Sources=key:a,key:b", "a", true },
+                { HEAD "Sources=key:a,b", "a", false },
+                { HEAD "Sources=key:a,b", "a,b", true },
+                { HEAD "Sources=\"key:a b\"", "a b", true },
+                { HEAD "Sources=0.0.0.0/0 " UUID, "a", false },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                _cleanup_(group_file_done) GroupFile g = parse(rows[i].text);
+
+                cr_expect_eq(!!group_file_key_source(&g, rows[i].key), rows[i].found, "row %zu", i);
+        }
+}
+
+Test(group_edit, an_invalid_word_can_be_removed) {
+        _cleanup_(group_file_done) GroupFile g = parse(HEAD "Members=a metadata:\nSources=nonsense\n");
+        const ConfWord *word = group_file_member(&g, identity_of_word("metadata:"));
+
+        cr_assert(word);
+        cr_expect_eq(group_edit_remove(&g, GROUP_MEMBERS, word), 0);
+        cr_expect_str_eq(g.text, HEAD "Members=a\nSources=nonsense\n");
+}
+
+Test(group_edit, a_word_that_the_executor_would_split_is_refused) {
+        _cleanup_(group_file_done) GroupFile g = parse(HEAD "Members=a\n");
+
+        cr_expect_eq(group_edit_append(&g, GROUP_MEMBERS, "metadata:b c"), -EINVAL);
 }
 
 Test(group_file, a_bad_file_is_listed_with_its_error, .init = scratch_set_up, .fini = scratch_tear_down) {
@@ -117,7 +159,7 @@ Test(group_edit, removing_keeps_comments_and_other_words) {
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 _cleanup_(group_file_done) GroupFile g = parse(table[i][0]);
-                const GroupWord *word = group_file_find(&g, GROUP_MEMBERS, "x", NULL);
+                const ConfWord *word = group_file_member(&g, identity_of_word("x"));
 
                 cr_assert(word, "%s", table[i][0]);
                 cr_expect_eq(group_edit_remove(&g, GROUP_MEMBERS, word), 0, "%s", table[i][0]);
