@@ -252,7 +252,7 @@ int settings_load(const char *conf_path, const char *dropin_dir, Settings **ret,
                 return r;
         r = conf_each_file(dropin_dir, ".conf", parse_dropin, &(Loading){ s, ret_error });
         if (r < 0 && r != -EBADMSG && r != -ENOMEM)
-                return conf_refuse_access(ret_error, dropin_dir, "the directory cannot be read", r);
+                r = conf_refuse_access(ret_error, dropin_dir, "the directory cannot be read", r);
         if (r >= 0 && backend_kind_has_peers(s->backend) && s->only_host)
                 r = conf_refuse(ret_error, conf_path, 0,
                         "OnlyHost=yes means that no other host runs these guests, so it conflicts with "
