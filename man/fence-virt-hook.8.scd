@@ -8,8 +8,9 @@ fence-virt-hook - libvirt hook that sets up fence channels and tracks migrations
 
 _/etc/libvirt/hooks/qemu.d/50-fence-virt_ DOMAIN OPERATION SUBOPERATION EXTRA < XML++
 _/etc/libvirt/hooks/daemon.d/50-fence-virt_ - start - start++
-_/usr/lib/fence-virt/fence-virt-hook_ --arm++
+_/usr/lib/fence-virt/fence-virt-hook_ --arm|--watch++
 fence-virt-arm.service++
+fence-virt-hook-watch.service++
 fence-virt-vm@.socket++
 fence-virt-dial@.service
 
@@ -85,8 +86,8 @@ Stopping _fence-virt-listen@serial.socket_ stops all per-domain units.
 
 # INSTALLATION
 
-libvirt looks for hooks only when it starts or reloads. If the host had no hook before, run the following (with
-_virtqemud.service_ where applicable). Domains keep running.
+libvirt looks for hooks only when it starts or reloads. The packages and _restart-units_ reload it. After any other change to
+the files of the hook, run the following (with _virtqemud.service_ where applicable). Domains keep running.
 
 ```
 systemctl try-reload-or-restart libvirtd.service
@@ -97,6 +98,27 @@ _/usr/sbin/fence-virt-hook_ and hides its failures. _/usr/lib/fence-virt/fence-v
 
 *Do not replace the links by copies.* SELinux lets libvirt execute the files of _/usr/sbin_, but not those of
 _/etc/libvirt/hooks_. If libvirt cannot execute a hook, it starts no domain, and kills the running ones when it restarts.
+
+# HOOK STATE
+
+The hook records which libvirtd or virtqemud process has called it. That record expires when the script changes or moves, even
+briefly, because a reload at that moment makes libvirt ignore it. The next call renews the record.
+
+Only root may be able to enter _/etc/libvirt_, so _fence-virt-hook-watch.service_ (*--watch*), which starts with the executor,
+publishes the state in _/run/fence-virt-hook/state_:
+
+[[ *State*
+:[ *Meaning*
+|  active
+:  The daemon that runs the QEMU driver has a valid record; or none runs, and the next one will find the hook.
+|  not-loaded
+:  That daemon has no valid record. Reload it.
+|  missing, not-executable
+:  One of the two links, the wrapper or the program is unusable.
+|  no-policy
+:  SELinux is enabled without the policy module.
+
+In any state but _active_, and while that service is not running, the hook counts as absent.
 
 # WITHOUT THE HOOK
 
@@ -110,7 +132,7 @@ The hook also counts as absent if SELinux is enabled, even in permissive mode, a
   its disks are local. A single host cannot notice that a domain with local disks has migrated to a host without fence-virt.
 - Only the shared socket and vsock are sure to be served, see *fence-virt-channels*(5).
 
-*fence-virtctl doctor* reports an absent hook.
+*fence-virtctl doctor* reports an absent hook with its cause and cure; with several hosts, so does *fence-virtctl status*.
 
 # EXIT STATUS
 
@@ -142,6 +164,12 @@ _/var/lib/fence-virt-hook/moved/UUID_
 	The domain was previously on another host, which may start it from a copy of its disks. It counts as off only if all
 	hosts confirm that.
 
+_/run/fence-virt-hook/state_, _/run/fence-virt-hook/called-by-DAEMON_
+	See *HOOK STATE*.
+
+_/run/fence-virt-hook/active_
+	The hook has been called since the boot, possibly by an earlier daemon.
+
 _/run/fence-virt-hook/torn/UUID_
 	The domain may be running here as well.
 
@@ -155,7 +183,7 @@ _/run/fence-virt-hook/ended/UUID_
 
 ```
 journalctl -t fence-virt-hook
-journalctl -u fence-virt-arm.service
+journalctl -u fence-virt-arm.service -u fence-virt-hook-watch.service
 systemctl list-units 'fence-virt-vm@\*' 'fence-virt-dial@\*'
 ```
 

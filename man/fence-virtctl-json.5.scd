@@ -172,6 +172,8 @@ Each of *metrics* has *name*, *labels* and *value*; see *fence-virt-metrics*(8).
 :  its failure may need a manual confirmation
 |  *groups-differ*
 :  a host has other groups
+|  *hook-inactive*
+:  libvirt does not run the hook; on a single host, only doctor reports it
 |  *gate-closed*, *states-not-saved*
 :  the start gate is closed; host states cannot be stored
 
@@ -193,8 +195,6 @@ Each of *metrics* has *name*, *labels* and *value*; see *fence-virt-metrics*(8).
 :  a transport is off now, or will be after a reboot
 |  *fence-virtd-running*
 :  the old daemon still runs
-|  *hook-inactive*
-:  libvirt does not run the hook
 |  *tpm-not-persistent*
 :  a fence would delete the TPM state of a transient member
 |  *channel-missing*, *channel-invalid*

@@ -54,7 +54,7 @@ the agent repeats the request.
 # UPGRADES
 
 _/usr/lib/fence-virt/restart-units_ completes an upgrade. The package runs it; after installing from source, run it as root.
-It reloads systemd, and restarts the running services and those sockets whose [Socket] section has changed since its last
+It reloads libvirt and systemd, and restarts the running services and those sockets whose [Socket] section has changed since its last
 run, as recorded in _/var/lib/fence-virt-sockets_. Drop-ins are not compared. The other sockets stay open, so their requests
 are queued.
 

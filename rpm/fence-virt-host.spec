@@ -126,10 +126,6 @@ systemd-sysusers fence-virt.conf || :
 systemd-tmpfiles --create fence-virt.conf || :
 %{programs}/restart-units ||
         echo "Failed to restart fence-virt. See fence-virtctl, then run %{programs}/restart-units." >&2
-if [ -d /run/systemd/system ] && { [ "$1" = 1 ] || [ ! -e /run/fence-virt-hook/active ]; }; then
-        # libvirt looks for hooks only when it starts or reloads. Domains keep running.
-        systemctl try-reload-or-restart 'libvirtd*.service' 'virtqemud*.service' || :
-fi
 
 %preun
 if [ "$1" = 0 ]; then

@@ -8,7 +8,7 @@ units = ['.service.d', 'arm.path', 'arm.service.in', 'callback.service.d', 'call
          'change@.service.in', 'dial@.service.in', 'exec.service.in', 'exec.socket', 'keygen.service.in', 'listen@.service.d',
          'listen@.service.in', 'listen@multicast.service.d', 'listen@multicast.socket', 'listen@serial.service.d',
          'listen@serial.socket', 'listen@tcp.socket', 'listen@vsock.socket', 'vm@.service.in', 'vm@.socket']
-units += ['metrics.service.in', 'metrics.timer', 'restore-limit.service.in']
+units += ['hook-watch.service.d', 'hook-watch.service.in', 'metrics.service.in', 'metrics.timer', 'restore-limit.service.in']
 helper_sockets = ['fence-virt-change.socket']
 if backends['corosync']
         units += ['cluster.service.d', 'cluster.service.in', 'cluster.socket', 'nodes.path', 'nodes.service', 'outage.service.d',

@@ -5,6 +5,8 @@
 #include "health-private.h"
 
 #define RELOAD "systemctl reload " EXECUTOR_UNIT
+/* A host has only one of the two daemons, and systemctl tolerates a missing unit only in a pattern. */
+#define RELOAD_LIBVIRT "systemctl try-reload-or-restart 'libvirtd*.service' 'virtqemud*.service'"
 
 static void add_not_running(Health *h) {
         const HealthStorage *s = h->storage;
@@ -234,6 +236,46 @@ static void add_gate_closed(Health *h, const Finding *f) {
                 "it opens when the other hosts answer or are down; see fence-virtctl host and fenced-gate(8)");
 }
 
+void health_add_hook_problem(Problems *problems, HookState state) {
+        Problem *p = problem_add(problems, SEVERITY_WARN, "hook-inactive", HOOK_SCRIPT_PATH,
+                "the libvirt hook is inactive: migrations are not recorded, and there is no start gate");
+
+        switch (state) {
+        case HOOK_MISSING:
+                problem_cause(p, HOOK_SCRIPT_PATH ", " HOOK_DAEMON_SCRIPT_PATH " or " HOOK_PROGRAM_PATH
+                                                  " is missing");
+                problem_cure(p, "reinstall the package");
+                break;
+        case HOOK_NOT_EXECUTABLE:
+                problem_cause(p, "a file of the hook is not executable");
+                problem_cure(p, "correct its mode, then reload libvirt. Domains keep running");
+                problem_command(
+                        p, "chmod 0755 " HOOK_SCRIPT_PATH " " HOOK_DAEMON_SCRIPT_PATH " " HOOK_PROGRAM_PATH);
+                problem_command(p, RELOAD_LIBVIRT);
+                break;
+        case HOOK_NO_POLICY:
+                problem_cause(p,
+                        "SELinux is active without the policy of fence-virt. If it is enforcing, no channel connects either");
+                problem_cure(p, "install fence-virt-selinux; see fence-virt-selinux(7)");
+                break;
+        case HOOK_NOT_LOADED:
+                problem_cause(p,
+                        "the running libvirt daemon has not called the hook since that was installed or changed");
+                problem_cure(p, "reload libvirt. Domains keep running");
+                problem_command(p, RELOAD_LIBVIRT);
+                break;
+        default:
+                problem_cause(p, HOOK_WATCH_UNIT " does not report the state of the hook");
+                problem_cure(p, "restart it. If that fails, see journalctl -u " HOOK_WATCH_UNIT);
+                problem_command(p, "systemctl unmask " HOOK_WATCH_UNIT);
+                problem_command(p, "systemctl restart " HOOK_WATCH_UNIT);
+        }
+}
+
+static void add_hook_inactive(Health *h, const Finding *f) {
+        health_add_hook_problem(&h->problems, hook_state_from_string(f->detail));
+}
+
 static void add_not_saved(Health *h, const Finding *f) {
         Problem *p = problem_add(
                 &h->problems, SEVERITY_WARN, f->id, f->subject, "the host states cannot be written to disk");
@@ -263,6 +305,7 @@ void health_add_finding(Health *h, const Finding *f) {
                 { "peer-warning", add_peer_warning },
                 { "groups-differ", add_groups_differ },
                 { "gate-closed", add_gate_closed },
+                { "hook-inactive", add_hook_inactive },
                 { "states-not-saved", add_not_saved },
         };
 

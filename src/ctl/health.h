@@ -33,10 +33,12 @@
  *   peer-warning            the host        the failure of that host could not be confirmed automatically
  *   groups-differ           the host
  *   gate-closed             this host
+ *   hook-inactive           the hook script
  *   states-not-saved        this host
  */
 
 #include "base.h"
+#include "hook-state.h"
 #include "problem.h"
 
 #include <json-c/json.h>
@@ -100,6 +102,9 @@ void health_done(Health *h);
 bool health_has_transport(const Health *h, const char *transport);
 /* TCP or multicast. */
 bool health_has_ip_listener(const Health *h);
+
+/* Adds "hook-inactive", for any state but HOOK_ACTIVE. */
+void health_add_hook_problem(Problems *problems, HookState state);
 
 /* For a verb's --timeout=SECONDS. Logs why a value is invalid. */
 int health_parse_timeout(const char *text, uint64_t *ret_usec);

@@ -5,6 +5,7 @@
 #include "auth.h"
 #include "gate.h"
 #include "guests/bus-server.h"
+#include "hook-state.h"
 #include "identity/replay-file.h"
 #include "log.h"
 #include "management/bus-manager.h"
@@ -210,10 +211,10 @@ static int set_up_event(sd_event **ret) {
 static int run(void) {
         const ManagerPaths paths = { LIBEXECDIR "/fenced-worker", REPLAY_RUN_PATH, REPLAY_STATE_PATH,
                 CALLBACK_SOCKET_PATH,
-                { CLUSTER_SOCKET_PATH, OUTAGE_SOCKET_PATH, CLUSTER_ENABLED_PATH, HOOK_SCRIPT_PATH, STATE_DIR,
-                        EXEC_RUN_DIR, GATE_DIR, HOOK_PROGRAM_PATH },
-                { AMQP_SOCKET_PATH, NULL, AMQP_ENABLED_PATH, HOOK_SCRIPT_PATH, STATE_DIR, EXEC_RUN_DIR,
-                        GATE_DIR, HOOK_PROGRAM_PATH },
+                { CLUSTER_SOCKET_PATH, OUTAGE_SOCKET_PATH, CLUSTER_ENABLED_PATH, HOOK_REPORT_PATH, STATE_DIR,
+                        EXEC_RUN_DIR, GATE_DIR },
+                { AMQP_SOCKET_PATH, NULL, AMQP_ENABLED_PATH, HOOK_REPORT_PATH, STATE_DIR, EXEC_RUN_DIR,
+                        GATE_DIR },
                 MANAGER_SOCKET_PATH, DELEGATE_SOCKET_PATH };
         _cleanup_(sd_event_unrefp) sd_event *event = NULL;
         _cleanup_(manager_freep) Manager *m = NULL;

@@ -4,6 +4,7 @@
 
 #include "domain-files.h"
 #include "file-io.h"
+#include "hook-state.h"
 #include "host-command.h"
 #include "log.h"
 #include "procfs.h"
@@ -151,8 +152,8 @@ int gate_leave(const Gate *gate, Systemd *systemd) {
                 return 0;
         if (!gate)
                 return refuse("this host has no start gate");
-        if (access(GATE_HOOK_ACTIVE, F_OK) < 0 && access(LIBVIRT_STATUS_DIR "/driver.pid", F_OK) == 0)
-                return refuse("libvirt has not loaded the hook; reload libvirtd");
+        if (hook_state(&hook_paths) != HOOK_ACTIVE)
+                return refuse("libvirt does not call the hook; see fence-virtctl doctor");
         if (!wait_until_evacuated(&s, systemd, shutdown))
                 return refuse(s.obstacle);
 

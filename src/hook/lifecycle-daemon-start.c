@@ -5,6 +5,7 @@
 #include "channel.h"
 #include "domain-files.h"
 #include "domain-status.h"
+#include "hook-state.h"
 #include "job-instance.h"
 #include "lifecycle.h"
 #include "log.h"
@@ -24,10 +25,7 @@ enum { KEEP_SEC = 90 * 24 * 3600 };
 /* Other libvirt daemons, such as virtnetworkd, also call the hook when they start. If the QEMU driver holds its lock,
  * it is running and the status files are current. */
 static bool driver_is_running(void) {
-        _cleanup_close_ int fd = open(LIBVIRT_STATUS_DIR "/driver.pid", O_RDONLY | O_CLOEXEC);
-        struct flock lock = { .l_type = F_WRLCK, .l_whence = SEEK_SET };
-
-        return fd >= 0 && fcntl(fd, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
+        return hook_find_daemon(&hook_paths, &(pid_t){ 0 }) > 0;
 }
 
 static int read_uuid(const char *xml, size_t size, char ret[static WIRE_UUID_SIZE + 1]) {

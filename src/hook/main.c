@@ -4,6 +4,7 @@
  * it has a time limit and prints nothing, since libvirt may parse the output as XML. It must not call libvirt, which
  * holds the domain's lock. The exit status tells the wrapper whether everything was recorded. */
 
+#include "activity.h"
 #include "channel-units.h"
 #include "domain-files.h"
 #include "gate.h"
@@ -189,14 +190,17 @@ int main(int argc, char *argv[]) {
 
         if (argc == 2 && strcmp(argv[1], "--arm") == 0)
                 return start_all_channels() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+        if (argc == 2 && strcmp(argv[1], "--watch") == 0)
+                return activity_watch() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
         if (argc < 4) {
-                log_error("Expected --arm, or libvirt's arguments: DOMAIN OPERATION SUBOPERATION EXTRA");
+                log_error(
+                        "Expected --arm, --watch, or libvirt's arguments: DOMAIN OPERATION SUBOPERATION EXTRA");
                 return EXIT_FAILURE;
         }
         if (geteuid() != 0)
                 return EXIT_SUCCESS; /* a session libvirtd, whose domains are not served */
         (void) umask(0022); /* workers read the markers */
-        start_gate_mark_active();
+        activity_record_call();
         if (strcmp(argv[2], "start") == 0 && strcmp(argv[3], "-") == 0)
                 return daemon_hook() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
         phase = find_phase(argv[2], argv[3]);

@@ -24,10 +24,6 @@ static void touch(const char *path) {
         (void) safe_close(open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0644));
 }
 
-void start_gate_mark_active(void) {
-        touch(GATE_HOOK_ACTIVE);
-}
-
 static void mark(const char *directory, const char *uuid, bool set) {
         char path[PATH_MAX];
 

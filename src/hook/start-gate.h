@@ -11,6 +11,3 @@ bool start_gate_admits(const Gate *gate, const char *name, const char *xml, size
 
 /* For every other operation: the domain has a QEMU process now, or will get none. */
 void start_gate_end_start(const char *uuid);
-
-/* Records that libvirt calls the hook. It looks for hooks only when it starts or reloads. */
-void start_gate_mark_active(void);

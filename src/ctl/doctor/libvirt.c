@@ -4,7 +4,6 @@
 
 #include "daemon-uri.h"
 #include "doctor/checks.h"
-#include "gate.h"
 #include "hook-state.h"
 
 #include <stdio.h>
@@ -68,34 +67,17 @@ static void check_helper(Doctor *d, const char *unit) {
         doctor_start_unit(d, p, unit);
 }
 
+/* With several hosts, the executor reports the same problem. */
 static void check_hook(Doctor *d) {
-        HookState state = hook_state(HOOK_SCRIPT_PATH, HOOK_PROGRAM_PATH);
-        char daemon[UNIT_SIZE];
+        HookState state = hook_state(&hook_paths);
 
-        if ((!d->domains && state != HOOK_NO_POLICY) ||
-                (state == HOOK_USABLE && access(GATE_HOOK_ACTIVE, F_OK) == 0))
+        if (doctor_find_problem(d, "hook-inactive") || (!d->domains && state != HOOK_NO_POLICY))
                 return;
-        Problem *p = problem_add(&d->checks, SEVERITY_WARN, "hook-inactive", HOOK_SCRIPT_PATH,
-                "the libvirt hook is inactive: migrations are not recorded, and there is no start gate");
-        if (state == HOOK_NO_POLICY) {
-                problem_cause(p,
-                        "SELinux is active without the policy of fence-virt. If it is enforcing, no channel connects either");
-                problem_cure(p, "install fence-virt-selinux; see fence-virt-selinux(7)");
-                return;
-        }
-        if (access(HOOK_SCRIPT_PATH, F_OK) < 0 || access(HOOK_PROGRAM_PATH, X_OK) < 0) {
-                problem_cause(p, HOOK_SCRIPT_PATH " or " HOOK_PROGRAM_PATH " is missing");
-                problem_cure(p, "reinstall the package, then reload libvirt");
-                return;
-        }
-        if (state == HOOK_MISSING) {
-                problem_cause(p, HOOK_SCRIPT_PATH " is not executable");
-                problem_command(p, "chmod 0755 " HOOK_SCRIPT_PATH);
-        } else
-                problem_cause(
-                        p, "libvirt has not called it, so it was started before the hook was installed");
-        choose_daemon(d, &(DaemonUri){ .driver = "qemu" }, daemon);
-        problem_command(p, "systemctl try-reload-or-restart %s.service", daemon);
+        if (state == HOOK_ACTIVE && d->health.executor_answered &&
+                hook_report_read(HOOK_REPORT_PATH).state == HOOK_UNKNOWN)
+                state = HOOK_UNKNOWN;
+        if (state != HOOK_ACTIVE)
+                health_add_hook_problem(&d->checks, state);
 }
 
 static void check_tpms(Doctor *d) {

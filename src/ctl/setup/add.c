@@ -150,7 +150,7 @@ static int add_channels(Add *a) {
 
         if (m->no_channel || !m->domains.has_qemu)
                 return 0;
-        if (hook_state(HOOK_SCRIPT_PATH, HOOK_PROGRAM_PATH) == HOOK_NO_POLICY)
+        if (hook_lacks_policy(HOOK_PROGRAM_PATH))
                 report_warning(&m->t,
                         "SELinux blocks channels without the policy module. See fence-virt-selinux(7).");
         int r = channel_socket_enable(&m->t);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "management/health-reply.h"
+#include "hook-state.h"
 #include "management/assessment.h"
 #include "suggestion.h"
 
@@ -337,6 +338,13 @@ static void put_backend(HealthReply *h, const SurveyPart *part) {
                 put_differences(h, part, &peer);
 }
 
+static void put_hook(HealthReply *h) {
+        HookState state = hook_report_read(HOOK_REPORT_PATH).state;
+
+        if (state != HOOK_ACTIVE)
+                put_finding(h, "hook-inactive", HOOK_SCRIPT_PATH, hook_state_to_string(state), "");
+}
+
 static void put_findings(HealthReply *h) {
         const Hosts *hosts = *h->executor->hosts;
 
@@ -346,6 +354,8 @@ static void put_findings(HealthReply *h) {
                 put_backend(h, &h->survey->parts[i]);
         if (hosts && hosts_gate_reason(hosts)[0])
                 put_finding(h, "gate-closed", h->host, hosts_gate_reason(hosts), "");
+        if (hosts)
+                put_hook(h);
         if (hosts && hosts_save_failed(hosts))
                 put_finding(h, "states-not-saved", h->host, "", "");
         close_array(h);

@@ -101,8 +101,7 @@ static int take_lock(const HostsPaths *paths) {
 DiskResult disk_job_run(const HostsPaths *paths, const DiskJob *job) {
         int lock = take_lock(paths);
         DiskResult result = { .gate = { .enabled = access(paths->enabled, F_OK) == 0,
-                                      .has_hook = hook_state(paths->hook, paths->hook_program) ==
-                                                  HOOK_USABLE } };
+                                      .has_hook = hook_report_read(paths->hook).state == HOOK_ACTIVE } };
 
         if (job->states)
                 result.states =

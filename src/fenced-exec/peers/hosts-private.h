@@ -84,7 +84,7 @@ struct Hosts {
         size_t n_unlisted;
         Logged unlisted_logged;
 
-        sd_event_source *update, *tick, *inventory_timer, *post, *watches[5];
+        sd_event_source *update, *tick, *inventory_timer, *post, *watches[4];
         Store store;
         char *saved; /* the states as last written to /run */
         bool is_configured;

@@ -59,17 +59,23 @@ static int on_unit_directory(sd_event_source *s, const struct inotify_event *eve
         return on_file(s, event, userdata);
 }
 
+static int on_hook_file(sd_event_source *s, const struct inotify_event *event, void *userdata) {
+        const Hosts *all = userdata;
+        Path report = path_join(all->paths->hook, "");
+
+        return event->len == 0 || strcmp(event->name, basename(report.text)) == 0
+                       ? on_file(s, event, userdata)
+                       : 0;
+}
+
 static void watch_gate(Hosts *all) {
         Path link = path_join(all->paths->enabled, "");
 
         watch_parent(all, path_join(dirname(link.text), ""), IN_CREATE, on_unit_directory, &all->watches[1]);
         watch_parent(all, path_join(all->paths->gate_dir, GATE_OPEN), IN_MOVED_TO | IN_DELETE, on_gate_file,
                 &all->watches[2]);
-        watch_parent(all, path_join(all->paths->hook, ""), IN_ATTRIB | IN_CREATE | IN_DELETE | IN_MOVE,
-                on_file, &all->watches[3]);
-        /* The hook is a link, so a change of its target's mode does not show in its directory. */
-        (void) sd_event_add_inotify(
-                all->dispatcher->event, &all->watches[4], all->paths->hook, IN_ATTRIB, on_file, all);
+        watch_parent(all, path_join(all->paths->hook, ""), IN_MOVED_TO | IN_DELETE, on_hook_file,
+                &all->watches[3]);
         watch_link(all);
         hosts_check_files(all);
 }

@@ -13,9 +13,8 @@ typedef struct HostsPaths {
         const char *link; /* the socket of fenced-cluster or fenced-amqp */
         const char *outage; /* that of fenced-outage; NULL with AMQP */
         const char *enabled; /* exists if the socket unit of the link is enabled */
-        const char *hook; /* the hook script */
+        const char *hook; /* for hook_report_read() */
         const char *state_dir, *run_dir, *gate_dir;
-        const char *hook_program; /* as for hook_state() */
 } HostsPaths;
 
 /* Borrows the dispatcher and the paths. Takes over the cluster, also if it fails. hosts_configure() must follow.

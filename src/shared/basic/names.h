@@ -51,9 +51,10 @@
 #define HOOK_STATE_DIR "/var/lib/fence-virt-hook"
 #define HOOK_RUN_DIR   "/run/fence-virt-hook"
 /* Namespace of our element in a domain's metadata. */
-#define METADATA_URI      "https://fence-virt.org/xmlns/libvirt/1"
-#define HOOK_SCRIPT_PATH  LIBVIRT_CONFDIR "/hooks/qemu.d/50-fence-virt"
-#define HOOK_PROGRAM_PATH SBINDIR "/fence-virt-hook"
+#define METADATA_URI            "https://fence-virt.org/xmlns/libvirt/1"
+#define HOOK_SCRIPT_PATH        LIBVIRT_CONFDIR "/hooks/qemu.d/50-fence-virt"
+#define HOOK_DAEMON_SCRIPT_PATH LIBVIRT_CONFDIR "/hooks/daemon.d/50-fence-virt"
+#define HOOK_PROGRAM_PATH       SBINDIR "/fence-virt-hook"
 
 #define EXEC_USER     "fence-virt"
 #define DELEGATE_USER "fence-virt-delegate" /* of fenced-delegate */

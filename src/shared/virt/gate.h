@@ -31,7 +31,7 @@
 /* These belong to the hook. The directories have an empty file for each UUID. */
 #define GATE_HELD_DIR     HOOK_RUN_DIR "/held" /* autostart domains that were refused */
 #define GATE_STARTING_DIR HOOK_RUN_DIR "/starting" /* admitted, but there may be no QEMU process yet */
-#define GATE_HOOK_ACTIVE  HOOK_RUN_DIR "/active" /* libvirt has called the hook since the boot */
+#define GATE_HOOK_ACTIVE  HOOK_RUN_DIR "/active" /* called since the boot; no proof, see hook-state.h */
 
 #define GATE_OVERRIDE_HINT \
         "To open the gate regardless, first run \"fence-virtctl host NAME unknown\" with this host's name on the other hosts, then run here: systemctl stop fence-virt-seen"

@@ -13,16 +13,13 @@
 #include <sys/stat.h>
 #include <time.h>
 
-enum {
-        RECORD_SIZE = 512, /* of a stop marker, with its NUL */
-        HOOK_LEVELS = 3, /* hooks/qemu.d/script */
-};
+enum { RECORD_SIZE = 512 }; /* of a stop marker, with its NUL */
 
 const MarkerPaths marker_paths = {
         .state = HOOK_STATE_DIR,
         .run = HOOK_RUN_DIR,
         .script = HOOK_SCRIPT_PATH,
-        .program = HOOK_PROGRAM_PATH,
+        .report = HOOK_REPORT_PATH,
 };
 
 static int make_path(
@@ -51,35 +48,16 @@ static bool go_up(char *path) {
         return true;
 }
 
-/* Fingerprints the hook script and its parent directories. Any change to them shows in the ctime, even if undone. */
-static int identify_hook(const char *script, char ret[static RECORD_SIZE]) {
-        char path[PATH_MAX];
-        size_t n = 0;
-        struct stat st;
-
-        if (snprintf(path, sizeof(path), "%s", script) >= (int) sizeof(path))
-                return -ENAMETOOLONG;
-        for (unsigned i = 0; i < HOOK_LEVELS; i++) {
-                if (stat(path, &st) < 0)
-                        return -errno;
-                n += (size_t) snprintf(ret + n, RECORD_SIZE - n, " %jx:%ju:%jd.%09ld", (uintmax_t) st.st_dev,
-                        (uintmax_t) st.st_ino, (intmax_t) st.st_ctim.tv_sec, st.st_ctim.tv_nsec);
-                if (n >= RECORD_SIZE || !go_up(path))
-                        return -EINVAL;
-        }
-        return 0;
-}
-
 /* Returns 0 if the stop time is unknown, or the hook has changed since. */
 static uint64_t read_stop_time(const MarkerPaths *p, const char *uuid) {
-        char path[PATH_MAX], record[RECORD_SIZE], want[RECORD_SIZE], hook[RECORD_SIZE];
+        char path[PATH_MAX], record[RECORD_SIZE], want[RECORD_SIZE];
+        const HookReport hook = hook_report_read(p->report);
 
-        if (make_path(p, uuid, MARKER_STOPPED, path) < 0 ||
-                read_file_string(AT_FDCWD, path, O_NOFOLLOW, record, sizeof(record)) <= 0 ||
-                identify_hook(p->script, hook) < 0 || hook_state(p->script, p->program) != HOOK_USABLE)
+        if (hook.state != HOOK_ACTIVE || make_path(p, uuid, MARKER_STOPPED, path) < 0 ||
+                read_file_string(AT_FDCWD, path, O_NOFOLLOW, record, sizeof(record)) <= 0)
                 return 0;
         uint64_t usec = strtoull(record, NULL, 10);
-        int n = snprintf(want, sizeof(want), "%" PRIu64 "%s\n", usec, hook);
+        int n = snprintf(want, sizeof(want), "%" PRIu64 "%s\n", usec, hook.fingerprint);
         return n < (int) sizeof(want) && strcmp(record, want) == 0 && usec <= now_boottime() ? usec : 0;
 }
 
@@ -100,7 +78,7 @@ MigrationState migration_state_read(const MarkerPaths *p, const char *uuid, uint
 }
 
 bool migration_state_has_migrated(const MarkerPaths *p, const char *uuid) {
-        return marker_exists(p, uuid, MARKER_MIGRATED) || hook_state(p->script, p->program) != HOOK_USABLE;
+        return marker_exists(p, uuid, MARKER_MIGRATED) || hook_report_read(p->report).state != HOOK_ACTIVE;
 }
 
 int migration_marker_stamp(const MarkerPaths *p, const char *uuid, char ret[static MARKER_STAMP_SIZE]) {
@@ -149,8 +127,8 @@ static int sync_marker(int fd, const char *directory) {
 }
 
 static int write_stop_marker(const MarkerPaths *p, const char *path) {
-        char record[RECORD_SIZE], hook[RECORD_SIZE];
-        int r = identify_hook(p->script, hook);
+        char record[RECORD_SIZE], hook[HOOK_FINGERPRINT_SIZE];
+        int r = hook_fingerprint(p->script, hook);
 
         if (r < 0)
                 return r;

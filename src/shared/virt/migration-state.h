@@ -13,8 +13,8 @@
 
 typedef struct MarkerPaths {
         const char *state, *run; /* directories */
-        const char *script; /* what libvirt runs for each domain */
-        const char *program; /* as for hook_state() */
+        const char *script; /* what libvirt runs for each domain; only writers use it */
+        const char *report; /* for hook_report_read(); only readers use it */
 } MarkerPaths;
 
 extern const MarkerPaths marker_paths; /* those of names.h */
@@ -34,7 +34,7 @@ typedef enum MigrationState {
 MigrationState migration_state_read(const MarkerPaths *p, const char *uuid, uint64_t *ret_usec);
 
 /* True if the domain was ever on another host, or migrating. That host may then start it from its own copy of the
- * disks, even without shared storage. Also true without a usable hook, which would have recorded that. */
+ * disks, even without shared storage. Also true unless libvirt calls the hook, which would have recorded that. */
 bool migration_state_has_migrated(const MarkerPaths *p, const char *uuid);
 
 /* Identifies the current MARKER_OTHER_HOST file: a later one has a different stamp. -ENOENT if there is none. */

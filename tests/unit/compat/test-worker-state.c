@@ -3,6 +3,7 @@
 /* Workers read the state that the workers and the hook of release 0303184 have left. */
 
 #include "golden.h"
+#include "hook-state.h"
 
 #include "fence-record.h"
 #include "intent-file.h"
@@ -42,11 +43,13 @@ Test(state, a_completed_fence_of_a_remote_backend_is_found) {
 }
 
 Test(state, migration_markers_keep_their_meaning) {
-        const MarkerPaths p = { .state = GOLDEN_DIR "/state/hook-lib",
-                .run = GOLDEN_DIR "/state/hook-run",
-                .script = "/bin/sh" };
+        _cleanup_free_ char *report = strdup(scratch_path("report"));
+        const MarkerPaths p = {
+                .state = GOLDEN_DIR "/state/hook-lib", .run = GOLDEN_DIR "/state/hook-run", .report = report
+        };
         uint64_t usec;
 
+        cr_assert_eq(hook_report_write(report, &(HookReport){ HOOK_ACTIVE }), 0);
         cr_expect_eq(migration_state_read(&p, SAMPLE_UUID(1), &usec), MIGRATION_OTHER_HOST);
         cr_expect_eq(migration_state_read(&p, SAMPLE_UUID(2), &usec), MIGRATION_SPLIT_BRAIN);
         cr_expect_eq(migration_state_read(&p, SAMPLE_UUID(3), &usec), MIGRATION_UNKNOWN);
@@ -57,8 +60,10 @@ Test(state, migration_markers_keep_their_meaning) {
 /* These two markers name inodes, so they cannot be recorded. They are written here in the format of 0303184. */
 Test(state, markers_that_name_inodes_keep_their_format) {
         static const char *const levels[] = { "hooks/qemu.d/script", "hooks/qemu.d", "hooks" };
-        _cleanup_free_ char *script = strdup(scratch_path(levels[0]));
-        const MarkerPaths p = { .state = scratch, .run = scratch, .script = script };
+        _cleanup_free_ char *script = strdup(scratch_path(levels[0])),
+                            *report = strdup(scratch_path("report"));
+        HookReport hook = { HOOK_ACTIVE };
+        const MarkerPaths p = { .state = scratch, .run = scratch, .report = report };
         char text[512] = "5000000";
         struct stat st;
         uint64_t usec;
@@ -72,6 +77,8 @@ Test(state, markers_that_name_inodes_keep_their_format) {
                 (void) snprintf(text + strlen(text), sizeof(text) - strlen(text), " %lx:%lu:%ld.%09ld%s",
                         st.st_dev, st.st_ino, st.st_ctim.tv_sec, st.st_ctim.tv_nsec, i == 2 ? "\n" : "");
         }
+        cr_assert_eq(hook_fingerprint(script, hook.fingerprint), 0);
+        cr_assert_eq(hook_report_write(report, &hook), 0);
         scratch_mkdir("ended");
         scratch_write_text("ended/" SAMPLE_UUID(1), text);
         cr_expect_eq(migration_state_read(&p, SAMPLE_UUID(1), &usec), MIGRATION_STOPPED_HERE);

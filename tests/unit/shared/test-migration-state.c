@@ -9,13 +9,15 @@
 #include <sys/resource.h>
 #include <sys/stat.h>
 
+#include "hook-state.h"
 #include "migration-state.h"
 
 #define UUID "6ee9d9e2-43a5-4e8c-a0f6-f4f9bd2e3a11"
 
 static char directory[] = "/tmp/test-migration-state-XXXXXX";
-static char state[64], run[64], script[64];
-static const MarkerPaths paths = { .state = state, .run = run, .script = script };
+static char state[64], run[64], script[64], report[64];
+static const MarkerPaths paths = { .state = state, .run = run, .script = script, .report = report };
+static const MarkerPaths reader = { .state = state, .run = run, .report = report };
 
 static const char *in_directory(const char *name) {
         static char path[2][256];
@@ -34,6 +36,14 @@ static void write_file(const char *path, const char *text) {
         (void) safe_close(fd);
 }
 
+/* As fence-virt-hook --watch does. */
+static void update_report(void) {
+        HookReport hook = {};
+
+        hook.state = hook_fingerprint(script, hook.fingerprint) < 0 ? HOOK_MISSING : HOOK_ACTIVE;
+        cr_assert_eq(hook_report_write(report, &hook), 0);
+}
+
 static void set_up(void) {
         cr_assert(mkdtemp(directory));
         (void) umask(0022);
@@ -43,6 +53,8 @@ static void set_up(void) {
         cr_assert_eq(mkdir(in_directory("hooks"), 0755), 0);
         cr_assert_eq(mkdir(in_directory("hooks/qemu.d"), 0755), 0);
         write_file(script, "#!/bin/sh\n");
+        (void) snprintf(report, sizeof(report), "%s", in_directory("report"));
+        update_report();
 }
 
 static int remove_one(const char *path, const struct stat *st, int type, struct FTW *ftw) {
@@ -58,14 +70,27 @@ TestSuite(migration_state, .init = set_up, .fini = tear_down);
 Test(migration_state, without_the_hook_any_domain_may_have_migrated) {
         cr_expect_not(migration_state_has_migrated(&paths, UUID));
         cr_assert_eq(unlink(script), 0);
+        update_report();
         cr_expect(migration_state_has_migrated(&paths, UUID));
 }
 
 static void expect(const char *what, MigrationState want, bool timed) {
         uint64_t usec = 1;
 
-        cr_expect_eq(migration_state_read(&paths, UUID, &usec), want, "%s", what);
+        cr_expect_eq(migration_state_read(&reader, UUID, &usec), want, "%s", what);
         cr_expect_eq(usec > 0, timed, "%s", what);
+}
+
+Test(migration_state, markers_prove_nothing_unless_the_hook_is_reported_active) {
+        cr_assert_eq(migration_marker_write(&paths, UUID, MARKER_STOPPED, NULL), 0);
+        expect("active", MIGRATION_STOPPED_HERE, true);
+        cr_expect_not(migration_state_has_migrated(&reader, UUID));
+        cr_assert_eq(hook_report_write(report, &(HookReport){ HOOK_NOT_LOADED }), 0);
+        expect("not loaded", MIGRATION_UNKNOWN, false);
+        cr_expect(migration_state_has_migrated(&reader, UUID));
+        cr_assert_eq(unlink(report), 0);
+        expect("no report", MIGRATION_UNKNOWN, false);
+        cr_expect(migration_state_has_migrated(&reader, UUID));
 }
 
 Test(migration_state, markers_combine_to_one_state) {
@@ -174,6 +199,7 @@ Test(migration_state, a_stop_marker_is_invalid_after_the_hook_has_changed) {
                 for (uint64_t t = now_boottime(); now_boottime() < t + 20 * USEC_PER_MSEC;)
                         ;
                 table[i].happens();
+                update_report();
                 expect(table[i].what, MIGRATION_UNKNOWN, false);
         }
         cr_expect_eq(migration_marker_write(&paths, UUID, MARKER_STOPPED, NULL), -ENOENT,

@@ -2,6 +2,7 @@
 
 #include "cluster-fixture.h"
 
+#include "hook-state.h"
 #include "peers/host-private.h"
 
 #include <fcntl.h>
@@ -145,8 +146,10 @@ void start_host(ClusterFixture *t, uint32_t node, uint8_t id, const char *key, P
         (void) mkdir(m->directory, 0700);
         (void) snprintf(m->state_directory, sizeof(m->state_directory), "%s/var%u", t->directory, node);
         (void) mkdir(m->state_directory, 0700);
-        m->paths = (HostsPaths){ m->path, t->host_state_path, m->directory, "/bin/sh", m->state_directory,
-                m->directory, m->directory };
+        (void) snprintf(m->hook_report, sizeof(m->hook_report), "%s/hook%u", t->directory, node);
+        cr_assert_eq(hook_report_write(m->hook_report, &(HookReport){ HOOK_ACTIVE }), 0);
+        m->paths = (HostsPaths){ m->path, t->host_state_path, m->directory, m->hook_report,
+                m->state_directory, m->directory, m->directory };
         m->listening = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
         cr_assert_eq(bind(m->listening, (const void *) &sa, sizeof(sa)), 0);
         cr_assert_eq(listen(m->listening, 1), 0);

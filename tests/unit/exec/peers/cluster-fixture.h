@@ -25,7 +25,7 @@ typedef struct Member {
         char record[2048]; /* the last audit record */
         unsigned n_records;
 
-        char path[64], directory[64] /* as in /run */, state_directory[64];
+        char path[64], directory[64] /* as in /run */, state_directory[64], hook_report[64];
         HostsPaths paths;
         int listening, relay; /* the relay's end; -1: not connected */
         bool deaf; /* messages to it are dropped */
