@@ -16,6 +16,7 @@ hosts_up() { # HOST...
         local h
         for h; do
                 host_up "$h"
+                host "$h" chmod "${ETC_LIBVIRT_MODE:-0755}" /etc/libvirt
                 libvirt_up "$h"
                 host "$h" systemctl -q enable libvirtd.socket libvirtd 2>/dev/null
                 printf '[Group]\nMembers=web1 web2 web3 web4\nSources=key:default\n' | put "$h" /etc/fence-virt/groups.d/test.conf
