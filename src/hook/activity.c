@@ -47,9 +47,10 @@ static bool watch_path(int inotify, const char *path) {
 
 /* False if a change could go unnoticed. */
 static bool watch_all(int inotify) {
+        static const char report[] = HOOK_REPORT_PATH;
         char wrapper[PATH_MAX] = "";
         const char *const paths[] = { hook_paths.script, hook_paths.daemon_script, hook_paths.program,
-                hook_paths.driver_lock, HOOK_REPORT_PATH, wrapper };
+                hook_paths.driver_lock, report, wrapper };
         bool complete = true;
 
         if (readlink(hook_paths.script, wrapper, sizeof(wrapper) - 1) > 0 && wrapper[0] != '/') {
