@@ -10,6 +10,7 @@
 #include "state-file.h"
 
 #include <corosync/quorum.h>
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -20,6 +21,8 @@
 /* Pacemaker's poll interval is a tenth of the time since the last membership change, within these limits. */
 #define POLL_MIN_USEC USEC_PER_SEC
 #define POLL_MAX_USEC (60 * USEC_PER_SEC)
+
+enum { COROSYNC_RETRY_MSEC = 500 };
 
 typedef struct Watch {
         sd_event *event;
@@ -137,6 +140,13 @@ static void on_members(quorum_handle_t corosync, uint32_t quorate, struct quorum
         notify(w);
 }
 
+/* corosync may stop at any time. Only ExecStartPre= can authorize this user with the next one, so the process exits, and
+ * systemd restarts it. That is no failure. */
+static int log_corosync_gone(void) {
+        log_notice("Lost the connection to corosync, restarting.");
+        return -ECONNRESET;
+}
+
 /* Dispatches all pending corosync events. Exits the event loop if corosync is gone. */
 static int dispatch_corosync(Watch *w) {
         int quorate;
@@ -144,32 +154,55 @@ static int dispatch_corosync(Watch *w) {
         if (quorum_getquorate(w->corosync, &quorate) == CS_OK &&
                 quorum_dispatch(w->corosync, CS_DISPATCH_ALL) == CS_OK)
                 return 0;
-        (void) sd_event_exit(w->event, -EPROTO);
-        return log_error_errno(EPROTO, "Lost the connection to corosync");
+        (void) sd_event_exit(w->event, -ECONNRESET);
+        return log_corosync_gone();
 }
 
 static int on_corosync(sd_event_source *s, int fd, uint32_t events, void *userdata) {
         return dispatch_corosync(userdata);
 }
 
-static int connect_corosync(Watch *w) {
+static int wait_for_corosync(Watch *w, uint32_t *ret_quorum_type) {
         union {
                 quorum_model_data_t any;
                 quorum_model_v1_data_t v1;
         } model = { .v1 = { .model = QUORUM_MODEL_V1,
                             .quorum_notify_fn = on_members,
                             .nodelist_notify_fn = on_joined } };
-        uint32_t type;
-        int fd;
 
-        if (quorum_model_initialize(&w->corosync, QUORUM_MODEL_V1, &model.any, &type, w) != CS_OK ||
-                quorum_fd_get(w->corosync, &fd) != CS_OK ||
-                quorum_trackstart(w->corosync, CS_TRACK_CURRENT | CS_TRACK_CHANGES) != CS_OK)
-                return log_error_errno(ENOTCONN, "corosync is not running, or denies access to this user");
-        if (type != QUORUM_SET)
-                return log_error_errno(EOPNOTSUPP,
-                        "corosync.conf has no quorum provider, so hosts cannot be confirmed as down");
-        int r = dispatch_corosync(w);
+        for (bool logged = false;; logged = true) {
+                cs_error_t e = quorum_model_initialize(
+                        &w->corosync, QUORUM_MODEL_V1, &model.any, ret_quorum_type, w);
+
+                if (e == CS_OK)
+                        return 0;
+                if (e == CS_ERR_ACCESS) {
+                        log_notice("corosync has not authorized this user yet, restarting.");
+                        return -ECONNRESET;
+                }
+                if (!logged)
+                        log_notice("corosync is not running, waiting for it.");
+                (void) poll(NULL, 0, COROSYNC_RETRY_MSEC);
+        }
+}
+
+static int connect_corosync(Watch *w) {
+        uint32_t quorum_type;
+        int fd, r = wait_for_corosync(w, &quorum_type);
+
+        if (r < 0)
+                return r;
+        if (quorum_fd_get(w->corosync, &fd) != CS_OK)
+                return log_corosync_gone();
+        if (quorum_type != QUORUM_SET) {
+                log_error("corosync.conf has no quorum provider, so hosts cannot be confirmed as down. "
+                          "Set \"provider: corosync_votequorum\" and restart corosync.");
+                (void) poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, -1);
+                return log_corosync_gone();
+        }
+        if (quorum_trackstart(w->corosync, CS_TRACK_CURRENT | CS_TRACK_CHANGES) != CS_OK)
+                return log_corosync_gone();
+        r = dispatch_corosync(w);
         return r < 0 ? r : sd_event_add_io(w->event, &w->corosync_io, fd, EPOLLIN, on_corosync, w);
 }
 
@@ -224,6 +257,7 @@ static int run(Watch *w) {
 
 int main(void) {
         Watch w = { .state.version = STATE_VERSION, .is_first = true, .pacemaker = -1 };
+        int r = run(&w);
 
-        return run(&w) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+        return r < 0 && r != -ECONNRESET ? EXIT_FAILURE : EXIT_SUCCESS;
 }
