@@ -9,6 +9,7 @@ fenced-gate - block fenceable guests from starting while other hosts may treat t
 fence-virt-gate.path++
 fence-virt-leave.service++
 fence-virt-seen.service++
+fence-virt-start.path++
 _/usr/lib/fence-virt/fenced-gate_
 
 # DESCRIPTION
@@ -27,15 +28,32 @@ A host has a gate while fence-virt-cluster.socket or fence-virt-amqp.socket is _
 addition, the hook is usable and every _URI=_ is the local QEMU driver. Otherwise their status shows a warning, fencing by
 Pacemaker does not count, and manual confirmations expire after ten minutes.
 
-# WHEN THE GATE OPENS
+# MANAGED SAVE IMAGES
 
-A guest that was reported off in the meantime must not resume. Its managed save image is renamed to
-_/var/lib/libvirt/qemu/save/NAME.fenced_, replacing any earlier one; delete it when no longer needed. This applies to the
-images of all fenceable domains if the gate opens without an acknowledgement from every host, if this host is new to one of
-them, or if more than 64 domains were reported off.
+A fenced guest must not resume from older memory. Whether the gate is open or closed, its managed save image is renamed to
+_/var/lib/libvirt/qemu/save/NAME.fenced_, replacing any earlier one; delete it when no longer needed. If the directory allows
+no hard link, the image is removed. This applies to the images of all fenceable domains if the gate opens without an
+acknowledgement from every host, if this host is new to one of them, or if more than 64 domains were reported off.
 
-Autostart domains that were refused are then started, unless they were last seen running on another host. Starts attempted by
-libvirt-guests or Pacemaker are not repeated.
+If libvirt cannot remove an image, or does not answer within two seconds, the domain is noted in
+_/var/lib/fence-virt-hook/outdated_, and fence-virt-start.service tries again. Other domains are unaffected. The hook refuses to
+restore that image, also after the override or a reboot, and with the socket disabled. *virsh managedsave-remove* ends that.
+
+# HELD STARTS
+
+The hook refuses every start of a fenceable domain by libvirt's autostart, autostart-once or libvirt-guests, even if the gate is
+open. fence-virt-start.service makes up for it once the gate is open. It looks for the UUID and the name on the other hosts,
+takes the start lock, and logs why a domain waits:
+
+- A domain that runs on another host is not started.
+- A host that neither answers nor is down delays the domains that it is known to have, or all if its domains are unknown.
+  *virsh start* does not wait for that host.
+
+Starts by autostart-once and libvirt-guests stay pending across a reboot. _BYPASS_CACHE_, _START_DELAY_ and _SYNC_TIME_ do not
+apply to them. A drop-in keeps libvirt-guests.service active despite the refusal, so that it saves the guests at shutdown. Starts
+by an administrator or Pacemaker are not repeated.
+
+The hook also refuses a start by fence-virt that an earlier hook has delayed beyond the ten seconds of its start lock.
 
 # MAINTENANCE
 
@@ -52,7 +70,8 @@ Then run on kvm2:
 systemctl stop fence-virt-seen
 ```
 
-This needs no other fence-virt service. If the unit is inactive, start it first. *touch /run/fence-virt-gate/open* works
+This needs no other fence-virt service. If the unit is inactive, start it first. Held domains start unless the stored
+inventory shows them running on another host. Disabling the socket has the same effect while it lasts. *touch /run/fence-virt-gate/open* works
 without any fence-virt program, but neither renames managed save images nor starts refused domains.
 
 # ASSUMPTIONS

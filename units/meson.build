@@ -17,8 +17,10 @@ if backends['corosync']
         install_data('fence-virt-cluster.service.d/10-corosync.conf', install_dir: unitdir / 'fence-virt-seen.service.d')
 endif
 if backends['corosync'] or backends['amqp']
-        units += ['gate.path', 'gate.service.d', 'gate.service.in', 'leave.service.in', 'seen.service.in']
-        foreach unit : ['fence-virt-leave.service', 'fence-virt-seen.service']
+        units += ['gate.path', 'gate.service.d', 'gate.service.in', 'leave.service.in', 'seen.service.in', 'start.path',
+                  'start.service.in']
+        install_subdir('libvirt-guests.service.d', install_dir: unitdir)
+        foreach unit : ['fence-virt-leave.service', 'fence-virt-seen.service', 'fence-virt-start.service']
                 install_symlink('10-gate.conf', install_dir: unitdir / unit + '.d', pointing_to: '../fence-virt-gate.service.d/10-gate.conf')
         endforeach
 endif

@@ -11,19 +11,38 @@
 /* Just below TimeoutStopSec= of the units. */
 #define TIMEOUT_USEC (590 * USEC_PER_SEC)
 
-static bool is_open(void) {
-        return access(GATE_DIR "/" GATE_OPEN, F_OK) == 0;
+/* Images are set aside also while the gate is not enforced. */
+static int open_gate(bool override) {
+        _cleanup_(gate_done) Gate gate = {};
+
+        gate_load_lists(&gate);
+        return gate_open(&gate, override);
+}
+
+/* fence-virt-start.path sees only the domains that were held in this boot. */
+static void hand_over(void) {
+        _cleanup_(systemd_freep) Systemd *systemd = NULL;
+
+        if (gate_has_unfinished_work() &&
+                systemd_connect(SYSTEMD_SOCKET, now_monotonic() + USEC_PER_SEC, &systemd) >= 0)
+                (void) systemd_start(systemd, "fence-virt-start.service", false);
 }
 
 /* ExecStop= also runs for a restart and at shutdown. */
 static int override(const Gate *gate, Systemd *systemd) {
-        if (is_open() || systemd_has_job(systemd, "fence-virt-seen.service", "stop") <= 0 ||
+        if (!gate || systemd_has_job(systemd, "fence-virt-seen.service", "stop") <= 0 ||
                 systemd_has_job(systemd, "shutdown.target", "start") != 0)
                 return 0;
-        if (gate)
+        if (!gate_is_open()) {
                 log_warning(
                         "Opening the start gate by override. If another host treats this one as down, run there now: fence-virtctl host NAME unknown");
-        return gate_open(gate, true);
+                int r = open_gate(true);
+                if (r < 0)
+                        return r;
+        }
+        gate_start_by_override();
+        hand_over();
+        return 0;
 }
 
 static int run(const char *verb) {
@@ -32,16 +51,24 @@ static int run(const char *verb) {
         const Gate *gate = gate_load(&loaded) ? &loaded : NULL;
 
         if (strcmp(verb, "announce") == 0) {
-                if (gate && !is_open())
+                if (gate && !gate_is_open())
                         log_notice(
                                 "Waiting for the other hosts to acknowledge this one before fenceable domains start; see fence-virtctl host. " GATE_OVERRIDE_HINT);
                 return 0;
         }
-        if (strcmp(verb, "open") == 0)
-                return gate_open(gate, false);
+        if (strcmp(verb, "open") == 0) {
+                int r = open_gate(false);
+
+                hand_over();
+                return r;
+        }
+        if (strcmp(verb, "start") == 0) {
+                gate_start_held();
+                return 0;
+        }
         if (strcmp(verb, "override") != 0 && strcmp(verb, "leave") != 0)
                 return log_error_errno(EINVAL,
-                        "Usage: fenced-gate announce|open|override|leave (started by systemd; see fenced-gate(8))");
+                        "Usage: fenced-gate announce|open|start|override|leave (started by systemd; see fenced-gate(8))");
         int r = systemd_connect(SYSTEMD_SOCKET, now_monotonic() + TIMEOUT_USEC, &systemd);
         if (r < 0)
                 return r;

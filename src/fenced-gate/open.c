@@ -1,116 +1,72 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Opens the start gate, and starts the autostart domains that it held. */
+/* Acts on the executor's files: sets aside the images of fenced domains, and opens the start gate. */
 
-#include "change.h"
-#include "domain-files.h"
-#include "file-io.h"
+#include "gate-held.h"
+#include "images.h"
 #include "log.h"
-#include "node-number.h"
 #include "text-file.h"
 #include "verbs.h"
-#include "wire.h"
 
-#include <dirent.h>
-#include <limits.h>
+#include <fcntl.h>
+#include <sys/file.h>
 
-DEFINE_CLEANUP(virConnectPtr, virConnectClose)
+static int consume_fenced(const Gate *gate) {
+        _cleanup_(fence_list_done) FenceList list = {};
 
-typedef struct Opening {
-        const Gate *gate;
-        const char *permit;
-} Opening;
-
-/* The domain keeps its connection alive. */
-static virDomainPtr look_up(const char *uuid) {
-        _cleanup_(virConnectClosep) virConnectPtr c = virConnectOpen("qemu:///system");
-
-        return c ? virDomainLookupByUUIDString(c, uuid) : NULL;
-}
-
-static int set_aside(const char *name, int fd, void *userdata) {
-        const Opening *o = userdata;
-        _cleanup_free_ char *xml = NULL;
-        char image[PATH_MAX], aside[PATH_MAX], hash[16];
-        size_t size = 0;
-
-        (void) snprintf(image, sizeof(image), LIBVIRT_SAVE_DIR "/%s.save", name);
-        if (access(image, F_OK) < 0 && errno == ENOENT)
+        if (!fence_list_read(GATE_DIR "/" GATE_FENCED, &list))
                 return 0;
-        int r = domain_file_read(fd, &xml, &size);
+        int r = images_set_aside(gate, &list);
         if (r < 0)
-                return log_error_errno(r, "Failed to read the definition of %s: %m", name);
-        const GateDomain d = gate_match(o->gate, name, xml, size);
-        (void) snprintf(hash, sizeof(hash), "%u", node_number(d.uuid));
-        if (!d.fenceable ||
-                !(text_has_line(o->permit, "fenced ", "all") || text_has_line(o->permit, "fenced ", hash)))
+                return r;
+        if (unlink(GATE_DIR "/" GATE_FENCED) < 0 && errno != ENOENT)
+                return log_error_errno(errno, "Failed to remove " GATE_DIR "/" GATE_FENCED ": %m");
+        return 0;
+}
+
+/* If an image can be neither removed nor marked, GATE_FENCED keeps the hook from restoring it, and causes another attempt. */
+static int protect_images(const Gate *gate, const FenceList *list) {
+        if (images_set_aside(gate, list) >= 0)
                 return 0;
-
-        (void) snprintf(aside, sizeof(aside), LIBVIRT_SAVE_DIR "/%s.fenced", name);
-        (void) unlink(aside);
-        if (link(image, aside) < 0)
-                return log_error_errno(errno,
-                        "Failed to set aside %s: %m. Remove it with virsh managedsave-remove.", image);
-        /* Through libvirt if possible, which caches whether an image exists. */
-        _cleanup_domain_ virDomainPtr domain = look_up(d.uuid);
-        if ((!domain || virDomainManagedSaveRemove(domain, 0) < 0) && unlink(image) < 0)
-                return log_error_errno(errno, "Failed to remove %s: %m", image);
-        log_warning(
-                "%s may have been reported as fenced, so it will boot instead of resuming. Its managed save image is now %s.",
-                name, aside);
-
-        /* The peers discard their record of the fence once the gate is open. */
-        _cleanup_(closedirp) DIR *dir = opendir(LIBVIRT_SAVE_DIR);
-        return dir && fsync(dirfd(dir)) >= 0
-                       ? 0
-                       : log_error_errno(errno, "Failed to sync " LIBVIRT_SAVE_DIR ": %m");
+        int r = text_file_write(GATE_DIR "/" GATE_FENCED, FENCED_ALL, false);
+        return r < 0 ? log_error_errno(r, "Failed to write " GATE_DIR "/" GATE_FENCED ": %m") : 0;
 }
 
-static void start(const char *uuid, const char *permit) {
-        _cleanup_domain_ virDomainPtr d = look_up(uuid);
-        int autostart = 0;
+static int use_permit(const Gate *gate) {
+        _cleanup_(fence_list_done) FenceList permit = {}, current = {};
 
-        if (!d)
-                log_warning("Failed to look up the held autostart domain %s. Start it with virsh.", uuid);
-        if (!d || virDomainGetAutostart(d, &autostart) < 0 || !autostart)
-                return;
-        if (text_has_line(permit, "running ", uuid))
-                log_warning(
-                        "Not starting the autostart domain %s: it was last seen running on another host.",
-                        virDomainGetName(d));
-        else if (virDomainCreate(d) >= 0)
-                log_info("Started the autostart domain %s.", virDomainGetName(d));
+        if (!fence_list_read(GATE_DIR "/" GATE_PERMIT, &permit))
+                return 0;
+        int r = protect_images(gate, &permit);
+        if (r < 0)
+                return r;
+        /* The executor may have revoked or replaced it. */
+        if (!fence_list_read(GATE_DIR "/" GATE_PERMIT, &current) || strcmp(current.id, permit.id) != 0)
+                return 0;
+        if (rename(GATE_DIR "/" GATE_PERMIT, GATE_DIR "/" GATE_OPEN) < 0)
+                return errno == ENOENT ? 0 : log_error_errno(errno, "Failed to open the start gate: %m");
+        log_info("The start gate is open.");
+        return 0;
 }
 
-static void start_held(const char *permit) {
-        _cleanup_(closedirp) DIR *dir = opendir(GATE_HELD_DIR);
-        const struct dirent *e;
-
-        while (dir && (e = readdir(dir)))
-                if (wire_is_uuid(e->d_name) && unlinkat(dirfd(dir), e->d_name, 0) >= 0)
-                        start(e->d_name, permit);
-}
-
-int gate_open(const Gate *gate, bool override) {
-        _cleanup_free_ char *permit = NULL;
-        int r = override ? 0 : text_file_read(GATE_DIR "/" GATE_PERMIT, &permit);
+static int open_regardless(const Gate *gate) {
+        int r = protect_images(gate, &(FenceList){ .all = true });
 
         if (r < 0)
-                return r == -ENOENT ? 0
-                                    : log_error_errno(r, "Failed to read " GATE_DIR "/" GATE_PERMIT ": %m");
-        Opening o = { gate, override ? "fenced all\n" : permit };
-        if (gate && access(GATE_DIR "/" GATE_OPEN, F_OK) < 0)
-                r = domain_files_each(LIBVIRT_DEFINITION_DIR, set_aside, &o);
-        if (override)
-                r = text_file_write(GATE_DIR "/" GATE_OPEN, "", false);
-        else if (r >= 0 && rename(GATE_DIR "/" GATE_PERMIT, GATE_DIR "/" GATE_OPEN) < 0) {
-                if (errno == ENOENT) /* the executor has revoked the permit */
-                        return 0;
-                r = -errno;
-        }
+                return r;
+        r = text_file_write(GATE_DIR "/" GATE_OPEN, GATE_OVERRIDDEN, false);
         if (r < 0)
                 return log_error_errno(r, "Failed to open the start gate: %m");
         log_info("The start gate is open.");
-        start_held(o.permit);
         return 0;
+}
+
+int gate_open(const Gate *gate, bool override) {
+        /* Otherwise the slower of two processes could remove a GATE_FENCED that it has not read. */
+        _cleanup_close_ int lock = open(GATE_BOOTED_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+        if (lock >= 0)
+                (void) flock(lock, LOCK_EX);
+        int fenced = consume_fenced(gate), opened = override ? open_regardless(gate) : use_permit(gate);
+        return opened < 0 || override ? opened : fenced;
 }

@@ -1,16 +1,20 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-#include "gate.h"
+#include "gate-images.h"
 #include "systemd.h"
 
-#define LIBVIRT_SAVE_DIR "/var/lib/libvirt/qemu/save"
+/* The verbs of fenced-gate. They log their errors. */
 
-/* The verbs of fenced-gate. They log their errors. gate is NULL if it is not enforced. */
-
-/* Sets aside the managed save images of fenced domains, opens the gate, and starts the autostart domains that it held. override: without
- * the executor's permit. */
+/* Sets aside the managed save images of fenced domains, and opens the gate if the executor permits it, or by override. */
 int gate_open(const Gate *gate, bool override);
 
-/* If corosync or the host is being stopped and no fenceable domain is running, has the executor announce maintenance. */
+/* Starts the held domains once they may start, and sets aside the marked images. Returns when nothing is left to wait for. */
+void gate_start_held(void);
+bool gate_has_unfinished_work(void);
+/* One attempt of the same, without the executor. */
+void gate_start_by_override(void);
+
+/* If corosync or the host is being stopped and no fenceable domain is running, has the executor announce maintenance.
+ * gate: NULL if it is not enforced. */
 int gate_leave(const Gate *gate, Systemd *systemd);

@@ -174,7 +174,7 @@ int libvirt_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f);
 /* libvirt-slow-start.c */
 
 /* Bracket the start of a domain, so that other workers know of it. */
-void libvirt_start_begins(IntentFile *f);
+void libvirt_start_begins(IntentFile *f, uint64_t lock_expiry_usec);
 void libvirt_start_has_ended(IntentFile *f);
 
 /* Answers a lookup from the intent log if the target's start is slow. */

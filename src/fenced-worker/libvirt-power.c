@@ -183,7 +183,7 @@ static bool start_with_retries(Libvirt *l, Job *j, const IntentFile *f, bool may
 }
 
 static bool start(Libvirt *l, Job *j, IntentFile *f, bool maybe_started) {
-        libvirt_start_begins(f);
+        libvirt_start_begins(f, j->lock_expiry_usec);
         f->content.started = start_with_retries(l, j, f, maybe_started);
         libvirt_start_has_ended(f);
         return f->content.started;

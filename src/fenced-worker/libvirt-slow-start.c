@@ -7,20 +7,15 @@
 #include "file-io.h"
 #include "libvirt-backend.h"
 #include "names.h"
+#include "start-lock.h"
 #include "wire.h"
 
-#include <limits.h>
 #include <stdio.h>
 #include <strings.h>
-#include <sys/stat.h>
 
 /* Shorter than the executor's wait for a start. */
 #define SLOW_USEC (4 * USEC_PER_SEC)
 #define POLL_USEC (100 * USEC_PER_MSEC)
-
-static void make_path(const char *uuid, char ret[static PATH_MAX]) {
-        (void) snprintf(ret, PATH_MAX, STARTING_DIR "/%s", uuid);
-}
 
 static int open_process(const IntentRecord *b, pid_t *ret_pid) {
         const QemuDomain p = { PROC_DIR, QEMU_PIDS_DIR, b->request.name, b->request.uuid };
@@ -28,26 +23,20 @@ static int open_process(const IntentRecord *b, pid_t *ret_pid) {
         return qemu_pidfd_open(&p, ret_pid);
 }
 
-void libvirt_start_begins(IntentFile *f) {
-        char path[PATH_MAX];
-
+void libvirt_start_begins(IntentFile *f, uint64_t lock_expiry_usec) {
         if (f->content.run.pid != 0 || f->content.run.started_usec == 0) /* unless it is resumed */
                 f->content.run = (DomainInstance){ .started_usec = now_boottime() };
         intent_save(f);
         (void) intent_take_start_cancellation(f); /* of an earlier start */
-        make_path(f->uuid, path);
-        (void) mkdir(STARTING_DIR, 0700);
-        safe_close(open(path, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
+        start_lease_write(STARTING_DIR, f->uuid, lock_expiry_usec);
 }
 
 void libvirt_start_has_ended(IntentFile *f) {
-        char path[PATH_MAX];
         pid_t pid = -1;
 
         safe_close(open_process(&f->content, &pid));
         f->content.run.pid = pid;
-        make_path(f->uuid, path);
-        (void) unlink(path);
+        start_lease_remove(STARTING_DIR, f->uuid);
 }
 
 static bool is_being_started(const Libvirt *l, const IntentRecord *b) {

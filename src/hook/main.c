@@ -7,7 +7,7 @@
 #include "activity.h"
 #include "channel-units.h"
 #include "domain-files.h"
-#include "gate.h"
+#include "gate-held.h"
 #include "lifecycle.h"
 #include "log.h"
 #include "names.h"
@@ -133,21 +133,24 @@ static int hook(const char *name, const Phase *phase) {
         _cleanup_(channels_conf_done) ChannelsConf conf = {};
         /* Reading the list can stall, and libvirt waits for the hook also when it destroys a domain. */
         bool starts = strcmp(phase->operation, "prepare") == 0;
-        _cleanup_(gate_done) Gate gate = {};
         _cleanup_free_ char *xml = NULL;
         Channels c = {};
         size_t size = 0;
         int r;
 
         /* Before the time limit, whose expiry lets the domain start. */
-        if (starts && gate_load(&gate) && domain_file_read(STDIN_FILENO, &xml, &size) >= 0 &&
-                !start_gate_admits(&gate, name, xml, size))
-                return -ESHUTDOWN;
+        if (starts) {
+                (void) domain_file_read(STDIN_FILENO, &xml, &size);
+                if (!start_gate_admits(name, xml, size))
+                        return -ESHUTDOWN;
+        }
 
         uint64_t start = now_monotonic(), deadline;
 
         limit_time(start + (phase->msec + GRACE_MSEC) * USEC_PER_MSEC, on_alarm_too_early);
         send_output_to_journal();
+        if (starts)
+                start_gate_begin_start(name);
         load_conf(&conf);
         r = xml ? channel_units_parse(&conf, name, xml, size, &c)
                 : channel_units_read(&conf, name, STDIN_FILENO, &c);
@@ -158,6 +161,8 @@ static int hook(const char *name, const Phase *phase) {
         r = phase->record ? phase->record(name, c.uuid) : 0;
         if (r == -EALREADY)
                 return r;
+        if (starts)
+                held_remove(c.uuid);
         if (c.unserved && phase->what & UNITS_DIAL && !(phase->what & UNITS_STOP))
                 log_warning("Domain %s: a fence channel is not served: %s", name, c.unserved);
         if (!concerns(phase, &c))

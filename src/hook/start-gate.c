@@ -3,7 +3,11 @@
 #include "start-gate.h"
 
 #include "domain-files.h"
-#include "gate.h"
+#include "file-io.h"
+#include "gate-held.h"
+#include "gate-images.h"
+#include "start-lock.h"
+#include "start-origin.h"
 #include "text-file.h"
 #include "wire.h"
 
@@ -55,14 +59,7 @@ static bool wait_until_open(void) {
         return false;
 }
 
-static bool has_autostart(const char *name) {
-        char path[PATH_MAX];
-
-        (void) snprintf(path, sizeof(path), LIBVIRT_DEFINITION_DIR "/autostart/%s.xml", name);
-        return access(path, F_OK) == 0;
-}
-
-static void explain(bool autostart) {
+static bool refuse_closed(bool held) {
         _cleanup_free_ char *reason = NULL;
 
         if (text_file_read(GATE_DIR "/" GATE_REASON, &reason) >= 0)
@@ -70,28 +67,116 @@ static void explain(bool autostart) {
         (void) fprintf(stderr, "fence-virt: the start gate is closed: %.500s. %s" GATE_OVERRIDE_HINT "\n",
                 reason ? reason
                        : "waiting for " EXECUTOR_UNIT " to contact the other hosts; see fence-virtctl",
-                autostart ? "The domain will be started when the gate opens. " : "");
+                held ? "The domain will be started when the gate opens. " : "");
+        return false;
+}
+
+static bool refuse(const char *why) {
+        (void) fprintf(stderr, "fence-virt: %s\n", why);
+        return false;
+}
+
+static bool refuse_image(void) {
+        return refuse(
+                "the managed save image may be older than a fence of this domain, and must not be restored. Remove it with virsh managedsave-remove.");
 }
 
 void start_gate_end_start(const char *uuid) {
         mark(GATE_STARTING_DIR, uuid, false);
 }
 
-bool start_gate_admits(const Gate *gate, const char *name, const char *xml, size_t size) {
-        const GateDomain d = gate_match(gate, name, xml, size);
+/* The stored definition stands in for XML that cannot be read. */
+static GateDomain identify(const Gate *gate, const char *name, const char *xml, size_t size) {
+        const GateDomain domain = gate_match(gate, name, xml ?: "", size);
+        _cleanup_close_ int fd =
+                domain.uuid[0] ? -1 : domain_file_open(LIBVIRT_DEFINITION_DIR, name, ".xml");
+        _cleanup_free_ char *stored_xml = NULL;
 
-        /* Both markers are set before the gate is read, so that fenced-gate sees them if it closes or opens the gate now. */
-        mark(GATE_STARTING_DIR, d.uuid, d.fenceable);
-        if (!d.fenceable)
+        if (fd < 0 || domain_file_read(fd, &stored_xml, &size) < 0)
+                return domain;
+        GateDomain stored = gate_match(gate, name, stored_xml, size);
+        stored.fenceable = stored.fenceable || domain.fenceable;
+        return stored;
+}
+
+static bool is_outdated(const char *name, const GateDomain *domain) {
+        return image_may_exist(name) && image_is_outdated(name, domain);
+}
+
+/* Keeps libvirt-guests.service from failing; see its drop-in. */
+static void excuse_libvirt_guests(void) {
+        _cleanup_close_ int fd = open(GATE_GUESTS_PATH, O_WRONLY | O_CLOEXEC | O_NOFOLLOW);
+
+        if (fd >= 0)
+                (void) write_all(fd, "held\n", strlen("held\n"));
+}
+
+/* The hook must not delay the boot by asking the other hosts, so it leaves these starts to fenced-gate even if the gate is open. After
+ * the override, that program may not run. */
+static bool admits_at_boot(const char *name, const GateDomain *domain, StartOrigin origin) {
+        bool gate_open = is_open(), outdated = is_outdated(name, domain);
+
+        if (gate_open && !outdated && gate_is_overridden())
+                return !held_was_seen_elsewhere(domain->uuid, name) ||
+                       refuse("the domain was last seen running on another host. To start it regardless, use virsh start.");
+        bool held = held_add(domain->uuid, origin != ORIGIN_AUTOSTART) >= 0;
+        if (!gate_open)
+                return refuse_closed(held);
+        return refuse(
+                held ? "fence-virt-start.service will start the domain unless it runs on another host."
+                     : "cannot check whether the domain runs on another host. Start it with virsh start.");
+}
+
+static bool admits_member(const char *name, const GateDomain *domain, bool is_ours) {
+        StartOrigin origin = start_origin(name, domain->uuid);
+
+        /* Also if the start is ours, because that of libvirt-guests then fails. */
+        if (origin == ORIGIN_LIBVIRT_GUESTS)
+                excuse_libvirt_guests();
+        if (origin != ORIGIN_CLIENT && !is_ours)
+                return admits_at_boot(name, domain, origin);
+        /* fenced-gate cannot remove the image while we wait. */
+        if (!is_open() && (is_outdated(name, domain) || !wait_until_open()))
+                return refuse_closed(false);
+        return true;
+}
+
+static bool admits(const char *name, const GateDomain *domain, bool enforced) {
+        StartLease lease = start_lease_check(STARTING_DIR, domain->uuid)
+                                   ?: start_lease_check(GATE_LEASE_DIR, domain->uuid);
+
+        if (lease == LEASE_EXPIRED)
+                return refuse(
+                        "the start lock on the other hosts has expired, because libvirt or another hook was slow. Use virsh start.");
+        if (enforced && domain->fenceable && !admits_member(name, domain, lease == LEASE_VALID))
+                return false;
+        if (!is_outdated(name, domain))
                 return true;
-        bool autostart = has_autostart(name);
-        mark(GATE_HELD_DIR, d.uuid, autostart);
-        /* libvirt serves no client before it has processed all autostart domains. */
-        if (is_open() || (!autostart && wait_until_open())) {
-                mark(GATE_HELD_DIR, d.uuid, false);
-                return true;
+        if (start_origin(name, domain->uuid) == ORIGIN_LIBVIRT_GUESTS)
+                excuse_libvirt_guests();
+        return refuse_image();
+}
+
+bool start_gate_admits(const char *name, const char *xml, size_t size) {
+        _cleanup_(gate_done) Gate gate = {};
+        bool enforced = gate_load(&gate);
+
+        /* For "fenced all". */
+        if (!enforced && image_may_exist(name)) {
+                gate_done(&gate);
+                gate_load_lists(&gate);
         }
-        mark(GATE_STARTING_DIR, d.uuid, false);
-        explain(autostart);
+        const GateDomain domain = identify(&gate, name, xml, size);
+
+        /* Set before the gate is read, so that fenced-gate sees it if it closes the gate now. */
+        mark(GATE_STARTING_DIR, domain.uuid, enforced && domain.fenceable);
+        if (admits(name, &domain, enforced))
+                return true;
+        mark(GATE_STARTING_DIR, domain.uuid, false);
         return false;
+}
+
+void start_gate_begin_start(const char *name) {
+        if (!image_may_exist(name))
+                image_record_boot(name);
 }

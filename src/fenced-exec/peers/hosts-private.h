@@ -12,6 +12,7 @@
 #include "peers/inbound.h"
 #include "peers/inventory-sync.h"
 #include "peers/outage-client.h"
+#include "peers/start-permission.h"
 
 typedef struct Logged {
         bool wrong_key, wrong_version;
@@ -62,6 +63,7 @@ struct Hosts {
         PeerLink *link;
         OutageClient outage;
         IpcServer commands;
+        StartPermission *start_permission;
         InboundRequests inbound;
         InventorySync inventory;
         uint64_t generation; /* of our domain list */

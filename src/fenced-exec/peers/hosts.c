@@ -131,6 +131,7 @@ Hosts *hosts_free(Hosts *all) {
                 return NULL;
         operations_observe_kills(all->dispatcher->operations, NULL, NULL);
         hosts_store_done(all);
+        start_permission_free(all->start_permission);
         inbound_requests_done(&all->inbound);
         all->states.n = 0;
         hosts_remove_peers(all);

@@ -32,7 +32,7 @@
 #define COMPLETED_REQUESTS_DIR "/run/fence-virt-exec/completed" /* completed-request.h */
 #define POLKIT_UNUSABLE_PATH   "/run/fence-virt-exec/polkit-unusable" /* fenced-worker/restricted-socket.h */
 #define STARTING_DIR \
-        "/run/fence-virt-exec/starting" /* an empty file for each UUID that a worker is starting */
+        "/run/fence-virt-exec/starting" /* a lease (start-lock.h) for each UUID that a worker is starting */
 #define STALE_MARKER_DIR   STATE_DIR "/refuted" /* fenced-worker/stale-marker.h */
 #define REPLAY_STATE_PATH  STATE_DIR "/replay"
 #define LAST_GOOD_CONF_DIR STATE_DIR "/accepted" /* last valid copy of CONFDIR */

@@ -14,6 +14,9 @@ typedef enum HostVerb {
          * lock of gate.h until it has the reply */
         HOST_LEAVE,
         HOST_SETTLED, /* EAGAIN until connected peers have acknowledged our state, or while the gate is opening */
+        /* May a held domain start? name: its UUID, a space, and its name. 0: yes, and the text is when the start lock expires
+         * (CLOCK_BOOTTIME in decimal, 0 for never). EEXIST: it runs on another host. EAGAIN: undecided. Otherwise: ask again later */
+        HOST_START,
 } HostVerb;
 
 typedef enum LeaveFlags {

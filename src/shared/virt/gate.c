@@ -9,7 +9,10 @@
 #include "wire.h"
 #include "xml.h"
 
+#include <fcntl.h>
+#include <libgen.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #define DOMAIN "(/domain|/domstatus/domain)"
 
@@ -28,18 +31,29 @@ static void load_stored(Gate *gate) {
                 (void) policy_parse_fenceable(old_list, &gate->old_list);
 }
 
+static void load(Gate *gate, Rules *rules) {
+        load_stored(gate);
+        /* The executor reports the mistakes in these files. */
+        log_set_max_level(LOG_ERR);
+        (void) rules_load(CONFDIR, rules, &(ConfError){});
+        log_set_max_level(LOG_INFO);
+        gate->groups = TAKE(rules->policy, NULL);
+}
+
+void gate_load_lists(Gate *ret) {
+        _cleanup_(rules_done) Rules rules = {};
+
+        *ret = (Gate){};
+        load(ret, &rules);
+}
+
 bool gate_load(Gate *ret) {
         _cleanup_(rules_done) Rules rules = {};
 
         *ret = (Gate){};
         if (!may_exist(CLUSTER_ENABLED_PATH) && !may_exist(AMQP_ENABLED_PATH))
                 return false;
-        load_stored(ret);
-        /* The executor reports the mistakes in these files. */
-        log_set_max_level(LOG_ERR);
-        (void) rules_load(CONFDIR, &rules, &(ConfError){});
-        log_set_max_level(LOG_INFO);
-        ret->groups = TAKE(rules.policy, NULL);
+        load(ret, &rules);
         if (ret->old_list || may_exist(STATE_DIR "/" GATE_DECLARATION))
                 return true;
         /* This host is new or reinstalled, so its peers may treat it as down. Nothing would open the gate of one without peers. */
@@ -51,6 +65,26 @@ void gate_done(Gate *gate) {
         declaration_done(&gate->declaration);
         gate->groups = policy_unref(gate->groups);
         gate->old_list = policy_unref(gate->old_list);
+}
+
+bool gate_is_open(void) {
+        return access(GATE_DIR "/" GATE_OPEN, F_OK) == 0;
+}
+
+int gate_marker_create(const char *path, bool durable) {
+        _cleanup_free_ char *copy = strdup(path);
+
+        if (!copy)
+                return -ENOMEM;
+        const char *directory = dirname(copy);
+        (void) mkdir(directory, 0755);
+        _cleanup_close_ int fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0644);
+        if (fd < 0)
+                return -errno;
+        if (!durable)
+                return 0;
+        _cleanup_close_ int dir = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        return dir < 0 || fsync(fd) < 0 || fsync(dir) < 0 ? -errno : 0;
 }
 
 static char *find_text(xmlDocPtr doc, const char *xpath) {

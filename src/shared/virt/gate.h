@@ -29,7 +29,7 @@
 #define OLD_INVENTORY_NAME "census"
 
 /* These belong to the hook. The directories have an empty file for each UUID. */
-#define GATE_HELD_DIR     HOOK_RUN_DIR "/held" /* autostart domains that were refused */
+#define GATE_HELD_DIR     HOOK_RUN_DIR "/held" /* see gate-held.h */
 #define GATE_STARTING_DIR HOOK_RUN_DIR "/starting" /* admitted, but there may be no QEMU process yet */
 #define GATE_HOOK_ACTIVE  HOOK_RUN_DIR "/active" /* called since the boot; no proof, see hook-state.h */
 
@@ -47,6 +47,14 @@ typedef struct Gate {
 /* Returns false if the gate is not enforced now; *ret is set in any case. Reads /etc and /var, so it can stall. */
 bool gate_load(Gate *ret);
 void gate_done(Gate *gate);
+/* What the gate would hold if it were enforced. */
+void gate_load_lists(Gate *ret);
+
+/* Whether GATE_OPEN exists. */
+bool gate_is_open(void);
+
+/* Creates an empty file, and its directory if necessary. Returns 0 or a negative errno. */
+int gate_marker_create(const char *path, bool durable);
 
 typedef struct GateDomain {
         char uuid[37]; /* "" if the XML is invalid */

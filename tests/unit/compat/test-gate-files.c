@@ -14,17 +14,25 @@ static const char installed_paths[] =
                   "/" GATE_REASON "\n" GATE_DIR "/" GATE_FINAL "\n" GATE_HELD_DIR "\n" GATE_STARTING_DIR
                   "\n" GATE_HOOK_ACTIVE "\n";
 
-/* The module has fixed paths, so it is compiled here with paths below the working directory, and with libvirt's test driver. */
+/* The modules have fixed paths, so they are compiled here with paths below the working directory. libvirt's test driver has one domain,
+ * and no files. */
 #undef GATE_DIR
-#undef GATE_HELD_DIR
+#undef HOOK_RUN_DIR
+#undef HOOK_STATE_DIR
 #undef LIBVIRT_DEFINITION_DIR
 #undef LIBVIRT_SAVE_DIR
-#define GATE_DIR               "gate"
-#define GATE_HELD_DIR          "held"
-#define LIBVIRT_DEFINITION_DIR "definitions"
-#define LIBVIRT_SAVE_DIR       "save"
-#define virConnectOpen(uri)    virConnectOpen("test:///default")
+#define GATE_DIR                                  "gate"
+#define HOOK_RUN_DIR                              "."
+#define HOOK_STATE_DIR                            "."
+#define LIBVIRT_DEFINITION_DIR                    "definitions"
+#define LIBVIRT_SAVE_DIR                          "save"
+#define virConnectOpen(uri)                       (libvirt_answers ? virConnectOpen("test:///default") : NULL)
+#define virDomainLookupByName(connection, name)   virDomainLookupByName(connection, "test")
+#define virDomainManagedSaveRemove(domain, flags) unlink(image)
+static bool libvirt_answers = true;
+#include "../../../src/fenced-gate/images.c" /* NOLINT(bugprone-suspicious-include) */
 #include "../../../src/fenced-gate/open.c" /* NOLINT(bugprone-suspicious-include) */
+#include "../../../src/shared/virt/gate-images.c" /* NOLINT(bugprone-suspicious-include) */
 
 #define XML(uuid, labels)                                                                     \
         "<domain><uuid>" uuid "</uuid><metadata><f:labels xmlns:f='" METADATA_URI "'>" labels \
@@ -104,4 +112,34 @@ Test(gate, a_permit_can_declare_all_domains_fenced) {
         open_with("gate/permit-all");
         cr_expect_not(can_resume(LIBVIRT_SAVE_DIR "/web1.save"));
         cr_expect_not(can_resume(LIBVIRT_SAVE_DIR "/web2.save"));
+}
+
+Test(gate, an_image_that_stays_is_marked_until_it_is_gone) {
+        const GateDomain web1 = { SAMPLE_UUID(1), true }, web2 = { SAMPLE_UUID(2), true };
+
+        libvirt_answers = false;
+        open_with("gate/permit");
+        cr_expect(image_is_outdated("web1", &web1));
+        cr_expect_not(image_is_outdated("web2", &web2));
+        cr_expect_not(images_retry_all());
+        libvirt_answers = true;
+        cr_expect(images_retry_all());
+        cr_expect_not(can_resume(LIBVIRT_SAVE_DIR "/web1.save"));
+        cr_expect_eq(access(LIBVIRT_SAVE_DIR "/web1.fenced", F_OK), 0);
+        cr_expect_not(image_is_outdated("web1", &web1));
+}
+
+Test(gate, a_fence_does_not_apply_to_the_image_of_a_later_boot) {
+        const GateDomain web1 = { SAMPLE_UUID(1), true }, unreadable = { "", true };
+
+        scratch_mkdir(GATE_DIR);
+        scratch_mkdir(GATE_BOOTED_DIR);
+        golden_install("gate/permit", GATE_DIR "/" GATE_FENCED);
+        cr_expect(image_is_outdated("web1", &web1));
+        cr_expect(image_is_outdated("web2", &unreadable));
+        cr_expect_not(image_is_outdated("dns", &(GateDomain){}));
+        image_record_boot("web1");
+        cr_expect_not(image_is_outdated("web1", &web1));
+        cr_assert_eq(text_file_write(GATE_DIR "/" GATE_FENCED, FENCED_ALL, false), 0);
+        cr_expect(image_is_outdated("web1", &web1));
 }

@@ -3,7 +3,7 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "gate.h"
+#include "gate-held.h"
 
 #define UUID "4dea22b3-1d52-d8f3-2516-782e98ab3fa0"
 #define XML                                                                       \
@@ -57,4 +57,15 @@ Test(gate, holds_a_declared_domain_whatever_the_groups_say) {
         cr_expect(gate_match(&gate, "renamed", XML, strlen(XML)).fenceable);
         cr_expect(gate_match(&gate, "web1", "<dom", 4).fenceable);
         cr_expect_not(gate_match(&gate, "dns", "<dom", 4).fenceable);
+}
+
+Test(gate, the_inventory_shows_other_instances_by_uuid_and_by_name) {
+        static const char inventory[] =
+                "fence-virt inventory 1\n" UUID " 5 3 2\t\tweb1\n"
+                "a 5 3 0\t\tlocal\nb 5 1 2\tdb\tstopped\nc 5 3 2\tdb\tmy vm\ncomplete 2 \n";
+
+        cr_expect(inventory_text_runs_elsewhere(inventory, UUID, "renamed"));
+        cr_expect(inventory_text_runs_elsewhere(inventory, "d", "my vm"));
+        cr_expect_not(inventory_text_runs_elsewhere(inventory, "a", "local"));
+        cr_expect_not(inventory_text_runs_elsewhere(inventory, "b", "stopped"));
 }

@@ -1,0 +1,193 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "peers/start-permission.h"
+
+#include "backends/absence.h"
+#include "ellipsize.h"
+#include "start-lock.h"
+#include "wire.h"
+
+#include <inttypes.h>
+#include <strings.h>
+
+#define STEP_USEC (3 * USEC_PER_SEC) /* for the lookups, and for the lock */
+#define KEEP_USEC USEC_PER_SEC /* a result that was not fetched by then is outdated */
+#define ANYWAY    "To start it regardless, use virsh start."
+
+/* A lookup of the name or the UUID on one peer. */
+typedef struct Search {
+        StartPermission *permission;
+        Task *task;
+        size_t peer; /* in StartPermission.peers */
+} Search;
+
+struct StartPermission {
+        Dispatcher *dispatcher;
+        char domain[256]; /* as in the command; "" if there is no check */
+        FenceRequest request; /* only the name and the UUID */
+        Backends peers,
+                answering; /* those that are not down, with a reference each; and those to be locked */
+        bool silent[BACKENDS_MAX];
+        Search searches[2 * BACKENDS_MAX];
+        size_t n_searches, n_pending;
+        LockSet set;
+        Absence *absence;
+        uint64_t expiry_usec;
+        int error; /* EAGAIN until it is decided */
+        uint64_t decided_usec;
+        char text[WORKER_MESSAGE_SIZE + 512];
+};
+
+static void reset(StartPermission *p) {
+        absence_free(p->absence);
+        for (size_t i = 0; i < p->n_searches; i++)
+                (void) task_cancel(p->searches[i].task);
+        for (size_t i = 0; i < p->peers.n; i++)
+                backend_unref(p->peers.list[i]);
+        memset(p, 0, sizeof(*p));
+}
+
+StartPermission *start_permission_free(StartPermission *p) {
+        if (p)
+                reset(p);
+        free(p);
+        return NULL;
+}
+
+static void decide(StartPermission *p, int error) {
+        p->error = error;
+        p->decided_usec = now_monotonic();
+}
+
+static void on_locked(const char *why, void *userdata) {
+        StartPermission *p = userdata;
+
+        p->absence = NULL;
+        if (why)
+                ellipsize(p->text, sizeof(p->text), "the start lock was not granted: %s. " ANYWAY, why);
+        else
+                (void) snprintf(p->text, sizeof(p->text), "%" PRIu64, p->expiry_usec);
+        decide(p, why ? EBUSY : 0);
+}
+
+static bool holds_back(StartPermission *p, const Backend *silent) {
+        Lookup lookup = { .kind = LOOKUP_UNREACHABLE, .other_host = true, .node = silent->node };
+
+        inventory_annotate(&p->dispatcher->inventory, p->request.name, p->request.uuid, &lookup, 1);
+        if (lookup.listed <= LISTED_FORMERLY)
+                return false;
+        ellipsize(p->text, sizeof(p->text), "%s does not answer, and %s. %s%s" ANYWAY, silent->address,
+                lookup.listed == LISTED_UNKNOWN ? "its domains are unknown" : "has this domain too",
+                silent->unresponsive ? silent->remedy : "", silent->unresponsive ? ". " : "");
+        return true;
+}
+
+static void take_lock(StartPermission *p) {
+        for (size_t i = 0; i < p->peers.n; i++) {
+                Backend *peer = p->peers.list[i];
+
+                if (!p->silent[i])
+                        p->answering.list[p->answering.n++] = peer;
+                else if (!peer->off && holds_back(p, peer)) {
+                        decide(p, EBUSY);
+                        return;
+                }
+        }
+        p->expiry_usec = now_boottime() + START_LOCK_USEC;
+        int r = absence_new_locked(&p->answering, NULL, p->set.uuids, p->set.n, true,
+                now_monotonic() + STEP_USEC, NULL, on_locked, p, &p->absence);
+        if (r == -EOPNOTSUPP) /* there is no lock that could expire */
+                p->expiry_usec = 0;
+        if (r < 0)
+                on_locked(r == -EOPNOTSUPP ? NULL : "too many requests", p);
+}
+
+static void add_uuid(LockSet *set, const char *uuid) {
+        for (size_t i = 0; i < set->n; i++)
+                if (strcasecmp(set->uuids[i], uuid) == 0)
+                        return;
+        if (set->n < ELEMENTSOF(set->uuids) && wire_is_uuid(uuid))
+                memcpy(set->uuids[set->n++], uuid, sizeof(set->uuids[0]));
+}
+
+static void on_answer(Task *t, const WorkerEvent *event, const WorkerRecord *records, void *userdata) {
+        Search *search = userdata;
+        StartPermission *p = search->permission;
+
+        search->task = NULL;
+        if (p->error != EAGAIN)
+                return;
+        if (event->result == WORKER_AMBIGUOUS ||
+                (event->result == WORKER_FOUND && event->power == POWER_ON)) {
+                ellipsize(p->text, sizeof(p->text), "%s %s. " ANYWAY,
+                        event->result == WORKER_FOUND ? "it is running or saved on"
+                                                      : "several domains match on",
+                        t->backend->address);
+                decide(p, EEXIST);
+                return;
+        }
+        if (event->result == WORKER_FOUND)
+                add_uuid(&p->set, event->uuid);
+        else if (event->result != WORKER_NOT_FOUND || t->backend->off)
+                p->silent[search->peer] = true;
+        if (--p->n_pending == 0)
+                take_lock(p);
+}
+
+static void search_peer(StartPermission *p, size_t peer, const char *target) {
+        static const TaskHandler handler = { .done = on_answer };
+        const TaskRequest request = {
+                .kind = WORKER_JOB_RESOLVE, .target = target, .deadline_usec = now_monotonic() + STEP_USEC
+        };
+        Search *search = &p->searches[p->n_searches++];
+
+        *search = (Search){ .permission = p, .peer = peer };
+        if (task_new(p->peers.list[peer], &request, &handler, search, &search->task) < 0)
+                p->silent[peer] = true;
+        else
+                p->n_pending++;
+}
+
+static void begin(StartPermission *p, Dispatcher *dispatcher, const char *domain) {
+        const Backends *where = dispatcher->inventory.where;
+
+        reset(p);
+        p->dispatcher = dispatcher;
+        p->error = EAGAIN;
+        (void) snprintf(p->domain, sizeof(p->domain), "%s", domain);
+        memcpy(p->request.uuid, domain, WIRE_UUID_SIZE);
+        (void) snprintf(p->request.name, sizeof(p->request.name), "%s", domain + WIRE_UUID_SIZE + 1);
+        p->set = inventory_lock_set(&dispatcher->inventory, &p->request);
+        for (size_t i = 0; where && i < where->n; i++) {
+                Backend *peer = where->list[i];
+
+                if (!peer->type->is_peer || peer->type->can == 0 || peer->off)
+                        continue;
+                p->peers.list[p->peers.n] = backend_ref(peer);
+                search_peer(p, p->peers.n, p->request.uuid);
+                search_peer(p, p->peers.n++, p->request.name);
+        }
+        if (p->n_pending == 0)
+                take_lock(p);
+}
+
+int start_permission_poll(
+        StartPermission **permission, Dispatcher *dispatcher, const char *domain, FILE *reply) {
+        if (strcspn(domain, " ") != WIRE_UUID_SIZE || strlen(domain) <= WIRE_UUID_SIZE + 1) {
+                (void) fputs("Expected a UUID and a name.", reply);
+                return EINVAL;
+        }
+        if (!*permission)
+                *permission = calloc(1, sizeof(**permission));
+        StartPermission *p = *permission;
+        if (!p)
+                return ENOMEM;
+        if (strcmp(p->domain, domain) != 0 ||
+                (p->error != EAGAIN && now_monotonic() > p->decided_usec + KEEP_USEC))
+                begin(p, dispatcher, domain);
+        int error = p->error;
+        (void) fputs(error == EAGAIN ? "waiting for the other hosts." : p->text, reply);
+        if (error != EAGAIN)
+                reset(p);
+        return error;
+}
