@@ -4,6 +4,8 @@
 #include <string.h>
 
 #include "gate-held.h"
+#include "scratch.h"
+#include "start-lock.h"
 
 #define UUID "4dea22b3-1d52-d8f3-2516-782e98ab3fa0"
 #define XML                                                                       \
@@ -68,4 +70,16 @@ Test(gate, the_inventory_shows_other_instances_by_uuid_and_by_name) {
         cr_expect(inventory_text_runs_elsewhere(inventory, "d", "my vm"));
         cr_expect_not(inventory_text_runs_elsewhere(inventory, "a", "local"));
         cr_expect_not(inventory_text_runs_elsewhere(inventory, "b", "stopped"));
+}
+
+Test(gate, an_expired_lease_refuses_one_start, .init = scratch_set_up, .fini = scratch_tear_down) {
+        cr_expect_eq(start_lease_check(scratch, UUID), LEASE_NONE);
+        start_lease_write(scratch, UUID, 0);
+        cr_expect_eq(start_lease_check(scratch, UUID), LEASE_VALID);
+        start_lease_write(scratch, UUID, UINT64_MAX);
+        cr_expect_eq(start_lease_check(scratch, UUID), LEASE_VALID);
+        cr_expect_eq(start_lease_check(scratch, ""), LEASE_NONE);
+        start_lease_write(scratch, UUID, now_boottime());
+        cr_expect_eq(start_lease_check(scratch, UUID), LEASE_EXPIRED);
+        cr_expect_eq(start_lease_check(scratch, UUID), LEASE_NONE);
 }
