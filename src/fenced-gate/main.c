@@ -30,10 +30,10 @@ static void hand_over(void) {
 
 /* ExecStop= also runs for a restart and at shutdown. */
 static int override(const Gate *gate, Systemd *systemd) {
-        if (!gate || systemd_has_job(systemd, "fence-virt-seen.service", "stop") <= 0 ||
+        if (systemd_has_job(systemd, "fence-virt-seen.service", "stop") <= 0 ||
                 systemd_has_job(systemd, "shutdown.target", "start") != 0)
                 return 0;
-        if (!gate_is_open()) {
+        if (gate && !gate_is_open()) {
                 log_warning(
                         "Opening the start gate by override. If another host treats this one as down, run there now: fence-virtctl host NAME unknown");
                 int r = open_gate(true);
