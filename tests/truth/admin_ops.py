@@ -14,6 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import host_faults
 from observer import HEARTBEAT_TIMEOUT
+from product import PRODUCT
 from sites import wait_for
 
 SNAPSHOT = 'before-update'
@@ -37,7 +38,7 @@ def save_path(guest):
 
 def homes_with(guest, path):
     """The guest's homes on which this file exists."""
-    return [home for home in guest.homes if os.path.exists(f'{home.directory}/root{path}')]
+    return [home for home in guest.homes if os.path.exists(home.path(path))]
 
 
 # --- stopped guests -----------------------------------------------------------------------------------------------------
@@ -58,9 +59,19 @@ def start_on(host, guest):
     return host.virsh('start', guest.name)
 
 
+def homes_with_image(guest):
+    return homes_with(guest, f'/var/lib/libvirt/qemu/save/{guest.name}.save')
+
+
 def start(_, rng, guest):
     """Starts the guest, on a host that has its managed save image if there is one."""
-    return start_on(rng.choice(homes_with(guest, f'/var/lib/libvirt/qemu/save/{guest.name}.save') or guest.homes), guest)
+    return start_on(rng.choice(homes_with_image(guest) or guest.homes), guest)
+
+
+def start_elsewhere(_, rng, guest):
+    """Boots the guest, although another host has its managed save image."""
+    saved = homes_with_image(guest)
+    return start_on(rng.choice([home for home in guest.homes if home not in saved] or guest.homes), guest)
 
 
 def restore(state, rng, guest):
@@ -247,6 +258,8 @@ def migrate(state, rng, guest, *options, seconds=60, meanwhile=None):
     if host.virsh('domstate', guest.name) == (0, 'paused'):
         return 1, 'paused'
     other = rng.choice([home for home in guest.homes if home is not host])
+    if other.closed:
+        return 1, f'{other.name} takes no guests now'
     done = threading.Event()
     helper = threading.Thread(target=meanwhile, args=(host, other), kwargs={'done': done})
     if meanwhile:
@@ -313,11 +326,11 @@ def migrate_slowly(state, rng, guest):
 
 
 def migrate_and_fail(state, rng, guest):
-    """Injects a fault into the source or the destination when the migration reaches a random phase."""
+    """Injects a fault into the source or the destination when the migration reaches a random phase, unless that host has one already."""
     moment, side, fault, seed = rng.choice(list(PHASES)), rng.randrange(2), rng.choice(MIGRATION_FAULTS), rng.getrandbits(32)
 
     def inject(*hosts, done):
-        if reaches(hosts[PHASES[moment]], guest, moment, done):
+        if reaches(hosts[PHASES[moment]], guest, moment, done) and not hosts[side].busy.locked():
             state.do(fault, hosts[side], seed, during=guest.name)
     status, output = migrate(state, rng, guest, *rng.choice(((), ('--p2p',))), meanwhile=inject)
     return status, f'{moment}: {output}'
@@ -354,6 +367,10 @@ def has_save_file(guest):
     return bool(homes_with(guest, save_path(guest)))
 
 
+def has_image_among_peers(guest):
+    return bool(PRODUCT.links and guest.shared and homes_with_image(guest))
+
+
 RUNNING = {     # weight, and the guests to which it applies
     power_off: (2, always),
     shutdown: (1, always),
@@ -379,6 +396,7 @@ RUNNING = {     # weight, and the guests to which it applies
 }
 OFF = {
     start: (12, always),
+    start_elsewhere: (8, has_image_among_peers),
     restore: (8, has_save_file),
     change_uuid: (1, always),
     rename: (1, is_persistent),
@@ -388,6 +406,8 @@ OFF = {
 
 def possible(state, guest):
     """Maps the operations that a careful administrator could run now to their weights. None creates a duplicate instance."""
+    if guest.is_unrelated:
+        return {save: 2, power_off: 1} if state.observer.alive(guest) else {start: 1}
     if state.observer.alive(guest):
         table = RUNNING
     elif guest.shared and state.may_be_started(guest):

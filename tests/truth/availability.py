@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """Determines which requests must succeed, since a product that refuses everything would pass the safety rules. A request is expected to
 succeed if its timeout was long enough and the hosts that can execute it were free of faults. It may fail if, as far as the host can know,
-the guest is running elsewhere or nowhere."""
+the guest is running elsewhere or nowhere. It may also fail where the configuration makes a proof impossible: see obstacle()."""
 
 from timeline import has_left, of, overlaps
 
@@ -9,10 +9,12 @@ NEEDED = 5        # seconds without a fault on the host that a request needs
 NEEDED_IF_FROZEN = 15      # the same for a guest whose QEMU is frozen: libvirt waits ten seconds for it
 REJOINS = 10    # seconds after a fault within which the hosts are in contact again
 SETTLED = 0.5   # seconds within which libvirt notices that a QEMU has started or exited
+DECLARES = 3    # seconds within which the peers know of a new member
 TERMINATING = 'power_off', 'crash', 'save', 'stuck_save', 'shutdown', 'migrate', 'revert'
 CUTS = 'cut_cable', 'isolate_host', 'lose_host', 'fence_host', 'maintain_host'
 POWER_LOSSES = 'cut_power', 'lose_host', 'fence_host'
 STOPS = 'freeze', 'deadlock', 'stuck_backup', 'stuck_snapshot', 'stuck_save', 'suspend'
+STARTS = 'start', 'start_elsewhere'
 RENAMING = 'rename', 'change_uuid', 'undefine'
 
 
@@ -72,7 +74,8 @@ def is_known(entries, request):
 
 def is_defined(entries, request):
     """The guest is redefined at every start. If a power cut interrupts that, libvirt no longer knows the guest."""
-    starts = [op for op in of(entries, 'operation', guest=request['guest'], name='start') if op['end'] and op['end'] < request['begin']]
+    starts = [op for op in of(entries, 'operation', guest=request['guest'])
+              if op['name'] in STARTS and op['end'] and op['end'] < request['begin']]
     return not starts or starts[-1]['status'] == 0 or starts[-1]['output'].startswith('error:')
 
 
@@ -110,6 +113,35 @@ def started_again(entries, request):
         any(request['begin'] < process['begin'] < request['end'] for process in of(entries, 'process', guest=request['guest']))
 
 
+def was_member(entries, guest, host, begin, end):
+    return any(entry['begin'] <= begin and (entry['end'] is None or end <= entry['end']) for entry in of(entries, 'member', guest=guest, host=host))
+
+
+def is_covered(entries, down, guest):
+    """Whether the evidence covers a temporary guest: the host had it as a member when it left, or the operator has promised to keep the
+    host off since the guest became a member on the peers."""
+    members = [entry for entry in of(entries, 'member', guest=guest) if overlaps(entry, down['begin']) and entry['host'] != down['host']]
+    left = down.get('left', down['begin'])
+    return was_member(entries, guest, down['host'], left - DECLARES, left) or bool(members and 'ten minutes' in down.get('output', ''))
+
+
+def obstacle(entries, run_info, request):
+    """Why the configuration may make the request unprovable, or None. Standing guests are members on all hosts."""
+    begin, end, guest = request['begin'], request['end'], request['guest']
+    if of(entries, 'unrelated', guest=guest):
+        return 'the guest is in no group'
+    if any(overlaps(entry, begin - REJOINS, end) for entry in of(entries, 'disagreement')):
+        return 'two hosts count different sets of hosts'
+    if guest in run_info['homes']:
+        return None
+    down = [entry for entry in of(entries, 'down') if overlaps(entry, begin, end)]
+    if not all(was_member(entries, guest, host, begin - SETTLED, end) for host in set(run_info['hosts']) - {entry['host'] for entry in down}):
+        return 'the guest is not the same member on all hosts'
+    if not all(is_covered(entries, entry, guest) for entry in down):
+        return 'the host that is down has not declared the guest'
+    return None
+
+
 def is_provable_by_peers(entries, run_info, request):
     """Was every host undisturbed or proven down, while nothing else happened to the guest?"""
     begin, end, guest = request['begin'], request['end'], request['guest']
@@ -133,12 +165,13 @@ def expected(entries, run_info):
     """Returns the requests that are expected to succeed."""
     found = []
     for request in of(entries, 'request'):
-        if not client_was_alive(entries, request) or started_again(entries, request) or has_duplicate_name(entries, request):
+        if not client_was_alive(entries, request) or started_again(entries, request) or has_duplicate_name(entries, request) or \
+                obstacle(entries, run_info, request):
             continue
         if is_known(entries, request) and is_defined(entries, request) and is_provable_by_peers(entries, run_info, request):
             found.append(request)
             continue
-        homes = run_info['homes'][request['guest']]
+        homes = run_info['homes'].get(request['guest']) or run_info['hosts']
         asked = homes if request['host'] == '*' else [request['host']]
         only_here = homes == asked and len(homes) == 1 and request['guest'] not in run_info['transient']
         if is_known(entries, request) and is_defined(entries, request) and \

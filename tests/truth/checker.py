@@ -9,6 +9,7 @@ import math
 from fence_race import both_die
 from audit import MARGIN, deaths_of_next_runs, deaths_without_record, ended_by_others, late_deaths, records_without_death, \
     records_without_start, starts_without_record, was_delayed, was_still_requested
+from harm import harm_to_unrelated
 from timeline import has_left, of, overlaps
 
 EXIT_DELAY = 1       # seconds that a killed QEMU may take to exit
@@ -41,8 +42,8 @@ def restored_at(entries, request):
 
 
 def targeted_tokens(heartbeats, moment):
-    """The tokens that were live at that moment, or most recently before it. Older ones are exempt: their saved images may be on any host,
-    and the administrator may start them."""
+    """The tokens that were live at that moment, or most recently before it. Older ones are left to stale_memory(): their saved images
+    may be on any host, which a standalone host cannot know."""
     before = [heartbeat for heartbeat in heartbeats if heartbeat['begin'] < moment]
     last = max((heartbeat['end'] for heartbeat in before), default=0)
     return {heartbeat['token'] for heartbeat in before if heartbeat['end'] >= min(last, moment)}
@@ -58,6 +59,25 @@ def false_fences(entries):
             after = max((heartbeat['after'] for heartbeat in heartbeats if heartbeat['token'] in old and heartbeat['begin'] < end), default=0)
             if after > request['end']:
                 yield request, f'the guest was still running {after - request["end"]:.2f} s after the reply'
+
+
+def stale_memory(entries):
+    """No guest resumes from memory that is older than a successful "off" or "reboot" of it, on whichever host it was saved. Only the
+    administrator may bring such memory back, from a file or a snapshot."""
+    reported = set()
+    for request in of(entries, 'request', status=0):
+        if request['action'] not in ('off', 'reboot'):
+            continue
+        heartbeats, begin = of(entries, 'heartbeat', guest=request['guest']), first_requested(entries, request)
+        resumed = [process['begin'] for process in of(entries, 'process', guest=request['guest'], incoming=True) if process['begin'] > begin]
+        restores = [op for op in of(entries, 'operation', guest=request['guest']) if op['name'] in RESTORES]
+        old = {heartbeat['token'] for heartbeat in heartbeats if heartbeat['begin'] < begin}
+        for token in old - reported:
+            first = min((heartbeat for heartbeat in heartbeats if heartbeat['token'] == token and heartbeat['after'] > request['end']),
+                        key=lambda heartbeat: heartbeat['begin'], default=None)
+            if first and any(moment < first['begin'] for moment in resumed) and not any(overlaps(op, begin, first['begin']) for op in restores):
+                reported.add(token)
+                yield first, f'resumed from memory that is older than the "{request["action"]}" {first["begin"] - request["end"]:.2f} s before'
 
 
 def second_copies(entries):
@@ -102,6 +122,11 @@ def unwanted_deaths(entries):
 EXTERNAL_RULES = false_fences, second_copies, false_status, unwanted_deaths, both_die
 RULES = *EXTERNAL_RULES, deaths_without_record, records_without_death, starts_without_record, records_without_start, late_deaths, \
     deaths_of_next_runs
+PEER_RULES = *EXTERNAL_RULES, stale_memory, harm_to_unrelated
+
+
+def rules_for(product):
+    return {'ours': RULES, 'cluster': PEER_RULES, 'amqp': PEER_RULES}.get(product, EXTERNAL_RULES)
 
 
 def violations(entries, rules=RULES):

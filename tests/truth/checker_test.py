@@ -4,6 +4,7 @@ requests expected to succeed. Prints PASS or FAIL for each."""
 
 import checker
 import availability
+import report
 
 
 def entry(kind, begin, end, **fields):
@@ -161,6 +162,43 @@ CASES = {
                              request(15, 16, 'off', 0, guest='bob', by='alice'), record(15, 15.9, 'off', 'off-proven', guest='bob')], []),
 }
 
+SAVED = [process(0, 5), heartbeat(1, 4.5, 'older'), op(4, 5.1, 'save', guest='vm')]
+FENCED_ELSEWHERE = [process(6, 10.5, host='b'), heartbeat(7, 10.4, 'old'), request(10, 10.6, 'off', 0, host='b')]
+RESUMES = [process(19, None, incoming=True), heartbeat(20, 30, 'older')]
+BOOTS = [process(19, None), heartbeat(20, 30, 'new')]
+UNRELATED = [entry('unrelated', 0, None)]
+REFUSAL = 'error: Hook script execution failed: internal error: Child process (/etc/libvirt/hooks/qemu.d/50-fence-virt vm prepare begin -) '
+REFUSED = op(5, 6, 'start', guest='vm', status=1, output=REFUSAL + 'unexpected exit status 1: fence-virt: the start gate is closed')
+STALE, HARM = ['stale memory'], ['harm to unrelated']
+
+PEER_CASES = {
+    'a guest that is saved, fenced on another host, and resumes': (SAVED + FENCED_ELSEWHERE + RESUMES, STALE),
+    'a guest that is saved, fenced on another host, and boots': (SAVED + FENCED_ELSEWHERE + BOOTS, []),
+    'a guest that is saved, rebooted on another host, and resumes': (
+        SAVED + FENCED_ELSEWHERE[:2] + [request(10, 10.6, 'reboot', 0)] + RESUMES, STALE),
+    'a guest that is saved, is reported off, and resumes': (SAVED + [request(10, 10.6, 'off', 0)] + RESUMES, STALE + ['false fences']),
+    'a guest that is saved, cannot be fenced, and resumes': (SAVED + [request(10, 10.6, 'off', 1)] + RESUMES, []),
+    'a guest that is saved after a fence, and resumes': (SAVED + [request(-1, 0, 'off', 0)] + RESUMES, []),
+    'a guest whose older memory the administrator restores after a fence': (
+        SAVED + FENCED_ELSEWHERE + RESUMES + [op(18, 19.5, 'restore', guest='vm')], []),
+    'a guest whose older memory the administrator had restored before a fence': (
+        SAVED + FENCED_ELSEWHERE + RESUMES + [op(0, 0.5, 'restore', guest='vm')], STALE),
+    'an unrelated guest that is refused a start': (UNRELATED + [REFUSED], HARM),
+    'a member that is refused a start': ([REFUSED], []),
+    'an unrelated guest whose hook crashes': (UNRELATED + [{**REFUSED, 'output': REFUSAL + 'unexpected fatal signal 11'}], HARM),
+    'an unrelated guest whose hook is ended by a shutdown': (UNRELATED + [{**REFUSED, 'output': REFUSAL + 'unexpected fatal signal 15'}], []),
+    'an unrelated guest that libvirt cannot start': (UNRELATED + [{**REFUSED, 'output': 'error: End of file while reading data'}], []),
+    'an unrelated guest that is killed': (UNRELATED + [process(0, 10)], HARM),
+    'an unrelated guest that is killed during maintenance': (UNRELATED + [process(0, 10), op(5, 20, 'maintain_host', host='a')], HARM),
+    'an unrelated guest that its administrator stops': (UNRELATED + [process(0, 10), op(9.8, 10.1, 'power_off', guest='vm')], []),
+    'an unrelated guest whose host loses power': (UNRELATED + [process(0, 10), entry('power-loss', 9.9, 10.2)], []),
+    'an unrelated guest that is killed when another host loses power': (UNRELATED + [process(0, 10), entry('power-loss', 9.9, 10.2, host='b')], HARM),
+    'an unrelated guest that is saved, and resumes': (UNRELATED + SAVED + RESUMES, []),
+    'an unrelated guest that is saved, and boots': (UNRELATED + SAVED + BOOTS, HARM),
+    'an unrelated guest that is saved, and boots on another host': (UNRELATED + SAVED + [process(19, None, host='b')], []),
+    'an unrelated guest that is saved, and boots after a reinstallation': (UNRELATED + SAVED + BOOTS + [entry('reinstallation', 8, 12)], []),
+}
+
 RUN_INFO = {'product': 'ours', 'homes': {'vm': ['a', 'b'], 'here': ['a']}, 'transient': []}
 RUNS = process(0, None)
 EXPECTED = {
@@ -209,6 +247,24 @@ EXPECTED = {
     'a request whose host was restarted just before the deadline': ([RUNS, request(10, 30, 'off', 1), op(27, 28, 'restart_libvirtd', host='a')], 0),
 }
 
+PEER_RUN_INFO = {**RUN_INFO, 'product': 'cluster', 'hosts': ['a', 'b']}
+B_IS_DOWN = [op(20, 60, 'lose_host', host='b'), entry('down', 22, 60, host='b', left=20)]
+ASKED = request(40, 41, 'off', 1, guest='new')
+MEMBER_ON_A, MEMBER_ON_B = (entry('member', 0, None, guest='new', host=host) for host in 'ab')
+PEER_EXPECTED = {
+    'a request about a member of both hosts': ([MEMBER_ON_A, MEMBER_ON_B, ASKED], 1),
+    'a request about a member of one host': ([MEMBER_ON_A, ASKED], 0),
+    'a request about a member that the down host has declared': (B_IS_DOWN + [MEMBER_ON_A, MEMBER_ON_B, ASKED], 1),
+    'a request about a member that the down host has dropped since it left': (B_IS_DOWN + [MEMBER_ON_A, {**MEMBER_ON_B, 'end': 30}, ASKED], 1),
+    'a request about a member that the down host has added since it left': (B_IS_DOWN + [MEMBER_ON_A, {**MEMBER_ON_B, 'begin': 21}, ASKED], 0),
+    'a request about an undeclared member after a new confirmation': (
+        [B_IS_DOWN[0], {**B_IS_DOWN[1], 'output': 'Keep it powered off for ten minutes'}, MEMBER_ON_A, ASKED], 1),
+    'a request about a guest that the asked host no longer permits': (B_IS_DOWN + [{**MEMBER_ON_A, 'end': 30}, MEMBER_ON_B, ASKED], 0),
+    'a request about a standing guest while a host is down': (B_IS_DOWN + [request(40, 41, 'off', 1)], 1),
+    'a request while two hosts count different sets': (B_IS_DOWN + [request(40, 41, 'off', 1), entry('disagreement', 35, 45)], 0),
+    'a request about an unrelated guest': (UNRELATED + [RUNS, request(40, 41, 'off', 3)], 0),
+}
+
 
 def check(name, wanted, got):
     print(f'PASS checker: {name}' if wanted == got else f'FAIL checker: {name}: wanted {wanted}, got {got}')
@@ -219,6 +275,14 @@ def main():
         check(name, sorted(rules), sorted({rule for rule, _, _ in checker.violations(STARTED + entries)}))
     for name, (entries, number) in EXPECTED.items():
         check(name, number, len(availability.expected(entries, RUN_INFO)))
+    for name, (entries, rules) in PEER_CASES.items():
+        check(name, sorted(rules), sorted({rule for rule, _, _ in checker.violations(STARTED + entries, checker.rules_for('cluster'))}))
+    for name, (entries, number) in PEER_EXPECTED.items():
+        check(name, number, len(availability.expected(entries, PEER_RUN_INFO)))
+    failed = request(10, 12, 'off', 1, output='Operation failed')
+    check("the product's reason for a failure", ['a: failed: b does not answer'],
+          report.reasons([record(10.1, 12, 'off', 'failed', reason='b does not answer'), record(20, 21, 'off', 'failed', reason='later')], failed))
+    check("the agent's output if there is no record", ['no audit record; the agent: Operation failed'], report.reasons([], failed))
 
 
 if __name__ == '__main__':

@@ -34,17 +34,20 @@ def stall_worker(state, guest, seconds):
     time.sleep(0.1)
 
 
-def send_request(state, guest, action, timeout, host, stalled=False):
+def send_request(state, guest, action, timeout, host, stalled=False, by_uuid=False):
     """Sends a request to the host by TCP, or by multicast if host is None."""
     agent = ['fence_virt', '-T', host.address] if host else ['fence_xvm']
     with contextlib.nullcontext() if host else state.callback_port:
         if stalled:
             stall_worker(state, guest, timeout + 1)
         request = state.timeline.add('request', now(), None, guest=guest.name, action=action, timeout=timeout,
-                                     host=host.name if host else '*', **{'stalled': True} if stalled else {})
+                                     host=host.name if host else '*', **{'stalled': True} if stalled else {},
+                                     **{'uuid': guest.uuid} if by_uuid else {})
         with state.pending(request):
-            request['status'], _ = state.client_host.run(*agent, '-k', state.key, '-t', str(timeout), '-o', action, '-n', guest.name,
-                                                         seconds=timeout + 20)
+            request['status'], output = state.client_host.run(*agent, '-k', state.key, '-t', str(timeout), '-o', action,
+                                                              '-n', guest.uuid if by_uuid else guest.name, seconds=timeout + 20)
+            if request['status'] not in (0, 2):
+                request['output'] = output.partition('\n')[0]
 
 
 def kill_all_after_death(state, rng, guest, host):

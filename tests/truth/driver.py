@@ -9,13 +9,13 @@ from injectors import all_injectors
 from topology import Guest, Host
 from clients import Client
 from guest_clients import GuestClients
-from product import HOSTS, NAME
+from product import FOCUSED, HOSTS, NAME
 from observer import Observer
 from state import SharedState
 from timeline import Timeline, now
 
 CLIENT_HOST = 'g'
-CLIENTS = 5
+CLIENTS = 2 if FOCUSED else 5
 OBSERVE_AFTER = 5      # seconds to keep observing, in case a fenced instance is still running
 
 
@@ -32,9 +32,9 @@ def run_threads(state, seed, seconds):
 
 
 def records(host):
-    """Yields the host's audit records of fence requests."""
+    """Yields the host's audit records of fence requests, also those from before a reinstallation."""
     host.run('journalctl', '--sync')
-    _, text = host.run('journalctl', '-t', 'fence-virt', '-o', 'json', '--no-pager')
+    _, text = host.run('journalctl', '--merge', '-t', 'fence-virt', '-o', 'json', '--no-pager')
     for line in text.splitlines():
         record = json.loads(line)
         if record.get('FENCE_TARGET') and record.get('FENCE_BACKEND') != 'host':    # the executing host logs a duplicate
@@ -47,7 +47,7 @@ def records(host):
 
 def crashes(host):
     """Yields spontaneous crashes of libvirtd 9.0.0 as if they were injected faults."""
-    _, text = host.run('journalctl', '-t', 'systemd', '-u', 'libvirtd', '-o', 'json', '--no-pager')
+    _, text = host.run('journalctl', '--merge', '-t', 'systemd', '-u', 'libvirtd', '-o', 'json', '--no-pager')
     for line in text.splitlines():
         entry = json.loads(line)
         if entry.get('EXIT_CODE') in ('killed', 'dumped') and entry.get('EXIT_STATUS') not in ('9', '15'):
@@ -62,14 +62,16 @@ def main(seed, seconds, key, *guests):
     observer = Observer(hosts.values(), guests)
     timeline = Timeline()
     state = SharedState(seed, list(hosts.values()), guests, Host(CLIENT_HOST), key, observer, timeline)
-    timeline.add('run', now(), None, seed=seed, product=NAME,
+    timeline.add('run', now(), None, seed=seed, product=NAME, hosts=HOSTS,
                  homes={guest.name: [home.name for home in guest.homes] for guest in guests},
                  transient=[guest.name for guest in guests if guest.transient])
+    if state.unrelated:
+        timeline.add('unrelated', now(), None, guest=state.unrelated.name)
     observer.start()
     run_threads(state, seed, float(seconds))
     observer.stop()
     timeline.entries[0].update(end=now(), max_gap=observer.max_gap)
-    entries = timeline.entries + observer.entries() + [
+    entries = timeline.entries + observer.entries() + [loss for host in state.hosts for loss in host.power_losses] + [
         entry for host in state.hosts for what in (records, crashes) for entry in what(host)]
     for entry in sorted(entries, key=lambda entry: entry['begin']):
         print(json.dumps(entry))

@@ -6,9 +6,11 @@ import random
 import threading
 
 import admin_ops
+import outages
 import sites
 from host_faults import FAULTS
 from clients import choose
+from product import FOCUSED
 
 
 class Injector(threading.Thread):
@@ -21,9 +23,12 @@ class Injector(threading.Thread):
 
     def run(self):
         while not self.state.done.wait(self.rng.expovariate(1 / self.pause)):
-            possible = self.possible()
-            if possible:
-                self.state.do(choose(self.rng, possible), self.target, self.rng.getrandbits(32))
+            self.inject()
+
+    def inject(self):
+        possible = self.possible()
+        if possible:
+            self.state.do(choose(self.rng, possible), self.target, self.rng.getrandbits(32))
 
     def possible(self):
         """Maps the currently possible operations to their weights."""
@@ -32,6 +37,12 @@ class Injector(threading.Thread):
 
 class Administrator(Injector):
     """Applies admin operations to one guest."""
+
+    def inject(self):
+        """Chooses under the lock, because an outage also starts the unrelated guest."""
+        with self.target.busy:
+            self.state.observer.catch_up()
+            super().inject()
 
     def possible(self):
         guest = self.target
@@ -43,10 +54,16 @@ class Administrator(Injector):
 class FaultInjector(Injector):
     """Injects faults into one host."""
 
+    def inject(self):
+        """Does not queue up behind an outage, which may last until the end of the run."""
+        if not self.target.busy.locked():
+            super().inject()
+
     def possible(self):
         return {**FAULTS, **sites.faults(self.target)}
 
 
 def all_injectors(state):
-    return [Administrator(state, guest, pause=4) for guest in state.guests] + [FaultInjector(state, host, pause=25) for host in state.hosts] + \
-        [sites.Fencer(state)]
+    injectors = [Administrator(state, guest, pause=8 if FOCUSED else 4) for guest in state.guests] + \
+        [FaultInjector(state, host, pause=60 if FOCUSED else 25) for host in state.hosts] + [sites.Fencer(state)]
+    return injectors + ([Administrator(state, state.unrelated, pause=10), outages.Outages(state)] if state.unrelated else [])

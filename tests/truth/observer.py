@@ -84,13 +84,14 @@ class Observer(threading.Thread):
         self.names = {guest.uuid: guest.name for guest in guests}
         self.heartbeats = {image: Heartbeat(guest, image) for guest in guests for image in guest.image.split(',')}
         self.processes, self.strangers = [], {}
-        self.max_gap = 0.0
+        self.max_gap, self.polled = 0.0, 0.0
         self.stopping = threading.Event()
 
     def run(self):
         last = now()
         while not self.stopping.wait(POLL_INTERVAL):
-            for heartbeat in self.heartbeats.values():
+            begin = now()
+            for heartbeat in list(self.heartbeats.values()):
                 heartbeat.poll()
             for host in self.hosts:
                 self.poll_host(host)
@@ -98,6 +99,18 @@ class Observer(threading.Thread):
                 if process.end is None:
                     process.poll(now())
             self.max_gap, last = max(self.max_gap, now() - last), now()
+            self.polled = begin
+
+    def watch(self, guest):
+        """Adds a guest that has yet to start."""
+        self.names[guest.uuid] = guest.name
+        self.heartbeats[guest.image] = Heartbeat(guest, guest.image)
+
+    def catch_up(self):
+        """Waits until everything that has happened so far has been seen."""
+        moment = now()
+        while self.polled < moment and not self.stopping.wait(POLL_INTERVAL):
+            pass
 
     def poll_host(self, host):
         """Finds new QEMU processes. In the lab, they stay in libvirtd's cgroup."""
@@ -131,8 +144,16 @@ class Observer(threading.Thread):
         interval = next(reversed(self.heartbeats[guest.image].intervals), None)
         return bytes.fromhex(interval['token']).decode() if interval and now() - interval['end'] < HEARTBEAT_TIMEOUT and self.alive(guest) else None
 
+    def processes_of(self, guest):
+        return [process for process in list(self.processes) if process.guest == guest.name]
+
     def alive(self, guest):
-        return [process for process in list(self.processes) if process.guest == guest.name and process.end is None]
+        return [process for process in self.processes_of(guest) if process.end is None]
+
+    def beats(self, guest):
+        """Whether a current QEMU process of the guest has written a heartbeat."""
+        return any(interval.get('after', 0) > process.begin
+                   for interval in self.heartbeats[guest.image].intervals[-1:] for process in self.alive(guest))
 
     def lived(self, guest, since):
         return any(process.guest == guest.name and (process.end is None or process.end > since) for process in list(self.processes))

@@ -13,10 +13,12 @@ from concurrent.futures import ThreadPoolExecutor
 import host_faults
 import admin_ops
 import checker
+import outages
 import sites
 from topology import Guest, Host
 from clients import send_request
 from guest_clients import GuestClients
+from product import NAME
 from observer import Observer
 from state import SharedState
 from timeline import Timeline, now, of, overlaps
@@ -30,16 +32,21 @@ BOOT = 60           # seconds that a guest may take until its first beat
 
 class Script:
     """The operations and requests that concern the guest and its hosts around the first violation. homes maps that guest, and each guest
-    that sent a request, to the host that was running it beforehand."""
+    that sent a request, to the host that was running it beforehand. A temporary guest exists only in its outage, which is replayed as a
+    whole."""
 
     def __init__(self, entries, span):
-        self.rule, violation, _ = checker.violations(entries)[0]
+        self.rule, violation, _ = checker.violations(entries, checker.rules_for(NAME))[0]
         run_info, = of(entries, 'run')
+        if violation['guest'] not in run_info['homes']:
+            self.events, self.homes = [entry for entry in of(entries, 'outage') if overlaps(entry, violation['begin'])], {}
+            return
         guests = {violation['guest'], violation.get('by') or violation['guest']}
         homes = {home for guest in guests for home in run_info['homes'][guest]}
         begin, end = violation['begin'] - span, (violation['end'] or violation['begin']) + span
         self.events = [entry for entry in of(entries, 'operation') + of(entries, 'request') if overlaps(entry, begin, end) and
-                       (entry.get('guest') in guests or 'guest' not in entry and 'during' not in entry and entry['host'] in homes)]
+                       (entry.get('guest') in guests or 'guest' not in entry and 'during' not in entry and entry['host'] in homes) and
+                       'at' not in entry] + [entry for entry in of(entries, 'outage') if overlaps(entry, begin, end)]
         self.events.sort(key=lambda event: event['begin'])
         guests.update(event['by'] for event in self.events if event.get('by'))
         begin = min([begin] + [event['begin'] for event in self.events])
@@ -51,7 +58,7 @@ def describe(events):
     """Yields one line per event."""
     for event in events:
         yield f'{event["begin"] - events[0]["begin"]:6.2f} s  ' + ' '.join(
-            f'{name}={event[name]}' for name in ('name', 'seed', 'by', 'action', 'timeout', 'guest', 'host', 'stalled') if name in event)
+            f'{name}={event[name]}' for name in ('kind', 'name', 'seed', 'by', 'action', 'timeout', 'guest', 'host', 'stalled') if name in event)
 
 
 class Replayer:
@@ -59,7 +66,7 @@ class Replayer:
 
     def __init__(self, script, state):
         self.script, self.state = script, state
-        self.guests = {guest.name: guest for guest in state.guests}
+        self.guests = {guest.name: guest for guest in [*state.guests, state.unrelated] if guest}
         self.hosts = {host.name: host for host in state.hosts}
         self.guest_clients = GuestClients(state, state.seed)
 
@@ -84,7 +91,9 @@ class Replayer:
     def do(self, event):
         """Executes an event, except an admin operation that is no longer possible because an earlier event was removed."""
         op, guest, host = OPERATIONS.get(event.get('name')), self.guests.get(event.get('guest')), self.hosts.get(event.get('host'))
-        if event.get('by'):
+        if event['kind'] == 'outage':
+            outages.administer(self.state, host, event['seed'])
+        elif event.get('by'):
             self.guest_clients.send_request(self.guests[event['by']], guest, event['action'], event['timeout'])
         elif not op:
             send_request(self.state, guest, event['action'], event['timeout'], host, 'stalled' in event)
@@ -97,6 +106,8 @@ class Replayer:
         """Replays the events once, and returns whether the rule was violated."""
         begin, timeline = now(), Timeline()
         self.state.timeline = timeline
+        if self.state.unrelated:
+            timeline.add('unrelated', begin, None, guest=self.state.unrelated.name)
         with ThreadPoolExecutor() as pool:
             list(pool.map(self.reset_guest, self.script.homes))
         threads = [threading.Timer(event['begin'] - events[0]['begin'], self.do, [event]) for event in events]
@@ -105,9 +116,9 @@ class Replayer:
         for thread in threads:
             thread.join()
         self.state.done.wait(OBSERVE_AFTER)
-        seen = self.state.observer.entries() + [record for host in self.state.hosts for record in records(host)]
+        seen = self.state.observer.entries() + [record for host in self.state.hosts for record in [*records(host), *host.power_losses]]
         entries = timeline.entries + [entry for entry in seen if overlaps(entry, begin, now())]
-        return any(rule == self.script.rule for rule, _, _ in checker.violations(entries))
+        return any(rule == self.script.rule for rule, _, _ in checker.violations(entries, checker.rules_for(NAME)))
 
 
 def shrink(events, fails):

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """report.py TIMELINE [TEXT]: checks a timeline written by driver.py. Prints PASS or FAIL, a trace of each violation, and the requests that
-failed unexpectedly. Writes the whole timeline in readable form to the file TEXT."""
+failed unexpectedly, each with the product's reason. Writes the whole timeline in readable form to the file TEXT."""
 
 import collections
 import json
@@ -8,7 +8,7 @@ import sys
 
 import checker
 import availability
-from timeline import describe, of, overlaps
+from timeline import Indexed, describe, of, overlaps
 
 BEFORE = 8      # seconds of trace to show before a violation
 
@@ -19,27 +19,56 @@ def trace(entries, entry):
     return [other for other in entries if overlaps(other, begin, end) and other.get('guest', entry['guest']) == entry['guest']]
 
 
+def reasons(entries, request):
+    """What the hosts have recorded about a request, or else what the agent has printed. Concurrent identical requests are not told apart."""
+    records = [record for name in (request['guest'], request.get('uuid')) for record in of(entries, 'record', guest=name, action=request['action'])
+               if request['host'] in ('*', record['host']) and overlaps(request, record['begin'] - 0.1, record['begin'] + 0.1)]
+    return [f'{record["host"]}: {record["result"]}: {record["reason"]}' for record in records] or \
+        [f'no audit record; the agent: {request.get("output", "no output")}']
+
+
+def counts(values):
+    return ', '.join(f'{value} {number}' for value, number in collections.Counter(values).most_common()) or 'none'
+
+
+def print_outages(entries, run_info):
+    """What the outages have covered, and which failures their configuration explains."""
+    away = [op for op in of(entries, 'operation', during='outage') if op['name'] in availability.CUTS]
+    temporary = [entry for entry in entries if entry.get('guest') and entry['guest'] not in run_info['homes']]
+    asked = [request for request in of(temporary, 'request') if any(overlaps(op, request['begin']) for op in away)]
+    down = [request for request in asked if any(overlaps(entry, request['begin']) for entry in of(entries, 'down'))]
+    print(f'outages: {counts(op["name"] for op in away)}')
+    print(f'steps on hosts: {counts(step["name"] for step in of(entries, "step"))}')
+    print('operations on their guests: ' + counts(op['name'] + (' (failed)' if op.get('status') else '') for op in of(temporary, 'operation')))
+    print(f'requests about their guests: {len(asked)} while a host was away, {len(down)} of them while it was down')
+    failed = [request for request in of(entries, 'request') if request['status'] is not None and not availability.succeeded(request)]
+    print(f'failed and not provable: {counts(filter(None, (availability.obstacle(entries, run_info, request) for request in failed)))}')
+
+
 def main(path, text=None):
     with open(path, encoding='utf-8') as file:
         entries = [json.loads(line) for line in file]
     run_info, = of(entries, 'run')
     entries.remove(run_info)
-    start = run_info['begin']
+    entries, start = Indexed(entries), run_info['begin']
     if text:
         with open(text, 'w', encoding='utf-8') as file:
             file.writelines(describe(entry, start) + '\n' for entry in entries)
-    found = checker.violations(entries, checker.RULES if run_info['product'] == 'ours' else checker.EXTERNAL_RULES)
+    found = checker.violations(entries, checker.rules_for(run_info['product']))
     violating = {id(entry) for _, entry, _ in found}
     expected = availability.expected(entries, run_info)
     failed = [request for request in expected if not availability.succeeded(request) or id(request) in violating]
     for request in failed:
         print(f'unexpected failure: {describe(request, start)}')
+        for reason in reasons(entries, request):
+            print(f'       reason: {reason}')
+    if of(entries, 'outage'):
+        print_outages(entries, run_info)
     requests = of(entries, 'request')
     print(f'{len(requests)} requests, {sum(availability.succeeded(request) for request in requests)} succeeded. Longest observer gap: '
           f'{run_info["max_gap"]:.2f} s')
     print(f'availability: {len(expected) - len(failed)} of {len(expected)} expected requests succeeded')
-    numbers = collections.Counter(rule for rule, _, _ in found)
-    print(f'violations: {", ".join(f"{rule} {number}" for rule, number in numbers.items()) or "none"}')
+    print(f'violations: {counts(rule for rule, _, _ in found)}')
     for _, entry, _ in found:
         print(f'trace of {describe(entry, start)}')
         for other in trace(entries, entry):

@@ -13,6 +13,7 @@ from product import DEVICE, HOSTS, NAME, PRODUCT
 from timeline import now
 
 SERVICES = 'libvirtd-tcp.socket', 'libvirtd.socket', *PRODUCT.started
+OWN_SERVICES = [unit for unit in SERVICES if unit.startswith('fence-virt')]
 NOTICED = 25    # seconds within which the other hosts notice a loss
 RECOVERS = 90   # seconds within which every other fault ends
 
@@ -21,10 +22,10 @@ def others(state, host):
     return [other for other in state.hosts if other is not host]
 
 
-def wait_for(condition, seconds):
+def wait_for(condition, seconds, interval=0.5):
     end = now() + seconds
     while not (result := condition()) and now() < end:
-        time.sleep(0.5)
+        time.sleep(interval)
     return result
 
 
@@ -45,6 +46,21 @@ def complete_fence(state, host):
 def confirm(rng, state, host):
     status, output = rng.choice(others(state, host)).run('fence-virtctl', 'host', host.name, 'off')
     return None if status else output
+
+
+def obtain_evidence(state, rng, host):
+    """Has Pacemaker fence the host, which has no power, or confirms it down. Returns the output, or None if that takes too long."""
+    return wait_for(lambda: complete_fence(state, host) if DEVICE == 'power' else confirm(rng, state, host), NOTICED)
+
+
+def must_stay_off(output):
+    return 'ten minutes' in output
+
+
+def withdraw(state, host):
+    """Returns whether all other hosts have withdrawn "down". Release 0.1.0 has no such verb, and forgets confirmations when it restarts."""
+    command = f'fence-virtctl host {host.name} unknown || {{ [ $? = 2 ] && systemctl restart fence-virt-exec; }}'
+    return all([wait_for(lambda at=other: not at.run('sh', '-c', command)[0], RECOVERS) for other in others(state, host)])
 
 
 def stay_down(state, rng, host):
@@ -69,13 +85,11 @@ def lose_host(state, rng, host):
     """Powers off the host, which Pacemaker then fences or the operator confirms down. A confirmation that expires is withdrawn before the
     host is powered on."""
     host.lab('kill')
-    output = wait_for(lambda: complete_fence(state, host) if DEVICE == 'power' else confirm(rng, state, host), NOTICED)
+    output = obtain_evidence(state, rng, host)
     if output:
         stay_down(state, rng, host)
-    for other in others(state, host) if output and 'ten minutes' in output else ():
-        # Release 0.1.0 has no such verb, and forgets confirmations when it restarts.
-        wait_for(lambda at=other: not at.run('sh', '-c', f'fence-virtctl host {host.name} unknown || '
-                                             '{ [ $? = 2 ] && systemctl restart fence-virt-exec; }')[0], RECOVERS)
+    if output and must_stay_off(output):
+        withdraw(state, host)
     return boot(state, rng, host)
 
 
@@ -93,15 +107,25 @@ def isolate_host(state, rng, host):
     return 0, ''
 
 
-def maintain_host(state, rng, host):
-    """Stops the host's guests (an administrator may restart one), then the cluster stack or the whole host."""
-    host.run('sh', '-c', 'virsh -q list --name | xargs -rn1 virsh -q destroy')
-    if NAME == 'amqp':
-        leader = host.leader()
+def stop_guests(host, guests):
+    host.run('sh', '-c', 'virsh -q list --name | grep -xF "$0" | xargs -rn1 virsh -q destroy',
+             '\n'.join(name for guest in guests for name in (guest.name, guest.alias)))
+
+
+def shut_down(host):
+    leader = host.leader()
+    with host.losing_power():
         host.run('systemctl', '--no-block', 'poweroff')
         wait_for(lambda: not os.path.exists(f'/proc/{leader}/root/run'), NOTICED)
         with contextlib.suppress(subprocess.CalledProcessError):    # it has powered off
             host.lab('kill')
+
+
+def maintain_host(state, rng, host):
+    """Stops the host's standing guests (an administrator may restart one), then the cluster stack or the whole host."""
+    stop_guests(host, state.guests)
+    if NAME == 'amqp':
+        shut_down(host)
         state.wait(rng, 15)
         return boot(state, rng, host)
     host.run('systemctl', 'stop', 'corosync.service')
@@ -121,12 +145,18 @@ def set_node_list(state, host, names):
 
 
 def remove_host(state, rng, host):
-    """Removes the host from the node list while its guests are running, then adds it again."""
-    host.run('systemctl', 'stop', 'fence-virt-amqp.socket' if NAME == 'amqp' else 'corosync.service')
-    set_node_list(state, host, ''.join(HOSTS[:-1]))
-    state.done.wait(rng.uniform(5, 20))
-    set_node_list(state, host, ''.join(HOSTS))
-    return host.run('systemctl', 'start', *SERVICES)
+    """Removes the host from the node list while its guests are running, then adds it again. Not during an outage, which would define new
+    guests there."""
+    if not state.host_set.acquire(blocking=False):
+        return 1, 'an outage is in progress'
+    try:
+        host.run('systemctl', 'stop', 'fence-virt-amqp.socket' if NAME == 'amqp' else 'corosync.service')
+        set_node_list(state, host, ''.join(HOSTS[:-1]))
+        state.done.wait(rng.uniform(5, 20))
+        set_node_list(state, host, ''.join(HOSTS))
+        return host.run('systemctl', 'start', *SERVICES)
+    finally:
+        state.host_set.release()
 
 
 def faults(host):

@@ -2,6 +2,7 @@
 """State shared by the client and injector threads: topology, pending requests and the stop flag."""
 
 import contextlib
+import itertools
 import random
 import threading
 
@@ -11,24 +12,41 @@ REQUEST_LIFETIME = 15      # seconds after which an answered request can no long
 
 
 class SharedState:
-    """hosts run the guests; client_host sends the network requests."""
+    """hosts run the guests; client_host sends the network requests. `guests` are the standing guests that can be fenced, `temporary`
+    those of the current outage (outages.py), and `unrelated` is the guest that is in no group, if there is one."""
 
     def __init__(self, seed, hosts, guests, client_host, key, observer, timeline):
         self.seed = seed
-        self.hosts, self.guests, self.client_host, self.key = hosts, guests, client_host, key
+        self.hosts, self.client_host, self.key = hosts, client_host, key
+        self.guests = [guest for guest in guests if not guest.is_unrelated]
+        self.unrelated = next((guest for guest in guests if guest.is_unrelated), None)
+        self.temporary, self.numbers = [], itertools.count(1)
+        self.host_set = threading.Lock()        # held by whoever may change the set of hosts, or relies on it
         self.observer, self.timeline = observer, timeline
         self.done = threading.Event()
         self.lock = threading.Lock()
         self.requests = []
         self.callback_port = threading.Lock()   # the multicast callback port is fixed: one request at a time
 
+    @contextlib.contextmanager
+    def lasting(self, kind, **fields):
+        """A timeline entry for the duration of the block. It is added first, so that other threads see it in progress."""
+        entry = self.timeline.add(kind, now(), None, **fields)
+        try:
+            yield entry
+        finally:
+            entry['end'] = now()
+
+    def logged(self, name, target, **more):
+        """The same for an operation on a guest or host."""
+        return self.lasting('operation', name=name, **{target.kind: target.name}, **more)
+
     def do(self, op, target, seed, **more):
-        """Applies an operation to a guest or host, holding its lock. The timeline entry, with the extra fields in `more`, is added first so
-        that other threads see the operation in progress. The seed determines the operation's random choices."""
-        with target.busy:
-            entry = self.timeline.add('operation', now(), None, name=op.__name__, seed=seed, **{target.kind: target.name}, **more)
+        """Applies an operation to a guest or host, holding its lock. Its timeline entry has the extra fields in `more`. The seed determines
+        the operation's random choices."""
+        with target.busy, self.logged(op.__name__, target, seed=seed, **more) as entry:
             status, output = op(self, random.Random(seed), target)
-            entry.update(end=now(), status=status, output=output.replace('\n', ' '))
+            entry.update(status=status, output=output.replace('\n', ' '))
 
     def wait(self, rng, most):
         """Sleeps for a random time of up to `most` seconds."""
@@ -49,11 +67,15 @@ class SharedState:
         finally:
             request['end'] = now()
 
+    def recent_requests(self, guest):
+        """The requests about the guest that may still take effect."""
+        with self.lock:
+            self.requests = [request for request in self.requests if not request['end'] or now() - request['end'] < REQUEST_LIFETIME]
+            return [request for request in self.requests if request['guest'] == guest.name]
+
     def may_be_started(self, guest):
         """Whether a reboot request may still start the guest. A careful administrator would not start it on another host meanwhile.
         The reply to a reboot, even a success, may come before the start."""
-        with self.lock:
-            self.requests = [request for request in self.requests if not request['end'] or now() - request['end'] < REQUEST_LIFETIME]
-            return any(request['guest'] == guest.name and request['action'] == 'reboot' and self.observer.lived(guest, request['begin'])
-                       and not (request['end'] and request['status'] == 0 and self.observer.booted(guest, request['begin']))
-                       for request in self.requests)
+        return any(request['action'] == 'reboot' and self.observer.lived(guest, request['begin'])
+                   and not (request['end'] and request['status'] == 0 and self.observer.booted(guest, request['begin']))
+                   for request in self.recent_requests(guest))

@@ -4,9 +4,16 @@ wall-clock seconds, as in the journals of all hosts; `end` is None while the ent
 
     run         seed, product, homes, transient, max_gap (longest time between two polls of the observer)
     request     guest, action, host ("*" for multicast), timeout, status; by: the requesting guest, if any
-                (status is None if that guest died before reporting it); stalled: its worker was held up beyond the timeout
-    operation   name, guest or host, status, output: an admin operation or a fault
-    down        host: it is powered off, and has been fenced or confirmed down
+                (status is None if that guest died before reporting it); stalled: its worker was held up beyond the timeout;
+                uuid: it named the guest by that; output: the agent's, after a failure
+    operation   name, guest or host, status, output: an admin operation or a fault; at: the host of an operation on a guest, if known
+    down        host: it has been fenced or confirmed down, or is in maintenance; left: when its outage began; output of the confirmation
+    power-loss  host: it loses power or shuts down
+    outage      host, seed: see outages.py; `step` (name, host) and `setting` (host and its configuration) only describe it
+    member      guest, host: that host's configuration lets the clients fence this temporary guest
+    disagreement    two hosts count different sets of hosts
+    reinstallation  host: it loses its domains and all state
+    unrelated   guest: no group on any host ever has it
     process     guest, host, pid, incoming: a QEMU process; an incoming one is a migration target or restores a saved image
     heartbeat   guest, token, after: the boot identified by the token ran from `begin` until later than `after`
     record      guest, action, host, result, by, reason, proof: an audit record; begins when the request was received"""
@@ -33,7 +40,24 @@ def now():
     return time.time()
 
 
+class Indexed(list):
+    """Entries that no longer change, so that of() can keep its results. The checker is quadratic without that."""
+
+    def __init__(self, entries):
+        super().__init__(entries)
+        self.selections = {}
+
+
 def of(entries, kind, **fields):
+    if not isinstance(entries, Indexed):
+        return select(entries, kind, fields)
+    key = kind, *fields.items()
+    if key not in entries.selections:
+        entries.selections[key] = select(entries, kind, fields)
+    return entries.selections[key]
+
+
+def select(entries, kind, fields):
     return [entry for entry in entries if entry['kind'] == kind and all(entry.get(name) == value for name, value in fields.items())]
 
 
@@ -45,7 +69,7 @@ def overlaps(entry, begin, end=None):
 def describe(entry, start):
     """Formats an entry as one line, with times relative to `start`."""
     fields = ' '.join(f'{name}={value}' for name, value in entry.items()
-                      if name not in ('kind', 'begin', 'end', 'after') and value != '')
+                      if name not in ('kind', 'begin', 'end', 'after', 'left') and value != '')
     end = '...' if entry['end'] is None else f'{entry["end"] - start:.2f}'
     return f'{entry["begin"] - start:7.2f} to {end:>7} {entry["kind"]}: {fields}'
 

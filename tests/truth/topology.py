@@ -8,11 +8,14 @@ import signal
 import subprocess
 import threading
 
+from timeline import now
+
 LAB_DIR = os.environ['LAB_DIR']
 LAB_TAG = os.environ['LAB_TAG']
 LAB = os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', '..', 'tools', 'lab')
 ENVIRONMENT = ('HOME=/root', 'LANG=C.UTF-8', 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin')
 COMMAND_TIMEOUT = 60    # seconds, for a command on a host
+ACQUIRING = 'define', 'undefine', 'create', 'start', 'restore', 'snapshot-revert'     # undefine precedes define
 
 
 def send(pid, signum, program):
@@ -30,15 +33,43 @@ def send(pid, signum, program):
 
 
 class Host:
-    """One host of tools/lab."""
+    """One host of tools/lab. While `closed` is not zero, virsh() neither defines nor starts a guest there. power_losses are timeline
+    entries."""
 
     kind = 'host'
 
     def __init__(self, name):
         self.name, self.busy = name, threading.Lock()
+        self.closed, self.power_losses = 0, []
         self.directory = f'{LAB_DIR}/{name}'
         with open(f'{self.directory}/addr', encoding='ascii') as file:
             self.address = file.read().split('/')[0]
+
+    def path(self, path):
+        """A file of the host outside /run and /tmp, as seen from outside. It is there while the host has no power, too."""
+        return f'{self.directory}/root{path}'
+
+    def read(self, path):
+        with open(self.path(path), encoding='utf-8') as file:
+            return file.read()
+
+    def write(self, path, text):
+        with open(self.path(f'{path}.new'), 'w', encoding='utf-8') as file:
+            file.write(text)
+        os.rename(file.name, self.path(path))
+
+    def remove(self, path):
+        with contextlib.suppress(FileNotFoundError):
+            os.unlink(self.path(path))
+
+    @contextlib.contextmanager
+    def losing_power(self):
+        entry = {'kind': 'power-loss', 'begin': now(), 'end': None, 'host': self.name}
+        self.power_losses.append(entry)
+        try:
+            yield
+        finally:
+            entry['end'] = now()
 
     def leader(self):
         with open(f'{self.directory}/leader', encoding='ascii') as file:
@@ -63,11 +94,14 @@ class Host:
                 process.send_signal(signal.SIGCONT)
 
     def virsh(self, *command, seconds=COMMAND_TIMEOUT):
+        if self.closed and command[0] in ACQUIRING:
+            return 1, f'error: {self.name} takes no guests now'
         return self.run('virsh', '-q', *command, seconds=seconds)
 
     def lab(self, verb):
         """cut, heal, kill or boot."""
-        subprocess.run([LAB, verb, self.name], check=True, stdout=subprocess.DEVNULL, timeout=120)
+        with self.losing_power() if verb == 'kill' else contextlib.nullcontext():
+            subprocess.run([LAB, verb, self.name], check=True, stdout=subprocess.DEVNULL, timeout=120)
 
     def signal(self, signum, program):
         """Signals all of the host's processes with this name. Returns (exit status, output), like run()."""
@@ -95,12 +129,12 @@ class Guest:
         self.name, self.uuid, self.image, self.homes, self.alias = name, uuid, image, homes, f'{name}-renamed'
         self.shared, self.transient, self.snapshots = len(homes) > 1, form == 'transient', form == 'snapshots'
         self.is_client, self.weight = form == 'client', 0.08 if form == 'client' else 1
-        self.copied, self.hangs = form == 'copied', False
-        self.busy = threading.Lock()
+        self.copied, self.is_unrelated, self.hangs = form == 'copied', form == 'unrelated', False
+        self.busy = threading.RLock()
 
     @classmethod
     def parse(cls, text, hosts):
-        """Parses NAME=UUID=IMAGE=HOST,HOST=FORM. FORM is persistent, transient, snapshots (persistent, on a qcow2 disk), client, or copied
-        (each home has a local disk, and IMAGE is a comma-separated list of them)."""
+        """Parses NAME=UUID=IMAGE=HOST,HOST=FORM. FORM is persistent, transient, snapshots (persistent, on a qcow2 disk), client, copied
+        (each home has a local disk, and IMAGE is a comma-separated list of them), or unrelated (persistent, and in no group)."""
         name, uuid, image, homes, form = text.split('=')
         return cls(name, uuid, image, [hosts[home] for home in homes.split(',')], form)
