@@ -51,7 +51,7 @@ takes the start lock, and logs why a domain waits:
 
 Starts by autostart-once and libvirt-guests stay pending across a reboot. _BYPASS_CACHE_, _START_DELAY_ and _SYNC_TIME_ do not
 apply to them. A drop-in keeps libvirt-guests.service active despite the refusal, so that it saves the guests at shutdown. Starts
-by an administrator or Pacemaker are not repeated.
+by an administrator or Pacemaker are repeated only for autostart domains.
 
 The hook also refuses a start by fence-virt that an earlier hook has delayed beyond the ten seconds of its start lock.
 

@@ -137,7 +137,7 @@ static bool admits_member(const char *name, const GateDomain *domain, bool is_ou
                 return admits_at_boot(name, domain, origin);
         /* fenced-gate cannot remove the image while we wait. */
         if (!is_open() && (is_outdated(name, domain) || !wait_until_open()))
-                return refuse_closed(false);
+                return refuse_closed(domain_has_autostart(name) && held_add(domain->uuid, false) >= 0);
         return true;
 }
 

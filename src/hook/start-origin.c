@@ -20,6 +20,10 @@ static bool has_link(const char *name, const char *suffix) {
         return access(path, F_OK) == 0;
 }
 
+bool domain_has_autostart(const char *name) {
+        return has_link(name, ".xml");
+}
+
 /* The daemon autostarts domains in its thread "daemon-init", whose last act is to admit clients. */
 static bool daemon_is_initializing(void) {
         _cleanup_close_ int pid_file = open_readonly(AT_FDCWD, LIBVIRT_STATUS_DIR "/driver.pid", 0);
@@ -48,7 +52,7 @@ static bool libvirt_guests_is_starting(const char *uuid) {
 StartOrigin start_origin(const char *name, const char *uuid) {
         bool once = has_link(name, ".xml.once");
 
-        if ((once || has_link(name, ".xml")) && daemon_is_initializing())
+        if ((once || domain_has_autostart(name)) && daemon_is_initializing())
                 return once ? ORIGIN_AUTOSTART_ONCE : ORIGIN_AUTOSTART;
         return libvirt_guests_is_starting(uuid) ? ORIGIN_LIBVIRT_GUESTS : ORIGIN_CLIENT;
 }

@@ -13,3 +13,5 @@ typedef enum StartOrigin {
 } StartOrigin;
 
 StartOrigin start_origin(const char *name, const char *uuid);
+
+bool domain_has_autostart(const char *name);
