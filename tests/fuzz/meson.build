@@ -5,6 +5,7 @@ if want_host
         fuzz_targets += {
                 'bus-filter': exec_shell_dep,
                 'ctl-text': ctl_dep,
+                'declaration': policy_dep,
                 'domain-xml': channel_dep,
                 'domain-status': domain_files_dep,
                 'frame': listen_dep,

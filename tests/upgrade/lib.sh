@@ -78,6 +78,7 @@ rolling_upgrade() {
         for n in 1 2 3; do
                 printf '%s\n' '[Limits]' FencesPerMinute{Requester,Key,Host}=0 ActionsPerSec=0 | put kvm$n /etc/fence-virt/fence-virt.conf.d/limits.conf
                 host kvm$n systemctl start fence-virt-listen@tcp.socket
+                host kvm$n sh -c 'for s in cluster amqp; do ! systemctl -q is-active fence-virt-$s.socket || systemctl -q enable fence-virt-$s.socket; done'
                 host kvm$n systemctl reload-or-restart fence-virt-exec.service
         done
         site_works "$1"
@@ -89,13 +90,31 @@ rolling_upgrade() {
                 site_works "$n upgraded"
                 check_fails "$n upgraded: the status of kvm1 is ready, and covers kvm3" 0 ' web3 +on .* kvm3 .* yes$' host kvm1 fence-virtctl
         done
-        for n in $(printf '%s\n' "$3" 3 | uniq); do
+        for n in $(printf '%s\n' "$3" 4 | uniq); do
                 check "kvm1 has negotiated version $n with kvm3" host kvm1 journalctl -g "peer protocol version $n with kvm3"
         done
         for n in 1 2 3; do
                 check "kvm$n has rejected no message" journal_lacks kvm$n 'wrong seal|failed authentication|incompatible peer'
                 check "kvm$n has read its state files" journal_lacks kvm$n 'Failed to read /(run|var/lib)/fence-virt'
                 check "the start gate of kvm$n is open" host kvm$n test -e /run/fence-virt-gate/open
+                check "kvm$n has declared its members" host kvm$n grep -x "name web$n" /var/lib/fence-virt/declaration
+                check "kvm$n warns of no peer" prints_nothing host kvm$n sh -c 'fence-virtctl host | sed -n /Warning/p'
                 check "kvm$n has no failed unit" prints_nothing host kvm$n systemctl list-units --failed --no-legend 'fence-virt*'
         done
+}
+
+# The third host is lost before the other two are upgraded, so all that they know of it comes from the files of the old release.
+upgrade_beside_a_lost_host() { # VERSION
+        local n
+        wait_until 60 host kvm1 grep -q web3 /var/lib/fence-virt/inventory || die "web3 is not listed"
+        lab kill kvm3
+        wait_until 60 host kvm1 fence-virtctl host kvm3 off >&2 || die "kvm3 cannot be confirmed"
+        check "the old release confirms the lost guest off" wait_until 60 agent kvm1 -o off -n web3
+        for n in 1 2; do
+                unpack kvm$n
+                check "kvm$n is upgraded" configure kvm$n "$1"
+                check "$n upgraded: kvm3 is still down" wait_until 60 host kvm1 sh -c 'fence-virtctl host | grep -E "^kvm3 +[0-9]+ +down"'
+                check "$n upgraded: its guest is still known, and off" agent kvm1 -o off -n web3
+        done
+        check "the fence is still recorded for it" host kvm1 awk '$NF == "kvm3" && $12 > 0 { found = 1 } END { exit !found }' /var/lib/fence-virt/hosts
 }

@@ -250,7 +250,7 @@ static void set_warning(Peer *p, const HostState *s) {
                         "%s runs an older release, which declares no start gate; upgrade it", s->name);
         else if (s->record.gate == GATE_NONE)
                 (void) snprintf(text, sizeof(text),
-                        "%s has no start gate, so only a manual confirmation can mark it down; enable %s there and see fenced-gate(8)",
+                        "%s has no start gate, so only a manual confirmation can mark it down; enable %s there, and run fence-virtctl doctor",
                         s->name, basename(p->all->paths->enabled));
         else if (s->record.gate == GATE_HOOK && s->record.digest == 0)
                 (void) snprintf(text, sizeof(text),

@@ -86,10 +86,10 @@ static Step on_not_running(Decision *d, const Located *l) {
         return enter(d, STEP_PROVE);
 }
 
-/* except: a node to leave out, or NULL. */
+/* except: its host is left out, or NULL. */
 static bool has_image(const Located *l, const Lookup *except) {
         for (const Lookup *other = l->lookups; other < l->lookups + l->n; other++)
-                if ((!except || other->node != except->node) &&
+                if ((!except || other->other_host != except->other_host || other->node != except->node) &&
                         (other->saved || other->listed == LISTED_SAVED))
                         return true;
         return false;

@@ -2,8 +2,10 @@
 
 #include "cluster-fixture.h"
 
+#include "gate.h"
 #include "hook-state.h"
 #include "peers/host-private.h"
+#include "text-file.h"
 
 #include <fcntl.h>
 #include <ftw.h>
@@ -150,6 +152,7 @@ void start_host(ClusterFixture *t, uint32_t node, uint8_t id, const char *key, P
         cr_assert_eq(hook_report_write(m->hook_report, &(HookReport){ HOOK_ACTIVE }), 0);
         m->paths = (HostsPaths){ m->path, t->host_state_path, m->directory, m->hook_report,
                 m->state_directory, m->directory, m->directory };
+        cr_assert_eq(text_file_write(path_join(m->directory, GATE_OPEN).text, "", false), 0);
         m->listening = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
         cr_assert_eq(bind(m->listening, (const void *) &sa, sizeof(sa)), 0);
         cr_assert_eq(listen(m->listening, 1), 0);
@@ -229,7 +232,8 @@ static bool is_settled(const Hosts *all) {
                 if (host_id(p->host) && (!peer_state(p)->synced || p->inventory.stale || p->inventory.query))
                         return false;
         }
-        return !all || !(all->inventory.stale || all->inventory.query || all->store.child);
+        return !all || !(all->inventory.stale || all->inventory.query || all->store.child ||
+                               all->dispatcher->inventory.changed);
 }
 
 void settle(ClusterFixture *t) {

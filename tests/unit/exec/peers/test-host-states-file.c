@@ -17,7 +17,7 @@ static int parse(size_t size, HostStates *ret) {
         return host_states_parse(text, ret);
 }
 
-Test(host_states_file, version_1_is_read_and_written) {
+Test(host_states_file, version_1_is_read_and_written_as_version_2) {
         _cleanup_free_ char *text = NULL;
         HostStates s;
 
@@ -26,7 +26,24 @@ Test(host_states_file, version_1_is_read_and_written) {
         cr_expect(s.peers[0].record.evidence == EVIDENCE_CONFIRMED && s.peers[0].fenced.hashes[1] == 12);
         cr_expect_str_eq(s.peers[0].name, "node 2");
         cr_assert_eq(host_states_format(&s, &text), 0);
-        cr_expect_str_eq(text, version_1);
+        cr_expect_str_eq(text, "fence-virt hosts 2\n"
+                               "1 3 7 99 0 0 0 0 0 0 0 0 0 0 0 0 -\n"
+                               "2 3 5 88 4 3 1 600 1 1 5 2 0 0 0 0 11 12 node 2\n"
+                               "end\n");
+}
+
+Test(host_states_file, version_2_is_read_and_written) {
+        static const char version_2[] = "fence-virt hosts 2\n"
+                                        "1 3 7 99 0 0 0 0 0 0 0 0 4 44 0 0 -\n"
+                                        "2 3 5 88 4 3 1 600 1 1 5 1 6 66 1 1 11 node 2\n"
+                                        "end\n";
+        _cleanup_free_ char *copy = strdup(version_2), *text = NULL;
+        HostStates s;
+
+        cr_assert_eq(host_states_parse(copy, &s), 0);
+        cr_expect(s.own.serial == 4 && s.peers[0].record.digest == 66 && s.peers[0].awaits_report);
+        cr_assert_eq(host_states_format(&s, &text), 0);
+        cr_expect_str_eq(text, version_2);
 }
 
 Test(host_states_file, every_truncation_is_refused) {

@@ -2,7 +2,7 @@
 
 #include <criterion/criterion.h>
 
-#include "peers/host-states.h"
+#include "peers/fence-records.h"
 
 #define NOW   (1000 * USEC_PER_SEC)
 #define LATER (NOW + CONFIRMATION_USEC)
@@ -62,6 +62,13 @@ static void site(uint32_t n, GateKind gate) {
                         (void) host_states_add(&hosts[a], b);
                 for (uint32_t b = 1; b < a; b++)
                         meet(a, b);
+        }
+        /* Each confirms that the others have no fence records for it. */
+        for (uint32_t a = 1; a <= n; a++) {
+                fence_records_hand_over(&hosts[a]);
+                for (uint32_t b = 1; b <= n; b++)
+                        if (b != a)
+                                report(a, b);
         }
 }
 
@@ -199,9 +206,12 @@ Test(host_states, a_returning_host_learns_which_domains_were_reported_off) {
         for (int i = 0; i < 2; i++) {
                 boot(2);
                 meet(1, 2);
-                cr_expect_eq(hosts[2].fenced.n, 1, "until its gate has opened");
+                cr_expect_eq(hosts[2].fenced.n, 1, "until its images are set aside");
         }
-        hosts[2].gate_open = true;
+        fence_records_hand_over(&hosts[2]);
+        report(2, 1);
+        cr_expect_eq(peer(1, 2)->fenced.n, 1, "fenced-gate is still at work");
+        fence_records_hand_over(&hosts[2]);
         report(2, 1);
         cr_expect_eq(peer(1, 2)->fenced.n, 0);
         for (int c = 1; c < FENCED_MAX + 9; c++)
@@ -224,7 +234,9 @@ Test(host_states, the_set_shrinks_only_on_purpose) {
         HostState *h = peer(1, 2);
         cr_expect_not(host_states_may_remove(&hosts[1], h, false, NOW), "connected");
         isolate(2);
-        cr_expect(host_states_may_remove(&hosts[1], h, false, NOW), "no guests");
+        cr_expect_not(host_states_may_remove(&hosts[1], h, false, NOW), "it may rely on this host's gate");
+        cr_expect(host_states_may_remove(&hosts[1], &(HostState){ .seen = true }, false, NOW),
+                "it has never reported");
         cr_expect_not(host_states_may_remove(&hosts[1], h, true, NOW));
         confirm(1, 2);
         cr_expect(host_states_may_remove(&hosts[1], h, true, NOW), "down");
@@ -232,4 +244,30 @@ Test(host_states, the_set_shrinks_only_on_purpose) {
         cr_expect(host_states_may_remove(&hosts[1], h, true, NOW), "forgotten");
         h->configured = true;
         cr_expect_not(host_states_may_remove(&hosts[1], h, false, NOW) || is_down(1, 2, NOW));
+}
+
+Test(host_states, a_reinstalled_host_does_not_vouch_for_evidence_that_it_has_outdated) {
+        site(3, GATE_HOOK);
+        isolate(3);
+        confirm(1, 3);
+        isolate(1);
+        boot(3);
+        meet(2, 3);
+        cr_expect_eq(admission(3), ADMISSION_MAJORITY);
+        isolate(2);
+        hosts[2] = (HostStates){ .own.node = 2 };
+        (void) host_states_add(&hosts[2], 1);
+        (void) host_states_add(&hosts[2], 3);
+        host_states_begin_generation(&hosts[2], 1);
+        meet(1, 2);
+        cr_expect_not(is_down(1, 3, NOW) || is_down(2, 3, NOW));
+}
+
+Test(host_states, no_majority_opens_the_gate_while_a_peer_may_count_other_hosts) {
+        site(2, GATE_HOOK);
+        boot(2);
+        host_states_add(&hosts[2], 3)->acked = true;
+        cr_expect_eq(admission(2), ADMISSION_MAJORITY);
+        hosts[2].hosts_changed = true;
+        cr_expect_eq(admission(2), ADMISSION_NONE);
 }

@@ -92,12 +92,11 @@ Test(stalled_disk, a_guest_of_a_down_host_is_off_only_once_that_is_stored_even_i
         fixture_stop(&t);
 }
 
-Test(stalled_disk, a_new_member_is_gated_only_once_the_hook_can_know_it) {
+Test(stalled_disk, a_new_member_is_declared_only_once_that_is_stored) {
         ClusterFixture t;
 
         fixture_start(&t);
         Member *m = &t.members[2];
-        const Inventory *inventory = &t.members[0].dispatcher.inventory;
         const Peer *p = hosts_find(t.members[0].hosts, 3);
         int stall = stall_disk(m);
         policy_unref(m->dispatcher.rules.policy);
@@ -107,10 +106,10 @@ Test(stalled_disk, a_new_member_is_gated_only_once_the_hook_can_know_it) {
         hosts_configure(m->hosts);
         loop_until(t.event,
                 p->generation == m->hosts->generation && !p->inventory.stale && !p->inventory.query);
-        cr_expect_eq(inventory_count(inventory, 3, VM("3"), DOMAIN_UNGATED), 1);
+        cr_expect_not(peer_down_covers(p, VM("3")));
 
         close(stall);
-        loop_until(t.event, inventory_count(inventory, 3, VM("3"), DOMAIN_UNGATED) == 0);
+        loop_until(t.event, peer_down_covers(p, VM("3")));
         fixture_stop(&t);
 }
 

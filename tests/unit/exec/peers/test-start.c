@@ -134,7 +134,7 @@ Test(start, down_does_not_cover_a_domain_that_the_gate_of_that_host_lets_start) 
         stop_host(&t.members[2]);
         switch_off(&t, 3);
         cr_expect_eq(ask(&t, ACTION_OFF, "web3"), REPLY_FAILURE);
-        expect_record(&t.members[0], "its start gate does not hold this domain");
+        expect_record(&t.members[0], "it has not declared that its start gate holds this domain");
         expect_record(&t.members[0], "fence-virtctl host kvm3 off");
         fixture_stop(&t);
 }

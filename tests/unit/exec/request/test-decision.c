@@ -105,3 +105,21 @@ Test(decision, a_reboot_whose_start_is_slow_is_answered_like_a_completed_one) {
         d.needs_proof = true;
         cr_expect_eq(decision_operated(&d, &starting, 0), STEP_REPLY_RESULT);
 }
+
+Test(decision, a_kill_needs_a_proof_if_another_host_has_an_image_unless_the_restart_took_its_lock) {
+        Decision d = request(ACTION_REBOOT);
+
+        cr_assert_eq(locate(&d, running, saved), STEP_OPERATE);
+        cr_expect_eq(d.action, ACTION_REBOOT);
+        cr_expect_eq(
+                decision_operated(&d, &(WorkerEvent){ .result = WORKER_REBOOTED }, 0), STEP_REPLY_RESULT);
+        cr_expect_eq(
+                decision_operated(&d, &(WorkerEvent){ .result = WORKER_OFF_START_FAILED }, 0), STEP_VERIFY);
+        cr_expect_eq(locate(&d, shared, saved), STEP_OPERATE);
+        cr_expect(d.discards && d.index == 1);
+
+        d = request(ACTION_OFF);
+        cr_assert_eq(locate(&d, running, unresponsive(LISTED_SAVED)), STEP_OPERATE);
+        cr_expect_eq(decision_operated(&d, &(WorkerEvent){ .result = WORKER_OFF_PROVEN }, 0), STEP_VERIFY);
+        cr_expect_eq(locate(&d, shared, unresponsive(LISTED_SAVED)), STEP_FAIL_UNREACHABLE);
+}
