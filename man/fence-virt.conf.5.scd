@@ -235,7 +235,8 @@ Both settings take lists and may be repeated. Use the same values on all hosts.
 
 *VotingOnly=*
 	Nodes that never run guests, by name, address or node ID. They are not queried, and need neither libvirt nor
-	fence-virt. Default: none.
+	fence-virt. A node that has run fence-virt still counts as a host until it is down, or until *fence-virtctl host* _NAME_
+	*forget*. Default: none.
 
 # [Limits]
 

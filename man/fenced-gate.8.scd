@@ -24,16 +24,30 @@ The gate opens when every other host has acknowledged this one or is down, or wh
 this one, have acknowledged it. corosync's quorum is not used. If a missing host is powered off, confirm that with
 *fence-virtctl host* _NAME_ *off*.
 
-A host has a gate while fence-virt-cluster.socket or fence-virt-amqp.socket is _enabled_. The other hosts rely on it if, in
-addition, the hook is usable and every _URI=_ is the local QEMU driver. Otherwise their status shows a warning, fencing by
-Pacemaker does not count, and manual confirmations expire after ten minutes.
+A host has a gate while fence-virt-cluster.socket or fence-virt-amqp.socket is _enabled_. A new or reinstalled host starts with
+a closed gate. The other hosts rely on the gate if, in addition, libvirt calls the hook (see HOOK STATE in *fence-virt-hook*(8))
+and every _URI=_ is the local QEMU driver. Otherwise their status shows a warning, fencing by Pacemaker does not count, and
+manual confirmations expire after ten minutes. The same applies between hosts whose node lists or _VotingOnly=_ differ.
+
+# DECLARATION
+
+Each host tells the others the names and UUIDs of the domains that its gate holds, and keeps them in
+_/var/lib/fence-virt/declaration_. While it is down, only these count as off. For any other member, such as one that was added
+in the meantime, the status says so, and a request fails until the host answers or is confirmed off again. That confirmation
+lasts ten minutes.
+
+The gate holds the declared domains even if they are renamed, lose their label or leave their group, until all other hosts have
+acknowledged that. It also holds whatever the current groups make fenceable.
 
 # MANAGED SAVE IMAGES
 
 A fenced guest must not resume from older memory. Whether the gate is open or closed, its managed save image is renamed to
 _/var/lib/libvirt/qemu/save/NAME.fenced_, replacing any earlier one; delete it when no longer needed. If the directory allows
 no hard link, the image is removed. This applies to the images of all fenceable domains if the gate opens without an
-acknowledgement from every host, if this host is new to one of them, or if more than 64 domains were reported off.
+acknowledgement from every host, or if one of them has lost its state, and if more than 64 domains were fenced while this host
+was away.
+
+While a host that has an image neither answers nor is down, the guest is killed, but not reported as fenced.
 
 If libvirt cannot remove an image, or does not answer within two seconds, the domain is noted in
 _/var/lib/fence-virt-hook/outdated_, and fence-virt-start.service tries again. Other domains are unaffected. The hook refuses to
@@ -71,25 +85,21 @@ systemctl stop fence-virt-seen
 ```
 
 This needs no other fence-virt service. If the unit is inactive, start it first. Held domains start unless the stored
-inventory shows them running on another host. Disabling the socket has the same effect while it lasts. *touch /run/fence-virt-gate/open* works
-without any fence-virt program, but neither renames managed save images nor starts refused domains.
+inventory shows them running on another host. Disabling the socket has the same effect while it lasts.
+*touch /run/fence-virt-gate/open* works without any fence-virt program, but neither renames managed save images nor starts refused domains.
 
 # ASSUMPTIONS
 
 If one of these does not hold, a running guest can be reported off, or started twice:
 
 - Manual confirmations are true, and power agents do what they report.
-- A gate is not overridden, disabled or broken while another host treats its host as down. A crashing hook lets domains
-  start.
-- While a host is unreachable, it does not acquire a guest with local disks that it has not had within the last day, and no
-  second instance of a running guest is started on it.
-- A host that was removed, forgotten or declared voting-only runs no fenceable guest. Hosts are added and removed one at a
-  time.
-- A guest is not started on a returning host while a request starts it on another: the start lock binds only hosts that are
-  up.
-- libvirt begins a start within the ten seconds of its start lock, and no other host defines the name with a new UUID
-  meanwhile.
-- _/var/lib/fence-virt_ is persistent. The status shows a warning if the host states cannot be written.
+- While a host counts as down, its gate is not overridden or disabled, and its hook does not crash. If it loses
+  _/var/lib/fence-virt_, it gets its socket and its groups before its guests.
+- A host that was removed, forgotten or declared voting-only runs no fenceable guest.
+- An unreachable host is not given a second instance of a guest, a renamed copy of a new one, or one with local disks that it
+  has not had within a day.
+- Nobody starts a guest while fence-virt starts it elsewhere. The start lock prevents that only for known UUIDs, on hosts that
+  are up, for ten seconds.
 
 # SEE ALSO
 
