@@ -163,7 +163,7 @@ Each of *metrics* has *name*, *labels* and *value*; see *fence-virt-metrics*(8).
 |  *member-migrating*
 :  it may run on the other host of a migration
 |  *member-ungated*
-:  its host is down, but could start it unnoticed
+:  a host that is down has not declared it
 |  *shared-storage*
 :  once stopped, a member cannot be confirmed off
 |  *peer-unreachable*, *peer-down*

@@ -189,8 +189,8 @@ _/etc/fence-virt_, so they fail while any file there is invalid.
 	Withdraw the "down" state, whether set by confirmation, Pacemaker or maintenance.
 
 *host* _NAME_ forget
-	Drop a host that is no longer configured, and permanently treat its guests as off. Needed only if it had domains and
-	was not down when removed.
+	Drop a host that is no longer configured or only votes, and permanently treat its guests as off. Needed only if it was
+	not down when removed.
 
 *metrics* [--output=_FILE_] [--timeout=_SECONDS_]
 	Print the status as OpenMetrics text, or atomically replace _FILE_ with it. The timeout is 20 seconds by default. The exit
