@@ -84,7 +84,8 @@ Then run on kvm2:
 systemctl stop fence-virt-seen
 ```
 
-This needs no other fence-virt service. If the unit is inactive, start it first. Held domains start unless the stored
+This needs no other fence-virt service. If the unit is inactive, start it first. Stopping it within a second of
+fence-virt-gate.path, as a pattern would, is no override. Held domains start unless the stored
 inventory shows them running on another host. Disabling the socket has the same effect while it lasts.
 *touch /run/fence-virt-gate/open* works without any fence-virt program, but neither renames managed save images nor starts refused domains.
 

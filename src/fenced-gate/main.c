@@ -5,11 +5,13 @@
 #include "log.h"
 #include "verbs.h"
 
+#include <poll.h>
 #include <signal.h>
 #include <string.h>
 
 /* Just below TimeoutStopSec= of the units. */
 #define TIMEOUT_USEC (590 * USEC_PER_SEC)
+enum { QUEUEING_MSEC = 300 };
 
 /* Images are set aside also while the gate is not enforced. */
 static int open_gate(bool override) {
@@ -28,11 +30,28 @@ static void hand_over(void) {
                 (void) systemd_start(systemd, "fence-virt-start.service", false);
 }
 
+/* As by: systemctl stop 'fence-virt-*'. That queues one job after the other, in no particular order. */
+static bool is_stopped_with_others(Systemd *systemd) {
+        uint64_t ours, theirs;
+
+        (void) poll(NULL, 0, QUEUEING_MSEC);
+        return systemd_has_job(systemd, "fence-virt-gate.path", "stop") > 0 ||
+               (systemd_stop_time(systemd, "fence-virt-seen.service", &ours) >= 0 &&
+                       systemd_stop_time(systemd, "fence-virt-gate.path", &theirs) >= 0 &&
+                       theirs + USEC_PER_SEC > ours);
+}
+
 /* ExecStop= also runs for a restart and at shutdown. */
 static int override(const Gate *gate, Systemd *systemd) {
         if (systemd_has_job(systemd, "fence-virt-seen.service", "stop") <= 0 ||
                 systemd_has_job(systemd, "shutdown.target", "start") != 0)
                 return 0;
+        if (gate && is_stopped_with_others(systemd)) {
+                if (!gate_is_open())
+                        log_notice(
+                                "Not opening the start gate, because fence-virt-seen.service was stopped together with other units. To override it, start that unit and stop it alone.");
+                return 0;
+        }
         if (gate && !gate_is_open()) {
                 log_warning(
                         "Opening the start gate by override. If another host treats this one as down, run there now: fence-virtctl host NAME unknown");

@@ -93,6 +93,18 @@ int systemd_is_active(Systemd *s, const char *unit) {
         return strcmp(state, "active") == 0;
 }
 
+int systemd_stop_time(Systemd *s, const char *unit, uint64_t *ret_usec) {
+        _cleanup_free_ char *path = NULL;
+        int r = sd_bus_path_encode(MANAGER_PATH "/unit", unit, &path);
+
+        if (r >= 0)
+                r = limit_call(s);
+        if (r >= 0)
+                r = sd_bus_get_property_trivial(s->bus, NULL, path, "org.freedesktop.systemd1.Unit",
+                        "ActiveExitTimestampMonotonic", NULL, 't', ret_usec);
+        return r < 0 ? log_error_errno(r, "Failed to query the state of %s: %m", unit) : 0;
+}
+
 /* StartUnit or StopUnit. 1: s->job is queued. 0: there is no such unit. */
 static int queue_job(Systemd *s, const char *method, const char *unit) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
