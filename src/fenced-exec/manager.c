@@ -84,8 +84,7 @@ static int load_hosts(Manager *m, BackendKind backend, Cluster **cluster) {
 
         if (m->hosts && *cluster && hosts_set_nodes(m->hosts, *cluster))
                 return 0;
-        /* This waits for the disk, so a host that has no peers already does it only at its start. */
-        if (!*cluster && (m->hosts || !m->dispatcher.rules.settings))
+        if (!*cluster)
                 hosts_remove_gate(m->hosts, &m->paths.cluster, &m->paths.amqp);
         m->events = domain_events_free(m->events);
         m->hosts = hosts_free(m->hosts);

@@ -175,9 +175,10 @@ int peer_declaration_receive(
         return 0;
 }
 
-/* Each name under which the domain is a member now must be covered. If it is no member any more, any former name will do. */
-static bool covers_uuid(
-        const Declaration *declaration, const Policy *policy, const Inventory *inventory, const char *uuid) {
+/* The name that the domain has on the peer must be covered, and each name under which it is a member. If it has neither, any former name
+ * will do. */
+static bool covers_uuid(const Declaration *declaration, uint32_t node, const Policy *policy,
+        const Inventory *inventory, const char *uuid) {
         bool covered = declaration_lists(declaration, uuid, "");
 
         for (size_t i = 0; i < inventory->n; i++) {
@@ -188,7 +189,8 @@ static bool covers_uuid(
                         continue;
                 if (declaration_covers(declaration, policy, uuid, known->name))
                         covered = true;
-                else if (known->flags & DOMAIN_PRESENT && policy_is_fenceable(policy, &domain))
+                else if (known->flags & DOMAIN_PRESENT &&
+                         (known->node == node || policy_is_fenceable(policy, &domain)))
                         return false;
         }
         return covered;
@@ -200,5 +202,6 @@ bool peer_declaration_covers(const PeerDeclaration *copy, const HostState *h, co
                 return true;
         if (h->record.digest == 0) /* an older release */
                 return inventory_count(inventory, h->record.node, uuid, DOMAIN_UNGATED) == 0;
-        return host_has_current_copy(h) && covers_uuid(&copy->declaration, policy, inventory, uuid);
+        return host_has_current_copy(h) &&
+               covers_uuid(&copy->declaration, h->record.node, policy, inventory, uuid);
 }

@@ -97,5 +97,5 @@ bool fence_records_are_complete(const HostStates *s) {
                 if (!h->acked && may_have_records)
                         return false;
         }
-        return true;
+        return !s->records_lost;
 }

@@ -26,6 +26,8 @@ HostState *host_states_add(HostStates *s, uint32_t node) {
 }
 
 void host_states_remove(HostStates *s, HostState *h) {
+        if (!s->gate_open && !h->acked && host_has_reported(h))
+                s->records_lost = true;
         s->n--;
         memmove(h, h + 1, (size_t) (s->peers + s->n - h) * sizeof(*h));
 }

@@ -97,6 +97,7 @@ typedef struct HostStates {
         bool gate_open;
         bool quorate; /* according to corosync; matters only for peers with GATE_QUORUM */
         bool hosts_changed; /* a peer may rely on a declaration with another set of hosts */
+        bool records_lost; /* a peer was removed while the gate was closed, before it had sent its records */
         FencedSet fenced; /* the peers' records that fenced-gate has yet to get */
         size_t n;
         HostState peers[NODES_MAX];

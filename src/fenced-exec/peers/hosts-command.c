@@ -242,7 +242,7 @@ static int execute(Hosts *all, const HostCommand *c, FILE *f) {
         case HOST_LEAVE:
                 return leave(all, c, f);
         case HOST_START:
-                return start_permission_poll(&all->start_permission, all->dispatcher, c->name, f);
+                return start_permission_poll(&all->start_permission, all->dispatcher, all, c->name, f);
         case HOST_SETTLED:
                 return check_settled(all);
         default:

@@ -148,8 +148,10 @@ static void explain(Hosts *all, bool final) {
                         basename(all->paths->enabled));
         else
                 (void) snprintf(reason, sizeof(reason),
-                        "waiting for %s, which may still treat this host as down; quorum alone is not enough. %s",
-                        missing->address, missing->remedy);
+                        "waiting for %s, which may still treat this host as down; quorum alone is not enough. %s%s",
+                        missing->address,
+                        all->paths->outage && all->ring == 0 ? "Make sure that corosync runs here. " : "",
+                        missing->remedy);
         if (strcmp(reason, all->gate_reason) == 0)
                 return;
         memcpy(all->gate_reason, reason, sizeof(reason));
@@ -171,6 +173,8 @@ void hosts_gate_update(Hosts *all) {
                 host_states_begin_epoch(s, s->own.boot);
         if (TAKE(s->gate_open, is_open) != is_open)
                 all->report_due = true;
+        if (is_open)
+                s->records_lost = false;
         if ((is_open || !files->enabled) && take_lifting(paths))
                 fenced_set_add_all(&s->fenced);
         hand_over_records(all);

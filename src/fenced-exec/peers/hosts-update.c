@@ -245,7 +245,12 @@ static void set_remedy(const Peer *p, const HostState *s) {
 static void set_warning(Peer *p, const HostState *s) {
         char text[sizeof(p->warning)] = "";
 
-        if (s->record.gate == GATE_QUORUM || (s->connected && host_version(p->host) < PEER_VERSION_STATES))
+        if (s->voting_only)
+                (void) snprintf(text, sizeof(text),
+                        "%s is in VotingOnly=, but still counts because it has run fence-virt; run there: systemctl disable --now %s, then here: fence-virtctl host %u forget",
+                        s->name, basename(p->all->paths->enabled), s->record.node);
+        else if (s->record.gate == GATE_QUORUM ||
+                 (s->connected && host_version(p->host) < PEER_VERSION_STATES))
                 (void) snprintf(text, sizeof(text),
                         "%s runs an older release, which declares no start gate; upgrade it", s->name);
         else if (s->record.gate == GATE_NONE)
@@ -256,18 +261,14 @@ static void set_warning(Peer *p, const HostState *s) {
                 (void) snprintf(text, sizeof(text),
                         "%s runs an older release, which does not declare the domains that its start gate holds; upgrade it",
                         s->name);
-        else if (s->voting_only)
-                (void) snprintf(text, sizeof(text),
-                        "%s is in VotingOnly=, but still counts because it has run fence-virt; disable %s there, then run here: fence-virtctl host %u forget",
-                        s->name, basename(p->all->paths->enabled), s->record.node);
         else if (host_states_counts_others(&p->all->states, s))
                 (void) snprintf(text, sizeof(text),
                         "%s counts other hosts than this one, so only a manual confirmation can mark it down; compare %s, VotingOnly= and \"fence-virtctl host\" on both",
                         s->name, p->all->cluster->kind->nodes);
         else if (p->rejection[0])
                 (void) snprintf(text, sizeof(text),
-                        "fencing %s does not prove a power cut: %s; see PowerAgents= in fence-virt.conf(5)",
-                        s->name, p->rejection);
+                        "fencing %s does not prove a power cut: %s; see fenced-outage(8)", s->name,
+                        p->rejection);
         if (text[0] && strcmp(text, p->warning) != 0)
                 log_warning("Warning: %s.", text);
         memcpy(p->warning, text, sizeof(text));

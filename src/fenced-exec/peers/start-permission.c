@@ -4,6 +4,7 @@
 
 #include "backends/absence.h"
 #include "ellipsize.h"
+#include "peers/hosts-health.h"
 #include "start-lock.h"
 #include "wire.h"
 
@@ -23,6 +24,7 @@ typedef struct Search {
 
 struct StartPermission {
         Dispatcher *dispatcher;
+        const Hosts *hosts;
         char domain[256]; /* as in the command; "" if there is no check */
         FenceRequest request; /* only the name and the UUID */
         Backends peers,
@@ -70,6 +72,10 @@ static void on_locked(const char *why, void *userdata) {
         decide(p, why ? EBUSY : 0);
 }
 
+static bool is_ruled_out(const StartPermission *p, const Backend *peer) {
+        return peer->off && hosts_down_covers(p->hosts, peer->node, p->request.uuid);
+}
+
 static bool holds_back(StartPermission *p, const Backend *silent) {
         Lookup lookup = { .kind = LOOKUP_UNREACHABLE, .other_host = true, .node = silent->node };
 
@@ -88,7 +94,7 @@ static void take_lock(StartPermission *p) {
 
                 if (!p->silent[i])
                         p->answering.list[p->answering.n++] = peer;
-                else if (!peer->off && holds_back(p, peer)) {
+                else if (!is_ruled_out(p, peer) && holds_back(p, peer)) {
                         decide(p, EBUSY);
                         return;
                 }
@@ -126,6 +132,14 @@ static void on_answer(Task *t, const WorkerEvent *event, const WorkerRecord *rec
                 decide(p, EEXIST);
                 return;
         }
+        /* That host would refuse the lock, and each attempt would lock the domain out of all others. */
+        if (event->result == WORKER_FOUND && strcmp(event->proof, WORKER_SAVED) == 0) {
+                ellipsize(p->text, sizeof(p->text),
+                        "it is saved on %s. Start it there, or run there: virsh managedsave-remove %s",
+                        t->backend->address, event->uuid);
+                decide(p, EBUSY);
+                return;
+        }
         if (event->result == WORKER_FOUND)
                 add_uuid(&p->set, event->uuid);
         else if (event->result != WORKER_NOT_FOUND || t->backend->off)
@@ -148,11 +162,12 @@ static void search_peer(StartPermission *p, size_t peer, const char *target) {
                 p->n_pending++;
 }
 
-static void begin(StartPermission *p, Dispatcher *dispatcher, const char *domain) {
+static void begin(StartPermission *p, Dispatcher *dispatcher, const Hosts *hosts, const char *domain) {
         const Backends *where = dispatcher->inventory.where;
 
         reset(p);
         p->dispatcher = dispatcher;
+        p->hosts = hosts;
         p->error = EAGAIN;
         (void) snprintf(p->domain, sizeof(p->domain), "%s", domain);
         memcpy(p->request.uuid, domain, WIRE_UUID_SIZE);
@@ -161,7 +176,7 @@ static void begin(StartPermission *p, Dispatcher *dispatcher, const char *domain
         for (size_t i = 0; where && i < where->n; i++) {
                 Backend *peer = where->list[i];
 
-                if (!peer->type->is_peer || peer->type->can == 0 || peer->off)
+                if (!peer->type->is_peer || peer->type->can == 0 || is_ruled_out(p, peer))
                         continue;
                 p->peers.list[p->peers.n] = backend_ref(peer);
                 search_peer(p, p->peers.n, p->request.uuid);
@@ -171,8 +186,8 @@ static void begin(StartPermission *p, Dispatcher *dispatcher, const char *domain
                 take_lock(p);
 }
 
-int start_permission_poll(
-        StartPermission **permission, Dispatcher *dispatcher, const char *domain, FILE *reply) {
+int start_permission_poll(StartPermission **permission, Dispatcher *dispatcher, const Hosts *hosts,
+        const char *domain, FILE *reply) {
         if (strcspn(domain, " ") != WIRE_UUID_SIZE || strlen(domain) <= WIRE_UUID_SIZE + 1) {
                 (void) fputs("Expected a UUID and a name.", reply);
                 return EINVAL;
@@ -184,7 +199,7 @@ int start_permission_poll(
                 return ENOMEM;
         if (strcmp(p->domain, domain) != 0 ||
                 (p->error != EAGAIN && now_monotonic() > p->decided_usec + KEEP_USEC))
-                begin(p, dispatcher, domain);
+                begin(p, dispatcher, hosts, domain);
         int error = p->error;
         (void) fputs(error == EAGAIN ? "waiting for the other hosts." : p->text, reply);
         if (error != EAGAIN)

@@ -83,7 +83,8 @@ static bool is_listed(const char *path, const char *name, const GateDomain *doma
 
 /* In this order, because fenced-gate writes what comes later before it removes what comes earlier. */
 bool image_is_outdated(const char *name, const GateDomain *domain) {
-        return is_listed(GATE_DIR "/" GATE_PERMIT, name, domain) ||
+        return (domain->fenceable && gate_lifting_is_unnoticed()) ||
+               is_listed(GATE_DIR "/" GATE_PERMIT, name, domain) ||
                is_listed(GATE_DIR "/" GATE_FENCED, name, domain) || image_is_marked(name);
 }
 

@@ -20,6 +20,10 @@ static bool may_exist(const char *path) {
         return access(path, F_OK) == 0 || (errno != ENOENT && errno != ENOTDIR);
 }
 
+static bool socket_is_enabled(void) {
+        return may_exist(CLUSTER_ENABLED_PATH) || may_exist(AMQP_ENABLED_PATH);
+}
+
 static void load_stored(Gate *gate) {
         _cleanup_free_ char *declaration = NULL, *old_list = NULL;
 
@@ -51,7 +55,7 @@ bool gate_load(Gate *ret) {
         _cleanup_(rules_done) Rules rules = {};
 
         *ret = (Gate){};
-        if (!may_exist(CLUSTER_ENABLED_PATH) && !may_exist(AMQP_ENABLED_PATH))
+        if (!socket_is_enabled())
                 return false;
         load(ret, &rules);
         if (ret->old_list || may_exist(STATE_DIR "/" GATE_DECLARATION))
@@ -69,6 +73,10 @@ void gate_done(Gate *gate) {
 
 bool gate_is_open(void) {
         return access(GATE_DIR "/" GATE_OPEN, F_OK) == 0;
+}
+
+bool gate_lifting_is_unnoticed(void) {
+        return access(GATE_DIR "/" GATE_REASON, F_OK) == 0 && !gate_is_open() && !socket_is_enabled();
 }
 
 int gate_marker_create(const char *path, bool durable) {

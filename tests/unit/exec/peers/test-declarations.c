@@ -161,3 +161,36 @@ Test(declarations, a_kill_stays_recorded_until_the_peer_has_dealt_with_its_image
         loop_until(t.event, !fence_records_have(state_of(&t, 2), VM("9")));
         fixture_stop(&t);
 }
+
+Test(declarations, a_domain_that_the_down_host_knows_under_an_undeclared_name_is_not_covered) {
+        ClusterFixture t;
+
+        fixture_start(&t);
+        set_groups(&t.members[2], "member renamed\n");
+        lose(&t, 3);
+        t.members[0].domains[1] = (FakeDomain){ "renamed", VM("9"), POWER_NOT_HERE };
+        cr_expect_eq(ask(&t, ACTION_STATUS, "renamed"), REPLY_FAILURE);
+        expect_record(&t.members[0], "kvm3: it has not declared");
+        fixture_stop(&t);
+}
+
+static int ask_to_start(ClusterFixture *t, const char *domain) {
+        _cleanup_(fclosep) FILE *reply = fopen("/dev/null", "we");
+        Hosts *hosts = t->members[0].hosts;
+        int error;
+
+        loop_until(t->event, (error = start_permission_poll(&hosts->start_permission, hosts->dispatcher,
+                                      hosts, domain, reply)) != EAGAIN);
+        return error;
+}
+
+Test(declarations, a_held_start_waits_for_a_down_host_that_has_the_domain_but_has_not_declared_it) {
+        ClusterFixture t;
+
+        fixture_start(&t);
+        set_groups(&t.members[2], "member web3\n");
+        lose(&t, 3);
+        cr_expect_eq(ask_to_start(&t, VM("9") " spare"), EBUSY);
+        cr_expect_eq(ask_to_start(&t, VM("3") " web3"), 0);
+        fixture_stop(&t);
+}

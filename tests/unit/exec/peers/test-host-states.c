@@ -271,3 +271,11 @@ Test(host_states, no_majority_opens_the_gate_while_a_peer_may_count_other_hosts)
         hosts[2].hosts_changed = true;
         cr_expect_eq(admission(2), ADMISSION_NONE);
 }
+
+Test(host_states, the_records_of_a_peer_that_is_removed_before_the_gate_opens_are_missed) {
+        site(2, GATE_HOOK);
+        boot(2);
+        host_states_remove(&hosts[2], peer(2, 1));
+        cr_expect_eq(admission(2), ADMISSION_ALL);
+        cr_expect_not(fence_records_are_complete(&hosts[2]));
+}
