@@ -231,7 +231,8 @@ Both settings take lists and may be repeated. Use the same values on all hosts.
 
 *PowerAgents=*
 	Fence agents that cut a host's power, in addition to those listed in *fenced-outage*(8), spelled as the _type_ of the
-	stonith resource. At most 1022 bytes. Default: none.
+	stonith resource. Listing an agent accepts its known flaws, but not a device's unsafe options, such as _method=cycle_.
+	*fenced-outage*(8) has the remedy for each warning. At most 1022 bytes. Default: none.
 
 *VotingOnly=*
 	Nodes that never run guests, by name, address or node ID. They are not queried, and need neither libvirt nor

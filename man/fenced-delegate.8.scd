@@ -108,6 +108,7 @@ fence_azure_arm        hibernated
 fence_amt              sleeping
 fence_ibmz             any state except operating or active
 fence_lpar             suspended, migrating, not available
+fence_zvmip            not defined
 ```
 
 Such a machine could resume work that has failed over. With these agents, fencing therefore succeeds only if the agent found
@@ -120,12 +121,26 @@ _fence_virsh_ also reports success when libvirt fails to kill QEMU, for example 
 seconds, so a power-off that takes that long, including the login, fails. _TrustOff=yes_ accepts this risk too: a QEMU that
 cannot be killed then counts as off.
 
-Without _TrustOff=yes_, _off_ and _reboot_ always fail with unknown agents and these two, and _status_ does unless the
+Without _TrustOff=yes_, _off_ and _reboot_ always fail with unknown agents and the following ones, and _status_ does unless the
 machine is on:
 
 ```
 fence_ecloud           any state except online
 fence_skalar           suspended, starting, or on a node that is offline
+fence_raritan_px3      does not read the state again after switching
+fence_apc_snmp         any state except on
+fence_cisco_ucs        missing blade, or any state except on
+fence_emerson          any state except on
+fence_ibmblade         any state except on
+fence_ilo3_ssh         any state except on
+fence_ilo4_ssh         any state except on
+fence_ilo5_ssh         any state except on
+fence_ilo_mp           any state except on
+fence_ilo_ssh          any state except on
+fence_intelmodular     any state except on
+fence_ipdu             any state except on
+fence_tripplite_snmp   any state except on
+fence_wti              a plug group with no plug that is on
 ```
 
 _list_ shows a machine as off if the agent's _list-status_ does so for its PLUG, and otherwise as on. That is no proof.

@@ -31,35 +31,38 @@ its power:
   excludes the node. No device may be registered outside the CIB. Watchdog fencing without a device counts.
 
 A device does not count if it maps off or reboot to another action, or sets _network_fencing_ or _missing_as_off_. Remove
-these two instead of setting them to _false_, which the agents also treat as enabled. Each fence is evaluated once, against
-the configuration when it is first seen. Devices are also checked every minute, and *fence-virtctl* warns if a fence would
-not count.
+these two instead of setting them to _false_, which the agents also treat as enabled. Except with sbd, _method_ must be
+_onoff_ or unset: with _cycle_, a reboot succeeds before the power is gone. _fence_gce_ defaults to _cycle_, and needs
+_method=onoff_.
+
+Each fence is evaluated once, against the configuration when it is first seen. Devices are also checked every minute, and
+*fence-virtctl* warns if a fence would not count.
 
 The known power agents are, with the prefix "fence\_":
 
 ```
-alom amt_ws apc apc_snmp bladecenter cdu cisco_ucs cyberpower_ssh drac
-drac5 eaton_snmp eaton_ssh emerson eps epsr2 hds_cb hpblade ibmblade
-idrac ilo ilo2 ilo3 ilo3_ssh ilo4 ilo4_ssh ilo5 ilo5_ssh ilo_moonshot
-ilo_mp ilo_ssh imm intelmodular ipdu ipmilan ipmilanplus ironic lindypdu
-netio powerman raritan raritan_px3 redfish rsa rsb shelly_gen2
-tripplite_snmp wti sbd watchdog docker gce hetzner_cloud ibm_powervs
-ibm_vpc kubevirt ldom openstack rhevm virt xenapi xvm zvmip
+alom amt_ws apc bladecenter cdu cyberpower_ssh docker drac drac5
+eaton_snmp eaton_ssh eps epsr2 gce hds_cb hetzner_cloud hpblade
+ibm_powervs ibm_vpc idrac ilo ilo2 ilo3 ilo4 ilo5 ilo_moonshot imm
+ipmilan ipmilanplus ironic kubevirt ldom lindypdu netio openstack
+powerman raritan redfish rsa rsb sbd shelly_gen2 watchdog xenapi
 ```
 
 And from cluster-glue:
 
 ```
-apcmaster apcmastersnmp baytech bladehpi cyclades drac3 ibmhmc ipmilan
-wti_mpc wti_nps external/drac5 external/ibmrsa external/ipmi
-external/rackpdu external/riloe external/sbd external/vcenter
+external/riloe external/sbd external/vcenter
 ```
 
 Add others with _PowerAgents=_ in *fence-virt.conf*(5).
 
-Some agents report a suspended or saved machine as off, and succeed without stopping it. Such a host could resume with its
-guests running. These are _external/libvirt_ and those in the table of *fenced-delegate*(8), such as _fence_virsh_,
-_fence_pve_ and _fence_vmware_rest_. List one in _PowerAgents=_ only if the hosts are never in such a state.
+These agents can succeed while the host runs or can resume. List one in _PowerAgents=_ only if you accept that:
+
+- Those in the tables of *fenced-delegate*(8). For example, _fence_virsh_ and _fence_vmware_rest_ report a suspended machine
+  as off, and _fence_cisco_ucs_, _fence_apc_snmp_ and _fence_ilo5_ssh_ an unknown power state.
+- _fence_virt_, _fence_xvm_ and _external/libvirt_, which report a saved or migrated machine as off.
+- _fence_rhevm_, which reports an unknown power state as off.
+- _external/drac5_, _external/ibmrsa_, _external/ipmi_ and _external/rackpdu_, which do not read the power state back.
 
 Agents that are known to cut only storage or network access, such as _fence_scsi_, do not count even if they are listed.
 

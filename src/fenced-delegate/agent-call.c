@@ -167,6 +167,9 @@ void agent_explain_distrust(Job *j, const Agent *a) {
                         a->name, known->also_off,
                         known->kind == AGENT_POWER_IF_RUNNING ? "it can fence only a running machine"
                                                               : "its status proves nothing");
+        else if (known->flaw)
+                job_set_message(j, "%s %s. To accept that risk, set TrustOff=yes in " DELEGATE_CONF, a->name,
+                        known->flaw);
         else
                 job_set_message(j,
                         "%s is not known to power machines off. If it does, set TrustOff=yes in " DELEGATE_CONF,

@@ -12,6 +12,7 @@
 typedef struct Device {
         const char *agent;
         const char *bad_option; /* which makes it succeed without a power cut */
+        bool sets_onoff, sets_other_method;
         bool has_list, lists_node, ignores_list;
 } Device;
 
@@ -56,6 +57,10 @@ static void read_option(
                 device->lists_node = device->lists_node || mentions(value, node);
         } else if (ONE_OF(name, "pcmk_host_check") && !ONE_OF(value, "static-list"))
                 device->ignores_list = true;
+        else if (ONE_OF(name, "method") && !ONE_OF(value, "onoff"))
+                device->sets_other_method = true;
+        else if (strcmp(name, "method") == 0)
+                device->sets_onoff = device->sets_onoff || !conditional;
         else if ((ONE_OF(name, "action", "pcmk_off_action", "pcmk_reboot_action") &&
                          !ONE_OF(value, "", "off", "reboot", "poweroff", "reset")) ||
                  /* The agents test only whether these are present, so "false" enables them too. */
@@ -92,22 +97,75 @@ static Device read_device(xmlNodePtr primitive, const char *node) {
         return device;
 }
 
+/* With method=cycle, a reboot succeeds as soon as the command is accepted. sbd has no other way to reboot, and waits. */
+static bool may_cycle(const Device *device) {
+        const FenceAgent *agent = fence_agent_find(device->agent);
+
+        return agent->kind != AGENT_WATCHDOG &&
+               (device->sets_other_method || (agent->cycles_by_default && !device->sets_onoff));
+}
+
 static bool cuts_power(const FenceDevices *d, const Device *device) {
-        return *device->agent && is_allowed(d, device->agent) && !device->bad_option;
+        return *device->agent && is_allowed(d, device->agent) && !device->bad_option && !may_cycle(device);
+}
+
+static bool could_cut_power(const Device *device) {
+        AgentKind kind = fence_agent_find(device->agent)->kind;
+
+        return *device->agent && kind != AGENT_FABRIC && kind != AGENT_NO_POWER;
+}
+
+/* Writes why the device fails cuts_power(), and the remedy. */
+static void reject_device(
+        const FenceDevices *d, const char *id, const Device *device, char ret[static REJECTION_SIZE]) {
+        const FenceAgent *agent = fence_agent_find(device->agent);
+
+        if (device->bad_option)
+                (void) snprintf(ret, REJECTION_SIZE, "device %.64s sets %.64s; remove that option", id,
+                        device->bad_option);
+        else if (is_allowed(d, device->agent) && may_cycle(device))
+                (void) snprintf(ret, REJECTION_SIZE,
+                        "device %.64s reboots without waiting for the power to go; set method=onoff on it",
+                        id);
+        else if (!could_cut_power(device))
+                (void) snprintf(ret, REJECTION_SIZE,
+                        "device %.48s uses %.32s, which %s; put it in a fencing level with a power device",
+                        id, device->agent,
+                        agent->kind == AGENT_FABRIC ? "only cuts storage or network access"
+                                                    : "cuts no power");
+        else if (agent->also_off)
+                (void) snprintf(ret, REJECTION_SIZE,
+                        "device %.48s uses %.24s, which reports %.32s machines as off; to accept that, add it to PowerAgents=",
+                        id, device->agent, agent->also_off);
+        else if (agent->flaw)
+                (void) snprintf(ret, REJECTION_SIZE,
+                        "device %.48s uses %.24s, which %.48s; to accept that, add it to PowerAgents=", id,
+                        device->agent, agent->flaw);
+        else
+                (void) snprintf(ret, REJECTION_SIZE,
+                        "device %.48s uses %.48s, which is not a known power agent; if it is one, add it to PowerAgents=",
+                        id, device->agent);
 }
 
 /* All devices of a level must succeed, so one that cuts power is enough. */
-static bool level_cuts_power(const FenceDevices *d, xmlNodePtr level, const char *node) {
+static void check_level(
+        const FenceDevices *d, xmlNodePtr level, const char *node, char ret[static REJECTION_SIZE]) {
         _cleanup_free_ char *ids = strdup(xml_get(level, "devices"));
+        char rejection[REJECTION_SIZE];
 
+        (void) snprintf(rejection, sizeof(rejection),
+                "level %.9s (%.120s) has no known power agent; add one", xml_get(level, "index"),
+                xml_get(level, "devices"));
         for (char *rest = ids, *id; (id = strsep(&rest, ","));) {
                 xmlNodePtr primitive = xml_first(level, "//primitive[@id=$id]", id);
                 const Device device = read_device(primitive, node);
 
                 if (cuts_power(d, &device) || (!primitive && strcmp(id, "watchdog") == 0))
-                        return true;
+                        return;
+                if (could_cut_power(&device))
+                        reject_device(d, id, &device, rejection);
         }
-        return false;
+        memcpy(ret, rejection, sizeof(rejection));
 }
 
 static bool level_targets(xmlNodePtr level, const char *node) {
@@ -139,24 +197,9 @@ static bool check_levels(const FenceDevices *d, const char *node, char ret[stati
                 if (!level_targets(level, node))
                         continue;
                 any = true;
-                if (!level_cuts_power(d, level, node))
-                        (void) snprintf(ret, REJECTION_SIZE, "level %.9s (%.120s) has no known power agent",
-                                xml_get(level, "index"), xml_get(level, "devices"));
+                check_level(d, level, node, ret);
         }
         return any;
-}
-
-static void reject_agent(const char *device, const char *name, char ret[static REJECTION_SIZE]) {
-        const FenceAgent *agent = fence_agent_find(name);
-
-        if (agent->also_off)
-                (void) snprintf(ret, REJECTION_SIZE,
-                        "device %.64s uses %.32s, which reports %.32s machines as off", device, name,
-                        agent->also_off);
-        else
-                (void) snprintf(ret, REJECTION_SIZE, "device %.64s uses %.64s, which %s", device, name,
-                        agent->kind == AGENT_FABRIC ? "only cuts storage or network access"
-                                                    : "is not a known power agent");
 }
 
 static bool check_devices(const FenceDevices *d, const char *node, char ret[static REJECTION_SIZE]) {
@@ -171,11 +214,8 @@ static bool check_devices(const FenceDevices *d, const char *node, char ret[stat
                 if (device.has_list && !device.lists_node && !device.ignores_list)
                         continue;
                 any = true;
-                if (device.bad_option)
-                        (void) snprintf(ret, REJECTION_SIZE, "device %.64s sets %.64s",
-                                xml_get(primitive, "id"), device.bad_option);
-                else if (!cuts_power(d, &device))
-                        reject_agent(xml_get(primitive, "id"), device.agent, ret);
+                if (!cuts_power(d, &device))
+                        reject_device(d, xml_get(primitive, "id"), &device, ret);
         }
         return any;
 }

@@ -28,6 +28,9 @@ typedef struct FenceAgent {
         const char *also_off; /* the other states that it reports as off, as in "... machines"; or NULL */
         /* After this time the platform may give up stopping a machine, which the agent then reports as powered off. 0: never */
         unsigned gives_up_sec;
+        const char *
+                flaw; /* why it is AGENT_UNTRUSTED, as in "the agent ...", unless also_off says so; or NULL */
+        bool cycles_by_default; /* without method=onoff, its reboot does not wait for the power to go */
 } FenceAgent;
 
 /* Never NULL: an unknown agent is AGENT_UNTRUSTED, with the name "". */

@@ -143,6 +143,10 @@ Test(proof, off_succeeds_only_with_proof_and_a_lookup_predicts_it) {
                 { "fence_nutanix_ahv", SUSPENDED, POWER_UNKNOWN, ACTION_OFF, WORKER_FAILED, SUSPENDED,
                         "paused" },
                 { "fence_skalar", RUNNING, POWER_ON, ACTION_OFF, WORKER_FAILED, RUNNING, "unreachable" },
+                { "fence_cisco_ucs", RUNNING, POWER_ON, ACTION_OFF, WORKER_FAILED, RUNNING,
+                        "unknown power state as off. To accept that risk, set TrustOff=yes" },
+                { "fence_cisco_ucs" TRUSTED, RUNNING, POWER_ON, ACTION_OFF, WORKER_OFF_PROVEN, STOPPED },
+                { "fence_zvmip", STOPPED, POWER_UNKNOWN, ACTION_OFF, WORKER_FAILED, STOPPED, "undefined" },
                 { "fence_site", STOPPED, POWER_UNKNOWN, ACTION_OFF, WORKER_FAILED, STOPPED, "TrustOff=yes" },
                 { "fence_site", RUNNING, POWER_ON, ACTION_OFF, WORKER_FAILED, RUNNING, "TrustOff=yes" },
                 { "fence_site" TRUSTED, RUNNING, POWER_ON, ACTION_OFF, WORKER_OFF_PROVEN, STOPPED },
@@ -295,6 +299,7 @@ Test(proof, the_manual_lists_the_agents_of_the_table) {
                 cr_expect_eq(fence_agent_find(a->name), a, "%s is in the table twice", a->name);
                 cr_expect_eq(has_word(power_agents, a->name + (has_prefix ? strlen("fence_") : 0)),
                         a->kind == AGENT_POWER || a->kind == AGENT_WATCHDOG, "%s", a->name);
-                cr_expect(!a->also_off || !has_prefix || has_word(delegate, a->name), "%s", a->name);
+                if ((a->also_off || a->flaw) && has_prefix && !agent_forbidden_reason(a->name))
+                        cr_expect(has_word(delegate, a->name), "%s", a->name);
         }
 }

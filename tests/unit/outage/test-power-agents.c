@@ -57,6 +57,25 @@ Test(power_agents, every_way_to_fence_the_node_must_cut_power) {
                 { "level 2", IPMI PING,
                         LEVEL("target='kvm2'", "1", "ipmi") LEVEL("target='kvm2'", "2", "ping") },
                 { "level 1", IPMI, LEVEL("target='kvm2'", "1", "missing") },
+                { "set method=onoff", DEVICE("x", "fence_ipmilan", OPTION("method", "cycle")) },
+                { "set method=onoff", DEVICE("x", "fence_ipmilan", OPTION("method", "\"Cycle\"")) },
+                { "set method=onoff", DEVICE("listed", "fence_pve", OPTION("method", "cycle")) },
+                { "set method=onoff", PING DEVICE("x", "fence_ipmilan", OPTION("method", "cycle")),
+                        LEVEL("target='kvm2'", "1", "x,ping") },
+                { NULL, DEVICE("x", "fence_ipmilan", OPTION("method", "onoff")) },
+                { NULL, DEVICE("x", "fence_sbd", OPTION("method", "cycle")) },
+                { "set method=onoff", DEVICE("x", "fence_gce", "") },
+                { "set method=onoff", DEVICE("x", "fence_gce", "<rule/>" OPTION("method", "onoff")) },
+                { "set method=onoff", DEVICE("x", "fence_gce", OPTION("METHOD", "onoff")) },
+                { NULL, DEVICE("x", "fence_gce", OPTION("method", "onoff")) },
+                { "unknown power state as off; to accept that, add it to PowerAgents=",
+                        DEVICE("x", "fence_cisco_ucs", "") },
+                { "unknown power state", DEVICE("x", "fence_ilo5_ssh", ""),
+                        LEVEL("target='kvm2'", "1", "x") },
+                { NULL, DEVICE("listed", "fence_apc_snmp", "") },
+                { "does not read the power state back", DEVICE("x", "external/ipmi", "") },
+                { "reports undefined machines as off", DEVICE("x", "fence_zvmip", "") },
+                { "reports saved or migrated machines as off", DEVICE("x", "fence_xvm", "") },
                 { "not in the CIB", IPMI, .registered = "<item name='device'>manual</item>" },
         };
         char xml[2048], rejection[REJECTION_SIZE];
@@ -73,7 +92,7 @@ Test(power_agents, every_way_to_fence_the_node_must_cut_power) {
 
                 power_agents_check(
                         &(FenceDevices){ xmlDocGetRootElement(cib), xmlDocGetRootElement(registered),
-                                "fence_site\nfence_pve\nfence_mpath\n" },
+                                "fence_site\nfence_pve\nfence_mpath\nfence_apc_snmp\n" },
                         "kvm2", rejection);
                 cr_expect(rows[i].rejection ? strstr(rejection, rows[i].rejection) != NULL : !rejection[0],
                         "row %zu: %s", i, rejection);
