@@ -28,7 +28,9 @@ its power:
 - If the node has fencing levels in the CIB, each level must include a power agent. Other devices in the same level, such as
   *fence_heuristics_ping*, are harmless.
 - Otherwise every device, including disabled ones, must use a power agent, unless its _pcmk_host_list_ or _pcmk_host_map_
-  excludes the node. No device may be registered outside the CIB. Watchdog fencing without a device counts.
+  excludes the node. Watchdog fencing without a device counts.
+- In both cases, no device may be registered outside the CIB. Each host sees, and warns of, only the devices registered on
+  itself. Pacemaker does not list levels made with *stonith_admin --register-level*; do not use that command.
 
 A device does not count if it maps off or reboot to another action, or sets _network_fencing_ or _missing_as_off_. Remove
 these two instead of setting them to _false_, which the agents also treat as enabled. Except with sbd, _method_ must be

@@ -22,6 +22,8 @@ static const char *why_unusable(xmlNodePtr status, const FenceDevices *devices) 
                 return "Pacemaker has no quorum";
         if (xml_first(status, "summary/cluster_options[@stonith-enabled='false']", ""))
                 return "fencing is disabled in Pacemaker (stonith-enabled=false)";
+        if (!xml_first(devices->registered, "status[@code='0']", ""))
+                return "Pacemaker's fencer does not list its devices; check stonith_admin --list-registered";
         return NULL;
 }
 

@@ -220,7 +220,7 @@ static bool check_devices(const FenceDevices *d, const char *node, char ret[stat
         return any;
 }
 
-/* stonith_admin --register bypasses the CIB. */
+/* stonith_admin --register bypasses the CIB. So does --register-level, which can add such a device to the CIB's levels. */
 static void check_registered(const FenceDevices *d, char ret[static REJECTION_SIZE]) {
         _cleanup_nodes_ xmlXPathObjectPtr ids =
                 xml_select(d->registered, "//item[@name='device']/text()", "");
@@ -229,7 +229,9 @@ static void check_registered(const FenceDevices *d, char ret[static REJECTION_SI
                 const char *id = (const char *) xml_item(ids, i)->content;
 
                 if (strcmp(id, "watchdog") != 0 && !xml_first(d->configuration, "//primitive[@id=$id]", id))
-                        (void) snprintf(ret, REJECTION_SIZE, "device %.64s is not in the CIB", id);
+                        (void) snprintf(ret, REJECTION_SIZE,
+                                "device %.48s is not in the CIB; run stonith_admin --deregister %.48s", id,
+                                id);
         }
 }
 
@@ -242,9 +244,7 @@ void power_agents_check(const FenceDevices *d, const char *node, char ret[static
                                     "crm_config//nvpair[@name='have-watchdog' and @value='true']", "");
 
         ret[0] = '\0';
-        if (check_levels(d, node, ret))
-                return;
-        if (!check_devices(d, node, ret) && !has_watchdog)
+        if (!check_levels(d, node, ret) && !check_devices(d, node, ret) && !has_watchdog)
                 (void) snprintf(ret, REJECTION_SIZE, "no fence device is configured for it");
         check_registered(d, ret);
 }

@@ -16,6 +16,9 @@
 #define EVENT(action, rest) "<fence_event action=\"" action "\" target=\"kvm3\" origin=\"kvm1\" " rest "/>"
 #define DONE                EVENT("reboot", "status=\"success\" delegate=\"kvm1\" completed=\"2026-12-23 16:09:51Z\"")
 
+#define CIB              "<configuration><resources/></configuration>"
+#define REGISTERED(code) "<pacemaker-result><status code=\"" code "\"/></pacemaker-result>"
+
 enum { DONE_SEC = 1798042191 };
 
 static size_t read_all(const char *quorum, const char *options, const char *device, const char *node,
@@ -27,7 +30,7 @@ static size_t read_all(const char *quorum, const char *options, const char *devi
                 "<fence_history>%s</fence_history><status code=\"0\" message=\"OK\"/></pacemaker-result>",
                 quorum, options, node, device, events);
 
-        return pacemaker_parse(&(PacemakerOutput){ xml, "<configuration><resources/></configuration>", "" },
+        return pacemaker_parse(&(PacemakerOutput){ xml, CIB, REGISTERED("0") },
                 &(OutageQuery){ .local_node = 1 }, DONE_SEC + 5, ret, 8, ret_why);
 }
 
@@ -105,4 +108,20 @@ Test(pacemaker, reports_why_the_output_is_unusable) {
                              8, &why),
                 0);
         cr_expect(why);
+}
+
+Test(pacemaker, an_unreadable_list_of_devices_proves_nothing) {
+        static const char *const lists[] = { "", "<pacemaker-res", "<pacemaker-result/>",
+                REGISTERED("102") };
+        static const char status[] = "<pacemaker-result><summary>" QUORUM OPTIONS "</summary><nodes>" NODE
+                                     "</nodes></pacemaker-result>";
+        const char *why;
+        FenceStatus f[8];
+
+        for (size_t i = 0; i < ELEMENTSOF(lists); i++) {
+                cr_expect_eq(pacemaker_parse(&(PacemakerOutput){ status, CIB, lists[i] }, &(OutageQuery){},
+                                     0, f, 8, &why),
+                        0);
+                cr_expect(why && strstr(why, "--list-registered"), "%s", lists[i]);
+        }
 }

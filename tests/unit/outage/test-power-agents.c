@@ -76,6 +76,8 @@ Test(power_agents, every_way_to_fence_the_node_must_cut_power) {
                 { "does not read the power state back", DEVICE("x", "external/ipmi", "") },
                 { "reports undefined machines as off", DEVICE("x", "fence_zvmip", "") },
                 { "reports saved or migrated machines as off", DEVICE("x", "fence_xvm", "") },
+                { "--deregister manual", IPMI, LEVEL("target='kvm2'", "1", "ipmi"),
+                        .registered = "<item name='device'>manual</item>" },
                 { "not in the CIB", IPMI, .registered = "<item name='device'>manual</item>" },
         };
         char xml[2048], rejection[REJECTION_SIZE];
