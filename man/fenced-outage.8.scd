@@ -28,7 +28,7 @@ its power:
 - If the node has fencing levels in the CIB, each level must include a power agent. Other devices in the same level, such as
   *fence_heuristics_ping*, are harmless.
 - Otherwise every device, including disabled ones, must use a power agent, unless its _pcmk_host_list_ or _pcmk_host_map_
-  excludes the node. Watchdog fencing without a device counts.
+  excludes the node. Watchdog fencing without a device counts, see SBD.
 - In both cases, no device may be registered outside the CIB. Each host sees, and warns of, only the devices registered on
   itself. Pacemaker does not list levels made with *stonith_admin --register-level*; do not use that command.
 
@@ -68,6 +68,23 @@ These agents can succeed while the host runs or can resume. List one in _PowerAg
 
 Agents that are known to cut only storage or network access, such as _fence_scsi_, do not count even if they are listed.
 
+# SBD
+
+Pacemaker reports a fence by sbd as successful after a timeout, even if sbd does not run on the target. sbd stops with
+corosync, for example on *pcs cluster stop*, while the guests keep running.
+
+A node depends on sbd if one of its devices or levels relies on sbd alone. It also does if _stonith-watchdog-timeout_ is not
+0, unless a _fence_watchdog_ device with the ID _watchdog_ excludes it. A fence of such a node counts only if both hold:
+
+- sbd was connected to corosync on that node when it was last a member. This requires _SBD_PACEMAKER=yes_, sbd's default.
+  It is checked every minute, and *fence-virtctl* warns otherwise.
+- Pacemaker reported the node as lost without a shutdown, or the fence completed within four seconds of its leaving.
+
+So start-up fencing, and a fence after the cluster was stopped on the node, do not count. Start the cluster there, or check
+that the host is off and run *fence-virtctl host* _NAME_ *off*.
+
+fenced-outage cannot see what happens on a node that is cut off. Do not stop the cluster there while its fence is pending.
+
 # SEE ALSO
 
-*fence-virt*(7), *fence-virtctl*(8), *fenced-cluster*(8), *fenced-gate*(8), *stonith_admin*(8)
+*fence-virt*(7), *fence-virtctl*(8), *fenced-cluster*(8), *fenced-gate*(8), *sbd*(8), *stonith_admin*(8)

@@ -7,6 +7,7 @@
 #include "ipc-server.h"
 #include "log.h"
 #include "pacemaker.h"
+#include "sbd-group.h"
 #include "state-file.h"
 
 #include <corosync/quorum.h>
@@ -33,8 +34,9 @@ typedef struct Watch {
         int pacemaker; /* see pacemaker_query() */
         uint64_t polled_usec; /* time of the last poll */
         const char *poll_error; /* why the last poll was unusable, or NULL */
-        FenceStatus nodes[HISTORY_NODES_MAX]; /* of the last poll */
+        NodeStatus nodes[HISTORY_NODES_MAX]; /* of the last poll */
         size_t n_nodes;
+        bool awaits_sbd; /* a member depends on sbd, which the last poll did not find there */
         OutageQuery site; /* the last query */
         OutageReply reported;
         IpcServer server;
@@ -56,8 +58,8 @@ static void make_reply(const Watch *w, uint64_t serial, OutageReply *ret) {
                 else if (history_is_pending(history, node) && !w->poll_error)
                         ret->nodes[i].kind = OUTAGE_PENDING;
                 for (size_t k = 0; k < w->n_nodes; k++)
-                        if (w->nodes[k].node == node) {
-                                memcpy(ret->nodes[i].rejection, w->nodes[k].rejection, REJECTION_SIZE);
+                        if (w->nodes[k].fence.node == node) {
+                                memcpy(ret->nodes[i].rejection, w->nodes[k].fence.rejection, REJECTION_SIZE);
                                 ret->nodes[i].devices_checked = true;
                         }
         }
@@ -80,9 +82,30 @@ static void schedule_poll(Watch *w) {
 
         pause = pause < POLL_MIN_USEC ? POLL_MIN_USEC : pause > POLL_MAX_USEC ? POLL_MAX_USEC : pause;
         /* Even with all nodes up, the fence devices are checked, to warn early. */
-        (void) sd_event_source_set_time_relative(
-                w->poll_timer, history_needs_poll(&w->state.history) ? pause : POLL_MAX_USEC);
+        (void) sd_event_source_set_time_relative(w->poll_timer,
+                history_needs_poll(&w->state.history) || w->awaits_sbd ? pause : POLL_MAX_USEC);
         (void) sd_event_source_set_enabled(w->poll_timer, SD_EVENT_ONESHOT);
+}
+
+static void record_nodes(Watch *w) {
+        FenceHistory *history = &w->state.history;
+        uint32_t running[HISTORY_NODES_MAX];
+        bool needs_sbd = false;
+
+        for (size_t i = 0; i < w->n_nodes; i++)
+                needs_sbd = needs_sbd || w->nodes[i].needs_sbd;
+        if (w->n_nodes > 0)
+                sbd_record_sample(&w->state.sbd, history, running,
+                        needs_sbd ? sbd_group_read(running, ELEMENTSOF(running)) : 0);
+        w->awaits_sbd = false;
+        for (size_t i = 0; i < w->n_nodes; i++) {
+                NodeStatus *status = &w->nodes[i];
+
+                if (sbd_check(&w->state.sbd, history, status, now_boottime()))
+                        w->awaits_sbd = true;
+                if (history_record_fence(history, &status->fence, now_boottime()))
+                        log_notice("Node %u was switched off by Pacemaker.", status->fence.node);
+        }
 }
 
 static void poll_pacemaker(Watch *w) {
@@ -95,9 +118,7 @@ static void poll_pacemaker(Watch *w) {
         if (poll_error && poll_error != w->poll_error)
                 log_notice("A lost host must be confirmed manually: %s.", poll_error);
         w->poll_error = poll_error;
-        for (size_t i = 0; i < w->n_nodes; i++)
-                if (history_record_fence(&w->state.history, &w->nodes[i], now_boottime()))
-                        log_notice("Node %u was switched off by Pacemaker.", w->nodes[i].node);
+        record_nodes(w);
         state_save(STATE_PATH, &w->state);
         w->polled_usec = now_boottime();
         schedule_poll(w);
@@ -118,7 +139,9 @@ static void on_joined(quorum_handle_t corosync, struct quorum_ring_id ring, uint
         const void *context = NULL;
 
         (void) quorum_context_get(corosync, &context);
-        history_record_joins(&((Watch *) context)->state.history, joined, n_joined);
+        State *state = &((Watch *) context)->state;
+        history_record_joins(&state->history, joined, n_joined);
+        sbd_record_joins(&state->sbd, &state->history, joined, n_joined);
 }
 
 static void on_members(quorum_handle_t corosync, uint32_t quorate, struct quorum_ring_id ring, uint32_t n,
@@ -134,6 +157,7 @@ static void on_members(quorum_handle_t corosync, uint32_t quorate, struct quorum
         w->is_first = false;
 
         history_set_members(&w->state.history, members, n, quorate, now_boottime());
+        sbd_record_quorum(&w->state.sbd, &w->state.history);
 
         state_save(STATE_PATH, &w->state);
         schedule_poll(w);

@@ -56,7 +56,7 @@ static void take_event(xmlNodePtr event, const char *local_name, FenceStatus *f)
 }
 
 size_t pacemaker_parse(const PacemakerOutput *output, const OutageQuery *site, int64_t now_sec,
-        FenceStatus *ret, size_t max, const char **ret_why) {
+        NodeStatus *ret, size_t max, const char **ret_why) {
         _cleanup_(xmlFreeDocp)
                 xmlDocPtr doc = xml_parse(output->status, strlen(output->status)),
                           configuration = xml_parse(output->configuration, strlen(output->configuration)),
@@ -77,8 +77,12 @@ size_t pacemaker_parse(const PacemakerOutput *output, const OutageQuery *site, i
         while (n < max && (node = xml_item(nodes, (int) n))) {
                 _cleanup_nodes_ xmlXPathObjectPtr events =
                         xml_select(status, "fence_history/fence_event[@target=$id]", xml_get(node, "name"));
-                FenceStatus *f = &ret[n++];
+                NodeStatus *s = &ret[n++];
+                FenceStatus *f = &s->fence;
 
+                s->online = xml_is(node, "online", "true");
+                s->failed = xml_is(node, "online", "false") && xml_is(node, "unclean", "true") &&
+                            xml_is(node, "expected_up", "true");
                 *f = (FenceStatus){ .node = (uint32_t) strtoul(xml_get(node, "id"), NULL, 10),
                         .off = xml_is(node, "online", "false") && xml_is(node, "unclean", "false") };
                 for (int i = 0; xml_item(events, i); i++)
@@ -86,6 +90,7 @@ size_t pacemaker_parse(const PacemakerOutput *output, const OutageQuery *site, i
                 if (f->last_sec < now_sec)
                         f->ago_usec = (uint64_t) (now_sec - f->last_sec) * USEC_PER_SEC;
                 power_agents_check(&devices, xml_get(node, "name"), f->rejection);
+                s->needs_sbd = power_agents_need_sbd(&devices, xml_get(node, "name"));
         }
         return n;
 }
@@ -114,8 +119,7 @@ static bool read_output(int fd, char *buffer, size_t size, PacemakerOutput *ret)
         return n_texts == 3;
 }
 
-size_t pacemaker_query(
-        int *fd, const OutageQuery *site, FenceStatus *ret, size_t max, const char **ret_why) {
+size_t pacemaker_query(int *fd, const OutageQuery *site, NodeStatus *ret, size_t max, const char **ret_why) {
         _cleanup_free_ char *buffer = malloc(OUTPUT_MAX);
         PacemakerOutput output;
 

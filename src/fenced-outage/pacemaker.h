@@ -5,13 +5,20 @@
 
 #include "fence-history.h"
 
+typedef struct NodeStatus {
+        FenceStatus fence;
+        bool online;
+        bool failed; /* offline and unclean, although Pacemaker had seen it join and not shut down */
+        bool needs_sbd; /* see power-agents.h */
+} NodeStatus;
+
 typedef struct PacemakerOutput {
         const char *status, *configuration, *registered; /* XML of crm_mon, cibadmin and stonith_admin */
 } PacemakerOutput;
 
 /* Returns the number of nodes, or 0 with *ret_why set if the output is unusable. No I/O. */
 size_t pacemaker_parse(const PacemakerOutput *output, const OutageQuery *site, int64_t now_sec,
-        FenceStatus *ret, size_t max, const char **ret_why);
+        NodeStatus *ret, size_t max, const char **ret_why);
 
 /* Queries Pacemaker through fence-virt-pacemaker@.service. *fd caches the connection and starts as -1. */
-size_t pacemaker_query(int *fd, const OutageQuery *site, FenceStatus *ret, size_t max, const char **ret_why);
+size_t pacemaker_query(int *fd, const OutageQuery *site, NodeStatus *ret, size_t max, const char **ret_why);

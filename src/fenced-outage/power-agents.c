@@ -105,6 +105,14 @@ static bool may_cycle(const Device *device) {
                (device->sets_other_method || (agent->cycles_by_default && !device->sets_onoff));
 }
 
+static bool may_target(const Device *device) {
+        return !device->has_list || device->lists_node || device->ignores_list;
+}
+
+static bool is_sbd(const Device *device) {
+        return fence_agent_find(device->agent)->kind == AGENT_WATCHDOG;
+}
+
 static bool cuts_power(const FenceDevices *d, const Device *device) {
         return *device->agent && is_allowed(d, device->agent) && !device->bad_option && !may_cycle(device);
 }
@@ -202,16 +210,20 @@ static bool check_levels(const FenceDevices *d, const char *node, char ret[stati
         return any;
 }
 
-static bool check_devices(const FenceDevices *d, const char *node, char ret[static REJECTION_SIZE]) {
-        _cleanup_nodes_ xmlXPathObjectPtr primitives = xml_select(d->configuration,
+static xmlXPathObjectPtr select_devices(const FenceDevices *d) {
+        return xml_select(d->configuration,
                 "resources//primitive[@class='stonith' or @template=//template[@class='stonith']/@id]", "");
+}
+
+static bool check_devices(const FenceDevices *d, const char *node, char ret[static REJECTION_SIZE]) {
+        _cleanup_nodes_ xmlXPathObjectPtr primitives = select_devices(d);
         bool any = false;
         xmlNodePtr primitive;
 
         for (int i = 0; (primitive = xml_item(primitives, i)); i++) {
                 const Device device = read_device(primitive, node);
 
-                if (device.has_list && !device.lists_node && !device.ignores_list)
+                if (!may_target(&device))
                         continue;
                 any = true;
                 if (!cuts_power(d, &device))
@@ -235,11 +247,19 @@ static void check_registered(const FenceDevices *d, char ret[static REJECTION_SI
         }
 }
 
-void power_agents_check(const FenceDevices *d, const char *node, char ret[static REJECTION_SIZE]) {
-        xmlNodePtr watchdog = xml_first(d->configuration,
+static bool has_watchdog_timeout(const FenceDevices *d) {
+        _cleanup_nodes_ xmlXPathObjectPtr timeouts = xml_select(d->configuration,
                 "crm_config//nvpair[@name='stonith-watchdog-timeout' or @name='fencing-watchdog-timeout']",
                 "");
-        bool has_watchdog = strtol(xml_get(watchdog, "value"), NULL, 10) != 0 &&
+
+        for (int i = 0; xml_item(timeouts, i); i++)
+                if (strpbrk(xml_get(xml_item(timeouts, i), "value"), "123456789"))
+                        return true;
+        return false;
+}
+
+void power_agents_check(const FenceDevices *d, const char *node, char ret[static REJECTION_SIZE]) {
+        bool has_watchdog = has_watchdog_timeout(d) &&
                             xml_first(d->configuration,
                                     "crm_config//nvpair[@name='have-watchdog' and @value='true']", "");
 
@@ -247,4 +267,50 @@ void power_agents_check(const FenceDevices *d, const char *node, char ret[static
         if (!check_levels(d, node, ret) && !check_devices(d, node, ret) && !has_watchdog)
                 (void) snprintf(ret, REJECTION_SIZE, "no fence device is configured for it");
         check_registered(d, ret);
+}
+
+static bool level_needs_sbd(const FenceDevices *d, xmlNodePtr level, const char *node) {
+        _cleanup_free_ char *ids = strdup(xml_get(level, "devices"));
+
+        for (char *rest = ids, *id; (id = strsep(&rest, ","));) {
+                const Device device = read_device(xml_first(level, "//primitive[@id=$id]", id), node);
+
+                if (cuts_power(d, &device) && !is_sbd(&device))
+                        return false;
+        }
+        return true;
+}
+
+/* With a watchdog timeout, Pacemaker may succeed by waiting even if the node has devices. The device "watchdog" limits that
+ * to the nodes that it lists. */
+static bool may_wait_for_watchdog(const FenceDevices *d, const char *node) {
+        const Device device =
+                read_device(xml_first(d->configuration, "//primitive[@id=$id]", "watchdog"), node);
+
+        return has_watchdog_timeout(d) &&
+               (strcmp(device.agent, "fence_watchdog") != 0 || may_target(&device));
+}
+
+bool power_agents_need_sbd(const FenceDevices *d, const char *node) {
+        _cleanup_nodes_ xmlXPathObjectPtr levels =
+                xml_select(d->configuration, "fencing-topology/fencing-level", "");
+        _cleanup_nodes_ xmlXPathObjectPtr primitives = select_devices(d);
+        bool has_levels = false;
+
+        if (may_wait_for_watchdog(d, node))
+                return true;
+        for (int i = 0; xml_item(levels, i); i++) {
+                if (!level_targets(xml_item(levels, i), node))
+                        continue;
+                has_levels = true;
+                if (level_needs_sbd(d, xml_item(levels, i), node))
+                        return true;
+        }
+        for (int i = 0; !has_levels && xml_item(primitives, i); i++) {
+                const Device device = read_device(xml_item(primitives, i), node);
+
+                if (is_sbd(&device) && may_target(&device))
+                        return true;
+        }
+        return false;
 }

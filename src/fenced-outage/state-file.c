@@ -12,10 +12,14 @@ void state_save(const char *path, const State *s) {
 }
 
 void state_restore(const char *path, State *s) {
-        State old;
+        State old = {};
+        ssize_t size = read_file(AT_FDCWD, path, 0, &old, sizeof(old));
+        bool is_complete = (old.version == STATE_VERSION && size == sizeof(old)) ||
+                           (old.version == 2 && size == offsetof(State, sbd));
 
-        if (read_file(AT_FDCWD, path, 0, &old, sizeof(old)) == sizeof(old) && old.version == STATE_VERSION &&
-                old.history.ring == s->history.ring && old.ring_node == s->ring_node &&
-                old.history.n <= HISTORY_NODES_MAX)
-                s->history = old.history;
+        if (!is_complete || old.history.ring != s->history.ring || old.ring_node != s->ring_node ||
+                old.history.n > HISTORY_NODES_MAX)
+                return;
+        s->history = old.history;
+        s->sbd = old.sbd;
 }

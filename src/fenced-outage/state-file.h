@@ -3,17 +3,18 @@
 
 /* Keeps the host states across a restart of fenced-outage. The file is a State in the host's own layout. */
 
-#include "fence-history.h"
+#include "sbd.h"
 
 typedef struct State {
         uint32_t ring_node, version;
         FenceHistory history;
+        SbdEvidence sbd; /* since version 3 */
 } State;
 
-enum { STATE_VERSION = 2 };
+enum { STATE_VERSION = 3 };
 
 /* Replaces the file atomically. Logs a warning on failure. */
 void state_save(const char *path, const State *s);
 
-/* Restores s->history only if the file is from the corosync ring in *s, so that no membership change was missed. */
+/* Restores s->history and s->sbd only if the file is from the corosync ring in *s, so that no membership change was missed. */
 void state_restore(const char *path, State *s);

@@ -16,6 +16,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         state_restore(path, &same);
         state_restore(path, &other);
         check(same.history.n <= HISTORY_NODES_MAX && other.history.n == 0);
-        check(same.history.n == 0 || (size >= sizeof(file) && file.version == STATE_VERSION));
+        check(same.history.n == 0 || (size >= sizeof(file) && file.version == STATE_VERSION) ||
+                (size >= offsetof(State, sbd) && file.version == 2));
         return 0;
 }

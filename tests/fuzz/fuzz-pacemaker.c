@@ -10,14 +10,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         _cleanup_free_ char *configuration = fuzz_take_string(&data, &size);
         _cleanup_free_ char *registered = fuzz_take_string(&data, &size);
         const OutageQuery site = { .local_node = 1, .power_agents = "fence_site\n" };
-        FenceStatus nodes[4];
+        NodeStatus nodes[4];
         const char *why = NULL;
         size_t n = pacemaker_parse(&(PacemakerOutput){ status, configuration, registered }, &site,
                 1798042200, nodes, ELEMENTSOF(nodes), &why);
 
         check(n <= ELEMENTSOF(nodes) && (!why || (n == 0 && *why)));
         for (size_t i = 0; i < n; i++) {
-                const FenceStatus *f = &nodes[i];
+                const FenceStatus *f = &nodes[i].fence;
 
                 check(memchr(f->rejection, 0, sizeof(f->rejection)));
                 check(f->n > 0 || (f->last_sec == 0 && !f->manual && !f->requested_here));

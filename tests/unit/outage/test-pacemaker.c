@@ -22,7 +22,7 @@
 enum { DONE_SEC = 1798042191 };
 
 static size_t read_all(const char *quorum, const char *options, const char *device, const char *node,
-        const char *events, FenceStatus *ret, const char **ret_why) {
+        const char *events, NodeStatus *ret, const char **ret_why) {
         char xml[4096];
         (void) snprintf(xml, sizeof(xml),
                 "<pacemaker-result api-version=\"2.25\"><summary>%s%s</summary><nodes><node name=\"kvm1\" id=\"1\" "
@@ -35,16 +35,16 @@ static size_t read_all(const char *quorum, const char *options, const char *devi
 }
 
 static FenceStatus read_events(const char *node, const char *events) {
-        FenceStatus f[8];
+        NodeStatus f[8];
         const char *why;
 
         cr_assert_eq(read_all(QUORUM, OPTIONS, DEVICE, node, events, f, &why), 2);
         cr_assert_null(why);
-        cr_assert_eq(f[0].node, 1);
-        cr_assert_not(f[0].off);
-        cr_assert_eq(f[0].n, 0);
-        cr_assert_eq(f[1].node, 3);
-        return f[1];
+        cr_assert_eq(f[0].fence.node, 1);
+        cr_assert_not(f[0].fence.off);
+        cr_assert_eq(f[0].fence.n, 0);
+        cr_assert_eq(f[1].fence.node, 3);
+        return f[1].fence;
 }
 
 Test(pacemaker, reports_fenced_nodes) {
@@ -96,7 +96,7 @@ Test(pacemaker, reports_why_the_output_is_unusable) {
 
         };
         const char *why;
-        FenceStatus f[8];
+        NodeStatus f[8];
 
         for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
                 cr_expect_eq(
@@ -116,12 +116,35 @@ Test(pacemaker, an_unreadable_list_of_devices_proves_nothing) {
         static const char status[] = "<pacemaker-result><summary>" QUORUM OPTIONS "</summary><nodes>" NODE
                                      "</nodes></pacemaker-result>";
         const char *why;
-        FenceStatus f[8];
+        NodeStatus f[8];
 
         for (size_t i = 0; i < ELEMENTSOF(lists); i++) {
                 cr_expect_eq(pacemaker_parse(&(PacemakerOutput){ status, CIB, lists[i] }, &(OutageQuery){},
                                      0, f, 8, &why),
                         0);
                 cr_expect(why && strstr(why, "--list-registered"), "%s", lists[i]);
+        }
+}
+
+Test(pacemaker, only_a_node_that_was_expected_up_has_failed) {
+        static const struct {
+                const char *attributes;
+                bool failed;
+        } rows[] = {
+                { "online='false' unclean='true' expected_up='true'", true },
+                { "online='false' unclean='true' expected_up='false'", false },
+                { "online='false' unclean='true'", false },
+                { "online='false' unclean='false' expected_up='true'", false },
+                { "online='true' unclean='true' expected_up='true'", false },
+        };
+        const char *why;
+        NodeStatus nodes[8];
+        char node[256];
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                (void) snprintf(node, sizeof(node), "<node name='kvm3' id='3' type='member' %s/>",
+                        rows[i].attributes);
+                cr_assert_eq(read_all(QUORUM, OPTIONS, DEVICE, node, "", nodes, &why), 2);
+                cr_expect_eq(nodes[1].failed, rows[i].failed, "%s", rows[i].attributes);
         }
 }

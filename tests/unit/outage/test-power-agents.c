@@ -100,3 +100,44 @@ Test(power_agents, every_way_to_fence_the_node_must_cut_power) {
                         "row %zu: %s", i, rejection);
         }
 }
+
+#define SBD            DEVICE("sbd", "fence_sbd", "")
+#define TIMEOUT(value) OPTION("stonith-watchdog-timeout", value)
+
+Test(power_agents, a_node_needs_sbd_if_sbd_alone_can_fence_it) {
+        static const struct {
+                bool needs_sbd;
+                const char *resources, *levels, *properties;
+        } rows[] = {
+                { false, IPMI },
+                { true, SBD },
+                { true, IPMI DEVICE("x", "external/sbd", "") },
+                { false, IPMI DEVICE("x", "fence_sbd", OPTION("pcmk_host_list", "kvm1")) },
+                { false, IPMI SBD, LEVEL("target='kvm2'", "1", "ipmi") },
+                { false, IPMI SBD, LEVEL("target='kvm2'", "1", "sbd,ipmi") },
+                { true, PING SBD, LEVEL("target='kvm2'", "1", "ping,sbd") },
+                { true, IPMI SBD, LEVEL("target='kvm2'", "1", "ipmi") LEVEL("target='kvm2'", "2", "sbd") },
+                { true, IPMI, LEVEL("target='kvm2'", "1", "watchdog") },
+                { true, "", .properties = TIMEOUT("10s") },
+                { true, IPMI, .properties = OPTION("fencing-watchdog-timeout", "-1") },
+                { true, IPMI, .properties = TIMEOUT("0") TIMEOUT("10") },
+                { false, IPMI, .properties = TIMEOUT("0s") },
+                { false, IPMI DEVICE("watchdog", "fence_watchdog", OPTION("pcmk_host_list", "kvm1")),
+                        .properties = TIMEOUT("10") },
+                { true, IPMI DEVICE("watchdog", "fence_watchdog", OPTION("pcmk_host_list", "kvm2")),
+                        .properties = TIMEOUT("10") },
+        };
+        char xml[2048];
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                (void) snprintf(xml, sizeof(xml),
+                        "<configuration><crm_config>%s</crm_config><resources>%s</resources>"
+                        "<fencing-topology>%s</fencing-topology></configuration>",
+                        rows[i].properties ?: "", rows[i].resources, rows[i].levels ?: "");
+                _cleanup_(xmlFreeDocp) xmlDocPtr cib = xml_parse(xml, strlen(xml));
+
+                cr_expect_eq(power_agents_need_sbd(
+                                     &(FenceDevices){ xmlDocGetRootElement(cib), NULL, "" }, "kvm2"),
+                        rows[i].needs_sbd, "row %zu", i);
+        }
+}
