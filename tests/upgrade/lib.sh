@@ -7,6 +7,7 @@
 #   configure HOST [VERSION]       runs the package's postinst, as for an upgrade from that version [0.1.0]
 #   fences HOST OWNER DOMAIN       a request to HOST kills the domain on OWNER, and another one starts it again
 #   rolling_upgrade COMMIT VERSION PEER-VERSION   upgrades kvm1 to kvm3, which run web1 to web3 on that release
+#   upgrade_beside_a_lost_host VERSION            the same, after the loss of kvm3
 #   corosync_site                  sets these hosts up as a corosync cluster; needs tests/harness/cluster.sh
 [ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 
@@ -74,11 +75,13 @@ corosync_site() {
 }
 
 rolling_upgrade() {
-        local n
+        local n socket
         for n in 1 2 3; do
                 printf '%s\n' '[Limits]' FencesPerMinute{Requester,Key,Host}=0 ActionsPerSec=0 | put kvm$n /etc/fence-virt/fence-virt.conf.d/limits.conf
                 host kvm$n systemctl start fence-virt-listen@tcp.socket
-                host kvm$n sh -c 'for s in cluster amqp; do ! systemctl -q is-active fence-virt-$s.socket || systemctl -q enable fence-virt-$s.socket; done'
+                for socket in fence-virt-{cluster,amqp}.socket; do
+                        ! host kvm$n systemctl -q is-active "$socket" || host kvm$n systemctl -q enable "$socket"
+                done
                 host kvm$n systemctl reload-or-restart fence-virt-exec.service
         done
         site_works "$1"
@@ -116,5 +119,5 @@ upgrade_beside_a_lost_host() { # VERSION
                 check "$n upgraded: kvm3 is still down" wait_until 60 host kvm1 sh -c 'fence-virtctl host | grep -E "^kvm3 +[0-9]+ +down"'
                 check "$n upgraded: its guest is still known, and off" agent kvm1 -o off -n web3
         done
-        check "the fence is still recorded for it" host kvm1 awk '$NF == "kvm3" && $12 > 0 { found = 1 } END { exit !found }' /var/lib/fence-virt/hosts
+        check "the fence is still recorded for it" host kvm1 grep -E '^3 ([0-9]+ ){10}[1-9].* kvm3$' /var/lib/fence-virt/hosts
 }
