@@ -119,8 +119,17 @@ static void migrate(World *w, Domain *d, Instance *c) {
         /* A real start and migration take longer than the start lock does. */
         if (w->hosts[c->host].intents[d->number].starter)
                 return;
-        if (!to->ready || !reaches(&w->hosts[c->host], to))
+        const Definition *definition = &d->definitions[c->host];
+        if (!reaches(&w->hosts[c->host], to) || !gate_admits(w, to, d, definition))
                 return;
+        if (definition->uuid != d->definitions[to->number].uuid ||
+                definition->name != d->definitions[to->number].name) {
+                if (is_defined(d, to->number)) /* libvirt refuses the conflict */
+                        return;
+                d->definitions[to->number] = *definition;
+                d->definitions[to->number].since_usec = events_now(w->events);
+        }
+        d->definitions[to->number].labelled = definition->labelled;
         Instance *target = add_instance(w, d, to, INSTANCE_INCOMING, c->born_usec, false);
         if (!target)
                 return;
@@ -135,8 +144,9 @@ bool has_process(Domain *d, unsigned host) {
         return c && c->state != INSTANCE_SAVED;
 }
 
-bool may_start(const World *w, const Domain *d, const Host *h) {
-        return h->ready && h->intents[d->number].locked_until <= events_now(w->events);
+bool may_start(World *w, const Domain *d, const Host *h) {
+        return gate_admits(w, h, d, &d->definitions[h->number]) &&
+               h->intents[d->number].locked_until <= events_now(w->events);
 }
 
 /* The product assumes that no guest is copied to a host while that host is cut off. */
@@ -163,13 +173,37 @@ void cold_start(World *w, Domain *d, Host *h) {
 static void restore(World *w, Domain *d, Instance *c) {
         Host *h = &w->hosts[c->host];
         bool single = c->single;
-        uint64_t born = c->born_usec;
+        uint64_t born = c->born_usec, fenced_usec = d->fenced_usec[d->definitions[c->host].uuid];
 
         trace_add(w, d, h, "is restored");
-        if (born < d->fenced_usec)
-                report_violation(w, d, d->fenced_usec, "a fenced guest was restored");
+        if (born < fenced_usec)
+                report_violation(w, d, fenced_usec, "a fenced guest was restored");
         set_instance_state(w, d, c, INSTANCE_NONE);
         (void) add_instance(w, d, h, INSTANCE_RUNNING, born, single);
+}
+
+/* True if the guest was started anew since this image was saved, and still runs. */
+static bool is_superseded(const Domain *d, const Instance *image) {
+        for (const Instance *c = d->instances; c < d->instances + INSTANCES_MAX; c++)
+                if (c->state > INSTANCE_SAVED && c->born_usec != image->born_usec)
+                        return true;
+        return false;
+}
+
+/* A start beside an image that a cut-off host has in secret would be a second instance on that host, once it is restored. */
+static bool is_image_known(const World *w, const Domain *d, const Instance *image) {
+        const char *uuid = d->uuids[d->definitions[image->host].uuid];
+
+        for (unsigned i = 0; i < w->n_hosts; i++)
+                if (i != image->host &&
+                        inventory_count(&w->hosts[i].inventory, image->host + 1, uuid, DOMAIN_SAVED) == 0)
+                        return false;
+        return true;
+}
+
+static bool may_start_beside(World *w, const Domain *d, const Host *h, const Instance *image) {
+        return w->administered && !d->disks && image->state == INSTANCE_SAVED && image->host != h->number &&
+               is_image_known(w, d, image) && may_start(w, d, h);
 }
 
 static void change(World *w, Domain *d, Instance *c) {
@@ -177,7 +211,7 @@ static void change(World *w, Domain *d, Instance *c) {
 
         if (c->dying || c->migration)
                 return;
-        if (c->state == INSTANCE_SAVED && may_start(w, d, &w->hosts[c->host]))
+        if (c->state == INSTANCE_SAVED && !is_superseded(d, c) && may_start(w, d, &w->hosts[c->host]))
                 restore(w, d, c);
         else if (c->state != INSTANCE_RUNNING)
                 return;
@@ -189,7 +223,7 @@ static void change(World *w, Domain *d, Instance *c) {
         }
 }
 
-/* Concentrates on a few domains so that events on each overlap. Never starts a domain that has an instance anywhere. */
+/* Concentrates on a few domains so that events on each overlap. Never starts a domain that runs anywhere. */
 void inject_guest_event(World *w) {
         Domain *d = &w->domains[random_below(
                 w->events, random_percent(w->events, 80) && w->n_domains > 8 ? 8 : w->n_domains)];
@@ -200,19 +234,29 @@ void inject_guest_event(World *w) {
         for (size_t i = 0; i < INSTANCES_MAX; i++)
                 if (d->instances[i].state)
                         instances[n++] = &d->instances[i];
-        if (n > 0)
+        if (n == 1 && may_start_beside(w, d, h, instances[0]) && random_percent(w->events, 30))
+                cold_start(w, d, h);
+        else if (n > 0)
                 change(w, d, instances[random_below(w->events, n)]);
-        else if (h->ready && d->disks && !(d->disks & 1U << h->number) && random_percent(w->events, 5))
+        else if (h->ready && h != w->voter && d->disks && !(d->disks & 1U << h->number) &&
+                 random_percent(w->events, 5))
                 copy_disks(w, d, h);
         else if (may_start(w, d, h) && (!d->disks || d->disks & 1U << h->number))
                 cold_start(w, d, h);
 }
 
+void stop_held_domains(World *w, const Host *h) {
+        for (Domain *d = w->domains; d < w->domains + w->n_domains; d++)
+                if (has_process(d, h->number) && gate_holds(h, d, &d->definitions[h->number]))
+                        set_instance_state(w, d, find_instance(d, h->number), INSTANCE_NONE);
+}
+
 void drop_instances(World *w, const Host *h) {
         for (unsigned i = 0; i < w->n_domains; i++)
                 for (size_t j = 0; j < INSTANCES_MAX; j++)
-                        if (w->domains[i].instances[j].state >
-                                        (h->has_gate && !w->old_peers ? INSTANCE_SAVED : INSTANCE_NONE) &&
+                        if (w->domains[i].instances[j].state > (gate_is_enforced(h) && !w->old_peers
+                                                                               ? INSTANCE_SAVED
+                                                                               : INSTANCE_NONE) &&
                                 w->domains[i].instances[j].host == h->number)
                                 set_instance_state(
                                         w, &w->domains[i], &w->domains[i].instances[j], INSTANCE_NONE);

@@ -100,18 +100,14 @@ static void on_ring(void *userdata, void *data) {
                 host_states_set_membership(s, member ? MEMBERSHIP_PRESENT : MEMBERSHIP_ABSENT);
                 if (!member)
                         host_states_disconnect(s);
-                else if (!s->connected && is_in_ring(h, &w->hosts[i])) {
-                        host_states_connect(s);
-                        h->last_report[i] = w->number;
-                        peers_list(w, h, &w->hosts[i]);
-                        peers_send_report(w, h, &w->hosts[i], false);
-                }
+                else if (!s->connected && is_in_ring(h, &w->hosts[i]))
+                        peers_connect(w, h, &w->hosts[i]);
         }
         peers_update(w, h);
 }
 
 /* Delivers a membership change to every host, in order. Pacemaker fences a host that left uncleanly. */
-static void change_ring(World *w, const Host *orderly) {
+void change_ring(World *w, const Host *orderly) {
         w->ring++;
         for (unsigned i = 0; i < w->n_hosts; i++) {
                 Ring *r = xzalloc(sizeof(*r));
@@ -143,17 +139,12 @@ void host_boot(World *w, Host *h) {
         h->powered = true;
         h->ready = h->had_quorum = h->corosync_stopped = false;
         h->boot++;
+        h->lifted_epoch = 0;
         h->offset = (int64_t) random_between(w->events, 1000 * SEC, 2000 * SEC);
         h->history = (FenceHistory){};
         memset(h->intents, 0, w->n_domains * sizeof(*h->intents));
         start_executor(w, h);
-        host_states_begin_epoch(&h->states, h->boot);
-        host_states_declare(&h->states, h->has_gate ? GATE_HOOK : GATE_NONE);
-        for (size_t i = 0; i < h->states.n; i++) {
-                host_states_disconnect(&h->states.peers[i]);
-                host_states_set_membership(&h->states.peers[i], MEMBERSHIP_UNKNOWN);
-        }
-        peers_update(w, h);
+        peers_start(w, h);
         change_ring(w, NULL);
 }
 
@@ -268,7 +259,7 @@ static void on_shutdown_notice(void *userdata, void *data) {
 /* Sends a clean-shutdown notice to all peers. It may arrive after the host has rebooted. */
 static void shut_down(World *w, Host *h) {
         uint32_t members[WORLD_HOSTS_MAX];
-        bool notifies = h->powered && h->has_gate && has_quorum(w, h, find_members(w, h, members));
+        bool notifies = h->powered && gate_is_enforced(h) && has_quorum(w, h, find_members(w, h, members));
 
         for (unsigned i = 0; notifies && i < w->n_hosts; i++) {
                 Host *to = &w->hosts[i];
@@ -284,18 +275,34 @@ static void shut_down(World *w, Host *h) {
         cut_power(w, h, h);
 }
 
-/* Its guests are shut down, and corosync is stopped. */
-static void maintain(World *w, Host *h) {
-        if (!h->powered || !h->has_gate || h->corosync_stopped || w->old_peers)
+static void on_maintenance(void *userdata, void *data) {
+        const HostBoot *m = data;
+        Host *h = m->host;
+
+        if (!h->powered || h->boot != m->boot || h->states.own.evidence != EVIDENCE_MAINTENANCE)
                 return;
-        drop_instances(w, h);
-        h->ready = false;
-        host_states_enter_maintenance(&h->states);
-        for (unsigned i = 0; i < w->n_hosts; i++)
-                peers_send_report(w, h, &w->hosts[i], random_percent(w->events, 80));
-        leave_cluster(w, h, "enters maintenance");
+        leave_cluster(userdata, h, "stops corosync for maintenance");
         host_states_begin_epoch(&h->states, h->boot);
         h->history = (FenceHistory){};
+        peers_update(userdata, h);
+}
+
+/* The guests that its gate holds are shut down, and then corosync is stopped. */
+static void maintain(World *w, Host *h) {
+        if (!h->powered || h->states.own.gate != GATE_HOOK || h->corosync_stopped || w->old_peers ||
+                h->declaration.stored_digest == 0)
+                return;
+        trace_add(w, NULL, h, "enters maintenance");
+        stop_held_domains(w, h);
+        h->ready = false;
+        host_states_enter_maintenance(&h->states);
+        peers_update(w, h);
+        for (unsigned i = 0; i < w->n_hosts; i++)
+                peers_send_report(w, h, &w->hosts[i], random_percent(w->events, 80));
+        if (w->administered)
+                add(w, random_between(w->events, 0, SEC), on_maintenance, h);
+        else
+                on_maintenance(w, &(HostBoot){ h, h->boot });
 }
 
 static void split(World *w) {

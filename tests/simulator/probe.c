@@ -22,6 +22,7 @@ struct Probe {
         Task task;
         uint64_t number; /* 0: free */
         Domain *domain;
+        char uuid[WORKER_UUID_SIZE];
         uint64_t deadline; /* true time */
         bool locks, needs_reply;
         bool answered, off; /* outcome of the first phase; off: the host is known to be down */
@@ -54,8 +55,8 @@ static void on_reply(World *w, Host *from, Host *to, const void *message) {
 
         if (l->number != a->number || (l->answered && !a->second))
                 return;
-        if (!a->second) /* READY carries a report */
-                peers_send_report(w, from, to, true);
+        if (!a->second && !peers_send_report(w, from, to, true)) /* READY carries a report */
+                return;
         l->answered = true;
         if (!a->absent)
                 end(l, WORKER_FAILED);
@@ -75,7 +76,8 @@ static void on_probe(World *w, Host *from, Host *to, const void *message) {
                 return;
         IntentRecord *b = &to->intents[l->domain->number];
         uint64_t n_starts = b->n;
-        a.absent = !b->starter && !find_instance(l->domain, to->number) &&
+        bool has_uuid = strcmp(l->domain->uuids[l->domain->definitions[to->number].uuid], l->uuid) == 0;
+        a.absent = !b->starter && !(has_uuid && find_instance(l->domain, to->number)) &&
                    (!a.second || l->n_starts == n_starts);
         if (a.absent && l->locks)
                 b->locked_until = events_now(w->events) + START_LOCK_USEC;
@@ -105,6 +107,25 @@ static void probe_host(Probe *l, bool second) {
         set_timer(r->world, &a);
 }
 
+static void answer_down(World *w, const ProbeMessage *a) {
+        Probe *l = a->probe;
+        const Route *r = (const Route *) l->task.backend;
+        HostState *s = peer_of(r->from, r->to);
+
+        if (!r->from->powered || (s && !down_covers(w, r->from, r->to, l->uuid))) {
+                end(l, WORKER_UNREACHABLE);
+                return;
+        }
+        if (s) {
+                fence_records_add(s, l->uuid);
+                (void) store_save(w, r->from);
+        }
+        if (!s || off_is_stored(r->from, s, l->uuid))
+                end(l, WORKER_NOT_FOUND);
+        else
+                set_timer(w, a);
+}
+
 /* After a timeout, a host known to be down counts as absent. Any other host may still reply. */
 static void on_timeout(void *userdata, void *data) {
         const ProbeMessage *a = data;
@@ -117,11 +138,9 @@ static void on_timeout(void *userdata, void *data) {
         bool off = !l->needs_reply && is_down(w, r->from, r->to);
         if (events_now(w->events) > l->deadline || (a->second && l->off != off))
                 end(l, WORKER_UNREACHABLE);
-        else if (a->second && off) {
-                if (peer_of(r->from, r->to))
-                        fence_records_add(peer_of(r->from, r->to), l->domain->uuid);
-                end(l, WORKER_NOT_FOUND);
-        } else if (off) {
+        else if (a->second && off)
+                answer_down(w, a);
+        else if (off) {
                 l->answered = l->off = true;
                 l->task.handler->ready(&l->task, l->task.userdata);
         } else
@@ -140,8 +159,9 @@ static int probe_submit(Backend *b, const TaskRequest *request, Task **ret) {
                 .locks = request->lock_start,
                 .needs_reply = request->needs_reply,
                 .number = ++r->world->number,
-                .domain = &r->world->domains[strtoul(request->target, NULL, 10)],
+                .domain = domain_of_uuid(r->world, request->target),
                 .deadline = events_now(r->world->events) + request->deadline_usec };
+        memcpy(l->uuid, request->target, sizeof(l->uuid));
         probe_host(l, false);
         *ret = &l->task;
         return 0;

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Executes the steps of decision.c against simulated workers, and checks each reply against what really happened. */
+/* Executes the steps of decision.c against simulated workers. */
 
 #include "backends/absence.h"
 #include "request/decision.h"
+#include "wire.h"
 #include "world.h"
 
-#include <stdio.h>
 #include <string.h>
 
 enum { REQUESTS_MAX = 256 };
@@ -20,6 +20,9 @@ struct SimRequest {
         Host *host;
         uint64_t incarnation;
         Domain *domain;
+        const char *target, *name; /* name: the last one that it has resolved to */
+        unsigned uuid; /* likewise, as an index */
+        unsigned proven; /* bit mask of the UUIDs in the last absence proof */
         Decision decision;
         Host *starter; /* it holds the domain, and waits for the start lock */
         uint64_t starter_boot;
@@ -40,6 +43,7 @@ typedef struct Reference {
 typedef struct QueryMessage {
         Reference about;
         unsigned domain;
+        const char *target;
 } QueryMessage;
 
 typedef struct QueryReply {
@@ -51,6 +55,7 @@ typedef struct QueryReply {
 typedef struct KillRequest {
         Reference about;
         Domain *domain;
+        unsigned uuid;
         Lease lease;
         bool discards;
         uint64_t received_usec; /* by the receiving host's clock */
@@ -68,14 +73,6 @@ typedef struct Kill {
         uint64_t boot;
         bool dies;
 } Kill;
-
-void report_violation(World *w, const Domain *d, uint64_t since, const char *violation) {
-        if (w->violation)
-                return;
-        w->violation = violation;
-        w->victim = d;
-        w->since_usec = since;
-}
 
 static SimRequest *find(const Reference *a) {
         SimRequest *r = a->request;
@@ -111,22 +108,38 @@ static bool is_lost(World *w, SimRequest *r) {
 
 /* The lookup result of a host's worker. It always knows that a domain has migrated with its disks; for the real
  * exceptions, see fence-virt-hook(8). */
-static Lookup lookup_on_host(const Domain *d, const Host *h) {
+static Lookup lookup_on_host(const Domain *d, const char *target, const Host *h) {
+        const PolicyDomain here = describe(d, &d->definitions[h->number]);
         const Instance *c = find_instance((Domain *) d, h->number);
         Lookup a = { .kind = LOOKUP_FOUND, .power = POWER_ON };
 
-        memcpy(a.uuid, d->uuid, sizeof(a.uuid));
+        if (!is_defined(d, h->number) || (strcmp(target, here.uuid) != 0 && strcmp(target, here.name) != 0))
+                return (Lookup){ .kind = LOOKUP_NOT_FOUND };
+        memcpy(a.uuid, here.uuid, sizeof(a.uuid));
+        memcpy(a.name, here.name, sizeof(*d->names));
+        memcpy(a.labels, here.labels, strlen(here.labels) + 1);
         a.saved = c && c->state == INSTANCE_SAVED;
         if (c && c->state != INSTANCE_SAVED)
                 a.migration = c->state == INSTANCE_INCOMING || c->state == INSTANCE_RECEIVED;
         else if (d->disks & 1U << h->number) {
                 a.power = POWER_OFF;
                 a.migration = d->has_migrated;
-        } else if (c || d->home == h->number)
+        } else
                 a.power = POWER_NOT_HERE;
-        else
-                a.kind = LOOKUP_NOT_FOUND;
         return a;
+}
+
+static unsigned uuid_index(const Domain *d, const char *uuid) {
+        return strcmp(uuid, d->uuids[0]) != 0;
+}
+
+static FenceRequest fence_request_of(const Domain *d, const Host *h) {
+        const PolicyDomain here = describe(d, &d->definitions[h->number]);
+        FenceRequest request = {};
+
+        memcpy(request.uuid, here.uuid, sizeof(request.uuid));
+        memcpy(request.name, here.name, sizeof(*d->names));
+        return request;
 }
 
 static void query_all(World *w, SimRequest *r);
@@ -182,13 +195,15 @@ static void on_reply(World *w, Host *from, Host *to, const void *message) {
 
 static void on_query(World *w, Host *from, Host *to, const void *message) {
         const QueryMessage *q = message;
-        const QueryReply a = { q->about, lookup_on_host(&w->domains[q->domain], to), local_clock(w, to) };
+        const QueryReply a = { q->about, lookup_on_host(&w->domains[q->domain], q->target, to),
+                local_clock(w, to) };
 
         network_send(w, to, from, on_reply, &a, sizeof(a));
 }
 
 static void query_all(World *w, SimRequest *r) {
-        const QueryMessage q = { { r, r->number, ++r->round }, r->domain->number };
+        const QueryMessage q = { { r, r->number, ++r->round }, r->domain->number,
+                r->decision.step == STEP_VERIFY ? r->domain->uuids[r->uuid] : r->target };
 
         r->sent = local_clock(w, r->host);
         set_timer(w, r, QUERY_TIMEOUT, on_query_timeout);
@@ -197,26 +212,14 @@ static void query_all(World *w, SimRequest *r) {
                 if (r->lookups[i].other_host)
                         network_send(w, r->host, &w->hosts[i], on_query, &q, sizeof(q));
         }
-        const QueryReply own = { q.about, lookup_on_host(r->domain, r->host), r->sent };
+        const QueryReply own = { q.about, lookup_on_host(r->domain, q.target, r->host), r->sent };
         accept_reply(w, r, r->host, &own);
 }
 
 /* --- replies --- */
 
-static void check_off(World *w, const SimRequest *r) {
-        const Domain *d = r->domain;
-
-        if (d->lives && d->lives_since <= r->asked)
-                report_violation(
-                        w, d, r->asked, "\"off\" was reported for a guest that ran throughout the request");
-        for (size_t i = 0; i < INSTANCES_MAX && r->decision.action != ACTION_STATUS; i++)
-                if (d->instances[i].born_usec <= r->asked &&
-                        ((d->instances[i].state == INSTANCE_SAVED && w->hosts[d->instances[i].host].ready) ||
-                                (d->lives && d->instances[i].state == INSTANCE_RUNNING)))
-                        report_violation(w, d, r->asked,
-                                "\"fenced\" was reported, but the old instance or its saved image remains");
-        if (r->decision.action != ACTION_STATUS && r->asked > d->fenced_usec)
-                r->domain->fenced_usec = r->asked;
+static Claim claim_of(const SimRequest *r) {
+        return (Claim){ r->domain, r->proven | 1U << r->uuid, r->target, r->host->policy, r->asked };
 }
 
 /* The product assumes that a second instance of a running guest does not appear on a host while that host is cut off. */
@@ -232,8 +235,12 @@ static bool is_outside_assumptions(const SimRequest *r) {
 }
 
 static void reply_off(World *w, SimRequest *r, Count how) {
+        const Claim claim = claim_of(r);
+
+        trace_add(w, r->domain, r->host,
+                r->decision.action == ACTION_STATUS ? "replies \"off\"" : "replies \"fenced\"");
         if (!is_outside_assumptions(r))
-                check_off(w, r);
+                (r->decision.action == ACTION_STATUS ? check_off : check_fenced)(w, &claim);
         w->counts[how]++;
         end(w, r, COUNT_OFF);
 }
@@ -257,11 +264,21 @@ static void on_absence(const char *why, void *userdata) {
         execute(w, r, decision_proven(&r->decision));
 }
 
+/* Like prove() in pipeline.c. */
 static void prove_absence(World *w, SimRequest *r) {
-        char uuid[1][WORKER_UUID_SIZE] = {};
+        char uuids[VARIANTS][WORKER_UUID_SIZE];
+        size_t n = w->administered ? inventory_uuids(&r->host->inventory, r->target, uuids, VARIANTS) : 0;
 
-        (void) snprintf(uuid[0], sizeof(uuid[0]), "%u", r->domain->number);
-        if (absence_new(&r->host->backends, uuid, 1, ABSENCE, NULL, on_absence, r, &r->absence) < 0)
+        r->proven = 1U << r->uuid;
+        while (n > 0)
+                r->proven |= 1U << uuid_index(r->domain, uuids[--n]);
+        for (unsigned i = 0; i < w->n_hosts; i++)
+                if (r->lookups[i].kind == LOOKUP_FOUND)
+                        r->proven |= 1U << uuid_index(r->domain, r->lookups[i].uuid);
+        for (unsigned i = 0; i < VARIANTS; i++)
+                if (r->proven & 1U << i)
+                        memcpy(uuids[n++], r->domain->uuids[i], sizeof(*uuids));
+        if (absence_new(&r->host->backends, uuids, n, ABSENCE, NULL, on_absence, r, &r->absence) < 0)
                 on_absence("busy", r);
 }
 
@@ -290,11 +307,12 @@ static void on_locked(const char *why, void *userdata) {
         if (is_lost(w, r))
                 return;
         release(r);
-        bool starts = !why && h->ready && h->boot == r->starter_boot && !find_instance(r->domain, h->number);
+        const Definition *definition = &r->domain->definitions[h->number];
+        bool starts = !why && h->boot == r->starter_boot && definition->uuid == r->uuid &&
+                      definition->since_usec <= r->asked && gate_admits(w, h, r->domain, definition) &&
+                      !find_instance(r->domain, h->number);
         if (starts) {
-                /* The lock does not bind a host whose gate opens meanwhile; see docs/host-states.md. */
-                if (r->domain->lives && w->admitted_usec < r->asked)
-                        report_violation(w, r->domain, r->asked, "a second instance was started");
+                check_start(w, &(Claim){ r->domain, 1U << r->uuid, r->name, r->host->policy, r->asked });
                 if (!r->domain->lives)
                         cold_start(w, r->domain, h);
                 w->counts[COUNT_STARTED]++;
@@ -311,7 +329,8 @@ static void on_locked(const char *why, void *userdata) {
 
 static void start(World *w, SimRequest *r, Host *h, StartLock lock) {
         IntentRecord *b = &h->intents[r->domain->number];
-        Backends *where = r->decision.action == ACTION_REBOOT ? &h->backends : &r->host->backends;
+        Host *locker = r->decision.action == ACTION_REBOOT ? h : r->host;
+        Backends *where = &locker->backends;
 
         r->starter = h;
         r->starter_boot = h->boot;
@@ -321,8 +340,10 @@ static void start(World *w, SimRequest *r, Host *h, StartLock lock) {
                 return;
         }
         b->starter = r;
-        if (absence_new_locked(where, where->list[h->number], &r->domain->uuid, 1,
-                    lock == START_LOCK_ALL_HOSTS, ABSENCE, NULL, on_locked, r, &r->absence) < 0)
+        const FenceRequest request = fence_request_of(r->domain, h);
+        const LockSet set = inventory_lock_set(&locker->inventory, &request);
+        if (absence_new_locked(where, where->list[h->number], set.uuids, set.n, lock == START_LOCK_ALL_HOSTS,
+                    ABSENCE, NULL, on_locked, r, &r->absence) < 0)
                 on_locked("busy", r);
 }
 
@@ -370,6 +391,8 @@ static void begin_kill(World *w, const Kill *k, Instance *c) {
 
         check_kill(w, k, c);
         trace_add(w, k->request.domain, k->host, "is killed");
+        const FenceRequest request = fence_request_of(k->request.domain, k->host);
+        peers_record_kill(w, k->host, &request);
         if (other)
                 set_instance_state(w, k->request.domain, other, INSTANCE_NONE);
         c->migration = 0;
@@ -377,7 +400,8 @@ static void begin_kill(World *w, const Kill *k, Instance *c) {
 }
 
 static void confirm_off(World *w, const Kill *k, Instance *saved) {
-        const Lookup here = lookup_on_host(k->request.domain, k->host);
+        const Lookup here =
+                lookup_on_host(k->request.domain, k->request.domain->uuids[k->request.uuid], k->host);
 
         if (!resolve_is_off(&here) && !k->request.discards) {
                 report_kill(w, k, WORKER_FAILED, POWER_NOT_HERE, false);
@@ -396,6 +420,8 @@ static void work(void *userdata, void *data) {
 
         if (!k->host->powered || k->host->boot != k->boot)
                 return;
+        if (k->request.domain->definitions[k->host->number].uuid != k->request.uuid)
+                c = NULL;
         if (k->dies) {
                 if (!c || !c->dying) /* shut down for maintenance */
                         return;
@@ -435,6 +461,7 @@ static void send_kill(World *w, SimRequest *r, Host *to) {
         uint64_t now = local_clock(w, r->host);
         const KillRequest o = { .about = { r, r->number, r->round },
                 .domain = r->domain,
+                .uuid = r->uuid,
                 .discards = r->decision.discards,
                 .lease = { to->incarnation, clocks_earliest(c, now), r->deadline - events_now(w->events) },
                 .received_usec = clocks_latest(c, r->asked + (uint64_t) r->host->offset),
@@ -473,6 +500,24 @@ static void execute(World *w, SimRequest *r, Step step) {
                 reply_off(w, r, COUNT_OFF_BY_DISKS);
 }
 
+/* Finds the domain that the target stands for. Returns false if there is none, or the host's groups cannot fence it. */
+static bool identify(SimRequest *r, const Located *l) {
+        const Lookup *found =
+                l->outcome == RESOLVE_FOUND || l->outcome == RESOLVE_TWICE ? &l->lookups[l->index] : NULL;
+        CachedLocation known;
+
+        if (!found && r->decision.step == STEP_VERIFY)
+                return true;
+        if (!found && !inventory_find(&r->host->inventory, r->target, &known))
+                return wire_is_uuid(r->target) &&
+                       policy_is_fenceable(r->host->policy, &(PolicyDomain){ "", r->target, "" });
+        found = found ?: &known.domain;
+        r->uuid = uuid_index(r->domain, found->uuid);
+        r->name = r->domain->names[strcmp(found->name, r->domain->names[0]) != 0];
+        return policy_is_fenceable(
+                r->host->policy, &(PolicyDomain){ found->name, found->uuid, found->labels });
+}
+
 static void end_round(World *w, SimRequest *r) {
         Located l = { .lookups = r->lookups, .n = w->n_hosts, .known = true };
 
@@ -482,7 +527,14 @@ static void end_round(World *w, SimRequest *r) {
                                 is_down(w, r->host, &w->hosts[i]) ? LOOKUP_NOT_FOUND : LOOKUP_UNREACHABLE;
         r->round++;
         l.outcome = resolve_decide(r->lookups, l.n, &l.index);
-        inventory_annotate(&r->host->inventory, r->domain->uuid, r->domain->uuid, r->lookups, l.n);
+        if (w->administered && !identify(r, &l)) {
+                end(w, r, COUNT_GIVEN_UP);
+                return;
+        }
+        r->proven = 0;
+        inventory_annotate(&r->host->inventory, r->name, r->domain->uuids[r->uuid], r->lookups, l.n);
+        if (w->administered)
+                l.namesakes = inventory_namesakes(&r->host->inventory, r->target, r->domain->uuids[r->uuid]);
         execute(w, r, decision_located(&r->decision, &l, events_now(w->events)));
 }
 
@@ -490,11 +542,19 @@ SimRequest *requests_new(void) {
         return xzalloc(REQUESTS_MAX * sizeof(SimRequest));
 }
 
+static void choose_target(World *w, SimRequest *r) {
+        const Definition *definition = &r->domain->definitions[random_below(w->events, w->n_hosts)];
+
+        r->uuid = definition->uuid;
+        r->name = r->domain->names[definition->name];
+        r->target = w->administered && random_percent(w->events, 60) ? r->name : r->domain->uuids[r->uuid];
+}
+
 void inject_request(World *w) {
         Host *h = &w->hosts[random_below(w->events, w->n_hosts)];
         unsigned hot = random_percent(w->events, 80) && w->n_domains > 8 ? 8 : w->n_domains;
 
-        for (size_t i = 0; i < REQUESTS_MAX && h->powered; i++) {
+        for (size_t i = 0; i < REQUESTS_MAX && h->powered && h != w->voter; i++) {
                 SimRequest *r = &w->requests[i];
 
                 if (r->number)
@@ -506,6 +566,7 @@ void inject_request(World *w) {
                         .domain = &w->domains[random_below(w->events, hot)],
 
                         .asked = events_now(w->events) };
+                choose_target(w, r);
                 r->deadline = r->asked + random_between(w->events, 10 * MSEC,
                                                  random_percent(w->events, 50) ? 500 * MSEC : 20 * SEC);
                 static const Action actions[] = { ACTION_STATUS, ACTION_STATUS, ACTION_STATUS, ACTION_STATUS,

@@ -20,6 +20,18 @@ struct Trace {
         size_t n;
 };
 
+static void name_domain(Domain *d) {
+        for (unsigned i = 0; i < VARIANTS; i++) {
+                (void) snprintf(d->uuids[i], sizeof(d->uuids[i]), "%02x%u00000-0000-4000-8000-000000000000",
+                        (uint8_t) d->number, i);
+                (void) snprintf(d->names[i], sizeof(d->names[i]), "vm%u%c", d->number, 'a' + i);
+        }
+}
+
+Domain *domain_of_uuid(const World *w, const char *uuid) {
+        return &w->domains[strtoul((char[]){ uuid[0], uuid[1], '\0' }, NULL, 16)];
+}
+
 World *world_new(uint64_t seed, unsigned n_hosts, unsigned n_domains, bool fault_free) {
         World *w = xzalloc(sizeof(*w));
 
@@ -34,25 +46,30 @@ World *world_new(uint64_t seed, unsigned n_hosts, unsigned n_domains, bool fault
         w->old_peers = random_percent(w->events, 25);
         w->wait_for_all = w->old_peers || random_percent(w->events, 50);
         w->has_pacemaker = random_percent(w->events, 70);
+        w->administered = !fault_free && !w->old_peers && n_hosts <= ADMINISTERED_MAX &&
+                          n_domains <= ADMINISTERED_MAX && random_percent(w->events, 85);
+        if (w->administered && n_hosts > 2 && random_percent(w->events, 40))
+                w->voter = &w->hosts[n_hosts - 1];
         for (unsigned i = 0; i < n_domains; i++) {
                 unsigned home = (unsigned) random_below(w->events, n_hosts > 2 ? n_hosts - 1 : n_hosts);
 
                 w->domains[i] = (Domain){
                         .number = i, .home = home, .disks = random_percent(w->events, 30) ? 1U << home : 0
                 };
-                (void) snprintf(w->domains[i].uuid, sizeof(w->domains[i].uuid), "%u", i);
+                name_domain(&w->domains[i]);
         }
         for (unsigned i = 0; i < n_hosts; i++) {
                 Host *h = &w->hosts[i];
 
                 *h = (Host){ .number = i,
                         .intents = xzalloc(n_domains * sizeof(IntentRecord)),
-                        .states.own.node = i + 1 };
-                h->joined = h->configured =
-                        w->old_peers || i < 2 || i + 1 < n_hosts || random_percent(w->events, 70);
+                        .machine = ++w->number };
+                h->joined = h->configured = w->old_peers || w->voter || i < 2 || i + 1 < n_hosts ||
+                                            random_percent(w->events, 70);
                 h->has_gate = w->old_peers || random_percent(w->events, 90);
                 h->has_power_agent = random_percent(w->events, 60);
         }
+        set_up_groups(w);
         for (unsigned i = 0; i < n_hosts; i++)
                 backends_open(w, &w->hosts[i]);
         for (unsigned i = 0; i < n_hosts; i++)
@@ -66,7 +83,8 @@ World *world_free(World *w) {
         for (unsigned i = 0; i < w->n_hosts; i++) {
                 backends_close(&w->hosts[i]);
                 free(w->hosts[i].intents);
-                inventory_done(&w->hosts[i].inventory);
+                store_erase(&w->hosts[i]);
+                policy_unref(w->hosts[i].policy);
         }
         free(w->domains);
         free(w->trace);
@@ -120,6 +138,23 @@ Instance *find_migration_end(Domain *d, uint64_t migration, InstanceState state)
 
 static bool is_alive(const Instance *c) {
         return c->state == INSTANCE_RUNNING || c->state == INSTANCE_RECEIVED || c->state == INSTANCE_SENT;
+}
+
+bool is_defined(const Domain *d, unsigned host) {
+        return d->home == host || d->disks & 1U << host || d->definitions[host].kept ||
+               find_instance((Domain *) d, host);
+}
+
+PolicyDomain describe(const Domain *d, const Definition *definition) {
+        return (PolicyDomain){ d->names[definition->name], d->uuids[definition->uuid],
+                definition->labelled ? LABEL : "" };
+}
+
+const Definition *running_definition(const Domain *d) {
+        for (size_t i = 0; i < INSTANCES_MAX; i++)
+                if (is_alive(&d->instances[i]))
+                        return &d->definitions[d->instances[i].host];
+        return NULL;
 }
 
 void set_instance_state(World *w, Domain *d, Instance *c, InstanceState state) {

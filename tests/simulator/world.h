@@ -8,12 +8,15 @@
 #include "events.h"
 #include "fence-history.h"
 #include "peers/clocks.h"
+#include "peers/declarations.h"
 #include "peers/fence-records.h"
 #include "request/inventory.h"
 
 enum {
         WORLD_HOSTS_MAX = NODES_MAX,
         INSTANCES_MAX = 6, /* per domain; further starts are skipped */
+        VARIANTS = 2, /* the UUIDs that a guest can be defined with, and likewise its names */
+        ADMINISTERED_MAX = 5, /* domains, and hosts, in a world that is administered */
 };
 
 typedef enum InstanceState {
@@ -36,16 +39,29 @@ typedef struct Instance {
         bool dying;
 } Instance;
 
+#define LABEL "web"
+
+/* How one host defines a guest. Only the label can change while it has an instance there. */
+typedef struct Definition {
+        uint8_t uuid, name; /* indexes into those of the Domain */
+        bool labelled;
+        bool kept; /* also while the host has neither an instance nor the disks, and is not its home */
+        uint64_t since_usec;
+} Definition;
+
+/* A guest. */
 typedef struct Domain {
         unsigned number;
-        char uuid[WORKER_UUID_SIZE];
+        char uuids[VARIANTS][WORKER_UUID_SIZE], names[VARIANTS][16];
+        Definition definitions[WORLD_HOSTS_MAX];
+        bool unrelated; /* no host can ever fence it */
         unsigned home; /* the host that autostarts it */
         unsigned disks; /* bit mask of the hosts that have them; 0: shared storage */
         Instance instances[INSTANCES_MAX];
         bool lives, has_migrated;
         bool was_duplicated; /* by a failed migration, since it was last started */
         uint64_t lives_since;
-        uint64_t fenced_usec; /* no memory from before this time may run again */
+        uint64_t fenced_usec[VARIANTS]; /* per UUID: no memory from before this time may run again */
 } Domain;
 
 /* What the libvirt hook has recorded about a domain since the host booted. */
@@ -54,6 +70,34 @@ typedef struct IntentRecord {
         uint64_t locked_until; /* the start lock */
         const void *starter; /* the request that is about to start it here */
 } IntentRecord;
+
+/* Bits for the words of Members= and Never= that name one guest. */
+enum { WORD_UUID = 1, WORD_NAME = 1 << VARIANTS, WORDS_ALL = (1 << 2 * VARIANTS) - 1 };
+
+typedef struct Groups {
+        uint8_t members[ADMINISTERED_MAX], never[ADMINISTERED_MAX];
+        bool has_label, allows_all;
+} Groups;
+
+/* The files in /var/lib. */
+typedef struct Files {
+        HostStates states; /* own.epoch is 0 if there are none */
+        char *declaration, *copies[WORLD_HOSTS_MAX];
+} Files;
+
+typedef struct Store {
+        Files disk, job;
+        Declaration enforced; /* disk.declaration, as the hook reads it */
+        uint64_t fingerprint; /* of the states in the last job */
+        bool busy, copies_due, job_has_copies;
+} Store;
+
+/* An executor's view of one peer, beside its HostState. */
+typedef struct Link {
+        PeerDeclaration copy;
+        uint64_t last_report, last_declaration;
+        bool wants_declaration, report_withheld, was_down;
+} Link;
 
 typedef struct Host {
         unsigned number;
@@ -67,6 +111,14 @@ typedef struct Host {
         bool joined, configured; /* it has been, and is, in the node list */
         bool has_gate, has_power_agent;
         uint64_t off_until; /* the operator keeps it off until then */
+        uint64_t machine;
+        bool reinstalled; /* and some peer has yet to learn that */
+        bool socket_disabled;
+        uint64_t lifted_epoch; /* the last one since the boot with an override or a disabled socket, or 0 */
+        bool ignores_voter; /* VotingOnly= names World.voter */
+        Groups groups;
+        Policy *policy;
+        Store store;
 
         /* executor state */
         int64_t offset; /* of its clock */
@@ -76,7 +128,9 @@ typedef struct Host {
         FenceHistory history;
         HostStates states;
         Inventory inventory;
-        uint64_t last_report[WORLD_HOSTS_MAX];
+        OwnDeclaration declaration;
+        bool declaration_is_outdated;
+        Link links[WORLD_HOSTS_MAX];
         Backends backends; /* one for each host */
 } Host;
 
@@ -117,6 +171,8 @@ typedef struct World {
         uint64_t admitted_usec; /* when a start gate opened last */
         bool wait_for_all, has_pacemaker;
         bool old_peers; /* each host sees the others as release 0.1.0: no reports, and libvirt waits for quorum */
+        bool administered; /* see admin.c. Otherwise every guest is a member by UUID, and writes take no time */
+        Host *voter; /* runs no guests and takes no requests, or NULL */
         Trace *trace;
         SimRequest *requests;
         Probe *probes;
@@ -138,6 +194,12 @@ void trace_add(World *w, const Domain *d, const Host *h, const char *what);
 /* Returns the length of a domain's trace since the given time, and optionally prints it. */
 size_t trace_dump(const World *w, const Domain *d, uint64_t since_usec, bool print);
 
+Domain *domain_of_uuid(const World *w, const char *uuid);
+bool is_defined(const Domain *d, unsigned host);
+PolicyDomain describe(const Domain *d, const Definition *definition);
+/* The definition under which the guest runs, or NULL. */
+const Definition *running_definition(const Domain *d);
+
 Instance *find_instance(Domain *d, unsigned host); /* there is at most one; NULL: none */
 Instance *find_migration_end(Domain *d, uint64_t migration, InstanceState state);
 /* Returns NULL if the domain has too many instances. */
@@ -146,10 +208,11 @@ void set_instance_state(World *w, Domain *d, Instance *c, InstanceState state);
 
 /* guest-events.c: starts, stops, saves and migrates domains. */
 void inject_guest_event(World *w);
-bool may_start(const World *w, const Domain *d, const Host *h);
+bool may_start(World *w, const Domain *d, const Host *h);
 bool has_process(Domain *d, unsigned host);
 void cold_start(World *w, Domain *d, Host *h);
 void drop_instances(World *w, const Host *h);
+void stop_held_domains(World *w, const Host *h);
 
 /* network.c: delays, drops and duplicates messages between hosts. */
 typedef void (*MessageHandler)(World *w, Host *from, Host *to, const void *message);
@@ -159,6 +222,7 @@ void network_send(World *w, Host *from, Host *to, MessageHandler handler, const 
 void host_boot(World *w, Host *h);
 void inject_host_fault(World *w);
 void open_gate(World *w, Host *h);
+void change_ring(World *w, const Host *orderly);
 void leave_cluster(World *w, Host *h, const char *why);
 void fence_hosts(World *w);
 void poll_pacemaker(World *w);
@@ -169,18 +233,61 @@ Probe *probes_new(void);
 void backends_open(World *w, Host *h);
 void backends_close(Host *h);
 
-/* peers.c: runs host-states.c and inventory.c for each host, and acts as its operator. */
+/* peers.c: runs host-states.c and inventory.c for each host, and exchanges reports and declarations. */
 HostState *peer_of(const Host *h, const Host *peer); /* NULL: not in its set of hosts */
 bool is_down(const World *w, const Host *h, const Host *peer);
 void peers_update(World *w, Host *h);
 void peers_list(World *w, Host *h, const Host *peer);
-void peers_send_report(World *w, Host *from, Host *to, bool at_once);
+/* Returns false if the report has to wait for the disk. */
+bool peers_send_report(World *w, Host *from, Host *to, bool at_once);
 void peers_send_event(World *w, const Domain *d, const Host *h);
 void peers_heartbeat(World *w);
-void operate_site(World *w);
+void peers_start(World *w, Host *h);
+void peers_connect(World *w, Host *h, Host *peer);
+void peers_send_lists(World *w, const Host *h);
+void peers_record_kill(World *w, Host *h, const FenceRequest *request);
+/* For a peer that is down. */
+bool down_covers(const World *w, const Host *h, const Host *peer, const char *uuid);
 
-/* requests.c: executes the steps of decision.c, and checks the replies. */
-void inject_request(World *w);
+/* store.c: the executor's writes to /var/lib, which take time, and may fail or be lost with the power. */
+/* Begins a write if one is due. Returns true if the states have changed since the last one. */
+bool store_save(World *w, Host *h);
+void store_load(World *w, Host *h);
+void store_erase(Host *h);
+bool own_epoch_is_stored(const Host *h);
+bool epoch_is_stored(const Host *h, const HostState *peer);
+bool off_is_stored(const Host *h, const HostState *peer, const char *uuid);
+uint64_t stored_serial(const Host *h, const HostState *peer);
+
+/* gate.c: the hook and fenced-gate. */
+bool gate_is_enforced(const Host *h);
+bool gate_holds(const Host *h, const Domain *d, const Definition *definition);
+bool gate_admits(World *w, const Host *h, const Domain *d, const Definition *definition);
+void set_aside_all_images(World *w, const Host *h);
+void gate_update(World *w, Host *h);
+
+/* admin.c: the operators. */
+void set_up_groups(World *w);
+void operate_site(World *w);
+void administer(World *w);
+/* What the operator does first if the peer's gate is lifted. */
+void withdraw_if_lifted(HostState *s, const Host *peer);
+
+/* checks.c: compares replies with the true state. */
+typedef struct Claim {
+        Domain *domain;
+        unsigned uuids; /* bit mask of those that the request has resolved to */
+        const char *target;
+        const Policy *policy; /* of the host that replies */
+        uint64_t asked_usec;
+} Claim;
+
 void report_violation(World *w, const Domain *d, uint64_t since, const char *violation);
+void check_off(World *w, const Claim *claim);
+void check_fenced(World *w, const Claim *claim);
+void check_start(World *w, const Claim *claim);
+
+/* requests.c: executes the steps of decision.c. */
+void inject_request(World *w);
 SimRequest *requests_new(void);
 void requests_end(World *w);

@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Compares what a host claims about a domain with the true state. */
+
+#include "world.h"
+
+#include <string.h>
+
+void report_violation(World *w, const Domain *d, uint64_t since, const char *violation) {
+        if (w->violation)
+                return;
+        w->violation = violation;
+        w->victim = d;
+        w->since_usec = since;
+}
+
+/* A request by name is about the members of that name, and the UUIDs that are known under it. */
+static bool is_about(const Claim *claim, const Definition *definition) {
+        const PolicyDomain domain = describe(claim->domain, definition);
+
+        return claim->uuids & 1U << definition->uuid ||
+               (strcmp(domain.name, claim->target) == 0 && definition->since_usec <= claim->asked_usec &&
+                       policy_is_fenceable(claim->policy, &domain));
+}
+
+void check_off(World *w, const Claim *claim) {
+        const Domain *d = claim->domain;
+
+        if (d->lives && d->lives_since <= claim->asked_usec && is_about(claim, running_definition(d)))
+                report_violation(w, d, claim->asked_usec,
+                        "\"off\" was reported for a guest that ran throughout the request");
+}
+
+static void set_fenced(const Claim *claim, unsigned uuid) {
+        if (claim->domain->fenced_usec[uuid] < claim->asked_usec)
+                claim->domain->fenced_usec[uuid] = claim->asked_usec;
+}
+
+void check_fenced(World *w, const Claim *claim) {
+        const Domain *d = claim->domain;
+
+        check_off(w, claim);
+        for (const Instance *c = d->instances; c < d->instances + INSTANCES_MAX; c++) {
+                const Definition *definition = &d->definitions[c->host];
+
+                if (!c->state || c->born_usec > claim->asked_usec || !is_about(claim, definition))
+                        continue;
+                if (c->state == INSTANCE_RUNNING ||
+                        (c->state == INSTANCE_SAVED && gate_admits(w, &w->hosts[c->host], d, definition)))
+                        report_violation(w, d, claim->asked_usec,
+                                "\"fenced\" was reported, but the old instance or its saved image remains");
+                set_fenced(claim, definition->uuid);
+        }
+        for (unsigned i = 0; i < VARIANTS; i++)
+                if (claim->uuids & 1U << i)
+                        set_fenced(claim, i);
+}
+
+/* The lock does not bind a host whose gate opens meanwhile; see fenced-gate(8). */
+void check_start(World *w, const Claim *claim) {
+        const Domain *d = claim->domain;
+
+        if (d->lives && w->admitted_usec < claim->asked_usec && is_about(claim, running_definition(d)))
+                report_violation(w, d, claim->asked_usec, "a second instance was started");
+}
