@@ -175,11 +175,11 @@ int peer_declaration_receive(
         return 0;
 }
 
-/* The name that the domain has on the peer must be covered, and each name under which it is a member. If it has neither, any former name
- * will do. */
+/* The name that the domain has on the peer must be covered, and each name under which it is a member. Unless the UUID is listed, so must
+ * every other name that it has had: the peer may define it under any of them. */
 static bool covers_uuid(const Declaration *declaration, uint32_t node, const Policy *policy,
         const Inventory *inventory, const char *uuid) {
-        bool covered = declaration_lists(declaration, uuid, "");
+        bool lists_uuid = declaration_lists(declaration, uuid, ""), covered = lists_uuid;
 
         for (size_t i = 0; i < inventory->n; i++) {
                 const KnownDomain *known = &inventory->list[i];
@@ -189,8 +189,9 @@ static bool covers_uuid(const Declaration *declaration, uint32_t node, const Pol
                         continue;
                 if (declaration_covers(declaration, policy, uuid, known->name))
                         covered = true;
-                else if (known->flags & DOMAIN_PRESENT &&
-                         (known->node == node || policy_is_fenceable(policy, &domain)))
+                else if (!lists_uuid ||
+                         (known->flags & DOMAIN_PRESENT &&
+                                 (known->node == node || policy_is_fenceable(policy, &domain))))
                         return false;
         }
         return covered;

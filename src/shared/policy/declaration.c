@@ -239,7 +239,9 @@ int declaration_merge(const Declaration *older, const Declaration *newer, Declar
 }
 
 bool declaration_lists(const Declaration *d, const char *uuid, const char *name) {
-        return has_domain(&d->listed, uuid, name) || (d->all && !has_domain(&d->excepted, uuid, name));
+        bool may_be_excepted = has_domain(&d->excepted, uuid, name) || (!name[0] && d->excepted.names.n > 0);
+
+        return has_domain(&d->listed, uuid, name) || (d->all && !may_be_excepted);
 }
 
 bool declaration_covers(const Declaration *d, const Policy *policy, const char *uuid, const char *name) {

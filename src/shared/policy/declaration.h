@@ -53,7 +53,7 @@ int declaration_build(const Policy *policy, const DeclaredDomain *domains, size_
 /* Gives `newer`, extended by all that `older` lists. */
 int declaration_merge(const Declaration *older, const Declaration *newer, Declaration *ret);
 
-/* Whether the host's gate holds this domain. uuid and name may be "". */
+/* Whether the host's gate holds this domain. uuid and name may be "". Without a name: whether it does so under every name. */
 bool declaration_lists(const Declaration *d, const char *uuid, const char *name);
 
 /* Whether the gate holds every domain that a request for this one could mean. policy: that of the host which relies on it. If that
