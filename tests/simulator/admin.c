@@ -87,7 +87,7 @@ static bool is_known_to_peers(const World *w, const Host *h) {
 
 /* Edits the groups of one host, and may copy them to all. */
 static void change_groups(World *w, Host *h, const Domain *d) {
-        bool everywhere = random_percent(w->events, 40);
+        bool everywhere = random_percent(w->events, 25);
         unsigned roll = (unsigned) random_below(w->events, 20);
         Groups groups = h->groups;
 
@@ -99,7 +99,7 @@ static void change_groups(World *w, Host *h, const Domain *d) {
                 groups.never[d->number] =
                         groups.never[d->number] || random_percent(w->events, 50) ? 0 : any_word(w);
         else
-                groups.members[d->number] = random_percent(w->events, 25) ? 0 : any_word(w) | any_word(w);
+                groups.members[d->number] = random_percent(w->events, 40) ? 0 : any_word(w) | any_word(w);
         for (Host *at = w->hosts; at < w->hosts + w->n_hosts; at++) {
                 if (at != h && !everywhere)
                         continue;
@@ -145,8 +145,11 @@ static void change_definition(World *w, Host *h, Domain *d) {
 /* --- gates --- */
 
 void withdraw_if_lifted(HostState *s, const Host *peer) {
-        if (peer->powered && s->record.lasting && s->record.gate == GATE_HOOK &&
-                s->record.epoch <= peer->lifted_epoch) {
+        bool is_later = s->record.epoch > peer->lifted_epoch &&
+                        s->record.epoch >> GENERATION_SHIFT == peer->states.own.epoch >> GENERATION_SHIFT;
+
+        if (peer->powered && peer->lifted_epoch > 0 && s->record.lasting && s->record.gate == GATE_HOOK &&
+                !is_later) {
                 host_states_withdraw(s);
                 s->fence_used = true;
         }
@@ -180,11 +183,31 @@ static void change_gate(World *w, Host *h) {
 
 /* --- hosts --- */
 
+static void confirm(World *w, Host *at, Host *h) {
+        HostState *s = peer_of(at, h);
+
+        if (!at->powered || h->powered || !s)
+                return;
+        const HostState before = *s;
+        /* A confirmation that expires keeps the host off for most of a run, so it is rare. */
+        if (host_states_confirm(&at->states, s, local_clock(w, at)) < 0 ||
+                (!s->record.lasting && random_below(w->events, w->administered ? 1000 : 50) > 0)) {
+                *s = before;
+                return;
+        }
+        trace_add(w, NULL, h, "is confirmed down");
+        if (!s->record.lasting)
+                h->off_until = events_now(w->events) + CONFIRMATION_USEC;
+        peers_update(w, at);
+}
+
 /* Also a new machine with the old node ID, which may have left the node list meanwhile. */
 static void reinstall(World *w, Host *h) {
+        const Host *last = &w->hosts[w->n_hosts - 1];
         Groups groups = { .has_label = true };
 
-        if (h->powered || !h->joined)
+        /* It would know nothing of a host that was removed with its guests running. */
+        if (h->powered || !h->joined || (last->powered && !last->configured))
                 return;
         trace_add(w, NULL, h, "is reinstalled");
         for (Domain *d = w->domains; d < w->domains + w->n_domains; d++) {
@@ -222,17 +245,17 @@ void administer(World *w) {
                 return;
         Domain *d = &w->domains[random_below(w->events, w->n_domains)];
         unsigned roll = (unsigned) random_below(w->events, 100);
-        Host *h = any_host(w);
+        Host *h = interesting_host(w);
 
-        if (h->ready) /* prefers a host whose gate is closed */
-                h = any_host(w);
+        for (unsigned i = 0; i < w->n_hosts; i++)
+                confirm(w, &w->hosts[i], any_host(w));
         if (roll < 35)
                 change_groups(w, h, d);
         else if (roll < 80)
                 change_definition(w, h, d);
-        else if (roll < 92)
+        else if (roll < 85)
                 change_gate(w, h);
-        else if (roll < 96)
+        else if (roll < 92)
                 change_voting_only(w, h);
         else
                 reinstall(w, h);
@@ -266,29 +289,14 @@ static void change_node_list(World *w, Host *h) {
 }
 
 void operate_site(World *w) {
-        Host *at = &w->hosts[random_below(w->events, w->n_hosts)],
-             *h = &w->hosts[random_below(w->events, w->n_hosts)];
+        Host *at = any_host(w), *h = any_host(w);
         HostState *s = peer_of(at, h);
 
         if (!w->voter && h->number >= 2 && h->number + 1 == w->n_hosts &&
-                (!h->joined || random_percent(w->events, 10)) && is_whole(w))
+                (!h->joined || random_percent(w->events, w->administered ? 3 : 10)) && is_whole(w))
                 change_node_list(w, h);
-        else if (!at->powered || !s)
-                return;
-        else if (random_percent(w->events, 5))
+        else if (at->powered && s && random_percent(w->events, 5))
                 host_states_withdraw(s);
-        else if (!h->powered) {
-                /* A confirmation that expires keeps the host off for most of a run, so it is rare. */
-                const HostState before = *s;
-
-                if (host_states_confirm(&at->states, s, local_clock(w, at)) < 0 ||
-                        (!s->record.lasting && random_percent(w->events, 98))) {
-                        *s = before;
-                        return;
-                }
-                trace_add(w, NULL, h, "is confirmed down");
-                if (!s->record.lasting)
-                        h->off_until = events_now(w->events) + CONFIRMATION_USEC;
-                peers_update(w, at);
-        }
+        else
+                confirm(w, at, h);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Random guest events: start, shutdown, save, restore, migration and copying of disks. */
+/* Random guest events: start, shutdown, save, restore, migration, copying of disks, and requests. */
 
 #include "world.h"
 
@@ -211,6 +211,10 @@ static void change(World *w, Domain *d, Instance *c) {
 
         if (c->dying || c->migration)
                 return;
+        /* A false "off" shows only if the guest outlasts the request. */
+        if (c->state == INSTANCE_RUNNING && find_relying_host(w, &w->hosts[c->host]) &&
+                random_percent(w->events, 97))
+                return;
         if (c->state == INSTANCE_SAVED && !is_superseded(d, c) && may_start(w, d, &w->hosts[c->host]))
                 restore(w, d, c);
         else if (c->state != INSTANCE_RUNNING)
@@ -223,18 +227,44 @@ static void change(World *w, Domain *d, Instance *c) {
         }
 }
 
-/* Concentrates on a few domains so that events on each overlap. Never starts a domain that runs anywhere. */
-void inject_guest_event(World *w) {
-        Domain *d = &w->domains[random_below(
+/* Concentrates on a few domains so that events on each overlap. */
+static Domain *any_domain(World *w) {
+        return &w->domains[random_below(
                 w->events, random_percent(w->events, 80) && w->n_domains > 8 ? 8 : w->n_domains)];
+}
+
+/* In a world that is administered, most requests are about guests on a host that counts as down. */
+void inject_request(World *w) {
+        Domain *d = any_domain(w);
+
+        for (const Instance *c = d->instances; w->administered && c < d->instances + INSTANCES_MAX; c++) {
+                Host *relying = c->state ? find_relying_host(w, &w->hosts[c->host]) : NULL;
+
+                if (relying && random_percent(w->events, 50))
+                        request_begin(w, relying, d, &d->definitions[c->host], 2 * SEC);
+        }
+        if (w->administered && random_percent(w->events, 80))
+                return;
+        uint64_t timeout_usec = random_between(w->events, 10 * MSEC,
+                random_percent(w->events, 50) ? 500 * MSEC
+                : w->administered             ? 3 * SEC
+                                              : 20 * SEC);
+        Host *h = any_host(w);
+        request_begin(w, h, d, &d->definitions[any_host(w)->number], timeout_usec);
+}
+
+/* Never starts a domain that runs anywhere. */
+void inject_guest_event(World *w) {
+        Domain *d = any_domain(w);
         Instance *instances[INSTANCES_MAX];
         size_t n = 0;
-        Host *h = any_host(w);
+        Host *h = interesting_host(w);
 
         for (size_t i = 0; i < INSTANCES_MAX; i++)
                 if (d->instances[i].state)
                         instances[n++] = &d->instances[i];
-        if (n == 1 && may_start_beside(w, d, h, instances[0]) && random_percent(w->events, 30))
+        if (n == 1 && may_start_beside(w, d, h, instances[0]) &&
+                random_percent(w->events, w->hosts[instances[0]->host].ready ? 30 : 1))
                 cold_start(w, d, h);
         else if (n > 0)
                 change(w, d, instances[random_below(w->events, n)]);
@@ -245,10 +275,16 @@ void inject_guest_event(World *w) {
                 cold_start(w, d, h);
 }
 
+static bool may_save(World *w, const Instance *c) {
+        return w->administered && c->state == INSTANCE_RUNNING && !c->dying && !c->migration &&
+               random_percent(w->events, 70);
+}
+
 void stop_held_domains(World *w, const Host *h) {
         for (Domain *d = w->domains; d < w->domains + w->n_domains; d++)
                 if (has_process(d, h->number) && gate_holds(h, d, &d->definitions[h->number]))
-                        set_instance_state(w, d, find_instance(d, h->number), INSTANCE_NONE);
+                        set_instance_state(w, d, find_instance(d, h->number),
+                                may_save(w, find_instance(d, h->number)) ? INSTANCE_SAVED : INSTANCE_NONE);
 }
 
 void drop_instances(World *w, const Host *h) {

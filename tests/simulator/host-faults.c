@@ -183,8 +183,10 @@ void leave_cluster(World *w, Host *h, const char *why) {
                 return;
         trace_add(w, NULL, h, why);
         h->corosync_stopped = true;
-        add(w, random_between(w->events, SEC, random_percent(w->events, 20) ? 60 * SEC : 5 * SEC), on_return,
-                h);
+        add(w,
+                random_between(w->events, SEC,
+                        random_percent(w->events, w->administered ? 2 : 20) ? 60 * SEC : 5 * SEC),
+                on_return, h);
         change_ring(w, h);
 }
 
@@ -210,8 +212,9 @@ static void on_cut(void *userdata, void *data) {
         if (m->host->has_power_agent)
                 cut_power(w, m->host, NULL);
         add(w,
-                random_percent(w->events, 70) ? random_between(w->events, 0, 300 * MSEC)
-                                              : random_between(w->events, 0, 60 * SEC),
+                random_percent(w->events, w->administered ? 95 : 70)
+                        ? random_between(w->events, 0, 300 * MSEC)
+                        : random_between(w->events, 0, 60 * SEC),
                 on_fenced, m->host);
 }
 
@@ -326,7 +329,7 @@ static void heal(World *w) {
 void inject_host_fault(World *w) {
         Host *h = &w->hosts[random_below(w->events, w->n_hosts)];
 
-        switch (random_below(w->events, 10)) {
+        switch (random_below(w->events, w->administered ? 13 : 10)) {
         case 0:
                 cut_power(w, h, NULL);
                 break;
@@ -336,6 +339,12 @@ void inject_host_fault(World *w) {
         case 2:
                 leave_cluster(w, h, "leaves the cluster, with its guests running");
                 break;
+        case 10:
+                trace_add(w, NULL, h, "will return in another partition");
+                stop_held_domains(w, h);
+                cut_power(w, h, NULL);
+                h->partition = 1;
+                break;
         case 9:
                 maintain(w, h);
                 break;
@@ -344,6 +353,8 @@ void inject_host_fault(World *w) {
                 break;
         case 4:
         case 5:
+        case 11:
+        case 12:
                 heal(w);
                 break;
         default:

@@ -23,7 +23,7 @@ static const Generator generators[] = {
         { poll_pacemaker, 100 * MSEC, false },
         { peers_heartbeat, 200 * MSEC, false },
         { operate_site, 500 * MSEC, true },
-        { administer, 400 * MSEC, true },
+        { administer, 200 * MSEC, true },
         { inject_host_fault, 3 * SEC, true },
 };
 

@@ -30,6 +30,22 @@ bool is_down(const World *w, const Host *h, const Host *peer) {
         return h != peer && (!s || host_states_is_down(&h->states, s, local_clock(w, h)));
 }
 
+Host *find_relying_host(World *w, const Host *peer) {
+        for (unsigned i = 0; w->administered && i < w->n_hosts; i++)
+                if (w->hosts[i].powered && &w->hosts[i] != w->voter &&
+                        w->hosts[i].links[peer->number].was_down && peer_of(&w->hosts[i], peer))
+                        return &w->hosts[i];
+        return NULL;
+}
+
+Host *interesting_host(World *w) {
+        Host *h = &w->hosts[random_below(w->events, w->n_hosts)];
+
+        for (unsigned i = 0; w->administered && i < w->n_hosts && !find_relying_host(w, h); i++)
+                h = &w->hosts[random_below(w->events, w->n_hosts)];
+        return h;
+}
+
 bool down_covers(const World *w, const Host *h, const Host *peer, const char *uuid) {
         return peer_declaration_covers(&h->links[peer->number].copy, peer_of(h, peer), h->policy,
                 &h->inventory, uuid, local_clock(w, h));
@@ -37,7 +53,7 @@ bool down_covers(const World *w, const Host *h, const Host *peer, const char *uu
 
 /* --- the inventory --- */
 
-static uint32_t inventory_node(const Host *h, const Host *peer) {
+uint32_t inventory_node(const Host *h, const Host *peer) {
         return h == peer ? INVENTORY_LOCAL : peer->number + 1;
 }
 

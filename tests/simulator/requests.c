@@ -178,7 +178,7 @@ static void accept_reply(World *w, SimRequest *r, const Host *from, const QueryR
         clocks_compare(&r->host->clocks[from->number], r->sent, a->when, a->when, local_clock(w, r->host));
         *s = a->lookup;
         s->other_host = from != r->host;
-        s->node = from->number + 1;
+        s->node = inventory_node(r->host, from);
         for (unsigned i = 0; i < w->n_hosts; i++)
                 if (r->lookups[i].kind == LOOKUP_PENDING)
                         return;
@@ -208,7 +208,8 @@ static void query_all(World *w, SimRequest *r) {
         r->sent = local_clock(w, r->host);
         set_timer(w, r, QUERY_TIMEOUT, on_query_timeout);
         for (unsigned i = 0; i < w->n_hosts; i++) {
-                r->lookups[i] = (Lookup){ .node = i + 1, .other_host = &w->hosts[i] != r->host };
+                r->lookups[i] = (Lookup){ .node = inventory_node(r->host, &w->hosts[i]),
+                        .other_host = &w->hosts[i] != r->host };
                 if (r->lookups[i].other_host)
                         network_send(w, r->host, &w->hosts[i], on_query, &q, sizeof(q));
         }
@@ -542,48 +543,35 @@ SimRequest *requests_new(void) {
         return xzalloc(REQUESTS_MAX * sizeof(SimRequest));
 }
 
-static void choose_target(World *w, SimRequest *r) {
-        const Definition *definition = &r->domain->definitions[random_below(w->events, w->n_hosts)];
+void request_begin(World *w, Host *h, Domain *d, const Definition *definition, uint64_t timeout_usec) {
+        static const Action actions[] = { ACTION_STATUS, ACTION_STATUS, ACTION_STATUS, ACTION_STATUS,
+                ACTION_OFF, ACTION_OFF, ACTION_REBOOT, ACTION_ON };
+        SimRequest *r = w->requests;
 
-        r->uuid = definition->uuid;
-        r->name = r->domain->names[definition->name];
-        r->target = w->administered && random_percent(w->events, 60) ? r->name : r->domain->uuids[r->uuid];
-}
-
-void inject_request(World *w) {
-        Host *h = &w->hosts[random_below(w->events, w->n_hosts)];
-        unsigned hot = random_percent(w->events, 80) && w->n_domains > 8 ? 8 : w->n_domains;
-
-        for (size_t i = 0; i < REQUESTS_MAX && h->powered && h != w->voter; i++) {
-                SimRequest *r = &w->requests[i];
-
-                if (r->number)
-                        continue;
-                *r = (SimRequest){ .world = w,
-                        .number = ++w->number,
-                        .host = h,
-                        .incarnation = h->incarnation,
-                        .domain = &w->domains[random_below(w->events, hot)],
-
-                        .asked = events_now(w->events) };
-                choose_target(w, r);
-                r->deadline = r->asked + random_between(w->events, 10 * MSEC,
-                                                 random_percent(w->events, 50) ? 500 * MSEC : 20 * SEC);
-                static const Action actions[] = { ACTION_STATUS, ACTION_STATUS, ACTION_STATUS, ACTION_STATUS,
-                        ACTION_OFF, ACTION_OFF, ACTION_REBOOT, ACTION_ON };
-                r->decision =
-                        (Decision){ .action = actions[random_below(w->events,
-                                            ELEMENTSOF(actions) - (r->domain->number % 4 == 3 ? 0 : 2))],
-                                .has_peers = true,
-                                .may_move = true,
-                                .deadline_usec = r->deadline,
-                                .jitter_usec = random_below(w->events, 256) * MSEC };
-                w->counts[COUNT_REQUESTS]++;
-                trace_add(w, r->domain, h,
-                        r->decision.action == ACTION_ON       ? "receives a start request"
-                        : r->decision.action != ACTION_STATUS ? "receives a fence request"
-                                                              : "receives a status request");
-                query_all(w, r);
+        while (r < w->requests + REQUESTS_MAX && r->number)
+                r++;
+        if (r == w->requests + REQUESTS_MAX || !h->powered || h == w->voter)
                 return;
-        }
+        *r = (SimRequest){ .world = w,
+                .number = ++w->number,
+                .host = h,
+                .incarnation = h->incarnation,
+                .domain = d,
+                .name = d->names[definition->name],
+                .uuid = definition->uuid,
+                .asked = events_now(w->events),
+                .deadline = events_now(w->events) + timeout_usec };
+        r->target = w->administered && random_percent(w->events, 60) ? r->name : d->uuids[r->uuid];
+        Action action = actions[random_below(w->events, ELEMENTSOF(actions) - (d->number % 4 == 3 ? 0 : 2))];
+        r->decision = (Decision){ .action = action,
+                .has_peers = true,
+                .may_move = true,
+                .deadline_usec = r->deadline,
+                .jitter_usec = random_below(w->events, 256) * MSEC };
+        w->counts[COUNT_REQUESTS]++;
+        trace_add(w, d, h,
+                action == ACTION_ON       ? "receives a start request"
+                : action != ACTION_STATUS ? "receives a fence request"
+                                          : "receives a status request");
+        query_all(w, r);
 }

@@ -206,12 +206,14 @@ Instance *find_migration_end(Domain *d, uint64_t migration, InstanceState state)
 Instance *add_instance(World *w, Domain *d, Host *h, InstanceState state, uint64_t born_usec, bool single);
 void set_instance_state(World *w, Domain *d, Instance *c, InstanceState state);
 
-/* guest-events.c: starts, stops, saves and migrates domains. */
+/* guest-events.c: starts, stops, saves and migrates domains, and asks for them to be fenced. */
 void inject_guest_event(World *w);
+void inject_request(World *w);
 bool may_start(World *w, const Domain *d, const Host *h);
 bool has_process(Domain *d, unsigned host);
 void cold_start(World *w, Domain *d, Host *h);
 void drop_instances(World *w, const Host *h);
+/* As libvirt-guests does, which saves some. */
 void stop_held_domains(World *w, const Host *h);
 
 /* network.c: delays, drops and duplicates messages between hosts. */
@@ -236,6 +238,11 @@ void backends_close(Host *h);
 /* peers.c: runs host-states.c and inventory.c for each host, and exchanges reports and declarations. */
 HostState *peer_of(const Host *h, const Host *peer); /* NULL: not in its set of hosts */
 bool is_down(const World *w, const Host *h, const Host *peer);
+uint32_t inventory_node(const Host *h, const Host *peer);
+/* Returns a host that counts this one as down, or NULL. */
+Host *find_relying_host(World *w, const Host *peer);
+/* Often one that counts as down, because faults matter most there. */
+Host *interesting_host(World *w);
 void peers_update(World *w, Host *h);
 void peers_list(World *w, Host *h, const Host *peer);
 /* Returns false if the report has to wait for the disk. */
@@ -288,6 +295,7 @@ void check_fenced(World *w, const Claim *claim);
 void check_start(World *w, const Claim *claim);
 
 /* requests.c: executes the steps of decision.c. */
-void inject_request(World *w);
+/* The target is the name or the UUID of this definition. */
+void request_begin(World *w, Host *h, Domain *d, const Definition *definition, uint64_t timeout_usec);
 SimRequest *requests_new(void);
 void requests_end(World *w);
