@@ -62,7 +62,7 @@ static size_t violation_trace(const World *w, bool print) {
 /* Most violations also occur with a single domain, where the trace is shorter. */
 static void print_shortest_trace(World *w) {
         for (uint64_t seed = 1; seed <= SMALL_WORLDS; seed++) {
-                World *small = world_new(seed, 3, 1, false);
+                World *small = world_new(seed, 3, 1, w->administered ? WORLD_ADMINISTERED : WORLD_FAULTY);
 
                 (void) simulate(small, SMALL_WORLD_EVENTS);
                 if (small->violation && violation_trace(small, false) < violation_trace(w, false)) {
@@ -78,6 +78,15 @@ static void print_shortest_trace(World *w) {
         world_free(w);
 }
 
+static World *world_of_seed(uint64_t seed) {
+        uint64_t n_hosts = 2 + (seed % 3 == 2 ? seed / 3 % (WORLD_HOSTS_MAX - 1) : seed % 3);
+
+        if (seed % 5 < 2)
+                return world_new(seed, 2 + (unsigned) (seed % 3), 4, WORLD_ADMINISTERED);
+        return world_new(seed, (unsigned) n_hosts, seed % 2 ? 100 : 4,
+                seed % 8 == 0 ? WORLD_FAULT_FREE : WORLD_FAULTY);
+}
+
 int main(int argc, char *argv[]) {
         uint64_t counts[_COUNT_MAX] = {}, done = 0, n;
 
@@ -87,8 +96,7 @@ int main(int argc, char *argv[]) {
         }
         for (uint64_t seed = strtoull(argv[1], NULL, 10); done < strtoull(argv[2], NULL, 10);
                 done += n, seed++) {
-                uint64_t n_hosts = 2 + (seed % 3 == 2 ? seed / 3 % (WORLD_HOSTS_MAX - 1) : seed % 3);
-                World *w = world_new(seed, (unsigned) n_hosts, seed % 2 ? 100 : 4, seed % 8 == 0);
+                World *w = world_of_seed(seed);
 
                 n = simulate(w, WORLD_EVENTS);
 

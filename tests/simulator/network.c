@@ -34,8 +34,10 @@ void network_send(World *w, Host *from, Host *to, MessageHandler handler, const 
                                                     : 1;
 
         while (n-- > 0) {
-                Packet *e = xzalloc(sizeof(*e) + size);
+                Packet *e = malloc(sizeof(*e) + size);
 
+                if (!e)
+                        abort();
                 *e = (Packet){ .from = from, .to = to, .handler = handler };
                 memcpy(e->message, message, size);
                 events_add(w->events, delay(w), on_arrival, w, e);

@@ -32,7 +32,7 @@ Domain *domain_of_uuid(const World *w, const char *uuid) {
         return &w->domains[strtoul((char[]){ uuid[0], uuid[1], '\0' }, NULL, 16)];
 }
 
-World *world_new(uint64_t seed, unsigned n_hosts, unsigned n_domains, bool fault_free) {
+World *world_new(uint64_t seed, unsigned n_hosts, unsigned n_domains, WorldKind kind) {
         World *w = xzalloc(sizeof(*w));
 
         *w = (World){ .events = events_new(seed),
@@ -42,12 +42,11 @@ World *world_new(uint64_t seed, unsigned n_hosts, unsigned n_domains, bool fault
                 .trace = xzalloc(sizeof(Trace)),
                 .requests = requests_new(),
                 .probes = probes_new(),
-                .fault_free = fault_free };
-        w->old_peers = random_percent(w->events, 25);
+                .fault_free = kind == WORLD_FAULT_FREE,
+                .administered = kind == WORLD_ADMINISTERED };
+        w->old_peers = !w->administered && random_percent(w->events, 25);
         w->wait_for_all = w->old_peers || random_percent(w->events, 50);
         w->has_pacemaker = random_percent(w->events, 70);
-        w->administered = !fault_free && !w->old_peers && n_hosts <= ADMINISTERED_MAX &&
-                          n_domains <= ADMINISTERED_MAX && random_percent(w->events, 85);
         if (w->administered && n_hosts > 2 && random_percent(w->events, 40))
                 w->voter = &w->hosts[n_hosts - 1];
         for (unsigned i = 0; i < n_domains; i++) {

@@ -182,7 +182,9 @@ typedef struct World {
         uint64_t since_usec; /* time of the violating request */
 } World;
 
-World *world_new(uint64_t seed, unsigned n_hosts, unsigned n_domains, bool fault_free);
+typedef enum WorldKind { WORLD_FAULT_FREE = 0, WORLD_FAULTY, WORLD_ADMINISTERED } WorldKind;
+
+World *world_new(uint64_t seed, unsigned n_hosts, unsigned n_domains, WorldKind kind);
 World *world_free(World *w);
 DEFINE_CLEANUP(World *, world_free)
 
