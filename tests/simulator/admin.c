@@ -98,8 +98,12 @@ static void change_groups(World *w, Host *h, const Domain *d) {
         else if (roll < 8)
                 groups.never[d->number] =
                         groups.never[d->number] || random_percent(w->events, 50) ? 0 : any_word(w);
-        else
-                groups.members[d->number] = random_percent(w->events, 40) ? 0 : any_word(w) | any_word(w);
+        else if (random_percent(w->events, 40))
+                groups.members[d->number] = 0;
+        else {
+                groups.members[d->number] = any_word(w);
+                groups.members[d->number] |= any_word(w);
+        }
         for (Host *at = w->hosts; at < w->hosts + w->n_hosts; at++) {
                 if (at != h && !everywhere)
                         continue;
