@@ -25,7 +25,7 @@ this one, have acknowledged it. corosync's quorum is not used. If a missing host
 *fence-virtctl host* _NAME_ *off*.
 
 A host has a gate while fence-virt-cluster.socket or fence-virt-amqp.socket is _enabled_. A new or reinstalled host starts with
-a closed gate. The other hosts rely on the gate if, in addition, libvirt calls the hook (see HOOK STATE in *fence-virt-hook*(8))
+a closed gate, and no majority opens it. The other hosts rely on the gate if, in addition, libvirt calls the hook (see HOOK STATE in *fence-virt-hook*(8))
 and every _URI=_ is the local QEMU driver. Otherwise their status shows a warning, fencing by Pacemaker does not count, and
 manual confirmations expire after ten minutes. The same applies between hosts whose node lists or _VotingOnly=_ differ.
 

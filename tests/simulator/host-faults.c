@@ -66,7 +66,8 @@ static void start_its_domains(World *w, Host *h) {
 
 void open_gate(World *w, Host *h) {
         trace_add(w, NULL, h, "starts its guests");
-        h->ready = h->states.gate_open = true;
+        h->ready = true;
+        host_states_set_gate_open(&h->states, true);
         w->admitted_usec = events_now(w->events);
         start_its_domains(w, h);
 }

@@ -33,7 +33,10 @@ int host_states_format(const HostStates *s, char **ret) {
         if (!f)
                 return -ENOMEM;
         (void) fputs(HEADER "\n", f);
-        format_host(f, &(HostState){ .record = s->own, .fenced_unknown = s->records_lost, .name = "-" });
+        format_host(f, &(HostState){ .record = s->own,
+                               .awaits_report = s->is_new,
+                               .fenced_unknown = s->records_lost,
+                               .name = "-" });
         for (size_t i = 0; i < s->n; i++)
                 format_host(f, &s->peers[i]);
         (void) fputs(TRAILER, f);
@@ -75,6 +78,7 @@ int host_states_parse(char *text, HostStates *ret) {
         if (n_fields == 0 || !parse_host(strsep(&text, "\n"), n_fields, &h))
                 return -EBADMSG;
         s.own = h.record;
+        s.is_new = h.awaits_report;
         s.records_lost = h.fenced_unknown;
         while (!text || strcmp(text, TRAILER) != 0) {
                 if (!parse_host(strsep(&text, "\n"), n_fields, &h) || host_states_find(&s, h.record.node) ||

@@ -85,6 +85,7 @@ static uint64_t generation_of(const HostRecord *r) {
 
 void host_states_begin_generation(HostStates *s, uint64_t generation) {
         s->own.epoch = generation << GENERATION_SHIFT;
+        s->is_new = true;
         next_epoch(s);
 }
 
@@ -145,6 +146,12 @@ void host_states_withdraw(HostState *h) {
 void host_states_doubt(HostState *h) {
         host_states_withdraw(h);
         h->awaits_report = !h->connected;
+}
+
+void host_states_set_gate_open(HostStates *s, bool is_open) {
+        s->gate_open = is_open;
+        if (is_open)
+                s->is_new = s->records_lost = false;
 }
 
 /* An older release starts its guests once it has quorum, which a host without quorum would not notice. */
@@ -351,7 +358,7 @@ void host_states_receive(HostStates *s, HostState *from, const HostReport *repor
 
 Admission host_states_admission(const HostStates *s, uint64_t now_usec) {
         size_t n_acked = 0, n_down = 0;
-        bool majority_suffices = true;
+        bool majority_suffices = !s->is_new;
 
         if (s->own.evidence == EVIDENCE_MAINTENANCE)
                 return ADMISSION_NONE;

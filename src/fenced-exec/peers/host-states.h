@@ -97,6 +97,7 @@ typedef struct HostStates {
         bool gate_open;
         bool quorate; /* according to corosync; matters only for peers with GATE_QUORUM */
         bool hosts_changed; /* a peer may rely on a declaration with another set of hosts */
+        bool is_new; /* its gate has not opened since it got or lost its state, so it cannot know which hosts its peers count */
         bool records_lost; /* a peer was removed while the gate was closed, before it had sent its records */
         FencedSet fenced; /* the peers' records that fenced-gate has yet to get */
         size_t n;
@@ -136,6 +137,7 @@ void host_states_revoke_declaration(HostStates *s);
 /* The gate must be closed, and no fenceable domain running. */
 void host_states_enter_maintenance(HostStates *s);
 
+void host_states_set_gate_open(HostStates *s, bool is_open);
 void host_states_set_quorate(HostStates *s, bool quorate);
 void host_states_connect(HostState *h);
 void host_states_disconnect(HostState *h);

@@ -171,10 +171,9 @@ void hosts_gate_update(Hosts *all) {
         if (s->own.evidence == EVIDENCE_MAINTENANCE &&
                 (is_open || event_now(all->dispatcher->event) >= all->resume_usec))
                 host_states_begin_epoch(s, s->own.boot);
-        if (TAKE(s->gate_open, is_open) != is_open)
+        if (s->gate_open != is_open)
                 all->report_due = true;
-        if (is_open)
-                s->records_lost = false;
+        host_states_set_gate_open(s, is_open);
         if ((is_open || !files->enabled) && take_lifting(paths))
                 fenced_set_add_all(&s->fenced);
         hand_over_records(all);

@@ -279,3 +279,17 @@ Test(host_states, the_records_of_a_peer_that_is_removed_before_the_gate_opens_ar
         cr_expect_eq(admission(2), ADMISSION_ALL);
         cr_expect_not(fence_records_are_complete(&hosts[2]));
 }
+
+Test(host_states, no_majority_opens_the_gate_of_a_reinstalled_host) {
+        site(3, GATE_HOOK);
+        host_states_begin_generation(&hosts[3], 1);
+        boot(3);
+        meet(2, 3);
+        cr_expect_eq(admission(3), ADMISSION_NONE);
+        meet(1, 3);
+        cr_expect_eq(admission(3), ADMISSION_ALL);
+        host_states_set_gate_open(&hosts[3], true);
+        boot(3);
+        meet(2, 3);
+        cr_expect_eq(admission(3), ADMISSION_MAJORITY);
+}

@@ -50,6 +50,7 @@ Test(declaration, lists_members_by_name_and_uuid_and_spares_all_others) {
                 { groups, VM("9"), VM("1"), false },
                 { groups, VM("9"), "metadata:web", false },
                 { all, VM("9"), "new", true },
+                { all, VM("9"), "", false },
                 { all, VM("6"), "dns", false },
                 { all, VM("3"), "db1", false },
                 { all, VM("1"), "dns", true },
