@@ -112,7 +112,7 @@ static void accept_configuration(Manager *m) {
                 return;
         int r = -posix_spawn(&pid, LIBEXECDIR "/accept-configuration", NULL, NULL, arguments, environ);
         if (r == 0)
-                r = sd_event_add_child(m->event, &m->accepting, pid, WEXITED, on_accepted, m);
+                r = event_add_exit(m->event, &m->accepting, pid, on_accepted, m);
         if (r >= 0)
                 r = sd_event_source_set_child_process_own(m->accepting, true);
         if (r < 0)

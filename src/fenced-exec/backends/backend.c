@@ -73,3 +73,15 @@ void event_arm(sd_event_source *timer, uint64_t at_usec) {
         (void) sd_event_source_set_time(timer, at_usec);
         (void) sd_event_source_set_enabled(timer, SD_EVENT_ONESHOT);
 }
+
+/* sd-event watches the pidfd of a one-shot source with EPOLLONESHOT, and drops that event if it arrives while sd-event handles the
+ * SIGCHLD of a worker. Only a source that was disabled is registered anew. */
+int event_add_exit(sd_event *event, sd_event_source **source, pid_t pid, sd_event_child_handler_t handler,
+        void *userdata) {
+        int r = sd_event_add_child(event, source, pid, WEXITED, handler, userdata);
+
+        if (r < 0)
+                return r;
+        r = sd_event_source_set_enabled(*source, SD_EVENT_OFF);
+        return r < 0 ? r : sd_event_source_set_enabled(*source, SD_EVENT_ON);
+}

@@ -99,3 +99,7 @@ uint64_t event_now(sd_event *event);
 
 /* Arms the timer to fire once at this time. */
 void event_arm(sd_event_source *timer, uint64_t at_usec);
+
+/* As sd_event_add_child() with WEXITED, but never misses the exit. The handler must free the source. */
+int event_add_exit(sd_event *event, sd_event_source **source, pid_t pid, sd_event_child_handler_t handler,
+        void *userdata);

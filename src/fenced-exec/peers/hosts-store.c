@@ -201,7 +201,7 @@ static int start_child(Hosts *all) {
 
         if (fd < 0)
                 return fd;
-        int r = sd_event_add_child(event, &s->child, pid, WEXITED, on_child, all);
+        int r = event_add_exit(event, &s->child, pid, on_child, all);
         if (r < 0) {
                 /* The next child must not overtake one that cannot be watched. */
                 (void) sd_event_exit(event, r);

@@ -40,6 +40,7 @@ fake_worker_args = ['-DFAKE_WORKER="@0@"'.format(fake_worker.full_path())]
 shell_tests = {
         'peers/cluster-config': [],
         'backends/absence': ['fake-backend.c'],
+        'backends/child-exit': [],
         'backends/hypervisor': [],
         'backends/ovirt': ['fake-manager.c'],
         'backends/resolve': [],
