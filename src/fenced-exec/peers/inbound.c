@@ -96,6 +96,8 @@ static void send_list(InboundRequest *f, const WorkerRecord *listed, size_t n, c
         }
         for (size_t i = 0; i < n; i++) {
                 records[i] = listed[i];
+                /* It shares its byte with `port`, which was made printable. */
+                records[i].saved = listed[i].saved != 0;
                 records[i].ungated = !policy_is_fenceable(f->all->dispatcher->rules.policy,
                         &(PolicyDomain){ listed[i].name, listed[i].uuid, list_labels_of(listed, n, i) });
         }
