@@ -32,13 +32,9 @@ void host_states_remove(HostStates *s, HostState *h) {
         memmove(h, h + 1, (size_t) (s->peers + s->n - h) * sizeof(*h));
 }
 
-static bool is_running(const HostState *h) {
-        return h->connected || h->membership == MEMBERSHIP_PRESENT;
-}
-
 /* A voting-only node stays a member of corosync. */
 static bool is_in_use(const HostState *h) {
-        return h->voting_only ? h->connected : is_running(h);
+        return h->voting_only ? h->connected : host_is_running(h);
 }
 
 bool host_states_may_remove(const HostStates *s, const HostState *h, bool has_guests, uint64_t now_usec) {
@@ -99,6 +95,7 @@ void host_states_begin_epoch(HostStates *s, uint64_t boot) {
                 HostRecord *r = &s->peers[i].record;
 
                 s->peers[i].acked = false;
+                s->peers[i].power.signs_of_life++;
                 s->peers[i].delivery = (RecordDelivery){};
                 /* The lower version lets a peer that was up all the time supply the evidence again. */
                 if (r->evidence != EVIDENCE_NONE)
@@ -139,6 +136,7 @@ void host_states_enter_maintenance(HostStates *s) {
 }
 
 void host_states_withdraw(HostState *h) {
+        h->power.signs_of_life++;
         if (h->record.evidence != EVIDENCE_NONE)
                 set_evidence(&h->record, h->record.version + 1, EVIDENCE_NONE, false);
 }
@@ -166,6 +164,7 @@ void host_states_connect(HostState *h) {
         h->connected = h->seen = true;
         h->synced = h->fence_used = false;
         h->fenced_serial++;
+        h->power.clocks = (Clocks){}; /* it may have rebooted */
         host_states_withdraw(h);
 }
 
@@ -201,31 +200,35 @@ static bool has_reliable_gate(const HostStates *s, const HostState *h) {
                (host_has_current_copy(h) && !h->awaits_report && !host_states_counts_others(s, h));
 }
 
-/* True if the peer's gate cannot have opened without our knowledge. */
-static bool can_last(const HostStates *s, const HostState *h) {
+bool host_states_can_last(const HostStates *s, const HostState *h) {
         return h->record.gate == GATE_QUORUM ? s->quorate : has_reliable_gate(s, h) && has_majority(s);
 }
 
 bool host_states_is_down(const HostStates *s, const HostState *h, uint64_t now_usec) {
-        if (is_running(h))
+        if (host_is_running(h))
                 return false;
-        return now_usec < h->record.until_usec || (h->record.lasting && can_last(s, h));
+        return now_usec < h->record.until_usec || (h->record.lasting && host_states_can_last(s, h));
 }
 
 void host_states_set_fenced(HostStates *s, HostState *h, bool fenced) {
         if (!fenced)
                 h->fence_used = false;
-        else if (!h->fence_used && !is_running(h) && can_last(s, h)) {
+        else if (!h->fence_used && !host_is_running(h) && host_states_can_last(s, h)) {
                 h->fence_used = true;
                 if (!h->record.lasting)
                         set_evidence(&h->record, h->record.version + 1, EVIDENCE_FENCED, true);
         }
 }
 
+void host_states_set_powered_off(HostStates *s, HostState *h) {
+        if (!host_is_running(h) && host_states_can_last(s, h) && !h->record.lasting)
+                set_evidence(&h->record, h->record.version + 1, EVIDENCE_POWERED_OFF, true);
+}
+
 int host_states_confirm(HostStates *s, HostState *h, uint64_t now_usec) {
-        if (is_running(h))
+        if (host_is_running(h))
                 return -EBUSY;
-        set_evidence(&h->record, h->record.version + 1, EVIDENCE_CONFIRMED, can_last(s, h));
+        set_evidence(&h->record, h->record.version + 1, EVIDENCE_CONFIRMED, host_states_can_last(s, h));
         if (!h->record.lasting)
                 h->record.until_usec = now_usec + CONFIRMATION_USEC;
         return 0;
@@ -267,9 +270,11 @@ static bool merge_epoch(HostStates *s, HostState *h, const HostRecord *theirs) {
 
         if (theirs->epoch <= h->record.epoch)
                 return !has_lost_state;
-        for (size_t i = 0; has_lost_state && i < s->n; i++)
+        for (size_t i = 0; has_lost_state && i < s->n; i++) {
+                s->peers[i].power.signs_of_life++;
                 if (s->peers[i].record.lasting)
                         host_states_withdraw(&s->peers[i]);
+        }
         h->record = *theirs;
         set_evidence(&h->record, 0, EVIDENCE_NONE, false);
         h->seen = true;
@@ -352,7 +357,7 @@ void host_states_receive(HostStates *s, HostState *from, const HostReport *repor
                 from->has_our_declaration = true;
         fence_records_receive(s, from, report);
         for (size_t i = 0; i < s->n; i++)
-                if (now_usec < s->peers[i].record.until_usec && can_last(s, &s->peers[i]))
+                if (now_usec < s->peers[i].record.until_usec && host_states_can_last(s, &s->peers[i]))
                         s->peers[i].record.lasting = true;
 }
 

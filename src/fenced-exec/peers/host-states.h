@@ -4,6 +4,7 @@
 /* The set of hosts, which of them are down, and whether this host's start gate may open. No I/O: the simulator runs this code, and
  * tests/model/hosts.pml models it. docs/host-states.md explains why the rules are safe. Times are CLOCK_BOOTTIME. */
 
+#include "peers/power-state.h"
 #include "policy/declaration.h"
 
 /* Lifetime of a confirmation that cannot rely on a start gate. */
@@ -28,6 +29,7 @@ typedef enum Evidence {
         EVIDENCE_MAINTENANCE = 2,
         EVIDENCE_CONFIRMED = 3,
         EVIDENCE_FORGOTTEN = 4, /* not down: to be removed from the set */
+        EVIDENCE_POWERED_OFF = 5, /* a power device said so. EVIDENCE_FENCED for version 3 */
 } Evidence;
 
 /* What hosts tell each other about one host. The higher (epoch, version) wins. */
@@ -90,6 +92,8 @@ typedef struct HostState {
         uint64_t fenced_epoch; /* its epoch at the last record */
         uint64_t fenced_serial; /* must not repeat within this host's epoch */
         RecordDelivery delivery;
+
+        PeerPower power;
 } HostState;
 
 typedef struct HostStates {
@@ -107,6 +111,10 @@ typedef struct HostStates {
 /* To this host or a peer. Only then can it have a declaration of this host. */
 static inline bool host_has_reported(const HostState *h) {
         return h->record.epoch > 0;
+}
+
+static inline bool host_is_running(const HostState *h) {
+        return h->connected || h->membership == MEMBERSHIP_PRESENT;
 }
 
 static inline bool host_has_current_copy(const HostState *h) {
@@ -148,6 +156,8 @@ void host_states_receive(HostStates *s, HostState *from, const HostReport *repor
 
 /* Applies Pacemaker's verdict, which must be newer than the peer's epoch. */
 void host_states_set_fenced(HostStates *s, HostState *h, bool fenced);
+/* Applies a reading of "off" that power-rules.c has accepted. */
+void host_states_set_powered_off(HostStates *s, HostState *h);
 /* -EBUSY: the peer is evidently running. */
 int host_states_confirm(HostStates *s, HostState *h, uint64_t now_usec);
 int host_states_forget(HostState *h);
@@ -155,6 +165,8 @@ void host_states_withdraw(HostState *h);
 /* Something that may be another machine runs under the peer's node ID. */
 void host_states_doubt(HostState *h);
 
+/* True if the peer's gate cannot have opened without our knowledge. */
+bool host_states_can_last(const HostStates *s, const HostState *h);
 bool host_states_is_down(const HostStates *s, const HostState *h, uint64_t now_usec);
 
 typedef enum Admission {

@@ -66,6 +66,14 @@ Answer hosts_confirms_failure(const Hosts *all, uint32_t node, const char **ret_
         return answer(ANSWER_YES, "", ret_why);
 }
 
+LossOutlook hosts_loss_outlook(const Hosts *all, uint32_t node) {
+        const char *why;
+        Answer confirms = hosts_confirms_failure(all, node, &why);
+
+        return (LossOutlook){ confirms == ANSWER_YES ? LOSS_PACEMAKER : LOSS_NEEDS_PERSON, why,
+                .needs_device = confirms == ANSWER_UNKNOWN || !all->paths->outage };
+}
+
 bool hosts_down_covers(const Hosts *all, uint32_t node, const char *uuid) {
         const Peer *p = hosts_find(all, node);
 

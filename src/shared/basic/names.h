@@ -12,6 +12,7 @@
 #define DELEGATE_SOCKET_PATH "/run/fence-virt/delegate.sock" /* worker-protocol.h */
 #define MANAGER_SOCKET_PATH  "/run/fence-virt/manager.sock" /* worker-protocol.h */
 #define OUTAGE_SOCKET_PATH   "/run/fence-virt/outage.sock" /* outage-protocol.h */
+#define POWER_SOCKET_PATH    "/run/fence-virt/power.sock" /* power-protocol.h */
 #define EXEC_SOCKET_DIR      "/run/fence-virt"
 #define EXEC_SOCKET_NAME     "exec.sock"
 #define EXEC_SOCKET_PATH     EXEC_SOCKET_DIR "/" EXEC_SOCKET_NAME

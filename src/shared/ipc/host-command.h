@@ -17,12 +17,22 @@ typedef enum HostVerb {
         /* May a held domain start? name: its UUID, a space, and its name. 0: yes, and the text is when the start lock expires
          * (CLOCK_BOOTTIME in decimal, 0 for never). EEXIST: it runs on another host. EAGAIN: undecided. Otherwise: ask again later */
         HOST_START,
+        /* The text has one "KEY=VALUE" on each line about this peer: Name, State, Boot (its boot ID while it is connected), SystemUuid (empty unless
+         * it identifies the host), TurnUsec, and any number of Address */
+        HOST_DESCRIBE,
+        /* Checks the peer's power devices. EAGAIN until the check has ended. Then the text describes each, and EIO says that one does not work */
+        HOST_CHECK_POWER,
 } HostVerb;
 
 typedef enum LeaveFlags {
         LEAVE_SHUTDOWN = 1 << 0,
         LEAVE_EMPTY = 1 << 1, /* no domain at all is running or saved */
 } LeaveFlags;
+
+typedef enum CheckPowerFlags {
+        CHECK_POWER_BEGIN = 1 << 0, /* begin a new check, and reply 0 at once */
+        CHECK_POWER_ENABLE = 1 << 1, /* with that: trust a disabled device again if it passes */
+} CheckPowerFlags;
 
 typedef struct HostCommand {
         uint32_t verb, flags;

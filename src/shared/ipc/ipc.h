@@ -24,6 +24,9 @@ typedef enum IpcType {
         IPC_OUTAGE_REPLY = 12,
         IPC_HOST_COMMAND = 13,
         IPC_HOST_REPLY = 14,
+        IPC_POWER_JOB = 15,
+        IPC_POWER_REPLY = 16,
+        IPC_POWER_ON = 17, /* without a body */
 } IpcType;
 
 typedef struct IpcHeader {
