@@ -7,6 +7,8 @@
 /* A migrating domain is looked up again at this interval, for this long. */
 #define RETRY_USEC       (200 * USEC_PER_MSEC)
 #define RETRY_TOTAL_USEC (10 * USEC_PER_SEC)
+/* The same while a host is lost, until the deadline. */
+#define EVIDENCE_RETRY_USEC (500 * USEC_PER_MSEC)
 
 static Step enter(Decision *d, Step step) {
         d->step = step;
@@ -46,11 +48,24 @@ static bool is_off_by_disks(const Located *l) {
                        (l->namesakes == NAMESAKES_GONE && find_missing(l, LISTED_NOT) < l->n));
 }
 
-static Step fail_unreachable(Decision *d, const Located *l) {
+/* Pacemaker gives up after ten failures, however fast they come. So a fence waits for a lost host to return or to be down. The last lookup
+ * still has time to find the reason for the failure. */
+static bool waits_for_evidence(const Decision *d, const Lookup *missing, uint64_t now_usec) {
+        bool is_fence = d->action == ACTION_OFF || d->action == ACTION_REBOOT;
+
+        return is_fence && d->may_move && missing->other_host && missing->unresponsive &&
+               now_usec + 2 * EVIDENCE_RETRY_USEC < d->deadline_usec;
+}
+
+static Step on_unreachable(Decision *d, const Located *l, uint64_t now_usec) {
         d->index = l->n;
         for (int listed = LISTED_RUNNING; listed >= LISTED_NOT && d->index == l->n; listed--)
                 d->index = find_missing(l, (Listed) listed);
-        return enter(d, STEP_FAIL_UNREACHABLE);
+        if (!waits_for_evidence(d, &l->lookups[d->index], now_usec))
+                return enter(d, STEP_FAIL_UNREACHABLE);
+        d->retry_usec = now_usec + EVIDENCE_RETRY_USEC;
+        d->first_retry_usec = 0;
+        return enter(d, STEP_RETRY);
 }
 
 static Step operate(Decision *d, size_t index) {
@@ -65,10 +80,10 @@ static void require_proof(Decision *d) {
 }
 
 /* No backend that answered runs the domain, and any host could. */
-static Step on_not_running(Decision *d, const Located *l) {
+static Step on_not_running(Decision *d, const Located *l, uint64_t now_usec) {
         if (find_missing(l, LISTED_NOT) < l->n) {
                 if (d->wait == WAIT_FOR_ALL)
-                        return fail_unreachable(d, l);
+                        return on_unreachable(d, l, now_usec);
                 d->wait = WAIT_FOR_ALL;
                 return enter(d, STEP_LOCATE);
         }
@@ -95,13 +110,14 @@ static bool has_image(const Located *l, const Lookup *except) {
         return false;
 }
 
-static Step on_found(Decision *d, const Located *l) {
+static Step on_found(Decision *d, const Located *l, uint64_t now_usec) {
         PowerState power = l->lookups[l->index].power;
 
         if (!d->has_peers)
                 return operate(d, l->index);
         if (power == POWER_OFF || power == POWER_NOT_HERE)
-                return is_off_by_disks(l) && !d->needs_proof ? operate(d, l->index) : on_not_running(d, l);
+                return is_off_by_disks(l) && !d->needs_proof ? operate(d, l->index)
+                                                             : on_not_running(d, l, now_usec);
         if (find_missing(l, LISTED_RUNNING) < l->n)
                 require_proof(d);
         d->has_other_image = has_image(l, &l->lookups[l->index]);
@@ -133,18 +149,18 @@ Step decision_located(Decision *d, const Located *l, uint64_t now_usec) {
         d->discards = false;
         if (d->step == STEP_VERIFY && !d->was_running && l->outcome != RESOLVE_TWICE)
                 return termination_suffices(d, l, now_usec) ? enter(d, STEP_REPLY_OFF)
-                                                            : on_not_running(d, l);
+                                                            : on_not_running(d, l, now_usec);
 
         switch (l->outcome) {
         case RESOLVE_FOUND:
-                return on_found(d, l);
+                return on_found(d, l, now_usec);
         case RESOLVE_TWICE:
                 return on_duplicate(d, l, now_usec);
         case RESOLVE_NOT_FOUND:
                 return enter(d, d->has_peers && l->known && d->action != ACTION_ON ? STEP_PROVE
                                                                                    : STEP_FAIL_NOT_FOUND);
         case RESOLVE_UNREACHABLE:
-                return fail_unreachable(d, l);
+                return on_unreachable(d, l, now_usec);
         default:
                 return enter(d, STEP_FAIL_AMBIGUOUS);
         }
