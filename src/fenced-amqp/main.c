@@ -236,6 +236,8 @@ static int run(Relay *c) {
                 return r;
         }
         c->self = node_number(c->settings.name);
+        /* So that the first connection is reported, too. */
+        (void) snprintf(c->why, sizeof(c->why), "not connected yet");
         r = notify_executor(c, LINK_SELF, c->self, NULL, 0);
         if (r >= 0)
                 r = connect_broker(c);
