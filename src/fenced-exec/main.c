@@ -12,6 +12,7 @@
 #include "manager.h"
 #include "names.h"
 #include "peers/cluster-key.h"
+#include "peers/system-uuid-file.h"
 #include "request/recovery.h"
 #include "version.h"
 
@@ -212,9 +213,9 @@ static int run(void) {
         const ManagerPaths paths = { LIBEXECDIR "/fenced-worker", REPLAY_RUN_PATH, REPLAY_STATE_PATH,
                 CALLBACK_SOCKET_PATH,
                 { CLUSTER_SOCKET_PATH, OUTAGE_SOCKET_PATH, CLUSTER_ENABLED_PATH, HOOK_REPORT_PATH, STATE_DIR,
-                        EXEC_RUN_DIR, GATE_DIR },
+                        EXEC_RUN_DIR, GATE_DIR, POWER_SOCKET_PATH, CONFDIR "/power.conf" },
                 { AMQP_SOCKET_PATH, NULL, AMQP_ENABLED_PATH, HOOK_REPORT_PATH, STATE_DIR, EXEC_RUN_DIR,
-                        GATE_DIR },
+                        GATE_DIR, POWER_SOCKET_PATH, CONFDIR "/power.conf" },
                 MANAGER_SOCKET_PATH, DELEGATE_SOCKET_PATH };
         _cleanup_(sd_event_unrefp) sd_event *event = NULL;
         _cleanup_(manager_freep) Manager *m = NULL;
@@ -331,9 +332,9 @@ static int show_settings(void) {
 
 /* The steps of a start or reload that need root. */
 static int prepare(bool starting) {
-        int r = cluster_key_copy(), k = other_files_prepare(starting);
+        int key = cluster_key_copy(), uuid = system_uuid_copy(), files = other_files_prepare(starting);
 
-        return r < 0 ? r : k;
+        return key < 0 ? key : uuid < 0 ? uuid : files;
 }
 
 int main(int argc, char *argv[]) {

@@ -4,6 +4,7 @@
 #include "names.h"
 #include "node-number.h"
 #include "peers/cluster-key.h"
+#include "peers/system-uuid-file.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -26,6 +27,7 @@ static int identify(Cluster *c, ConfError *ret_error) {
                         ret_error, "/etc/machine-id", 0, "a backend with several hosts needs this file: %m");
         }
         memcpy(c->me.bytes, id.bytes, sizeof(c->me.bytes));
+        system_uuid_load(c->system_uuid);
         /* The sandbox hides the kernel's boot_id file. */
         if (sd_id128_from_string(getenv("BOOT_ID") ? getenv("BOOT_ID") : "", &id) >= 0)
                 c->boot = id.qwords[0];

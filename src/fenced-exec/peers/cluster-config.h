@@ -6,6 +6,7 @@
 #include "auth.h"
 #include "corosync-conf.h"
 #include "peers/message.h"
+#include "system-uuid.h"
 
 /* Text for log and error messages. */
 typedef struct ClusterKind {
@@ -18,6 +19,7 @@ extern const ClusterKind cluster_corosync, cluster_amqp;
 typedef struct Cluster {
         const ClusterKind *kind;
         HostId me;
+        char system_uuid[SYSTEM_UUID_SIZE]; /* or "" */
         uint64_t boot; /* boot ID of this host */
         AuthKey *key; /* NULL: no peer can be authenticated */
         Nodes nodes;

@@ -35,6 +35,17 @@ void host_write_report(Host *h, MessageType kind, const HostCall *call, const Ho
         peer_link_send(h->link, h->backend.node, &m);
 }
 
+void host_write_view(Host *h, MessageType kind, const HostCall *call, const PowerView *view) {
+        const MessageHeader head = head_of(h, kind, call);
+        PeerMessage m;
+
+        if (!h->link || !h->connected)
+                return;
+        peer_link_begin(h->link, &head, &m);
+        message_put_view(&m, view);
+        peer_link_send(h->link, h->backend.node, &m);
+}
+
 bool host_write_ready(Host *h, const HostCall *call) {
         HostReport report;
 

@@ -70,6 +70,7 @@ typedef struct HostCall {
 /* layout: NULL for a message without a body. */
 void host_write(Host *h, MessageType kind, const HostCall *call, const Layout *layout, const void *object);
 void host_write_report(Host *h, MessageType kind, const HostCall *call, const HostReport *report);
+void host_write_view(Host *h, MessageType kind, const HostCall *call, const PowerView *view);
 /* READY includes our report, so that the transport cannot deliver the one and drop the other. False if nothing was
  * sent because the report must wait. */
 bool host_write_ready(Host *h, const HostCall *call);

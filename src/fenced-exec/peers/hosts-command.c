@@ -10,6 +10,7 @@
 #include "peers/negotiation.h"
 #include "text-file.h"
 
+#include <inttypes.h>
 #include <stdarg.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -150,6 +151,62 @@ static int withdraw(Peer *p, FILE *f) {
         return print_reply(f, 0, "%s does not count as down any more.", s->name);
 }
 
+static int describe(const Peer *p, FILE *f) {
+        const PowerJob job = peer_power_job(p);
+
+        (void) fprintf(f, "Name=%s\nState=%s\n", job.host, peer_state_to_string(p));
+        if (peer_state(p)->synced)
+                (void) fprintf(f, "Boot=%" PRIu64 "\n", peer_state(p)->record.boot);
+        for (size_t i = 0; i < POWER_ADDRESSES_MAX; i++)
+                if (job.addresses[i][0])
+                        (void) fprintf(f, "Address=%s\n", job.addresses[i]);
+        (void) fprintf(f, "SystemUuid=%s\nTurnUsec=%" PRIu64 "\n", job.system_uuid, p->turn_usec);
+        return 0;
+}
+
+static int list_devices(const Peer *p, FILE *f) {
+        DeviceHealth devices[POWER_DEVICES_MAX];
+        size_t n = peer_device_health(p, devices);
+        int error = 0;
+
+        if (n == 0)
+                (void) fprintf(f, "This host has no power device for %s.", peer_state(p)->name);
+        for (const DeviceHealth *device = devices; device < devices + n; device++) {
+                (void) fprintf(f, "%s%s ", device > devices ? "\n" : "", device->agent);
+                if (device->state != DEVICE_STATE_WORKING) {
+                        (void) fprintf(f, "does not work: %s.", device->problem);
+                        error = EIO;
+                } else
+                        (void) fprintf(f, "works, and %s %s.",
+                                device->may_power_off ? "may power off" : "only reads the power of",
+                                peer_state(p)->name);
+        }
+        return error;
+}
+
+static int check_power(Peer *p, uint32_t flags, FILE *f) {
+        HostState *h = peer_state(p);
+
+        if (!h->connected) {
+                (void) fprintf(f, "The power devices of %s can be checked only while it is up.", h->name);
+                return ENOTCONN;
+        }
+        if (flags & CHECK_POWER_BEGIN) {
+                for (size_t i = 0; flags & CHECK_POWER_ENABLE && i < POWER_DEVICES_MAX; i++)
+                        if (h->power.devices[i].disabled != 0)
+                                h->power.devices[i] = (PowerDevice){};
+                hosts_power_find_configuration(p->all);
+                peer_check_devices(p);
+                return 0;
+        }
+        for (size_t i = 0; p->all->power.is_configured && i < POWER_DEVICES_MAX; i++)
+                if (p->devices[i].check_usec == 0) {
+                        (void) fprintf(f, "The check of the power devices of %s has not ended.", h->name);
+                        return EAGAIN;
+                }
+        return list_devices(p, f);
+}
+
 static Peer *find_by_name(const Hosts *all, const char *name) {
         uint32_t node = nodes_find(&all->cluster->nodes, name);
 
@@ -160,7 +217,7 @@ static Peer *find_by_name(const Hosts *all, const char *name) {
         return hosts_find(all, node);
 }
 
-static int change(Hosts *all, const HostCommand *c, FILE *f) {
+static int execute_for_peer(Hosts *all, const HostCommand *c, FILE *f) {
         Peer *p = find_by_name(all, c->name);
 
         if (all->ring == 0 && event_now(all->dispatcher->event) < all->started_usec + STARTUP_USEC)
@@ -172,6 +229,10 @@ static int change(Hosts *all, const HostCommand *c, FILE *f) {
                 return print_reply(f, ENOENT,
                         "%s has no host \"%s\". To list the hosts, run: fence-virtctl host",
                         all->cluster->kind->nodes, c->name);
+        if (c->verb == HOST_DESCRIBE)
+                return describe(p, f);
+        if (c->verb == HOST_CHECK_POWER)
+                return check_power(p, c->flags, f);
         int error = c->verb == HOST_OFF      ? confirm(p, f)
                     : c->verb == HOST_FORGET ? forget(p, f)
                                              : withdraw(p, f);
@@ -238,7 +299,9 @@ static int execute(Hosts *all, const HostCommand *c, FILE *f) {
         case HOST_OFF:
         case HOST_UNKNOWN:
         case HOST_FORGET:
-                return change(all, c, f);
+        case HOST_DESCRIBE:
+        case HOST_CHECK_POWER:
+                return execute_for_peer(all, c, f);
         case HOST_LEAVE:
                 return leave(all, c, f);
         case HOST_START:

@@ -24,6 +24,8 @@ static int build(const Hosts *all, const Policy *policy, Declaration *ret) {
         if (r < 0)
                 return r;
         memcpy(ret->machine, machine_text(&all->cluster->me).text, sizeof(ret->machine));
+        memcpy(ret->system_uuid, all->cluster->system_uuid, sizeof(ret->system_uuid));
+        ret->turn_usec = all->dispatcher->rules.settings ? all->dispatcher->rules.settings->turn_usec : 0;
         return 0;
 }
 
@@ -159,4 +161,20 @@ bool peer_down_covers(const Peer *p, const char *uuid) {
 
         return peer_declaration_covers(&p->declaration, peer_state(p), dispatcher->rules.policy,
                 &dispatcher->inventory, uuid, now_boottime());
+}
+
+static const char *declared_system_uuid(const Peer *p) {
+        return host_has_current_copy(peer_state(p)) ? p->declaration.declaration.system_uuid : "";
+}
+
+const char *peer_system_uuid(const Peer *p) {
+        const Hosts *all = p->all;
+        const char *uuid = declared_system_uuid(p);
+
+        if (system_uuid_matches(uuid, all->cluster->system_uuid))
+                return "";
+        for (size_t i = 0; i < all->n; i++)
+                if (all->peers[i] != p && system_uuid_matches(uuid, declared_system_uuid(all->peers[i])))
+                        return "";
+        return uuid;
 }

@@ -2,6 +2,7 @@
 
 #include "peers/hosts-health.h"
 #include "peers/hosts-private.h"
+#include "peers/negotiation.h"
 
 bool hosts_peer_health(const Hosts *all, uint32_t node, PeerHealth *ret) {
         const Peer *p = hosts_find(all, node);
@@ -41,37 +42,87 @@ static bool keeps_majority(const HostStates *s, const HostState *lost) {
         return s->n == 1 ? n == 1 : 2 * n > s->n + 1;
 }
 
-static Answer answer(Answer a, const char *why, const char **ret_why) {
-        *ret_why = why;
-        return a;
+/* What keeps any evidence about this host from lasting, or NULL. p: NULL for this host. */
+static const char *find_obstacle(const Hosts *all, const Peer *p) {
+        const HostState *s = p ? peer_state(p) : NULL;
+
+        if ((s ? s->record.gate : all->states.own.gate) < GATE_QUORUM)
+                return "it has no start gate";
+        if (s && host_states_counts_others(&all->states, s))
+                return "it counts other hosts than this one";
+        return keeps_majority(&all->states, s) ? NULL : "the remaining hosts would not be a majority";
 }
 
-Answer hosts_confirms_failure(const Hosts *all, uint32_t node, const char **ret_why) {
-        const Peer *p = hosts_find(all, node);
-        const HostState *s = p ? peer_state(p) : NULL;
-        const char *rejection = p ? p->rejection : all->own_rejection;
+/* Evidence from any host's device reaches the others. But only the host that gets a request powers off for it. */
+static uint32_t abilities_for(const Hosts *all, const Peer *lost) {
+        uint32_t node = lost ? host_node(lost->host) : all->states.own.node;
+        uint32_t any = lost ? peer_own_abilities(lost) : 0, every = lost ? any : VIEW_SWITCHES;
 
-        if (!all->paths->outage)
-                return answer(ANSWER_NO, "the AMQP backend has no host fencing", ret_why);
-        if ((s ? s->record.gate : all->states.own.gate) < GATE_QUORUM)
-                return answer(ANSWER_NO, "it has no start gate", ret_why);
-        if (s && host_states_counts_others(&all->states, s))
-                return answer(ANSWER_NO, "it counts other hosts than this one", ret_why);
-        if (rejection[0])
-                return answer(ANSWER_NO, rejection, ret_why);
-        if (!keeps_majority(&all->states, s))
-                return answer(ANSWER_NO, "the remaining hosts would not be a majority", ret_why);
-        if (!(p ? p->devices_checked : all->own_devices_checked))
-                return answer(ANSWER_UNKNOWN, "Pacemaker reports no fence devices for the hosts", ret_why);
-        return answer(ANSWER_YES, "", ret_why);
+        for (size_t i = 0; i < all->n; i++) {
+                const HostState *other = peer_state(all->peers[i]);
+                uint32_t flags = power_view_flags(&other->power.view, node);
+
+                if (all->peers[i] == lost || !other->connected)
+                        continue;
+                any |= flags;
+                every &= flags;
+        }
+        return (any & VIEW_READS) | (every & VIEW_SWITCHES);
+}
+
+/* It cannot say whether it still hears a lost host. */
+static bool has_older_witness(const Hosts *all, const Peer *lost) {
+        for (size_t i = 0; i < all->n; i++) {
+                const Host *h = all->peers[i]->host;
+
+                if (all->peers[i] != lost && host_id(h) && host_version(h) < PEER_VERSION_DECLARATIONS)
+                        return true;
+        }
+        return false;
+}
+
+static const char *why_only_read(const Hosts *all, const Peer *p) {
+        if (p ? p->devices_checked : all->own_devices_checked)
+                return "only Pacemaker may power it off";
+        if (p && p->turn_usec != p->declaration.declaration.turn_usec)
+                return "its TurnSec= differs from this host's";
+        return "not every other host may power it off";
+}
+
+static LossOutlook find_outcome(const Hosts *all, const Peer *p) {
+        const char *obstacle = find_obstacle(all, p), *rejection = p ? p->rejection : all->own_rejection;
+        uint32_t abilities = abilities_for(all, p);
+
+        if (obstacle)
+                return (LossOutlook){ LOSS_NEEDS_PERSON, obstacle };
+        if (!rejection[0] && (p ? p->devices_checked : all->own_devices_checked))
+                return (LossOutlook){ LOSS_PACEMAKER, "" };
+        if (!(abilities & VIEW_READS))
+                return (LossOutlook){ LOSS_NEEDS_PERSON,
+                        rejection[0] ? rejection : "no other host has a working power device for it",
+                        .needs_device = !rejection[0] };
+        if (has_older_witness(all, p))
+                return (LossOutlook){ LOSS_NEEDS_PERSON, "another host runs an older release" };
+        return abilities & VIEW_SWITCHES ? (LossOutlook){ LOSS_POWER_OFF, "" }
+                                         : (LossOutlook){ LOSS_READ, why_only_read(all, p) };
 }
 
 LossOutlook hosts_loss_outlook(const Hosts *all, uint32_t node) {
-        const char *why;
-        Answer confirms = hosts_confirms_failure(all, node, &why);
+        const Peer *p = hosts_find(all, node);
+        LossOutlook outlook = find_outcome(all, p);
 
-        return (LossOutlook){ confirms == ANSWER_YES ? LOSS_PACEMAKER : LOSS_NEEDS_PERSON, why,
-                .needs_device = confirms == ANSWER_UNKNOWN || !all->paths->outage };
+        outlook.n_devices = p ? peer_device_health(p, outlook.devices) : 0;
+        return outlook;
+}
+
+Answer hosts_confirms_failure(const Hosts *all, uint32_t node, const char **ret_why) {
+        const LossOutlook outlook = find_outcome(all, hosts_find(all, node));
+
+        *ret_why = outlook.outcome == LOSS_NEEDS_PERSON ? outlook.why : "";
+        if (outlook.outcome != LOSS_NEEDS_PERSON)
+                return ANSWER_YES;
+        /* Pacemaker may only be stopped. */
+        return outlook.needs_device && all->paths->outage ? ANSWER_UNKNOWN : ANSWER_NO;
 }
 
 bool hosts_down_covers(const Hosts *all, uint32_t node, const char *uuid) {

@@ -13,6 +13,7 @@
 static void lose(Peer *p) {
         host_states_disconnect(peer_state(p));
         p->has_replied = false;
+        peer_check_devices(p);
         inventory_sync_cancel(&p->inventory);
         host_disconnect(p->host);
         inbound_requests_drop(&p->all->inbound, p->host);
@@ -147,6 +148,7 @@ static void on_hello(Peer *p, const MessageHeader *head, PeerMessage *m) {
                 p->logged.version = version;
         }
         host_states_connect(s);
+        peer_power_connect(p);
         p->has_replied = false;
         p->inventory.polls = version < PEER_VERSION_STATES;
         if (version < PEER_VERSION_STATES)
@@ -213,7 +215,10 @@ static void on_message(uint32_t node, const MessageHeader *head, PeerMessage *m,
                 on_hello(p, head, m);
                 break;
         case MESSAGE_PING:
-                host_write(p->host, MESSAGE_PONG, &(HostCall){}, NULL, NULL);
+                peer_receive_ping(p, head, m);
+                break;
+        case MESSAGE_PONG:
+                peer_receive_pong(p, head, m);
                 break;
         case MESSAGE_SHUTDOWN:
                 if (message_get(m, &shutdown_layout, &notice) && notice.node == node)

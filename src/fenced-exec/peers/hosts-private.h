@@ -8,15 +8,20 @@
 #include "peers/disk-job.h"
 #include "peers/fence-records.h"
 #include "peers/host-states.h"
-#include "peers/hosts.h"
+#include "peers/hosts-health.h"
 #include "peers/inbound.h"
 #include "peers/inventory-sync.h"
 #include "peers/outage-client.h"
+#include "peers/power-client.h"
+#include "peers/power-rules.h"
 #include "peers/start-permission.h"
+
+#include <stdio.h>
 
 typedef struct Logged {
         bool wrong_key, wrong_version;
         int version;
+        uint32_t verdicts; /* 1 << PowerVerdict */
 } Logged;
 
 /* The parts of a declaration that have arrived. */
@@ -26,7 +31,34 @@ typedef struct IncomingDeclaration {
         size_t size, n;
 } IncomingDeclaration;
 
-typedef struct Peer {
+typedef struct Peer Peer;
+
+/* A check is CHECKING and then AWAITS_PONG, which proves that the peer was up meanwhile. */
+typedef enum DeviceStep {
+        DEVICE_IDLE = 0,
+        DEVICE_CHECKING,
+        DEVICE_AWAITS_PONG,
+        DEVICE_READING,
+        DEVICE_POWERING_OFF
+} DeviceStep;
+
+/* One of the places for a peer's power devices in power.conf. */
+typedef struct PeerDevice {
+        Peer *peer;
+        DeviceStep step;
+        PowerCall call;
+        bool has_reply;
+        PowerReply reply; /* to the last job */
+        PowerReading reading;
+        uint64_t check_usec; /* when the next check is due; 0 until the current one has ended */
+
+        bool is_checked; /* the following fields are the result of the last check */
+        bool exists, may_power_off;
+        DeviceState state;
+        char agent[POWER_NAME_SIZE], problem[POWER_MESSAGE_SIZE];
+} PeerDevice;
+
+struct Peer {
         Hosts *all;
         Host *host;
         InventorySync inventory;
@@ -40,7 +72,16 @@ typedef struct Peer {
         bool devices_checked; /* likewise */
         char warning[400];
         Logged logged; /* so that forged or replayed messages cannot flood the log */
-} Peer;
+
+        /* See hosts-power.c. Times are CLOCK_BOOTTIME */
+        PeerDevice devices[POWER_DEVICES_MAX];
+        char checked_uuid[SYSTEM_UUID_SIZE];
+        uint64_t connected_usec, up_usec,
+                pinged_usec; /* its HELLO; when it was last connected; our last PING */
+        uint64_t turn_usec; /* this host's setting at up_usec */
+        sd_event_source *powered_off; /* the connection of the job that waits to switch it on */
+        uint64_t switch_on_usec;
+};
 
 /* One DiskJob runs at a time. What becomes due meanwhile goes into the next. */
 typedef struct Store {
@@ -95,6 +136,13 @@ struct Hosts {
         bool report_withheld; /* in whole or in part, until the states are on disk */
         uint64_t heartbeat_usec, inventory_saved_usec;
 
+        struct {
+                bool is_configured; /* power.conf exists */
+                PowerView view; /* as last sent */
+                sd_event_source *timer;
+                uint64_t wake_usec; /* CLOCK_BOOTTIME */
+        } power;
+
         bool can_gate, gate_permitted;
         uint64_t admitted_usec, resume_usec;
         char gate_reason[500];
@@ -102,6 +150,13 @@ struct Hosts {
 
 static inline HostState *peer_state(const Peer *p) {
         return host_states_find(&p->all->states, host_node(p->host));
+}
+
+static inline Peer *hosts_find(const Hosts *all, uint32_t node) {
+        for (size_t i = 0; i < all->n; i++)
+                if (host_node(all->peers[i]->host) == node)
+                        return all->peers[i];
+        return NULL;
 }
 
 /* Schedules hosts_update(). */
@@ -150,6 +205,8 @@ void peer_send_declaration(Peer *p);
 void peer_receive_declaration(Peer *p, PeerMessage *m);
 /* For a peer that is down: false if it has not declared the domain, and no operator keeps it powered off. */
 bool peer_down_covers(const Peer *p, const char *uuid);
+/* "" unless the peer has declared one that no other host has. */
+const char *peer_system_uuid(const Peer *p);
 
 /* hosts-gate.c */
 
@@ -162,7 +219,6 @@ const char *hosts_gate_close(Hosts *all);
 
 /* hosts-update.c */
 
-Peer *hosts_find(const Hosts *all, uint32_t node);
 bool hosts_is_voting_only(const Hosts *all, uint32_t node);
 /* Adds a node that is configured, or a member of corosync. NULL for this host and for voting-only nodes. */
 HostState *hosts_add(Hosts *all, uint32_t node);
@@ -177,6 +233,31 @@ void hosts_remove_peers(Hosts *all);
 void hosts_rebuild(Hosts *all);
 /* Applies all consequences of changed states. */
 void hosts_update(Hosts *all);
+
+/* hosts-power.c */
+
+int hosts_power_init(Hosts *all);
+/* Looks for power.conf. Without it, no job is started and no PING sent. */
+void hosts_power_find_configuration(Hosts *all);
+void hosts_power_update(Hosts *all);
+/* A reading of its first device. */
+PowerJob peer_power_job(const Peer *p);
+void peer_power_init(Peer *p);
+void peer_power_done(Peer *p);
+void peer_power_connect(Peer *p);
+/* Discards the checks in progress, and schedules new ones. */
+void peer_check_devices(Peer *p);
+void peer_receive_ping(Peer *p, const MessageHeader *head, PeerMessage *m);
+void peer_receive_pong(Peer *p, const MessageHeader *head, PeerMessage *m);
+
+/* hosts-power-report.c */
+
+/* Sets and logs the result of a check. False if it should be repeated soon. */
+bool peer_device_judge(PeerDevice *device);
+/* VIEW_READS and VIEW_SWITCHES, for this host's devices. */
+uint32_t peer_own_abilities(const Peer *p);
+size_t peer_device_health(const Peer *p, DeviceHealth ret[static POWER_DEVICES_MAX]);
+void peer_log_verdict(Peer *p, PowerVerdict verdict);
 
 /* hosts-command.c */
 

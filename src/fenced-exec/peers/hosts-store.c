@@ -320,8 +320,10 @@ int hosts_restore(Hosts *all) {
 
         if (!restarted)
                 (void) load_states(all, all->paths->state_dir);
-        for (size_t i = 0; !restarted && i < s->n; i++)
+        for (size_t i = 0; !restarted && i < s->n; i++) {
                 s->peers[i].fence_used = false;
+                power_after_boot(&s->peers[i], now_boottime());
+        }
         if (s->own.epoch == 0)
                 host_states_begin_generation(s, clock_usec(CLOCK_REALTIME) / USEC_PER_SEC);
         if (!restarted || s->own.boot != all->cluster->boot || s->own.evidence == EVIDENCE_MAINTENANCE)

@@ -14,13 +14,6 @@
 #define HEARTBEAT_USEC (15 * USEC_PER_SEC)
 #define RETRY_USEC     USEC_PER_SEC
 
-Peer *hosts_find(const Hosts *all, uint32_t node) {
-        for (size_t i = 0; i < all->n; i++)
-                if (host_node(all->peers[i]->host) == node)
-                        return all->peers[i];
-        return NULL;
-}
-
 bool hosts_is_voting_only(const Hosts *all, uint32_t node) {
         for (char **name = all->dispatcher->rules.settings->voting_only.words; name && *name; name++)
                 if (nodes_find(&all->cluster->nodes, *name) == node)
@@ -119,6 +112,7 @@ static OffRecord record_off(const char *uuid, void *userdata) {
 }
 
 static void peer_free(Peer *p) {
+        peer_power_done(p);
         inventory_sync_done(&p->inventory);
         peer_declaration_drop(&p->declaration, NULL);
         free(p->incoming.text);
@@ -139,6 +133,7 @@ static int add_peer(Hosts *all, HostState *s) {
         if (!p)
                 return -ENOMEM;
         p->all = all;
+        peer_power_init(p);
         s->fenced_serial = now_boottime(); /* above those of earlier executors */
         int r = host_new(all->dispatcher->event, all->link, &owner, p, s->record.node, s->name, &p->host);
         if (r >= 0) {
@@ -276,6 +271,7 @@ static void set_warning(Peer *p, const HostState *s) {
 
 const char *evidence_to_string(Evidence evidence) {
         return evidence == EVIDENCE_FENCED        ? "fenced by Pacemaker"
+               : evidence == EVIDENCE_POWERED_OFF ? "off according to its power device"
                : evidence == EVIDENCE_MAINTENANCE ? "left with no fenceable domain running"
                                                   : "confirmed by an operator";
 }
@@ -326,6 +322,7 @@ void hosts_update(Hosts *all) {
         for (size_t i = 0; i < all->n; i++)
                 if (all->peers[i]->has_replied && host_version(all->peers[i]->host) < PEER_VERSION_STATES)
                         peer_state(all->peers[i])->synced = peer_state(all->peers[i])->acked = true;
+        hosts_power_update(all);
         for (size_t i = 0; i < all->n; i++)
                 update_peer(all->peers[i]);
         retire_old_inventory(all);

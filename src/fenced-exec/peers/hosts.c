@@ -108,6 +108,8 @@ int hosts_new(Dispatcher *dispatcher, const HostsPaths *paths, Cluster *cluster,
         if (r >= 0)
                 r = hosts_listen(all);
         if (r >= 0)
+                r = hosts_power_init(all);
+        if (r >= 0)
                 r = host_new(event, NULL, NULL, NULL, 0, "an unlisted node of the cluster", &all->unlisted);
         if (r >= 0 && cluster->key)
                 r = peer_link_new(event, paths->link, cluster, &hosts_link_handler, all, &all->link);
@@ -144,6 +146,7 @@ Hosts *hosts_free(Hosts *all) {
         ipc_server_done(&all->commands);
         sd_event_source_disable_unref(all->update);
         sd_event_source_disable_unref(all->tick);
+        sd_event_source_disable_unref(all->power.timer);
         for (size_t i = 0; i < ELEMENTSOF(all->watches); i++)
                 sd_event_source_disable_unref(all->watches[i]);
         own_declaration_done(&all->declaration);
@@ -156,6 +159,7 @@ bool hosts_set_nodes(Hosts *all, const Cluster *c) {
         if (!cluster_has_same_link(all->cluster, c))
                 return false;
         all->cluster->nodes = c->nodes;
+        memcpy(all->cluster->system_uuid, c->system_uuid, sizeof(c->system_uuid));
         return true;
 }
 
@@ -179,6 +183,9 @@ void hosts_configure(Hosts *all) {
                 peer_link_reset(all->link);
         }
         hosts_gate_configure(all);
+        hosts_power_find_configuration(all);
+        for (size_t i = 0; i < all->n; i++)
+                peer_check_devices(all->peers[i]);
         /* The gate is declared only with its declaration on disk. */
         if (first) {
                 hosts_update_declaration(all);

@@ -15,6 +15,7 @@ typedef struct HostsPaths {
         const char *enabled; /* exists if the socket unit of the link is enabled */
         const char *hook; /* for hook_report_read() */
         const char *state_dir, *run_dir, *gate_dir;
+        const char *power, *power_conf; /* the socket of fenced-power, and its configuration; may be NULL */
 } HostsPaths;
 
 /* Borrows the dispatcher and the paths. Takes over the cluster, also if it fails. hosts_configure() must follow.

@@ -106,14 +106,14 @@ static const Field host_fields[] = {
         NUMBER(HostRecord, epoch, INT64_MAX),
         NUMBER(HostRecord, boot, UINT64_MAX),
         NUMBER(HostRecord, version, INT32_MAX),
-        NUMBER(HostRecord, evidence, EVIDENCE_FORGOTTEN),
+        NUMBER(HostRecord, evidence, EVIDENCE_POWERED_OFF),
         NUMBER(HostRecord, lasting, 1),
         NUMBER(HostRecord, until_usec, INT64_MAX / 2),
         NUMBER(HostRecord, serial, INT64_MAX),
         NUMBER(HostRecord, digest, UINT64_MAX),
 };
-static const Field hash_fields[] = { { FIELD_NUMBER, 0, sizeof(uint32_t), UINT32_MAX } };
-static const Layout hash_layout = LAYOUT(hash_fields);
+static const Field u32_fields[] = { { FIELD_NUMBER, 0, sizeof(uint32_t), UINT32_MAX } };
+static const Layout u32_layout = LAYOUT(u32_fields);
 
 typedef struct ReportLayouts {
         Layout head, host;
@@ -132,12 +132,15 @@ void message_put_report(PeerMessage *m, int version, const HostReport *report) {
 
         if (version < PEER_VERSION_DECLARATIONS && sent.fenced_unknown)
                 fenced_set_add_all(&sent.fenced);
+        for (size_t i = 0; version < PEER_VERSION_DECLARATIONS && i < sent.n; i++)
+                if (sent.peers[i].evidence == EVIDENCE_POWERED_OFF)
+                        sent.peers[i].evidence = EVIDENCE_FENCED;
         message_put(m, &layouts->head, &sent);
         message_put(m, &layouts->host, &sent.own);
         for (size_t i = 0; i < sent.n; i++)
                 message_put(m, &layouts->host, &sent.peers[i]);
         for (size_t i = 0; i < sent.fenced.n && i < FENCED_MAX; i++)
-                message_put(m, &hash_layout, &sent.fenced.hashes[i]);
+                message_put(m, &u32_layout, &sent.fenced.hashes[i]);
 }
 
 bool message_get_report(PeerMessage *m, int version, HostReport *ret) {
@@ -148,6 +151,26 @@ bool message_get_report(PeerMessage *m, int version, HostReport *ret) {
         for (size_t i = 0; valid && i < ret->n; i++)
                 valid = message_get(m, &layouts->host, &ret->peers[i]);
         for (size_t i = 0; valid && i < ret->fenced.n && i < FENCED_MAX; i++)
-                valid = message_get(m, &hash_layout, &ret->fenced.hashes[i]);
+                valid = message_get(m, &u32_layout, &ret->fenced.hashes[i]);
+        return valid;
+}
+
+static const Field view_fields[] = { NUMBER(PowerView, n, NODES_MAX) };
+static const Layout view_layout = LAYOUT(view_fields);
+
+void message_put_view(PeerMessage *m, const PowerView *view) {
+        message_put(m, &view_layout, view);
+        for (size_t i = 0; i < view->n; i++) {
+                message_put(m, &u32_layout, &view->hosts[i].node);
+                message_put(m, &u32_layout, &view->hosts[i].flags);
+        }
+}
+
+bool message_get_view(PeerMessage *m, PowerView *ret) {
+        bool valid = message_get(m, &view_layout, ret);
+
+        for (size_t i = 0; valid && i < ret->n; i++)
+                valid = message_get(m, &u32_layout, &ret->hosts[i].node) &&
+                        message_get(m, &u32_layout, &ret->hosts[i].flags);
         return valid;
 }

@@ -71,3 +71,7 @@ const Layout *record_layout(int version);
 void message_put_report(PeerMessage *m, int version, const HostReport *report);
 /* *ret must be zeroed. */
 bool message_get_report(PeerMessage *m, int version, HostReport *ret);
+
+/* The body of PING and PONG. False also if there is none. */
+void message_put_view(PeerMessage *m, const PowerView *view);
+bool message_get_view(PeerMessage *m, PowerView *ret);

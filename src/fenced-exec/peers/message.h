@@ -15,7 +15,7 @@ typedef struct HostId {
 
 typedef enum MessageType {
         MESSAGE_HELLO = 1, /* sent to a peer that has joined */
-        MESSAGE_PING = 2, /* answered by PONG */
+        MESSAGE_PING = 2, /* may have a PowerView, and is then answered by a PONG with one */
         MESSAGE_PONG = 3,
         MESSAGE_QUERY = 4, /* a PeerQuery; answered by any number of RECORDS and a RESULT */
         MESSAGE_RECORDS = 5, /* WorkerRecords */

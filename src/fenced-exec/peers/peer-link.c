@@ -42,6 +42,7 @@ struct PeerLink {
         uint64_t boot, incarnation;
         uint64_t last_usec; /* timestamp of the last message */
         int fd; /* -1: not connected */
+        bool is_up;
         sd_event_source *io, *reconnect;
         STAILQ_HEAD(, Waiting) waiting;
         size_t n_waiting;
@@ -56,6 +57,10 @@ const char *peer_link_last_error(const PeerLink *p) {
         return p->last_error;
 }
 
+bool peer_link_is_up(const PeerLink *p) {
+        return p->is_up;
+}
+
 static void disconnect(PeerLink *p) {
         Waiting *w;
 
@@ -64,6 +69,7 @@ static void disconnect(PeerLink *p) {
                 free(w);
         }
         p->n_waiting = 0;
+        p->is_up = false;
         p->io = sd_event_source_disable_unref(p->io);
         p->fd = safe_close(p->fd);
 }
@@ -118,6 +124,12 @@ static void on_membership(PeerLink *p, const LinkHeader *header, const PeerMessa
                 return;
         (void) snprintf(p->last_error, sizeof(p->last_error), "%.*s", is_all ? (int) reason->n : 0,
                 (const char *) reason->bytes);
+        /* fenced-amqp names this host before it has reached the broker. Once it has, it reports that no peer is known, without a reason. */
+        if (is_all)
+                p->is_up = reason->n == 0;
+        else if (header->kind == LINK_JOINED ||
+                 (header->kind == LINK_SELF && p->cluster->kind == &cluster_corosync))
+                p->is_up = true;
         p->handler->changed((LinkKind) header->kind, header->node, p->userdata);
 }
 

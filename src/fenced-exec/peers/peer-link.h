@@ -28,6 +28,9 @@ DEFINE_CLEANUP(PeerLink *, peer_link_free)
 /* Of this executor. See MessageHeader. */
 uint64_t peer_link_incarnation(const PeerLink *p);
 
+/* True while this host is a member of corosync, or connected to the broker. */
+bool peer_link_is_up(const PeerLink *p);
+
 /* Why all peers are unreachable; "" if they are not, or if the reason is unknown. */
 const char *peer_link_last_error(const PeerLink *p);
 

@@ -507,6 +507,47 @@ void request_grant(RequestContext *e, uint64_t expiry_usec) {
                 waiter_grant(e->waiter, expiry_usec);
 }
 
+static bool is_waiting_fence(const RequestContext *e) {
+        return (e->request.action == ACTION_OFF || e->request.action == ACTION_REBOOT) &&
+               e->where == &e->all->backends && (e->query || e->retry) &&
+               now_usec(e) < e->request.deadline_usec;
+}
+
+static bool may_fence(const RequestContext *e, const KnownDomain *known, Reason *ret_why) {
+        Lookup domain = { .kind = LOOKUP_FOUND };
+        const LookupResult found = {
+                .text = e->request.target, .outcome = RESOLVE_FOUND, .domain = &domain
+        };
+
+        if (strcmp(e->request.target, known->name) != 0 && strcasecmp(e->request.target, known->uuid) != 0)
+                return false;
+        (void) snprintf(domain.name, sizeof(domain.name), "%s", known->name);
+        (void) snprintf(domain.labels, sizeof(domain.labels), "%s", known->labels);
+        memcpy(domain.uuid, known->uuid, sizeof(domain.uuid));
+        return authorize(e, &found, ret_why) == VERDICT_ALLOW;
+}
+
+bool dispatcher_find_waiting(
+        const Dispatcher *all, uint32_t node, DomainFilter filter, void *userdata, FenceRequest *ret) {
+        const RequestContext *e;
+        Reason why = {};
+
+        LIST_FOREACH(e, &all->list, entry)
+                for (size_t i = 0; is_waiting_fence(e) && i < all->inventory.n; i++) {
+                        const KnownDomain *known = &all->inventory.list[i];
+
+                        if (known->node != node || !(known->flags & DOMAIN_RUNNING) ||
+                                !may_fence(e, known, &why) || !filter(known->uuid, userdata))
+                                continue;
+                        *ret = e->request;
+                        (void) snprintf(ret->name, sizeof(ret->name), "%s", known->name);
+                        memcpy(ret->uuid, known->uuid, sizeof(ret->uuid));
+                        memcpy(ret->group, why.group, sizeof(ret->group));
+                        return true;
+                }
+        return false;
+}
+
 int dispatcher_init(Dispatcher *all, sd_event *event, Audit *audit) {
         all->event = event;
         all->audit = audit;

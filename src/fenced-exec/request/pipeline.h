@@ -62,6 +62,12 @@ int request_new_forwarded(Dispatcher *all, const FenceRequest *request, RequestD
 /* See waiter_grant(). */
 void request_grant(RequestContext *e, uint64_t expiry_usec);
 
+/* Finds an authorized off or reboot that waits for a domain which was last seen running on this peer, and which the filter accepts. *ret
+ * gets the name and UUID of that domain. */
+typedef bool (*DomainFilter)(const char *uuid, void *userdata);
+bool dispatcher_find_waiting(
+        const Dispatcher *all, uint32_t node, DomainFilter filter, void *userdata, FenceRequest *ret);
+
 /* True once the domain may have changed. The request is then completed and recorded even without a requester. */
 bool request_has_started(const RequestContext *e);
 

@@ -6,6 +6,7 @@
 #include "policy/policy-data.h"
 #include "text-file.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 #define HEADER  "fence-virt declaration 1"
@@ -221,6 +222,7 @@ int declaration_build(const Policy *policy, const DeclaredDomain *domains, size_
 
 int declaration_merge(const Declaration *older, const Declaration *newer, Declaration *ret) {
         _cleanup_(declaration_done) Declaration d = {
+                .turn_usec = newer->turn_usec,
                 .hosts = newer->hosts,
                 .hosts_changed = older->hosts_changed ||
                                  (older->hosts.n > 0 && !host_set_equal(&older->hosts, &newer->hosts)),
@@ -229,6 +231,7 @@ int declaration_merge(const Declaration *older, const Declaration *newer, Declar
         const DomainSet *excepted = newer->all ? &newer->excepted : &older->excepted;
 
         memcpy(d.machine, newer->machine, sizeof(d.machine));
+        memcpy(d.system_uuid, newer->system_uuid, sizeof(d.system_uuid));
         if (domain_set_add_all(&d.listed, &older->listed, NULL) < 0 ||
                 domain_set_add_all(&d.listed, &newer->listed, NULL) < 0 ||
                 (d.all &&
@@ -278,6 +281,10 @@ int declaration_format(const Declaration *d, char **ret) {
         if (!f)
                 return -ENOMEM;
         (void) fprintf(f, HEADER "\nmachine %s\n", d->machine);
+        if (d->system_uuid[0])
+                (void) fprintf(f, "system %s\n", d->system_uuid);
+        if (d->turn_usec > 0)
+                (void) fprintf(f, "turn %" PRIu64 "\n", d->turn_usec);
         for (size_t i = 0; i < d->hosts.n; i++)
                 (void) fprintf(f, "host %u\n", d->hosts.nodes[i]);
         if (d->hosts_changed)
@@ -294,7 +301,7 @@ int declaration_format(const Declaration *d, char **ret) {
 }
 
 static int parse_line(char *line, Declaration *d) {
-        uint64_t node;
+        uint64_t number;
 
         for (const Section *section = sections; section < sections + ELEMENTSOF(sections); section++)
                 if (starts_with(line, section->prefix))
@@ -306,9 +313,14 @@ static int parse_line(char *line, Declaration *d) {
                 d->hosts_changed = true;
         else if (line && strcmp(keyword, "machine") == 0 && strlen(line) < sizeof(d->machine))
                 memcpy(d->machine, line, strlen(line) + 1);
-        else if (line && strcmp(keyword, "host") == 0 && text_take_number(&line, UINT32_MAX, &node) &&
+        else if (line && strcmp(keyword, "system") == 0 && system_uuid_is_usable(line))
+                memcpy(d->system_uuid, line, sizeof(d->system_uuid));
+        else if (line && strcmp(keyword, "turn") == 0 && text_take_number(&line, UINT32_MAX, &number) &&
+                 !*line)
+                d->turn_usec = number;
+        else if (line && strcmp(keyword, "host") == 0 && text_take_number(&line, UINT32_MAX, &number) &&
                  !*line && d->hosts.n < ELEMENTSOF(d->hosts.nodes))
-                host_set_add(&d->hosts, (uint32_t) node);
+                host_set_add(&d->hosts, (uint32_t) number);
         else
                 return -EBADMSG;
         return 0;

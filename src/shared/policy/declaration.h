@@ -7,6 +7,7 @@
 
 #include "corosync-conf.h"
 #include "policy/policy.h"
+#include "system-uuid.h"
 
 enum { DECLARATION_SIZE_MAX = 16 * 1024 * 1024, MACHINE_SIZE = 33 };
 
@@ -27,6 +28,8 @@ typedef struct HostSet {
 /* A zeroed one is valid, and lists nothing. */
 typedef struct Declaration {
         char machine[MACHINE_SIZE]; /* the host ID in hexadecimal */
+        char system_uuid[SYSTEM_UUID_SIZE]; /* by which its power devices are recognized, or "" */
+        uint64_t turn_usec; /* [Power] TurnSec= */
         HostSet hosts;
         bool hosts_changed; /* a peer may still rely on a declaration with other hosts */
         DomainSet listed;
@@ -47,7 +50,7 @@ typedef struct DeclaredDomain {
 } DeclaredDomain;
 
 /* Lists the names and UUIDs that the policy can fence, and both for each of these domains that it can fence. Never lists a local domain
- * that is protected, or only shares its name with a member. The caller sets the machine and the hosts. */
+ * that is protected, or only shares its name with a member. The caller sets the other fields. */
 int declaration_build(const Policy *policy, const DeclaredDomain *domains, size_t n, Declaration *ret);
 
 /* Gives `newer`, extended by all that `older` lists. */

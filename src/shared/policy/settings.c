@@ -121,6 +121,11 @@ static int parse_connect_timeout(const char *value, void *target, const char **r
                 value, 100 * USEC_PER_MSEC, 60 * USEC_PER_SEC, "expected 100ms to 1min", target, reason);
 }
 
+static int parse_turn(const char *value, void *target, const char **reason) {
+        return parse_sec_between(
+                value, 10 * USEC_PER_SEC, 60 * USEC_PER_SEC, "expected 10s to 1min", target, reason);
+}
+
 static int parse_unsigned_between(const char *value, unsigned minimum, unsigned maximum, const char *range,
         void *target, const char **reason) {
         unsigned n = 0;
@@ -165,6 +170,7 @@ static const ConfItem items[] = {
                 CONF_LIST | CONF_REPEATABLE },
         { "Cluster", "VotingOnly", conf_parse_list, offsetof(Settings, voting_only),
                 CONF_LIST | CONF_REPEATABLE },
+        { "Power", "TurnSec", parse_turn, offsetof(Settings, turn_usec), CONF_SCALAR },
         { "Libvirt", "URI", parse_uri, offsetof(Settings, uris), CONF_SCALAR | CONF_REPEATABLE },
         { "Libvirt", "OnlyHost", conf_parse_bool, offsetof(Settings, only_host), CONF_SCALAR },
         { "Libvirt", "EndedHereSec", parse_ended_here, offsetof(Settings, ended_here_usec), CONF_SCALAR },
@@ -243,6 +249,7 @@ int settings_load(const char *conf_path, const char *dropin_dir, Settings **ret,
                 .multicast_local_only = true,
                 .operation_timeout_usec = 28 * USEC_PER_SEC,
                 .connect_timeout_usec = 900 * USEC_PER_MSEC,
+                .turn_usec = 15 * USEC_PER_SEC,
                 .workers_max = 16,
                 .limits = LIMIT_SETTINGS_DEFAULT,
                 .fence_limit = FENCE_LIMIT_SETTINGS_DEFAULT,

@@ -22,6 +22,7 @@ typedef struct Settings {
 
         ConfList power_agents; /* [Cluster] PowerAgents= */
         ConfList voting_only; /* [Cluster] VotingOnly= */
+        uint64_t turn_usec; /* [Power] TurnSec= */
         PolicyDefault policy_default; /* [Policy] Default= */
         NeverList never; /* [Policy] Never= */
 
