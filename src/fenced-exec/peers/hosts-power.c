@@ -252,11 +252,9 @@ static PowerView make_view(const Hosts *all, uint64_t now_usec) {
         PowerView view;
 
         power_make_view(&all->states, now_usec, &view);
-        for (size_t i = 0; i < view.n; i++) {
-                const Peer *p = hosts_find(all, view.hosts[i].node);
-
-                view.hosts[i].flags |= p ? peer_own_abilities(p) : 0;
-        }
+        for (size_t i = 0; i < all->n; i++)
+                view.hosts[peer_state(all->peers[i]) - all->states.peers].flags |=
+                        peer_own_abilities(all->peers[i]);
         return view;
 }
 

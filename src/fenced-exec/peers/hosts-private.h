@@ -152,13 +152,6 @@ static inline HostState *peer_state(const Peer *p) {
         return host_states_find(&p->all->states, host_node(p->host));
 }
 
-static inline Peer *hosts_find(const Hosts *all, uint32_t node) {
-        for (size_t i = 0; i < all->n; i++)
-                if (host_node(all->peers[i]->host) == node)
-                        return all->peers[i];
-        return NULL;
-}
-
 /* Schedules hosts_update(). */
 static inline void hosts_changed(const Hosts *all) {
         (void) sd_event_source_set_enabled(all->update, SD_EVENT_ONESHOT);
@@ -219,6 +212,7 @@ const char *hosts_gate_close(Hosts *all);
 
 /* hosts-update.c */
 
+Peer *hosts_find(const Hosts *all, uint32_t node);
 bool hosts_is_voting_only(const Hosts *all, uint32_t node);
 /* Adds a node that is configured, or a member of corosync. NULL for this host and for voting-only nodes. */
 HostState *hosts_add(Hosts *all, uint32_t node);

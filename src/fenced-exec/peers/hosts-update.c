@@ -14,6 +14,13 @@
 #define HEARTBEAT_USEC (15 * USEC_PER_SEC)
 #define RETRY_USEC     USEC_PER_SEC
 
+Peer *hosts_find(const Hosts *all, uint32_t node) {
+        for (size_t i = 0; i < all->n; i++)
+                if (host_node(all->peers[i]->host) == node)
+                        return all->peers[i];
+        return NULL;
+}
+
 bool hosts_is_voting_only(const Hosts *all, uint32_t node) {
         for (char **name = all->dispatcher->rules.settings->voting_only.words; name && *name; name++)
                 if (nodes_find(&all->cluster->nodes, *name) == node)

@@ -21,6 +21,7 @@ shared_tests = {
         'file-io': [shared_dep],
         'hook-state': [shared_dep],
         'suggestion': [shared_dep],
+        'system-uuid': [shared_dep],
         'ipc': [shared_dep],
         'journal': [audit_dep],
         'fence-record': [job_dep],

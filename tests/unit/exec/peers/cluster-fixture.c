@@ -343,6 +343,20 @@ Reply ask(ClusterFixture *t, Action action, const char *target) {
         return o.reply;
 }
 
+Reply ask_in_vain(ClusterFixture *t, Action action, const char *target) {
+        const Hosts *all = t->members[0].hosts;
+        uint64_t began_usec = now_monotonic();
+        Outcome o;
+
+        for (size_t i = 0; i < all->n; i++)
+                all->peers[i]->host->return_usec = all->peers[i]->host->backend.recovery_usec = 0;
+        request(t, action, target, 2 * USEC_PER_SEC, &o);
+        loop_until(t->event, o.done);
+        if (action == ACTION_OFF || action == ACTION_REBOOT)
+                cr_expect_geq(now_monotonic() - began_usec, USEC_PER_SEC, "a fence waits for evidence");
+        return o.reply;
+}
+
 void expect_record(const Member *m, const char *field) {
         cr_expect_not_null(strstr(m->record, field), "kvm%u: no %s in %s", m->node, field, m->record);
 }

@@ -85,4 +85,6 @@ void request(ClusterFixture *t, Action action, const char *target, uint64_t usec
 /* Returns once the relay holds a message of this kind. */
 void request_and_hold(ClusterFixture *t, MessageType kind, Action action, const char *target, Outcome *o);
 Reply ask(ClusterFixture *t, Action action, const char *target);
+/* For a request that depends on a lost host, and is expected to fail. Skips the wait for the host's return, and gives it a short deadline. */
+Reply ask_in_vain(ClusterFixture *t, Action action, const char *target);
 void expect_record(const Member *m, const char *field);

@@ -104,7 +104,8 @@ static void check(const Situation *s, size_t i) {
 
         fixture_start(&t);
         set_up(&t, s);
-        Reply r = ask(&t, actions[i], "web2");
+        Reply r =
+                (s->second_host == LOST && s->replies[i] == NO ? ask_in_vain : ask)(&t, actions[i], "web2");
         cr_expect_eq(r, s->replies[i], "%s: %s is answered with %d\n%s", s->name,
                 action_to_string(actions[i]), (int) r, t.members[0].record);
         if (s->second_host)

@@ -36,12 +36,14 @@ Test(host_states_file, version_2_is_read_and_written) {
         static const char version_2[] = "fence-virt hosts 2\n"
                                         "1 3 7 99 0 0 0 0 0 0 0 0 4 44 0 0 -\n"
                                         "2 3 5 88 4 3 1 600 1 1 5 1 6 66 1 1 11 node 2\n"
+                                        "power 1 2 3 4 5 6 18446744073709551609 8 9 10 \n"
                                         "end\n";
         _cleanup_free_ char *copy = strdup(version_2), *text = NULL;
         HostStates s;
 
         cr_assert_eq(host_states_parse(copy, &s), 0);
         cr_expect(s.own.serial == 4 && s.peers[0].record.digest == 66 && s.peers[0].awaits_report);
+        cr_expect(s.peers[0].power.devices[1].disabled == 4 && s.peers[0].power.clocks.ahead_least == -7);
         cr_assert_eq(host_states_format(&s, &text), 0);
         cr_expect_str_eq(text, version_2);
 }

@@ -241,7 +241,7 @@ Test(inbound, a_stale_namesake_does_not_answer_for_a_guest_that_cannot_be_seen) 
         cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_SUCCESS, "the one that runs is meant");
         stop_host(&t.members[1]);
         loop_until(t.event, n_known(&t.members[0]) == 1);
-        cr_expect_eq(ask(&t, ACTION_OFF, "web2"), REPLY_FAILURE);
+        cr_expect_eq(ask_in_vain(&t, ACTION_OFF, "web2"), REPLY_FAILURE);
         start_host(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
         fixture_stop(&t);
 }

@@ -94,9 +94,10 @@ Test(declaration, a_merge_lists_what_either_lists) {
                 }
 }
 
-static const char version_1[] =
-        "fence-virt declaration 1\nmachine 0123456789abcdef0123456789abcdef\nhost 1\nhost 7\nhosts-changed\n"
-        "except-uuid " VM("2") "\nexcept-name dns\nuuid " VM("1") "\nname my vm\nall\nend\n";
+static const char version_1[] = "fence-virt declaration 1\nmachine 0123456789abcdef0123456789abcdef\n"
+                                "system " VM("9") "\nturn 15000000\nhost 1\nhost 7\nhosts-changed\n"
+                                                  "except-uuid " VM("2") "\nexcept-name dns\nuuid " VM(
+                                                          "1") "\nname my vm\nall\nend\n";
 
 Test(declaration, version_1_is_read_and_written) {
         _cleanup_(declaration_done) Declaration d = {};

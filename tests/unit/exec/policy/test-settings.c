@@ -187,6 +187,7 @@ Test(settings, what_is_out_of_range_is_refused_with_what_would_do) {
                 { "[Executor]\nOperationTimeoutSec=soon", "expected a number of seconds" },
                 { "[Executor]\nConnectTimeoutSec=99ms", "expected 100ms to 1min" },
                 { "[Executor]\nConnectTimeoutSec=61", "expected 100ms to 1min" },
+                { "[Power]\nTurnSec=9", "expected 10s to 1min" },
                 { "[Executor]\nConnectTimeoutSec=0", "expected 100ms to 1min" },
                 { "[Executor]\nWorkersMax=1", "expected a number from 2 to 64" },
                 { "[Executor]\nWorkersMax=65", "expected a number from 2 to 64" },

@@ -123,3 +123,16 @@ Test(decision, a_kill_needs_a_proof_if_another_host_has_an_image_unless_the_rest
         cr_expect_eq(decision_operated(&d, &(WorkerEvent){ .result = WORKER_OFF_PROVEN }, 0), STEP_VERIFY);
         cr_expect_eq(locate(&d, shared, unresponsive(LISTED_SAVED)), STEP_FAIL_UNREACHABLE);
 }
+
+Test(decision, only_a_fence_waits_for_a_lost_host_and_only_until_its_deadline) {
+        const Lookup lost = { .kind = LOOKUP_UNREACHABLE, .listed = LISTED_RUNNING, .unresponsive = true };
+
+        for (Action action = 0; action < _ACTION_MAX; action++) {
+                bool is_fence = action == ACTION_OFF || action == ACTION_REBOOT;
+                Decision d = request(action);
+
+                cr_expect_eq(locate(&d, shared, lost), is_fence ? STEP_RETRY : STEP_FAIL_UNREACHABLE);
+                d.deadline_usec = USEC_PER_SEC;
+                cr_expect_eq(locate(&d, shared, lost), STEP_FAIL_UNREACHABLE);
+        }
+}
