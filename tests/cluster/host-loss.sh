@@ -1,0 +1,58 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+# shellcheck shell=bash
+# Helpers for the loss of one of two hosts with BMCs, on top of lib.sh. kvm1 runs web1, and kvm2 runs web2.
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+. "$top/tests/harness/bmc.sh"
+
+bmc_protocol=ipmi # or redfish
+
+# The hosts are not connected yet. Lab hosts have no SMBIOS tables of their own.
+bmc_site_up() {
+        local n
+        hosts_up kvm1 kvm2
+        bmc_up kvm1 kvm2
+        for n in 1 2; do
+                [ $bmc_protocol = ipmi ] || redfish_up kvm$n
+                bmc_uuid kvm$n | put kvm$n /etc/fence-virt/system-uuid
+                domain_start kvm$n web$n "$(uuid $n)"
+                host kvm$n virsh -q autostart web$n
+                host kvm$n systemctl -q enable --now fence-virt-listen@tcp.socket
+        done
+}
+
+set_power() { # HOST PEER OWNER-OF-THE-BMC [OPTION]
+        local device=(fence_ipmilan lanplus=1 cipher=3)
+        [ $bmc_protocol = ipmi ] || device=(fence_redfish ssl_insecure=1)
+        echo secret | host "$1" fence-virtctl host "$2" power "${@:4}" "${device[@]}" "ip=$(bmc_address "$3")" username=fence
+}
+
+fence() { # HOST DOMAIN [ATTEMPTS]: repeats a failed request, as Pacemaker does
+        local attempt
+        for ((attempt = 0; attempt < ${3:-4}; attempt++)); do
+                ! host "$1" fence_virt -T 127.0.0.1 -k /etc/fence-virt/keys/default.key -o reboot -n "$2" -t 60 || return 0
+        done
+        return 1
+}
+
+n_offs() { cat <(bmc_commands kvm1) <(bmc_commands kvm2) | grep -c off; }
+
+has_lost_power() { # PID: the host's leader before the fault
+        [ ! -e "/proc/$1/root" ]
+}
+
+# Brings both hosts and guests back, and empties the BMCs' logs.
+recover() {
+        local n
+        for n in 1 2; do
+                lab heal kvm$n
+                has_power kvm$n || power_return kvm$n
+        done
+        for n in 1 2; do
+                wait_until 120 state_is kvm$((3 - n)) up kvm$n || die "kvm$n does not see its peer"
+                wait_until 60 qemu_pid kvm$n web$n || die "kvm$n does not start its guest"
+        done
+        for n in 1 2; do
+                wait_until 60 host kvm$n fence-virtctl host kvm$((3 - n)) power || die "kvm$n does not trust its peer's BMC"
+                : >"$bmc_dir/kvm$n/commands"
+        done
+}
