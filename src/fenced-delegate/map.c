@@ -14,8 +14,6 @@
 #include <string.h>
 #include <strings.h>
 
-#define WORD "abcdefghijklmnopqrstuvwxyz0123456789_"
-
 static int refuse(const char **reason, const char *why) {
         *reason = why;
         return -EINVAL;
@@ -23,14 +21,10 @@ static int refuse(const char **reason, const char *why) {
 
 /* Each Agent= starts a new agent, to which the following settings apply. */
 static int parse_agent(const char *value, void *target, const char **reason) {
-        size_t n = strlen(AGENTS_DIR);
-        const char *name = strncmp(value, AGENTS_DIR, n) == 0 ? value + n : value, *why;
+        char name[AGENT_NAME_SIZE];
+        const char *why = agent_parse_name(value, name);
         Map *m = target;
 
-        if (strncmp(name, "fence_", 6) != 0 || name[strspn(name, WORD)] ||
-                strlen(name) >= sizeof(m->agents->name))
-                return refuse(reason, "expected a fence agent in " AGENTS_DIR ", such as fence_pve");
-        why = agent_forbidden_reason(name);
         if (why)
                 return refuse(reason, why);
         if (m->n_agents == AGENTS_MAX)
@@ -45,25 +39,9 @@ static Agent *last_agent(Map *m, const char **reason) {
 }
 
 static int parse_option(const char *value, void *target, const char **reason) {
-        const char *equals = strchr(value, '=');
         Agent *a = last_agent(target, reason);
-        size_t n = strlen(value), n_name = equals ? (size_t) (equals - value) : 0,
-               used = a ? strlen(a->options) : 0;
-        int r = a ? 0 : -EINVAL;
 
-        if (r >= 0 && (n_name == 0 || strspn(value, "-" WORD "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != n_name))
-                r = refuse(reason, "write Option=NAME=VALUE, with a name from the agent's man page");
-        else if (r >= 0 && option_forbidden_reason(value))
-                r = refuse(reason, option_forbidden_reason(value));
-        else if (r >= 0 && used + n + 2 > sizeof(a->options))
-                r = refuse(reason, "the options of this agent are too long");
-        else if (r >= 0)
-                (void) snprintf(a->options + used, sizeof(a->options) - used, "%s\n", value);
-        if (r >= 0 && option_is_harmless(value) && (strstr(value, " #") || strstr(value, " ;"))) {
-                *reason = "the agent receives the rest of the line; move the comment to a line of its own";
-                return CONF_WARNING;
-        }
-        return r;
+        return a ? agent_add_option(a->options, value, reason) : -EINVAL;
 }
 
 static int parse_only_host(const char *value, void *target, const char **reason) {
@@ -256,21 +234,9 @@ static int read_source(const SecretSource *source, void *ret, ConfError *ret_err
 static int verify(const void *map, ConfError *ret_error) {
         const Map *m = *(Map *const *) map;
 
-        for (const Agent *a = m->agents; a < m->agents + m->n_agents; a++) {
-                char path[sizeof(AGENTS_DIR) + sizeof(a->name)];
-
-                (void) snprintf(path, sizeof(path), AGENTS_DIR "%.63s", a->name);
-                if (access(path, X_OK) >= 0)
-                        continue;
-                return errno == EACCES
-                               ? conf_refuse(ret_error, path, 0,
-                                         "the user " DELEGATE_USER
-                                         " cannot run this agent; run: chmod a+rx %s",
-                                         path)
-                               : conf_refuse(ret_error, path, 0,
-                                         "this agent is not installed; install it, or correct Agent= in "
-                                         "delegate.conf");
-        }
+        for (const Agent *a = m->agents; a < m->agents + m->n_agents; a++)
+                if (agent_verify(a->name, DELEGATE_USER, "delegate.conf", ret_error) < 0)
+                        return -EBADMSG;
         return 0;
 }
 

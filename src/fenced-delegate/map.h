@@ -4,21 +4,17 @@
 /* Parses delegate.conf, which maps machines to fence agents. Unlisted machines do not exist, and agents only ever
  * receive text from this file. */
 
-#include "conf.h"
+#include "agent-run.h"
 #include "fence-request.h"
 #include "names.h"
-
-#define AGENTS_DIR "/usr/sbin/"
 
 enum {
         AGENTS_MAX = 32,
         MACHINES_MAX = 4096,
-        PLUG_SIZE = 512,
-        OPTIONS_SIZE = 16 * 1024,
 };
 
 typedef struct Agent {
-        char name[64]; /* like fence_pve */
+        char name[AGENT_NAME_SIZE]; /* like fence_pve */
         char options[OPTIONS_SIZE]; /* "name=value" lines for stdin; includes passwords */
         bool trust_off; /* the operator accepts its "off" as proof */
         bool only_host; /* no other host runs its machines */

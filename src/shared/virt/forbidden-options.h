@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The agents and options that delegate.conf must not use. */
+/* The agents and options that delegate.conf and power.conf must not use. */
 
 #include "base.h"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "subprocess.h"
-#include "conf.h"
 #include "file-io.h"
+#include "text-file.h"
 
 #include <fcntl.h>
 #include <limits.h>
@@ -37,10 +37,9 @@ static pid_t kill_children(void) {
         (void) read_file_string(AT_FDCWD, "/proc/thread-self/children", 0, text, sizeof(text));
         /* A truncated PID has no trailing space and is skipped. */
         for (char *p = text, *end; (end = strchr(p, ' ')); p = end + 1) {
-                unsigned pid = 0;
+                uint64_t pid = 0;
 
-                *end = '\0';
-                if (conf_parse_unsigned(p, &pid, &(const char *){ NULL }) < 0 || pid == 0)
+                if (!text_take_number(&p, INT_MAX, &pid) || pid == 0)
                         continue;
                 last = (pid_t) pid;
                 (void) kill(last, SIGKILL);
@@ -106,7 +105,8 @@ static int start(const Subprocess *r, int input, int output, int errors, pid_t *
         if (e == 0)
                 e = posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);
         if (e == 0)
-                e = posix_spawn(ret, r->path, &files, &how, argv, environ);
+                e = posix_spawn(
+                        ret, r->path, &files, &how, r->argv ? (char *const *) r->argv : argv, environ);
         (void) posix_spawn_file_actions_destroy(&files);
         (void) posix_spawnattr_destroy(&how);
         return -e;

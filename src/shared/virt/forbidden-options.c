@@ -82,7 +82,7 @@ const char *option_forbidden_reason(const char *name) {
 }
 
 bool option_is_harmless(const char *name) {
-        static const char *const harmless[] = { "ip", "ipaddr", "ipport", "login", "username" };
+        static const char *const harmless[] = { "cipher", "ip", "ipaddr", "ipport", "login", "username" };
 
         for (size_t i = 0; i < ELEMENTSOF(harmless); i++)
                 if (is_same(name, harmless[i]))

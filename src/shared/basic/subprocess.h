@@ -9,6 +9,7 @@ enum { SUBPROCESS_OUTPUT_MAX = 1024 * 1024 }; /* bytes per stream; more is an er
 
 typedef struct Subprocess {
         const char *path;
+        const char *const *argv; /* NULL: only the path */
         const char *input; /* passed on stdin; contains secrets */
         uint64_t deadline_usec; /* CLOCK_MONOTONIC */
         int watch; /* kills the program when readable; -1: none */
