@@ -135,6 +135,7 @@ if backends['ovirt']
 endif
 if backends['delegate']
         subdir('src/fenced-delegate')
+        subdir('src/fenced-power')
 endif
 if want_agent
         subdir('src/agent')

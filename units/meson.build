@@ -28,8 +28,9 @@ if backends['amqp']
         units += ['amqp.service.d', 'amqp.service.in', 'amqp.socket']
 endif
 if backends['delegate']
-        units += ['delegate.socket', 'delegate@.service.d', 'delegate@.service.in']
-        helper_sockets += 'fence-virt-delegate.socket'
+        units += ['delegate.socket', 'delegate@.service.d', 'delegate@.service.in', 'power.socket', 'power@.service.in']
+        helper_sockets += ['fence-virt-delegate.socket', 'fence-virt-power.socket']
+        install_data('fence-virt-delegate@.service.d/10-network.conf', install_dir: unitdir / 'fence-virt-power@.service.d')
 endif
 if backends['ovirt']
         units += ['manager.socket', 'manager@.service.d', 'manager@.service.in']

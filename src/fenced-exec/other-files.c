@@ -32,6 +32,7 @@ static const OtherFile files[] = {
         { "delegate.conf", LIBEXECDIR "/fenced-delegate", BACKEND_DELEGATE },
         { "amqp.conf", LIBEXECDIR "/fenced-amqp", BACKEND_AMQP },
         { "channels.conf" },
+        { "power.conf", LIBEXECDIR "/fenced-power", BACKEND_DELEGATE },
 };
 
 /* The contents of RESULT_PATH. */

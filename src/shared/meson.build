@@ -10,7 +10,7 @@ shared_dep = declare_dependency(include_directories: shared_inc, link_with: stat
         'conf/corosync-conf.c', 'conf/labels.c', 'conf/secret.c', 'conf/secret-file.c', 'conf/suggestion.c', 'conf/system-uuid.c',
         'ipc/host-command.c', 'ipc/ipc.c', 'ipc/node-number.c',
         'protocol/action.c', 'protocol/wire.c',
-        'virt/agent-run.c', 'virt/forbidden-options.c',
+        'virt/agent-run.c', 'virt/forbidden-options.c', 'virt/power-conf.c',
         'virt/daemon-uri.c', 'virt/fence-agents.c', 'virt/hook-state.c', 'virt/migration-state.c', 'virt/procfs.c', 'virt/start-lock.c',
         include_directories: shared_inc))
 

@@ -53,6 +53,7 @@ static const struct {
         [AUDIT_REFUSED] = { MESSAGE_ID_REFUSED, LOG_WARNING, LOG_WARNING, "refused", NULL },
         [AUDIT_CANCELLED] = { MESSAGE_ID_CANCELLED, LOG_WARNING, LOG_WARNING, "cancelled", "after" },
         [AUDIT_STORM] = { MESSAGE_ID_STORM, LOG_CRIT, LOG_CRIT, "throttled", NULL },
+        [AUDIT_HOST_POWER] = { MESSAGE_ID_HOST_POWER, LOG_WARNING, LOG_WARNING },
 };
 
 int audit_new(AuditSink sink, void *userdata, Audit **ret) {
@@ -172,13 +173,26 @@ static void compose(const AuditRecord *r, uint64_t suppressed, uint64_t lost, ch
                 append(ret, MESSAGE_MAX, "; %llu earlier records were lost", (unsigned long long) lost);
 }
 
+/* "Powered off kvm2 with fence_ipmilan, for the request of 192.168.122.11 to fence web2" */
+static void compose_host_power(const AuditRecord *r, char ret[static MESSAGE_MAX]) {
+        (void) snprintf(ret, MESSAGE_MAX, "%.*s", AUDIT_REASON_MAX, r->reason);
+        if (is_given(r->target))
+                append(ret, MESSAGE_MAX, ", for the request of %s to fence %s",
+                        is_given(r->source) ? r->source : "a guest", r->target);
+        else
+                append(ret, MESSAGE_MAX, ", for a test by the operator");
+}
+
 static void fill(const AuditRecord *r, uint64_t suppressed, uint64_t lost, Fields *f) {
         char message[MESSAGE_MAX], priority[2] = "";
         Action action;
         bool power = is_given(r->action) && action_from_string(r->action, &action) == 0 &&
                      action_changes_power(action);
 
-        compose(r, suppressed, lost, message);
+        if (r->kind == AUDIT_HOST_POWER)
+                compose_host_power(r, message);
+        else
+                compose(r, suppressed, lost, message);
         priority[0] =
                 (char) ('0' + (power ? kinds[r->kind].priority_of_power_change : kinds[r->kind].priority));
         f->n = 0;
@@ -205,6 +219,8 @@ static void fill(const AuditRecord *r, uint64_t suppressed, uint64_t lost, Field
         add_text(f, "FENCE_RESULT", r->result);
         add_text(f, "FENCE_BACKEND", r->backend);
         add_text(f, "FENCE_PROOF", r->proof);
+        add_text(f, "FENCE_HOST", r->host);
+        add_text(f, "FENCE_AGENT", r->agent);
         add_number(f, "FENCE_DURATION_USEC", r->duration_usec);
         add_number(f, "FENCE_SUPPRESSED", suppressed);
         add_number(f, "FENCE_LOST", lost);

@@ -16,6 +16,7 @@ typedef enum AuditKind {
         AUDIT_REFUSED, /* unauthenticated, malformed or replayed; the guest gets no reply */
         AUDIT_CANCELLED, /* the requester disconnected, or the deadline passed, before execution */
         AUDIT_STORM, /* fence rate limit exceeded. Each throttled request is also denied */
+        AUDIT_HOST_POWER, /* a step in powering another host off and on. The reason describes it */
         _AUDIT_KIND_MAX,
 } AuditKind;
 
@@ -45,6 +46,7 @@ typedef struct AuditRecord {
         const char *result; /* FENCE_RESULT: off-proven, already-off, on, status-on, failed, ... */
         const char *backend; /* FENCE_BACKEND: libvirt */
         const char *proof; /* FENCE_PROOF: pidfd, state */
+        const char *host, *agent; /* FENCE_HOST, FENCE_AGENT: of AUDIT_HOST_POWER */
         bool unproven; /* the requester is not authenticated: rate-limited like AUDIT_REFUSED */
         uint64_t duration_usec; /* FENCE_DURATION_USEC: from Open to the decision */
 } AuditRecord;

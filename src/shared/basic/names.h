@@ -45,6 +45,7 @@
 #define AMQP_CERTIFICATE CONFDIR "/amqp.pem" /* a certificate and its key */
 #define DELEGATE_CONF    CONFDIR "/delegate.conf" /* contains passwords */
 #define MANAGER_CONF     CONFDIR "/manager.conf" /* contains a password */
+#define POWER_CONF       CONFDIR "/power.conf" /* contains passwords */
 #define LEGACY_KEY_PATH  "/etc/cluster/fence_xvm.key"
 
 /* The hook's markers (migration-state.h). Not in STATE_DIR, where the user fence-virt could plant symlinks for root to
@@ -60,6 +61,7 @@
 #define EXEC_USER     "fence-virt"
 #define DELEGATE_USER "fence-virt-delegate" /* of fenced-delegate */
 #define MANAGER_USER  "fence-virt-manager" /* of fenced-manager */
+#define POWER_USER    "fence-virt-power" /* of fenced-power */
 #define LISTEN_GROUP  "fence-virt-listen" /* of all listeners; their users differ */
 
 /* The private bus between listeners and executor.

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Loads and checks a configuration file with passwords: manager.conf, delegate.conf or amqp.conf.
+/* Loads and checks a configuration file with passwords: manager.conf, delegate.conf, power.conf or amqp.conf.
  *
  * Only root can read these. systemd passes each to its service as the credential NAME, and the last valid copy as
  * NAME.accepted; a missing one is "#". "fenced-exec --prepare" maintains the copies. */

@@ -24,6 +24,11 @@ typedef enum PowerJobKind {
          * If it was this job that cut the power, it waits after its reply for IPC_POWER_ON, or for POWER_STAY_OFF_USEC even if the caller
          * disconnects, and switches the host on. It writes the audit records. */
         POWER_JOB_OFF = 2,
+        /* The operator's real test. As POWER_JOB_OFF, but for a host that answers the probe. It switches the host on as soon as the caller
+         * disconnects, and sends a second reply after that attempt.
+         *
+         * It needs a candidate: root may attach to any job a memfd whose text replaces power.conf. */
+        POWER_JOB_TEST = 3,
 } PowerJobKind;
 
 typedef struct PowerJob {

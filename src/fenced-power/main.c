@@ -1,0 +1,139 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Reads and switches the power of other hosts, through fence agents. One process serves one job. */
+
+#include "file-io.h"
+#include "identity.h"
+#include "log.h"
+#include "names.h"
+#include "power-job.h"
+#include "secret-file.h"
+
+#include <poll.h>
+#include <stdio.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+
+enum { CONNECTION_FD = 3, JOB_TIMEOUT_MSEC = 10000 };
+
+static int parse_fd(int fd, const char *path, PowerConf **ret, ConfError *ret_error) {
+        _cleanup_free_ char *text = NULL;
+        ssize_t n = read_all_alloc(fd, CONF_FILE_MAX, &text);
+
+        if (n < 0)
+                return conf_refuse_access(ret_error, path, "cannot be read", (int) n);
+        int r = power_conf_parse(path, text, (size_t) n, ret, ret_error);
+        explicit_bzero(text, (size_t) n);
+        return r;
+}
+
+static int read_source(const SecretSource *source, void *ret, ConfError *ret_error) {
+        _cleanup_close_ int fd = open_readonly(AT_FDCWD, source->path, 0);
+
+        if (fd == -ENOENT)
+                return power_conf_parse(source->shown, "", 0, ret, ret_error);
+        if (fd < 0)
+                return conf_refuse_access(ret_error, source->shown, "cannot be opened", fd);
+        return parse_fd(fd, source->shown, ret, ret_error);
+}
+
+static int verify(const void *settings, ConfError *ret_error) {
+        const PowerConf *c = *(PowerConf *const *) settings;
+
+        for (size_t i = 0; i < c->n_devices; i++)
+                if (agent_verify(c->devices[i].agent, POWER_USER, "power.conf", ret_error) < 0)
+                        return -EBADMSG;
+        return 0;
+}
+
+static void done(void *settings) {
+        (void) power_conf_free(TAKE(*(PowerConf **) settings, NULL));
+}
+
+static const SecretFile file = { "power.conf", POWER_USER, read_source, verify, done };
+
+#define TERMINATE(array) ((array)[sizeof(array) - 1] = '\0')
+
+static void terminate_strings(PowerJob *job) {
+        TERMINATE(job->host);
+        TERMINATE(job->system_uuid);
+        for (size_t i = 0; i < POWER_ADDRESSES_MAX; i++)
+                TERMINATE(job->addresses[i]);
+        TERMINATE(job->request.target);
+        TERMINATE(job->request.name);
+        TERMINATE(job->request.uuid);
+        TERMINATE(job->request.requester.source);
+        TERMINATE(job->request.requester.key);
+        TERMINATE(job->request.requester.uuid);
+        TERMINATE(job->request.requester.likely_uuid);
+}
+
+/* A candidate's options can run commands as this user, who can read the passwords. So the executor may not send one. */
+static bool caller_is_root(void) {
+        struct ucred caller;
+
+        return getsockopt(CONNECTION_FD, SOL_SOCKET, SO_PEERCRED, &caller, &(socklen_t){ sizeof(caller) }) >=
+                       0 &&
+               caller.uid == 0;
+}
+
+static int receive_job(PowerJob *job, int *candidate) {
+        if (poll(&(struct pollfd){ .fd = CONNECTION_FD, .events = POLLIN }, 1, JOB_TIMEOUT_MSEC) <= 0)
+                return -ETIMEDOUT;
+        int r = ipc_recv_with_fd(CONNECTION_FD, IPC_POWER_JOB, job, sizeof(*job), candidate);
+        if (r < 0)
+                return r;
+        if (job->kind < POWER_JOB_READ || job->kind > POWER_JOB_TEST)
+                return -EOPNOTSUPP;
+        if (*candidate >= 0 ? !caller_is_root() : job->kind == POWER_JOB_TEST)
+                return -EPERM;
+        terminate_strings(job);
+        return 0;
+}
+
+static int refuse(const ConfError *error) {
+        PowerReply reply = { .off = POWER_OFF_NOT_BEGUN };
+
+        (void) conf_error_format(error, reply.message, sizeof(reply.message));
+        return ipc_send(CONNECTION_FD, IPC_FRAMED, IPC_POWER_REPLY, &reply, sizeof(reply), MSG_DONTWAIT);
+}
+
+static int serve(void) {
+        _cleanup_(power_conf_freep) PowerConf *conf = NULL;
+        _cleanup_(audit_freep) Audit *audit = NULL;
+        _cleanup_close_ int candidate = -1;
+        const char *credentials = getenv("CREDENTIALS_DIRECTORY");
+        ConfError error = {};
+        PowerJob job;
+
+        /* Keeps the passwords from the agents, and out of core dumps. */
+        if (prctl(PR_SET_DUMPABLE, 0) < 0)
+                return -errno;
+        int r = receive_job(&job, &candidate);
+        if (r < 0)
+                return r;
+        r = candidate >= 0 ? parse_fd(candidate, POWER_CONF, &conf, &error)
+                           : secret_file_load(&file, credentials ? credentials : "", &conf, &error);
+        if (r < 0)
+                return r == -EBADMSG ? refuse(&error) : r;
+        r = audit_new(NULL, NULL, &audit);
+        if (r < 0)
+                return r;
+        return power_job_run(CONNECTION_FD, &job, conf, audit);
+}
+
+int main(int argc, char *argv[]) {
+        if (argc == 3 && strcmp(argv[1], "--check") == 0)
+                return secret_file_check(&file, argv[2], &(PowerConf *){ NULL });
+        if (argc > 1 && getenv("IPMI_PASSWORD"))
+                return ipmi_exec_tool(argv);
+        if (getsockopt(CONNECTION_FD, SOL_SOCKET, SO_TYPE, &(int){ 0 }, &(socklen_t){ sizeof(int) }) < 0) {
+                log_error("No socket was passed. This program must be started by fence-virt-power.socket");
+                return EXIT_FAILURE;
+        }
+        int r = serve();
+        if (r >= 0 || r == -EPIPE || r == -ECONNRESET) /* the caller may withdraw a job */
+                return EXIT_SUCCESS;
+        (void) log_error_errno(r, "Failed to run a power job: %m");
+        return EXIT_FAILURE;
+}
