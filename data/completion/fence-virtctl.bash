@@ -44,7 +44,8 @@ _fence_virtctl_arguments() { # [VERB [ARGUMENT...]]
         key:1) printf '%s\n' list new rotate ;;
         key:2) [ "$2" != rotate ] || _fence_virtctl_files keys .key ;;
         host:1) fence-virtctl host --json | grep -o '"name": *"[^"\\]*"' | cut -d '"' -f 4 ;;
-        host:2) printf '%s\n' off unknown forget ;;
+        host:2) printf '%s\n' off unknown forget power ;;
+        host:3) [ "$3" != power ] || printf '%s\n' fence_ipmilan fence_redfish ;;
         esac
 }
 

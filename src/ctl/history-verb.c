@@ -26,7 +26,7 @@ typedef struct Arguments {
 
 static const char usage[] =
         "Usage: fence-virtctl history [--since TIME] [--limit N] [--json] [DOMAIN]\n\n"
-        "Lists the off, on and reboot requests in this host's journal, the newest first.\n\n"
+        "Lists the off, on and reboot requests in this host's journal, the newest first, and the hosts that it powered off.\n\n"
         "  DOMAIN        only requests from or for this name or UUID\n"
         "  --since TIME  such as \"2026-03-01 12:30\", today, yesterday, 2h, 3d or @SECONDS\n"
         "  --limit N     at most N requests; 0 for all. Default: 50\n\n"
@@ -65,7 +65,9 @@ static int parse(int argc, char *argv[], Arguments *a) {
 }
 
 static int select_records(History *h, const char *domain) {
-#define ACTIONS "FENCE_ACTION=off", "FENCE_ACTION=on", "FENCE_ACTION=reboot"
+#define ACTIONS                                                                                \
+        "FENCE_ACTION=off", "FENCE_ACTION=on", "FENCE_ACTION=reboot", "FENCE_ACTION=host-off", \
+                "FENCE_ACTION=host-on"
         if (!domain)
                 return history_select(h, (const char *const[]){ ACTIONS, NULL });
 
@@ -100,6 +102,20 @@ static void put_record(json_object *records, const HistoryRecord *r) {
                 put_number(o, "duration_usec", (int64_t) r->duration_usec);
         else
                 put_null(o, "duration_usec");
+}
+
+static void put_host_record(json_object *records, const HistoryRecord *r) {
+        json_object *o = put_object(records, NULL);
+
+        put_time(o, "time", r->usec);
+        put_string(o, "host", r->host);
+        put_string(o, "agent", r->agent);
+        put_string(o, "action", r->action);
+        put_string(o, "result", r->result);
+        put_string(o, "reason", r->reason);
+        put_string(o, "id", or_null(r->id));
+        put_string(o, "requester", or_null(r->source));
+        put_string(o, "target", or_null(r->target));
 }
 
 static void add_row(Table *t, const HistoryRecord *r) {
@@ -137,7 +153,8 @@ int verb_history(int argc, char *argv[]) {
         if (r >= 0)
                 r = select_records(h, a.domain);
 
-        json_object *document = output_document(), *records = put_array(document, "records");
+        json_object *document = output_document(), *records = put_array(document, "records"),
+                    *host_records = put_array(document, "host_power");
         table_add_row(
                 &table, (const char *const[]){ "TIME", "REQUESTER", "ACTION", "DOMAIN", "TOOK", "RESULT" });
         while (r >= 0 && (r = history_previous(h, &record)) > 0 &&
@@ -147,7 +164,9 @@ int verb_history(int argc, char *argv[]) {
                 more = a.limit > 0 && n++ == a.limit;
                 if (more)
                         break;
-                if (a.json)
+                if (a.json && record.host[0])
+                        put_host_record(host_records, &record);
+                else if (a.json)
                         put_record(records, &record);
                 else
                         add_row(&table, &record);

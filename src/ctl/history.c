@@ -12,7 +12,7 @@
 
 enum { MATCH_SIZE = 96, UUID_LENGTH = 36 };
 
-static const char *const authors[] = { EXEC_USER, DELEGATE_USER, MANAGER_USER };
+static const char *const authors[] = { EXEC_USER, DELEGATE_USER, MANAGER_USER, POWER_USER };
 
 struct History {
         sd_journal *journal;
@@ -94,6 +94,8 @@ static int read_record(sd_journal *j, HistoryRecord *ret) {
         read_field(j, "FENCE_REASON", ret->reason);
         read_field(j, "FENCE_BACKEND", ret->backend);
         read_field(j, "FENCE_PROOF", ret->proof);
+        read_field(j, "FENCE_HOST", ret->host);
+        read_field(j, "FENCE_AGENT", ret->agent);
         read_field(j, "FENCE_DURATION_USEC", duration);
         ret->duration_usec = strtoull(duration, NULL, 10);
         return 1;

@@ -13,7 +13,7 @@
 #include <string.h>
 
 #define USAGE \
-        "Usage: fence-virtctl host [NAME off|unknown|forget] [--json], with a node name, address or node ID"
+        "Usage: fence-virtctl host [NAME off|unknown|forget|power] [--json], with a node name, address or node ID"
 #define NEEDS_PEERS "This needs the cluster or AMQP backend; see fence-virtctl status."
 
 enum { TIMEOUT_SEC = 10 };
@@ -72,6 +72,7 @@ static bool take_option(int *argc, char *argv[], const char *option) {
         for (int i = 1; i < *argc; i++)
                 if (strcmp(argv[i], option) != 0)
                         argv[n++] = argv[i];
+        argv[n] = NULL;
         return TAKE(*argc, n) != n;
 }
 
@@ -86,9 +87,22 @@ int verb_host(int argc, char *argv[]) {
                         "  fence-virtctl host                list the other hosts and their states\n"
                         "  fence-virtctl host kvm2 off       confirm that kvm2 has no power; its guests then count as off\n"
                         "  fence-virtctl host kvm2 unknown   withdraw that\n"
-                        "  fence-virtctl host kvm2 forget    drop a host that was removed from the cluster");
+                        "  fence-virtctl host kvm2 forget    drop a host that was removed from the cluster\n"
+                        "  fence-virtctl host kvm2 power     check and list the power devices of kvm2\n"
+                        "  fence-virtctl host kvm2 power --remove [AGENT]\n"
+                        "  fence-virtctl host kvm2 power [OPTIONS] AGENT OPTION=VALUE...\n"
+                        "                                    verify and save a BMC or PDU of kvm2; reads its password from standard input\n\n"
+                        "  --may-power-off         also power the host off when it hangs, which stops all its guests\n"
+                        "  --probe=ADDRESS[:PORT]  where its kernel answers TCP. Default: its cluster addresses, port 22\n"
+                        "  --test-by-power-off     really power the host off and on now; a PDU needs this once\n"
+                        "  --force                 do that although it runs guests\n\n"
+                        "Example:\n"
+                        "  fence-virtctl host kvm2 power --may-power-off fence_ipmilan ip=10.0.1.2 username=fence lanplus=1");
                 return EXIT_SUCCESS;
         }
+        for (int i = 2; i < argc; i++)
+                if (strcmp(argv[i], "power") == 0)
+                        return verb_host_power(argc, argv, json);
         if (parse(argc, argv, &command) < 0) {
                 log_error(USAGE);
                 return EXIT_USAGE;

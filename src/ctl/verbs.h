@@ -22,5 +22,8 @@ int verb_remove(int argc, char *argv[]);
 int verb_status(int argc, char *argv[]);
 int verb_test(int argc, char *argv[]);
 
+/* "host NAME power", without --json and --help */
+int verb_host_power(int argc, char *argv[], bool json);
+
 /* True if the socket of the corosync or AMQP transport exists. */
 bool has_peer_socket(void);

@@ -80,7 +80,8 @@ static bool leads_to_this_host(int fd, const ProbeAddress *target) {
 }
 
 static int start_connection(const ProbeAddress *target) {
-        _cleanup_close_ int fd = socket(target->any.sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+        _cleanup_close_ int fd =
+                socket(target->any.sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
         bool is_ipv4 = target->any.sa_family == AF_INET;
 
         if (fd < 0 || setsockopt(fd, is_ipv4 ? SOL_IP : SOL_IPV6, is_ipv4 ? IP_RECVERR : IPV6_RECVERR,

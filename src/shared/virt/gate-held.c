@@ -52,16 +52,29 @@ bool gate_is_overridden(void) {
                strcmp(text, GATE_OVERRIDDEN) == 0;
 }
 
-static bool line_runs_elsewhere(char *line, const char *uuid, const char *name) {
-        char *its_uuid = strsep(&line, " "), *numbers = strsep(&line, "\t");
-        uint64_t seen, flags, node;
+typedef struct RunningDomain {
+        const char *uuid, *name;
+        uint64_t node;
+} RunningDomain;
+
+/* False unless the line is that of a running domain. */
+static bool parse_running(char *line, RunningDomain *d) {
+        d->uuid = strsep(&line, " ");
+        char *numbers = strsep(&line, "\t");
+        uint64_t seen, flags;
 
         (void) strsep(&line, "\t"); /* the labels */
+        d->name = line;
         return line && text_take_number(&numbers, UINT64_MAX, &seen) &&
                text_take_number(&numbers, UINT32_MAX, &flags) &&
-               text_take_number(&numbers, UINT32_MAX, &node) && flags & INVENTORY_FLAG_RUNNING &&
-               node != 0 && node != UINT32_MAX &&
-               (strcasecmp(its_uuid, uuid) == 0 || strcmp(line, name) == 0);
+               text_take_number(&numbers, UINT32_MAX, &d->node) && flags & INVENTORY_FLAG_RUNNING;
+}
+
+static bool line_runs_elsewhere(char *line, const char *uuid, const char *name) {
+        RunningDomain d;
+
+        return parse_running(line, &d) && d.node != 0 && d.node != UINT32_MAX &&
+               (strcasecmp(d.uuid, uuid) == 0 || strcmp(d.name, name) == 0);
 }
 
 bool inventory_text_runs_elsewhere(const char *text, const char *uuid, const char *name) {
@@ -73,10 +86,31 @@ bool inventory_text_runs_elsewhere(const char *text, const char *uuid, const cha
         return !copy;
 }
 
+static bool read_inventory(char **ret) {
+        return text_file_read(EXEC_RUN_DIR "/inventory.pending", ret) >= 0 ||
+               text_file_read(STATE_DIR "/inventory", ret) >= 0;
+}
+
 bool held_was_seen_elsewhere(const char *uuid, const char *name) {
         _cleanup_free_ char *text = NULL;
 
-        return (text_file_read(EXEC_RUN_DIR "/inventory.pending", &text) >= 0 ||
-                       text_file_read(STATE_DIR "/inventory", &text) >= 0) &&
-               inventory_text_runs_elsewhere(text, uuid, name);
+        return read_inventory(&text) && inventory_text_runs_elsewhere(text, uuid, name);
+}
+
+int inventory_count_running(uint32_t node) {
+        _cleanup_free_ char *text = NULL;
+        char word[16];
+        int n = 0;
+
+        if (node == 0 || !read_inventory(&text))
+                return -ENODATA;
+        (void) snprintf(word, sizeof(word), " %u ", node);
+        for (char *rest = text, *line; (line = strsep(&rest, "\n"));) {
+                RunningDomain d;
+
+                if (starts_with(line, "complete ") && strstr(line, word))
+                        return n;
+                n += parse_running(line, &d) && d.node == node;
+        }
+        return -ENODATA;
 }

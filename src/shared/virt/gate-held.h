@@ -26,3 +26,5 @@ bool gate_is_overridden(void);
 bool inventory_text_runs_elsewhere(const char *text, const char *uuid, const char *name);
 /* The same for the stored inventory. */
 bool held_was_seen_elsewhere(const char *uuid, const char *name);
+/* The number of domains that the stored inventory shows as running on this peer. -ENODATA: it has no complete list of that host. */
+int inventory_count_running(uint32_t node);

@@ -1,0 +1,367 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* fence-virtctl host NAME power: sets up, checks and removes the power devices of another host. */
+
+#include "command.h"
+#include "file-io.h"
+#include "log.h"
+#include "names.h"
+#include "power-conf.h"
+#include "setup/power-test.h"
+#include "text-file.h"
+#include "verbs.h"
+
+#include <getopt.h>
+#include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
+#include <sys/prctl.h>
+
+enum { TURN_PARTS = 5 }; /* an agent's status should fit into the first part of a turn */
+
+typedef struct Arguments {
+        bool json, may_power_off, remove, test, force;
+        const char *host, *probe;
+        char agent[AGENT_NAME_SIZE];
+        char **options; /* ends with NULL */
+} Arguments;
+
+/* power.conf before the change */
+typedef struct PowerFile {
+        char path[PATH_MAX]; /* behind a symlink */
+        char *text; /* "" if it is missing */
+        PowerConf *conf;
+} PowerFile;
+
+static void power_file_done(PowerFile *f) {
+        free(f->text);
+        (void) power_conf_free(f->conf);
+}
+
+static _printf_(1, 2) int refuse_usage(const char *format, ...) {
+        va_list ap;
+
+        va_start(ap, format);
+        _cleanup_free_ char *text = text_vformat(format, ap);
+        va_end(ap);
+        log_error("%s. See fence-virtctl host --help.", text);
+        return -EINVAL;
+}
+
+static bool is_from_input(const char *option) {
+        return strcmp(strchr(option, '='), "=-") == 0;
+}
+
+/* No message shows a value, which may be a password. */
+static int check_options(char **options) {
+        for (char **o = options; *o; o++) {
+                int n_name = (int) strcspn(*o, "=");
+
+                if (!(*o)[n_name] || strpbrk(*o, "\r\n"))
+                        return refuse_usage(
+                                "Argument %d after the agent is not one line of the form OPTION=VALUE",
+                                (int) (o - options) + 1);
+                if (power_option_is_secret(*o) && !is_from_input(*o))
+                        return refuse_usage(
+                                "Other users can see a secret on the command line. Write %.*s=- and give its value on standard input or the terminal",
+                                n_name, *o);
+        }
+        return 0;
+}
+
+static int parse(int argc, char *argv[], Arguments *a) {
+        static const struct option options[] = { { "force", no_argument, NULL, 'f' },
+                { "may-power-off", no_argument, NULL, 'm' }, { "probe", required_argument, NULL, 'p' },
+                { "remove", no_argument, NULL, 'r' }, { "test-by-power-off", no_argument, NULL, 't' }, {} };
+
+        opterr = 0;
+        for (int c; (c = getopt_long(argc, argv, "", options, NULL)) >= 0;) {
+                if (c == '?')
+                        return refuse_usage(
+                                "Unknown or incomplete option. The agent's options are written as OPTION=VALUE");
+                a->force = a->force || c == 'f';
+                a->may_power_off = a->may_power_off || c == 'm';
+                a->remove = a->remove || c == 'r';
+                a->test = a->test || c == 't';
+                a->probe = c == 'p' ? optarg : a->probe;
+        }
+        if (argc - optind < 2 || strcmp(argv[optind + 1], "power") != 0)
+                return refuse_usage(
+                        "Usage: fence-virtctl host NAME power [OPTIONS] [AGENT OPTION=VALUE...]");
+        a->host = argv[optind];
+        const char *agent = argv[optind + 2];
+        a->options = argv + optind + (agent ? 3 : 2);
+        if (agent && agent_parse_name(agent, a->agent) && !a->agent[0])
+                return refuse_usage(
+                        "Expected a fence agent after \"power\", such as fence_ipmilan or fence_redfish");
+        if ((a->remove || !agent) && (a->may_power_off || a->probe || a->test || *a->options))
+                return refuse_usage(a->remove ? "--remove takes only an agent"
+                                              : "These options need the agent and all of its options");
+        if (a->force && !a->test)
+                return refuse_usage("--force applies only to --test-by-power-off");
+        if (a->probe && strpbrk(a->probe, "\r\n\\"))
+                return refuse_usage("--probe takes ADDRESS, ADDRESS:PORT or :PORT");
+        return check_options(a->options);
+}
+
+/* Agents strip the quotation marks, which keep blanks and backslashes from the parser. */
+static void write_option(FILE *f, const char *option, const char *value) {
+        size_t n = strlen(value);
+        const char *quote =
+                n > 0 && (strpbrk(value, " \t\"\\") || (uint8_t) value[n - 1] >= 0x80) ? "\"" : "";
+
+        (void) fprintf(f, "Option=%.*s=%s%s%s\n", (int) strcspn(option, "="), option, quote, value, quote);
+}
+
+/* An empty line sets nothing. */
+static void write_secret(FILE *f, const Arguments *a, const char *option) {
+        _cleanup_free_ char *line = NULL,
+                            *prompt = text_format("%.*s of %s for %s: ", (int) strcspn(option, "="), option,
+                                    a->agent, a->host);
+        char *value = isatty(STDIN_FILENO)                        ? getpass(prompt)
+                      : getline(&line, &(size_t){ 0 }, stdin) > 0 ? line
+                                                                  : NULL;
+
+        if (!value)
+                return;
+        value[strcspn(value, "\r\n")] = '\0';
+        if (*value)
+                write_option(f, option, value);
+        explicit_bzero(value, strlen(value));
+}
+
+/* All settings of the device but Host= and Tested=. Reads the secrets. */
+static char *format_settings(const Arguments *a) {
+        bool has_password = false;
+        char *text = NULL;
+        size_t size;
+        FILE *f = must(open_memstream(&text, &size));
+
+        (void) fprintf(f, "Agent=%s\n", a->agent);
+        for (char **o = a->options; *o; o++) {
+                if (is_from_input(*o))
+                        write_secret(f, a, *o);
+                else
+                        write_option(f, *o, strchr(*o, '=') + 1);
+                has_password = has_password || is_from_input(*o) || starts_with(*o, "passw");
+        }
+        if (!has_password)
+                write_secret(f, a, "password");
+        if (a->may_power_off)
+                (void) fputs("MayPowerOff=yes\n", f);
+        if (a->probe)
+                (void) fprintf(f, "Probe=%s\n", a->probe);
+        return must(text_stream_close(f) < 0 ? NULL : text);
+}
+
+static int load(Transaction *t, PowerFile *f) {
+        char why[CONF_ERROR_SIZE];
+        ConfError e = {};
+
+        if (!realpath(POWER_CONF, f->path))
+                (void) strcpy(f->path, POWER_CONF);
+        ssize_t n = read_file_alloc(AT_FDCWD, f->path, CONF_FILE_MAX, &f->text);
+        if (n < 0 && n != -ENOENT)
+                return transaction_fail(t, "Failed to read " POWER_CONF ": %s", strerror((int) -n));
+        if (n < 0)
+                f->text = must(strdup(""));
+        if (power_conf_parse(POWER_CONF, f->text, n < 0 ? 0 : (size_t) n, &f->conf, &e) < 0)
+                return transaction_fail(
+                        t, "%s. Correct that file first", conf_error_format(&e, why, sizeof(why)));
+        return 0;
+}
+
+/* A file without devices and comments is removed. */
+static int write_text(Transaction *t, const char *path, const char *text) {
+        _cleanup_free_ char *output = NULL;
+        const char *rest = text + (starts_with(text, "[Power]") ? strlen("[Power]") : 0);
+
+        if (!rest[strspn(rest, "\n")])
+                return unlink(path) < 0 ? transaction_fail(t, "Failed to remove %s: %m", path) : 0;
+        int r = text_file_write(path, text, true);
+        if (r < 0)
+                return transaction_fail(t, "Failed to write %s: %s", path, strerror(-r));
+        /* The new file has the label of its directory. */
+        if (access("/sys/fs/selinux/enforce", F_OK) == 0 &&
+                !command_run(COMMAND("restorecon", path), &output))
+                report_warning(t, "Failed to label %s: %s", path, output);
+        return 0;
+}
+
+static int undo_store(Transaction *t, const Undo *u) {
+        return write_text(t, u->name, u->text);
+}
+
+static int store(Transaction *t, const PowerFile *f, const char *text) {
+        int r = transaction_step(t);
+
+        if (r >= 0)
+                r = write_text(t, f->path, text);
+        if (r < 0)
+                return r;
+        transaction_on_undo(t, (Undo){ undo_store, must(strdup(f->path)), must(strdup(f->text)) });
+        return transaction_reload(t, false);
+}
+
+/* The index of the host's device with this agent, or else that of a new one. */
+static size_t find_index(const PowerConf *c, const char *host, const char *agent) {
+        size_t i = 0;
+
+        for (const HostDevice *d; (d = power_conf_find(c, host, i)) && strcmp(d->agent, agent) != 0;)
+                i++;
+        return i;
+}
+
+/* Returns the device's settings, with Tested= if the test is to come or still counts. NULL if they are invalid. */
+static char *complete_settings(
+        Transaction *t, const Arguments *a, const PowerFile *f, const PowerJob *job, const char *settings) {
+        size_t index = find_index(f->conf, job->host, a->agent);
+        const HostDevice *old = power_conf_find(f->conf, job->host, index);
+        _cleanup_free_ char *device = text_format("Host=%s\n%s", job->host, settings),
+                            *text = must(power_conf_replace(f->text, old, device));
+        _cleanup_(power_conf_freep) PowerConf *conf = NULL;
+        ConfError e = {};
+
+        if (power_conf_parse(POWER_CONF, text, strlen(text), &conf, &e) < 0) {
+                (void) transaction_fail(t, "Cannot use this device: %s", e.message);
+                return NULL;
+        }
+        uint64_t binding = host_device_binding(power_conf_find(conf, job->host, index), job->system_uuid);
+        if (a->test || (old && old->tested == binding))
+                return text_format("%sTested=%016" PRIx64 "\n", device, binding);
+        return TAKE(device, NULL);
+}
+
+static void warn_if_slow(
+        Transaction *t, const Arguments *a, const PowerPeer *peer, const PowerReply *reading) {
+        if (reading->status_msec * USEC_PER_MSEC * TURN_PARTS > peer->turn_usec)
+                report_warning(t,
+                        "%s takes %.1f s to read the power, more than a fifth of a turn, so a power-off may come too late or not at all. "
+                        "For IPMI, try cipher=17 or cipher=3. Otherwise set [Power] TurnSec=%u in fence-virt.conf on all hosts.",
+                        a->agent, reading->status_msec / 1000.0,
+                        reading->status_msec * TURN_PARTS / 1000 + 1);
+}
+
+/* The executor trusts the device after its own check. A failure of the host's other device must not prevent the repair of this one. */
+static int enable(Transaction *t, const PowerPeer *peer, size_t index) {
+        PowerJob other = peer->job;
+        PowerReply reading = {};
+        HostReply check;
+        int r = power_peer_check(t, peer->job.host, CHECK_POWER_ENABLE, &check);
+
+        if (r < 0 || check.error == 0)
+                return r;
+        other.device = index == 0;
+        if (power_job_verify(t, &other, NULL, &reading) >= 0 || reading.digest == 0)
+                return transaction_fail(t, "The executor's check failed: %s", check.text);
+        report_warning(t, "The other power device of %s does not work: %s", peer->job.host, t->error);
+        return 0;
+}
+
+static int set_device(Transaction *t, const Arguments *a, const PowerFile *f, const char *settings) {
+        PowerReply reading = {};
+        PowerPeer peer = {};
+        int r = power_peer_await(t, a->host, &peer);
+
+        if (r < 0)
+                return r;
+        _cleanup_free_ char *device = complete_settings(t, a, f, &peer.job, settings);
+        if (!device)
+                return -ECANCELED;
+        size_t index = find_index(f->conf, peer.job.host, a->agent);
+        _cleanup_free_ char *candidate = must(power_conf_replace("", NULL, device)),
+                            *text = must(power_conf_replace(
+                                    f->text, power_conf_find(f->conf, peer.job.host, index), device));
+        r = power_job_verify(t, &peer.job, candidate, &reading);
+        if (r >= 0 && a->test)
+                r = power_test(t, &peer, candidate, reading.digest, a->force);
+        if (r < 0)
+                return r;
+        if (a->test)
+                report_change(t, peer.job.host, "powered off and on");
+        if (strcmp(text, f->text) != 0) {
+                r = store(t, f, text);
+                if (r < 0)
+                        return r;
+                report_change(t, peer.job.host, "saved in " POWER_CONF);
+        }
+        report_state(t, peer.job.host, "%s works, and %s", a->agent,
+                a->may_power_off ? "may power it off" : "only reads its power");
+        warn_if_slow(t, a, &peer, &reading);
+        return enable(t, &peer, index);
+}
+
+static int remove_devices(Transaction *t, const Arguments *a, const PowerFile *f) {
+        _cleanup_free_ char *text = must(strdup(f->text));
+        const char *host = a->host;
+        PowerPeer peer;
+
+        /* The host may have left the cluster. */
+        if (power_conf_count(f->conf, host) == 0 && f->conf->n_devices > 0 &&
+                power_peer_describe(t, host, &peer) >= 0)
+                host = peer.job.host;
+        /* Backwards, so that the positions of the earlier device stay valid. */
+        for (size_t i = power_conf_count(f->conf, host); i-- > 0;) {
+                const HostDevice *d = power_conf_find(f->conf, host, i);
+
+                if (a->agent[0] && strcmp(d->agent, a->agent) != 0)
+                        continue;
+                _cleanup_free_ char *before = text;
+                text = must(power_conf_replace(before, d, ""));
+                report_change(t, host, "removed %s", d->agent);
+        }
+        if (strcmp(text, f->text) != 0)
+                return store(t, f, text);
+        report_state(t, host, "has no such power device in " POWER_CONF);
+        return 0;
+}
+
+static int change(const Arguments *a) {
+        /* Before the lock is taken: the terminal may wait for long. */
+        _cleanup_free_ char *settings = !a->remove && geteuid() == 0 ? format_settings(a) : NULL;
+        _cleanup_(power_file_done) PowerFile f = {};
+        Transaction t = { .json = a->json };
+        int r = transaction_begin(&t);
+
+        if (r >= 0)
+                r = load(&t, &f);
+        if (r >= 0)
+                r = settings ? set_device(&t, a, &f, settings) : remove_devices(&t, a, &f);
+        return transaction_end(&t, r);
+}
+
+static int list(const Arguments *a) {
+        Transaction t = {};
+        HostReply check;
+
+        if (geteuid() != 0)
+                return output_error(
+                        a->json, "permission-denied", "Permission denied. Run this command as root.");
+        int r = power_peer_check(&t, a->host, 0, &check);
+        _cleanup_free_ char *error = t.error;
+        if (r < 0 || (a->json && check.error != 0))
+                return output_error(a->json, "failed", "%s", r < 0 ? error : check.text);
+        if (a->json) {
+                json_object *document = output_document();
+
+                put_bool(document, "changed", false);
+                put_string(document, "message", check.text);
+                output_print(document);
+        }
+        for (char *rest = check.text, *line; !a->json && (line = strsep(&rest, "\n"));)
+                output_line("%s", line);
+        return check.error == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+}
+
+int verb_host_power(int argc, char *argv[], bool json) {
+        Arguments a = { .json = json };
+
+        if (parse(argc, argv, &a) < 0)
+                return EXIT_USAGE;
+        if (!HAVE_DELEGATE)
+                return output_error(json, "failed",
+                        "This build of fence-virt has no fenced-power. Build it with -Ddelegate=enabled.");
+        /* A core dump would contain the passwords. */
+        (void) prctl(PR_SET_DUMPABLE, 0);
+        return a.agent[0] || a.remove ? change(&a) : list(&a);
+}
