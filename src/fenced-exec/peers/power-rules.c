@@ -30,9 +30,15 @@ void power_verify(HostState *h, size_t device, const PowerReading *reading) {
 }
 
 void power_record(HostState *h, size_t device, const PowerReading *reading) {
-        h->power.devices[device].reading = *reading;
+        PowerDevice *d = &h->power.devices[device];
+
+        d->reading = *reading;
         if (reading->probe == PROBE_ANSWERED)
                 h->power.signs_of_life++;
+        if (reading->power == DEVICE_ON)
+                d->found_off_epoch = 0;
+        else if (reading->power == DEVICE_OFF && power_device_is_trusted(d, reading->digest))
+                d->found_off_epoch = reading->ticket.epoch;
 }
 
 bool power_device_is_trusted(const PowerDevice *device, uint64_t digest) {
@@ -64,6 +70,14 @@ static const PowerDevice *find_off(const HostState *h, uint64_t now_usec) {
                 if (reports(h, d, DEVICE_OFF, now_usec))
                         return d;
         return NULL;
+}
+
+/* Also by a reading that is no evidence. A PDU says "on" for a host that was shut down, and would switch it on after the power-off. */
+static bool was_found_off(const HostState *h) {
+        for (const PowerDevice *d = h->power.devices; d < h->power.devices + POWER_DEVICES_MAX; d++)
+                if (d->found_off_epoch != 0 && d->found_off_epoch == h->record.epoch)
+                        return true;
+        return false;
 }
 
 static const PowerDevice *find_switch(const HostState *h, uint64_t now_usec) {
@@ -232,7 +246,7 @@ static PowerVerdict check_claim(
                 return POWER_SPENT;
         if (d ? d->reading.probe != PROBE_SILENT : answers_probe(h, now_usec))
                 return POWER_PROBE_NOT_SILENT;
-        if (!d || find_off(h, now_usec))
+        if (!d || was_found_off(h))
                 return POWER_NO_DEVICE;
         return knows_turns(s, h, conditions, now_usec) ? POWER_TOO_EARLY : POWER_TURNS_UNKNOWN;
 }
