@@ -80,10 +80,14 @@ static bool was_found_off(const HostState *h) {
         return false;
 }
 
+/* After each failure, the next device is preferred. */
 static const PowerDevice *find_switch(const HostState *h, uint64_t now_usec) {
-        for (const PowerDevice *d = h->power.devices; d < h->power.devices + POWER_DEVICES_MAX; d++)
+        for (size_t i = 0; i < POWER_DEVICES_MAX; i++) {
+                const PowerDevice *d = &h->power.devices[(h->power.n_revoked + i) % POWER_DEVICES_MAX];
+
                 if (d->reading.may_power_off && reports(h, d, DEVICE_ON, now_usec))
                         return d;
+        }
         return NULL;
 }
 
@@ -212,7 +216,7 @@ static bool take_turn(
 
 static void track_silence(HostState *h, uint64_t now_usec) {
         if (host_is_running(h))
-                h->power.lost_usec = 0;
+                h->power.lost_usec = h->power.n_revoked = 0;
         else if (h->power.lost_usec == 0 || h->power.lost_signs != h->power.signs_of_life)
                 h->power.lost_usec = now_usec;
         h->power.lost_signs = h->power.signs_of_life;
@@ -287,6 +291,7 @@ void power_begin_off(HostState *h, uint64_t now_usec) {
 /* The previous power-off was in another epoch and over ten minutes ago, so it need not be remembered. */
 void power_revoke_off(HostState *h) {
         h->power.off_epoch = h->power.off_usec = 0;
+        h->power.n_revoked++;
 }
 
 void power_after_boot(HostState *h, uint64_t now_usec) {

@@ -58,6 +58,7 @@ typedef struct PeerPower {
         uint64_t lost_usec; /* since when there has been none */
         uint64_t lost_signs; /* signs_of_life then */
         uint64_t claim_usec; /* since when this host has claimed the power-off */
+        size_t n_revoked; /* power-offs that failed since the peer was lost */
 
         PowerView view; /* the peer's latest */
         uint64_t view_asked_usec; /* that view is newer than this time, at which an answered PING was sent */
