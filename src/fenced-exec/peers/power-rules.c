@@ -257,6 +257,9 @@ static PowerVerdict check_claim(
 
 PowerVerdict power_decide(
         HostStates *s, HostState *h, const PowerConditions *conditions, uint64_t now_usec, PowerOrder *ret) {
+        /* Otherwise every later boot of this host would begin the interval again. */
+        if (now_usec >= h->power.off_usec + POWER_OFF_INTERVAL_USEC)
+                h->power.off_usec = 0;
         track_silence(h, now_usec);
         apply_evidence(s, h, now_usec);
 
