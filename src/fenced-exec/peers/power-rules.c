@@ -160,12 +160,24 @@ bool power_needs_witnesses(const HostState *h, uint64_t now_usec) {
 
 /* Turns. Two hosts share the clock of the one with the lower node ID, which has the even turns. */
 
+static uint64_t drift_since(const Clocks *clocks, uint64_t now_usec) {
+        return (now_usec - clocks->compared_usec) / DRIFT_DIVISOR;
+}
+
+static int64_t uncertainty(const Clocks *clocks, uint64_t now_usec) {
+        return clocks->ahead_most - clocks->ahead_least + 2 * (int64_t) drift_since(clocks, now_usec);
+}
+
+/* Keeps the best measurement, however old: the last round trip before a hang may be slow. */
 void power_compare_clocks(HostState *h, uint64_t boot, uint64_t sent_usec, uint64_t arrived_usec,
         uint64_t answered_usec, uint64_t now_usec) {
-        if (h->power.clocks_boot != boot)
-                h->power.clocks = (Clocks){};
+        Clocks measured = {};
+
+        clocks_compare(&measured, sent_usec, arrived_usec, answered_usec, now_usec);
+        if (h->power.clocks_boot != boot || h->power.clocks.compared_usec == 0 ||
+                uncertainty(&measured, now_usec) <= uncertainty(&h->power.clocks, now_usec))
+                h->power.clocks = measured;
         h->power.clocks_boot = boot;
-        clocks_compare(&h->power.clocks, sent_usec, arrived_usec, answered_usec, now_usec);
 }
 
 /* The bounds of the shared clock now. */
@@ -179,7 +191,7 @@ static bool has_even_turns(const HostStates *s, const HostState *h) {
 
 static SharedTime shared_time(const HostStates *s, const HostState *h, uint64_t now_usec) {
         const Clocks *clocks = &h->power.clocks;
-        uint64_t drift_usec = (now_usec - clocks->compared_usec) / DRIFT_DIVISOR;
+        uint64_t drift_usec = drift_since(clocks, now_usec);
 
         if (has_even_turns(s, h))
                 return (SharedTime){ now_usec, now_usec };

@@ -51,7 +51,7 @@ typedef struct PowerView {
 typedef struct PeerPower {
         PowerDevice devices[POWER_DEVICES_MAX];
         uint64_t off_epoch, off_usec; /* stored: of this host's last power-off of the peer */
-        Clocks clocks; /* stored until this host reboots: from the last round trip */
+        Clocks clocks; /* stored until this host reboots: from the best round trip */
         uint64_t clocks_boot; /* likewise: the peer's boot ID then */
 
         uint64_t signs_of_life; /* only its changes matter */
