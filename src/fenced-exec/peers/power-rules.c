@@ -36,9 +36,9 @@ void power_record(HostState *h, size_t device, const PowerReading *reading) {
         if (reading->probe == PROBE_ANSWERED)
                 h->power.signs_of_life++;
         if (reading->power == DEVICE_ON)
-                d->found_off_epoch = 0;
+                d->found_off = false;
         else if (reading->power == DEVICE_OFF && power_device_is_trusted(d, reading->digest))
-                d->found_off_epoch = reading->ticket.epoch;
+                d->found_off = true;
 }
 
 bool power_device_is_trusted(const PowerDevice *device, uint64_t digest) {
@@ -75,7 +75,7 @@ static const PowerDevice *find_off(const HostState *h, uint64_t now_usec) {
 /* Also by a reading that is no evidence. A PDU says "on" for a host that was shut down, and would switch it on after the power-off. */
 static bool was_found_off(const HostState *h) {
         for (const PowerDevice *d = h->power.devices; d < h->power.devices + POWER_DEVICES_MAX; d++)
-                if (d->found_off_epoch != 0 && d->found_off_epoch == h->record.epoch)
+                if (d->found_off)
                         return true;
         return false;
 }
@@ -227,9 +227,11 @@ static bool take_turn(
 /* The decision */
 
 static void track_silence(HostState *h, uint64_t now_usec) {
-        if (host_is_running(h))
+        if (host_is_running(h)) {
                 h->power.lost_usec = h->power.n_revoked = 0;
-        else if (h->power.lost_usec == 0 || h->power.lost_signs != h->power.signs_of_life)
+                for (size_t i = 0; i < POWER_DEVICES_MAX; i++)
+                        h->power.devices[i].found_off = false;
+        } else if (h->power.lost_usec == 0 || h->power.lost_signs != h->power.signs_of_life)
                 h->power.lost_usec = now_usec;
         h->power.lost_signs = h->power.signs_of_life;
 }

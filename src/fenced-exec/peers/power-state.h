@@ -27,8 +27,7 @@ typedef struct PowerDevice {
                 verified; /* stored: the digest with which it said "on", and the probe was answered, while the peer was up */
         uint64_t disabled; /* stored: the digest with which it said "off" while the peer was up */
         PowerReading reading; /* the last one while the peer was lost */
-        uint64_t
-                found_off_epoch; /* in which it said "off" for the lost peer, unless it has said "on" since */
+        bool found_off; /* it has said "off" since the peer was lost, and not "on" after that */
 } PowerDevice;
 
 /* These values are wire numbers. */
