@@ -174,6 +174,7 @@ void power_compare_clocks(HostState *h, uint64_t boot, uint64_t sent_usec, uint6
         Clocks measured = {};
 
         clocks_compare(&measured, sent_usec, arrived_usec, answered_usec, now_usec);
+        measured.compared_usec = sent_usec; /* the clocks also drift during the round trip */
         if (h->power.clocks_boot != boot || h->power.clocks.compared_usec == 0 ||
                 uncertainty(&measured, now_usec) <= uncertainty(&h->power.clocks, now_usec))
                 h->power.clocks = measured;
