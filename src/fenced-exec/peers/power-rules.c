@@ -237,6 +237,15 @@ static void track_silence(HostState *h, uint64_t now_usec) {
         h->power.lost_signs = h->power.signs_of_life;
 }
 
+static void expire_power_off(HostState *h, uint64_t now_usec) {
+        /* The peer has answered after the job must have ended. If its epoch is still the same, the power was not cut. */
+        if (h->synced && h->power.view_asked_usec > h->power.off_usec + POWER_OFF_USEC)
+                h->power.off_epoch = 0;
+        /* Otherwise every later boot of this host would begin the interval again. */
+        if (now_usec >= h->power.off_usec + POWER_OFF_INTERVAL_USEC)
+                h->power.off_usec = 0;
+}
+
 static void apply_evidence(HostStates *s, HostState *h, uint64_t now_usec) {
         const PowerDevice *d = find_off(h, now_usec);
 
@@ -272,9 +281,7 @@ static PowerVerdict check_claim(
 
 PowerVerdict power_decide(
         HostStates *s, HostState *h, const PowerConditions *conditions, uint64_t now_usec, PowerOrder *ret) {
-        /* Otherwise every later boot of this host would begin the interval again. */
-        if (now_usec >= h->power.off_usec + POWER_OFF_INTERVAL_USEC)
-                h->power.off_usec = 0;
+        expire_power_off(h, now_usec);
         track_silence(h, now_usec);
         apply_evidence(s, h, now_usec);
 
