@@ -213,9 +213,9 @@ static int run(void) {
         const ManagerPaths paths = { LIBEXECDIR "/fenced-worker", REPLAY_RUN_PATH, REPLAY_STATE_PATH,
                 CALLBACK_SOCKET_PATH,
                 { CLUSTER_SOCKET_PATH, OUTAGE_SOCKET_PATH, CLUSTER_ENABLED_PATH, HOOK_REPORT_PATH, STATE_DIR,
-                        EXEC_RUN_DIR, GATE_DIR, POWER_SOCKET_PATH, CONFDIR "/power.conf" },
+                        EXEC_RUN_DIR, GATE_DIR, POWER_SOCKET_PATH, POWER_CONF },
                 { AMQP_SOCKET_PATH, NULL, AMQP_ENABLED_PATH, HOOK_REPORT_PATH, STATE_DIR, EXEC_RUN_DIR,
-                        GATE_DIR, POWER_SOCKET_PATH, CONFDIR "/power.conf" },
+                        GATE_DIR, POWER_SOCKET_PATH, POWER_CONF },
                 MANAGER_SOCKET_PATH, DELEGATE_SOCKET_PATH };
         _cleanup_(sd_event_unrefp) sd_event *event = NULL;
         _cleanup_(manager_freep) Manager *m = NULL;

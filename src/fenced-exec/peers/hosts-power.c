@@ -191,7 +191,7 @@ static void power_off(Peer *p, const PowerOrder *order, const FenceRequest *requ
 
         job.kind = POWER_JOB_OFF;
         job.digest = order->digest;
-        job.begin_by_usec = order->begin_by_usec;
+        job.begin_by_usec = p->begin_by_usec = order->begin_by_usec;
         job.send_by_usec = order->send_by_usec;
         job.request = *request;
         log_warning("Powering %s off: it shows no sign of life, and a request waits to fence %s.", job.host,
@@ -207,10 +207,16 @@ static bool is_covered(const char *uuid, void *userdata) {
         return peer_down_covers(userdata, uuid);
 }
 
-static bool is_powering_off(const Peer *p) {
-        for (size_t i = 0; i < POWER_DEVICES_MAX; i++)
-                if (p->devices[i].step == DEVICE_POWERING_OFF)
-                        return true;
+/* Returns true while a power-off is in progress. The job's own probe does not notice what the transport or another host hears. */
+static bool watch_power_off(const Peer *p, uint64_t now_usec) {
+        for (const PeerDevice *device = p->devices; device < p->devices + POWER_DEVICES_MAX; device++) {
+                if (device->step != DEVICE_POWERING_OFF)
+                        continue;
+                if (now_usec < p->begin_by_usec &&
+                        device->reading.ticket.signs_of_life != peer_state(p)->power.signs_of_life)
+                        power_call_withdraw(&device->call);
+                return true;
+        }
         return false;
 }
 
@@ -232,7 +238,7 @@ static void decide(Peer *p, uint64_t now_usec) {
 
         if (verdict == POWER_GO)
                 power_off(p, &order, &request, now_usec);
-        else if (!is_powering_off(p))
+        else if (!watch_power_off(p, now_usec))
                 peer_log_verdict(p, verdict);
         if (power_peer_is_lost(&all->states, h, now_usec))
                 read_devices(p, conditions.is_requested, now_usec);
@@ -304,6 +310,7 @@ void peer_receive_ping(Peer *p, const MessageHeader *head, PeerMessage *m) {
                 return;
         }
         power_receive_view(&p->all->states, peer_state(p), &view, 0);
+        hosts_changed(p->all);
         view = make_view(p->all, now_usec);
         host_write_view(p->host, MESSAGE_PONG, &(HostCall){ head->number, now_usec }, &view);
 }
@@ -345,8 +352,6 @@ void peer_power_done(Peer *p) {
 static void update_peer(Peer *p, uint64_t now_usec) {
         HostState *h = peer_state(p);
 
-        if (h->power.off_usec + POWER_OFF_INTERVAL_USEC <= now_usec)
-                h->power.off_usec = 0;
         if (h->connected) {
                 p->up_usec = now_usec;
                 /* A change counts only once the peer can learn of it. */

@@ -14,6 +14,10 @@ void power_call_cancel(PowerCall *call) {
         call->timer = sd_event_source_disable_unref(call->timer);
 }
 
+void power_call_withdraw(const PowerCall *call) {
+        (void) shutdown(sd_event_source_get_io_fd(call->io), SHUT_WR);
+}
+
 static void finish(PowerCall *call, const PowerReply *reply) {
         call->handler(reply, call->userdata);
         power_call_cancel(call);
