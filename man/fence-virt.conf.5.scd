@@ -207,7 +207,7 @@ _Hosts=_ takes only names and spaces, because it must mean the same to all versi
 
 *OperationTimeoutSec=*
 	Timeout for one operation, 1 s to 10 min. Keep it below the agent's timeout (30 s), so that the guest receives the
-	result. Default: _28_.
+	result. An _off_ or _reboot_ that depends on a lost host waits this long for it to return or be down. Default: _28_.
 
 *ConnectTimeoutSec=*
 	Time after which an unresponsive libvirtd or engine counts as down, and other requests stop waiting for it; 100 ms to
@@ -238,6 +238,12 @@ Both settings take lists and may be repeated. Use the same values on all hosts.
 	Nodes that never run guests, by name, address or node ID. They are not queried, and need neither libvirt nor
 	fence-virt. A node that has run fence-virt still counts as a host until it is down, or until *fence-virtctl host* _NAME_
 	*forget*. Default: none.
+
+# [Power]
+
+*TurnSec=*
+	Two hosts that have lost each other take turns of this length, so that only one powers the other off; 10 s to 1 min. Raise
+	it if a power device is slow; see *fenced-power*(8). Hosts with different values do not power each other off. Default: _15_.
 
 # [Limits]
 

@@ -93,7 +93,7 @@ inventory shows them running on another host. Disabling the socket has the same 
 
 If one of these does not hold, a running guest can be reported off, or started twice:
 
-- Manual confirmations are true, and fence devices do what they report; *fenced-outage*(8) has its limits.
+- Manual confirmations are true, and fence devices do what they report; *fenced-outage*(8) and *fenced-power*(8) have the limits.
 - While a host counts as down, its gate is not overridden or disabled, and its hook does not crash. If it loses
   _/var/lib/fence-virt_, it gets its socket and its groups before its guests.
 - A host that was removed, forgotten or declared voting-only runs no fenceable guest.
@@ -104,4 +104,4 @@ If one of these does not hold, a running guest can be reported off, or started t
 
 # SEE ALSO
 
-*fence-virt*(7), *fence-virtctl*(8), *fence-virt-hook*(8), *fenced-amqp*(8), *fenced-cluster*(8), *fenced-outage*(8)
+*fence-virt*(7), *fence-virtctl*(8), *fence-virt-hook*(8), *fenced-amqp*(8), *fenced-cluster*(8), *fenced-outage*(8), *fenced-power*(8)
