@@ -6,6 +6,9 @@
 #include <string.h>
 #include <strings.h>
 
+/* Pacemaker gives up after ten attempts, long before a person has confirmed the loss of a host. All of 2.1 and 3.0 take this name. */
+#define KEEP_TRYING "stonith-max-attempts=INFINITY"
+
 typedef struct HostMap {
         HostMapEntry *list;
         size_t n;
@@ -96,6 +99,13 @@ static void report_creation(Membership *m, const char *id, const char *map) {
         advise(m, "Next", pcs, crm);
         if (m->no_channel || backend_kind_is_remote(m->settings->backend))
                 report_advice(&m->t, "For TCP, also set ipaddr= to this host's address.");
+        if (!backend_kind_has_peers(m->settings->backend))
+                return;
+        put_string(next, "pcs_property", "pcs property set " KEEP_TRYING);
+        put_string(next, "crm_property", "crm configure property " KEEP_TRYING);
+        advise(m, "So that Pacemaker keeps trying after the loss of a host", "pcs property set " KEEP_TRYING,
+                "crm configure property " KEEP_TRYING);
+        report_advice(&m->t, "Pacemaker 3.0.2 and later prefer the name fencing-max-attempts.");
 }
 
 static void report_update(Membership *m, const char *id, const char *map) {
