@@ -25,10 +25,18 @@ interface Problem {
     commands: string[];
 }
 
+interface PowerDevice {
+    agent: string;
+    state: string;
+}
+
 interface Host {
     name: string;
     state: string;
     local: boolean;
+    if_lost?: string | null;
+    if_lost_reason?: string;
+    power_devices?: PowerDevice[];
 }
 
 interface Member {

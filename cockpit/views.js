@@ -8,10 +8,17 @@ const NONE = "–";
 
 /** @type {Record<string, string | undefined>} */
 const COLOURS = {
-    up: "ok", on: "ok", "off-proven": "ok", rebooted: "ok", "already-off": "ok",
-    unknown: "warn", maintenance: "warn", down: "warn", "off-start-failed": "warn",
+    up: "ok", on: "ok", "off-proven": "ok", rebooted: "ok", "already-off": "ok", working: "ok",
+    unknown: "warn", maintenance: "warn", down: "warn", "off-start-failed": "warn", failing: "warn",
     unresponsive: "fail", absent: "fail", deny: "fail", failed: "fail",
-    "not-found": "fail", ambiguous: "fail", unreachable: "fail", unfinished: "fail",
+    "not-found": "fail", ambiguous: "fail", unreachable: "fail", unfinished: "fail", disabled: "fail",
+};
+
+/** @type {Record<string, string | undefined>} */
+const OUTLOOKS = {
+    "read-power": "It counts as down once a power device reports off; a hang needs a person",
+    "power-off": "It is powered off automatically, if a power device answers",
+    pacemaker: "Pacemaker fences it",
 };
 
 /** @type {(text: string, colour?: string) => HTMLElement} */
@@ -61,12 +68,30 @@ export function verdictView({ value, error }) {
 }
 
 /**
+ * @param {Host} host
+ * @returns {Node | string}
+ */
+function outlookView({ state, if_lost: outcome, if_lost_reason: reason }) {
+    if (!outcome || state === "down" || state === "maintenance")
+        return NONE;
+    if (outcome === "needs-person")
+        return element("span", {}, label("needs a person", "warn"), reason || "");
+    return (OUTLOOKS[outcome] || outcome) + (reason ? `: ${reason}` : "");
+}
+
+/** @type {(devices?: PowerDevice[]) => Node | string} */
+const devicesView = (devices = []) => devices.length === 0
+    ? NONE
+    : element("div", {}, ...devices.map(device => element("div", {}, label(device.state), device.agent)));
+
+/**
  * @param {Host[]} hosts
  * @returns {HTMLElement}
  */
 export function hostsView(hosts) {
-    return card("Hosts", null, table("Hosts", ["Name", "State"],
-        hosts.map(host => [host.local ? `${host.name} (this host)` : host.name, label(host.state)])));
+    return card("Hosts", null, table("Hosts", ["Name", "State", "Power devices", "If it is lost"],
+        hosts.map(host => [host.local ? `${host.name} (this host)` : host.name, label(host.state),
+            devicesView(host.power_devices), outlookView(host)])));
 }
 
 /**

@@ -48,6 +48,14 @@ All are gauges, with the prefix _fence_virt\__.
 *peer_state*{peer, state}
 	1 for the peer's current state, and 0 for the others: _up_, _unresponsive_, _down_, _maintenance_.
 
+*host_if_lost*{host, outcome}
+	1 for what happens if the host is lost, and 0 for the other outcomes: _needs-person_, _read-power_, _power-off_,
+	_pacemaker_; see *status* in *fence-virtctl*(8). Includes this host. Absent without peers, and for a host that is down or
+	in maintenance.
+
+*power_device_state*{peer, device, agent, state}
+	Likewise for each power device, numbered from 1: _unchecked_, _working_, _failing_, _disabled_.
+
 *member_fenceable*{group, domain}
 	1 if an _off_ request would succeed now; 0 if not, or if that is unknown. With _Default=allow_, _group_ is empty.
 
@@ -72,6 +80,12 @@ Add _/usr/share/fence-virt/prometheus/fence-virt.rules.yml_ to _rule_files_ in P
 
 *FenceVirtCrashNotConfirmable* (warning)
 	For 15 minutes, a running member could not have been confirmed off after a crash.
+
+*FenceVirtHostLossNeedsPerson* (warning)
+	For 15 minutes with all peers up, the loss of a host would have needed a manual confirmation.
+
+*FenceVirtPowerDeviceBroken* (warning)
+	For 15 minutes, a power device of a peer that is up has been failing or disabled.
 
 *FenceVirtMetricsStale* (warning)
 	The file is older than ten minutes.

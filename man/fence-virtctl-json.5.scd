@@ -41,6 +41,10 @@ Printed instead of any other document by a command that fails before it has a re
 
 *hosts*
 	All hosts, each with *name*, *state* (_up_, _unresponsive_, _down_ or _maintenance_), and *local*, which is true for this one.
+	*if_lost* is _needs-person_, _read-power_, _power-off_ or _pacemaker_, as under *status* in *fence-virtctl*(8); null
+	without peers, or if unknown. *if_lost_reason* is the cause of the first two. *power_devices* are those that this
+	host has for that one, each with *agent*, *may_power_off*, *state* (_unchecked_, _working_, _failing_ or _disabled_), and
+	the *reason* for the last two.
 
 *groups*
 	Each has a *name*, which is empty for _Default=allow_, and *members*.
@@ -106,7 +110,7 @@ it ended, and these fields of *fence-virt-journal*(7):
 *changed* tells whether something was changed, or with _--dry-run_ would be. *changes* and *warnings* are sentences.
 
 add also has *pending*, the domains whose channel is not active yet, and *next*, with the commands that create the fence device:
-*pcs* and *crm*. key new and key rotate have *path*, the new key's file, except with _--finish_.
+*pcs* and *crm*. With several hosts, *pcs_property* and *crm_property* there keep Pacemaker from giving up. key new and key rotate have *path*, the new key's file, except with _--finish_.
 
 ## key-list
 
@@ -170,6 +174,12 @@ Each of *metrics* has *name*, *labels* and *value*; see *fence-virt-metrics*(8).
 :  a host does not answer, or counts as down
 |  *peer-warning*
 :  its failure may need a manual confirmation
+|  *loss-needs-person*
+:  the loss of these hosts would need a manual confirmation
+|  *power-device-failing*
+:  a power device fails its check
+|  *power-device-disabled*
+:  it reported "off" for a running host; a failure in doctor
 |  *groups-differ*
 :  a host has other groups
 |  *hook-inactive*
@@ -213,6 +223,8 @@ Each of *metrics* has *name*, *labels* and *value*; see *fence-virt-metrics*(8).
 :  corosync is off now, or will be after a reboot
 |  *peers-not-connected*
 :  the socket for other hosts is not enabled
+|  *power-not-checked*
+:  doctor's check of a host's power devices did not end
 |  *restart-needed*
 :  the broker's settings have changed since they were read
 |  *request-denied*, *request-refused*
@@ -220,7 +232,8 @@ Each of *metrics* has *name*, *labels* and *value*; see *fence-virt-metrics*(8).
 |  *never-heard*, *never-proven*
 :  a member has never asked; a group has never fenced
 
-Checks that passed have the IDs *configuration*, *libvirt*, *socket*, *peers*, *channels*, *fenceable* and *proven*.
+Checks that passed have the IDs *configuration*, *libvirt*, *socket*, *peers*, *power-device*, *host-loss*, *channels*,
+*fenceable* and *proven*.
 
 ## Reported by test
 

@@ -59,12 +59,18 @@ and not if _$NO\_COLOR_ is set.
 	domain. *--json* also tells whether a member could be confirmed off after a crash, and without an operator after a failure of
 	its host. Only for root does the verdict include the members' channels.
 
+	With several hosts, a second table says what happens if each is lost: Pacemaker fences it (_pacemaker_ in JSON); another
+	host powers it off (_power-off_); its power device confirms a power loss, but a hang needs a person (_read-power_); or
+	any loss needs a person (_needs-person_). The last is a warning, as is a power device that does not work. See
+	*fenced-power*(8).
+
 	The command answers within three seconds, whatever hangs, and shows what did not answer as _unknown_. For a slow engine
 	or fence agent, raise the limit with *--timeout*, to at most 60.
 
 *add* _GROUP_ _DOMAIN_[=_NODE_]...
 	Let these domains fence each other: add them to the group's file, enable _fence-virt-listen@serial.socket_, give each a
-	channel in its definition and in its running instance, and reload. Prints the commands that create the fence device.
+	channel in its definition and in its running instance, and reload. Prints the commands that create the fence device
+	and, with several hosts, keep Pacemaker from giving up.
 
 	_DOMAIN_ is a name, a UUID or _metadata:LABEL_, see *fence-virt-groups*(5). _NODE_ is its name in the guests' cluster, if
 	that differs. The argument is split at its last "=", so append "=" to a name that contains one.
@@ -121,7 +127,8 @@ and not if _$NO\_COLOR_ is set.
 
 	Commands on lines of their own are for *bash*(1) on this host, in the order shown. A cure that stops a guest, declares a
 	host powered off, or belongs on another machine is given in words only. Run *doctor* again afterwards, since one fault
-	can hide another. It waits 15 seconds for the backend, and 10 more for libvirt.
+	can hide another. It waits 15 seconds for the backend, and 10 more for libvirt. Unlike *test*, it also checks the
+	power devices now, for up to 45 seconds, and fails if one is disabled.
 
 	It cannot see into guests. Of firewalls, it reads the zones of firewalld and the IPv4 rules of iptables, but not other
 	nftables rules.

@@ -62,7 +62,10 @@ _timeout_usec_, from 10 ms to 60 s, limits the wait for backends and peers. One 
 error.
 
 _executor_ has the keys _status_ (the unit's status line), _backend_, _host_ (its name) and _gate_ (_open_, _closed_, or
-empty without a start gate).
+empty without a start gate). With peers, it also has _hosts.N.if_lost_, _hosts.N.reason_ and _hosts.N.needs_device_, and for
+each power device _hosts.N.devices.M.agent_, _.state_, _.may_power_off_ and _.reason_. N is 0 for this host, and counts _peers_
+from 1; M counts from 0. The values are those of *fence-virtctl-json*(5), with _yes_ and _no_ for booleans. _needs_device_ says
+that the remedy is a power device.
 
 _peers_ has the name and state of each, as in *fence-virtctl host*.
 

@@ -40,6 +40,25 @@ groups:
           summary: "{{ $labels.domain }} could not be confirmed off after a crash"
           description: "Run fence-virtctl status --json on {{ $labels.instance }} for the reason."
 
+      # Only while all peers are up: a host that is not has an alert of its own, or is in maintenance.
+      - alert: FenceVirtHostLossNeedsPerson
+        expr: fence_virt_host_if_lost{outcome="needs-person"} == 1 unless on (instance) fence_virt_peer_state{state="up"} == 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The loss of {{ $labels.host }} would need a person"
+          description: "Its guests could not be fenced until then. Run fence-virtctl on {{ $labels.instance }}."
+
+      - alert: FenceVirtPowerDeviceBroken
+        expr: fence_virt_power_device_state{state=~"failing|disabled"} == 1 and on (instance, peer) fence_virt_peer_state{state="up"} == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The power device {{ $labels.agent }} of {{ $labels.peer }} is {{ $labels.state }}"
+          description: "Run fence-virtctl doctor on {{ $labels.instance }}."
+
       - alert: FenceVirtMetricsStale
         expr: time() - fence_virt_check_timestamp_seconds > 600
         labels:

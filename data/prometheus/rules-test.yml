@@ -54,6 +54,33 @@ tests:
               description: Its guests cannot be fenced. Run fence-virtctl host on kvm1.
       - {eval_time: 12m, alertname: FenceVirtPeerUnresponsive}
 
+  - name: a loss that needs a person and a broken device warn, but not during maintenance
+    interval: 1m
+    input_series:
+      - {series: 'fence_virt_peer_state{instance="kvm1",peer="kvm2",state="up"}', values: 1+0x15 0+0x20}
+      - {series: 'fence_virt_host_if_lost{instance="kvm1",host="kvm1",outcome="needs-person"}', values: 0+0x15 1+0x20}
+      - {series: 'fence_virt_host_if_lost{instance="kvm1",host="kvm1",outcome="power-off"}', values: 1+0x15 0+0x20}
+      - {series: 'fence_virt_host_if_lost{instance="kvm1",host="kvm2",outcome="needs-person"}', values: 1+0x15 stale}
+      - {series: 'fence_virt_power_device_state{instance="kvm1",peer="kvm2",device="1",agent="fence_redfish",state="failing"}', values: 1+0x36}
+      - {series: 'fence_virt_power_device_state{instance="kvm1",peer="kvm2",device="1",agent="fence_redfish",state="disabled"}', values: 0+0x36}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: FenceVirtHostLossNeedsPerson
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: kvm1, host: kvm2, outcome: needs-person}
+            exp_annotations:
+              summary: The loss of kvm2 would need a person
+              description: Its guests could not be fenced until then. Run fence-virtctl on kvm1.
+      - eval_time: 15m
+        alertname: FenceVirtPowerDeviceBroken
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: kvm1, peer: kvm2, device: "1", agent: fence_redfish, state: failing}
+            exp_annotations:
+              summary: The power device fence_redfish of kvm2 is failing
+              description: Run fence-virtctl doctor on kvm1.
+      - {eval_time: 35m, alertname: FenceVirtHostLossNeedsPerson}
+      - {eval_time: 35m, alertname: FenceVirtPowerDeviceBroken}
+
   - name: a running member on shared storage warns
     interval: 1m
     input_series:

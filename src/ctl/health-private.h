@@ -26,12 +26,19 @@ typedef struct Finding {
         const char *id, *subject, *detail, *hint;
 } Finding;
 
+/* An entry of "executor" in that reply. */
+typedef struct HealthProperty {
+        const char *key, *value;
+} HealthProperty;
+
 typedef struct HealthStorage {
         sd_bus *bus;
         BusReply units, status_text, health;
         const char *unit_state, *status; /* of the executor; "" if unknown */
         char host[HOST_NAME_MAX + 1];
         GroupFiles files;
+        HealthProperty *properties;
+        size_t n_properties;
         HealthGroup *groups;
         size_t n_groups;
         bool has_keys;
@@ -56,6 +63,11 @@ const char *health_next_socket(HealthStorage *s, bool *started);
 void health_add_executor_problem(Health *h, int bus_error);
 void health_add_listener_problem(Health *h);
 void health_add_finding(Health *h, const Finding *f);
+
+/* health-hosts.c */
+
+/* Call it after the findings have been added. */
+void health_add_host_problems(Health *h);
 
 /* health-members.c */
 

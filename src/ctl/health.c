@@ -40,21 +40,53 @@ static void read_transports(Health *h) {
         }
 }
 
+/* "" if the executor has not sent the key, as an older one may not. */
+static const char *property(const Health *h, const char *prefix, const char *name) {
+        const HealthStorage *s = h->storage;
+
+        for (size_t i = 0; i < s->n_properties; i++)
+                if (starts_with(s->properties[i].key, prefix) &&
+                        streq(s->properties[i].key + strlen(prefix), name))
+                        return s->properties[i].value;
+        return "";
+}
+
+static void read_outlook(Health *h, size_t number) {
+        _cleanup_free_ char *prefix = text_format("hosts.%zu.", number);
+        HealthHost *host = &h->hosts[number];
+
+        host->if_lost = property(h, prefix, "if_lost");
+        host->why = property(h, prefix, "reason");
+        host->needs_device = streq(property(h, prefix, "needs_device"), "yes");
+        while (host->n_devices < POWER_DEVICES_MAX) {
+                _cleanup_free_ char *device = text_format("%sdevices.%zu.", prefix, host->n_devices);
+                const HealthDevice d = { property(h, device, "agent"), property(h, device, "state"),
+                        property(h, device, "reason"), streq(property(h, device, "may_power_off"), "yes") };
+
+                if (!d.state[0])
+                        return;
+                host->devices[host->n_devices++] = d;
+        }
+}
+
 /* Each of these reads one element of an array in the reply to GetHealth. They return 0 at its end. */
 
 static int read_property(Health *h, sd_bus_message *m) {
-        const char *key, *value;
-        int r = sd_bus_message_read(m, "{ss}", &key, &value);
+        HealthStorage *s = h->storage;
+        HealthProperty p;
+        int r = sd_bus_message_read(m, "{ss}", &p.key, &p.value);
 
         if (r <= 0)
                 return r;
-        const char **field = streq(key, "status")    ? &h->storage->status
-                             : streq(key, "backend") ? &h->backend
-                             : streq(key, "host")    ? &h->host
-                             : streq(key, "gate")    ? &h->gate
-                                                     : NULL;
+        const char **field = streq(p.key, "status")    ? &s->status
+                             : streq(p.key, "backend") ? &h->backend
+                             : streq(p.key, "host")    ? &h->host
+                             : streq(p.key, "gate")    ? &h->gate
+                                                       : NULL;
         if (field)
-                *field = value;
+                *field = p.value;
+        s->properties = grow(s->properties, s->n_properties, sizeof(p));
+        s->properties[s->n_properties++] = p;
         return r;
 }
 
@@ -204,6 +236,8 @@ static int load(uint64_t timeout_usec, bool listeners, Health *ret) {
         } else
                 health_add_executor_problem(&h, bus_error);
         h.hosts[0] = (HealthHost){ h.host, h.executor_answered ? "up" : "unresponsive", true };
+        for (size_t i = 0; i < h.n_hosts; i++)
+                read_outlook(&h, i);
         sort_members(&h);
         if (listeners) {
                 health_add_listener_problem(&h);
@@ -212,6 +246,7 @@ static int load(uint64_t timeout_usec, bool listeners, Health *ret) {
         for (size_t i = 0; i < h.n_members; i++)
                 h.members[i].reason = keep(s, health_member_reason(&h.members[i]));
         health_add_member_problems(&h);
+        health_add_host_problems(&h);
         summarize(&h);
         *ret = TAKE(h, (Health){});
         return 0;
@@ -237,6 +272,7 @@ void health_done(Health *h) {
                 for (size_t i = 0; i < s->n_texts; i++)
                         free(s->texts[i]);
                 free(s->texts);
+                free(s->properties);
                 free(s->groups);
                 free(s);
         }
@@ -266,17 +302,4 @@ int health_report_error(int error, bool json) {
                         "Failed to query the executor: polkit does not allow " POLKIT_ACTION_EXPLAIN
                         ". Run this command as root.");
         return output_error(json, "failed", "Failed to read the executor's reply: %s", strerror(-error));
-}
-
-json_object *health_hosts_to_json(const Health *h) {
-        json_object *array = must(json_object_new_array());
-
-        for (size_t i = 0; i < h->n_hosts; i++) {
-                json_object *o = put_object(array, NULL);
-
-                put_string(o, "name", h->hosts[i].name);
-                put_string(o, "state", h->hosts[i].state);
-                put_bool(o, "local", h->hosts[i].local);
-        }
-        return array;
 }

@@ -31,6 +31,9 @@
  *   peer-unreachable        the host
  *   peer-down               the host        a warning
  *   peer-warning            the host        the failure of that host could not be confirmed automatically
+ *   loss-needs-person       the host        a warning; "" if it names several hosts
+ *   power-device-failing    its host        a warning
+ *   power-device-disabled   its host        a warning, which doctor makes a failure
  *   groups-differ           the host
  *   gate-closed             this host
  *   hook-inactive           the hook script
@@ -39,6 +42,7 @@
 
 #include "base.h"
 #include "hook-state.h"
+#include "power-protocol.h"
 #include "problem.h"
 
 #include <json-c/json.h>
@@ -65,10 +69,23 @@ typedef struct HealthMember {
         const char *nearest; /* for an absent member: the most similar name of a domain */
 } HealthMember;
 
+typedef struct HealthDevice {
+        const char *agent;
+        const char *state; /* "unchecked", "working", "failing" or "disabled" */
+        const char *problem; /* why it is failing or disabled */
+        bool may_power_off;
+} HealthDevice;
+
 typedef struct HealthHost {
         const char *name;
         const char *state; /* "up", "unresponsive", "down" or "maintenance" */
         bool local;
+        /* "needs-person", "read-power", "power-off" or "pacemaker"; "" without peers, or if the executor does not say */
+        const char *if_lost;
+        const char *why; /* the cause of the first two */
+        bool needs_device; /* the remedy is a power device */
+        HealthDevice devices[POWER_DEVICES_MAX]; /* that this host has for it */
+        size_t n_devices;
 } HealthHost;
 
 enum { HEALTH_TRANSPORTS_MAX = 6 };
@@ -111,6 +128,13 @@ int health_parse_timeout(const char *text, uint64_t *ret_usec);
 
 /* Reports an error of health_load() with output_error(). */
 int health_report_error(int error, bool json);
+
+bool health_host_is_up(const HealthHost *host);
+/* Or in maintenance. */
+bool health_host_is_down(const HealthHost *host);
+bool health_host_needs_person(const HealthHost *host);
+/* if_lost and its cause, in words. The caller frees it. */
+char *health_host_outlook(const HealthHost *host);
 
 /* The "hosts" array of the JSON documents. */
 json_object *health_hosts_to_json(const Health *h);

@@ -97,6 +97,32 @@ static void put_hosts(Sink *s, const Health *h) {
                                 (const char *const[]){ "peer", host->name, "state", states[i], NULL });
 }
 
+static void put_outlooks(Sink *s, const Health *h) {
+        static const char *const outcomes[] = { "needs-person", "read-power", "power-off", "pacemaker" };
+
+        begin(s, "host_if_lost", "1 for what happens if the host is lost.");
+        for (const HealthHost *host = h->hosts; host && host < h->hosts + h->n_hosts; host++)
+                for (size_t i = 0;
+                        host->if_lost[0] && !health_host_is_down(host) && i < ELEMENTSOF(outcomes); i++)
+                        sample(s, strcmp(host->if_lost, outcomes[i]) == 0,
+                                (const char *const[]){ "host", host->name, "outcome", outcomes[i], NULL });
+}
+
+static void put_devices(Sink *s, const Health *h) {
+        static const char *const states[] = { "unchecked", "working", "failing", "disabled" };
+
+        begin(s, "power_device_state", "1 for the state of a power device that this host has for the peer.");
+        for (const HealthHost *host = h->hosts; host && host < h->hosts + h->n_hosts; host++)
+                for (size_t k = 0; k < host->n_devices; k++) {
+                        _cleanup_free_ char *number = text_format("%zu", k + 1);
+
+                        for (size_t i = 0; i < ELEMENTSOF(states); i++)
+                                sample(s, strcmp(host->devices[k].state, states[i]) == 0,
+                                        (const char *const[]){ "peer", host->name, "device", number, "agent",
+                                                host->devices[k].agent, "state", states[i], NULL });
+                }
+}
+
 typedef enum MemberMetric {
         FENCEABLE,
         IF_CRASHED,
@@ -169,6 +195,8 @@ static void put_all(Sink *s, const Health *h, const MemberHistory *history, uint
         single(s, "check_timestamp_seconds", "When these metrics were collected.", now_usec / USEC_PER_SEC);
         put_problems(s, &h->problems);
         put_hosts(s, h);
+        put_outlooks(s, h);
+        put_devices(s, h);
         put_members(s, h, history);
 }
 

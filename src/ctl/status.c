@@ -65,6 +65,24 @@ static void print_members(const Health *h, const MemberHistory *history) {
         table_print(&t);
 }
 
+static void print_hosts(const Health *h) {
+        static const char *const heading[] = { "HOST", "STATE", "POWER DEVICES", "IF IT IS LOST" };
+        _cleanup_(table_done) Table t = { .n_columns = ELEMENTSOF(heading) };
+
+        table_add_row(&t, heading);
+        for (const HealthHost *host = h->hosts; host < h->hosts + h->n_hosts; host++) {
+                _cleanup_free_ char *devices = text_format("%s", ""), *outlook = health_host_outlook(host);
+
+                for (size_t i = 0; i < host->n_devices; i++)
+                        free(TAKE(devices, text_format("%s%s%s (%s)", devices, i > 0 ? ", " : "",
+                                                   host->devices[i].agent, host->devices[i].state)));
+                table_add_row(&t, (const char *const[]){ host->name, host->state, or_null(devices),
+                                          health_host_is_down(host) ? NULL : outlook });
+        }
+        (void) puts("");
+        table_print(&t);
+}
+
 static void print_text(const Health *h, const MemberHistory *history) {
         output_line("%s", h->summary);
         for (size_t i = 0; i < h->n_transports; i++)
@@ -76,6 +94,8 @@ static void print_text(const Health *h, const MemberHistory *history) {
                         "No listener is active. For channels, run: systemctl enable --now fence-virt-listen@serial.socket");
         if (h->n_members > 0)
                 print_members(h, history);
+        if (h->hosts[0].if_lost[0])
+                print_hosts(h);
         if (h->problems.n > 0)
                 (void) puts("");
         for (Severity severity = SEVERITY_FAIL; severity <= SEVERITY_WARN; severity++)

@@ -108,6 +108,8 @@ def working_site(page):
     add("web", "web1=node1", "web2=node2")
     page.shows("the verdict turns green", "#verdict .alert.ok", "Ready")
     page.shows("both hosts are listed", "#hosts", "kvm1 (this host)", "kvm2")
+    page.shows("each with what happens if it is lost", "#hosts tr:nth-child(2)", "kvm2", "needs a person")
+    page.shows("which is a warning with its cure", "#verdict .problem", "the loss of kvm1 or kvm2 needs a person", "fence-virtctl host NAME power")
     page.shows("a member is shown with its node and host", "#groups tr:nth-child(2)", "web2", "node2", "kvm2", "Never")
     fence("web2")
     page.shows("a fence appears in the history", "#records", "web2", "rebooted")

@@ -69,6 +69,10 @@ verdict_is() { # EXIT-STATUS
         return 1
 }
 
+only_warns_of_loss() {
+        is_ready && jq -c '[.problems[].summary]' "$scratch/status" && holds status '[.problems[].id] == ["loss-needs-person"]'
+}
+
 victim_is_fenceable() {
         # shellcheck disable=SC2016
         holds status 'any(.groups[].members[]; .name == $name and .fenceable)' --arg name "$victim"

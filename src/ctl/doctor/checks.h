@@ -18,4 +18,8 @@ void doctor_check_listeners(Doctor *d);
 void doctor_check_multicast(Doctor *d);
 void doctor_check_names(Doctor *d);
 void doctor_check_peers(Doctor *d);
+void doctor_check_power(Doctor *d);
 void doctor_check_remote(Doctor *d);
+
+/* Has the power devices checked now, and loads the health model again. Errors as health_load(). */
+int doctor_refresh_power(Doctor *d);

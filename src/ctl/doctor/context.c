@@ -7,8 +7,6 @@
 
 #define SYSTEMD_NAME "org.freedesktop.systemd1"
 
-/* Longer than that of status: a fence agent may need several seconds. */
-#define MODEL_TIMEOUT_USEC (15 * USEC_PER_SEC)
 #define PROBE_TIMEOUT_USEC (10 * USEC_PER_SEC)
 #define CALL_TIMEOUT_USEC  (3 * USEC_PER_SEC)
 
@@ -72,7 +70,7 @@ int doctor_load(Doctor *d, const char *group) {
         *d = (Doctor){ .group = group };
         if (geteuid() != 0)
                 return -EACCES;
-        int r = health_load(MODEL_TIMEOUT_USEC, &d->health);
+        int r = health_load(DOCTOR_MODEL_TIMEOUT_USEC, &d->health);
         if (r < 0)
                 return r;
         (void) group_files_load(GROUP_FILES_DIR, &d->groups); /* the check of the configuration reports it */

@@ -11,6 +11,8 @@
 #include <systemd/sd-bus.h>
 
 #define RELOAD_COMMAND "systemctl reload fence-virt-exec"
+/* Longer than that of status: a fence agent may need several seconds. */
+#define DOCTOR_MODEL_TIMEOUT_USEC (15 * USEC_PER_SEC)
 
 typedef struct Doctor {
         const char *group; /* NULL, or only this group is of interest */

@@ -74,6 +74,7 @@ void doctor_examine(Doctor *d) {
         doctor_check_libvirt(d);
         doctor_check_listeners(d);
         doctor_check_peers(d);
+        doctor_check_power(d);
         doctor_check_remote(d);
         doctor_check_names(d);
         doctor_check_channels(d);
@@ -120,6 +121,8 @@ int verb_doctor(int argc, char *argv[]) {
                 return EXIT_USAGE;
         }
         int r = doctor_load(&d, NULL);
+        if (r >= 0)
+                r = doctor_refresh_power(&d);
         if (r < 0)
                 return doctor_load_error(json, r);
         doctor_examine(&d);

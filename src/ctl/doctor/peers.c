@@ -81,7 +81,7 @@ void doctor_check_peers(Doctor *d) {
                 check_unconnected_cluster(d);
 
         for (size_t i = 0; i < d->health.n_hosts; i++)
-                n_up += strcmp(d->health.hosts[i].state, "up") == 0;
+                n_up += health_host_is_up(&d->health.hosts[i]);
         if (n_up > 1 && n_up == d->health.n_hosts)
                 problem_add(&d->checks, SEVERITY_OK, "peers", "", "all %zu hosts answer", n_up);
 }

@@ -361,6 +361,50 @@ static void put_findings(HealthReply *h) {
         close_array(h);
 }
 
+/* Host loss. It travels in the dictionary, because older clients take an unknown finding for a failure. */
+
+static void put_host_property(HealthReply *h, const char *prefix, const char *name, const char *value) {
+        char key[96];
+
+        (void) snprintf(key, sizeof(key), "%s.%s", prefix, name);
+        put_property(h, key, value);
+}
+
+static void put_outlook(HealthReply *h, unsigned number, uint32_t node) {
+        static const char *const outcomes[] = { [LOSS_NEEDS_PERSON] = "needs-person",
+                [LOSS_READ] = "read-power",
+                [LOSS_POWER_OFF] = "power-off",
+                [LOSS_PACEMAKER] = "pacemaker" };
+        static const char *const states[] = { [DEVICE_STATE_UNCHECKED] = "unchecked",
+                [DEVICE_STATE_WORKING] = "working",
+                [DEVICE_STATE_FAILING] = "failing",
+                [DEVICE_STATE_DISABLED] = "disabled" };
+        const LossOutlook o = hosts_loss_outlook(*h->executor->hosts, node);
+        char prefix[64];
+
+        (void) snprintf(prefix, sizeof(prefix), "hosts.%u", number);
+        put_host_property(h, prefix, "if_lost", outcomes[o.outcome]);
+        put_host_property(h, prefix, "reason", o.why);
+        put_host_property(h, prefix, "needs_device", o.needs_device ? "yes" : "no");
+        for (size_t i = 0; i < o.n_devices; i++) {
+                (void) snprintf(prefix, sizeof(prefix), "hosts.%u.devices.%zu", number, i);
+                put_host_property(h, prefix, "agent", o.devices[i].agent);
+                put_host_property(h, prefix, "state", states[o.devices[i].state]);
+                put_host_property(h, prefix, "may_power_off", o.devices[i].may_power_off ? "yes" : "no");
+                put_host_property(h, prefix, "reason", o.devices[i].problem);
+        }
+}
+
+static void put_outlooks(HealthReply *h) {
+        unsigned n_peers = 0;
+
+        for (const SurveyPart *part = h->survey->parts; part < h->survey->parts + h->survey->n; part++)
+                if (hosts_peer_health(*h->executor->hosts, part->backend->node, &(PeerHealth){}))
+                        put_outlook(h, ++n_peers, part->backend->node);
+        if (n_peers > 0)
+                put_outlook(h, 0, INVENTORY_LOCAL);
+}
+
 /* The reply */
 
 static void put_head(HealthReply *h) {
@@ -372,6 +416,8 @@ static void put_head(HealthReply *h) {
         put_property(h, "backend", backend_kind_name(h->executor->dispatcher->rules.settings->backend));
         put_property(h, "host", h->host);
         put_property(h, "gate", hosts ? hosts_gate_state(hosts) : "");
+        if (hosts)
+                put_outlooks(h);
         close_array(h);
 
         open_array(h, "(ss)");

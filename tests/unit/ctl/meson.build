@@ -5,6 +5,7 @@ ctl_tests = {
         'explain-rules': [ctl_dep],
         'group-file': [ctl_dep],
         'health': [ctl_dep],
+        'health-hosts': [ctl_dep],
         'history': [ctl_dep],
         'import': [ctl_dep],
         'import-forms': [ctl_dep, exec_core_dep],
