@@ -91,17 +91,13 @@ static bool deserves_warning(const Health *h, const HealthHost *host) {
         return host->needs_device ? n_up > 1 : n_up == h->n_hosts && !has_problem(h, "peer-warning", host);
 }
 
-static bool same_cause(const HealthHost *a, const HealthHost *b) {
-        return a->needs_device == b->needs_device && (a->needs_device || streq(a->why, b->why));
-}
-
 /* Adds one warning for this host and all with the same cause, unless an earlier one has it. */
 static void add_loss_problem(Health *h, const HealthHost *first) {
         _cleanup_free_ char *names = text_format("%s", first->name);
         bool alone = true;
 
         for (const HealthHost *host = h->hosts; host < h->hosts + h->n_hosts; host++) {
-                if (host == first || !same_cause(host, first) || !deserves_warning(h, host))
+                if (host == first || !streq(host->why, first->why) || !deserves_warning(h, host))
                         continue;
                 if (host < first)
                         return;
@@ -112,18 +108,15 @@ static void add_loss_problem(Health *h, const HealthHost *first) {
         Problem *p = problem_add(&h->problems, SEVERITY_WARN, "loss-needs-person", alone ? first->name : "",
                 "the loss of %s needs a person: the guests there cannot be fenced until it is confirmed",
                 names);
-        if (first->needs_device) {
-                problem_cause(p,
-                        "without a power device, the other hosts cannot tell whether a silent host still runs");
+        problem_cause(p, "%s", first->why);
+        if (first->needs_device)
                 problem_cure(p,
-                        "set up %s BMC on every other host, see fenced-power(8): fence-virtctl host %s power --may-power-off fence_ipmilan ip=ADDRESS username=USER lanplus=1",
-                        alone ? "its" : "each host's", name);
-        } else {
-                problem_cause(p, "%s", first->why);
+                        "on every other host, set up or repair %s BMC as in fenced-power(8): fence-virtctl host %s power --may-power-off fence_ipmilan ip=ADDRESS username=USER lanplus=1",
+                        alone ? "its" : "that host's", name);
+        else
                 problem_cure(p,
                         "remove that cause, or be prepared to run on another host: fence-virtctl host %s off",
                         name);
-        }
 }
 
 void health_add_host_problems(Health *h) {

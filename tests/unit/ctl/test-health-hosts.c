@@ -9,7 +9,7 @@
 #define HOST(n, its_state, outcome, ...) \
         { .name = "kvm" #n, .state = (its_state), .local = (n) == 1, .if_lost = (outcome), __VA_ARGS__ }
 #define SAFE(n, outcome) HOST(n, "up", outcome, .why = "")
-#define BARE(n, state)   HOST(n, state, "needs-person", .why = "no device for " #n, .needs_device = true)
+#define BARE(n, state)   HOST(n, state, "needs-person", .why = "no device", .needs_device = true)
 #define STUCK(n, cause)  HOST(n, "up", "needs-person", .why = (cause))
 #define WITH(n, state, outcome, device) \
         HOST(n, state, outcome, .why = "", .devices = { { "fence_x", (device), "broken" } }, .n_devices = 1)
