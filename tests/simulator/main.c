@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* simulator SEED EVENTS: simulates one world per seed, starting at SEED, until EVENTS events have run. After a
- * violation, prints the shortest trace that it finds; otherwise, statistics of the replies. */
+/* simulator SEED EVENTS [guests|power]: simulates one world with guests per seed, starting at SEED, until EVENTS events have run, and then
+ * sites with power devices for half as many. After a violation, prints a trace; otherwise, statistics. */
 
+#include "power.h"
 #include "world.h"
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 enum { WORLD_EVENTS = 50000, SMALL_WORLDS = 100, SMALL_WORLD_EVENTS = 20000 };
 
@@ -87,15 +89,10 @@ static World *world_of_seed(uint64_t seed) {
                 seed % 8 == 0 ? WORLD_FAULT_FREE : WORLD_FAULTY);
 }
 
-int main(int argc, char *argv[]) {
+static bool simulate_worlds(uint64_t seed, uint64_t n_events) {
         uint64_t counts[_COUNT_MAX] = {}, done = 0, n;
 
-        if (argc != 3) {
-                (void) fputs("Usage: simulator SEED EVENTS\n", stderr);
-                return EXIT_FAILURE;
-        }
-        for (uint64_t seed = strtoull(argv[1], NULL, 10); done < strtoull(argv[2], NULL, 10);
-                done += n, seed++) {
+        for (; done < n_events; done += n, seed++) {
                 World *w = world_of_seed(seed);
 
                 n = simulate(w, WORLD_EVENTS);
@@ -106,7 +103,7 @@ int main(int argc, char *argv[]) {
                         (void) printf("FAIL the simulator with seed %" PRIu64 ": %s\n", seed, w->violation);
                         (void) fflush(stdout);
                         print_shortest_trace(w);
-                        return EXIT_FAILURE;
+                        return false;
                 }
                 world_free(w);
         }
@@ -117,5 +114,19 @@ int main(int argc, char *argv[]) {
                 counts[COUNT_OFF_BY_DISKS], counts[COUNT_OFF_BY_ABSENCE], counts[COUNT_OFF_WITH_HOST_STATE],
                 counts[COUNT_STARTED], counts[COUNT_SPARED], counts[COUNT_GIVEN_UP], counts[COUNT_LOST]);
         (void) printf("PASS the simulator: no violations in %" PRIu64 " events\n", done);
-        return EXIT_SUCCESS;
+        return true;
+}
+
+int main(int argc, char *argv[]) {
+        bool guests = argc == 3 || (argc == 4 && strcmp(argv[3], "guests") == 0),
+             power = argc == 3 || (argc == 4 && strcmp(argv[3], "power") == 0);
+
+        if (!guests && !power) {
+                (void) fputs("Usage: simulator SEED EVENTS [guests|power]\n", stderr);
+                return EXIT_FAILURE;
+        }
+        uint64_t seed = strtoull(argv[1], NULL, 10), n_events = strtoull(argv[2], NULL, 10);
+        if (guests && !simulate_worlds(seed, n_events))
+                return EXIT_FAILURE;
+        return power && !simulate_power_sites(seed, n_events / 2) ? EXIT_FAILURE : EXIT_SUCCESS;
 }
