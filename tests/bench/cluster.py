@@ -135,6 +135,21 @@ def measure_cost(cluster, quick, baseline_path):
             for name, value, unit in costs]
 
 
+def publish(rows, path):
+    """Prints the rows, and appends them to the file of --json. Returns the exit status."""
+    for r in rows:
+        mark = '' if r['met'] is None else 'met' if r['met'] else 'MISSED'
+        value = r['ours'] if isinstance(r['ours'], str) else f'{r["ours"]} {r["unit"]}'
+        print(f'{r["row"]:58} {"-":>13} {value:>12} {"":>16}  {r["goal"]:21} {mark}')
+    lines = ''.join(json.dumps(r) + '\n' for r in rows)
+    if path == '-':
+        print(lines, end='')
+    elif path:
+        with open(path, 'a', encoding='utf-8') as file:
+            file.write(lines)
+    return 1 if any(r['met'] is False for r in rows) else 0
+
+
 def main():
     measures = {'off': measure_off, 'answers': measure_answers, 'broker': measure_broker, 'idle': measure_idle,
                 'cost': lambda cluster, quick: measure_cost(cluster, quick, arguments.baseline)}
@@ -148,17 +163,7 @@ def main():
     parser.add_argument('--baseline')
     arguments = parser.parse_args()
     rows = measures[arguments.measure](Cluster(arguments.lab, arguments.load, arguments.hosts), arguments.quick)
-    for r in rows:
-        mark = '' if r['met'] is None else 'met' if r['met'] else 'MISSED'
-        value = r['ours'] if isinstance(r['ours'], str) else f'{r["ours"]} {r["unit"]}'
-        print(f'{r["row"]:58} {"-":>13} {value:>12} {"":>16}  {r["goal"]:21} {mark}')
-    lines = ''.join(json.dumps(r) + '\n' for r in rows)
-    if arguments.json == '-':
-        print(lines, end='')
-    elif arguments.json:
-        with open(arguments.json, 'a', encoding='utf-8') as file:
-            file.write(lines)
-    return 1 if any(r['met'] is False for r in rows) else 0
+    return publish(rows, arguments.json)
 
 
 if __name__ == '__main__':
