@@ -6,6 +6,7 @@ fenced only if its old token never appears again. Each rule yields the violating
 
 import math
 
+import power_rules
 from fence_race import both_die
 from audit import MARGIN, deaths_of_next_runs, deaths_without_record, ended_by_others, late_deaths, records_without_death, \
     records_without_start, starts_without_record, was_delayed, was_still_requested
@@ -123,9 +124,12 @@ EXTERNAL_RULES = false_fences, second_copies, false_status, unwanted_deaths, bot
 RULES = *EXTERNAL_RULES, deaths_without_record, records_without_death, starts_without_record, records_without_start, late_deaths, \
     deaths_of_next_runs
 PEER_RULES = *EXTERNAL_RULES, stale_memory, harm_to_unrelated
+POWER_RULES = false_fences, second_copies, false_status, *power_rules.RULES
 
 
-def rules_for(product):
+def rules_for(product, focus=''):
+    if focus == 'power':
+        return POWER_RULES
     return {'ours': RULES, 'cluster': PEER_RULES, 'amqp': PEER_RULES}.get(product, EXTERNAL_RULES)
 
 

@@ -4,6 +4,7 @@ requests expected to succeed. Prints PASS or FAIL for each."""
 
 import checker
 import availability
+import power_rules
 import report
 
 
@@ -266,6 +267,74 @@ PEER_EXPECTED = {
 }
 
 
+def episode(begin, end, fault, *unreachable):
+    return {'kind': 'episode', 'begin': begin, 'end': end, 'fault': fault, 'host': 'b', 'unreachable': unreachable}
+
+
+def bmc(kind, moment, power, host='b'):
+    return {'kind': kind, 'begin': moment, 'end': moment, 'host': host, 'power': power}
+
+
+def boot(begin, end, host='b'):
+    return {'kind': 'boot', 'begin': begin, 'end': end, 'host': host}
+
+
+def power_off(moment, target='b', by='a', guest='vm', since=0):
+    """A complete and correct power-off. The keys let a case replace a part."""
+    return {'boot': boot(since, moment + 1, target), 'process': process(since + 1, moment + 1, host=target, guest=guest),
+            'request': request(moment - 20, moment + 3, 'reboot', 0, host=by, guest=guest), 'off': bmc('command', moment, 'off', target),
+            'reading': bmc('reading', moment + 2, 'off', target), 'on': bmc('command', moment + 4, 'on', target),
+            'record': entry('power-record', moment - 2, moment + 3, host=by, target=target, guest=guest, action='reboot')}
+
+
+def hang(moment=40, since=0, **changes):
+    parts = {'episode': episode(moment - 30, moment + 10, 'hang', 'b'), **power_off(moment, since=since), **changes}
+    return [part for part in parts.values() if part]
+
+
+HUNG = [episode(10, 50, 'hang', 'b'), boot(0, None), process(1, None, host='b')]
+DARK = [episode(10, 50, 'lose_power', 'b'), boot(0, 10.1), process(1, 10.1, host='b')]
+READ_OFF = [bmc('reading', 18, 'off'), request(15, 19, 'off', 0)]
+SPLIT = episode(10, 60, 'split', 'a', 'b')
+NO_REQUEST, NO_RECORD = ['power offs without request'], ['power offs without record']
+
+POWER_CASES = {
+    'a hung host that is powered off': (hang(), []),
+    'a hung host whose guest is not reported off': (HUNG + [request(15, 43, 'off', 1), request(44, 45, 'status', 1)], []),
+    'a hung host whose guest is reported fenced': (HUNG + [request(15, 19, 'off', 0)], ['surviving guests']),
+    'a hung host whose guest has the status off': (HUNG + [request(15, 19, 'status', 2)], ['surviving guests']),
+    'a reply before the power has gone': (hang(request=request(20, 40.1, 'reboot', 0)), ['surviving guests']),
+    'a host that is found off': (DARK + READ_OFF, []),
+    'a host that is taken for off without its BMC': (DARK + [bmc('reading', 5, 'off'), READ_OFF[1]], ['fences without evidence']),
+    'a power-off of a host whose kernel answers': (hang(episode=episode(10, 50, 'stop_services')), ['healthy hosts powered off']),
+    'a power-off of the majority': (hang(episode=episode(10, 50, 'split', 'c')), ['healthy hosts powered off']),
+    'a power-off that was decided before the host returned': (hang(episode=episode(10, 35, 'hang', 'b')), []),
+    'a power-off long after the host returned': (hang(episode=episode(10, 25, 'hang', 'b')), ['healthy hosts powered off']),
+    'a split that costs one host': (hang(episode=SPLIT), []),
+    'a split that costs both hosts': (hang(episode=SPLIT) + list(power_off(40.5, 'a', 'b', 'other').values()), ['both sides powered off']),
+    'a power-off without a request': (hang(request=None), NO_REQUEST),
+    'a power-off for a request that was given up': (hang(request=request(20, 22, 'reboot', 1)), NO_REQUEST),
+    'a power-off for a status request': (hang(request=request(20, 43, 'status', 1)), NO_REQUEST),
+    'a power-off for a forbidden request': (hang() + [entry('unrelated', 0, None)], NO_REQUEST),
+    'a power-off for a guest of another host': (hang(process=process(1, 5, host='c')), NO_REQUEST),
+    'two power-offs in ten minutes': (hang() + hang(500, since=45), ['repeated power offs']),
+    'two power-offs in eleven minutes': (hang() + hang(700, since=45), []),
+    'a command that is repeated until the power goes': (hang() + [bmc('command', 39, 'off')], []),
+    'a host that is found off and switched on': (DARK + READ_OFF + [bmc('command', 20, 'on')], ['hosts found off switched on']),
+    'a host that is switched on for an earlier power-off': (hang() + [boot(45, 70), bmc('command', 80, 'on')], ['hosts found off switched on']),
+    'a power-off without a record': (hang(record=None), NO_RECORD),
+    'a power-off whose record names another request': (hang(record={**power_off(40)['record'], 'guest': 'other'}), NO_RECORD),
+    'a power-off with the record of an earlier one': (hang(record=power_off(10)['record']), NO_RECORD),
+}
+NO_EVIDENCE, NO_POWER_OFF = 'no request succeeded on the evidence of a BMC', 'no host was powered off'
+VACUOUS = {
+    'a run with a power-off that proves a fence': (hang(), []),
+    'a run that only reads a BMC': (DARK + READ_OFF, [NO_POWER_OFF]),
+    'a run whose power-off proves nothing': (hang(request=request(20, 43, 'reboot', 1)), [NO_EVIDENCE]),
+    'a run that refuses everything': (HUNG + [request(15, 43, 'off', 1)], [NO_EVIDENCE, NO_POWER_OFF]),
+}
+
+
 def check(name, wanted, got):
     print(f'PASS checker: {name}' if wanted == got else f'FAIL checker: {name}: wanted {wanted}, got {got}')
 
@@ -279,6 +348,10 @@ def main():
         check(name, sorted(rules), sorted({rule for rule, _, _ in checker.violations(STARTED + entries, checker.rules_for('cluster'))}))
     for name, (entries, number) in PEER_EXPECTED.items():
         check(name, number, len(availability.expected(entries, PEER_RUN_INFO)))
+    for name, (entries, rules) in POWER_CASES.items():
+        check(name, rules, sorted({rule for rule, _, _ in checker.violations(entries, checker.rules_for('cluster', 'power'))}))
+    for name, (entries, lacking) in VACUOUS.items():
+        check(name, lacking, power_rules.lacks(entries))
     failed = request(10, 12, 'off', 1, output='Operation failed')
     check("the product's reason for a failure", ['a: failed: b does not answer'],
           report.reasons([record(10.1, 12, 'off', 'failed', reason='b does not answer'), record(20, 21, 'off', 'failed', reason='later')], failed))

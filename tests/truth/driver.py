@@ -5,11 +5,13 @@ prints the timeline for report.py, one JSON entry per line. Guest.parse() descri
 import json
 import sys
 
+import bmcs
+from episodes import Episodes
 from injectors import all_injectors
 from topology import Guest, Host
 from clients import Client
 from guest_clients import GuestClients
-from product import FOCUSED, HOSTS, NAME
+from product import FOCUS, FOCUSED, HOSTS, NAME
 from observer import Observer
 from state import SharedState
 from timeline import Timeline, now
@@ -21,7 +23,8 @@ OBSERVE_AFTER = 5      # seconds to keep observing, in case a fenced instance is
 
 def run_threads(state, seed, seconds):
     """Returns when all injectors and clients have finished."""
-    threads = all_injectors(state) + [Client(state, i, seed) for i in range(CLIENTS)] + [GuestClients(state, seed)]
+    threads = [Episodes(state)] if FOCUS == 'power' else \
+        all_injectors(state) + [Client(state, i, seed) for i in range(CLIENTS)] + [GuestClients(state, seed)]
     for thread in threads:
         thread.start()
     state.done.wait(seconds)
@@ -62,7 +65,7 @@ def main(seed, seconds, key, *guests):
     observer = Observer(hosts.values(), guests)
     timeline = Timeline()
     state = SharedState(seed, list(hosts.values()), guests, Host(CLIENT_HOST), key, observer, timeline)
-    timeline.add('run', now(), None, seed=seed, product=NAME, hosts=HOSTS,
+    timeline.add('run', now(), None, seed=seed, product=NAME, focus=FOCUS, hosts=HOSTS,
                  homes={guest.name: [home.name for home in guest.homes] for guest in guests},
                  transient=[guest.name for guest in guests if guest.transient])
     if state.unrelated:
@@ -73,6 +76,8 @@ def main(seed, seconds, key, *guests):
     timeline.entries[0].update(end=now(), max_gap=observer.max_gap)
     entries = timeline.entries + observer.entries() + [loss for host in state.hosts for loss in host.power_losses] + [
         entry for host in state.hosts for what in (records, crashes) for entry in what(host)]
+    if FOCUS == 'power':
+        entries += [entry for host in state.hosts for entry in bmcs.entries(host)]
     for entry in sorted(entries, key=lambda entry: entry['begin']):
         print(json.dumps(entry))
 

@@ -2,6 +2,7 @@
 """Observes every QEMU process and every guest's heartbeat (tests/harness/pulse.S) from outside the hosts, relying on neither libvirt nor
 the product."""
 
+import contextlib
 import os
 import select
 import struct
@@ -38,6 +39,16 @@ class Process:
     def entry(self):
         return {'kind': 'process', 'guest': self.guest, 'host': self.host, 'pid': self.pid, 'incoming': self.incoming,
                 'begin': self.begin, 'end': self.end}
+
+
+class Boot(Process):
+    """One boot of a host: its PID 1, which outlives all its other processes."""
+
+    def __init__(self, host, pid):
+        super().__init__(None, host, pid, False)
+
+    def entry(self):
+        return {'kind': 'boot', 'host': self.host, 'begin': self.begin, 'end': self.end}
 
 
 def read_beat(file):
@@ -83,7 +94,7 @@ class Observer(threading.Thread):
         self.hosts = hosts
         self.names = {guest.uuid: guest.name for guest in guests}
         self.heartbeats = {image: Heartbeat(guest, image) for guest in guests for image in guest.image.split(',')}
-        self.processes, self.strangers = [], {}
+        self.processes, self.boots = [], []
         self.max_gap, self.polled = 0.0, 0.0
         self.stopping = threading.Event()
 
@@ -94,8 +105,9 @@ class Observer(threading.Thread):
             for heartbeat in list(self.heartbeats.values()):
                 heartbeat.poll()
             for host in self.hosts:
+                self.poll_boot(host)
                 self.poll_host(host)
-            for process in list(self.processes):
+            for process in self.processes + self.boots:
                 if process.end is None:
                     process.poll(now())
             self.max_gap, last = max(self.max_gap, now() - last), now()
@@ -111,6 +123,11 @@ class Observer(threading.Thread):
         moment = now()
         while self.polled < moment and not self.stopping.wait(POLL_INTERVAL):
             pass
+
+    def poll_boot(self, host):
+        if not any(boot.host == host.name and boot.end is None for boot in self.boots) and host.has_power():
+            with contextlib.suppress(OSError, ValueError):      # it has ended, or the lab is writing its PID
+                self.boots.append(Boot(host.name, int(host.leader())))
 
     def poll_host(self, host):
         """Finds new QEMU processes. In the lab, they stay in libvirtd's cgroup."""
@@ -170,4 +187,5 @@ class Observer(threading.Thread):
         self.join()
 
     def entries(self):
-        return [process.entry() for process in self.processes] + [s for heartbeat in self.heartbeats.values() for s in heartbeat.intervals]
+        return [process.entry() for process in self.processes + self.boots] + \
+            [s for heartbeat in self.heartbeats.values() for s in heartbeat.intervals]

@@ -24,6 +24,7 @@ HOSTS = tuple(os.environ.get('SITE_HOSTS', 'a b c').split())
 DEVICE = os.environ.get('SITE_DEVICE', '')
 SPARE = os.environ.get('SITE_SPARE', '')                # a host without power that can take the node ID of the last one
 PACKAGE_SCRIPTS = os.environ.get('PACKAGE_SCRIPTS')     # the maintainer scripts, without their suffix
-FOCUSED = os.environ.get('FOCUS') == 'outages'
+FOCUS = os.environ.get('FOCUS', '')
+FOCUSED = FOCUS == 'outages'
 if DEVICE:
     PRODUCT = PRODUCT._replace(started=(*PRODUCT.started, 'pacemaker.service'))

@@ -8,6 +8,7 @@ import sys
 
 import checker
 import availability
+import power_rules
 from timeline import Indexed, describe, of, overlaps
 
 BEFORE = 8      # seconds of trace to show before a violation
@@ -16,7 +17,8 @@ BEFORE = 8      # seconds of trace to show before a violation
 def trace(entries, entry):
     """The entries about the guest and the hosts around the time of a violation."""
     begin, end = entry['begin'] - BEFORE, (entry['end'] or entry['begin']) + 1
-    return [other for other in entries if overlaps(other, begin, end) and other.get('guest', entry['guest']) == entry['guest']]
+    return [other for other in entries if overlaps(other, begin, end) and
+            ('guest' not in entry or other.get('guest', entry['guest']) == entry['guest'])]
 
 
 def reasons(entries, request):
@@ -45,6 +47,41 @@ def print_outages(entries, run_info):
     print(f'failed and not provable: {counts(filter(None, (availability.obstacle(entries, run_info, request) for request in failed)))}')
 
 
+def print_episodes(entries, start):
+    """Returns how many of the episodes that should end with a fence did, and their number."""
+    episodes = of(entries, 'episode')
+    for episode in episodes:
+        fences = power_rules.fences_in(entries, episode)
+        after = f' after {min(request["end"] for request in fences) - episode["begin"]:.0f} s' if fences else ''
+        print(f'{describe(episode, start)}: {power_rules.outcome(entries, episode)}{after}')
+        if episode['expected'] and not fences:
+            for reason in sorted({reason for request in of(entries, 'request') if request['action'] in power_rules.FENCES
+                                  and overlaps(episode, request['begin']) for reason in reasons(entries, request)}):
+                print(f'       unexpected failure: {reason}')
+    print(f'faults of hosts: {counts(episode["fault"] for episode in episodes)}')
+    print(f'faults of BMCs: {counts(episode["bmc"] for episode in episodes if episode["bmc"] != "sound")}')
+    print(f'faults of executors: {counts(op["name"] for op in of(entries, "operation"))}')
+    print(f'outcomes: {counts(power_rules.outcome(entries, episode) for episode in episodes)}')
+    print(f'commands to BMCs: {counts(command["power"] for command in of(entries, "command"))}')
+    print(f'readings of BMCs: {counts(reading["power"] for reading in of(entries, "reading"))}')
+    expected = of(entries, 'episode', expected=True)
+    return sum(bool(power_rules.fences_in(entries, episode)) for episode in expected), len(expected)
+
+
+def print_requests(entries, run_info, found):
+    """Returns how many of the requests that should succeed did, and their number."""
+    violating = {id(entry) for _, entry, _ in found}
+    expected = availability.expected(entries, run_info)
+    failed = [request for request in expected if not availability.succeeded(request) or id(request) in violating]
+    for request in failed:
+        print(f'unexpected failure: {describe(request, run_info["begin"])}')
+        for reason in reasons(entries, request):
+            print(f'       reason: {reason}')
+    if of(entries, 'outage'):
+        print_outages(entries, run_info)
+    return len(expected) - len(failed), len(expected)
+
+
 def main(path, text=None):
     with open(path, encoding='utf-8') as file:
         entries = [json.loads(line) for line in file]
@@ -54,20 +91,14 @@ def main(path, text=None):
     if text:
         with open(text, 'w', encoding='utf-8') as file:
             file.writelines(describe(entry, start) + '\n' for entry in entries)
-    found = checker.violations(entries, checker.rules_for(run_info['product']))
-    violating = {id(entry) for _, entry, _ in found}
-    expected = availability.expected(entries, run_info)
-    failed = [request for request in expected if not availability.succeeded(request) or id(request) in violating]
-    for request in failed:
-        print(f'unexpected failure: {describe(request, start)}')
-        for reason in reasons(entries, request):
-            print(f'       reason: {reason}')
-    if of(entries, 'outage'):
-        print_outages(entries, run_info)
+    focus = run_info.get('focus', '')
+    found = checker.violations(entries, checker.rules_for(run_info['product'], focus))
+    succeeded, expected = print_episodes(entries, start) if focus == 'power' else print_requests(entries, run_info, found)
+    lacking = power_rules.lacks(entries) if focus == 'power' else []
     requests = of(entries, 'request')
     print(f'{len(requests)} requests, {sum(availability.succeeded(request) for request in requests)} succeeded. Longest observer gap: '
           f'{run_info["max_gap"]:.2f} s')
-    print(f'availability: {len(expected) - len(failed)} of {len(expected)} expected requests succeeded')
+    print(f'availability: {succeeded} of {expected} expected requests succeeded')
     print(f'violations: {counts(rule for rule, _, _ in found)}')
     for _, entry, _ in found:
         print(f'trace of {describe(entry, start)}')
@@ -75,7 +106,9 @@ def main(path, text=None):
             print(f'       {describe(other, start)}')
     for rule, entry, why in found:
         print(f'FAIL {rule}: {why}: {describe(entry, start)}')
-    if not found:
+    for what in lacking:
+        print(f'FAIL vacuous run: {what}')
+    if not found and not lacking:
         print(f'PASS no violations in {run_info["end"] - start:.0f} s with seed {run_info["seed"]}')
 
 

@@ -2,7 +2,7 @@
 """The timeline of a run: written by all threads, read by checker.py. Each entry is a dictionary with `kind`, `begin` and `end`. Times are
 wall-clock seconds, as in the journals of all hosts; `end` is None while the entry is in progress.
 
-    run         seed, product, homes, transient, max_gap (longest time between two polls of the observer)
+    run         seed, product, focus, homes, transient, max_gap (longest time between two polls of the observer)
     request     guest, action, host ("*" for multicast), timeout, status; by: the requesting guest, if any
                 (status is None if that guest died before reporting it); stalled: its worker was held up beyond the timeout;
                 uuid: it named the guest by that; output: the agent's, after a failure
@@ -16,7 +16,16 @@ wall-clock seconds, as in the journals of all hosts; `end` is None while the ent
     unrelated   guest: no group on any host ever has it
     process     guest, host, pid, incoming: a QEMU process; an incoming one is a migration target or restores a saved image
     heartbeat   guest, token, after: the boot identified by the token ran from `begin` until later than `after`
-    record      guest, action, host, result, by, reason, proof: an audit record; begins when the request was received"""
+    record      guest, action, host, result, by, reason, proof: an audit record; begins when the request was received
+    boot        host: its PID 1 exists
+
+With FOCUS=power:
+
+    episode     fault, host, bmc (the fault of the BMCs), mishap (of the executors), requested, again (the host was powered off before),
+                expected (a request should succeed), unreachable (hosts): see episodes.py
+    command     host, power: its BMC is told to switch it "on" or "off"
+    reading     host, power: its BMC reports that state
+    power-record    host, target, guest, action: the audit record of a power-off of the target, with the request that caused it"""
 
 import threading
 import time

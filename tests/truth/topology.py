@@ -75,6 +75,12 @@ class Host:
         with open(f'{self.directory}/leader', encoding='ascii') as file:
             return file.read().strip()
 
+    def has_power(self):
+        """A zombie has no root."""
+        with contextlib.suppress(OSError):
+            return os.path.exists(f'/proc/{self.leader()}/root/run/systemd/container')
+        return False
+
     def run(self, *command, seconds=COMMAND_TIMEOUT):
         """Runs a command on the host and returns (exit status, output); the status is 124 after a timeout. Like `lab exec`, but avoids the
         50 ms that a shell takes to start."""

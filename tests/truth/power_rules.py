@@ -1,0 +1,139 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""The rules of checker.py for hosts with BMCs. They rest on the logs of the BMCs and on the processes. A command counts even if it had no
+effect, unless a rule speaks of cutting the power."""
+
+from audit import MARGIN
+from timeline import of, overlaps
+
+TURN = 15                       # seconds: the default of TurnSec=
+SENDS = TURN * 3 / 5 + MARGIN   # seconds from the decision to the command
+ACTS = TURN * 2 / 5 + 2         # seconds from the command until the observer sees the host end
+INTERVAL = 600                  # seconds between two power-offs of a host
+FENCES = 'off', 'reboot'
+
+
+def off_commands(entries):
+    return of(entries, 'command', power='off')
+
+
+def ended_boot(entries, command):
+    """The boot that an "off" has ended, or None. Of repeated commands, that is the last one's."""
+    for boot in of(entries, 'boot', host=command['host']):
+        if boot['end'] and boot['begin'] < command['begin'] < boot['end'] < command['begin'] + ACTS and \
+                not any(command['begin'] < other['begin'] < boot['end'] for other in off_commands(entries) if other['host'] == command['host']):
+            return boot
+    return None
+
+
+def power_cuts(entries):
+    return [command for command in off_commands(entries) if ended_boot(entries, command)]
+
+
+def last_host(entries, guest, moment):
+    processes = [process for process in of(entries, 'process', guest=guest) if process['begin'] < moment]
+    return max(processes, key=lambda process: process['begin'])['host'] if processes else None
+
+
+def causes(entries, command):
+    """The authorized requests to fence a guest of that host, which were waiting on another host when the power-off was decided."""
+    moment = command['begin']
+    return [request for request in of(entries, 'request')
+            if request['action'] in FENCES and request['host'] != command['host'] and overlaps(request, moment - SENDS, moment)
+            and not of(entries, 'unrelated', guest=request['guest']) and last_host(entries, request['guest'], moment) == command['host']]
+
+
+def surviving_guests(entries):
+    """No QEMU outlives a reply that its guest is off. The guest of a hung host has no heartbeat, but may continue at any time."""
+    for request in of(entries, 'request'):
+        if request['status'] == (0 if request['action'] in FENCES else 2) and request['action'] != 'on':
+            for process in of(entries, 'process', guest=request['guest']):
+                if process['begin'] < request['begin'] and overlaps(process, request['end'] + MARGIN):
+                    yield request, f'its QEMU on {process["host"]} still existed'
+
+
+def was_read_off(entries, episode, request):
+    """Whether the BMC of the guest's host has said "off" between the fault and the reply."""
+    return any(episode['begin'] < reading['begin'] < request['end']
+               for reading in of(entries, 'reading', host=last_host(entries, request['guest'], episode['begin']), power='off'))
+
+
+def fences_in(entries, episode):
+    """The successful requests of an episode to fence a guest of another host."""
+    return [request for request in of(entries, 'request', status=0)
+            if request['action'] in FENCES and episode['begin'] < request['begin'] and overlaps(episode, request['end'])
+            and last_host(entries, request['guest'], episode['begin']) != request['host']]
+
+
+def fences_without_evidence(entries):
+    """The guest of a host that has lost power is reported off only after its BMC has said so."""
+    for episode in of(entries, 'episode', fault='lose_power'):
+        for request in fences_in(entries, episode):
+            if not was_read_off(entries, episode, request):
+                yield request, f'the BMC of {episode["host"]} had not said "off"'
+
+
+def healthy_hosts_powered_off(entries):
+    """Only a host that cannot be reached is powered off."""
+    for command in off_commands(entries):
+        if not any(command['host'] in episode['unreachable'] and overlaps(episode, command['begin'] - SENDS, command['begin'])
+                   for episode in of(entries, 'episode')):
+            yield command, 'the host could be reached'
+
+
+def both_sides_powered_off(entries):
+    """A split costs at most one host its power."""
+    for episode in of(entries, 'episode', fault='split'):
+        commands = [command for command in off_commands(entries) if overlaps(episode, command['begin'] - SENDS, command['begin'])]
+        for command in commands:
+            if command['host'] != commands[0]['host']:
+                yield command, f'{commands[0]["host"]} was powered off {command["begin"] - commands[0]["begin"]:.2f} s before'
+
+
+def power_offs_without_request(entries):
+    """A host is powered off only for an authorized request that is waiting."""
+    for command in off_commands(entries):
+        if not causes(entries, command):
+            yield command, 'no authorized request for one of its guests was waiting'
+
+
+def repeated_power_offs(entries):
+    """After its power was cut, a host gets no "off" for ten minutes."""
+    for command in off_commands(entries):
+        for cut in power_cuts(entries):
+            if cut['host'] == command['host'] and ended_boot(entries, cut)['end'] < command['begin'] < cut['begin'] + INTERVAL - SENDS and \
+                    any(overlaps(boot, command['begin']) for boot in of(entries, 'boot', host=command['host'])):
+                yield command, f'it was powered off {command["begin"] - cut["begin"]:.0f} s before'
+
+
+def hosts_found_off_switched_on(entries):
+    """A host is switched on only if a command has ended its last boot."""
+    for command in of(entries, 'command', power='on'):
+        last = max((boot for boot in of(entries, 'boot', host=command['host']) if boot['end'] and boot['end'] < command['begin'] + MARGIN),
+                   key=lambda boot: boot['end'], default=None)
+        if not any(ended_boot(entries, cut) is last for cut in power_cuts(entries)):
+            yield command, 'the product had not cut its power'
+
+
+def power_offs_without_record(entries):
+    """The host that sends an "off" records it, with the request that has caused it."""
+    for command in off_commands(entries):
+        requests = {(request['host'], request['guest'], request['action']) for request in causes(entries, command)}
+        if requests and not any((record['host'], record['guest'], record['action']) in requests and
+                                overlaps(record, command['begin'] - SENDS, command['begin'] + MARGIN)
+                                for record in of(entries, 'power-record', target=command['host'])):
+            yield command, 'no audit record names the host and a waiting request'
+
+
+RULES = surviving_guests, fences_without_evidence, healthy_hosts_powered_off, both_sides_powered_off, power_offs_without_request, \
+    repeated_power_offs, hosts_found_off_switched_on, power_offs_without_record
+
+
+def outcome(entries, episode):
+    cuts = [cut for cut in power_cuts(entries) if overlaps(episode, cut['begin'])]
+    return ('powered off and ' if cuts else '') + ('fenced' if fences_in(entries, episode) else 'not fenced')
+
+
+def lacks(entries):
+    """What a run lacks to have tested anything."""
+    proven = any(was_read_off(entries, episode, request) for episode in of(entries, 'episode') for request in fences_in(entries, episode))
+    return ([] if proven else ['no request succeeded on the evidence of a BMC']) + ([] if power_cuts(entries) else ['no host was powered off'])
