@@ -3,7 +3,7 @@
 # The BMCs of FOCUS=power, for tests/truth/run.
 #
 #   bmcs_up HOST...          gives each host a BMC that bmcs.py can break. Call it before the executors start
-#   may_power_off SEED HOST...   lets each host power off the others, through IPMI and Redfish alternately
+#   may_power_off SEED HOST...   lets each host power off the others, through IPMI and Redfish alternately. /root/set-up-power repeats that
 [ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 . "$top/tests/harness/bmc.sh"
 
@@ -42,9 +42,12 @@ may_power_off() {
         for peer; do
                 n=$((n + 1))
                 for name; do
-                        # shellcheck disable=SC2086 # the agent and its options
-                        [ "$name" = "$peer" ] || host "$name" fence-virtctl host "$peer" power --may-power-off ${agents[n % 2]} "ip=bmc-$peer" \
-                                username=fence <<<secret >"$scratch/power" 2>&1 || die "$name cannot use the BMC of $peer: $(tail -n 1 "$scratch/power")"
+                        [ "$name" = "$peer" ] ||
+                                echo "echo secret | fence-virtctl host $peer power --may-power-off ${agents[n % 2]} ip=bmc-$peer username=fence" \
+                                        >>"$(root_of "$name")/root/set-up-power"
                 done
+        done
+        for name; do
+                host "$name" sh -e /root/set-up-power >"$scratch/power" 2>&1 || die "$name cannot use the BMCs: $(tail -n 1 "$scratch/power")"
         done
 }

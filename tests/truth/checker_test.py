@@ -284,7 +284,7 @@ def power_off(moment, target='b', by='a', guest='vm', since=0):
     return {'boot': boot(since, moment + 1, target), 'process': process(since + 1, moment + 1, host=target, guest=guest),
             'request': request(moment - 20, moment + 3, 'reboot', 0, host=by, guest=guest), 'off': bmc('command', moment, 'off', target),
             'reading': bmc('reading', moment + 2, 'off', target), 'on': bmc('command', moment + 4, 'on', target),
-            'record': entry('power-record', moment - 2, moment + 3, host=by, target=target, guest=guest, action='reboot')}
+            'record': entry('power-record', moment - 1, moment - 1, host=by, target=target, guest=guest, action='host-off', source='g', request='1')}
 
 
 def hang(moment=40, since=0, **changes):
@@ -324,6 +324,7 @@ POWER_CASES = {
     'a host that is switched on for an earlier power-off': (hang() + [boot(45, 70), bmc('command', 80, 'on')], ['hosts found off switched on']),
     'a power-off without a record': (hang(record=None), NO_RECORD),
     'a power-off whose record names another request': (hang(record={**power_off(40)['record'], 'guest': 'other'}), NO_RECORD),
+    'a power-off whose record lacks the requester': (hang(record={**power_off(40)['record'], 'source': ''}), NO_RECORD),
     'a power-off with the record of an earlier one': (hang(record=power_off(10)['record']), NO_RECORD),
 }
 NO_EVIDENCE, NO_POWER_OFF = 'no request succeeded on the evidence of a BMC', 'no host was powered off'

@@ -19,6 +19,7 @@ from timeline import Timeline, now
 CLIENT_HOST = 'g'
 CLIENTS = 2 if FOCUSED else 5
 OBSERVE_AFTER = 5      # seconds to keep observing, in case a fenced instance is still running
+POWER_FIELDS = {'action': 'ACTION', 'result': 'RESULT', 'guest': 'TARGET', 'source': 'SOURCE', 'request': 'REQUEST_ID'}
 
 
 def run_threads(state, seed, seconds):
@@ -35,13 +36,16 @@ def run_threads(state, seed, seconds):
 
 
 def records(host):
-    """Yields the host's audit records of fence requests, also those from before a reinstallation."""
+    """Yields the host's audit records of fence requests and power-offs, also those from before a reinstallation."""
     host.run('journalctl', '--sync')
     _, text = host.run('journalctl', '--merge', '-t', 'fence-virt', '-o', 'json', '--no-pager')
     for line in text.splitlines():
         record = json.loads(line)
-        if record.get('FENCE_TARGET') and record.get('FENCE_BACKEND') != 'host':    # the executing host logs a duplicate
-            end = int(record.get('_SOURCE_REALTIME_TIMESTAMP', record['__REALTIME_TIMESTAMP'])) / 1e6
+        end = int(record.get('_SOURCE_REALTIME_TIMESTAMP', record['__REALTIME_TIMESTAMP'])) / 1e6
+        if record.get('FENCE_HOST'):
+            yield {'kind': 'power-record', 'begin': end, 'end': end, 'host': host.name, 'target': record['FENCE_HOST'],
+                   **{name: record.get(f'FENCE_{field}', '') for name, field in POWER_FIELDS.items()}}
+        elif record.get('FENCE_TARGET') and record.get('FENCE_BACKEND') != 'host':    # the executing host logs a duplicate
             yield {'kind': 'record', 'begin': end - int(record.get('FENCE_DURATION_USEC', 0)) / 1e6, 'end': end, 'host': host.name,
                    'guest': record['FENCE_TARGET'], 'action': record.get('FENCE_ACTION'), 'result': record.get('FENCE_RESULT'),
                    'by': record.get('FENCE_SOURCE', '') if record.get('FENCE_LISTENER') == 'serial' else '',

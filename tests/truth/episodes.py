@@ -230,10 +230,9 @@ def restore(state):
 
 def trust_again(state):
     for host in state.hosts:
-        for peer in others(state, host):
-            status, output = host.run('fence-virtctl', 'host', peer.name, 'power')
-            if status:
-                raise RuntimeError(f'{host.name} does not trust the repaired BMC of {peer.name}: {output!r}')
+        status, output = host.run('sh', '-e', '/root/set-up-power')
+        if status:
+            raise RuntimeError(f'{host.name} does not trust the repaired BMCs: {output!r}')
 
 
 class Episodes(threading.Thread):

@@ -117,10 +117,10 @@ def hosts_found_off_switched_on(entries):
 def power_offs_without_record(entries):
     """The host that sends an "off" records it, with the request that has caused it."""
     for command in off_commands(entries):
-        requests = {(request['host'], request['guest'], request['action']) for request in causes(entries, command)}
-        if requests and not any((record['host'], record['guest'], record['action']) in requests and
+        requests = {(request['host'], request['guest']) for request in causes(entries, command)}
+        if requests and not any((record['host'], record['guest']) in requests and record['source'] and record['request'] and
                                 overlaps(record, command['begin'] - SENDS, command['begin'] + MARGIN)
-                                for record in of(entries, 'power-record', target=command['host'])):
+                                for record in of(entries, 'power-record', action='host-off', target=command['host'])):
             yield command, 'no audit record names the host and a waiting request'
 
 

@@ -25,7 +25,7 @@ With FOCUS=power:
                 expected (a request should succeed), unreachable (hosts): see episodes.py
     command     host, power: its BMC is told to switch it "on" or "off"
     reading     host, power: its BMC reports that state
-    power-record    host, target, guest, action: the audit record of a power-off of the target, with the request that caused it"""
+    power-record    host, target, action, result: an audit record of the target's power; guest, source, request (ID): its cause"""
 
 import threading
 import time
