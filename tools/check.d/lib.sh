@@ -37,6 +37,13 @@ build_sanitize() {
         CC=clang build sanitize -Doptimization=0 -Dtests=enabled -Db_sanitize=address,undefined -Db_lundef=false
 }
 
+# clang_tidy [OPTION...]: needs build_sanitize. tidy-exempt lists the tests that predate this check. On standard error, clang-tidy counts
+# what it does not show.
+clang_tidy() {
+        find src tests -name '*.c' | sort | grep -vxFf tools/check.d/tidy-exempt |
+                xargs -d '\n' -n 8 -P "$(nproc)" clang-tidy --quiet -p build-check/sanitize "$@" 2>/dev/null
+}
+
 # meson_test NAME SUITE [OPTION...]: one line for each case, as far as the tests name their cases.
 meson_test() {
         local dir=build-check/$1 rc=0
