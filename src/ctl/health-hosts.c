@@ -68,7 +68,13 @@ static void add_device_problem(Health *h, const HealthHost *host, const HealthDe
                 disabled ? "is disabled" : "does not work",
                 health_host_needs_person(host) ? ", so the loss of that host needs a person" : "");
         problem_cause(p, "%s", d->problem);
-        problem_cure(p, "remove that cause, then check the device: fence-virtctl host %s power", name);
+        if (disabled)
+                problem_cure(p,
+                        "correct its address or outlet, and set it up again: fence-virtctl host %s power%s %s OPTION=VALUE...",
+                        name, d->may_power_off ? " --may-power-off" : "", d->agent);
+        else
+                problem_cure(
+                        p, "remove that cause, then check the device: fence-virtctl host %s power", name);
 }
 
 static bool has_problem(const Health *h, const char *id_prefix, const HealthHost *host) {
