@@ -31,7 +31,13 @@ char *text_format(const char *format, ...) {
         return text;
 }
 
-char *shell_quote(const char *word) {
+void text_append(char **list, const char *separator, const char *item) {
+        _cleanup_free_ char *before = *list;
+
+        *list = text_format("%s%s%s", before ? before : "", before ? separator : "", item);
+}
+
+static char *quote(const char *word, bool escapes) {
         static const char plain[] =
                 "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789%+,-./:=@_";
         const uint8_t *bytes = (const uint8_t *) word;
@@ -40,7 +46,7 @@ char *shell_quote(const char *word) {
         if (n > 0 && word[0] != '=' && strspn(word, plain) == n) /* zsh expands =word */
                 return must(strdup(word));
 
-        bool escaped = !utf8_is_printable(bytes, n);
+        bool escaped = escapes && !utf8_is_printable(bytes, n);
         char *quoted = must(malloc(4 * n + sizeof("$''"))), *p = stpcpy(quoted, escaped ? "$'" : "'");
         for (size_t i = 0; i < n; i++)
                 if (escaped && !strchr(plain, word[i]))
@@ -51,6 +57,21 @@ char *shell_quote(const char *word) {
                         *p++ = word[i];
         (void) stpcpy(p, "'");
         return quoted;
+}
+
+char *shell_quote(const char *word) {
+        return quote(word, true);
+}
+
+char *shell_command(const char *const argv[]) {
+        char *line = NULL;
+
+        for (; *argv; argv++) {
+                _cleanup_free_ char *word = quote(*argv, false);
+
+                text_append(&line, " ", word);
+        }
+        return must(line);
 }
 
 _printf_(1, 0) static void print_line(const char *format, va_list arguments) {

@@ -19,6 +19,10 @@ char *text_format(const char *format, ...) _printf_(1, 2) __attribute__((returns
 char *text_vformat(const char *format, va_list arguments) _printf_(1, 0) __attribute__((returns_nonnull));
 /* One word for sh, quoted only if necessary. Unprintable bytes are written as $'\xNN', which needs bash, zsh or ksh. */
 char *shell_quote(const char *word) __attribute__((returns_nonnull));
+/* A command line for any POSIX shell, but not for display: unprintable bytes stay as they are. The caller frees it. */
+char *shell_command(const char *const argv[]) __attribute__((returns_nonnull));
+/* Appends to an allocated string, which is NULL before the first item. */
+void text_append(char **list, const char *separator, const char *item);
 
 /* For an empty string, which tables show as "-" and JSON as null. */
 static inline const char *or_null(const char *text) {

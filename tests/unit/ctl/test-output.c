@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "command.h"
 #include "problem.h"
 #include "utf8.h"
 
@@ -33,6 +34,16 @@ Test(output, a_shell_reads_a_quoted_name_back) {
                 cr_assert_not_null(f);
                 cr_expect_gt(fread(got, 1, sizeof(got) - 1, f), 0);
                 cr_expect_eq(pclose(f), 0);
+                cr_expect_str_eq(got, want);
+        }
+}
+
+Test(output, a_posix_shell_reads_a_command_back) {
+        for (size_t i = 0; i < ELEMENTSOF(names); i++) {
+                _cleanup_free_ char *line = shell_command(COMMAND("printf", "[%s]", names[i])),
+                                    *want = text_format("[%s]", names[i]), *got = NULL;
+
+                cr_expect(command_run(COMMAND("sh", "-c", line), &got));
                 cr_expect_str_eq(got, want);
         }
 }
