@@ -36,6 +36,7 @@ _fence_virtctl_arguments() { # [VERB [ARGUMENT...]]
         :0) fence-virtctl --help | sed -n '/^Examples/q; s/^  \([a-z]\+\) .*/\1/p' ;;
         add:1 | remove:1 | test:1) _fence_virtctl_files groups.d .conf ;;
         add:* | remove:* | explain:3 | history:1) _fence_virtctl_domains ;;
+        connect:*) compgen -A hostname ;;
         explain:1)
                 _fence_virtctl_domains
                 _fence_virtctl_files keys .key key:

@@ -46,6 +46,7 @@ case $arguments[1]:$#arguments in
         [[ $arguments[1]:$#arguments != explain:1 ]] || names+=(key:$^keys)
         _wanted domains expl domain compadd -a names
         ;;
+connect:*) _hosts ;;
 explain:2) _wanted actions expl action compadd off on reboot status list monitor ;;
 key:1) _wanted verbs expl verb compadd list new rotate ;;
 key:2) [[ $arguments[2] = rotate ]] && _wanted keys expl key compadd -a keys ;;

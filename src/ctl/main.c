@@ -19,6 +19,7 @@ static const Verb verbs[] = {
         { "status", "", "Show readiness, listeners, groups and recent fencing", verb_status },
         { "add", "GROUP DOMAIN...", "Let domains fence each other", verb_add },
         { "remove", "GROUP [DOMAIN]", "Remove domains from a group, or the whole group", verb_remove },
+        { "connect", "HOST...", "Connect hosts with corosync, over ssh", verb_connect },
         { "test", "GROUP [--real]", "Check a group, or watch a real fence by its cluster", verb_test },
         { "doctor", "", "Find out why fencing would fail, and how to repair it", verb_doctor },
         { "explain", "FROM ACTION TO", "Show the rule that allows or denies a request", verb_explain },
@@ -40,6 +41,7 @@ static void print_help(FILE *f) {
                 "\nExamples:\n"
                 "  fence-virtctl                                         the same as status\n"
                 "  fence-virtctl add web web1=node1 web2=node2           let two guests fence each other\n"
+                "  fence-virtctl connect kvm1 kvm2                       let guests on two hosts do that\n"
                 "  fence-virtctl import /etc/fence_virt.conf             show what would be written\n"
                 "  fence-virtctl import /etc/fence_virt.conf --apply     write it\n"
                 "\nSee fence-virtctl(8).\n",

@@ -11,6 +11,7 @@ enum {
 
 int verb_add(int argc, char *argv[]);
 int verb_check(int argc, char *argv[]);
+int verb_connect(int argc, char *argv[]);
 int verb_doctor(int argc, char *argv[]);
 int verb_explain(int argc, char *argv[]);
 int verb_history(int argc, char *argv[]);

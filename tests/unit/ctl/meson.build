@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 ctl_tests = {
         'channel-device': [ctl_dep],
+        'connect': [ctl_dep],
         'doctor': [ctl_dep],
         'explain-rules': [ctl_dep],
         'group-file': [ctl_dep],

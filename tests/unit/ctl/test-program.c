@@ -151,6 +151,8 @@ Test(program, exit_status_distinguishes_usage_errors) {
                 { "improt x", "Unknown verb \"improt\"", 2 },
                 { "import", "Usage", 2 },
                 { "import --aply old.conf", "unrecognized", 2 },
+                { "connect a/b", "Usage", 2 },
+                { "connect kvm1=127.0.1.1 a/b", "Invalid address", 1 },
                 { "check x", "takes no arguments", 2 },
                 { "import --verify old.conf", "Usage", 2 },
                 { "import missing", "Failed to read missing", 1 },

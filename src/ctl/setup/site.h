@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The hosts that one command changes: runs programs there as root, over ssh, and keeps a result for each. */
+
+#include "command.h"
+#include "corosync-conf.h"
+#include "output.h"
+
+typedef struct SiteHost {
+        const char *name,
+                *address; /* borrowed. address may be NULL; ssh uses it if the name does not resolve */
+        bool local;
+        json_object *report; /* its entry in "hosts" of fence-virtctl-json(5) */
+} SiteHost;
+
+typedef struct Site {
+        bool json, dry_run; /* set by the caller; the rest starts as zero */
+        SiteHost hosts[NODES_MAX];
+        size_t n;
+        json_object *reports;
+} Site;
+
+/* The caller keeps to NODES_MAX. The host's result starts as "unfinished". */
+void site_add(Site *s, const char *name, const char *address);
+void site_done(Site *s);
+
+/* Returns NULL if the program succeeds, else why not, as a sentence that the caller frees. ret_output may be NULL. */
+char *site_run(const SiteHost *h, const char *const argv[], Bytes input, Bytes *ret_output);
+/* The JSON object in the last line of a program's output, or NULL. Login scripts may print something before it. */
+json_object *site_parse_json(Bytes output);
+
+/* Adds "hosts", and "changed" if any host has. Prints and frees the document. */
+void site_print(Site *s, json_object *document);
+/* Like output_error(), with "hosts". Marks the host as failed, unless it is NULL. */
+int site_fail(Site *s, SiteHost *h, const char *format, ...) _printf_(3, 4);
