@@ -58,6 +58,7 @@ ctl_sources = files(
         'output.c',
         'problem.c',
         'setup/add.c',
+        'setup/all-hosts.c',
         'setup/channel-device.c',
         'setup/connect.c',
         'setup/connect-facts.c',

@@ -5,6 +5,7 @@
 #include "command.h"
 #include "hook-state.h"
 #include "host-map.h"
+#include "setup/all-hosts.h"
 #include "setup/channel-device.h"
 #include "setup/fence-device.h"
 #include "setup/key-files.h"
@@ -117,10 +118,10 @@ static int add_key(Membership *m, const char *name) {
         if (strcmp(name, KEY_AMQP) == 0)
                 return transaction_fail(
                         &m->t, "The key " KEY_AMQP " is for hosts. Create another one for guests");
-        if (!key_is_available(name) && !m->t.dry_run)
+        if (!key_is_available(name) && (!m->t.dry_run || role_of_process() != ROLE_ALONE))
                 return transaction_fail(&m->t,
-                        "There is no key %s. To create it, run: fence-virtctl key new %s --fx2", name,
-                        quoted);
+                        "There is no key %s. To create it, run: fence-virtctl key new %s --fx2%s", name,
+                        quoted, backend_kind_has_peers(m->settings->backend) ? " --all-hosts" : "");
         if (!key_is_available(name))
                 report_warning(&m->t, "There is no key %s yet.", name);
         if (group_file_key_source(&m->group, name))
@@ -187,7 +188,8 @@ static void report_group(Add *a) {
         if (*a->keys && !has_listener())
                 report_warning(&m->t,
                         "No transport accepts keys. Run: systemctl enable --now fence-virt-listen@tcp.socket");
-        fence_device_report(m, true);
+        if (role_of_process() != ROLE_PEER)
+                fence_device_report(m, true);
 }
 
 static int add(Add *a, const char *group) {
@@ -211,6 +213,7 @@ static void print_help(FILE *f) {
                 "Usage: fence-virtctl add GROUP DOMAIN[=NODE]... [OPTION...]\n\n"
                 "Lets these domains fence each other: writes the group, gives each domain a channel, enables the\n"
                 "socket and reloads. NODE is the domain's name in its cluster, if that differs.\n\n"
+                "  --all-hosts     do the same on each connected host, over ssh\n"
                 "  --dry-run       show what would change\n"
                 "  --key=NAME      also allow the holders of this key to fence the members\n"
                 "  --no-channel    change neither domains nor sockets\n"
@@ -223,6 +226,7 @@ static void print_help(FILE *f) {
 
 int verb_add(int argc, char *argv[]) {
         static const struct option options[] = {
+                { "all-hosts", no_argument, NULL, 'A' },
                 { "allow-absent", no_argument, NULL, 'a' },
                 { "dry-run", no_argument, NULL, 'n' },
                 { "exact", no_argument, NULL, 'e' },
@@ -235,9 +239,13 @@ int verb_add(int argc, char *argv[]) {
         _cleanup_free_ const char **nodes = must(calloc((size_t) argc, sizeof(*nodes))),
                                   **keys = must(calloc((size_t) argc, sizeof(*keys)));
         Add a = { .nodes = nodes, .keys = keys };
+        bool all_hosts = false;
 
         for (int option, n_keys = 0; (option = getopt_long(argc, argv, "h", options, NULL)) >= 0;)
                 switch (option) {
+                case 'A':
+                        all_hosts = role_of_process() == ROLE_ALONE;
+                        break;
                 case 'a':
                         a.allow_absent = true;
                         break;
@@ -266,6 +274,8 @@ int verb_add(int argc, char *argv[]) {
                 print_help(stderr);
                 return EXIT_USAGE;
         }
+        if (all_hosts)
+                return all_hosts_run(&a.m.t, argc, argv, NULL);
         a.domains = argv + optind + 1;
         a.n = (size_t) (argc - optind - 1);
         for (size_t i = 0; i < a.n; i++)

@@ -61,3 +61,36 @@ int key_is_fx2(const char *path) {
 
         return r < 0 ? r : auth_key_is_fx2_only(key);
 }
+
+int key_read_fd(int fd, Bytes *ret) {
+        ssize_t n = read_all_alloc(fd, AUTH_KEY_MAX, &ret->data);
+
+        if (n < 0)
+                return (int) n;
+        ret->size = (size_t) n;
+        return 0;
+}
+
+int key_read(const char *path, Bytes *ret) {
+        _cleanup_close_ int fd = open_readonly(AT_FDCWD, path, O_NOFOLLOW);
+
+        return fd < 0 ? fd : key_read_fd(fd, ret);
+}
+
+int key_write(const char *path, Bytes key) {
+        char temporary[] = KEYS_DIR "/.new-key.XXXXXX";
+        struct stat st;
+
+        _cleanup_close_ int directory = open(KEYS_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        if (directory < 0 || fstat(directory, &st) < 0)
+                return -errno;
+        _cleanup_close_ int fd = mkostemp(temporary, O_CLOEXEC);
+        if (fd < 0)
+                return -errno;
+        int r = write_all(fd, key.data, key.size);
+        if (r >= 0 && (fchown(fd, st.st_uid, st.st_gid) < 0 || fsync(fd) < 0 || link(temporary, path) < 0))
+                r = -errno;
+        (void) unlink(temporary);
+        (void) fsync(directory);
+        return r;
+}

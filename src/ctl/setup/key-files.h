@@ -3,6 +3,7 @@
 
 /* Finds the keys of this host. See fence-virt-keys(5). */
 
+#include "command.h"
 #include "names.h"
 #include "setup/transaction.h"
 
@@ -25,3 +26,9 @@ bool key_is_available(const char *name);
 
 /* Returns 1 for an FX2-only key, 0 for a raw key, or an error for auth_key_error_hint(). */
 int key_is_fx2(const char *path);
+
+/* For copying a key file as it is. KEYS_DIR belongs to the executor's user, so no symlink is followed. */
+int key_read(const char *path, Bytes *ret);
+int key_read_fd(int fd, Bytes *ret);
+/* Creates the file atomically, for the owner of KEYS_DIR. -EEXIST if it exists. */
+int key_write(const char *path, Bytes key);

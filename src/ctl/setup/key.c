@@ -4,19 +4,23 @@
 
 #include "auth.h"
 #include "command.h"
+#include "setup/all-hosts.h"
 #include "setup/key-files.h"
 #include "setup/key-list.h"
 #include "setup/key-users.h"
 #include "verbs.h"
 
 #include <getopt.h>
+#include <openssl/crypto.h>
 #include <stdio.h>
 #include <string.h>
 
 typedef struct KeyCommand {
         Transaction t;
+        int argc;
+        char **argv;
         const char *name;
-        bool fx2, finish, force;
+        bool fx2, finish, force, all_hosts;
 } KeyCommand;
 
 static int undo_create(Transaction *t, const Undo *u) {
@@ -26,7 +30,7 @@ static int undo_create(Transaction *t, const Undo *u) {
 static int create(Transaction *t, const char *path, bool fx2) {
         int r = transaction_run(t, COMMAND(SBINDIR "/fence-virt-keygen", fx2 ? "--fx2" : "--", path));
 
-        if (r >= 0)
+        if (r >= 0 && !t->dry_run)
                 transaction_on_undo(t, (Undo){ .run = undo_create, .name = must(strdup(path)) });
         return r;
 }
@@ -37,6 +41,42 @@ static int activate(Transaction *t) {
         return r < 0 ? r : transaction_reload(t, false);
 }
 
+/* The part of a peer in --all-hosts. The origin's key is on stdin, or nothing in a dry run before that key exists. */
+static int receive(KeyCommand *k, bool next) {
+        _cleanup_free_ char *path = key_path(k->name, next);
+        _cleanup_(bytes_done) Bytes theirs = {}, ours = {};
+
+        int r = key_read_fd(STDIN_FILENO, &theirs);
+        if (r < 0)
+                return transaction_fail(&k->t, "Cannot receive the key: %s", strerror(-r));
+        if (key_read(path, &ours) >= 0 && ours.size == theirs.size &&
+                CRYPTO_memcmp(ours.data, theirs.data, ours.size) == 0) {
+                report_state(&k->t, k->name, "the same key is in %s", path);
+                return activate(&k->t);
+        }
+        if (!next && key_is_credential(k->name))
+                return transaction_fail(
+                        &k->t, "The key %s is a credential here. Choose another name", k->name);
+        if (key_has_file(k->name, next))
+                return transaction_fail(&k->t,
+                        "%s is another key, and is never replaced. To keep it, run the command on this host. Otherwise delete it%s",
+                        path,
+                        next || strcmp(k->name, KEY_AMQP) == 0
+                                ? ""
+                                : ", or give all hosts a new one with key rotate --all-hosts");
+        r = transaction_step(&k->t);
+        if (r < 0)
+                return r;
+        report_change(&k->t, k->name, "key copied to %s", path);
+        if (k->t.dry_run)
+                return 0;
+        r = key_write(path, theirs);
+        if (r < 0)
+                return transaction_fail(&k->t, "Cannot write %s: %s", path, strerror(-r));
+        transaction_on_undo(&k->t, (Undo){ .run = undo_create, .name = TAKE(path, NULL) });
+        return activate(&k->t);
+}
+
 /* The guest's file is replaced by a rename, so that an agent never reads half a key. */
 static void advise_copies(Transaction *t, const char *path, bool for_guests) {
         _cleanup_free_ char *file = shell_quote(path),
@@ -45,9 +85,12 @@ static void advise_copies(Transaction *t, const char *path, bool for_guests) {
                             *remote = shell_quote(install);
 
         put_string(t->document, "path", path);
-        report_advice(t, "Copy it to each other host%s, and reload fence-virt-exec there:",
-                for_guests ? " that the guests ask" : "");
-        report_advice(t, "  ssh HOST %s < %s", remote, file);
+        if (role_of_process() == ROLE_ALONE) {
+                report_advice(t, "Copy it to each other host%s, and reload fence-virt-exec there:",
+                        for_guests ? " that the guests ask" : "");
+                report_advice(t, "  ssh HOST %s < %s", remote, file);
+                report_advice(t, "For connected hosts, the same command with --all-hosts does that.");
+        }
         if (!for_guests)
                 return;
         report_advice(t, "Then copy it to each guest:");
@@ -60,17 +103,25 @@ static void advise_copies(Transaction *t, const char *path, bool for_guests) {
 static int key_new(KeyCommand *k) {
         _cleanup_free_ char *path = key_path(k->name, false), *quoted = shell_quote(k->name);
         bool for_guests = strcmp(k->name, KEY_AMQP) != 0;
+        bool keeps = role_of_process() == ROLE_ORIGIN && key_has_file(k->name, false) &&
+                     (!k->fx2 || key_is_fx2(path) > 0);
 
-        if (key_has_file(k->name, false) || key_has_file(k->name, true) || key_is_credential(k->name))
+        if (role_of_process() == ROLE_PEER)
+                return receive(k, false);
+        if (!keeps &&
+                (key_has_file(k->name, false) || key_has_file(k->name, true) || key_is_credential(k->name)))
                 return transaction_fail(&k->t,
                         "The key %s exists. To replace it, run: fence-virtctl key rotate %s", k->name,
                         quoted);
-        int r = create(&k->t, path, k->fx2);
+        int r = keeps ? 0 : create(&k->t, path, k->fx2);
         if (r >= 0)
                 r = activate(&k->t);
         if (r < 0)
                 return r;
-        report_change(&k->t, k->name, "%s key created in %s", k->fx2 ? "FX2-only" : "raw", path);
+        if (keeps)
+                report_state(&k->t, k->name, "the key is in %s", path);
+        else
+                report_change(&k->t, k->name, "%s key created in %s", k->fx2 ? "FX2-only" : "raw", path);
         advise_copies(&k->t, path, for_guests);
         if (for_guests)
                 report_advice(&k->t,
@@ -92,6 +143,9 @@ static int check_rotatable(KeyCommand *k) {
                         "This is fence_virtd's key. Move it first: install -m 0600 -o " EXEC_USER
                         " " LEGACY_KEY_PATH " " KEYS_DIR " && rm " LEGACY_KEY_PATH
                         " && systemctl restart " EXECUTOR_UNIT);
+        if (!key_has_file(k->name, false) && !key_is_credential(k->name) && role_of_process() == ROLE_PEER)
+                return transaction_fail(
+                        &k->t, "There is no key %s. Copy it first, with key new --all-hosts", k->name);
         if (!key_has_file(k->name, false))
                 return transaction_fail(&k->t,
                         key_is_credential(k->name)
@@ -119,6 +173,8 @@ static int key_rotate(KeyCommand *k, bool was_fx2) {
         _cleanup_free_ char *next = key_path(k->name, true), *quoted = shell_quote(k->name);
         bool begins = !key_has_file(k->name, true), fx2 = k->fx2 || was_fx2;
 
+        if (role_of_process() == ROLE_PEER)
+                return receive(k, true);
         if (!begins && k->fx2 && key_is_fx2(next) == 0)
                 return transaction_fail(&k->t, "A rotation to a raw key is in progress. Finish it first");
         int r = begins ? create(&k->t, next, fx2) : 0;
@@ -131,8 +187,10 @@ static int key_rotate(KeyCommand *k, bool was_fx2) {
         report_state(&k->t, k->name, "both keys are accepted");
         report_progress(k);
         advise_copies(&k->t, next, true);
-        report_advice(&k->t, "When each guest has sent a request with it, run on each host:");
-        report_advice(&k->t, "  fence-virtctl key rotate %s --finish", quoted);
+        report_advice(&k->t, "When each guest has sent a request with it, run%s:",
+                role_of_process() == ROLE_ALONE ? " on each host, or once with --all-hosts" : "");
+        report_advice(&k->t, "  fence-virtctl key rotate %s --finish%s", quoted,
+                role_of_process() == ROLE_ALONE ? "" : " --all-hosts");
         return 0;
 }
 
@@ -178,6 +236,9 @@ static int key_finish(KeyCommand *k) {
                 r = transaction_step(&k->t);
         if (r < 0)
                 return r;
+        report_change(&k->t, k->name, "old key revoked");
+        if (k->t.dry_run)
+                return 0;
         (void) unlink(old);
         if (link(path, old) < 0 || rename(next, path) < 0) {
                 r = transaction_fail(&k->t, "Cannot replace %s: %m", path);
@@ -193,11 +254,15 @@ static int key_finish(KeyCommand *k) {
                 return r;
         if (unlink(old) < 0)
                 report_warning(&k->t, "Cannot delete %s: %m", old);
-        report_change(&k->t, k->name, "old key revoked");
         return 0;
 }
 
 static int change_key(KeyCommand *k, bool is_new) {
+        if (k->all_hosts) {
+                _cleanup_free_ char *path = k->finish ? NULL : key_path(k->name, !is_new);
+
+                return all_hosts_run(&k->t, k->argc, k->argv, path);
+        }
         int r = transaction_begin(&k->t);
 
         if (r >= 0)
@@ -215,17 +280,20 @@ static void print_help(FILE *f) {
                      "       fence-virtctl key rotate NAME [--fx2]\n"
                      "       fence-virtctl key rotate NAME --finish [--force]\n\n"
                      "Manages the keys for TCP and multicast. During a rotation, both keys are accepted.\n\n"
-                     "  --fx2     create an FX2-only key, which requires fence-virt's own agent\n"
-                     "  --finish  revoke the old key\n"
-                     "  --force   even if guests may still have it\n"
-                     "  --json    print the result as JSON\n",
+                     "  --fx2        create an FX2-only key, which requires fence-virt's own agent\n"
+                     "  --finish     revoke the old key\n"
+                     "  --force      even if guests may still have it\n"
+                     "  --all-hosts  copy the key to each connected host, or revoke it there, over ssh\n"
+                     "  --dry-run    show what would change\n"
+                     "  --json       print the result as JSON\n",
                 f);
 }
 
 static int dispatch(KeyCommand *k, int n, char *words[]) {
         const char *verb = n > 0 ? words[0] : "list";
 
-        if (strcmp(verb, "list") == 0 && n <= 1 && !k->fx2 && !k->finish && !k->force)
+        if (strcmp(verb, "list") == 0 && n <= 1 && !k->fx2 && !k->finish && !k->force && !k->all_hosts &&
+                !k->t.dry_run)
                 return key_list(k->t.json);
         k->name = n == 2 ? words[1] : NULL;
         if (k->name && strcmp(verb, "new") == 0 && !k->finish && !k->force)
@@ -238,6 +306,8 @@ static int dispatch(KeyCommand *k, int n, char *words[]) {
 
 int verb_key(int argc, char *argv[]) {
         static const struct option options[] = {
+                { "all-hosts", no_argument, NULL, 'A' },
+                { "dry-run", no_argument, NULL, 'n' },
                 { "finish", no_argument, NULL, 'e' },
                 { "force", no_argument, NULL, 'f' },
                 { "fx2", no_argument, NULL, '2' },
@@ -245,12 +315,18 @@ int verb_key(int argc, char *argv[]) {
                 { "json", no_argument, NULL, 'j' },
                 {},
         };
-        KeyCommand k = {};
+        KeyCommand k = { .argc = argc, .argv = argv };
 
         for (int option; (option = getopt_long(argc, argv, "h", options, NULL)) >= 0;)
                 switch (option) {
                 case '2':
                         k.fx2 = true;
+                        break;
+                case 'A':
+                        k.all_hosts = role_of_process() == ROLE_ALONE;
+                        break;
+                case 'n':
+                        k.t.dry_run = true;
                         break;
                 case 'e':
                         k.finish = true;

@@ -172,8 +172,10 @@ static void report_health(Membership *m) {
                                 h.members[i].reason);
         for (size_t i = 0; i < h.problems.n; i++)
                 if (strcmp(h.problems.list[i]->id, "groups-differ") == 0)
-                        report_warning(&m->t, "%s. Run the same command on each host.",
-                                h.problems.list[i]->summary);
+                        report_warning(&m->t, "%s. %s", h.problems.list[i]->summary,
+                                role_of_process() == ROLE_ALONE
+                                        ? "Run the same command with --all-hosts, or on each host."
+                                        : "For the cure, run: fence-virtctl status");
 }
 
 int membership_activate(Membership *m, bool start) {
@@ -191,7 +193,9 @@ int membership_activate(Membership *m, bool start) {
                 else
                         r = channel_device_remove(&m->t, d, m->channels.bind_directories);
         }
-        if (r >= 0 && !m->t.dry_run && (start || backend_kind_has_peers(m->settings->backend)))
+        /* With --all-hosts, only the origin sees the final state, because it comes last. */
+        if (r >= 0 && !m->t.dry_run && role_of_process() != ROLE_PEER &&
+                (start || backend_kind_has_peers(m->settings->backend)))
                 report_health(m);
         return r;
 }

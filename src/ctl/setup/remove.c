@@ -2,6 +2,7 @@
 
 /* fence-virtctl remove: removes domains from a group, or the whole group. */
 
+#include "setup/all-hosts.h"
 #include "setup/fence-device.h"
 #include "verbs.h"
 
@@ -41,7 +42,7 @@ static int remove_from_group(Membership *m, char *const *domains) {
                 r = membership_store(m);
         if (r >= 0)
                 r = membership_activate(m, false);
-        if (r >= 0)
+        if (r >= 0 && role_of_process() != ROLE_PEER)
                 fence_device_report(m, false);
         return r;
 }
@@ -51,6 +52,7 @@ static void print_help(FILE *f) {
                 "Usage: fence-virtctl remove GROUP [DOMAIN...] [OPTION...]\n\n"
                 "Removes these domains from the group, or all of them, and reloads. Deletes a group that has no\n"
                 "member left, and the channel of a domain that is in no other group.\n\n"
+                "  --all-hosts   do the same on each connected host, over ssh\n"
                 "  --dry-run     show what would change\n"
                 "  --no-channel  do not change any domain\n"
                 "  --json        print the result as JSON\n\n"
@@ -60,6 +62,7 @@ static void print_help(FILE *f) {
 
 int verb_remove(int argc, char *argv[]) {
         static const struct option options[] = {
+                { "all-hosts", no_argument, NULL, 'A' },
                 { "dry-run", no_argument, NULL, 'n' },
                 { "help", no_argument, NULL, 'h' },
                 { "json", no_argument, NULL, 'j' },
@@ -67,9 +70,13 @@ int verb_remove(int argc, char *argv[]) {
                 {},
         };
         Membership m = {};
+        bool all_hosts = false;
 
         for (int option; (option = getopt_long(argc, argv, "h", options, NULL)) >= 0;)
                 switch (option) {
+                case 'A':
+                        all_hosts = role_of_process() == ROLE_ALONE;
+                        break;
                 case 'c':
                         m.no_channel = true;
                         break;
@@ -89,6 +96,8 @@ int verb_remove(int argc, char *argv[]) {
                 print_help(stderr);
                 return EXIT_USAGE;
         }
+        if (all_hosts)
+                return all_hosts_run(&m.t, argc, argv, NULL);
         int r = membership_begin(&m, argv[optind]);
         return membership_end(&m, r < 0 ? r : remove_from_group(&m, argv + optind + 1));
 }

@@ -13,6 +13,14 @@
 
 static const int interrupts[] = { SIGHUP, SIGINT, SIGTERM };
 
+Role role_of_process(void) {
+        const char *role = getenv(ROLE_VARIABLE);
+
+        if (!role)
+                return ROLE_ALONE;
+        return strcmp(role, "peer") == 0 ? ROLE_PEER : ROLE_ORIGIN;
+}
+
 int transaction_fail(Transaction *t, const char *format, ...) {
         va_list ap;
 

@@ -23,6 +23,13 @@ typedef struct ReportLine {
         enum { LINE_CHANGE, LINE_STATE, LINE_WARNING, LINE_ADVICE } kind;
 } ReportLine;
 
+/* --all-hosts runs the command once more on each host, and passes it the host's role in this variable. */
+#define ROLE_VARIABLE "FENCE_VIRTCTL_ROLE"
+
+typedef enum Role { ROLE_ALONE = 0, ROLE_ORIGIN, ROLE_PEER } Role;
+
+Role role_of_process(void);
+
 struct Transaction {
         bool json, dry_run; /* set by the caller; the rest starts as zero */
         json_object *document; /* for further fields */

@@ -153,6 +153,7 @@ Test(program, exit_status_distinguishes_usage_errors) {
                 { "import --aply old.conf", "unrecognized", 2 },
                 { "connect a/b", "Usage", 2 },
                 { "connect kvm1=127.0.1.1 a/b", "Invalid address", 1 },
+                { "key list --all-hosts", "Usage", 2 },
                 { "check x", "takes no arguments", 2 },
                 { "import --verify old.conf", "Usage", 2 },
                 { "import missing", "Failed to read missing", 1 },

@@ -1,0 +1,181 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "setup/all-hosts.h"
+#include "health.h"
+#include "host-settings.h"
+#include "setup/key-files.h"
+#include "setup/site.h"
+
+typedef struct AllHosts {
+        Site site;
+        Settings *settings;
+        Nodes nodes;
+        int argc;
+        char **argv;
+        const char *key;
+        json_object *document; /* that of this host */
+} AllHosts;
+
+static void all_hosts_done(AllHosts *a) {
+        site_done(&a->site);
+        settings_free(a->settings);
+        json_object_put(a->document);
+}
+
+static bool only_votes(const AllHosts *a, const Node *node) {
+        for (size_t i = 0; i < a->settings->voting_only.n; i++)
+                if (nodes_find(&a->nodes, a->settings->voting_only.words[i]) == node->id)
+                        return true;
+        return false;
+}
+
+/* From the files, because the executor cannot start before it has the key for AMQP. Returns NULL or an error message. */
+static char *list_hosts(AllHosts *a) {
+        _cleanup_free_ char *error = NULL;
+        char text[CONF_ERROR_SIZE];
+        ConfError why = {};
+
+        if (host_settings_load(&a->settings, &error) < 0)
+                return text_format("Cannot read the settings: %s.", error);
+        if (a->settings->backend != BACKEND_CLUSTER)
+                for (size_t i = 0; i < a->settings->amqp_hosts.n && i < NODES_MAX; i++)
+                        site_add(&a->site, a->settings->amqp_hosts.words[i], NULL);
+        else if (nodes_read(COROSYNC_CONF, &a->nodes, NULL, &why) < 0)
+                return text_format(
+                        "Cannot list the hosts: %s.", conf_error_format(&why, text, sizeof(text)));
+        for (const Node *node = a->nodes.list; node < a->nodes.list + a->nodes.n; node++)
+                if (!only_votes(a, node))
+                        site_add(&a->site, node->name, or_null(node->addresses[0]));
+        if (a->site.n == 0)
+                return text_format(
+                        "This host is not connected to others. Run fence-virtctl connect first, or omit --all-hosts.");
+        return NULL;
+}
+
+static size_t count_local(const Site *s) {
+        size_t n = 0;
+
+        for (size_t i = 0; i < s->n; i++)
+                n += s->hosts[i].local;
+        return n;
+}
+
+/* This host comes first if it makes a key. Otherwise it comes last, so that its warnings are about the final state. */
+static char *order_hosts(AllHosts *a) {
+        _cleanup_(health_done) Health h = {};
+        Site *s = &a->site;
+
+        /* Name= in amqp.conf may differ from the hostname. */
+        if (count_local(s) != 1 && health_load_executor(HEALTH_TIMEOUT_USEC, &h) >= 0 && h.executor_answered)
+                for (size_t i = 0; i < s->n; i++)
+                        s->hosts[i].local = strcmp(s->hosts[i].name, h.host) == 0;
+        if (count_local(s) != 1)
+                return text_format(
+                        "Cannot tell which of the hosts is this one. Run fence-virtctl doctor, or omit --all-hosts.");
+        size_t at = 0;
+        while (!s->hosts[at].local)
+                at++;
+        for (; a->key && at > 0; at--)
+                s->hosts[at] = TAKE(s->hosts[at - 1], s->hosts[at]);
+        for (; !a->key && at + 1 < s->n; at++)
+                s->hosts[at] = TAKE(s->hosts[at + 1], s->hosts[at]);
+        return NULL;
+}
+
+static char *run_on(const AllHosts *a, const SiteHost *h, bool dry_run, Bytes *ret_output) {
+        _cleanup_free_ const char **argv = must(calloc((size_t) a->argc + 5, sizeof(*argv)));
+        _cleanup_(bytes_done) Bytes key = {};
+        size_t n = 0;
+
+        int r = a->key && !h->local ? key_read(a->key, &key) : 0;
+        if (r < 0 && !(r == -ENOENT && dry_run))
+                return text_format("Cannot send it %s: %s.", a->key, strerror(-r));
+        argv[n++] = "env";
+        argv[n++] = h->local ? ROLE_VARIABLE "=origin" : ROLE_VARIABLE "=peer";
+        argv[n++] = SBINDIR "/fence-virtctl";
+        argv[n++] = a->argv[0];
+        if (dry_run)
+                argv[n++] = "--dry-run";
+        for (int i = 1; i < a->argc; i++)
+                argv[n++] = a->argv[i];
+        return site_run(h, argv, key, ret_output);
+}
+
+static void record(AllHosts *a, const SiteHost *h, Bytes output) {
+        static const char *const fields[] = { "changed", "changes", "warnings", "pending" };
+        json_object *document = a->site.json ? site_parse_json(output) : NULL, *value;
+
+        put_string(h->report, "result", "done");
+        for (size_t i = 0; i < ELEMENTSOF(fields); i++)
+                if (json_object_object_get_ex(document, fields[i], &value))
+                        json_object_object_add(h->report, fields[i], json_object_get(value));
+        if (h->local)
+                a->document = document;
+        else
+                json_object_put(document);
+        if (a->site.json)
+                return;
+        output_labelled(COLOUR_GREEN, "On", " %s:", h->name);
+        for (char *rest = output.data; rest && *rest;)
+                output_line("%s", strsep(&rest, "\n"));
+}
+
+static int fail_halfway(Site *s, size_t failed, const char *why) {
+        _cleanup_free_ char *done = NULL, *left = NULL;
+
+        for (size_t i = 0; i < s->n; i++)
+                if (i != failed)
+                        text_append(i < failed ? &done : &left, " ", s->hosts[i].name);
+        return site_fail(s, &s->hosts[failed],
+                "Done on: %s. Not begun on: %s. Run the command again once this is corrected. Failed on %s: %s",
+                done ? done : "no host", left ? left : "no host", s->hosts[failed].name, why);
+}
+
+static int check_hosts(AllHosts *a) {
+        Site *s = &a->site;
+
+        /* This host first, since it finds mistakes in the arguments without ssh. */
+        for (int local = 1; local >= 0; local--)
+                for (SiteHost *h = s->hosts; h < s->hosts + s->n; h++) {
+                        _cleanup_free_ char *why = h->local == local ? run_on(a, h, true, NULL) : NULL;
+
+                        if (why)
+                                return site_fail(s, h,
+                                        "No host was changed, because the check of %s failed: %s%s", h->name,
+                                        why,
+                                        local ? ""
+                                              : " If that host is down, or has an older fence-virt, omit --all-hosts, and repeat the command there later.");
+                }
+        return EXIT_SUCCESS;
+}
+
+int all_hosts_run(const Transaction *options, int argc, char *argv[], const char *key) {
+        _cleanup_(all_hosts_done)
+                AllHosts a = { .site = { .json = options->json, .dry_run = options->dry_run },
+                        .argc = argc,
+                        .argv = argv,
+                        .key = key };
+        Site *s = &a.site;
+
+        if (geteuid() != 0)
+                return output_error(
+                        s->json, "permission-denied", "Permission denied. Run this command as root.");
+        _cleanup_free_ char *why = list_hosts(&a);
+        if (!why)
+                why = order_hosts(&a);
+        if (why)
+                return site_fail(s, NULL, "%s Nothing was changed.", why);
+        if (check_hosts(&a) != EXIT_SUCCESS)
+                return EXIT_FAILURE;
+        for (size_t i = 0; i < s->n; i++) {
+                _cleanup_(bytes_done) Bytes output = {};
+
+                why = run_on(&a, &s->hosts[i], s->dry_run, &output);
+                if (why)
+                        return fail_halfway(s, i, why);
+                record(&a, &s->hosts[i], output);
+        }
+        if (s->json)
+                site_print(s, must(TAKE(a.document, NULL)));
+        return EXIT_SUCCESS;
+}
