@@ -112,6 +112,14 @@ it ended, and these fields of *fence-virt-journal*(7):
 add also has *pending*, the domains whose channel is not active yet, and *next*, with the commands that create the fence device:
 *pcs* and *crm*. With several hosts, *pcs_property* and *crm_property* there keep Pacemaker from giving up. key new and key rotate have *path*, the new key's file, except with _--finish_.
 
+## connect
+
+*changed* is as above, and *corosync_conf* is the file that was written, or null.
+
+Each of *hosts* has *name*, *changed*, *changes*, *warnings*, the *commands* that were run, and *result*: _done_, _failed_ or
+_unfinished_. With _--all-hosts_, add, remove and key-change have such *hosts* too, with *pending* in place of *commands*; *changed*
+then covers all hosts, and the other fields this one. An error document has *hosts* and *changed* once the hosts are known.
+
 ## key-list
 
 Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *path* (null for a credential), *rotating*, and the

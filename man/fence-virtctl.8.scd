@@ -9,13 +9,14 @@ fence-virtctl - set up, check and test fencing on a host
 *fence-virtctl* [status] [--timeout=_SECONDS_]++
 *fence-virtctl* add _GROUP_ _DOMAIN_[=_NODE_]... [_OPTION_...]++
 *fence-virtctl* remove _GROUP_ [_DOMAIN_...] [_OPTION_...]++
+*fence-virtctl* connect _HOST_[=_ADDRESS_]... [--dry-run] [--timeout=_SECONDS_]++
 *fence-virtctl* test _GROUP_ [--real [_DOMAIN_] [--yes] [--timeout=_SECONDS_]]++
 *fence-virtctl* doctor++
 *fence-virtctl* explain _REQUESTER_ _ACTION_ [_DOMAIN_]++
 *fence-virtctl* history [--since=_TIME_] [--limit=_N_] [_DOMAIN_]++
 *fence-virtctl* key list++
-*fence-virtctl* key new _NAME_ [--fx2]++
-*fence-virtctl* key rotate _NAME_ [--fx2|--finish [--force]]++
+*fence-virtctl* key new _NAME_ [--fx2] [_OPTION_...]++
+*fence-virtctl* key rotate _NAME_ [--fx2|--finish [--force]] [_OPTION_...]++
 *fence-virtctl* check++
 *fence-virtctl* host [_NAME_ off|unknown|forget]++
 *fence-virtctl* metrics [--output=_FILE_] [--timeout=_SECONDS_]++
@@ -78,13 +79,25 @@ and not if _$NO\_COLOR_ is set.
 	A domain that runs without a virtio-serial controller gets its channel at its next power-off and start. For a transient
 	domain, the XML to keep is printed. Channels are made only in this host's QEMU driver, and not under oVirt.
 
-	A domain that this host does not have is refused, unless the host has peers or a remote backend. With several hosts, run
-	the same command on each. If a member cannot be fenced yet, or a peer's groups differ, that is only a warning.
+	A domain that this host does not have is refused, unless the host has peers or a remote backend. With several hosts, use
+	*--all-hosts*. If a member cannot be fenced yet, or a peer's groups differ, that is only a warning.
 
 *remove* _GROUP_ [_DOMAIN_...]
 	Remove these members, or all, and reload. A group without members is deleted, except the last one while _Default=allow_
 	is set. A domain that no group needs loses its channel, if that is of the form that *add* makes. The socket stays
 	enabled. Naming a domain or group that does not exist is only a warning.
+
+*connect* _HOST_[=_ADDRESS_]...
+	Make these hosts the nodes of a corosync cluster, as root over *ssh*(1). Name this host, too. After checking all hosts, it
+	installs corosync with apt-get or dnf, creates and copies _/etc/corosync/authkey_, writes _corosync.conf_ (knet, encrypted,
+	_two_node_ for two), and enables corosync and _fence-virt-cluster.socket_. It then waits until all hosts are up, for 60
+	seconds or *--timeout*. corosync needs UDP port 5405.
+
+	Without _ADDRESS_, one of the hosts must resolve the name to an address of that host, other than 127.0.1.1.
+
+	A cluster that has these hosts is used as it is; a host that lacks its files gets copies. No key is ever overwritten, and no
+	_corosync.conf_ but the distribution's unchanged one. After a failure, the steps that were printed remain; run the command
+	again. *--dry-run* prints the commands and the file, also for hosts that ssh cannot reach.
 
 *test* _GROUP_
 	Run the checks of *doctor* for one group, and show for each member whether it could be fenced. No domain is touched.
@@ -215,13 +228,18 @@ _/etc/fence-virt_, so they fail while any file there is invalid.
 
 	Nothing is written without _--apply_.
 
-# OPTIONS OF ADD AND REMOVE
+# OPTIONS OF ADD, REMOVE AND KEY
+
+*--all-hosts*
+	Also run the command on each host in _corosync.conf_ or _Hosts=_, except those in _VotingOnly=_, as root over *ssh*(1). No
+	host is changed unless a dry run succeeds on all. After a later failure, the message says which hosts are done; run the
+	command again. *key new* and *key rotate* copy this host's key, also one that exists, and never replace another.
 
 *--dry-run*
 	Show what would change. The rest of the configuration is not validated.
 
 *--no-channel*
-	Change neither domains nor sockets. This also works while libvirt is down.
+	Change neither domains nor sockets. This also works while libvirt is down. Not for *key*.
 
 *--key*=_NAME_
 	Also let the holders of this key fence the members. May be repeated. No network socket is enabled. Only for *add*.
