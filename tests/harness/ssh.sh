@@ -4,7 +4,7 @@
 #
 #   ssh_up HOST...                 starts sshd, and lets root on each log in to the others. Names resolve as on Debian: a host's own
 #                                  to 127.0.1.1
-#   corosync_remove HOST...        purges corosync there, and gives apt a local repository that has it
+#   corosync_remove HOST...        purges corosync there, and gives apt a local repository that has it. Needs `tools/deps repository`
 [ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 
 ssh_up() {
@@ -16,7 +16,7 @@ ssh_up() {
                 install -m 0600 "$scratch/id" "$(root_of "$h")/root/.ssh/id_ed25519"
                 sed -i "/ $h\$/d" "$(root_of "$h")/etc/hosts"
                 for other; do
-                        echo "$([ "$other" = "$h" ] && echo 127.0.1.1 || address "$other") $other"
+                        echo "$(if [ "$other" = "$h" ]; then echo 127.0.1.1; else address "$other"; fi) $other"
                 done >>"$(root_of "$h")/etc/hosts"
                 host "$h" systemctl -q enable --now ssh >&2 || die "no SSH server on $h"
         done
