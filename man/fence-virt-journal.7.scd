@@ -17,11 +17,11 @@ line, are not. *journalctl -x* explains each record.
 Records of requests refused, or abandoned before authentication, are limited to 10 per reason in 10 seconds. If the journal
 blocks, a record is dropped after 100 ms, so that fencing continues.
 
-Any local user can imitate these records. To select those of *fenced-exec*(8), *fenced-manager*(8) and *fenced-delegate*(8),
-run:
+Any local user can imitate these records. To select those of *fenced-exec*(8), *fenced-manager*(8), *fenced-delegate*(8)
+and *fenced-power*(8), run:
 
 ```
-journalctl -t fence-virt _UID=$(id -u fence-virt) _UID=$(id -u fence-virt-manager) _UID=$(id -u fence-virt-delegate)
+journalctl -t fence-virt $(id -u fence-virt{,-manager,-delegate,-power} | sed s/^/_UID=/)
 ```
 
 # FIELDS
@@ -117,9 +117,21 @@ _unfinished_
 _denied_, _cancelled_
 	The request was denied, or cancelled before the operation started.
 
+# POWER OF HOSTS
+
+*fenced-power*(8) records each step of a power-off. *FENCE_HOST* names the host, and *FENCE_AGENT* its device. The request ID,
+source, key and target are those of the request that caused it; the operator's test has no source or target.
+
+[[ *FENCE_ACTION*
+:[ *FENCE_RESULT*
+|  _host-off_
+:  _begun_, then _off_, _already-off_ or _failed_ (not confirmed; the power may be off)
+|  _host-on_
+:  _on_ or _failed_
+
 # MESSAGE IDS
 
-Each kind of record has its own _MESSAGE_ID_: done, failed, denied, refused, cancelled and storm. A storm record is logged
+Each kind of record has its own _MESSAGE_ID_: done, failed, denied, refused, cancelled, storm and host power. A storm record is logged
 once a minute while a fence rate limit is exceeded, see [Limits] in *fence-virt.conf*(5). *journalctl --list-catalog | grep
 fence-virt* lists them.
 

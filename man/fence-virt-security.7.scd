@@ -168,8 +168,8 @@ systemctl restart fence-virt.target
 
 *Can*
 
-- write journal entries that resemble audit records. Genuine records come from the executor and its workers, fenced-manager
-  or fenced-delegate; *fence-virt-journal*(7) shows how to select them by a field that cannot be forged.
+- write journal entries that resemble audit records. Genuine records come from the executor and its workers, fenced-manager,
+  fenced-delegate or fenced-power; *fence-virt-journal*(7) shows how to select them by a field that cannot be forged.
 - call _Explain_ on the system bus if polkit allows it, and send other messages there. The executor processes them only when
   idle.
 - connect over TCP and vsock as an unauthenticated client (CIDs 1 and 2 are refused).

@@ -166,4 +166,5 @@ _/run/fence-virt/exec.sock_, _/run/fence-virt/callback.sock_, _/run/fence-virt/c
 *fence-virt-channels*(5), *fence-virt-groups*(5), *fence-virt-keys*(5), *org.fencevirt1*(5), *fence-virt-journal*(7),
 *fence-virt-security*(7), *fence-virt-selinux*(7), *fenced-amqp*(8), *fenced-callback*(8),
 *fenced-change*(8), *fenced-cluster*(8),
-*fenced-delegate*(8), *fenced-exec*(8), *fenced-gate*(8), *fenced-listen*(8), *fenced-manager*(8), *fenced-outage*(8)
+*fenced-delegate*(8), *fenced-exec*(8), *fenced-gate*(8), *fenced-listen*(8), *fenced-manager*(8), *fenced-outage*(8),
+*fenced-power*(8)

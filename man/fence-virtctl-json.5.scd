@@ -75,6 +75,11 @@ A member has these fields:
 The list has *hosts* as in status, and *gate*: _open_, _closed_, or null without a start gate. A change of state prints
 *message*.
 
+## host-power
+
+Setting up or removing a device prints *changed*, *changes* and *warnings*, as add does. A check prints *changed*, which is false,
+and *message*, with a line for each device; or an error if one does not work.
+
 ## doctor, test
 
 *ok* is true if none of the *checks* is a failure; see PROBLEMS. test adds *group*.
@@ -100,6 +105,9 @@ it ended, and these fields of *fence-virt-journal*(7):
 
 - *id*, *transport*, *action*, *decision*, *result*, *reason*, *requester*, *target*: empty if missing
 - *requester_uuid*, *key*, *target_uuid*, *proof*, *duration_usec*: null if missing
+
+*host_power* has the steps in powering hosts off and on, each with *time*, *host*, *agent*, *action*, *result* and *reason*. Its
+*id*, *requester* and *target* are those of the request that caused it, or null for the operator's test.
 
 ## check
 

@@ -19,6 +19,7 @@ fence-virtctl - set up, check and test fencing on a host
 *fence-virtctl* key rotate _NAME_ [--fx2|--finish [--force]] [_OPTION_...]++
 *fence-virtctl* check++
 *fence-virtctl* host [_NAME_ off|unknown|forget]++
+*fence-virtctl* host _NAME_ power [_OPTION_...] [_AGENT_ _NAME=VALUE_...]++
 *fence-virtctl* metrics [--output=_FILE_] [--timeout=_SECONDS_]++
 *fence-virtctl* import _FILE_ [--apply] [--root=_DIR_]++
 *fence-virtctl* import --verify++
@@ -165,7 +166,7 @@ and not if _$NO\_COLOR_ is set.
 *history* [--since=_TIME_] [--limit=_N_] [_DOMAIN_]
 	List the _off_, _on_ and _reboot_ requests in this host's journal, including failed and denied ones, the newest first.
 	_DOMAIN_, a name or UUID, selects the requests from or for it. A forwarded request is recorded on the requester's host
-	and on the target's. For the results, see *fence-virt-journal*(7).
+	and on the target's. Power-offs of hosts are listed too. For the results, see *fence-virt-journal*(7).
 
 	_TIME_ is _2026-03-01_, _"2026-03-01 12:30"_, _today_, _yesterday_, _@SECONDS_ since the epoch, or an age such as _90s_,
 	_30min_, _2h_, _3d_ or _1w_. The default limit is 50; 0 means none.
@@ -194,7 +195,7 @@ _/etc/fence-virt_, so they fail while any file there is invalid.
 	List the other hosts as _up_, _unresponsive_, _down_ or _maintenance_, and show this host's start gate; see
 	*fenced-gate*(8).
 
-	In the next three commands, _NAME_ is a node name, address or node ID. Run them on one host: the change propagates to
+	Below, _NAME_ is a node name, address or node ID. Run the next three commands on one host: the change propagates to
 	connected hosts, and the output names those not reached.
 
 *host* _NAME_ off
@@ -211,6 +212,20 @@ _/etc/fence-virt_, so they fail while any file there is invalid.
 *host* _NAME_ forget
 	Drop a host that is no longer configured or only votes, and permanently treat its guests as off. Needed only if it was
 	not down when removed.
+
+*host* _NAME_ power [_OPTION_...] _AGENT_ _NAME=VALUE_...
+	Verify a BMC or PDU of that host, which must be up, and save it on this host; see *fenced-power*(8). It replaces a
+	device with the same agent. The password is read from the terminal or standard input. So is any option written as
+	_NAME=-_, one per line; secrets on the command line are refused.
+
+	*--may-power-off* lets the device cut the power of the host when that is lost. *--probe*=_ADDRESS_[:_PORT_] says where
+	its kernel answers. *--dry-run* verifies the device, but saves nothing.
+
+	*--test-by-power-off* *powers the host off and on now*, and waits up to 20 minutes for its return. It refuses while
+	the host runs guests, unless *--force* is given.
+
+*host* _NAME_ power [--remove [--dry-run] [_AGENT_]]
+	Check and list the power devices of that host, and fail if one does not work. Or remove one of them, or all.
 
 *metrics* [--output=_FILE_] [--timeout=_SECONDS_]
 	Print the status as OpenMetrics text, or atomically replace _FILE_ with it. The timeout is 20 seconds by default. The exit

@@ -120,7 +120,7 @@ To find out why a request is allowed or denied, see *org.fencevirt1*(5).
 
 # FILES OF OTHER PROGRAMS
 
-A check and a reload also validate _channels.conf_, _manager.conf_, _delegate.conf_ and _amqp.conf_, and test that the
+A check and a reload also validate _channels.conf_, _manager.conf_, _delegate.conf_, _power.conf_ and _amqp.conf_, and test that the
 service's user can read _CaFile=_ and run each _Agent=_. An error in one of them fails the reload, but does not prevent a
 start.
 

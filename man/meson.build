@@ -30,6 +30,7 @@ pages = {
         'fenced-manager.8': ['fence-virt-manager.socket.8', 'fence-virt-manager@.service.8'],
         'fenced-outage.8': ['fence-virt-outage.service.8', 'fence-virt-outage.socket.8', 'fence-virt-pacemaker.socket.8',
                             'fence-virt-pacemaker@.service.8'],
+        'fenced-power.8': ['fence-virt-power.socket.8', 'fence-virt-power@.service.8', 'power.conf.5'],
         'fenced-gate.8': ['fence-virt-gate.path.8', 'fence-virt-gate.service.8', 'fence-virt-leave.service.8', 'fence-virt-seen.service.8',
                 'fence-virt-start.path.8', 'fence-virt-start.service.8'],
         'fence_virt.8': ['fence_xvm.8'],
