@@ -95,7 +95,8 @@ int verb_host(int argc, char *argv[]) {
                         "  --may-power-off         also power the host off when it hangs, which stops all its guests\n"
                         "  --probe=ADDRESS[:PORT]  where its kernel answers TCP. Default: its cluster addresses, port 22\n"
                         "  --test-by-power-off     really power the host off and on now; a PDU needs this once\n"
-                        "  --force                 do that although it runs guests\n\n"
+                        "  --force                 do that although it runs guests\n"
+                        "  --dry-run               verify the device, but save or remove nothing\n\n"
                         "Example:\n"
                         "  fence-virtctl host kvm2 power --may-power-off fence_ipmilan ip=10.0.1.2 username=fence lanplus=1");
                 return EXIT_SUCCESS;

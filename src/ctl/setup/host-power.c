@@ -20,7 +20,7 @@
 enum { TURN_PARTS = 5 }; /* an agent's status should fit into the first part of a turn */
 
 typedef struct Arguments {
-        bool json, may_power_off, remove, test, force;
+        bool json, dry_run, may_power_off, remove, test, force;
         const char *host, *probe;
         char agent[AGENT_NAME_SIZE];
         char **options; /* ends with NULL */
@@ -70,15 +70,17 @@ static int check_options(char **options) {
 }
 
 static int parse(int argc, char *argv[], Arguments *a) {
-        static const struct option options[] = { { "force", no_argument, NULL, 'f' },
-                { "may-power-off", no_argument, NULL, 'm' }, { "probe", required_argument, NULL, 'p' },
-                { "remove", no_argument, NULL, 'r' }, { "test-by-power-off", no_argument, NULL, 't' }, {} };
+        static const struct option options[] = { { "dry-run", no_argument, NULL, 'n' },
+                { "force", no_argument, NULL, 'f' }, { "may-power-off", no_argument, NULL, 'm' },
+                { "probe", required_argument, NULL, 'p' }, { "remove", no_argument, NULL, 'r' },
+                { "test-by-power-off", no_argument, NULL, 't' }, {} };
 
         opterr = 0;
         for (int c; (c = getopt_long(argc, argv, "", options, NULL)) >= 0;) {
                 if (c == '?')
                         return refuse_usage(
                                 "Unknown or incomplete option. The agent's options are written as OPTION=VALUE");
+                a->dry_run = a->dry_run || c == 'n';
                 a->force = a->force || c == 'f';
                 a->may_power_off = a->may_power_off || c == 'm';
                 a->remove = a->remove || c == 'r';
@@ -99,6 +101,8 @@ static int parse(int argc, char *argv[], Arguments *a) {
                                               : "These options need the agent and all of its options");
         if (a->force && !a->test)
                 return refuse_usage("--force applies only to --test-by-power-off");
+        if (a->dry_run && a->test)
+                return refuse_usage("--test-by-power-off has no dry run");
         if (a->probe && strpbrk(a->probe, "\r\n\\"))
                 return refuse_usage("--probe takes ADDRESS, ADDRESS:PORT or :PORT");
         return check_options(a->options);
@@ -171,12 +175,12 @@ static int load(Transaction *t, PowerFile *f) {
         return 0;
 }
 
-/* A file without devices and comments is removed. */
+/* A file without devices and comments is removed, unless that would leave a dangling symlink. */
 static int write_text(Transaction *t, const char *path, const char *text) {
         _cleanup_free_ char *output = NULL;
         const char *rest = text + (starts_with(text, "[Power]") ? strlen("[Power]") : 0);
 
-        if (!rest[strspn(rest, "\n")])
+        if (!rest[strspn(rest, "\n")] && strcmp(path, POWER_CONF) == 0)
                 return unlink(path) < 0 ? transaction_fail(t, "Failed to remove %s: %m", path) : 0;
         int r = text_file_write(path, text, true);
         if (r < 0)
@@ -195,8 +199,9 @@ static int undo_store(Transaction *t, const Undo *u) {
 static int store(Transaction *t, const PowerFile *f, const char *text) {
         int r = transaction_step(t);
 
-        if (r >= 0)
-                r = write_text(t, f->path, text);
+        if (r <= 0)
+                return r;
+        r = write_text(t, f->path, text);
         if (r < 0)
                 return r;
         transaction_on_undo(t, (Undo){ undo_store, must(strdup(f->path)), must(strdup(f->text)) });
@@ -288,7 +293,7 @@ static int set_device(Transaction *t, const Arguments *a, const PowerFile *f, co
         report_state(t, peer.job.host, "%s works, and %s", a->agent,
                 a->may_power_off ? "may power it off" : "only reads its power");
         warn_if_slow(t, a, &peer, &reading);
-        return enable(t, &peer, index);
+        return t->dry_run ? 0 : enable(t, &peer, index);
 }
 
 static int remove_devices(Transaction *t, const Arguments *a, const PowerFile *f) {
@@ -320,7 +325,7 @@ static int change(const Arguments *a) {
         /* Before the lock is taken: the terminal may wait for long. */
         _cleanup_free_ char *settings = !a->remove && geteuid() == 0 ? format_settings(a) : NULL;
         _cleanup_(power_file_done) PowerFile f = {};
-        Transaction t = { .json = a->json };
+        Transaction t = { .json = a->json, .dry_run = a->dry_run };
         int r = transaction_begin(&t);
 
         if (r >= 0)
