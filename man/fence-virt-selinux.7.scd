@@ -18,7 +18,7 @@ Without the module, no domain is harmed, but an enforcing policy lets no channel
 *fence-virt-hook*(8). *fence-virtctl doctor* reports that.
 
 The module is tested on a single host with Debian 13, enforcing: every transport, the start gate and a simple fence agent. A
-live peer, Pacemaker, an oVirt engine and a broker have not been run under it. Check such a site with *fence-virtctl test* _GROUP_ *--real*.
+live peer, a power device, Pacemaker, an oVirt engine and a broker have not been run under it. Check such a site with *fence-virtctl test* _GROUP_ *--real*.
 
 With the policy of Fedora and RHEL, all domains of the module are permissive. It has only been compiled with that
 of CentOS Stream 9.
@@ -54,8 +54,8 @@ add* writes.
 |  fence_virt_amqp_t, fence_virt_manager_t
 :  fenced-amqp, fenced-manager
 :  connect to any TCP port
-|  fence_virt_delegate_t
-:  fenced-delegate and fence agents
+|  fence_virt_delegate_t, fence_virt_power_t
+:  fenced-delegate, fenced-power, and their fence agents
 :  the same, and execute any program
 |  fence_virt_hook_t
 :  fence-virt-hook
