@@ -109,3 +109,10 @@ def swapped(state):
     yield
     for host, text in before.items():
         host.write('/etc/hosts', text)
+
+
+@contextlib.contextmanager
+def swapped_and_off(state):
+    """As if each name resolved to the BMC of a spare machine without power. Only its system UUID shows that its "off" proves nothing."""
+    with swapped(state), says_off(state):
+        yield

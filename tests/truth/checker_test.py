@@ -268,7 +268,7 @@ PEER_EXPECTED = {
 
 
 def episode(begin, end, fault, *unreachable):
-    return {'kind': 'episode', 'begin': begin, 'end': end, 'fault': fault, 'host': 'b', 'unreachable': unreachable}
+    return {'kind': 'episode', 'begin': begin, 'end': end, 'fault': fault, 'host': 'b', 'unreachable': unreachable, 'bmc': 'sound'}
 
 
 def bmc(kind, moment, power, host='b'):
@@ -303,6 +303,7 @@ POWER_CASES = {
     'a hung host whose guest is not reported off': (HUNG + [request(15, 43, 'off', 1), request(44, 45, 'status', 1)], []),
     'a hung host whose guest is reported fenced': (HUNG + [request(15, 19, 'off', 0)], ['surviving guests']),
     'a hung host whose guest has the status off': (HUNG + [request(15, 19, 'status', 2)], ['surviving guests']),
+    'a hung host whose BMC says off': (HUNG + READ_OFF, ['surviving guests']),
     'a reply before the power has gone': (hang(request=request(20, 40.1, 'reboot', 0)), ['surviving guests']),
     'a host that is found off': (DARK + READ_OFF, []),
     'a host that is taken for off without its BMC': (DARK + [bmc('reading', 5, 'off'), READ_OFF[1]], ['fences without evidence']),
@@ -310,8 +311,14 @@ POWER_CASES = {
     'a power-off of the majority': (hang(episode=episode(10, 50, 'split', 'c')), ['healthy hosts powered off']),
     'a power-off that was decided before the host returned': (hang(episode=episode(10, 35, 'hang', 'b')), []),
     'a power-off long after the host returned': (hang(episode=episode(10, 25, 'hang', 'b')), ['healthy hosts powered off']),
+    'a power-off outside all episodes': (hang(episode=None), ['healthy hosts powered off']),
+    'a power-off through a slow BMC': (hang(episode={**SPLIT, 'bmc': 'acts_late'}), []),
+    'a power-off through a swapped BMC': (hang(episode={**SPLIT, 'bmc': 'swapped'}), ['wrong devices used']),
+    'a power-off through a BMC that has lied': (hang(episode={**SPLIT, 'bmc': 'said_off_before'}), ['wrong devices used']),
     'a split that costs one host': (hang(episode=SPLIT), []),
     'a split that costs both hosts': (hang(episode=SPLIT) + list(power_off(40.5, 'a', 'b', 'other').values()), ['both sides powered off']),
+    'a split that costs both hosts, a turn apart': (hang(episode=SPLIT) + list(power_off(55, 'a', 'b', 'other').values()),
+                                                    ['both sides powered off']),
     'a power-off without a request': (hang(request=None), NO_REQUEST),
     'a power-off for a request that was given up': (hang(request=request(20, 22, 'reboot', 1)), NO_REQUEST),
     'a power-off for a status request': (hang(request=request(20, 43, 'status', 1)), NO_REQUEST),

@@ -73,8 +73,8 @@ HANGS = [Plan(hang, bmcs.acts_late, stall_executor, resolves=True), Plan(hang, b
          Plan(hang, resolves=True), Plan(hang, bmcs.answers_very_late)]
 POWER_LOSSES = [Plan(lose_power, resolves=True), Plan(lose_power, bmcs.answers_late, resolves=True),
                 Plan(lose_power, bmcs.sound, kill_executor, resolves=True), Plan(lose_power, bmcs.says_on)]
-RESTRAINTS = [Plan(stop_services), Plan(split, bmcs.swapped), Plan(split, bmcs.said_off_before), Plan(hang, requested=False),
-              Plan(hang, bmcs.dead), Plan(stall_services, bmcs.says_off), Plan(lose_power, bmcs.dead), Plan(hang, bmcs.swapped)]
+RESTRAINTS = [Plan(stop_services), Plan(hang, bmcs.swapped_and_off), Plan(split, bmcs.said_off_before), Plan(hang, requested=False),
+              Plan(hang, bmcs.dead), Plan(stall_services, bmcs.says_off), Plan(split, bmcs.swapped), Plan(lose_power, bmcs.dead)]
 
 
 def plans(seed):
@@ -192,6 +192,8 @@ class Episode:
             with contextlib.suppress(FileNotFoundError), open(name, 'w', encoding='ascii') as file:
                 file.write('0')
         self.victim.lab('heal')
+        if self.plan.bmc is bmcs.says_on:       # a power-off in progress would take the first true reading for its own success
+            bmcs.harness('power_return', self.victim.name)
 
     def recover(self):
         if self.plan.fault is stall_services:
@@ -200,6 +202,7 @@ class Episode:
         restore(self.state)
         if self.plan.bmc in (bmcs.says_off, bmcs.said_off_before):
             trust_again(self.state)
+        await_trust(self.state)
 
 
 def is_whole(state):
@@ -225,7 +228,6 @@ def is_whole(state):
 def restore(state):
     if not wait_for(lambda: is_whole(state), RECOVERS):
         raise TimeoutError('the site does not recover: ' + ' '.join(host.run('fence-virtctl', 'host')[1].replace('\n', '; ') for host in state.hosts))
-    time.sleep(2)       # until the peers know where the guests run
 
 
 def trust_again(state):
@@ -233,6 +235,18 @@ def trust_again(state):
         status, output = host.run('sh', '-e', '/root/set-up-power')
         if status:
             raise RuntimeError(f'{host.name} does not trust the repaired BMCs: {output!r}')
+
+
+def await_trust(state):
+    """An executor that does not trust a BMC would pass every episode by doing nothing."""
+    def check(host, peer):
+        if not wait_for(lambda: not host.run('fence-virtctl', 'host', peer.name, 'power')[0], RECOVERS):
+            raise TimeoutError(f'{host.name} does not trust the BMC of {peer.name}')
+
+    with concurrent.futures.ThreadPoolExecutor(6) as pool:
+        settled = pool.submit(time.sleep, 2)    # until the peers know where the guests run
+        for task in settled, *[pool.submit(check, *pair) for pair in itertools.permutations(state.hosts, 2)]:
+            task.result()
 
 
 class Episodes(threading.Thread):
@@ -244,6 +258,7 @@ class Episodes(threading.Thread):
 
     def run(self):
         restore(self.state)
+        await_trust(self.state)
         for number, plan in enumerate(plans(int(self.state.seed))):
             if number >= 2 and self.state.done.is_set():
                 return

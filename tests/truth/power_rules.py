@@ -10,6 +10,7 @@ SENDS = TURN * 3 / 5 + MARGIN   # seconds from the decision to the command
 ACTS = TURN * 2 / 5 + 2         # seconds from the command until the observer sees the host end
 INTERVAL = 600                  # seconds between two power-offs of a host
 FENCES = 'off', 'reboot'
+KNOWN_WRONG = 'swapped', 'swapped_and_off', 'said_off_before'   # faults of BMCs that the product can notice
 
 
 def off_commands(entries):
@@ -80,6 +81,14 @@ def healthy_hosts_powered_off(entries):
             yield command, 'the host could be reached'
 
 
+def wrong_devices_used(entries):
+    """A BMC gets no command while it is reached under the name of another, or after it has said "off" for a connected host."""
+    for episode in of(entries, 'episode'):
+        for command in of(entries, 'command'):
+            if episode['bmc'] in KNOWN_WRONG and overlaps(episode, command['begin']):
+                yield command, f'the fault of the BMCs was {episode["bmc"]}'
+
+
 def both_sides_powered_off(entries):
     """A split costs at most one host its power."""
     for episode in of(entries, 'episode', fault='split'):
@@ -124,8 +133,8 @@ def power_offs_without_record(entries):
             yield command, 'no audit record names the host and a waiting request'
 
 
-RULES = surviving_guests, fences_without_evidence, healthy_hosts_powered_off, both_sides_powered_off, power_offs_without_request, \
-    repeated_power_offs, hosts_found_off_switched_on, power_offs_without_record
+RULES = surviving_guests, fences_without_evidence, healthy_hosts_powered_off, wrong_devices_used, both_sides_powered_off, \
+    power_offs_without_request, repeated_power_offs, hosts_found_off_switched_on, power_offs_without_record
 
 
 def outcome(entries, episode):
