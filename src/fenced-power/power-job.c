@@ -75,7 +75,7 @@ static const char *find_objection(Operation *o) {
                 return "The device lacks MayPowerOff=yes";
         if (d->job->digest != d->reply.digest)
                 return "The device's settings have changed since it was checked";
-        if (now_boottime() >= d->job->begin_by_usec)
+        if (now_boottime() >= d->job->send_by_usec)
                 return "The turn ended before the device was verified. If this recurs, raise TurnSec= on all hosts";
         if (poll(&(struct pollfd){ .fd = o->fd, .events = POLLIN }, 1, 0) != 0)
                 return "The power-off was withdrawn";
@@ -86,7 +86,7 @@ static bool may_begin(Operation *o) {
         Device *d = &o->device;
 
         probe_begin(&d->probe);
-        bool is_verified = device_verify(d, deadline_of(o, d->job->begin_by_usec));
+        bool is_verified = device_verify(d, deadline_of(o, d->job->send_by_usec));
         d->reply.probe = probe_end(&d->probe, LAST_PROBE_USEC, d->reply.message);
         const char *objection = find_objection(o);
         if (!objection && !is_test(o) && d->reply.probe == PROBE_ANSWERED)

@@ -156,7 +156,7 @@ static void begin_off(Site *site, DeviceJob *job) {
         observe(job);
         if (job->reading.power == DEVICE_UNKNOWN || job->reading.digest != job->order.digest ||
                 job->reading.probe != PROBE_SILENT ||
-                machine_clock(site, job->owner) >= job->order.begin_by_usec || !has_caller(job))
+                machine_clock(site, job->owner) >= job->order.send_by_usec || !has_caller(job))
                 end_off(site, job, POWER_OFF_NOT_BEGUN);
         else if (job->reading.power == DEVICE_OFF)
                 end_off(site, job, POWER_OFF_FOUND_OFF);

@@ -7,7 +7,6 @@
 #include <poll.h>
 #include <stdio.h>
 
-#define BEGIN_USEC  (20 * USEC_PER_SEC)
 #define SEND_USEC   (45 * USEC_PER_SEC)
 #define LOSS_USEC   (POWER_STAY_OFF_USEC - 5 * USEC_PER_SEC)
 #define RETURN_USEC (20 * 60 * USEC_PER_SEC)
@@ -69,7 +68,6 @@ int power_test(Transaction *t, const PowerPeer *peer, const char *candidate, uin
         log_notice("Powering %s off. It is switched on again even if you interrupt this command.", host);
         job.kind = POWER_JOB_TEST;
         job.digest = digest;
-        job.begin_by_usec = now_boottime() + BEGIN_USEC;
         job.send_by_usec = now_boottime() + SEND_USEC;
         _cleanup_close_ int fd = power_job_send(t, &job, candidate);
         r = fd < 0 ? fd : power_job_receive(t, fd, &off);

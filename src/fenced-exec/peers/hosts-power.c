@@ -191,8 +191,7 @@ static void power_off(Peer *p, const PowerOrder *order, const FenceRequest *requ
 
         job.kind = POWER_JOB_OFF;
         job.digest = order->digest;
-        job.begin_by_usec = p->begin_by_usec = order->begin_by_usec;
-        job.send_by_usec = order->send_by_usec;
+        job.send_by_usec = p->send_by_usec = order->send_by_usec;
         job.request = *request;
         log_warning("Powering %s off: it shows no sign of life, and a request waits to fence %s.", job.host,
                 request->name);
@@ -212,7 +211,7 @@ static bool watch_power_off(const Peer *p, uint64_t now_usec) {
         for (const PeerDevice *device = p->devices; device < p->devices + POWER_DEVICES_MAX; device++) {
                 if (device->step != DEVICE_POWERING_OFF)
                         continue;
-                if (now_usec < p->begin_by_usec &&
+                if (now_usec < p->send_by_usec &&
                         device->reading.ticket.signs_of_life != peer_state(p)->power.signs_of_life)
                         power_call_withdraw(&device->call);
                 return true;

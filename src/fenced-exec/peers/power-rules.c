@@ -4,7 +4,7 @@
 
 /* Two hosts' clocks differ in rate by at most one part in this many. */
 enum { DRIFT_DIVISOR = 5000 };
-/* In fifths of a turn: a power-off begins in the first, its command is sent by the third, and the rest is for the power to go. */
+/* In fifths of a turn: a power-off is ordered in the first, its command is sent by the third, and the rest is for the power to go. */
 enum { TURN_PARTS = 5, BEGIN_PARTS = 1, SEND_PARTS = 3 };
 
 bool power_peer_is_lost(const HostStates *s, const HostState *h, uint64_t now_usec) {
@@ -220,7 +220,6 @@ static bool take_turn(
 
         if ((turn % 2 == 0) != has_even_turns(s, h) || elapsed_usec >= begin_usec)
                 return false;
-        order->begin_by_usec = now_usec + begin_usec - elapsed_usec;
         order->send_by_usec = now_usec + turn_usec * SEND_PARTS / TURN_PARTS - elapsed_usec;
         return true;
 }

@@ -67,7 +67,7 @@ typedef enum PowerVerdict {
 /* The arguments of POWER_JOB_OFF. */
 typedef struct PowerOrder {
         size_t device;
-        uint64_t digest, begin_by_usec, send_by_usec;
+        uint64_t digest, send_by_usec;
 } PowerOrder;
 
 /* Turns a reading of "off" into evidence, and updates the claim. Call it after every change, and several times a second while the peer is

@@ -18,7 +18,7 @@ enum { POWER_DEVICES_MAX = 2, POWER_NAME_SIZE = 64, POWER_ADDRESSES_MAX = 8, POW
 typedef enum PowerJobKind {
         /* Verifies the device's identity, reads its status, and probes the host for at least two seconds unless it answers. */
         POWER_JOB_READ = 1,
-        /* Verifies the identity again, and runs the agent's "off", unless the digest differs, the probe is answered, begin_by_usec has passed or
+        /* Verifies the identity again, and runs the agent's "off", unless the digest differs, the probe is answered, send_by_usec has passed or
          * the caller has disconnected. Kills the agent at send_by_usec, then reads as above until the power is off, or for 30 s.
          *
          * If it was this job that cut the power, it waits after its reply for IPC_POWER_ON, or for POWER_STAY_OFF_USEC even if the caller
@@ -41,7 +41,7 @@ typedef struct PowerJob {
                       [POWER_NAME_SIZE]; /* probed unless power.conf names another; "" for none */
 
         /* POWER_JOB_OFF */
-        uint64_t digest, begin_by_usec, send_by_usec;
+        uint64_t digest, send_by_usec;
         FenceRequest request; /* the cause, with the name and UUID of its target */
 } PowerJob;
 
