@@ -69,7 +69,7 @@ that reports "off" for a connected host is disabled until it is set up again.
   *fenced-gate*(8).
 - The host shows no sign of life: no connection, no corosync membership, no answer to the probe, and no third host hears it.
 - This host's gate is open, its transport is up, and among three or more hosts it has a majority.
-- Pacemaker does not fence that host.
+- Pacemaker does not fence that host. This is known only with corosync: over AMQP, give such a host no *--may-power-off*.
 - That host was not powered off in the last ten minutes, nor since it was last connected.
 - It is this host's turn. The two hosts take turns of _TurnSec=_ (*fence-virt.conf*(5)), so that only one acts in a split.
   By default, the power goes 13 to 43 seconds after a hang.

@@ -223,13 +223,14 @@ static void decide(Peer *p, uint64_t now_usec) {
         Hosts *all = p->all;
         HostState *h = peer_state(p);
         bool is_lost = power_peer_is_lost(&all->states, h, now_usec);
+        bool knows_membership = !all->paths->outage || all->ring != 0;
         FenceRequest request;
         PowerOrder order;
         const PowerConditions conditions = {
                 .is_requested = is_lost && dispatcher_find_waiting(
                                                    all->dispatcher, h->record.node, is_covered, p, &request),
-                .transport_is_up = all->link && peer_link_is_up(all->link),
-                .pacemaker_fences = p->devices_checked || p->fencing_pending,
+                .transport_is_up = all->link && peer_link_is_up(all->link) && knows_membership,
+                .pacemaker_fences = p->pacemaker_fences,
                 .own_turn_usec = p->turn_usec,
                 .peer_turn_usec = p->declaration.declaration.turn_usec,
         };
@@ -351,6 +352,8 @@ void peer_power_done(Peer *p) {
 static void update_peer(Peer *p, uint64_t now_usec) {
         HostState *h = peer_state(p);
 
+        p->pacemaker_fences =
+                p->devices_checked || p->fencing_pending || (p->pacemaker_fences && !h->connected);
         if (h->connected) {
                 p->up_usec = now_usec;
                 /* A change counts only once the peer can learn of it. */

@@ -79,6 +79,7 @@ struct Peer {
         uint64_t connected_usec, up_usec,
                 pinged_usec; /* its HELLO; when it was last connected; our last PING */
         uint64_t turn_usec; /* this host's setting at up_usec */
+        bool pacemaker_fences; /* it did at up_usec or since: a failed poll must not allow a power-off */
         uint64_t send_by_usec; /* of the last power-off */
         sd_event_source *powered_off; /* the connection of the job that waits to switch it on */
         uint64_t switch_on_usec;

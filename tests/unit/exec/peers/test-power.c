@@ -252,6 +252,25 @@ Test(power, a_hung_host_is_powered_off_only_for_a_fence_of_its_guest_and_then_sw
         fixture_stop(&s.t);
 }
 
+Test(power, a_failed_poll_of_pacemaker_does_not_allow_a_power_off) {
+        Outcome o;
+        Site s;
+
+        site_start(&s, true);
+        lose_kvm2(&s, DEVICE_ON, PROBE_SILENT);
+        wait_for_readings(&s, 1);
+        set_outage(&s.t, 2, OUTAGE_PENDING);
+        loop_until(s.t.event, kvm2(&s)->pacemaker_fences);
+        set_outage(&s.t, 2, OUTAGE_ABSENT);
+        loop_until(s.t.event, !kvm2(&s)->fencing_pending);
+        request(&s.t, ACTION_OFF, "web2", LOOP_LIMIT_USEC, &o);
+        loop_until(s.t.event, kvm2(&s)->logged.verdicts & 1U << POWER_LEFT_TO_PACEMAKER);
+        cr_expect_eq(s.n_offs, 0);
+        s.device.power = DEVICE_OFF;
+        loop_until(s.t.event, o.done);
+        fixture_stop(&s.t);
+}
+
 static bool accept_any(const char *uuid, void *userdata) {
         return true;
 }
