@@ -252,7 +252,7 @@ static int enable(Transaction *t, const PowerPeer *peer, size_t index) {
         PowerJob other = peer->job;
         PowerReply reading = {};
         HostReply check;
-        int r = power_peer_check(t, peer->job.host, CHECK_POWER_ENABLE, &check);
+        int r = power_peer_check(t, peer->job.host, CHECK_POWER_ENABLE << index, &check);
 
         if (r < 0 || check.error == 0)
                 return r;

@@ -192,8 +192,8 @@ static int check_power(Peer *p, uint32_t flags, FILE *f) {
                 return ENOTCONN;
         }
         if (flags & CHECK_POWER_BEGIN) {
-                for (size_t i = 0; flags & CHECK_POWER_ENABLE && i < POWER_DEVICES_MAX; i++)
-                        if (h->power.devices[i].disabled != 0)
+                for (size_t i = 0; i < POWER_DEVICES_MAX; i++)
+                        if (flags & CHECK_POWER_ENABLE << i && h->power.devices[i].disabled != 0)
                                 h->power.devices[i] = (PowerDevice){};
                 hosts_power_find_configuration(p->all);
                 peer_check_devices(p);

@@ -20,6 +20,10 @@ PowerTicket power_begin_reading(const HostState *h, uint64_t now_usec) {
 void power_verify(HostState *h, size_t device, const PowerReading *reading) {
         PowerDevice *d = &h->power.devices[device];
 
+        /* A device changes its place when an earlier one is removed. */
+        for (PowerDevice *other = h->power.devices; other < h->power.devices + POWER_DEVICES_MAX; other++)
+                if (reading->digest != 0 && other->disabled == reading->digest)
+                        d->disabled = TAKE(other->disabled, 0);
         if (reading->power == DEVICE_OFF)
                 d->disabled = reading->digest;
         /* A device that does not answer now stays verified: its identity is checked at each use. */

@@ -31,7 +31,9 @@ typedef enum LeaveFlags {
 
 typedef enum CheckPowerFlags {
         CHECK_POWER_BEGIN = 1 << 0, /* begin a new check, and reply 0 at once */
-        CHECK_POWER_ENABLE = 1 << 1, /* with that: trust a disabled device again if it passes */
+        CHECK_POWER_ENABLE =
+                1
+                << 1, /* with that, and shifted left by its index: trust a disabled device again if it passes */
 } CheckPowerFlags;
 
 typedef struct HostCommand {

@@ -212,6 +212,16 @@ Test(power, off_for_a_connected_peer_disables_the_device_also_after_a_restart) {
         fixture_stop(&s.t);
 }
 
+Test(power, a_disabled_device_stays_disabled_in_another_place) {
+        HostState h = {};
+
+        power_verify(&h, 1, &(PowerReading){ 77, DEVICE_OFF, PROBE_ANSWERED });
+        power_verify(&h, 0, &(PowerReading){ 77, DEVICE_ON, PROBE_ANSWERED });
+        cr_expect_not(power_device_is_trusted(&h.power.devices[0], 77));
+        power_verify(&h, 0, &(PowerReading){ 78, DEVICE_ON, PROBE_ANSWERED });
+        cr_expect(power_device_is_trusted(&h.power.devices[0], 78));
+}
+
 Test(power, a_system_uuid_that_two_hosts_share_identifies_neither) {
         Site s;
 
