@@ -208,11 +208,14 @@ static bool is_covered(const char *uuid, void *userdata) {
 
 /* Returns true while a power-off is in progress. The job's own probe does not notice what the transport or another host hears. */
 static bool watch_power_off(const Peer *p, uint64_t now_usec) {
+        const HostState *h = peer_state(p);
+
         for (const PeerDevice *device = p->devices; device < p->devices + POWER_DEVICES_MAX; device++) {
                 if (device->step != DEVICE_POWERING_OFF)
                         continue;
-                if (now_usec < p->send_by_usec &&
-                        device->reading.ticket.signs_of_life != peer_state(p)->power.signs_of_life)
+                bool is_needless = device->reading.ticket.signs_of_life != h->power.signs_of_life ||
+                                   host_states_is_down(&p->all->states, h, now_usec);
+                if (is_needless && now_usec < p->send_by_usec)
                         power_call_withdraw(&device->call);
                 return true;
         }
@@ -333,6 +336,7 @@ void peer_power_connect(Peer *p) {
         p->connected_usec = now_boottime();
         p->pinged_usec = 0;
         peer_state(p)->power.view = (PowerView){};
+        peer_state(p)->power.view_asked_usec = 0;
         peer_check_devices(p);
 }
 

@@ -275,7 +275,7 @@ static PowerVerdict check_claim(
                 return POWER_CANNOT_LAST;
         if (is_spent(h, now_usec))
                 return POWER_SPENT;
-        if (d ? d->reading.probe != PROBE_SILENT : answers_probe(h, now_usec))
+        if (answers_probe(h, now_usec) || (d && d->reading.probe != PROBE_SILENT))
                 return POWER_PROBE_NOT_SILENT;
         if (!d || was_found_off(h))
                 return POWER_NO_DEVICE;
