@@ -113,7 +113,7 @@ void peer_log_verdict(Peer *p, PowerVerdict verdict) {
                 [POWER_GATE_CLOSED] = "the start gate of this host is closed",
                 [POWER_TRANSPORT_DOWN] = "this host is not connected to corosync or the broker",
                 [POWER_CANNOT_LAST] = "this host lacks a majority, or cannot rely on that host's start gate",
-                [POWER_SPENT] = "that was done in the last ten minutes, or since it was last connected",
+                [POWER_SPENT] = "that was tried in the last ten minutes, or since it was last connected",
                 [POWER_PROBE_NOT_SILENT] = "its kernel answers, or this host cannot send the probe",
                 [POWER_TURNS_UNKNOWN] =
                         "the two hosts differ in TurnSec=, or have not compared their clocks lately",
@@ -128,5 +128,6 @@ void peer_log_verdict(Peer *p, PowerVerdict verdict) {
         if (!reason || p->logged.verdicts & 1U << verdict || !(peer_own_abilities(p) & VIEW_READS))
                 return;
         p->logged.verdicts |= 1U << verdict;
-        log_notice("Not powering %s off: %s.", peer_state(p)->name, reason);
+        log_notice(
+                "Not powering %s off: %s. %s", peer_state(p)->name, reason, host_backend(p->host)->remedy);
 }
