@@ -64,6 +64,7 @@ void doctor_check_remote(Doctor *d) {
         check_mode(d, MANAGER_CONF);
         check_mode(d, DELEGATE_CONF);
         check_mode(d, AMQP_CONF);
+        check_mode(d, POWER_CONF);
         for (size_t i = 0; i < d->health.problems.n; i++)
                 if (strstr(d->health.problems.list[i]->id, "-unreachable"))
                         refine(backend, d->health.problems.list[i]);
