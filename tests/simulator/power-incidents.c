@@ -253,6 +253,32 @@ static void begin_brief_return(Site *site, Incident *incident) {
         next_phase(site, incident, 5 * SEC, 20 * SEC, await_brief_return);
 }
 
+/* The host that has cut the power loses its services until the victim runs again, so it never learns the result. The split then outlasts
+ * the ten minutes. */
+static void end_lost_result(Site *site, Incident *incident) {
+        FOR_EACH_MACHINE(m, site)
+                restart_executor(site, m);
+        next_phase(site, incident, 700 * SEC, 700 * SEC, repair);
+}
+
+static void await_cut(Site *site, Incident *incident) {
+        const Machine *cut_by = incident->victim->cut_by;
+
+        if (cut_by) {
+                break_down(site, &site->machines[cut_by->number], MACHINE_SERVICES_DOWN);
+                next_phase(site, incident, 30 * SEC, 90 * SEC, end_lost_result);
+        } else if (site_now(site) < incident->deadline_usec)
+                next_phase(site, incident, 0, SEC, await_cut);
+        else
+                repair(site, incident);
+}
+
+static void begin_lost_result(Site *site, Incident *incident) {
+        set_isolated(site, incident->victim, true);
+        incident->deadline_usec = site_now(site) + 60 * SEC;
+        await_cut(site, incident);
+}
+
 /* --- one fault --- */
 
 static bool can_resolve(Site *site, const Machine *m, const Machine *victim) {
@@ -343,6 +369,8 @@ static void begin_incident(Site *site, Incident *incident) {
                 begin_partial_split(site, incident);
         else if (roll < 50)
                 begin_brief_return(site, incident);
+        else if (roll < 53)
+                begin_lost_result(site, incident);
         else {
                 if (roll < 65)
                         set_isolated(site, incident->victim, true);
