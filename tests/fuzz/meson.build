@@ -14,6 +14,7 @@ if want_host
                 'mounts': worker_dep,
                 'neighbour': exec_shell_dep,
                 'policy': exec_core_dep,
+                'power-conf': shared_dep,
                 'gate': gate_dep,
                 'group-file': ctl_dep,
                 'history': ctl_dep,

@@ -157,6 +157,8 @@ static const char *check_option(const HostDevice *d, const char *name, const cha
         explicit_bzero(earlier, sizeof(earlier));
         if (is_repeated)
                 return "this device has that option already; keep one of the two";
+        if (strcmp(name, "plug") == 0 && (strstr(value, " #") || strstr(value, " ;")))
+                return "the agent receives the rest of the line; move the comment to a line of its own";
         if (strcmp(name, "delay") == 0)
                 return "the hosts take turns instead of a delay; remove the option";
         if (strcmp(name, "method") == 0 && strcasecmp(value, "onoff") != 0)

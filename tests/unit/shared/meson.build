@@ -27,6 +27,7 @@ shared_tests = {
         'fence-record': [job_dep],
         'log': [shared_dep],
         'outcome': [audit_dep],
+        'power-conf': [shared_dep],
         'remote-operation': [job_dep],
         'rtnetlink': [shared_dep],
         'migration-state': [shared_dep],
