@@ -2,6 +2,7 @@
 """The part of a NETIO-230B that fence_netio uses. Started by bmc.sh: ADDRESS CHASSIS-PROGRAM HOST
 
 Like a real PDU, it reports the position of each relay, whatever the host does."""
+import re
 import socketserver
 import subprocess
 import sys
@@ -31,7 +32,7 @@ class Handler(socketserver.StreamRequestHandler):
         self.wfile.write(b"100 HELLO 00000000\r\n")
         for line in self.rfile:
             # This drops the option negotiation of telnet.
-            words = bytes(byte for byte in line if 32 <= byte < 127).decode().split()
+            words = re.sub(rb"\xff[\xfb-\xfe].|\0", b"", line, flags=re.DOTALL).decode().split()
             if words == ["quit"]:
                 return
             if words:
