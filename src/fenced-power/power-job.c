@@ -123,6 +123,9 @@ static bool switch_off(Operation *o) {
 
         record(o, "host-off", "begun", "Powering off", "");
         int status = device_run(d, "off", deadline_of(o, d->job->send_by_usec), &output);
+        if (status == -ETIMEDOUT && !is_test(o))
+                device_set_message(
+                        d, "The agent took too long. If this recurs, raise TurnSec= on all hosts");
         memcpy(failure, d->reply.message, sizeof(failure));
         if (status == 0 && strcasestr(output, "already off")) {
                 device_read(d, o->end_usec);
