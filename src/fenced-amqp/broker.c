@@ -77,30 +77,31 @@ static int check(char *why, const char *what, amqp_rpc_reply_t r) {
 
 /* --- connecting --- */
 
-static int open_socket(Broker *b, const Settings *a, struct amqp_connection_info *at, char *why) {
+static int open_socket(Broker *b, const Settings *settings, struct amqp_connection_info *at, char *why) {
         amqp_socket_t *s = amqp_ssl_socket_new(b->connection);
 
         if (!s)
                 return set_error(why, ENOMEM, "out of memory", "", 0);
         int r = amqp_ssl_socket_set_ssl_versions(s, AMQP_TLSv1_2, AMQP_TLSvLATEST);
         if (r == AMQP_STATUS_OK)
-                r = amqp_ssl_socket_set_cacert(s, a->ca_file);
+                r = amqp_ssl_socket_set_cacert(s, settings->ca_file);
         if (r != AMQP_STATUS_OK)
-                return set_status_error(why, a->ca_file, r);
-        if (a->certificate[0])
-                r = amqp_ssl_socket_set_key(s, a->certificate, a->certificate);
+                return set_status_error(why, settings->ca_file, r);
+        if (settings->certificate[0])
+                r = amqp_ssl_socket_set_key(s, settings->certificate, settings->certificate);
         if (r != AMQP_STATUS_OK)
                 return set_status_error(why, AMQP_CERTIFICATE, r);
         r = amqp_socket_open_noblock(s, at->host, at->port, &io_timeout);
         return r == AMQP_STATUS_OK ? 0 : set_status_error(why, "the broker cannot be reached", r);
 }
 
-static int log_in(Broker *b, const Settings *a, const struct amqp_connection_info *at, char *why) {
-        amqp_rpc_reply_t r = a->password.text[0]
-                                     ? amqp_login(b->connection, at->vhost, 0, FRAME_MAX, HEARTBEAT_SEC,
-                                               AMQP_SASL_METHOD_PLAIN, a->user, a->password.text)
-                                     : amqp_login(b->connection, at->vhost, 0, FRAME_MAX, HEARTBEAT_SEC,
-                                               AMQP_SASL_METHOD_EXTERNAL, a->name /* ignored */);
+static int log_in(Broker *b, const Settings *settings, const struct amqp_connection_info *at, char *why) {
+        amqp_rpc_reply_t r =
+                settings->password.text[0]
+                        ? amqp_login(b->connection, at->vhost, 0, FRAME_MAX, HEARTBEAT_SEC,
+                                  AMQP_SASL_METHOD_PLAIN, settings->user, settings->password.text)
+                        : amqp_login(b->connection, at->vhost, 0, FRAME_MAX, HEARTBEAT_SEC,
+                                  AMQP_SASL_METHOD_EXTERNAL, settings->name /* ignored */);
 
         return check(why, "the broker refused the login", r);
 }
@@ -148,20 +149,20 @@ static int make_queue(Broker *b, const char *name, char *why) {
         return check(why, "basic.consume failed on the broker", amqp_get_rpc_reply(c));
 }
 
-static int set_up(Broker *b, const Settings *a, char *why) {
+static int set_up(Broker *b, const Settings *settings, char *why) {
         struct amqp_connection_info at;
         char url[4096];
 
-        (void) snprintf(url, sizeof(url), "%s", a->url);
+        (void) snprintf(url, sizeof(url), "%s", settings->url);
         if (amqp_parse_url(url, &at) != AMQP_STATUS_OK)
-                return set_error(why, EINVAL, "invalid broker URL", a->url, strlen(a->url));
+                return set_error(why, EINVAL, "invalid broker URL", settings->url, strlen(settings->url));
         b->connection = amqp_new_connection();
         if (!b->connection || amqp_set_handshake_timeout(b->connection, &io_timeout) != AMQP_STATUS_OK ||
                 amqp_set_rpc_timeout(b->connection, &io_timeout) != AMQP_STATUS_OK)
                 return set_error(why, ENOMEM, "out of memory", "", 0);
-        int r = open_socket(b, a, &at, why);
+        int r = open_socket(b, settings, &at, why);
         if (r >= 0)
-                r = log_in(b, a, &at, why);
+                r = log_in(b, settings, &at, why);
         if (r < 0)
                 return r;
         (void) amqp_channel_open(b->connection, CHANNEL);
@@ -170,7 +171,7 @@ static int set_up(Broker *b, const Settings *a, char *why) {
                 return r;
         (void) amqp_confirm_select(b->connection, CHANNEL);
         r = check(why, "confirm.select failed on the broker", amqp_get_rpc_reply(b->connection));
-        return r < 0 ? r : make_queue(b, a->name, why);
+        return r < 0 ? r : make_queue(b, settings->name, why);
 }
 
 Broker *broker_free(Broker *b) {
@@ -188,10 +189,10 @@ Broker *broker_free(Broker *b) {
         return NULL;
 }
 
-int broker_connect(const Settings *a, Broker **ret, char why[static BROKER_WHY_SIZE]) {
+int broker_connect(const Settings *settings, Broker **ret, char why[static BROKER_WHY_SIZE]) {
         Broker *b = calloc(1, sizeof(*b));
 
-        int r = b ? set_up(b, a, why) : set_error(why, ENOMEM, "out of memory", "", 0);
+        int r = b ? set_up(b, settings, why) : set_error(why, ENOMEM, "out of memory", "", 0);
         if (r < 0 && b) {
                 b->lost = true;
                 broker_free(b);

@@ -9,23 +9,23 @@
 /* The last byte is the version. Different versions ignore each other. */
 static const uint8_t magic[3] = "FV\x01";
 
-void frame_header_write(const FrameHeader *n, uint8_t ret[static FRAME_HEADER_SIZE]) {
+void frame_header_write(const FrameHeader *header, uint8_t ret[static FRAME_HEADER_SIZE]) {
         memcpy(ret, magic, sizeof(magic));
-        ret[3] = (uint8_t) n->kind;
-        le_write(ret + 4, n->node, 4);
-        le_write(ret + 8, n->incarnation, 8);
+        ret[3] = (uint8_t) header->kind;
+        le_write(ret + 4, header->node, 4);
+        le_write(ret + 8, header->incarnation, 8);
 }
 
 int frame_header_read(const uint8_t *bytes, size_t size, FrameHeader *ret) {
         if (size < FRAME_HEADER_SIZE || memcmp(bytes, magic, sizeof(magic)) != 0 || bytes[3] == 0 ||
                 bytes[3] >= _FRAME_TYPE_MAX)
                 return -EBADMSG;
-        const FrameHeader n = { .kind = (FrameType) bytes[3],
+        const FrameHeader header = { .kind = (FrameType) bytes[3],
                 .node = (uint32_t) le_read(bytes + 4, 4),
                 .incarnation = le_read(bytes + 8, 8) };
-        if (n.node == 0)
+        if (header.node == 0)
                 return -EBADMSG;
-        *ret = n;
+        *ret = header;
         return 0;
 }
 

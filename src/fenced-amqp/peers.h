@@ -22,7 +22,7 @@ typedef struct FrameHeader {
         uint64_t incarnation; /* random; a new value means that the sender has lost its peer list */
 } FrameHeader;
 
-void frame_header_write(const FrameHeader *n, uint8_t ret[static FRAME_HEADER_SIZE]);
+void frame_header_write(const FrameHeader *header, uint8_t ret[static FRAME_HEADER_SIZE]);
 /* -EBADMSG if the header is invalid. */
 int frame_header_read(const uint8_t *bytes, size_t size, FrameHeader *ret);
 

@@ -48,36 +48,38 @@ static bool has_certificate(const char *path) {
         return stat(path, &st) >= 0 && st.st_size > 16;
 }
 
-static int complete(const SecretSource *source, Settings *a, ConfError *ret_error) {
+static int complete(const SecretSource *source, Settings *settings, ConfError *ret_error) {
         char name[HOST_NAME_MAX + 1] = "";
 
-        if (!has_certificate(a->certificate))
-                a->certificate[0] = '\0';
-        if (!a->url || (!a->certificate[0] && (!a->user || !a->password.text[0])))
+        if (!has_certificate(settings->certificate))
+                settings->certificate[0] = '\0';
+        if (!settings->url ||
+                (!settings->certificate[0] && (!settings->user || !settings->password.text[0])))
                 return conf_refuse(ret_error, source->shown, 0,
                         "does not say how to reach the broker. Write: [Amqp], Url=amqps://HOST, User=, Password=, "
                         "each on a line; or put a certificate into " AMQP_CERTIFICATE
                         "; see fenced-amqp(8)");
-        if (!a->name && (gethostname(name, sizeof(name) - 1) < 0 || !(a->name = strdup(name))))
+        if (!settings->name && (gethostname(name, sizeof(name) - 1) < 0 || !(settings->name = strdup(name))))
                 return -errno;
-        if (a->ca_file || source->checking)
+        if (settings->ca_file || source->checking)
                 return 0;
-        a->ca_file = strdup(system_ca_path());
-        return a->ca_file ? 0 : -ENOMEM;
+        settings->ca_file = strdup(system_ca_path());
+        return settings->ca_file ? 0 : -ENOMEM;
 }
 
 static int read_source(const SecretSource *source, void *ret, ConfError *ret_error) {
-        Settings a = {};
+        Settings settings = {};
 
-        (void) snprintf(a.certificate, sizeof(a.certificate), "%s/amqp.pem", source->directory);
-        int r = secret_source_parse(source, items, ELEMENTSOF(items), &a, ret_error);
+        (void) snprintf(
+                settings.certificate, sizeof(settings.certificate), "%s/amqp.pem", source->directory);
+        int r = secret_source_parse(source, items, ELEMENTSOF(items), &settings, ret_error);
         /* An objection names the line, and so is the better message. */
-        int k = r < 0 ? r : complete(source, &a, r == CONF_OBJECTION ? &(ConfError){} : ret_error);
+        int k = r < 0 ? r : complete(source, &settings, r == CONF_OBJECTION ? &(ConfError){} : ret_error);
         if (k < 0)
-                settings_done(&a);
+                settings_done(&settings);
         else
-                *(Settings *) ret = a;
-        secret_cleanse(&a.password);
+                *(Settings *) ret = settings;
+        secret_cleanse(&settings.password);
         return k < 0 ? k : r;
 }
 
@@ -105,11 +107,11 @@ int settings_check(const char *directory) {
         return secret_file_check(&file, directory, &(Settings){});
 }
 
-void settings_done(Settings *a) {
-        free(a->url);
-        free(a->user);
-        free(a->name);
-        free(a->ca_file);
-        secret_cleanse(&a->password);
-        *a = (Settings){};
+void settings_done(Settings *settings) {
+        free(settings->url);
+        free(settings->user);
+        free(settings->name);
+        free(settings->ca_file);
+        secret_cleanse(&settings->password);
+        *settings = (Settings){};
 }

@@ -20,4 +20,4 @@ int settings_read(const char *directory, Settings *ret, ConfError *ret_error);
 /* See secret_file_check(). */
 int settings_check(const char *directory);
 
-void settings_done(Settings *a);
+void settings_done(Settings *settings);

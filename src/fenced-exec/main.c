@@ -11,8 +11,7 @@
 #include "management/bus-manager.h"
 #include "manager.h"
 #include "names.h"
-#include "peers/cluster-key.h"
-#include "peers/system-uuid-file.h"
+#include "peers/cluster-config.h"
 #include "request/recovery.h"
 #include "version.h"
 

@@ -3,7 +3,7 @@ exec_inc = include_directories('.')
 
 # The logic that needs neither the event loop nor a bus, shared by the program and its tests.
 libexec_core = static_library('exec-core',
-        'peers/clocks.c', 'peers/fence-records.c', 'peers/message-layout.c', 'peers/message.c', 'peers/negotiation.c',
+        'peers/clocks.c', 'peers/fence-records.c', 'peers/message.c',
         'guests/reply.c',
         'identity/keyring.c', 'identity/replay-file.c', 'identity/replay.c', 'identity/handshake.c',
         include_directories: exec_inc, dependencies: [auth_dep, audit_dep, policy_dep])
@@ -13,11 +13,11 @@ exec_core_dep = declare_dependency(link_with: libexec_core, include_directories:
 libexec_shell = static_library('exec-shell',
         'configuration.c', 'manager.c', 'other-files.c',
         'backends/absence.c', 'backends/backend.c', 'backends/backends.c', 'backends/query.c', 'backends/location-cache.c', 'backends/resolve.c',
-        'peers/cluster-key.c', 'peers/cluster-config.c', 'peers/host-states-file.c', 'peers/host-states.c', 'peers/host-write.c', 'peers/host.c',
-        'peers/declarations.c', 'peers/hosts-declaration.c', 'peers/hosts-nodes.c',
-        'peers/disk-job.c', 'peers/hosts-command.c', 'peers/hosts-health.c', 'peers/group-digests.c',
+        'peers/cluster-config.c', 'peers/host-states-file.c', 'peers/host-states.c', 'peers/peer-backend.c',
+        'peers/declarations.c', 'peers/hosts-declaration.c',
+        'peers/hosts-command.c', 'peers/hosts-health.c',
         'peers/hosts-gate.c', 'peers/hosts-input.c', 'peers/hosts-store.c', 'peers/hosts-update.c', 'peers/hosts.c', 'peers/inventory-file.c',
-        'peers/hosts-power.c', 'peers/hosts-power-report.c', 'peers/power-client.c', 'peers/power-rules.c', 'peers/system-uuid-file.c',
+        'peers/hosts-power.c', 'peers/power-rules.c',
         'peers/inventory-sync.c', 'peers/outage-client.c', 'peers/peer-link.c', 'peers/start-permission.c',
         'backends/libvirt/events.c', 'backends/libvirt/hypervisor.c', 'backends/libvirt/libvirt.c', 'backends/libvirt/client-slots.c',
         'backends/manager/delegate.c', 'backends/manager/ovirt.c',

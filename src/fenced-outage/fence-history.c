@@ -5,20 +5,20 @@
 /* How long corosync may take to notice a power cut. A node that remains a member longer was not powered off. */
 #define DETECTION_USEC (30 * USEC_PER_SEC)
 
-static const NodeHistory *find(const FenceHistory *o, uint32_t node) {
-        for (size_t i = 0; i < o->n; i++)
-                if (o->list[i].node == node)
-                        return &o->list[i];
+static const NodeHistory *find_node(const FenceHistory *history, uint32_t node) {
+        for (size_t i = 0; i < history->n; i++)
+                if (history->list[i].node == node)
+                        return &history->list[i];
         return NULL;
 }
 
-static NodeHistory *get(FenceHistory *o, uint32_t node) {
-        NodeHistory *h = (NodeHistory *) find(o, node);
+static NodeHistory *add_node(FenceHistory *history, uint32_t node) {
+        NodeHistory *h = (NodeHistory *) find_node(history, node);
 
-        if (h || o->n == HISTORY_NODES_MAX)
+        if (h || history->n == HISTORY_NODES_MAX)
                 return h;
-        o->list[o->n] = (NodeHistory){ .node = node, .joined_ring = UINT64_MAX };
-        return &o->list[o->n++];
+        history->list[history->n] = (NodeHistory){ .node = node, .joined_ring = UINT64_MAX };
+        return &history->list[history->n++];
 }
 
 static bool is_among(const uint32_t *members, size_t n, uint32_t node) {
@@ -33,11 +33,11 @@ static bool has_shutdown_notice(const NodeHistory *h) {
 }
 
 void history_set_members(
-        FenceHistory *o, const uint32_t *members, size_t n, bool quorate, uint64_t now_usec) {
+        FenceHistory *history, const uint32_t *members, size_t n, bool quorate, uint64_t now_usec) {
         for (size_t i = 0; i < n; i++)
-                (void) get(o, members[i]);
-        for (size_t i = 0; i < o->n; i++) {
-                NodeHistory *h = &o->list[i];
+                (void) add_node(history, members[i]);
+        for (size_t i = 0; i < history->n; i++) {
+                NodeHistory *h = &history->list[i];
                 bool is_member = is_among(members, n, h->node);
 
                 if (h->is_member && !is_member) {
@@ -45,7 +45,7 @@ void history_set_members(
                         h->left_cleanly = false;
                 }
                 if (is_member && !h->is_member)
-                        h->joined_ring = o->ring;
+                        h->joined_ring = history->ring;
                 else if (!is_member && !quorate)
                         h->joined_ring = UINT64_MAX;
                 if ((is_member && !h->is_member) || !quorate)
@@ -53,20 +53,20 @@ void history_set_members(
                 h->off = !is_member && quorate && (h->off || has_shutdown_notice(h));
                 h->is_member = is_member;
         }
-        o->quorate = quorate;
-        o->changed_usec = now_usec;
+        history->quorate = quorate;
+        history->changed_usec = now_usec;
 }
 
-bool history_record_fence(FenceHistory *o, const FenceStatus *f, uint64_t now_usec) {
-        NodeHistory *h = get(o, f->node);
+bool history_record_fence(FenceHistory *history, const FenceStatus *f, uint64_t now_usec) {
+        NodeHistory *h = add_node(history, f->node);
 
-        if (!h || !o->quorate || h->off)
+        if (!h || !history->quorate || h->off)
                 return false;
         if (!h->settled && !f->pending) {
                 /* Start-up fencing can complete before the first poll. If this node requested it and no node has joined
                  * or left since, the target cannot have rejoined. Pacemaker's times are whole seconds. */
                 bool is_new = !h->is_member && h->left_usec == 0 && f->requested_here &&
-                              now_usec + USEC_PER_SEC >= o->changed_usec + f->ago_usec;
+                              now_usec + USEC_PER_SEC >= history->changed_usec + f->ago_usec;
 
                 h->settled = true;
                 h->n_old = f->n - is_new;
@@ -84,43 +84,43 @@ bool history_record_fence(FenceHistory *o, const FenceStatus *f, uint64_t now_us
         return h->off;
 }
 
-bool history_record_shutdown(FenceHistory *o, uint32_t node, uint64_t ring) {
-        NodeHistory *h = (NodeHistory *) find(o, node);
+bool history_record_shutdown(FenceHistory *history, uint32_t node, uint64_t ring) {
+        NodeHistory *h = (NodeHistory *) find_node(history, node);
 
         if (!h || h->off)
                 return false;
         h->shutdown_ring = ring;
-        h->off = !h->is_member && o->quorate && has_shutdown_notice(h);
+        h->off = !h->is_member && history->quorate && has_shutdown_notice(h);
         return h->off;
 }
 
-void history_record_joins(FenceHistory *o, const uint32_t *joined, size_t n) {
-        for (size_t i = 0; i < o->n; i++)
-                if (is_among(joined, n, o->list[i].node))
-                        o->list[i].is_member = false;
+void history_record_joins(FenceHistory *history, const uint32_t *joined, size_t n) {
+        for (size_t i = 0; i < history->n; i++)
+                if (is_among(joined, n, history->list[i].node))
+                        history->list[i].is_member = false;
 }
 
-bool history_is_member(const FenceHistory *o, uint32_t node) {
-        const NodeHistory *h = find(o, node);
+bool history_is_member(const FenceHistory *history, uint32_t node) {
+        const NodeHistory *h = find_node(history, node);
 
         return h && h->is_member;
 }
 
-bool history_is_off(const FenceHistory *o, uint32_t node) {
-        const NodeHistory *h = find(o, node);
+bool history_is_off(const FenceHistory *history, uint32_t node) {
+        const NodeHistory *h = find_node(history, node);
 
         return h && h->off;
 }
 
-bool history_is_pending(const FenceHistory *o, uint32_t node) {
-        const NodeHistory *h = find(o, node);
+bool history_is_pending(const FenceHistory *history, uint32_t node) {
+        const NodeHistory *h = find_node(history, node);
 
-        return o->quorate && !(h && (h->is_member || h->off || h->left_cleanly));
+        return history->quorate && !(h && (h->is_member || h->off || h->left_cleanly));
 }
 
-bool history_needs_poll(const FenceHistory *o) {
-        for (size_t i = 0; i < o->n && o->quorate; i++)
-                if (!o->list[i].settled || (!o->list[i].is_member && !o->list[i].off))
+bool history_needs_poll(const FenceHistory *history) {
+        for (size_t i = 0; i < history->n && history->quorate; i++)
+                if (!history->list[i].settled || (!history->list[i].is_member && !history->list[i].off))
                         return true;
         return false;
 }

@@ -7,9 +7,9 @@
 #include "ipc-server.h"
 #include "log.h"
 #include "pacemaker.h"
-#include "sbd-group.h"
 #include "state-file.h"
 
+#include <corosync/cpg.h>
 #include <corosync/quorum.h>
 #include <poll.h>
 #include <stdio.h>
@@ -73,6 +73,41 @@ static void notify(Watch *w) {
                 return;
         w->reported = reply;
         ipc_server_broadcast(&w->server, IPC_OUTAGE_REPLY, &reply, sizeof(reply));
+}
+
+/* --- sbd --- */
+
+/* Never join it: with two_node, sbd counts the members to decide whether to reset its host. */
+static const char sbd_group[] = "sbd:cluster";
+
+/* Pacemaker's library includes the NUL in the length. */
+static bool is_sbd(const struct cpg_name *name) {
+        return name->length == sizeof(sbd_group) && memcmp(name->value, sbd_group, sizeof(sbd_group)) == 0;
+}
+
+static size_t read_sbd_members(cpg_handle_t corosync, uint32_t *ret, size_t max) {
+        struct cpg_iteration_description_t member;
+        cpg_iteration_handle_t iteration;
+        size_t n = 0;
+
+        if (cpg_iteration_initialize(corosync, CPG_ITERATION_ALL, NULL, &iteration) != CS_OK)
+                return 0;
+        while (n < max && cpg_iteration_next(iteration, &member) == CS_OK)
+                if (is_sbd(&member.group))
+                        ret[n++] = member.nodeid;
+        (void) cpg_iteration_finalize(iteration);
+        return n;
+}
+
+/* Returns the nodes on which sbd is connected to corosync; none if that cannot be read. */
+static size_t sbd_group_read(uint32_t *ret, size_t max) {
+        cpg_handle_t corosync;
+
+        if (cpg_initialize(&corosync, &(cpg_callbacks_t){}) != CS_OK)
+                return 0;
+        size_t n = read_sbd_members(corosync, ret, max);
+        (void) cpg_finalize(corosync);
+        return n;
 }
 
 /* --- Pacemaker --- */
@@ -263,19 +298,19 @@ static int on_query(int fd, void *userdata) {
 static int run(Watch *w) {
         int r = sd_event_new(&w->event);
 
-        if (r >= 0)
-                r = sd_event_add_time(w->event, &w->poll_timer, CLOCK_BOOTTIME, UINT64_MAX,
-                        100 * USEC_PER_MSEC, on_poll_timer, w);
-        if (r >= 0)
-                r = sd_event_source_set_enabled(w->poll_timer, SD_EVENT_OFF);
+        if (r < 0)
+                return log_error_errno(r, "Cannot create the event loop: %m");
+        r = sd_event_add_time(
+                w->event, &w->poll_timer, CLOCK_BOOTTIME, UINT64_MAX, 100 * USEC_PER_MSEC, on_poll_timer, w);
         if (r < 0)
                 return log_error_errno(r, "Cannot create the event loop: %m");
         if (sd_listen_fds(true) != 1)
                 return log_error_errno(ENOTCONN, "No socket was passed. Start fence-virt-outage.socket");
         r = connect_corosync(w);
+        if (r < 0)
+                return r;
         w->server = (IpcServer){ on_query, w };
-        if (r >= 0)
-                r = ipc_server_start(&w->server, w->event, SD_LISTEN_FDS_START);
+        r = ipc_server_start(&w->server, w->event, SD_LISTEN_FDS_START);
         return r < 0 ? r : sd_event_loop(w->event);
 }
 

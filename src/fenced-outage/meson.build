@@ -3,4 +3,4 @@
 liboutage = static_library('outage', 'fence-history.c', 'pacemaker.c', 'power-agents.c', 'sbd.c', 'state-file.c', dependencies: [shared_dep, xml_dep])
 outage_dep = declare_dependency(link_with: liboutage, include_directories: include_directories('.'), dependencies: [shared_dep, xml_dep])
 
-executable('fenced-outage', 'main.c', 'sbd-group.c', dependencies: [outage_dep, ipc_server_dep, libcpg, libquorum], install: true, install_dir: libexecdir)
+executable('fenced-outage', 'main.c', dependencies: [outage_dep, ipc_server_dep, libcpg, libquorum], install: true, install_dir: libexecdir)

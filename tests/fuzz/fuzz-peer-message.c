@@ -5,8 +5,7 @@
 
 #include <string.h>
 
-#include "peers/message-layout.h"
-#include "peers/negotiation.h"
+#include "peers/message.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())
 

@@ -172,7 +172,7 @@ static void send_declaration(World *w, Host *from, Host *to, const HostState *s)
         network_send(w, from, to, on_declaration, m, sizeof(*m) + size);
 }
 
-/* --- host states, as in hosts-nodes.c and hosts-update.c --- */
+/* --- host states, as in hosts-input.c and hosts-update.c --- */
 
 static void remove_peer(World *w, Host *h, HostState *s) {
         Link *link = &h->links[s->record.node - 1];

@@ -4,7 +4,7 @@
 /* Judges one target from a finished survey: could it be fenced now, after a crash, and after a failure of its host? No I/O. */
 
 #include "management/survey.h"
-#include "peers/hosts-health.h"
+#include "peers/hosts.h"
 #include "request/dry-run.h"
 
 typedef struct Assessment {

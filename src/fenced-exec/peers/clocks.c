@@ -33,6 +33,8 @@ uint64_t clocks_latest(const Clocks *c, uint64_t usec) {
         return shift(usec, c->ahead_most);
 }
 
-uint64_t lease_deadline(const Lease *t, uint64_t incarnation) {
-        return t->incarnation == incarnation && t->left_usec > 0 ? t->written_usec + t->left_usec : 0;
+uint64_t lease_deadline(const Lease *lease, uint64_t incarnation) {
+        return lease->incarnation == incarnation && lease->left_usec > 0
+                       ? lease->written_usec + lease->left_usec
+                       : 0;
 }

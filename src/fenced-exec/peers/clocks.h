@@ -28,4 +28,4 @@ typedef struct Lease {
 } Lease;
 
 /* The latest time at which the peer may start the request. 0: never. */
-uint64_t lease_deadline(const Lease *t, uint64_t incarnation);
+uint64_t lease_deadline(const Lease *lease, uint64_t incarnation);

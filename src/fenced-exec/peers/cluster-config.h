@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Loads the list of hosts and the key for peer messages, from corosync's configuration or from [Amqp] Hosts=. */
+/* Loads the list of hosts and the key for peer messages, from corosync's configuration or from [Amqp] Hosts=, and this host's IDs. */
 
 #include "auth.h"
+#include "conf.h"
 #include "corosync-conf.h"
 #include "peers/message.h"
 #include "system-uuid.h"
@@ -39,3 +40,13 @@ Cluster *cluster_without_nodes(const ClusterKind *kind, const char *credentials)
 
 /* True if transport and key are the same. */
 bool cluster_has_same_link(const Cluster *a, const Cluster *b);
+
+#define COROSYNC_KEY "/etc/corosync/authkey"
+
+/* As root. The key is COROSYNC_KEY if that exists, as in release 0.1.0, and else what corosync.conf names in keyfile: or key:. */
+int cluster_key_check(ConfError *ret_error);
+/* As root: makes the key readable for the executor. No key is not an error here. */
+int cluster_key_copy(void);
+
+/* As root, at each start and reload: makes the system UUID readable for the executor. An invalid override is logged, and the host then has no UUID. */
+int system_uuid_copy(void);

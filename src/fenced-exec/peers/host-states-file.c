@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "peers/host-states-file.h"
+#include "peers/host-states.h"
 
 #include "text-file.h"
 

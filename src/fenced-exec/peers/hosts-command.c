@@ -6,8 +6,7 @@
 #include "host-command.h"
 #include "log.h"
 #include "peers/hosts-private.h"
-#include "peers/message-layout.h"
-#include "peers/negotiation.h"
+#include "peers/message.h"
 #include "text-file.h"
 
 #include <inttypes.h>
@@ -38,120 +37,121 @@ static void print_expiry(FILE *f, const HostRecord *r) {
 }
 
 static void print_peer(FILE *f, int width, const Peer *p) {
-        const HostState *s = peer_state(p);
-        const Backend *b = host_backend(p->host);
-        const char *detail = b->off             ? evidence_to_string((Evidence) s->record.evidence)
+        const HostState *h = peer_state(p);
+        const Backend *b = peer_backend(p);
+        const char *detail = b->off             ? evidence_to_string((Evidence) h->record.evidence)
                              : b->unresponsive  ? b->remedy
                              : b->last_error[0] ? b->last_error
                                                 : "-";
 
-        (void) fprintf(f, "%-*s  %-10u  %-12s  %s", width, s->name, s->record.node, peer_state_to_string(p),
+        (void) fprintf(f, "%-*s  %-10u  %-12s  %s", width, h->name, h->record.node, peer_state_to_string(p),
                 detail);
-        if (b->off && !s->record.lasting) {
+        if (b->off && !h->record.lasting) {
                 (void) fputs(", expires at ", f);
-                print_expiry(f, &s->record);
+                print_expiry(f, &h->record);
         }
         (void) fputc('\n', f);
 }
 
-static int list(const Hosts *all, FILE *f) {
+static int list_hosts(const Hosts *hosts, FILE *f) {
         size_t width = strlen("HOST");
 
-        for (size_t i = 0; i < all->states.n; i++)
-                if (strlen(all->states.peers[i].name) > width)
-                        width = strlen(all->states.peers[i].name);
+        for (size_t i = 0; i < hosts->states.n; i++)
+                if (strlen(hosts->states.peers[i].name) > width)
+                        width = strlen(hosts->states.peers[i].name);
         (void) fprintf(f, "%-*s  %-10s  %-12s  DETAIL\n", (int) width, "HOST", "NODE ID", "STATE");
-        for (size_t i = 0; i < all->n; i++)
-                print_peer(f, (int) width, all->peers[i]);
-        if (all->states.own.gate != GATE_HOOK)
+        for (size_t i = 0; i < hosts->n; i++)
+                print_peer(f, (int) width, hosts->peers[i]);
+        if (hosts->states.own.gate != GATE_HOOK)
                 (void) fputs("\nThis host has no start gate; see fenced-gate(8).", f);
         else
                 (void) fprintf(f, "\nThe start gate of this host is %s%s",
-                        all->states.gate_open ? "open." : "closed: ", all->gate_reason);
-        for (size_t i = 0; i < all->n; i++)
-                if (all->peers[i]->warning[0])
-                        (void) fprintf(f, "\nWarning: %s.", all->peers[i]->warning);
+                        hosts->states.gate_open ? "open." : "closed: ", hosts->gate_reason);
+        for (size_t i = 0; i < hosts->n; i++)
+                if (hosts->peers[i]->warning[0])
+                        (void) fprintf(f, "\nWarning: %s.", hosts->peers[i]->warning);
         return 0;
 }
 
 static int refuse_running(const Peer *p, FILE *f) {
         /* The broker notices a dead host when a message cannot be delivered. */
-        host_write(p->host, MESSAGE_PING, &(HostCall){}, NULL, NULL);
+        peer_write(p->host, MESSAGE_PING, &(PeerCall){}, NULL, NULL);
         return print_reply(f, EBUSY,
                 "Command refused: %s is %s, so it is running. If it has just lost power, try again in half a minute.",
-                peer_state(p)->name, p->all->paths->outage ? "in the cluster" : "connected to the broker");
+                peer_state(p)->name, p->hosts->paths->outage ? "in the cluster" : "connected to the broker");
 }
 
 /* True if a domain can be fenced from here, but the peer has not declared that its gate holds it. */
 static bool has_undeclared_member(const Peer *p) {
-        const Dispatcher *d = p->all->dispatcher;
+        const Dispatcher *dispatcher = p->hosts->dispatcher;
 
-        for (size_t i = 0; i < d->inventory.n; i++) {
-                const KnownDomain *k = &d->inventory.list[i];
+        for (size_t i = 0; i < dispatcher->inventory.n; i++) {
+                const KnownDomain *known = &dispatcher->inventory.list[i];
+                const PolicyDomain domain = { known->name, known->uuid, known->labels };
+                bool is_member = policy_has_member(dispatcher->rules.policy, &domain) &&
+                                 !policy_protects(dispatcher->rules.policy, &domain);
 
-                if (k->flags & (DOMAIN_PRESENT | DOMAIN_TRANSIENT) &&
-                        policy_has_member(d->rules.policy, &(PolicyDomain){ k->name, k->uuid, k->labels }) &&
-                        !policy_protects(d->rules.policy, &(PolicyDomain){ k->name, k->uuid, k->labels }) &&
-                        !peer_down_covers(p, k->uuid))
+                if (known->flags & (DOMAIN_PRESENT | DOMAIN_TRANSIENT) && is_member &&
+                        !peer_down_covers(p, known->uuid))
                         return true;
         }
         return false;
 }
 
-static const char *why_evidence_expires(const HostStates *all, const HostState *s) {
-        if (s->record.gate < GATE_QUORUM)
+static const char *why_evidence_expires(const HostStates *states, const HostState *h) {
+        if (h->record.gate < GATE_QUORUM)
                 return "that host has declared no start gate";
-        if (host_states_counts_others(all, s))
+        if (host_states_counts_others(states, h))
                 return "that host counts other hosts than this one";
-        if (s->record.digest != 0 && (s->awaits_report || !host_has_current_copy(s)))
+        if (h->record.digest != 0 && (h->awaits_report || !host_has_current_copy(h)))
                 return "that host has not declared its start gate to this one since it last ran";
         return "this host is not connected to a majority of the hosts";
 }
 
-static int confirm(Peer *p, FILE *f) {
-        HostState *s = peer_state(p);
+static int confirm_off(Peer *p, FILE *f) {
+        HostState *h = peer_state(p);
 
-        if (host_states_confirm(&p->all->states, s, now_boottime()) < 0)
+        if (host_states_confirm(&p->hosts->states, h, now_boottime()) < 0)
                 return refuse_running(p, f);
         if (has_undeclared_member(p))
-                s->record.until_usec = now_boottime() + CONFIRMATION_USEC;
-        if (s->record.until_usec == 0)
-                (void) fprintf(f, "The guests of %s now count as off, until it rejoins.", s->name);
-        else if (s->record.lasting) {
+                h->record.until_usec = now_boottime() + CONFIRMATION_USEC;
+        if (h->record.until_usec == 0)
+                (void) fprintf(f, "The guests of %s now count as off, until it rejoins.", h->name);
+        else if (h->record.lasting) {
                 (void) fprintf(f,
                         "The guests of %s now count as off, until it rejoins. Keep it powered off for ten minutes: for the group members that it has not declared, this confirmation expires at ",
-                        s->name);
-                print_expiry(f, &s->record);
+                        h->name);
+                print_expiry(f, &h->record);
         } else {
                 (void) fprintf(f,
                         "The guests of %s now count as off. Keep it powered off for ten minutes: this confirmation expires at ",
-                        s->name);
-                print_expiry(f, &s->record);
-                (void) fprintf(f, ", because %s.", why_evidence_expires(&p->all->states, s));
+                        h->name);
+                print_expiry(f, &h->record);
+                (void) fprintf(f, ", because %s.", why_evidence_expires(&p->hosts->states, h));
         }
         return 0;
 }
 
-static int forget(Peer *p, FILE *f) {
-        HostState *s = peer_state(p);
+static int forget_peer(Peer *p, FILE *f) {
+        HostState *h = peer_state(p);
 
-        if (s->configured)
-                return print_reply(f, EEXIST, "Cannot forget %s: remove it from %s first.", s->name,
-                        p->all->cluster->kind->nodes);
-        if (host_states_forget(s) < 0)
+        if (h->configured)
+                return print_reply(f, EEXIST, "Cannot forget %s: remove it from %s first.", h->name,
+                        p->hosts->cluster->kind->nodes);
+        if (host_states_forget(h) < 0)
                 return refuse_running(p, f);
-        return print_reply(f, 0, "Forgot %s. Its guests count as off from now on.", s->name);
+        return print_reply(f, 0, "Forgot %s. Its guests count as off from now on.", h->name);
 }
 
-static int withdraw(Peer *p, FILE *f) {
-        HostState *s = peer_state(p);
+static int withdraw_evidence(Peer *p, FILE *f) {
+        HostState *h = peer_state(p);
 
-        host_states_withdraw(s);
-        s->fence_used = true; /* also a verdict of Pacemaker that could not be applied yet */
-        return print_reply(f, 0, "%s does not count as down any more.", s->name);
+        host_states_withdraw(h);
+        h->fence_used = true; /* also a verdict of Pacemaker that could not be applied yet */
+        return print_reply(f, 0, "%s does not count as down any more.", h->name);
 }
 
-static int describe(const Peer *p, FILE *f) {
+static int describe_peer(const Peer *p, FILE *f) {
         const PowerJob job = peer_power_job(p);
 
         (void) fprintf(f, "Name=%s\nState=%s\n", job.host, peer_state_to_string(p));
@@ -195,11 +195,11 @@ static int check_power(Peer *p, uint32_t flags, FILE *f) {
                 for (size_t i = 0; i < POWER_DEVICES_MAX; i++)
                         if (flags & CHECK_POWER_ENABLE << i && h->power.devices[i].disabled != 0)
                                 h->power.devices[i] = (PowerDevice){};
-                hosts_power_find_configuration(p->all);
+                hosts_power_find_configuration(p->hosts);
                 peer_check_devices(p);
                 return 0;
         }
-        for (size_t i = 0; p->all->power.is_configured && i < POWER_DEVICES_MAX; i++)
+        for (size_t i = 0; p->hosts->power.is_configured && i < POWER_DEVICES_MAX; i++)
                 if (p->devices[i].check_usec == 0) {
                         (void) fprintf(f, "The check of the power devices of %s has not ended.", h->name);
                         return EAGAIN;
@@ -207,43 +207,43 @@ static int check_power(Peer *p, uint32_t flags, FILE *f) {
         return list_devices(p, f);
 }
 
-static Peer *find_by_name(const Hosts *all, const char *name) {
-        uint32_t node = nodes_find(&all->cluster->nodes, name);
+static Peer *find_by_name(const Hosts *hosts, const char *name) {
+        uint32_t node = nodes_find(&hosts->cluster->nodes, name);
 
-        for (size_t i = 0; node == 0 && i < all->states.n; i++)
-                if (strcmp(all->states.peers[i].name, name) == 0 ||
-                        all->states.peers[i].record.node == node_id_parse(name))
-                        node = all->states.peers[i].record.node;
-        return hosts_find(all, node);
+        for (size_t i = 0; node == 0 && i < hosts->states.n; i++)
+                if (strcmp(hosts->states.peers[i].name, name) == 0 ||
+                        hosts->states.peers[i].record.node == node_id_parse(name))
+                        node = hosts->states.peers[i].record.node;
+        return hosts_find(hosts, node);
 }
 
-static int execute_for_peer(Hosts *all, const HostCommand *c, FILE *f) {
-        Peer *p = find_by_name(all, c->name);
+static int execute_for_peer(Hosts *hosts, const HostCommand *command, FILE *f) {
+        Peer *p = find_by_name(hosts, command->name);
 
-        if (all->ring == 0 && event_now(all->dispatcher->event) < all->started_usec + STARTUP_USEC)
+        if (hosts->ring == 0 && event_now(hosts->dispatcher->event) < hosts->started_usec + STARTUP_USEC)
                 return print_reply(f, EAGAIN, "The executor is still starting. Try again.");
-        if (!p && nodes_find(&all->cluster->nodes, c->name) != 0)
-                return print_reply(
-                        f, EINVAL, "Command refused: %s is this host, or a voting-only node.", c->name);
+        if (!p && nodes_find(&hosts->cluster->nodes, command->name) != 0)
+                return print_reply(f, EINVAL, "Command refused: %s is this host, or a voting-only node.",
+                        command->name);
         if (!p)
                 return print_reply(f, ENOENT,
                         "%s has no host \"%s\". To list the hosts, run: fence-virtctl host",
-                        all->cluster->kind->nodes, c->name);
-        if (c->verb == HOST_DESCRIBE)
-                return describe(p, f);
-        if (c->verb == HOST_CHECK_POWER)
-                return check_power(p, c->flags, f);
-        int error = c->verb == HOST_OFF      ? confirm(p, f)
-                    : c->verb == HOST_FORGET ? forget(p, f)
-                                             : withdraw(p, f);
+                        hosts->cluster->kind->nodes, command->name);
+        if (command->verb == HOST_DESCRIBE)
+                return describe_peer(p, f);
+        if (command->verb == HOST_CHECK_POWER)
+                return check_power(p, command->flags, f);
+        int error = command->verb == HOST_OFF      ? confirm_off(p, f)
+                    : command->verb == HOST_FORGET ? forget_peer(p, f)
+                                                   : withdraw_evidence(p, f);
 
-        for (size_t i = 0; error == 0 && i < all->n; i++) {
-                const Peer *other = all->peers[i];
-                const Backend *b = host_backend(other->host);
+        for (size_t i = 0; error == 0 && i < hosts->n; i++) {
+                const Peer *other = hosts->peers[i];
+                const Backend *b = peer_backend(other);
+                bool gets_report = !b->unresponsive && peer_version(other) >= PEER_VERSION_STATES &&
+                                   hosts_own_epoch_is_stored(hosts);
 
-                if (other != p && !b->off &&
-                        (b->unresponsive || host_version(other->host) < PEER_VERSION_STATES ||
-                                !hosts_own_epoch_is_stored(all)))
+                if (other != p && !b->off && !gets_report)
                         (void) fprintf(f,
                                 "\n%s was not notified. If it is running, run the same command there.",
                                 b->address);
@@ -252,62 +252,62 @@ static int execute_for_peer(Hosts *all, const HostCommand *c, FILE *f) {
 }
 
 /* An older release takes SHUTDOWN to cover all domains until the next boot. */
-static void notify_older_peers(const Hosts *all) {
-        const ShutdownNotice notice = { all->states.own.node, all->ring };
+static void notify_older_peers(const Hosts *hosts) {
+        const ShutdownNotice notice = { hosts->states.own.node, hosts->ring };
 
-        for (size_t i = 0; i < all->n; i++) {
-                Host *h = all->peers[i]->host;
+        for (size_t i = 0; i < hosts->n; i++) {
+                PeerBackend *h = hosts->peers[i]->host;
 
-                if (host_id(h) && host_version(h) < PEER_VERSION_STATES &&
-                        text_file_write(path_join(all->paths->gate_dir, GATE_FINAL).text, "", false) >= 0)
-                        host_write(h, MESSAGE_SHUTDOWN, &(HostCall){}, &shutdown_layout, &notice);
+                if (h->connected && h->version < PEER_VERSION_STATES &&
+                        text_file_write(path_join(hosts->paths->gate_dir, GATE_FINAL).text, "", false) >= 0)
+                        peer_write(h, MESSAGE_SHUTDOWN, &(PeerCall){}, &shutdown_layout, &notice);
         }
 }
 
-static int leave(Hosts *all, const HostCommand *c, FILE *f) {
-        uint32_t flags = c->flags;
+static int enter_maintenance(Hosts *hosts, const HostCommand *command, FILE *f) {
+        uint32_t flags = command->flags;
         bool connected = false;
 
-        for (size_t i = 0; i < all->states.n; i++)
-                connected = connected || all->states.peers[i].connected;
-        if (!all->paths->outage && !(flags & LEAVE_SHUTDOWN))
+        for (size_t i = 0; i < hosts->states.n; i++)
+                connected = connected || hosts->states.peers[i].connected;
+        if (!hosts->paths->outage && !(flags & LEAVE_SHUTDOWN))
                 return print_reply(f, EINVAL, "the AMQP backend does not depend on corosync");
-        if (all->states.own.gate == GATE_HOOK &&
-                strtoull(c->name, NULL, 10) != all->declaration.stored_digest)
+        if (hosts->states.own.gate == GATE_HOOK &&
+                strtoull(command->name, NULL, 10) != hosts->declaration.stored_digest)
                 return print_reply(f, ESTALE,
                         "the declaration of the start gate is being changed, or cannot be written");
-        const char *why = connected ? hosts_gate_close(all) : "no other host is connected";
+        const char *why = connected ? hosts_gate_close(hosts) : "no other host is connected";
         if (why)
                 return print_reply(f, EINVAL, "%s", why);
-        if (flags == (LEAVE_SHUTDOWN | LEAVE_EMPTY) && all->ring > 0)
-                notify_older_peers(all);
+        if (flags == (LEAVE_SHUTDOWN | LEAVE_EMPTY) && hosts->ring > 0)
+                notify_older_peers(hosts);
         return 0;
 }
 
-static int check_settled(const Hosts *all) {
-        for (size_t i = 0; i < all->states.n; i++)
-                if (all->states.peers[i].connected && !all->states.peers[i].synced)
+static int check_settled(const Hosts *hosts) {
+        for (size_t i = 0; i < hosts->states.n; i++)
+                if (hosts->states.peers[i].connected && !hosts->states.peers[i].synced)
                         return EAGAIN;
-        return all->admitted_usec > 0 || !hosts_own_epoch_is_stored(all) ? EAGAIN : 0;
+        return hosts->admitted_usec > 0 || !hosts_own_epoch_is_stored(hosts) ? EAGAIN : 0;
 }
 
 /* Returns the errno for the reply. */
-static int execute(Hosts *all, const HostCommand *c, FILE *f) {
-        switch (c->verb) {
+static int execute_command(Hosts *hosts, const HostCommand *command, FILE *f) {
+        switch (command->verb) {
         case HOST_LIST:
-                return list(all, f);
+                return list_hosts(hosts, f);
         case HOST_OFF:
         case HOST_UNKNOWN:
         case HOST_FORGET:
         case HOST_DESCRIBE:
         case HOST_CHECK_POWER:
-                return execute_for_peer(all, c, f);
+                return execute_for_peer(hosts, command, f);
         case HOST_LEAVE:
-                return leave(all, c, f);
+                return enter_maintenance(hosts, command, f);
         case HOST_START:
-                return start_permission_poll(&all->start_permission, all->dispatcher, all, c->name, f);
+                return start_permission_poll(hosts, command->name, f);
         case HOST_SETTLED:
-                return check_settled(all);
+                return check_settled(hosts);
         default:
                 return print_reply(f, EOPNOTSUPP,
                         "Unknown command. Restart " EXECUTOR_UNIT " to complete the upgrade.");
@@ -315,11 +315,11 @@ static int execute(Hosts *all, const HostCommand *c, FILE *f) {
 }
 
 static int on_command(int fd, void *userdata) {
-        Hosts *all = userdata;
+        Hosts *hosts = userdata;
         struct ucred peer = {};
         HostReply reply = {};
-        HostCommand c;
-        int r = ipc_recv(fd, IPC_HOST_COMMAND, &c, sizeof(c), MSG_DONTWAIT, NULL);
+        HostCommand command;
+        int r = ipc_recv(fd, IPC_HOST_COMMAND, &command, sizeof(command), MSG_DONTWAIT, NULL);
 
         if (r < 0)
                 return r;
@@ -329,30 +329,30 @@ static int on_command(int fd, void *userdata) {
         /* The client has timed out, and told the operator that the command failed. */
         if (recv(fd, &(char){ 0 }, 1, MSG_DONTWAIT | MSG_PEEK) == 0)
                 return -ECONNRESET;
-        c.name[sizeof(c.name) - 1] = '\0';
+        command.name[sizeof(command.name) - 1] = '\0';
         FILE *f = fmemopen(reply.text, sizeof(reply.text) - 1, "w");
         if (!f)
                 return -ENOMEM;
-        hosts_update(all);
-        reply.error = (uint32_t) execute(all, &c, f);
+        hosts_update(hosts);
+        reply.error = (uint32_t) execute_command(hosts, &command, f);
         (void) fclose(f);
-        hosts_update(all);
+        hosts_update(hosts);
         return ipc_send(fd, IPC_FRAMED, IPC_HOST_REPLY, &reply, sizeof(reply), MSG_DONTWAIT);
 }
 
-int hosts_listen(Hosts *all) {
+int hosts_listen(Hosts *hosts) {
         _cleanup_close_ int fd = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
         struct sockaddr_un sa = { .sun_family = AF_UNIX };
 
         if (fd < 0)
                 return -errno;
         tzset(); /* otherwise the first command would read /etc/localtime */
-        (void) snprintf(sa.sun_path, sizeof(sa.sun_path), "%s/" HOSTS_SOCKET_NAME, all->paths->run_dir);
+        (void) snprintf(sa.sun_path, sizeof(sa.sun_path), "%s/" HOSTS_SOCKET_NAME, hosts->paths->run_dir);
         (void) unlink(sa.sun_path);
         if (bind(fd, (const void *) &sa, sizeof(sa)) < 0 || listen(fd, IPC_CLIENTS_MAX) < 0)
                 return -errno;
-        all->commands = (IpcServer){ on_command, all };
-        int r = ipc_server_start(&all->commands, all->dispatcher->event, fd);
+        hosts->commands = (IpcServer){ on_command, hosts };
+        int r = ipc_server_start(&hosts->commands, hosts->dispatcher->event, fd);
         if (r >= 0)
                 fd = -1;
         return r;

@@ -5,7 +5,7 @@
 #include "gate.h"
 #include "log.h"
 #include "peers/hosts-private.h"
-#include "peers/negotiation.h"
+#include "peers/message.h"
 #include "text-file.h"
 
 #include <string.h>
@@ -18,38 +18,39 @@ MachineText machine_text(const HostId *id) {
         return machine;
 }
 
-static int build(const Hosts *all, const Policy *policy, Declaration *ret) {
-        int r = declaration_of_host(&all->states, policy, &all->dispatcher->inventory, ret);
+static int build_declaration(const Hosts *hosts, const Policy *policy, Declaration *ret) {
+        int r = declaration_of_host(&hosts->states, policy, &hosts->dispatcher->inventory, ret);
 
         if (r < 0)
                 return r;
-        memcpy(ret->machine, machine_text(&all->cluster->me).text, sizeof(ret->machine));
-        memcpy(ret->system_uuid, all->cluster->system_uuid, sizeof(ret->system_uuid));
-        ret->turn_usec = all->dispatcher->rules.settings ? all->dispatcher->rules.settings->turn_usec : 0;
+        memcpy(ret->machine, machine_text(&hosts->cluster->me).text, sizeof(ret->machine));
+        memcpy(ret->system_uuid, hosts->cluster->system_uuid, sizeof(ret->system_uuid));
+        ret->turn_usec =
+                hosts->dispatcher->rules.settings ? hosts->dispatcher->rules.settings->turn_usec : 0;
         return 0;
 }
 
 /* The peers may still rely on the list of release 0.2.0. */
-static int import_old_list(Hosts *all) {
+static int import_old_list(Hosts *hosts) {
         _cleanup_(declaration_done) Declaration old = {};
         _cleanup_(policy_unrefp) Policy *policy = NULL;
         _cleanup_free_ char *text = NULL;
-        int r = text_file_read(path_join(all->paths->state_dir, GATE_FENCEABLE).text, &text);
+        int r = text_file_read(path_join(hosts->paths->state_dir, GATE_FENCEABLE).text, &text);
 
         if (r < 0)
                 return r == -ENOMEM ? r : 0;
         r = policy_parse_fenceable(text, &policy);
         if (r < 0)
                 return r;
-        r = build(all, policy, &old);
-        return r < 0 ? r : own_declaration_hold(&all->declaration, &old);
+        r = build_declaration(hosts, policy, &old);
+        return r < 0 ? r : own_declaration_hold(&hosts->declaration, &old);
 }
 
-int hosts_load_own_declaration(Hosts *all) {
-        const Path path = path_join(all->paths->state_dir, GATE_DECLARATION);
+int hosts_load_own_declaration(Hosts *hosts) {
+        const Path path = path_join(hosts->paths->state_dir, GATE_DECLARATION);
         _cleanup_free_ char *text = NULL;
         int read = text_file_read(path.text, &text);
-        int r = own_declaration_load(&all->declaration, &all->states, text);
+        int r = own_declaration_load(&hosts->declaration, &hosts->states, text);
 
         if (read == -ENOMEM || r == -ENOMEM)
                 return -ENOMEM;
@@ -57,58 +58,58 @@ int hosts_load_own_declaration(Hosts *all) {
                 log_error_errno(r < 0 ? r : read,
                         "Failed to read %s, writing it anew: %m. If another host treats this one as down, run there: fence-virtctl host NAME unknown",
                         path.text);
-        return import_old_list(all);
+        return import_old_list(hosts);
 }
 
 /* A peer whose copy cannot be read sends it again. Until then, only a confirmation marks it down. */
-void hosts_load_peer_declarations(Hosts *all) {
-        for (size_t i = 0; i < all->n; i++) {
-                Peer *p = all->peers[i];
+void hosts_load_peer_declarations(Hosts *hosts) {
+        for (size_t i = 0; i < hosts->n; i++) {
+                Peer *p = hosts->peers[i];
                 _cleanup_free_ char *text = NULL;
 
-                if (text_file_read(declaration_path(all->paths, host_node(p->host)).text, &text) >= 0)
+                if (text_file_read(declaration_path(hosts->paths, peer_node(p)).text, &text) >= 0)
                         (void) peer_declaration_load(&p->declaration, peer_state(p), text);
         }
 }
 
-static int want(Hosts *all) {
+static int update_wanted(Hosts *hosts) {
         _cleanup_(declaration_done) Declaration wanted = {};
-        int r = build(all, all->dispatcher->rules.policy, &wanted);
+        int r = build_declaration(hosts, hosts->dispatcher->rules.policy, &wanted);
 
-        return r < 0 ? r : own_declaration_want(&all->declaration, &wanted);
+        return r < 0 ? r : own_declaration_want(&hosts->declaration, &wanted);
 }
 
-void hosts_update_declaration(Hosts *all) {
-        OwnDeclaration *own = &all->declaration;
+void hosts_update_declaration(Hosts *hosts) {
+        OwnDeclaration *own = &hosts->declaration;
         uint64_t held_before = own->held_digest;
 
-        if (TAKE(all->declaration_is_outdated, false)) {
-                int r = want(all);
+        if (TAKE(hosts->declaration_is_outdated, false)) {
+                int r = update_wanted(hosts);
 
-                all->declaration_is_outdated = r == -ENOMEM;
+                hosts->declaration_is_outdated = r == -ENOMEM;
                 if (r < 0)
                         log_error_errno(r,
                                 "Failed to update the declaration of the start gate: %m. The other hosts keep the previous one.");
         }
-        if (own_declaration_update(own, &all->states) > 0)
-                for (size_t i = 0; i < all->n; i++)
-                        all->peers[i]->wants_declaration = true;
+        if (own_declaration_update(own, &hosts->states) > 0)
+                for (size_t i = 0; i < hosts->n; i++)
+                        hosts->peers[i]->wants_declaration = true;
         if (own->held_digest != held_before)
-                all->store.check_due = true;
+                hosts->store.check_due = true;
 }
 
 /* After a reboot, this host must still know that it has to wait for the peer before its declaration shrinks. */
 static bool may_send(const Peer *p) {
-        const Hosts *all = p->all;
+        const Hosts *hosts = p->hosts;
 
-        return all->declaration.declared_text && all->states.own.digest != 0 && host_id(p->host) &&
-               host_version(p->host) >= PEER_VERSION_DECLARATIONS && host_has_reported(peer_state(p)) &&
-               hosts_own_epoch_is_stored(all) && hosts_epoch_is_stored(all, peer_state(p));
+        return hosts->declaration.declared_text && hosts->states.own.digest != 0 && p->host->connected &&
+               peer_version(p) >= PEER_VERSION_DECLARATIONS && host_has_reported(peer_state(p)) &&
+               hosts_own_epoch_is_stored(hosts) && hosts_epoch_is_stored(hosts, peer_state(p));
 }
 
 void peer_send_declaration(Peer *p) {
-        const HostRecord *own = &p->all->states.own;
-        const char *text = p->all->declaration.declared_text;
+        const HostRecord *own = &p->hosts->states.own;
+        const char *text = p->hosts->declaration.declared_text;
 
         if (!p->wants_declaration || !may_send(p))
                 return;
@@ -121,12 +122,12 @@ void peer_send_declaration(Peer *p) {
 
                 memcpy(part.text, text + part.offset, n);
                 part.text[n] = '\0';
-                host_write(p->host, MESSAGE_DECLARATION, &(HostCall){}, &declaration_part_layout, &part);
+                peer_write(p->host, MESSAGE_DECLARATION, &(PeerCall){}, &declaration_part_layout, &part);
         }
 }
 
 /* Returns the whole text after its last part. If a part is lost, the next report asks for all of them again. */
-static char *assemble(IncomingDeclaration *in, const DeclarationPart *part) {
+static char *assemble_parts(IncomingDeclaration *in, const DeclarationPart *part) {
         size_t n = strlen(part->text);
 
         if (part->offset == 0) {
@@ -148,16 +149,16 @@ void peer_receive_declaration(Peer *p, PeerMessage *m) {
 
         if (!message_get(m, &declaration_part_layout, &part))
                 return;
-        _cleanup_free_ char *text = assemble(&p->incoming, &part);
+        _cleanup_free_ char *text = assemble_parts(&p->incoming, &part);
         if (!text ||
                 peer_declaration_receive(&p->declaration, peer_state(p), part.epoch, part.serial, text) < 0)
                 return;
-        p->all->store.copies_due = true;
-        hosts_changed(p->all);
+        p->hosts->store.copies_due = true;
+        hosts_changed(p->hosts);
 }
 
 bool peer_down_covers(const Peer *p, const char *uuid) {
-        const Dispatcher *dispatcher = p->all->dispatcher;
+        const Dispatcher *dispatcher = p->hosts->dispatcher;
 
         return peer_declaration_covers(&p->declaration, peer_state(p), dispatcher->rules.policy,
                 &dispatcher->inventory, uuid, now_boottime());
@@ -168,13 +169,13 @@ static const char *declared_system_uuid(const Peer *p) {
 }
 
 const char *peer_system_uuid(const Peer *p) {
-        const Hosts *all = p->all;
+        const Hosts *hosts = p->hosts;
         const char *uuid = declared_system_uuid(p);
 
-        if (system_uuid_matches(uuid, all->cluster->system_uuid))
+        if (system_uuid_matches(uuid, hosts->cluster->system_uuid))
                 return "";
-        for (size_t i = 0; i < all->n; i++)
-                if (all->peers[i] != p && system_uuid_matches(uuid, declared_system_uuid(all->peers[i])))
+        for (size_t i = 0; i < hosts->n; i++)
+                if (hosts->peers[i] != p && system_uuid_matches(uuid, declared_system_uuid(hosts->peers[i])))
                         return "";
         return uuid;
 }

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The executor's part of the start gate (gate.h). */
+/* The executor's part of the start gate (gate.h).
+ *
+ *   closed --> admitted by the peers --> settled --> permit written --> opened by fenced-gate --> closed for maintenance */
 
 #include "daemon-uri.h"
 #include "gate.h"
@@ -21,17 +23,18 @@ static bool has_file(const char *directory, const char *name) {
         return access(path_join(directory, name).text, F_OK) == 0;
 }
 
-static int write_file(const HostsPaths *paths, const char *name, const char *text) {
+static int write_gate_file(const HostsPaths *paths, const char *name, const char *text) {
         int r = text_file_write(path_join(paths->gate_dir, name).text, text, false);
 
-        return r < 0 ? log_error_errno(r,
-                               "Failed to write %s/%s: %m. Run: systemd-tmpfiles --create fence-virt.conf",
-                               paths->gate_dir, name)
-                     : 0;
+        if (r < 0)
+                return log_error_errno(r,
+                        "Failed to write %s/%s: %m. Run: systemd-tmpfiles --create fence-virt.conf",
+                        paths->gate_dir, name);
+        return 0;
 }
 
 /* True once after the socket was disabled while the gate was closed. That is an override, but does not open the gate. */
-static bool take_lifting(const HostsPaths *paths) {
+static bool was_lifted(const HostsPaths *paths) {
         if (unlink(path_join(paths->gate_dir, GATE_REASON).text) < 0 || has_file(paths->gate_dir, GATE_OPEN))
                 return false;
         log_warning(
@@ -43,8 +46,8 @@ void hosts_gate_remove(const HostsPaths *paths, const char *enabled_socket) {
         char reason[200];
 
         if (!enabled_socket) {
-                if (take_lifting(paths))
-                        (void) write_file(paths, GATE_FENCED, "fenced all\n");
+                if (was_lifted(paths))
+                        (void) write_gate_file(paths, GATE_FENCED, "fenced all\n");
                 return;
         }
         if (!has_file(paths->state_dir, GATE_DECLARATION))
@@ -53,18 +56,18 @@ void hosts_gate_remove(const HostsPaths *paths, const char *enabled_socket) {
                 "the backend has no other hosts to ask. If this host has left the cluster, run: systemctl disable --now %s",
                 basename(enabled_socket));
         log_warning("Warning: the start gate will not open after a boot, because %s", reason);
-        (void) write_file(paths, GATE_REASON, reason);
+        (void) write_gate_file(paths, GATE_REASON, reason);
 }
 
-void hosts_gate_configure(Hosts *all) {
+void hosts_gate_configure(Hosts *hosts) {
         DaemonUri u;
 
-        all->can_gate = true;
-        hosts_changed(all);
+        hosts->can_gate = true;
+        hosts_changed(hosts);
         /* The hook sees only the local QEMU driver. */
-        for (char **uri = all->dispatcher->rules.settings->uris; *uri; uri++)
+        for (char **uri = hosts->dispatcher->rules.settings->uris; *uri; uri++)
                 if (!daemon_uri_parse(*uri, &u) || strcmp(u.driver, "qemu") != 0)
-                        all->can_gate = false;
+                        hosts->can_gate = false;
 }
 
 static int write_fenced(const HostsPaths *paths, const FencedSet *fenced) {
@@ -72,146 +75,146 @@ static int write_fenced(const HostsPaths *paths, const FencedSet *fenced) {
 
         for (size_t i = 0, n = 0; fenced->n <= FENCED_MAX && i < fenced->n; i++)
                 n += (size_t) snprintf(text + n, sizeof(text) - n, "fenced %u\n", fenced->hashes[i]);
-        return write_file(paths, GATE_FENCED, text);
+        return write_gate_file(paths, GATE_FENCED, text);
 }
 
 /* Spares a run of fenced-gate. The inventory can be outdated after a boot, so only while the gate is open. */
-static bool concerns_this_host(const Hosts *all) {
-        const Inventory *inventory = &all->dispatcher->inventory;
+static bool concerns_this_host(const Hosts *hosts) {
+        const Inventory *inventory = &hosts->dispatcher->inventory;
 
-        if (!all->states.gate_open || !inventory_is_complete(inventory, INVENTORY_LOCAL) ||
-                all->inventory.stale || all->inventory.query)
+        if (!hosts->states.gate_open || !inventory_is_complete(inventory, INVENTORY_LOCAL) ||
+                hosts->inventory.stale || hosts->inventory.query)
                 return true;
         for (size_t i = 0; i < inventory->n; i++)
                 if (inventory->list[i].node == INVENTORY_LOCAL &&
-                        fenced_set_has(&all->states.fenced, inventory->list[i].uuid))
+                        fenced_set_has(&hosts->states.fenced, inventory->list[i].uuid))
                         return true;
         return false;
 }
 
-static void hand_over_records(Hosts *all) {
-        HostStates *s = &all->states;
+static void hand_over_records(Hosts *hosts) {
+        HostStates *s = &hosts->states;
 
-        if (!fence_records_are_pending(s) || has_file(all->paths->gate_dir, GATE_FENCED))
+        if (!fence_records_are_pending(s) || has_file(hosts->paths->gate_dir, GATE_FENCED))
                 return;
-        if (s->fenced.n > 0 && !concerns_this_host(all))
+        if (s->fenced.n > 0 && !concerns_this_host(hosts))
                 s->fenced.n = 0;
-        if (s->fenced.n > 0 && write_fenced(all->paths, &s->fenced) < 0)
+        if (s->fenced.n > 0 && write_fenced(hosts->paths, &s->fenced) < 0)
                 return;
         fence_records_hand_over(s);
-        all->report_due = true;
+        hosts->report_due = true;
         /* There is no event for the removal of an image. */
-        if (inventory_count(&all->dispatcher->inventory, INVENTORY_LOCAL, NULL, DOMAIN_SAVED) > 0) {
-                all->generation++;
-                inventory_sync_request(&all->inventory, 0);
+        if (inventory_count(&hosts->dispatcher->inventory, INVENTORY_LOCAL, NULL, DOMAIN_SAVED) > 0) {
+                hosts->generation++;
+                inventory_sync_request(&hosts->inventory, 0);
         }
 }
 
-static int write_permit(const Hosts *all) {
-        return write_file(
-                all->paths, GATE_PERMIT, fence_records_are_complete(&all->states) ? "" : "fenced all\n");
+static int write_permit(const Hosts *hosts) {
+        return write_gate_file(
+                hosts->paths, GATE_PERMIT, fence_records_are_complete(&hosts->states) ? "" : "fenced all\n");
 }
 
-static bool is_settled(Hosts *all, Admission admission) {
-        uint64_t now = event_now(all->dispatcher->event);
+static bool is_settled(Hosts *hosts, Admission admission) {
+        uint64_t now = event_now(hosts->dispatcher->event);
         bool complete = admission != ADMISSION_MAJORITY;
 
-        if (all->admitted_usec == 0)
-                all->admitted_usec = now;
-        for (size_t i = 0; i < all->n; i++)
-                if (all->peers[i]->inventory.query || all->peers[i]->inventory.stale)
+        if (hosts->admitted_usec == 0)
+                hosts->admitted_usec = now;
+        for (size_t i = 0; i < hosts->n; i++)
+                if (hosts->peers[i]->inventory.query || hosts->peers[i]->inventory.stale)
                         complete = false;
-        return all->states.fenced.n == 0 && (complete || now >= all->admitted_usec + SETTLE_USEC);
+        return hosts->states.fenced.n == 0 && (complete || now >= hosts->admitted_usec + SETTLE_USEC);
 }
 
-static void explain(Hosts *all, bool final) {
-        char reason[sizeof(all->gate_reason)];
+static void update_reason(Hosts *hosts, bool final) {
+        char reason[sizeof(hosts->gate_reason)];
         const Backend *missing = NULL;
 
-        for (size_t i = 0; i < all->n && !missing; i++)
-                if (!peer_state(all->peers[i])->acked && !host_backend(all->peers[i]->host)->off)
-                        missing = host_backend(all->peers[i]->host);
+        for (size_t i = 0; i < hosts->n && !missing; i++)
+                if (!peer_state(hosts->peers[i])->acked && !peer_backend(hosts->peers[i])->off)
+                        missing = peer_backend(hosts->peers[i]);
         if (final)
                 (void) snprintf(reason, sizeof(reason), "this host has announced its shutdown; reboot it");
-        else if (all->states.own.evidence == EVIDENCE_MAINTENANCE)
+        else if (hosts->states.own.evidence == EVIDENCE_MAINTENANCE)
                 (void) snprintf(
                         reason, sizeof(reason), "this host is in maintenance until it rejoins the cluster");
-        else if (!hosts_own_epoch_is_stored(all))
+        else if (!hosts_own_epoch_is_stored(hosts))
                 (void) snprintf(reason, sizeof(reason),
                         "waiting for a write to %s. If this lasts, check its storage",
-                        all->paths->state_dir);
-        else if (all->admitted_usec > 0)
+                        hosts->paths->state_dir);
+        else if (hosts->admitted_usec > 0)
                 (void) snprintf(reason, sizeof(reason), "waiting for fence-virt-gate.service to open it");
-        else if (!missing || !all->link || all->cluster->nodes.n == 0)
+        else if (!missing || !hosts->link || hosts->cluster->nodes.n == 0)
                 (void) snprintf(reason, sizeof(reason),
                         "the cluster configuration is missing or invalid. If this host has left the cluster, run: systemctl disable --now %s",
-                        basename(all->paths->enabled));
+                        basename(hosts->paths->enabled));
         else
                 (void) snprintf(reason, sizeof(reason),
                         "waiting for %s, which may still treat this host as down; quorum alone is not enough. %s%s",
                         missing->address,
-                        all->paths->outage && all->ring == 0 ? "Make sure that corosync runs here. " : "",
+                        hosts->paths->outage && hosts->ring == 0 ? "Make sure that corosync runs here. "
+                                                                 : "",
                         missing->remedy);
-        if (strcmp(reason, all->gate_reason) == 0)
+        if (strcmp(reason, hosts->gate_reason) == 0)
                 return;
-        memcpy(all->gate_reason, reason, sizeof(reason));
+        memcpy(hosts->gate_reason, reason, sizeof(reason));
         log_notice("The start gate is closed: %s", reason);
-        (void) write_file(all->paths, GATE_REASON, reason);
+        (void) write_gate_file(hosts->paths, GATE_REASON, reason);
 }
 
-void hosts_gate_update(Hosts *all) {
-        const HostsPaths *paths = all->paths;
-        HostStates *s = &all->states;
-        const GateFiles *files = &all->store.gate;
-        bool has_gate = all->can_gate && files->enabled && files->has_hook && files->has_declaration &&
+void hosts_gate_update(Hosts *hosts) {
+        const HostsPaths *paths = hosts->paths;
+        HostStates *s = &hosts->states;
+        const GateFiles *files = &hosts->store.gate;
+        bool has_gate = hosts->can_gate && files->enabled && files->has_hook && files->has_declaration &&
                         s->own.digest != 0;
         bool is_open = has_file(paths->gate_dir, GATE_OPEN), final = has_file(paths->gate_dir, GATE_FINAL);
 
         host_states_declare(s, has_gate ? GATE_HOOK : GATE_NONE);
         if (s->own.evidence == EVIDENCE_MAINTENANCE &&
-                (is_open || event_now(all->dispatcher->event) >= all->resume_usec))
+                (is_open || event_now(hosts->dispatcher->event) >= hosts->resume_usec))
                 host_states_begin_epoch(s, s->own.boot);
         if (s->gate_open != is_open)
-                all->report_due = true;
+                hosts->report_due = true;
         host_states_set_gate_open(s, is_open);
-        if ((is_open || !files->enabled) && take_lifting(paths))
+        if ((is_open || !files->enabled) && was_lifted(paths))
                 fenced_set_add_all(&s->fenced);
-        hand_over_records(all);
+        hand_over_records(hosts);
 
-        Admission admission = is_open || final || host_backend(all->unlisted)->unresponsive ||
-                                              !hosts_own_epoch_is_stored(all)
-                                      ? ADMISSION_NONE
-                                      : host_states_admission(s, now_boottime());
+        bool knows_all_hosts = !hosts->unlisted->backend.unresponsive;
+        bool may_open = !is_open && !final && knows_all_hosts && hosts_own_epoch_is_stored(hosts);
+        Admission admission = may_open ? host_states_admission(s, now_boottime()) : ADMISSION_NONE;
         if (admission == ADMISSION_NONE) {
-                all->admitted_usec = 0;
-                all->gate_permitted = false;
+                hosts->admitted_usec = 0;
+                hosts->gate_permitted = false;
                 if (!is_open)
                         (void) unlink(path_join(paths->gate_dir, GATE_PERMIT).text);
-        } else if (!all->gate_permitted && is_settled(all, admission))
-                all->gate_permitted = write_permit(all) >= 0;
+        } else if (!hosts->gate_permitted && is_settled(hosts, admission))
+                hosts->gate_permitted = write_permit(hosts) >= 0;
         if (is_open || !files->enabled)
-                all->gate_reason[0] = '\0';
+                hosts->gate_reason[0] = '\0';
         else
-                explain(all, final);
+                update_reason(hosts, final);
 }
 
-const char *hosts_gate_close(Hosts *all) {
-        _cleanup_close_ int dir = open(all->paths->gate_dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+const char *hosts_gate_close(Hosts *hosts) {
+        _cleanup_close_ int dir = open(hosts->paths->gate_dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
-        if (dir < 0 || all->states.own.gate != GATE_HOOK)
+        if (dir < 0 || hosts->states.own.gate != GATE_HOOK)
                 return "this host has no start gate";
         (void) unlinkat(dir, GATE_PERMIT, 0);
-        all->gate_permitted = false;
+        hosts->gate_permitted = false;
         bool was_open = unlinkat(dir, GATE_OPEN, 0) >= 0;
         if (!was_open && errno != ENOENT)
                 return "the start gate cannot be closed";
         /* If fenced-gate has released its lock, a domain may have started since its check. */
         if (flock(dir, LOCK_SH | LOCK_NB) >= 0) {
                 if (was_open)
-                        (void) write_file(all->paths, GATE_OPEN, "");
+                        (void) write_gate_file(hosts->paths, GATE_OPEN, "");
                 return "the command arrived too late";
         }
-        host_states_enter_maintenance(&all->states);
-        all->resume_usec = event_now(all->dispatcher->event) + MAINTENANCE_USEC;
+        host_states_enter_maintenance(&hosts->states);
+        hosts->resume_usec = event_now(hosts->dispatcher->event) + MAINTENANCE_USEC;
         return NULL;
 }

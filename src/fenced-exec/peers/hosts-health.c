@@ -1,36 +1,36 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "peers/hosts-health.h"
 #include "peers/hosts-private.h"
-#include "peers/negotiation.h"
+#include "peers/hosts.h"
+#include "peers/message.h"
 
-bool hosts_peer_health(const Hosts *all, uint32_t node, PeerHealth *ret) {
-        const Peer *p = hosts_find(all, node);
+bool hosts_peer_health(const Hosts *hosts, uint32_t node, PeerHealth *ret) {
+        const Peer *p = hosts_find(hosts, node);
 
         if (!p)
                 return false;
-        const HostState *s = peer_state(p);
-        *ret = (PeerHealth){ s->name, peer_state_to_string(p),
-                host_backend(p->host)->off ? evidence_to_string((Evidence) s->record.evidence) : "",
-                p->warning, host_groups(p->host) };
+        const HostState *h = peer_state(p);
+        *ret = (PeerHealth){ h->name, peer_state_to_string(p),
+                peer_backend(p)->off ? evidence_to_string((Evidence) h->record.evidence) : "", p->warning,
+                &p->host->groups };
         return true;
 }
 
-const char *hosts_own_name(const Hosts *all) {
-        const Nodes *nodes = &all->cluster->nodes;
+const char *hosts_own_name(const Hosts *hosts) {
+        const Nodes *nodes = &hosts->cluster->nodes;
 
         for (size_t i = 0; i < nodes->n; i++)
-                if (nodes->list[i].id == all->states.own.node)
+                if (nodes->list[i].id == hosts->states.own.node)
                         return nodes->list[i].name;
         return NULL;
 }
 
-const char *hosts_gate_state(const Hosts *all) {
-        return all->states.own.gate != GATE_HOOK ? "" : all->states.gate_open ? "open" : "closed";
+const char *hosts_gate_state(const Hosts *hosts) {
+        return hosts->states.own.gate != GATE_HOOK ? "" : hosts->states.gate_open ? "open" : "closed";
 }
 
-bool hosts_save_failed(const Hosts *all) {
-        return hosts_store_has_failed(all);
+bool hosts_save_failed(const Hosts *hosts) {
+        return hosts_store_has_failed(hosts);
 }
 
 /* As has_majority() in host-states.c, once this peer is gone. lost: NULL for this host. */
@@ -43,26 +43,26 @@ static bool keeps_majority(const HostStates *s, const HostState *lost) {
 }
 
 /* What keeps any evidence about this host from lasting, or NULL. p: NULL for this host. */
-static const char *find_obstacle(const Hosts *all, const Peer *p) {
-        const HostState *s = p ? peer_state(p) : NULL;
+static const char *find_obstacle(const Hosts *hosts, const Peer *p) {
+        const HostState *h = p ? peer_state(p) : NULL;
 
-        if ((s ? s->record.gate : all->states.own.gate) < GATE_QUORUM)
+        if ((h ? h->record.gate : hosts->states.own.gate) < GATE_QUORUM)
                 return "it has no start gate";
-        if (s && host_states_counts_others(&all->states, s))
+        if (h && host_states_counts_others(&hosts->states, h))
                 return "it counts other hosts than this one";
-        return keeps_majority(&all->states, s) ? NULL : "the remaining hosts would not be a majority";
+        return keeps_majority(&hosts->states, h) ? NULL : "the remaining hosts would not be a majority";
 }
 
 /* Evidence from any host's device reaches the others. But only the host that gets a request powers off for it. */
-static uint32_t abilities_for(const Hosts *all, const Peer *lost) {
-        uint32_t node = lost ? host_node(lost->host) : all->states.own.node;
+static uint32_t abilities_for(const Hosts *hosts, const Peer *lost) {
+        uint32_t node = lost ? peer_node(lost) : hosts->states.own.node;
         uint32_t any = lost ? peer_own_abilities(lost) : 0, every = lost ? any : VIEW_SWITCHES;
 
-        for (size_t i = 0; i < all->n; i++) {
-                const HostState *other = peer_state(all->peers[i]);
+        for (size_t i = 0; i < hosts->n; i++) {
+                const HostState *other = peer_state(hosts->peers[i]);
                 uint32_t flags = power_view_flags(&other->power.view, node);
 
-                if (all->peers[i] == lost || !other->connected)
+                if (hosts->peers[i] == lost || !other->connected)
                         continue;
                 any |= flags;
                 every &= flags;
@@ -71,62 +71,62 @@ static uint32_t abilities_for(const Hosts *all, const Peer *lost) {
 }
 
 /* It cannot say whether it still hears a lost host. */
-static bool has_older_witness(const Hosts *all, const Peer *lost) {
-        for (size_t i = 0; i < all->n; i++) {
-                const Host *h = all->peers[i]->host;
+static bool has_older_witness(const Hosts *hosts, const Peer *lost) {
+        for (size_t i = 0; i < hosts->n; i++) {
+                const PeerBackend *h = hosts->peers[i]->host;
 
-                if (all->peers[i] != lost && host_id(h) && host_version(h) < PEER_VERSION_DECLARATIONS)
+                if (hosts->peers[i] != lost && h->connected && h->version < PEER_VERSION_DECLARATIONS)
                         return true;
         }
         return false;
 }
 
-static const char *why_only_read(const Hosts *all, const Peer *p) {
-        if (p ? p->devices_checked : all->own_devices_checked)
+static const char *why_only_read(const Hosts *hosts, const Peer *p) {
+        if (p ? p->devices_checked : hosts->own_devices_checked)
                 return "only Pacemaker may power it off";
         if (p && p->turn_usec != p->declaration.declaration.turn_usec)
                 return "its TurnSec= differs from this host's";
         return "not every other host may power it off";
 }
 
-static LossOutlook find_outcome(const Hosts *all, const Peer *p) {
-        const char *obstacle = find_obstacle(all, p), *rejection = p ? p->rejection : all->own_rejection;
-        uint32_t abilities = abilities_for(all, p);
+static LossOutlook find_outcome(const Hosts *hosts, const Peer *p) {
+        const char *obstacle = find_obstacle(hosts, p), *rejection = p ? p->rejection : hosts->own_rejection;
+        uint32_t abilities = abilities_for(hosts, p);
 
         if (obstacle)
                 return (LossOutlook){ LOSS_NEEDS_PERSON, obstacle };
-        if (!rejection[0] && (p ? p->devices_checked : all->own_devices_checked))
+        if (!rejection[0] && (p ? p->devices_checked : hosts->own_devices_checked))
                 return (LossOutlook){ LOSS_PACEMAKER, "" };
         if (!(abilities & VIEW_READS))
                 return (LossOutlook){ LOSS_NEEDS_PERSON,
                         rejection[0] ? rejection : "no other host has a working power device for it",
                         .needs_device = !rejection[0] };
-        if (has_older_witness(all, p))
+        if (has_older_witness(hosts, p))
                 return (LossOutlook){ LOSS_NEEDS_PERSON, "another host runs an older release" };
         return abilities & VIEW_SWITCHES ? (LossOutlook){ LOSS_POWER_OFF, "" }
-                                         : (LossOutlook){ LOSS_READ, why_only_read(all, p) };
+                                         : (LossOutlook){ LOSS_READ, why_only_read(hosts, p) };
 }
 
-LossOutlook hosts_loss_outlook(const Hosts *all, uint32_t node) {
-        const Peer *p = hosts_find(all, node);
-        LossOutlook outlook = find_outcome(all, p);
+LossOutlook hosts_loss_outlook(const Hosts *hosts, uint32_t node) {
+        const Peer *p = hosts_find(hosts, node);
+        LossOutlook outlook = find_outcome(hosts, p);
 
         outlook.n_devices = p ? peer_device_health(p, outlook.devices) : 0;
         return outlook;
 }
 
-Answer hosts_confirms_failure(const Hosts *all, uint32_t node, const char **ret_why) {
-        const LossOutlook outlook = find_outcome(all, hosts_find(all, node));
+Answer hosts_confirms_failure(const Hosts *hosts, uint32_t node, const char **ret_why) {
+        const LossOutlook outlook = find_outcome(hosts, hosts_find(hosts, node));
 
         *ret_why = outlook.outcome == LOSS_NEEDS_PERSON ? outlook.why : "";
         if (outlook.outcome != LOSS_NEEDS_PERSON)
                 return ANSWER_YES;
         /* Pacemaker may only be stopped. */
-        return outlook.needs_device && all->paths->outage ? ANSWER_UNKNOWN : ANSWER_NO;
+        return outlook.needs_device && hosts->paths->outage ? ANSWER_UNKNOWN : ANSWER_NO;
 }
 
-bool hosts_down_covers(const Hosts *all, uint32_t node, const char *uuid) {
-        const Peer *p = hosts_find(all, node);
+bool hosts_down_covers(const Hosts *hosts, uint32_t node, const char *uuid) {
+        const Peer *p = hosts_find(hosts, node);
 
         return !p || peer_down_covers(p, uuid);
 }

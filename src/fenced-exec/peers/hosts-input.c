@@ -1,130 +1,235 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Feeds the host states with what the transport, the peers and fenced-outage report. */
+/* Feeds the host states with the node list, and with what the transport, the peers and fenced-outage report. */
 
 #include "log.h"
+#include "node-number.h"
 #include "peers/hosts-private.h"
-#include "peers/message-layout.h"
-#include "peers/negotiation.h"
+#include "peers/message.h"
 
 #include <stdio.h>
 #include <string.h>
 
-static void lose(Peer *p) {
+/* The configured node list. A node ID can pass to another machine, which inherits nothing. */
+
+static void remove_host(Hosts *hosts, HostState *h) {
+        hosts->has_ignored = hosts->has_ignored || h->connected;
+        inventory_set_complete(&hosts->dispatcher->inventory, h->record.node, false);
+        inventory_clear(&hosts->dispatcher->inventory, h->record.node, DOMAIN_RUNNING);
+        host_states_remove(&hosts->states, h);
+}
+
+/* Adds a host that stands for the machine which had this node ID, with its domains. In place of a boot ID, its record identifies that
+ * machine. */
+static void keep_former_host(Hosts *hosts, const Peer *p) {
+        Inventory *inventory = &hosts->dispatcher->inventory;
+        const HostState *h = peer_state(p);
+        HostState *former = hosts_add(hosts, node_number(h->name));
+
+        if (!former || former->seen)
+                return;
+        former->seen = true;
+        former->record.boot = declaration_digest(p->declaration.declaration.machine);
+        memcpy(former->name, h->name, sizeof(former->name));
+        for (size_t i = 0; i < inventory->n; i++) {
+                KnownDomain domain = inventory->list[i];
+
+                if (domain.node != h->record.node)
+                        continue;
+                domain.node = former->record.node;
+                (void) inventory_put(inventory, &domain);
+        }
+        log_warning(
+                "Node %u has another name now. %s may still run guests, so it stays in the set of hosts.",
+                h->record.node, h->name);
+}
+
+static void reassign_node_id(Hosts *hosts, HostState *h) {
+        Inventory *inventory = &hosts->dispatcher->inventory;
+        const Peer *p = hosts_find(hosts, h->record.node);
+        bool has_guests = inventory_count(inventory, h->record.node, NULL, DOMAIN_PRESENT) > 0;
+
+        if (p && p->declaration.text && has_guests &&
+                !host_states_is_down(&hosts->states, h, now_boottime()))
+                keep_former_host(hosts, p);
+        host_states_doubt(h);
+        inventory_set_complete(inventory, h->record.node, false);
+}
+
+static void add_node(Hosts *hosts, const Node *node) {
+        HostState *h = hosts_add(hosts, node->id);
+
+        if (!h)
+                return;
+        if (!h->connected && nodes_find(&hosts->cluster->nodes, h->name) != node->id)
+                reassign_node_id(hosts, h);
+        h->configured = true;
+        memcpy(h->name, node->name, sizeof(h->name));
+        h->seen = h->seen || hosts->upgraded;
+        if (hosts->upgraded && hosts->paths->outage && h->record.gate == GATE_UNKNOWN)
+                h->record.gate = GATE_QUORUM;
+}
+
+void hosts_apply_nodes(Hosts *hosts) {
+        const Nodes *nodes = &hosts->cluster->nodes;
+        HostStates *s = &hosts->states;
+
+        hosts->overflow = false;
+        for (size_t i = s->n; i-- > 0;) {
+                HostState *h = &s->peers[i];
+                uint32_t node = h->record.node, named = nodes_find(nodes, h->name);
+                bool is_renumbered = named != 0 && named != node && !h->connected;
+
+                h->configured = nodes->n == 0;
+                h->voting_only = hosts_is_voting_only(hosts, node);
+                if (node == s->own.node || is_renumbered || (h->voting_only && !host_has_reported(h)))
+                        remove_host(hosts, h);
+        }
+        for (size_t i = 0; i < nodes->n; i++)
+                add_node(hosts, &nodes->list[i]);
+        hosts->upgraded = false;
+        hosts->outage.query.local_node = s->own.node;
+        outage_client_refresh(&hosts->outage);
+        hosts_rebuild(hosts);
+}
+
+/* The peer has sent HELLO from this machine. */
+static void hosts_identify(Peer *p, const HostId *id) {
+        const MachineText machine = machine_text(id);
+        Hosts *hosts = p->hosts;
+
+        if (p->declaration.text && strcmp(p->declaration.declaration.machine, machine.text) != 0) {
+                peer_declaration_drop(&p->declaration, peer_state(p));
+                hosts->store.copies_due = true;
+        }
+        for (HostState *h = hosts->states.peers; h < hosts->states.peers + hosts->states.n; h++)
+                if (!h->configured && !host_has_reported(h) &&
+                        h->record.boot == declaration_digest(machine.text)) {
+                        log_notice("%s is the machine that was called %s.", peer_state(p)->name, h->name);
+                        remove_host(hosts, h);
+                        hosts_rebuild(hosts);
+                        return;
+                }
+}
+
+/* The transport and the peers */
+
+static void lose_peer(Peer *p) {
         host_states_disconnect(peer_state(p));
         p->has_replied = false;
         peer_check_devices(p);
         inventory_sync_cancel(&p->inventory);
-        host_disconnect(p->host);
-        inbound_requests_drop(&p->all->inbound, p->host);
+        peer_backend_disconnect(p->host);
+        inbound_requests_drop(&p->hosts->inbound, p->host);
 }
 
-static void lose_all(Hosts *all) {
-        all->n_unlisted = 0;
-        all->resume_usec = 0;
-        for (size_t i = 0; i < all->n; i++) {
-                if (host_id(all->peers[i]->host))
-                        lose(all->peers[i]);
-                host_explain(all->peers[i]->host, peer_link_last_error(all->link));
+static void lose_all_peers(Hosts *hosts) {
+        hosts->n_unlisted = 0;
+        hosts->resume_usec = 0;
+        for (size_t i = 0; i < hosts->n; i++) {
+                if (hosts->peers[i]->host->connected)
+                        lose_peer(hosts->peers[i]);
+                peer_backend_set_error(hosts->peers[i]->host, peer_link_last_error(hosts->link));
         }
 }
 
-static void set_unlisted(Hosts *all, uint32_t node, bool present) {
+static void set_unlisted(Hosts *hosts, uint32_t node, bool present) {
         size_t i = 0;
 
-        while (i < all->n_unlisted && all->unlisted_nodes[i] != node)
+        while (i < hosts->n_unlisted && hosts->unlisted_nodes[i] != node)
                 i++;
-        if (present && i == all->n_unlisted && i < NODES_MAX) {
+        if (present && i == hosts->n_unlisted && i < NODES_MAX) {
                 log_warning("Node %u is not in %s. Add it, and run: systemctl reload fence-virt-exec", node,
-                        all->cluster->kind->nodes);
-                all->unlisted_nodes[all->n_unlisted++] = node;
-        } else if (!present && i < all->n_unlisted)
-                all->unlisted_nodes[i] = all->unlisted_nodes[--all->n_unlisted];
-        hosts_rebuild(all);
+                        hosts->cluster->kind->nodes);
+                hosts->unlisted_nodes[hosts->n_unlisted++] = node;
+        } else if (!present && i < hosts->n_unlisted)
+                hosts->unlisted_nodes[i] = hosts->unlisted_nodes[--hosts->n_unlisted];
+        hosts_rebuild(hosts);
 }
 
-static void add_member(Hosts *all, uint32_t node) {
-        if (hosts_find(all, node))
+static void add_member(Hosts *hosts, uint32_t node) {
+        if (hosts_find(hosts, node))
                 return;
-        HostState *s = hosts_add(all, node);
-        if (s) {
-                s->seen = true;
+        HostState *h = hosts_add(hosts, node);
+        if (h) {
+                h->seen = true;
                 log_warning(
                         "Node %u is a member of the cluster, but not in %s. Adding it to the set of hosts.",
-                        node, all->cluster->kind->nodes);
+                        node, hosts->cluster->kind->nodes);
         }
-        if (s || all->overflow)
-                hosts_rebuild(all);
+        if (h || hosts->overflow)
+                hosts_rebuild(hosts);
 }
 
-static void send_hello(Hosts *all, uint32_t node) {
+static void send_hello(Hosts *hosts, uint32_t node) {
         PeerMessage m;
 
-        peer_link_begin(all->link, &(MessageHeader){ .kind = MESSAGE_HELLO }, &m);
+        peer_link_begin(hosts->link, &(MessageHeader){ .kind = MESSAGE_HELLO }, &m);
         negotiation_offer(&m);
-        peer_link_send(all->link, node, &m);
+        peer_link_send(hosts->link, node, &m);
 }
 
-static void on_changed(LinkKind what, uint32_t node, void *userdata) {
-        Hosts *all = userdata;
+static void on_membership(LinkKind what, uint32_t node, void *userdata) {
+        Hosts *hosts = userdata;
 
-        if (what == LINK_JOINED && all->paths->outage)
-                add_member(all, node);
-        Peer *p = hosts_find(all, node);
+        if (what == LINK_JOINED && hosts->paths->outage)
+                add_member(hosts, node);
+        Peer *p = hosts_find(hosts, node);
         if (what == LINK_LEFT && node == 0)
-                lose_all(all);
+                lose_all_peers(hosts);
         else if (what == LINK_SELF) {
-                if (TAKE(all->states.own.node, node) != node)
-                        hosts_apply_nodes(all);
+                if (TAKE(hosts->states.own.node, node) != node)
+                        hosts_apply_nodes(hosts);
         } else if (p && what == LINK_LEFT) {
-                host_explain(p->host, "");
-                lose(p);
+                peer_backend_set_error(p->host, "");
+                lose_peer(p);
         } else if (p)
-                send_hello(all, node);
-        else if (hosts_is_voting_only(all, node))
-                all->has_ignored = true;
-        else if (!all->paths->outage)
-                set_unlisted(all, node, what == LINK_JOINED);
-        outage_client_refresh(&all->outage);
-        hosts_changed(all);
+                send_hello(hosts, node);
+        else if (hosts_is_voting_only(hosts, node))
+                hosts->has_ignored = true;
+        else if (!hosts->paths->outage)
+                set_unlisted(hosts, node, what == LINK_JOINED);
+        outage_client_refresh(&hosts->outage);
+        hosts_changed(hosts);
 }
 
 /* Hosts that were cloned with their machine ID cannot be told apart. */
 static bool is_clone(const Peer *p, const HostId *id) {
-        const Hosts *all = p->all;
+        const Hosts *hosts = p->hosts;
         bool of_peer = false;
 
-        for (size_t i = 0; i < all->n; i++) {
-                const HostId *known = host_id(all->peers[i]->host);
+        for (size_t i = 0; i < hosts->n; i++) {
+                const PeerBackend *other = hosts->peers[i]->host;
 
-                of_peer = of_peer || (known && all->peers[i] != p && memcmp(known, id, sizeof(*id)) == 0);
+                if (other != p->host && other->connected && memcmp(&other->id, id, sizeof(*id)) == 0)
+                        of_peer = true;
         }
-        if (!of_peer && memcmp(&all->cluster->me, id, sizeof(*id)) != 0)
+        if (!of_peer && memcmp(&hosts->cluster->me, id, sizeof(*id)) != 0)
                 return false;
         log_error(
                 "Node %u of the cluster has the machine id of %s. Remove /etc/machine-id there, run systemd-machine-id-setup, and reboot it.",
-                host_node(p->host), of_peer ? "another node" : "this host");
+                peer_node(p), of_peer ? "another node" : "this host");
         return true;
 }
 
 /* The sender's node ID is not authenticated, so this never changes the state of a connected host. */
 static void on_rejected(uint32_t node, int error, void *userdata) {
-        Hosts *all = userdata;
-        Peer *p = hosts_find(all, node);
-        Logged *logged = p ? &p->logged : &all->unlisted_logged;
+        Hosts *hosts = userdata;
+        Peer *p = hosts_find(hosts, node);
+        Logged *logged = p ? &p->logged : &hosts->unlisted_logged;
         const char *name = p ? peer_state(p)->name : "an unknown host";
         bool wrong_key = error == -EBADMSG;
 
-        if (p && !host_id(p->host)) {
-                host_explain(p->host, wrong_key ? "its messages fail authentication"
-                                                : "incompatible peer protocol version");
+        if (p && !p->host->connected) {
+                peer_backend_set_error(p->host, wrong_key ? "its messages fail authentication"
+                                                          : "incompatible peer protocol version");
                 host_states_doubt(peer_state(p));
-                hosts_changed(all);
+                hosts_changed(hosts);
         }
         if (wrong_key && !TAKE(logged->wrong_key, true))
                 log_warning(
                         "Message from %s (node %u) failed authentication, ignoring. All hosts must have the same %s.",
-                        name, node, all->cluster->kind->common);
+                        name, node, hosts->cluster->kind->common);
         if (!wrong_key && !TAKE(logged->wrong_version, true))
                 log_warning("Message from %s (node %u) has an incompatible peer protocol version, ignoring. "
                             "This host supports versions %d to %d. Upgrade fence-virt on the older host.",
@@ -132,53 +237,53 @@ static void on_rejected(uint32_t node, int error, void *userdata) {
 }
 
 static void on_hello(Peer *p, const MessageHeader *head, PeerMessage *m) {
-        HostState *s = peer_state(p);
+        HostState *h = peer_state(p);
         int version = negotiation_accept(m);
 
         if (is_clone(p, &head->from))
                 return;
         if (version < 0) {
-                on_rejected(s->record.node, version, p->all);
+                on_rejected(h->record.node, version, p->hosts);
                 return;
         }
-        if (!host_receive_hello(p->host, head, version))
+        if (!peer_backend_receive_hello(p->host, head, version))
                 return;
         if (version > p->logged.version) {
-                log_info("Using peer protocol version %d with %s.", version, s->name);
+                log_info("Using peer protocol version %d with %s.", version, h->name);
                 p->logged.version = version;
         }
-        host_states_connect(s);
+        host_states_connect(h);
         peer_power_connect(p);
         p->has_replied = false;
         p->inventory.polls = version < PEER_VERSION_STATES;
         if (version < PEER_VERSION_STATES)
-                s->record.gate = p->all->paths->outage ? GATE_QUORUM : GATE_NONE;
+                h->record.gate = p->hosts->paths->outage ? GATE_QUORUM : GATE_NONE;
         inventory_sync_cancel(&p->inventory);
         inventory_sync_request(&p->inventory, 0);
-        outage_client_refresh(&p->all->outage);
+        outage_client_refresh(&p->hosts->outage);
         hosts_send_report(p, true);
         hosts_identify(p, &head->from);
-        hosts_changed(p->all);
+        hosts_changed(p->hosts);
 }
 
 /* The transport could attribute a message to another node, so the report names its sender. */
 static bool on_report(Peer *p, PeerMessage *m) {
-        Hosts *all = p->all;
+        Hosts *hosts = p->hosts;
         HostReport report = {};
 
-        if (!message_get_report(m, host_version(p->host), &report) || report.own.node != host_node(p->host))
+        if (!message_get_report(m, peer_version(p), &report) || report.own.node != peer_node(p))
                 return false;
         bool was_synced = peer_state(p)->synced;
-        host_states_receive(&all->states, peer_state(p), &report, now_boottime());
-        hosts_save(all);
-        if (all->report_due || was_synced != peer_state(p)->synced) {
-                outage_client_refresh(&all->outage);
-                hosts_changed(all);
+        host_states_receive(&hosts->states, peer_state(p), &report, now_boottime());
+        hosts_save(hosts);
+        if (hosts->report_due || was_synced != peer_state(p)->synced) {
+                outage_client_refresh(&hosts->outage);
+                hosts_changed(hosts);
         }
         p->wants_declaration = p->wants_declaration || report.wants_declaration;
-        if (p->wants_declaration || fence_records_are_pending(&all->states) ||
-                all->declaration.held_digest != all->declaration.wanted_digest)
-                hosts_changed(all);
+        if (p->wants_declaration || fence_records_are_pending(&hosts->states) ||
+                hosts->declaration.held_digest != hosts->declaration.wanted_digest)
+                hosts_changed(hosts);
         if (TAKE(p->generation, report.generation) != report.generation)
                 inventory_sync_request(&p->inventory, 0);
         if (report.wants_reply)
@@ -189,26 +294,26 @@ static bool on_report(Peer *p, PeerMessage *m) {
 static void on_domain(Peer *p, const MessageHeader *head, PeerMessage *m) {
         WorkerRecord record = {};
 
-        if (message_get(m, record_layout(host_version(p->host)), &record) && wire_is_uuid(record.uuid))
-                inventory_event(&p->all->dispatcher->inventory, host_node(p->host), &record);
+        if (message_get(m, record_layout(peer_version(p)), &record) && wire_is_uuid(record.uuid))
+                inventory_event(&p->hosts->dispatcher->inventory, peer_node(p), &record);
         p->generation = head->number;
         inventory_sync_request(&p->inventory, INVENTORY_DELAY_USEC);
 }
 
 static void on_call(Peer *p, const MessageHeader *head, PeerMessage *m) {
-        if (head->kind == MESSAGE_READY && host_version(p->host) >= PEER_VERSION_STATES && !on_report(p, m))
+        if (head->kind == MESSAGE_READY && peer_version(p) >= PEER_VERSION_STATES && !on_report(p, m))
                 return;
-        if (!host_receive(p->host, head, m))
-                inbound_requests_receive(&p->all->inbound, p->host, head, m);
+        if (!peer_backend_receive(p->host, head, m))
+                inbound_requests_receive(&p->hosts->inbound, p->host, head, m);
         else if (!TAKE(p->has_replied, true))
-                hosts_changed(p->all);
+                hosts_changed(p->hosts);
 }
 
 static void on_message(uint32_t node, const MessageHeader *head, PeerMessage *m, void *userdata) {
         Peer *p = hosts_find(userdata, node);
         ShutdownNotice notice;
 
-        if (!p || (head->kind != MESSAGE_HELLO && !host_accept_message(p->host, head)))
+        if (!p || (head->kind != MESSAGE_HELLO && !peer_backend_accept_message(p->host, head)))
                 return;
         switch (head->kind) {
         case MESSAGE_HELLO:
@@ -222,7 +327,7 @@ static void on_message(uint32_t node, const MessageHeader *head, PeerMessage *m,
                 break;
         case MESSAGE_SHUTDOWN:
                 if (message_get(m, &shutdown_layout, &notice) && notice.node == node)
-                        outage_client_report_shutdown(&p->all->outage, node, notice.ring);
+                        outage_client_report_shutdown(&p->hosts->outage, node, notice.ring);
                 break;
         case MESSAGE_STATE:
                 (void) on_report(p, m);
@@ -239,8 +344,10 @@ static void on_message(uint32_t node, const MessageHeader *head, PeerMessage *m,
 }
 
 const PeerLinkHandler hosts_link_handler = {
-        .changed = on_changed, .message = on_message, .rejected = on_rejected
+        .changed = on_membership, .message = on_message, .rejected = on_rejected
 };
+
+/* fenced-outage */
 
 static OutageNode find_outage(const OutageReply *reply, uint32_t id) {
         OutageNode node = {};
@@ -253,34 +360,34 @@ static OutageNode find_outage(const OutageReply *reply, uint32_t id) {
 }
 
 static void apply_outage(Peer *p, const OutageReply *reply) {
-        HostState *s = peer_state(p);
-        const OutageNode node = find_outage(reply, s->record.node);
+        HostState *h = peer_state(p);
+        const OutageNode node = find_outage(reply, h->record.node);
         Membership membership = !reply                       ? MEMBERSHIP_UNKNOWN
                                 : node.kind == OUTAGE_MEMBER ? MEMBERSHIP_PRESENT
                                                              : MEMBERSHIP_ABSENT;
-        host_states_set_membership(s, membership);
+        host_states_set_membership(h, membership);
         p->fencing_pending = node.kind == OUTAGE_PENDING;
         memcpy(p->rejection, node.rejection, sizeof(p->rejection));
         p->devices_checked = node.devices_checked;
         if (reply)
-                host_states_set_fenced(&p->all->states, s, node.kind == OUTAGE_FENCED);
+                host_states_set_fenced(&p->hosts->states, h, node.kind == OUTAGE_FENCED);
 }
 
 void hosts_on_outage(const OutageReply *reply, void *userdata) {
-        Hosts *all = userdata;
-        const OutageNode own = find_outage(reply, all->states.own.node);
+        Hosts *hosts = userdata;
+        const OutageNode own = find_outage(reply, hosts->states.own.node);
 
-        memcpy(all->own_rejection, own.rejection, sizeof(all->own_rejection));
-        all->own_devices_checked = own.devices_checked;
-        all->ring = reply ? reply->ring : 0;
+        memcpy(hosts->own_rejection, own.rejection, sizeof(hosts->own_rejection));
+        hosts->own_devices_checked = own.devices_checked;
+        hosts->ring = reply ? reply->ring : 0;
         if (reply)
-                host_states_set_quorate(&all->states, reply->quorate);
+                host_states_set_quorate(&hosts->states, reply->quorate);
         else
-                all->states.quorate = false;
+                hosts->states.quorate = false;
         for (size_t i = 0; reply && i < reply->n; i++)
                 if (reply->nodes[i].kind == OUTAGE_MEMBER)
-                        add_member(all, reply->nodes[i].node);
-        for (size_t i = 0; i < all->n; i++)
-                apply_outage(all->peers[i], reply);
-        hosts_changed(all);
+                        add_member(hosts, reply->nodes[i].node);
+        for (size_t i = 0; i < hosts->n; i++)
+                apply_outage(hosts->peers[i], reply);
+        hosts_changed(hosts);
 }

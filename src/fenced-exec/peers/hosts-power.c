@@ -4,12 +4,17 @@
  * sends the power-off. Times are CLOCK_BOOTTIME. */
 
 #include "log.h"
+#include "names.h"
 #include "peers/hosts-private.h"
-#include "peers/negotiation.h"
+#include "peers/message.h"
+#include "unix-connect.h"
 
 #include <string.h>
+#include <sys/socket.h>
 
 #define TICK_USEC (250 * USEC_PER_MSEC)
+/* For the start of fenced-power. */
+#define JOB_MARGIN_USEC (10 * USEC_PER_SEC)
 /* Between checks of a device that works, and of one that does not. */
 #define CHECK_USEC        (3600 * USEC_PER_SEC)
 #define FAILED_CHECK_USEC (60 * USEC_PER_SEC)
@@ -23,24 +28,24 @@
 /* From the evidence to the power-on, so that the waiting requests are answered first. */
 #define ANSWER_USEC (2 * USEC_PER_SEC)
 
-static void wake_at(Hosts *all, uint64_t usec) {
-        if (usec < all->power.wake_usec)
-                all->power.wake_usec = usec;
+static void wake_at(Hosts *hosts, uint64_t usec) {
+        if (usec < hosts->power.wake_usec)
+                hosts->power.wake_usec = usec;
 }
 
 /* Otherwise the timer is set for that time. */
-static bool is_due(Hosts *all, uint64_t usec, uint64_t now_usec) {
+static bool is_due(Hosts *hosts, uint64_t usec, uint64_t now_usec) {
         if (now_usec < usec)
-                wake_at(all, usec);
+                wake_at(hosts, usec);
         return now_usec >= usec;
 }
 
 static void set_addresses(const Peer *p, PowerJob *job) {
-        const Nodes *nodes = &p->all->cluster->nodes;
+        const Nodes *nodes = &p->hosts->cluster->nodes;
 
         static_assert(sizeof(job->addresses) == sizeof(nodes->list->addresses), "all links are probed");
         for (size_t i = 0; i < nodes->n; i++)
-                if (nodes->list[i].id == host_node(p->host))
+                if (nodes->list[i].id == peer_node(p))
                         memcpy(job->addresses, nodes->list[i].addresses, sizeof(job->addresses));
         if (!job->addresses[0][0])
                 memcpy(job->addresses[0], job->host, sizeof(job->host));
@@ -55,10 +60,150 @@ PowerJob peer_power_job(const Peer *p) {
         return job;
 }
 
+/* What the operator is told, in the log and in the health model */
+
+static const PowerDevice *state_of(const PeerDevice *device) {
+        return &peer_state(device->peer)->power.devices[device - device->peer->devices];
+}
+
+static bool is_disabled(const PowerDevice *state, uint64_t digest) {
+        return digest != 0 && state->disabled == digest;
+}
+
+static bool has_passed_check(const PeerDevice *device) {
+        return device->reply.power == DEVICE_ON && device->reply.probe == PROBE_ANSWERED;
+}
+
+static void describe_problem(const PeerDevice *device, char *text, size_t size) {
+        const Peer *p = device->peer;
+        const char *name = peer_state(p)->name;
+
+        if (!device->has_reply)
+                (void) snprintf(text, size,
+                        "fenced-power gave no result; see journalctl -u 'fence-virt-power@*', and run: systemctl start fence-virt-power.socket");
+        else if (is_disabled(state_of(device), device->reply.digest))
+                (void) snprintf(text, size,
+                        "it said \"off\" while %s was up, and is not used. Repair it, and repeat the command that set it up: fence-virtctl host %s power AGENT OPTION...",
+                        name, name);
+        else if (!peer_system_uuid(p)[0])
+                (void) snprintf(text, size,
+                        "%s has declared no system UUID of its own. Upgrade fence-virt there, or write its BMC's UUID to " CONFDIR
+                        "/system-uuid there and run: systemctl reload fence-virt-exec",
+                        name);
+        else if (!has_passed_check(device))
+                (void) snprintf(text, size, "%s", device->reply.message);
+}
+
+/* Sets and logs the result of a check. False if it should be repeated soon. */
+static bool judge_device(PeerDevice *device) {
+        bool is_first = device == device->peer->devices;
+        char problem[sizeof(device->problem)] = "";
+
+        if (device->has_reply) {
+                device->exists = device->reply.digest != 0;
+                device->may_power_off = device->reply.may_power_off;
+                memcpy(device->agent, device->reply.agent, sizeof(device->agent));
+        } else if (!device->exists && (is_first || state_of(device)->verified != 0)) {
+                device->exists = true;
+                (void) snprintf(device->agent, sizeof(device->agent), "fenced-power");
+        }
+        if (device->exists)
+                describe_problem(device, problem, sizeof(problem));
+        device->state = is_disabled(state_of(device), device->reply.digest) ? DEVICE_STATE_DISABLED
+                        : has_passed_check(device)                          ? DEVICE_STATE_WORKING
+                                                                            : DEVICE_STATE_FAILING;
+        if (problem[0] && strcmp(problem, device->problem) != 0)
+                log_warning("Warning: the power device %s of %s does not work: %s.", device->agent,
+                        peer_state(device->peer)->name, problem);
+        else if (!problem[0] && device->problem[0] && device->exists)
+                log_notice("The power device %s of %s works again.", device->agent,
+                        peer_state(device->peer)->name);
+        memcpy(device->problem, problem, sizeof(problem));
+        return device->has_reply && (!device->exists || device->state == DEVICE_STATE_WORKING);
+}
+
+/* Before the first check, that is what an earlier executor has found. */
+static bool is_usable(const PeerDevice *device) {
+        const PowerDevice *state = state_of(device);
+
+        if (device->is_checked)
+                return device->exists && device->state == DEVICE_STATE_WORKING;
+        return device->peer->hosts->power.is_configured && power_device_is_trusted(state, state->verified);
+}
+
+uint32_t peer_own_abilities(const Peer *p) {
+        bool may_switch = !p->devices_checked && p->turn_usec == p->declaration.declaration.turn_usec;
+        uint32_t flags = 0;
+
+        for (const PeerDevice *device = p->devices; device < p->devices + POWER_DEVICES_MAX; device++)
+                if (is_usable(device))
+                        flags |= VIEW_READS | (device->may_power_off && may_switch ? VIEW_SWITCHES : 0);
+        return flags;
+}
+
+size_t peer_device_health(const Peer *p, DeviceHealth ret[static POWER_DEVICES_MAX]) {
+        size_t n = 0;
+
+        for (const PeerDevice *device = p->devices; device < p->devices + POWER_DEVICES_MAX; device++)
+                if (device->is_checked && device->exists)
+                        ret[n++] = (DeviceHealth){ device->agent, device->state, device->may_power_off,
+                                device->problem };
+                else if (is_usable(device))
+                        ret[n++] = (DeviceHealth){ device->reply.agent, DEVICE_STATE_UNCHECKED,
+                                device->reply.may_power_off, "" };
+        return n;
+}
+
+static const char *why_no_device(const Peer *p) {
+        for (const PeerDevice *device = p->devices; device < p->devices + POWER_DEVICES_MAX; device++)
+                if (is_usable(device) && device->reply.power == DEVICE_UNKNOWN && device->reply.message[0])
+                        return device->reply.message;
+        return "no power device that may cut its power has reported it on";
+}
+
+/* Each reason is logged once during a loss, and only if it can last. */
+static void log_verdict(Peer *p, PowerVerdict verdict) {
+        static const char *const reasons[POWER_GO + 1] = {
+                [POWER_LEFT_TO_PACEMAKER] = "Pacemaker fences the hosts",
+                [POWER_GATE_CLOSED] = "the start gate of this host is closed",
+                [POWER_TRANSPORT_DOWN] = "this host is not connected to corosync or the broker",
+                [POWER_CANNOT_LAST] = "this host lacks a majority, or cannot rely on that host's start gate",
+                [POWER_SPENT] = "that was tried in the last ten minutes, or since it was last connected",
+                [POWER_PROBE_NOT_SILENT] = "its kernel answers, or this host cannot send the probe",
+                [POWER_TURNS_UNKNOWN] =
+                        "the two hosts differ in TurnSec=, or have not compared their clocks lately",
+                [POWER_LEFT_TO_WITNESS] = "another host does that, or has done it",
+        };
+        bool has_read =
+                p->devices[0].reading.ticket.began_usec > p->up_usec && p->devices[0].step == DEVICE_IDLE;
+        const char *reason = verdict == POWER_NO_DEVICE && has_read ? why_no_device(p) : reasons[verdict];
+
+        if (verdict == POWER_NOT_LOST)
+                p->logged.verdicts = 0;
+        if (!reason || p->logged.verdicts & 1U << verdict || !(peer_own_abilities(p) & VIEW_READS))
+                return;
+        p->logged.verdicts |= 1U << verdict;
+        log_notice("Not powering %s off: %s. %s", peer_state(p)->name, reason, peer_backend(p)->remedy);
+}
+
 /* Jobs */
 
 static size_t index_of(const PeerDevice *device) {
         return (size_t) (device - device->peer->devices);
+}
+
+static void cancel_job(PeerDevice *device) {
+        device->io = sd_event_source_disable_unref(device->io);
+        device->timer = sd_event_source_disable_unref(device->timer);
+        device->step = DEVICE_IDLE;
+}
+
+/* Lets the job that has cut the power switch the host on. */
+static void allow_power_on(Peer *p) {
+        if (p->powered_off)
+                (void) ipc_send(sd_event_source_get_io_fd(p->powered_off), IPC_FRAMED, IPC_POWER_ON, "", 0,
+                        MSG_DONTWAIT);
+        p->powered_off = sd_event_source_disable_unref(p->powered_off);
 }
 
 static void finish_off(PeerDevice *device, const PowerReply *reply) {
@@ -68,8 +213,9 @@ static void finish_off(PeerDevice *device, const PowerReply *reply) {
         if (reply && (reply->off == POWER_OFF_NOT_BEGUN || reply->off == POWER_OFF_STILL_ON))
                 power_revoke_off(h);
         if (reply && reply->off == POWER_OFF_DONE) {
-                sd_event_source_disable_unref(
-                        TAKE(p->powered_off, power_call_take_connection(&device->call)));
+                (void) sd_event_source_set_enabled(device->io, SD_EVENT_OFF);
+                sd_event_source_disable_unref(p->powered_off);
+                p->powered_off = TAKE(device->io, NULL);
                 p->switch_on_usec = 0;
         } else if (!reply || reply->off != POWER_OFF_FOUND_OFF)
                 log_warning("Failed to power %s off: %s.", h->name,
@@ -79,8 +225,8 @@ static void finish_off(PeerDevice *device, const PowerReply *reply) {
 }
 
 /* reply: NULL if the service has failed, which says nothing about the device. */
-static void on_reply(const PowerReply *reply, void *userdata) {
-        PeerDevice *device = userdata;
+static void finish_job(PeerDevice *device, const PowerReply *reply) {
+        bool is_check = device->step == DEVICE_CHECKING;
         Peer *p = device->peer;
 
         device->has_reply = reply;
@@ -93,31 +239,61 @@ static void on_reply(const PowerReply *reply, void *userdata) {
                 .ended_usec = now_boottime() };
         if (device->step == DEVICE_POWERING_OFF)
                 finish_off(device, reply);
-        if (device->step != DEVICE_CHECKING)
+        cancel_job(device);
+        if (is_check)
+                device->step = DEVICE_AWAITS_PONG;
+        else
                 power_record(peer_state(p), index_of(device), &device->reading);
-        device->step = device->step == DEVICE_CHECKING ? DEVICE_AWAITS_PONG : DEVICE_IDLE;
         p->pinged_usec = 0;
-        hosts_changed(p->all);
+        hosts_changed(p->hosts);
 }
 
-static void cancel_job(PeerDevice *device) {
-        power_call_cancel(&device->call);
-        device->step = DEVICE_IDLE;
+static int on_reply(sd_event_source *source, int fd, uint32_t events, void *userdata) {
+        PowerReply reply = {};
+        int r = ipc_recv(fd, IPC_POWER_REPLY, &reply, sizeof(reply), MSG_DONTWAIT, NULL);
+        bool is_valid =
+                reply.power <= DEVICE_OFF && reply.probe <= PROBE_SILENT && reply.off <= POWER_OFF_DONE;
+
+        if (r == -EAGAIN || r == -EINTR)
+                return 0;
+        reply.agent[sizeof(reply.agent) - 1] = reply.message[sizeof(reply.message) - 1] = '\0';
+        finish_job(userdata, r >= 0 && is_valid ? &reply : NULL);
+        return 0;
+}
+
+static int on_job_timeout(sd_event_source *source, uint64_t usec, void *userdata) {
+        finish_job(userdata, NULL);
+        return 0;
+}
+
+static int send_job(PeerDevice *device, const PowerJob *job) {
+        const Hosts *hosts = device->peer->hosts;
+        uint64_t timeout_usec = job->kind == POWER_JOB_OFF ? POWER_OFF_USEC : POWER_READ_USEC;
+        _cleanup_close_ int fd = unix_connect(hosts->paths->power, SOCK_SEQPACKET | SOCK_NONBLOCK);
+
+        if (fd < 0)
+                return fd;
+        int r = sd_event_add_time_relative(hosts->dispatcher->event, &device->timer, CLOCK_MONOTONIC,
+                timeout_usec + JOB_MARGIN_USEC, 0, on_job_timeout, device);
+        if (r < 0)
+                return r;
+        r = sd_event_add_io(hosts->dispatcher->event, &device->io, fd, EPOLLIN, on_reply, device);
+        if (r < 0)
+                return r;
+        (void) sd_event_source_set_io_fd_own(device->io, true);
+        return ipc_send(TAKE(fd, -1), IPC_FRAMED, IPC_POWER_JOB, job, sizeof(*job), MSG_DONTWAIT);
 }
 
 static void start_job(PeerDevice *device, DeviceStep step, PowerJob job, uint64_t now_usec) {
-        Hosts *all = device->peer->all;
-
         cancel_job(device);
         job.device = (uint32_t) index_of(device);
         device->step = step;
         device->reading.ticket = power_begin_reading(peer_state(device->peer), now_usec);
-        device->call = (PowerCall){ .handler = on_reply, .userdata = device };
-        if (power_call_start(&device->call, all->dispatcher->event, all->paths->power, &job) >= 0)
+        if (send_job(device, &job) >= 0)
                 return;
         if (step == DEVICE_POWERING_OFF)
                 power_revoke_off(peer_state(device->peer));
-        on_reply(NULL, device);
+        finish_job(device, NULL);
 }
 
 /* While the peer is up */
@@ -129,7 +305,7 @@ static void finish_check(PeerDevice *device, uint64_t now_usec) {
                 power_verify(h, index_of(device), &device->reading);
         device->step = DEVICE_IDLE;
         device->is_checked = true;
-        bool works = peer_device_judge(device);
+        bool works = judge_device(device);
         device->check_usec = now_usec + (works ? CHECK_USEC : FAILED_CHECK_USEC);
 }
 
@@ -139,7 +315,7 @@ void peer_check_devices(Peer *p) {
                         cancel_job(device);
                 device->check_usec = 0;
         }
-        hosts_changed(p->all);
+        hosts_changed(p->hosts);
 }
 
 static bool has_declared(const HostState *h) {
@@ -157,10 +333,10 @@ static void check_devices(Peer *p, uint64_t now_usec) {
                 /* An older release does not answer PINGs by number, and has no system UUID to be verified. */
                 if (device->step == DEVICE_AWAITS_PONG &&
                         (peer_state(p)->power.view_asked_usec > device->reading.ended_usec ||
-                                host_version(p->host) < PEER_VERSION_DECLARATIONS))
+                                peer_version(p) < PEER_VERSION_DECLARATIONS))
                         finish_check(device, now_usec);
                 bool is_free = device->step == DEVICE_IDLE || device->step == DEVICE_READING;
-                if (is_free && is_due(p->all, device->check_usec, now_usec))
+                if (is_free && is_due(p->hosts, device->check_usec, now_usec))
                         start_job(device, DEVICE_CHECKING, peer_power_job(p), now_usec);
         }
 }
@@ -169,7 +345,7 @@ static void check_devices(Peer *p, uint64_t now_usec) {
 
 static void read_devices(Peer *p, bool is_requested, uint64_t now_usec) {
         const HostState *h = peer_state(p);
-        bool is_urgent = is_requested || !p->all->states.gate_open || now_usec < p->up_usec + URGENT_USEC;
+        bool is_urgent = is_requested || !p->hosts->states.gate_open || now_usec < p->up_usec + URGENT_USEC;
 
         for (size_t i = 0; i < POWER_DEVICES_MAX; i++) {
                 PeerDevice *device = &p->devices[i];
@@ -178,7 +354,7 @@ static void read_devices(Peer *p, bool is_requested, uint64_t now_usec) {
 
                 if (!power_device_is_trusted(state, state->verified))
                         continue;
-                wake_at(p->all, now_usec + TICK_USEC);
+                wake_at(p->hosts, now_usec + TICK_USEC);
                 if (device->step == DEVICE_IDLE &&
                         (last_usec == 0 ||
                                 now_usec >= last_usec + (is_urgent ? URGENT_READ_USEC : READ_USEC)))
@@ -196,7 +372,7 @@ static void power_off(Peer *p, const PowerOrder *order, const FenceRequest *requ
         log_warning("Powering %s off: it shows no sign of life, and a request waits to fence %s.", job.host,
                 request->name);
         power_begin_off(peer_state(p), now_usec);
-        hosts_save(p->all);
+        hosts_save(p->hosts);
         /* Another attempt needs another reading. */
         peer_state(p)->power.devices[order->device].reading.power = DEVICE_UNKNOWN;
         start_job(&p->devices[order->device], DEVICE_POWERING_OFF, job, now_usec);
@@ -206,7 +382,8 @@ static bool is_covered(const char *uuid, void *userdata) {
         return peer_down_covers(userdata, uuid);
 }
 
-/* Returns true while a power-off is in progress. The job's own probe does not notice what the transport or another host hears. */
+/* Returns true while a power-off is in progress. The job's own probe does not notice what the transport or another host hears,
+ * so this withdraws it by closing our end. The reply tells whether it had begun. */
 static bool watch_power_off(const Peer *p, uint64_t now_usec) {
         const HostState *h = peer_state(p);
 
@@ -214,66 +391,66 @@ static bool watch_power_off(const Peer *p, uint64_t now_usec) {
                 if (device->step != DEVICE_POWERING_OFF)
                         continue;
                 bool is_needless = device->reading.ticket.signs_of_life != h->power.signs_of_life ||
-                                   host_states_is_down(&p->all->states, h, now_usec);
+                                   host_states_is_down(&p->hosts->states, h, now_usec);
                 if (is_needless && now_usec < p->send_by_usec)
-                        power_call_withdraw(&device->call);
+                        (void) shutdown(sd_event_source_get_io_fd(device->io), SHUT_WR);
                 return true;
         }
         return false;
 }
 
-static void decide(Peer *p, uint64_t now_usec) {
-        Hosts *all = p->all;
+static void decide_power(Peer *p, uint64_t now_usec) {
+        Hosts *hosts = p->hosts;
         HostState *h = peer_state(p);
-        bool is_lost = power_peer_is_lost(&all->states, h, now_usec);
-        bool knows_membership = !all->paths->outage || all->ring != 0;
+        bool is_lost = power_peer_is_lost(&hosts->states, h, now_usec);
+        bool knows_membership = !hosts->paths->outage || hosts->ring != 0;
         FenceRequest request;
         PowerOrder order;
         const PowerConditions conditions = {
-                .is_requested = is_lost && dispatcher_find_waiting(
-                                                   all->dispatcher, h->record.node, is_covered, p, &request),
-                .transport_is_up = all->link && peer_link_is_up(all->link) && knows_membership,
+                .is_requested = is_lost && dispatcher_find_waiting(hosts->dispatcher, h->record.node,
+                                                   is_covered, p, &request),
+                .transport_is_up = hosts->link && peer_link_is_up(hosts->link) && knows_membership,
                 .pacemaker_fences = p->pacemaker_fences,
                 .own_turn_usec = p->turn_usec,
                 .peer_turn_usec = p->declaration.declaration.turn_usec,
         };
-        PowerVerdict verdict = power_decide(&all->states, h, &conditions, now_usec, &order);
+        PowerVerdict verdict = power_decide(&hosts->states, h, &conditions, now_usec, &order);
 
         if (verdict == POWER_GO)
                 power_off(p, &order, &request, now_usec);
         else if (!watch_power_off(p, now_usec))
-                peer_log_verdict(p, verdict);
-        if (power_peer_is_lost(&all->states, h, now_usec))
+                log_verdict(p, verdict);
+        if (power_peer_is_lost(&hosts->states, h, now_usec))
                 read_devices(p, conditions.is_requested, now_usec);
 }
 
 /* If the power-off has not become evidence, the service switches the host on after POWER_STAY_OFF_USEC. */
 static void switch_on(Peer *p, uint64_t now_usec) {
-        if (p->switch_on_usec == 0 && !power_peer_is_lost(&p->all->states, peer_state(p), now_usec))
+        if (p->switch_on_usec == 0 && !power_peer_is_lost(&p->hosts->states, peer_state(p), now_usec))
                 p->switch_on_usec = now_usec + ANSWER_USEC;
-        if (p->switch_on_usec != 0 && is_due(p->all, p->switch_on_usec, now_usec))
-                p->powered_off = power_connection_switch_on(p->powered_off);
+        if (p->switch_on_usec != 0 && is_due(p->hosts, p->switch_on_usec, now_usec))
+                allow_power_on(p);
 }
 
 /* Views */
 
-static PowerView make_view(const Hosts *all, uint64_t now_usec) {
+static PowerView make_view(const Hosts *hosts, uint64_t now_usec) {
         PowerView view;
 
-        power_make_view(&all->states, now_usec, &view);
-        for (size_t i = 0; i < all->n; i++)
-                view.hosts[peer_state(all->peers[i]) - all->states.peers].flags |=
-                        peer_own_abilities(all->peers[i]);
+        power_make_view(&hosts->states, now_usec, &view);
+        for (size_t i = 0; i < hosts->n; i++)
+                view.hosts[peer_state(hosts->peers[i]) - hosts->states.peers].flags |=
+                        peer_own_abilities(hosts->peers[i]);
         return view;
 }
 
 /* The call ID tells when the PING was sent, and by which executor. */
-static uint64_t mask_call_id(const Hosts *all, uint64_t value) {
-        return value ^ peer_link_incarnation(all->link);
+static uint64_t mask_call_id(const Hosts *hosts, uint64_t value) {
+        return value ^ peer_link_incarnation(hosts->link);
 }
 
 static bool awaits_pong(const Peer *p, uint64_t now_usec) {
-        const HostStates *s = &p->all->states;
+        const HostStates *s = &p->hosts->states;
 
         for (size_t i = 0; i < s->n; i++)
                 if (power_needs_witnesses(&s->peers[i], now_usec))
@@ -284,23 +461,23 @@ static bool awaits_pong(const Peer *p, uint64_t now_usec) {
         return false;
 }
 
-static void send_pings(Hosts *all) {
+static void send_pings(Hosts *hosts) {
         uint64_t now_usec = now_boottime();
-        const PowerView view = make_view(all, now_usec);
-        bool has_changed = memcmp(&view, &all->power.view, sizeof(view)) != 0;
+        const PowerView view = make_view(hosts, now_usec);
+        bool has_changed = memcmp(&view, &hosts->power.view, sizeof(view)) != 0;
 
-        all->power.view = view;
-        for (size_t i = 0; i < all->n; i++) {
-                Peer *p = all->peers[i];
+        hosts->power.view = view;
+        for (size_t i = 0; i < hosts->n; i++) {
+                Peer *p = hosts->peers[i];
                 uint64_t due_usec =
                         p->pinged_usec + (awaits_pong(p, now_usec) ? URGENT_PING_USEC : PING_USEC);
 
-                if (!host_id(p->host) || host_version(p->host) < PEER_VERSION_DECLARATIONS ||
-                        !(has_changed || p->pinged_usec == 0 || is_due(all, due_usec, now_usec)))
+                if (!p->host->connected || peer_version(p) < PEER_VERSION_DECLARATIONS ||
+                        !(has_changed || p->pinged_usec == 0 || is_due(hosts, due_usec, now_usec)))
                         continue;
                 p->pinged_usec = now_usec;
-                wake_at(all, now_usec + URGENT_PING_USEC);
-                host_write_view(p->host, MESSAGE_PING, &(HostCall){ mask_call_id(all, now_usec) }, &view);
+                wake_at(hosts, now_usec + URGENT_PING_USEC);
+                peer_write_view(p->host, MESSAGE_PING, &(PeerCall){ mask_call_id(hosts, now_usec) }, &view);
         }
 }
 
@@ -309,25 +486,25 @@ void peer_receive_ping(Peer *p, const MessageHeader *head, PeerMessage *m) {
         PowerView view = {};
 
         if (!message_get_view(m, &view)) {
-                host_write(p->host, MESSAGE_PONG, &(HostCall){}, NULL, NULL);
+                peer_write(p->host, MESSAGE_PONG, &(PeerCall){}, NULL, NULL);
                 return;
         }
-        power_receive_view(&p->all->states, peer_state(p), &view, 0);
-        hosts_changed(p->all);
-        view = make_view(p->all, now_usec);
-        host_write_view(p->host, MESSAGE_PONG, &(HostCall){ head->number, now_usec }, &view);
+        power_receive_view(&p->hosts->states, peer_state(p), &view, 0);
+        hosts_changed(p->hosts);
+        view = make_view(p->hosts, now_usec);
+        peer_write_view(p->host, MESSAGE_PONG, &(PeerCall){ head->number, now_usec }, &view);
 }
 
 void peer_receive_pong(Peer *p, const MessageHeader *head, PeerMessage *m) {
-        uint64_t sent_usec = mask_call_id(p->all, head->number), now_usec = now_boottime();
+        uint64_t sent_usec = mask_call_id(p->hosts, head->number), now_usec = now_boottime();
         PowerView view = {};
 
         if (!message_get_view(m, &view) || sent_usec < p->connected_usec || sent_usec > now_usec)
                 return;
-        power_receive_view(&p->all->states, peer_state(p), &view, sent_usec);
+        power_receive_view(&p->hosts->states, peer_state(p), &view, sent_usec);
         power_compare_clocks(
                 peer_state(p), head->boot, sent_usec, head->arrived_usec, head->clock_usec, now_usec);
-        hosts_changed(p->all);
+        hosts_changed(p->hosts);
 }
 
 /* The peers */
@@ -341,7 +518,7 @@ void peer_power_connect(Peer *p) {
 }
 
 void peer_power_init(Peer *p) {
-        p->turn_usec = p->all->dispatcher->rules.settings->turn_usec;
+        p->turn_usec = p->hosts->dispatcher->rules.settings->turn_usec;
         p->up_usec = now_boottime();
         for (size_t i = 0; i < POWER_DEVICES_MAX; i++)
                 p->devices[i].peer = p;
@@ -349,7 +526,7 @@ void peer_power_init(Peer *p) {
 
 void peer_power_done(Peer *p) {
         for (size_t i = 0; i < POWER_DEVICES_MAX; i++)
-                power_call_cancel(&p->devices[i].call);
+                cancel_job(&p->devices[i]);
         sd_event_source_disable_unref(p->powered_off);
 }
 
@@ -361,10 +538,10 @@ static void update_peer(Peer *p, uint64_t now_usec) {
         if (h->connected) {
                 p->up_usec = now_usec;
                 /* A change counts only once the peer can learn of it. */
-                p->turn_usec = p->all->dispatcher->rules.settings->turn_usec;
+                p->turn_usec = p->hosts->dispatcher->rules.settings->turn_usec;
                 check_devices(p, now_usec);
         }
-        decide(p, now_usec);
+        decide_power(p, now_usec);
         if (p->powered_off)
                 switch_on(p, now_usec);
 }
@@ -374,38 +551,38 @@ static int on_timer(sd_event_source *source, uint64_t usec, void *userdata) {
         return 0;
 }
 
-int hosts_power_init(Hosts *all) {
-        return sd_event_add_time(all->dispatcher->event, &all->power.timer, CLOCK_BOOTTIME, UINT64_MAX,
-                10 * USEC_PER_MSEC, on_timer, all);
+int hosts_power_init(Hosts *hosts) {
+        return sd_event_add_time(hosts->dispatcher->event, &hosts->power.timer, CLOCK_BOOTTIME, UINT64_MAX,
+                10 * USEC_PER_MSEC, on_timer, hosts);
 }
 
-void hosts_power_find_configuration(Hosts *all) {
-        bool was_configured = all->power.is_configured;
+void hosts_power_find_configuration(Hosts *hosts) {
+        bool was_configured = hosts->power.is_configured;
 
-        all->power.is_configured = all->paths->power && access(all->paths->power_conf, F_OK) == 0;
-        if (!was_configured || all->power.is_configured)
+        hosts->power.is_configured = hosts->paths->power && access(hosts->paths->power_conf, F_OK) == 0;
+        if (!was_configured || hosts->power.is_configured)
                 return;
-        for (size_t i = 0; i < all->n; i++) {
-                Peer *p = all->peers[i];
+        for (size_t i = 0; i < hosts->n; i++) {
+                Peer *p = hosts->peers[i];
 
                 for (size_t k = 0; k < POWER_DEVICES_MAX; k++) {
-                        power_call_cancel(&p->devices[k].call);
+                        cancel_job(&p->devices[k]);
                         p->devices[k] = (PeerDevice){ .peer = p };
                 }
                 peer_state(p)->power.claim_usec = 0;
-                p->powered_off = power_connection_switch_on(p->powered_off);
+                allow_power_on(p);
         }
-        send_pings(all);
+        send_pings(hosts);
 }
 
-void hosts_power_update(Hosts *all) {
+void hosts_power_update(Hosts *hosts) {
         uint64_t now_usec = now_boottime();
 
-        if (!all->power.is_configured)
+        if (!hosts->power.is_configured)
                 return;
-        all->power.wake_usec = UINT64_MAX;
-        for (size_t i = 0; i < all->n; i++)
-                update_peer(all->peers[i], now_usec);
-        send_pings(all);
-        event_arm(all->power.timer, all->power.wake_usec);
+        hosts->power.wake_usec = UINT64_MAX;
+        for (size_t i = 0; i < hosts->n; i++)
+                update_peer(hosts->peers[i], now_usec);
+        send_pings(hosts);
+        event_arm(hosts->power.timer, hosts->power.wake_usec);
 }

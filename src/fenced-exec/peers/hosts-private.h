@@ -5,17 +5,15 @@
 
 #include "ipc-server.h"
 #include "peers/declarations.h"
-#include "peers/disk-job.h"
 #include "peers/fence-records.h"
 #include "peers/host-states.h"
-#include "peers/hosts-health.h"
+#include "peers/hosts.h"
 #include "peers/inbound.h"
 #include "peers/inventory-sync.h"
 #include "peers/outage-client.h"
-#include "peers/power-client.h"
 #include "peers/power-rules.h"
-#include "peers/start-permission.h"
 
+#include <limits.h>
 #include <stdio.h>
 
 typedef struct Logged {
@@ -32,6 +30,7 @@ typedef struct IncomingDeclaration {
 } IncomingDeclaration;
 
 typedef struct Peer Peer;
+typedef struct StartPermission StartPermission;
 
 /* A check is CHECKING and then AWAITS_PONG, which proves that the peer was up meanwhile. */
 typedef enum DeviceStep {
@@ -46,7 +45,7 @@ typedef enum DeviceStep {
 typedef struct PeerDevice {
         Peer *peer;
         DeviceStep step;
-        PowerCall call;
+        sd_event_source *io, *timer; /* of its job in fenced-power */
         bool has_reply;
         PowerReply reply; /* to the last job */
         PowerReading reading;
@@ -59,8 +58,8 @@ typedef struct PeerDevice {
 } PeerDevice;
 
 struct Peer {
-        Hosts *all;
-        Host *host;
+        Hosts *hosts;
+        PeerBackend *host;
         InventorySync inventory;
         uint64_t generation; /* of its domain list */
         PeerDeclaration declaration;
@@ -76,14 +75,38 @@ struct Peer {
         /* See hosts-power.c. Times are CLOCK_BOOTTIME */
         PeerDevice devices[POWER_DEVICES_MAX];
         char checked_uuid[SYSTEM_UUID_SIZE];
-        uint64_t connected_usec, up_usec,
-                pinged_usec; /* its HELLO; when it was last connected; our last PING */
+        uint64_t connected_usec, pinged_usec; /* its HELLO; our last PING */
+        uint64_t up_usec; /* when it was last connected */
         uint64_t turn_usec; /* this host's setting at up_usec */
         bool pacemaker_fences; /* it did at up_usec or since: a failed poll must not allow a power-off */
         uint64_t send_by_usec; /* of the last power-off */
         sd_event_source *powered_off; /* the connection of the job that waits to switch it on */
         uint64_t switch_on_usec;
 };
+
+typedef struct Path {
+        char text[PATH_MAX];
+} Path;
+
+/* What decides whether the start gate is enforced. */
+typedef struct GateFiles {
+        bool enabled, has_hook, has_declaration;
+} GateFiles;
+
+typedef struct DeclarationCopy {
+        uint32_t node;
+        const char *text; /* NULL: there is none */
+} DeclarationCopy;
+
+/* The declarations are borrowed until the job is run or forked. */
+typedef struct DiskJob {
+        char *states; /* the text to write durably, or NULL */
+        const char *declaration; /* likewise. Every job restores it if the file differs */
+        bool has_copies; /* replace all copies of the peers' declarations */
+        DeclarationCopy copies[NODES_MAX];
+        size_t n_copies;
+        bool inventory; /* copy the pending inventory. If that fails, the old one is removed */
+} DiskJob;
 
 /* One DiskJob runs at a time. What becomes due meanwhile goes into the next. */
 typedef struct Store {
@@ -121,11 +144,10 @@ struct Hosts {
         Peer *peers[NODES_MAX];
         size_t n;
         /* A backend that never answers, while the set of hosts is known to be incomplete */
-        Host *unlisted;
+        PeerBackend *unlisted;
         bool overflow;
         bool has_ignored; /* the executor of a voting-only node has joined */
-        uint32_t unlisted_nodes
-                [NODES_MAX]; /* reported by the broker, which is not trusted to add hosts permanently */
+        uint32_t unlisted_nodes[NODES_MAX]; /* from the broker, which may not add hosts permanently */
         size_t n_unlisted;
         Logged unlisted_logged;
 
@@ -150,39 +172,58 @@ struct Hosts {
         char gate_reason[500];
 };
 
+static inline Backend *peer_backend(const Peer *p) {
+        return &p->host->backend;
+}
+
+static inline uint32_t peer_node(const Peer *p) {
+        return p->host->backend.node;
+}
+
+static inline int peer_version(const Peer *p) {
+        return p->host->version;
+}
+
 static inline HostState *peer_state(const Peer *p) {
-        return host_states_find(&p->all->states, host_node(p->host));
+        return host_states_find(&p->hosts->states, peer_node(p));
 }
 
 /* Schedules hosts_update(). */
-static inline void hosts_changed(const Hosts *all) {
-        (void) sd_event_source_set_enabled(all->update, SD_EVENT_ONESHOT);
+static inline void hosts_changed(const Hosts *hosts) {
+        (void) sd_event_source_set_enabled(hosts->update, SD_EVENT_ONESHOT);
 }
 
 /* hosts-store.c */
 
-static inline bool hosts_store_has_failed(const Hosts *all) {
-        return all->store.stalled || all->store.states_failed || all->store.declaration_failed ||
-               all->store.copies_failed;
+/* In /run, until the file in /var/lib has caught up with it. */
+#define PENDING_INVENTORY_NAME "inventory.pending"
+
+static inline bool hosts_store_has_failed(const Hosts *hosts) {
+        return hosts->store.stalled || hosts->store.states_failed || hosts->store.declaration_failed ||
+               hosts->store.copies_failed;
 }
 
+Path path_join(const char *directory, const char *name);
+/* Of the copy of a peer's declaration. */
+Path declaration_path(const HostsPaths *paths, uint32_t node);
+
 /* Loads states and inventory, and saves the inventory whenever it changes. */
-int hosts_restore(Hosts *all);
+int hosts_restore(Hosts *hosts);
 /* Writes the states to /run if they have changed, and schedules their write to disk. */
-void hosts_save(Hosts *all);
-void hosts_save_inventory(Hosts *all);
+void hosts_save(Hosts *hosts);
+void hosts_save_inventory(Hosts *hosts);
 /* Schedules a check of the GateFiles. */
-void hosts_check_files(Hosts *all);
+void hosts_check_files(Hosts *hosts);
 /* Blocks until everything that is due is on disk. Only for starting and stopping to use peers. */
-void hosts_flush(Hosts *all);
-void hosts_store_done(Hosts *all);
+void hosts_flush(Hosts *hosts);
+void hosts_store_done(Hosts *hosts);
 
 /* Whether a reboot would keep this host's epoch, a peer's epoch, or that a domain was reported off during it. */
-bool hosts_own_epoch_is_stored(const Hosts *all);
-bool hosts_epoch_is_stored(const Hosts *all, const HostState *peer);
-bool hosts_off_is_stored(const Hosts *all, const HostState *peer, const char *uuid);
+bool hosts_own_epoch_is_stored(const Hosts *hosts);
+bool hosts_epoch_is_stored(const Hosts *hosts, const HostState *peer);
+bool hosts_off_is_stored(const Hosts *hosts, const HostState *peer, const char *uuid);
 /* The serial number of the peer's declaration that a reboot would keep. */
-uint64_t hosts_stored_serial(const Hosts *all, const HostState *peer);
+uint64_t hosts_stored_serial(const Hosts *hosts, const HostState *peer);
 
 /* hosts-declaration.c */
 
@@ -192,9 +233,9 @@ typedef struct MachineText {
 
 MachineText machine_text(const HostId *id);
 /* These two block. The first needs the states and the inventory, the second the peers. */
-int hosts_load_own_declaration(Hosts *all);
-void hosts_load_peer_declarations(Hosts *all);
-void hosts_update_declaration(Hosts *all);
+int hosts_load_own_declaration(Hosts *hosts);
+void hosts_load_peer_declarations(Hosts *hosts);
+void hosts_update_declaration(Hosts *hosts);
 /* If the peer wants it, and it may be sent yet. */
 void peer_send_declaration(Peer *p);
 void peer_receive_declaration(Peer *p, PeerMessage *m);
@@ -205,37 +246,37 @@ const char *peer_system_uuid(const Peer *p);
 
 /* hosts-gate.c */
 
-void hosts_gate_configure(Hosts *all);
+void hosts_gate_configure(Hosts *hosts);
 /* For a host without peers. enabled_socket: the path of its link, or NULL if none is enabled. */
 void hosts_gate_remove(const HostsPaths *paths, const char *enabled_socket);
-void hosts_gate_update(Hosts *all);
+void hosts_gate_update(Hosts *hosts);
 /* Closes the gate and enters maintenance. Returns NULL, or why that is not possible. */
-const char *hosts_gate_close(Hosts *all);
+const char *hosts_gate_close(Hosts *hosts);
 
 /* hosts-update.c */
 
-Peer *hosts_find(const Hosts *all, uint32_t node);
-bool hosts_is_voting_only(const Hosts *all, uint32_t node);
+Peer *hosts_find(const Hosts *hosts, uint32_t node);
+bool hosts_is_voting_only(const Hosts *hosts, uint32_t node);
 /* Adds a node that is configured, or a member of corosync. NULL for this host and for voting-only nodes. */
-HostState *hosts_add(Hosts *all, uint32_t node);
+HostState *hosts_add(Hosts *hosts, uint32_t node);
 void hosts_send_report(Peer *p, bool wants_reply);
 const char *evidence_to_string(Evidence evidence);
 const char *peer_state_to_string(const Peer *p);
 /* An OperationKilling that records the domain for the peers. */
 void hosts_record_kill(const FenceRequest *request, void *userdata);
 /* Frees the peers that are no longer in the set of hosts. */
-void hosts_remove_peers(Hosts *all);
+void hosts_remove_peers(Hosts *hosts);
 /* Makes the peers and the dispatcher's backends match the set of hosts. */
-void hosts_rebuild(Hosts *all);
+void hosts_rebuild(Hosts *hosts);
 /* Applies all consequences of changed states. */
-void hosts_update(Hosts *all);
+void hosts_update(Hosts *hosts);
 
 /* hosts-power.c */
 
-int hosts_power_init(Hosts *all);
+int hosts_power_init(Hosts *hosts);
 /* Looks for power.conf. Without it, no job is started and no PING sent. */
-void hosts_power_find_configuration(Hosts *all);
-void hosts_power_update(Hosts *all);
+void hosts_power_find_configuration(Hosts *hosts);
+void hosts_power_update(Hosts *hosts);
 /* A reading of its first device. */
 PowerJob peer_power_job(const Peer *p);
 void peer_power_init(Peer *p);
@@ -245,28 +286,25 @@ void peer_power_connect(Peer *p);
 void peer_check_devices(Peer *p);
 void peer_receive_ping(Peer *p, const MessageHeader *head, PeerMessage *m);
 void peer_receive_pong(Peer *p, const MessageHeader *head, PeerMessage *m);
-
-/* hosts-power-report.c */
-
-/* Sets and logs the result of a check. False if it should be repeated soon. */
-bool peer_device_judge(PeerDevice *device);
 /* VIEW_READS and VIEW_SWITCHES, for this host's devices. */
 uint32_t peer_own_abilities(const Peer *p);
 size_t peer_device_health(const Peer *p, DeviceHealth ret[static POWER_DEVICES_MAX]);
-void peer_log_verdict(Peer *p, PowerVerdict verdict);
 
 /* hosts-command.c */
 
-int hosts_listen(Hosts *all);
+int hosts_listen(Hosts *hosts);
 
 /* hosts-input.c */
 
 extern const PeerLinkHandler hosts_link_handler;
 void hosts_on_outage(const OutageReply *reply, void *userdata);
-
-/* hosts-nodes.c */
-
 /* Makes the set of hosts follow the node list and VotingOnly=, as far as that is safe. */
-void hosts_apply_nodes(Hosts *all);
-/* The peer has sent HELLO from this machine. */
-void hosts_identify(Peer *p, const HostId *id);
+void hosts_apply_nodes(Hosts *hosts);
+
+/* start-permission.c */
+
+/* Begins or polls the check of "UUID NAME". Writes the text of the reply, and returns its errno. */
+int start_permission_poll(Hosts *hosts, const char *domain, FILE *reply);
+
+/* Accepts NULL, returns NULL. */
+StartPermission *start_permission_free(StartPermission *p);

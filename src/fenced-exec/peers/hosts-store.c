@@ -1,60 +1,210 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* The states are written twice. The copy in /run is read after a service restart. The one in /var/lib is read after a boot, without
- * its evidence, so a failed write there cannot revive a withdrawn "down". A child process writes to /var/lib (disk-job.h). */
+ * its evidence, so a failed write there cannot revive a withdrawn "down". A child process writes to /var/lib. */
 
+#include "file-io.h"
 #include "gate.h"
+#include "hook-state.h"
 #include "log.h"
-#include "peers/host-states-file.h"
+#include "peers/host-states.h"
 #include "peers/hosts-private.h"
 #include "peers/inventory-file.h"
 #include "text-file.h"
 
+#include <glob.h>
+#include <signal.h>
 #include <string.h>
+#include <sys/file.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
+
+#define STATES_NAME    "hosts"
+#define INVENTORY_NAME "inventory"
+#define LOCK_NAME      "disk.lock"
 
 #define SAVE_INTERVAL_USEC (200 * USEC_PER_MSEC)
 #define STALL_USEC         (10 * USEC_PER_SEC)
 #define RETRY_USEC         USEC_PER_SEC
 
-void hosts_save(Hosts *all) {
-        const Path runtime = path_join(all->paths->run_dir, STATES_NAME);
-        _cleanup_free_ char *text = NULL;
-        int r = host_states_format(&all->states, &text);
+/* Everything that the peers read from or write to /etc and /var while the executor runs. Any of it can stall. */
 
-        if (r >= 0 && all->saved && strcmp(text, all->saved) == 0)
+typedef struct DiskResult {
+        GateFiles gate;
+        int states, declaration, copies, inventory; /* 0 or a negative errno */
+} DiskResult;
+
+Path path_join(const char *directory, const char *name) {
+        Path p;
+
+        (void) snprintf(p.text, sizeof(p.text), "%s/%s", directory, name);
+        return p;
+}
+
+Path declaration_path(const HostsPaths *paths, uint32_t node) {
+        Path p;
+
+        (void) snprintf(p.text, sizeof(p.text), "%s/" GATE_DECLARATION ".%u", paths->state_dir, node);
+        return p;
+}
+
+static void disk_job_done(DiskJob *job) {
+        free(job->states);
+        *job = (DiskJob){};
+}
+
+static int write_if_changed(const char *path, const char *text) {
+        _cleanup_free_ char *old = NULL;
+
+        if (text_file_read(path, &old) >= 0 && streq(old, text))
+                return 0;
+        return text_file_write(path, text, true);
+}
+
+static int write_declaration(const HostsPaths *paths, const char *text) {
+        int r = write_if_changed(path_join(paths->state_dir, GATE_DECLARATION).text, text);
+
+        if (r >= 0)
+                (void) unlink(path_join(paths->state_dir, GATE_FENCEABLE).text);
+        return r;
+}
+
+static bool has_copy(const HostsPaths *paths, const DiskJob *job, const char *path) {
+        for (size_t i = 0; i < job->n_copies; i++)
+                if (job->copies[i].text &&
+                        strcmp(declaration_path(paths, job->copies[i].node).text, path) == 0)
+                        return true;
+        return false;
+}
+
+static int write_copies(const HostsPaths *paths, const DiskJob *job) {
+        glob_t found = {};
+        int r = 0;
+
+        (void) glob(path_join(paths->state_dir, GATE_DECLARATION ".[0-9]*").text, GLOB_NOSORT, NULL, &found);
+        for (size_t i = 0; i < found.gl_pathc; i++)
+                if (!has_copy(paths, job, found.gl_pathv[i]))
+                        (void) unlink(found.gl_pathv[i]);
+        globfree(&found);
+        for (const DeclarationCopy *copy = job->copies; copy < job->copies + job->n_copies; copy++) {
+                int k = copy->text ? write_if_changed(declaration_path(paths, copy->node).text, copy->text)
+                                   : 0;
+
+                r = r < 0 ? r : k;
+        }
+        return r;
+}
+
+static int copy_inventory(const HostsPaths *paths) {
+        const Path path = path_join(paths->state_dir, INVENTORY_NAME);
+        _cleanup_free_ char *text = NULL;
+        int r = text_file_read(path_join(paths->run_dir, PENDING_INVENTORY_NAME).text, &text);
+
+        if (r >= 0)
+                r = text_file_write(path.text, text, false);
+        /* An outdated list could lack a domain. Without a list, an unresponsive peer vetoes every domain. */
+        if (r < 0)
+                (void) unlink(path.text);
+        return r;
+}
+
+/* Without the lock file, /run is full or broken, and writing is still better than not. */
+static int take_lock(const HostsPaths *paths) {
+        int fd = open(
+                path_join(paths->run_dir, LOCK_NAME).text, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+
+        if (fd >= 0)
+                (void) TEMP_FAILURE_RETRY(flock(fd, LOCK_EX));
+        return fd;
+}
+
+/* Blocks. Also waits for the job of an earlier executor, which must not overwrite a newer file. */
+static DiskResult disk_job_run(const HostsPaths *paths, const DiskJob *job) {
+        int lock = take_lock(paths);
+        DiskResult result = { .gate = { .enabled = access(paths->enabled, F_OK) == 0,
+                                      .has_hook = hook_report_read(paths->hook).state == HOOK_ACTIVE } };
+
+        if (job->states)
+                result.states =
+                        text_file_write(path_join(paths->state_dir, STATES_NAME).text, job->states, true);
+        if (job->declaration)
+                result.declaration = write_declaration(paths, job->declaration);
+        result.gate.has_declaration = access(path_join(paths->state_dir, GATE_DECLARATION).text, F_OK) == 0;
+        if (job->has_copies)
+                result.copies = write_copies(paths, job);
+        if (job->inventory)
+                result.inventory = copy_inventory(paths);
+        safe_close(lock);
+        return result;
+}
+
+static int run_child(const HostsPaths *paths, const DiskJob *job, pid_t parent, int fd) {
+        if (prctl(PR_SET_PDEATHSIG, SIGKILL) < 0 || getppid() != parent || dup2(fd, STDOUT_FILENO) < 0)
+                return -ECHILD;
+        /* A stalled child must not keep the connections of guests and workers open. */
+        closefrom(STDERR_FILENO + 1);
+
+        const DiskResult result = disk_job_run(paths, job);
+        return write_all(STDOUT_FILENO, &result, sizeof(result));
+}
+
+/* Returns a pipe for the DiskResult. The child ends with its parent. No exec: the parent would wait for it, and it reads from disk. */
+static int disk_job_fork(const HostsPaths *paths, const DiskJob *job, pid_t *ret_pid) {
+        pid_t parent = getpid();
+        int fds[2];
+
+        if (pipe2(fds, O_CLOEXEC) < 0)
+                return -errno;
+        _cleanup_close_ int reading = fds[0], writing = fds[1];
+        pid_t pid = fork();
+        if (pid < 0)
+                return -errno;
+        if (pid == 0)
+                _exit(run_child(paths, job, parent, writing) < 0 ? EXIT_FAILURE : EXIT_SUCCESS);
+        *ret_pid = pid;
+        return TAKE(reading, -1);
+}
+
+/* The executor's side */
+
+void hosts_save(Hosts *hosts) {
+        const Path runtime = path_join(hosts->paths->run_dir, STATES_NAME);
+        _cleanup_free_ char *text = NULL;
+        int r = host_states_format(&hosts->states, &text);
+
+        if (r >= 0 && hosts->saved && strcmp(text, hosts->saved) == 0)
                 return;
         if (r < 0 || text_file_write(runtime.text, text, false) < 0)
                 (void) unlink(runtime.text);
-        free(all->saved);
-        all->saved = TAKE(text, NULL);
-        all->store.states_due = all->report_due = true;
-        hosts_changed(all);
+        free(hosts->saved);
+        hosts->saved = TAKE(text, NULL);
+        hosts->store.states_due = hosts->report_due = true;
+        hosts_changed(hosts);
 }
 
-void hosts_save_inventory(Hosts *all) {
-        const Path path = path_join(all->paths->run_dir, PENDING_INVENTORY_NAME);
-        Inventory *c = &all->dispatcher->inventory;
+void hosts_save_inventory(Hosts *hosts) {
+        const Path path = path_join(hosts->paths->run_dir, PENDING_INVENTORY_NAME);
+        Inventory *inventory = &hosts->dispatcher->inventory;
 
-        if (!TAKE(c->changed, false))
+        if (!TAKE(inventory->changed, false))
                 return;
-        all->inventory_saved_usec = now_monotonic();
-        all->store.inventory_due = all->declaration_is_outdated = true;
-        hosts_changed(all);
-        int r = inventory_save(c, path.text);
+        hosts->inventory_saved_usec = now_monotonic();
+        hosts->store.inventory_due = hosts->declaration_is_outdated = true;
+        hosts_changed(hosts);
+        int r = inventory_save(inventory, path.text);
         if (r >= 0)
                 return;
         log_warning_errno(r, "Failed to write %s, removing it: %m", path.text);
         (void) unlink(path.text);
 }
 
-void hosts_check_files(Hosts *all) {
-        all->store.check_due = true;
-        hosts_changed(all);
+void hosts_check_files(Hosts *hosts) {
+        hosts->store.check_due = true;
+        hosts_changed(hosts);
 }
 
-bool hosts_own_epoch_is_stored(const Hosts *all) {
-        return all->store.stored.own.epoch == all->states.own.epoch;
+bool hosts_own_epoch_is_stored(const Hosts *hosts) {
+        return hosts->store.stored.own.epoch == hosts->states.own.epoch;
 }
 
 /* uuid: NULL to compare only the epoch. */
@@ -65,127 +215,127 @@ static bool has_peer(const HostStates *s, const HostState *peer, const char *uui
                (!uuid || fence_records_have(h, uuid));
 }
 
-bool hosts_epoch_is_stored(const Hosts *all, const HostState *peer) {
-        return has_peer(&all->store.stored, peer, NULL) && has_peer(&all->store.writing, peer, NULL);
+bool hosts_epoch_is_stored(const Hosts *hosts, const HostState *peer) {
+        return has_peer(&hosts->store.stored, peer, NULL) && has_peer(&hosts->store.writing, peer, NULL);
 }
 
-bool hosts_off_is_stored(const Hosts *all, const HostState *peer, const char *uuid) {
-        return has_peer(&all->store.stored, peer, uuid) && has_peer(&all->store.writing, peer, uuid);
+bool hosts_off_is_stored(const Hosts *hosts, const HostState *peer, const char *uuid) {
+        return has_peer(&hosts->store.stored, peer, uuid) && has_peer(&hosts->store.writing, peer, uuid);
 }
 
-uint64_t hosts_stored_serial(const Hosts *all, const HostState *peer) {
-        if (all->store.states_failed || !hosts_epoch_is_stored(all, peer))
+uint64_t hosts_stored_serial(const Hosts *hosts, const HostState *peer) {
+        if (hosts->store.states_failed || !hosts_epoch_is_stored(hosts, peer))
                 return 0;
         /* Within an epoch it only grows, so the write in progress cannot lower it. */
-        return host_states_find(&all->store.stored, peer->record.node)->record.serial;
+        return host_states_find(&hosts->store.stored, peer->record.node)->record.serial;
 }
 
-static bool is_due(const Store *s) {
-        return s->states_due || s->copies_due || s->inventory_due || s->check_due;
+static bool is_due(const Store *store) {
+        return store->states_due || store->copies_due || store->inventory_due || store->check_due;
 }
 
-static int prepare_job(Hosts *all) {
-        OwnDeclaration *own = &all->declaration;
-        Store *s = &all->store;
-        int r = s->states_due ? host_states_format(&all->states, &s->job.states) : 0;
+static int prepare_job(Hosts *hosts) {
+        OwnDeclaration *own = &hosts->declaration;
+        Store *store = &hosts->store;
+        int r = store->states_due ? host_states_format(&hosts->states, &store->job.states) : 0;
 
         if (r < 0)
                 return r;
-        if (s->states_due)
-                s->writing = all->states;
-        s->job.declaration = own->held_text;
-        s->declaration_digest = own->held_digest;
+        if (store->states_due)
+                store->writing = hosts->states;
+        store->job.declaration = own->held_text;
+        store->declaration_digest = own->held_digest;
         if (own->stored_digest != own->held_digest)
                 own->stored_digest = 0;
-        s->job.has_copies = s->copies_due;
-        for (size_t i = 0; i < all->n; i++)
-                s->job.copies[i] =
-                        (DeclarationCopy){ host_node(all->peers[i]->host), all->peers[i]->declaration.text };
-        s->job.n_copies = all->n;
-        s->job.inventory = s->inventory_due;
-        s->states_due = s->copies_due = s->inventory_due = s->check_due = false;
+        store->job.has_copies = store->copies_due;
+        for (size_t i = 0; i < hosts->n; i++)
+                store->job.copies[i] =
+                        (DeclarationCopy){ peer_node(hosts->peers[i]), hosts->peers[i]->declaration.text };
+        store->job.n_copies = hosts->n;
+        store->job.inventory = store->inventory_due;
+        store->states_due = store->copies_due = store->inventory_due = store->check_due = false;
         return 0;
 }
 
-static void repeat_job(Hosts *all, int error) {
-        Store *s = &all->store;
+static void repeat_job(Hosts *hosts, int error) {
+        Store *store = &hosts->store;
 
-        if (!TAKE(s->stalled, true))
+        if (!TAKE(store->stalled, true))
                 log_error_errno(error, "Failed to run the process that writes %s, retrying: %m",
-                        all->paths->state_dir);
-        s->states_due = s->states_due || s->job.states;
-        s->copies_due = s->copies_due || s->job.has_copies;
-        s->inventory_due = s->inventory_due || s->job.inventory;
-        s->check_due = true;
-        disk_job_done(&s->job);
-        s->retry_usec = now_monotonic() + RETRY_USEC;
-        event_arm(s->timer, s->retry_usec);
+                        hosts->paths->state_dir);
+        store->states_due = store->states_due || store->job.states;
+        store->copies_due = store->copies_due || store->job.has_copies;
+        store->inventory_due = store->inventory_due || store->job.inventory;
+        store->check_due = true;
+        disk_job_done(&store->job);
+        store->retry_usec = now_monotonic() + RETRY_USEC;
+        event_arm(store->timer, store->retry_usec);
 }
 
-static void apply_states(Hosts *all, int error) {
-        Store *s = &all->store;
+static void apply_states(Hosts *hosts, int error) {
+        Store *store = &hosts->store;
 
-        if (error < 0 && !s->states_failed)
-                log_error_errno(error, "Failed to write %s/" STATES_NAME ": %m", all->paths->state_dir);
-        s->states_failed = error < 0;
-        s->stored = s->writing;
-        if (TAKE(all->report_withheld, false))
-                all->report_due = true;
+        if (error < 0 && !store->states_failed)
+                log_error_errno(error, "Failed to write %s/" STATES_NAME ": %m", hosts->paths->state_dir);
+        store->states_failed = error < 0;
+        store->stored = store->writing;
+        if (TAKE(hosts->report_withheld, false))
+                hosts->report_due = true;
 }
 
-static void apply_declaration(Hosts *all, int error) {
-        Store *s = &all->store;
+static void apply_declaration(Hosts *hosts, int error) {
+        Store *store = &hosts->store;
 
-        if (error < 0 && !s->declaration_failed)
+        if (error < 0 && !store->declaration_failed)
                 log_error_errno(error,
                         "Failed to write %s/" GATE_DECLARATION
                         ": %m. The other hosts will not rely on this host's start gate for new members.",
-                        all->paths->state_dir);
-        s->declaration_failed = error < 0;
-        all->declaration.stored_digest = error < 0 ? 0 : s->declaration_digest;
+                        hosts->paths->state_dir);
+        store->declaration_failed = error < 0;
+        hosts->declaration.stored_digest = error < 0 ? 0 : store->declaration_digest;
 }
 
-static void apply_copies(Hosts *all, int error) {
-        if (error < 0 && !all->store.copies_failed)
+static void apply_copies(Hosts *hosts, int error) {
+        if (error < 0 && !hosts->store.copies_failed)
                 log_error_errno(error, "Failed to write the declaration of another host to %s: %m",
-                        all->paths->state_dir);
-        all->store.copies_failed = error < 0;
+                        hosts->paths->state_dir);
+        hosts->store.copies_failed = error < 0;
 }
 
-static void finish_job(Hosts *all, const DiskResult *result) {
-        Store *s = &all->store;
+static void finish_job(Hosts *hosts, const DiskResult *result) {
+        Store *store = &hosts->store;
 
-        (void) sd_event_source_set_enabled(s->timer, SD_EVENT_OFF);
-        if (TAKE(s->stalled, false))
-                log_notice("Access to %s works again.", all->paths->state_dir);
-        s->gate = result->gate;
-        if (s->job.states)
-                apply_states(all, result->states);
-        if (s->job.declaration)
-                apply_declaration(all, result->declaration);
-        if (s->job.has_copies)
-                apply_copies(all, result->copies);
+        (void) sd_event_source_set_enabled(store->timer, SD_EVENT_OFF);
+        if (TAKE(store->stalled, false))
+                log_notice("Access to %s works again.", hosts->paths->state_dir);
+        store->gate = result->gate;
+        if (store->job.states)
+                apply_states(hosts, result->states);
+        if (store->job.declaration)
+                apply_declaration(hosts, result->declaration);
+        if (store->job.has_copies)
+                apply_copies(hosts, result->copies);
         if (result->inventory < 0)
                 log_warning_errno(result->inventory,
-                        "Failed to write %s/" INVENTORY_NAME ", removing it: %m", all->paths->state_dir);
-        if (s->job.inventory && !s->inventory_due)
-                (void) unlink(path_join(all->paths->run_dir, PENDING_INVENTORY_NAME).text);
-        disk_job_done(&s->job);
-        hosts_changed(all);
+                        "Failed to write %s/" INVENTORY_NAME ", removing it: %m", hosts->paths->state_dir);
+        if (store->job.inventory && !store->inventory_due)
+                (void) unlink(path_join(hosts->paths->run_dir, PENDING_INVENTORY_NAME).text);
+        disk_job_done(&store->job);
+        hosts_changed(hosts);
 }
 
 /* Blocks unless the child has exited. */
-static void collect_child(Hosts *all) {
-        Store *s = &all->store;
+static void collect_child(Hosts *hosts) {
+        Store *store = &hosts->store;
         DiskResult result;
-        bool finished = disk_job_receive(s->pipe, &result);
+        bool finished = read_all(store->pipe, &result, sizeof(result)) == sizeof(result);
 
-        s->pipe = safe_close(s->pipe);
-        s->child = sd_event_source_disable_unref(s->child);
+        store->pipe = safe_close(store->pipe);
+        store->child = sd_event_source_disable_unref(store->child);
         if (finished)
-                finish_job(all, &result);
+                finish_job(hosts, &result);
         else
-                repeat_job(all, -ECHILD);
+                repeat_job(hosts, -ECHILD);
 }
 
 static int on_child(sd_event_source *source, const siginfo_t *si, void *userdata) {
@@ -193,63 +343,63 @@ static int on_child(sd_event_source *source, const siginfo_t *si, void *userdata
         return 0;
 }
 
-static int start_child(Hosts *all) {
-        sd_event *event = all->dispatcher->event;
-        Store *s = &all->store;
+static int start_child(Hosts *hosts) {
+        sd_event *event = hosts->dispatcher->event;
+        Store *store = &hosts->store;
         pid_t pid;
-        _cleanup_close_ int fd = disk_job_fork(all->paths, &s->job, &pid);
+        _cleanup_close_ int fd = disk_job_fork(hosts->paths, &store->job, &pid);
 
         if (fd < 0)
                 return fd;
-        int r = event_add_exit(event, &s->child, pid, on_child, all);
+        int r = event_add_exit(event, &store->child, pid, on_child, hosts);
         if (r < 0) {
                 /* The next child must not overtake one that cannot be watched. */
                 (void) sd_event_exit(event, r);
                 return r;
         }
-        (void) sd_event_source_set_child_process_own(s->child, true);
-        s->pipe = TAKE(fd, -1);
-        event_arm(s->timer, now_monotonic() + STALL_USEC);
+        (void) sd_event_source_set_child_process_own(store->child, true);
+        store->pipe = TAKE(fd, -1);
+        event_arm(store->timer, now_monotonic() + STALL_USEC);
         return 0;
 }
 
 static int on_job_timer(sd_event_source *source, uint64_t usec, void *userdata) {
-        Hosts *all = userdata;
+        Hosts *hosts = userdata;
 
-        if (all->store.child && !TAKE(all->store.stalled, true))
+        if (hosts->store.child && !TAKE(hosts->store.stalled, true))
                 log_warning(
                         "Access to %s or /etc is stalled. Until it completes, no host can rejoin, and the guests "
                         "of a host that is down cannot be confirmed off. Check the storage.",
-                        all->paths->state_dir);
+                        hosts->paths->state_dir);
         return 0;
 }
 
-void hosts_flush(Hosts *all) {
-        Store *s = &all->store;
+void hosts_flush(Hosts *hosts) {
+        Store *store = &hosts->store;
 
-        if (s->child)
-                collect_child(all);
-        if (!is_due(s))
+        if (store->child)
+                collect_child(hosts);
+        if (!is_due(store))
                 return;
-        int r = prepare_job(all);
+        int r = prepare_job(hosts);
         if (r < 0) {
-                repeat_job(all, r);
+                repeat_job(hosts, r);
                 return;
         }
-        const DiskResult result = disk_job_run(all->paths, &s->job);
-        finish_job(all, &result);
+        const DiskResult result = disk_job_run(hosts->paths, &store->job);
+        finish_job(hosts, &result);
 }
 
-void hosts_store_done(Hosts *all) {
-        if (all->saved)
-                hosts_save(all);
-        hosts_save_inventory(all);
-        all->store.check_due = false;
-        hosts_flush(all);
-        sd_event_source_disable_unref(all->store.timer);
-        sd_event_source_disable_unref(all->inventory_timer);
-        sd_event_source_disable_unref(all->post);
-        free(all->saved);
+void hosts_store_done(Hosts *hosts) {
+        if (hosts->saved)
+                hosts_save(hosts);
+        hosts_save_inventory(hosts);
+        hosts->store.check_due = false;
+        hosts_flush(hosts);
+        sd_event_source_disable_unref(hosts->store.timer);
+        sd_event_source_disable_unref(hosts->inventory_timer);
+        sd_event_source_disable_unref(hosts->post);
+        free(hosts->saved);
 }
 
 static int on_inventory_timer(sd_event_source *s, uint64_t usec, void *userdata) {
@@ -258,27 +408,27 @@ static int on_inventory_timer(sd_event_source *s, uint64_t usec, void *userdata)
 }
 
 static int on_post(sd_event_source *s, void *userdata) {
-        Hosts *all = userdata;
+        Hosts *hosts = userdata;
 
-        if (all->dispatcher->inventory.changed)
-                event_arm(all->inventory_timer, all->inventory_saved_usec + SAVE_INTERVAL_USEC);
-        if (all->store.child || !is_due(&all->store) || now_monotonic() < all->store.retry_usec)
+        if (hosts->dispatcher->inventory.changed)
+                event_arm(hosts->inventory_timer, hosts->inventory_saved_usec + SAVE_INTERVAL_USEC);
+        if (hosts->store.child || !is_due(&hosts->store) || now_monotonic() < hosts->store.retry_usec)
                 return 0;
-        int r = prepare_job(all);
+        int r = prepare_job(hosts);
         if (r >= 0)
-                r = start_child(all);
+                r = start_child(hosts);
         if (r < 0)
-                repeat_job(all, r);
+                repeat_job(hosts, r);
         return 0;
 }
 
-static int load_states(Hosts *all, const char *directory) {
+static int load_states(Hosts *hosts, const char *directory) {
         const Path path = path_join(directory, STATES_NAME);
         _cleanup_free_ char *text = NULL;
         int r = text_file_read(path.text, &text);
 
         if (r >= 0)
-                r = host_states_parse(text, &all->states);
+                r = host_states_parse(text, &hosts->states);
         if (r < 0 && r != -ENOENT) {
                 log_error_errno(r,
                         "Failed to read %s, renaming it to " STATES_NAME
@@ -289,55 +439,56 @@ static int load_states(Hosts *all, const char *directory) {
         return r;
 }
 
-static void load_inventory(Hosts *all) {
-        Inventory *c = &all->dispatcher->inventory;
-        const Path old = path_join(all->paths->run_dir, OLD_INVENTORY_NAME);
-        int r = inventory_load(c, path_join(all->paths->run_dir, PENDING_INVENTORY_NAME).text);
+static void load_inventory(Hosts *hosts) {
+        Inventory *inventory = &hosts->dispatcher->inventory;
+        const Path old = path_join(hosts->paths->run_dir, OLD_INVENTORY_NAME);
+        int r = inventory_load(inventory, path_join(hosts->paths->run_dir, PENDING_INVENTORY_NAME).text);
 
         if (r == -ENOENT)
-                r = inventory_load(c, path_join(all->paths->state_dir, INVENTORY_NAME).text);
+                r = inventory_load(inventory, path_join(hosts->paths->state_dir, INVENTORY_NAME).text);
         else
-                c->changed = true;
+                inventory->changed = true;
         if (r < 0 && r != -ENOENT)
                 log_warning_errno(r,
                         "Failed to read %s/" INVENTORY_NAME
                         ": %m. Every host must answer or be down until it has been listed again.",
-                        all->paths->state_dir);
-        c->where = &all->dispatcher->backends;
-        all->upgraded = inventory_load(c, old.text) != -ENOENT;
-        if (all->upgraded) {
-                c->n_complete = 0;
-                hosts_save_inventory(all);
+                        hosts->paths->state_dir);
+        inventory->where = &hosts->dispatcher->backends;
+        hosts->upgraded = inventory_load(inventory, old.text) != -ENOENT;
+        if (hosts->upgraded) {
+                inventory->n_complete = 0;
+                hosts_save_inventory(hosts);
                 /* The peers of that release have seen this host, and its guests could start until now. */
-                (void) text_file_write(path_join(all->paths->gate_dir, GATE_OPEN).text, "", false);
+                (void) text_file_write(path_join(hosts->paths->gate_dir, GATE_OPEN).text, "", false);
                 (void) unlink(old.text);
         }
 }
 
-int hosts_restore(Hosts *all) {
-        HostStates *s = &all->states;
-        bool restarted = load_states(all, all->paths->run_dir) >= 0;
+int hosts_restore(Hosts *hosts) {
+        HostStates *s = &hosts->states;
+        bool restarted = load_states(hosts, hosts->paths->run_dir) >= 0;
 
         if (!restarted)
-                (void) load_states(all, all->paths->state_dir);
+                (void) load_states(hosts, hosts->paths->state_dir);
         for (size_t i = 0; !restarted && i < s->n; i++) {
                 s->peers[i].fence_used = false;
                 power_after_boot(&s->peers[i], now_boottime());
         }
         if (s->own.epoch == 0)
                 host_states_begin_generation(s, clock_usec(CLOCK_REALTIME) / USEC_PER_SEC);
-        if (!restarted || s->own.boot != all->cluster->boot || s->own.evidence == EVIDENCE_MAINTENANCE)
-                host_states_begin_epoch(s, all->cluster->boot);
-        load_inventory(all);
+        if (!restarted || s->own.boot != hosts->cluster->boot || s->own.evidence == EVIDENCE_MAINTENANCE)
+                host_states_begin_epoch(s, hosts->cluster->boot);
+        load_inventory(hosts);
 
-        int r = sd_event_add_time(all->dispatcher->event, &all->inventory_timer, CLOCK_MONOTONIC, UINT64_MAX,
-                USEC_PER_MSEC, on_inventory_timer, all);
-        if (r >= 0)
-                r = sd_event_add_time(all->dispatcher->event, &all->store.timer, CLOCK_MONOTONIC, UINT64_MAX,
-                        USEC_PER_MSEC, on_job_timer, all);
+        int r = sd_event_add_time(hosts->dispatcher->event, &hosts->inventory_timer, CLOCK_MONOTONIC,
+                UINT64_MAX, USEC_PER_MSEC, on_inventory_timer, hosts);
         if (r < 0)
                 return r;
-        hosts_check_files(all);
-        hosts_flush(all);
-        return sd_event_add_post(all->dispatcher->event, &all->post, on_post, all);
+        r = sd_event_add_time(hosts->dispatcher->event, &hosts->store.timer, CLOCK_MONOTONIC, UINT64_MAX,
+                USEC_PER_MSEC, on_job_timer, hosts);
+        if (r < 0)
+                return r;
+        hosts_check_files(hosts);
+        hosts_flush(hosts);
+        return sd_event_add_post(hosts->dispatcher->event, &hosts->post, on_post, hosts);
 }

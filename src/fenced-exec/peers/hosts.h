@@ -4,7 +4,8 @@
 /* The peers of this host: their states, their inventory, and a backend for each. */
 
 #include "peers/cluster-config.h"
-#include "peers/host.h"
+#include "peers/message.h"
+#include "peers/peer-backend.h"
 #include "request/pipeline.h"
 
 typedef struct Hosts Hosts;
@@ -22,21 +23,83 @@ typedef struct HostsPaths {
  * This, that first hosts_configure(), hosts_remove_gate() and hosts_free() wait for the disk. Nothing else does. */
 int hosts_new(Dispatcher *dispatcher, const HostsPaths *paths, Cluster *cluster, Hosts **ret);
 /* Remaining references to a peer's backend find it unreachable. */
-Hosts *hosts_free(Hosts *all);
+Hosts *hosts_free(Hosts *hosts);
 DEFINE_CLEANUP(Hosts *, hosts_free)
 
 /* Adopts the node list of this cluster. False if it has a different transport or key, which needs a new Hosts. */
-bool hosts_set_nodes(Hosts *all, const Cluster *c);
+bool hosts_set_nodes(Hosts *hosts, const Cluster *c);
 /* Applies the node list and the dispatcher's rules, and sets the dispatcher's backends. */
-void hosts_configure(Hosts *all);
+void hosts_configure(Hosts *hosts);
 
-/* This host stops using peers. Tells them that it has no start gate any more (all may be NULL). The declaration stays in
+/* This host stops using peers. Tells them that it has no start gate any more (hosts may be NULL). The declaration stays in
  * force whenever a socket is enabled. */
-void hosts_remove_gate(Hosts *all, const HostsPaths *cluster, const HostsPaths *amqp);
+void hosts_remove_gate(Hosts *hosts, const HostsPaths *cluster, const HostsPaths *amqp);
 
 /* A lifecycle event of a local domain, as for inventory_event(). NULL: events may have been missed. */
-void hosts_domain_changed(Hosts *all, const WorkerRecord *record);
+void hosts_domain_changed(Hosts *hosts, const WorkerRecord *record);
 
 /* For the status line: why the start gate is closed, and what would prevent recovery from a host failure. "" for nothing. */
-const char *hosts_gate_reason(const Hosts *all);
-const char *hosts_warning(const Hosts *all);
+const char *hosts_gate_reason(const Hosts *hosts);
+const char *hosts_warning(const Hosts *hosts);
+
+/* hosts-health.c: describes the hosts for the health model. Strings are valid until the event loop continues. */
+
+typedef enum Answer { ANSWER_UNKNOWN = 0, ANSWER_NO, ANSWER_YES } Answer;
+
+typedef struct PeerHealth {
+        const char *name;
+        const char *state; /* as in fence-virtctl host */
+        const char *evidence; /* why it is down, or "" */
+        const char *warning; /* or "" */
+        const GroupDigests *groups; /* from its reply to the last survey */
+} PeerHealth;
+
+/* False if the node is not a peer. */
+bool hosts_peer_health(const Hosts *hosts, uint32_t node, PeerHealth *ret);
+
+/* NULL if the transport has not told this host which node it is. */
+const char *hosts_own_name(const Hosts *hosts);
+/* "open", "closed", or "" without a start gate. */
+const char *hosts_gate_state(const Hosts *hosts);
+bool hosts_save_failed(const Hosts *hosts);
+
+/* Whether a failure of this node would be confirmed without an operator. node: INVENTORY_LOCAL for this host. *ret_why
+ * explains any answer but ANSWER_YES. */
+Answer hosts_confirms_failure(const Hosts *hosts, uint32_t node, const char **ret_why);
+
+/* What follows when a host is lost. */
+typedef enum LossOutcome {
+        LOSS_NEEDS_PERSON = 0,
+        LOSS_READ, /* resolved if the host is off and a power device says so; a hang or a split needs a person */
+        LOSS_POWER_OFF, /* resolved while a power device answers */
+        LOSS_PACEMAKER, /* Pacemaker fences the host */
+} LossOutcome;
+
+typedef enum DeviceState {
+        DEVICE_STATE_UNCHECKED = 0, /* the first check has not ended, or the host has not been up for one */
+        DEVICE_STATE_WORKING,
+        DEVICE_STATE_FAILING, /* it does not answer, belongs to another machine, or the probe does not work */
+        DEVICE_STATE_DISABLED, /* it said "off" while the host was up */
+} DeviceState;
+
+typedef struct DeviceHealth {
+        const char *agent;
+        DeviceState state;
+        bool may_power_off;
+        const char *problem; /* with the remedy; "" unless it is failing or disabled */
+} DeviceHealth;
+
+typedef struct LossOutlook {
+        LossOutcome outcome;
+        /* What keeps it from being LOSS_POWER_OFF or LOSS_PACEMAKER, as a clause without a remedy; else "" */
+        const char *why;
+        bool needs_device; /* the remedy is to set up a power device for it, on the other hosts */
+        size_t n_devices; /* that this host has for that peer; 0 for this host itself */
+        DeviceHealth devices[POWER_DEVICES_MAX];
+} LossOutlook;
+
+/* node: INVENTORY_LOCAL for this host, which is judged by what its peers have said. */
+LossOutlook hosts_loss_outlook(const Hosts *hosts, uint32_t node);
+
+/* For a node that is down: true if that also proves that this domain is off there. */
+bool hosts_down_covers(const Hosts *hosts, uint32_t node, const char *uuid);

@@ -5,8 +5,7 @@
 #include "backends/query.h"
 #include "ellipsize.h"
 #include "log.h"
-#include "peers/message-layout.h"
-#include "peers/negotiation.h"
+#include "peers/message.h"
 #include "request/listing.h"
 
 #include <stdio.h>
@@ -19,43 +18,41 @@
 /* Lifetime of a grant from when it was sent. Later the requester may be gone, and the cancellation lost. */
 #define GRANT_USEC USEC_PER_SEC
 
+/*   QUERY    --> RESULT, or for a proof of absence: READY --> GRANT --> RESULT
+ *   REQUEST  --> queued --> [READY --> GRANT] --> started --> RESULT. CANCEL ends it only before it has started */
 struct InboundRequest {
-        InboundRequests *all;
-        Host *host;
-        HostCall call;
+        InboundRequests *owner;
+        PeerBackend *peer;
+        PeerCall call;
         Query *query;
         bool survey; /* see TaskRequest */
         bool ready_due;
         Absence *absence;
         RequestContext *context;
         uint64_t grant_expiry_usec; /* of the grant inside the request (CLOCK_BOOTTIME); 0: none */
-        uint64_t sent_usec,
-                sent_peer_usec; /* when the request was sent: by our clock at the earliest, and by the peer's */
+        /* When the request was sent: by our clock at the earliest, and by the peer's */
+        uint64_t sent_usec, sent_peer_usec;
         uint64_t ready_usec; /* when we asked for a grant */
         sd_event_source *grant_timer; /* ends the wait for that grant */
         LIST_ENTRY(InboundRequest) entry;
 };
 
-static void inbound_free(InboundRequest *f) {
-        LIST_REMOVE(f, entry);
-        f->all->n--;
-        query_free(f->query);
-        absence_free(f->absence);
-        request_free(f->context);
-        sd_event_source_disable_unref(f->grant_timer);
-        backend_unref(host_backend(f->host));
-        free(f);
+static void inbound_free(InboundRequest *inbound) {
+        LIST_REMOVE(inbound, entry);
+        inbound->owner->n--;
+        query_free(inbound->query);
+        absence_free(inbound->absence);
+        request_free(inbound->context);
+        sd_event_source_disable_unref(inbound->grant_timer);
+        backend_unref(&inbound->peer->backend);
+        free(inbound);
 }
 
-static void answer(Host *h, const HostCall *call, const WorkerEvent *e) {
-        host_write(h, MESSAGE_RESULT, call, &event_layout, e);
-}
+static void send_refusal(PeerBackend *peer, const PeerCall *call, WorkerResult result, const char *why) {
+        WorkerEvent event = { .result = result };
 
-static void refuse(Host *h, const HostCall *call, WorkerResult result, const char *why) {
-        WorkerEvent e = { .result = result };
-
-        ellipsize(e.message, sizeof(e.message), "%s", why);
-        answer(h, call, &e);
+        ellipsize(event.message, sizeof(event.message), "%s", why);
+        peer_write_result(peer, call, &event, NULL);
 }
 
 static void on_resolved(const QueryResult *result, void *userdata) {
@@ -64,72 +61,70 @@ static void on_resolved(const QueryResult *result, void *userdata) {
                 [RESOLVE_TWICE] = WORKER_AMBIGUOUS,
                 [RESOLVE_FOUND] = WORKER_FOUND,
                 [RESOLVE_UNREACHABLE] = WORKER_UNREACHABLE };
-        WorkerEvent e = { .result = results[result->outcome] };
+        WorkerEvent event = { .result = results[result->outcome] };
         char why[QUERY_SENTENCE_SIZE];
-        InboundRequest *f = userdata;
+        InboundRequest *inbound = userdata;
 
-        f->query = NULL;
+        inbound->query = NULL;
         if (result->domain) {
-                e.power = result->domain->power;
-                e.migration = result->domain->migration;
+                event.power = result->domain->power;
+                event.migration = result->domain->migration;
                 if (result->domain->saved)
-                        memcpy(e.proof, WORKER_SAVED, sizeof(WORKER_SAVED));
-                memcpy(e.name, result->domain->name, sizeof(e.name));
-                memcpy(e.uuid, result->domain->uuid, sizeof(e.uuid));
-                memcpy(e.labels, result->domain->labels, sizeof(e.labels));
-                ellipsize(e.message, sizeof(e.message), "%s", result->last_error);
+                        memcpy(event.proof, WORKER_SAVED, sizeof(WORKER_SAVED));
+                memcpy(event.name, result->domain->name, sizeof(event.name));
+                memcpy(event.uuid, result->domain->uuid, sizeof(event.uuid));
+                memcpy(event.labels, result->domain->labels, sizeof(event.labels));
+                ellipsize(event.message, sizeof(event.message), "%s", result->last_error);
         } else if (result->outcome == RESOLVE_UNREACHABLE) {
                 query_describe(result, why);
-                ellipsize(e.message, sizeof(e.message), "%s", why);
+                ellipsize(event.message, sizeof(event.message), "%s", why);
         }
-        answer(f->host, &f->call, &e);
-        inbound_free(f);
+        peer_write_result(inbound->peer, &inbound->call, &event, NULL);
+        inbound_free(inbound);
 }
 
-static void send_list(InboundRequest *f, const WorkerRecord *listed, size_t n, const char *message) {
-        WorkerEvent e = { .result = WORKER_OK, .n_records = (uint32_t) n };
+static void send_list(InboundRequest *inbound, const WorkerRecord *listed, size_t n, const char *message) {
+        WorkerEvent event = { .result = WORKER_OK, .n_records = (uint32_t) n };
         _cleanup_free_ WorkerRecord *records = calloc(n + 1, sizeof(*records));
 
         if (!records) {
-                refuse(f->host, &f->call, WORKER_UNREACHABLE, "out of memory");
+                send_refusal(inbound->peer, &inbound->call, WORKER_UNREACHABLE, "out of memory");
                 return;
         }
         for (size_t i = 0; i < n; i++) {
                 records[i] = listed[i];
                 /* It shares its byte with `port`, which was made printable. */
                 records[i].saved = listed[i].saved != 0;
-                records[i].ungated = !policy_is_fenceable(f->all->dispatcher->rules.policy,
+                records[i].ungated = !policy_is_fenceable(inbound->owner->dispatcher->rules.policy,
                         &(PolicyDomain){ listed[i].name, listed[i].uuid, list_labels_of(listed, n, i) });
         }
-        host_write_list(f->host, &f->call, records, n);
-        (void) snprintf(e.message, sizeof(e.message), "%s", message);
-        if (f->survey)
-                host_write_survey_result(f->host, &f->call, &e, f->all->dispatcher->rules.policy);
-        else
-                answer(f->host, &f->call, &e);
+        peer_write_list(inbound->peer, &inbound->call, records, n);
+        (void) snprintf(event.message, sizeof(event.message), "%s", message);
+        peer_write_result(inbound->peer, &inbound->call, &event,
+                inbound->survey ? inbound->owner->dispatcher->rules.policy : NULL);
 }
 
 static void on_listed(const QueryResult *result, void *userdata) {
-        InboundRequest *f = userdata;
+        InboundRequest *inbound = userdata;
 
-        f->query = NULL;
+        inbound->query = NULL;
         if (result->n_answered < result->n_asked)
-                refuse(f->host, &f->call, WORKER_UNREACHABLE, result->last_error);
+                send_refusal(inbound->peer, &inbound->call, WORKER_UNREACHABLE, result->last_error);
         else
-                send_list(f, result->records, result->n_records, result->last_error);
-        inbound_free(f);
+                send_list(inbound, result->records, result->n_records, result->last_error);
+        inbound_free(inbound);
 }
 
-static void send_ready(InboundRequest *f) {
-        f->ready_due = !host_write_ready(f->host, &f->call);
+static void send_ready(InboundRequest *inbound) {
+        inbound->ready_due = !peer_write_ready(inbound->peer, &inbound->call);
 }
 
-void inbound_requests_resume(InboundRequests *all) {
-        InboundRequest *f;
+void inbound_requests_resume(InboundRequests *requests) {
+        InboundRequest *inbound;
 
-        LIST_FOREACH(f, &all->list, entry)
-                if (f->ready_due)
-                        send_ready(f);
+        LIST_FOREACH(inbound, &requests->list, entry)
+                if (inbound->ready_due)
+                        send_ready(inbound);
 }
 
 static void on_absence_ready(void *userdata) {
@@ -137,15 +132,15 @@ static void on_absence_ready(void *userdata) {
 }
 
 static void on_absence(const char *why, void *userdata) {
-        InboundRequest *f = userdata;
+        InboundRequest *inbound = userdata;
 
-        f->absence = NULL;
-        refuse(f->host, &f->call, why ? WORKER_FAILED : WORKER_NOT_FOUND, why ? why : "");
-        inbound_free(f);
+        inbound->absence = NULL;
+        send_refusal(inbound->peer, &inbound->call, why ? WORKER_FAILED : WORKER_NOT_FOUND, why ? why : "");
+        inbound_free(inbound);
 }
 
-static int prove_absence(InboundRequest *f, const TaskRequest *request) {
-        Backends *here = &f->all->dispatcher->here;
+static int prove_absence(InboundRequest *inbound, const TaskRequest *request) {
+        Backends *here = &inbound->owner->dispatcher->here;
         char uuid[1][WORKER_UUID_SIZE];
 
         if (!wire_is_uuid(request->target))
@@ -153,33 +148,35 @@ static int prove_absence(InboundRequest *f, const TaskRequest *request) {
         memcpy(uuid[0], request->target, sizeof(uuid[0]));
         if (request->lock_start)
                 return absence_new_locked(here, NULL, uuid, 1, false, request->deadline_usec,
-                        on_absence_ready, on_absence, f, &f->absence);
+                        on_absence_ready, on_absence, inbound, &inbound->absence);
 
-        return absence_new(
-                here, uuid, 1, request->deadline_usec, on_absence_ready, on_absence, f, &f->absence);
+        return absence_new(here, uuid, 1, request->deadline_usec, on_absence_ready, on_absence, inbound,
+                &inbound->absence);
 }
 
-static int query_local(InboundRequest *f, PeerMessage *l) {
-        const Dispatcher *e = f->all->dispatcher;
-        uint64_t now = event_now(e->event);
-        PeerQuery q;
+static int start_query(InboundRequest *inbound, PeerMessage *m) {
+        const Dispatcher *dispatcher = inbound->owner->dispatcher;
+        uint64_t now = event_now(dispatcher->event);
+        PeerQuery query;
 
-        if (!message_get(l, &query_layout, &q))
+        if (!message_get(m, &query_layout, &query))
                 return -EBADMSG;
-        f->survey = message_get_extension(l, PEER_TAG_SURVEY, &(uint8_t){ 0 }, 0) > 0;
-        const TaskRequest request = { .kind = (WorkerJobKind) q.kind,
-                .target = q.kind == WORKER_JOB_LIST ? NULL : q.target,
-                .labels = q.labels || (q.kind == WORKER_JOB_LIST && policy_uses_labels(e->rules.policy)),
-                .survey = f->survey,
-                .lock_start = q.lock_start,
-                .deadline_usec = now + (q.left_usec < QUERY_USEC_MAX ? q.left_usec : QUERY_USEC_MAX) };
-        switch (q.kind) {
+        inbound->survey = message_get_extension(m, PEER_TAG_SURVEY, &(uint8_t){ 0 }, 0) > 0;
+        const TaskRequest request = { .kind = (WorkerJobKind) query.kind,
+                .target = query.kind == WORKER_JOB_LIST ? NULL : query.target,
+                .labels = query.labels ||
+                          (query.kind == WORKER_JOB_LIST && policy_uses_labels(dispatcher->rules.policy)),
+                .survey = inbound->survey,
+                .lock_start = query.lock_start,
+                .deadline_usec =
+                        now + (query.left_usec < QUERY_USEC_MAX ? query.left_usec : QUERY_USEC_MAX) };
+        switch (query.kind) {
         case WORKER_JOB_RESOLVE:
-                return query_new(&e->here, &request, false, on_resolved, f, &f->query);
+                return query_new(&dispatcher->here, &request, false, on_resolved, inbound, &inbound->query);
         case WORKER_JOB_LIST:
-                return query_new(&e->here, &request, false, on_listed, f, &f->query);
+                return query_new(&dispatcher->here, &request, false, on_listed, inbound, &inbound->query);
         case WORKER_JOB_ABSENCE:
-                return prove_absence(f, &request);
+                return prove_absence(inbound, &request);
         default:
                 return -EBADMSG;
         }
@@ -187,146 +184,154 @@ static int query_local(InboundRequest *f, PeerMessage *l) {
 
 /* Synthesizes an event if the request ended without an operation: its reply was cached, or it was refused. */
 static WorkerEvent event_of(const RequestResult *result) {
-        WorkerEvent e = {};
+        WorkerEvent event = {};
 
         if (result->event)
                 return *result->event;
         if (result->reply == REPLY_SUCCESS)
-                e.result = result->request->action == ACTION_ON ? WORKER_ALREADY_ON : WORKER_ALREADY_FENCED;
-        (void) snprintf(e.message, sizeof(e.message), "%s",
+                event.result =
+                        result->request->action == ACTION_ON ? WORKER_ALREADY_ON : WORKER_ALREADY_FENCED;
+        (void) snprintf(event.message, sizeof(event.message), "%s",
                 result->reason                  ? result->reason
                 : result->reply == REPLY_DENIED ? "the groups of this host do not allow it"
                                                 : "request refused; see the journal there");
-        return e;
+        return event;
 }
 
 static bool on_done(const RequestResult *result, void *userdata) {
-        const WorkerEvent e = event_of(result);
-        InboundRequest *f = userdata;
+        const WorkerEvent event = event_of(result);
+        InboundRequest *inbound = userdata;
 
-        f->context = NULL;
-        answer(f->host, &f->call, &e);
-        inbound_free(f);
+        inbound->context = NULL;
+        peer_write_result(inbound->peer, &inbound->call, &event, NULL);
+        inbound_free(inbound);
         return true;
 }
 
-static void cancel(InboundRequest *f, const char *reason) {
-        if (f->context && !request_has_started(f->context))
-                f->context = request_cancel(f->context, reason);
-        inbound_free(f);
+static void inbound_cancel(InboundRequest *inbound, const char *reason) {
+        if (inbound->context && !request_has_started(inbound->context))
+                inbound->context = request_cancel(inbound->context, reason);
+        inbound_free(inbound);
 }
 
 /* A request that has started is not cancelled: the peer waits for its result. */
-static void on_cancel(InboundRequest *f) {
-        if (f->context && request_has_started(f->context))
+static void on_cancel(InboundRequest *inbound) {
+        if (inbound->context && request_has_started(inbound->context))
                 return;
-        if (f->context)
-                refuse(f->host, &f->call, WORKER_CANCELLED, "request cancelled before it started");
-        cancel(f, "the forwarding host cancelled the request");
+        if (inbound->context)
+                send_refusal(inbound->peer, &inbound->call, WORKER_CANCELLED,
+                        "request cancelled before it started");
+        inbound_cancel(inbound, "the forwarding host cancelled the request");
 }
 
 static int on_grant_timeout(sd_event_source *s, uint64_t usec, void *userdata) {
         static const char reason[] = "the grant of the forwarding host expired or did not arrive";
-        InboundRequest *f = userdata;
+        InboundRequest *inbound = userdata;
 
-        if (request_has_started(f->context))
+        if (request_has_started(inbound->context))
                 return 0;
-        refuse(f->host, &f->call, WORKER_CANCELLED, reason);
-        cancel(f, reason);
+        send_refusal(inbound->peer, &inbound->call, WORKER_CANCELLED, reason);
+        inbound_cancel(inbound, reason);
         return 0;
 }
 
 static void on_ready(void *userdata) {
-        InboundRequest *f = userdata;
+        InboundRequest *inbound = userdata;
 
-        request_grant(f->context, f->grant_expiry_usec);
-        if (request_has_started(f->context))
+        request_grant(inbound->context, inbound->grant_expiry_usec);
+        if (request_has_started(inbound->context))
                 return;
-        f->ready_usec = now_boottime();
-        send_ready(f);
-        f->grant_timer = sd_event_source_disable_unref(f->grant_timer);
-        if (sd_event_add_time_relative(f->all->dispatcher->event, &f->grant_timer, CLOCK_MONOTONIC,
-                    GRANT_WAIT_USEC, USEC_PER_MSEC, on_grant_timeout, f) < 0)
+        inbound->ready_usec = now_boottime();
+        send_ready(inbound);
+        inbound->grant_timer = sd_event_source_disable_unref(inbound->grant_timer);
+        if (sd_event_add_time_relative(inbound->owner->dispatcher->event, &inbound->grant_timer,
+                    CLOCK_MONOTONIC, GRANT_WAIT_USEC, USEC_PER_MSEC, on_grant_timeout, inbound) < 0)
                 log_warning("Failed to add the grant timer of a forwarded request.");
 }
 
 /* A grant was written no earlier than we asked for it, and a known time after the request. */
-static void on_grant(const InboundRequest *f, const MessageHeader *head) {
-        uint64_t written = f->sent_usec + (head->clock_usec - f->sent_peer_usec);
+static void on_grant(const InboundRequest *inbound, const MessageHeader *head) {
+        uint64_t written = inbound->sent_usec + (head->clock_usec - inbound->sent_peer_usec);
 
-        request_grant(f->context, (written > f->ready_usec ? written : f->ready_usec) + GRANT_USEC);
+        request_grant(inbound->context,
+                (written > inbound->ready_usec ? written : inbound->ready_usec) + GRANT_USEC);
 }
 
-static int execute(InboundRequest *f, const MessageHeader *head, PeerMessage *l) {
-        Dispatcher *e = f->all->dispatcher;
-        ForwardedRequest p = {};
+static int start_request(InboundRequest *inbound, const MessageHeader *head, PeerMessage *m) {
+        Dispatcher *dispatcher = inbound->owner->dispatcher;
+        ForwardedRequest forwarded = {};
 
-        if (!message_get(l, &forwarded_request_layout, &p) ||
-                !action_changes_power((Action) p.request.action) || !wire_is_uuid(p.request.uuid))
+        if (!message_get(m, &forwarded_request_layout, &forwarded) ||
+                !action_changes_power((Action) forwarded.request.action) ||
+                !wire_is_uuid(forwarded.request.uuid))
                 return -EBADMSG;
-        uint64_t now = now_boottime(), deadline = lease_deadline(&p.lease, f->all->incarnation);
+        uint64_t now = now_boottime(),
+                 deadline = lease_deadline(&forwarded.lease, inbound->owner->incarnation);
         if (deadline <= now)
                 return -ETIME;
-        p.request.deadline_usec = event_now(e->event) + deadline - now;
-        f->sent_usec = p.lease.written_usec;
-        f->sent_peer_usec = head->clock_usec;
-        f->grant_expiry_usec = p.granted ? f->sent_usec + GRANT_USEC : 0;
-        memcpy(p.request.target, p.request.uuid, sizeof(p.request.uuid));
-        return request_new_forwarded(e, &p.request, on_done, on_ready, f, &f->context);
+        forwarded.request.deadline_usec = event_now(dispatcher->event) + deadline - now;
+        inbound->sent_usec = forwarded.lease.written_usec;
+        inbound->sent_peer_usec = head->clock_usec;
+        inbound->grant_expiry_usec = forwarded.granted ? inbound->sent_usec + GRANT_USEC : 0;
+        memcpy(forwarded.request.target, forwarded.request.uuid, sizeof(forwarded.request.uuid));
+        return request_new_forwarded(
+                dispatcher, &forwarded.request, on_done, on_ready, inbound, &inbound->context);
 }
 
-static void begin(InboundRequests *all, Host *from, const MessageHeader *head, PeerMessage *l) {
-        const HostCall call = { head->number, now_boottime() };
-        InboundRequest *f = all->n < INBOUND_REQUESTS_MAX ? calloc(1, sizeof(*f)) : NULL;
+static void inbound_start(
+        InboundRequests *requests, PeerBackend *from, const MessageHeader *head, PeerMessage *m) {
+        const PeerCall call = { head->number, now_boottime() };
+        InboundRequest *inbound = requests->n < INBOUND_REQUESTS_MAX ? calloc(1, sizeof(*inbound)) : NULL;
 
-        if (!f) {
-                refuse(from, &call, WORKER_UNREACHABLE, "too many pending requests");
+        if (!inbound) {
+                send_refusal(from, &call, WORKER_UNREACHABLE, "too many pending requests");
                 return;
         }
-        *f = (InboundRequest){ .all = all, .host = from, .call = call };
-        backend_ref(host_backend(from));
-        LIST_INSERT_HEAD(&all->list, f, entry);
-        all->n++;
-        int r = head->kind == MESSAGE_REQUEST ? execute(f, head, l) : query_local(f, l);
+        *inbound = (InboundRequest){ .owner = requests, .peer = from, .call = call };
+        backend_ref(&from->backend);
+        LIST_INSERT_HEAD(&requests->list, inbound, entry);
+        requests->n++;
+        int r = head->kind == MESSAGE_REQUEST ? start_request(inbound, head, m) : start_query(inbound, m);
         if (r >= 0)
                 return;
-        refuse(from, &call, head->kind == MESSAGE_REQUEST ? WORKER_CANCELLED : WORKER_UNREACHABLE,
+        send_refusal(from, &call, head->kind == MESSAGE_REQUEST ? WORKER_CANCELLED : WORKER_UNREACHABLE,
                 r == -ETIME     ? "the request expired in transit"
                 : r == -EBADMSG ? "malformed peer message"
                                 : "too many pending requests");
-        inbound_free(f);
+        inbound_free(inbound);
 }
 
-void inbound_requests_receive(InboundRequests *all, Host *from, const MessageHeader *head, PeerMessage *l) {
-        InboundRequest *f;
+void inbound_requests_receive(
+        InboundRequests *requests, PeerBackend *from, const MessageHeader *head, PeerMessage *m) {
+        InboundRequest *inbound;
 
-        LIST_FOREACH(f, &all->list, entry)
-                if (f->host == from && f->call.number == head->number)
+        LIST_FOREACH(inbound, &requests->list, entry)
+                if (inbound->peer == from && inbound->call.number == head->number)
                         break;
-        if (!f && (head->kind == MESSAGE_QUERY || head->kind == MESSAGE_REQUEST))
-                begin(all, from, head, l);
-        else if (f && f->absence && head->kind == MESSAGE_GRANT)
-                absence_continue(f->absence);
-        else if (f && f->context && head->kind == MESSAGE_GRANT)
-                on_grant(f, head);
-        else if (f && head->kind == MESSAGE_CANCEL)
-                on_cancel(f);
+        if (!inbound && (head->kind == MESSAGE_QUERY || head->kind == MESSAGE_REQUEST))
+                inbound_start(requests, from, head, m);
+        else if (inbound && inbound->absence && head->kind == MESSAGE_GRANT)
+                absence_continue(inbound->absence);
+        else if (inbound && inbound->context && head->kind == MESSAGE_GRANT)
+                on_grant(inbound, head);
+        else if (inbound && head->kind == MESSAGE_CANCEL)
+                on_cancel(inbound);
 }
 
 /* Cancelling one request can free others, so the scan restarts. */
-void inbound_requests_drop(InboundRequests *all, const Host *h) {
-        InboundRequest *f;
+void inbound_requests_drop(InboundRequests *requests, const PeerBackend *peer) {
+        InboundRequest *inbound;
 
         do {
-                LIST_FOREACH(f, &all->list, entry)
-                        if (f->host == h)
+                LIST_FOREACH(inbound, &requests->list, entry)
+                        if (inbound->peer == peer)
                                 break;
-                if (f)
-                        cancel(f, "the forwarding host is no longer reachable");
-        } while (f);
+                if (inbound)
+                        inbound_cancel(inbound, "the forwarding host is no longer reachable");
+        } while (inbound);
 }
 
-void inbound_requests_done(InboundRequests *all) {
-        while (!LIST_EMPTY(&all->list))
-                inbound_free(LIST_FIRST(&all->list));
+void inbound_requests_done(InboundRequests *requests) {
+        while (!LIST_EMPTY(&requests->list))
+                inbound_free(LIST_FIRST(&requests->list));
 }

@@ -4,7 +4,7 @@
 /* Serves the queries and forwarded fence requests of peers. The peer has authenticated the requester; this host
  * authorizes the request again by its own policy. */
 
-#include "peers/host.h"
+#include "peers/peer-backend.h"
 #include "request/pipeline.h"
 
 #include <sys/queue.h>
@@ -21,11 +21,12 @@ typedef struct InboundRequests {
 } InboundRequests;
 
 /* Handles a QUERY or REQUEST, or the GRANT or CANCEL that follows one. */
-void inbound_requests_receive(InboundRequests *all, Host *from, const MessageHeader *head, PeerMessage *l);
-/* Sends each READY that host_write_ready() has put off. */
-void inbound_requests_resume(InboundRequests *all);
+void inbound_requests_receive(
+        InboundRequests *requests, PeerBackend *from, const MessageHeader *head, PeerMessage *m);
+/* Sends each READY that peer_write_ready() has put off. */
+void inbound_requests_resume(InboundRequests *requests);
 /* Cancels the requests of a peer that has become unreachable. */
-void inbound_requests_drop(InboundRequests *all, const Host *h);
+void inbound_requests_drop(InboundRequests *requests, const PeerBackend *peer);
 
 /* Operations that have started are still completed and recorded. */
-void inbound_requests_done(InboundRequests *all);
+void inbound_requests_done(InboundRequests *requests);

@@ -10,7 +10,7 @@
 #define HEADER  "fence-virt inventory 1"
 #define TRAILER "complete "
 
-int inventory_save(const Inventory *c, const char *path) {
+int inventory_save(const Inventory *inventory, const char *path) {
         _cleanup_free_ char *text = NULL;
         size_t size;
         FILE *f = open_memstream(&text, &size);
@@ -18,21 +18,21 @@ int inventory_save(const Inventory *c, const char *path) {
         if (!f)
                 return -ENOMEM;
         (void) fputs(HEADER "\n", f);
-        for (size_t i = 0; i < c->n; i++) {
-                const KnownDomain *d = &c->list[i];
+        for (size_t i = 0; i < inventory->n; i++) {
+                const KnownDomain *d = &inventory->list[i];
 
                 (void) fprintf(f, "%s %" PRIu64 " %u %u\t%s\t%s\n", d->uuid, d->seen_sec, d->flags, d->node,
                         d->labels, d->name);
         }
         (void) fputs(TRAILER, f);
-        for (size_t i = 0; i < c->n_complete; i++)
-                (void) fprintf(f, "%u ", c->complete[i]);
+        for (size_t i = 0; i < inventory->n_complete; i++)
+                (void) fprintf(f, "%u ", inventory->complete[i]);
         (void) fputc('\n', f);
         int r = text_stream_close(f);
         return r < 0 ? r : text_file_write(path, text, false);
 }
 
-static int load_entry(Inventory *c, char *line, bool versioned) {
+static int load_entry(Inventory *inventory, char *line, bool versioned) {
         char *uuid = strsep(&line, " "), *numbers = strsep(&line, "\t"), *labels = strsep(&line, "\t");
         uint64_t seen, flags, node = INVENTORY_ANY;
 
@@ -50,23 +50,23 @@ static int load_entry(Inventory *c, char *line, bool versioned) {
                 .name = line,
                 .labels = labels };
         memcpy(d.uuid, uuid, sizeof(d.uuid));
-        return inventory_put(c, &d);
+        return inventory_put(inventory, &d);
 }
 
-static int load_trailer(Inventory *c, char *nodes) {
+static int load_trailer(Inventory *inventory, char *nodes) {
         uint64_t node;
 
         while (*nodes) {
                 if (!text_take_number(&nodes, UINT32_MAX, &node)) {
-                        c->n_complete = 0;
+                        inventory->n_complete = 0;
                         return -EBADMSG;
                 }
-                inventory_set_complete(c, (uint32_t) node, true);
+                inventory_set_complete(inventory, (uint32_t) node, true);
         }
         return 0;
 }
 
-int inventory_load(Inventory *c, const char *path) {
+int inventory_load(Inventory *inventory, const char *path) {
         _cleanup_free_ char *text = NULL;
         int r = text_file_read(path, &text);
 
@@ -79,8 +79,8 @@ int inventory_load(Inventory *c, const char *path) {
                 if (!rest)
                         return versioned || *line ? -EBADMSG : 0;
                 if (versioned && strncmp(line, TRAILER, strlen(TRAILER)) == 0)
-                        return *rest ? -EBADMSG : load_trailer(c, line + strlen(TRAILER));
-                r = load_entry(c, line, versioned);
+                        return *rest ? -EBADMSG : load_trailer(inventory, line + strlen(TRAILER));
+                r = load_entry(inventory, line, versioned);
         }
         return r;
 }

@@ -5,8 +5,8 @@
 
 #include "request/inventory.h"
 
-int inventory_save(const Inventory *c, const char *path);
+int inventory_save(const Inventory *inventory, const char *path);
 
 /* Also reads the file of release 0.1.0. -EBADMSG: the file is damaged; the entries before the damage are loaded, and no list counts as
  * complete. */
-int inventory_load(Inventory *c, const char *path);
+int inventory_load(Inventory *inventory, const char *path);

@@ -15,14 +15,14 @@ void inventory_sync_cancel(InventorySync *s) {
         (void) sd_event_source_set_enabled(s->timer, SD_EVENT_OFF);
 }
 
-static void finish(InventorySync *s, bool listed) {
+static void finish_listing(InventorySync *s, bool listed) {
         uint64_t now = event_now(s->dispatcher->event);
 
         s->retry_usec = listed ? 0 : s->retry_usec + (s->retry_usec < POLL_USEC ? USEC_PER_SEC : 0);
-        if (s->stale || !listed || s->polls)
-                event_arm(s->timer, now + (s->stale        ? INVENTORY_DELAY_USEC
-                                                  : listed ? POLL_USEC
-                                                           : s->retry_usec));
+        if (s->stale)
+                event_arm(s->timer, now + INVENTORY_DELAY_USEC);
+        else if (!listed || s->polls)
+                event_arm(s->timer, now + (listed ? POLL_USEC : s->retry_usec));
         (void) sd_event_source_set_enabled(s->notify, SD_EVENT_ONESHOT);
 }
 
@@ -34,21 +34,21 @@ static void on_listed(const QueryResult *result, void *userdata) {
         if (listed)
                 inventory_replace(&s->dispatcher->inventory, s->peer ? s->peer->node : INVENTORY_LOCAL,
                         result->records, result->n_records, s->serial);
-        finish(s, listed);
+        finish_listing(s, listed);
 }
 
 static int on_timer(sd_event_source *source, uint64_t usec, void *userdata) {
         InventorySync *s = userdata;
-        const Dispatcher *d = s->dispatcher;
+        const Dispatcher *dispatcher = s->dispatcher;
         const Backends peer = { .list = { s->peer }, .n = 1 };
         const TaskRequest list = { .kind = WORKER_JOB_LIST,
-                .labels = policy_uses_labels(d->rules.policy),
-                .deadline_usec = event_now(d->event) + POLL_USEC };
+                .labels = policy_uses_labels(dispatcher->rules.policy),
+                .deadline_usec = event_now(dispatcher->event) + POLL_USEC };
 
         s->stale = false;
-        s->serial = d->inventory.serial;
-        if (query_new(s->peer ? &peer : &d->here, &list, false, on_listed, s, &s->query) < 0)
-                finish(s, false);
+        s->serial = dispatcher->inventory.serial;
+        if (query_new(s->peer ? &peer : &dispatcher->here, &list, false, on_listed, s, &s->query) < 0)
+                finish_listing(s, false);
         return 0;
 }
 

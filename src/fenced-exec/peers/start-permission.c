@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "peers/start-permission.h"
+/* Decides whether fenced-gate may start a held domain (HOST_START): looks for another instance by UUID and by name, then takes the
+ * start lock on the hosts that have answered. One domain at a time. */
 
 #include "backends/absence.h"
 #include "ellipsize.h"
-#include "peers/hosts-health.h"
+#include "peers/hosts-private.h"
 #include "start-lock.h"
 #include "wire.h"
 
@@ -27,8 +28,8 @@ struct StartPermission {
         const Hosts *hosts;
         char domain[256]; /* as in the command; "" if there is no check */
         FenceRequest request; /* only the name and the UUID */
-        Backends peers,
-                answering; /* those that are not down, with a reference each; and those to be locked */
+        Backends peers; /* those that are not down, with a reference each */
+        Backends answering; /* those to be locked */
         bool silent[BACKENDS_MAX];
         Search searches[2 * BACKENDS_MAX];
         size_t n_searches, n_pending;
@@ -40,7 +41,7 @@ struct StartPermission {
         char text[WORKER_MESSAGE_SIZE + 512];
 };
 
-static void reset(StartPermission *p) {
+static void permission_reset(StartPermission *p) {
         absence_free(p->absence);
         for (size_t i = 0; i < p->n_searches; i++)
                 (void) task_cancel(p->searches[i].task);
@@ -51,12 +52,12 @@ static void reset(StartPermission *p) {
 
 StartPermission *start_permission_free(StartPermission *p) {
         if (p)
-                reset(p);
+                permission_reset(p);
         free(p);
         return NULL;
 }
 
-static void decide(StartPermission *p, int error) {
+static void permission_decide(StartPermission *p, int error) {
         p->error = error;
         p->decided_usec = now_monotonic();
 }
@@ -69,7 +70,7 @@ static void on_locked(const char *why, void *userdata) {
                 ellipsize(p->text, sizeof(p->text), "the start lock was not granted: %s. " ANYWAY, why);
         else
                 (void) snprintf(p->text, sizeof(p->text), "%" PRIu64, p->expiry_usec);
-        decide(p, why ? EBUSY : 0);
+        permission_decide(p, why ? EBUSY : 0);
 }
 
 static bool is_ruled_out(const StartPermission *p, const Backend *peer) {
@@ -95,7 +96,7 @@ static void take_lock(StartPermission *p) {
                 if (!p->silent[i])
                         p->answering.list[p->answering.n++] = peer;
                 else if (!is_ruled_out(p, peer) && holds_back(p, peer)) {
-                        decide(p, EBUSY);
+                        permission_decide(p, EBUSY);
                         return;
                 }
         }
@@ -129,7 +130,7 @@ static void on_answer(Task *t, const WorkerEvent *event, const WorkerRecord *rec
                         event->result == WORKER_FOUND ? "it is running or saved on"
                                                       : "several domains match on",
                         t->backend->address);
-                decide(p, EEXIST);
+                permission_decide(p, EEXIST);
                 return;
         }
         /* That host would refuse the lock, and each attempt would lock the domain out of all others. */
@@ -137,7 +138,7 @@ static void on_answer(Task *t, const WorkerEvent *event, const WorkerRecord *rec
                 ellipsize(p->text, sizeof(p->text),
                         "it is saved on %s. Start it there, or run there: virsh managedsave-remove %s",
                         t->backend->address, event->uuid);
-                decide(p, EBUSY);
+                permission_decide(p, EBUSY);
                 return;
         }
         if (event->result == WORKER_FOUND)
@@ -162,10 +163,11 @@ static void search_peer(StartPermission *p, size_t peer, const char *target) {
                 p->n_pending++;
 }
 
-static void begin(StartPermission *p, Dispatcher *dispatcher, const Hosts *hosts, const char *domain) {
+static void permission_begin(StartPermission *p, const Hosts *hosts, const char *domain) {
+        Dispatcher *dispatcher = hosts->dispatcher;
         const Backends *where = dispatcher->inventory.where;
 
-        reset(p);
+        permission_reset(p);
         p->dispatcher = dispatcher;
         p->hosts = hosts;
         p->error = EAGAIN;
@@ -186,23 +188,22 @@ static void begin(StartPermission *p, Dispatcher *dispatcher, const Hosts *hosts
                 take_lock(p);
 }
 
-int start_permission_poll(StartPermission **permission, Dispatcher *dispatcher, const Hosts *hosts,
-        const char *domain, FILE *reply) {
+int start_permission_poll(Hosts *hosts, const char *domain, FILE *reply) {
         if (strcspn(domain, " ") != WIRE_UUID_SIZE || strlen(domain) <= WIRE_UUID_SIZE + 1) {
                 (void) fputs("Expected a UUID and a name.", reply);
                 return EINVAL;
         }
-        if (!*permission)
-                *permission = calloc(1, sizeof(**permission));
-        StartPermission *p = *permission;
+        if (!hosts->start_permission)
+                hosts->start_permission = calloc(1, sizeof(StartPermission));
+        StartPermission *p = hosts->start_permission;
         if (!p)
                 return ENOMEM;
         if (strcmp(p->domain, domain) != 0 ||
                 (p->error != EAGAIN && now_monotonic() > p->decided_usec + KEEP_USEC))
-                begin(p, dispatcher, hosts, domain);
+                permission_begin(p, hosts, domain);
         int error = p->error;
         (void) fputs(error == EAGAIN ? "waiting for the other hosts." : p->text, reply);
         if (error != EAGAIN)
-                reset(p);
+                permission_reset(p);
         return error;
 }

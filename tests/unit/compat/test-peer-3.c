@@ -4,9 +4,7 @@
 
 #include "golden.h"
 
-#include "peers/group-digests.h"
-#include "peers/message-layout.h"
-#include "peers/negotiation.h"
+#include "peers/message.h"
 
 static AuthKey *key;
 

@@ -6,7 +6,7 @@
 
 #include "change.h"
 #include "peers/fence-records.h"
-#include "peers/host-states-file.h"
+#include "peers/host-states.h"
 #include "peers/inventory-file.h"
 
 TestSuite(state, .init = scratch_set_up, .fini = scratch_tear_down);

@@ -4,7 +4,7 @@
 
 #include "gate.h"
 #include "hook-state.h"
-#include "peers/host-private.h"
+#include "peers/peer-backend.h"
 #include "text-file.h"
 
 #include <fcntl.h>
@@ -182,7 +182,7 @@ size_t n_known(const Member *m) {
         size_t n = 0;
 
         for (size_t i = 0; i < m->hosts->n; i++)
-                n += host_id(m->hosts->peers[i]->host) != NULL;
+                n += m->hosts->peers[i]->host->connected;
         return n;
 }
 
@@ -229,7 +229,8 @@ static bool is_settled(const Hosts *all) {
         for (size_t i = 0; all && i < all->n; i++) {
                 const Peer *p = all->peers[i];
 
-                if (host_id(p->host) && (!peer_state(p)->synced || p->inventory.stale || p->inventory.query))
+                if (p->host->connected &&
+                        (!peer_state(p)->synced || p->inventory.stale || p->inventory.query))
                         return false;
         }
         return !all || !(all->inventory.stale || all->inventory.query || all->store.child ||
@@ -242,7 +243,7 @@ void settle(ClusterFixture *t) {
         /* A ping that is left over from the set-up would overtake a held message, which its receiver then drops. */
         for (const Member *m = t->members; m < t->members + HOSTS; m++)
                 for (size_t i = 0; m->hosts && i < m->hosts->n; i++) {
-                        const Host *h = m->hosts->peers[i]->host;
+                        const PeerBackend *h = m->hosts->peers[i]->host;
 
                         if (LIST_EMPTY(&h->tasks))
                                 cr_assert_geq(sd_event_source_set_enabled(h->watch, SD_EVENT_OFF), 0);

@@ -44,7 +44,7 @@ Test(declarations, down_covers_only_the_declared_members_also_after_a_restart) {
         lose(&t, 3);
         stop_host(&t.members[0]);
         start_host(&t, 1, 1, secret, POLICY_DEFAULT_ALLOW);
-        loop_until(t.event, host_backend(hosts_find(t.members[0].hosts, 3)->host)->off);
+        loop_until(t.event, peer_backend(hosts_find(t.members[0].hosts, 3))->off);
         cr_expect_eq(ask(&t, ACTION_STATUS, "web3"), REPLY_OFF, "%s", t.members[0].record);
         t.members[0].domains[2] = (FakeDomain){ "new", VM("7"), POWER_NOT_HERE };
         cr_expect_eq(ask(&t, ACTION_STATUS, "new"), REPLY_FAILURE, "although it was never seen there");
@@ -179,8 +179,7 @@ static int ask_to_start(ClusterFixture *t, const char *domain) {
         Hosts *hosts = t->members[0].hosts;
         int error;
 
-        loop_until(t->event, (error = start_permission_poll(&hosts->start_permission, hosts->dispatcher,
-                                      hosts, domain, reply)) != EAGAIN);
+        loop_until(t->event, (error = start_permission_poll(hosts, domain, reply)) != EAGAIN);
         return error;
 }
 

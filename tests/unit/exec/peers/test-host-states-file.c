@@ -3,8 +3,8 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "peers/host-states-file.h"
-#include "peers/message-layout.h"
+#include "peers/host-states.h"
+#include "peers/message.h"
 
 static const char version_1[] = "fence-virt hosts 1\n"
                                 "1 3 7 99 0 0 0 0 0 0 0 0 -\n"

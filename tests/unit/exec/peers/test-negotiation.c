@@ -2,7 +2,7 @@
 
 #include "cluster-fixture.h"
 
-#include "peers/negotiation.h"
+#include "peers/message.h"
 
 #include <string.h>
 #include <sys/socket.h>
@@ -59,7 +59,7 @@ Test(negotiation, a_wrong_version_and_a_wrong_key_are_told_apart) {
         fixture_start(&t);
         stop_host(&t.members[1]);
         loop_until(t.event, n_known(&t.members[0]) == 1);
-        const char *cause = host_backend(hosts_find(t.members[0].hosts, 2)->host)->last_error;
+        const char *cause = peer_backend(hosts_find(t.members[0].hosts, 2))->last_error;
 
         message_begin(&m, &hello);
         message_put_extension(&m, PEER_TAG_VERSIONS, (uint8_t[]){ 199, 200 }, 2);

@@ -117,7 +117,7 @@ static void lose_kvm2(Site *s, DevicePower power, ProbeResult probe) {
 }
 
 static bool is_down(const Site *s) {
-        return host_backend(kvm2(s)->host)->off;
+        return peer_backend(kvm2(s))->off;
 }
 
 /* When a reading begins, the one before it has had its effect. */
@@ -144,7 +144,7 @@ Test(power, off_answers_a_waiting_request_and_reaches_the_third_host) {
         s.device.power = DEVICE_OFF;
         loop_until(s.t.event, o.done);
         cr_expect_eq(o.reply, REPLY_SUCCESS, "%s", s.t.members[0].record);
-        loop_until(s.t.event, host_backend(hosts_find(s.t.members[2].hosts, 2)->host)->off);
+        loop_until(s.t.event, peer_backend(hosts_find(s.t.members[2].hosts, 2))->off);
         cr_expect_eq(s.n_offs + s.n_ons, 0);
         fixture_stop(&s.t);
 }

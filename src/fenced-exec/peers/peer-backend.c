@@ -1,0 +1,625 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "peers/peer-backend.h"
+#include "ellipsize.h"
+#include "names.h"
+
+#include <stdio.h>
+#include <string.h>
+
+/* An executor answers a ping at once, however slow its hypervisors are. */
+#define PING_TIMEOUT_USEC USEC_PER_SEC
+/* Time that corosync may need to detect a failed host. */
+#define FAILURE_DETECTION_USEC (15 * USEC_PER_SEC)
+/* Time allowed for a restart of an executor, or for corosync to form a new ring. */
+#define RETURN_USEC (5 * USEC_PER_SEC)
+
+/* How long after its deadline the result of a granted request is still awaited. */
+#define LATE_USEC (60 * USEC_PER_SEC)
+
+enum { RECORDS_PER_MESSAGE = 128 }; /* they fit even with the longest names */
+
+/* A query or fence request for the peer.
+ *
+ *   waiting for HELLO --> sent --> [READY --> granted] --> RESULT
+ *          |               `--> disconnected: a query waits again, a request or a half-done proof fails
+ *          `--> the peer is down: answered for it, after the record is on disk */
+typedef struct PeerTask {
+        Task task;
+        bool is_request;
+        bool is_ready; /* waits for the grant */
+        bool told_unresponsive;
+        bool awaits_disk; /* see OFF_PENDING */
+        bool needs_reply, survey; /* see TaskRequest */
+        uint64_t number;
+        uint64_t sent_usec; /* CLOCK_BOOTTIME; 0: not sent yet */
+        uint64_t deadline_usec; /* CLOCK_MONOTONIC */
+        sd_event_source *timer;
+        PeerQuery query; /* unless is_request */
+        WorkerRecord *records;
+        uint32_t n_records;
+        LIST_ENTRY(PeerTask) entry;
+} PeerTask;
+
+void peer_backend_configure(PeerBackend *peer, const char *name, uint64_t connect_timeout_usec) {
+        char *copy = strdup(name);
+
+        if (copy)
+                free(TAKE(peer->backend.address, copy));
+        peer->connect_timeout_usec =
+                connect_timeout_usec < PING_TIMEOUT_USEC ? connect_timeout_usec : PING_TIMEOUT_USEC;
+}
+
+/* Messages, in the protocol version that the peer has negotiated */
+
+static bool begin_message(
+        const PeerBackend *peer, MessageType kind, const PeerCall *call, PeerMessage *ret) {
+        const MessageHeader head = {
+                .kind = kind, .to = peer->id, .number = call->number, .arrived_usec = call->arrived_usec
+        };
+
+        if (!peer->link || !peer->connected)
+                return false;
+        peer_link_begin(peer->link, &head, ret);
+        return true;
+}
+
+void peer_write(PeerBackend *peer, MessageType kind, const PeerCall *call, const Layout *layout,
+        const void *object) {
+        PeerMessage m;
+
+        if (!begin_message(peer, kind, call, &m))
+                return;
+        if (layout)
+                message_put(&m, layout, object);
+        peer_link_send(peer->link, peer->backend.node, &m);
+}
+
+void peer_write_report(PeerBackend *peer, MessageType kind, const PeerCall *call, const HostReport *report) {
+        PeerMessage m;
+
+        if (!begin_message(peer, kind, call, &m))
+                return;
+        message_put_report(&m, peer->version, report);
+        peer_link_send(peer->link, peer->backend.node, &m);
+}
+
+void peer_write_view(PeerBackend *peer, MessageType kind, const PeerCall *call, const PowerView *view) {
+        PeerMessage m;
+
+        if (!begin_message(peer, kind, call, &m))
+                return;
+        message_put_view(&m, view);
+        peer_link_send(peer->link, peer->backend.node, &m);
+}
+
+bool peer_write_ready(PeerBackend *peer, const PeerCall *call) {
+        HostReport report;
+
+        if (!peer->owner || peer->version < PEER_VERSION_STATES)
+                peer_write(peer, MESSAGE_READY, call, NULL, NULL);
+        else if (peer->owner->make_report(&report, peer->userdata))
+                peer_write_report(peer, MESSAGE_READY, call, &report);
+        else
+                return false;
+        return true;
+}
+
+void peer_write_result(
+        PeerBackend *peer, const PeerCall *call, const WorkerEvent *result, const Policy *groups) {
+        PeerMessage m;
+
+        if (!begin_message(peer, MESSAGE_RESULT, call, &m))
+                return;
+        message_put(&m, &event_layout, result);
+        if (groups)
+                group_digests_put(&m, groups);
+        peer_link_send(peer->link, peer->backend.node, &m);
+}
+
+void peer_write_list(PeerBackend *peer, const PeerCall *call, const WorkerRecord *records, size_t n) {
+        PeerMessage m;
+
+        for (size_t i = 0; i < n && begin_message(peer, MESSAGE_RECORDS, call, &m);) {
+                for (size_t end = i + RECORDS_PER_MESSAGE; i < n && i < end; i++)
+                        message_put(&m, record_layout(peer->version), &records[i]);
+                peer_link_send(peer->link, peer->backend.node, &m);
+        }
+}
+
+/* Outgoing queries and requests */
+
+static PeerBackend *peer_of(const PeerTask *t) {
+        return (PeerBackend *) t->task.backend;
+}
+
+static void task_free(PeerTask *t) {
+        Backend *b = t->task.backend;
+
+        LIST_REMOVE(t, entry);
+        sd_event_source_disable_unref(t->timer);
+        free(t->records);
+        free(t);
+        backend_unref(b);
+}
+
+static void task_finish(PeerTask *t, const WorkerEvent *event) {
+        const TaskHandler *handler = TAKE(t->task.handler, NULL);
+
+        if (handler)
+                handler->done(&t->task, event, t->records, t->task.userdata);
+        task_free(t);
+}
+
+/* Fails a task for which no result will arrive. */
+static void task_give_up(PeerTask *t, const char *why) {
+        bool may_have_run = t->is_request && t->task.granted && t->sent_usec > 0;
+        WorkerEvent result = { .kind = WORKER_EVENT_RESULT,
+                .result = !t->is_request ? WORKER_UNREACHABLE
+                          : may_have_run ? WORKER_FAILED
+                                         : WORKER_CANCELLED };
+
+        (void) snprintf(result.message, sizeof(result.message), "%.100s%s%s%s",
+                t->is_request ? t->task.backend->address : "", t->is_request ? " " : "", why,
+                may_have_run ? " after the request was granted; see its journal for the result" : "");
+        task_finish(t, &result);
+}
+
+static bool can_be_granted(const PeerTask *t) {
+        return t->is_request || t->query.kind == WORKER_JOB_ABSENCE;
+}
+
+static void write_control(const PeerTask *t, MessageType kind) {
+        peer_write(peer_of(t), kind, &(PeerCall){ t->number }, NULL, NULL);
+}
+
+/* A granted task is not cancelled: the peer completes and records it. */
+static void send_cancel(const PeerTask *t) {
+        if (can_be_granted(t) && !t->task.granted)
+                write_control(t, MESSAGE_CANCEL);
+}
+
+static int on_task_timer(sd_event_source *s, uint64_t usec, void *userdata) {
+        PeerTask *t = userdata;
+        const char *last_error = t->task.backend->last_error;
+
+        send_cancel(t);
+        task_give_up(t, t->awaits_disk ? "is down, but writing that to " STATE_DIR
+                                         " on this host is stalled; check its storage"
+                        : t->sent_usec > 0 ? "did not answer in time"
+                        : last_error[0]    ? last_error
+                                           : "cannot be reached");
+        return 0;
+}
+
+/* A handler may free any task, so the scan restarts after each call. */
+static void mark_unresponsive(PeerBackend *peer, uint64_t timeout_usec) {
+        PeerTask *t;
+
+        peer->backend.unresponsive = true;
+        peer->return_usec = peer->backend.recovery_usec = event_now(peer->backend.event) + timeout_usec;
+        do {
+                LIST_FOREACH(t, &peer->tasks, entry)
+                        if (!t->told_unresponsive)
+                                break;
+                if (!t)
+                        return;
+                t->told_unresponsive = true;
+                if (t->task.handler->unresponsive)
+                        t->task.handler->unresponsive(&t->task, t->task.userdata);
+        } while (t);
+}
+
+static int on_watch(sd_event_source *s, uint64_t usec, void *userdata) {
+        PeerBackend *peer = userdata;
+
+        if (!peer->connected || LIST_EMPTY(&peer->tasks))
+                return 0;
+        if (peer->pinged && !peer->backend.unresponsive)
+                mark_unresponsive(peer, FAILURE_DETECTION_USEC);
+        peer_write(peer, MESSAGE_PING, &(PeerCall){}, NULL, NULL);
+        peer->pinged = true;
+        event_arm(peer->watch, event_now(peer->backend.event) + peer->connect_timeout_usec / 2);
+        return 0;
+}
+
+static void watch_peer(PeerBackend *peer) {
+        int enabled = SD_EVENT_OFF;
+
+        if (sd_event_source_get_enabled(peer->watch, &enabled) >= 0 && enabled == SD_EVENT_OFF) {
+                peer->pinged = false;
+                event_arm(peer->watch, event_now(peer->backend.event) + peer->connect_timeout_usec / 2);
+        }
+}
+
+/* Does not use the event loop's cached time, which lags behind on a busy host. */
+static uint64_t time_left(uint64_t deadline_usec) {
+        uint64_t now = now_monotonic();
+
+        return deadline_usec > now ? deadline_usec - now : 0;
+}
+
+static void send_query(PeerBackend *peer, PeerTask *t) {
+        PeerMessage m;
+
+        t->sent_usec = now_boottime();
+        t->query.left_usec = time_left(t->deadline_usec);
+        if (begin_message(peer, MESSAGE_QUERY, &(PeerCall){ t->number }, &m)) {
+                message_put(&m, &query_layout, &t->query);
+                if (t->survey)
+                        message_put_extension(&m, PEER_TAG_SURVEY, "", 0);
+                peer_link_send(peer->link, peer->backend.node, &m);
+        }
+        event_arm(t->timer, t->deadline_usec);
+}
+
+/* In the peer's clock, the deadline is rounded down and the time of receipt is rounded up. Otherwise an instance that
+ * was already running could be mistaken for a later one and spared. */
+static void send_request(PeerBackend *peer, PeerTask *t, const TaskRequest *request) {
+        const PeerCall call = { .number = t->number };
+        ForwardedRequest forwarded = { .granted = request->granted, .request = *request->request };
+
+        t->sent_usec = now_boottime();
+        forwarded.lease = (Lease){ peer->incarnation, clocks_earliest(&peer->clocks, t->sent_usec),
+                time_left(t->deadline_usec) };
+        forwarded.request.received_usec = clocks_latest(&peer->clocks, request->request->received_usec);
+        peer_write(peer, MESSAGE_REQUEST, &call, &forwarded_request_layout, &forwarded);
+        event_arm(t->timer, t->deadline_usec + (request->granted ? LATE_USEC : 0));
+}
+
+/* A host that is down has no running domains. */
+static bool is_answered_by_down(const PeerTask *t) {
+        return !t->is_request && !t->needs_reply && t->query.kind != WORKER_JOB_LIST;
+}
+
+/* How long a query waits for a peer that is not connected. */
+static uint64_t wait_limit(const PeerBackend *peer, const PeerTask *t) {
+        bool will_be_answered = peer->backend.off && is_answered_by_down(t);
+
+        return will_be_answered || t->deadline_usec < peer->backend.recovery_usec
+                       ? t->deadline_usec
+                       : peer->backend.recovery_usec;
+}
+
+static void schedule_down_answers(const PeerBackend *peer) {
+        (void) sd_event_source_set_enabled(peer->answer_down, SD_EVENT_ONESHOT);
+}
+
+/* A query waits for a peer that may return. A fence request does not, because its lookup would be outdated. */
+static int submit_task(Backend *b, const TaskRequest *request, Task **ret) {
+        PeerBackend *peer = (PeerBackend *) b;
+        _cleanup_free_ PeerTask *t = calloc(1, sizeof(*t));
+
+        if (!t)
+                return -ENOMEM;
+        *t = (PeerTask){ .is_request = request->kind == WORKER_JOB_ACT,
+                .told_unresponsive = b->unresponsive,
+                .needs_reply = request->needs_reply,
+                .survey = request->survey,
+                .deadline_usec = request->deadline_usec,
+                .query = { .kind = request->kind,
+                        .labels = request->labels,
+                        .lock_start = request->lock_start } };
+        if (request->target)
+                (void) snprintf(t->query.target, sizeof(t->query.target), "%s", request->target);
+        int r = random_bytes(&t->number, sizeof(t->number));
+        if (r < 0)
+                return r;
+        if (!peer->connected && peer->owner && !b->off && request->kind == WORKER_JOB_RESOLVE)
+                peer->owner->needed(peer->userdata);
+        r = sd_event_add_time(b->event, &t->timer, CLOCK_MONOTONIC, t->is_request ? 0 : wait_limit(peer, t),
+                USEC_PER_MSEC, on_task_timer, t);
+        if (r < 0)
+                return r;
+        LIST_INSERT_HEAD(&peer->tasks, t, entry);
+        if (peer->connected && !t->is_request)
+                send_query(peer, t);
+        else if (peer->connected && peer->clocks.compared_usec > 0)
+                send_request(peer, t, request);
+        else if (b->off)
+                schedule_down_answers(peer);
+        watch_peer(peer);
+        *ret = &TAKE(t, NULL)->task;
+        return 0;
+}
+
+static void grant_task(Task *task) {
+        PeerTask *t = (PeerTask *) task;
+        PeerBackend *peer = (PeerBackend *) task->backend;
+
+        if (t->is_request)
+                event_arm(t->timer, t->deadline_usec + LATE_USEC);
+        if (peer->connected)
+                write_control(t, MESSAGE_GRANT);
+        else
+                schedule_down_answers(peer);
+}
+
+/* The peer drops the request unless it has started. */
+static void let_task_wait(Task *t) {
+        write_control((const PeerTask *) t, MESSAGE_CANCEL);
+}
+
+static void cancel_task(Task *task) {
+        send_cancel((PeerTask *) task);
+        task_free((PeerTask *) task);
+}
+
+static void peer_backend_free(Backend *b) {
+        sd_event_source_disable_unref(((PeerBackend *) b)->watch);
+        sd_event_source_disable_unref(((PeerBackend *) b)->answer_down);
+        free(((PeerBackend *) b)->groups.list);
+        free(b);
+}
+
+static const BackendType peer_type = { .name = "host",
+        .is_peer = true,
+        .can = 1U << WORKER_JOB_LIST | 1U << WORKER_JOB_RESOLVE | 1U << WORKER_JOB_ACT |
+               1U << WORKER_JOB_ABSENCE,
+        .submit = submit_task,
+        .grant = grant_task,
+        .let_wait = let_task_wait,
+        .cancel = cancel_task,
+        .free = peer_backend_free };
+
+/* Incoming replies */
+
+static bool add_record(PeerTask *t, PeerMessage *m) {
+        WorkerRecord *records = array_grow(t->records, t->n_records, sizeof(*records));
+
+        if (!records)
+                return false;
+        t->records = records;
+        records[t->n_records] = (WorkerRecord){};
+        return message_get(m, record_layout(peer_of(t)->version), &records[t->n_records]) &&
+               ++t->n_records <= WORKER_RECORDS_MAX;
+}
+
+static void take_records(PeerTask *t, PeerMessage *m) {
+        while (!message_is_read(m))
+                if (!add_record(t, m)) {
+                        task_give_up(t, "sent a malformed domain list");
+                        return;
+                }
+}
+
+static void take_result(PeerTask *t, PeerMessage *m) {
+        WorkerEvent result = { .kind = WORKER_EVENT_RESULT }, received;
+
+        if (!message_get(m, &event_layout, &result) || result.n_records != t->n_records) {
+                task_give_up(t, "sent a malformed reply");
+                return;
+        }
+        if (t->survey)
+                group_digests_get(m, &peer_of(t)->groups);
+        if (t->query.kind == WORKER_JOB_LIST)
+                peer_backend_set_error(peer_of(t), result.result == WORKER_OK ? "" : result.message);
+        received = result;
+        if (t->is_request)
+                ellipsize(result.message, sizeof(result.message), "on %s%s%s", t->task.backend->address,
+                        received.message[0] ? ": " : "", received.message);
+        task_finish(t, &result);
+}
+
+bool peer_backend_accept_message(PeerBackend *peer, const MessageHeader *head) {
+        if (!peer->connected || peer->incarnation != head->incarnation ||
+                memcmp(&peer->id, &head->from, sizeof(peer->id)) != 0 || head->clock_usec <= peer->last_usec)
+                return false;
+        peer->last_usec = head->clock_usec;
+        peer->pinged = false;
+        peer->offset_usec = (int64_t) (head->clock_usec - now_boottime());
+        peer->backend.unresponsive = false;
+        return true;
+}
+
+static void become_ready(PeerTask *t) {
+        if (!can_be_granted(t) || t->is_ready)
+                return;
+        t->is_ready = true;
+        t->task.handler->ready(&t->task, t->task.userdata);
+}
+
+static PeerTask *find_task(const PeerBackend *peer, uint64_t number) {
+        PeerTask *t;
+
+        LIST_FOREACH(t, &peer->tasks, entry)
+                if (t->number == number)
+                        break;
+        return t;
+}
+
+bool peer_backend_receive(PeerBackend *peer, const MessageHeader *head, PeerMessage *m) {
+        PeerTask *t = find_task(peer, head->number);
+
+        if (!t)
+                return false;
+        if (head->arrived_usec > 0 && t->sent_usec > 0)
+                clocks_compare(
+                        &peer->clocks, t->sent_usec, head->arrived_usec, head->clock_usec, now_boottime());
+        if (head->kind == MESSAGE_RECORDS)
+                take_records(t, m);
+        else if (head->kind == MESSAGE_RESULT)
+                take_result(t, m);
+        else if (head->kind == MESSAGE_READY)
+                become_ready(t);
+        return true;
+}
+
+/* Connection state */
+
+bool peer_backend_receive_hello(PeerBackend *peer, const MessageHeader *head, int version) {
+        PeerTask *t;
+
+        if (head->boot == peer->boot && head->clock_usec <= peer->last_usec)
+                return false;
+        peer_backend_disconnect(peer); /* if it was connected, its executor has restarted */
+        peer->connected = true;
+        peer->id = head->from;
+        peer->version = version;
+        peer->offset_usec = (int64_t) (head->clock_usec - now_boottime());
+        peer->boot = head->boot;
+        peer->incarnation = head->incarnation;
+        peer->last_usec = head->clock_usec;
+        peer->backend.unresponsive = peer->backend.off = false;
+        peer->backend.last_error[0] = '\0';
+        LIST_FOREACH(t, &peer->tasks, entry)
+                send_query(peer, t);
+        watch_peer(peer);
+        return true;
+}
+
+/* Fails the tasks that cannot be resent: fence requests, and proofs that were partly answered. */
+static void fail_half_done_tasks(PeerBackend *peer) {
+        PeerTask *t;
+
+        do {
+                LIST_FOREACH(t, &peer->tasks, entry)
+                        if (t->is_request || t->is_ready)
+                                break;
+                if (t)
+                        task_give_up(t, "cannot be reached any more");
+        } while (t);
+}
+
+void peer_backend_disconnect(PeerBackend *peer) {
+        PeerTask *t;
+
+        peer->connected = false;
+        peer->clocks = (Clocks){};
+        fail_half_done_tasks(peer);
+        mark_unresponsive(peer, RETURN_USEC);
+        LIST_FOREACH(t, &peer->tasks, entry) {
+                t->sent_usec = t->n_records = 0;
+                event_arm(t->timer, wait_limit(peer, t));
+        }
+}
+
+void peer_backend_set_error(PeerBackend *peer, const char *last_error) {
+        if (peer->backend.type == &peer_type)
+                (void) snprintf(
+                        peer->backend.last_error, sizeof(peer->backend.last_error), "%s", last_error);
+}
+
+static void answer_down(PeerBackend *peer, PeerTask *t) {
+        bool absence = t->query.kind == WORKER_JOB_ABSENCE;
+        char why[WORKER_MESSAGE_SIZE];
+
+        if (!peer->owner->is_down(peer->userdata)) {
+                task_give_up(t, "may be running again");
+                return;
+        }
+        if (absence && !t->task.granted) {
+                become_ready(t);
+                return;
+        }
+        switch (absence ? peer->owner->record_off(t->query.target, peer->userdata) : OFF_STORED) {
+        case OFF_STORED:
+                task_finish(t, &(WorkerEvent){ .kind = WORKER_EVENT_RESULT, .result = WORKER_NOT_FOUND });
+                break;
+        case OFF_PENDING:
+                t->awaits_disk = true;
+                break;
+        default:
+                (void) snprintf(why, sizeof(why),
+                        "it has not declared that its start gate holds this domain. %.180s",
+                        peer->backend.remedy);
+                task_give_up(t, why);
+        }
+}
+
+/* One task at a time, because a handler may free any other. */
+static int on_answer_down(sd_event_source *s, void *userdata) {
+        PeerBackend *peer = userdata;
+        PeerTask *t;
+
+        if (!peer->owner || peer->connected)
+                return 0;
+        LIST_FOREACH(t, &peer->tasks, entry)
+                if (is_answered_by_down(t) && !t->awaits_disk &&
+                        (t->is_ready ? t->task.granted : peer->backend.off)) {
+                        schedule_down_answers(peer);
+                        answer_down(peer, t);
+                        break;
+                }
+        return 0;
+}
+
+void peer_backend_set_state(PeerBackend *peer, bool down, bool fencing_pending) {
+        PeerTask *t;
+
+        if (peer->connected)
+                return;
+        peer->backend.off = down;
+        peer->backend.recovery_usec = fencing_pending && !down ? UINT64_MAX : peer->return_usec;
+        LIST_FOREACH(t, &peer->tasks, entry) {
+                t->awaits_disk = false;
+                if (!t->is_request)
+                        event_arm(t->timer, wait_limit(peer, t));
+        }
+        schedule_down_answers(peer);
+}
+
+void peer_backend_disown(PeerBackend *peer) {
+        peer->link = NULL;
+        peer->owner = NULL;
+        peer->backend.off = false;
+}
+
+void peer_backend_close(PeerBackend *peer) {
+        PeerTask *t;
+
+        peer_backend_disown(peer);
+        peer_backend_disconnect(peer);
+        peer->backend.recovery_usec = 0;
+        while ((t = LIST_FIRST(&peer->tasks)))
+                task_give_up(t, "cannot be reached any more");
+}
+
+void peer_backend_set_local(PeerBackend *peer, bool is_this) {
+        static const BackendType this_host_type = {
+                .name = "host", .is_peer = true, .free = peer_backend_free
+        };
+        PeerTask *t;
+
+        if (!is_this == (peer->backend.type == &peer_type))
+                return;
+        peer_backend_disconnect(peer);
+        peer->backend.type = is_this ? &this_host_type : &peer_type;
+        peer->backend.unresponsive = !is_this;
+        peer->backend.last_error[0] = '\0';
+        while (is_this && (t = LIST_FIRST(&peer->tasks))) /* the local backends answer for this host */
+                task_finish(t,
+                        &(WorkerEvent){ .kind = WORKER_EVENT_RESULT,
+                                .result = t->query.kind == WORKER_JOB_LIST ? WORKER_OK : WORKER_NOT_FOUND });
+}
+
+int peer_backend_new(sd_event *event, PeerLink *link, const PeerOwner *owner, void *userdata, uint32_t node,
+        const char *name, PeerBackend **ret) {
+        PeerBackend *peer = calloc(1, sizeof(*peer));
+        if (!peer)
+                return -ENOMEM;
+        int r = backend_init(&peer->backend, &peer_type, event, name);
+        _cleanup_(backend_unrefp) Backend *b = &peer->backend;
+
+        LIST_INIT(&peer->tasks);
+        if (r < 0)
+                return r;
+        r = sd_event_add_time(
+                event, &peer->watch, CLOCK_MONOTONIC, UINT64_MAX, USEC_PER_MSEC, on_watch, peer);
+        if (r < 0)
+                return r;
+        (void) sd_event_source_set_enabled(peer->watch, SD_EVENT_OFF);
+        r = sd_event_add_defer(event, &peer->answer_down, on_answer_down, peer);
+        if (r < 0)
+                return r;
+        peer->link = link;
+        peer->owner = owner;
+        peer->userdata = userdata;
+        peer->backend.node = node;
+        peer->backend.unresponsive = true; /* until its HELLO */
+
+        peer->return_usec = peer->backend.recovery_usec = event_now(event) + (link ? RETURN_USEC : 0);
+        *ret = peer;
+        b = NULL;
+        return 0;
+}
