@@ -11,7 +11,6 @@
 #include "wire.h"
 
 #include <ctype.h>
-#include <getopt.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -24,44 +23,46 @@ typedef struct Arguments {
         const char *domain;
 } Arguments;
 
-static const char usage[] =
-        "Usage: fence-virtctl history [--since TIME] [--limit N] [--json] [DOMAIN]\n\n"
-        "Lists the off, on and reboot requests in this host's journal, the newest first, and the hosts that it powered off.\n\n"
-        "  DOMAIN        only requests from or for this name or UUID\n"
-        "  --since TIME  such as \"2026-03-01 12:30\", today, yesterday, 2h, 3d or @SECONDS\n"
-        "  --limit N     at most N requests; 0 for all. Default: 50\n\n"
-        "Example:\n"
-        "  fence-virtctl history --since yesterday web2";
+static int parse_limit(const char *text, void *value) {
+        if (conf_parse_unsigned(text, value, &(const char *){ NULL }) >= 0)
+                return 0;
+        return log_error_errno(
+                EINVAL, "Invalid --limit \"%s\". Give a number, or 0 for all requests.", text);
+}
 
-/* Returns -1 to continue, or an exit status. */
-static int parse(int argc, char *argv[], Arguments *a) {
-        static const struct option options[] = { { "help", no_argument, NULL, 'h' },
-                { "json", no_argument, NULL, 'j' }, { "limit", required_argument, NULL, 'l' },
-                { "since", required_argument, NULL, 's' }, {} };
-        const char *reason;
+static int parse_since(const char *text, void *value) {
+        if (history_parse_time(text, time(NULL), value) >= 0)
+                return 0;
+        return log_error_errno(EINVAL,
+                "Invalid --since \"%s\". Give a time such as \"2026-03-01 12:30\", today, 2h or 3d.", text);
+}
 
-        for (int c; (c = getopt_long(argc, argv, "h", options, NULL)) >= 0;)
-                if (c == 'h') {
-                        (void) puts(usage);
-                        return EXIT_SUCCESS;
-                } else if (c == 'j')
-                        a->json = true;
-                else if (c == 'l' && conf_parse_unsigned(optarg, &a->limit, &reason) < 0) {
-                        log_error("Invalid --limit \"%s\". Give a number, or 0 for all requests.", optarg);
-                        return EXIT_USAGE;
-                } else if (c == 's' && history_parse_time(optarg, time(NULL), &a->since) < 0) {
-                        log_error(
-                                "Invalid --since \"%s\". Give a time such as \"2026-03-01 12:30\", today, 2h or 3d.",
-                                optarg);
-                        return EXIT_USAGE;
-                } else if (c == '?')
-                        return EXIT_USAGE;
-        if (argc - optind > 1) {
+/* Returns like options_parse(). */
+static int parse_arguments(int argc, char *argv[], Arguments *a) {
+        const Option options[] = {
+                { "since", "TIME", "such as \"2026-03-01 12:30\", today, yesterday, 2h, 3d or @SECONDS",
+                        .parse = parse_since, .value = &a->since },
+                { "limit", "N", "at most N requests; 0 for all. Default: 50", .parse = parse_limit,
+                        .value = &a->limit },
+                OPTION_JSON(&a->json),
+                {},
+        };
+        const Syntax syntax = { "history [DOMAIN] [OPTION...]",
+                "Lists the off, on and reboot requests in this host's journal, the newest first, and the hosts that it\n"
+                "powered off. With a name or UUID, only the requests from or for that domain.",
+                options, "Example: fence-virtctl history --since yesterday web2" };
+        char **operands;
+        size_t n;
+
+        int r = options_parse(&syntax, argc, argv, &operands, &n);
+        if (r != OPTIONS_PARSED)
+                return r;
+        if (n > 1) {
                 log_error("history takes at most one domain.");
                 return EXIT_USAGE;
         }
-        a->domain = argv[optind];
-        return -1;
+        a->domain = operands[0];
+        return OPTIONS_PARSED;
 }
 
 static int select_records(History *h, const char *domain) {
@@ -143,8 +144,8 @@ int verb_history(int argc, char *argv[]) {
         HistoryRecord record;
         size_t n = 0;
 
-        int r = parse(argc, argv, &a);
-        if (r >= 0)
+        int r = parse_arguments(argc, argv, &a);
+        if (r != OPTIONS_PARSED)
                 return r;
         r = history_open(&h);
         if (r == -EACCES || (r >= 0 && !history_is_readable(h)))

@@ -12,25 +12,23 @@
 #include <stdio.h>
 #include <string.h>
 
-#define USAGE \
-        "Usage: fence-virtctl host [NAME off|unknown|forget|power] [--json], with a node name, address or node ID"
 #define NEEDS_PEERS "This needs the cluster or AMQP backend; see fence-virtctl status."
 
 enum { TIMEOUT_SEC = 10 };
 
-static int parse(int argc, char *argv[], HostCommand *ret) {
+static bool parse_command(char **operands, size_t n, HostCommand *ret) {
         static const char *const verbs[] = {
                 [HOST_OFF] = "off", [HOST_UNKNOWN] = "unknown", [HOST_FORGET] = "forget"
         };
 
         *ret = (HostCommand){ .verb = HOST_LIST };
-        for (uint32_t verb = HOST_OFF; argc == 3 && verb <= HOST_FORGET; verb++)
-                if (strcmp(argv[2], verbs[verb]) == 0) {
+        for (uint32_t verb = HOST_OFF; n == 2 && verb <= HOST_FORGET; verb++)
+                if (streq(operands[1], verbs[verb])) {
                         ret->verb = verb;
-                        (void) snprintf(ret->name, sizeof(ret->name), "%s", argv[1]);
-                        return 0;
+                        COPY_STRING(ret->name, operands[0]);
+                        return true;
                 }
-        return argc == 1 ? 0 : -EINVAL;
+        return n == 0;
 }
 
 static int list_as_json(void) {
@@ -65,52 +63,12 @@ static void print_reply(HostReply *reply, bool json) {
                 }
 }
 
-/* Removes this option from the arguments. */
-static bool take_option(int *argc, char *argv[], const char *option) {
-        int n = 1;
-
-        for (int i = 1; i < *argc; i++)
-                if (strcmp(argv[i], option) != 0)
-                        argv[n++] = argv[i];
-        argv[n] = NULL;
-        return TAKE(*argc, n) != n;
-}
-
-int verb_host(int argc, char *argv[]) {
-        bool json = take_option(&argc, argv, "--json");
-        HostCommand command;
+static int send_command(const HostCommand *command, bool json) {
         HostReply reply;
 
-        if (take_option(&argc, argv, "--help") || take_option(&argc, argv, "-h")) {
-                (void) puts(USAGE
-                        "\n\n"
-                        "  fence-virtctl host                list the other hosts and their states\n"
-                        "  fence-virtctl host kvm2 off       confirm that kvm2 has no power; its guests then count as off\n"
-                        "  fence-virtctl host kvm2 unknown   withdraw that\n"
-                        "  fence-virtctl host kvm2 forget    drop a host that was removed from the cluster\n"
-                        "  fence-virtctl host kvm2 power     check and list the power devices of kvm2\n"
-                        "  fence-virtctl host kvm2 power --remove [AGENT]\n"
-                        "  fence-virtctl host kvm2 power [OPTIONS] AGENT OPTION=VALUE...\n"
-                        "                                    verify and save a BMC or PDU of kvm2; reads its password from standard input\n\n"
-                        "  --may-power-off         also power the host off when it hangs, which stops all its guests\n"
-                        "  --probe=ADDRESS[:PORT]  where its kernel answers TCP. Default: its cluster addresses, port 22\n"
-                        "  --test-by-power-off     really power the host off and on now; a PDU needs this once\n"
-                        "  --force                 do that although it runs guests\n"
-                        "  --dry-run               verify the device, but save or remove nothing\n\n"
-                        "Example:\n"
-                        "  fence-virtctl host kvm2 power --may-power-off fence_ipmilan ip=10.0.1.2 username=fence lanplus=1");
-                return EXIT_SUCCESS;
-        }
-        for (int i = 2; i < argc; i++)
-                if (strcmp(argv[i], "power") == 0)
-                        return verb_host_power(argc, argv, json);
-        if (parse(argc, argv, &command) < 0) {
-                log_error(USAGE);
-                return EXIT_USAGE;
-        }
-        if (json && command.verb == HOST_LIST)
+        if (json && command->verb == HOST_LIST)
                 return list_as_json();
-        int r = host_command(&command, has_peer_socket() ? TIMEOUT_SEC : 1, &reply);
+        int r = host_command(command, has_peer_socket() ? TIMEOUT_SEC : 1, &reply);
         if (r < 0)
                 return output_error(json, r == -EACCES ? "permission-denied" : "executor-unavailable",
                         "Failed to send the host command to " EXECUTOR_UNIT ": %s. %s", strerror(-r),
@@ -119,9 +77,54 @@ int verb_host(int argc, char *argv[]) {
         if (reply.error != 0)
                 return EXIT_FAILURE;
         /* So that the operator's next command finds the gate open. */
-        if (command.verb != HOST_LIST)
+        if (command->verb != HOST_LIST)
                 (void) host_command(&(HostCommand){ .verb = HOST_SETTLED }, TIMEOUT_SEC, &reply);
         return EXIT_SUCCESS;
+}
+
+int verb_host(int argc, char *argv[]) {
+        PowerOptions power = {};
+        HostCommand command;
+        const Option options[] = {
+                { "may-power-off", NULL, "also power the host off when it hangs, which stops all its guests",
+                        .flag = &power.may_power_off },
+                { "probe", "ADDRESS[:PORT]",
+                        "where its kernel answers TCP. Default: its cluster addresses, port 22",
+                        .string = &power.probe },
+                { "test-by-power-off", NULL, "really power the host off and on now; a PDU needs this once",
+                        .flag = &power.test },
+                { "force", NULL, "do that although it runs guests", .flag = &power.force },
+                { "remove", NULL, "remove the device with this agent, or all", .flag = &power.remove },
+                { "dry-run", NULL, "verify the device, but save or remove nothing", .flag = &power.dry_run },
+                OPTION_JSON(&power.json),
+                {},
+        };
+        const Syntax syntax = {
+                "host [NAME off|unknown|forget|power], with a node name, address or node ID",
+                "  fence-virtctl host                list the other hosts and their states\n"
+                "  fence-virtctl host kvm2 off       confirm that kvm2 has no power; its guests then count as off\n"
+                "  fence-virtctl host kvm2 unknown   withdraw that\n"
+                "  fence-virtctl host kvm2 forget    drop a host that was removed from the cluster\n"
+                "  fence-virtctl host kvm2 power     check and list the power devices of kvm2\n"
+                "  fence-virtctl host kvm2 power [OPTION...] AGENT OPTION=VALUE...\n"
+                "                                    verify and save a BMC or PDU of kvm2; reads its password from standard input",
+                options,
+                "Example: fence-virtctl host kvm2 power --may-power-off fence_ipmilan ip=10.0.1.2 username=fence lanplus=1",
+                "Unknown or incomplete option. The agent's options are written as OPTION=VALUE. See fence-virtctl host --help."
+        };
+        char **operands;
+        size_t n;
+
+        int r = options_parse(&syntax, argc, argv, &operands, &n);
+        if (r != OPTIONS_PARSED)
+                return r;
+        if (n >= 2 && streq(operands[1], "power"))
+                return host_power(&power, operands[0], operands + 2);
+        bool has_power_options = power.may_power_off || power.probe || power.test || power.force ||
+                                 power.remove || power.dry_run;
+        if (has_power_options || !parse_command(operands, n, &command))
+                return options_usage_error(&syntax);
+        return send_command(&command, power.json);
 }
 
 bool has_peer_socket(void) {

@@ -12,7 +12,6 @@
 #include "names.h"
 #include "verbs.h"
 
-#include <getopt.h>
 #include <limits.h>
 #include <net/if.h>
 #include <openssl/crypto.h>
@@ -218,52 +217,29 @@ static int import(Import *i) {
         return r;
 }
 
-static void print_help(FILE *f) {
-        (void) fputs(
-                "Usage: fence-virtctl import FILE [--apply]\n"
-                "       fence-virtctl import --verify\n\n"
-                "Translates a legacy host configuration: fence_virt.conf, cluster.conf, or the command line\n"
-                "of fence_xvmd. FILE may be - for standard input. Without --apply, nothing is written.\n\n"
-                "  --apply      write the new files; existing files are never changed\n"
-                "  --verify     check that the running executor could fence, before it replaces fence_virtd\n"
-                "  --root=DIR   operate on DIR instead of /; other users must not have write access to it\n",
-                f);
-}
-
 int verb_import(int argc, char *argv[]) {
-        static const struct option options[] = {
-                { "apply", no_argument, NULL, 'a' },
-                { "verify", no_argument, NULL, 'v' },
-                { "root", required_argument, NULL, 'r' },
-                { "help", no_argument, NULL, 'h' },
-                {},
-        };
         _cleanup_(import_done) Import i = { .root = "" };
         bool verify = false;
+        const Option options[] = {
+                { "apply", NULL, "write the new files; existing files are never changed", .flag = &i.apply },
+                { "verify", NULL, "check that the executor could replace fence_virtd", .flag = &verify },
+                { "root", "DIR", "operate on DIR, which other users must not write to", .string = &i.root },
+                {},
+        };
+        const Syntax syntax = { "import FILE [--apply]\n       fence-virtctl import --verify",
+                "Translates a legacy host configuration: fence_virt.conf, cluster.conf, or the command line\n"
+                "of fence_xvmd. FILE may be - for standard input. Without --apply, nothing is written.",
+                options };
+        char **operands;
+        size_t n;
 
-        for (int option; (option = getopt_long(argc, argv, "h", options, NULL)) >= 0;)
-                switch (option) {
-                case 'a':
-                        i.apply = true;
-                        break;
-                case 'v':
-                        verify = true;
-                        break;
-                case 'r':
-                        i.root = optarg;
-                        break;
-                case 'h':
-                        print_help(stdout);
-                        return EXIT_SUCCESS;
-                default:
-                        return EXIT_USAGE;
-                }
-        if (verify ? argc != 2 : argc - optind != 1) {
-                print_help(stderr);
-                return EXIT_USAGE;
-        }
+        int r = options_parse(&syntax, argc, argv, &operands, &n);
+        if (r != OPTIONS_PARSED)
+                return r;
+        if (verify ? argc != 2 : n != 1)
+                return options_usage_error(&syntax);
         if (verify)
                 return import_verify();
-        i.file = argv[optind];
+        i.file = operands[0];
         return import(&i) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
 }

@@ -19,8 +19,13 @@ int verb_remove(int argc, char *argv[]);
 int verb_status(int argc, char *argv[]);
 int verb_test(int argc, char *argv[]);
 
-/* "host NAME power", without --json and --help */
-int verb_host_power(int argc, char *argv[], bool json);
+typedef struct PowerOptions {
+        bool json, dry_run, may_power_off, remove, test, force;
+        const char *probe;
+} PowerOptions;
+
+/* "host NAME power". words: the agent and its options, which end with NULL. */
+int host_power(const PowerOptions *flags, const char *host, char **words);
 
 /* True if the socket of the corosync or AMQP transport exists. */
 bool has_peer_socket(void);

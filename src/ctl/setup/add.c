@@ -12,7 +12,6 @@
 #include "suggestion.h"
 #include "verbs.h"
 
-#include <getopt.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -192,93 +191,58 @@ static void report_group(Add *a) {
                 fence_device_report(m, true);
 }
 
-static int add(Add *a, const char *group) {
+static int add_to_group(Add *a, const char *group) {
         int r = membership_begin(&a->m, group);
-
-        if (r >= 0)
-                r = edit_group(a);
-        if (r >= 0)
-                r = membership_store(&a->m);
-        if (r >= 0)
-                r = add_channels(a);
-        if (r >= 0)
-                r = membership_activate(&a->m, true);
-        if (r >= 0)
-                report_group(a);
-        return membership_end(&a->m, r);
-}
-
-static void print_help(FILE *f) {
-        (void) fputs(
-                "Usage: fence-virtctl add GROUP DOMAIN[=NODE]... [OPTION...]\n\n"
-                "Lets these domains fence each other: writes the group, gives each domain a channel, enables the\n"
-                "socket and reloads. NODE is the domain's name in its cluster, if that differs.\n\n"
-                "  --all-hosts     do the same on each connected host, over ssh\n"
-                "  --dry-run       show what would change\n"
-                "  --key=NAME      also allow the holders of this key to fence the members\n"
-                "  --no-channel    change neither domains nor sockets\n"
-                "  --exact         remove the members that are not named\n"
-                "  --allow-absent  accept domains that this host does not have\n"
-                "  --json          print the result as JSON\n\n"
-                "Example: fence-virtctl add web web1=node1 web2=node2\n",
-                f);
+        if (r < 0)
+                return r;
+        r = edit_group(a);
+        if (r < 0)
+                return r;
+        r = membership_store(&a->m);
+        if (r < 0)
+                return r;
+        r = add_channels(a);
+        if (r < 0)
+                return r;
+        r = membership_activate(&a->m, true);
+        if (r < 0)
+                return r;
+        report_group(a);
+        return 0;
 }
 
 int verb_add(int argc, char *argv[]) {
-        static const struct option options[] = {
-                { "all-hosts", no_argument, NULL, 'A' },
-                { "allow-absent", no_argument, NULL, 'a' },
-                { "dry-run", no_argument, NULL, 'n' },
-                { "exact", no_argument, NULL, 'e' },
-                { "help", no_argument, NULL, 'h' },
-                { "json", no_argument, NULL, 'j' },
-                { "key", required_argument, NULL, 'k' },
-                { "no-channel", no_argument, NULL, 'c' },
-                {},
-        };
         _cleanup_free_ const char **nodes = must(calloc((size_t) argc, sizeof(*nodes))),
                                   **keys = must(calloc((size_t) argc, sizeof(*keys)));
         Add a = { .nodes = nodes, .keys = keys };
         bool all_hosts = false;
+        const Option options[] = {
+                OPTION_ALL_HOSTS(&all_hosts),
+                OPTION_DRY_RUN(&a.m.t.dry_run),
+                { "key", "NAME", "also allow the holders of this key to fence the members", .list = keys },
+                { "no-channel", NULL, "change neither domains nor sockets", .flag = &a.m.no_channel },
+                { "exact", NULL, "remove the members that are not named", .flag = &a.exact },
+                { "allow-absent", NULL, "accept domains that this host lacks", .flag = &a.allow_absent },
+                OPTION_JSON(&a.m.t.json),
+                {},
+        };
+        const Syntax syntax = { "add GROUP DOMAIN[=NODE]... [OPTION...]",
+                "Lets these domains fence each other: writes the group, gives each domain a channel, enables the\n"
+                "socket and reloads. NODE is the domain's name in its cluster, if that differs.",
+                options, "Example: fence-virtctl add web web1=node1 web2=node2" };
+        char **operands;
+        size_t n;
 
-        for (int option, n_keys = 0; (option = getopt_long(argc, argv, "h", options, NULL)) >= 0;)
-                switch (option) {
-                case 'A':
-                        all_hosts = role_of_process() == ROLE_ALONE;
-                        break;
-                case 'a':
-                        a.allow_absent = true;
-                        break;
-                case 'c':
-                        a.m.no_channel = true;
-                        break;
-                case 'e':
-                        a.exact = true;
-                        break;
-                case 'j':
-                        a.m.t.json = true;
-                        break;
-                case 'k':
-                        keys[n_keys++] = optarg;
-                        break;
-                case 'n':
-                        a.m.t.dry_run = true;
-                        break;
-                case 'h':
-                        print_help(stdout);
-                        return EXIT_SUCCESS;
-                default:
-                        return EXIT_USAGE;
-                }
-        if (argc - optind < 2) {
-                print_help(stderr);
-                return EXIT_USAGE;
-        }
-        if (all_hosts)
+        int r = options_parse(&syntax, argc, argv, &operands, &n);
+        if (r != OPTIONS_PARSED)
+                return r;
+        if (n < 2)
+                return options_usage_error(&syntax);
+        if (all_hosts && role_of_process() == ROLE_ALONE)
                 return all_hosts_run(&a.m.t, argc, argv, NULL);
-        a.domains = argv + optind + 1;
-        a.n = (size_t) (argc - optind - 1);
+        a.domains = operands + 1;
+        a.n = n - 1;
         for (size_t i = 0; i < a.n; i++)
                 nodes[i] = cut_node(a.domains[i]);
-        return add(&a, argv[optind]);
+        return membership_end(&a.m, add_to_group(&a, operands[0]));
 }

@@ -7,7 +7,6 @@
 #include "setup/connect-plan.h"
 #include "verbs.h"
 
-#include <getopt.h>
 #include <poll.h>
 #include <stdio.h>
 
@@ -270,49 +269,24 @@ static int connect_hosts(Connect *c, char *arguments[]) {
         return EXIT_SUCCESS;
 }
 
-static void print_help(FILE *f) {
-        (void) fputs(
-                "Usage: fence-virtctl connect HOST[=ADDRESS] HOST[=ADDRESS]... [OPTION...]\n\n"
-                "Connects these hosts, as root over ssh: installs, configures and starts corosync, and waits until all\n"
-                "are up. Name this host, too. An existing cluster is used as it is, and never overwritten.\n\n"
-                "  --dry-run          show the files and commands; works without ssh\n"
-                "  --timeout=SECONDS  how long to wait for the hosts (60)\n"
-                "  --json             print the result as JSON\n\n"
-                "Example: fence-virtctl connect kvm1 kvm2\n",
-                f);
-}
-
 int verb_connect(int argc, char *argv[]) {
-        static const struct option options[] = {
-                { "dry-run", no_argument, NULL, 'n' },
-                { "help", no_argument, NULL, 'h' },
-                { "json", no_argument, NULL, 'j' },
-                { "timeout", required_argument, NULL, 't' },
+        _cleanup_(connect_done) Connect c = { .timeout_usec = HEALTH_TIMEOUT_MAX_USEC };
+        const Option options[] = {
+                { "dry-run", NULL, "show the files and commands; needs no ssh", .flag = &c.site.dry_run },
+                { "timeout", "SECONDS", "how long to wait for the hosts (60)", .parse = health_parse_timeout,
+                        .value = &c.timeout_usec },
+                OPTION_JSON(&c.site.json),
                 {},
         };
-        _cleanup_(connect_done) Connect c = { .timeout_usec = HEALTH_TIMEOUT_MAX_USEC };
+        const Syntax syntax = { "connect HOST[=ADDRESS] HOST[=ADDRESS]... [OPTION...]",
+                "Connects these hosts, as root over ssh: installs, configures and starts corosync, and waits until all\n"
+                "are up. Name this host, too. An existing cluster is used as it is, and never overwritten.",
+                options, "Example: fence-virtctl connect kvm1 kvm2" };
+        char **operands;
+        size_t n;
 
-        for (int option; (option = getopt_long(argc, argv, "h", options, NULL)) >= 0;)
-                switch (option) {
-                case 'j':
-                        c.site.json = true;
-                        break;
-                case 'n':
-                        c.site.dry_run = true;
-                        break;
-                case 't':
-                        if (health_parse_timeout(optarg, &c.timeout_usec) < 0)
-                                return EXIT_USAGE;
-                        break;
-                case 'h':
-                        print_help(stdout);
-                        return EXIT_SUCCESS;
-                default:
-                        return EXIT_USAGE;
-                }
-        if (argc - optind < 2) {
-                print_help(stderr);
-                return EXIT_USAGE;
-        }
-        return connect_hosts(&c, argv + optind);
+        int r = options_parse(&syntax, argc, argv, &operands, &n);
+        if (r != OPTIONS_PARSED)
+                return r;
+        return n < 2 ? options_usage_error(&syntax) : connect_hosts(&c, operands);
 }

@@ -11,7 +11,6 @@
 #include "text-file.h"
 #include "verbs.h"
 
-#include <getopt.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
@@ -20,8 +19,8 @@
 enum { TURN_PARTS = 5 }; /* an agent's status should fit into the first part of a turn */
 
 typedef struct Arguments {
-        bool json, dry_run, may_power_off, remove, test, force;
-        const char *host, *probe;
+        PowerOptions flags;
+        const char *host;
         char agent[AGENT_NAME_SIZE];
         char **options; /* ends with NULL */
 } Arguments;
@@ -69,41 +68,19 @@ static int check_options(char **options) {
         return 0;
 }
 
-static int parse(int argc, char *argv[], Arguments *a) {
-        static const struct option options[] = { { "dry-run", no_argument, NULL, 'n' },
-                { "force", no_argument, NULL, 'f' }, { "may-power-off", no_argument, NULL, 'm' },
-                { "probe", required_argument, NULL, 'p' }, { "remove", no_argument, NULL, 'r' },
-                { "test-by-power-off", no_argument, NULL, 't' }, {} };
-
-        opterr = 0;
-        for (int c; (c = getopt_long(argc, argv, "", options, NULL)) >= 0;) {
-                if (c == '?')
-                        return refuse_usage(
-                                "Unknown or incomplete option. The agent's options are written as OPTION=VALUE");
-                a->dry_run = a->dry_run || c == 'n';
-                a->force = a->force || c == 'f';
-                a->may_power_off = a->may_power_off || c == 'm';
-                a->remove = a->remove || c == 'r';
-                a->test = a->test || c == 't';
-                a->probe = c == 'p' ? optarg : a->probe;
-        }
-        if (argc - optind < 2 || strcmp(argv[optind + 1], "power") != 0)
-                return refuse_usage(
-                        "Usage: fence-virtctl host NAME power [OPTIONS] [AGENT OPTION=VALUE...]");
-        a->host = argv[optind];
-        const char *agent = argv[optind + 2];
-        a->options = argv + optind + (agent ? 3 : 2);
+static int check_arguments(Arguments *a, const char *agent) {
         if (agent && agent_parse_name(agent, a->agent) && !a->agent[0])
                 return refuse_usage(
                         "Expected a fence agent after \"power\", such as fence_ipmilan or fence_redfish");
-        if ((a->remove || !agent) && (a->may_power_off || a->probe || a->test || *a->options))
-                return refuse_usage(a->remove ? "--remove takes only an agent"
-                                              : "These options need the agent and all of its options");
-        if (a->force && !a->test)
+        if ((a->flags.remove || !agent) &&
+                (a->flags.may_power_off || a->flags.probe || a->flags.test || *a->options))
+                return refuse_usage(a->flags.remove ? "--remove takes only an agent"
+                                                    : "These options need the agent and all of its options");
+        if (a->flags.force && !a->flags.test)
                 return refuse_usage("--force applies only to --test-by-power-off");
-        if (a->dry_run && a->test)
+        if (a->flags.dry_run && a->flags.test)
                 return refuse_usage("--test-by-power-off has no dry run");
-        if (a->probe && strpbrk(a->probe, "\r\n\\"))
+        if (a->flags.probe && strpbrk(a->flags.probe, "\r\n\\"))
                 return refuse_usage("--probe takes ADDRESS, ADDRESS:PORT or :PORT");
         return check_options(a->options);
 }
@@ -151,10 +128,10 @@ static char *format_settings(const Arguments *a) {
         }
         if (!has_password)
                 write_secret(f, a, "password");
-        if (a->may_power_off)
+        if (a->flags.may_power_off)
                 (void) fputs("MayPowerOff=yes\n", f);
-        if (a->probe)
-                (void) fprintf(f, "Probe=%s\n", a->probe);
+        if (a->flags.probe)
+                (void) fprintf(f, "Probe=%s\n", a->flags.probe);
         return must(text_stream_close(f) < 0 ? NULL : text);
 }
 
@@ -232,7 +209,7 @@ static char *complete_settings(
                 return NULL;
         }
         uint64_t binding = host_device_binding(power_conf_find(conf, job->host, index), job->system_uuid);
-        if (a->test || (old && old->tested == binding))
+        if (a->flags.test || (old && old->tested == binding))
                 return text_format("%sTested=%016" PRIx64 "\n", device, binding);
         return TAKE(device, NULL);
 }
@@ -278,11 +255,11 @@ static int set_device(Transaction *t, const Arguments *a, const PowerFile *f, co
                             *text = must(power_conf_replace(
                                     f->text, power_conf_find(f->conf, peer.job.host, index), device));
         r = power_job_verify(t, &peer.job, candidate, &reading);
-        if (r >= 0 && a->test)
-                r = power_test(t, &peer, candidate, reading.digest, a->force);
+        if (r >= 0 && a->flags.test)
+                r = power_test(t, &peer, candidate, reading.digest, a->flags.force);
         if (r < 0)
                 return r;
-        if (a->test)
+        if (a->flags.test)
                 report_change(t, peer.job.host, "powered off and on");
         if (strcmp(text, f->text) != 0) {
                 r = store(t, f, text);
@@ -291,7 +268,7 @@ static int set_device(Transaction *t, const Arguments *a, const PowerFile *f, co
                 report_change(t, peer.job.host, "saved in " POWER_CONF);
         }
         report_state(t, peer.job.host, "%s works, and %s", a->agent,
-                a->may_power_off ? "may power it off" : "only reads its power");
+                a->flags.may_power_off ? "may power it off" : "only reads its power");
         warn_if_slow(t, a, &peer, &reading);
         return t->dry_run ? 0 : enable(t, &peer, index);
 }
@@ -323,9 +300,9 @@ static int remove_devices(Transaction *t, const Arguments *a, const PowerFile *f
 
 static int change(const Arguments *a) {
         /* Before the lock is taken: the terminal may wait for long. */
-        _cleanup_free_ char *settings = !a->remove && geteuid() == 0 ? format_settings(a) : NULL;
+        _cleanup_free_ char *settings = !a->flags.remove && geteuid() == 0 ? format_settings(a) : NULL;
         _cleanup_(power_file_done) PowerFile f = {};
-        Transaction t = { .json = a->json, .dry_run = a->dry_run };
+        Transaction t = { .json = a->flags.json, .dry_run = a->flags.dry_run };
         int r = transaction_begin(&t);
 
         if (r >= 0)
@@ -341,32 +318,32 @@ static int list(const Arguments *a) {
 
         if (geteuid() != 0)
                 return output_error(
-                        a->json, "permission-denied", "Permission denied. Run this command as root.");
+                        a->flags.json, "permission-denied", "Permission denied. Run this command as root.");
         int r = power_peer_check(&t, a->host, 0, &check);
         _cleanup_free_ char *error = t.error;
-        if (r < 0 || (a->json && check.error != 0))
-                return output_error(a->json, "failed", "%s", r < 0 ? error : check.text);
-        if (a->json) {
+        if (r < 0 || (a->flags.json && check.error != 0))
+                return output_error(a->flags.json, "failed", "%s", r < 0 ? error : check.text);
+        if (a->flags.json) {
                 json_object *document = output_document();
 
                 put_bool(document, "changed", false);
                 put_string(document, "message", check.text);
                 output_print(document);
         }
-        for (char *rest = check.text, *line; !a->json && (line = strsep(&rest, "\n"));)
+        for (char *rest = check.text, *line; !a->flags.json && (line = strsep(&rest, "\n"));)
                 output_line("%s", line);
         return check.error == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
-int verb_host_power(int argc, char *argv[], bool json) {
-        Arguments a = { .json = json };
+int host_power(const PowerOptions *flags, const char *host, char **words) {
+        Arguments a = { .flags = *flags, .host = host, .options = *words ? words + 1 : words };
 
-        if (parse(argc, argv, &a) < 0)
+        if (check_arguments(&a, *words) < 0)
                 return EXIT_USAGE;
         if (!HAVE_DELEGATE)
-                return output_error(json, "failed",
+                return output_error(flags->json, "failed",
                         "This build of fence-virt has no fenced-power. Build it with -Ddelegate=enabled.");
         /* A core dump would contain the passwords. */
         (void) prctl(PR_SET_DUMPABLE, 0);
-        return a.agent[0] || a.remove ? change(&a) : list(&a);
+        return a.agent[0] || a.flags.remove ? change(&a) : list(&a);
 }

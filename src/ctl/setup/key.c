@@ -10,17 +10,14 @@
 #include "setup/key-users.h"
 #include "verbs.h"
 
-#include <getopt.h>
 #include <openssl/crypto.h>
 #include <stdio.h>
 #include <string.h>
 
 typedef struct KeyCommand {
         Transaction t;
-        int argc;
-        char **argv;
         const char *name;
-        bool fx2, finish, force, all_hosts;
+        bool fx2, finish, force;
 } KeyCommand;
 
 static int undo_create(Transaction *t, const Undo *u) {
@@ -258,90 +255,55 @@ static int key_finish(KeyCommand *k) {
 }
 
 static int change_key(KeyCommand *k, bool is_new) {
-        if (k->all_hosts) {
-                _cleanup_free_ char *path = k->finish ? NULL : key_path(k->name, !is_new);
-
-                return all_hosts_run(&k->t, k->argc, k->argv, path);
-        }
         int r = transaction_begin(&k->t);
-
-        if (r >= 0)
-                r = key_check_name(&k->t, k->name);
-        if (r >= 0)
-                r = is_new ? key_new(k) : check_rotatable(k);
-        if (r >= 0 && !is_new)
-                r = k->finish ? key_finish(k) : key_rotate(k, r > 0);
-        return transaction_end(&k->t, r);
-}
-
-static void print_help(FILE *f) {
-        (void) fputs("Usage: fence-virtctl key list\n"
-                     "       fence-virtctl key new NAME [--fx2]\n"
-                     "       fence-virtctl key rotate NAME [--fx2]\n"
-                     "       fence-virtctl key rotate NAME --finish [--force]\n\n"
-                     "Manages the keys for TCP and multicast. During a rotation, both keys are accepted.\n\n"
-                     "  --fx2        create an FX2-only key, which requires fence-virt's own agent\n"
-                     "  --finish     revoke the old key\n"
-                     "  --force      even if guests may still have it\n"
-                     "  --all-hosts  copy the key to each connected host, or revoke it there, over ssh\n"
-                     "  --dry-run    show what would change\n"
-                     "  --json       print the result as JSON\n",
-                f);
-}
-
-static int dispatch(KeyCommand *k, int n, char *words[]) {
-        const char *verb = n > 0 ? words[0] : "list";
-
-        if (strcmp(verb, "list") == 0 && n <= 1 && !k->fx2 && !k->finish && !k->force && !k->all_hosts &&
-                !k->t.dry_run)
-                return key_list(k->t.json);
-        k->name = n == 2 ? words[1] : NULL;
-        if (k->name && strcmp(verb, "new") == 0 && !k->finish && !k->force)
-                return change_key(k, true);
-        if (k->name && strcmp(verb, "rotate") == 0 && (k->finish ? !k->fx2 : !k->force))
-                return change_key(k, false);
-        print_help(stderr);
-        return EXIT_USAGE;
+        if (r < 0)
+                return r;
+        r = key_check_name(&k->t, k->name);
+        if (r < 0)
+                return r;
+        if (is_new)
+                return key_new(k);
+        r = check_rotatable(k);
+        if (r < 0)
+                return r;
+        return k->finish ? key_finish(k) : key_rotate(k, r > 0);
 }
 
 int verb_key(int argc, char *argv[]) {
-        static const struct option options[] = {
-                { "all-hosts", no_argument, NULL, 'A' },
-                { "dry-run", no_argument, NULL, 'n' },
-                { "finish", no_argument, NULL, 'e' },
-                { "force", no_argument, NULL, 'f' },
-                { "fx2", no_argument, NULL, '2' },
-                { "help", no_argument, NULL, 'h' },
-                { "json", no_argument, NULL, 'j' },
+        KeyCommand k = {};
+        bool all_hosts = false;
+        const Option options[] = {
+                { "fx2", NULL, "create an FX2-only key, which needs fence-virt's agent", .flag = &k.fx2 },
+                { "finish", NULL, "revoke the old key", .flag = &k.finish },
+                { "force", NULL, "even if guests may still have it", .flag = &k.force },
+                OPTION_ALL_HOSTS(&all_hosts),
+                OPTION_DRY_RUN(&k.t.dry_run),
+                OPTION_JSON(&k.t.json),
                 {},
         };
-        KeyCommand k = { .argc = argc, .argv = argv };
+        const Syntax syntax = { "key list\n"
+                                "       fence-virtctl key new NAME [--fx2]\n"
+                                "       fence-virtctl key rotate NAME [--fx2]\n"
+                                "       fence-virtctl key rotate NAME --finish [--force]",
+                "Manages the keys for TCP and multicast. During a rotation, both keys are accepted.",
+                options };
+        char **operands;
+        size_t n;
 
-        for (int option; (option = getopt_long(argc, argv, "h", options, NULL)) >= 0;)
-                switch (option) {
-                case '2':
-                        k.fx2 = true;
-                        break;
-                case 'A':
-                        k.all_hosts = role_of_process() == ROLE_ALONE;
-                        break;
-                case 'n':
-                        k.t.dry_run = true;
-                        break;
-                case 'e':
-                        k.finish = true;
-                        break;
-                case 'f':
-                        k.force = true;
-                        break;
-                case 'j':
-                        k.t.json = true;
-                        break;
-                case 'h':
-                        print_help(stdout);
-                        return EXIT_SUCCESS;
-                default:
-                        return EXIT_USAGE;
-                }
-        return dispatch(&k, argc - optind, argv + optind);
+        int r = options_parse(&syntax, argc, argv, &operands, &n);
+        if (r != OPTIONS_PARSED)
+                return r;
+        bool has_options = k.fx2 || k.finish || k.force || all_hosts || k.t.dry_run;
+        if ((n == 0 || (n == 1 && streq(operands[0], "list"))) && !has_options)
+                return key_list(k.t.json);
+
+        bool is_new = n == 2 && streq(operands[0], "new") && !k.finish && !k.force;
+        bool is_rotation = n == 2 && streq(operands[0], "rotate") && (k.finish ? !k.fx2 : !k.force);
+        if (!is_new && !is_rotation)
+                return options_usage_error(&syntax);
+        k.name = operands[1];
+        if (!all_hosts || role_of_process() != ROLE_ALONE)
+                return transaction_end(&k.t, change_key(&k, is_new));
+        _cleanup_free_ char *path = k.finish ? NULL : key_path(k.name, is_rotation);
+        return all_hosts_run(&k.t, argc, argv, path);
 }

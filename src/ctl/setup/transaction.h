@@ -42,6 +42,9 @@ struct Transaction {
         size_t n_undos, n_lines;
 };
 
+#define OPTION_DRY_RUN(pointer) \
+        { "dry-run", NULL, "show what would change", .flag = (pointer) }
+
 /* Requires root, and waits for other transactions. Call transaction_end() whatever the result. */
 int transaction_begin(Transaction *t);
 
