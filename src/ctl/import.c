@@ -5,9 +5,9 @@
 #include "auth.h"
 #include "file-io.h"
 #include "import-verify.h"
-#include "import/install-file.h"
 #include "import/report.h"
 #include "import/translate.h"
+#include "install-file.h"
 #include "log.h"
 #include "names.h"
 #include "verbs.h"
@@ -66,9 +66,7 @@ static int read_plan(Import *i) {
 }
 
 static char *below_root(const Import *i, const char *path) {
-        char *full;
-
-        return asprintf(&full, "%s%s", i->root, path) < 0 ? NULL : full;
+        return text_format("%s%s", i->root, path);
 }
 
 /* Fails if the destination holds a different key. Clears n_key if it holds the same one. */
@@ -76,8 +74,6 @@ static int compare_key(Import *i) {
         _cleanup_free_ char *path = below_root(i, i->plan.new_key);
         uint8_t current[sizeof(i->key)];
 
-        if (!path)
-                return -ENOMEM;
         ssize_t n = read_file(AT_FDCWD, path, 0, current, sizeof(current));
         bool same = n == (ssize_t) i->n_key && memcmp(current, i->key, i->n_key) == 0;
         OPENSSL_cleanse(current, sizeof(current));
@@ -97,8 +93,6 @@ static int read_key(Import *i) {
         _cleanup_(auth_key_freep) AuthKey *key = NULL;
         mode_t forbidden = i->plan.new_key ? 0 : S_IRWXG | S_IRWXO; /* a copy gets its own mode */
 
-        if (!path)
-                return -ENOMEM;
         _cleanup_close_ int fd = open_readonly(AT_FDCWD, path, 0);
         int r = fd < 0 ? fd : auth_key_load_fd(fd, forbidden, &key, NULL);
         ssize_t n = r < 0 ? 0 : pread(fd, i->key, sizeof(i->key), 0);
@@ -124,8 +118,6 @@ static int read_host(Import *i) {
                 PlanFile *file = &i->plan.files[k];
                 _cleanup_free_ char *path = below_root(i, file->path);
 
-                if (!path)
-                        return -ENOMEM;
                 ssize_t n = read_text(path, &file->current);
                 if (n < 0 && n != -ENOENT)
                         return log_read_error(n, path);
@@ -139,8 +131,6 @@ static int check_host(Import *i) {
         int r = i->plan.legacy_key ? read_key(i) : 0;
         unsigned n_groups = 0;
 
-        if (!groups)
-                return -ENOMEM;
         for (size_t k = 0; k < i->plan.n_files; k++) {
                 const PlanFile *file = &i->plan.files[k];
 
@@ -161,12 +151,22 @@ static int check_host(Import *i) {
         return r;
 }
 
+static int make_parents(char *path) {
+        for (char *slash = path; (slash = strchr(slash + 1, '/')); *slash = '/') {
+                *slash = '\0';
+                if (mkdir(path, 0755) < 0 && errno != EEXIST)
+                        return -errno;
+        }
+        return 0;
+}
+
 static int write_file(const Import *i, const char *where, const void *bytes, size_t size, mode_t mode) {
         _cleanup_free_ char *path = below_root(i, where);
 
-        if (!path)
-                return -ENOMEM;
-        int r = install_file(path, bytes, size, mode);
+        int r = make_parents(path);
+        if (r < 0)
+                return log_error_errno(r, "Cannot write %s%s: %m", i->root, where);
+        r = install_new_file(path, bytes, size, mode);
         return r < 0 ? log_error_errno(r, "Cannot write %s: %m", path) : 0;
 }
 

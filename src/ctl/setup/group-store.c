@@ -1,45 +1,14 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "setup/group-store.h"
-#include "file-io.h"
+#include "install-file.h"
 
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 
-/* A name in the same directory, which the executor ignores because it begins with a dot. */
-static char *hidden_beside(const char *path, const char *suffix) {
-        const char *name = strrchr(path, '/') + 1;
-
-        return text_format("%.*s.%s.%s", (int) (name - path), path, name, suffix);
-}
-
-static int replace(const char *path, const char *text) {
-        _cleanup_free_ char *temporary = hidden_beside(path, "XXXXXX"),
-                            *directory = must(strndup(path, (size_t) (strrchr(path, '/') + 1 - path)));
-        struct stat st = { .st_mode = 0644 };
-
-        if (stat(path, &st) < 0 && errno != ENOENT)
-                return -errno;
-        _cleanup_close_ int fd = mkostemp(temporary, O_CLOEXEC);
-        if (fd < 0)
-                return -errno;
-        int r = write_all(fd, text, strlen(text));
-        if (r >= 0 && (fchown(fd, st.st_uid, st.st_gid) < 0 || fchmod(fd, st.st_mode & 0777) < 0 ||
-                              fsync(fd) < 0 || rename(temporary, path) < 0))
-                r = -errno;
-        if (r < 0) {
-                (void) unlink(temporary);
-                return r;
-        }
-        _cleanup_close_ int parent = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-        if (parent >= 0)
-                (void) fsync(parent);
-        return 0;
-}
-
 static int undo_write(Transaction *t, const Undo *u) {
-        int r = u->text ? replace(u->name, u->text) : unlink(u->name) < 0 ? -errno : 0;
+        int r = u->text ? replace_file(u->name, u->text) : unlink(u->name) < 0 ? -errno : 0;
 
         return r < 0 ? transaction_fail(t, "Cannot restore %s: %s", u->name, strerror(-r)) : 0;
 }
@@ -50,7 +19,7 @@ int group_store_write(Transaction *t, const char *path, const char *before, cons
         if (r <= 0)
                 return r;
         _cleanup_free_ char *target = before ? realpath(path, NULL) : strdup(path);
-        r = target ? replace(target, text) : -errno;
+        r = target ? replace_file(target, text) : -errno;
         if (r < 0)
                 return transaction_fail(t, "Cannot write %s: %s", path, strerror(-r));
         transaction_on_undo(t, (Undo){ .run = undo_write,
@@ -66,7 +35,7 @@ static int undo_delete(Transaction *t, const Undo *u) {
 }
 
 int group_store_delete(Transaction *t, const char *path) {
-        _cleanup_free_ char *hidden = hidden_beside(path, "deleted");
+        _cleanup_free_ char *hidden = hidden_path(path, "deleted");
         int r = transaction_step(t);
 
         if (r <= 0)

@@ -76,21 +76,3 @@ int key_read(const char *path, Bytes *ret) {
 
         return fd < 0 ? fd : key_read_fd(fd, ret);
 }
-
-int key_write(const char *path, Bytes key) {
-        char temporary[] = KEYS_DIR "/.new-key.XXXXXX";
-        struct stat st;
-
-        _cleanup_close_ int directory = open(KEYS_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-        if (directory < 0 || fstat(directory, &st) < 0)
-                return -errno;
-        _cleanup_close_ int fd = mkostemp(temporary, O_CLOEXEC);
-        if (fd < 0)
-                return -errno;
-        int r = write_all(fd, key.data, key.size);
-        if (r >= 0 && (fchown(fd, st.st_uid, st.st_gid) < 0 || fsync(fd) < 0 || link(temporary, path) < 0))
-                r = -errno;
-        (void) unlink(temporary);
-        (void) fsync(directory);
-        return r;
-}

@@ -30,5 +30,3 @@ int key_is_fx2(const char *path);
 /* For copying a key file as it is. KEYS_DIR belongs to the executor's user, so no symlink is followed. */
 int key_read(const char *path, Bytes *ret);
 int key_read_fd(int fd, Bytes *ret);
-/* Creates the file atomically, for the owner of KEYS_DIR. -EEXIST if it exists. */
-int key_write(const char *path, Bytes key);

@@ -4,6 +4,7 @@
 
 #include "auth.h"
 #include "command.h"
+#include "install-file.h"
 #include "setup/all-hosts.h"
 #include "setup/key-files.h"
 #include "setup/key-list.h"
@@ -67,7 +68,7 @@ static int receive(KeyCommand *k, bool next) {
         report_change(&k->t, k->name, "key copied to %s", path);
         if (k->t.dry_run)
                 return 0;
-        r = key_write(path, theirs);
+        r = install_new_file(path, theirs.data, theirs.size, 0600);
         if (r < 0)
                 return transaction_fail(&k->t, "Cannot write %s: %s", path, strerror(-r));
         transaction_on_undo(&k->t, (Undo){ .run = undo_create, .name = TAKE(path, NULL) });
