@@ -50,7 +50,7 @@ int group_file_parse(const char *name, const char *path, const char *text, size_
 static int load_file(const char *path, const char *name, void *userdata) {
         _cleanup_free_ char *text = NULL;
         GroupFiles *all = userdata;
-        GroupFile *list = reallocarray(all->list, all->n + 1, sizeof(*list));
+        GroupFile *list = array_grow(all->list, all->n, sizeof(*list));
 
         if (!list)
                 return -ENOMEM;

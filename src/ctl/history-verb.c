@@ -3,7 +3,6 @@
 /* fence-virtctl history: lists the requests that changed, or tried to change, the power state of a domain. */
 
 #include "conf.h"
-#include "history-time.h"
 #include "history.h"
 #include "log.h"
 #include "output.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "history.h"
+
 #include "file-io.h"
 #include "names.h"
 
@@ -110,13 +111,15 @@ int history_previous(History *h, HistoryRecord *ret) {
 /* From the tail, sd_journal_next() finds no later entry: the position must be an entry, or the head. */
 int history_follow(History *h) {
         int r = sd_journal_get_fd(h->journal);
-
-        if (r >= 0)
-                r = sd_journal_process(h->journal);
-        if (r >= 0)
-                r = history_select(h, (const char *const[]){ "SYSLOG_IDENTIFIER=fence-virt", NULL });
-        if (r >= 0)
-                r = sd_journal_previous(h->journal);
+        if (r < 0)
+                return r;
+        r = sd_journal_process(h->journal);
+        if (r < 0)
+                return r;
+        r = history_select(h, (const char *const[]){ "SYSLOG_IDENTIFIER=fence-virt", NULL });
+        if (r < 0)
+                return r;
+        r = sd_journal_previous(h->journal);
         return r == 0 ? sd_journal_seek_head(h->journal) : r;
 }
 
@@ -209,4 +212,90 @@ void history_format_ago(uint64_t then_usec, char ret[static AGO_SIZE]) {
                 i++;
         (void) snprintf(
                 ret, AGO_SIZE, "%llu %s ago", (unsigned long long) (sec / units[i].sec), units[i].name);
+}
+
+/* Times as the operator writes them */
+
+enum { DIGITS_MAX = 11 };
+
+/* Returns the rest of the text, or NULL. */
+static const char *take_number(const char *text, long long *ret) {
+        size_t n = strspn(text, "0123456789");
+
+        if (n == 0 || n > DIGITS_MAX)
+                return NULL;
+        *ret = strtoll(text, NULL, 10);
+        return text + n;
+}
+
+static int parse_age(const char *text, time_t now, time_t *ret) {
+        static const struct {
+                const char *name;
+                long long sec;
+        } units[] = { { "s", 1 }, { "m", 60 }, { "min", 60 }, { "h", 3600 }, { "hour", 3600 },
+                { "hours", 3600 }, { "d", 86400 }, { "day", 86400 }, { "days", 86400 }, { "w", 604800 },
+                { "week", 604800 }, { "weeks", 604800 } };
+        long long n = 0;
+        const char *unit = take_number(text + (*text == '-'), &n);
+
+        if (!unit)
+                return -EINVAL;
+        unit += *unit == ' ';
+        size_t length = strcspn(unit, " ");
+        if (unit[length] && strcmp(unit + length, " ago") != 0)
+                return -EINVAL;
+        for (size_t i = 0; i < ELEMENTSOF(units); i++)
+                if (strlen(units[i].name) == length && strncmp(unit, units[i].name, length) == 0) {
+                        *ret = n * units[i].sec < now ? (time_t) (now - n * units[i].sec) : 0;
+                        return 0;
+                }
+        return -EINVAL;
+}
+
+static int parse_date(const char *text, time_t *ret) {
+        static const char *const formats[] = { "%Y-%m-%d %H:%M:%S", "%Y-%m-%dT%H:%M:%S", "%Y-%m-%d %H:%M",
+                "%Y-%m-%d" };
+
+        for (size_t i = 0; i < ELEMENTSOF(formats); i++) {
+                struct tm tm = { .tm_isdst = -1 };
+                const char *rest = strptime(text, formats[i], &tm);
+
+                if (!rest || *rest)
+                        continue;
+                int day = tm.tm_mday;
+                time_t t = mktime(&tm);
+                if (t < 0 || tm.tm_mday != day) /* mktime() turns February 30 into a day of March */
+                        return -EINVAL;
+                *ret = t;
+                return 0;
+        }
+        return -EINVAL;
+}
+
+static int find_midnight(time_t now, int days_ago, time_t *ret) {
+        struct tm today;
+
+        if (!localtime_r(&now, &today))
+                return -EINVAL;
+        *ret = mktime(&(struct tm){ .tm_year = today.tm_year,
+                .tm_mon = today.tm_mon,
+                .tm_mday = today.tm_mday - days_ago,
+                .tm_isdst = -1 });
+        return 0;
+}
+
+int history_parse_time(const char *text, time_t now, time_t *ret) {
+        if (strcmp(text, "today") == 0)
+                return find_midnight(now, 0, ret);
+        if (strcmp(text, "yesterday") == 0)
+                return find_midnight(now, 1, ret);
+        if (*text != '@')
+                return parse_date(text, ret) >= 0 ? 0 : parse_age(text, now, ret);
+
+        long long sec = 0;
+        const char *rest = take_number(text + 1, &sec);
+        if (!rest || *rest)
+                return -EINVAL;
+        *ret = (time_t) sec;
+        return 0;
 }

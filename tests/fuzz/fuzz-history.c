@@ -4,7 +4,7 @@
  * names the target and reports that it was powered off. */
 
 #include "fuzz.h"
-#include "history-time.h"
+#include "history.h"
 #include "test-verdict.h"
 
 #include <systemd/sd-journal.h>

@@ -5,10 +5,10 @@
 #include "command.h"
 #include "hook-state.h"
 #include "host-map.h"
-#include "setup/all-hosts.h"
 #include "setup/channel-device.h"
-#include "setup/fence-device.h"
 #include "setup/key-files.h"
+#include "setup/membership.h"
+#include "setup/site.h"
 #include "suggestion.h"
 #include "verbs.h"
 

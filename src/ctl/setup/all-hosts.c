@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "setup/all-hosts.h"
 #include "health.h"
 #include "host-settings.h"
 #include "setup/key-files.h"

@@ -2,9 +2,35 @@
 
 #include "setup/connect-plan.h"
 
+#include "names.h"
+#include "text-file.h"
+
 #include <arpa/inet.h>
 
 /* AF_UNSPEC if it is no address. */
+bool facts_have(Bytes facts, const char *key, const char *value) {
+        _cleanup_free_ char *prefix = text_format("%s=", key);
+
+        return facts.data && text_has_line(facts.data, prefix, value);
+}
+
+char *facts_get(Bytes facts, const char *key, size_t index) {
+        _cleanup_free_ char *prefix = text_format("\n%s=", key);
+
+        for (const char *p = facts.data; p && (p = strstr(p, prefix));) {
+                p += strlen(prefix);
+                if (index-- == 0)
+                        return must(strndup(p, strcspn(p, "\n")));
+        }
+        return NULL;
+}
+
+Bytes facts_key(Bytes facts) {
+        char *key = facts_get(facts, "key", 0);
+
+        return (Bytes){ key, key ? strlen(key) : 0 };
+}
+
 static int family_of(const char *address) {
         struct in6_addr bytes;
 

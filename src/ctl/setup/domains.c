@@ -17,7 +17,7 @@ static char *list_domains(const char *uri, bool read_only, Domains *all) {
         char *error = n < 0 ? must(strdup(virGetLastErrorMessage())) : NULL;
 
         for (int i = 0; i < n; i++) {
-                all->list = must(reallocarray(all->list, all->n + 1, sizeof(*all->list)));
+                all->list = must(array_grow(all->list, all->n, sizeof(*all->list)));
                 Domain *d = &all->list[all->n++];
                 *d = (Domain){ .handle = handles[i], .name = virDomainGetName(handles[i]) };
                 (void) virDomainGetUUIDString(d->handle, d->uuid);

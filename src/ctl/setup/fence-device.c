@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "setup/fence-device.h"
 #include "host-map.h"
+#include "setup/membership.h"
 
 #include <string.h>
 #include <strings.h>

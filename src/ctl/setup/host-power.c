@@ -4,19 +4,262 @@
 
 #include "command.h"
 #include "file-io.h"
+#include "gate-held.h"
+#include "host-command.h"
 #include "log.h"
 #include "names.h"
 #include "power-conf.h"
-#include "setup/power-test.h"
+#include "power-protocol.h"
+#include "setup/transaction.h"
 #include "text-file.h"
+#include "unix-connect.h"
 #include "verbs.h"
 
 #include <inttypes.h>
 #include <limits.h>
+#include <poll.h>
 #include <stdio.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/socket.h>
 
 enum { TURN_PARTS = 5 }; /* an agent's status should fit into the first part of a turn */
+
+/* What "host NAME power" asks the executor and fenced-power. Functions with a Transaction fail through it. */
+
+typedef struct PowerPeer {
+        PowerJob job; /* POWER_JOB_READ for its first device */
+        uint64_t boot; /* 0 unless it is connected */
+        uint64_t turn_usec;
+} PowerPeer;
+
+#define DECLARATION_USEC (10 * USEC_PER_SEC)
+enum { COMMAND_SEC = 10, CHECK_SEC = 70, REPLY_MSEC = 120 * 1000, POLL_MSEC = 200 };
+
+static int ask_executor(Transaction *t, HostVerb verb, uint32_t flags, const char *name,
+        unsigned timeout_sec, HostReply *ret) {
+        HostCommand command = { .verb = verb, .flags = flags };
+
+        (void) snprintf(command.name, sizeof(command.name), "%s", name);
+        int r = host_command(&command, timeout_sec, ret);
+        if (r < 0)
+                return transaction_fail(t,
+                        "Failed to ask " EXECUTOR_UNIT
+                        " about %s: %s. Connect the hosts first; see fence-virtctl status",
+                        name, strerror(-r));
+        return ret->error == 0 || ret->error == EIO ? 0 : transaction_fail(t, "%s", ret->text);
+}
+
+/* name: anything that names a host in "fence-virtctl host". */
+static int power_peer_describe(Transaction *t, const char *name, PowerPeer *ret) {
+        PowerPeer p = { .job.kind = POWER_JOB_READ };
+        size_t n_addresses = 0;
+        HostReply reply;
+        int r = ask_executor(t, HOST_DESCRIBE, 0, name, COMMAND_SEC, &reply);
+
+        if (r < 0)
+                return r;
+        for (char *rest = reply.text, *value; (value = strsep(&rest, "\n"));) {
+                const char *key = strsep(&value, "=");
+
+                if (!value)
+                        continue;
+                if (strcmp(key, "Name") == 0)
+                        (void) snprintf(p.job.host, sizeof(p.job.host), "%s", value);
+                else if (strcmp(key, "SystemUuid") == 0)
+                        (void) snprintf(p.job.system_uuid, sizeof(p.job.system_uuid), "%s", value);
+                else if (strcmp(key, "Address") == 0 && n_addresses < POWER_ADDRESSES_MAX)
+                        (void) snprintf(p.job.addresses[n_addresses++], POWER_NAME_SIZE, "%s", value);
+                else if (strcmp(key, "Boot") == 0)
+                        p.boot = strtoull(value, NULL, 10);
+                else if (strcmp(key, "TurnUsec") == 0)
+                        p.turn_usec = strtoull(value, NULL, 10);
+        }
+        *ret = p;
+        return 0;
+}
+
+/* The same for a peer that must be up, and have declared a system UUID. Waits a little for that. */
+static int power_peer_await(Transaction *t, const char *name, PowerPeer *ret) {
+        uint64_t end_usec = now_monotonic() + DECLARATION_USEC;
+
+        do {
+                int r = power_peer_describe(t, name, ret);
+
+                if (r < 0 || (ret->boot != 0 && ret->job.system_uuid[0]))
+                        return r;
+                (void) poll(NULL, 0, POLL_MSEC);
+        } while (now_monotonic() < end_usec);
+        if (ret->boot == 0)
+                return transaction_fail(t,
+                        "A power device of %s can be verified only while that host is up. Start it, and see: fence-virtctl host",
+                        name);
+        return transaction_fail(t,
+                "%s has declared no system UUID that only it has. Upgrade fence-virt there if it is older. Otherwise write the UUID that its BMC shows "
+                "(for a PDU, any new one) to " CONFDIR
+                "/system-uuid there, and run: systemctl reload fence-virt-exec",
+                name);
+}
+
+/* Has the executor check the peer's devices. ret->error is EIO if one does not work. */
+static int power_peer_check(Transaction *t, const char *name, CheckPowerFlags flags, HostReply *ret) {
+        int r = ask_executor(t, HOST_CHECK_POWER, CHECK_POWER_BEGIN | flags, name, COMMAND_SEC, ret);
+
+        return r < 0 ? r : ask_executor(t, HOST_CHECK_POWER, 0, name, CHECK_SEC, ret);
+}
+
+static int make_memfd(const char *text) {
+        _cleanup_close_ int fd = memfd_create("power.conf", MFD_CLOEXEC);
+        int r = fd < 0 ? -errno : write_all(fd, text, strlen(text));
+
+        if (r < 0)
+                return r;
+        return lseek(fd, 0, SEEK_SET) < 0 ? -errno : TAKE(fd, -1);
+}
+
+/* Returns the connection. candidate: the text that replaces power.conf for this job, or NULL. */
+static int power_job_send(Transaction *t, const PowerJob *job, const char *candidate) {
+        _cleanup_close_ int fd = unix_connect(POWER_SOCKET_PATH, SOCK_SEQPACKET),
+                            attached = candidate ? make_memfd(candidate) : -1;
+
+        if (fd < 0)
+                return transaction_fail(t,
+                        "Failed to connect to " POWER_SOCKET_PATH
+                        ": %s. Run: systemctl start fence-virt-power.socket",
+                        strerror(-fd));
+        int r = candidate && attached < 0 ? attached
+                                          : ipc_send_with_fd(fd, IPC_POWER_JOB, job, sizeof(*job), attached);
+        return r < 0 ? transaction_fail(t, "Failed to send a job to fenced-power: %s", strerror(-r))
+                     : TAKE(fd, -1);
+}
+
+static int power_job_receive(Transaction *t, int fd, PowerReply *ret) {
+        int r = poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, REPLY_MSEC) <= 0
+                        ? -ETIMEDOUT
+                        : ipc_recv(fd, IPC_POWER_REPLY, ret, sizeof(*ret), 0, NULL);
+
+        if (r < 0)
+                return transaction_fail(t,
+                        "fenced-power gave no result: %s. See: journalctl -u 'fence-virt-power@*'",
+                        strerror(-r));
+        ret->message[sizeof(ret->message) - 1] = '\0';
+        return 0;
+}
+
+/* Reads a device, and fails unless it reports "on" and the probe is answered. */
+static int power_job_verify(Transaction *t, const PowerJob *job, const char *candidate, PowerReply *ret) {
+        _cleanup_close_ int fd = power_job_send(t, job, candidate);
+        int r = fd < 0 ? fd : power_job_receive(t, fd, ret);
+
+        if (r < 0)
+                return r;
+        if (ret->power == DEVICE_OFF)
+                return transaction_fail(t,
+                        "The device reports \"off\" while %s is up, so it belongs to another machine. Correct its address or plug=",
+                        job->host);
+        if (ret->power != DEVICE_ON || ret->probe != PROBE_ANSWERED)
+                return transaction_fail(t, "%s", ret->message);
+        return 0;
+}
+
+/* The real test of a power device: powers the peer off and on, and watches it go and return. */
+
+#define SEND_USEC   (45 * USEC_PER_SEC)
+#define LOSS_USEC   (POWER_STAY_OFF_USEC - 5 * USEC_PER_SEC)
+#define RETURN_USEC (20 * 60 * USEC_PER_SEC)
+enum { POLL_MSEC = 500, LIST_SEC = 10 };
+
+/* The lines of HOST_LIST begin with the name and the node ID. 0 if it is unknown. */
+static uint32_t node_of(const char *host) {
+        _cleanup_free_ char *start = text_format("\n%s ", host);
+        HostReply list;
+
+        if (host_command(&(HostCommand){ .verb = HOST_LIST }, LIST_SEC, &list) < 0)
+                return 0;
+        const char *line = strstr(list.text, start);
+        return line ? (uint32_t) strtoul(line + strlen(start), NULL, 10) : 0;
+}
+
+static int refuse_guests(Transaction *t, const char *host) {
+        int n = inventory_count_running(node_of(host));
+
+        if (n < 0)
+                return transaction_fail(t,
+                        "The test would cut the power of %s, whose guests are not known here. Check that it runs none, and add --force",
+                        host);
+        if (n > 0)
+                return transaction_fail(t,
+                        "The test would cut the power of %s, which runs %d guest%s. Migrate or shut down its guests, or add --force",
+                        host, n, n == 1 ? "" : "s");
+        return 0;
+}
+
+/* Waits until the peer is connected with a boot ID other than its old one or, without `returns`, is disconnected. */
+static bool await_peer(Transaction *t, const PowerPeer *before, bool returns) {
+        uint64_t end_usec = now_monotonic() + (returns ? RETURN_USEC : LOSS_USEC);
+
+        while (now_monotonic() < end_usec) {
+                PowerPeer now = {};
+
+                if (power_peer_describe(t, before->job.host, &now) >= 0 &&
+                        (returns ? now.boot != 0 : now.boot == 0))
+                        return now.boot != before->boot;
+                (void) poll(NULL, 0, POLL_MSEC);
+        }
+        return false;
+}
+
+/* Returns whether the device has cut the power of this very host. */
+static bool has_silenced(Transaction *t, const PowerPeer *peer, const PowerReply *off) {
+        return off->off == POWER_OFF_DONE && off->probe == PROBE_SILENT && await_peer(t, peer, false);
+}
+
+/* candidate and digest: of a device that power_job_verify() has accepted. force: although the peer runs guests. */
+static int power_test(
+        Transaction *t, const PowerPeer *peer, const char *candidate, uint64_t digest, bool force) {
+        const char *host = peer->job.host;
+        PowerJob job = peer->job;
+        PowerReply off = {}, on = {};
+        int r = force ? 0 : refuse_guests(t, host);
+
+        if (r < 0)
+                return r;
+        log_notice("Powering %s off. It is switched on again even if you interrupt this command.", host);
+        job.kind = POWER_JOB_TEST;
+        job.digest = digest;
+        job.send_by_usec = now_boottime() + SEND_USEC;
+        _cleanup_close_ int fd = power_job_send(t, &job, candidate);
+        r = fd < 0 ? fd : power_job_receive(t, fd, &off);
+        if (r < 0)
+                return r;
+        if (off.off == POWER_OFF_NOT_BEGUN || off.off == POWER_OFF_FOUND_OFF)
+                return transaction_fail(t, "The test did not begin: %s",
+                        off.off == POWER_OFF_FOUND_OFF ? "the device was off already. Check plug="
+                                                       : off.message);
+
+        bool passed = has_silenced(t, peer, &off);
+        (void) ipc_send(fd, IPC_FRAMED, IPC_POWER_ON, "", 0, 0);
+        r = power_job_receive(t, fd, &on);
+        if (r < 0 || on.power != DEVICE_ON)
+                return transaction_fail(t, "Failed to switch the power of %s on again; do that yourself. %s",
+                        host, r < 0 ? t->error : on.message);
+        if (off.off != POWER_OFF_DONE)
+                return transaction_fail(t, "Failed to power %s off: %s", host, off.message);
+        if (!passed)
+                return transaction_fail(t,
+                        "The device switched off and on again, but %s did not fall silent. The outlet feeds another machine, or the host has a second feed. "
+                        "Correct plug=; for two outlets of one PDU, write plug=1,2",
+                        host);
+        log_notice("%s fell silent, and has power again. Waiting up to 20 minutes for it to boot.", host);
+        if (!await_peer(t, peer, true))
+                return transaction_fail(t,
+                        "%s has not returned from a new boot. Check that the outlet feeds this host rather than a switch, and that its firmware "
+                        "starts it when the power returns",
+                        host);
+        return 0;
+}
+
+/* The command */
 
 typedef struct Arguments {
         PowerOptions flags;
@@ -135,7 +378,7 @@ static char *format_settings(const Arguments *a) {
         return must(text_stream_close(f) < 0 ? NULL : text);
 }
 
-static int load(Transaction *t, PowerFile *f) {
+static int load_power_conf(Transaction *t, PowerFile *f) {
         char why[CONF_ERROR_SIZE];
         ConfError e = {};
 
@@ -173,7 +416,7 @@ static int undo_store(Transaction *t, const Undo *u) {
         return write_text(t, u->name, u->text);
 }
 
-static int store(Transaction *t, const PowerFile *f, const char *text) {
+static int store_power_conf(Transaction *t, const PowerFile *f, const char *text) {
         int r = transaction_step(t);
 
         if (r <= 0)
@@ -225,7 +468,7 @@ static void warn_if_slow(
 }
 
 /* The executor trusts the device after its own check. A failure of the host's other device must not prevent the repair of this one. */
-static int enable(Transaction *t, const PowerPeer *peer, size_t index) {
+static int enable_device(Transaction *t, const PowerPeer *peer, size_t index) {
         PowerJob other = peer->job;
         PowerReply reading = {};
         HostReply check;
@@ -262,7 +505,7 @@ static int set_device(Transaction *t, const Arguments *a, const PowerFile *f, co
         if (a->flags.test)
                 report_change(t, peer.job.host, "powered off and on");
         if (strcmp(text, f->text) != 0) {
-                r = store(t, f, text);
+                r = store_power_conf(t, f, text);
                 if (r < 0)
                         return r;
                 report_change(t, peer.job.host, "saved in " POWER_CONF);
@@ -270,7 +513,7 @@ static int set_device(Transaction *t, const Arguments *a, const PowerFile *f, co
         report_state(t, peer.job.host, "%s works, and %s", a->agent,
                 a->flags.may_power_off ? "may power it off" : "only reads its power");
         warn_if_slow(t, a, &peer, &reading);
-        return t->dry_run ? 0 : enable(t, &peer, index);
+        return t->dry_run ? 0 : enable_device(t, &peer, index);
 }
 
 static int remove_devices(Transaction *t, const Arguments *a, const PowerFile *f) {
@@ -293,26 +536,23 @@ static int remove_devices(Transaction *t, const Arguments *a, const PowerFile *f
                 report_change(t, host, "removed %s", d->agent);
         }
         if (strcmp(text, f->text) != 0)
-                return store(t, f, text);
+                return store_power_conf(t, f, text);
         report_state(t, host, "has no such power device in " POWER_CONF);
         return 0;
 }
 
-static int change(const Arguments *a) {
+static int change_devices(const Arguments *a) {
         /* Before the lock is taken: the terminal may wait for long. */
         _cleanup_free_ char *settings = !a->flags.remove && geteuid() == 0 ? format_settings(a) : NULL;
         _cleanup_(power_file_done) PowerFile f = {};
         Transaction t = { .json = a->flags.json, .dry_run = a->flags.dry_run };
-        int r = transaction_begin(&t);
 
-        if (r >= 0)
-                r = load(&t, &f);
-        if (r >= 0)
-                r = settings ? set_device(&t, a, &f, settings) : remove_devices(&t, a, &f);
-        return transaction_end(&t, r);
+        if (transaction_begin(&t) < 0 || load_power_conf(&t, &f) < 0)
+                return transaction_end(&t, -ECANCELED);
+        return transaction_end(&t, settings ? set_device(&t, a, &f, settings) : remove_devices(&t, a, &f));
 }
 
-static int list(const Arguments *a) {
+static int list_devices(const Arguments *a) {
         Transaction t = {};
         HostReply check;
 
@@ -345,5 +585,5 @@ int host_power(const PowerOptions *flags, const char *host, char **words) {
                         "This build of fence-virt has no fenced-power. Build it with -Ddelegate=enabled.");
         /* A core dump would contain the passwords. */
         (void) prctl(PR_SET_DUMPABLE, 0);
-        return a.agent[0] || a.flags.remove ? change(&a) : list(&a);
+        return a.agent[0] || a.flags.remove ? change_devices(&a) : list_devices(&a);
 }

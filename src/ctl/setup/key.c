@@ -1,19 +1,23 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* fence-virtctl key: creates keys, and replaces them without an interruption. */
+/* fence-virtctl key: lists and creates keys, and replaces them without an interruption. */
 
 #include "auth.h"
+#include "base.h"
 #include "command.h"
+#include "conf-list.h"
+#include "group-file.h"
+#include "history.h"
 #include "install-file.h"
-#include "setup/all-hosts.h"
 #include "setup/key-files.h"
-#include "setup/key-list.h"
-#include "setup/key-users.h"
+#include "setup/site.h"
 #include "verbs.h"
 
 #include <openssl/crypto.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 
 typedef struct KeyCommand {
         Transaction t;
@@ -21,11 +25,169 @@ typedef struct KeyCommand {
         bool fx2, finish, force;
 } KeyCommand;
 
+/* Listing */
+
+static int add_name(const char *path, const char *stem, void *userdata) {
+        const char *suffix = strrchr(stem, '.');
+        _cleanup_free_ char *name = must(strndup(
+                stem, suffix && strcmp(suffix, KEY_NEXT) == 0 ? (size_t) (suffix - stem) : strlen(stem)));
+        ConfList *names = userdata;
+
+        for (size_t i = 0; i < names->n; i++)
+                if (strcmp(names->words[i], name) == 0)
+                        return 0;
+        return conf_list_add(names, name);
+}
+
+static int compare_names(const void *a, const void *b) {
+        return strcmp(*(char *const *) a, *(char *const *) b);
+}
+
+static int find_names(ConfList *names) {
+        int r = conf_each_file(KEYS_DIR, ".key", add_name, names);
+
+        if (r >= 0)
+                r = conf_each_file(KEY_CREDENTIALS_DIR, ".credential", add_name, names);
+        if (r >= 0 && key_is_credential(KEY_LEGACY))
+                r = add_name(NULL, KEY_LEGACY, names);
+        if (names->n > 0)
+                qsort(names->words, names->n, sizeof(*names->words), compare_names);
+        return r;
+}
+
+/* NULL for a credential, which only the executor can read. */
+static char *readable_path(const char *name) {
+        if (key_has_file(name, false) || (key_has_file(name, true) && !key_is_credential(name)))
+                return key_path(name, !key_has_file(name, false));
+        return strcmp(name, KEY_LEGACY) == 0 ? must(strdup(LEGACY_KEY_PATH)) : NULL;
+}
+
+static void list_key(const char *name, const GroupFiles *groups, json_object *keys, Table *table) {
+        _cleanup_free_ char *path = readable_path(name), *users = NULL;
+        int fx2 = path ? key_is_fx2(path) : 0;
+        const char *type = !path ? "credential" : fx2 < 0 ? "invalid" : fx2 ? "fx2" : "raw";
+        json_object *key = put_object(keys, NULL);
+        bool rotating = key_has_file(name, true);
+
+        put_string(key, "name", name);
+        put_string(key, "type", type);
+        put_string(key, "path", path);
+        put_bool(key, "rotating", rotating);
+        json_object *names = put_array(key, "groups");
+        for (size_t i = 0; i < groups->n; i++)
+                if (group_file_key_source(&groups->list[i], name)) {
+                        _cleanup_free_ char *before = users;
+
+                        put_string(names, NULL, groups->list[i].name);
+                        users = text_format(
+                                "%s%s%s", before ? before : "", before ? " " : "", groups->list[i].name);
+                }
+        table_add_row(table, (const char *const[]){ name, type, rotating ? "yes" : "no", users, path });
+}
+
+/* Returns the exit status. */
+static int key_list(bool json) {
+        _cleanup_(group_files_done) GroupFiles groups = {};
+        _cleanup_(table_done) Table table = { .n_columns = 5 };
+        _cleanup_(conf_list_done) ConfList names = {};
+
+        int r = find_names(&names);
+        if (r >= 0)
+                r = group_files_load(GROUP_FILES_DIR, &groups);
+        if (r < 0)
+                return output_error(json, r == -EACCES ? "permission-denied" : "failed",
+                        "Cannot list the keys: %s.%s", strerror(-r),
+                        r == -EACCES ? " Run this command as root." : "");
+        json_object *document = output_document(), *keys = put_array(document, "keys");
+        table_add_row(&table, (const char *const[]){ "KEY", "TYPE", "ROTATING", "GROUPS", "FILE" });
+        for (size_t i = 0; i < names.n; i++)
+                list_key(names.words[i], &groups, keys, &table);
+        if (json) {
+                output_print(document);
+                return EXIT_SUCCESS;
+        }
+        json_object_put(document);
+        table_print(&table);
+        return EXIT_SUCCESS;
+}
+
+/* Finds out from the journal which requesters have switched to the new key of a rotation. */
+
+enum { KEY_USERS_DAYS = 7, KEY_USERS_MAX = 4096 };
+
+typedef struct KeyUser {
+        char *source;
+        bool has_new_key; /* in its latest request */
+} KeyUser;
+
+typedef struct KeyUsers {
+        KeyUser *list;
+        size_t n;
+} KeyUsers;
+
+static int add_user(KeyUsers *users, const char *source, bool has_new_key) {
+        for (size_t i = 0; i < users->n; i++)
+                if (strcmp(users->list[i].source, source) == 0)
+                        return 0;
+        if (users->n >= KEY_USERS_MAX)
+                return -E2BIG;
+        users->list = must(array_grow(users->list, users->n, sizeof(*users->list)));
+        users->list[users->n++] = (KeyUser){ must(strdup(source)), has_new_key };
+        return 0;
+}
+
+/* Lists the requesters since KEY_USERS_DAYS before the new key was created. -E2BIG beyond KEY_USERS_MAX. */
+static int key_users_load(const char *name, KeyUsers *ret) {
+        _cleanup_free_ char *path = key_path(name, true), *match = text_format("FENCE_KEY=%s", name);
+        _cleanup_(history_freep) History *history = NULL;
+        _cleanup_(key_users_done) KeyUsers users = {};
+        HistoryRecord record;
+        struct stat st;
+
+        if (stat(path, &st) < 0)
+                return -errno;
+        uint64_t created = timespec_usec(&st.st_mtim), window = USEC_PER_SEC * KEY_USERS_DAYS * 24 * 3600;
+        int r = history_open(&history);
+        /* A refused request may be a replay from any address. */
+        if (r >= 0)
+                r = history_select(history,
+                        (const char *const[]){ match, "FENCE_DECISION=allow", "FENCE_DECISION=deny", NULL });
+        /* Before it was created, NAME.next was the key that is now the old one. */
+        while (r >= 0 && (r = history_previous(history, &record)) > 0 && record.usec + window >= created)
+                r = add_user(
+                        &users, record.source, record.usec >= created && strcmp(record.key_file, name) != 0);
+        if (r < 0)
+                return r;
+        *ret = TAKE(users, (KeyUsers){});
+        return 0;
+}
+
+static void key_users_done(KeyUsers *users) {
+        for (size_t i = 0; i < users->n; i++)
+                free(users->list[i].source);
+        free(users->list);
+}
+
+/* The sources that have the new or the old key, separated by spaces. The caller frees the result. */
+static char *key_users_join(const KeyUsers *users, bool with_new_key) {
+        char *joined = must(strdup(""));
+
+        for (size_t i = 0; i < users->n; i++)
+                if (users->list[i].has_new_key == with_new_key) {
+                        _cleanup_free_ char *before = joined;
+
+                        joined = text_format("%s%s%s", before, *before ? " " : "", users->list[i].source);
+                }
+        return joined;
+}
+
+/* Creating and rotating */
+
 static int undo_create(Transaction *t, const Undo *u) {
         return unlink(u->name) < 0 ? transaction_fail(t, "Cannot delete %s: %m", u->name) : 0;
 }
 
-static int create(Transaction *t, const char *path, bool fx2) {
+static int create_key(Transaction *t, const char *path, bool fx2) {
         int r = transaction_run(t, COMMAND(SBINDIR "/fence-virt-keygen", fx2 ? "--fx2" : "--", path));
 
         if (r >= 0 && !t->dry_run)
@@ -33,14 +195,14 @@ static int create(Transaction *t, const char *path, bool fx2) {
         return r;
 }
 
-static int activate(Transaction *t) {
+static int activate_keys(Transaction *t) {
         int r = transaction_check(t);
 
         return r < 0 ? r : transaction_reload(t, false);
 }
 
 /* The part of a peer in --all-hosts. The origin's key is on stdin, or nothing in a dry run before that key exists. */
-static int receive(KeyCommand *k, bool next) {
+static int receive_key(KeyCommand *k, bool next) {
         _cleanup_free_ char *path = key_path(k->name, next);
         _cleanup_(bytes_done) Bytes theirs = {}, ours = {};
 
@@ -50,7 +212,7 @@ static int receive(KeyCommand *k, bool next) {
         if (key_read(path, &ours) >= 0 && ours.size == theirs.size &&
                 CRYPTO_memcmp(ours.data, theirs.data, ours.size) == 0) {
                 report_state(&k->t, k->name, "the same key is in %s", path);
-                return activate(&k->t);
+                return activate_keys(&k->t);
         }
         if (!next && key_is_credential(k->name))
                 return transaction_fail(
@@ -72,7 +234,7 @@ static int receive(KeyCommand *k, bool next) {
         if (r < 0)
                 return transaction_fail(&k->t, "Cannot write %s: %s", path, strerror(-r));
         transaction_on_undo(&k->t, (Undo){ .run = undo_create, .name = TAKE(path, NULL) });
-        return activate(&k->t);
+        return activate_keys(&k->t);
 }
 
 /* The guest's file is replaced by a rename, so that an agent never reads half a key. */
@@ -105,15 +267,16 @@ static int key_new(KeyCommand *k) {
                      (!k->fx2 || key_is_fx2(path) > 0);
 
         if (role_of_process() == ROLE_PEER)
-                return receive(k, false);
+                return receive_key(k, false);
         if (!keeps &&
                 (key_has_file(k->name, false) || key_has_file(k->name, true) || key_is_credential(k->name)))
                 return transaction_fail(&k->t,
                         "The key %s exists. To replace it, run: fence-virtctl key rotate %s", k->name,
                         quoted);
-        int r = keeps ? 0 : create(&k->t, path, k->fx2);
-        if (r >= 0)
-                r = activate(&k->t);
+        int r = keeps ? 0 : create_key(&k->t, path, k->fx2);
+        if (r < 0)
+                return r;
+        r = activate_keys(&k->t);
         if (r < 0)
                 return r;
         if (keeps)
@@ -172,12 +335,13 @@ static int key_rotate(KeyCommand *k, bool was_fx2) {
         bool begins = !key_has_file(k->name, true), fx2 = k->fx2 || was_fx2;
 
         if (role_of_process() == ROLE_PEER)
-                return receive(k, true);
+                return receive_key(k, true);
         if (!begins && k->fx2 && key_is_fx2(next) == 0)
                 return transaction_fail(&k->t, "A rotation to a raw key is in progress. Finish it first");
-        int r = begins ? create(&k->t, next, fx2) : 0;
-        if (r >= 0)
-                r = activate(&k->t);
+        int r = begins ? create_key(&k->t, next, fx2) : 0;
+        if (r < 0)
+                return r;
+        r = activate_keys(&k->t);
         if (r < 0)
                 return r;
         if (begins)
@@ -227,11 +391,12 @@ static int key_finish(KeyCommand *k) {
 
         if (!key_has_file(k->name, true)) {
                 report_state(&k->t, k->name, "no rotation is in progress");
-                return activate(&k->t);
+                return activate_keys(&k->t);
         }
         int r = k->force ? 0 : check_users(k);
-        if (r >= 0)
-                r = transaction_step(&k->t);
+        if (r < 0)
+                return r;
+        r = transaction_step(&k->t);
         if (r < 0)
                 return r;
         report_change(&k->t, k->name, "old key revoked");
@@ -247,7 +412,7 @@ static int key_finish(KeyCommand *k) {
                                            .name = TAKE(path, NULL),
                                            .text = must(strdup(old)),
                                            .object = (void *) k->name });
-        r = activate(&k->t);
+        r = activate_keys(&k->t);
         if (r < 0)
                 return r;
         if (unlink(old) < 0)

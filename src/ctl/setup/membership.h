@@ -40,3 +40,11 @@ int membership_activate(Membership *m, bool start);
 
 /* Ends the transaction, and frees everything. Returns the exit status. */
 int membership_end(Membership *m, int result);
+
+/* fence-device.c: tells the administrator how to configure the group's fence device in Pacemaker. */
+
+/* Fails if two members would have the same node name, since the cluster would then fence the wrong one. */
+int fence_device_check(Membership *m);
+
+/* Adds the commands for pcs and crm to the report. creates: else only a change of the device is mentioned. */
+void fence_device_report(Membership *m, bool creates);

@@ -2,8 +2,8 @@
 
 /* fence-virtctl remove: removes domains from a group, or the whole group. */
 
-#include "setup/all-hosts.h"
-#include "setup/fence-device.h"
+#include "setup/membership.h"
+#include "setup/site.h"
 #include "verbs.h"
 
 #include <stdio.h>

@@ -6,6 +6,7 @@
 #include "command.h"
 #include "corosync-conf.h"
 #include "output.h"
+#include "setup/transaction.h"
 
 typedef struct SiteHost {
         const char *name,
@@ -34,3 +35,12 @@ json_object *site_parse_json(Bytes output);
 void site_print(Site *s, json_object *document);
 /* Like output_error(), with "hosts". Marks the host as failed, unless it is NULL. */
 int site_fail(Site *s, SiteHost *h, const char *format, ...) _printf_(3, 4);
+
+/* all-hosts.c: runs a command of fence-virtctl on this host and on each peer, after a dry run has succeeded on all of them. */
+
+#define OPTION_ALL_HOSTS(pointer) \
+        { "all-hosts", NULL, "do the same on each connected host, over ssh", .flag = (pointer) }
+
+/* options: only json and dry_run are read. argv begins with the verb. key: NULL, or the file that the command creates on this
+ * host, and that the peers then get on stdin. Returns the exit status. */
+int all_hosts_run(const Transaction *options, int argc, char *argv[], const char *key);

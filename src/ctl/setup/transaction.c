@@ -70,7 +70,7 @@ int transaction_step(Transaction *t) {
 }
 
 void transaction_on_undo(Transaction *t, Undo undo) {
-        t->undos = must(reallocarray(t->undos, t->n_undos + 1, sizeof(*t->undos)));
+        t->undos = must(array_grow(t->undos, t->n_undos, sizeof(*t->undos)));
         t->undos[t->n_undos++] = undo;
 }
 
@@ -105,7 +105,7 @@ int transaction_reload(Transaction *t, bool start) {
 
 static _printf_(4, 0) void add_line(
         Transaction *t, int kind, const char *subject, const char *format, va_list ap) {
-        t->lines = must(reallocarray(t->lines, t->n_lines + 1, sizeof(*t->lines)));
+        t->lines = must(array_grow(t->lines, t->n_lines, sizeof(*t->lines)));
         t->lines[t->n_lines++] = (ReportLine){
                 .subject = must(strdup(subject)), .text = text_vformat(format, ap), .kind = kind
         };

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "history-time.h"
+#include "history.h"
 #include "test-verdict.h"
 
 #include <criterion/criterion.h>

@@ -1,9 +1,0 @@
-/* SPDX-License-Identifier: LGPL-2.1-or-later */
-#pragma once
-
-/* The real test of a power device: powers the peer off and on, and watches it go and return. */
-
-#include "setup/power-peer.h"
-
-/* candidate and digest: of a device that power_job_verify() has accepted. force: although the peer runs guests. */
-int power_test(Transaction *t, const PowerPeer *peer, const char *candidate, uint64_t digest, bool force);
