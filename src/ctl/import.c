@@ -5,7 +5,7 @@
 #include "auth.h"
 #include "file-io.h"
 #include "import-verify.h"
-#include "import/report.h"
+#include "import/plan.h"
 #include "import/translate.h"
 #include "install-file.h"
 #include "log.h"

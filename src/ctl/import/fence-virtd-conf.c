@@ -29,7 +29,7 @@ static bool is_one_of(char c, const char *set) {
         return c != '\0' && strchr(set, c);
 }
 
-static bool is(const Lexer *l, char sign) {
+static bool is_sign(const Lexer *l, char sign) {
         return l->token == TOKEN_PUNCTUATION && *l->view.text == sign;
 }
 
@@ -85,7 +85,7 @@ static int read_node(Lexer *l, size_t *parent) {
         unsigned line = l->line;
 
         int r = next_token(l);
-        if (r >= 0 && is(l, '=')) {
+        if (r >= 0 && is_sign(l, '=')) {
                 r = next_token(l);
                 if (r >= 0 && l->token != TOKEN_VALUE)
                         return refuse(l, line, "write the value in quotes, as in port = \"1229\";");
@@ -95,14 +95,14 @@ static int read_node(Lexer *l, size_t *parent) {
         }
         if (r < 0)
                 return r;
-        if (!is(l, '{') && !value.text)
+        if (!is_sign(l, '{') && !value.text)
                 return refuse(l, line, "a name must be followed by = or {");
-        if (!is(l, '{') && !is(l, ';'))
+        if (!is_sign(l, '{') && !is_sign(l, ';'))
                 return refuse(l, line, "missing ; after the setting");
-        ssize_t i = (is(l, '{') ? legacy_add_block : legacy_add)(l->reader, *parent, name, value, line);
+        ssize_t i = (is_sign(l, '{') ? legacy_add_block : legacy_add)(l->reader, *parent, name, value, line);
         if (i < 0)
                 return (int) i;
-        if (is(l, '{'))
+        if (is_sign(l, '{'))
                 *parent = (size_t) i;
         return 0;
 }
@@ -115,7 +115,7 @@ int legacy_virtd_read(LegacyReader *reader, const char *text, size_t size) {
         for (; r >= 0 && l.token != TOKEN_END; r = r < 0 ? r : next_token(&l))
                 if (l.token == TOKEN_WORD)
                         r = read_node(&l, &parent);
-                else if (is(&l, '}') && parent != LEGACY_TOP)
+                else if (is_sign(&l, '}') && parent != LEGACY_TOP)
                         parent = reader->conf.nodes[parent].parent;
                 else
                         return refuse(&l, l.line, "expected a name");

@@ -29,7 +29,7 @@ static const Setting settings[] = {
         { "use_uuid", "use_uuid", LEGACY_DAEMON, 'u', false },
 };
 
-static int add(LegacyReader *r, size_t parent, const char *name, const char *value, unsigned line) {
+static int add_setting(LegacyReader *r, size_t parent, const char *name, const char *value, unsigned line) {
         ssize_t i = legacy_add(r, parent, string_view(name), string_view(value), line);
 
         return i < 0 ? (int) i : 0;
@@ -52,7 +52,7 @@ int legacy_xvmd_begin(LegacyReader *r, const char *listener, unsigned line, Lega
                         return (int) block;
                 ret[i] = (size_t) block;
         }
-        return add(r, ret[LEGACY_DAEMON], "listener", listener, line);
+        return add_setting(r, ret[LEGACY_DAEMON], "listener", listener, line);
 }
 
 int legacy_xvmd_add(
@@ -61,8 +61,8 @@ int legacy_xvmd_add(
                 return 0;
         for (size_t i = 0; i < ELEMENTSOF(settings); i++)
                 if (strcmp(settings[i].attribute, attribute) == 0)
-                        return add(r, b[settings[i].section], settings[i].name, value, line);
-        return add(r, b[LEGACY_DAEMON], attribute, value, line);
+                        return add_setting(r, b[settings[i].section], settings[i].name, value, line);
+        return add_setting(r, b[LEGACY_DAEMON], attribute, value, line);
 }
 
 /* fence_xvmd derived the family from the address. Its manual gives ff02::3:1 as the default for IPv6, but its
@@ -73,14 +73,14 @@ static int add_family(LegacyReader *r, const LegacyBlocks b, unsigned line) {
                          *family = legacy_conf_find(&r->conf, listener, "family");
 
         if (!family && address && strchr(address->value, ':'))
-                return add(r, b[LEGACY_LISTENER], "family", "ipv6", line);
+                return add_setting(r, b[LEGACY_LISTENER], "family", "ipv6", line);
         return 0;
 }
 
 int legacy_xvmd_end(LegacyReader *r, const LegacyBlocks b, bool local, unsigned line) {
         int k = add_family(r, b, line);
 
-        return k < 0 ? k : add(r, b[LEGACY_DAEMON], "backend", local ? "libvirt" : "cluster", line);
+        return k < 0 ? k : add_setting(r, b[LEGACY_DAEMON], "backend", local ? "libvirt" : "cluster", line);
 }
 
 static const Setting *find_option(char option) {
@@ -137,7 +137,7 @@ static int unquote(LegacyReader *r, const char *text, size_t size, size_t *i, Wo
 }
 
 /* Splits like a shell, or at NULs as in /proc/PID/cmdline. w has room for size + 1 bytes, which are zero. */
-static int split(LegacyReader *r, const char *text, size_t size, Words *w) {
+static int split_words(LegacyReader *r, const char *text, size_t size, Words *w) {
         int k = 0;
 
         if (memchr(text, 0, size)) {
@@ -188,7 +188,7 @@ int legacy_xvmd_read(LegacyReader *r, const char *text, size_t size) {
 
         if (!buffer)
                 return -ENOMEM;
-        int k = split(r, text, size, &words);
+        int k = split_words(r, text, size, &words);
         if (k >= 0)
                 k = legacy_xvmd_begin(r, "multicast", 1, b);
         (void) next_word(&words);

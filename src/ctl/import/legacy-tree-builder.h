@@ -26,7 +26,7 @@ size_t legacy_blank(const char *text, size_t size);
 /* Removes those from both ends. */
 StringView string_view_strip(StringView v);
 
-/* Adds a setting, or a block if value.text is NULL. Returns its index, -ENOMEM, or -EBADMSG with r->error. */
+/* Adds a setting, or a block if value.text is NULL. Returns its index or -EBADMSG with r->error. */
 ssize_t legacy_add(LegacyReader *r, size_t parent, StringView name, StringView value, unsigned line);
 
 /* The same for a block, with or without a value. */
@@ -35,7 +35,7 @@ ssize_t legacy_add_block(LegacyReader *r, size_t parent, StringView name, String
 /* Adds a LEGACY_NOTE. Returns 0 or the errors of legacy_add(). */
 int legacy_note(LegacyReader *r, unsigned line, const char *format, ...) _printf_(3, 4);
 
-/* One reader for each format. They return 0, -ENOMEM, or -EBADMSG with r->error. */
+/* One reader for each format. They return 0 or -EBADMSG with r->error. */
 int legacy_virtd_read(LegacyReader *r, const char *text, size_t size);
 int legacy_xvmd_read(LegacyReader *r, const char *text, size_t size);
 int legacy_cluster_read(LegacyReader *r, const char *text, size_t size);

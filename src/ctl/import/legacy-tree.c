@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "import/legacy-tree-builder.h"
+#include "output.h"
 #include "wire.h"
 
 #include <stdarg.h>
@@ -21,7 +22,7 @@ static size_t scope_of(size_t parent, bool is_block) {
         return 2 * parent + is_block;
 }
 
-static const LegacyNode *find(
+static const LegacyNode *find_node(
         const LegacyConf *c, const LegacyNode *parent, const char *name, bool is_block) {
         size_t i = parent ? name_index_get(&c->last, scope_of((size_t) (parent - c->nodes), is_block), name)
                           : 0;
@@ -30,11 +31,11 @@ static const LegacyNode *find(
 }
 
 const LegacyNode *legacy_conf_find(const LegacyConf *c, const LegacyNode *parent, const char *name) {
-        return find(c, parent, name, false);
+        return find_node(c, parent, name, false);
 }
 
 const LegacyNode *legacy_conf_find_block(const LegacyConf *c, const LegacyNode *parent, const char *name) {
-        return find(c, parent, name, true);
+        return find_node(c, parent, name, true);
 }
 
 StringView string_view(const char *text) {
@@ -54,7 +55,7 @@ StringView string_view_strip(StringView v) {
 
         while ((n = legacy_blank(v.text, v.size)) > 0)
                 v = (StringView){ v.text + n, v.size - n };
-        for (size_t i = 0; i<v.size; i += n> 0 ? n : 1) {
+        for (size_t i = 0; i < v.size; i += n ?: 1) {
                 n = legacy_blank(v.text + i, v.size - i);
                 if (n == 0)
                         end = i + 1;
@@ -62,7 +63,7 @@ StringView string_view_strip(StringView v) {
         return (StringView){ v.text, end };
 }
 
-static int link_node(LegacyConf *c, size_t i) {
+static void link_node(LegacyConf *c, size_t i) {
         const LegacyNode *node = &c->nodes[i];
         LegacyNode *parent = &c->nodes[node->parent];
 
@@ -71,14 +72,14 @@ static int link_node(LegacyConf *c, size_t i) {
         else
                 parent->first_child = i;
         parent->last_child = i;
-        return name_index_set(&c->last, scope_of(node->parent, node->is_block), node->name, i);
+        name_index_set(&c->last, scope_of(node->parent, node->is_block), node->name, i);
 }
 
 static bool is_printable(StringView p) {
         return !p.text || utf8_is_printable((const uint8_t *) p.text, p.size);
 }
 
-static ssize_t add(
+static ssize_t add_node(
         LegacyReader *r, size_t parent, StringView name, StringView value, unsigned line, bool is_block) {
         LegacyConf *c = &r->conf;
 
@@ -87,34 +88,24 @@ static ssize_t add(
         if (c->n >= LEGACY_NODES_MAX)
                 return conf_refuse(
                         r->error, r->path, line, "there are more than %d settings", LEGACY_NODES_MAX);
-        if (c->n == c->allocated) {
-                size_t allocated = c->allocated == 0 ? 64 : 2 * c->allocated;
-                LegacyNode *nodes = reallocarray(c->nodes, allocated, sizeof(*nodes));
-
-                if (!nodes)
-                        return -ENOMEM;
-                c->nodes = nodes;
-                c->allocated = allocated;
-        }
-        LegacyNode *node = &c->nodes[c->n++];
-        *node = (LegacyNode){
-                .name = strndup(name.text, name.size),
-                .value = value.text ? strndup(value.text, value.size) : NULL,
+        c->nodes = must(array_grow(c->nodes, c->n, sizeof(*c->nodes)));
+        c->nodes[c->n++] = (LegacyNode){
+                .name = must(strndup(name.text, name.size)),
+                .value = value.text ? must(strndup(value.text, value.size)) : NULL,
                 .line = line,
                 .is_block = is_block,
                 .parent = parent,
         };
-        if (!node->name || (value.text && !node->value) || link_node(c, c->n - 1) < 0)
-                return -ENOMEM;
+        link_node(c, c->n - 1);
         return (ssize_t) c->n - 1;
 }
 
 ssize_t legacy_add(LegacyReader *r, size_t parent, StringView name, StringView value, unsigned line) {
-        return add(r, parent, name, value, line, !value.text);
+        return add_node(r, parent, name, value, line, !value.text);
 }
 
 ssize_t legacy_add_block(LegacyReader *r, size_t parent, StringView name, StringView value, unsigned line) {
-        return add(r, parent, name, value, line, true);
+        return add_node(r, parent, name, value, line, true);
 }
 
 int legacy_note(LegacyReader *r, unsigned line, const char *format, ...) {

@@ -34,7 +34,7 @@ typedef struct LegacyNode {
 
 typedef struct LegacyConf {
         LegacyNode *nodes; /* in file order */
-        size_t n, allocated;
+        size_t n;
         NameIndex last; /* the last setting and the last block of each name and parent */
 } LegacyConf;
 
@@ -49,5 +49,5 @@ const LegacyNode *legacy_conf_find(const LegacyConf *c, const LegacyNode *parent
 const LegacyNode *legacy_conf_find_block(const LegacyConf *c, const LegacyNode *parent, const char *name);
 
 /* Parses cluster.conf (starts with "<"), a fence_xvmd command line, or fence_virt.conf. `path` is for messages. Returns
- * 0, -ENOMEM, or -EBADMSG with *ret_error. */
+ * 0 or -EBADMSG with *ret_error. */
 int legacy_conf_read(const char *path, const char *text, size_t size, LegacyConf *ret, ConfError *ret_error);

@@ -1,81 +1,54 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A hash table with linear probing, at most half full. hsearch(3) cannot grow, and tsearch(3) is not linear. */
-
 #include "import/name-index.h"
+#include "output.h"
 
-#include <ctype.h>
-#include <string.h>
-#include <strings.h>
+#include <search.h>
 
-struct NameEntry {
-        char *name; /* NULL: the slot is free */
+typedef struct NameEntry {
+        char *name;
         size_t scope, value;
-        uint64_t hash;
-};
+        bool ignore_case;
+} NameEntry;
 
-/* FNV-1a, with the high bits folded into the low ones that select the slot. */
-static uint64_t hash_of(const NameIndex *index, size_t scope, const char *name) {
-        const uint64_t prime = UINT64_C(0x100000001b3);
-        uint64_t h = (UINT64_C(0xcbf29ce484222325) ^ scope) * prime;
+static int compare_entries(const void *a, const void *b) {
+        const NameEntry *x = a, *y = b;
 
-        for (const unsigned char *p = (const unsigned char *) name; *p; p++)
-                h = (h ^ (unsigned) (index->ignore_case ? tolower(*p) : *p)) * prime;
-        return h ^ h >> 32;
+        if (x->scope != y->scope)
+                return x->scope < y->scope ? -1 : 1;
+        return x->ignore_case ? strcasecmp(x->name, y->name) : strcmp(x->name, y->name);
 }
 
-/* Returns the entry, or the free slot for it. */
-static NameEntry *find(const NameIndex *index, uint64_t hash, size_t scope, const char *name) {
-        for (uint64_t i = hash;; i++) {
-                NameEntry *e = &index->slots[i & (index->n_slots - 1)];
-
-                if (!e->name || (e->hash == hash && e->scope == scope &&
-                                        (index->ignore_case ? strcasecmp : strcmp)(e->name, name) == 0))
-                        return e;
-        }
-}
-
-static int grow(NameIndex *index) {
-        NameIndex larger = *index;
-
-        larger.n_slots = index->n_slots == 0 ? 16 : 2 * index->n_slots;
-        larger.slots = calloc(larger.n_slots, sizeof(*larger.slots));
-        if (!larger.slots)
-                return -ENOMEM;
-        for (size_t i = 0; i < index->n_slots; i++) {
-                const NameEntry *e = &index->slots[i];
-
-                if (e->name)
-                        *find(&larger, e->hash, e->scope, e->name) = *e;
-        }
-        free(index->slots);
-        *index = larger;
-        return 0;
+static void name_entry_free(void *entry) {
+        free(((NameEntry *) entry)->name);
+        free(entry);
 }
 
 void name_index_done(NameIndex *index) {
-        for (size_t i = 0; i < index->n_slots; i++)
-                free(index->slots[i].name);
-        free(index->slots);
+        tdestroy(index->root, name_entry_free);
         *index = (NameIndex){};
 }
 
-size_t name_index_get(const NameIndex *index, size_t scope, const char *name) {
-        return index->n_slots > 0 ? find(index, hash_of(index, scope, name), scope, name)->value : 0;
+static NameEntry *find_entry(const NameIndex *index, size_t scope, const char *name) {
+        const NameEntry key = { (char *) name, scope, .ignore_case = index->ignore_case };
+        NameEntry **found = tfind(&key, &index->root, compare_entries);
+
+        return found ? *found : NULL;
 }
 
-int name_index_set(NameIndex *index, size_t scope, const char *name, size_t value) {
-        uint64_t hash = hash_of(index, scope, name);
+size_t name_index_get(const NameIndex *index, size_t scope, const char *name) {
+        const NameEntry *entry = find_entry(index, scope, name);
 
-        if (2 * index->n >= index->n_slots && grow(index) < 0)
-                return -ENOMEM;
-        NameEntry *e = find(index, hash, scope, name);
-        if (!e->name) {
-                *e = (NameEntry){ .name = strdup(name), .scope = scope, .hash = hash };
-                if (!e->name)
-                        return -ENOMEM;
-                index->n++;
+        return entry ? entry->value : 0;
+}
+
+void name_index_set(NameIndex *index, size_t scope, const char *name, size_t value) {
+        NameEntry *entry = find_entry(index, scope, name);
+
+        if (!entry) {
+                entry = must(malloc(sizeof(*entry)));
+                *entry = (NameEntry){ must(strdup(name)), scope, .ignore_case = index->ignore_case };
+                (void) must(tsearch(entry, &index->root, compare_entries));
         }
-        e->value = value;
-        return 0;
+        entry->value = value;
 }

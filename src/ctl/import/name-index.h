@@ -5,11 +5,8 @@
 
 #include "base.h"
 
-typedef struct NameEntry NameEntry;
-
 typedef struct NameIndex {
-        NameEntry *slots;
-        size_t n, n_slots;
+        void *root; /* of tsearch(3) */
         bool ignore_case; /* set before the first entry */
 } NameIndex;
 
@@ -18,5 +15,5 @@ void name_index_done(NameIndex *index);
 /* Returns 0 for an unknown name. */
 size_t name_index_get(const NameIndex *index, size_t scope, const char *name);
 
-/* Adds or replaces an entry, and copies the name. Returns 0 or -ENOMEM. */
-int name_index_set(NameIndex *index, size_t scope, const char *name, size_t value);
+/* Adds or replaces an entry, and copies the name. */
+void name_index_set(NameIndex *index, size_t scope, const char *name, size_t value);

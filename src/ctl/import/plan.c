@@ -2,6 +2,8 @@
 
 #include "import/plan.h"
 
+#include "output.h"
+
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -23,37 +25,6 @@ void plan_done(Plan *p) {
         *p = (Plan){};
 }
 
-static _printf_(2, 0) char *format_text(Plan *p, const char *format, va_list ap) {
-        char *text;
-
-        if (vasprintf(&text, format, ap) >= 0)
-                return text;
-        p->out_of_memory = true;
-        return NULL;
-}
-
-void plan_set(Plan *p, char **target, const char *format, ...) {
-        va_list ap;
-
-        va_start(ap, format);
-        char *text = format_text(p, format, ap);
-        va_end(ap);
-        free(*target);
-        *target = text;
-}
-
-/* Returns the array with room for n elements, or NULL with the array unchanged. */
-static void *grow(Plan *p, void *array, size_t *allocated, size_t n, size_t size) {
-        if (n <= *allocated)
-                return array;
-        array = reallocarray(array, 2 * n, size);
-        if (array)
-                *allocated = 2 * n;
-        else
-                p->out_of_memory = true;
-        return array;
-}
-
 bool plan_has_file(const Plan *p, const char *path) {
         return name_index_get(&p->by_path, 0, path) > 0;
 }
@@ -63,14 +34,10 @@ static PlanFile *get_file(Plan *p, const char *path) {
 
         if (i > 0)
                 return &p->files[i - 1];
-        PlanFile *files = grow(p, p->files, &p->allocated_files, p->n_files + 1, sizeof(*files));
-        if (!files)
-                return NULL;
-        p->files = files;
-        PlanFile *file = &files[p->n_files++];
-        *file = (PlanFile){ .path = strdup(path) };
-        if (!file->path || name_index_set(&p->by_path, 0, path, p->n_files) < 0)
-                p->out_of_memory = true;
+        p->files = must(array_grow(p->files, p->n_files, sizeof(*p->files)));
+        PlanFile *file = &p->files[p->n_files++];
+        *file = (PlanFile){ .path = must(strdup(path)) };
+        name_index_set(&p->by_path, 0, path, p->n_files);
         return file;
 }
 
@@ -79,28 +46,23 @@ void plan_write(Plan *p, const char *path, const char *format, ...) {
         va_list ap;
 
         va_start(ap, format);
-        _cleanup_free_ char *more = format_text(p, format, ap);
+        _cleanup_free_ char *more = text_vformat(format, ap);
         va_end(ap);
-        if (!file || !more)
-                return;
         size_t n = strlen(more);
-        char *text = grow(p, file->text, &file->allocated, file->size + n + 1, 1);
-        if (!text)
-                return;
-        memcpy(text + file->size, more, n + 1);
-        file->text = text;
+        if (file->size + n >= file->allocated) {
+                file->allocated = 2 * (file->size + n + 1);
+                file->text = must(realloc(file->text, file->allocated));
+        }
+        memcpy(file->text + file->size, more, n + 1);
         file->size += n;
 }
 
 void plan_note(Plan *p, unsigned line, const char *format, ...) {
-        PlanNote *notes = grow(p, p->notes, &p->allocated_notes, p->n_notes + 1, sizeof(*notes));
         va_list ap;
 
-        if (!notes)
-                return;
-        p->notes = notes;
+        p->notes = must(array_grow(p->notes, p->n_notes, sizeof(*p->notes)));
         va_start(ap, format);
-        notes[p->n_notes] = (PlanNote){ line, format_text(p, format, ap), p->n_notes };
+        p->notes[p->n_notes] = (PlanNote){ line, text_vformat(format, ap), p->n_notes };
         va_end(ap);
         p->n_notes++;
 }
@@ -116,4 +78,74 @@ static int compare_notes(const void *a, const void *b) {
 void plan_sort_notes(Plan *p) {
         if (p->n_notes > 0)
                 qsort(p->notes, p->n_notes, sizeof(*p->notes), compare_notes);
+}
+
+/* The report */
+
+/* Prints each line of the first n bytes, prefixed with `sign`. */
+static void print_lines(FILE *f, char sign, const char *text, size_t n) {
+        for (const char *end = text + n; text < end;) {
+                size_t length = strcspn(text, "\n");
+
+                (void) fprintf(f, "%c%.*s\n", sign, (int) length, text);
+                text += length + (text[length] == '\n');
+        }
+}
+
+/* Returns the length in bytes of the leading lines that both texts share. */
+static size_t common_lines(const char *a, const char *b) {
+        size_t n = 0;
+
+        for (size_t i = 0; a[i] && a[i] == b[i]; i++)
+                if (a[i] == '\n')
+                        n = i + 1;
+        return n;
+}
+
+static void print_file(FILE *f, const PlanFile *file) {
+        const char *current = file->current ? file->current : "";
+        size_t same = common_lines(current, file->text);
+
+        if (file->current && strcmp(current, file->text) == 0) {
+                (void) fprintf(f, "%s is up to date.\n\n", file->path);
+                return;
+        }
+        (void) fprintf(f, "--- %s\n+++ %s\n", file->current ? file->path : "/dev/null", file->path);
+        print_lines(f, ' ', current, same);
+        print_lines(f, '-', current + same, strlen(current) - same);
+        print_lines(f, '+', file->text + same, strlen(file->text) - same);
+        (void) fputc('\n', f);
+}
+
+void report_plan(FILE *f, const char *file, const Plan *p) {
+        for (size_t i = 0; i < p->n_files; i++)
+                print_file(f, &p->files[i]);
+        if (p->new_key)
+                (void) fprintf(f, "%s will be a copy of %s.\n\n", p->new_key, p->legacy_key);
+        if (p->allows_all)
+                (void) fprintf(f,
+                        "%s defines no groups, so %s may fence every domain. This is preserved\n"
+                        "(Default=allow). To restrict it, define groups: see fence-virt-groups(5).\n\n",
+                        file, p->legacy_key ? "any holder of the key" : "every guest with a channel");
+        for (size_t i = 0; i < p->n_notes; i++)
+                (void) fprintf(f, "%s:%u: %s\n", file, p->notes[i].line, p->notes[i].text);
+        if (p->n_notes > 0)
+                (void) fputc('\n', f);
+}
+
+void report_next(FILE *f, const Plan *p, bool applied) {
+        if (!applied) {
+                (void) fprintf(f, "Nothing was written. To write these files, add --apply.\n");
+                return;
+        }
+        (void) fprintf(f,
+                "Unlike fence_virtd, fence-virt cannot confirm a stopped domain as off if other hosts may reach its\n"
+                "disks, as with a shared disk for SBD or GFS2. --verify names such domains. If no other host ever runs\n"
+                "them, set OnlyHost=yes; see fence-virt.conf(5).\n\n"
+                "Now type these commands. If a step fails, fence_virtd stays in service:\n"
+                "  fence-virtctl check && systemctl daemon-reload && systemctl restart fence-virt-exec.service &&\n"
+                "  fence-virtctl import --verify &&\n"
+                "  systemctl enable --now fence-virt-listen@%s.socket && systemctl disable fence_virtd ||\n"
+                "  { systemctl disable fence-virt-listen@%s.socket; systemctl start fence_virtd; }\n",
+                p->transport, p->transport);
 }

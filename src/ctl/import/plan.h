@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The files and notes that an import would produce. Does no I/O. */
+/* The files and notes that an import would produce. */
 
 #include "import/name-index.h"
+
+#include <stdio.h>
 
 typedef struct PlanFile {
         char *path, *text;
@@ -19,18 +21,16 @@ typedef struct PlanNote {
 
 typedef struct Plan {
         PlanFile *files;
-        size_t n_files, allocated_files;
+        size_t n_files;
         NameIndex by_path; /* the index in `files`, plus one */
         PlanNote *notes;
-        size_t n_notes, allocated_notes;
+        size_t n_notes;
 
         const char *transport; /* the listener that replaces fence_virtd, such as "tcp" */
         bool allows_all; /* [Policy] Default=allow, which applies only without groups */
         char *legacy_key; /* the key file of fence_virtd; NULL: it needs none */
         char *new_key; /* destination of the copy; NULL: the key is used in place */
         char *interface; /* the only one to listen on, or NULL */
-
-        bool out_of_memory; /* sticky, so that the functions below need not return errors */
 } Plan;
 
 void plan_done(Plan *p);
@@ -45,5 +45,8 @@ void plan_note(Plan *p, unsigned line, const char *format, ...) _printf_(3, 4);
 /* Sorts the notes by line. */
 void plan_sort_notes(Plan *p);
 
-/* Frees *target and sets it to the formatted string. */
-void plan_set(Plan *p, char **target, const char *format, ...) _printf_(3, 4);
+/* Prints the new files as a diff, then the notes on the legacy file, whose name is `file`. */
+void report_plan(FILE *f, const char *file, const Plan *p);
+
+/* Prints the next commands. Starting the new socket stops fence_virtd; on failure they start it again. */
+void report_next(FILE *f, const Plan *p, bool applied);

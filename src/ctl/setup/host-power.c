@@ -167,7 +167,7 @@ static int power_job_verify(Transaction *t, const PowerJob *job, const char *can
 #define SEND_USEC   (45 * USEC_PER_SEC)
 #define LOSS_USEC   (POWER_STAY_OFF_USEC - 5 * USEC_PER_SEC)
 #define RETURN_USEC (20 * 60 * USEC_PER_SEC)
-enum { POLL_MSEC = 500, LIST_SEC = 10 };
+enum { TEST_POLL_MSEC = 500, LIST_SEC = 10 };
 
 /* The lines of HOST_LIST begin with the name and the node ID. 0 if it is unknown. */
 static uint32_t node_of(const char *host) {
@@ -204,7 +204,7 @@ static bool await_peer(Transaction *t, const PowerPeer *before, bool returns) {
                 if (power_peer_describe(t, before->job.host, &now) >= 0 &&
                         (returns ? now.boot != 0 : now.boot == 0))
                         return now.boot != before->boot;
-                (void) poll(NULL, 0, POLL_MSEC);
+                (void) poll(NULL, 0, TEST_POLL_MSEC);
         }
         return false;
 }

@@ -125,6 +125,12 @@ typedef struct KeyUsers {
         size_t n;
 } KeyUsers;
 
+static void key_users_done(KeyUsers *users) {
+        for (size_t i = 0; i < users->n; i++)
+                free(users->list[i].source);
+        free(users->list);
+}
+
 static int add_user(KeyUsers *users, const char *source, bool has_new_key) {
         for (size_t i = 0; i < users->n; i++)
                 if (strcmp(users->list[i].source, source) == 0)
@@ -160,12 +166,6 @@ static int key_users_load(const char *name, KeyUsers *ret) {
                 return r;
         *ret = TAKE(users, (KeyUsers){});
         return 0;
-}
-
-static void key_users_done(KeyUsers *users) {
-        for (size_t i = 0; i < users->n; i++)
-                free(users->list[i].source);
-        free(users->list);
 }
 
 /* The sources that have the new or the old key, separated by spaces. The caller frees the result. */

@@ -4,7 +4,7 @@
 
 #include "configurations.h"
 #include "import-verify.h"
-#include "import/report.h"
+#include "import/plan.h"
 #include "import/translate.h"
 #include "policy/policy-data.h"
 

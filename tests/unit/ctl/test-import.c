@@ -5,7 +5,7 @@
 
 #include "config.h"
 #include "configurations.h"
-#include "import/report.h"
+#include "import/plan.h"
 #include "import/translate.h"
 
 /* The caller frees the text. */
