@@ -175,6 +175,8 @@ static int parse_option(const char *option, void *target, const char **reason) {
                 return -EINVAL;
         if (!d->agent[0])
                 return refuse(reason, "write Agent= above this line");
+        if (*option == '"' || *option == '\'')
+                return refuse(reason, "only the value may be quoted; write Option=NAME=\"VALUE\"");
         if (!equals || equals - option >= AGENT_NAME_SIZE)
                 return refuse(reason, "write Option=NAME=VALUE, with a name from the agent's man page");
         if (strlen(equals) >= POWER_VALUE_SIZE)

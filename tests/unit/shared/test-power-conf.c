@@ -97,6 +97,7 @@ Test(power_conf, an_error_names_its_line_and_remedy_but_no_password) {
                 { IPMI REDFISH PDU, 10, "at most two" },
                 { IPMI "Option=ipaddr=bmc3\n", 5, "that option already" },
                 { IPMI "Option=s3cret\n", 5, "Option=NAME=VALUE" },
+                { IPMI "Option=\"password=s3cret\"\n", 5, "only the value may be quoted" },
                 { IPMI "Password=s3cret\n", 5, "unknown key" },
                 { IPMI "Option=ipmitool_path=/bin/true\n", 5, "an IPMI device takes" },
                 { IPMI "Option=cipher=3 -H other\n", 5, "a single word" },
