@@ -23,6 +23,14 @@
     - about: broker
       holds: "{{ fence_virt_backend != 'amqp' or (fence_virt_amqp is defined and fence_virt_amqp_password is defined) }}"
       message: The backend amqp needs fence_virt_amqp and fence_virt_amqp_password.
+    - about: power devices
+      holds: >-
+        {{ fence_virt_devices | selectattr('is_present') | rejectattr('host', 'in', fence_virt_hosts) | length == 0
+           and (fence_virt_backend != 'libvirt' or not fence_virt_power) }}
+      message: A power device needs the backend corosync or amqp, and its host must be in fence_virt_hosts.
+    - about: passwords of power devices
+      holds: "{{ not fence_virt_secret_options and fence_virt_devices | selectattr('is_present') | rejectattr('has_password') | length == 0 }}"
+      message: Put the password of each power device into fence_virt_power_passwords.HOST.AGENT, and no secret into its options.
 
 - name: Install the packages
   ansible.builtin.import_tasks: packages.yml
@@ -41,6 +49,10 @@
 
     - name: Set up the groups
       ansible.builtin.import_tasks: groups.yml
+
+    - name: Set up the power devices of the other hosts
+      ansible.builtin.import_tasks: power.yml
+      when: fence_virt_peer_devices | length > 0
 
     - name: Verify the result
       ansible.builtin.import_tasks: status.yml

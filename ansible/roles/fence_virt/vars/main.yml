@@ -23,3 +23,24 @@ fence_virt_packages: >-
      + (['fence-virt-agent'] if fence_virt_own else []) }}
 fence_virt_package_suffix: "{{ '_*.deb' if ansible_facts.os_family == 'Debian' else '-[0-9]*.rpm' }}"
 fence_virt_dry_run: "{{ ['--dry-run'] if ansible_check_mode else [] }}"
+fence_virt_devices: >-
+  {%- set result = [] -%}
+  {%- for device in fence_virt_power -%}
+    {%- set is_present = device.state | default('present') == 'present' -%}
+    {%- set options = device.options | default({}) -%}
+    {%- set words = (['--may-power-off'] if device.may_power_off | default(false) | bool else [])
+                    + (['--probe=' ~ device.probe] if device.probe is defined else []) + [device.agent] -%}
+    {%- for name, value in options.items() -%}
+      {{- words.append(name ~ '=' ~ (value | int if value is boolean else value)) or '' -}}
+    {%- endfor -%}
+    {{- result.append({
+          'host': device.host, 'node': device.node | default(device.host) | string, 'agent': device.agent, 'is_present': is_present,
+          'has_password': device.agent in (fence_virt_power_passwords | default({})).get(device.host, {}),
+          'words': words + [device.password_option | default('password') ~ '=-'] if is_present else ['--remove', device.agent]}) or '' -}}
+  {%- endfor -%}
+  {{- result -}}
+fence_virt_peer_devices: "{{ fence_virt_devices | rejectattr('host', 'eq', inventory_hostname) }}"
+# The options that fence-virtctl refuses on its command line.
+fence_virt_secret_options: >-
+  {{ fence_virt_power | map(attribute='options', default={}) | map('list') | flatten
+     | select('search', '(?i)pass|secret|token|community|key|[-_]kg') | reject('search', 'script|file|path') }}
