@@ -6,7 +6,7 @@
     stdin: "{{ fence_virt_power_passwords[fence_virt_device.host][fence_virt_device.agent] if fence_virt_device.is_present else omit }}"
   register: fence_virt_applied
   changed_when: >-
-    (fence_virt_applied.stdout | from_json).changed if fence_virt_applied.rc == 0 else ansible_check_mode
+    fence_virt_applied.rc == 0 and (fence_virt_applied.stdout | from_json).changed or fence_virt_applied.rc != 0 and ansible_check_mode
   failed_when: false
   check_mode: false
   no_log: true
