@@ -29,7 +29,7 @@ static void describe_problem(const PeerDevice *device, char *text, size_t size) 
                         "fenced-power gave no result; see journalctl -u 'fence-virt-power@*', and run: systemctl start fence-virt-power.socket");
         else if (is_disabled(state_of(device), device->reply.digest))
                 (void) snprintf(text, size,
-                        "it said \"off\" while %s was up, and is not used. Repair it, and repeat the command that set it up: fence-virtctl host %s power AGENT OPTION...",
+                        "it said \"off\" while %s was up, and is not used. Repair it, and repeat the command \"fence-virtctl host %s power\" with its agent and options",
                         name, name);
         else if (!peer_system_uuid(p)[0])
                 (void) snprintf(text, size,
@@ -99,7 +99,11 @@ size_t peer_device_health(const Peer *p, DeviceHealth ret[static POWER_DEVICES_M
         return n;
 }
 
+/* NULL while an "off" is on its way to become evidence. */
 static const char *why_no_device(const Peer *p) {
+        for (const PeerDevice *device = p->devices; device < p->devices + POWER_DEVICES_MAX; device++)
+                if (state_of(device)->found_off)
+                        return NULL;
         for (const PeerDevice *device = p->devices; device < p->devices + POWER_DEVICES_MAX; device++)
                 if (is_usable(device) && device->reply.power == DEVICE_UNKNOWN && device->reply.message[0])
                         return device->reply.message;
