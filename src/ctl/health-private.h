@@ -46,10 +46,6 @@ typedef struct HealthStorage {
         size_t n_texts;
 } HealthStorage;
 
-static inline bool streq(const char *a, const char *b) {
-        return strcmp(a, b) == 0;
-}
-
 /* health-bus.c */
 
 void bus_reply_done(BusReply *r);

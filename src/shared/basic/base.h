@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Basic macros, clocks and cleanup helpers. A variable with a cleanup attribute owns its value; TAKE() moves it. */
+/* Basic macros, clocks, strings, arrays and cleanup helpers. A variable with a cleanup attribute owns its value; TAKE() moves it. */
 
 #include <errno.h>
 #include <stdbool.h>
@@ -53,8 +53,36 @@ static inline uint64_t now_boottime(void) {
         return clock_usec(CLOCK_BOOTTIME);
 }
 
+static inline bool streq(const char *a, const char *b) {
+        return strcmp(a, b) == 0;
+}
+
+/* libvirt writes UUIDs in lower case; operators and engines may not. */
+static inline bool uuid_equal(const char *a, const char *b) {
+        return strcasecmp(a, b) == 0;
+}
+
 static inline bool starts_with(const char *text, const char *prefix) {
         return strncmp(text, prefix, strlen(prefix)) == 0;
+}
+
+/* Truncates what does not fit. */
+static inline void copy_string_sized(char *buffer, size_t size, const char *text) {
+        size_t n = strnlen(text, size - 1);
+
+        memmove(buffer, text, n);
+        buffer[n] = '\0';
+}
+
+/* The same into an array. The compiler rejects a pointer. */
+#define COPY_STRING(array, text) copy_string_sized((array), ELEMENTSOF(array), (text))
+
+/* Makes room for one more element after n, in an array that only this function has allocated. Returns the array, or NULL without
+ * freeing it. */
+static inline void *array_grow(void *array, size_t n, size_t element_size) {
+        bool is_full = (n & (n - 1)) == 0;
+
+        return is_full ? reallocarray(array, 2 * n + 1, element_size) : array;
 }
 
 static inline void freep(void *p) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* 64-bit FNV-1a. It detects mistakes, not attacks. Peers exchange these hashes, so the function never changes. */
+/* FNV-1a. It detects mistakes, not attacks. Peers exchange these hashes, so the functions never change. */
 
 #include "base.h"
 
@@ -10,5 +10,13 @@
 static inline uint64_t hash64_add(uint64_t hash, const char *text) {
         for (; *text; text++)
                 hash = (hash ^ (uint8_t) *text) * UINT64_C(1099511628211);
+        return hash;
+}
+
+#define HASH32_INIT UINT32_C(2166136261)
+
+static inline uint32_t hash32_add(uint32_t hash, const char *text) {
+        for (; *text; text++)
+                hash = (hash ^ (uint8_t) *text) * UINT32_C(16777619);
         return hash;
 }
