@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "storage/storage.h"
+#include "ellipsize.h"
 #include "storage/search.h"
 #include "wire.h"
 #include "xml.h"
@@ -96,8 +97,8 @@ static void explain(
                 while ((*source & 0xc0) == 0x80) /* skip UTF-8 continuation bytes */
                         source++;
         }
-        (void) snprintf(ret, STORAGE_WHY_SIZE, "its %s %.16s%s%s%s%s %s", device->name, name,
-                n > 0 ? " (" : "", dots, source, n > 0 ? ")" : "", d->search.why);
+        ellipsize(ret, STORAGE_WHY_SIZE, "its %s %.16s%s%s%s%s %s", device->name, name, n > 0 ? " (" : "",
+                dots, source, n > 0 ? ")" : "", d->search.why);
 }
 
 /* Checks disks, shared host directories and passed-through SCSI devices. libvirt knows nothing about disks behind other
