@@ -4,7 +4,7 @@
 /* Finds the entries of the configuration that match the parts of a request. The executor decides; these show where to look. */
 
 #include "group-file.h"
-#include "policy/never-list.h"
+#include "policy/settings.h"
 
 typedef struct Citation {
         char *subject; /* the part of the request that the line is about */

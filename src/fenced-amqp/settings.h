@@ -3,7 +3,7 @@
 
 /* Parses amqp.conf: the broker's address and the login. */
 
-#include "secret.h"
+#include "secret-file.h"
 
 typedef struct Settings {
         char *url; /* "amqps://HOST[:PORT][/VHOST]" */

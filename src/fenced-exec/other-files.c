@@ -5,7 +5,7 @@
 #include "file-io.h"
 #include "log.h"
 #include "names.h"
-#include "policy/backend-detect.h"
+#include "policy/settings.h"
 #include "secret-file.h"
 #include "text-file.h"
 

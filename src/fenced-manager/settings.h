@@ -3,7 +3,7 @@
 
 /* Parses manager.conf: the engine's address and the logins. */
 
-#include "secret.h"
+#include "secret-file.h"
 
 /* A user of the engine. */
 typedef struct Login {

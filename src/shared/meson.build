@@ -6,8 +6,8 @@ shared_inc = [include_directories('.', 'audit', 'basic', 'conf', 'ipc', 'protoco
 shared_dep = declare_dependency(include_directories: shared_inc, link_with: static_library('shared',
         'basic/ellipsize.c',
         'basic/file-io.c', 'basic/log.c', 'basic/rtnetlink.c', 'basic/subprocess.c', 'basic/text-file.c', 'basic/token-bucket.c', 'basic/unix-connect.c', 'basic/utf8.c',
-        'conf/conf.c', 'conf/conf-file.c', 'conf/conf-list.c', 'conf/conf-value.c',
-        'conf/corosync-conf.c', 'conf/labels.c', 'conf/secret.c', 'conf/secret-file.c', 'conf/suggestion.c', 'conf/system-uuid.c',
+        'conf/conf.c', 'conf/conf-file.c', 'conf/conf-list.c',
+        'conf/corosync-conf.c', 'conf/labels.c', 'conf/secret-file.c', 'conf/suggestion.c', 'conf/system-uuid.c',
         'ipc/host-command.c', 'ipc/ipc.c', 'ipc/node-number.c',
         'protocol/action.c', 'protocol/wire.c',
         'virt/agent-run.c', 'virt/forbidden-options.c', 'virt/power-conf.c',
@@ -18,7 +18,7 @@ libauth = static_library('auth', 'protocol/auth.c', 'protocol/auth-fx2.c', 'prot
 auth_dep = declare_dependency(link_with: libauth, dependencies: [shared_dep, libcrypto])
 
 audit_dep = declare_dependency(dependencies: shared_dep, link_with: static_library('audit',
-        'audit/audit.c', 'audit/fence-request.c', 'audit/journal.c', 'worker/completed-request.c', 'worker/intent-log.c', 'worker/outcome.c', dependencies: shared_dep))
+        'audit/audit.c', 'audit/fence-request.c', 'worker/completed-request.c', 'worker/intent-log.c', 'worker/outcome.c', dependencies: shared_dep))
 
 job_dep = declare_dependency(dependencies: audit_dep, link_with: static_library('job',
         'worker/fence-record.c', 'worker/job.c', 'worker/job-wait.c', 'worker/remote-operation.c', 'worker/serve.c', 'worker/serve-socket.c', dependencies: shared_dep))
@@ -28,8 +28,8 @@ if not want_host
 endif
 
 policy_dep = declare_dependency(dependencies: audit_dep, link_with: static_library('policy',
-        'policy/backend-detect.c', 'policy/declaration.c', 'policy/fence-limit.c', 'policy/limits.c', 'policy/never-list.c', 'policy/policy-file.c',
-        'policy/policy-report.c', 'policy/policy.c', 'policy/requester.c', 'policy/settings.c', dependencies: audit_dep))
+        'policy/declaration.c', 'policy/fence-limit.c', 'policy/limits.c', 'policy/policy-file.c',
+        'policy/policy.c', 'policy/requester.c', 'policy/settings.c', dependencies: audit_dep))
 
 xml_dep = declare_dependency(dependencies: libxml2, link_with: static_library('xml', 'basic/xml.c', 'virt/labels-xml.c',
         dependencies: [shared_dep, libxml2]))

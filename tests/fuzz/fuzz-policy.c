@@ -8,8 +8,8 @@
 #include <string.h>
 
 #include "log.h"
-#include "policy/never-list.h"
 #include "policy/policy-data.h"
+#include "policy/settings.h"
 #include "wire.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())

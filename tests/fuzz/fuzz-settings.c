@@ -5,7 +5,6 @@
 
 #include "channels-conf.h"
 #include "fuzz-file.h"
-#include "policy/backend-detect.h"
 #include "policy/settings.h"
 
 static void check_result(int r, const ConfError *e) {

@@ -4,7 +4,7 @@
 /* The extension field with which a host describes its groups to a peer (docs/peer-protocol.md). No I/O. */
 
 #include "peers/message.h"
-#include "policy/policy-report.h"
+#include "policy/policy.h"
 
 typedef struct GroupDigest {
         uint32_t name; /* group_name_hash() */

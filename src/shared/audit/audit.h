@@ -69,3 +69,29 @@ DEFINE_CLEANUP(Audit *, audit_free)
 enum { AUDIT_BURST = 10, AUDIT_REASONS_MAX = 32 };
 #define AUDIT_INTERVAL_USEC (10 * USEC_PER_SEC)
 void audit_write(Audit *a, const AuditRecord *r, uint64_t now_usec);
+
+/* MESSAGE_ID per kind of decision; data/fence-virt.catalog tells the operator what to do. */
+#define MESSAGE_ID_DONE       "66d7d859dbe0d4bdf932c108238ad001"
+#define MESSAGE_ID_FAILED     "66d7d859dbe0d4bdf932c108238ad002"
+#define MESSAGE_ID_DENIED     "66d7d859dbe0d4bdf932c108238ad003"
+#define MESSAGE_ID_REFUSED    "66d7d859dbe0d4bdf932c108238ad004"
+#define MESSAGE_ID_CANCELLED  "66d7d859dbe0d4bdf932c108238ad005"
+#define MESSAGE_ID_STORM      "66d7d859dbe0d4bdf932c108238ad006"
+#define MESSAGE_ID_HOST_POWER "66d7d859dbe0d4bdf932c108238ad007"
+
+/* Sends records to journald (https://systemd.io/JOURNAL_NATIVE_PROTOCOL). sd_journal_sendv() would block while journald
+ * hangs, and so delay fencing. */
+typedef struct Journal Journal;
+
+#define JOURNAL_SOCKET_PATH "/run/systemd/journal/socket"
+
+int journal_new(const char *socket_path, Journal **ret);
+Journal *journal_free(Journal *j);
+DEFINE_CLEANUP(Journal *, journal_free)
+
+/* Sends 1 to JOURNAL_FIELDS_MAX "NAME=value" fields without newlines (else -EINVAL). userdata is the Journal. Returns
+ * the error of sendmsg(2); -EAGAIN if journald did not read within JOURNAL_TIMEOUT_USEC, after which calls do not block
+ * until it reads again. */
+enum { JOURNAL_FIELDS_MAX = 32 };
+#define JOURNAL_TIMEOUT_USEC (100 * USEC_PER_MSEC)
+int journal_send(const struct iovec *fields, int n, void *userdata);

@@ -3,10 +3,248 @@
 #include "policy/settings.h"
 #include "names.h"
 #include "outage-protocol.h"
+#include "policy/policy-data.h"
 
-#include <string.h>
+#include <glob.h>
+#include <stdio.h>
 
 enum { URIS_MAX = 16, WORKERS_MIN = 2, WORKERS_MAX = 64 };
+
+static const char *const backend_names[_BACKEND_KIND_MAX] = {
+        [BACKEND_AUTO] = "auto",
+        [BACKEND_RHEVM] = "rhevm",
+        [BACKEND_OVIRT] = "ovirt",
+        [BACKEND_CLUSTER] = "cluster",
+        [BACKEND_AMQP] = "amqp",
+        [BACKEND_DELEGATE] = "delegate",
+        [BACKEND_LIBVIRT] = "libvirt",
+};
+
+/* The first match wins. An oVirt engine locks libvirt and restarts guests that were stopped behind its back, so its
+ * backends come first. The later rules match only what an administrator has set up deliberately. */
+static const struct DetectionRule {
+        BackendKind backend;
+        const char *path; /* a glob that must match a file */
+        const char *os[2]; /* or os-release has these lines, with or without quotes */
+        const char *why;
+} rules[] = {
+        { BACKEND_RHEVM, "/etc/rhev-hypervisor-release", {}, "this host is RHEV-H" },
+        { BACKEND_RHEVM, NULL, { "ID=rhel", "VARIANT_ID=ovirt-node" }, "this host is RHVH" },
+        { BACKEND_RHEVM, NULL, { "VARIANT=Red Hat Virtualization Host" }, "this host is RHVH" },
+        { BACKEND_OVIRT, "/etc/ovirt-node-*-release", {}, "this host is an oVirt Node" },
+        { BACKEND_OVIRT, NULL, { "VARIANT_ID=ovirt-node" }, "this host is an oVirt Node" },
+        { BACKEND_OVIRT, "/etc/vdsm/vdsm.id", {}, "an oVirt engine manages this host" },
+        { BACKEND_OVIRT, MANAGER_CONF, {}, MANAGER_CONF " exists" },
+        { BACKEND_CLUSTER, CLUSTER_SOCKET_PATH, {}, "fence-virt-cluster.socket is active" },
+        /* A stopped socket does not turn a cluster into a single host. */
+        { BACKEND_CLUSTER, "/etc/systemd/system/*.wants/fence-virt-cluster.socket", {},
+                "fence-virt-cluster.socket is enabled" },
+        { BACKEND_AMQP, AMQP_CONF, {}, AMQP_CONF " exists" },
+        { BACKEND_DELEGATE, DELEGATE_CONF, {}, DELEGATE_CONF " exists" },
+};
+
+const char *backend_kind_name(BackendKind c) {
+        return backend_names[c];
+}
+
+int backend_kind_parse(const char *value, void *target, const char **reason) {
+        for (size_t i = 0; i < ELEMENTSOF(backend_names); i++)
+                if (strcmp(value, backend_names[i]) == 0) {
+                        *(BackendKind *) target = (BackendKind) i;
+                        return 0;
+                }
+        *reason = "expected auto, rhevm, ovirt, cluster, amqp, delegate or libvirt";
+        return -EINVAL;
+}
+
+const char *backend_kind_missing_feature(BackendKind c) {
+        static const char *const missing[_BACKEND_KIND_MAX] = {
+                [BACKEND_RHEVM] = HAVE_OVIRT ? NULL : "ovirt",
+                [BACKEND_OVIRT] = HAVE_OVIRT ? NULL : "ovirt",
+                [BACKEND_CLUSTER] = HAVE_COROSYNC ? NULL : "corosync",
+                [BACKEND_AMQP] = HAVE_AMQP ? NULL : "amqp",
+                [BACKEND_DELEGATE] = HAVE_DELEGATE ? NULL : "delegate",
+        };
+
+        return missing[c];
+}
+
+bool backend_kind_is_remote(BackendKind c) {
+        return c == BACKEND_RHEVM || c == BACKEND_OVIRT || c == BACKEND_DELEGATE;
+}
+
+bool backend_kind_has_peers(BackendKind c) {
+        return c == BACKEND_CLUSTER || c == BACKEND_AMQP;
+}
+
+static bool exists(const char *root, const char *pattern) {
+        char path[4096];
+        glob_t found;
+
+        (void) snprintf(path, sizeof(path), "%s%s", root, pattern);
+        if (glob(path, GLOB_NOSORT, NULL, &found) != 0)
+                return false;
+        globfree(&found);
+        return true;
+}
+
+static bool is_line(const char *line, const char *wanted) {
+        for (; *line && *line != '\n'; line++)
+                if (*line != '"' && *line != '\'' && *line != *wanted++)
+                        return false;
+        return *wanted == '\0';
+}
+
+static bool os_release_has(const char *root, const char *wanted) {
+        char path[4096], line[1024];
+        bool found = false;
+
+        (void) snprintf(path, sizeof(path), "%s/etc/os-release", root);
+        FILE *f = fopen(path, "re");
+        if (!f)
+                return false;
+        while (!found && fgets(line, sizeof(line), f))
+                found = is_line(line, wanted);
+        (void) fclose(f);
+        return found;
+}
+
+static bool rule_matches(const struct DetectionRule *c, const char *root) {
+        if (c->path)
+                return exists(root, c->path);
+        for (size_t i = 0; i < ELEMENTSOF(c->os) && c->os[i]; i++)
+                if (!os_release_has(root, c->os[i]))
+                        return false;
+        return true;
+}
+
+BackendKind backend_kind_detect(const char *root, bool only_host, const char **ret_why) {
+        for (size_t i = 0; i < ELEMENTSOF(rules); i++)
+                if (!(backend_kind_has_peers(rules[i].backend) && only_host) &&
+                        rule_matches(&rules[i], root)) {
+                        *ret_why = rules[i].why;
+                        return rules[i].backend;
+                }
+        *ret_why = only_host ? "of OnlyHost=yes" : "nothing else is set up";
+        return BACKEND_LIBVIRT;
+}
+
+bool backend_kind_fits(BackendKind c, const char *root) {
+        for (size_t i = 0; c == BACKEND_RHEVM && i < ELEMENTSOF(rules); i++)
+                if (rules[i].backend == c && rule_matches(&rules[i], root))
+                        return true;
+        return c != BACKEND_RHEVM;
+}
+
+typedef struct NeverWarnings {
+        const char *lost, *other; /* lost: a protection may have been lost */
+} NeverWarnings;
+
+/* "# text" is a comment in every syntax. "; db1" may be meant as a separator, and "#1" as a name. */
+static bool is_certain_comment(const char *comment) {
+        return *comment == '#' && strchr(" \t", comment[strspn(comment, "#")]);
+}
+
+static int add_never_entries(ConfListReader *list, char *word, NeverList *l, const char **reason) {
+        int r = 0;
+
+        while (r >= 0 && conf_list_next(list, word)) {
+                r = policy_check_member_word(word, reason);
+                if (r >= 0 && l->entries.n >= POLICY_ENTRIES_MAX) {
+                        *reason = "there are more than 65536 entries";
+                        r = -E2BIG;
+                }
+                if (r >= 0)
+                        r = conf_list_add(&l->entries, word);
+                if (r >= 0)
+                        r = conf_words_add(&l->entry_words, &l->origin, list, word);
+        }
+        return r;
+}
+
+/* The old reading refused commas. Words without special characters are entries already, or part of a quoted name. */
+static int add_never_aliases(const char *line, const char *comment, char *word, NeverList *l, NeverWarnings *w) {
+        ConfListReader old = { .next = line, .literal = true };
+        int r = 0;
+
+        while (r >= 0 && conf_list_next(&old, word)) {
+                bool in_comment = comment && old.start >= comment;
+
+                if (in_comment && is_certain_comment(comment)) {
+                        if (old.start > comment)
+                                w->lost = "the comment protects nothing, but version 0.1.0 protected the "
+                                          "names in it; list any such name before the #, and move the "
+                                          "comment to a line of its own";
+                } else if (in_comment || (conf_list_needs_quotes(word) && !strchr(word, ','))) {
+                        r = conf_list_add(&l->aliases, word);
+                        if (r >= 0)
+                                r = conf_words_add(&l->alias_words, &l->origin, &old, word);
+                }
+        }
+        if (comment && !is_certain_comment(comment))
+                w->other = "the text after ; or # may be names rather than a comment, so they are protected "
+                           "too; move a comment to a line of its own, and separate names by spaces";
+        return r;
+}
+
+static int parse_never_line(const char *line, char *word, NeverList *l, NeverWarnings *w, const char **reason) {
+        ConfListReader list = { .next = line };
+        size_t n = l->entries.n;
+
+        int r = add_never_entries(&list, word, l, reason);
+        if (r == -EINVAL && !strchr(line, ',')) {
+                conf_list_truncate(&l->entries, n);
+                conf_words_truncate(&l->entry_words, n);
+                w->other = "this is not a valid list, so only spaces separate its words";
+                return add_never_entries(&(ConfListReader){ .next = line, .literal = true }, word, l, reason);
+        }
+        if (list.doubt)
+                w->other = list.doubt;
+        return r < 0 ? r : add_never_aliases(line, list.comment, word, l, w);
+}
+
+int never_list_parse(const char *value, void *target, const char **reason) {
+        _cleanup_free_ char *copy = strdup(value), *word = strdup(value);
+        int r = copy && word ? 0 : -ENOMEM;
+        NeverList *l = target;
+        NeverWarnings w = {};
+
+        l->origin.value = copy;
+        if (!*value)
+                never_list_done(l);
+        for (char *rest = copy; r >= 0 && rest;)
+                r = parse_never_line(strsep(&rest, "\n"), word, l, &w, reason);
+        l->origin.value = NULL;
+        if (r < 0)
+                return r;
+        *reason = w.lost ? w.lost : w.other;
+        return *reason ? CONF_WARNING : 0;
+}
+
+void never_list_find(const NeverList *l, const PolicyDomain *domain,
+        void (*each)(const ConfWord *word, void *userdata), void *userdata) {
+        bool (*const tests[][2])(const char *word, const PolicyDomain *domain) = {
+                { policy_word_matches, policy_alias_matches },
+                { policy_label_may_match, policy_label_may_match },
+        };
+        const ConfWords *const lists[] = { &l->entry_words, &l->alias_words };
+        bool found = false;
+
+        for (size_t pass = 0; pass < ELEMENTSOF(tests) && !found; pass++)
+                for (size_t k = 0; k < ELEMENTSOF(lists); k++)
+                        for (size_t i = 0; i < lists[k]->n; i++)
+                                if (tests[pass][k](lists[k]->list[i].text, domain)) {
+                                        each(&lists[k]->list[i], userdata);
+                                        found = true;
+                                }
+}
+
+void never_list_done(NeverList *l) {
+        conf_words_truncate(&l->entry_words, 0);
+        conf_words_truncate(&l->alias_words, 0);
+        conf_list_done(&l->entries);
+        conf_list_done(&l->aliases);
+}
 
 static int refuse(const char **reason, const char *what_to_write) {
         *reason = what_to_write;

@@ -3,13 +3,64 @@
 
 /* Parses /etc/fence-virt/fence-virt.conf and fence-virt.conf.d/NAME.conf. See fence-virt.conf(5) for the defaults. */
 
+#include "conf-list.h"
 #include "conf.h"
-#include "policy/backend-detect.h"
 #include "policy/fence-limit.h"
 #include "policy/limits.h"
-#include "policy/never-list.h"
 #include "policy/policy.h"
 #include "wire.h"
+
+/* Backend= selects the domains that guests can fence. */
+typedef enum BackendKind {
+        BACKEND_AUTO, /* until settings_choose_backend() */
+        BACKEND_RHEVM, /* the domains of a RHEV or RHV manager */
+        BACKEND_OVIRT, /* the domains of an oVirt engine */
+        BACKEND_CLUSTER, /* those on this host and the other nodes in corosync.conf */
+        BACKEND_AMQP, /* those on this host and the others in [Amqp] Hosts= */
+        BACKEND_DELEGATE, /* those in delegate.conf, through fence agents */
+        BACKEND_LIBVIRT, /* those on this host */
+        _BACKEND_KIND_MAX,
+} BackendKind;
+
+const char *backend_kind_name(BackendKind c);
+
+/* A ConfParser for a BackendKind. */
+int backend_kind_parse(const char *value, void *target, const char **reason);
+
+/* True if an external system executes all requests, and the local libvirt only identifies requesters. */
+bool backend_kind_is_remote(BackendKind c);
+/* True if peer hosts execute requests for their own domains. */
+bool backend_kind_has_peers(BackendKind c);
+
+/* The first backend that this host is set up for. root: "", or a test's root directory. only_host: no other host runs
+ * this host's guests. *ret_why is static. */
+BackendKind backend_kind_detect(const char *root, bool only_host, const char **ret_why);
+
+/* rhevm is valid only on RHEV and RHV hosts. */
+bool backend_kind_fits(BackendKind c, const char *root);
+
+/* The meson feature that this backend needs and this build lacks, or NULL. */
+const char *backend_kind_missing_feature(BackendKind c);
+
+/* Version 0.1.0 split Never= at spaces and knew neither quotes nor comments, and an upgrade must not remove a
+ * protection without a message. Where the two readings differ, the old one therefore stays in force too, or there is a
+ * warning. */
+typedef struct NeverList {
+        ConfOrigin origin;
+        ConfList entries;
+        ConfList aliases; /* the words of the old reading that stay protected */
+        ConfWords entry_words, alias_words; /* the same with their lines, if the ConfItem has CONF_LOCATED */
+} NeverList;
+
+/* A ConfParser for a NeverList. An empty value resets it. */
+int never_list_parse(const char *value, void *target, const char **reason);
+
+/* Calls `each` for the words because of which policy_protects() is true: those that name the domain or, if there are none, the
+ * labels that it may have. */
+void never_list_find(const NeverList *l, const PolicyDomain *domain,
+        void (*each)(const ConfWord *word, void *userdata), void *userdata);
+
+void never_list_done(NeverList *l);
 
 typedef struct Settings {
         BackendKind backend; /* [Executor] Backend= */
@@ -53,7 +104,7 @@ typedef struct Rules {
  * sets *ret_error. */
 int settings_load(const char *conf_path, const char *dropin_dir, Settings **ret, ConfError *ret_error);
 
-/* Resolves Backend=auto; root as in backend-detect.h. -EBADMSG if the configured backend is not valid on this host. */
+/* Resolves Backend=auto; root as for backend_kind_detect(). -EBADMSG if the configured backend is not valid on this host. */
 int settings_choose_backend(Settings *s, const char *root, const char *conf_path, ConfError *ret_error);
 
 /* Both of these for a configuration directory. */

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "audit.h"
-#include "catalog-ids.h"
 #include "log.h"
 #include "wire.h"
 

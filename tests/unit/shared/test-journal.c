@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "journal.h"
+#include "audit.h"
 #include "scratch.h"
 
 #include <sys/socket.h>

@@ -2,9 +2,9 @@
 
 /* What Members=, Sources= and Never= mean as people type them, and as earlier versions read them. */
 
-#include "policy/never-list.h"
 #include "policy/policy-data.h"
-#include "policy/policy-report.h"
+#include "policy/policy.h"
+#include "policy/settings.h"
 #include "scratch.h"
 
 #include "log.h"
