@@ -18,28 +18,28 @@ enum {
 };
 
 /* Rate limit state for one reason. */
-typedef struct Limit {
+typedef struct ReasonLimit {
         char reason[REASON_SIZE];
         uint64_t since_usec;
         unsigned n;
         uint64_t suppressed;
-} Limit;
+} ReasonLimit;
 
 struct Audit {
         AuditSink sink;
         void *userdata;
         Journal *journal; /* NULL: the caller gave a sink */
         uint64_t lost;
-        Limit limits[AUDIT_REASONS_MAX + 1]; /* the first is for all other reasons */
+        ReasonLimit limits[AUDIT_REASONS_MAX + 1]; /* the first is for all other reasons */
 };
 
 /* A record under construction. */
-typedef struct Fields {
+typedef struct JournalFields {
         struct iovec iov[FIELDS_MAX];
         int n;
         size_t used;
         char text[FIELDS_MAX * (NAME_MAX_SIZE + AUDIT_VALUE_MAX) + AUDIT_REASON_MAX + MESSAGE_MAX];
-} Fields;
+} JournalFields;
 
 static const struct {
         const char *message_id;
@@ -91,7 +91,7 @@ _printf_(3, 4) static void append(char *s, size_t size, const char *format, ...)
         va_end(ap);
 }
 
-static void add(Fields *f, const char *name, const char *value, size_t maximum) {
+static void add_field(JournalFields *f, const char *name, const char *value, size_t maximum) {
         char *field = f->text + f->used;
         size_t n_name = strlen(name) + 1, n = n_name + strnlen(value, maximum);
 
@@ -103,17 +103,17 @@ static void add(Fields *f, const char *name, const char *value, size_t maximum) 
         f->used += n;
 }
 
-static void add_text(Fields *f, const char *name, const char *value) {
+static void add_text(JournalFields *f, const char *name, const char *value) {
         if (is_given(value))
-                add(f, name, value, AUDIT_VALUE_MAX);
+                add_field(f, name, value, AUDIT_VALUE_MAX);
 }
 
-static void add_number(Fields *f, const char *name, uint64_t value) {
+static void add_number(JournalFields *f, const char *name, uint64_t value) {
         char text[24];
 
         (void) snprintf(text, sizeof(text), "%llu", (unsigned long long) value);
         if (value > 0)
-                add(f, name, text, sizeof(text));
+                add_field(f, name, text, sizeof(text));
 }
 
 void audit_id_text(const uint8_t id[static 16], char ret[static AUDIT_ID_SIZE]) {
@@ -121,13 +121,13 @@ void audit_id_text(const uint8_t id[static 16], char ret[static AUDIT_ID_SIZE]) 
                 (void) snprintf(ret + 2 * i, 3, "%02x", id[i]);
 }
 
-static void add_request_id(Fields *f, const uint8_t id[static 16]) {
+static void add_request_id(JournalFields *f, const uint8_t id[static 16]) {
         static const uint8_t none[16] = {};
         char text[AUDIT_ID_SIZE];
 
         audit_id_text(id, text);
         if (memcmp(id, none, sizeof(none)) != 0)
-                add(f, "FENCE_REQUEST_ID", text, sizeof(text));
+                add_field(f, "FENCE_REQUEST_ID", text, sizeof(text));
 }
 
 static void append_part(char *s, const char **separator, const char *label, const char *value) {
@@ -183,7 +183,7 @@ static void compose_host_power(const AuditRecord *r, char ret[static MESSAGE_MAX
                 append(ret, MESSAGE_MAX, ", for a test by the operator");
 }
 
-static void fill(const AuditRecord *r, uint64_t suppressed, uint64_t lost, Fields *f) {
+static void fill(const AuditRecord *r, uint64_t suppressed, uint64_t lost, JournalFields *f) {
         char message[MESSAGE_MAX], priority[2] = "";
         Action action;
         bool power = is_given(r->action) && action_from_string(r->action, &action) == 0 &&
@@ -197,9 +197,9 @@ static void fill(const AuditRecord *r, uint64_t suppressed, uint64_t lost, Field
                 (char) ('0' + (power ? kinds[r->kind].priority_of_power_change : kinds[r->kind].priority));
         f->n = 0;
         f->used = 0;
-        add(f, "MESSAGE", message, MESSAGE_MAX);
+        add_field(f, "MESSAGE", message, MESSAGE_MAX);
         add_text(f, "MESSAGE_ID", kinds[r->kind].message_id);
-        add(f, "PRIORITY", priority, sizeof(priority) - 1);
+        add_field(f, "PRIORITY", priority, sizeof(priority) - 1);
         add_text(f, "SYSLOG_IDENTIFIER", "fence-virt");
         add_request_id(f, r->request_id);
         add_text(f, "FENCE_LISTENER", r->listener);
@@ -215,7 +215,7 @@ static void fill(const AuditRecord *r, uint64_t suppressed, uint64_t lost, Field
         add_text(f, "FENCE_TARGET_UUID", r->target_uuid);
         add_text(f, "FENCE_DECISION", r->decision);
         if (is_given(r->reason))
-                add(f, "FENCE_REASON", r->reason, AUDIT_REASON_MAX);
+                add_field(f, "FENCE_REASON", r->reason, AUDIT_REASON_MAX);
         add_text(f, "FENCE_RESULT", r->result);
         add_text(f, "FENCE_BACKEND", r->backend);
         add_text(f, "FENCE_PROOF", r->proof);
@@ -227,13 +227,13 @@ static void fill(const AuditRecord *r, uint64_t suppressed, uint64_t lost, Field
 }
 
 /* Each reason gets its own rate limit while slots are free; the rest share the first slot. */
-static Limit *limit_of(Audit *a, const char *reason, uint64_t now_usec) {
-        Limit *unused = NULL;
+static ReasonLimit *limit_of(Audit *a, const char *reason, uint64_t now_usec) {
+        ReasonLimit *unused = NULL;
         char key[REASON_SIZE];
 
         (void) snprintf(key, sizeof(key), "%s", is_given(reason) ? reason : "");
         for (size_t i = 1; i < ELEMENTSOF(a->limits); i++) {
-                Limit *l = a->limits + i;
+                ReasonLimit *l = a->limits + i;
 
                 if (l->n > 0 && strcmp(l->reason, key) == 0)
                         return l;
@@ -242,12 +242,12 @@ static Limit *limit_of(Audit *a, const char *reason, uint64_t now_usec) {
         }
         if (!unused)
                 return a->limits;
-        *unused = (Limit){ .since_usec = now_usec };
+        *unused = (ReasonLimit){ .since_usec = now_usec };
         memcpy(unused->reason, key, sizeof(key));
         return unused;
 }
 
-static bool admit(Limit *l, uint64_t now_usec) {
+static bool admit(ReasonLimit *l, uint64_t now_usec) {
         if (now_usec - l->since_usec >= AUDIT_INTERVAL_USEC) {
                 l->since_usec = now_usec;
                 l->n = 0;
@@ -261,8 +261,9 @@ static bool admit(Limit *l, uint64_t now_usec) {
 }
 
 void audit_write(Audit *a, const AuditRecord *r, uint64_t now_usec) {
-        Limit *limit = r->kind == AUDIT_REFUSED || r->unproven ? limit_of(a, r->reason, now_usec) : NULL;
-        Fields f;
+        ReasonLimit *limit =
+                r->kind == AUDIT_REFUSED || r->unproven ? limit_of(a, r->reason, now_usec) : NULL;
+        JournalFields f;
 
         if (limit && !admit(limit, now_usec))
                 return;

@@ -4,7 +4,6 @@
 #include "utf8.h"
 
 #include <ctype.h>
-#include <string.h>
 
 typedef struct Quotes {
         const char *open, *close;
@@ -116,15 +115,11 @@ bool conf_list_next(ConfListReader *r, char *ret_word) {
 }
 
 int conf_list_add(ConfList *l, const char *word) {
-        if (l->n + 2 > l->allocated) {
-                size_t allocated = 2 * l->allocated + 8;
-                char **words = reallocarray(l->words, allocated, sizeof(*words));
+        char **words = array_grow(l->words, l->n + 1, sizeof(*words)); /* the NULL counts, too */
 
-                if (!words)
-                        return -ENOMEM;
-                l->words = words;
-                l->allocated = allocated;
-        }
+        if (!words)
+                return -ENOMEM;
+        l->words = words;
         l->words[l->n] = strdup(word);
         if (!l->words[l->n])
                 return -ENOMEM;
@@ -151,13 +146,10 @@ int conf_words_add(
         ConfWords *words, const ConfOrigin *origin, const ConfListReader *reader, const char *word) {
         if (!origin->positions)
                 return 0;
-        if ((words->n & (words->n - 1)) == 0) { /* doubles at each power of two */
-                ConfWord *list = reallocarray(words->list, 2 * words->n + 1, sizeof(*list));
-
-                if (!list)
-                        return -ENOMEM;
-                words->list = list;
-        }
+        ConfWord *list = array_grow(words->list, words->n, sizeof(*list));
+        if (!list)
+                return -ENOMEM;
+        words->list = list;
         _cleanup_free_ char *text = strdup(word), *path = strdup(origin->path);
         if (!text || !path)
                 return -ENOMEM;

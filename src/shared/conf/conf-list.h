@@ -30,7 +30,7 @@ bool conf_list_next(ConfListReader *r, char *ret_word);
 /* Start with {}. */
 typedef struct ConfList {
         char **words; /* NULL-terminated; NULL if there are none */
-        size_t n, allocated;
+        size_t n;
 } ConfList;
 
 int conf_list_add(ConfList *l, const char *word);

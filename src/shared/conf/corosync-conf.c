@@ -8,7 +8,6 @@
 #include <ctype.h>
 #include <fnmatch.h>
 #include <stdio.h>
-#include <string.h>
 
 enum { CONF_SIZE_MAX = (1 << 18) - 2, DEPTH_MAX = 8 };
 
@@ -16,14 +15,14 @@ enum { CONF_SIZE_MAX = (1 << 18) - 2, DEPTH_MAX = 8 };
 #define SPACE        " \t\r\xa0"
 #define NODE_SECTION "nodelist.node."
 
-typedef struct Parser {
+typedef struct CorosyncParser {
         char path[COROSYNC_LINE_SIZE]; /* the open sections, each followed by a dot */
         size_t starts[DEPTH_MAX], depth;
         Node node;
         Nodes *nodes;
         CorosyncKey *key;
         bool derived[NODES_MAX], clear_high_bit;
-} Parser;
+} CorosyncParser;
 
 uint32_t node_id_parse(const char *text) {
         char *end;
@@ -61,7 +60,7 @@ static char *strip(char *s, const char *trailing) {
         return s + strspn(s, SPACE);
 }
 
-static const char *end_node(Parser *p) {
+static const char *end_node(CorosyncParser *p) {
         Node *n = &p->node;
         Nodes *all = p->nodes;
         struct in_addr address;
@@ -98,7 +97,7 @@ static const char *read_node_value(Node *n, const char *key, const char *value) 
         return NULL;
 }
 
-static const char *read_value(Parser *p, const char *key, const char *value) {
+static const char *read_value(CorosyncParser *p, const char *key, const char *value) {
         char path[2 * COROSYNC_LINE_SIZE];
 
         if (strcmp(p->path, NODE_SECTION) == 0)
@@ -116,7 +115,7 @@ static const char *read_value(Parser *p, const char *key, const char *value) {
         return NULL;
 }
 
-static const char *read_line(Parser *p, char *line) {
+static const char *read_line(CorosyncParser *p, char *line) {
         char *colon = strchr(line, ':');
         size_t n = strlen(line), used = strlen(p->path);
 
@@ -145,7 +144,7 @@ static const char *read_line(Parser *p, char *line) {
         return read_value(p, strip(line, SPACE), strip(colon + 1, SPACE));
 }
 
-static const char *clear_high_bits(const Parser *p) {
+static const char *clear_high_bits(const CorosyncParser *p) {
         Node *list = p->nodes->list;
 
         for (size_t i = 0; p->clear_high_bit && i < p->nodes->n; i++) {
@@ -162,7 +161,7 @@ static const char *clear_high_bits(const Parser *p) {
 
 const char *nodes_parse(const char *text, Nodes *ret, CorosyncKey *ret_key, unsigned *ret_line) {
         char line[COROSYNC_LINE_SIZE];
-        Parser p = { .nodes = ret, .key = ret_key };
+        CorosyncParser p = { .nodes = ret, .key = ret_key };
 
         text += utf8_bom_length(text, strlen(text));
         for (*ret_line = 1; *text; ++*ret_line) {

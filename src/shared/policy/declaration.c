@@ -7,7 +7,6 @@
 #include "text-file.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 #define HEADER  "fence-virt declaration 1"
 #define TRAILER "end"
@@ -25,15 +24,10 @@ static void word_set_done(WordSet *set) {
 static int word_set_add(WordSet *set, const char *word) {
         if (!word[0] || strchr(word, '\n'))
                 return 0;
-        if (set->n == set->allocated) {
-                size_t allocated = 2 * set->allocated + 16;
-                char **list = reallocarray(set->list, allocated, sizeof(*list));
-
-                if (!list)
-                        return -ENOMEM;
-                set->list = list;
-                set->allocated = allocated;
-        }
+        char **list = array_grow(set->list, set->n, sizeof(*list));
+        if (!list)
+                return -ENOMEM;
+        set->list = list;
         char *copy = strdup(word);
         if (!copy)
                 return -ENOMEM;

@@ -13,7 +13,7 @@ enum { DECLARATION_SIZE_MAX = 16 * 1024 * 1024, MACHINE_SIZE = 33 };
 
 typedef struct WordSet {
         char **list; /* sorted, without duplicates */
-        size_t n, allocated;
+        size_t n;
 } WordSet;
 
 typedef struct DomainSet {

@@ -2,12 +2,10 @@
 
 #include "policy/fence-limit.h"
 
-#include <string.h>
-
 typedef struct FenceEvent {
         uint64_t usec;
         char key[sizeof(((Requester *) NULL)->key)];
-        char who[sizeof(((Requester *) NULL)->source)];
+        char source_id[sizeof(((Requester *) NULL)->source)];
 } FenceEvent;
 
 struct FenceLimit {
@@ -17,36 +15,37 @@ struct FenceLimit {
 };
 
 int fence_limit_new(FenceLimit **ret) {
-        FenceLimit *b = calloc(1, sizeof(*b));
+        FenceLimit *limit = calloc(1, sizeof(*limit));
 
-        if (!b)
+        if (!limit)
                 return -ENOMEM;
-        *ret = b;
+        *ret = limit;
         return 0;
 }
 
-FenceLimit *fence_limit_free(FenceLimit *b) {
-        free(b);
+FenceLimit *fence_limit_free(FenceLimit *limit) {
+        free(limit);
         return NULL;
 }
 
-static const char *who(const Requester *requester) {
+static const char *source_id_of(const Requester *requester) {
         return requester->uuid[0] ? requester->uuid : requester->source;
 }
 
 /* Counts the events of the last minute, newest first. */
-static FenceLimitSettings count(const FenceLimit *b, const Requester *requester, uint64_t now_usec) {
+static FenceLimitSettings count_recent(
+        const FenceLimit *limit, const Requester *requester, uint64_t now_usec) {
         FenceLimitSettings n = {};
 
-        for (size_t i = 1; i <= b->n; i++) {
-                const FenceEvent *e = &b->ring[(b->next + FENCE_LIMIT_MAX - i) % FENCE_LIMIT_MAX];
+        for (size_t i = 1; i <= limit->n; i++) {
+                const FenceEvent *e = &limit->ring[(limit->next + FENCE_LIMIT_MAX - i) % FENCE_LIMIT_MAX];
 
                 if (e->usec + FENCE_LIMIT_USEC <= now_usec)
                         break;
                 bool same_key = strcmp(e->key, requester->key) == 0;
                 n.host++;
                 n.key += same_key && e->key[0];
-                n.requester += same_key && strcmp(e->who, who(requester)) == 0;
+                n.requester += same_key && strcmp(e->source_id, source_id_of(requester)) == 0;
         }
         return n;
 }
@@ -56,8 +55,8 @@ static bool is_over(unsigned n, unsigned limit) {
 }
 
 FenceLimitVerdict fence_limit_check(
-        FenceLimit *b, const FenceLimitSettings *s, const Requester *requester, uint64_t now_usec) {
-        FenceLimitSettings n = count(b, requester, now_usec);
+        FenceLimit *limit, const FenceLimitSettings *s, const Requester *requester, uint64_t now_usec) {
+        FenceLimitSettings n = count_recent(limit, requester, now_usec);
 
         if (is_over(n.requester, s->requester))
                 return FENCE_LIMIT_REQUESTER;
@@ -66,18 +65,18 @@ FenceLimitVerdict fence_limit_check(
         if (is_over(n.host, s->host))
                 return FENCE_LIMIT_HOST;
 
-        FenceEvent *e = &b->ring[b->next];
+        FenceEvent *e = &limit->ring[limit->next];
         *e = (FenceEvent){ .usec = now_usec };
         memcpy(e->key, requester->key, sizeof(e->key));
-        memcpy(e->who, who(requester), strlen(who(requester)));
-        b->next = (b->next + 1) % FENCE_LIMIT_MAX;
-        if (b->n < FENCE_LIMIT_MAX)
-                b->n++;
+        memcpy(e->source_id, source_id_of(requester), strlen(source_id_of(requester)));
+        limit->next = (limit->next + 1) % FENCE_LIMIT_MAX;
+        if (limit->n < FENCE_LIMIT_MAX)
+                limit->n++;
         return FENCE_LIMIT_OK;
 }
 
-bool fence_limit_should_report(FenceLimit *b, FenceLimitVerdict verdict, uint64_t now_usec) {
-        uint64_t *reported = &b->reported_usec[verdict];
+bool fence_limit_should_report(FenceLimit *limit, FenceLimitVerdict verdict, uint64_t now_usec) {
+        uint64_t *reported = &limit->reported_usec[verdict];
 
         if (*reported != 0 && *reported + FENCE_LIMIT_USEC > now_usec)
                 return false;

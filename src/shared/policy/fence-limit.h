@@ -28,16 +28,16 @@ typedef enum FenceLimitVerdict {
 typedef struct FenceLimit FenceLimit;
 
 int fence_limit_new(FenceLimit **ret);
-FenceLimit *fence_limit_free(FenceLimit *b);
+FenceLimit *fence_limit_free(FenceLimit *limit);
 DEFINE_CLEANUP(FenceLimit *, fence_limit_free)
 
 /* FENCE_LIMIT_OK allows the operation and counts it. A requester is identified by its domain if that is known,
  * otherwise by key and address. The per-key limit does not apply without a key. */
 FenceLimitVerdict fence_limit_check(
-        FenceLimit *b, const FenceLimitSettings *s, const Requester *requester, uint64_t now_usec);
+        FenceLimit *limit, const FenceLimitSettings *s, const Requester *requester, uint64_t now_usec);
 
 /* True once a minute for each verdict, to rate-limit logging. */
-bool fence_limit_should_report(FenceLimit *b, FenceLimitVerdict verdict, uint64_t now_usec);
+bool fence_limit_should_report(FenceLimit *limit, FenceLimitVerdict verdict, uint64_t now_usec);
 
 /* A static string for the audit record. NULL for FENCE_LIMIT_OK. */
 const char *fence_limit_reason(FenceLimitVerdict verdict);

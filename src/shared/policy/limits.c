@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "policy/limits.h"
+#include "hash.h"
 
-#include <stdio.h>
-#include <string.h>
 #include <sys/queue.h>
 
 enum { CHAINS = 4096 }; /* at worst, all LIMITS_REQUESTERS_MAX requesters are in one of them */
@@ -41,49 +40,44 @@ Limits *limits_free(Limits *l) {
         return NULL;
 }
 
-/* FNV-1a */
-static uint32_t hash(uint32_t h, const char *s) {
-        for (; *s; s++)
-                h = (h ^ (uint8_t) *s) * 16777619U;
-        return h;
-}
-
 /* A slot for a new requester. NULL if every requester has a request in flight. */
-static LimitRequester *make_room(Limits *l) {
-        LimitRequester *r;
+static LimitRequester *allocate_requester(Limits *l) {
+        LimitRequester *entry;
 
         if (l->n < LIMITS_REQUESTERS_MAX)
                 return &l->requesters[l->n++];
-        TAILQ_FOREACH_REVERSE(r, &l->by_use, LimitQueue, by_use)
-                if (r->in_flight[LIMIT_QUERY] == 0 && r->in_flight[LIMIT_ACTION] == 0) {
-                        TAILQ_REMOVE(&l->by_use, r, by_use);
-                        LIST_REMOVE(r, chain);
-                        return r;
+        TAILQ_FOREACH_REVERSE(entry, &l->by_use, LimitQueue, by_use)
+                if (entry->in_flight[LIMIT_QUERY] == 0 && entry->in_flight[LIMIT_ACTION] == 0) {
+                        TAILQ_REMOVE(&l->by_use, entry, by_use);
+                        LIST_REMOVE(entry, chain);
+                        return entry;
                 }
         return NULL;
 }
 
-static LimitRequester *get(Limits *l, const Requester *who, unsigned class) {
-        struct LimitChain *chain = &l->chains[hash(hash(2166136261U, who->key) * 31, who->source) % CHAINS];
-        LimitRequester *r;
+static LimitRequester *acquire_requester(Limits *l, const Requester *requester, unsigned class) {
+        struct LimitChain *chain =
+                &l->chains[hash32_add(hash32_add(HASH32_INIT, requester->key) * 31, requester->source) %
+                           CHAINS];
+        LimitRequester *entry;
 
-        LIST_FOREACH(r, chain, chain)
-                if (r->class == class && strcmp(r->source, who->source) == 0 &&
-                        strcmp(r->key, who->key) == 0)
+        LIST_FOREACH(entry, chain, chain)
+                if (entry->class == class && strcmp(entry->source, requester->source) == 0 &&
+                        strcmp(entry->key, requester->key) == 0)
                         break;
-        if (r)
-                TAILQ_REMOVE(&l->by_use, r, by_use);
+        if (entry)
+                TAILQ_REMOVE(&l->by_use, entry, by_use);
         else {
-                r = make_room(l);
-                if (!r)
+                entry = allocate_requester(l);
+                if (!entry)
                         return NULL;
-                *r = (LimitRequester){ .class = class };
-                memcpy(r->key, who->key, sizeof(r->key));
-                memcpy(r->source, who->source, sizeof(r->source));
-                LIST_INSERT_HEAD(chain, r, chain);
+                *entry = (LimitRequester){ .class = class };
+                memcpy(entry->key, requester->key, sizeof(entry->key));
+                memcpy(entry->source, requester->source, sizeof(entry->source));
+                LIST_INSERT_HEAD(chain, entry, chain);
         }
-        TAILQ_INSERT_HEAD(&l->by_use, r, by_use);
-        return r;
+        TAILQ_INSERT_HEAD(&l->by_use, entry, by_use);
+        return entry;
 }
 
 /* Checks the requester's own limits first, so that exceeding them costs other requesters nothing. */
@@ -94,16 +88,16 @@ const char *limits_admit(Limits *l, const LimitSettings *s, const Requester *req
                 [LIMIT_ACTION] = "the requester sends more actions than ActionsPerSec= allows",
         };
         LimitKind kind = action_changes_power(action) ? LIMIT_ACTION : LIMIT_QUERY;
-        LimitRequester *r = get(l, requester, class);
+        LimitRequester *entry = acquire_requester(l, requester, class);
 
-        if (!r || (s->in_flight > 0 && r->in_flight[kind] >= s->in_flight))
+        if (!entry || (s->in_flight > 0 && entry->in_flight[kind] >= s->in_flight))
                 return "the requester has more requests in flight than InFlight= allows";
-        if (!bucket_take(&r->buckets[kind], s->requester[kind], now_usec))
+        if (!bucket_take(&entry->buckets[kind], s->requester[kind], now_usec))
                 return too_often[kind];
         if (class >= LIMITS_CLASSES_MAX || !bucket_take(&l->classes[class][kind], s->listener, now_usec))
                 return "this transport receives more requests than ListenerPerSec= allows";
-        r->in_flight[kind]++;
-        *ret_hold = (LimitHold){ .requester = r, .kind = kind };
+        entry->in_flight[kind]++;
+        *ret_hold = (LimitHold){ .requester = entry, .kind = kind };
         return NULL;
 }
 

@@ -37,7 +37,7 @@ typedef struct PolicyEntry {
 
 typedef struct PolicyTable {
         PolicyEntry *entries;
-        size_t n, allocated;
+        size_t n;
 } PolicyTable;
 
 typedef struct PolicyGroup {
@@ -55,10 +55,6 @@ struct Policy {
         bool uses_labels, never_has_labels;
         bool prefix_used[32 + 1], prefix6_used[128 + 1];
 };
-
-/* Iterates over a table of p, without its aliases. */
-bool policy_table_next(
-        const Policy *p, const PolicyTable *t, size_t *i, const char **ret_text, const char **ret_group);
 
 /* Formats the address masked to `bits`, like "192.168.122.0/24". */
 void policy_network_text(

@@ -9,12 +9,11 @@
 #include <assert.h>
 #include <stdarg.h>
 #include <stdio.h>
-#include <string.h>
 
 enum { SHOWN = 48 }; /* bytes of a word in a message, which has a fixed size */
 
 /* Parser state for one group file. */
-typedef struct Reading {
+typedef struct GroupParser {
         ConfOrigin origin;
         Policy *policy;
         ConfWords *words; /* for policy_read_group(); otherwise NULL */
@@ -22,33 +21,29 @@ typedef struct Reading {
         bool has_members;
         bool literal; /* how the last value was split; see ConfListReader */
         char reason[192];
-} Reading;
+} GroupParser;
 
 static const unsigned all_actions =
         1U << ACTION_OFF | 1U << ACTION_REBOOT | 1U << ACTION_ON | 1U << ACTION_STATUS | 1U << ACTION_LIST;
 
-static _printf_(3, 4) int refuse(Reading *r, const char **reason, const char *format, ...) {
+static _printf_(3, 4) int refuse(GroupParser *parser, const char **reason, const char *format, ...) {
         va_list ap;
 
         va_start(ap, format);
-        (void) vsnprintf(r->reason, sizeof(r->reason), format, ap);
+        (void) vsnprintf(parser->reason, sizeof(parser->reason), format, ap);
         va_end(ap);
-        *reason = r->reason;
+        *reason = parser->reason;
         return -EINVAL;
 }
 
 static_assert(POLICY_ENTRIES_MAX == 65536, "a message says so");
 
-static int append(PolicyTable *t, const char *text, uint32_t group, bool alias) {
-        if (t->n == t->allocated) {
-                size_t allocated = t->allocated == 0 ? 64 : 2 * t->allocated;
-                PolicyEntry *entries = reallocarray(t->entries, allocated, sizeof(*entries));
+static int table_append(PolicyTable *t, const char *text, uint32_t group, bool alias) {
+        PolicyEntry *entries = array_grow(t->entries, t->n, sizeof(*entries));
 
-                if (!entries)
-                        return -ENOMEM;
-                t->entries = entries;
-                t->allocated = allocated;
-        }
+        if (!entries)
+                return -ENOMEM;
+        t->entries = entries;
         char *copy = strdup(text);
         if (!copy)
                 return -ENOMEM;
@@ -58,18 +53,19 @@ static int append(PolicyTable *t, const char *text, uint32_t group, bool alias) 
         return 0;
 }
 
-static void truncate_table(PolicyTable *t, size_t n) {
+static void table_truncate(PolicyTable *t, size_t n) {
         while (t->n > n)
                 free(t->entries[--t->n].text);
 }
 
-static int add(Policy *p, PolicyTable *t, const char *text, uint32_t group, const char **reason) {
+static int table_add_written(
+        Policy *p, PolicyTable *t, const char *text, uint32_t group, const char **reason) {
         if (p->n_written >= POLICY_ENTRIES_MAX) {
                 *reason = "all groups and Never= together have more than 65536 members and sources";
                 return -E2BIG;
         }
         p->n_written++;
-        return append(t, text, group, false);
+        return table_append(t, text, group, false);
 }
 
 int policy_check_member_word(const char *word, const char **reason) {
@@ -89,9 +85,11 @@ static int add_member(Policy *p, PolicyTable *t, const char *word, uint32_t grou
         int r = policy_check_member_word(word, reason);
 
         p->uses_labels |= policy_word_is_label(word);
-        if (r >= 0 && text != word)
-                r = append(t, word, group, true);
-        return r < 0 ? r : add(p, t, text, group, reason);
+        if (r < 0)
+                return r;
+        if (text != word && table_append(t, word, group, true) < 0)
+                return -ENOMEM;
+        return table_add_written(p, t, text, group, reason);
 }
 
 int policy_add_never(Policy *p, const char *word, const char **reason) {
@@ -107,14 +105,14 @@ int policy_add_never_aliases(Policy *p, char *const *words) {
         for (; *words && r >= 0; words++) {
                 p->uses_labels |= policy_word_is_label(*words);
                 p->never_has_labels |= policy_word_is_label(*words);
-                r = append(&p->never, *words, 0, true);
+                r = table_append(&p->never, *words, 0, true);
         }
         policy_sort(p);
         return r;
 }
 
-static int take_member(Reading *r, const char *word, const char **reason) {
-        return add_member(r->policy, &r->policy->members, word, r->group, reason);
+static int take_member(GroupParser *parser, const char *word, const char **reason) {
+        return add_member(parser->policy, &parser->policy->members, word, parser->group, reason);
 }
 
 bool policy_parse_cid(const char *number, uint32_t *ret) {
@@ -151,7 +149,7 @@ static bool parse_network(
 }
 
 static int take_network(
-        Reading *r, const char *word, char ret[static POLICY_TEXT_SIZE], const char **reason) {
+        GroupParser *parser, const char *word, char ret[static POLICY_TEXT_SIZE], const char **reason) {
         static const uint8_t mapped[12] = { [10] = 0xff, [11] = 0xff }; /* ::ffff:0.0.0.0/96 */
         char host[POLICY_TEXT_SIZE];
         uint8_t address[16] = {};
@@ -159,31 +157,32 @@ static int take_network(
         int family;
 
         if (!parse_network(word, &family, address, &bits))
-                return refuse(r, reason,
+                return refuse(parser, reason,
                         "\"%.*s\" is not a source; write key:NAME, cid:N, a UUID, an address, or a network like 10.0.0.0/8",
                         SHOWN, word);
         if (family == AF_INET6 && memcmp(address, mapped, sizeof(mapped)) == 0)
-                return refuse(
-                        r, reason, "\"%.*s\" is an IPv4 address in IPv6; write it as 10.0.0.1", SHOWN, word);
+                return refuse(parser, reason, "\"%.*s\" is an IPv4 address in IPv6; write it as 10.0.0.1",
+                        SHOWN, word);
         policy_network_text(family, address, bits, ret);
         policy_network_text(family, address, family == AF_INET ? 32 : 128, host);
         if (strncmp(host, ret, strcspn(host, "/") + 1) != 0)
-                return refuse(r, reason, "\"%.*s\" has host bits set; did you mean %s?", SHOWN, word, ret);
-        (family == AF_INET ? r->policy->prefix_used : r->policy->prefix6_used)[bits] = true;
+                return refuse(
+                        parser, reason, "\"%.*s\" has host bits set; did you mean %s?", SHOWN, word, ret);
+        (family == AF_INET ? parser->policy->prefix_used : parser->policy->prefix6_used)[bits] = true;
         return 0;
 }
 
-static int take_source(Reading *r, const char *word, const char **reason) {
+static int take_source(GroupParser *parser, const char *word, const char **reason) {
         char text[POLICY_TEXT_SIZE];
         uint32_t cid;
 
         if (strncmp(word, "key:", 4) == 0) {
                 if (!wire_target_is_valid(word + 4))
-                        return refuse(
-                                r, reason, "key: needs the name of a key, 1 to %d bytes", POLICY_NAME_MAX);
+                        return refuse(parser, reason, "key: needs the name of a key, 1 to %d bytes",
+                                POLICY_NAME_MAX);
         } else if (strncmp(word, "cid:", 4) == 0) {
                 if (!policy_parse_cid(word + 4, &cid))
-                        return refuse(r, reason,
+                        return refuse(parser, reason,
                                 "cid: needs a number from 3 to %u; no guest has a lower one",
                                 UINT32_MAX - 1);
                 (void) snprintf(text, sizeof(text), "cid:%u", cid);
@@ -191,13 +190,13 @@ static int take_source(Reading *r, const char *word, const char **reason) {
         } else if (conf_list_dashless_uuid(word, text))
                 word = text;
         else if (!wire_is_uuid(word)) {
-                int k = take_network(r, word, text, reason);
+                int r = take_network(parser, word, text, reason);
 
-                if (k < 0)
-                        return k;
+                if (r < 0)
+                        return r;
                 word = text;
         }
-        return add(r->policy, &r->policy->sources, word, r->group, reason);
+        return table_add_written(parser->policy, &parser->policy->sources, word, parser->group, reason);
 }
 
 int policy_source_matches(const char *word, const Requester *requester) {
@@ -206,7 +205,7 @@ int policy_source_matches(const char *word, const Requester *requester) {
 
         if (!p)
                 return -ENOMEM;
-        int r = take_source(&(Reading){ .policy = p }, word, &(const char *){ NULL });
+        int r = take_source(&(GroupParser){ .policy = p }, word, &(const char *){ NULL });
         if (r < 0)
                 return r == -ENOMEM ? r : 0;
         policy_sort(p);
@@ -214,84 +213,84 @@ int policy_source_matches(const char *word, const Requester *requester) {
         return groups.bits[0] != 0;
 }
 
-static int take_action(Reading *r, const char *word, const char **reason) {
+static int take_action(GroupParser *parser, const char *word, const char **reason) {
         Action a;
 
         if (action_from_string(word, &a) < 0 || !(all_actions & 1U << a))
-                return refuse(r, reason, "\"%.*s\" is not valid here; write off, reboot, on, status or list",
-                        SHOWN, word);
-        r->policy->groups[r->group].actions |= 1U << a;
+                return refuse(parser, reason,
+                        "\"%.*s\" is not valid here; write off, reboot, on, status or list", SHOWN, word);
+        parser->policy->groups[parser->group].actions |= 1U << a;
         return 0;
 }
 
-static int take_node(Reading *r, const char *word, const char **reason) {
+static int take_node(GroupParser *parser, const char *word, const char **reason) {
         const char *equals = strrchr(word, '=');
 
         if (!equals || equals == word || !equals[1])
-                return refuse(r, reason, "\"%.*s\" is not DOMAIN=NODE; write web1=node1 or \"my vm=node2\"",
-                        SHOWN, word);
+                return refuse(parser, reason,
+                        "\"%.*s\" is not DOMAIN=NODE; write web1=node1 or \"my vm=node2\"", SHOWN, word);
         return 0;
 }
 
-typedef int (*TakeWord)(Reading *r, const char *word, const char **reason);
+typedef int (*TakeWord)(GroupParser *parser, const char *word, const char **reason);
 
 /* After an error, the policy has none of the words. */
-static int take_list(ConfListReader *list, Reading *r, const char **reason, TakeWord take) {
+static int take_list(ConfListReader *list, GroupParser *parser, const char **reason, TakeWord take) {
         _cleanup_free_ char *word = malloc(strlen(list->next) + 1);
-        Policy *p = r->policy;
+        Policy *p = parser->policy;
         const size_t n_members = p->members.n, n_sources = p->sources.n, n_written = p->n_written;
-        int k = word ? 0 : -ENOMEM;
+        int r = word ? 0 : -ENOMEM;
 
-        while (k >= 0 && conf_list_next(list, word))
-                k = take(r, word, reason);
-        if (k < 0) {
-                truncate_table(&p->members, n_members);
-                truncate_table(&p->sources, n_sources);
+        while (r >= 0 && conf_list_next(list, word))
+                r = take(parser, word, reason);
+        if (r < 0) {
+                table_truncate(&p->members, n_members);
+                table_truncate(&p->sources, n_sources);
                 p->n_written = n_written;
         }
-        return k;
+        return r;
 }
 
-static int take_words(const char *value, Reading *r, const char **reason, TakeWord take) {
+static int take_words(const char *value, GroupParser *parser, const char **reason, TakeWord take) {
         ConfListReader list = { .next = value };
 
-        r->literal = false;
+        parser->literal = false;
         if (*value == '\0')
-                return refuse(r, reason, "write a value, or delete the line");
-        int k = take_list(&list, r, reason, take);
+                return refuse(parser, reason, "write a value, or delete the line");
+        int r = take_list(&list, parser, reason, take);
         /* Earlier versions loaded "Sources=key:a,b", for example. They refused commas among members. */
-        if (k == -EINVAL && (take == take_source || (take == take_member && !strchr(value, ',')))) {
-                Reading again = *r;
+        if (r == -EINVAL && (take == take_source || (take == take_member && !strchr(value, ',')))) {
+                GroupParser again = *parser;
 
                 if (take_list(&(ConfListReader){ .next = value, .literal = true }, &again,
                             &(const char *){ NULL }, take) >= 0) {
                         *reason = "this is not a valid list, so only spaces separate its words; quote a "
                                   "word that has a comma or a quote in it";
-                        r->literal = true;
+                        parser->literal = true;
                         return CONF_WARNING;
                 }
         }
-        if (k < 0)
-                return k;
+        if (r < 0)
+                return r;
         *reason = list.start ? list.doubt : "this line has no word; quote a name that begins with # or ;";
         return *reason ? CONF_WARNING : 0;
 }
 
 /* Returns the result of a ConfParser, unless the words are only to be listed. */
-static int list_words(Reading *r, GroupKey key, int result) {
-        if (!r->words || result == -ENOMEM)
+static int list_words(GroupParser *parser, GroupKey key, int result) {
+        if (!parser->words || result == -ENOMEM)
                 return result;
-        _cleanup_free_ char *word = strdup(r->origin.value);
-        ConfListReader list = { .next = r->origin.value, .literal = r->literal };
-        int k = word ? 0 : -ENOMEM;
+        _cleanup_free_ char *word = strdup(parser->origin.value);
+        ConfListReader list = { .next = parser->origin.value, .literal = parser->literal };
+        int r = word ? 0 : -ENOMEM;
 
-        while (k >= 0 && conf_list_next(&list, word))
-                k = conf_words_add(&r->words[key], &r->origin, &list, word);
-        return k;
+        while (r >= 0 && conf_list_next(&list, word))
+                r = conf_words_add(&parser->words[key], &parser->origin, &list, word);
+        return r;
 }
 
 static int parse_members(const char *value, void *target, const char **reason) {
-        ((Reading *) target)->has_members = true;
+        ((GroupParser *) target)->has_members = true;
         return list_words(target, GROUP_MEMBERS, take_words(value, target, reason, take_member));
 }
 
@@ -300,13 +299,13 @@ static int parse_sources(const char *value, void *target, const char **reason) {
 }
 
 static int parse_actions(const char *value, void *target, const char **reason) {
-        Reading *r = target;
-        int k = take_words(value, r, reason, take_action);
+        GroupParser *parser = target;
+        int r = take_words(value, parser, reason, take_action);
 
         /* Without an action, the group would allow all of them. */
-        if (k >= 0 && r->policy->groups[r->group].actions == 0)
-                k = refuse(r, reason, "write a value, or delete the line");
-        return list_words(r, GROUP_ACTIONS, k);
+        if (r >= 0 && parser->policy->groups[parser->group].actions == 0)
+                r = refuse(parser, reason, "write a value, or delete the line");
+        return list_words(parser, GROUP_ACTIONS, r);
 }
 
 static int parse_nodes(const char *value, void *target, const char **reason) {
@@ -336,36 +335,33 @@ int policy_read_group(const char *path, const char *text, size_t size,
         if (!p->groups)
                 return -ENOMEM;
         return conf_parse(path, text, size, items, ELEMENTSOF(items),
-                &(Reading){ .policy = p, .words = words }, ret_error);
+                &(GroupParser){ .policy = p, .words = words }, ret_error);
 }
 
 int policy_parse_group(
         Policy *p, const char *name, const char *path, const char *text, size_t size, ConfError *ret_error) {
-        Reading r = { .policy = p, .group = (uint32_t) p->n_groups };
+        GroupParser parser = { .policy = p, .group = (uint32_t) p->n_groups };
 
         if (!wire_target_is_valid(name))
                 return conf_refuse(ret_error, path, 0,
                         "the name of a group is 1 to %d bytes of text; rename the file", POLICY_NAME_MAX);
         if (p->n_groups >= POLICY_GROUPS_MAX)
                 return conf_refuse(ret_error, path, 0, "there are more than %d groups", POLICY_GROUPS_MAX);
-        if ((p->n_groups & (p->n_groups - 1)) == 0) { /* doubles at each power of two */
-                PolicyGroup *groups = reallocarray(p->groups, 2 * p->n_groups + 1, sizeof(*groups));
-
-                if (!groups)
-                        return -ENOMEM;
-                p->groups = groups;
-        }
+        PolicyGroup *groups = array_grow(p->groups, p->n_groups, sizeof(*groups));
+        if (!groups)
+                return -ENOMEM;
+        p->groups = groups;
         PolicyGroup *group = &p->groups[p->n_groups++];
         *group = (PolicyGroup){};
         memcpy(group->name, name, strlen(name));
-        int k = text ? conf_parse(path, text, size, items, ELEMENTSOF(items), &r, ret_error)
-                     : conf_parse_file(path, items, ELEMENTSOF(items), &r, ret_error);
-        if (k == -ENOENT)
+        int r = text ? conf_parse(path, text, size, items, ELEMENTSOF(items), &parser, ret_error)
+                     : conf_parse_file(path, items, ELEMENTSOF(items), &parser, ret_error);
+        if (r == -ENOENT)
                 return conf_refuse(
                         ret_error, path, 0, "the file disappeared while it was read; reload again");
-        if (k < 0)
-                return k;
-        if (!r.has_members)
+        if (r < 0)
+                return r;
+        if (!parser.has_members)
                 return conf_refuse(ret_error, path, 0,
                         "the group has no members; name them in [Group] Members=, or remove the file");
         if (group->actions == 0)
@@ -374,13 +370,13 @@ int policy_parse_group(
 }
 
 /* Userdata for conf_each_file(). */
-typedef struct Loading {
+typedef struct PolicyLoader {
         Policy *policy;
         ConfError *error;
-} Loading;
+} PolicyLoader;
 
 static int load_group(const char *path, const char *name, void *userdata) {
-        const Loading *l = userdata;
+        const PolicyLoader *l = userdata;
 
         return policy_parse_group(l->policy, name, path, NULL, 0, l->error);
 }
@@ -392,16 +388,18 @@ int policy_load(const char *groups_dir, PolicyDefault policy_default, char *cons
 
         if (!p)
                 return -ENOMEM;
-        int r = conf_each_file(groups_dir, ".conf", load_group, &(Loading){ p, ret_error });
+        int r = conf_each_file(groups_dir, ".conf", load_group, &(PolicyLoader){ p, ret_error });
         if (r == -EBADMSG || r == -ENOMEM)
                 return r;
         if (r < 0)
                 return conf_refuse_access(ret_error, groups_dir, "the directory cannot be read", r);
-        for (; never && *never && r >= 0; never++)
+        for (; never && *never; never++) {
                 r = policy_add_never(p, *never, &reason);
-        if (r < 0)
-                return r == -ENOMEM ? r
-                                    : conf_refuse(ret_error, groups_dir, 0, "[Policy] Never=: %s", reason);
+                if (r == -ENOMEM)
+                        return r;
+                if (r < 0)
+                        return conf_refuse(ret_error, groups_dir, 0, "[Policy] Never=: %s", reason);
+        }
         policy_sort(p);
         *ret = TAKE(p, NULL);
         return 0;

@@ -45,7 +45,8 @@ size_t policy_n_groups(const Policy *p) {
         return p->n_groups;
 }
 
-bool policy_table_next(
+/* Iterates over a table of p, without its aliases. */
+static bool table_next(
         const Policy *p, const PolicyTable *t, size_t *i, const char **ret_text, const char **ret_group) {
         while (*i < t->n && t->entries[*i].alias)
                 (*i)++;
@@ -60,7 +61,7 @@ bool policy_table_next(
 bool policy_next_key(const Policy *p, size_t *i, const char **ret_key, const char **ret_group) {
         const char *text, *group;
 
-        while (policy_table_next(p, &p->sources, i, &text, &group))
+        while (table_next(p, &p->sources, i, &text, &group))
                 if (starts_with(text, POLICY_KEY)) {
                         *ret_key = text + strlen(POLICY_KEY);
                         *ret_group = group;
@@ -72,7 +73,7 @@ bool policy_next_key(const Policy *p, size_t *i, const char **ret_key, const cha
 bool policy_next_member(const Policy *p, size_t *i, const char **ret_name, const char **ret_group) {
         const char *text, *group;
 
-        while (policy_table_next(p, &p->members, i, &text, &group))
+        while (table_next(p, &p->members, i, &text, &group))
                 if (!wire_is_uuid(text) && !starts_with(text, LABEL_PREFIX)) {
                         *ret_name = text;
                         *ret_group = group;
@@ -118,7 +119,7 @@ static int compare_entries(const void *a, const void *b) {
         return r != 0 ? r : (x->group > y->group) - (x->group < y->group);
 }
 
-static void sort(PolicyTable *t) {
+static void table_sort(PolicyTable *t) {
         for (size_t i = 0; i < t->n; i++)
                 t->entries[i].head = head_of(t->entries[i].text);
         if (t->n > 0)
@@ -128,9 +129,9 @@ static void sort(PolicyTable *t) {
 }
 
 void policy_sort(Policy *p) {
-        sort(&p->members);
-        sort(&p->sources);
-        sort(&p->never);
+        table_sort(&p->members);
+        table_sort(&p->sources);
+        table_sort(&p->never);
 }
 
 /* Sets one bit or flag for each entry that matches. Either may be NULL. */
@@ -315,7 +316,8 @@ void policy_add_groups_of_requester(const Policy *p, const Requester *requester,
                 }
 }
 
-static _printf_(4, 5) Verdict decide(Verdict v, Reason *ret, const char *group, const char *format, ...) {
+static _printf_(4, 5) Verdict
+        explain_verdict(Verdict v, Reason *ret, const char *group, const char *format, ...) {
         va_list ap;
 
         if (!ret)
@@ -348,10 +350,10 @@ static const PolicyGroup *deciding_group(
 
 static Verdict decide_by_group(const PolicyGroup *g, Action action, const char *to, Reason *ret_reason) {
         return g->actions & 1U << action
-                       ? decide(VERDICT_ALLOW, ret_reason, g->name, "group %s allows %s%s", g->name,
+                       ? explain_verdict(VERDICT_ALLOW, ret_reason, g->name, "group %s allows %s%s", g->name,
                                  action_to_string(action), to)
-                       : decide(VERDICT_DENY, ret_reason, g->name, "group %s does not allow %s", g->name,
-                                 action_to_string(action));
+                       : explain_verdict(VERDICT_DENY, ret_reason, g->name, "group %s does not allow %s",
+                                 g->name, action_to_string(action));
 }
 
 static bool touches_domains(Action action) {
@@ -361,28 +363,28 @@ static bool touches_domains(Action action) {
 static Verdict check_requester(const Policy *p, const Requester *requester, Action action,
         PolicyGroupSet *sources, Reason *ret_reason) {
         if (action == ACTION_NULL)
-                return decide(VERDICT_ALLOW, ret_reason, "", "null touches no domain");
+                return explain_verdict(VERDICT_ALLOW, ret_reason, "", "null touches no domain");
         if (!action_has_target(action) && action != ACTION_LIST)
-                return decide(VERDICT_DENY, ret_reason, "", "unknown action");
+                return explain_verdict(VERDICT_DENY, ret_reason, "", "unknown action");
         if (!*requester->key && !*requester->uuid)
-                return decide(VERDICT_DENY, ret_reason, "",
+                return explain_verdict(VERDICT_DENY, ret_reason, "",
                         "the requester has neither a key nor a verified domain");
         if (p->n_groups == 0) {
                 bool allow = p->policy_default == POLICY_DEFAULT_ALLOW;
 
                 /* Domains have vsock for other purposes, too. */
                 if (allow && requester->family == AF_VSOCK && !*requester->key)
-                        return decide(VERDICT_DENY, ret_reason, "",
+                        return explain_verdict(VERDICT_DENY, ret_reason, "",
                                 "there are no groups, and over vsock Default= needs a key");
-                return decide(allow ? VERDICT_ALLOW : VERDICT_DENY, ret_reason, "",
+                return explain_verdict(allow ? VERDICT_ALLOW : VERDICT_DENY, ret_reason, "",
                         "there are no groups, and Default= is %s", allow ? "allow" : "deny");
         }
         policy_add_groups_of_requester(p, requester, sources);
         const PolicyGroup *group = deciding_group(p, action, sources, sources);
         if (group)
                 return decide_by_group(group, action, " to its members", ret_reason);
-        return decide(VERDICT_DENY, ret_reason, "", "%.*s%s%.*s is not a source of any group", SHOWN,
-                *requester->source ? requester->source : "the requester",
+        return explain_verdict(VERDICT_DENY, ret_reason, "", "%.*s%s%.*s is not a source of any group",
+                SHOWN, *requester->source ? requester->source : "the requester",
                 *requester->key ? " with key:" : "", SHOWN, requester->key);
 }
 
@@ -411,19 +413,19 @@ static Verdict check_groups(const PolicyScope *s, const PolicyDomain *domain, Re
                 return decide_by_group(group, s->action, "", ret_reason);
         LabelsFlaw flaw = labels_flaw(domain->labels);
         bool explains = p->uses_labels && flaw != LABELS_COMPLETE;
-        return decide(VERDICT_DENY, ret_reason, "", "%.*s is not in any of the requester's groups%s%s",
-                SHOWN, shown_name(domain), explains ? ": " : "",
-                explains ? labels_explain(domain->labels) : "");
+        return explain_verdict(VERDICT_DENY, ret_reason, "",
+                "%.*s is not in any of the requester's groups%s%s", SHOWN, shown_name(domain),
+                explains ? ": " : "", explains ? labels_explain(domain->labels) : "");
 }
 
 static Verdict deny_by_never(const PolicyDomain *domain, bool by_labels_flaw, Reason *ret_reason) {
         if (!ret_reason)
                 return VERDICT_DENY;
         if (by_labels_flaw)
-                (void) decide(VERDICT_DENY, ret_reason, "", "%.*s may be protected by Never=: %s", SHOWN,
-                        shown_name(domain), labels_explain(domain->labels));
+                (void) explain_verdict(VERDICT_DENY, ret_reason, "", "%.*s may be protected by Never=: %s",
+                        SHOWN, shown_name(domain), labels_explain(domain->labels));
         else
-                (void) decide(VERDICT_DENY, ret_reason, "", "%.*s is protected by Never=", SHOWN,
+                (void) explain_verdict(VERDICT_DENY, ret_reason, "", "%.*s is protected by Never=", SHOWN,
                         shown_name(domain));
         ret_reason->by_never = true;
         ret_reason->by_labels_flaw = by_labels_flaw;
@@ -431,7 +433,7 @@ static Verdict deny_by_never(const PolicyDomain *domain, bool by_labels_flaw, Re
 }
 
 static Verdict check_domain(const PolicyScope *s, const PolicyDomain *domain, Reason *ret_reason) {
-        bool fences = s->action == ACTION_OFF || s->action == ACTION_REBOOT;
+        bool fences = action_kills(s->action);
 
         if (s->verdict != VERDICT_ALLOW || !touches_domains(s->action))
                 return s->verdict;
@@ -467,7 +469,7 @@ Verdict policy_scope_check(const PolicyScope *s, const PolicyDomain *domain) {
 }
 
 bool policy_next_entry(const Policy *p, size_t *i, const char **ret_entry, const char **ret_group) {
-        return policy_table_next(p, &p->members, i, ret_entry, ret_group);
+        return table_next(p, &p->members, i, ret_entry, ret_group);
 }
 
 const char *policy_name_reading(const Policy *p, const char *group, const char *uuid) {
@@ -476,7 +478,7 @@ const char *policy_name_reading(const Policy *p, const char *group, const char *
         for (size_t i = 0; i < p->members.n; i++) {
                 const PolicyEntry *e = &p->members.entries[i];
 
-                if (e->alias && conf_list_dashless_uuid(e->text, dashed) && strcasecmp(dashed, uuid) == 0 &&
+                if (e->alias && conf_list_dashless_uuid(e->text, dashed) && uuid_equal(dashed, uuid) &&
                         strcmp(p->groups[e->group].name, group) == 0)
                         return e->text;
         }

@@ -27,7 +27,7 @@ static const struct DetectionRule {
         const char *path; /* a glob that must match a file */
         const char *os[2]; /* or os-release has these lines, with or without quotes */
         const char *why;
-} rules[] = {
+} detection_rules[] = {
         { BACKEND_RHEVM, "/etc/rhev-hypervisor-release", {}, "this host is RHEV-H" },
         { BACKEND_RHEVM, NULL, { "ID=rhel", "VARIANT_ID=ovirt-node" }, "this host is RHVH" },
         { BACKEND_RHEVM, NULL, { "VARIANT=Red Hat Virtualization Host" }, "this host is RHVH" },
@@ -43,8 +43,8 @@ static const struct DetectionRule {
         { BACKEND_DELEGATE, DELEGATE_CONF, {}, DELEGATE_CONF " exists" },
 };
 
-const char *backend_kind_name(BackendKind c) {
-        return backend_names[c];
+const char *backend_kind_name(BackendKind kind) {
+        return backend_names[kind];
 }
 
 int backend_kind_parse(const char *value, void *target, const char **reason) {
@@ -57,7 +57,7 @@ int backend_kind_parse(const char *value, void *target, const char **reason) {
         return -EINVAL;
 }
 
-const char *backend_kind_missing_feature(BackendKind c) {
+const char *backend_kind_missing_feature(BackendKind kind) {
         static const char *const missing[_BACKEND_KIND_MAX] = {
                 [BACKEND_RHEVM] = HAVE_OVIRT ? NULL : "ovirt",
                 [BACKEND_OVIRT] = HAVE_OVIRT ? NULL : "ovirt",
@@ -66,15 +66,15 @@ const char *backend_kind_missing_feature(BackendKind c) {
                 [BACKEND_DELEGATE] = HAVE_DELEGATE ? NULL : "delegate",
         };
 
-        return missing[c];
+        return missing[kind];
 }
 
-bool backend_kind_is_remote(BackendKind c) {
-        return c == BACKEND_RHEVM || c == BACKEND_OVIRT || c == BACKEND_DELEGATE;
+bool backend_kind_is_remote(BackendKind kind) {
+        return kind == BACKEND_RHEVM || kind == BACKEND_OVIRT || kind == BACKEND_DELEGATE;
 }
 
-bool backend_kind_has_peers(BackendKind c) {
-        return c == BACKEND_CLUSTER || c == BACKEND_AMQP;
+bool backend_kind_has_peers(BackendKind kind) {
+        return kind == BACKEND_CLUSTER || kind == BACKEND_AMQP;
 }
 
 static bool exists(const char *root, const char *pattern) {
@@ -109,31 +109,31 @@ static bool os_release_has(const char *root, const char *wanted) {
         return found;
 }
 
-static bool rule_matches(const struct DetectionRule *c, const char *root) {
-        if (c->path)
-                return exists(root, c->path);
-        for (size_t i = 0; i < ELEMENTSOF(c->os) && c->os[i]; i++)
-                if (!os_release_has(root, c->os[i]))
+static bool rule_matches(const struct DetectionRule *rule, const char *root) {
+        if (rule->path)
+                return exists(root, rule->path);
+        for (size_t i = 0; i < ELEMENTSOF(rule->os) && rule->os[i]; i++)
+                if (!os_release_has(root, rule->os[i]))
                         return false;
         return true;
 }
 
 BackendKind backend_kind_detect(const char *root, bool only_host, const char **ret_why) {
-        for (size_t i = 0; i < ELEMENTSOF(rules); i++)
-                if (!(backend_kind_has_peers(rules[i].backend) && only_host) &&
-                        rule_matches(&rules[i], root)) {
-                        *ret_why = rules[i].why;
-                        return rules[i].backend;
+        for (size_t i = 0; i < ELEMENTSOF(detection_rules); i++)
+                if (!(backend_kind_has_peers(detection_rules[i].backend) && only_host) &&
+                        rule_matches(&detection_rules[i], root)) {
+                        *ret_why = detection_rules[i].why;
+                        return detection_rules[i].backend;
                 }
         *ret_why = only_host ? "of OnlyHost=yes" : "nothing else is set up";
         return BACKEND_LIBVIRT;
 }
 
-bool backend_kind_fits(BackendKind c, const char *root) {
-        for (size_t i = 0; c == BACKEND_RHEVM && i < ELEMENTSOF(rules); i++)
-                if (rules[i].backend == c && rule_matches(&rules[i], root))
+bool backend_kind_fits(BackendKind kind, const char *root) {
+        for (size_t i = 0; kind == BACKEND_RHEVM && i < ELEMENTSOF(detection_rules); i++)
+                if (detection_rules[i].backend == kind && rule_matches(&detection_rules[i], root))
                         return true;
-        return c != BACKEND_RHEVM;
+        return kind != BACKEND_RHEVM;
 }
 
 typedef struct NeverWarnings {
@@ -145,25 +145,25 @@ static bool is_certain_comment(const char *comment) {
         return *comment == '#' && strchr(" \t", comment[strspn(comment, "#")]);
 }
 
-static int add_never_entries(ConfListReader *list, char *word, NeverList *l, const char **reason) {
-        int r = 0;
-
-        while (r >= 0 && conf_list_next(list, word)) {
-                r = policy_check_member_word(word, reason);
-                if (r >= 0 && l->entries.n >= POLICY_ENTRIES_MAX) {
+static int add_never_entries(ConfListReader *list, char *word, NeverList *never, const char **reason) {
+        while (conf_list_next(list, word)) {
+                int r = policy_check_member_word(word, reason);
+                if (r < 0)
+                        return r;
+                if (never->entries.n >= POLICY_ENTRIES_MAX) {
                         *reason = "there are more than 65536 entries";
-                        r = -E2BIG;
+                        return -E2BIG;
                 }
-                if (r >= 0)
-                        r = conf_list_add(&l->entries, word);
-                if (r >= 0)
-                        r = conf_words_add(&l->entry_words, &l->origin, list, word);
+                if (conf_list_add(&never->entries, word) < 0 ||
+                        conf_words_add(&never->entry_words, &never->origin, list, word) < 0)
+                        return -ENOMEM;
         }
-        return r;
+        return 0;
 }
 
 /* The old reading refused commas. Words without special characters are entries already, or part of a quoted name. */
-static int add_never_aliases(const char *line, const char *comment, char *word, NeverList *l, NeverWarnings *w) {
+static int add_never_aliases(
+        const char *line, const char *comment, char *word, NeverList *never, NeverWarnings *warnings) {
         ConfListReader old = { .next = line, .literal = true };
         int r = 0;
 
@@ -172,62 +172,66 @@ static int add_never_aliases(const char *line, const char *comment, char *word, 
 
                 if (in_comment && is_certain_comment(comment)) {
                         if (old.start > comment)
-                                w->lost = "the comment protects nothing, but version 0.1.0 protected the "
-                                          "names in it; list any such name before the #, and move the "
-                                          "comment to a line of its own";
+                                warnings->lost =
+                                        "the comment protects nothing, but version 0.1.0 protected the "
+                                        "names in it; list any such name before the #, and move the "
+                                        "comment to a line of its own";
                 } else if (in_comment || (conf_list_needs_quotes(word) && !strchr(word, ','))) {
-                        r = conf_list_add(&l->aliases, word);
+                        r = conf_list_add(&never->aliases, word);
                         if (r >= 0)
-                                r = conf_words_add(&l->alias_words, &l->origin, &old, word);
+                                r = conf_words_add(&never->alias_words, &never->origin, &old, word);
                 }
         }
         if (comment && !is_certain_comment(comment))
-                w->other = "the text after ; or # may be names rather than a comment, so they are protected "
-                           "too; move a comment to a line of its own, and separate names by spaces";
+                warnings->other =
+                        "the text after ; or # may be names rather than a comment, so they are protected "
+                        "too; move a comment to a line of its own, and separate names by spaces";
         return r;
 }
 
-static int parse_never_line(const char *line, char *word, NeverList *l, NeverWarnings *w, const char **reason) {
+static int parse_never_line(
+        const char *line, char *word, NeverList *never, NeverWarnings *warnings, const char **reason) {
         ConfListReader list = { .next = line };
-        size_t n = l->entries.n;
+        size_t n = never->entries.n;
 
-        int r = add_never_entries(&list, word, l, reason);
+        int r = add_never_entries(&list, word, never, reason);
         if (r == -EINVAL && !strchr(line, ',')) {
-                conf_list_truncate(&l->entries, n);
-                conf_words_truncate(&l->entry_words, n);
-                w->other = "this is not a valid list, so only spaces separate its words";
-                return add_never_entries(&(ConfListReader){ .next = line, .literal = true }, word, l, reason);
+                conf_list_truncate(&never->entries, n);
+                conf_words_truncate(&never->entry_words, n);
+                warnings->other = "this is not a valid list, so only spaces separate its words";
+                return add_never_entries(
+                        &(ConfListReader){ .next = line, .literal = true }, word, never, reason);
         }
         if (list.doubt)
-                w->other = list.doubt;
-        return r < 0 ? r : add_never_aliases(line, list.comment, word, l, w);
+                warnings->other = list.doubt;
+        return r < 0 ? r : add_never_aliases(line, list.comment, word, never, warnings);
 }
 
 int never_list_parse(const char *value, void *target, const char **reason) {
         _cleanup_free_ char *copy = strdup(value), *word = strdup(value);
         int r = copy && word ? 0 : -ENOMEM;
-        NeverList *l = target;
-        NeverWarnings w = {};
+        NeverList *never = target;
+        NeverWarnings warnings = {};
 
-        l->origin.value = copy;
+        never->origin.value = copy;
         if (!*value)
-                never_list_done(l);
+                never_list_done(never);
         for (char *rest = copy; r >= 0 && rest;)
-                r = parse_never_line(strsep(&rest, "\n"), word, l, &w, reason);
-        l->origin.value = NULL;
+                r = parse_never_line(strsep(&rest, "\n"), word, never, &warnings, reason);
+        never->origin.value = NULL;
         if (r < 0)
                 return r;
-        *reason = w.lost ? w.lost : w.other;
+        *reason = warnings.lost ? warnings.lost : warnings.other;
         return *reason ? CONF_WARNING : 0;
 }
 
-void never_list_find(const NeverList *l, const PolicyDomain *domain,
+void never_list_find(const NeverList *never, const PolicyDomain *domain,
         void (*each)(const ConfWord *word, void *userdata), void *userdata) {
         bool (*const tests[][2])(const char *word, const PolicyDomain *domain) = {
                 { policy_word_matches, policy_alias_matches },
                 { policy_label_may_match, policy_label_may_match },
         };
-        const ConfWords *const lists[] = { &l->entry_words, &l->alias_words };
+        const ConfWords *const lists[] = { &never->entry_words, &never->alias_words };
         bool found = false;
 
         for (size_t pass = 0; pass < ELEMENTSOF(tests) && !found; pass++)
@@ -239,11 +243,11 @@ void never_list_find(const NeverList *l, const PolicyDomain *domain,
                                 }
 }
 
-void never_list_done(NeverList *l) {
-        conf_words_truncate(&l->entry_words, 0);
-        conf_words_truncate(&l->alias_words, 0);
-        conf_list_done(&l->entries);
-        conf_list_done(&l->aliases);
+void never_list_done(NeverList *never) {
+        conf_words_truncate(&never->entry_words, 0);
+        conf_words_truncate(&never->alias_words, 0);
+        conf_list_done(&never->entries);
+        conf_list_done(&never->aliases);
 }
 
 static int refuse(const char **reason, const char *what_to_write) {
@@ -449,13 +453,13 @@ static const ConfItem items[] = {
 };
 
 /* Userdata for conf_each_file(). */
-typedef struct Loading {
+typedef struct SettingsLoader {
         Settings *settings;
         ConfError *error;
-} Loading;
+} SettingsLoader;
 
 /* Keeps the first objection, unless an error follows. */
-static int parse_file(const char *path, Loading *l) {
+static int parse_file(const char *path, SettingsLoader *l) {
         ConfError e = {};
         int r = conf_parse_file(path, items, ELEMENTSOF(items), l->settings, &e);
 
@@ -467,7 +471,7 @@ static int parse_file(const char *path, Loading *l) {
 }
 
 static int parse_dropin(const char *path, const char *stem, void *userdata) {
-        Loading *l = userdata;
+        SettingsLoader *l = userdata;
         int r = parse_file(path, l);
 
         return r == -ENOENT ? conf_refuse(l->error, path, 0,
@@ -492,20 +496,20 @@ int settings_load(const char *conf_path, const char *dropin_dir, Settings **ret,
                 .limits = LIMIT_SETTINGS_DEFAULT,
                 .fence_limit = FENCE_LIMIT_SETTINGS_DEFAULT,
         };
-        int r = parse_file(conf_path, &(Loading){ s, ret_error });
+        int r = parse_file(conf_path, &(SettingsLoader){ s, ret_error });
         if (r < 0 && r != -ENOENT)
                 return r;
-        r = conf_each_file(dropin_dir, ".conf", parse_dropin, &(Loading){ s, ret_error });
-        if (r < 0 && r != -EBADMSG && r != -ENOMEM)
-                r = conf_refuse_access(ret_error, dropin_dir, "the directory cannot be read", r);
-        if (r >= 0 && backend_kind_has_peers(s->backend) && s->only_host)
-                r = conf_refuse(ret_error, conf_path, 0,
+        r = conf_each_file(dropin_dir, ".conf", parse_dropin, &(SettingsLoader){ s, ret_error });
+        if (r == -EBADMSG || r == -ENOMEM)
+                return r;
+        if (r < 0)
+                return conf_refuse_access(ret_error, dropin_dir, "the directory cannot be read", r);
+        if (backend_kind_has_peers(s->backend) && s->only_host)
+                return conf_refuse(ret_error, conf_path, 0,
                         "OnlyHost=yes means that no other host runs these guests, so it conflicts with "
                         "Backend=cluster or amqp; remove one of the two");
-        if (r >= 0 && !s->uris)
-                r = parse_uri("qemu:///system", &s->uris, &reason);
-        if (r < 0)
-                return r;
+        if (!s->uris && parse_uri("qemu:///system", &s->uris, &reason) < 0)
+                return -ENOMEM;
         *ret = TAKE(s, NULL);
         return 0;
 }

@@ -22,25 +22,25 @@ typedef enum BackendKind {
         _BACKEND_KIND_MAX,
 } BackendKind;
 
-const char *backend_kind_name(BackendKind c);
+const char *backend_kind_name(BackendKind kind);
 
 /* A ConfParser for a BackendKind. */
 int backend_kind_parse(const char *value, void *target, const char **reason);
 
 /* True if an external system executes all requests, and the local libvirt only identifies requesters. */
-bool backend_kind_is_remote(BackendKind c);
+bool backend_kind_is_remote(BackendKind kind);
 /* True if peer hosts execute requests for their own domains. */
-bool backend_kind_has_peers(BackendKind c);
+bool backend_kind_has_peers(BackendKind kind);
 
 /* The first backend that this host is set up for. root: "", or a test's root directory. only_host: no other host runs
  * this host's guests. *ret_why is static. */
 BackendKind backend_kind_detect(const char *root, bool only_host, const char **ret_why);
 
 /* rhevm is valid only on RHEV and RHV hosts. */
-bool backend_kind_fits(BackendKind c, const char *root);
+bool backend_kind_fits(BackendKind kind, const char *root);
 
 /* The meson feature that this backend needs and this build lacks, or NULL. */
-const char *backend_kind_missing_feature(BackendKind c);
+const char *backend_kind_missing_feature(BackendKind kind);
 
 /* Version 0.1.0 split Never= at spaces and knew neither quotes nor comments, and an upgrade must not remove a
  * protection without a message. Where the two readings differ, the old one therefore stays in force too, or there is a
