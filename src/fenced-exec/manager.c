@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "manager.h"
-#include "backends/libvirt/events.h"
-#include "backends/libvirt/libvirt.h"
-#include "backends/manager/delegate.h"
-#include "backends/manager/ovirt.h"
+#include "backends/libvirt.h"
+#include "backends/remote.h"
 #include "identity/replay-file.h"
 #include "log.h"
 #include "names.h"
@@ -100,8 +98,9 @@ static int load_hosts(Manager *m, BackendKind backend, Cluster **cluster) {
 /* Leaves *ret untouched if this host or its peers execute the requests. */
 static int load_remote(const Manager *m, const Settings *s, Backend **ret) {
         if (s->backend == BACKEND_DELEGATE)
-                return delegate_new(m->event, m->paths.delegate, s, ret);
-        return backend_kind_is_remote(s->backend) ? ovirt_new(m->event, m->paths.manager, s, ret) : 0;
+                return remote_backend_new(m->event, m->paths.delegate, s, ret);
+        return backend_kind_is_remote(s->backend) ? remote_backend_new(m->event, m->paths.manager, s, ret)
+                                                  : 0;
 }
 
 /* Requesters on channels are identified through libvirt, whichever backend executes the request. */

@@ -4,7 +4,7 @@
 /* The true state of the simulation: which instances of which domains exist, and where. No simulated host sees it;
  * replies are checked against it. */
 
-#include "backends/backends.h"
+#include "backends/backend.h"
 #include "events.h"
 #include "fence-history.h"
 #include "peers/clocks.h"

@@ -5,7 +5,7 @@
  * migrate between the replies. So each backend checks, waits until all have checked, and checks again. If none has
  * started the domain in between, there was a moment at which it ran nowhere. */
 
-#include "backends/backends.h"
+#include "backends/backend.h"
 
 typedef struct Absence Absence;
 

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "backends/backend.h"
-
-#include <string.h>
+#include "hash.h"
 
 int backend_init(Backend *b, const BackendType *type, sd_event *event, const char *address) {
         *b = (Backend){ .type = type, .n_ref = 1, .event = sd_event_ref(event), .address = strdup(address) };
@@ -17,10 +16,10 @@ Backend *backend_ref(Backend *b) {
 Backend *backend_unref(Backend *b) {
         if (!b || --b->n_ref > 0)
                 return NULL;
-        const Backend rest = *b;
+        const Backend base = *b;
         b->type->free(b);
-        free(rest.address);
-        sd_event_unref(rest.event);
+        free(base.address);
+        sd_event_unref(base.event);
         return NULL;
 }
 
@@ -28,7 +27,7 @@ int task_new(
         Backend *b, const TaskRequest *request, const TaskHandler *handler, void *userdata, Task **ret) {
         Task *t;
 
-        if (!(b->type->can & 1U << request->kind))
+        if (!backend_supports(b, request->kind))
                 return -EOPNOTSUPP;
         int r = b->type->submit(b, request, &t);
         if (r < 0)
@@ -60,6 +59,54 @@ Task *task_cancel(Task *t) {
                 t->backend->type->cancel(t);
         }
         return NULL;
+}
+
+static size_t slot_of(const char *target) {
+        return hash32_add(HASH32_INIT, target) % LOCATION_CACHE_SIZE;
+}
+
+void location_cache_store(
+        LocationCache *cache, const char *target, const Backend *backend, const Lookup *domain) {
+        size_t i = slot_of(target);
+        CachedLocation *location = cache->slots[i] ? cache->slots[i] : malloc(sizeof(*location));
+
+        if (!location)
+                return;
+        *location = (CachedLocation){ .backend = backend, .domain = *domain };
+        (void) snprintf(location->target, sizeof(location->target), "%s", target);
+        cache->slots[i] = location;
+}
+
+void location_cache_remove(LocationCache *cache, const char *target) {
+        if (location_cache_find(cache, target))
+                free(TAKE(cache->slots[slot_of(target)], NULL));
+}
+
+void location_cache_clear(LocationCache *cache) {
+        for (size_t i = 0; i < LOCATION_CACHE_SIZE; i++)
+                free(TAKE(cache->slots[i], NULL));
+}
+
+const CachedLocation *location_cache_find(const LocationCache *cache, const char *target) {
+        const CachedLocation *location = cache->slots[slot_of(target)];
+
+        return location && strcmp(location->target, target) == 0 ? location : NULL;
+}
+
+void backends_replace(Backends *backends, Backend *const *list, size_t n) {
+        for (size_t i = 0; i < backends->n; i++)
+                backend_unref(backends->list[i]);
+        for (size_t i = 0; i < n; i++)
+                backends->list[i] = list[i];
+        backends->n = n;
+        location_cache_clear(&backends->locations);
+}
+
+bool backends_have_peers(const Backends *backends) {
+        for (size_t i = 0; i < backends->n; i++)
+                if (backends->list[i]->type->is_peer)
+                        return true;
+        return false;
 }
 
 uint64_t event_now(sd_event *event) {

@@ -6,8 +6,8 @@
  *
  * A task changes nothing before it is granted. Once granted, it always runs to completion. */
 
-#include "base.h"
-#include "worker-protocol.h"
+#include "backends/resolve.h"
+#include "wire.h"
 
 #include <systemd/sd-event.h>
 
@@ -81,6 +81,10 @@ Backend *backend_ref(Backend *b);
 Backend *backend_unref(Backend *b);
 DEFINE_CLEANUP(Backend *, backend_unref)
 
+static inline bool backend_supports(const Backend *b, WorkerJobKind kind) {
+        return b->type->can & 1U << kind;
+}
+
 /* Never calls the handler before it returns. -EBUSY: the queue is full. -EOPNOTSUPP: unsupported kind of task. */
 int task_new(Backend *b, const TaskRequest *request, const TaskHandler *handler, void *userdata, Task **ret);
 
@@ -93,6 +97,48 @@ void task_let_wait(Task *t);
 
 /* The handler is no longer called. A task that was not granted has no effect. Accepts NULL, returns NULL. */
 Task *task_cancel(Task *t);
+
+/* Caches on which backend, and as which domain, a target was found by the last lookup that all backends answered.
+ *
+ * While the target is still that domain, a request need not wait for an unresponsive backend (resolve.h). The policy
+ * also uses the entry when a lookup fails. The cache never decides what a name refers to. */
+typedef struct CachedLocation {
+        char target[WIRE_TARGET_MAX + 1];
+        const Backend *backend; /* for comparison only */
+        Lookup domain;
+} CachedLocation;
+
+enum { LOCATION_CACHE_SIZE = 1024 };
+
+typedef struct LocationCache {
+        CachedLocation *slots[LOCATION_CACHE_SIZE];
+} LocationCache;
+
+/* Evicts any entry in the same slot. */
+void location_cache_store(
+        LocationCache *cache, const char *target, const Backend *backend, const Lookup *domain);
+
+void location_cache_remove(LocationCache *cache, const char *target);
+void location_cache_clear(LocationCache *cache);
+
+/* NULL on a miss. Valid until the cache is modified. */
+const CachedLocation *location_cache_find(const LocationCache *cache, const char *target);
+
+enum { BACKENDS_MAX = 49 }; /* 16 URIs, 32 hosts, and a placeholder for unlisted hosts */
+
+/* The configured backends. */
+typedef struct Backends {
+        Backend *list[BACKENDS_MAX];
+        size_t n;
+        LocationCache locations;
+        unsigned n_absences; /* running proofs, see absence.h */
+        struct Absence *queued_absences; /* queued proofs */
+} Backends;
+
+/* Takes over the references in `list`, and clears the location cache. */
+void backends_replace(Backends *backends, Backend *const *list, size_t n);
+
+bool backends_have_peers(const Backends *backends);
 
 /* CLOCK_MONOTONIC in microseconds, as of the current event loop iteration. */
 uint64_t event_now(sd_event *event);

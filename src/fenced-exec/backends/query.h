@@ -3,7 +3,7 @@
 
 /* Sends one query (ping, list, lookup or identify) to all backends in parallel. */
 
-#include "backends/backends.h"
+#include "backends/backend.h"
 #include "backends/resolve.h"
 
 /* A name found at its cached location waits this long for the other backends, which may have a different domain of that

@@ -4,7 +4,7 @@
 /* Executes one request, from authorization to the reply, whether it comes from a guest, a peer or an operator. Each
  * request produces one audit record. */
 
-#include "backends/backends.h"
+#include "backends/backend.h"
 #include "policy/settings.h"
 #include "request/inventory.h"
 #include "request/operation-queue.h"

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <sys/wait.h>
 
-#include "backends/libvirt/hypervisor.h"
+#include "backends/libvirt.h"
 #include "backends/query.h"
 #include "jobs.h"
 

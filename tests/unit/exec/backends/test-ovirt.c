@@ -7,7 +7,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "backends/manager/ovirt.h"
+#include "backends/remote.h"
 #include "fake-manager.h"
 #include "jobs.h"
 
@@ -25,7 +25,9 @@ typedef struct Fixture {
 
 /* kind: see fake-worker.c; NULL: there is no socket */
 static void start(Fixture *f, const char *kind, uint64_t connect_timeout_usec) {
-        const Settings s = { .workers_max = 4, .connect_timeout_usec = connect_timeout_usec };
+        const Settings s = {
+                .backend = BACKEND_OVIRT, .workers_max = 4, .connect_timeout_usec = connect_timeout_usec
+        };
 
         *f = (Fixture){ .directory = "/tmp/test-ovirt-XXXXXX", .event = loop_new() };
         cr_assert_not_null(mkdtemp(f->directory));
@@ -34,7 +36,7 @@ static void start(Fixture *f, const char *kind, uint64_t connect_timeout_usec) {
         (void) snprintf(f->uri, sizeof(f->uri), "fake:%s:%s", kind ? kind : "", f->directory);
         if (kind)
                 f->manager = fake_manager_new(f->event, f->path, f->uri);
-        cr_assert_eq(ovirt_new(f->event, f->path, &s, &f->backend), 0);
+        cr_assert_eq(remote_backend_new(f->event, f->path, &s, &f->backend), 0);
 }
 
 static void end(Fixture *f) {

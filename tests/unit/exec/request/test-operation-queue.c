@@ -5,7 +5,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "backends/libvirt/hypervisor.h"
+#include "backends/libvirt.h"
 #include "intent-log.h"
 #include "loop.h"
 #include "request/operation-queue.h"

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "backends/location-cache.h"
+#include "backends/backend.h"
 #include "request/reply-cache.h"
 
 static const FenceRequest one = { .idempotency_key = { 1 } }, other = { .idempotency_key = { 2 } };

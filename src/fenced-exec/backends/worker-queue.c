@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "backends/workers/queue.h"
-#include "backends/workers/worker.h"
+#include "backends/worker-queue.h"
+#include "backends/worker.h"
 #include "log.h"
 
 #include <stdio.h>
-#include <string.h>
 #include <sys/queue.h>
 
 /* Time allowed for a restart of the service that the workers connect to. */
@@ -259,15 +258,13 @@ static const WorkerOwner worker_owner = { .event = on_worker_event, .lost = on_w
 
 static int slot_new(Queue *q, Slot **ret) {
         pid_t pid = 0;
-        int fd;
 
         Slot *s = calloc(1, sizeof(*s));
         if (!s)
                 return -ENOMEM;
         s->queue = q;
-        int r = q->kind->spawn(q->path, q->backend.address, &fd, &pid);
-        if (r >= 0)
-                r = worker_new(q->backend.event, fd, pid, &worker_owner, s, &s->worker);
+        int fd = q->kind->spawn(q->path, q->backend.address, &pid);
+        int r = fd < 0 ? fd : worker_new(q->backend.event, fd, pid, &worker_owner, s, &s->worker);
         if (r < 0) {
                 free(s);
                 return log_error_errno(r, "Failed to spawn a worker for %s: %m", q->backend.address);

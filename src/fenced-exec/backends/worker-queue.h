@@ -21,8 +21,8 @@ typedef struct QueueKind {
         const char *name; /* see BackendType */
         uint32_t can;
         const char *spawn_error, *unresponsive_error; /* for the audit record */
-        /* Returns a new worker's socket, and its PID if it is our child; or a negative errno */
-        int (*spawn)(const char *path, const char *address, int *ret_fd, pid_t *ret_pid);
+        /* Returns a new worker's socket, or a negative errno. Sets *ret_pid if it is our child */
+        int (*spawn)(const char *path, const char *address, pid_t *ret_pid);
         /* Optional. Frees a connection slot for workers that cannot connect, and calls queue_on_activity() on success.
          * *ret is unreferenced once no worker is waiting */
         void (*free_slot)(Backend *b, sd_event_source **ret);
