@@ -27,9 +27,9 @@ libexec_shell = static_library('exec-shell',
         'identity/peer-process.c', 'identity/port-scan.c', 'identity/port-cache.c',
         'management/polkit.c', 'management/bus-manager.c', 'management/storage-check.c', 'management/explain.c',
         'management/member-check.c', 'management/members.c', 'management/assessment.c', 'management/health.c', 'management/health-reply.c',
-        'management/survey.c', 'request/dry-run.c', 'request/monitor.c',
-        'request/repetition.c', 'request/reply.c', 'request/inventory.c', 'request/decision.c', 'request/pipeline.c', 'request/listing.c', 'request/operation-queue.c',
-        'request/reply-cache.c', 'request/recovery.c', 'request/restart-lock.c', 'request/authorization.c',
+        'management/survey.c', 'request/dry-run.c',
+        'request/reply.c', 'request/inventory.c', 'request/decision.c', 'request/pipeline.c', 'request/listing.c', 'request/operation-queue.c',
+        'request/recovery.c', 'request/authorization.c',
         include_directories: exec_inc, dependencies: [channel_dep, exec_core_dep, ipc_server_dep, libsystemd])
 exec_shell_dep = declare_dependency(link_with: libexec_shell, dependencies: [channel_dep, exec_core_dep, ipc_server_dep, libsystemd])
 

@@ -3,234 +3,242 @@
 #include "backends/absence.h"
 
 #include <stdio.h>
-#include <string.h>
 
-typedef struct Probe {
+typedef struct AbsenceProbe {
         Absence *absence;
         Backend *backend;
         Task *task; /* NULL after the second check */
         bool ready; /* the first check is done */
-} Probe;
+} AbsenceProbe;
 
+/* queued --> first check --> all probes ready --> second check --> first check of the next UUID, or done
+ * Only a proof without a `ready` callback is queued. The first probe that fails ends the proof. */
 struct Absence {
-        Backends *all;
-        Absence *next; /* in Backends.waiting */
-        sd_event_source *late; /* expires while the proof is queued; NULL once it runs */
+        Backends *backends;
+        Absence *next; /* in Backends.queued_absences */
+        sd_event_source *queue_timer; /* expires while the proof is queued; NULL once it runs */
         uint64_t deadline_usec;
         bool needs_reply;
         bool lock_start; /* also take the start lock */
-        const Backend *there; /* the backend that will start the domain */
+        const Backend *starter; /* the backend that will start the domain */
         AbsenceReady ready;
         AbsenceDone done;
         void *userdata;
         size_t n, n_ready, n_done;
-        bool continued;
-        Probe probes[BACKENDS_MAX];
+        bool is_confirming; /* the second check is granted */
+        AbsenceProbe probes[BACKENDS_MAX];
         size_t n_uuids; /* still to be checked */
         char uuids[][WORKER_UUID_SIZE];
 };
 
-static int start_probes(Absence *a);
+static int start_probes(Absence *absence);
 
-static void cancel(Absence *a) {
-        for (size_t i = 0; i < a->n; i++)
-                a->probes[i].task = task_cancel(a->probes[i].task);
+static void cancel_probes(Absence *absence) {
+        for (size_t i = 0; i < absence->n; i++)
+                absence->probes[i].task = task_cancel(absence->probes[i].task);
 }
 
-static bool is_busy(const Backends *all) {
-        return all->n_absences > 0 && all->n_absences * all->n >= ABSENCES_MAX;
+static bool is_at_limit(const Backends *backends) {
+        return backends->n_absences > 0 && backends->n_absences * backends->n >= ABSENCES_MAX;
 }
 
-static void stop_waiting(Absence *a) {
-        Absence **p = &a->all->waiting;
+static void dequeue(Absence *absence) {
+        Absence **link = &absence->backends->queued_absences;
 
-        while (*p != a)
-                p = &(*p)->next;
-        *p = a->next;
-        a->late = sd_event_source_disable_unref(a->late);
+        while (*link != absence)
+                link = &(*link)->next;
+        *link = absence->next;
+        absence->queue_timer = sd_event_source_disable_unref(absence->queue_timer);
 }
 
 /* A proof that cannot start stays queued until its deadline. */
-static void begin_next(Backends *all) {
-        Absence *a = all->waiting;
+static void start_next_queued(Backends *backends) {
+        Absence *absence = backends->queued_absences;
 
-        if (!a || is_busy(all))
+        if (!absence || is_at_limit(backends))
                 return;
-        if (start_probes(a) >= 0) {
-                stop_waiting(a);
-                all->n_absences++;
-        } else
-                cancel(a);
+        if (start_probes(absence) < 0) {
+                cancel_probes(absence);
+                return;
+        }
+        dequeue(absence);
+        backends->n_absences++;
 }
 
-Absence *absence_free(Absence *a) {
-        if (!a)
+Absence *absence_free(Absence *absence) {
+        if (!absence)
                 return NULL;
-        Backends *all = a->all;
-        cancel(a);
-        for (size_t i = 0; i < a->n; i++)
-                backend_unref(a->probes[i].backend);
-        if (a->late)
-                stop_waiting(a);
+        Backends *backends = absence->backends;
+        cancel_probes(absence);
+        for (size_t i = 0; i < absence->n; i++)
+                backend_unref(absence->probes[i].backend);
+        if (absence->queue_timer)
+                dequeue(absence);
         else
-                all->n_absences--;
-        free(a);
-        begin_next(all);
+                backends->n_absences--;
+        free(absence);
+        start_next_queued(backends);
         return NULL;
 }
 
-static void finish(Absence *a, const char *why) {
-        a->done(why, a->userdata);
-        absence_free(a);
+static void absence_finish(Absence *absence, const char *why) {
+        absence->done(why, absence->userdata);
+        absence_free(absence);
 }
 
-void absence_continue(Absence *a) {
-        if (a->n_ready < a->n || a->continued)
+void absence_continue(Absence *absence) {
+        if (absence->n_ready < absence->n || absence->is_confirming)
                 return;
-        a->continued = true;
-        for (size_t i = 0; i < a->n; i++)
-                task_grant(a->probes[i].task);
+        absence->is_confirming = true;
+        for (size_t i = 0; i < absence->n; i++)
+                task_grant(absence->probes[i].task);
 }
 
-static void on_ready(Task *t, void *userdata) {
-        Probe *l = userdata;
-        Absence *a = l->absence;
+static void on_probe_ready(Task *task, void *userdata) {
+        AbsenceProbe *probe = userdata;
+        Absence *absence = probe->absence;
 
-        l->ready = true;
-        if (++a->n_ready < a->n)
+        probe->ready = true;
+        if (++absence->n_ready < absence->n)
                 return;
-        if (a->ready)
-                a->ready(a->userdata);
+        if (absence->ready)
+                absence->ready(absence->userdata);
         else
-                absence_continue(a);
+                absence_continue(absence);
 }
 
-static void on_done(Task *t, const WorkerEvent *event, const WorkerRecord *records, void *userdata);
+static void on_probe_done(Task *task, const WorkerEvent *event, const WorkerRecord *records, void *userdata);
 
 /* Submits a probe for the last remaining UUID to every backend. */
-static int start_probes(Absence *a) {
-        static const TaskHandler handler = { .done = on_done, .ready = on_ready };
+static int start_probes(Absence *absence) {
+        static const TaskHandler handler = { .done = on_probe_done, .ready = on_probe_ready };
         const TaskRequest request = { .kind = WORKER_JOB_ABSENCE,
-                .target = a->uuids[a->n_uuids - 1],
-                .deadline_usec = a->deadline_usec,
-                .lock_start = a->lock_start,
-                .needs_reply = a->needs_reply };
-        int r = 0;
+                .target = absence->uuids[absence->n_uuids - 1],
+                .deadline_usec = absence->deadline_usec,
+                .lock_start = absence->lock_start,
+                .needs_reply = absence->needs_reply };
 
-        a->n_ready = a->n_done = 0;
-        a->continued = false;
-        for (size_t i = 0; i < a->n; i++)
-                a->probes[i].ready = false;
-        for (size_t i = 0; i < a->n && r >= 0; i++)
-                r = task_new(a->probes[i].backend, &request, &handler, &a->probes[i], &a->probes[i].task);
-        return r;
+        absence->n_ready = absence->n_done = 0;
+        absence->is_confirming = false;
+        for (size_t i = 0; i < absence->n; i++)
+                absence->probes[i].ready = false;
+        for (AbsenceProbe *probe = absence->probes; probe < absence->probes + absence->n; probe++) {
+                int r = task_new(probe->backend, &request, &handler, probe, &probe->task);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
 }
 
 /* Returns the first probe that is not ready, which the others are waiting for. */
-static const Probe *find_last(const Absence *a) {
-        const Probe *l = a->probes;
+static const AbsenceProbe *find_unready(const Absence *absence) {
+        const AbsenceProbe *probe = absence->probes;
 
-        while (l->ready)
-                l++;
-        return l;
+        while (probe->ready)
+                probe++;
+        return probe;
 }
 
 /* A result without a grant proves nothing: that backend has not made its second check. */
-static void on_done(Task *t, const WorkerEvent *event, const WorkerRecord *records, void *userdata) {
-        Probe *l = userdata;
-        Absence *a = l->absence;
+static void on_probe_done(
+        Task *task, const WorkerEvent *event, const WorkerRecord *records, void *userdata) {
+        AbsenceProbe *probe = userdata;
+        Absence *absence = probe->absence;
+        bool waited_for_others = probe->ready && absence->n_ready < absence->n;
         char why[WORKER_MESSAGE_SIZE + 128];
 
-        l->task = NULL;
-        if (l->ready && a->n_ready < a->n && event_now(l->backend->event) >= a->deadline_usec) {
-                (void) snprintf(why, sizeof(why), "%.120s does not answer. %s",
-                        find_last(a)->backend->address, find_last(a)->backend->remedy);
-                finish(a, why);
-        } else if (a->needs_reply && l->backend->off) {
+        probe->task = NULL;
+        if (waited_for_others && event_now(probe->backend->event) >= absence->deadline_usec) {
+                const Backend *late = find_unready(absence)->backend;
+
+                (void) snprintf(why, sizeof(why), "%.120s does not answer. %s", late->address, late->remedy);
+                absence_finish(absence, why);
+        } else if (absence->needs_reply && probe->backend->off) {
                 (void) snprintf(why, sizeof(why),
                         "%.120s is down, and may start the domain when it returns. To start it regardless, use virsh start",
-                        l->backend->address);
-                finish(a, why);
-        } else if (event->result != WORKER_NOT_FOUND || !t->granted) {
-                (void) snprintf(why, sizeof(why), "%.120s: %s", l->backend->address,
+                        probe->backend->address);
+                absence_finish(absence, why);
+        } else if (event->result != WORKER_NOT_FOUND || !task->granted) {
+                (void) snprintf(why, sizeof(why), "%.120s: %s", probe->backend->address,
                         event->message[0] ? event->message : "no answer");
-                finish(a, why);
-        } else if (++a->n_done == a->n) {
-                a->n_uuids--;
-                if (a->n_uuids == 0)
-                        finish(a, NULL);
-                else if (start_probes(a) < 0)
-                        finish(a, "the hosts are busy with other requests");
+                absence_finish(absence, why);
+        } else if (++absence->n_done == absence->n) {
+                absence->n_uuids--;
+                if (absence->n_uuids == 0)
+                        absence_finish(absence, NULL);
+                else if (start_probes(absence) < 0)
+                        absence_finish(absence, "the hosts are busy with other requests");
         }
 }
 
-static int on_late(sd_event_source *s, uint64_t usec, void *userdata) {
-        finish(userdata, "too many concurrent domain lookups");
+static int on_queue_timeout(sd_event_source *s, uint64_t usec, void *userdata) {
+        absence_finish(userdata, "too many concurrent domain lookups");
         return 0;
 }
 
-static void wait_for_others(Absence *a) {
-        Absence **p = &a->all->waiting;
+static void enqueue(Absence *absence) {
+        Absence **link = &absence->backends->queued_absences;
 
-        while (*p)
-                p = &(*p)->next;
-        *p = a;
+        while (*link)
+                link = &(*link)->next;
+        *link = absence;
 }
 
-/* Allocates a proof from the template `like`. */
-static int make(const Absence *like, const char (*uuids)[WORKER_UUID_SIZE], Absence **ret) {
-        Absence *a = calloc(1, sizeof(*a) + like->n_uuids * sizeof(*uuids));
-        Backends *all = like->all;
+static int absence_start(const Absence *parameters, const char (*uuids)[WORKER_UUID_SIZE], Absence **ret) {
+        Absence *absence = calloc(1, sizeof(*absence) + parameters->n_uuids * sizeof(*uuids));
+        Backends *backends = parameters->backends;
         int r;
 
-        if (!a)
+        if (!absence)
                 return -ENOMEM;
-        *a = *like;
-        memcpy(a->uuids, uuids, a->n_uuids * sizeof(*uuids));
-        for (size_t i = 0; i < all->n; i++)
-                if (all->list[i] != a->there && all->list[i]->type->can & 1U << WORKER_JOB_ABSENCE)
-                        a->probes[a->n++] = (Probe){ .absence = a, .backend = backend_ref(all->list[i]) };
-        if (a->n > 0 && is_busy(all) && !a->ready) {
-                r = sd_event_add_time(all->list[0]->event, &a->late, CLOCK_MONOTONIC, a->deadline_usec,
-                        USEC_PER_MSEC, on_late, a);
+        *absence = *parameters;
+        memcpy(absence->uuids, uuids, absence->n_uuids * sizeof(*uuids));
+        for (size_t i = 0; i < backends->n; i++)
+                if (backends->list[i] != absence->starter &&
+                        backend_supports(backends->list[i], WORKER_JOB_ABSENCE))
+                        absence->probes[absence->n++] = (AbsenceProbe){ .absence = absence,
+                                .backend = backend_ref(backends->list[i]) };
+        if (absence->n > 0 && is_at_limit(backends) && !absence->ready) {
+                r = sd_event_add_time(backends->list[0]->event, &absence->queue_timer, CLOCK_MONOTONIC,
+                        absence->deadline_usec, USEC_PER_MSEC, on_queue_timeout, absence);
                 if (r >= 0)
-                        wait_for_others(a);
+                        enqueue(absence);
         } else
-                r = a->n > 0 ? start_probes(a) : -EOPNOTSUPP;
-        if (!a->late)
-                all->n_absences++;
+                r = absence->n > 0 ? start_probes(absence) : -EOPNOTSUPP;
+        if (!absence->queue_timer)
+                backends->n_absences++;
         if (r < 0) {
-                absence_free(a);
+                absence_free(absence);
                 return r;
         }
-        *ret = a;
+        *ret = absence;
         return 0;
 }
 
-int absence_new(Backends *all, const char (*uuids)[WORKER_UUID_SIZE], size_t n, uint64_t deadline_usec,
+int absence_new(Backends *backends, const char (*uuids)[WORKER_UUID_SIZE], size_t n, uint64_t deadline_usec,
         AbsenceReady ready, AbsenceDone done, void *userdata, Absence **ret) {
-        const Absence like = { .all = all,
+        const Absence parameters = { .backends = backends,
                 .n_uuids = n,
                 .deadline_usec = deadline_usec,
                 .ready = ready,
                 .done = done,
                 .userdata = userdata };
 
-        return make(&like, uuids, ret);
+        return absence_start(&parameters, uuids, ret);
 }
 
-int absence_new_locked(Backends *all, const Backend *there, const char (*uuids)[WORKER_UUID_SIZE], size_t n,
-        bool needs_reply, uint64_t deadline_usec, AbsenceReady ready, AbsenceDone done, void *userdata,
-        Absence **ret) {
-        const Absence like = { .all = all,
+int absence_new_locked(Backends *backends, const Backend *starter, const char (*uuids)[WORKER_UUID_SIZE],
+        size_t n, bool needs_reply, uint64_t deadline_usec, AbsenceReady ready, AbsenceDone done,
+        void *userdata, Absence **ret) {
+        const Absence parameters = { .backends = backends,
                 .lock_start = true,
                 .needs_reply = needs_reply,
-                .there = there,
+                .starter = starter,
                 .ready = ready,
                 .n_uuids = n,
                 .deadline_usec = deadline_usec,
                 .done = done,
                 .userdata = userdata };
 
-        return make(&like, uuids, ret);
+        return absence_start(&parameters, uuids, ret);
 }

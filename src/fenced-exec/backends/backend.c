@@ -73,7 +73,7 @@ void location_cache_store(
         if (!location)
                 return;
         *location = (CachedLocation){ .backend = backend, .domain = *domain };
-        (void) snprintf(location->target, sizeof(location->target), "%s", target);
+        COPY_STRING(location->target, target);
         cache->slots[i] = location;
 }
 
@@ -90,7 +90,7 @@ void location_cache_clear(LocationCache *cache) {
 const CachedLocation *location_cache_find(const LocationCache *cache, const char *target) {
         const CachedLocation *location = cache->slots[slot_of(target)];
 
-        return location && strcmp(location->target, target) == 0 ? location : NULL;
+        return location && streq(location->target, target) ? location : NULL;
 }
 
 void backends_replace(Backends *backends, Backend *const *list, size_t n) {
@@ -114,6 +114,13 @@ uint64_t event_now(sd_event *event) {
 
         (void) sd_event_now(event, CLOCK_MONOTONIC, &now);
         return now;
+}
+
+int event_add_timer(sd_event *event, sd_event_source **ret, uint64_t accuracy_usec,
+        sd_event_time_handler_t handler, void *userdata) {
+        int r = sd_event_add_time(event, ret, CLOCK_MONOTONIC, UINT64_MAX, accuracy_usec, handler, userdata);
+
+        return r < 0 ? r : sd_event_source_set_enabled(*ret, SD_EVENT_OFF);
 }
 
 void event_arm(sd_event_source *timer, uint64_t at_usec) {

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The interface of a backend, which manages a set of domains. Every backend supports the tasks PING, LIST, RESOLVE
- * (look up a domain) and ACT (change its power state). Some support more, such as IDENTIFY.
+/* The interface of a backend, which manages a set of domains, and the list of those that are configured.
  *
- * A task changes nothing before it is granted. Once granted, it always runs to completion. */
+ * Every backend supports the tasks PING, LIST, RESOLVE (look up a domain) and ACT (change its power state). Some support more, such as
+ * IDENTIFY. A task changes nothing before it is granted. Once granted, it always runs to completion. */
 
 #include "backends/resolve.h"
 #include "wire.h"
@@ -126,13 +126,12 @@ const CachedLocation *location_cache_find(const LocationCache *cache, const char
 
 enum { BACKENDS_MAX = 49 }; /* 16 URIs, 32 hosts, and a placeholder for unlisted hosts */
 
-/* The configured backends. */
 typedef struct Backends {
         Backend *list[BACKENDS_MAX];
         size_t n;
         LocationCache locations;
         unsigned n_absences; /* running proofs, see absence.h */
-        struct Absence *queued_absences; /* queued proofs */
+        struct Absence *queued_absences;
 } Backends;
 
 /* Takes over the references in `list`, and clears the location cache. */
@@ -142,6 +141,10 @@ bool backends_have_peers(const Backends *backends);
 
 /* CLOCK_MONOTONIC in microseconds, as of the current event loop iteration. */
 uint64_t event_now(sd_event *event);
+
+/* Adds a timer that is disabled until event_arm(). */
+int event_add_timer(sd_event *event, sd_event_source **ret, uint64_t accuracy_usec,
+        sd_event_time_handler_t handler, void *userdata);
 
 /* Arms the timer to fire once at this time. */
 void event_arm(sd_event_source *timer, uint64_t at_usec);

@@ -30,7 +30,7 @@ static int send_slot_request(Backend *b, sd_event_source **ret) {
 
         if (!daemon_uri_parse(b->address, &daemon))
                 return 0;
-        (void) snprintf(request.uri, sizeof(request.uri), "%s", b->address);
+        COPY_STRING(request.uri, b->address);
         _cleanup_close_ int fd = unix_connect(CHANGE_SOCKET_PATH, SOCK_SEQPACKET | SOCK_NONBLOCK);
         if (fd < 0)
                 return fd;
@@ -112,7 +112,7 @@ int hypervisor_new(sd_event *event, const char *worker_path, const char *uri, Ba
 
 static Backend *find_by_uri(const Backends *backends, const char *uri) {
         for (size_t i = 0; i < backends->n; i++)
-                if (strcmp(backends->list[i]->address, uri) == 0)
+                if (streq(backends->list[i]->address, uri))
                         return backend_ref(backends->list[i]);
         return NULL;
 }
@@ -149,18 +149,17 @@ struct DomainEvents {
         bool lost;
 };
 
-static void on_domain_event(
-        Worker *w, const WorkerEvent *event, const WorkerRecord *records, void *userdata) {
+static void on_domain_event(const WorkerEvent *event, const WorkerRecord *records, void *userdata) {
         const DomainEvents *events = userdata;
         WorkerRecord record = { .state = (uint8_t) event->state,
-                .saved = strcmp(event->proof, WORKER_SAVED) == 0 };
+                .saved = streq(event->proof, WORKER_SAVED) };
 
         memcpy(record.name, event->name, sizeof(record.name));
         memcpy(record.uuid, event->uuid, sizeof(record.uuid));
         events->handler(wire_is_uuid(record.uuid) ? &record : NULL, events->userdata);
 }
 
-static void on_event_worker_lost(Worker *w, const char *why, void *userdata) {
+static void on_event_worker_lost(const char *why, void *userdata) {
         DomainEvents *events = userdata;
 
         if (events->worker)
@@ -178,7 +177,7 @@ static int on_spawn_timer(sd_event_source *s, uint64_t usec, void *userdata) {
                 events->handler(NULL, events->userdata);
         int fd = spawn_worker(events->worker_path, events->backend->address, true, &pid);
         if (fd < 0 || worker_new(events->backend->event, fd, pid, &owner, events, &events->worker) < 0)
-                on_event_worker_lost(NULL, NULL, events);
+                on_event_worker_lost(NULL, events);
         return 0;
 }
 

@@ -4,14 +4,12 @@
 #include "wire.h"
 
 #include <stdio.h>
-#include <string.h>
-#include <strings.h>
 
-typedef struct Part {
+typedef struct QueryPart {
         Query *query;
         Backend *backend;
         Task *task; /* NULL once answered */
-} Part;
+} QueryPart;
 
 struct Query {
         WorkerJobKind kind;
@@ -19,14 +17,14 @@ struct Query {
         void *userdata;
         sd_event *event;
         size_t n, n_answered;
-        Part parts[BACKENDS_MAX];
+        QueryPart parts[BACKENDS_MAX];
         Lookup lookups[BACKENDS_MAX];
-        char cached[WORKER_UUID_SIZE]; /* UUID from the location cache, or "" */
+        char cached_uuid[WORKER_UUID_SIZE]; /* from the location cache, or "" */
         bool patient, waits_for_all;
         bool by_uuid; /* the target is a UUID */
         bool is_partial; /* only one backend was queried */
-        bool asks_hosts; /* then all backends are awaited: a domain can migrate, or run on two hosts */
-        sd_event_source *timer, *recovery_timer;
+        bool has_peers; /* then all backends are awaited: a domain can migrate, or run on two hosts */
+        sd_event_source *grace_timer, *recovery_timer;
         WorkerRecord *records;
         size_t n_records;
         char last_error[QUERY_ERROR_SIZE];
@@ -40,14 +38,14 @@ Query *query_free(Query *q) {
                 task_cancel(q->parts[i].task);
                 backend_unref(q->parts[i].backend);
         }
-        sd_event_source_disable_unref(q->timer);
+        sd_event_source_disable_unref(q->grace_timer);
         sd_event_source_disable_unref(q->recovery_timer);
         free(q->records);
         free(q);
         return NULL;
 }
 
-static void finish(Query *q, QueryResult *result) {
+static void query_finish(Query *q, QueryResult *result) {
         Backend *backends[BACKENDS_MAX];
 
         for (size_t i = 0; i < q->n; i++)
@@ -70,10 +68,10 @@ void query_describe(const QueryResult *result, char ret[static QUERY_SENTENCE_SI
                 has_error ? "; " : "", resolve_outcome_reason(result->outcome));
 }
 
-static void check(Query *q);
+static void query_evaluate(Query *q);
 
 static int on_recovery_timer(sd_event_source *source, uint64_t usec, void *userdata) {
-        check(userdata);
+        query_evaluate(userdata);
         return 0;
 }
 
@@ -106,14 +104,13 @@ static void report_unresponsive(Query *q) {
                 }
 }
 
-static void check_resolve(Query *q) {
+static void evaluate_lookup(Query *q) {
         size_t index = 0;
         QueryResult result = { .outcome = resolve_decide(q->lookups, q->n, &index) };
         bool runs = q->lookups[index].power == POWER_ON;
+        bool needs_missing = result.outcome == RESOLVE_UNREACHABLE || (q->waits_for_all && !runs);
 
-        if (result.outcome == RESOLVE_WAIT ||
-                ((result.outcome == RESOLVE_UNREACHABLE || (q->waits_for_all && !runs)) &&
-                        waits_for_unresponsive(q)))
+        if (result.outcome == RESOLVE_WAIT || (needs_missing && waits_for_unresponsive(q)))
                 return;
         if (result.outcome == RESOLVE_UNREACHABLE || q->waits_for_all)
                 report_unresponsive(q);
@@ -123,64 +120,65 @@ static void check_resolve(Query *q) {
                 result.certain = result.outcome == RESOLVE_FOUND && !q->is_partial &&
                                  resolve_is_certain(q->lookups, q->n);
         }
-        finish(q, &result);
+        query_finish(q, &result);
 }
 
 /* LIST does not wait for unresponsive backends once another has answered, since a list says nothing about domains that
  * it omits. PING succeeds only if every backend answers, so it ends with the first failure. */
-static void check_others(Query *q) {
-        size_t n_pending = 0, n_bad = 0;
+static void evaluate_ping_or_list(Query *q) {
+        size_t n_pending = 0, n_unreachable = 0;
 
         for (size_t i = 0; i < q->n; i++) {
-                const Lookup *s = &q->lookups[i];
+                const Lookup *lookup = &q->lookups[i];
+                bool is_dispensable =
+                        lookup->unresponsive && q->kind != WORKER_JOB_PING && q->n_answered > 0;
 
-                if (s->kind == LOOKUP_PENDING &&
-                        !(s->unresponsive && q->kind != WORKER_JOB_PING && q->n_answered > 0))
+                if (lookup->kind == LOOKUP_PENDING && !is_dispensable)
                         n_pending++;
-                if (s->kind == LOOKUP_UNREACHABLE)
-                        n_bad++;
+                if (lookup->kind == LOOKUP_UNREACHABLE)
+                        n_unreachable++;
         }
-        if (n_pending == 0 || (q->kind == WORKER_JOB_PING && n_bad > 0))
-                finish(q, &(QueryResult){});
+        if (n_pending == 0 || (q->kind == WORKER_JOB_PING && n_unreachable > 0))
+                query_finish(q, &(QueryResult){});
 }
 
-static bool finds_one(const Query *q) {
+static bool is_lookup(const Query *q) {
         return q->kind != WORKER_JOB_PING && q->kind != WORKER_JOB_LIST &&
                q->kind != WORKER_JOB_LIST_PORTS && q->kind != WORKER_JOB_LIST_SHARED;
 }
 
-static void check(Query *q) {
-        if (finds_one(q))
-                check_resolve(q);
+static void query_evaluate(Query *q) {
+        if (is_lookup(q))
+                evaluate_lookup(q);
         else
-                check_others(q);
+                evaluate_ping_or_list(q);
 }
 
-static int on_timer(sd_event_source *source, uint64_t usec, void *userdata) {
+static int on_grace_timer(sd_event_source *source, uint64_t usec, void *userdata) {
         Query *q = userdata;
 
         for (size_t i = 0; i < q->n; i++)
                 q->lookups[i].cached =
-                        !q->asks_hosts && q->lookups[i].was_here && q->lookups[i].kind == LOOKUP_FOUND;
-        check(q);
+                        !q->has_peers && q->lookups[i].was_here && q->lookups[i].kind == LOOKUP_FOUND;
+        query_evaluate(q);
         return 0;
 }
 
-static int check_after(Query *q, uint64_t usec) {
-        return q->timer ? 0
-                        : sd_event_add_time_relative(
-                                  q->event, &q->timer, CLOCK_MONOTONIC, usec, USEC_PER_MSEC, on_timer, q);
+static int evaluate_after(Query *q, uint64_t usec) {
+        return q->grace_timer ? 0
+                              : sd_event_add_time_relative(q->event, &q->grace_timer, CLOCK_MONOTONIC, usec,
+                                        USEC_PER_MSEC, on_grace_timer, q);
 }
 
 /* Checks whether the domain is at its cached location. A different domain of the same name does not count. */
-static void recognise(Query *q, Lookup *s) {
-        s->was_here = s->was_here && strcasecmp(s->uuid, q->cached) == 0;
-        if (!s->was_here || q->asks_hosts)
+static void match_cached_location(Query *q, Lookup *lookup) {
+        lookup->was_here = lookup->was_here && uuid_equal(lookup->uuid, q->cached_uuid);
+        if (!lookup->was_here || q->has_peers)
                 return;
         if (q->by_uuid)
-                s->cached = true;
+                lookup->cached = true;
         else
-                (void) check_after(q, QUERY_GRACE_USEC); /* on failure, all backends are awaited */
+                (void) evaluate_after(q, QUERY_GRACE_USEC); /* on failure, all backends are awaited */
 }
 
 static int keep_records(Query *q, const WorkerRecord *records, size_t n) {
@@ -194,13 +192,13 @@ static int keep_records(Query *q, const WorkerRecord *records, size_t n) {
         return 0;
 }
 
-static LookupKind kind_of(Query *q, const WorkerEvent *e, const WorkerRecord *records) {
-        switch (e->result) {
+static LookupKind classify_result(Query *q, const WorkerEvent *event, const WorkerRecord *records) {
+        switch (event->result) {
         case WORKER_OK:
         case WORKER_FOUND:
-                if (finds_one(q) != (e->result == WORKER_FOUND))
+                if (is_lookup(q) != (event->result == WORKER_FOUND))
                         return LOOKUP_UNREACHABLE; /* wrong result for this kind of query */
-                if (e->n_records > 0 && keep_records(q, records, e->n_records) < 0)
+                if (event->n_records > 0 && keep_records(q, records, event->n_records) < 0)
                         return LOOKUP_UNREACHABLE;
                 return LOOKUP_FOUND;
         case WORKER_NOT_FOUND:
@@ -212,54 +210,54 @@ static LookupKind kind_of(Query *q, const WorkerEvent *e, const WorkerRecord *re
         }
 }
 
-static void on_done(Task *t, const WorkerEvent *event, const WorkerRecord *records, void *userdata) {
-        Part *part = userdata;
+static void on_task_done(Task *t, const WorkerEvent *event, const WorkerRecord *records, void *userdata) {
+        QueryPart *part = userdata;
         Query *q = part->query;
-        Lookup *s = &q->lookups[part - q->parts];
+        Lookup *lookup = &q->lookups[part - q->parts];
 
         part->task = NULL;
-        s->kind = kind_of(q, event, records);
-        q->has_unreachable = q->has_unreachable || s->kind == LOOKUP_UNREACHABLE;
-        if (s->kind == LOOKUP_UNREACHABLE)
+        lookup->kind = classify_result(q, event, records);
+        q->has_unreachable = q->has_unreachable || lookup->kind == LOOKUP_UNREACHABLE;
+        if (lookup->kind == LOOKUP_UNREACHABLE)
                 (void) snprintf(q->last_error, sizeof(q->last_error), "%.250s: %s", part->backend->address,
                         event->message[0] ? event->message : "no answer");
         else {
                 q->n_answered++;
-                if (s->kind != LOOKUP_AMBIGUOUS && event->message[0] && !q->has_unreachable)
-                        (void) snprintf(q->last_error, sizeof(q->last_error), "%s", event->message);
+                if (lookup->kind != LOOKUP_AMBIGUOUS && event->message[0] && !q->has_unreachable)
+                        COPY_STRING(q->last_error, event->message);
         }
-        if (s->kind == LOOKUP_FOUND) {
-                s->power = (PowerState) event->power;
-                s->migration = event->migration;
-                s->saved = strcmp(event->proof, WORKER_SAVED) == 0;
-                memcpy(s->name, event->name, sizeof(s->name));
-                memcpy(s->uuid, event->uuid, sizeof(s->uuid));
-                memcpy(s->labels, event->labels, sizeof(s->labels));
-                recognise(q, s);
+        if (lookup->kind == LOOKUP_FOUND) {
+                lookup->power = (PowerState) event->power;
+                lookup->migration = event->migration;
+                lookup->saved = streq(event->proof, WORKER_SAVED);
+                memcpy(lookup->name, event->name, sizeof(lookup->name));
+                memcpy(lookup->uuid, event->uuid, sizeof(lookup->uuid));
+                memcpy(lookup->labels, event->labels, sizeof(lookup->labels));
+                match_cached_location(q, lookup);
         }
-        check(q);
+        query_evaluate(q);
 }
 
 static void on_unresponsive(Task *t, void *userdata) {
-        Part *part = userdata;
+        QueryPart *part = userdata;
         Query *q = part->query;
 
         q->lookups[part - q->parts].unresponsive = true;
         q->has_unreachable = true;
         set_unresponsive_error(q, part->backend);
-        check(q);
+        query_evaluate(q);
 }
 
 /* only: NULL for all. */
-static int make(const Backends *all, const Backend *only, const TaskRequest *request, bool patient,
-        QueryDone done, void *userdata, Query **ret) {
-        static const TaskHandler handler = { .done = on_done, .unresponsive = on_unresponsive };
+static int query_start(const Backends *backends, const Backend *only, const TaskRequest *request,
+        bool patient, QueryDone done, void *userdata, Query **ret) {
+        static const TaskHandler handler = { .done = on_task_done, .unresponsive = on_unresponsive };
         const CachedLocation *location = request->kind == WORKER_JOB_RESOLVE
-                                                 ? location_cache_find(&all->locations, request->target)
+                                                 ? location_cache_find(&backends->locations, request->target)
                                                  : NULL;
         _cleanup_(query_freep) Query *q = calloc(1, sizeof(*q));
         bool all_unresponsive = true;
-        int r = -EOPNOTSUPP;
+        int r;
 
         if (!q)
                 return -ENOMEM;
@@ -269,51 +267,50 @@ static int make(const Backends *all, const Backend *only, const TaskRequest *req
         q->done = done;
         q->userdata = userdata;
         q->by_uuid = request->target && wire_is_uuid(request->target);
-        q->asks_hosts = backends_have_peers(all);
+        q->has_peers = backends_have_peers(backends);
         if (location)
-                memcpy(q->cached, location->domain.uuid, sizeof(q->cached));
-        for (size_t i = 0; i < all->n; i++) {
-                Backend *b = all->list[i];
-                Part *part = &q->parts[q->n];
+                memcpy(q->cached_uuid, location->domain.uuid, sizeof(q->cached_uuid));
+        for (size_t i = 0; i < backends->n; i++) {
+                Backend *b = backends->list[i];
+                QueryPart *part = &q->parts[q->n];
 
-                if (!(b->type->can & 1U << request->kind) || (only && b != only))
+                if (!backend_supports(b, request->kind) || (only && b != only))
                         continue;
-                *part = (Part){ .query = q, .backend = backend_ref(b) };
+                *part = (QueryPart){ .query = q, .backend = backend_ref(b) };
                 q->event = b->event;
-                q->lookups[q->n++] = (Lookup){
-                        .unresponsive =
-                                b->unresponsive &&
-                                !(b->off && finds_one(q)), /* a host that is down is answered for at once */
+                bool is_answered_at_once = b->off && is_lookup(q); /* for a host that is down */
+                q->lookups[q->n++] = (Lookup){ .unresponsive = b->unresponsive && !is_answered_at_once,
                         .node = b->node,
                         .other_host = b->type->is_peer,
-                        .was_here = location && b == location->backend
-                };
+                        .was_here = location && b == location->backend };
                 all_unresponsive = all_unresponsive && b->unresponsive;
                 r = task_new(b, request, &handler, part, &part->task);
                 if (r < 0)
                         return r;
         }
-        /* No backend will answer, so do not wait. */
-        if (r >= 0 && all_unresponsive && finds_one(q))
-                r = check_after(q, 0);
+        if (q->n == 0)
+                return -EOPNOTSUPP;
+        /* If no backend will answer, do not wait. */
+        r = all_unresponsive && is_lookup(q) ? evaluate_after(q, 0) : 0;
         if (r < 0)
                 return r;
         *ret = TAKE(q, NULL);
         return 0;
 }
 
-int query_new(const Backends *all, const TaskRequest *request, bool patient, QueryDone done, void *userdata,
-        Query **ret) {
-        return make(all, NULL, request, patient, done, userdata, ret);
+int query_new(const Backends *backends, const TaskRequest *request, bool patient, QueryDone done,
+        void *userdata, Query **ret) {
+        return query_start(backends, NULL, request, patient, done, userdata, ret);
 }
 
 void query_wait_for_all(Query *q) {
         q->waits_for_all = true;
 }
 
-int query_new_there(
-        const Backends *all, const TaskRequest *request, QueryDone done, void *userdata, Query **ret) {
-        const CachedLocation *location = location_cache_find(&all->locations, request->target);
+int query_new_cached(
+        const Backends *backends, const TaskRequest *request, QueryDone done, void *userdata, Query **ret) {
+        const CachedLocation *location = location_cache_find(&backends->locations, request->target);
 
-        return location ? make(all, location->backend, request, false, done, userdata, ret) : -ENOENT;
+        return location ? query_start(backends, location->backend, request, false, done, userdata, ret)
+                        : -ENOENT;
 }

@@ -39,12 +39,12 @@ typedef void (*QueryDone)(const QueryResult *result, void *userdata);
 /* Queries every backend that supports the task. patient: if the result depends on an unresponsive backend, wait until
  * its recovery_usec. Never invokes the callback before it returns. -EBUSY: a queue is full. -EOPNOTSUPP: no backend
  * supports the task. */
-int query_new(const Backends *all, const TaskRequest *request, bool patient, QueryDone done, void *userdata,
-        Query **ret);
+int query_new(const Backends *backends, const TaskRequest *request, bool patient, QueryDone done,
+        void *userdata, Query **ret);
 
 /* Queries only the target's cached location. The result is never certain. -ENOENT: the target is not cached. */
-int query_new_there(
-        const Backends *all, const TaskRequest *request, QueryDone done, void *userdata, Query **ret);
+int query_new_cached(
+        const Backends *backends, const TaskRequest *request, QueryDone done, void *userdata, Query **ret);
 
 /* Makes a patient query wait for every unresponsive backend that may return, even if the result does not need it. */
 void query_wait_for_all(Query *q);

@@ -41,8 +41,11 @@ typedef struct Lookup {
         char labels[WORKER_LABELS_SIZE];
 } Lookup;
 
-static inline bool lookup_is_missing(const Lookup *l) {
-        return l->kind == LOOKUP_PENDING || l->kind == LOOKUP_UNREACHABLE;
+/* A found domain, for one that is known from elsewhere than a backend's answer. */
+Lookup lookup_of_domain(const char *name, const char *uuid, const char *labels);
+
+static inline bool lookup_is_missing(const Lookup *lookup) {
+        return lookup->kind == LOOKUP_PENDING || lookup->kind == LOOKUP_UNREACHABLE;
 }
 
 typedef enum ResolveOutcome {
@@ -60,10 +63,10 @@ typedef enum ResolveOutcome {
 ResolveOutcome resolve_decide(const Lookup *lookups, size_t n, size_t *ret_index);
 
 /* True if the domain is off and no other host can run it. */
-bool resolve_is_off(const Lookup *a);
+bool resolve_is_off(const Lookup *lookup);
 
 /* True if every backend has answered, so that the location may be cached. */
 bool resolve_is_certain(const Lookup *lookups, size_t n);
 
 /* A static string for the audit record. */
-const char *resolve_outcome_reason(ResolveOutcome o);
+const char *resolve_outcome_reason(ResolveOutcome outcome);

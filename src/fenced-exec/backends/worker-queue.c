@@ -4,7 +4,6 @@
 #include "backends/worker.h"
 #include "log.h"
 
-#include <stdio.h>
 #include <sys/queue.h>
 
 /* Time allowed for a restart of the service that the workers connect to. */
@@ -12,33 +11,35 @@
 
 enum { ATTEMPTS_MAX = 2, ATTEMPTS_TO_FINISH_MAX = 5 };
 
-typedef struct Queue Queue;
-typedef struct Slot Slot;
+typedef struct WorkerQueue WorkerQueue;
+typedef struct WorkerSlot WorkerSlot;
 
-typedef struct Job {
+/* waiting --> active --> finished. It returns to `waiting` if its worker is lost, and its deadline ends it unless it is granted. */
+typedef struct QueuedJob {
         Task task;
-        Slot *slot; /* NULL while the job waits for a worker */
+        WorkerSlot *slot; /* NULL while the job waits for a worker */
         sd_event_source *deadline;
         WorkerJob message;
-        uint64_t given_usec; /* when the worker got the job */
+        uint64_t dispatched_usec; /* when the worker got the job */
         bool late; /* overdue: the job and its worker no longer count against the limits */
-        bool told_unresponsive, awaits_restart;
+        bool is_notified; /* its handler knows that the backend is unresponsive */
+        bool awaits_restart;
         unsigned attempts;
-        TAILQ_ENTRY(Job) entry; /* of `waiting` or `active` */
-} Job;
+        TAILQ_ENTRY(QueuedJob) entry; /* of `waiting` or `active` */
+} QueuedJob;
 
-typedef TAILQ_HEAD(JobList, Job) JobList;
+typedef TAILQ_HEAD(JobList, QueuedJob) JobList;
 
 /* A worker and its job. */
-struct Slot {
-        Queue *queue;
+struct WorkerSlot {
+        WorkerQueue *queue;
         Worker *worker;
-        Job *job; /* NULL: idle */
+        QueuedJob *job; /* NULL: idle */
         uint64_t idle_since_usec;
-        LIST_ENTRY(Slot) entry;
+        LIST_ENTRY(WorkerSlot) entry;
 };
 
-struct Queue {
+struct WorkerQueue {
         Backend backend;
         BackendType type;
         const QueueKind *kind;
@@ -49,293 +50,291 @@ struct Queue {
 
         JobList waiting, active;
         size_t n_jobs;
-        LIST_HEAD(, Slot) slots; /* most recently used first, so that surplus workers stay idle */
+        LIST_HEAD(, WorkerSlot) slots; /* most recently used first, so that surplus workers stay idle */
         unsigned n_slots, n_acting; /* excluding late jobs */
         uint64_t next_id;
         sd_event_source *dispatch; /* starts jobs, always from the event loop */
         sd_event_source *idle;
 
         uint64_t activity_usec;
-        Job *ping;
+        QueuedJob *ping;
         sd_event_source *watchdog;
-        sd_event_source *slot_request; /* see QueueKind.free_slot */
+        sd_event_source *client_slot_request; /* see QueueKind.free_slot */
 };
 
-static Queue *queue_of(const Job *j) {
-        return (Queue *) j->task.backend;
+static WorkerQueue *queue_of(const QueuedJob *job) {
+        return (WorkerQueue *) job->task.backend;
 }
 
-static void wake(Queue *q) {
+static void schedule_dispatch(WorkerQueue *q) {
         (void) sd_event_source_set_enabled(q->dispatch, SD_EVENT_ONESHOT);
 }
 
-static void slot_free(Slot *s) {
-        LIST_REMOVE(s, entry);
-        if (!s->job || !s->job->late)
-                s->queue->n_slots--;
-        if (s->job)
-                s->job->slot = NULL;
-        worker_abandon(s->worker);
-        free(s);
+static void slot_free(WorkerSlot *slot) {
+        LIST_REMOVE(slot, entry);
+        if (!slot->job || !slot->job->late)
+                slot->queue->n_slots--;
+        if (slot->job)
+                slot->job->slot = NULL;
+        worker_abandon(slot->worker);
+        free(slot);
 }
 
 /* True if the job blocks its worker while it waits for a grant. */
-static bool job_acts(const Job *j) {
-        return j->message.kind == WORKER_JOB_ACT || j->message.kind == WORKER_JOB_ABSENCE;
+static bool job_needs_grant(const QueuedJob *job) {
+        return job->message.kind == WORKER_JOB_ACT || job->message.kind == WORKER_JOB_ABSENCE;
 }
 
 /* Separates a job from its worker. The caller disposes of both. */
-static void job_detach(Job *j) {
-        Queue *q = queue_of(j);
+static void job_detach(QueuedJob *job) {
+        WorkerQueue *q = queue_of(job);
 
-        TAILQ_REMOVE(&q->active, j, entry);
-        if (job_acts(j) && !j->late)
+        TAILQ_REMOVE(&q->active, job, entry);
+        if (job_needs_grant(job) && !job->late)
                 q->n_acting--;
-        if (j->slot)
-                j->slot->job = NULL;
-        j->slot = NULL;
-        wake(q);
+        if (job->slot)
+                job->slot->job = NULL;
+        job->slot = NULL;
+        schedule_dispatch(q);
 }
 
 /* Removes a job from its list, and kills its worker if it has one. */
-static void job_dequeue(Job *j) {
-        if (j->slot) {
-                slot_free(j->slot);
-                job_detach(j);
+static void job_dequeue(QueuedJob *job) {
+        if (job->slot) {
+                slot_free(job->slot);
+                job_detach(job);
         } else
-                TAILQ_REMOVE(&queue_of(j)->waiting, j, entry);
+                TAILQ_REMOVE(&queue_of(job)->waiting, job, entry);
 }
 
 /* The job must be in neither list. */
-static void job_free(Job *j) {
-        Queue *q = queue_of(j);
+static void job_free(QueuedJob *job) {
+        WorkerQueue *q = queue_of(job);
 
-        if (q->ping == j)
+        if (q->ping == job)
                 q->ping = NULL;
         q->n_jobs--;
-        sd_event_source_disable_unref(j->deadline);
-        free(j);
+        sd_event_source_disable_unref(job->deadline);
+        free(job);
         backend_unref(&q->backend);
 }
 
-static void job_finish(Job *j, const WorkerEvent *event, const WorkerRecord *records) {
-        const TaskHandler *handler = TAKE(j->task.handler, NULL);
+static void job_finish(QueuedJob *job, const WorkerEvent *event, const WorkerRecord *records) {
+        const TaskHandler *handler = TAKE(job->task.handler, NULL);
 
         if (handler)
-                handler->done(&j->task, event, records, j->task.userdata);
-        job_free(j);
+                handler->done(&job->task, event, records, job->task.userdata);
+        job_free(job);
 }
 
-static void job_fail(Job *j, WorkerResult result, const char *why) {
-        WorkerEvent e = { .kind = WORKER_EVENT_RESULT, .result = result, .id = j->message.id };
+static void job_fail(QueuedJob *job, WorkerResult result, const char *why) {
+        WorkerEvent result_event = { .kind = WORKER_EVENT_RESULT, .result = result, .id = job->message.id };
 
-        (void) snprintf(e.message, sizeof(e.message), "%s", why);
-        job_finish(j, &e, NULL);
+        COPY_STRING(result_event.message, why);
+        job_finish(job, &result_event, NULL);
 }
 
 /* Also sets the backend's last error for the status line, because other jobs will fail in the same way. */
-static void job_fail_for_all(Job *j, const char *why) {
-        Backend *b = j->task.backend;
+static void job_fail_for_all(QueuedJob *job, const char *why) {
+        Backend *b = job->task.backend;
 
-        (void) snprintf(b->last_error, sizeof(b->last_error), "%s", why);
-        job_fail(j, WORKER_FAILED, why);
+        COPY_STRING(b->last_error, why);
+        job_fail(job, WORKER_FAILED, why);
 }
 
 /* ABSENCE is not retried: a new worker cannot know whether the domain was started since the first check. */
-static unsigned attempts_max(const Job *j) {
-        return j->message.kind == WORKER_JOB_ABSENCE ? 1
-               : j->task.granted                     ? ATTEMPTS_TO_FINISH_MAX
-                                                     : ATTEMPTS_MAX;
+static unsigned attempts_max(const QueuedJob *job) {
+        return job->message.kind == WORKER_JOB_ABSENCE ? 1
+               : job->task.granted                     ? ATTEMPTS_TO_FINISH_MAX
+                                                       : ATTEMPTS_MAX;
 }
 
 /* Requeues the job of a lost worker. A granted job is completed even if it has no handler any more. */
-static void job_worker_lost(Job *j, const char *why) {
-        Queue *q = queue_of(j);
+static void job_worker_lost(QueuedJob *job, const char *why) {
+        WorkerQueue *q = queue_of(job);
 
-        job_detach(j);
-        if (!j->task.handler && !j->task.granted)
-                job_free(j);
-        else if (j->attempts < attempts_max(j))
-                TAILQ_INSERT_HEAD(&q->waiting, j, entry);
+        job_detach(job);
+        if (!job->task.handler && !job->task.granted)
+                job_free(job);
+        else if (job->attempts < attempts_max(job))
+                TAILQ_INSERT_HEAD(&q->waiting, job, entry);
         else
-                job_fail_for_all(j, why);
+                job_fail_for_all(job, why);
 }
 
 /* If sending fails, the worker is lost and on_worker_lost() follows. */
-static void answer_worker(const Job *j, uint32_t granted) {
-        const WorkerGrant grant = { .id = j->message.id, .granted = granted };
+static void answer_worker(const QueuedJob *job, uint32_t granted) {
+        const WorkerGrant grant = { .id = job->message.id, .granted = granted };
 
-        if (j->slot)
-                (void) worker_send(j->slot->worker, IPC_WORKER_GRANT, &grant, sizeof(grant));
+        if (job->slot)
+                (void) worker_send(job->slot->worker, IPC_WORKER_GRANT, &grant, sizeof(grant));
 }
 
 static void queue_grant(Task *t) {
-        Job *j = (Job *) t;
+        QueuedJob *job = (QueuedJob *) t;
 
-        j->deadline = sd_event_source_disable_unref(j->deadline);
-        answer_worker(j, true);
+        job->deadline = sd_event_source_disable_unref(job->deadline);
+        answer_worker(job, true);
 }
 
 static void queue_let_wait(Task *t) {
-        Job *j = (Job *) t;
-        Queue *q = queue_of(j);
+        QueuedJob *job = (QueuedJob *) t;
+        WorkerQueue *q = queue_of(job);
 
-        if (!j->slot || j->late)
+        if (!job->slot || job->late)
                 return;
-        j->late = true;
+        job->late = true;
         q->n_slots--;
-        if (job_acts(j))
+        if (job_needs_grant(job))
                 q->n_acting--;
-        wake(q);
+        schedule_dispatch(q);
 }
 
 static void queue_restart(Task *t, Restart restart) {
-        if (TAKE(((Job *) t)->awaits_restart, false))
-                answer_worker((Job *) t, restart);
+        if (TAKE(((QueuedJob *) t)->awaits_restart, false))
+                answer_worker((QueuedJob *) t, restart);
 }
 
-static void on_grant_request(Job *j, const WorkerEvent *event) {
-        Task *t = &j->task;
+static void on_grant_request(QueuedJob *job, const WorkerEvent *event) {
+        Task *t = &job->task;
 
-        j->awaits_restart = event->kind == WORKER_EVENT_DEAD;
-        if (j->awaits_restart && t->handler)
+        job->awaits_restart = event->kind == WORKER_EVENT_DEAD;
+        if (job->awaits_restart && t->handler)
                 t->handler->dead(t, event, t->userdata);
-        else if (j->awaits_restart)
-                queue_restart(t, queue_of(j)->has_peers ? RESTART_UNLOCKED : RESTART_YES);
+        else if (job->awaits_restart)
+                queue_restart(t, queue_of(job)->has_peers ? RESTART_UNLOCKED : RESTART_YES);
         else if (t->granted)
-                answer_worker(j, true); /* an earlier worker had the grant, and died */
+                answer_worker(job, true); /* an earlier worker had the grant, and died */
         else
                 t->handler->ready(t, t->userdata);
 }
 
 void queue_on_activity(Backend *b) {
-        ((Queue *) b)->activity_usec = event_now(b->event);
+        ((WorkerQueue *) b)->activity_usec = event_now(b->event);
         b->unresponsive = false;
 }
 
-static void on_worker_event(
-        Worker *w, const WorkerEvent *event, const WorkerRecord *records, void *userdata) {
-        Slot *s = userdata;
-        Queue *q = s->queue;
-        Job *j = s->job;
+static void on_worker_event(const WorkerEvent *event, const WorkerRecord *records, void *userdata) {
+        WorkerSlot *slot = userdata;
+        WorkerQueue *q = slot->queue;
+        QueuedJob *job = slot->job;
 
-        if (!j || event->id != j->message.id) {
+        if (!job || event->id != job->message.id) {
                 log_warning("A worker for %s replied to an unknown job, replacing it.", q->backend.address);
-                slot_free(s);
-                if (j)
-                        job_worker_lost(j, "the worker broke the protocol");
+                slot_free(slot);
+                if (job)
+                        job_worker_lost(job, "the worker broke the protocol");
                 return;
         }
         queue_on_activity(&q->backend);
         if (event->kind != WORKER_EVENT_RESULT) {
-                on_grant_request(j, event);
+                on_grant_request(job, event);
                 return;
         }
-        s->idle_since_usec = q->activity_usec;
-        LIST_REMOVE(s, entry);
-        LIST_INSERT_HEAD(&q->slots, s, entry);
-        if (j->late)
-                slot_free(s);
-        job_detach(j);
-        (void) snprintf(q->backend.last_error, sizeof(q->backend.last_error), "%s",
-                event->result == WORKER_UNREACHABLE ? event->message : "");
-        job_finish(j, event, records);
+        slot->idle_since_usec = q->activity_usec;
+        LIST_REMOVE(slot, entry);
+        LIST_INSERT_HEAD(&q->slots, slot, entry);
+        if (job->late)
+                slot_free(slot);
+        job_detach(job);
+        COPY_STRING(q->backend.last_error, event->result == WORKER_UNREACHABLE ? event->message : "");
+        job_finish(job, event, records);
 }
 
-static void on_worker_lost(Worker *w, const char *why, void *userdata) {
-        Slot *s = userdata;
-        Queue *q = s->queue;
-        Job *j = s->job;
+static void on_worker_lost(const char *why, void *userdata) {
+        WorkerSlot *slot = userdata;
+        WorkerQueue *q = slot->queue;
+        QueuedJob *job = slot->job;
 
-        slot_free(s);
-        if (!j)
+        slot_free(slot);
+        if (!job)
                 return;
         log_warning("A worker for %s was lost during a job: %s.", q->backend.address, why);
-        job_worker_lost(j, why);
+        job_worker_lost(job, why);
 }
 
 static const WorkerOwner worker_owner = { .event = on_worker_event, .lost = on_worker_lost };
 
-static int slot_new(Queue *q, Slot **ret) {
+static int slot_new(WorkerQueue *q, WorkerSlot **ret) {
         pid_t pid = 0;
 
-        Slot *s = calloc(1, sizeof(*s));
-        if (!s)
+        WorkerSlot *slot = calloc(1, sizeof(*slot));
+        if (!slot)
                 return -ENOMEM;
-        s->queue = q;
+        slot->queue = q;
         int fd = q->kind->spawn(q->path, q->backend.address, &pid);
-        int r = fd < 0 ? fd : worker_new(q->backend.event, fd, pid, &worker_owner, s, &s->worker);
+        int r = fd < 0 ? fd : worker_new(q->backend.event, fd, pid, &worker_owner, slot, &slot->worker);
         if (r < 0) {
-                free(s);
+                free(slot);
                 return log_error_errno(r, "Failed to spawn a worker for %s: %m", q->backend.address);
         }
-        LIST_INSERT_HEAD(&q->slots, s, entry);
+        LIST_INSERT_HEAD(&q->slots, slot, entry);
         q->n_slots++;
-        *ret = s;
+        *ret = slot;
         return 0;
 }
 
 /* Finds an idle worker or spawns one. Returns 0 and NULL if all are busy, except for a ping. A job whose worker was
  * lost replaces an idle worker with a new one, since the idle ones may also have stopped unnoticed. */
-static int find_slot(Queue *q, const Job *j, Slot **ret) {
+static int find_slot(WorkerQueue *q, const QueuedJob *job, WorkerSlot **ret) {
         LIST_FOREACH(*ret, &q->slots, entry)
                 if (!(*ret)->job)
                         break;
-        if (*ret && j->attempts == 0)
+        if (*ret && job->attempts == 0)
                 return 0;
         if (*ret) {
                 slot_free(TAKE(*ret, NULL));
                 return slot_new(q, ret);
         }
-        return q->n_slots >= q->workers_max && j != q->ping ? 0 : slot_new(q, ret);
+        return q->n_slots >= q->workers_max && job != q->ping ? 0 : slot_new(q, ret);
 }
 
 /* Returns false when all workers are busy. */
-static bool dispatch_one(Queue *q, Job *j, uint64_t now) {
-        Slot *s;
+static bool dispatch_one(WorkerQueue *q, QueuedJob *job, uint64_t now) {
+        WorkerSlot *slot;
 
-        int r = find_slot(q, j, &s);
-        if (r >= 0 && !s)
+        int r = find_slot(q, job, &slot);
+        if (r >= 0 && !slot)
                 return false;
-        TAILQ_REMOVE(&q->waiting, j, entry);
+        TAILQ_REMOVE(&q->waiting, job, entry);
         if (r < 0) {
-                job_fail_for_all(j, q->kind->spawn_error);
+                job_fail_for_all(job, q->kind->spawn_error);
                 return true;
         }
-        TAILQ_INSERT_TAIL(&q->active, j, entry);
-        j->slot = s;
-        s->job = j;
-        j->late = j->awaits_restart = false;
-        j->given_usec = now;
-        j->attempts++;
-        if (job_acts(j))
+        TAILQ_INSERT_TAIL(&q->active, job, entry);
+        job->slot = slot;
+        slot->job = job;
+        job->late = job->awaits_restart = false;
+        job->dispatched_usec = now;
+        job->attempts++;
+        if (job_needs_grant(job))
                 q->n_acting++;
         if (sd_event_source_get_enabled(q->watchdog, NULL) == 0) {
                 q->activity_usec = now; /* the timeout counts from this job */
                 event_arm(q->watchdog, now + q->connect_timeout_usec / 2);
         }
-        if (worker_send(s->worker, IPC_WORKER_JOB, &j->message, sizeof(j->message)) < 0) {
-                if (s->idle_since_usec > 0)
-                        j->attempts--; /* the worker died before this job */
-                slot_free(s);
-                job_worker_lost(j, "failed to send the job to the worker");
+        if (worker_send(slot->worker, IPC_WORKER_JOB, &job->message, sizeof(job->message)) < 0) {
+                if (slot->idle_since_usec > 0)
+                        job->attempts--; /* the worker died before this job */
+                slot_free(slot);
+                job_worker_lost(job, "failed to send the job to the worker");
         }
         return true;
 }
 
 /* Reserves a quarter of the workers for read-only jobs. */
 static int on_dispatch(sd_event_source *source, void *userdata) {
-        Queue *q = userdata;
+        WorkerQueue *q = userdata;
         unsigned acting_max = q->workers_max - (q->workers_max + 3) / 4;
         uint64_t now = event_now(q->backend.event);
-        Job *j, *next;
+        QueuedJob *job, *next;
         bool busy = false;
 
         backend_ref(&q->backend); /* a job that ends here may hold the last reference */
-        for (j = TAILQ_FIRST(&q->waiting); j && !busy; j = next) {
-                next = TAILQ_NEXT(j, entry);
-                if (!job_acts(j) || q->n_acting < acting_max)
-                        busy = !dispatch_one(q, j, now);
+        for (job = TAILQ_FIRST(&q->waiting); job && !busy; job = next) {
+                next = TAILQ_NEXT(job, entry);
+                if (!job_needs_grant(job) || q->n_acting < acting_max)
+                        busy = !dispatch_one(q, job, now);
         }
         if (q->n_slots > 0 && sd_event_source_get_enabled(q->idle, NULL) == 0)
                 event_arm(q->idle, now + WORKER_IDLE_USEC);
@@ -344,15 +343,15 @@ static int on_dispatch(sd_event_source *source, void *userdata) {
 }
 
 static int on_idle(sd_event_source *source, uint64_t usec, void *userdata) {
-        Queue *q = userdata;
+        WorkerQueue *q = userdata;
         uint64_t now = event_now(q->backend.event), next = 0;
-        Slot *s, *tmp;
+        WorkerSlot *slot, *tmp;
 
-        for (s = LIST_FIRST(&q->slots); s; s = tmp) {
-                tmp = LIST_NEXT(s, entry);
-                uint64_t end = (s->job ? now : s->idle_since_usec) + WORKER_IDLE_USEC;
+        for (slot = LIST_FIRST(&q->slots); slot; slot = tmp) {
+                tmp = LIST_NEXT(slot, entry);
+                uint64_t end = (slot->job ? now : slot->idle_since_usec) + WORKER_IDLE_USEC;
                 if (end <= now)
-                        slot_free(s);
+                        slot_free(slot);
                 else if (next == 0 || end < next)
                         next = end;
         }
@@ -362,28 +361,28 @@ static int on_idle(sd_event_source *source, uint64_t usec, void *userdata) {
 }
 
 static int on_deadline(sd_event_source *source, uint64_t usec, void *userdata) {
-        Job *j = userdata;
-        const Queue *q = queue_of(j);
+        QueuedJob *job = userdata;
+        const WorkerQueue *q = queue_of(job);
         bool unresponsive = q->backend.unresponsive;
 
-        job_dequeue(j);
-        job_fail(j, unresponsive ? WORKER_UNREACHABLE : WORKER_FAILED,
+        job_dequeue(job);
+        job_fail(job, unresponsive ? WORKER_UNREACHABLE : WORKER_FAILED,
                 unresponsive ? q->kind->unresponsive_error : "the deadline passed");
         return 0;
 }
 
 static int queue_submit(Backend *b, const TaskRequest *request, Task **ret) {
-        Queue *q = (Queue *) b;
+        WorkerQueue *q = (WorkerQueue *) b;
         const char *target = request->target ? request->target : "";
 
         if (q->n_jobs >= QUEUE_MAX)
                 return -EBUSY;
         if (strlen(target) >= WORKER_NAME_SIZE)
                 return -ENAMETOOLONG;
-        Job *j = calloc(1, sizeof(*j));
-        if (!j)
+        QueuedJob *job = calloc(1, sizeof(*job));
+        if (!job)
                 return -ENOMEM;
-        j->message = (WorkerJob){
+        job->message = (WorkerJob){
                 .kind = request->kind,
                 .id = ++q->next_id,
                 .deadline_usec = request->deadline_usec,
@@ -396,51 +395,51 @@ static int queue_submit(Backend *b, const TaskRequest *request, Task **ret) {
                 .ended_here_usec = q->ended_here_usec,
         };
         if (request->request)
-                j->message.request = *request->request;
-        (void) snprintf(j->message.target, sizeof(j->message.target), "%s", target);
+                job->message.request = *request->request;
+        COPY_STRING(job->message.target, target);
         if (request->domain)
-                (void) snprintf(j->message.domain, sizeof(j->message.domain), "%s", request->domain);
-        int r = sd_event_add_time(b->event, &j->deadline, CLOCK_MONOTONIC, request->deadline_usec,
-                10 * USEC_PER_MSEC, on_deadline, j);
+                COPY_STRING(job->message.domain, request->domain);
+        int r = sd_event_add_time(b->event, &job->deadline, CLOCK_MONOTONIC, request->deadline_usec,
+                10 * USEC_PER_MSEC, on_deadline, job);
         if (r < 0) {
-                free(j);
+                free(job);
                 return r;
         }
         q->n_jobs++;
         if (request->kind == WORKER_JOB_PING)
-                TAILQ_INSERT_HEAD(&q->waiting, j, entry);
+                TAILQ_INSERT_HEAD(&q->waiting, job, entry);
         else
-                TAILQ_INSERT_TAIL(&q->waiting, j, entry);
-        wake(q);
-        *ret = &j->task;
+                TAILQ_INSERT_TAIL(&q->waiting, job, entry);
+        schedule_dispatch(q);
+        *ret = &job->task;
         return 0;
 }
 
 static void queue_cancel(Task *t) {
-        Job *j = (Job *) t;
+        QueuedJob *job = (QueuedJob *) t;
 
-        if (t->granted || (j->slot && !job_acts(j)))
+        if (t->granted || (job->slot && !job_needs_grant(job)))
                 return; /* the worker finishes the job, and the result is discarded */
-        job_dequeue(j);
-        job_free(j);
+        job_dequeue(job);
+        job_free(job);
 }
 
 /* A handler may free any job, so the scan restarts after each call. */
 static void notify_unresponsive(JobList *list) {
-        Job *j;
+        QueuedJob *job;
 
         do {
-                TAILQ_FOREACH(j, list, entry)
-                        if (j->task.handler && j->task.handler->unresponsive && !j->told_unresponsive)
+                TAILQ_FOREACH(job, list, entry)
+                        if (job->task.handler && job->task.handler->unresponsive && !job->is_notified)
                                 break;
-                if (j) {
-                        j->told_unresponsive = true;
-                        j->task.handler->unresponsive(&j->task, j->task.userdata);
+                if (job) {
+                        job->is_notified = true;
+                        job->task.handler->unresponsive(&job->task, job->task.userdata);
                 }
-        } while (j);
+        } while (job);
 }
 
-static void mark_unresponsive(Queue *q, uint64_t now) {
+static void mark_unresponsive(WorkerQueue *q, uint64_t now) {
         q->backend.unresponsive = true;
         q->backend.recovery_usec = now + RESTART_USEC;
         log_warning("%s: %s. Requests for its domains wait until their deadlines.", q->backend.address,
@@ -452,33 +451,33 @@ static void mark_unresponsive(Queue *q, uint64_t now) {
 static void on_pinged(Task *t, const WorkerEvent *result, const WorkerRecord *records, void *userdata) {}
 
 /* Tests whether the backend hangs, or only the domain of one job. */
-static void ping(Queue *q, uint64_t now) {
+static void send_ping(WorkerQueue *q, uint64_t now) {
         static const TaskHandler handler = { .done = on_pinged };
         const TaskRequest request = { .kind = WORKER_JOB_PING,
                 .deadline_usec = now + 10 * q->connect_timeout_usec };
         Task *t;
 
         if (task_new(&q->backend, &request, &handler, NULL, &t) >= 0)
-                q->ping = (Job *) t;
+                q->ping = (QueuedJob *) t;
 }
 
 /* Requests a connection slot while any worker has had its job since before_usec. */
-static void request_slot(Queue *q, uint64_t before_usec) {
-        const Job *j = TAILQ_FIRST(&q->active); /* the oldest */
+static void request_client_slot(WorkerQueue *q, uint64_t before_usec) {
+        const QueuedJob *job = TAILQ_FIRST(&q->active); /* the oldest */
 
-        if (!j || j->given_usec > before_usec)
-                q->slot_request = sd_event_source_disable_unref(q->slot_request);
-        else if (!q->slot_request && q->kind->free_slot)
-                q->kind->free_slot(&q->backend, &q->slot_request);
+        if (!job || job->dispatched_usec > before_usec)
+                q->client_slot_request = sd_event_source_disable_unref(q->client_slot_request);
+        else if (!q->client_slot_request && q->kind->free_slot)
+                q->kind->free_slot(&q->backend, &q->client_slot_request);
 }
 
 /* Pings the backend after half the connect timeout without activity, and marks it unresponsive after all of it. */
 static int on_watchdog(sd_event_source *source, uint64_t usec, void *userdata) {
-        Queue *q = userdata;
+        WorkerQueue *q = userdata;
         uint64_t now = event_now(q->backend.event), half = q->connect_timeout_usec / 2;
         uint64_t quiet = now - q->activity_usec;
 
-        request_slot(q, now - half);
+        request_client_slot(q, now - half);
         if (TAILQ_EMPTY(&q->active)) {
                 q->backend.unresponsive = false; /* unknown until the next job */
                 return 0;
@@ -486,7 +485,7 @@ static int on_watchdog(sd_event_source *source, uint64_t usec, void *userdata) {
         event_arm(q->watchdog, (quiet < half ? q->activity_usec : now) + half);
         backend_ref(&q->backend);
         if (quiet >= half && !q->ping)
-                ping(q, now);
+                send_ping(q, now);
         else if (quiet >= q->connect_timeout_usec && !q->backend.unresponsive && q->ping->slot)
                 mark_unresponsive(q, now);
         backend_unref(&q->backend);
@@ -495,19 +494,19 @@ static int on_watchdog(sd_event_source *source, uint64_t usec, void *userdata) {
 
 /* Each job holds a reference, so no job is left here. */
 static void queue_free(Backend *b) {
-        Queue *q = (Queue *) b;
+        WorkerQueue *q = (WorkerQueue *) b;
 
         while (!LIST_EMPTY(&q->slots))
                 slot_free(LIST_FIRST(&q->slots));
         sd_event_source_disable_unref(q->dispatch);
         sd_event_source_disable_unref(q->watchdog);
         sd_event_source_disable_unref(q->idle);
-        sd_event_source_disable_unref(q->slot_request);
+        sd_event_source_disable_unref(q->client_slot_request);
         free(q);
 }
 
 int queue_new(sd_event *event, const QueueKind *kind, const char *path, const char *address, Backend **ret) {
-        Queue *q = calloc(1, sizeof(*q));
+        WorkerQueue *q = calloc(1, sizeof(*q));
         if (!q)
                 return -ENOMEM;
         q->kind = kind;
@@ -520,34 +519,33 @@ int queue_new(sd_event *event, const QueueKind *kind, const char *path, const ch
                 .let_wait = queue_let_wait,
                 .cancel = queue_cancel,
                 .free = queue_free };
-        int r = backend_init(&q->backend, &q->type, event, address);
-        _cleanup_(backend_unrefp) Backend *b = &q->backend;
-
         TAILQ_INIT(&q->waiting);
         TAILQ_INIT(&q->active);
-        if (r >= 0)
-                r = sd_event_add_defer(event, &q->dispatch, on_dispatch, q);
-        if (r >= 0)
-                r = sd_event_add_time(event, &q->watchdog, CLOCK_MONOTONIC, UINT64_MAX, 10 * USEC_PER_MSEC,
-                        on_watchdog, q);
-        if (r >= 0)
-                r = sd_event_add_time(
-                        event, &q->idle, CLOCK_MONOTONIC, UINT64_MAX, 5 * USEC_PER_SEC, on_idle, q);
+
+        _cleanup_(backend_unrefp) Backend *b = &q->backend;
+        int r = backend_init(b, &q->type, event, address);
+        if (r < 0)
+                return r;
+        r = sd_event_add_defer(event, &q->dispatch, on_dispatch, q);
         if (r < 0)
                 return r;
         (void) sd_event_source_set_enabled(q->dispatch, SD_EVENT_OFF);
-        (void) sd_event_source_set_enabled(q->watchdog, SD_EVENT_OFF);
-        (void) sd_event_source_set_enabled(q->idle, SD_EVENT_OFF);
+        r = event_add_timer(event, &q->watchdog, 10 * USEC_PER_MSEC, on_watchdog, q);
+        if (r < 0)
+                return r;
+        r = event_add_timer(event, &q->idle, 5 * USEC_PER_SEC, on_idle, q);
+        if (r < 0)
+                return r;
         *ret = TAKE(b, NULL);
         return 0;
 }
 
-void queue_configure(Backend *b, const Settings *s) {
-        Queue *q = (Queue *) b;
+void queue_configure(Backend *b, const Settings *settings) {
+        WorkerQueue *q = (WorkerQueue *) b;
 
-        q->workers_max = s->workers_max;
-        q->connect_timeout_usec = s->connect_timeout_usec;
-        q->only_host = s->only_host;
-        q->has_peers = backend_kind_has_peers(s->backend);
-        q->ended_here_usec = s->ended_here_usec;
+        q->workers_max = settings->workers_max;
+        q->connect_timeout_usec = settings->connect_timeout_usec;
+        q->only_host = settings->only_host;
+        q->has_peers = backend_kind_has_peers(settings->backend);
+        q->ended_here_usec = settings->ended_here_usec;
 }

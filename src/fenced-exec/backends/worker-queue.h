@@ -32,7 +32,7 @@ typedef struct QueueKind {
 int queue_new(sd_event *event, const QueueKind *kind, const char *path, const char *address, Backend **ret);
 
 /* Running workers are kept. */
-void queue_configure(Backend *b, const Settings *s);
+void queue_configure(Backend *b, const Settings *settings);
 
 /* Records that the backend has responded. */
 void queue_on_activity(Backend *b);

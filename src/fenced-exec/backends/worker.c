@@ -37,7 +37,7 @@ static void worker_lost(Worker *w, const char *why) {
 
         sd_event_source_set_enabled(w->io, SD_EVENT_OFF);
         if (owner)
-                owner->lost(w, why, w->userdata);
+                owner->lost(why, w->userdata);
 }
 
 /* A stopped worker counts as lost, or it would keep its job until the deadline. */
@@ -53,18 +53,18 @@ static int on_child(sd_event_source *s, const siginfo_t *si, void *userdata) {
         return sd_event_source_set_floating(s, false); /* frees it; sd-event reaps the process */
 }
 
-static bool event_is_valid(const WorkerEvent *e) {
-        return e->kind > 0 && e->kind < _WORKER_EVENT_MAX && e->result < _WORKER_RESULT_MAX &&
-               e->power <= POWER_NOT_HERE &&
-               e->n_records <= (e->kind == WORKER_EVENT_RESULT ? WORKER_RECORDS_MAX : 0);
+static bool event_is_valid(const WorkerEvent *event) {
+        return event->kind > 0 && event->kind < _WORKER_EVENT_MAX && event->result < _WORKER_RESULT_MAX &&
+               event->power <= POWER_NOT_HERE &&
+               event->n_records <= (event->kind == WORKER_EVENT_RESULT ? WORKER_RECORDS_MAX : 0);
 }
 
-static void terminate(char *s, size_t size) {
+static void sanitize(char *s, size_t size) {
         s[size - 1] = 0;
         utf8_make_printable(s, strlen(s));
 }
 
-static void expect(Worker *w, void *next, size_t size) {
+static void expect_bytes(Worker *w, void *next, size_t size) {
         w->next = next;
         w->missing = size;
 }
@@ -72,25 +72,25 @@ static void expect(Worker *w, void *next, size_t size) {
 static void expect_event(Worker *w) {
         static_assert(offsetof(Worker, event) == offsetof(Worker, header) + sizeof(IpcHeader), "no padding");
 
-        expect(w, (uint8_t *) w + offsetof(Worker, header), sizeof(w->header) + sizeof(w->event));
+        expect_bytes(w, (uint8_t *) w + offsetof(Worker, header), sizeof(w->header) + sizeof(w->event));
 }
 
-static void deliver(Worker *w) {
+static void deliver_event(Worker *w) {
         _cleanup_free_ WorkerRecord *records = TAKE(w->records, NULL);
-        WorkerEvent event = w->event, *e = &event; /* a copy, because the owner may abandon *w */
+        WorkerEvent event = w->event; /* a copy, because the owner may abandon *w */
 
         expect_event(w);
-        terminate(e->name, sizeof(e->name));
-        terminate(e->uuid, sizeof(e->uuid));
-        terminate(e->labels, sizeof(e->labels));
-        terminate(e->proof, sizeof(e->proof));
-        terminate(e->message, sizeof(e->message));
-        for (size_t i = 0; records && i < e->n_records; i++) {
-                terminate(records[i].name, sizeof(records[i].name));
-                terminate(records[i].uuid, sizeof(records[i].uuid));
-                terminate(records[i].port, sizeof(records[i].port));
+        sanitize(event.name, sizeof(event.name));
+        sanitize(event.uuid, sizeof(event.uuid));
+        sanitize(event.labels, sizeof(event.labels));
+        sanitize(event.proof, sizeof(event.proof));
+        sanitize(event.message, sizeof(event.message));
+        for (size_t i = 0; records && i < event.n_records; i++) {
+                sanitize(records[i].name, sizeof(records[i].name));
+                sanitize(records[i].uuid, sizeof(records[i].uuid));
+                sanitize(records[i].port, sizeof(records[i].port));
         }
-        w->owner->event(w, e, records, w->userdata);
+        w->owner->event(&event, records, w->userdata);
 }
 
 static int on_io(sd_event_source *s, int fd, uint32_t revents, void *userdata) {
@@ -116,11 +116,11 @@ static int on_io(sd_event_source *s, int fd, uint32_t revents, void *userdata) {
         if (!event_is_valid(&w->event))
                 worker_lost(w, "the worker sent an invalid event");
         else if (w->records || w->event.n_records == 0)
-                deliver(w);
+                deliver_event(w);
         else {
                 w->records = calloc(w->event.n_records, sizeof(*w->records));
                 if (w->records)
-                        expect(w, w->records, w->event.n_records * sizeof(*w->records));
+                        expect_bytes(w, w->records, w->event.n_records * sizeof(*w->records));
                 else
                         worker_lost(w, "out of memory");
         }

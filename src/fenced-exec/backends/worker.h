@@ -14,9 +14,9 @@ typedef struct Worker Worker;
 /* These callbacks may abandon any worker. */
 typedef struct WorkerOwner {
         /* Records accompany the result of a LIST, and are valid until this returns. */
-        void (*event)(Worker *w, const WorkerEvent *event, const WorkerRecord *records, void *userdata);
+        void (*event)(const WorkerEvent *event, const WorkerRecord *records, void *userdata);
         /* The worker exited, was stopped, or broke the protocol. The owner must abandon it. */
-        void (*lost)(Worker *w, const char *why, void *userdata);
+        void (*lost)(const char *why, void *userdata);
 } WorkerOwner;
 
 /* Takes over the socket and the process, even on failure. pid: 0 if the process is not our child. */

@@ -3,8 +3,8 @@
 #include "request/authorization.h"
 #include "wire.h"
 
-static PolicyDomain domain_of(const Lookup *a) {
-        return (PolicyDomain){ a->name, a->uuid, a->labels };
+static PolicyDomain domain_of(const Lookup *lookup) {
+        return (PolicyDomain){ lookup->name, lookup->uuid, lookup->labels };
 }
 
 static PolicyDomain domain_of_text(const char *text) {
@@ -16,69 +16,66 @@ LookupResult lookup_result_of(const QueryResult *result, const char *text, const
                 location_cache_find(locations, text) };
 }
 
-static bool is_protected(const Policy *p, const Lookup *l) {
-        const PolicyDomain d = domain_of(l);
+static bool is_protected(const Policy *policy, const Lookup *lookup) {
+        const PolicyDomain domain = domain_of(lookup);
 
-        return l->kind == LOOKUP_FOUND && policy_protects(p, &d);
+        return lookup->kind == LOOKUP_FOUND && policy_protects(policy, &domain);
 }
 
 /* Any instance may be stopped if there are two, and any host's managed save image may be removed. */
-static const Lookup *find_protected(const Policy *p, const LookupResult *found) {
-        bool any_found = false;
+static const Lookup *find_protected(const Policy *policy, const LookupResult *found) {
+        bool is_definite = found->outcome == RESOLVE_FOUND, any_found = false;
 
-        for (const Lookup *l = found->lookups; l && l < found->lookups + found->n_lookups; l++) {
-                if ((found->outcome != RESOLVE_FOUND || (l->saved && found->domain->power != POWER_ON)) &&
-                        is_protected(p, l))
-                        return l;
-                any_found = any_found || l->kind == LOOKUP_FOUND;
+        for (size_t i = 0; found->lookups && i < found->n_lookups; i++) {
+                const Lookup *lookup = &found->lookups[i];
+                bool may_be_changed = !is_definite || (lookup->saved && found->domain->power != POWER_ON);
+
+                if (may_be_changed && is_protected(policy, lookup))
+                        return lookup;
+                any_found = any_found || lookup->kind == LOOKUP_FOUND;
         }
-        return found->outcome != RESOLVE_FOUND && !any_found && found->cached &&
-                               is_protected(p, &found->cached->domain)
-                       ? &found->cached->domain
-                       : NULL;
+        if (is_definite || any_found || !found->cached)
+                return NULL;
+        return is_protected(policy, &found->cached->domain) ? &found->cached->domain : NULL;
 }
 
-static Verdict check_candidates(const Policy *p, const Requester *requester, Action action,
+/* A denial keeps the reason for the target as written, which is what the requester asked for. */
+static bool allows_candidate(const Policy *policy, const Requester *requester, Action action,
+        const Lookup *candidate, Reason *ret_reason) {
+        const PolicyDomain domain = domain_of(candidate);
+        Reason reason = {};
+
+        if (policy_check(policy, requester, action, &domain, &reason) != VERDICT_ALLOW)
+                return false;
+        *ret_reason = reason;
+        return true;
+}
+
+static Verdict check_candidates(const Policy *policy, const Requester *requester, Action action,
         const LookupResult *found, Reason *ret_reason) {
-        PolicyDomain d;
+        bool is_definite = found->outcome == RESOLVE_FOUND;
+        const PolicyDomain domain = is_definite ? domain_of(found->domain) : domain_of_text(found->text);
+        Verdict verdict = policy_check(policy, requester, action, &domain, ret_reason);
 
-        if (found->outcome == RESOLVE_FOUND) {
-                d = domain_of(found->domain);
-                return policy_check(p, requester, action, &d, ret_reason);
-        }
-        d = domain_of_text(found->text);
-        if (policy_check(p, requester, action, &d, ret_reason) == VERDICT_ALLOW)
+        if (is_definite || verdict == VERDICT_ALLOW)
+                return verdict;
+        if (found->cached && allows_candidate(policy, requester, action, &found->cached->domain, ret_reason))
                 return VERDICT_ALLOW;
-        Reason other = {};
-
-        /* A denial keeps the reason for the target as written, which is what the requester asked for. */
-        if (found->cached) {
-                d = domain_of(&found->cached->domain);
-                if (policy_check(p, requester, action, &d, &other) == VERDICT_ALLOW) {
-                        *ret_reason = other;
-                        return VERDICT_ALLOW;
-                }
-        }
-        for (size_t i = 0; i < found->n_lookups; i++) {
-                d = domain_of(&found->lookups[i]);
+        for (size_t i = 0; i < found->n_lookups; i++)
                 if (found->lookups[i].kind == LOOKUP_FOUND &&
-                        policy_check(p, requester, action, &d, &other) == VERDICT_ALLOW) {
-                        *ret_reason = other;
+                        allows_candidate(policy, requester, action, &found->lookups[i], ret_reason))
                         return VERDICT_ALLOW;
-                }
-        }
         return VERDICT_DENY;
 }
 
-Verdict authorize_target(const Policy *p, const Requester *requester, Action action,
+Verdict authorize_target(const Policy *policy, const Requester *requester, Action action,
         const LookupResult *found, Reason *ret_reason) {
-        Verdict v = check_candidates(p, requester, action, found, ret_reason);
-        const Lookup *protected = v == VERDICT_ALLOW && (action == ACTION_OFF || action == ACTION_REBOOT)
-                                          ? find_protected(p, found)
-                                          : NULL;
+        Verdict verdict = check_candidates(policy, requester, action, found, ret_reason);
+        const Lookup *protected =
+                verdict == VERDICT_ALLOW && action_kills(action) ? find_protected(policy, found) : NULL;
 
         if (!protected)
-                return v;
-        const PolicyDomain d = domain_of(protected);
-        return policy_check(p, requester, action, &d, ret_reason);
+                return verdict;
+        const PolicyDomain domain = domain_of(protected);
+        return policy_check(policy, requester, action, &domain, ret_reason);
 }

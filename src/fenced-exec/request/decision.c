@@ -2,20 +2,19 @@
 
 #include "request/decision.h"
 
-#include <strings.h>
-
 /* A migrating domain is looked up again at this interval, for this long. */
 #define RETRY_USEC       (200 * USEC_PER_MSEC)
 #define RETRY_TOTAL_USEC (10 * USEC_PER_SEC)
 /* The same while a host is lost, until the deadline. */
 #define EVIDENCE_RETRY_USEC (500 * USEC_PER_MSEC)
 
-static Step enter(Decision *d, Step step) {
+static Step enter_step(Decision *d, Step step) {
         d->step = step;
         return step;
 }
 
-static bool can_retry(Decision *d, uint64_t now_usec) {
+/* Returns false if the domain cannot move, or if there is no time for another lookup. */
+static bool plan_retry(Decision *d, uint64_t now_usec) {
         /* The jitter separates two hosts that compete for the start lock. */
         d->retry_usec = now_usec + RETRY_USEC + (d->lock != START_LOCK_NONE ? d->jitter_usec : 0);
         if (d->first_retry_usec == 0)
@@ -26,51 +25,53 @@ static bool can_retry(Decision *d, uint64_t now_usec) {
                d->retry_usec < d->deadline_usec;
 }
 
-/* Returns the first backend without an answer whose `listed` is at least this, or l->n. */
-static size_t find_missing(const Located *l, Listed at_least) {
-        for (size_t i = 0; i < l->n; i++)
-                if (lookup_is_missing(&l->lookups[i]) && l->lookups[i].listed >= at_least)
+/* Returns the first backend without an answer whose `listed` is at least this, or their number. */
+static size_t find_missing(const Located *located, Listed at_least) {
+        for (size_t i = 0; i < located->n; i++)
+                if (lookup_is_missing(&located->lookups[i]) && located->lookups[i].listed >= at_least)
                         return i;
-        return l->n;
+        return located->n;
+}
+
+static bool has_missing(const Located *located, Listed at_least) {
+        return find_missing(located, at_least) < located->n;
 }
 
 /* Local disks prove "off" only if no other host has a copy of the domain, under any name. */
-static bool is_off_by_disks(const Located *l) {
-        const Lookup *owner = &l->lookups[l->index];
+static bool is_off_by_disks(const Located *located) {
+        const Lookup *owner = &located->lookups[located->index];
 
-        for (const Lookup *other = l->lookups; other < l->lookups + l->n; other++)
+        for (const Lookup *other = located->lookups; other < located->lookups + located->n; other++)
                 if (other != owner && (other->other_host || owner->other_host) &&
                         (other->kind == LOOKUP_FOUND || other->listed != LISTED_NOT))
                         return false;
         /* A same-name domain that no host lists any more is still looked for, but not on an unrelated missing host. */
         return resolve_is_off(owner) &&
-               (l->namesakes == NAMESAKES_NONE ||
-                       (l->namesakes == NAMESAKES_GONE && find_missing(l, LISTED_NOT) < l->n));
+               (located->namesakes == NAMESAKES_NONE ||
+                       (located->namesakes == NAMESAKES_GONE && has_missing(located, LISTED_NOT)));
 }
 
 /* Pacemaker gives up after ten failures, however fast they come. So a fence waits for a lost host to return or to be down. The last lookup
  * still has time to find the reason for the failure. */
 static bool waits_for_evidence(const Decision *d, const Lookup *missing, uint64_t now_usec) {
-        bool is_fence = d->action == ACTION_OFF || d->action == ACTION_REBOOT;
-
-        return is_fence && d->may_move && missing->other_host && missing->unresponsive &&
+        return action_kills(d->action) && d->may_move && missing->other_host && missing->unresponsive &&
                now_usec + 2 * EVIDENCE_RETRY_USEC < d->deadline_usec;
 }
 
-static Step on_unreachable(Decision *d, const Located *l, uint64_t now_usec) {
-        d->index = l->n;
-        for (int listed = LISTED_RUNNING; listed >= LISTED_NOT && d->index == l->n; listed--)
-                d->index = find_missing(l, (Listed) listed);
-        if (!waits_for_evidence(d, &l->lookups[d->index], now_usec))
-                return enter(d, STEP_FAIL_UNREACHABLE);
+static Step decide_unreachable(Decision *d, const Located *located, uint64_t now_usec) {
+        d->index = located->n;
+        for (int listed = LISTED_RUNNING; listed >= LISTED_NOT && d->index == located->n; listed--)
+                d->index = find_missing(located, (Listed) listed);
+        if (!waits_for_evidence(d, &located->lookups[d->index], now_usec))
+                return enter_step(d, STEP_FAIL_UNREACHABLE);
         d->retry_usec = now_usec + EVIDENCE_RETRY_USEC;
         d->first_retry_usec = 0;
-        return enter(d, STEP_RETRY);
+        return enter_step(d, STEP_RETRY);
 }
 
-static Step operate(Decision *d, size_t index) {
+static Step enter_operation(Decision *d, size_t index) {
         d->index = index;
-        return enter(d, d->action == ACTION_STATUS ? STEP_REPLY_STATUS : STEP_OPERATE);
+        return enter_step(d, d->action == ACTION_STATUS ? STEP_REPLY_STATUS : STEP_OPERATE);
 }
 
 static void require_proof(Decision *d) {
@@ -80,110 +81,115 @@ static void require_proof(Decision *d) {
 }
 
 /* No backend that answered runs the domain, and any host could. */
-static Step on_not_running(Decision *d, const Located *l, uint64_t now_usec) {
-        if (find_missing(l, LISTED_NOT) < l->n) {
+static Step decide_not_running(Decision *d, const Located *located, uint64_t now_usec) {
+        if (has_missing(located, LISTED_NOT)) {
                 if (d->wait == WAIT_FOR_ALL)
-                        return on_unreachable(d, l, now_usec);
+                        return decide_unreachable(d, located, now_usec);
                 d->wait = WAIT_FOR_ALL;
-                return enter(d, STEP_LOCATE);
+                return enter_step(d, STEP_LOCATE);
         }
         if (d->action == ACTION_ON) {
-                d->lock =
-                        resolve_is_off(&l->lookups[l->index]) ? START_LOCK_LIVE_HOSTS : START_LOCK_ALL_HOSTS;
-                return operate(d, l->index);
+                d->lock = resolve_is_off(&located->lookups[located->index]) ? START_LOCK_LIVE_HOSTS
+                                                                            : START_LOCK_ALL_HOSTS;
+                return enter_operation(d, located->index);
         }
-        for (size_t i = 0; i < l->n && d->action != ACTION_STATUS; i++)
-                if (l->lookups[i].saved && strcasecmp(l->lookups[i].uuid, l->lookups[l->index].uuid) == 0) {
+        for (size_t i = 0; i < located->n && d->action != ACTION_STATUS; i++)
+                if (located->lookups[i].saved &&
+                        uuid_equal(located->lookups[i].uuid, located->lookups[located->index].uuid)) {
                         require_proof(d);
                         d->discards = true;
-                        return operate(d, i);
+                        return enter_operation(d, i);
                 }
-        return enter(d, STEP_PROVE);
+        return enter_step(d, STEP_PROVE);
 }
 
 /* except: its host is left out, or NULL. */
-static bool has_image(const Located *l, const Lookup *except) {
-        for (const Lookup *other = l->lookups; other < l->lookups + l->n; other++)
+static bool has_image(const Located *located, const Lookup *except) {
+        for (const Lookup *other = located->lookups; other < located->lookups + located->n; other++)
                 if ((!except || other->other_host != except->other_host || other->node != except->node) &&
                         (other->saved || other->listed == LISTED_SAVED))
                         return true;
         return false;
 }
 
-static Step on_found(Decision *d, const Located *l, uint64_t now_usec) {
-        PowerState power = l->lookups[l->index].power;
+static Step decide_found(Decision *d, const Located *located, uint64_t now_usec) {
+        PowerState power = located->lookups[located->index].power;
 
         if (!d->has_peers)
-                return operate(d, l->index);
+                return enter_operation(d, located->index);
         if (power == POWER_OFF || power == POWER_NOT_HERE)
-                return is_off_by_disks(l) && !d->needs_proof ? operate(d, l->index)
-                                                             : on_not_running(d, l, now_usec);
-        if (find_missing(l, LISTED_RUNNING) < l->n)
+                return is_off_by_disks(located) && !d->needs_proof
+                               ? enter_operation(d, located->index)
+                               : decide_not_running(d, located, now_usec);
+        if (has_missing(located, LISTED_RUNNING))
                 require_proof(d);
-        d->has_other_image = has_image(l, &l->lookups[l->index]);
+        d->has_other_image = has_image(located, &located->lookups[located->index]);
         /* It may stop, and be started on another host, before the operation begins. */
         if (d->action == ACTION_ON)
                 d->lock = START_LOCK_LIVE_HOSTS;
-        return operate(d, l->index);
+        return enter_operation(d, located->index);
 }
 
 /* Two running instances are usually the two ends of a migration. */
-static Step on_duplicate(Decision *d, const Located *l, uint64_t now_usec) {
+static Step decide_duplicate(Decision *d, const Located *located, uint64_t now_usec) {
         d->needs_proof = true;
-        if (can_retry(d, now_usec))
-                return enter(d, STEP_RETRY);
+        if (plan_retry(d, now_usec))
+                return enter_step(d, STEP_RETRY);
         require_proof(d);
-        return d->action == ACTION_OFF ? operate(d, l->index) : enter(d, STEP_FAIL_AMBIGUOUS);
+        return d->action == ACTION_OFF ? enter_operation(d, located->index)
+                                       : enter_step(d, STEP_FAIL_AMBIGUOUS);
 }
 
 /* A lookup that ends at the deadline does not suffice: Pacemaker is still fencing the missing host. */
-static bool termination_suffices(const Decision *d, const Located *l, uint64_t now_usec) {
-        return !d->needs_proof && find_missing(l, LISTED_NOT) < l->n &&
-               find_missing(l, LISTED_RUNNING) == l->n && !has_image(l, NULL) && now_usec < d->deadline_usec;
+static bool termination_suffices(const Decision *d, const Located *located, uint64_t now_usec) {
+        return !d->needs_proof && has_missing(located, LISTED_NOT) &&
+               !has_missing(located, LISTED_RUNNING) && !has_image(located, NULL) &&
+               now_usec < d->deadline_usec;
 }
 
-Step decision_located(Decision *d, const Located *l, uint64_t now_usec) {
-        d->was_running = (l->outcome == RESOLVE_FOUND || l->outcome == RESOLVE_TWICE) &&
-                         l->lookups[l->index].power == POWER_ON;
+Step decision_located(Decision *d, const Located *located, uint64_t now_usec) {
+        d->was_running = (located->outcome == RESOLVE_FOUND || located->outcome == RESOLVE_TWICE) &&
+                         located->lookups[located->index].power == POWER_ON;
         d->lock = START_LOCK_NONE;
         d->discards = false;
-        if (d->step == STEP_VERIFY && !d->was_running && l->outcome != RESOLVE_TWICE)
-                return termination_suffices(d, l, now_usec) ? enter(d, STEP_REPLY_OFF)
-                                                            : on_not_running(d, l, now_usec);
+        if (d->step == STEP_VERIFY && !d->was_running && located->outcome != RESOLVE_TWICE)
+                return termination_suffices(d, located, now_usec) ? enter_step(d, STEP_REPLY_OFF)
+                                                                  : decide_not_running(d, located, now_usec);
 
-        switch (l->outcome) {
+        switch (located->outcome) {
         case RESOLVE_FOUND:
-                return on_found(d, l, now_usec);
+                return decide_found(d, located, now_usec);
         case RESOLVE_TWICE:
-                return on_duplicate(d, l, now_usec);
+                return decide_duplicate(d, located, now_usec);
         case RESOLVE_NOT_FOUND:
-                return enter(d, d->has_peers && l->known && d->action != ACTION_ON ? STEP_PROVE
-                                                                                   : STEP_FAIL_NOT_FOUND);
+                return enter_step(d, d->has_peers && located->known && d->action != ACTION_ON
+                                             ? STEP_PROVE
+                                             : STEP_FAIL_NOT_FOUND);
         case RESOLVE_UNREACHABLE:
-                return on_unreachable(d, l, now_usec);
+                return decide_unreachable(d, located, now_usec);
         default:
-                return enter(d, STEP_FAIL_AMBIGUOUS);
+                return enter_step(d, STEP_FAIL_AMBIGUOUS);
         }
 }
 
 Step decision_operated(Decision *d, const WorkerEvent *result, uint64_t now_usec) {
-        WorkerResult r = (WorkerResult) result->result;
-        bool moved = r == WORKER_NOT_FOUND || (r == WORKER_FAILED && result->power == POWER_NOT_HERE),
-             terminated = r == WORKER_OFF_PROVEN || r == WORKER_OFF_START_FAILED,
-             was_off = r == WORKER_ALREADY_OFF || r == WORKER_ALREADY_FENCED,
-             restarted = r == WORKER_REBOOTED || (r == WORKER_OFF_PROVEN && result->power == POWER_ON);
+        WorkerResult code = (WorkerResult) result->result;
+        bool moved = code == WORKER_NOT_FOUND || (code == WORKER_FAILED && result->power == POWER_NOT_HERE),
+             terminated = code == WORKER_OFF_PROVEN || code == WORKER_OFF_START_FAILED,
+             was_off = code == WORKER_ALREADY_OFF || code == WORKER_ALREADY_FENCED,
+             restarted = code == WORKER_REBOOTED || (code == WORKER_OFF_PROVEN && result->power == POWER_ON);
 
-        if (d->was_running && moved && can_retry(d, now_usec))
-                return enter(d, STEP_RETRY);
+        if (d->was_running && moved && plan_retry(d, now_usec))
+                return enter_step(d, STEP_RETRY);
         if (!d->has_peers || d->action == ACTION_ON || restarted)
-                return enter(d, STEP_REPLY_RESULT);
+                return enter_step(d, STEP_REPLY_RESULT);
         /* After a restart, its start lock has shown that the image is gone. */
         if (d->has_other_image)
                 d->needs_proof = true;
         if (was_off && d->needs_proof)
                 return decision_blocked(d, now_usec);
         if (!result->migration && !(terminated && d->needs_proof))
-                return enter(d, STEP_REPLY_RESULT);
+                return enter_step(d, STEP_REPLY_RESULT);
 
         /* A failed migration can leave a second instance. */
         d->killed = true;
@@ -192,24 +198,24 @@ Step decision_operated(Decision *d, const WorkerEvent *result, uint64_t now_usec
         d->wait = d->needs_proof                              ? WAIT_FOR_ALL
                   : result->migration == WORKER_MIGRATION_OLD ? WAIT_FOR_NONE
                                                               : WAIT_IF_NEEDED;
-        return enter(d, STEP_VERIFY);
+        return enter_step(d, STEP_VERIFY);
 }
 
 Step decision_repeated(Decision *d, bool is_final) {
         if (!d->has_peers || is_final)
-                return enter(d, STEP_REPLY_OFF);
+                return enter_step(d, STEP_REPLY_OFF);
         /* It is not known why the first attempt would have checked the other hosts, so they are asked in any case. */
         d->killed = true;
         d->action = ACTION_OFF;
-        return enter(d, STEP_VERIFY);
+        return enter_step(d, STEP_VERIFY);
 }
 
 Step decision_proven(Decision *d) {
-        return enter(d, STEP_REPLY_OFF);
+        return enter_step(d, STEP_REPLY_OFF);
 }
 
 Step decision_blocked(Decision *d, uint64_t now_usec) {
-        return enter(d, can_retry(d, now_usec) ? STEP_RETRY : STEP_FAIL_BLOCKED);
+        return enter_step(d, plan_retry(d, now_usec) ? STEP_RETRY : STEP_FAIL_BLOCKED);
 }
 
 StartLock decision_restart_lock(PowerState power, bool listed_elsewhere) {

@@ -26,7 +26,7 @@ typedef enum Step {
 } Step;
 
 /* Which unresponsive backends a lookup waits for, as long as they may return or be fenced. */
-typedef enum Wait { WAIT_IF_NEEDED = 0, WAIT_FOR_ALL, WAIT_FOR_NONE } Wait;
+typedef enum LookupWait { WAIT_IF_NEEDED = 0, WAIT_FOR_ALL, WAIT_FOR_NONE } LookupWait;
 
 typedef enum StartLock {
         START_LOCK_NONE = 0,
@@ -53,7 +53,7 @@ typedef struct Decision {
 
         /* The current step and its arguments */
         Step step;
-        Wait wait;
+        LookupWait wait;
         size_t index;
         StartLock lock;
         bool discards; /* the operation only removes a managed save image */
@@ -65,7 +65,7 @@ typedef struct Decision {
         bool needs_proof; /* the termination of one instance is not enough */
 } Decision;
 
-Step decision_located(Decision *d, const Located *l, uint64_t now_usec);
+Step decision_located(Decision *d, const Located *located, uint64_t now_usec);
 Step decision_operated(Decision *d, const WorkerEvent *result, uint64_t now_usec);
 /* Replaces the steps up to the operation, if an earlier attempt of the same request has terminated an instance. is_final:
  * see CompletedRequest. */

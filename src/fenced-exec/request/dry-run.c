@@ -2,9 +2,6 @@
 
 #include "request/dry-run.h"
 #include "request/authorization.h"
-#include "request/decision.h"
-
-#include <string.h>
 
 #define NIL_UUID "00000000-0000-0000-0000-000000000000"
 
@@ -13,23 +10,23 @@ bool prediction_is_success(Prediction p) {
 }
 
 /* A member is a source of its own groups, so the target itself stands for any requester of them. */
-static void authorize(const Policy *policy, const LookupResult *found, DryRun *run) {
-        const Lookup *d = &run->domain;
-        bool known = d->kind == LOOKUP_FOUND, by_uuid = wire_is_uuid(found->text);
-        const char *name = known ? d->name : found->text;
+static void predict_verdict(const Policy *policy, const LookupResult *found, DryRun *run) {
+        const Lookup *domain = &run->domain;
+        bool known = domain->kind == LOOKUP_FOUND, by_uuid = wire_is_uuid(found->text);
+        const char *name = known ? domain->name : found->text;
         Requester requester = {};
 
         requester_set_domain(&requester, name,
-                known     ? d->uuid
+                known     ? domain->uuid
                 : by_uuid ? found->text
                           : NIL_UUID,
-                d->labels);
+                domain->labels);
         run->verdict = authorize_target(policy, &requester, ACTION_OFF, found, &run->why);
         if (run->verdict != VERDICT_ALLOW)
                 run->verdict = authorize_target(policy, &requester, ACTION_REBOOT, found, &(Reason){});
         /* Such a name identifies no requester, but the domain can be a target by its UUID. */
         if (strlen(name) >= sizeof(requester.name) &&
-                policy_is_fenceable(policy, &(PolicyDomain){ name, d->uuid, d->labels }))
+                policy_is_fenceable(policy, &(PolicyDomain){ name, domain->uuid, domain->labels }))
                 run->verdict = VERDICT_ALLOW;
 }
 
@@ -42,56 +39,56 @@ static Prediction predict_operation(PowerState power) {
 
 /* Executes the steps of decision.h on a copy of the lookups. Without may_move there are no retries, and each round
  * either waits for more backends or stops an instance, so the loop ends. */
-static void simulate(Located l, bool has_peers, DryRun *run) {
-        Decision d = { .action = ACTION_OFF, .has_peers = has_peers, .deadline_usec = UINT64_MAX };
+static void predict_steps(Located located, bool has_peers, DryRun *run) {
+        Decision decision = { .action = ACTION_OFF, .has_peers = has_peers, .deadline_usec = UINT64_MAX };
         Lookup lookups[BACKENDS_MAX];
 
-        l.lookups = memcpy(lookups, l.lookups, l.n * sizeof(*lookups));
+        located.lookups = memcpy(lookups, located.lookups, located.n * sizeof(*lookups));
         for (;;) {
-                Step step = decision_located(&d, &l, 0);
+                Step step = decision_located(&decision, &located, 0);
 
                 if (step == STEP_LOCATE)
                         continue;
                 if (step == STEP_PROVE || step == STEP_REPLY_OFF) {
-                        run->prediction = d.killed ? PREDICT_STOPS : PREDICT_RUNS_NOWHERE;
+                        run->prediction = decision.killed ? PREDICT_STOPS : PREDICT_RUNS_NOWHERE;
                         return;
                 }
-                run->index = d.index;
+                run->index = decision.index;
                 run->prediction = step == STEP_FAIL_NOT_FOUND     ? PREDICT_NOT_FOUND
                                   : step == STEP_FAIL_UNREACHABLE ? PREDICT_UNREACHABLE
                                   : step != STEP_OPERATE          ? PREDICT_AMBIGUOUS
-                                  : d.discards                    ? PREDICT_STOPS
-                                               : predict_operation(lookups[d.index].power);
+                                  : decision.discards             ? PREDICT_STOPS
+                                                      : predict_operation(lookups[decision.index].power);
                 if (run->prediction != PREDICT_STOPS ||
-                        decision_operated(&d, &(WorkerEvent){ .result = WORKER_OFF_PROVEN }, 0) !=
+                        decision_operated(&decision, &(WorkerEvent){ .result = WORKER_OFF_PROVEN }, 0) !=
                                 STEP_VERIFY)
                         return;
-                lookups[d.index].power = POWER_NOT_HERE;
-                lookups[d.index].saved = false;
-                l.outcome = resolve_decide(lookups, l.n, &l.index);
+                lookups[decision.index].power = POWER_NOT_HERE;
+                lookups[decision.index].saved = false;
+                located.outcome = resolve_decide(lookups, located.n, &located.index);
         }
 }
 
 DryRun dry_run(
         const Inventory *inventory, const Policy *policy, const char *target, Lookup *lookups, size_t n) {
-        Located l = { .lookups = lookups, .n = n };
+        Located located = { .lookups = lookups, .n = n };
         bool has_peers = inventory->where;
         CachedLocation known;
         DryRun run = {};
 
-        l.outcome = resolve_decide(lookups, n, &l.index);
+        located.outcome = resolve_decide(lookups, n, &located.index);
 
-        LookupResult found = { target, l.outcome, NULL, lookups, n };
-        if (l.outcome == RESOLVE_FOUND || l.outcome == RESOLVE_TWICE) {
-                found.domain = &lookups[l.index];
+        LookupResult found = { target, located.outcome, NULL, lookups, n };
+        if (located.outcome == RESOLVE_FOUND || located.outcome == RESOLVE_TWICE) {
+                found.domain = &lookups[located.index];
                 run.domain = *found.domain;
-                run.index = l.index;
+                run.index = located.index;
         } else if (inventory_find(inventory, target, &known)) {
                 found.cached = &known;
                 run.domain = known.domain;
-                l.known = !inventory_is_undefined(inventory, &known.domain);
+                located.known = !inventory_is_undefined(inventory, &known.domain);
         }
-        authorize(policy, &found, &run);
+        predict_verdict(policy, &found, &run);
 
         /* If all backends have answered, the inventory only selects the kind of proof. Searching it takes long. */
         if (has_peers && !resolve_is_certain(lookups, n)) {
@@ -99,8 +96,8 @@ DryRun dry_run(
 
                 inventory_annotate(inventory, named ? run.domain.name : target,
                         named ? run.domain.uuid : target, lookups, n);
-                l.namesakes = inventory_namesakes(inventory, target, run.domain.uuid);
+                located.namesakes = inventory_namesakes(inventory, target, run.domain.uuid);
         }
-        simulate(l, has_peers, &run);
+        predict_steps(located, has_peers, &run);
         return run;
 }

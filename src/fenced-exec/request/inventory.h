@@ -38,43 +38,45 @@ typedef struct Inventory {
         bool changed; /* since it was saved */
 } Inventory;
 
-void inventory_done(Inventory *c);
+void inventory_done(Inventory *inventory);
 
 /* Adds or updates an entry; copies the strings. If that fails, the node's list no longer counts as complete. */
-int inventory_put(Inventory *c, const KnownDomain *d);
-/* Applies a complete list of one node. serial: c->serial when it was requested; later updates take precedence. */
-void inventory_replace(Inventory *c, uint32_t node, const WorkerRecord *records, size_t n, uint64_t serial);
+int inventory_put(Inventory *inventory, const KnownDomain *entry);
+/* Applies a complete list of one node. serial: inventory->serial when it was requested; later updates take precedence. */
+void inventory_replace(
+        Inventory *inventory, uint32_t node, const WorkerRecord *records, size_t n, uint64_t serial);
 /* A lifecycle event. A state of 0 means that the definition was added or removed. */
-void inventory_event(Inventory *c, uint32_t node, const WorkerRecord *record);
+void inventory_event(Inventory *inventory, uint32_t node, const WorkerRecord *record);
 /* The result of a lookup that began at this serial. */
-void inventory_record_lookup(Inventory *c, const Lookup *domain, uint64_t serial);
+void inventory_record_lookup(Inventory *inventory, const Lookup *domain, uint64_t serial);
 /* Removes these flags from the node's entries. */
-void inventory_clear(Inventory *c, uint32_t node, DomainFlags flags);
+void inventory_clear(Inventory *inventory, uint32_t node, DomainFlags flags);
 
-void inventory_set_complete(Inventory *c, uint32_t node, bool complete);
-bool inventory_is_complete(const Inventory *c, uint32_t node);
+void inventory_set_complete(Inventory *inventory, uint32_t node, bool complete);
+bool inventory_is_complete(const Inventory *inventory, uint32_t node);
 /* Counts the node's entries with all these flags. uuid: NULL for any. */
-size_t inventory_count(const Inventory *c, uint32_t node, const char *uuid, DomainFlags flags);
+size_t inventory_count(const Inventory *inventory, uint32_t node, const char *uuid, DomainFlags flags);
 /* Sets `listed` in each lookup, for the domains with this name or this UUID. */
-void inventory_annotate(const Inventory *c, const char *name, const char *uuid, Lookup *lookups, size_t n);
+void inventory_annotate(
+        const Inventory *inventory, const char *name, const char *uuid, Lookup *lookups, size_t n);
 /* The node's entry with the name and UUID of this record, or NULL. */
-const KnownDomain *inventory_get(const Inventory *c, uint32_t node, const WorkerRecord *record);
-bool inventory_is_present(const Inventory *c, const char *uuid);
-bool inventory_is_on_peer(const Inventory *c, const char *name, const char *uuid);
+const KnownDomain *inventory_get(const Inventory *inventory, uint32_t node, const WorkerRecord *record);
+bool inventory_is_on_peer(const Inventory *inventory, const char *name, const char *uuid);
 
 /* Appends the domains of the hosts that are missing from an answer to LIST. The caller frees the result, which the list borrows. */
-WorkerRecord *inventory_complete(const Inventory *c, QueryResult *list);
+WorkerRecord *inventory_complete(const Inventory *inventory, QueryResult *list);
 /* The domain that had this name or UUID last. */
-bool inventory_find(const Inventory *c, const char *text, CachedLocation *ret);
+bool inventory_find(const Inventory *inventory, const char *text, CachedLocation *ret);
 /* For a domain that no host reports: false if it was transient, or belongs to a host that is unresponsive or was removed. */
-bool inventory_is_undefined(const Inventory *c, const Lookup *domain);
+bool inventory_is_undefined(const Inventory *inventory, const Lookup *domain);
 /* Finds up to `max` UUIDs that have had this name. */
-size_t inventory_uuids(const Inventory *c, const char *name, char (*ret)[WORKER_UUID_SIZE], size_t max);
+size_t inventory_uuids(
+        const Inventory *inventory, const char *name, char (*ret)[WORKER_UUID_SIZE], size_t max);
 
 enum { NAMESAKES_MAX = 16 };
 
 /* Whether a domain other than the one with this UUID has or had this name. */
-Namesakes inventory_namesakes(const Inventory *c, const char *name, const char *uuid);
+Namesakes inventory_namesakes(const Inventory *inventory, const char *name, const char *uuid);
 
 typedef struct LockSet {
         char uuids[BACKENDS_MAX][WORKER_UUID_SIZE];
@@ -82,4 +84,4 @@ typedef struct LockSet {
 } LockSet;
 
 /* The UUIDs that the start lock must cover: each host may define the name with a UUID of its own. */
-LockSet inventory_lock_set(const Inventory *c, const FenceRequest *request);
+LockSet inventory_lock_set(const Inventory *inventory, const FenceRequest *request);

@@ -3,8 +3,6 @@
 #include "request/listing.h"
 
 #include <stdio.h>
-#include <string.h>
-#include <strings.h>
 
 static int compare_records(const void *a, const void *b) {
         const Record *x = a, *y = b;
@@ -42,7 +40,7 @@ const char *list_labels_of(const WorkerRecord *records, size_t n, size_t i) {
 }
 
 /* Merges the entries of a domain that several hosts define. It is running if any of them runs it. */
-static size_t merge(Record *list, size_t n) {
+static size_t merge_duplicates(Record *list, size_t n) {
         size_t k = 0;
 
         for (size_t i = 0; i < n; i++)
@@ -53,7 +51,7 @@ static size_t merge(Record *list, size_t n) {
         return k;
 }
 
-int list_build(const WorkerRecord *records, size_t n, const Policy *opened, const Policy *policy,
+int list_build(const WorkerRecord *records, size_t n, const Policy *initial_policy, const Policy *policy,
         const Requester *requester, Record **ret, size_t *ret_n) {
         size_t k = 0;
 
@@ -61,29 +59,28 @@ int list_build(const WorkerRecord *records, size_t n, const Policy *opened, cons
         *ret_n = 0;
         if (n == 0)
                 return 0;
-        PolicyScope then, now;
+        PolicyScope initial, current;
         Record *list = calloc(n, sizeof(*list));
         if (!list)
                 return -ENOMEM;
-        policy_scope(opened, requester, ACTION_LIST, &then);
-        policy_scope(policy, requester, ACTION_LIST, &now);
+        policy_scope(initial_policy, requester, ACTION_LIST, &initial);
+        policy_scope(policy, requester, ACTION_LIST, &current);
         for (size_t i = 0; i < n; i++) {
-                const WorkerRecord *w = &records[i];
+                const WorkerRecord *record = &records[i];
+                const PolicyDomain domain = { record->name, record->uuid, list_labels_of(records, n, i) };
 
-                const PolicyDomain d = { w->name, w->uuid, list_labels_of(records, n, i) };
-
-                if (!w->name[0] || w->state == WORKER_STATE_LABELS ||
-                        policy_scope_check(&now, &d) != VERDICT_ALLOW ||
-                        (opened != policy && policy_scope_check(&then, &d) != VERDICT_ALLOW))
+                if (!record->name[0] || record->state == WORKER_STATE_LABELS ||
+                        policy_scope_check(&current, &domain) != VERDICT_ALLOW ||
+                        (initial_policy != policy && policy_scope_check(&initial, &domain) != VERDICT_ALLOW))
                         continue;
-                cut_name(w->name, list[k].name);
-                (void) snprintf(list[k].uuid, sizeof(list[k].uuid), "%s", w->uuid);
-                list[k].state = w->state;
+                cut_name(record->name, list[k].name);
+                COPY_STRING(list[k].uuid, record->uuid);
+                list[k].state = record->state;
                 k++;
         }
         qsort(list, k, sizeof(*list), compare_records);
         *ret = list;
-        *ret_n = merge(list, k);
+        *ret_n = merge_duplicates(list, k);
         return 0;
 }
 
@@ -97,7 +94,7 @@ void list_names(const WorkerRecord *records, size_t n,
         for (size_t i = 0; i < n; i++) {
                 const char *name = records[i].name;
 
-                if (records[i].state == WORKER_STATE_LABELS || strcmp(name, last) == 0 ||
+                if (records[i].state == WORKER_STATE_LABELS || streq(name, last) ||
                         !wanted(&records[i], list_labels_of(records, n, i), userdata))
                         continue;
                 last = name;

@@ -3,7 +3,6 @@
 
 /* Builds the list of domains that a requester may see. No I/O. */
 
-#include "base.h"
 #include "policy/policy.h"
 #include "wire.h"
 #include "worker-protocol.h"
@@ -16,7 +15,7 @@ const char *list_labels_of(const WorkerRecord *records, size_t n, size_t i);
 
 /* The domains that both policies let the requester list, sorted case-insensitively as agents expect, with names
  * truncated to 63 bytes at a character boundary. The caller frees *ret, which is NULL for an empty list. */
-int list_build(const WorkerRecord *records, size_t n, const Policy *opened, const Policy *policy,
+int list_build(const WorkerRecord *records, size_t n, const Policy *initial_policy, const Policy *policy,
         const Requester *requester, Record **ret, size_t *ret_n);
 
 /* All names, sorted, for list_has_name(). The caller frees the result. NULL if out of memory. */

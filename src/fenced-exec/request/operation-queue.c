@@ -1,18 +1,20 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "request/operation-queue.h"
+#include "backends/absence.h"
 #include "ellipsize.h"
 #include "intent-log.h"
+#include "log.h"
 #include "outcome.h"
-#include "request/decision.h"
-#include "request/restart-lock.h"
 
 #include <stdio.h>
-#include <string.h>
-#include <strings.h>
 #include <sys/queue.h>
 
 #define INTENT_LOG_POLL_USEC (100 * USEC_PER_MSEC)
+
+/* For the start lock between the two halves of a reboot. Concurrent requests for the same domain make an attempt fail. */
+#define RESTART_LOCK_RETRY_USEC   (200 * USEC_PER_MSEC)
+#define RESTART_LOCK_TIMEOUT_USEC (3 * USEC_PER_SEC)
 
 typedef struct Operation Operation;
 
@@ -20,32 +22,36 @@ struct Waiter {
         Operation *operation;
         OperationDone done;
         OperationReady ready; /* NULL: this waiter needs no grant */
-        bool told; /* `ready` was called */
+        bool is_notified; /* `ready` was called */
         uint64_t grant_expiry_usec; /* with `ready`: the operation may start until then (CLOCK_BOOTTIME) */
         void *userdata;
         LIST_ENTRY(Waiter) entry;
 };
 
+/* queued --> submitted (task) --> awaits_grant --> granted --> ended
+ * A granted reboot goes on: domain dead --> start lock, if a peer could run it --> is_starting --> is_slow, if that takes long --> ended */
 struct Operation {
-        Operations *all;
+        Operations *queue;
         Backend *backend;
         FenceRequest request;
         bool labels;
         Task *task; /* NULL: waits for another operation on the same domain */
-        bool asks; /* the task waits for its grant */
+        bool awaits_grant;
         bool revoked; /* no longer wanted, and the peer was sent a cancellation */
-        bool starts; /* a reboot has killed the domain and may start it, or an "on" was granted */
+        bool is_starting; /* a reboot has killed the domain and may start it, or an "on" was granted */
         bool is_slow; /* that start has taken SLOW_START_USEC */
         WorkerEvent death; /* of a reboot: WORKER_EVENT_DEAD */
-        sd_event_source *deadline, *poll, *slow_start;
-        RestartLock restart;
+        sd_event_source *deadline_timer, *poll_timer, *slow_start_timer;
+        Absence *restart_lock;
+        sd_event_source *restart_lock_timer;
+        uint64_t restart_lock_deadline_usec;
         LIST_HEAD(, Waiter) waiters;
         TAILQ_ENTRY(Operation) entry;
 };
 
 struct Operations {
         Audit *audit;
-        Backends *where;
+        Backends *backends;
         const Inventory *inventory;
         const char *intent_log;
         OperationWantedOff wanted_off;
@@ -57,56 +63,62 @@ struct Operations {
         size_t n;
 };
 
-int operations_new(Audit *audit, Backends *where, const Inventory *inventory, const char *intent_log,
+int operations_new(Audit *audit, Backends *backends, const Inventory *inventory, const char *intent_log,
         OperationWantedOff wanted_off, OperationDied died, void *userdata, Operations **ret) {
-        Operations *o = calloc(1, sizeof(*o));
+        Operations *queue = calloc(1, sizeof(*queue));
 
-        if (!o)
+        if (!queue)
                 return -ENOMEM;
-        o->audit = audit;
-        o->where = where;
-        o->inventory = inventory;
-        o->intent_log = intent_log;
-        o->wanted_off = wanted_off;
-        o->died = died;
-        o->userdata = userdata;
-        TAILQ_INIT(&o->list);
-        *ret = o;
+        queue->audit = audit;
+        queue->backends = backends;
+        queue->inventory = inventory;
+        queue->intent_log = intent_log;
+        queue->wanted_off = wanted_off;
+        queue->died = died;
+        queue->userdata = userdata;
+        TAILQ_INIT(&queue->list);
+        *ret = queue;
         return 0;
 }
 
-void operations_observe_kills(Operations *o, OperationKilling killing, void *userdata) {
-        o->killing = killing;
-        o->killing_userdata = userdata;
+void operations_observe_kills(Operations *queue, OperationKilling killing, void *userdata) {
+        queue->killing = killing;
+        queue->killing_userdata = userdata;
+}
+
+static void cancel_restart_lock(Operation *op) {
+        op->restart_lock = absence_free(op->restart_lock);
+        op->restart_lock_timer = sd_event_source_disable_unref(op->restart_lock_timer);
 }
 
 static void operation_free(Operation *op) {
-        TAILQ_REMOVE(&op->all->list, op, entry);
-        op->all->n--;
+        TAILQ_REMOVE(&op->queue->list, op, entry);
+        op->queue->n--;
         task_cancel(op->task);
-        restart_lock_cancel(&op->restart);
-        sd_event_source_disable_unref(op->poll);
-        sd_event_source_disable_unref(op->slow_start);
-        sd_event_source_disable_unref(op->deadline);
+        cancel_restart_lock(op);
+        sd_event_source_disable_unref(op->poll_timer);
+        sd_event_source_disable_unref(op->slow_start_timer);
+        sd_event_source_disable_unref(op->deadline_timer);
         backend_unref(op->backend);
         free(op);
 }
+DEFINE_CLEANUP(Operation *, operation_free)
 
-Operations *operations_free(Operations *o) {
+Operations *operations_free(Operations *queue) {
         Operation *op;
 
-        if (!o)
+        if (!queue)
                 return NULL;
-        while ((op = TAILQ_FIRST(&o->list))) {
-                Waiter *w;
+        while ((op = TAILQ_FIRST(&queue->list))) {
+                Waiter *waiter;
 
-                while ((w = LIST_FIRST(&op->waiters))) {
-                        LIST_REMOVE(w, entry);
-                        free(w);
+                while ((waiter = LIST_FIRST(&op->waiters))) {
+                        LIST_REMOVE(waiter, entry);
+                        free(waiter);
                 }
                 operation_free(op);
         }
-        free(o);
+        free(queue);
         return NULL;
 }
 
@@ -114,144 +126,175 @@ static bool is_granted(const Operation *op) {
         return op->task && op->task->granted;
 }
 
-static bool is_for(const Operation *op, const char *uuid) {
-        return strcasecmp(op->request.uuid, uuid) == 0;
+static bool has_target(const Operation *op, const char *uuid) {
+        return uuid_equal(op->request.uuid, uuid);
 }
 
-/* A peer serializes its operations itself, and so do the workers after a slow start. */
-static bool is_queued_for(const Operation *op, const char *uuid) {
-        return is_for(op, uuid) && !op->backend->type->is_peer && !op->is_slow;
+/* The oldest operation on this domain that holds up the later ones. A peer serializes its operations itself, and so do the workers
+ * after a slow start. */
+static Operation *find_first_queued(const Operations *queue, const char *uuid) {
+        Operation *op;
+
+        TAILQ_FOREACH(op, &queue->list, entry)
+                if (has_target(op, uuid) && !op->backend->type->is_peer && !op->is_slow)
+                        break;
+        return op;
 }
 
 static bool is_from(const Operation *op, const char *uuid) {
-        return strcasecmp(requester_uuid(&op->request.requester), uuid) == 0;
+        return uuid_equal(requester_uuid(&op->request.requester), uuid);
 }
 
-static bool kills(const Operation *op) {
+static bool operation_kills(const Operation *op) {
         return action_kills((Action) op->request.action);
 }
 
 /* Tie-breaker for two domains on different hosts that fence each other when both requests are already granted: the
  * domain with the lower UUID survives. */
-static bool goes_first(const Operation *op, const Operation *other) {
+static bool wins_tie_break(const Operation *op, const Operation *other) {
         return other->backend->type->is_peer && is_from(other, op->request.uuid) &&
                strcasecmp(requester_uuid(&op->request.requester),
                        requester_uuid(&other->request.requester)) < 0;
 }
 
-/* True if the requester is being fenced itself. */
-static bool is_being_fenced(const Operation *op) {
+static bool requester_is_being_fenced(const Operation *op) {
         const Operation *other;
 
-        TAILQ_FOREACH(other, &op->all->list, entry)
-                if (other != op && is_granted(other) && kills(other) && is_from(op, other->request.uuid) &&
-                        !goes_first(op, other))
+        TAILQ_FOREACH(other, &op->queue->list, entry)
+                if (other != op && is_granted(other) && operation_kills(other) &&
+                        is_from(op, other->request.uuid) && !wins_tie_break(op, other))
                         return true;
         /* A worker of an earlier executor does not report to this one. */
-        if (intent_log_requester_state(op->all->intent_log, &op->request) == REQUESTER_ALIVE)
+        if (intent_log_requester_state(op->queue->intent_log, &op->request) == REQUESTER_ALIVE)
                 return false;
-        event_arm(op->poll, event_now(op->backend->event) + INTENT_LOG_POLL_USEC);
+        event_arm(op->poll_timer, event_now(op->backend->event) + INTENT_LOG_POLL_USEC);
         return true;
 }
 
-static void answer(Operation *op, const WorkerEvent *result) {
-        Waiter *w;
+static void answer_waiters(Operation *op, const WorkerEvent *result) {
+        Waiter *waiter;
 
-        while ((w = LIST_FIRST(&op->waiters))) {
-                LIST_REMOVE(w, entry);
-                w->done(result, w->userdata);
-                free(w);
+        while ((waiter = LIST_FIRST(&op->waiters))) {
+                LIST_REMOVE(waiter, entry);
+                waiter->done(result, waiter->userdata);
+                free(waiter);
         }
 }
 
 static bool is_permitted(const Operation *op) {
-        const Waiter *w;
+        const Waiter *waiter;
 
-        LIST_FOREACH(w, &op->waiters, entry)
-                if (!w->ready || now_boottime() < w->grant_expiry_usec)
+        LIST_FOREACH(waiter, &op->waiters, entry)
+                if (!waiter->ready || now_boottime() < waiter->grant_expiry_usec)
                         return true;
         return false;
 }
 
-static void begin_start(Operation *op) {
-        op->starts = true;
-        event_arm(op->slow_start, event_now(op->backend->event) + SLOW_START_USEC);
+static void watch_start(Operation *op) {
+        op->is_starting = true;
+        event_arm(op->slow_start_timer, event_now(op->backend->event) + SLOW_START_USEC);
 }
 
 /* Grants the task, unless its requester is being fenced or no waiter permits it yet. */
 static void try_to_grant(Operation *op) {
-        Waiter *w;
+        Waiter *waiter;
 
-        if (!op->asks || is_being_fenced(op))
+        if (!op->awaits_grant || requester_is_being_fenced(op))
                 return;
         if (op->revoked) {
-                op->asks = false;
+                op->awaits_grant = false;
                 task_let_wait(op->task);
                 return;
         }
         if (is_permitted(op)) {
-                op->asks = false;
-                if (op->all->killing && kills(op) && !op->backend->type->is_peer)
-                        op->all->killing(&op->request, op->all->killing_userdata);
+                op->awaits_grant = false;
+                if (op->queue->killing && operation_kills(op) && !op->backend->type->is_peer)
+                        op->queue->killing(&op->request, op->queue->killing_userdata);
                 task_grant(op->task);
                 if (op->request.action == ACTION_ON && !op->backend->type->is_peer)
-                        begin_start(op);
+                        watch_start(op);
                 return;
         }
-        LIST_FOREACH(w, &op->waiters, entry)
-                if (op->asks && !w->told) {
-                        w->told = true;
-                        w->ready(w->userdata);
+        LIST_FOREACH(waiter, &op->waiters, entry)
+                if (op->awaits_grant && !waiter->is_notified) {
+                        waiter->is_notified = true;
+                        waiter->ready(waiter->userdata);
                 }
 }
 
-static void on_ready(Task *j, void *userdata) {
+static void on_task_ready(Task *task, void *userdata) {
         Operation *op = userdata;
 
-        op->asks = true;
+        op->awaits_grant = true;
         try_to_grant(op);
 }
 
 static bool is_wanted_off(const Operation *op) {
         const Operation *other;
 
-        TAILQ_FOREACH(other, &op->all->list, entry)
-                if (other != op && is_for(other, op->request.uuid) && other->request.action == ACTION_OFF)
+        TAILQ_FOREACH(other, &op->queue->list, entry)
+                if (other != op && has_target(other, op->request.uuid) &&
+                        other->request.action == ACTION_OFF)
                         return true;
-        return op->all->wanted_off(&op->request, op->all->userdata);
+        return op->queue->wanted_off(&op->request, op->queue->userdata);
 }
 
-static void restart(bool locked, void *userdata) {
-        Operation *op = userdata;
-        Restart decision = is_wanted_off(op) ? RESTART_UNWANTED : locked ? RESTART_YES : RESTART_UNLOCKED;
+static void decide_restart(Operation *op, bool locked) {
+        Restart restart = is_wanted_off(op) ? RESTART_UNWANTED : locked ? RESTART_YES : RESTART_UNLOCKED;
 
-        if (decision == RESTART_YES && !op->starts)
-                begin_start(op);
-        task_restart(op->task, decision);
+        if (restart == RESTART_YES && !op->is_starting)
+                watch_start(op);
+        task_restart(op->task, restart);
 }
 
-static void on_dead(Task *t, const WorkerEvent *event, void *userdata) {
+static void on_restart_lock_done(const char *why, void *userdata) {
         Operation *op = userdata;
+        uint64_t next = event_now(op->backend->event) + RESTART_LOCK_RETRY_USEC;
+
+        op->restart_lock = NULL;
+        if (why && next < op->restart_lock_deadline_usec) {
+                event_arm(op->restart_lock_timer, next);
+                return;
+        }
+        if (why)
+                log_warning("Failed to take the start lock of domain %s: %s", op->request.name, why);
+        decide_restart(op, !why);
+}
+
+static int on_restart_lock_timer(sd_event_source *s, uint64_t usec, void *userdata) {
+        Operation *op = userdata;
+        const LockSet set = inventory_lock_set(op->queue->inventory, &op->request);
+        int r = absence_new_locked(op->queue->backends, op->backend, set.uuids, set.n, false,
+                op->restart_lock_deadline_usec, NULL, on_restart_lock_done, op, &op->restart_lock);
+
+        if (r < 0)
+                on_restart_lock_done(r == -EOPNOTSUPP ? NULL : "too many requests", op);
+        return 0;
+}
+
+static void on_domain_dead(Task *task, const WorkerEvent *event, void *userdata) {
+        Operation *op = userdata;
+        bool needs_lock =
+                backends_have_peers(op->queue->backends) &&
+                decision_restart_lock((PowerState) event->power, op->request.exclusive) != START_LOCK_NONE;
 
         op->death = *event;
-        restart_lock_cancel(&op->restart); /* of a worker that was lost */
-        op->restart =
-                (RestartLock){ op->all->where, op->backend, op->all->inventory, &op->request, restart, op };
-        if (!backends_have_peers(op->all->where) ||
-                decision_restart_lock((PowerState) event->power, op->request.exclusive) == START_LOCK_NONE ||
-                is_wanted_off(op))
-                restart(true, op);
-        else if (restart_lock_start(&op->restart) < 0)
-                restart(false, op);
+        cancel_restart_lock(op); /* of a worker that was lost */
+        op->restart_lock_deadline_usec = event_now(op->backend->event) + RESTART_LOCK_TIMEOUT_USEC;
+        if (!needs_lock || is_wanted_off(op))
+                decide_restart(op, true);
+        else if (sd_event_add_time(op->backend->event, &op->restart_lock_timer, CLOCK_MONOTONIC, 0, 1,
+                         on_restart_lock_timer, op) < 0)
+                decide_restart(op, false);
 }
 
 static void operation_end(Operation *op, const WorkerEvent *result);
 
-static void fail(Operation *op, WorkerResult result, const char *why) {
-        WorkerEvent e = { .kind = WORKER_EVENT_RESULT, .result = result };
+static void operation_fail(Operation *op, WorkerResult result, const char *why) {
+        WorkerEvent event = { .kind = WORKER_EVENT_RESULT, .result = result };
 
-        ellipsize(e.message, sizeof(e.message), "%s", why);
-        operation_end(op, &e);
+        ellipsize(event.message, sizeof(event.message), "%s", why);
+        operation_end(op, &event);
 }
 
 static const char requester_fenced[] = "The requester was fenced before the operation started";
@@ -260,17 +303,17 @@ static int on_poll(sd_event_source *s, uint64_t usec, void *userdata) {
         Operation *op = userdata;
 
         if (!is_granted(op) &&
-                intent_log_requester_state(op->all->intent_log, &op->request) == REQUESTER_FENCED)
-                fail(op, WORKER_CANCELLED, requester_fenced);
+                intent_log_requester_state(op->queue->intent_log, &op->request) == REQUESTER_FENCED)
+                operation_fail(op, WORKER_CANCELLED, requester_fenced);
         else
                 try_to_grant(op);
         return 0;
 }
 
-static Operation *find_request_of(const Operations *o, const char *uuid) {
+static Operation *find_ungranted_from(const Operations *queue, const char *uuid) {
         Operation *op;
 
-        TAILQ_FOREACH(op, &o->list, entry)
+        TAILQ_FOREACH(op, &queue->list, entry)
                 if (is_from(op, uuid) && !is_granted(op))
                         return op;
         return NULL;
@@ -285,55 +328,53 @@ static void revoke_on_peer(Operation *op) {
 }
 
 /* Cancels the requests that a terminated domain had made. */
-static void drop_requests_of(Operations *o, const char *uuid) {
+static void drop_requests_of(Operations *queue, const char *uuid) {
         Operation *op;
 
-        TAILQ_FOREACH(op, &o->list, entry)
+        TAILQ_FOREACH(op, &queue->list, entry)
                 if (is_from(op, uuid))
                         revoke_on_peer(op);
-        while ((op = find_request_of(o, uuid)))
-                fail(op, WORKER_CANCELLED, requester_fenced);
-        o->died(uuid, o->userdata);
+        while ((op = find_ungranted_from(queue, uuid)))
+                operation_fail(op, WORKER_CANCELLED, requester_fenced);
+        queue->died(uuid, queue->userdata);
 }
 
-/* Resumes the operations that were blocked because their requester was being fenced, in case that failed. */
-static void grant_others(Operations *o) {
-        Operation *op;
-
-        TAILQ_FOREACH(op, &o->list, entry)
-                try_to_grant(op);
-}
-
-static void run_next(Operations *o, const char *uuid);
+static void run_next(Operations *queue, const char *uuid);
 
 static void operation_end(Operation *op, const WorkerEvent *result) {
-        Operations *o = op->all;
-        bool died = kills(op) && outcome_is_termination((WorkerResult) result->result) && !op->is_slow;
+        Operations *queue = op->queue;
+        bool died =
+                operation_kills(op) && outcome_is_termination((WorkerResult) result->result) && !op->is_slow;
         char uuid[DOMAIN_UUID_SIZE];
 
         memcpy(uuid, op->request.uuid, sizeof(uuid));
         if (LIST_EMPTY(&op->waiters) && !result->recorded)
-                outcome_record(o->audit, &op->request, result);
-        answer(op, result);
+                outcome_record(queue->audit, &op->request, result);
+        answer_waiters(op, result);
         operation_free(op);
         if (died)
-                drop_requests_of(o, uuid);
-        grant_others(o);
-        run_next(o, uuid);
+                drop_requests_of(queue, uuid);
+        /* Resume the operations that were blocked because their requester was being fenced, in case that failed. */
+        TAILQ_FOREACH(op, &queue->list, entry)
+                try_to_grant(op);
+        run_next(queue, uuid);
 }
 
-static void on_done(Task *t, const WorkerEvent *result, const WorkerRecord *records, void *userdata) {
+static void on_task_done(
+        Task *task, const WorkerEvent *result, const WorkerRecord *records, void *userdata) {
         Operation *op = userdata;
 
         op->task = NULL;
         operation_end(op, result);
 }
 
-static int run(Operation *op) {
-        static const TaskHandler handler = { .done = on_done, .ready = on_ready, .dead = on_dead };
+static int submit_task(Operation *op) {
+        static const TaskHandler handler = {
+                .done = on_task_done, .ready = on_task_ready, .dead = on_domain_dead
+        };
         const TaskRequest request = { .kind = WORKER_JOB_ACT,
                 .request = &op->request,
-                .granted = op->backend->type->is_peer && is_permitted(op) && !is_being_fenced(op),
+                .granted = op->backend->type->is_peer && is_permitted(op) && !requester_is_being_fenced(op),
                 .labels = op->labels,
                 .deadline_usec = op->request.deadline_usec };
 
@@ -341,14 +382,11 @@ static int run(Operation *op) {
 }
 
 /* Starts the oldest operation on this domain, unless it is already running. */
-static void run_next(Operations *o, const char *uuid) {
-        Operation *op;
+static void run_next(Operations *queue, const char *uuid) {
+        Operation *op = find_first_queued(queue, uuid);
 
-        TAILQ_FOREACH(op, &o->list, entry)
-                if (is_queued_for(op, uuid))
-                        break;
-        if (op && !op->task && run(op) < 0)
-                fail(op, WORKER_FAILED, "too many jobs are waiting");
+        if (op && !op->task && submit_task(op) < 0)
+                operation_fail(op, WORKER_FAILED, "too many jobs are waiting");
 }
 
 /* A granted operation continues past the deadline. Whoever executes it writes the record when it ends. */
@@ -361,7 +399,7 @@ static void answer_late(Operation *op) {
                 elsewhere ? op->backend->address : "The operation has started, but",
                 elsewhere ? "answer" : "finish");
         task_let_wait(op->task);
-        answer(op, &late);
+        answer_waiters(op, &late);
 }
 
 static int on_slow_start(sd_event_source *s, uint64_t usec, void *userdata) {
@@ -370,17 +408,17 @@ static int on_slow_start(sd_event_source *s, uint64_t usec, void *userdata) {
         WorkerEvent fenced = op->death;
 
         task_let_wait(op->task);
-        if (kills(op)) {
+        if (operation_kills(op)) {
                 fenced.kind = WORKER_EVENT_RESULT;
                 fenced.result = WORKER_OFF_PROVEN;
                 fenced.power = POWER_ON;
                 ellipsize(fenced.message, sizeof(fenced.message),
                         "The domain is still starting. A later record will show the result");
-                answer(op, &fenced);
+                answer_waiters(op, &fenced);
         }
-        if (kills(op) && !was_slow)
-                drop_requests_of(op->all, op->request.uuid);
-        run_next(op->all, op->request.uuid);
+        if (operation_kills(op) && !was_slow)
+                drop_requests_of(op->queue, op->request.uuid);
+        run_next(op->queue, op->request.uuid);
         return 0;
 }
 
@@ -388,8 +426,9 @@ static int on_deadline(sd_event_source *s, uint64_t usec, void *userdata) {
         Operation *op = userdata;
 
         if (!op->task)
-                fail(op, WORKER_FAILED, "the deadline passed during another operation on this domain");
-        else if (op->starts && kills(op))
+                operation_fail(
+                        op, WORKER_FAILED, "the deadline passed during another operation on this domain");
+        else if (op->is_starting && operation_kills(op))
                 return on_slow_start(s, usec, op);
         else if (is_granted(op))
                 answer_late(op);
@@ -397,145 +436,139 @@ static int on_deadline(sd_event_source *s, uint64_t usec, void *userdata) {
         return 0;
 }
 
-static bool asks_the_same(const Operation *op, const FenceRequest *request) {
+static bool has_same_key(const Operation *op, const FenceRequest *request) {
         return memcmp(op->request.idempotency_key, request->idempotency_key,
                        sizeof(request->idempotency_key)) == 0;
 }
 
-static Operation *find(const Operations *o, const FenceRequest *request) {
+static Operation *find_operation(const Operations *queue, const FenceRequest *request) {
         Operation *op;
 
-        TAILQ_FOREACH(op, &o->list, entry)
-                if (asks_the_same(op, request) && is_for(op, request->uuid))
+        TAILQ_FOREACH(op, &queue->list, entry)
+                if (has_same_key(op, request) && has_target(op, request->uuid))
                         return op;
         return NULL;
 }
 
-static bool domain_is_busy(const Operations *o, const char *uuid) {
-        const Operation *op;
-
-        TAILQ_FOREACH(op, &o->list, entry)
-                if (is_queued_for(op, uuid))
-                        return true;
-        return false;
-}
-
-static void join(Operation *op, Waiter *w) {
-        w->operation = op;
+static void add_waiter(Operation *op, Waiter *waiter) {
+        waiter->operation = op;
         op->revoked = false;
-        LIST_INSERT_HEAD(&op->waiters, w, entry);
+        LIST_INSERT_HEAD(&op->waiters, waiter, entry);
         if (op->is_slow)
-                event_arm(op->slow_start, 0);
+                event_arm(op->slow_start_timer, 0);
 }
 
-static int begin(Operations *o, const FenceRequest *request, Backend *b, bool labels, Waiter *w) {
-        if (o->n >= OPERATIONS_MAX)
+static int operation_new(
+        Operations *queue, const FenceRequest *request, Backend *backend, bool labels, Waiter *waiter) {
+        bool must_wait = !backend->type->is_peer && find_first_queued(queue, request->uuid);
+        sd_event *event = backend->event;
+
+        if (queue->n >= OPERATIONS_MAX)
                 return -EBUSY;
-        Operation *op = calloc(1, sizeof(*op));
+        _cleanup_(operation_freep) Operation *op = malloc(sizeof(*op));
         if (!op)
                 return -ENOMEM;
-        op->all = o;
-        op->backend = backend_ref(b);
-        op->request = *request;
-        op->labels = labels;
-        LIST_INIT(&op->waiters);
-        join(op, w);
+        *op = (Operation){
+                .queue = queue, .backend = backend_ref(backend), .request = *request, .labels = labels
+        };
+        add_waiter(op, waiter);
+        TAILQ_INSERT_TAIL(&queue->list, op, entry);
+        queue->n++;
 
-        bool busy = domain_is_busy(o, request->uuid);
-        TAILQ_INSERT_TAIL(&o->list, op, entry);
-        o->n++;
-        int r = sd_event_add_time(b->event, &op->deadline, CLOCK_MONOTONIC, request->deadline_usec,
+        int r = sd_event_add_time(event, &op->deadline_timer, CLOCK_MONOTONIC, request->deadline_usec,
                 10 * USEC_PER_MSEC, on_deadline, op);
-        if (r >= 0)
-                r = sd_event_add_time(
-                        b->event, &op->poll, CLOCK_MONOTONIC, UINT64_MAX, USEC_PER_MSEC, on_poll, op);
-        if (r >= 0)
-                r = sd_event_add_time(b->event, &op->slow_start, CLOCK_MONOTONIC, UINT64_MAX,
-                        10 * USEC_PER_MSEC, on_slow_start, op);
-        if (r >= 0 && (!busy || b->type->is_peer))
-                r = run(op);
         if (r < 0)
-                operation_free(op);
-        return r;
-}
-
-int operation_join(Operations *o, const FenceRequest *request, Backend *b, bool labels, OperationReady ready,
-        OperationDone done, void *userdata, Waiter **ret) {
-        Waiter *w = calloc(1, sizeof(*w));
-        if (!w)
-                return -ENOMEM;
-        *w = (Waiter){ .done = done, .ready = ready, .userdata = userdata };
-        Operation *op = find(o, request);
-        int r = op ? 0 : begin(o, request, b, labels, w);
-        if (r < 0) {
-                free(w);
                 return r;
-        }
-        if (op)
-                join(op, w);
-        *ret = w;
+        r = event_add_timer(event, &op->poll_timer, USEC_PER_MSEC, on_poll, op);
+        if (r < 0)
+                return r;
+        r = event_add_timer(event, &op->slow_start_timer, 10 * USEC_PER_MSEC, on_slow_start, op);
+        if (r < 0)
+                return r;
+        r = must_wait ? 0 : submit_task(op);
+        if (r < 0)
+                return r;
+        TAKE(op, NULL);
         return 0;
 }
 
-bool operation_exists(const Operations *o, const FenceRequest *request) {
-        return find(o, request);
+int operation_join(Operations *queue, const FenceRequest *request, Backend *backend, bool labels,
+        OperationReady ready, OperationDone done, void *userdata, Waiter **ret) {
+        _cleanup_free_ Waiter *waiter = calloc(1, sizeof(*waiter));
+        if (!waiter)
+                return -ENOMEM;
+        *waiter = (Waiter){ .done = done, .ready = ready, .userdata = userdata };
+        Operation *op = find_operation(queue, request);
+        int r = op ? 0 : operation_new(queue, request, backend, labels, waiter);
+        if (r < 0)
+                return r;
+        if (op)
+                add_waiter(op, waiter);
+        *ret = TAKE(waiter, NULL);
+        return 0;
 }
 
-bool operation_is_awaited(const Operations *o, const FenceRequest *request) {
+bool operation_exists(const Operations *queue, const FenceRequest *request) {
+        return find_operation(queue, request);
+}
+
+bool operation_is_awaited(const Operations *queue, const FenceRequest *request) {
         const Operation *op;
 
-        TAILQ_FOREACH(op, &o->list, entry)
-                if (asks_the_same(op, request) && !LIST_EMPTY(&op->waiters))
+        TAILQ_FOREACH(op, &queue->list, entry)
+                if (has_same_key(op, request) && !LIST_EMPTY(&op->waiters))
                         return true;
         return false;
 }
 
-bool operation_is_pending(const Operations *o, const FenceRequest *request) {
+bool operation_is_pending(const Operations *queue, const FenceRequest *request) {
         const Operation *op;
 
-        TAILQ_FOREACH(op, &o->list, entry)
-                if (asks_the_same(op, request) && !op->is_slow)
+        TAILQ_FOREACH(op, &queue->list, entry)
+                if (has_same_key(op, request) && !op->is_slow)
                         return true;
         return false;
 }
 
-void waiter_settle(Waiter *w) {
-        try_to_grant(w->operation);
+void waiter_settle(Waiter *waiter) {
+        try_to_grant(waiter->operation);
 }
 
-void waiter_grant(Waiter *w, uint64_t expiry_usec) {
-        w->grant_expiry_usec = expiry_usec;
-        try_to_grant(w->operation);
+void waiter_grant(Waiter *waiter, uint64_t expiry_usec) {
+        waiter->grant_expiry_usec = expiry_usec;
+        try_to_grant(waiter->operation);
 }
 
-const Backend *waiter_backend(const Waiter *w) {
-        return w->operation->backend;
+const Backend *waiter_backend(const Waiter *waiter) {
+        return waiter->operation->backend;
 }
 
-bool waiter_started(const Waiter *w) {
-        return is_granted(w->operation);
+bool waiter_started(const Waiter *waiter) {
+        return is_granted(waiter->operation);
 }
 
-void waiter_revoke(const Waiter *w) {
-        if (!LIST_NEXT(w, entry) && LIST_FIRST(&w->operation->waiters) == w)
-                revoke_on_peer(w->operation);
+void waiter_revoke(const Waiter *waiter) {
+        bool is_only_waiter = LIST_FIRST(&waiter->operation->waiters) == waiter && !LIST_NEXT(waiter, entry);
+
+        if (is_only_waiter)
+                revoke_on_peer(waiter->operation);
 }
 
-Waiter *waiter_free(Waiter *w) {
-        if (!w)
+Waiter *waiter_free(Waiter *waiter) {
+        if (!waiter)
                 return NULL;
-        Operation *op = w->operation;
-        LIST_REMOVE(w, entry);
-        free(w);
+        Operation *op = waiter->operation;
+        LIST_REMOVE(waiter, entry);
+        free(waiter);
 
         /* Without a waiter, an operation that was not granted must never run. */
         if (LIST_EMPTY(&op->waiters) && !is_granted(op)) {
-                Operations *o = op->all;
+                Operations *queue = op->queue;
                 char uuid[DOMAIN_UUID_SIZE];
 
                 memcpy(uuid, op->request.uuid, sizeof(uuid));
                 operation_free(op);
-                run_next(o, uuid);
+                run_next(queue, uuid);
         } else
                 try_to_grant(op);
         return NULL;

@@ -27,23 +27,22 @@ typedef struct Waiter Waiter;
 typedef void (*OperationDone)(const WorkerEvent *result, void *userdata);
 
 /* True if a request that has no operation yet wants this request's domain off. */
-typedef bool (*OperationWantedOff)(const FenceRequest *o, void *userdata);
+typedef bool (*OperationWantedOff)(const FenceRequest *request, void *userdata);
 
 /* The domain was terminated, so its requests that have no operation yet must be cancelled. */
 typedef void (*OperationDied)(const char *uuid, void *userdata);
 
-/* audit: borrowed, for records that no worker could write. where, inventory: borrowed, for the start lock of a reboot. intent_log: its directory. */
-int operations_new(Audit *audit, Backends *where, const Inventory *inventory, const char *intent_log,
+/* audit: borrowed, for records that no worker could write. backends, inventory: borrowed, for the start lock of a reboot. intent_log: its directory. */
+int operations_new(Audit *audit, Backends *backends, const Inventory *inventory, const char *intent_log,
         OperationWantedOff wanted_off, OperationDied died, void *userdata, Operations **ret);
 /* Cancels the operations that were not granted. Workers complete the rest. */
-Operations *operations_free(Operations *o);
-DEFINE_CLEANUP(Operations *, operations_free)
+Operations *operations_free(Operations *queue);
 
 /* Called before a local backend may kill an instance of the request's domain. */
 typedef void (*OperationKilling)(const FenceRequest *request, void *userdata);
 
 /* killing: NULL for no observer. */
-void operations_observe_kills(Operations *o, OperationKilling killing, void *userdata);
+void operations_observe_kills(Operations *queue, OperationKilling killing, void *userdata);
 
 /* Called when the operation is ready to start, unless another waiter has already permitted it. */
 typedef void (*OperationReady)(void *userdata);
@@ -51,29 +50,29 @@ typedef void (*OperationReady)(void *userdata);
 /* Joins the operation with the same idempotency key, or creates one. The first request sets the deadline. labels: the
  * policy needs the domain's labels. ready: if set, this waiter does not permit the start before waiter_grant(). -EBUSY:
  * OPERATIONS_MAX is reached. */
-int operation_join(Operations *o, const FenceRequest *request, Backend *b, bool labels, OperationReady ready,
-        OperationDone done, void *userdata, Waiter **ret);
+int operation_join(Operations *queue, const FenceRequest *request, Backend *backend, bool labels,
+        OperationReady ready, OperationDone done, void *userdata, Waiter **ret);
 /* Call this after operation_join(): the operation may already be waiting for this waiter. */
-void waiter_settle(Waiter *w);
+void waiter_settle(Waiter *waiter);
 /* Allows the operation to start until this time (CLOCK_BOOTTIME). */
-void waiter_grant(Waiter *w, uint64_t expiry_usec);
+void waiter_grant(Waiter *waiter, uint64_t expiry_usec);
 
 /* True if operation_join() would join an existing operation. */
-bool operation_exists(const Operations *o, const FenceRequest *request);
+bool operation_exists(const Operations *queue, const FenceRequest *request);
 
 /* True if an operation with this idempotency key has a waiter. */
-bool operation_is_awaited(const Operations *o, const FenceRequest *request);
+bool operation_is_awaited(const Operations *queue, const FenceRequest *request);
 
 /* True if an operation with this idempotency key exists, and is not in a slow start. */
-bool operation_is_pending(const Operations *o, const FenceRequest *request);
+bool operation_is_pending(const Operations *queue, const FenceRequest *request);
 
-const Backend *waiter_backend(const Waiter *w);
+const Backend *waiter_backend(const Waiter *waiter);
 
 /* True once the domain may have changed. */
-bool waiter_started(const Waiter *w);
+bool waiter_started(const Waiter *waiter);
 
 /* The requester has disconnected. If this is the only waiter, a peer that has not started the request drops it. */
-void waiter_revoke(const Waiter *w);
+void waiter_revoke(const Waiter *waiter);
 
 /* Invokes no callback. Accepts NULL, returns NULL. */
-Waiter *waiter_free(Waiter *w);
+Waiter *waiter_free(Waiter *waiter);

@@ -1,14 +1,23 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+/* A request is always waiting for one of these, whose callback continues it with the next step of decision.h:
+ *
+ *   query        the lookup                        on_cached_status(), on_resolved()
+ *   waiter       its operation                     on_operation_done(); before a start, `absence` takes the start lock
+ *   absence      the proof that no host runs it    on_absence_done()
+ *   retry_timer  the next lookup                   on_retry_timer()
+ *   reply_timer  a delayed reply                   reply.c
+ *
+ * It begins in request_start(). Every reply frees it. */
+
+#include "completed-request.h"
+#include "intent-log.h"
 #include "names.h"
 #include "outcome.h"
 #include "request/authorization.h"
-#include "request/monitor.h"
-#include "request/repetition.h"
+#include "request/reply.h"
 
 #include <stdio.h>
-#include <string.h>
-#include <strings.h>
 
 /* Short, because all hosts must answer together and have just answered the lookup. */
 #define ABSENCE_USEC (3 * USEC_PER_SEC)
@@ -17,553 +26,630 @@
 
 #define INTENT_LOG_POLL_USEC (50 * USEC_PER_MSEC)
 
-static const char too_many[] = "too many requests are waiting for the hypervisors";
+static const char too_many_requests[] = "too many requests are waiting for the hypervisors";
+static const char answered_before[] = "the same request was answered a moment ago";
 
-static bool wants_labels(const RequestContext *e) {
-        return policy_uses_labels(e->then) || policy_uses_labels(e->all->rules.policy);
+static bool wants_labels(const RequestContext *request) {
+        return policy_uses_labels(request->initial_policy) ||
+               policy_uses_labels(request->dispatcher->rules.policy);
 }
 
-bool request_has_started(const RequestContext *e) {
-        return e->killed.result != 0 || (e->waiter && waiter_started(e->waiter));
+bool request_has_started(const RequestContext *request) {
+        return request->termination.result != 0 || (request->waiter && waiter_started(request->waiter));
 }
 
-static int ask(RequestContext *e);
-static void execute(RequestContext *e, Step step, const char *why);
-static bool resume_repeated(RequestContext *e);
+static int start_query(RequestContext *request);
+static void execute_step(RequestContext *request, Step step, const char *why);
 
-static uint64_t now_usec(const RequestContext *e) {
-        return event_now(e->all->event);
+static uint64_t now_usec(const RequestContext *request) {
+        return event_now(request->dispatcher->event);
 }
 
-static uint64_t deadline_within(const RequestContext *e, uint64_t usec) {
-        return now_usec(e) + usec < e->request.deadline_usec ? now_usec(e) + usec : e->request.deadline_usec;
+static uint64_t deadline_within(const RequestContext *request, uint64_t usec) {
+        uint64_t end = now_usec(request) + usec;
+
+        return end < request->fence.deadline_usec ? end : request->fence.deadline_usec;
 }
 
-static int on_retry(sd_event_source *s, uint64_t usec, void *userdata) {
-        RequestContext *e = userdata;
+/* Both the policy at the time of the request and the current policy must allow it. */
+static bool is_allowed(const RequestContext *request, const LookupResult *found, Reason *ret_reason) {
+        const Policy *initial = request->initial_policy, *current = request->dispatcher->rules.policy;
+        const Requester *requester = &request->fence.requester;
+        Action action = (Action) request->fence.action;
 
-        e->retry = sd_event_source_disable_unref(e->retry);
-        if (!resume_repeated(e))
-                execute(e, STEP_LOCATE, NULL);
+        if (authorize_target(initial, requester, action, found, ret_reason) != VERDICT_ALLOW)
+                return false;
+        return current == initial ||
+               authorize_target(current, requester, action, found, ret_reason) == VERDICT_ALLOW;
+}
+
+static bool is_allowed_on_domain(const RequestContext *request, const Lookup *domain, Reason *ret_reason) {
+        return is_allowed(
+                request, &(LookupResult){ request->fence.target, RESOLVE_FOUND, domain }, ret_reason);
+}
+
+static const ReplyCacheEntry *find_cached_reply(const RequestContext *request) {
+        return reply_cache_find(&request->dispatcher->reply_cache, &request->fence, now_usec(request));
+}
+
+/* Replies and frees the request if it was answered a moment ago. */
+static bool reply_from_cache(RequestContext *request) {
+        const ReplyCacheEntry *answered = find_cached_reply(request);
+
+        if (!answered)
+                return false;
+        request_record(request, AUDIT_DONE, "allow", answered_before, "repeated", NULL);
+        request_reply_with(request, &(RequestResult){ .reply = answered->reply, .reason = answered_before });
+        return true;
+}
+
+/* A pending operation is joined instead. */
+static bool may_be_repeated(const RequestContext *request) {
+        return action_kills((Action) request->fence.action) && request->termination.result == 0 &&
+               !operation_is_pending(request->dispatcher->operations, &request->fence);
+}
+
+/* Finds an earlier attempt that has terminated a domain which the requester may still fence. */
+static bool find_earlier_attempt(const RequestContext *request, CompletedRequest *ret, Reason *ret_reason) {
+        if (!may_be_repeated(request) ||
+                !completed_request_find(request->dispatcher->completed_requests, &request->fence, ret))
+                return false;
+        const Lookup domain = lookup_of_domain(ret->result.name, ret->result.uuid, ret->result.labels);
+        return is_allowed_on_domain(request, &domain, ret_reason);
+}
+
+/* Makes its termination that of this request, and writes the audit record. */
+static void adopt_earlier_attempt(RequestContext *request, const CompletedRequest *earlier) {
+        const ReplyCacheEntry *answered = find_cached_reply(request);
+        char id[AUDIT_ID_SIZE];
+
+        memcpy(request->fence.name, earlier->result.name, sizeof(request->fence.name));
+        memcpy(request->fence.uuid, earlier->result.uuid, sizeof(request->fence.uuid));
+        memcpy(request->fence.backend, earlier->backend, sizeof(request->fence.backend));
+        request->is_repeated = true;
+        request->termination = earlier->result;
+        request->termination.result = WORKER_ALREADY_FENCED;
+        request->termination.power = POWER_OFF;
+        if (earlier->is_final)
+                request->termination.migration = WORKER_MIGRATION_NONE;
+        audit_id_text(earlier->id, id);
+        (void) snprintf(request->termination.message, sizeof(request->termination.message),
+                "The domain was destroyed for request %s", id);
+        if (answered && answered->reply == REPLY_SUCCESS)
+                request_record(request, AUDIT_DONE, "allow", answered_before, "repeated", NULL);
+        else
+                outcome_record(request->dispatcher->audit, &request->fence, &request->termination);
+}
+
+/* True if the lookup shows a domain as stopped, but the worker of an earlier executor has yet to record its kill. */
+static bool has_unrecorded_kill(const RequestContext *request, const QueryResult *result) {
+        for (size_t i = 0; i < result->n_asked; i++) {
+                const Lookup *lookup = &result->lookups[i];
+                bool is_stopped_here =
+                        lookup->kind == LOOKUP_FOUND && !lookup->other_host && lookup->power != POWER_ON;
+
+                if (is_stopped_here && may_be_repeated(request) &&
+                        intent_log_is_killing_for(INTENT_LOG_DIR, lookup->uuid, &request->fence))
+                        return true;
+        }
+        return false;
+}
+
+/* Continues where an earlier attempt has ended. That needs no lookup, which blocks during a slow start. */
+static bool resume_earlier_attempt(RequestContext *request) {
+        CompletedRequest earlier;
+        Reason reason = {};
+
+        if (!find_earlier_attempt(request, &earlier, &reason))
+                return false;
+        request->allowed = true;
+        memcpy(request->fence.group, reason.group, sizeof(request->fence.group));
+        adopt_earlier_attempt(request, &earlier);
+        execute_step(request, decision_repeated(&request->decision, earlier.is_final), NULL);
+        return true;
+}
+
+static int on_retry_timer(sd_event_source *s, uint64_t usec, void *userdata) {
+        RequestContext *request = userdata;
+
+        request->retry_timer = sd_event_source_disable_unref(request->retry_timer);
+        if (!resume_earlier_attempt(request))
+                execute_step(request, STEP_LOCATE, NULL);
         return 0;
 }
 
-/* Executes the steps that need no lookup result. why: for STEP_FAIL_BLOCKED. */
-static void execute(RequestContext *e, Step step, const char *why) {
-        int r = 0;
-
-        e->request.action = e->decision.action;
-        if (step == STEP_LOCATE || step == STEP_VERIFY)
-                r = ask(e);
-        else if (step == STEP_RETRY)
-                r = sd_event_add_time(
-                        e->all->event, &e->retry, CLOCK_MONOTONIC, e->decision.retry_usec, 1, on_retry, e);
-        else if (step == STEP_REPLY_OFF)
-                request_reply_off(e);
-        else
-                request_fail(e, why ? why : "cannot prove that the domain runs on no host", "failed");
-        if (r < 0)
-                request_fail(e, too_many, "failed");
+static int retry_at(RequestContext *request, uint64_t usec) {
+        return sd_event_add_time(request->dispatcher->event, &request->retry_timer, CLOCK_MONOTONIC, usec, 1,
+                on_retry_timer, request);
 }
 
-static void on_proof(const char *why, void *userdata) {
-        RequestContext *e = userdata;
+/* Executes the steps that need no lookup result. why: for STEP_FAIL_BLOCKED. */
+static void execute_step(RequestContext *request, Step step, const char *why) {
+        int r = 0;
 
-        e->absence = NULL;
-        execute(e, why ? decision_blocked(&e->decision, now_usec(e)) : decision_proven(&e->decision), why);
+        request->fence.action = request->decision.action;
+        if (step == STEP_LOCATE || step == STEP_VERIFY)
+                r = start_query(request);
+        else if (step == STEP_RETRY)
+                r = retry_at(request, request->decision.retry_usec);
+        else if (step == STEP_REPLY_OFF)
+                request_reply_off(request);
+        else
+                request_fail(request, why ? why : "cannot prove that the domain runs on no host", "failed");
+        if (r < 0)
+                request_fail(request, too_many_requests, "failed");
+}
+
+/* The absence proof or the start lock has failed. */
+static void execute_blocked(RequestContext *request, const char *why) {
+        execute_step(request, decision_blocked(&request->decision, now_usec(request)), why);
+}
+
+static void on_absence_done(const char *why, void *userdata) {
+        RequestContext *request = userdata;
+
+        request->absence = NULL;
+        if (why)
+                execute_blocked(request, why);
+        else
+                execute_step(request, decision_proven(&request->decision), NULL);
 }
 
 static size_t add_uuid(char (*uuids)[DOMAIN_UUID_SIZE], size_t n, const char *uuid) {
         for (size_t i = 0; i < n; i++)
-                if (strcasecmp(uuids[i], uuid) == 0)
+                if (uuid_equal(uuids[i], uuid))
                         return n;
         memcpy(uuids[n], uuid, sizeof(*uuids));
         return n + 1;
 }
 
-static Namesakes find_namesakes(const RequestContext *e) {
-        return inventory_namesakes(&e->all->inventory, e->request.target, e->request.uuid);
+static Namesakes find_namesakes(const RequestContext *request) {
+        return inventory_namesakes(
+                &request->dispatcher->inventory, request->fence.target, request->fence.uuid);
 }
 
 /* Covers every domain that has or had this name: it may have been renamed or redefined. */
-static void prove(RequestContext *e, const QueryResult *seen) {
+static void prove_absence(RequestContext *request, const QueryResult *result) {
         char uuids[1 + BACKENDS_MAX + NAMESAKES_MAX][DOMAIN_UUID_SIZE];
-        size_t n_known = inventory_uuids(&e->all->inventory, e->request.target, uuids, NAMESAKES_MAX),
-               n = add_uuid(uuids, n_known, e->request.uuid);
+        size_t n = inventory_uuids(
+                &request->dispatcher->inventory, request->fence.target, uuids, NAMESAKES_MAX);
+        bool may_be_incomplete = n == NAMESAKES_MAX;
+        uint64_t deadline = deadline_within(request, ABSENCE_USEC);
 
-        for (size_t i = 0; i < seen->n_asked; i++)
-                if (seen->lookups[i].kind == LOOKUP_FOUND)
-                        n = add_uuid(uuids, n, seen->lookups[i].uuid);
-        if (n_known == NAMESAKES_MAX || absence_new(e->where, uuids, n, deadline_within(e, ABSENCE_USEC),
-                                                NULL, on_proof, e, &e->absence) < 0)
-                execute(e, decision_blocked(&e->decision, now_usec(e)), NULL);
+        n = add_uuid(uuids, n, request->fence.uuid);
+        for (size_t i = 0; i < result->n_asked; i++)
+                if (result->lookups[i].kind == LOOKUP_FOUND)
+                        n = add_uuid(uuids, n, result->lookups[i].uuid);
+        if (may_be_incomplete || absence_new(request->backends, uuids, n, deadline, NULL, on_absence_done,
+                                         request, &request->absence) < 0)
+                execute_blocked(request, NULL);
 }
 
-static void on_operated(const WorkerEvent *result, void *userdata) {
-        RequestContext *e = userdata;
-        Step step = decision_operated(&e->decision, result, now_usec(e));
+static void on_operation_done(const WorkerEvent *result, void *userdata) {
+        RequestContext *request = userdata;
+        Step step = decision_operated(&request->decision, result, now_usec(request));
 
-        e->waiter = NULL;
-        e->absence = absence_free(e->absence);
+        request->waiter = NULL;
+        request->absence = absence_free(request->absence);
         if (!result->recorded && (step == STEP_VERIFY || step == STEP_REPLY_RESULT))
-                outcome_record(e->all->audit, &e->request, result);
+                outcome_record(request->dispatcher->audit, &request->fence, result);
         if (step == STEP_VERIFY) {
-                e->killed = *result;
-                e->killed.result = WORKER_OFF_PROVEN;
+                request->termination = *result;
+                request->termination.result = WORKER_OFF_PROVEN;
         }
         if (step == STEP_REPLY_RESULT) {
-                Outcome o = outcome_of_operation((Action) e->request.action, (WorkerResult) result->result);
-                request_reply_with(e, &(RequestResult){ .reply = o.reply, .event = result });
+                Outcome outcome =
+                        outcome_of_operation((Action) request->fence.action, (WorkerResult) result->result);
+                request_reply_with(request, &(RequestResult){ .reply = outcome.reply, .event = result });
         } else
-                execute(e, step, NULL);
+                execute_step(request, step, NULL);
 }
 
-static void on_ready(void *userdata) {
-        const RequestContext *e = userdata;
+static void on_forwarded_ready(void *userdata) {
+        const RequestContext *request = userdata;
 
-        e->ready(e->userdata);
+        request->ready(request->userdata);
 }
 
-static void on_locked(const char *why, void *userdata) {
-        RequestContext *e = userdata;
+static void on_start_lock_done(const char *why, void *userdata) {
+        RequestContext *request = userdata;
 
-        e->absence = NULL;
+        request->absence = NULL;
         if (!why) {
-                waiter_grant(e->waiter, UINT64_MAX);
+                waiter_grant(request->waiter, UINT64_MAX);
                 return;
         }
-        e->waiter = waiter_free(e->waiter);
-        execute(e, decision_blocked(&e->decision, now_usec(e)), why);
+        request->waiter = waiter_free(request->waiter);
+        execute_blocked(request, why);
 }
 
 /* One backend is ready to start the domain. If the lock cannot be requested, the operation times out. */
-static void on_startable(void *userdata) {
-        RequestContext *e = userdata;
-        const LockSet set = inventory_lock_set(&e->all->inventory, &e->request);
+static void on_ready_to_start(void *userdata) {
+        RequestContext *request = userdata;
+        const LockSet set = inventory_lock_set(&request->dispatcher->inventory, &request->fence);
 
-        if (absence_new_locked(e->where, waiter_backend(e->waiter), set.uuids, set.n,
-                    e->decision.lock == START_LOCK_ALL_HOSTS, deadline_within(e, START_LOCK_TIMEOUT_USEC),
-                    NULL, on_locked, e, &e->absence) == -EOPNOTSUPP)
-                waiter_grant(e->waiter, UINT64_MAX);
+        if (absence_new_locked(request->backends, waiter_backend(request->waiter), set.uuids, set.n,
+                    request->decision.lock == START_LOCK_ALL_HOSTS,
+                    deadline_within(request, START_LOCK_TIMEOUT_USEC), NULL, on_start_lock_done, request,
+                    &request->absence) == -EOPNOTSUPP)
+                waiter_grant(request->waiter, UINT64_MAX);
 }
 
 /* Applies the fence rate limit. The reply is a failure rather than a denial, because the requester may retry. */
-static bool is_rate_limited(RequestContext *e) {
-        Dispatcher *all = e->all;
-        uint64_t now = event_now(all->event);
+static bool is_rate_limited(RequestContext *request) {
+        Dispatcher *dispatcher = request->dispatcher;
+        uint64_t now = event_now(dispatcher->event);
 
-        if (e->request.action == ACTION_ON || operation_exists(all->operations, &e->request))
+        if (request->fence.action == ACTION_ON || operation_exists(dispatcher->operations, &request->fence))
                 return false;
-        FenceLimitVerdict verdict = fence_limit_check(
-                all->fence_limit, &all->rules.settings->fence_limit, &e->request.requester, now);
+        FenceLimitVerdict verdict = fence_limit_check(dispatcher->fence_limit,
+                &dispatcher->rules.settings->fence_limit, &request->fence.requester, now);
         if (verdict == FENCE_LIMIT_OK)
                 return false;
         const char *reason = fence_limit_reason(verdict);
-        if (fence_limit_should_report(all->fence_limit, verdict, now))
-                request_record(e, AUDIT_STORM, NULL, reason, NULL, NULL);
-        request_record(e, AUDIT_DENIED, "deny", reason, "denied", NULL);
-        e->allowed = false;
-        request_reply(e, REPLY_FAILURE);
+        if (fence_limit_should_report(dispatcher->fence_limit, verdict, now))
+                request_record(request, AUDIT_STORM, NULL, reason, NULL, NULL);
+        request_record(request, AUDIT_DENIED, "deny", reason, "denied", NULL);
+        request->allowed = false;
+        request_reply(request, REPLY_FAILURE);
         return true;
 }
 
-static void operate(RequestContext *e, Backend *b) {
-        if (repetition_reply_from_cache(e) || is_rate_limited(e))
+static void submit_operation(RequestContext *request, Backend *backend) {
+        const Dispatcher *dispatcher = request->dispatcher;
+        FenceRequest *fence = &request->fence;
+        bool needs_lock = request->decision.lock != START_LOCK_NONE;
+
+        if (reply_from_cache(request) || is_rate_limited(request))
                 return;
         /* A forwarded off or on keeps what the forwarding host has decided. */
-        if (e->request.action == ACTION_REBOOT)
-                e->request.exclusive = !b->type->is_peer && inventory_is_on_peer(&e->all->inventory,
-                                                                    e->request.name, e->request.uuid);
-        else if (e->decision.has_peers)
-                e->request.exclusive = e->decision.discards || e->decision.lock != START_LOCK_NONE;
-        OperationReady ready = e->ready                              ? on_ready
-                               : e->decision.lock != START_LOCK_NONE ? on_startable
-                                                                     : NULL;
-        if (operation_join(e->all->operations, &e->request, b, wants_labels(e), ready, on_operated, e,
-                    &e->waiter) < 0)
-                request_fail(e, "too many operations are in progress", "failed");
+        if (fence->action == ACTION_REBOOT)
+                fence->exclusive = !backend->type->is_peer &&
+                                   inventory_is_on_peer(&dispatcher->inventory, fence->name, fence->uuid);
+        else if (request->decision.has_peers)
+                fence->exclusive = request->decision.discards || needs_lock;
+
+        OperationReady ready = request->ready ? on_forwarded_ready : needs_lock ? on_ready_to_start : NULL;
+        if (operation_join(dispatcher->operations, fence, backend, wants_labels(request), ready,
+                    on_operation_done, request, &request->waiter) < 0)
+                request_fail(request, "too many operations are in progress", "failed");
         else
-                waiter_settle(e->waiter);
-}
-
-/* Both the policy at the time of the request and the current policy must allow it. */
-static Verdict authorize(const RequestContext *e, const LookupResult *found, Reason *ret_why) {
-        const Policy *now = e->all->rules.policy;
-        Action action = (Action) e->request.action;
-        Verdict v = authorize_target(e->then, &e->request.requester, action, found, ret_why);
-
-        return v != VERDICT_ALLOW || now == e->then
-                       ? v
-                       : authorize_target(now, &e->request.requester, action, found, ret_why);
-}
-
-static bool find_repeated(const RequestContext *e, CompletedRequest *ret, Reason *ret_why) {
-        Lookup domain;
-        const LookupResult found = {
-                .text = e->request.target, .outcome = RESOLVE_FOUND, .domain = &domain
-        };
-
-        return repetition_find(e, ret, &domain) && authorize(e, &found, ret_why) == VERDICT_ALLOW;
-}
-
-/* Continues where an earlier attempt has ended. That needs no lookup, which blocks during a slow start. */
-static bool resume_repeated(RequestContext *e) {
-        CompletedRequest earlier;
-        Reason why = {};
-
-        if (!find_repeated(e, &earlier, &why))
-                return false;
-        e->allowed = true;
-        memcpy(e->request.group, why.group, sizeof(e->request.group));
-        repetition_adopt(e, &earlier);
-        execute(e, decision_repeated(&e->decision, earlier.is_final), NULL);
-        return true;
+                waiter_settle(request->waiter);
 }
 
 /* A backend may not answer queries about a domain while killing it. So an off request can still be waiting for its
  * lookup when a reboot decides whether to restart the domain. */
-static bool wants_off(const RequestContext *e, const FenceRequest *o) {
-        const char *target = e->request.target;
-        const CachedLocation *location = location_cache_find(&e->where->locations, target);
-        Lookup domain = { .kind = LOOKUP_FOUND };
-        const LookupResult found = { .text = target, .outcome = RESOLVE_FOUND, .domain = &domain };
-        Reason why = {};
+static bool wants_off(const RequestContext *request, const FenceRequest *reboot) {
+        const char *target = request->fence.target;
+        bool is_same_target = uuid_equal(target, reboot->uuid) || streq(target, reboot->name);
 
-        if (!e->query || e->request.action != ACTION_OFF ||
-                (strcasecmp(target, o->uuid) != 0 && strcmp(target, o->name) != 0))
+        if (!request->query || request->fence.action != ACTION_OFF || !is_same_target)
                 return false;
-        if (location && strcasecmp(location->domain.uuid, o->uuid) == 0)
-                domain = location->domain;
-        else {
-                memcpy(domain.name, o->name, sizeof(domain.name));
-                memcpy(domain.uuid, o->uuid, sizeof(domain.uuid));
-        }
-        return authorize(e, &found, &why) == VERDICT_ALLOW;
+        const CachedLocation *location = location_cache_find(&request->backends->locations, target);
+        const Lookup domain = location && uuid_equal(location->domain.uuid, reboot->uuid)
+                                      ? location->domain
+                                      : lookup_of_domain(reboot->name, reboot->uuid, "");
+        return is_allowed_on_domain(request, &domain, &(Reason){});
 }
 
-static bool is_wanted_off(const FenceRequest *o, void *userdata) {
-        const Dispatcher *all = userdata;
-        const RequestContext *e;
+static bool is_wanted_off(const FenceRequest *reboot, void *userdata) {
+        const Dispatcher *dispatcher = userdata;
+        const RequestContext *request;
 
-        LIST_FOREACH(e, &all->list, entry)
-                if (wants_off(e, o))
+        LIST_FOREACH(request, &dispatcher->list, entry)
+                if (wants_off(request, reboot))
                         return true;
         return false;
 }
 
-/* Fails the requests of a terminated domain that have no operation yet. The scan restarts after each, since a reply can
- * free other requests. */
-static void on_died(const char *uuid, void *userdata) {
-        const Dispatcher *all = userdata;
-        RequestContext *e;
+static RequestContext *find_unsubmitted_request_from(const Dispatcher *dispatcher, const char *uuid) {
+        RequestContext *request;
 
-        do {
-                LIST_FOREACH(e, &all->list, entry)
-                        if (!request_has_started(e) && !e->waiter && !e->later &&
-                                action_changes_power((Action) e->request.action) &&
-                                strcasecmp(requester_uuid(&e->request.requester), uuid) == 0)
-                                break;
-                if (e)
-                        request_fail(
-                                e, "the requester was fenced before the operation started", "cancelled");
-        } while (e);
+        LIST_FOREACH(request, &dispatcher->list, entry)
+                if (!request_has_started(request) && !request->waiter && !request->reply_timer &&
+                        action_changes_power((Action) request->fence.action) &&
+                        uuid_equal(requester_uuid(&request->fence.requester), uuid))
+                        break;
+        return request;
 }
 
-static void record_lookup(RequestContext *e, const QueryResult *result) {
-        LocationCache *m = &e->where->locations;
+/* Fails the requests of a terminated domain that have no operation yet. The scan restarts after each, since a reply can
+ * free other requests. */
+static void on_domain_terminated(const char *uuid, void *userdata) {
+        RequestContext *request;
+
+        while ((request = find_unsubmitted_request_from(userdata, uuid)))
+                request_fail(request, "the requester was fenced before the operation started", "cancelled");
+}
+
+static void record_lookup(RequestContext *request, const QueryResult *result) {
+        LocationCache *cache = &request->backends->locations;
 
         if (result->outcome == RESOLVE_AMBIGUOUS || result->outcome == RESOLVE_TWICE ||
                 result->outcome == RESOLVE_NOT_FOUND)
-                location_cache_remove(m, e->request.target);
+                location_cache_remove(cache, request->fence.target);
         if (!result->domain)
                 return;
-        memcpy(e->request.name, result->domain->name, sizeof(e->request.name));
-        memcpy(e->request.uuid, result->domain->uuid, sizeof(e->request.uuid));
-        (void) snprintf(e->request.backend, sizeof(e->request.backend), "%s", result->backend->type->name);
+        memcpy(request->fence.name, result->domain->name, sizeof(request->fence.name));
+        memcpy(request->fence.uuid, result->domain->uuid, sizeof(request->fence.uuid));
+        COPY_STRING(request->fence.backend, result->backend->type->name);
         for (size_t i = 0; i < result->n_asked; i++)
                 if (result->lookups[i].kind == LOOKUP_FOUND)
-                        inventory_record_lookup(
-                                &e->all->inventory, &result->lookups[i], e->inventory_serial);
+                        inventory_record_lookup(&request->dispatcher->inventory, &result->lookups[i],
+                                request->inventory_serial);
         if (result->certain)
-                location_cache_store(m, e->request.target, result->backend, result->domain);
+                location_cache_store(cache, request->fence.target, result->backend, result->domain);
 }
 
-static Step decide(RequestContext *e, const QueryResult *result, const CachedLocation *known) {
-        const Inventory *inventory = &e->all->inventory;
+/* known: the domain that had this name last, or NULL. */
+static Step decide_after_lookup(
+        RequestContext *request, const QueryResult *result, const CachedLocation *known) {
+        const Inventory *inventory = &request->dispatcher->inventory;
+        FenceRequest *fence = &request->fence;
         Lookup lookups[BACKENDS_MAX];
-        Located l = { result->outcome, lookups, result->n_asked,
+        Located located = { result->outcome, lookups, result->n_asked,
                 result->domain ? (size_t) (result->domain - result->lookups) : 0 };
 
         if (result->outcome == RESOLVE_NOT_FOUND && known) {
-                memcpy(e->request.name, known->domain.name, sizeof(e->request.name));
-                memcpy(e->request.uuid, known->domain.uuid, sizeof(e->request.uuid));
-                l.known = !inventory_is_undefined(
-                        inventory, &known->domain); /* otherwise it may run under another name */
+                memcpy(fence->name, known->domain.name, sizeof(fence->name));
+                memcpy(fence->uuid, known->domain.uuid, sizeof(fence->uuid));
+                /* An undefined domain may run under another name. */
+                located.known = !inventory_is_undefined(inventory, &known->domain);
         }
-        memcpy(lookups, result->lookups, l.n * sizeof(*lookups));
-        if (e->decision.has_peers &&
-                !(e->request.action == ACTION_STATUS && lookups[l.index].power == POWER_ON)) {
-                inventory_annotate(inventory, e->request.name[0] ? e->request.name : e->request.target,
-                        e->request.uuid[0] ? e->request.uuid : e->request.target, lookups, l.n);
-                l.namesakes = find_namesakes(e);
+        memcpy(lookups, result->lookups, located.n * sizeof(*lookups));
+        bool is_status_on = fence->action == ACTION_STATUS && lookups[located.index].power == POWER_ON;
+        if (request->decision.has_peers && !is_status_on) {
+                inventory_annotate(inventory, fence->name[0] ? fence->name : fence->target,
+                        fence->uuid[0] ? fence->uuid : fence->target, lookups, located.n);
+                located.namesakes = find_namesakes(request);
         }
-        Step step = decision_located(&e->decision, &l, now_usec(e));
-        e->request.action = e->decision.action;
+        Step step = decision_located(&request->decision, &located, now_usec(request));
+        fence->action = request->decision.action;
         return step;
 }
 
 /* Without peers, the worker waits for that record. */
-static bool waits_for_earlier_attempt(RequestContext *e, const QueryResult *result) {
-        uint64_t next = now_usec(e) + INTENT_LOG_POLL_USEC;
+static bool waits_for_earlier_attempt(RequestContext *request, const QueryResult *result) {
+        uint64_t next = now_usec(request) + INTENT_LOG_POLL_USEC;
 
-        return e->decision.has_peers && next < e->request.deadline_usec &&
-               repetition_is_unrecorded(e, result) &&
-               sd_event_add_time(e->all->event, &e->retry, CLOCK_MONOTONIC, next, 1, on_retry, e) >= 0;
+        return request->decision.has_peers && next < request->fence.deadline_usec &&
+               has_unrecorded_kill(request, result) && retry_at(request, next) >= 0;
 }
 
 static void on_resolved(const QueryResult *result, void *userdata) {
-        RequestContext *e = userdata;
+        RequestContext *request = userdata;
         /* Nothing more is done or revealed unless another instance was found. */
-        bool authorized = e->decision.step == STEP_VERIFY && !result->domain;
-        Reason why = {};
+        bool authorized = request->decision.step == STEP_VERIFY && !result->domain;
+        Reason reason = {};
         CachedLocation known;
 
-        e->query = NULL;
-        if (waits_for_earlier_attempt(e, result) || resume_repeated(e))
+        request->query = NULL;
+        if (waits_for_earlier_attempt(request, result) || resume_earlier_attempt(request))
                 return;
-        record_lookup(e, result); /* before authorization, which uses the cache */
-        LookupResult found = lookup_result_of(result, e->request.target, &e->where->locations);
-        if (!found.domain && !found.cached && inventory_find(&e->all->inventory, e->request.target, &known))
+        record_lookup(request, result); /* before authorization, which uses the cache */
+        LookupResult found = lookup_result_of(result, request->fence.target, &request->backends->locations);
+        if (!found.domain && !found.cached &&
+                inventory_find(&request->dispatcher->inventory, request->fence.target, &known))
                 found.cached = &known;
-        if (!authorized && authorize(e, &found, &why) != VERDICT_ALLOW) {
-                request_deny_in_time(e, why.text);
+        if (!authorized && !is_allowed(request, &found, &reason)) {
+                request_deny_delayed(request, reason.text);
                 return;
         }
         if (result->domain) {
-                e->allowed = true;
-                memcpy(e->request.group, why.group, sizeof(e->request.group));
+                request->allowed = true;
+                memcpy(request->fence.group, reason.group, sizeof(request->fence.group));
         }
 
-        Step step = decide(e, result, authorized ? NULL : found.cached);
+        Step step = decide_after_lookup(request, result, authorized ? NULL : found.cached);
         switch (step) {
         case STEP_OPERATE:
-
-                operate(e, result->backends[e->decision.index]);
+                submit_operation(request, result->backends[request->decision.index]);
                 break;
         case STEP_PROVE:
-                prove(e, result);
+                prove_absence(request, result);
                 break;
         case STEP_REPLY_STATUS:
-                request_reply_status(e, result, why.text);
+                request_reply_status(request, result, reason.text);
                 break;
         case STEP_FAIL_NOT_FOUND:
-                request_reply_not_found(e, found.cached, result->last_error);
+                request_reply_not_found(request, found.cached, result->last_error);
                 break;
         case STEP_FAIL_UNREACHABLE:
-                request_fail_unreachable(e, result);
+                request_fail_unreachable(request, result);
                 break;
         case STEP_FAIL_AMBIGUOUS:
-                request_fail(e, resolve_outcome_reason(result->outcome), "ambiguous");
+                request_fail(request, resolve_outcome_reason(result->outcome), "ambiguous");
                 break;
         default:
-                execute(e, step, NULL);
+                execute_step(request, step, NULL);
         }
 }
 
 /* "Running" holds whatever other hosts would reply, unless they have a different domain of that name. */
-static void on_there(const QueryResult *result, void *userdata) {
+static void on_cached_status(const QueryResult *result, void *userdata) {
         bool runs = result->outcome == RESOLVE_FOUND && result->domain->power == POWER_ON &&
                     !result->domain->migration;
-        RequestContext *e = userdata;
+        RequestContext *request = userdata;
 
-        e->query = NULL;
+        request->query = NULL;
         if (runs)
-                record_lookup(e, result);
-        if (runs && find_namesakes(e) == NAMESAKES_NONE)
-                on_resolved(result, e);
-        else if (ask(e) < 0)
-                request_fail(e, too_many, "failed");
+                record_lookup(request, result);
+        if (runs && find_namesakes(request) == NAMESAKES_NONE)
+                on_resolved(result, request);
+        else if (start_query(request) < 0)
+                request_fail(request, too_many_requests, "failed");
 }
 
-static TaskRequest query_of(const RequestContext *e) {
-        bool pings = e->request.action == ACTION_MONITOR, lists = e->request.action == ACTION_LIST;
+static TaskRequest task_request_of(const RequestContext *request) {
+        const FenceRequest *fence = &request->fence;
 
-        return (TaskRequest){ .kind = pings   ? WORKER_JOB_PING
-                                      : lists ? WORKER_JOB_LIST
-                                              : WORKER_JOB_RESOLVE,
-                .target = pings || lists                    ? NULL
-                          : e->decision.step == STEP_VERIFY ? e->request.uuid
-                                                            : e->request.target,
-                .labels = !pings && wants_labels(e),
-                .deadline_usec = e->request.deadline_usec };
+        if (fence->action == ACTION_MONITOR)
+                return (TaskRequest){ WORKER_JOB_PING, fence->deadline_usec };
+        if (fence->action == ACTION_LIST)
+                return (TaskRequest){ WORKER_JOB_LIST, fence->deadline_usec,
+                        .labels = wants_labels(request) };
+        return (TaskRequest){ WORKER_JOB_RESOLVE, fence->deadline_usec,
+                .target = request->decision.step == STEP_VERIFY ? fence->uuid : fence->target,
+                .labels = wants_labels(request) };
 }
 
-static int ask_first(RequestContext *e) {
-        const TaskRequest request = query_of(e);
+/* With peers, a status request first asks only the host where the domain was found last. */
+static bool start_cached_status_query(RequestContext *request) {
+        const TaskRequest task = task_request_of(request);
 
-        e->inventory_serial = e->all->inventory.serial;
-        return e->request.action == ACTION_STATUS && backends_have_peers(e->where)
-                       ? query_new_there(e->where, &request, on_there, e, &e->query)
-                       : -ENOENT;
+        request->inventory_serial = request->dispatcher->inventory.serial;
+        return request->fence.action == ACTION_STATUS && request->decision.has_peers &&
+               query_new_cached(request->backends, &task, on_cached_status, request, &request->query) >= 0;
 }
 
-static int ask(RequestContext *e) {
-        const TaskRequest request = query_of(e);
+/* Sends the request's ping, list or lookup to all its backends. */
+static int start_query(RequestContext *request) {
+        const TaskRequest task = task_request_of(request);
+        bool patient =
+                action_has_target((Action) request->fence.action) && request->decision.wait != WAIT_FOR_NONE;
+        QueryDone done = task.kind == WORKER_JOB_PING   ? request_reply_monitor
+                         : task.kind == WORKER_JOB_LIST ? request_reply_list
+                                                        : on_resolved;
 
-        (void) snprintf(e->request.backend, sizeof(e->request.backend), "%s", e->where->list[0]->type->name);
-        e->inventory_serial = e->all->inventory.serial;
-        int r = query_new(e->where, &request,
-                action_has_target((Action) e->request.action) && e->decision.wait != WAIT_FOR_NONE,
-                request.kind == WORKER_JOB_PING   ? monitor_on_pinged
-                : request.kind == WORKER_JOB_LIST ? request_on_listed
-                                                  : on_resolved,
-                e, &e->query);
-        if (r >= 0 && e->decision.wait == WAIT_FOR_ALL)
-                query_wait_for_all(e->query);
-        return r;
+        COPY_STRING(request->fence.backend, request->backends->list[0]->type->name);
+        request->inventory_serial = request->dispatcher->inventory.serial;
+        int r = query_new(request->backends, &task, patient, done, request, &request->query);
+        if (r < 0)
+                return r;
+        if (request->decision.wait == WAIT_FOR_ALL)
+                query_wait_for_all(request->query);
+        return 0;
 }
 
-static int begin(RequestContext *e) {
-        const Requester *who = &e->request.requester;
-        Action action = (Action) e->request.action;
-        Reason why = {};
+static int request_start(RequestContext *request) {
+        const Requester *requester = &request->fence.requester;
+        const Policy *current_policy = request->dispatcher->rules.policy;
+        Action action = (Action) request->fence.action;
+        Reason reason = {};
 
-        if (who->unknown[0]) {
+        if (requester->unknown[0]) {
                 if (action != ACTION_NULL)
-                        request_record(e, AUDIT_FAILED, NULL, who->unknown, "failed", NULL);
-                return request_reply_at(e, REPLY_FAILURE, e->began_usec);
+                        request_record(request, AUDIT_FAILED, NULL, requester->unknown, "failed", NULL);
+                return request_reply_at(request, REPLY_FAILURE, request->start_usec);
         }
-        if (policy_check_requester(e->then, who, action, &why) != VERDICT_ALLOW ||
-                policy_check_requester(e->all->rules.policy, who, action, &why) != VERDICT_ALLOW) {
-                request_record_denial(e, why.text);
-                return request_reply_at(e, REPLY_DENIED, e->began_usec);
+        if (policy_check_requester(request->initial_policy, requester, action, &reason) != VERDICT_ALLOW ||
+                policy_check_requester(current_policy, requester, action, &reason) != VERDICT_ALLOW) {
+                request_record_denial(request, reason.text);
+                return request_reply_at(request, REPLY_DENIED, request->start_usec);
         }
         /* fence_virtd replies with failure. Agents send this first to synchronize a serial line. It is not recorded, so
          * that it does not bury the audit records of real decisions. */
         if (action == ACTION_NULL)
-                return request_reply_at(e, REPLY_FAILURE, e->began_usec);
-        if (find_repeated(e, &(CompletedRequest){}, &why))
-                return sd_event_add_time(e->all->event, &e->retry, CLOCK_MONOTONIC, 0, 1, on_retry, e);
-        if (ask_first(e) >= 0 || ask(e) >= 0)
+                return request_reply_at(request, REPLY_FAILURE, request->start_usec);
+        if (find_earlier_attempt(request, &(CompletedRequest){}, &reason))
+                return retry_at(request, 0);
+        if (start_cached_status_query(request) || start_query(request) >= 0)
                 return 0;
-        request_record(e, AUDIT_FAILED, "allow", too_many, "failed", NULL);
-        return request_reply_at(e, REPLY_FAILURE, e->began_usec);
+        request_record(request, AUDIT_FAILED, "allow", too_many_requests, "failed", NULL);
+        return request_reply_at(request, REPLY_FAILURE, request->start_usec);
 }
 
-/* Allocates a request from the template `like`. */
-static int make(const RequestContext *like, RequestContext **ret) {
-        _cleanup_(request_freep) RequestContext *e = calloc(1, sizeof(*e));
+static int request_create(Dispatcher *dispatcher, Backends *backends, const FenceRequest *fence,
+        Policy *initial_policy, RequestDone done, OperationReady ready, void *userdata,
+        RequestContext **ret) {
+        _cleanup_(request_freep) RequestContext *request = malloc(sizeof(*request));
 
-        if (!e)
+        if (!request)
                 return -ENOMEM;
-        *e = *like;
-        policy_ref(e->then);
-        e->began_usec = event_now(e->all->event);
-        e->decision = (Decision){ .action = (Action) e->request.action,
-                .has_peers = backends_have_peers(e->where),
-                .may_move = e->where->n > 1,
-                .deadline_usec = e->request.deadline_usec,
-                .jitter_usec = e->request.id[1] * USEC_PER_MSEC };
-        LIST_INSERT_HEAD(&e->all->list, e, entry);
-        int r = begin(e);
+        *request = (RequestContext){ .dispatcher = dispatcher,
+                .backends = backends,
+                .is_forwarded = backends != &dispatcher->backends,
+                .fence = *fence,
+                .initial_policy = policy_ref(initial_policy),
+                .done = done,
+                .ready = ready,
+                .userdata = userdata,
+                .start_usec = event_now(dispatcher->event) };
+        request->decision = (Decision){ .action = (Action) fence->action,
+                .has_peers = backends_have_peers(backends),
+                .may_move = backends->n > 1,
+                .deadline_usec = fence->deadline_usec,
+                .jitter_usec = fence->id[1] * USEC_PER_MSEC };
+        LIST_INSERT_HEAD(&dispatcher->list, request, entry);
+        int r = request_start(request);
         if (r < 0)
                 return r;
-        *ret = TAKE(e, NULL);
+        *ret = TAKE(request, NULL);
         return 0;
 }
 
-int request_new(Dispatcher *all, const FenceRequest *request, Policy *then, RequestDone done, void *userdata,
-        RequestContext **ret) {
-        const RequestContext like = { .all = all,
-                .where = &all->backends,
-                .request = *request,
-                .then = then,
-                .done = done,
-                .userdata = userdata };
-
-        return make(&like, ret);
+int request_new(Dispatcher *dispatcher, const FenceRequest *fence, Policy *initial_policy, RequestDone done,
+        void *userdata, RequestContext **ret) {
+        return request_create(
+                dispatcher, &dispatcher->backends, fence, initial_policy, done, NULL, userdata, ret);
 }
 
-int request_new_forwarded(Dispatcher *all, const FenceRequest *request, RequestDone done,
+int request_new_forwarded(Dispatcher *dispatcher, const FenceRequest *fence, RequestDone done,
         OperationReady ready, void *userdata, RequestContext **ret) {
-        const RequestContext like = { .all = all,
-                .where = &all->here,
-                .request = *request,
-                .then = all->rules.policy,
-                .done = done,
-                .ready = ready,
-                .userdata = userdata };
-
-        return make(&like, ret);
+        return request_create(
+                dispatcher, &dispatcher->here, fence, dispatcher->rules.policy, done, ready, userdata, ret);
 }
 
-void request_revoke(const RequestContext *e) {
-        if (e->waiter)
-                waiter_revoke(e->waiter);
+void request_revoke(const RequestContext *request) {
+        if (request->waiter)
+                waiter_revoke(request->waiter);
 }
 
-void request_grant(RequestContext *e, uint64_t expiry_usec) {
-        if (e->waiter)
-                waiter_grant(e->waiter, expiry_usec);
+void request_grant(RequestContext *request, uint64_t expiry_usec) {
+        if (request->waiter)
+                waiter_grant(request->waiter, expiry_usec);
 }
 
-static bool is_waiting_fence(const RequestContext *e) {
-        return (e->request.action == ACTION_OFF || e->request.action == ACTION_REBOOT) &&
-               e->where == &e->all->backends && (e->query || e->retry) &&
-               now_usec(e) < e->request.deadline_usec;
+static bool is_waiting_fence(const RequestContext *request) {
+        bool is_locating = request->query || request->retry_timer;
+
+        return action_kills((Action) request->fence.action) && !request->is_forwarded && is_locating &&
+               now_usec(request) < request->fence.deadline_usec;
 }
 
-static bool may_fence(const RequestContext *e, const KnownDomain *known, Reason *ret_why) {
-        Lookup domain = { .kind = LOOKUP_FOUND };
-        const LookupResult found = {
-                .text = e->request.target, .outcome = RESOLVE_FOUND, .domain = &domain
-        };
-
-        if (strcmp(e->request.target, known->name) != 0 && strcasecmp(e->request.target, known->uuid) != 0)
+static bool may_fence(const RequestContext *request, const KnownDomain *known, Reason *ret_reason) {
+        if (!streq(request->fence.target, known->name) && !uuid_equal(request->fence.target, known->uuid))
                 return false;
-        (void) snprintf(domain.name, sizeof(domain.name), "%s", known->name);
-        (void) snprintf(domain.labels, sizeof(domain.labels), "%s", known->labels);
-        memcpy(domain.uuid, known->uuid, sizeof(domain.uuid));
-        return authorize(e, &found, ret_why) == VERDICT_ALLOW;
+        const Lookup domain = lookup_of_domain(known->name, known->uuid, known->labels);
+        return is_allowed_on_domain(request, &domain, ret_reason);
 }
 
-bool dispatcher_find_waiting(
-        const Dispatcher *all, uint32_t node, DomainFilter filter, void *userdata, FenceRequest *ret) {
-        const RequestContext *e;
-        Reason why = {};
+bool dispatcher_find_waiting(const Dispatcher *dispatcher, uint32_t node, DomainFilter filter,
+        void *userdata, FenceRequest *ret) {
+        const RequestContext *request;
+        Reason reason = {};
 
-        LIST_FOREACH(e, &all->list, entry)
-                for (size_t i = 0; is_waiting_fence(e) && i < all->inventory.n; i++) {
-                        const KnownDomain *known = &all->inventory.list[i];
+        LIST_FOREACH(request, &dispatcher->list, entry)
+                for (size_t i = 0; is_waiting_fence(request) && i < dispatcher->inventory.n; i++) {
+                        const KnownDomain *known = &dispatcher->inventory.list[i];
 
                         if (known->node != node || !(known->flags & DOMAIN_RUNNING) ||
-                                !may_fence(e, known, &why) || !filter(known->uuid, userdata))
+                                !may_fence(request, known, &reason) || !filter(known->uuid, userdata))
                                 continue;
-                        *ret = e->request;
-                        (void) snprintf(ret->name, sizeof(ret->name), "%s", known->name);
+                        *ret = request->fence;
+                        COPY_STRING(ret->name, known->name);
                         memcpy(ret->uuid, known->uuid, sizeof(ret->uuid));
-                        memcpy(ret->group, why.group, sizeof(ret->group));
+                        memcpy(ret->group, reason.group, sizeof(ret->group));
                         return true;
                 }
         return false;
 }
 
-int dispatcher_init(Dispatcher *all, sd_event *event, Audit *audit) {
-        all->event = event;
-        all->audit = audit;
-        LIST_INIT(&all->list);
-        int r = operations_new(audit, &all->backends, &all->inventory, INTENT_LOG_DIR, is_wanted_off,
-                on_died, all, &all->operations);
-        return r < 0 ? r : fence_limit_new(&all->fence_limit);
+int dispatcher_init(Dispatcher *dispatcher, sd_event *event, Audit *audit) {
+        dispatcher->event = event;
+        dispatcher->audit = audit;
+        LIST_INIT(&dispatcher->list);
+        int r = operations_new(audit, &dispatcher->backends, &dispatcher->inventory, INTENT_LOG_DIR,
+                is_wanted_off, on_domain_terminated, dispatcher, &dispatcher->operations);
+        return r < 0 ? r : fence_limit_new(&dispatcher->fence_limit);
 }
 
-void dispatcher_done(Dispatcher *all) {
-        inventory_done(&all->inventory);
-        operations_free(all->operations);
-        backends_replace(&all->backends, NULL, 0);
-        backends_replace(&all->here, NULL, 0);
-        settings_free(all->rules.settings);
-        policy_unref(all->rules.policy);
-        fence_limit_free(all->fence_limit);
-        audit_free(all->audit);
+void dispatcher_done(Dispatcher *dispatcher) {
+        inventory_done(&dispatcher->inventory);
+        operations_free(dispatcher->operations);
+        backends_replace(&dispatcher->backends, NULL, 0);
+        backends_replace(&dispatcher->here, NULL, 0);
+        rules_done(&dispatcher->rules);
+        fence_limit_free(dispatcher->fence_limit);
+        audit_free(dispatcher->audit);
 }

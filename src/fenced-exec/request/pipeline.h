@@ -4,11 +4,8 @@
 /* Executes one request, from authorization to the reply, whether it comes from a guest, a peer or an operator. Each
  * request produces one audit record. */
 
-#include "backends/backend.h"
 #include "policy/settings.h"
-#include "request/inventory.h"
 #include "request/operation-queue.h"
-#include "request/reply-cache.h"
 
 #include <sys/queue.h>
 
@@ -17,6 +14,31 @@
 #define REQUEST_GRID_USEC (50 * USEC_PER_MSEC)
 
 typedef struct RequestContext RequestContext;
+
+/* Caches the replies of the last ten seconds, so that a retransmitted request gets the same reply. Rejections and
+ * denials are not cached, or an unauthorized client could spoil another client's request. */
+enum { REPLY_CACHE_MAX = 1024 };
+
+#define REPLY_CACHE_USEC (10 * USEC_PER_SEC)
+
+typedef struct ReplyCacheEntry {
+        uint8_t idempotency_key[16];
+        uint64_t usec; /* when it was answered, CLOCK_MONOTONIC; 0: no entry */
+        bool delivered; /* the requester was still connected */
+        Reply reply;
+} ReplyCacheEntry;
+
+typedef struct ReplyCache {
+        ReplyCacheEntry entries[REPLY_CACHE_MAX];
+        size_t next;
+} ReplyCache;
+
+void reply_cache_add(
+        ReplyCache *cache, const FenceRequest *request, Reply reply, bool delivered, uint64_t now_usec);
+
+/* NULL if there is no unexpired entry. Valid until the next reply_cache_add(). */
+const ReplyCacheEntry *reply_cache_find(
+        const ReplyCache *cache, const FenceRequest *request, uint64_t now_usec);
 
 /* The state shared by all requests. */
 typedef struct Dispatcher {
@@ -33,10 +55,10 @@ typedef struct Dispatcher {
         LIST_HEAD(, RequestContext) list;
 } Dispatcher;
 
-/* Takes over the audit. *all must be zeroed. Backends and rules are set when the configuration is loaded. */
-int dispatcher_init(Dispatcher *all, sd_event *event, Audit *audit);
+/* Takes over the audit. *dispatcher must be zeroed. Backends and rules are set when the configuration is loaded. */
+int dispatcher_init(Dispatcher *dispatcher, sd_event *event, Audit *audit);
 /* Call this when no request is left. */
-void dispatcher_done(Dispatcher *all);
+void dispatcher_done(Dispatcher *dispatcher);
 
 typedef struct RequestResult {
         Reply reply;
@@ -50,32 +72,32 @@ typedef struct RequestResult {
 /* Called once. The request is freed when this returns. Returns true if the reply was delivered. */
 typedef bool (*RequestDone)(const RequestResult *result, void *userdata);
 
-/* Copies the request. then: the policy at the time of the request; both it and the current policy must allow it. Never
+/* Copies the request. Both the policy at the time of the request and the current one must allow it. Never
  * invokes the callback before it returns. Fails with -ENOMEM. */
-int request_new(Dispatcher *all, const FenceRequest *request, Policy *then, RequestDone done, void *userdata,
-        RequestContext **ret);
+int request_new(Dispatcher *dispatcher, const FenceRequest *fence, Policy *initial_policy, RequestDone done,
+        void *userdata, RequestContext **ret);
 
 /* The same for a request forwarded by a peer, which applies to local domains only. `ready` is called when it waits for
  * request_grant(), and nothing changes before that. If `ready` is NULL, it needs no grant. */
-int request_new_forwarded(Dispatcher *all, const FenceRequest *request, RequestDone done,
+int request_new_forwarded(Dispatcher *dispatcher, const FenceRequest *fence, RequestDone done,
         OperationReady ready, void *userdata, RequestContext **ret);
 /* See waiter_grant(). */
-void request_grant(RequestContext *e, uint64_t expiry_usec);
+void request_grant(RequestContext *request, uint64_t expiry_usec);
 
 /* Finds an authorized off or reboot that waits for a domain which was last seen running on this peer, and which the filter accepts. *ret
  * gets the name and UUID of that domain. */
 typedef bool (*DomainFilter)(const char *uuid, void *userdata);
 bool dispatcher_find_waiting(
-        const Dispatcher *all, uint32_t node, DomainFilter filter, void *userdata, FenceRequest *ret);
+        const Dispatcher *dispatcher, uint32_t node, DomainFilter filter, void *userdata, FenceRequest *ret);
 
 /* True once the domain may have changed. The request is then completed and recorded even without a requester. */
-bool request_has_started(const RequestContext *e);
+bool request_has_started(const RequestContext *request);
 
 /* The requester has disconnected after the grant. A peer that has not started the request yet drops it. */
-void request_revoke(const RequestContext *e);
+void request_revoke(const RequestContext *request);
 
 /* The requester has disconnected before the request started. Records it as cancelled for this reason. */
-RequestContext *request_cancel(RequestContext *e, const char *reason);
+RequestContext *request_cancel(RequestContext *request, const char *reason);
 
 /* Writes no record. An operation that has started continues. Accepts NULL, returns NULL. */
-RequestContext *request_free(RequestContext *e);
+RequestContext *request_free(RequestContext *request);

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "request/recovery.h"
+#include "file-io.h"
 #include "names.h"
-
-#include <dirent.h>
 
 /* One operation can take long, so several workers share them. */
 enum { WORKERS = 4 };
@@ -19,65 +18,61 @@ struct Recovery {
         bool again;
 };
 
-Recovery *recovery_free(Recovery *r) {
-        if (!r)
+Recovery *recovery_free(Recovery *recovery) {
+        if (!recovery)
                 return NULL;
-        for (size_t i = 0; i < ELEMENTSOF(r->tasks); i++)
-                task_cancel(r->tasks[i]);
-        sd_event_source_disable_unref(r->timer);
-        free(r);
+        for (size_t i = 0; i < ELEMENTSOF(recovery->tasks); i++)
+                task_cancel(recovery->tasks[i]);
+        sd_event_source_disable_unref(recovery->timer);
+        free(recovery);
         return NULL;
 }
 
-static void on_done(Task *t, const WorkerEvent *result, const WorkerRecord *records, void *userdata) {
-        Recovery *r = userdata;
+static void on_task_done(
+        Task *task, const WorkerEvent *result, const WorkerRecord *records, void *userdata) {
+        Recovery *recovery = userdata;
 
-        for (size_t i = 0; i < ELEMENTSOF(r->tasks); i++)
-                if (r->tasks[i] == t)
-                        r->tasks[i] = NULL;
-        r->again = r->again || result->result != WORKER_OK;
-        if (--r->n_tasks > 0 || !r->again)
-                return;
-        (void) sd_event_source_set_time_relative(r->timer, AGAIN_USEC);
-        (void) sd_event_source_set_enabled(r->timer, SD_EVENT_ONESHOT);
+        for (size_t i = 0; i < ELEMENTSOF(recovery->tasks); i++)
+                if (recovery->tasks[i] == task)
+                        recovery->tasks[i] = NULL;
+        recovery->again = recovery->again || result->result != WORKER_OK;
+        if (--recovery->n_tasks == 0 && recovery->again)
+                event_arm(recovery->timer, event_now(recovery->dispatcher->event) + AGAIN_USEC);
 }
 
 static int on_timer(sd_event_source *s, uint64_t usec, void *userdata) {
-        static const TaskHandler handler = { .done = on_done };
+        static const TaskHandler handler = { .done = on_task_done };
         static const TaskRequest request = { .kind = WORKER_JOB_FINISH, .deadline_usec = UINT64_MAX / 2 };
-        Recovery *r = userdata;
-        const Backends *all = &r->dispatcher->here;
+        Recovery *recovery = userdata;
+        const Backends *local = &recovery->dispatcher->here;
 
-        r->again = false;
-        for (size_t i = 0; i < WORKERS * all->n; i++)
-                if (task_new(all->list[i / WORKERS], &request, &handler, r, &r->tasks[i]) >= 0)
-                        r->n_tasks++;
+        recovery->again = false;
+        for (size_t i = 0; i < WORKERS * local->n; i++)
+                if (task_new(local->list[i / WORKERS], &request, &handler, recovery, &recovery->tasks[i]) >=
+                        0)
+                        recovery->n_tasks++;
         return 0;
 }
 
 static bool has_intents(const char *path) {
-        const struct dirent *e;
-        DIR *dir = opendir(path);
-        bool any = false;
+        _cleanup_(closedirp) DIR *dir = opendir(path);
 
-        while (dir && !any && (e = readdir(dir)))
-                any = e->d_name[0] != '.';
-        if (dir)
-                (void) closedir(dir);
-        return any;
+        for (const struct dirent *entry; dir && (entry = readdir(dir));)
+                if (entry->d_name[0] != '.')
+                        return true;
+        return false;
 }
 
 int recovery_new(Dispatcher *dispatcher, Recovery **ret) {
-        _cleanup_(recovery_freep) Recovery *r = calloc(1, sizeof(*r));
-        if (!r)
+        _cleanup_(recovery_freep) Recovery *recovery = calloc(1, sizeof(*recovery));
+        if (!recovery)
                 return -ENOMEM;
-        r->dispatcher = dispatcher;
-        int k = sd_event_add_time_relative(
-                dispatcher->event, &r->timer, CLOCK_MONOTONIC, 0, 10 * USEC_PER_MSEC, on_timer, r);
-        if (k >= 0 && !has_intents(INTENT_LOG_DIR))
-                k = sd_event_source_set_enabled(r->timer, SD_EVENT_OFF);
-        if (k < 0)
-                return k;
-        *ret = TAKE(r, NULL);
+        recovery->dispatcher = dispatcher;
+        int r = event_add_timer(dispatcher->event, &recovery->timer, 10 * USEC_PER_MSEC, on_timer, recovery);
+        if (r < 0)
+                return r;
+        if (has_intents(INTENT_LOG_DIR))
+                event_arm(recovery->timer, event_now(dispatcher->event));
+        *ret = TAKE(recovery, NULL);
         return 0;
 }

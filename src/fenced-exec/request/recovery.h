@@ -10,5 +10,5 @@ typedef struct Recovery Recovery;
 
 /* Does nothing if no operation was started since boot. */
 int recovery_new(Dispatcher *dispatcher, Recovery **ret);
-Recovery *recovery_free(Recovery *r);
+Recovery *recovery_free(Recovery *recovery);
 DEFINE_CLEANUP(Recovery *, recovery_free)

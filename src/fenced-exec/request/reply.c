@@ -6,188 +6,305 @@
 #include "request/listing.h"
 
 #include <stdio.h>
-#include <string.h>
 
-RequestContext *request_free(RequestContext *e) {
-        if (!e)
-                return NULL;
-        LIST_REMOVE(e, entry);
-        query_free(e->query);
+/* A list can block while a domain is being destroyed. */
+#define MONITOR_LIST_MAX_USEC (5 * USEC_PER_SEC)
 
-        waiter_free(e->waiter);
-        absence_free(e->absence);
-        sd_event_source_disable_unref(e->later);
-        sd_event_source_disable_unref(e->retry);
-        policy_unref(e->then);
-        free(e);
+void reply_cache_add(
+        ReplyCache *cache, const FenceRequest *request, Reply reply, bool delivered, uint64_t now_usec) {
+        ReplyCacheEntry *entry = &cache->entries[cache->next];
+
+        *entry = (ReplyCacheEntry){ .usec = now_usec, .delivered = delivered, .reply = reply };
+        memcpy(entry->idempotency_key, request->idempotency_key, sizeof(entry->idempotency_key));
+        cache->next = (cache->next + 1) % REPLY_CACHE_MAX;
+}
+
+/* Scans from the newest entry to the first expired one. */
+const ReplyCacheEntry *reply_cache_find(
+        const ReplyCache *cache, const FenceRequest *request, uint64_t now_usec) {
+        for (size_t i = 1; i <= REPLY_CACHE_MAX; i++) {
+                const ReplyCacheEntry *entry =
+                        &cache->entries[(cache->next + REPLY_CACHE_MAX - i) % REPLY_CACHE_MAX];
+
+                if (entry->usec == 0 || entry->usec + REPLY_CACHE_USEC < now_usec)
+                        return NULL;
+                if (memcmp(entry->idempotency_key, request->idempotency_key,
+                            sizeof(entry->idempotency_key)) == 0)
+                        return entry;
+        }
         return NULL;
 }
 
-void request_record(const RequestContext *e, AuditKind kind, const char *decision, const char *reason,
-        const char *result, const char *proof) {
-        fence_request_audit(e->all->audit, &e->request, kind, decision, reason, result, proof);
+RequestContext *request_free(RequestContext *request) {
+        if (!request)
+                return NULL;
+        LIST_REMOVE(request, entry);
+        query_free(request->query);
+        waiter_free(request->waiter);
+        absence_free(request->absence);
+        sd_event_source_disable_unref(request->reply_timer);
+        sd_event_source_disable_unref(request->retry_timer);
+        policy_unref(request->initial_policy);
+        free(request);
+        return NULL;
 }
 
-void request_record_denial(const RequestContext *e, const char *reason) {
+void request_record(const RequestContext *request, AuditKind kind, const char *decision, const char *reason,
+        const char *result, const char *proof) {
+        fence_request_audit(
+                request->dispatcher->audit, &request->fence, kind, decision, reason, result, proof);
+}
+
+void request_record_denial(const RequestContext *request, const char *reason) {
+        static const char outdated[] =
+                ". But the files have changed since they were loaded; run systemctl reload fence-virt-exec";
         char text[sizeof((Reason){}.text) + 128];
 
-        (void) snprintf(text, sizeof(text), "%s%s", reason,
-                e->all->rules.outdated
-                        ? ". But the files have changed since they were loaded; run systemctl "
-                          "reload fence-virt-exec"
-                        : "");
-        request_record(e, AUDIT_DENIED, "deny", text, "denied", NULL);
+        (void) snprintf(
+                text, sizeof(text), "%s%s", reason, request->dispatcher->rules.outdated ? outdated : "");
+        request_record(request, AUDIT_DENIED, "deny", text, "denied", NULL);
 }
 
-RequestContext *request_cancel(RequestContext *e, const char *reason) {
-        if (!e->later)
-                request_record(e, AUDIT_CANCELLED, NULL, reason, "cancelled", NULL);
-        return request_free(e);
+RequestContext *request_cancel(RequestContext *request, const char *reason) {
+        if (!request->reply_timer)
+                request_record(request, AUDIT_CANCELLED, NULL, reason, "cancelled", NULL);
+        return request_free(request);
 }
 
 /* For a forwarded request, the host that was asked has the last word. */
-static bool has_fenced(const RequestContext *e, const RequestResult *result) {
-        if (result->reply != REPLY_SUCCESS || !result->event || e->is_repeated ||
-                e->where != &e->all->backends)
+static bool has_fenced(const RequestContext *request, const RequestResult *result) {
+        if (result->reply != REPLY_SUCCESS || !result->event || request->is_repeated ||
+                request->is_forwarded)
                 return false;
         return outcome_is_termination((WorkerResult) result->event->result) ||
-               (e->request.action == ACTION_REBOOT && result->event->result == WORKER_ALREADY_FENCED);
+               (request->fence.action == ACTION_REBOOT && result->event->result == WORKER_ALREADY_FENCED);
 }
 
 /* Only replies to power operations are cached. Any other reply is stale at once. */
-void request_reply_with(RequestContext *e, RequestResult *result) {
-        if (has_fenced(e, result))
-                completed_request_write(e->all->completed_requests, &e->request, result->event, true);
-        result->request = &e->request;
-        bool delivered = e->done(result, e->userdata);
+void request_reply_with(RequestContext *request, RequestResult *result) {
+        Dispatcher *dispatcher = request->dispatcher;
 
-        if (e->allowed && action_changes_power((Action) e->request.action))
-                reply_cache_add(&e->all->reply_cache, &e->request, result->reply, delivered,
-                        event_now(e->all->event));
-        request_free(e);
+        if (has_fenced(request, result))
+                completed_request_write(
+                        dispatcher->completed_requests, &request->fence, result->event, true);
+        result->request = &request->fence;
+        bool delivered = request->done(result, request->userdata);
+
+        if (request->allowed && action_changes_power((Action) request->fence.action))
+                reply_cache_add(&dispatcher->reply_cache, &request->fence, result->reply, delivered,
+                        event_now(dispatcher->event));
+        request_free(request);
 }
 
-void request_reply(RequestContext *e, Reply reply) {
-        request_reply_with(e, &(RequestResult){ .reply = reply });
+void request_reply(RequestContext *request, Reply reply) {
+        request_reply_with(request, &(RequestResult){ .reply = reply });
 }
 
-static int on_later(sd_event_source *s, uint64_t usec, void *userdata) {
-        RequestContext *e = userdata;
+static int on_reply_timer(sd_event_source *s, uint64_t usec, void *userdata) {
+        RequestContext *request = userdata;
 
-        request_reply(e, e->reply);
+        request_reply(request, request->reply);
         return 0;
 }
 
-int request_reply_at(RequestContext *e, Reply reply, uint64_t usec) {
-        e->reply = reply;
-        return sd_event_add_time(e->all->event, &e->later, CLOCK_MONOTONIC, usec, 1, on_later, e);
+int request_reply_at(RequestContext *request, Reply reply, uint64_t usec) {
+        request->reply = reply;
+        return sd_event_add_time(request->dispatcher->event, &request->reply_timer, CLOCK_MONOTONIC, usec, 1,
+                on_reply_timer, request);
 }
 
-void request_fail(RequestContext *e, const char *reason, const char *result) {
-        request_record(e, AUDIT_FAILED, "allow", reason, result, NULL);
-        request_reply_with(e, &(RequestResult){ .reply = REPLY_FAILURE, .reason = reason });
+void request_fail(RequestContext *request, const char *reason, const char *result) {
+        request_record(request, AUDIT_FAILED, "allow", reason, result, NULL);
+        request_reply_with(request, &(RequestResult){ .reply = REPLY_FAILURE, .reason = reason });
 }
 
 /* No instance of the domain is left, or none was running. */
-void request_reply_off(RequestContext *e) {
+void request_reply_off(RequestContext *request) {
         static const WorkerEvent off = { .result = WORKER_ALREADY_OFF,
                 .power = POWER_OFF,
                 .proof = "absence",
                 .message = "It runs on no host of the cluster" };
-        const WorkerEvent *event = e->killed.result ? &e->killed : &off;
+        const WorkerEvent *event = request->termination.result ? &request->termination : &off;
 
-        if (e->request.action == ACTION_STATUS) {
-                request_record(e, AUDIT_DONE, "allow", off.message, "status-off", off.proof);
-                request_reply(e, REPLY_OFF);
+        if (request->fence.action == ACTION_STATUS) {
+                request_record(request, AUDIT_DONE, "allow", off.message, "status-off", off.proof);
+                request_reply(request, REPLY_OFF);
                 return;
         }
         if (event == &off)
-                outcome_record(e->all->audit, &e->request, event);
-        request_reply_with(e, &(RequestResult){ .reply = REPLY_SUCCESS, .event = event });
+                outcome_record(request->dispatcher->audit, &request->fence, event);
+        request_reply_with(request, &(RequestResult){ .reply = REPLY_SUCCESS, .event = event });
 }
 
-void request_reply_status(RequestContext *e, const QueryResult *result, const char *allowed_by) {
-        Outcome o = outcome_of_status(result->lookups[e->decision.index].power);
+void request_reply_status(RequestContext *request, const QueryResult *result, const char *allowed_by) {
+        Outcome outcome = outcome_of_status(result->lookups[request->decision.index].power);
 
-        request_record(e, o.kind, "allow", o.kind == AUDIT_FAILED ? result->last_error : allowed_by,
-                o.result, NULL);
-        request_reply(e, o.reply);
+        request_record(request, outcome.kind, "allow",
+                outcome.kind == AUDIT_FAILED ? result->last_error : allowed_by, outcome.result, NULL);
+        request_reply(request, outcome.reply);
 }
 
-void request_reply_not_found(RequestContext *e, const CachedLocation *known, const char *hint) {
+void request_reply_not_found(RequestContext *request, const CachedLocation *known, const char *hint) {
         static const WorkerEvent event = { .result = WORKER_NOT_FOUND };
-        const char *reason = known && inventory_is_undefined(&e->all->inventory, &known->domain)
+        const char *reason = known && inventory_is_undefined(&request->dispatcher->inventory, &known->domain)
                                      ? "no host has this domain any more: it was undefined or renamed"
                                      : resolve_outcome_reason(RESOLVE_NOT_FOUND);
 
         /* With peers, another host may have it a moment later. */
-        if (e->request.action == ACTION_STATUS && e->all->rules.settings->status_unknown_is_off &&
-                !e->decision.has_peers) {
-                request_record(
-                        e, AUDIT_DONE, "allow", "no such domain; UnknownIsOff=yes", "status-off", NULL);
-                request_reply(e, REPLY_OFF);
+        if (request->fence.action == ACTION_STATUS &&
+                request->dispatcher->rules.settings->status_unknown_is_off && !request->decision.has_peers) {
+                request_record(request, AUDIT_DONE, "allow", "no such domain; UnknownIsOff=yes",
+                        "status-off", NULL);
+                request_reply(request, REPLY_OFF);
                 return;
         }
         /* A remote backend may only be hiding it, and says how to correct that. */
         char hinted[2 * WORKER_MESSAGE_SIZE];
-        if (hint[0] && backend_kind_is_remote(e->all->rules.settings->backend)) {
+        if (hint[0] && backend_kind_is_remote(request->dispatcher->rules.settings->backend)) {
                 (void) snprintf(hinted, sizeof(hinted), "%s. %.255s", reason, hint);
                 reason = hinted;
         }
-        request_record(e, AUDIT_FAILED, "allow", reason, "not-found", NULL);
-        request_reply_with(e, &(RequestResult){ .reply = REPLY_FAILURE, .reason = reason, .event = &event });
+        request_record(request, AUDIT_FAILED, "allow", reason, "not-found", NULL);
+        request_reply_with(
+                request, &(RequestResult){ .reply = REPLY_FAILURE, .reason = reason, .event = &event });
 }
 
-void request_fail_unreachable(RequestContext *e, const QueryResult *result) {
-        const Backend *b = result->backends[e->decision.index];
+void request_fail_unreachable(RequestContext *request, const QueryResult *result) {
+        const Backend *backend = result->backends[request->decision.index];
         QueryResult named = { .outcome = RESOLVE_UNREACHABLE, .last_error = result->last_error };
         char last_error[QUERY_ERROR_SIZE], sentence[QUERY_SENTENCE_SIZE], reason[2 * QUERY_SENTENCE_SIZE];
 
         /* The query reports the last failure, which may be that of another host. */
-        if (b->remedy[0] && strncmp(named.last_error, b->address, strlen(b->address)) != 0) {
-                (void) snprintf(last_error, sizeof(last_error), "%.250s: %s", b->address,
-                        b->last_error[0] ? b->last_error : "does not answer");
+        if (backend->remedy[0] && !starts_with(named.last_error, backend->address)) {
+                (void) snprintf(last_error, sizeof(last_error), "%.250s: %s", backend->address,
+                        backend->last_error[0] ? backend->last_error : "does not answer");
                 named.last_error = last_error;
         }
         query_describe(&named, sentence);
         (void) snprintf(reason, sizeof(reason), "%s%s%s%s",
-                e->decision.killed ? "Killed, but a duplicate may be running: " : "", sentence,
-                b->remedy[0] ? ". " : "", b->remedy);
-        request_fail(e, reason, e->decision.killed ? "failed" : "unreachable");
+                request->decision.killed ? "Killed, but a duplicate may be running: " : "", sentence,
+                backend->remedy[0] ? ". " : "", backend->remedy);
+        request_fail(request, reason, request->decision.killed ? "failed" : "unreachable");
 }
 
-void request_deny_in_time(RequestContext *e, const char *reason) {
-        uint64_t passed = event_now(e->all->event) - e->began_usec;
+void request_deny_delayed(RequestContext *request, const char *reason) {
+        uint64_t passed = event_now(request->dispatcher->event) - request->start_usec;
+        uint64_t delay = (passed / REQUEST_GRID_USEC + 1) * REQUEST_GRID_USEC;
 
-        request_record_denial(e, reason);
-        if (request_reply_at(e, REPLY_DENIED,
-                    e->began_usec + (passed / REQUEST_GRID_USEC + 1) * REQUEST_GRID_USEC) < 0)
-                request_reply(e, REPLY_DENIED);
+        request_record_denial(request, reason);
+        if (request_reply_at(request, REPLY_DENIED, request->start_usec + delay) < 0)
+                request_reply(request, REPLY_DENIED);
 }
 
-void request_on_listed(const QueryResult *result, void *userdata) {
-        RequestContext *e = userdata;
+void request_reply_list(const QueryResult *result, void *userdata) {
+        RequestContext *request = userdata;
         QueryResult list = *result;
         _cleanup_free_ WorkerRecord *completed = NULL;
         _cleanup_free_ Record *records = NULL;
         char reason[QUERY_SENTENCE_SIZE];
         size_t n = 0;
 
-        e->query = NULL;
+        request->query = NULL;
         if (result->n_answered == 0) {
-                request_fail(e, result->last_error, "unreachable");
+                request_fail(request, result->last_error, "unreachable");
                 return;
         }
 
-        completed = inventory_complete(&e->all->inventory, &list);
-        if (list_build(list.records, list.n_records, e->then, e->all->rules.policy, &e->request.requester,
-                    &records, &n) < 0) {
-                request_fail(e, "failed to build the domain list", "failed");
+        completed = inventory_complete(&request->dispatcher->inventory, &list);
+        if (list_build(list.records, list.n_records, request->initial_policy,
+                    request->dispatcher->rules.policy, &request->fence.requester, &records, &n) < 0) {
+                request_fail(request, "failed to build the domain list", "failed");
                 return;
         }
         (void) snprintf(reason, sizeof(reason), "%zu of %zu domains are shown%s%s", n,
                 list_count(result->records, result->n_records),
                 result->last_error[0] ? "; incomplete: " : "", result->last_error);
-        request_record(e, AUDIT_DONE, "allow", reason, "listed", NULL);
-        request_reply_with(e, &(RequestResult){ .reply = REPLY_LIST, .records = records, .n_records = n });
+        request_record(request, AUDIT_DONE, "allow", reason, "listed", NULL);
+        request_reply_with(
+                request, &(RequestResult){ .reply = REPLY_LIST, .records = records, .n_records = n });
+}
+
+typedef struct FenceScope {
+        PolicyScope off, reboot;
+} FenceScope;
+
+static FenceScope fence_scope_of(const RequestContext *request) {
+        const Policy *policy = request->dispatcher->rules.policy;
+        FenceScope scope;
+
+        policy_scope(policy, &request->fence.requester, ACTION_OFF, &scope.off);
+        policy_scope(policy, &request->fence.requester, ACTION_REBOOT, &scope.reboot);
+        return scope;
+}
+
+static bool may_fence(const FenceScope *scope, const PolicyDomain *domain) {
+        return policy_scope_check(&scope->off, domain) == VERDICT_ALLOW ||
+               policy_scope_check(&scope->reboot, domain) == VERDICT_ALLOW;
+}
+
+static void monitor_succeed(RequestContext *request) {
+        request_record(request, AUDIT_DONE, "allow", "every hypervisor answers", "ok", NULL);
+        request_reply(request, REPLY_SUCCESS);
+}
+
+/* Avoids a list in the usual cases. The requester's own domain counts, because its only peer may be a transient domain
+ * that it has just fenced. */
+static bool monitor_knows_target(const RequestContext *request) {
+        const Requester *self = &request->fence.requester;
+        const Inventory *inventory = &request->dispatcher->inventory;
+        const FenceScope scope = fence_scope_of(request);
+
+        if (self->uuid[0] && !backend_kind_is_remote(request->dispatcher->rules.settings->backend) &&
+                may_fence(&scope, &(PolicyDomain){ self->name, self->uuid, self->labels }))
+                return true;
+        for (size_t i = 0; i < inventory->n; i++) {
+                const KnownDomain *domain = &inventory->list[i];
+
+                if (domain->flags & DOMAIN_PRESENT &&
+                        may_fence(&scope, &(PolicyDomain){ domain->name, domain->uuid, domain->labels }))
+                        return true;
+        }
+        return false;
+}
+
+static void on_monitor_listed(const QueryResult *result, void *userdata) {
+        RequestContext *request = userdata;
+        const FenceScope scope = fence_scope_of(request);
+        bool found = result->n_answered < result->n_asked; /* they may be on a host that is down */
+        char reason[2 * WORKER_MESSAGE_SIZE];
+
+        request->query = NULL;
+        for (size_t i = 0; i < result->n_records && !found; i++) {
+                const WorkerRecord *record = &result->records[i];
+
+                found = record->state != WORKER_STATE_LABELS &&
+                        may_fence(&scope, &(PolicyDomain){ record->name, record->uuid,
+                                                  list_labels_of(result->records, result->n_records, i) });
+        }
+        if (found) {
+                monitor_succeed(request);
+                return;
+        }
+        (void) snprintf(reason, sizeof(reason),
+                "none of the domains that the requester may fence exists. %s",
+                result->last_error[0] ? result->last_error : "For the cause, run: fence-virtctl");
+        request_fail(request, reason, "not-found");
+}
+
+/* Pacemaker stops a device whose monitor fails, so it fails only if a local backend does not answer, or if all backends have answered and
+ * none has a domain that the requester may fence. */
+void request_reply_monitor(const QueryResult *result, void *userdata) {
+        RequestContext *request = userdata;
+        uint64_t now = event_now(request->dispatcher->event),
+                 half = request->fence.deadline_usec > now ? (request->fence.deadline_usec - now) / 2 : 0;
+        const TaskRequest list = { .kind = WORKER_JOB_LIST,
+                .labels = policy_uses_labels(request->dispatcher->rules.policy),
+                .deadline_usec = now + (half < MONITOR_LIST_MAX_USEC ? half : MONITOR_LIST_MAX_USEC) };
+
+        request->query = NULL;
+        if (result->n_answered < result->n_asked)
+                request_fail(request, result->last_error, "unreachable");
+        else if (monitor_knows_target(request) ||
+                 query_new(request->backends, &list, false, on_monitor_listed, request, &request->query) < 0)
+                monitor_succeed(request);
 }

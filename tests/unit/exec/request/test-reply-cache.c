@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "backends/backend.h"
-#include "request/reply-cache.h"
+#include "request/pipeline.h"
 
 static const FenceRequest one = { .idempotency_key = { 1 } }, other = { .idempotency_key = { 2 } };
 
