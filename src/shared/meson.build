@@ -28,7 +28,7 @@ if not want_host
 endif
 
 policy_dep = declare_dependency(dependencies: audit_dep, link_with: static_library('policy',
-        'policy/declaration.c', 'policy/fence-limit.c', 'policy/limits.c', 'policy/policy-file.c',
+        'policy/declaration.c', 'policy/limits.c', 'policy/policy-file.c',
         'policy/policy.c', 'policy/requester.c', 'policy/settings.c', dependencies: audit_dep))
 
 xml_dep = declare_dependency(dependencies: libxml2, link_with: static_library('xml', 'basic/xml.c', 'virt/labels-xml.c',

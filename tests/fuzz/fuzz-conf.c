@@ -66,7 +66,8 @@ static void check_quoting(const char *word) {
 
         check(*word && !quoted == (strchr(word, '\t') != NULL));
         if (quoted)
-                check(conf_list_split(quoted, &l) == 0 && l.n == 1 && strcmp(l.words[0], word) == 0);
+                check(conf_parse_list(quoted, &l, &(const char *){ NULL }) >= 0 && l.n == 1 &&
+                        strcmp(l.words[0], word) == 0);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {

@@ -10,11 +10,13 @@
 #include <sys/time.h>
 #include <sys/un.h>
 
+#define JOURNAL_SOCKET_PATH "/run/systemd/journal/socket"
+
 enum {
         MESSAGE_MAX = 1024 + AUDIT_REASON_MAX,
         NAME_MAX_SIZE = 32, /* of "FENCE_DURATION_USEC=" and the like */
-        FIELDS_MAX = 32,
         REASON_SIZE = 96,
+        SEND_BUFFER = 8 * 1024 * 1024, /* for bursts; the kernel may cap it */
 };
 
 /* Rate limit state for one reason. */
@@ -35,10 +37,10 @@ struct Audit {
 
 /* A record under construction. */
 typedef struct JournalFields {
-        struct iovec iov[FIELDS_MAX];
+        struct iovec iov[JOURNAL_FIELDS_MAX];
         int n;
         size_t used;
-        char text[FIELDS_MAX * (NAME_MAX_SIZE + AUDIT_VALUE_MAX) + AUDIT_REASON_MAX + MESSAGE_MAX];
+        char text[JOURNAL_FIELDS_MAX * (NAME_MAX_SIZE + AUDIT_VALUE_MAX) + AUDIT_REASON_MAX + MESSAGE_MAX];
 } JournalFields;
 
 static const struct {
@@ -138,7 +140,8 @@ static void append_part(char *s, const char **separator, const char *label, cons
 }
 
 /* "192.168.122.11 (key default, tcp) off web2: off-proven in 0.31 s" */
-static void compose(const AuditRecord *r, uint64_t suppressed, uint64_t lost, char ret[static MESSAGE_MAX]) {
+static void compose_message(
+        const AuditRecord *r, uint64_t suppressed, uint64_t lost, char ret[static MESSAGE_MAX]) {
         bool known = is_given(r->source_uuid), executed = r->kind == AUDIT_DONE || r->kind == AUDIT_FAILED;
         const char *separator = "";
 
@@ -183,7 +186,7 @@ static void compose_host_power(const AuditRecord *r, char ret[static MESSAGE_MAX
                 append(ret, MESSAGE_MAX, ", for a test by the operator");
 }
 
-static void fill(const AuditRecord *r, uint64_t suppressed, uint64_t lost, JournalFields *f) {
+static void fill_fields(const AuditRecord *r, uint64_t suppressed, uint64_t lost, JournalFields *f) {
         char message[MESSAGE_MAX], priority[2] = "";
         Action action;
         bool power = is_given(r->action) && action_from_string(r->action, &action) == 0 &&
@@ -192,7 +195,7 @@ static void fill(const AuditRecord *r, uint64_t suppressed, uint64_t lost, Journ
         if (r->kind == AUDIT_HOST_POWER)
                 compose_host_power(r, message);
         else
-                compose(r, suppressed, lost, message);
+                compose_message(r, suppressed, lost, message);
         priority[0] =
                 (char) ('0' + (power ? kinds[r->kind].priority_of_power_change : kinds[r->kind].priority));
         f->n = 0;
@@ -247,7 +250,7 @@ static ReasonLimit *limit_of(Audit *a, const char *reason, uint64_t now_usec) {
         return unused;
 }
 
-static bool admit(ReasonLimit *l, uint64_t now_usec) {
+static bool limit_admit(ReasonLimit *l, uint64_t now_usec) {
         if (now_usec - l->since_usec >= AUDIT_INTERVAL_USEC) {
                 l->since_usec = now_usec;
                 l->n = 0;
@@ -260,18 +263,19 @@ static bool admit(ReasonLimit *l, uint64_t now_usec) {
         return true;
 }
 
-void audit_write(Audit *a, const AuditRecord *r, uint64_t now_usec) {
-        ReasonLimit *limit =
-                r->kind == AUDIT_REFUSED || r->unproven ? limit_of(a, r->reason, now_usec) : NULL;
+void audit_write(Audit *a, const AuditRecord *record, uint64_t now_usec) {
+        ReasonLimit *limit = record->kind == AUDIT_REFUSED || record->unproven
+                                     ? limit_of(a, record->reason, now_usec)
+                                     : NULL;
         JournalFields f;
 
-        if (limit && !admit(limit, now_usec))
+        if (limit && !limit_admit(limit, now_usec))
                 return;
-        fill(r, limit ? limit->suppressed : 0, a->lost, &f);
-        int k = a->sink(f.iov, f.n, a->userdata);
-        if (k < 0) {
+        fill_fields(record, limit ? limit->suppressed : 0, a->lost, &f);
+        int r = a->sink(f.iov, f.n, a->userdata);
+        if (r < 0) {
                 if (a->lost++ == 0)
-                        log_warning_errno(k,
+                        log_warning_errno(r,
                                 "Cannot write an audit record: %m; the next record will count the lost ones");
                 return;
         }
@@ -279,8 +283,6 @@ void audit_write(Audit *a, const AuditRecord *r, uint64_t now_usec) {
         if (limit)
                 limit->suppressed = 0;
 }
-
-enum { SEND_BUFFER = 8 * 1024 * 1024 }; /* for bursts; the kernel may cap it */
 
 struct Journal {
         int fd;

@@ -5,7 +5,6 @@
  * a MESSAGE_ID, whose text in the catalog tells the operator what to do. */
 
 #include "action.h"
-#include "base.h"
 
 #include <sys/uio.h>
 
@@ -82,8 +81,6 @@ void audit_write(Audit *a, const AuditRecord *r, uint64_t now_usec);
 /* Sends records to journald (https://systemd.io/JOURNAL_NATIVE_PROTOCOL). sd_journal_sendv() would block while journald
  * hangs, and so delay fencing. */
 typedef struct Journal Journal;
-
-#define JOURNAL_SOCKET_PATH "/run/systemd/journal/socket"
 
 int journal_new(const char *socket_path, Journal **ret);
 Journal *journal_free(Journal *j);

@@ -2,40 +2,38 @@
 
 #include "fence-request.h"
 
-#include <string.h>
-
 const char *requester_uuid(const Requester *r) {
         return r->likely_uuid[0] ? r->likely_uuid : r->uuid;
 }
 
-void fence_request_audit(Audit *a, const FenceRequest *f, AuditKind kind, const char *decision,
+void fence_request_audit(Audit *audit, const FenceRequest *request, AuditKind kind, const char *decision,
         const char *reason, const char *result, const char *proof) {
-        const Requester *q = &f->requester;
+        const Requester *requester = &request->requester;
         uint64_t now = now_boottime();
-        AuditRecord r = {
+        AuditRecord record = {
                 .kind = kind,
-                .listener = q->transport,
-                .source = q->source,
-                .source_uuid = requester_uuid(q),
-                .source_port = q->port,
-                .source_filter = q->filter,
-                .key = q->key,
-                .key_file = q->key_file,
-                .protocol = q->protocol,
-                .action = action_to_string((Action) f->action),
-                .target = f->name[0] ? f->name : f->target,
-                .target_uuid = f->uuid,
+                .listener = requester->transport,
+                .source = requester->source,
+                .source_uuid = requester_uuid(requester),
+                .source_port = requester->port,
+                .source_filter = requester->filter,
+                .key = requester->key,
+                .key_file = requester->key_file,
+                .protocol = requester->protocol,
+                .action = action_to_string((Action) request->action),
+                .target = request->name[0] ? request->name : request->target,
+                .target_uuid = request->uuid,
                 .decision = decision,
                 .reason = reason,
                 .result = result,
-                .backend = f->backend,
+                .backend = request->backend,
                 .proof = proof,
-                .unproven = kind == AUDIT_CANCELLED && f->deadline_usec == 0,
-                .duration_usec = now - f->received_usec,
+                .unproven = kind == AUDIT_CANCELLED && request->deadline_usec == 0,
+                .duration_usec = now - request->received_usec,
         };
 
-        memcpy(r.request_id, f->id, sizeof(r.request_id));
-        audit_write(a, &r, now);
+        memcpy(record.request_id, request->id, sizeof(record.request_id));
+        audit_write(audit, &record, now);
 }
 
 bool fence_request_repeats(const FenceRequest *request, const uint8_t key[static 16], uint64_t dead_usec) {

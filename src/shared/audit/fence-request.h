@@ -7,7 +7,6 @@
 
 #include "action.h"
 #include "audit.h"
-#include "base.h"
 #include "wire.h"
 
 enum { DOMAIN_NAME_SIZE = 256, DOMAIN_UUID_SIZE = 37, DOMAIN_LABELS_SIZE = 128 };

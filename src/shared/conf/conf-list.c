@@ -168,27 +168,19 @@ void conf_words_truncate(ConfWords *words, size_t n) {
                 free(TAKE(words->list, NULL));
 }
 
-static int split(ConfListReader *r, ConfList *l) {
-        _cleanup_free_ char *word = malloc(strlen(r->next) + 1);
-        int k = word ? 0 : -ENOMEM;
-
-        while (k >= 0 && conf_list_next(r, word))
-                k = conf_list_add(l, word);
-        return k;
-}
-
-int conf_list_split(const char *value, ConfList *l) {
-        return split(&(ConfListReader){ .next = value }, l);
-}
-
 int conf_parse_list(const char *value, void *target, const char **reason) {
-        ConfListReader r = { .next = value };
+        _cleanup_free_ char *word = strdup(value);
+        ConfListReader reader = { .next = value };
 
+        if (!word)
+                return -ENOMEM;
         if (!*value)
                 conf_list_done(target);
-        int k = split(&r, target);
-        *reason = r.doubt;
-        return k >= 0 && r.doubt ? CONF_WARNING : k;
+        while (conf_list_next(&reader, word))
+                if (conf_list_add(target, word) < 0)
+                        return -ENOMEM;
+        *reason = reader.doubt;
+        return reader.doubt ? CONF_WARNING : 0;
 }
 
 static bool is_quote(const char *s) {

@@ -37,9 +37,6 @@ int conf_list_add(ConfList *l, const char *word);
 void conf_list_truncate(ConfList *l, size_t n);
 void conf_list_done(ConfList *l);
 
-/* Appends the words of a value. Returns 0 or -ENOMEM. */
-int conf_list_split(const char *value, ConfList *l);
-
 /* A ConfParser that appends to a ConfList, and warns of ambiguous text. An empty value resets the list. */
 int conf_parse_list(const char *value, void *target /* ConfList */, const char **reason);
 

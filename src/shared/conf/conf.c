@@ -139,7 +139,7 @@ static int parse_section(Parser *p, char *line) {
 /* Whatever precedes a '=' may be part of a password, as in "Password: c2VjcmV0==". */
 static int refuse_key(const Parser *p, const char *key) {
         char names[NAMES_SHOWN];
-        Suggestion g = {};
+        Suggestion suggestion = {};
 
         if (!p->section)
                 return conf_refuse(p->error, p->path, p->line,
@@ -151,11 +151,11 @@ static int refuse_key(const Parser *p, const char *key) {
                         "unknown key %.*s= in section [%s]; allowed here: %s", NAME_SHOWN, key, p->section,
                         known_names(p, p->section, names));
         for (size_t i = 0; i < p->n_items; i++)
-                suggestion_consider(&g, key, p->items[i].key);
+                suggestion_consider(&suggestion, key, p->items[i].key);
         return conf_refuse(p->error, p->path, p->line,
                 "unknown key in section [%s] (not shown: the line may hold a password)%s%s%s allowed here: %s",
-                p->section, g.name[0] ? "; did you mean " : "", g.name, g.name[0] ? "=?" : ";",
-                known_names(p, p->section, names));
+                p->section, suggestion.name[0] ? "; did you mean " : "", suggestion.name,
+                suggestion.name[0] ? "=?" : ";", known_names(p, p->section, names));
 }
 
 static int refuse_value(const Parser *p, const ConfItem *item, char *value, const char *reason) {
@@ -172,7 +172,7 @@ static int refuse_value(const Parser *p, const ConfItem *item, char *value, cons
                 reason ? reason : "this value is not allowed");
 }
 
-static void warn(Parser *p, const ConfItem *item, const char *reason) {
+static void warn_about_item(Parser *p, const ConfItem *item, const char *reason) {
         if (reason && p->n_warnings++ < WARNINGS_MAX)
                 log_warning("%s:%u: %s=: %s.", p->path, p->line, item->key, reason);
 }
@@ -209,7 +209,7 @@ static int parse_value(Parser *p, const ConfItem *item, char *value) {
         if (!(item->flags & CONF_LIST))
                 join_with_spaces(value);
         if (item->flags & CONF_SCALAR)
-                warn(p, item, conf_scalar_clean(value));
+                warn_about_item(p, item, conf_scalar_clean(value));
         if (item->flags & CONF_LOCATED)
                 *(ConfOrigin *) target = origin_of(p, value);
         int r = item->parse(value, target, &reason);
@@ -218,7 +218,7 @@ static int parse_value(Parser *p, const ConfItem *item, char *value) {
         if (r < 0)
                 return r == -ENOMEM ? r : refuse_value(p, item, value, reason);
         if (r == CONF_WARNING)
-                warn(p, item, reason);
+                warn_about_item(p, item, reason);
         if (r == CONF_OBJECTION && !p->objected) {
                 (void) refuse_value(p, item, value, reason);
                 p->objected = true;

@@ -32,15 +32,15 @@ uint32_t node_id_parse(const char *text) {
         return errno != 0 || *end || id < 0 || id > UINT32_MAX ? 0 : (uint32_t) id;
 }
 
-uint32_t nodes_find(const Nodes *all, const char *text) {
-        for (size_t i = 0; i < all->n; i++)
-                if (strncmp(all->list[i].name, text, NODE_NAME_SIZE - 1) == 0)
-                        return all->list[i].id;
-        for (size_t i = 0; *text && i < all->n; i++)
+uint32_t nodes_find(const Nodes *nodes, const char *text) {
+        for (size_t i = 0; i < nodes->n; i++)
+                if (strncmp(nodes->list[i].name, text, NODE_NAME_SIZE - 1) == 0)
+                        return nodes->list[i].id;
+        for (size_t i = 0; *text && i < nodes->n; i++)
                 for (size_t k = 0; k < NODE_LINKS_MAX; k++)
-                        if (strcasecmp(all->list[i].addresses[k], text) == 0 ||
-                                all->list[i].id == node_id_parse(text))
-                                return all->list[i].id;
+                        if (strcasecmp(nodes->list[i].addresses[k], text) == 0 ||
+                                nodes->list[i].id == node_id_parse(text))
+                                return nodes->list[i].id;
         return 0;
 }
 
@@ -62,25 +62,25 @@ static char *strip(char *s, const char *trailing) {
 
 static const char *end_node(CorosyncParser *p) {
         Node *n = &p->node;
-        Nodes *all = p->nodes;
+        Nodes *nodes = p->nodes;
         struct in_addr address;
 
-        if (all->n == ELEMENTSOF(all->list))
+        if (nodes->n == ELEMENTSOF(nodes->list))
                 return "there are more than 32 nodes";
         /* With the udp and udpu transports, the node ID defaults to the IPv4 address. */
-        p->derived[all->n] = n->id == 0 && inet_pton(AF_INET, n->addresses[0], &address) > 0;
-        if (p->derived[all->n])
+        p->derived[nodes->n] = n->id == 0 && inet_pton(AF_INET, n->addresses[0], &address) > 0;
+        if (p->derived[nodes->n])
                 n->id = ntohl(address.s_addr);
         if (n->id == 0)
                 return "this node has no nodeid; give it one";
-        for (size_t i = 0; i < all->n; i++)
-                if (all->list[i].id == n->id)
+        for (size_t i = 0; i < nodes->n; i++)
+                if (nodes->list[i].id == n->id)
                         return "another node has the same nodeid";
         for (size_t i = 0; i < NODE_LINKS_MAX && !n->name[0]; i++)
                 memcpy(n->name, n->addresses[i], sizeof(n->name));
         if (!n->name[0])
                 (void) snprintf(n->name, sizeof(n->name), "node %u", n->id);
-        all->list[all->n++] = TAKE(*n, (Node){});
+        nodes->list[nodes->n++] = TAKE(*n, (Node){});
         return NULL;
 }
 

@@ -4,8 +4,6 @@
 #include "conf-list.h"
 #include "utf8.h"
 
-#include <string.h>
-
 /* The keywords are stored, and sent to peers. */
 static const struct {
         const char *keyword, *explanation;

@@ -92,7 +92,7 @@ int secret_file_load(const SecretFile *f, const char *directory, void *ret, Conf
         return 0;
 }
 
-static int become(const char *user, const char *path, ConfError *ret_error) {
+static int become_user(const char *user, const char *path, ConfError *ret_error) {
         const struct passwd *p = getpwnam(user);
 
         if (p && initgroups(p->pw_name, p->pw_gid) >= 0 && setgid(p->pw_gid) >= 0 && setuid(p->pw_uid) >= 0)
@@ -114,7 +114,7 @@ int secret_file_check(const SecretFile *f, const char *directory, void *scratch)
         int r = f->read(&(SecretSource){ directory, path, path, true }, scratch, &e);
         bool filled = r >= 0;
         if (r == 0 && geteuid() == 0)
-                r = become(f->user, path, &e);
+                r = become_user(f->user, path, &e);
         if (r == 0)
                 r = f->verify(scratch, &e);
         if (r == -ENOMEM)

@@ -4,7 +4,6 @@
 
 #include <ctype.h>
 #include <limits.h>
-#include <string.h>
 
 static unsigned min3(unsigned a, unsigned b, unsigned c) {
         unsigned d = a < b ? a : b;
@@ -12,7 +11,7 @@ static unsigned min3(unsigned a, unsigned b, unsigned c) {
         return d < c ? d : c;
 }
 
-static bool same(char a, char b) {
+static bool same_letter(char a, char b) {
         return tolower((unsigned char) a) == tolower((unsigned char) b);
 }
 
@@ -25,8 +24,10 @@ static unsigned distance(const char *a, size_t n_a, const char *b, size_t n_b) {
         for (unsigned i = 1; i <= n_a; i++) {
                 row[0] = i;
                 for (size_t j = 1; j <= n_b; j++) {
-                        row[j] = min3(last[j] + 1, row[j - 1] + 1, last[j - 1] + !same(a[i - 1], b[j - 1]));
-                        if (i > 1 && j > 1 && same(a[i - 1], b[j - 2]) && same(a[i - 2], b[j - 1]))
+                        row[j] = min3(
+                                last[j] + 1, row[j - 1] + 1, last[j - 1] + !same_letter(a[i - 1], b[j - 1]));
+                        if (i > 1 && j > 1 && same_letter(a[i - 1], b[j - 2]) &&
+                                same_letter(a[i - 2], b[j - 1]))
                                 row[j] = min3(row[j], before[j - 2] + 1, row[j]);
                 }
                 unsigned *free_row = before;
@@ -43,12 +44,12 @@ unsigned suggestion_distance(const char *a, const char *b) {
         return n_a < SUGGESTION_SIZE && n_b < SUGGESTION_SIZE ? distance(a, n_a, b, n_b) : UINT_MAX;
 }
 
-void suggestion_consider(Suggestion *g, const char *written, const char *name) {
+void suggestion_consider(Suggestion *suggestion, const char *written, const char *name) {
         size_t n_written = strlen(written), n_name = strlen(name);
         unsigned d = suggestion_distance(written, name);
 
-        if (d > 1 + n_written / 5 || (g->name[0] && d >= g->distance))
+        if (d > 1 + n_written / 5 || (suggestion->name[0] && d >= suggestion->distance))
                 return;
-        g->distance = d;
-        memcpy(g->name, name, n_name + 1);
+        suggestion->distance = d;
+        memcpy(suggestion->name, name, n_name + 1);
 }

@@ -13,7 +13,7 @@ typedef struct Suggestion {
 } Suggestion;
 
 /* Keeps the name if it is the closest to `written` so far. Start with a zeroed Suggestion. */
-void suggestion_consider(Suggestion *g, const char *written, const char *name);
+void suggestion_consider(Suggestion *suggestion, const char *written, const char *name);
 
 /* The edit distance, or UINT_MAX if a name does not fit SUGGESTION_SIZE. */
 unsigned suggestion_distance(const char *a, const char *b);

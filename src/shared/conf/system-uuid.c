@@ -5,7 +5,6 @@
 #include "wire.h"
 
 #include <ctype.h>
-#include <string.h>
 
 enum { N_BYTES = 16 };
 

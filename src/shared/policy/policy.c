@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "conf-list.h"
 #include "hash.h"
 #include "policy/policy-data.h"
 

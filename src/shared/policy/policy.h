@@ -14,7 +14,6 @@
  * A requester must match one of the Sources=, unless its own domain is verified and is a member. */
 
 #include "action.h"
-#include "base.h"
 #include "conf-list.h"
 #include "labels.h"
 #include "policy/requester.h"

@@ -7,7 +7,6 @@
 #include <linux/vm_sockets.h>
 #include <netinet/in.h>
 #include <stdio.h>
-#include <string.h>
 
 typedef union Address {
         struct sockaddr sa;

@@ -47,7 +47,7 @@ const char *backend_kind_name(BackendKind kind) {
         return backend_names[kind];
 }
 
-int backend_kind_parse(const char *value, void *target, const char **reason) {
+static int parse_backend(const char *value, void *target, const char **reason) {
         for (size_t i = 0; i < ELEMENTSOF(backend_names); i++)
                 if (strcmp(value, backend_names[i]) == 0) {
                         *(BackendKind *) target = (BackendKind) i;
@@ -129,7 +129,8 @@ BackendKind backend_kind_detect(const char *root, bool only_host, const char **r
         return BACKEND_LIBVIRT;
 }
 
-bool backend_kind_fits(BackendKind kind, const char *root) {
+/* rhevm is valid only on RHEV and RHV hosts. */
+static bool backend_kind_fits(BackendKind kind, const char *root) {
         for (size_t i = 0; kind == BACKEND_RHEVM && i < ELEMENTSOF(detection_rules); i++)
                 if (detection_rules[i].backend == kind && rule_matches(&detection_rules[i], root))
                         return true;
@@ -428,7 +429,7 @@ static const ConfItem items[] = {
         { "Tcp", "LocalGuestsOnly", conf_parse_bool, offsetof(Settings, tcp_local_only), CONF_SCALAR },
         { "Compatibility", "UnknownIsOff", conf_parse_bool, offsetof(Settings, status_unknown_is_off),
                 CONF_SCALAR },
-        { "Executor", "Backend", backend_kind_parse, offsetof(Settings, backend), CONF_SCALAR },
+        { "Executor", "Backend", parse_backend, offsetof(Settings, backend), CONF_SCALAR },
         { "Executor", "OperationTimeoutSec", parse_operation_timeout,
                 offsetof(Settings, operation_timeout_usec), CONF_SCALAR },
         { "Executor", "ConnectTimeoutSec", parse_connect_timeout, offsetof(Settings, connect_timeout_usec),

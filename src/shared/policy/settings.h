@@ -3,9 +3,6 @@
 
 /* Parses /etc/fence-virt/fence-virt.conf and fence-virt.conf.d/NAME.conf. See fence-virt.conf(5) for the defaults. */
 
-#include "conf-list.h"
-#include "conf.h"
-#include "policy/fence-limit.h"
 #include "policy/limits.h"
 #include "policy/policy.h"
 #include "wire.h"
@@ -24,9 +21,6 @@ typedef enum BackendKind {
 
 const char *backend_kind_name(BackendKind kind);
 
-/* A ConfParser for a BackendKind. */
-int backend_kind_parse(const char *value, void *target, const char **reason);
-
 /* True if an external system executes all requests, and the local libvirt only identifies requesters. */
 bool backend_kind_is_remote(BackendKind kind);
 /* True if peer hosts execute requests for their own domains. */
@@ -35,9 +29,6 @@ bool backend_kind_has_peers(BackendKind kind);
 /* The first backend that this host is set up for. root: "", or a test's root directory. only_host: no other host runs
  * this host's guests. *ret_why is static. */
 BackendKind backend_kind_detect(const char *root, bool only_host, const char **ret_why);
-
-/* rhevm is valid only on RHEV and RHV hosts. */
-bool backend_kind_fits(BackendKind kind, const char *root);
 
 /* The meson feature that this backend needs and this build lacks, or NULL. */
 const char *backend_kind_missing_feature(BackendKind kind);

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "policy/fence-limit.h"
+#include "policy/limits.h"
 
 #define START (1000 * USEC_PER_SEC)
 
