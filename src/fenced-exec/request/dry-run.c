@@ -30,16 +30,25 @@ static void predict_verdict(const Policy *policy, const LookupResult *found, Dry
                 run->verdict = VERDICT_ALLOW;
 }
 
-static Prediction predict_operation(PowerState power) {
-        return power == POWER_ON         ? PREDICT_STOPS
-               : power == POWER_OFF      ? PREDICT_IS_OFF
-               : power == POWER_NOT_HERE ? PREDICT_UNCONFIRMED
-                                         : PREDICT_STATE_UNKNOWN;
+static Prediction predict_step(const Decision *decision, const Lookup *lookups) {
+        if (decision->step == STEP_FAIL_NOT_FOUND)
+                return PREDICT_NOT_FOUND;
+        if (decision->step == STEP_FAIL_UNREACHABLE)
+                return PREDICT_UNREACHABLE;
+        if (decision->step != STEP_OPERATE)
+                return PREDICT_AMBIGUOUS;
+
+        PowerState power = lookups[decision->index].power;
+        if (decision->discards || power == POWER_ON)
+                return PREDICT_STOPS;
+        if (power == POWER_OFF)
+                return PREDICT_IS_OFF;
+        return power == POWER_NOT_HERE ? PREDICT_UNCONFIRMED : PREDICT_STATE_UNKNOWN;
 }
 
 /* Executes the steps of decision.h on a copy of the lookups. Without may_move there are no retries, and each round
  * either waits for more backends or stops an instance, so the loop ends. */
-static void predict_steps(Located located, bool has_peers, DryRun *run) {
+static void predict_outcome(Located located, bool has_peers, DryRun *run) {
         Decision decision = { .action = ACTION_OFF, .has_peers = has_peers, .deadline_usec = UINT64_MAX };
         Lookup lookups[BACKENDS_MAX];
 
@@ -54,11 +63,7 @@ static void predict_steps(Located located, bool has_peers, DryRun *run) {
                         return;
                 }
                 run->index = decision.index;
-                run->prediction = step == STEP_FAIL_NOT_FOUND     ? PREDICT_NOT_FOUND
-                                  : step == STEP_FAIL_UNREACHABLE ? PREDICT_UNREACHABLE
-                                  : step != STEP_OPERATE          ? PREDICT_AMBIGUOUS
-                                  : decision.discards             ? PREDICT_STOPS
-                                                      : predict_operation(lookups[decision.index].power);
+                run->prediction = predict_step(&decision, lookups);
                 if (run->prediction != PREDICT_STOPS ||
                         decision_operated(&decision, &(WorkerEvent){ .result = WORKER_OFF_PROVEN }, 0) !=
                                 STEP_VERIFY)
@@ -98,6 +103,6 @@ DryRun dry_run(
                         named ? run.domain.uuid : target, lookups, n);
                 located.namesakes = inventory_namesakes(inventory, target, run.domain.uuid);
         }
-        predict_steps(located, has_peers, &run);
+        predict_outcome(located, has_peers, &run);
         return run;
 }
