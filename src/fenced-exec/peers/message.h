@@ -9,7 +9,7 @@
 #include "link-protocol.h"
 #include "peers/clocks.h"
 #include "peers/host-states.h"
-#include "policy/policy-report.h"
+#include "policy/policy.h"
 #include "worker-protocol.h"
 
 enum { MESSAGE_MAC_SIZE = 64 };

@@ -1,45 +1,47 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "audit.h"
-#include "catalog-ids.h"
-#include "journal.h"
 #include "log.h"
 #include "wire.h"
 
 #include <stdarg.h>
 #include <stdio.h>
-#include <string.h>
+#include <sys/socket.h>
+#include <sys/time.h>
+#include <sys/un.h>
+
+#define JOURNAL_SOCKET_PATH "/run/systemd/journal/socket"
 
 enum {
         MESSAGE_MAX = 1024 + AUDIT_REASON_MAX,
         NAME_MAX_SIZE = 32, /* of "FENCE_DURATION_USEC=" and the like */
-        FIELDS_MAX = 32,
         REASON_SIZE = 96,
+        SEND_BUFFER = 8 * 1024 * 1024, /* for bursts; the kernel may cap it */
 };
 
 /* Rate limit state for one reason. */
-typedef struct Limit {
+typedef struct ReasonLimit {
         char reason[REASON_SIZE];
         uint64_t since_usec;
         unsigned n;
         uint64_t suppressed;
-} Limit;
+} ReasonLimit;
 
 struct Audit {
         AuditSink sink;
         void *userdata;
         Journal *journal; /* NULL: the caller gave a sink */
         uint64_t lost;
-        Limit limits[AUDIT_REASONS_MAX + 1]; /* the first is for all other reasons */
+        ReasonLimit limits[AUDIT_REASONS_MAX + 1]; /* the first is for all other reasons */
 };
 
 /* A record under construction. */
-typedef struct Fields {
-        struct iovec iov[FIELDS_MAX];
+typedef struct JournalFields {
+        struct iovec iov[JOURNAL_FIELDS_MAX];
         int n;
         size_t used;
-        char text[FIELDS_MAX * (NAME_MAX_SIZE + AUDIT_VALUE_MAX) + AUDIT_REASON_MAX + MESSAGE_MAX];
-} Fields;
+        char text[JOURNAL_FIELDS_MAX * (NAME_MAX_SIZE + AUDIT_VALUE_MAX) + AUDIT_REASON_MAX + MESSAGE_MAX];
+} JournalFields;
 
 static const struct {
         const char *message_id;
@@ -91,7 +93,7 @@ _printf_(3, 4) static void append(char *s, size_t size, const char *format, ...)
         va_end(ap);
 }
 
-static void add(Fields *f, const char *name, const char *value, size_t maximum) {
+static void add_field(JournalFields *f, const char *name, const char *value, size_t maximum) {
         char *field = f->text + f->used;
         size_t n_name = strlen(name) + 1, n = n_name + strnlen(value, maximum);
 
@@ -103,17 +105,17 @@ static void add(Fields *f, const char *name, const char *value, size_t maximum) 
         f->used += n;
 }
 
-static void add_text(Fields *f, const char *name, const char *value) {
+static void add_text(JournalFields *f, const char *name, const char *value) {
         if (is_given(value))
-                add(f, name, value, AUDIT_VALUE_MAX);
+                add_field(f, name, value, AUDIT_VALUE_MAX);
 }
 
-static void add_number(Fields *f, const char *name, uint64_t value) {
+static void add_number(JournalFields *f, const char *name, uint64_t value) {
         char text[24];
 
         (void) snprintf(text, sizeof(text), "%llu", (unsigned long long) value);
         if (value > 0)
-                add(f, name, text, sizeof(text));
+                add_field(f, name, text, sizeof(text));
 }
 
 void audit_id_text(const uint8_t id[static 16], char ret[static AUDIT_ID_SIZE]) {
@@ -121,13 +123,13 @@ void audit_id_text(const uint8_t id[static 16], char ret[static AUDIT_ID_SIZE]) 
                 (void) snprintf(ret + 2 * i, 3, "%02x", id[i]);
 }
 
-static void add_request_id(Fields *f, const uint8_t id[static 16]) {
+static void add_request_id(JournalFields *f, const uint8_t id[static 16]) {
         static const uint8_t none[16] = {};
         char text[AUDIT_ID_SIZE];
 
         audit_id_text(id, text);
         if (memcmp(id, none, sizeof(none)) != 0)
-                add(f, "FENCE_REQUEST_ID", text, sizeof(text));
+                add_field(f, "FENCE_REQUEST_ID", text, sizeof(text));
 }
 
 static void append_part(char *s, const char **separator, const char *label, const char *value) {
@@ -138,7 +140,8 @@ static void append_part(char *s, const char **separator, const char *label, cons
 }
 
 /* "192.168.122.11 (key default, tcp) off web2: off-proven in 0.31 s" */
-static void compose(const AuditRecord *r, uint64_t suppressed, uint64_t lost, char ret[static MESSAGE_MAX]) {
+static void compose_message(
+        const AuditRecord *r, uint64_t suppressed, uint64_t lost, char ret[static MESSAGE_MAX]) {
         bool known = is_given(r->source_uuid), executed = r->kind == AUDIT_DONE || r->kind == AUDIT_FAILED;
         const char *separator = "";
 
@@ -183,7 +186,7 @@ static void compose_host_power(const AuditRecord *r, char ret[static MESSAGE_MAX
                 append(ret, MESSAGE_MAX, ", for a test by the operator");
 }
 
-static void fill(const AuditRecord *r, uint64_t suppressed, uint64_t lost, Fields *f) {
+static void fill_fields(const AuditRecord *r, uint64_t suppressed, uint64_t lost, JournalFields *f) {
         char message[MESSAGE_MAX], priority[2] = "";
         Action action;
         bool power = is_given(r->action) && action_from_string(r->action, &action) == 0 &&
@@ -192,14 +195,14 @@ static void fill(const AuditRecord *r, uint64_t suppressed, uint64_t lost, Field
         if (r->kind == AUDIT_HOST_POWER)
                 compose_host_power(r, message);
         else
-                compose(r, suppressed, lost, message);
+                compose_message(r, suppressed, lost, message);
         priority[0] =
                 (char) ('0' + (power ? kinds[r->kind].priority_of_power_change : kinds[r->kind].priority));
         f->n = 0;
         f->used = 0;
-        add(f, "MESSAGE", message, MESSAGE_MAX);
+        add_field(f, "MESSAGE", message, MESSAGE_MAX);
         add_text(f, "MESSAGE_ID", kinds[r->kind].message_id);
-        add(f, "PRIORITY", priority, sizeof(priority) - 1);
+        add_field(f, "PRIORITY", priority, sizeof(priority) - 1);
         add_text(f, "SYSLOG_IDENTIFIER", "fence-virt");
         add_request_id(f, r->request_id);
         add_text(f, "FENCE_LISTENER", r->listener);
@@ -215,7 +218,7 @@ static void fill(const AuditRecord *r, uint64_t suppressed, uint64_t lost, Field
         add_text(f, "FENCE_TARGET_UUID", r->target_uuid);
         add_text(f, "FENCE_DECISION", r->decision);
         if (is_given(r->reason))
-                add(f, "FENCE_REASON", r->reason, AUDIT_REASON_MAX);
+                add_field(f, "FENCE_REASON", r->reason, AUDIT_REASON_MAX);
         add_text(f, "FENCE_RESULT", r->result);
         add_text(f, "FENCE_BACKEND", r->backend);
         add_text(f, "FENCE_PROOF", r->proof);
@@ -227,13 +230,13 @@ static void fill(const AuditRecord *r, uint64_t suppressed, uint64_t lost, Field
 }
 
 /* Each reason gets its own rate limit while slots are free; the rest share the first slot. */
-static Limit *limit_of(Audit *a, const char *reason, uint64_t now_usec) {
-        Limit *unused = NULL;
+static ReasonLimit *limit_of(Audit *a, const char *reason, uint64_t now_usec) {
+        ReasonLimit *unused = NULL;
         char key[REASON_SIZE];
 
         (void) snprintf(key, sizeof(key), "%s", is_given(reason) ? reason : "");
         for (size_t i = 1; i < ELEMENTSOF(a->limits); i++) {
-                Limit *l = a->limits + i;
+                ReasonLimit *l = a->limits + i;
 
                 if (l->n > 0 && strcmp(l->reason, key) == 0)
                         return l;
@@ -242,12 +245,12 @@ static Limit *limit_of(Audit *a, const char *reason, uint64_t now_usec) {
         }
         if (!unused)
                 return a->limits;
-        *unused = (Limit){ .since_usec = now_usec };
+        *unused = (ReasonLimit){ .since_usec = now_usec };
         memcpy(unused->reason, key, sizeof(key));
         return unused;
 }
 
-static bool admit(Limit *l, uint64_t now_usec) {
+static bool limit_admit(ReasonLimit *l, uint64_t now_usec) {
         if (now_usec - l->since_usec >= AUDIT_INTERVAL_USEC) {
                 l->since_usec = now_usec;
                 l->n = 0;
@@ -260,21 +263,85 @@ static bool admit(Limit *l, uint64_t now_usec) {
         return true;
 }
 
-void audit_write(Audit *a, const AuditRecord *r, uint64_t now_usec) {
-        Limit *limit = r->kind == AUDIT_REFUSED || r->unproven ? limit_of(a, r->reason, now_usec) : NULL;
-        Fields f;
+void audit_write(Audit *a, const AuditRecord *record, uint64_t now_usec) {
+        ReasonLimit *limit = record->kind == AUDIT_REFUSED || record->unproven
+                                     ? limit_of(a, record->reason, now_usec)
+                                     : NULL;
+        JournalFields f;
 
-        if (limit && !admit(limit, now_usec))
+        if (limit && !limit_admit(limit, now_usec))
                 return;
-        fill(r, limit ? limit->suppressed : 0, a->lost, &f);
-        int k = a->sink(f.iov, f.n, a->userdata);
-        if (k < 0) {
+        fill_fields(record, limit ? limit->suppressed : 0, a->lost, &f);
+        int r = a->sink(f.iov, f.n, a->userdata);
+        if (r < 0) {
                 if (a->lost++ == 0)
-                        log_warning_errno(k,
+                        log_warning_errno(r,
                                 "Cannot write an audit record: %m; the next record will count the lost ones");
                 return;
         }
         a->lost = 0;
         if (limit)
                 limit->suppressed = 0;
+}
+
+struct Journal {
+        int fd;
+        bool stuck; /* journald did not read the last record in time */
+        struct sockaddr_un address;
+};
+
+int journal_new(const char *socket_path, Journal **ret) {
+        static const struct timeval send_timeout = { .tv_usec = JOURNAL_TIMEOUT_USEC };
+        static const int buffer = SEND_BUFFER;
+        _cleanup_(journal_freep) Journal *j = NULL;
+
+        if (strlen(socket_path) >= sizeof(j->address.sun_path))
+                return -ENAMETOOLONG;
+        j = calloc(1, sizeof(*j));
+        if (!j)
+                return -ENOMEM;
+        j->address.sun_family = AF_UNIX;
+        memcpy(j->address.sun_path, socket_path, strlen(socket_path));
+        j->fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+        if (j->fd < 0 ||
+                setsockopt(j->fd, SOL_SOCKET, SO_SNDTIMEO, &send_timeout, sizeof(send_timeout)) < 0 ||
+                setsockopt(j->fd, SOL_SOCKET, SO_SNDBUF, &buffer, sizeof(buffer)) < 0)
+                return -errno;
+        *ret = TAKE(j, NULL);
+        return 0;
+}
+
+Journal *journal_free(Journal *j) {
+        if (j)
+                j->fd = safe_close(j->fd);
+        free(j);
+        return NULL;
+}
+
+/* The socket is not connected, because a restarted journald has a new one. */
+int journal_send(const struct iovec *fields, int n, void *userdata) {
+        static char line_end[] = "\n";
+        Journal *j = userdata;
+        struct iovec lines[2 * JOURNAL_FIELDS_MAX];
+        struct msghdr message = {
+                .msg_name = &j->address,
+                .msg_namelen = sizeof(j->address),
+                .msg_iov = lines,
+        };
+        ssize_t k;
+
+        if (n < 1 || n > JOURNAL_FIELDS_MAX)
+                return -EINVAL;
+        for (int i = 0; i < n; i++) {
+                if (memchr(fields[i].iov_base, '\n', fields[i].iov_len))
+                        return -EINVAL;
+                lines[2 * i] = fields[i];
+                lines[2 * i + 1] = (struct iovec){ .iov_base = line_end, .iov_len = 1 };
+        }
+        message.msg_iovlen = 2 * (size_t) n;
+        do
+                k = sendmsg(j->fd, &message, MSG_NOSIGNAL | (j->stuck ? MSG_DONTWAIT : 0));
+        while (k < 0 && errno == EINTR);
+        j->stuck = k < 0 && errno == EAGAIN;
+        return k < 0 ? -errno : 0;
 }

@@ -8,7 +8,6 @@
 
 #include <stdarg.h>
 #include <stdio.h>
-#include <string.h>
 
 typedef struct Parser {
         const char *path, *text, *end;
@@ -140,7 +139,7 @@ static int parse_section(Parser *p, char *line) {
 /* Whatever precedes a '=' may be part of a password, as in "Password: c2VjcmV0==". */
 static int refuse_key(const Parser *p, const char *key) {
         char names[NAMES_SHOWN];
-        Suggestion g = {};
+        Suggestion suggestion = {};
 
         if (!p->section)
                 return conf_refuse(p->error, p->path, p->line,
@@ -152,11 +151,11 @@ static int refuse_key(const Parser *p, const char *key) {
                         "unknown key %.*s= in section [%s]; allowed here: %s", NAME_SHOWN, key, p->section,
                         known_names(p, p->section, names));
         for (size_t i = 0; i < p->n_items; i++)
-                suggestion_consider(&g, key, p->items[i].key);
+                suggestion_consider(&suggestion, key, p->items[i].key);
         return conf_refuse(p->error, p->path, p->line,
                 "unknown key in section [%s] (not shown: the line may hold a password)%s%s%s allowed here: %s",
-                p->section, g.name[0] ? "; did you mean " : "", g.name, g.name[0] ? "=?" : ";",
-                known_names(p, p->section, names));
+                p->section, suggestion.name[0] ? "; did you mean " : "", suggestion.name,
+                suggestion.name[0] ? "=?" : ";", known_names(p, p->section, names));
 }
 
 static int refuse_value(const Parser *p, const ConfItem *item, char *value, const char *reason) {
@@ -173,7 +172,7 @@ static int refuse_value(const Parser *p, const ConfItem *item, char *value, cons
                 reason ? reason : "this value is not allowed");
 }
 
-static void warn(Parser *p, const ConfItem *item, const char *reason) {
+static void warn_about_item(Parser *p, const ConfItem *item, const char *reason) {
         if (reason && p->n_warnings++ < WARNINGS_MAX)
                 log_warning("%s:%u: %s=: %s.", p->path, p->line, item->key, reason);
 }
@@ -210,7 +209,7 @@ static int parse_value(Parser *p, const ConfItem *item, char *value) {
         if (!(item->flags & CONF_LIST))
                 join_with_spaces(value);
         if (item->flags & CONF_SCALAR)
-                warn(p, item, conf_scalar_clean(value));
+                warn_about_item(p, item, conf_scalar_clean(value));
         if (item->flags & CONF_LOCATED)
                 *(ConfOrigin *) target = origin_of(p, value);
         int r = item->parse(value, target, &reason);
@@ -219,7 +218,7 @@ static int parse_value(Parser *p, const ConfItem *item, char *value) {
         if (r < 0)
                 return r == -ENOMEM ? r : refuse_value(p, item, value, reason);
         if (r == CONF_WARNING)
-                warn(p, item, reason);
+                warn_about_item(p, item, reason);
         if (r == CONF_OBJECTION && !p->objected) {
                 (void) refuse_value(p, item, value, reason);
                 p->objected = true;
@@ -396,4 +395,76 @@ int conf_parse(const char *path, const char *text, size_t size, const ConfItem *
         if (r < 0)
                 return r;
         return p.objected ? CONF_OBJECTION : 0;
+}
+
+int conf_parse_bool(const char *value, void *target, const char **reason) {
+        static const char *const words[][2] = { { "no", "yes" }, { "false", "true" }, { "off", "on" },
+                { "0", "1" } };
+
+        for (size_t i = 0; i < ELEMENTSOF(words); i++)
+                for (int k = 0; k < 2; k++)
+                        if (strcasecmp(value, words[i][k]) == 0) {
+                                *(bool *) target = k == 1;
+                                return 0;
+                        }
+        *reason = "expected yes or no";
+        return -EINVAL;
+}
+
+char **strv_free(char **l) {
+        for (char **i = l; i && *i; i++)
+                free(*i);
+        free(l);
+        return NULL;
+}
+
+int conf_parse_sec(const char *value, void *target, const char **reason) {
+        static const struct {
+                const char *suffix;
+                uint64_t usec;
+        } units[] = {
+                { "", USEC_PER_SEC },
+                { "s", USEC_PER_SEC },
+                { "ms", USEC_PER_MSEC },
+                { "us", 1 },
+                { "min", 60 * USEC_PER_SEC },
+        };
+        size_t whole = strspn(value, "0123456789"), fraction = 0;
+        uint64_t n = 0, scale = 1;
+
+        *reason = "expected a number of seconds, as in 5, 0.5, 500ms or 2min";
+        if (whole == 0 || whole > 9)
+                return -EINVAL;
+        if (value[whole] == '.')
+                fraction = 1 + strspn(value + whole + 1, "0123456789");
+        if (fraction == 1 || fraction > 7)
+                return -EINVAL;
+        /* strtod() would expect the decimal point of the user's locale */
+        for (size_t i = 0; i < whole + fraction; i++) {
+                if (value[i] == '.')
+                        continue;
+                n = n * 10 + (uint64_t) (value[i] - '0');
+                if (i > whole)
+                        scale *= 10;
+        }
+        const char *unit = value + whole + fraction;
+        unit += strspn(unit, " \t");
+        for (size_t i = 0; i < ELEMENTSOF(units); i++)
+                if (strcmp(unit, units[i].suffix) == 0) {
+                        /* in two steps, because 15 digits times 6e7 could exceed 2^64 */
+                        *(uint64_t *) target = n / scale * units[i].usec + n % scale * units[i].usec / scale;
+                        return 0;
+                }
+        return -EINVAL;
+}
+
+int conf_parse_unsigned(const char *value, void *target, const char **reason) {
+        size_t digits = strspn(value, "0123456789");
+
+        if (digits == 0 || digits > 9 || value[digits] != '\0') {
+                *reason = "expected a number";
+                return -EINVAL;
+        }
+        *(unsigned *) target = (unsigned) strtoul(value, NULL, 10);
+        return 0;
 }

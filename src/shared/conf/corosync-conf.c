@@ -8,7 +8,6 @@
 #include <ctype.h>
 #include <fnmatch.h>
 #include <stdio.h>
-#include <string.h>
 
 enum { CONF_SIZE_MAX = (1 << 18) - 2, DEPTH_MAX = 8 };
 
@@ -16,14 +15,14 @@ enum { CONF_SIZE_MAX = (1 << 18) - 2, DEPTH_MAX = 8 };
 #define SPACE        " \t\r\xa0"
 #define NODE_SECTION "nodelist.node."
 
-typedef struct Parser {
+typedef struct CorosyncParser {
         char path[COROSYNC_LINE_SIZE]; /* the open sections, each followed by a dot */
         size_t starts[DEPTH_MAX], depth;
         Node node;
         Nodes *nodes;
         CorosyncKey *key;
         bool derived[NODES_MAX], clear_high_bit;
-} Parser;
+} CorosyncParser;
 
 uint32_t node_id_parse(const char *text) {
         char *end;
@@ -33,15 +32,15 @@ uint32_t node_id_parse(const char *text) {
         return errno != 0 || *end || id < 0 || id > UINT32_MAX ? 0 : (uint32_t) id;
 }
 
-uint32_t nodes_find(const Nodes *all, const char *text) {
-        for (size_t i = 0; i < all->n; i++)
-                if (strncmp(all->list[i].name, text, NODE_NAME_SIZE - 1) == 0)
-                        return all->list[i].id;
-        for (size_t i = 0; *text && i < all->n; i++)
+uint32_t nodes_find(const Nodes *nodes, const char *text) {
+        for (size_t i = 0; i < nodes->n; i++)
+                if (strncmp(nodes->list[i].name, text, NODE_NAME_SIZE - 1) == 0)
+                        return nodes->list[i].id;
+        for (size_t i = 0; *text && i < nodes->n; i++)
                 for (size_t k = 0; k < NODE_LINKS_MAX; k++)
-                        if (strcasecmp(all->list[i].addresses[k], text) == 0 ||
-                                all->list[i].id == node_id_parse(text))
-                                return all->list[i].id;
+                        if (strcasecmp(nodes->list[i].addresses[k], text) == 0 ||
+                                nodes->list[i].id == node_id_parse(text))
+                                return nodes->list[i].id;
         return 0;
 }
 
@@ -61,27 +60,27 @@ static char *strip(char *s, const char *trailing) {
         return s + strspn(s, SPACE);
 }
 
-static const char *end_node(Parser *p) {
+static const char *end_node(CorosyncParser *p) {
         Node *n = &p->node;
-        Nodes *all = p->nodes;
+        Nodes *nodes = p->nodes;
         struct in_addr address;
 
-        if (all->n == ELEMENTSOF(all->list))
+        if (nodes->n == ELEMENTSOF(nodes->list))
                 return "there are more than 32 nodes";
         /* With the udp and udpu transports, the node ID defaults to the IPv4 address. */
-        p->derived[all->n] = n->id == 0 && inet_pton(AF_INET, n->addresses[0], &address) > 0;
-        if (p->derived[all->n])
+        p->derived[nodes->n] = n->id == 0 && inet_pton(AF_INET, n->addresses[0], &address) > 0;
+        if (p->derived[nodes->n])
                 n->id = ntohl(address.s_addr);
         if (n->id == 0)
                 return "this node has no nodeid; give it one";
-        for (size_t i = 0; i < all->n; i++)
-                if (all->list[i].id == n->id)
+        for (size_t i = 0; i < nodes->n; i++)
+                if (nodes->list[i].id == n->id)
                         return "another node has the same nodeid";
         for (size_t i = 0; i < NODE_LINKS_MAX && !n->name[0]; i++)
                 memcpy(n->name, n->addresses[i], sizeof(n->name));
         if (!n->name[0])
                 (void) snprintf(n->name, sizeof(n->name), "node %u", n->id);
-        all->list[all->n++] = TAKE(*n, (Node){});
+        nodes->list[nodes->n++] = TAKE(*n, (Node){});
         return NULL;
 }
 
@@ -98,7 +97,7 @@ static const char *read_node_value(Node *n, const char *key, const char *value) 
         return NULL;
 }
 
-static const char *read_value(Parser *p, const char *key, const char *value) {
+static const char *read_value(CorosyncParser *p, const char *key, const char *value) {
         char path[2 * COROSYNC_LINE_SIZE];
 
         if (strcmp(p->path, NODE_SECTION) == 0)
@@ -116,7 +115,7 @@ static const char *read_value(Parser *p, const char *key, const char *value) {
         return NULL;
 }
 
-static const char *read_line(Parser *p, char *line) {
+static const char *read_line(CorosyncParser *p, char *line) {
         char *colon = strchr(line, ':');
         size_t n = strlen(line), used = strlen(p->path);
 
@@ -145,7 +144,7 @@ static const char *read_line(Parser *p, char *line) {
         return read_value(p, strip(line, SPACE), strip(colon + 1, SPACE));
 }
 
-static const char *clear_high_bits(const Parser *p) {
+static const char *clear_high_bits(const CorosyncParser *p) {
         Node *list = p->nodes->list;
 
         for (size_t i = 0; p->clear_high_bit && i < p->nodes->n; i++) {
@@ -162,7 +161,7 @@ static const char *clear_high_bits(const Parser *p) {
 
 const char *nodes_parse(const char *text, Nodes *ret, CorosyncKey *ret_key, unsigned *ret_line) {
         char line[COROSYNC_LINE_SIZE];
-        Parser p = { .nodes = ret, .key = ret_key };
+        CorosyncParser p = { .nodes = ret, .key = ret_key };
 
         text += utf8_bom_length(text, strlen(text));
         for (*ret_line = 1; *text; ++*ret_line) {

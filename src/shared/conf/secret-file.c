@@ -9,9 +9,35 @@
 #include <limits.h>
 #include <pwd.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
+
+void secret_cleanse(Secret *s) {
+        explicit_bzero(s, sizeof(*s));
+}
+
+int secret_parse(const char *value, void *target, const char **reason) {
+        Secret *s = target;
+        size_t n = strlen(value);
+
+        /* Earlier versions treated it as unset. */
+        *reason = "the password is longer than 4095 bytes";
+        if (n >= sizeof(s->text))
+                return CONF_OBJECTION;
+        memcpy(s->text, value, n + 1);
+        *reason = "the quotes count as part of the password; remove them if they are not";
+        return n >= 2 && (*value == '"' || *value == '\'') && value[n - 1] == *value ? CONF_WARNING : 0;
+}
+
+int secret_parse_text(const char *value, void *target, const char **reason) {
+        char **text = target;
+
+        *reason = "the value must not be empty";
+        if (!*value)
+                return -EINVAL;
+        *text = strdup(value);
+        return *text ? 0 : -ENOMEM;
+}
 
 int secret_source_parse(
         const SecretSource *s, const ConfItem *items, size_t n_items, void *userdata, ConfError *ret_error) {
@@ -66,7 +92,7 @@ int secret_file_load(const SecretFile *f, const char *directory, void *ret, Conf
         return 0;
 }
 
-static int become(const char *user, const char *path, ConfError *ret_error) {
+static int become_user(const char *user, const char *path, ConfError *ret_error) {
         const struct passwd *p = getpwnam(user);
 
         if (p && initgroups(p->pw_name, p->pw_gid) >= 0 && setgid(p->pw_gid) >= 0 && setuid(p->pw_uid) >= 0)
@@ -88,7 +114,7 @@ int secret_file_check(const SecretFile *f, const char *directory, void *scratch)
         int r = f->read(&(SecretSource){ directory, path, path, true }, scratch, &e);
         bool filled = r >= 0;
         if (r == 0 && geteuid() == 0)
-                r = become(f->user, path, &e);
+                r = become_user(f->user, path, &e);
         if (r == 0)
                 r = f->verify(scratch, &e);
         if (r == -ENOMEM)

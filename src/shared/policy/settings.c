@@ -3,10 +3,253 @@
 #include "policy/settings.h"
 #include "names.h"
 #include "outage-protocol.h"
+#include "policy/policy-data.h"
 
-#include <string.h>
+#include <glob.h>
+#include <stdio.h>
 
 enum { URIS_MAX = 16, WORKERS_MIN = 2, WORKERS_MAX = 64 };
+
+static const char *const backend_names[_BACKEND_KIND_MAX] = {
+        [BACKEND_AUTO] = "auto",
+        [BACKEND_RHEVM] = "rhevm",
+        [BACKEND_OVIRT] = "ovirt",
+        [BACKEND_CLUSTER] = "cluster",
+        [BACKEND_AMQP] = "amqp",
+        [BACKEND_DELEGATE] = "delegate",
+        [BACKEND_LIBVIRT] = "libvirt",
+};
+
+/* The first match wins. An oVirt engine locks libvirt and restarts guests that were stopped behind its back, so its
+ * backends come first. The later rules match only what an administrator has set up deliberately. */
+static const struct DetectionRule {
+        BackendKind backend;
+        const char *path; /* a glob that must match a file */
+        const char *os[2]; /* or os-release has these lines, with or without quotes */
+        const char *why;
+} detection_rules[] = {
+        { BACKEND_RHEVM, "/etc/rhev-hypervisor-release", {}, "this host is RHEV-H" },
+        { BACKEND_RHEVM, NULL, { "ID=rhel", "VARIANT_ID=ovirt-node" }, "this host is RHVH" },
+        { BACKEND_RHEVM, NULL, { "VARIANT=Red Hat Virtualization Host" }, "this host is RHVH" },
+        { BACKEND_OVIRT, "/etc/ovirt-node-*-release", {}, "this host is an oVirt Node" },
+        { BACKEND_OVIRT, NULL, { "VARIANT_ID=ovirt-node" }, "this host is an oVirt Node" },
+        { BACKEND_OVIRT, "/etc/vdsm/vdsm.id", {}, "an oVirt engine manages this host" },
+        { BACKEND_OVIRT, MANAGER_CONF, {}, MANAGER_CONF " exists" },
+        { BACKEND_CLUSTER, CLUSTER_SOCKET_PATH, {}, "fence-virt-cluster.socket is active" },
+        /* A stopped socket does not turn a cluster into a single host. */
+        { BACKEND_CLUSTER, "/etc/systemd/system/*.wants/fence-virt-cluster.socket", {},
+                "fence-virt-cluster.socket is enabled" },
+        { BACKEND_AMQP, AMQP_CONF, {}, AMQP_CONF " exists" },
+        { BACKEND_DELEGATE, DELEGATE_CONF, {}, DELEGATE_CONF " exists" },
+};
+
+const char *backend_kind_name(BackendKind kind) {
+        return backend_names[kind];
+}
+
+static int parse_backend(const char *value, void *target, const char **reason) {
+        for (size_t i = 0; i < ELEMENTSOF(backend_names); i++)
+                if (strcmp(value, backend_names[i]) == 0) {
+                        *(BackendKind *) target = (BackendKind) i;
+                        return 0;
+                }
+        *reason = "expected auto, rhevm, ovirt, cluster, amqp, delegate or libvirt";
+        return -EINVAL;
+}
+
+const char *backend_kind_missing_feature(BackendKind kind) {
+        static const char *const missing[_BACKEND_KIND_MAX] = {
+                [BACKEND_RHEVM] = HAVE_OVIRT ? NULL : "ovirt",
+                [BACKEND_OVIRT] = HAVE_OVIRT ? NULL : "ovirt",
+                [BACKEND_CLUSTER] = HAVE_COROSYNC ? NULL : "corosync",
+                [BACKEND_AMQP] = HAVE_AMQP ? NULL : "amqp",
+                [BACKEND_DELEGATE] = HAVE_DELEGATE ? NULL : "delegate",
+        };
+
+        return missing[kind];
+}
+
+bool backend_kind_is_remote(BackendKind kind) {
+        return kind == BACKEND_RHEVM || kind == BACKEND_OVIRT || kind == BACKEND_DELEGATE;
+}
+
+bool backend_kind_has_peers(BackendKind kind) {
+        return kind == BACKEND_CLUSTER || kind == BACKEND_AMQP;
+}
+
+static bool exists(const char *root, const char *pattern) {
+        char path[4096];
+        glob_t found;
+
+        (void) snprintf(path, sizeof(path), "%s%s", root, pattern);
+        if (glob(path, GLOB_NOSORT, NULL, &found) != 0)
+                return false;
+        globfree(&found);
+        return true;
+}
+
+static bool is_line(const char *line, const char *wanted) {
+        for (; *line && *line != '\n'; line++)
+                if (*line != '"' && *line != '\'' && *line != *wanted++)
+                        return false;
+        return *wanted == '\0';
+}
+
+static bool os_release_has(const char *root, const char *wanted) {
+        char path[4096], line[1024];
+        bool found = false;
+
+        (void) snprintf(path, sizeof(path), "%s/etc/os-release", root);
+        FILE *f = fopen(path, "re");
+        if (!f)
+                return false;
+        while (!found && fgets(line, sizeof(line), f))
+                found = is_line(line, wanted);
+        (void) fclose(f);
+        return found;
+}
+
+static bool rule_matches(const struct DetectionRule *rule, const char *root) {
+        if (rule->path)
+                return exists(root, rule->path);
+        for (size_t i = 0; i < ELEMENTSOF(rule->os) && rule->os[i]; i++)
+                if (!os_release_has(root, rule->os[i]))
+                        return false;
+        return true;
+}
+
+BackendKind backend_kind_detect(const char *root, bool only_host, const char **ret_why) {
+        for (size_t i = 0; i < ELEMENTSOF(detection_rules); i++)
+                if (!(backend_kind_has_peers(detection_rules[i].backend) && only_host) &&
+                        rule_matches(&detection_rules[i], root)) {
+                        *ret_why = detection_rules[i].why;
+                        return detection_rules[i].backend;
+                }
+        *ret_why = only_host ? "of OnlyHost=yes" : "nothing else is set up";
+        return BACKEND_LIBVIRT;
+}
+
+/* rhevm is valid only on RHEV and RHV hosts. */
+static bool backend_kind_fits(BackendKind kind, const char *root) {
+        for (size_t i = 0; kind == BACKEND_RHEVM && i < ELEMENTSOF(detection_rules); i++)
+                if (detection_rules[i].backend == kind && rule_matches(&detection_rules[i], root))
+                        return true;
+        return kind != BACKEND_RHEVM;
+}
+
+typedef struct NeverWarnings {
+        const char *lost, *other; /* lost: a protection may have been lost */
+} NeverWarnings;
+
+/* "# text" is a comment in every syntax. "; db1" may be meant as a separator, and "#1" as a name. */
+static bool is_certain_comment(const char *comment) {
+        return *comment == '#' && strchr(" \t", comment[strspn(comment, "#")]);
+}
+
+static int add_never_entries(ConfListReader *list, char *word, NeverList *never, const char **reason) {
+        while (conf_list_next(list, word)) {
+                int r = policy_check_member_word(word, reason);
+                if (r < 0)
+                        return r;
+                if (never->entries.n >= POLICY_ENTRIES_MAX) {
+                        *reason = "there are more than 65536 entries";
+                        return -E2BIG;
+                }
+                if (conf_list_add(&never->entries, word) < 0 ||
+                        conf_words_add(&never->entry_words, &never->origin, list, word) < 0)
+                        return -ENOMEM;
+        }
+        return 0;
+}
+
+/* The old reading refused commas. Words without special characters are entries already, or part of a quoted name. */
+static int add_never_aliases(
+        const char *line, const char *comment, char *word, NeverList *never, NeverWarnings *warnings) {
+        ConfListReader old = { .next = line, .literal = true };
+        int r = 0;
+
+        while (r >= 0 && conf_list_next(&old, word)) {
+                bool in_comment = comment && old.start >= comment;
+
+                if (in_comment && is_certain_comment(comment)) {
+                        if (old.start > comment)
+                                warnings->lost =
+                                        "the comment protects nothing, but version 0.1.0 protected the "
+                                        "names in it; list any such name before the #, and move the "
+                                        "comment to a line of its own";
+                } else if (in_comment || (conf_list_needs_quotes(word) && !strchr(word, ','))) {
+                        r = conf_list_add(&never->aliases, word);
+                        if (r >= 0)
+                                r = conf_words_add(&never->alias_words, &never->origin, &old, word);
+                }
+        }
+        if (comment && !is_certain_comment(comment))
+                warnings->other =
+                        "the text after ; or # may be names rather than a comment, so they are protected "
+                        "too; move a comment to a line of its own, and separate names by spaces";
+        return r;
+}
+
+static int parse_never_line(
+        const char *line, char *word, NeverList *never, NeverWarnings *warnings, const char **reason) {
+        ConfListReader list = { .next = line };
+        size_t n = never->entries.n;
+
+        int r = add_never_entries(&list, word, never, reason);
+        if (r == -EINVAL && !strchr(line, ',')) {
+                conf_list_truncate(&never->entries, n);
+                conf_words_truncate(&never->entry_words, n);
+                warnings->other = "this is not a valid list, so only spaces separate its words";
+                return add_never_entries(
+                        &(ConfListReader){ .next = line, .literal = true }, word, never, reason);
+        }
+        if (list.doubt)
+                warnings->other = list.doubt;
+        return r < 0 ? r : add_never_aliases(line, list.comment, word, never, warnings);
+}
+
+int never_list_parse(const char *value, void *target, const char **reason) {
+        _cleanup_free_ char *copy = strdup(value), *word = strdup(value);
+        int r = copy && word ? 0 : -ENOMEM;
+        NeverList *never = target;
+        NeverWarnings warnings = {};
+
+        never->origin.value = copy;
+        if (!*value)
+                never_list_done(never);
+        for (char *rest = copy; r >= 0 && rest;)
+                r = parse_never_line(strsep(&rest, "\n"), word, never, &warnings, reason);
+        never->origin.value = NULL;
+        if (r < 0)
+                return r;
+        *reason = warnings.lost ? warnings.lost : warnings.other;
+        return *reason ? CONF_WARNING : 0;
+}
+
+void never_list_find(const NeverList *never, const PolicyDomain *domain,
+        void (*each)(const ConfWord *word, void *userdata), void *userdata) {
+        bool (*const tests[][2])(const char *word, const PolicyDomain *domain) = {
+                { policy_word_matches, policy_alias_matches },
+                { policy_label_may_match, policy_label_may_match },
+        };
+        const ConfWords *const lists[] = { &never->entry_words, &never->alias_words };
+        bool found = false;
+
+        for (size_t pass = 0; pass < ELEMENTSOF(tests) && !found; pass++)
+                for (size_t k = 0; k < ELEMENTSOF(lists); k++)
+                        for (size_t i = 0; i < lists[k]->n; i++)
+                                if (tests[pass][k](lists[k]->list[i].text, domain)) {
+                                        each(&lists[k]->list[i], userdata);
+                                        found = true;
+                                }
+}
+
+void never_list_done(NeverList *never) {
+        conf_words_truncate(&never->entry_words, 0);
+        conf_words_truncate(&never->alias_words, 0);
+        conf_list_done(&never->entries);
+        conf_list_done(&never->aliases);
+}
 
 static int refuse(const char **reason, const char *what_to_write) {
         *reason = what_to_write;
@@ -186,7 +429,7 @@ static const ConfItem items[] = {
         { "Tcp", "LocalGuestsOnly", conf_parse_bool, offsetof(Settings, tcp_local_only), CONF_SCALAR },
         { "Compatibility", "UnknownIsOff", conf_parse_bool, offsetof(Settings, status_unknown_is_off),
                 CONF_SCALAR },
-        { "Executor", "Backend", backend_kind_parse, offsetof(Settings, backend), CONF_SCALAR },
+        { "Executor", "Backend", parse_backend, offsetof(Settings, backend), CONF_SCALAR },
         { "Executor", "OperationTimeoutSec", parse_operation_timeout,
                 offsetof(Settings, operation_timeout_usec), CONF_SCALAR },
         { "Executor", "ConnectTimeoutSec", parse_connect_timeout, offsetof(Settings, connect_timeout_usec),
@@ -211,13 +454,13 @@ static const ConfItem items[] = {
 };
 
 /* Userdata for conf_each_file(). */
-typedef struct Loading {
+typedef struct SettingsLoader {
         Settings *settings;
         ConfError *error;
-} Loading;
+} SettingsLoader;
 
 /* Keeps the first objection, unless an error follows. */
-static int parse_file(const char *path, Loading *l) {
+static int parse_file(const char *path, SettingsLoader *l) {
         ConfError e = {};
         int r = conf_parse_file(path, items, ELEMENTSOF(items), l->settings, &e);
 
@@ -229,7 +472,7 @@ static int parse_file(const char *path, Loading *l) {
 }
 
 static int parse_dropin(const char *path, const char *stem, void *userdata) {
-        Loading *l = userdata;
+        SettingsLoader *l = userdata;
         int r = parse_file(path, l);
 
         return r == -ENOENT ? conf_refuse(l->error, path, 0,
@@ -254,20 +497,20 @@ int settings_load(const char *conf_path, const char *dropin_dir, Settings **ret,
                 .limits = LIMIT_SETTINGS_DEFAULT,
                 .fence_limit = FENCE_LIMIT_SETTINGS_DEFAULT,
         };
-        int r = parse_file(conf_path, &(Loading){ s, ret_error });
+        int r = parse_file(conf_path, &(SettingsLoader){ s, ret_error });
         if (r < 0 && r != -ENOENT)
                 return r;
-        r = conf_each_file(dropin_dir, ".conf", parse_dropin, &(Loading){ s, ret_error });
-        if (r < 0 && r != -EBADMSG && r != -ENOMEM)
-                r = conf_refuse_access(ret_error, dropin_dir, "the directory cannot be read", r);
-        if (r >= 0 && backend_kind_has_peers(s->backend) && s->only_host)
-                r = conf_refuse(ret_error, conf_path, 0,
+        r = conf_each_file(dropin_dir, ".conf", parse_dropin, &(SettingsLoader){ s, ret_error });
+        if (r == -EBADMSG || r == -ENOMEM)
+                return r;
+        if (r < 0)
+                return conf_refuse_access(ret_error, dropin_dir, "the directory cannot be read", r);
+        if (backend_kind_has_peers(s->backend) && s->only_host)
+                return conf_refuse(ret_error, conf_path, 0,
                         "OnlyHost=yes means that no other host runs these guests, so it conflicts with "
                         "Backend=cluster or amqp; remove one of the two");
-        if (r >= 0 && !s->uris)
-                r = parse_uri("qemu:///system", &s->uris, &reason);
-        if (r < 0)
-                return r;
+        if (!s->uris && parse_uri("qemu:///system", &s->uris, &reason) < 0)
+                return -ENOMEM;
         *ret = TAKE(s, NULL);
         return 0;
 }

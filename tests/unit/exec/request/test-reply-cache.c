@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "backends/location-cache.h"
-#include "request/reply-cache.h"
+#include "backends/backend.h"
+#include "request/pipeline.h"
 
 static const FenceRequest one = { .idempotency_key = { 1 } }, other = { .idempotency_key = { 2 } };
 
