@@ -12,8 +12,6 @@
 #include "qemu-process.h"
 #include "serve.h"
 
-extern const Backend backend_libvirt;
-
 /* How the termination of a domain on this connection is proven. */
 typedef enum ProofMethod {
         /* QEMU other than the local qemu:///system, with a libvirt too old to report a failed kill */
@@ -59,18 +57,14 @@ ProofMethod libvirt_proof_method(const char *driver, const char *uri, unsigned l
 /* Frees a call of this connection, which may not have returned. Accepts NULL, returns NULL. */
 TimedCall *libvirt_abandon(Libvirt *l, TimedCall *t);
 
-/* libvirt-change-client.c: every change of a domain goes through here. */
-
 /* Checks that changes are possible, then does job_begin(). */
 int libvirt_begin(Libvirt *l, Job *j);
 
-/* Makes fenced-change connect to libvirt, which socket-activates the daemon. */
-bool libvirt_activate_daemon(Libvirt *l);
 /* Sets the message if an off request for a running domain would be refused. Does not wait for a restart. */
 void libvirt_check_change(Libvirt *l, Job *j);
 
-/* Calls change_domain(), directly or through fenced-change if the connection is read-only. Only fenced-change saves
- * live definitions. */
+/* Every change of a domain goes through here. Calls change_domain(), directly or through fenced-change if the connection is
+ * read-only. Only fenced-change saves live definitions. */
 ChangeReply libvirt_change(Libvirt *l, const char *uuid, ChangeKind kind);
 
 /* libvirt-lookup.c */
@@ -206,21 +200,6 @@ int libvirt_list_shared(Libvirt *l, Job *j);
 /* libvirt-identify.c: the result is WORKER_NOT_FOUND unless the requester is certainly a running local domain. */
 int libvirt_identify_process(Libvirt *l, Job *j);
 int libvirt_identify_cid(Libvirt *l, Job *j);
-
-/* Sets WORKER_NOT_FOUND. Returns 0. */
-int libvirt_refuse(Job *j, const char *why);
-
-/* Only a running domain may send requests: the destination of a migration is paused and has the same UUID. Returns 1 if
- * it is running, 0 with the result set if not, or fails like libvirt_describe(). */
-int libvirt_check_running(Libvirt *l, Job *j, virDomainPtr d);
-
-/* Finds the active domain whose live definition is_it() matches. While libvirt is killing an unresponsive QEMU, queries
- * for that domain and for the domain list block, so the domain named in the job is tried first. Those with a stuck job
- * come last. Returns 1 and sets *ret, which the caller frees, 0 if there is no match, or fails like libvirt_fail(). */
-int libvirt_find(
-        Libvirt *l, Job *j, bool (*is_it)(const char *xml, const WorkerJob *what), virDomainPtr *ret);
-
-/* libvirt-port.c */
 int libvirt_identify_port(Libvirt *l, Job *j);
 int libvirt_list_ports(Libvirt *l, Job *j);
 

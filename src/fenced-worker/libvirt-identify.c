@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Identifies the requesting domain by its QEMU process or vsock CID. */
+/* Identifies the requesting domain by its QEMU process, vsock CID or bridge port. */
 
 #include "channel.h"
 #include "channels-conf.h"
@@ -15,7 +15,8 @@
 #include <stdio.h>
 #include <string.h>
 
-int libvirt_refuse(Job *j, const char *why) {
+/* Sets WORKER_NOT_FOUND. Returns 0. */
+static int libvirt_refuse(Job *j, const char *why) {
         job_reset(j);
         j->result.result = WORKER_NOT_FOUND;
         job_set_message(j, "%s", why);
@@ -52,7 +53,9 @@ static bool find_pid_file(pid_t pid, char *ret_name, size_t size) {
         return found;
 }
 
-int libvirt_check_running(Libvirt *l, Job *j, virDomainPtr d) {
+/* Only a running domain may send requests: the destination of a migration is paused and has the same UUID. Returns 1 if
+ * it is running, 0 with the result set if not, or fails like libvirt_describe(). */
+static int libvirt_check_running(Libvirt *l, Job *j, virDomainPtr d) {
         int r = libvirt_describe(l, j, d, NULL);
 
         if (r < 0 || j->result.state == VIR_DOMAIN_RUNNING)
@@ -132,7 +135,10 @@ static virDomainPtr take_match(Libvirt *l, const Job *j, DefinitionMatch is_it, 
         return NULL;
 }
 
-int libvirt_find(Libvirt *l, Job *j, DefinitionMatch is_it, virDomainPtr *ret) {
+/* Finds the active domain whose live definition is_it() matches. While libvirt is killing an unresponsive QEMU, queries
+ * for that domain and for the domain list block, so the domain named in the job is tried first. Those with a stuck job
+ * come last. Returns 1 and sets *ret, which the caller frees, 0 if there is no match, or fails like libvirt_fail(). */
+static int libvirt_find(Libvirt *l, Job *j, DefinitionMatch is_it, virDomainPtr *ret) {
         _cleanup_domain_ virDomainPtr before = NULL;
         bool stuck = false;
 
@@ -170,4 +176,130 @@ int libvirt_identify_cid(Libvirt *l, Job *j) {
         if (r > 0)
                 j->result.result = WORKER_FOUND;
         return r;
+}
+
+/* Maps bridge ports to domains. */
+
+static bool same_text(const char *value, void *userdata) {
+        return strcmp(value, userdata) == 0;
+}
+
+static bool has_port(const char *xml, const WorkerJob *what) {
+        return domain_xml_any_port(xml, same_text, (void *) what->target);
+}
+
+/* The record array grows in steps of this size. */
+enum { STEP = 64 };
+
+static void add_record(Job *j, const WorkerRecord *record) {
+        size_t n = j->result.n_records;
+
+        if (n >= WORKER_RECORDS_MAX)
+                return;
+        if (n % STEP == 0) {
+                WorkerRecord *larger = realloc(j->records, (n + STEP) * sizeof(*larger));
+
+                if (!larger)
+                        return;
+                j->records = larger;
+        }
+        j->records[j->result.n_records++] = *record;
+}
+
+static bool is_clean(virNWFilterBindingPtr b) {
+        _cleanup_free_ char *xml = virNWFilterBindingGetXMLDesc(b, 0);
+
+        return xml && filter_xml_is_clean(xml);
+}
+
+/* Lists the ports whose active nwfilter prevents address spoofing. Does not block on any domain. If libvirt cannot tell
+ * (virtqemud lacks the call), no port is listed. */
+static void list_clean_ports(Libvirt *l, Job *j) {
+        virNWFilterBindingPtr *list = NULL;
+        int n = virConnectListAllNWFilterBindings(l->connection, &list, 0);
+
+        for (int i = 0; i < n; i++) {
+                const char *port = virNWFilterBindingGetPortDev(list[i]);
+                WorkerRecord record = {};
+
+                if (port && strlen(port) < sizeof(record.port) && is_clean(list[i])) {
+                        (void) snprintf(record.port, sizeof(record.port), "%s", port);
+                        add_record(j, &record);
+                }
+                (void) virNWFilterBindingFree(list[i]);
+        }
+        free(list);
+}
+
+static bool is_listed(const Job *j, size_t n, const char *port) {
+        for (size_t i = 0; i < n; i++)
+                if (strcmp(j->records[i].port, port) == 0)
+                        return true;
+        return false;
+}
+
+int libvirt_identify_port(Libvirt *l, Job *j) {
+        _cleanup_domain_ virDomainPtr d = NULL;
+
+        if (l->proof_method != PROOF_BY_PIDFD)
+                return libvirt_refuse(j, "only a domain of qemu:///system can be identified by its port");
+        int r = libvirt_find(l, j, has_port, &d);
+        if (r == 0)
+                return libvirt_refuse(
+                        j, "LocalGuestsOnly=yes, and no running domain has its port on the bridge");
+        if (r > 0)
+                r = libvirt_check_running(l, j, d);
+        if (r <= 0)
+                return r;
+        list_clean_ports(l, j);
+        if (!is_listed(j, j->result.n_records, j->request.target))
+                j->result.n_records = 0;
+        j->result.result = WORKER_FOUND;
+        return 0;
+}
+
+typedef struct Listing {
+        Job *job;
+        virDomainPtr domain;
+        size_t n_clean;
+} Listing;
+
+static bool add_port(const char *port, void *userdata) {
+        Listing *l = userdata;
+        const char *name = virDomainGetName(l->domain);
+        WorkerRecord r = { .state = is_listed(l->job, l->n_clean, port) };
+
+        if (!name || strlen(name) >= sizeof(r.name) || strlen(port) >= sizeof(r.port) ||
+                virDomainGetUUIDString(l->domain, r.uuid) < 0)
+                return false;
+        (void) snprintf(r.name, sizeof(r.name), "%s", name);
+        (void) snprintf(r.port, sizeof(r.port), "%s", port);
+        add_record(l->job, &r);
+        return false;
+}
+
+/* Only this host's QEMU domains have ports on its bridges. */
+int libvirt_list_ports(Libvirt *l, Job *j) {
+        Listing listing = { .job = j };
+
+        if (l->proof_method == PROOF_BY_PIDFD) {
+                l->n_listed =
+                        virConnectListAllDomains(l->connection, &l->listed, VIR_CONNECT_LIST_DOMAINS_ACTIVE);
+                if (l->n_listed < 0)
+                        return libvirt_fail(l, j, "Cannot list the domains");
+                list_clean_ports(l, j);
+        }
+        listing.n_clean = j->result.n_records;
+        for (int i = 0; i < l->n_listed; i++) {
+                _cleanup_free_ char *xml = libvirt_xml_unless_stuck(l, l->listed[i], 0, NULL);
+
+                listing.domain = l->listed[i];
+                if (xml)
+                        (void) domain_xml_any_port(xml, add_port, &listing);
+        }
+        j->result.n_records -= (uint32_t) listing.n_clean;
+        if (listing.n_clean > 0)
+                memmove(j->records, j->records + listing.n_clean, j->result.n_records * sizeof(*j->records));
+        j->result.result = WORKER_OK;
+        return 0;
 }

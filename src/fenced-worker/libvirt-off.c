@@ -7,7 +7,6 @@
 #include "migration-state.h"
 #include "names.h"
 #include "procfs.h"
-#include "stale-marker.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # All but main() is a library, for the unit tests.
 libworker = static_library('worker',
-        'libvirt-dispatch.c', 'intent-file.c', 'storage/block-devices.c', 'domain-xml.c',
-        'libvirt-absence.c', 'libvirt-change-client.c', 'libvirt-connection.c', 'libvirt-shut-off.c', 'libvirt-events.c', 'libvirt-identify.c', 'libvirt-list.c',
-        'libvirt-lookup.c', 'libvirt-migration.c', 'libvirt-off.c', 'libvirt-port.c', 'libvirt-power.c', 'libvirt-resolve.c', 'libvirt-slow-start.c',
+        'intent-file.c', 'storage/block-devices.c', 'domain-xml.c',
+        'libvirt-absence.c', 'libvirt-connection.c', 'libvirt-shut-off.c', 'libvirt-events.c', 'libvirt-identify.c', 'libvirt-list.c',
+        'libvirt-lookup.c', 'libvirt-migration.c', 'libvirt-off.c', 'libvirt-power.c', 'libvirt-resolve.c', 'libvirt-slow-start.c',
         'event-loop.c', 'storage/mounts.c', 'storage/filesystems.c', 'qemu-process.c', 'restricted-socket.c',
-        'stale-marker.c', 'storage/search.c', 'storage/storage.c',
+        'storage/search.c', 'storage/storage.c',
         dependencies: [change_dep, channel_dep, job_dep, xml_dep])
 worker_dep = declare_dependency(link_with: libworker, include_directories: include_directories('.'),
         dependencies: [change_dep, channel_dep, job_dep, xml_dep])

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "storage/mounts.h"
+#include "storage/search.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "storage/mounts.h"
+#include "storage/search.h"
 
 #include <limits.h>
 #include <string.h>

@@ -5,10 +5,36 @@
  * system is on devices and a loop device is backed by a file. Whatever cannot be fully resolved counts as shared. */
 
 #include "base.h"
-#include "storage/mounts.h"
 
 #include <dirent.h>
 #include <limits.h>
+
+/* Parses mountinfo and finds the mount that contains a path, without accessing any file system. libmount's parser is
+ * unsuitable: it calls realpath(), resolves /dev/root through sysfs and blkid, and accepts out-of-range mount IDs. */
+
+typedef struct Mount {
+        int id, parent;
+        /* "8:1"; "0:42" when the file system is on no block device, or on several */
+        const char *device;
+        const char *point;
+        const char *type;
+        const char *source;
+        const char *options; /* of the file system */
+} Mount;
+
+typedef struct Mounts {
+        char *text; /* owned, like `list`; holds all strings of the mounts */
+        Mount *list;
+        size_t n;
+} Mounts;
+
+/* Parses the text of /proc/PID/mountinfo in place. Takes ownership of `text` on success. */
+int mounts_parse(char *text, Mounts *ret);
+
+/* The path must be absolute, without symbolic links, ".." or repeated slashes. NULL if the table has no root. */
+const Mount *mounts_find(const Mounts *m, const char *path);
+
+void mounts_done(Mounts *m);
 
 enum {
         SEARCH_WHY_SIZE = 88,

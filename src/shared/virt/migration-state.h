@@ -52,3 +52,12 @@ typedef enum MigrationMarker {
 /* For the hook, whose umask must let others read. text: one line; not used with MARKER_STOPPED. */
 int migration_marker_write(const MarkerPaths *p, const char *uuid, MigrationMarker marker, const char *text);
 int migration_marker_remove(const MarkerPaths *p, const char *uuid, MigrationMarker markers);
+
+/* Records that a migration marker is stale. The hook cannot tell a completed outgoing migration from a domain killed
+ * during one, so it marks both as possibly running on another host. A worker with proof of termination overrides the
+ * marker here. Marker and record both survive a reboot. */
+
+void stale_marker_record(const char *directory, const MarkerPaths *p, const char *uuid);
+
+/* True if the hook's current marker is the one recorded as stale. */
+bool stale_marker_is_recorded(const char *directory, const MarkerPaths *p, const char *uuid);

@@ -7,7 +7,7 @@
 
 #include "fence-record.h"
 #include "intent-file.h"
-#include "stale-marker.h"
+#include "migration-state.h"
 
 TestSuite(state, .init = scratch_set_up, .fini = scratch_tear_down);
 

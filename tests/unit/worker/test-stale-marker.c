@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "stale-marker.h"
+#include "migration-state.h"
 
 #include "scratch.h"
 
