@@ -2,7 +2,7 @@
 
 /* Acts on the executor's files: sets aside the images of fenced domains, and opens the start gate. */
 
-#include "gate-held.h"
+#include "gate.h"
 #include "images.h"
 #include "log.h"
 #include "text-file.h"

@@ -6,7 +6,7 @@
 #include "domain-files.h"
 #include "ellipsize.h"
 #include "file-io.h"
-#include "gate-held.h"
+#include "gate.h"
 #include "host-command.h"
 #include "images.h"
 #include "log.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-#include "gate-images.h"
+#include "gate.h"
 #include "systemd.h"
 
 /* The verbs of fenced-gate. They log their errors. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "activity.h"
+#include "hook.h"
 
 #include "gate.h"
 #include "hook-state.h"

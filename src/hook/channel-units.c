@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "channel-units.h"
 #include "domain-files.h"
+#include "hook.h"
 #include "log.h"
 
 #include <stdio.h>

@@ -4,14 +4,11 @@
  * it has a time limit and prints nothing, since libvirt may parse the output as XML. It must not call libvirt, which
  * holds the domain's lock. The exit status tells the wrapper whether everything was recorded. */
 
-#include "activity.h"
-#include "channel-units.h"
 #include "domain-files.h"
-#include "gate-held.h"
-#include "lifecycle.h"
+#include "gate.h"
+#include "hook.h"
 #include "log.h"
 #include "names.h"
-#include "start-gate.h"
 
 #include <fcntl.h>
 #include <signal.h>

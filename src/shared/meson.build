@@ -41,8 +41,8 @@ domain_files_dep = declare_dependency(dependencies: [shared_dep, xml_dep], link_
 foreach name, library : {
         'change': [['virt/change.c', 'virt/hung-qemu.c', 'virt/qemu-pid-file.c', 'virt/restart-definition.c', 'virt/saved-definition.c',
                 'virt/timed-call.c'], [domain_files_dep, libvirt, dependency('threads')]],
-        'channel': [['virt/channel.c', 'virt/channel-xml.c', 'virt/channels-conf.c', 'virt/unit-name.c'], xml_dep],
-        'gate': [['virt/gate.c', 'virt/gate-held.c', 'virt/gate-images.c', 'virt/systemd.c'], [libsystemd, domain_files_dep, policy_dep]],
+        'channel': [['virt/channel.c', 'virt/channels-conf.c', 'virt/unit-name.c'], xml_dep],
+        'gate': [['virt/gate.c', 'virt/systemd.c'], [libsystemd, domain_files_dep, policy_dep]],
         'ipc_server': ['ipc/ipc-server.c', libsystemd],
         'link': ['ipc/link-relay.c', libsystemd],
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "setup/power-test.h"
-#include "gate-held.h"
+#include "gate.h"
 #include "log.h"
 
 #include <poll.h>

@@ -1,12 +1,23 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "channel-port.h"
+#include "channel.h"
 
+#include <ctype.h>
+#include <libxml/parser.h>
 #include <stdio.h>
 #include <string.h>
 
+/* A serial, console or channel device. */
+typedef struct Port {
+        bool is_unix, connects, binds;
+        bool named; /* a virtio channel named CHANNEL_NAME */
+        bool reconnects, keeps_owner; /* <reconnect enabled='yes'>, and no relabelling by the DAC driver */
+        char path[SOCKET_PATH_SIZE];
+        int path_error; /* of path_normalize(). -ENOENT: libvirt has not chosen a path yet */
+} Port;
+
 /* The path relative to the directory, or NULL if it is not below it. */
-static const char *below(const char *path, const char *directory) {
+static const char *path_below(const char *path, const char *directory) {
         size_t n = strlen(directory);
 
         return strncmp(path, directory, n) == 0 && path[n] == '/' ? path + n + 1 : NULL;
@@ -15,7 +26,7 @@ static const char *below(const char *path, const char *directory) {
 /* True if the port's name or directory assigns it to fencing. */
 static bool is_fence_port(const Port *p, char *const *bind_directories) {
         for (char *const *d = bind_directories; d && *d; d++) {
-                const char *name = below(p->path, *d);
+                const char *name = path_below(p->path, *d);
 
                 if (name && !strchr(name, '/'))
                         return true;
@@ -24,7 +35,7 @@ static bool is_fence_port(const Port *p, char *const *bind_directories) {
 }
 
 /* Adds each path once: the first console repeats the first serial port. */
-static void add(Channels *c, Sockets *s, const char *path) {
+static void sockets_add(Channels *c, Sockets *s, const char *path) {
         for (size_t i = 0; i < s->n; i++)
                 if (strcmp(s->paths[i], path) == 0)
                         return;
@@ -41,14 +52,14 @@ static void add_connect_port(Channels *c, const Port *p, bool for_fencing) {
         (void) snprintf(own, sizeof(own), CHANNEL_VM_DIR "/%s.sock", c->uuid);
         if (strcmp(path, own) == 0)
                 c->own_socket = true;
-        else if (below(path, CHANNEL_VM_DIR)) {
+        else if (path_below(path, CHANNEL_VM_DIR)) {
                 c->unserved = "below " CHANNEL_VM_DIR " a domain may only use UUID.sock, with its own UUID "
                               "in lower case";
                 return;
         }
-        if (!for_fencing && !below(path, CHANNEL_DIR))
+        if (!for_fencing && !path_below(path, CHANNEL_DIR))
                 return;
-        add(c, &c->connects, path);
+        sockets_add(c, &c->connects, path);
         if (!p->reconnects)
                 c->flaw =
                         "without <reconnect enabled='yes' timeout='1'/>, QEMU does not connect again after "
@@ -61,16 +72,17 @@ static void add_connect_port(Channels *c, const Port *p, bool for_fencing) {
 static void add_bind_port(Channels *c, const char *path, bool for_fencing) {
         char unit[UNIT_NAME_SIZE];
 
-        if (below(path, CHANNEL_DIR))
+        if (path_below(path, CHANNEL_DIR))
                 c->unserved = "systemd creates the sockets below " CHANNEL_DIR ": change mode='bind' to "
                               "mode='connect'";
         else if (for_fencing && unit_name_dial(path, unit) < 0)
                 c->unserved = "its path is too long for a unit name";
         else if (for_fencing)
-                add(c, &c->binds, path);
+                sockets_add(c, &c->binds, path);
 }
 
-void channels_add_port(Channels *c, const Port *p, char *const *bind_directories) {
+/* Adds the port if it is for fencing. c->uuid must be set. */
+static void channels_add_port(Channels *c, const Port *p, char *const *bind_directories) {
         c->has_name = c->has_name || p->named;
         if (!p->is_unix || (!p->connects && !p->binds))
                 return;
@@ -88,7 +100,7 @@ void channels_add_port(Channels *c, const Port *p, char *const *bind_directories
 }
 
 /* A restarted libvirtd reports a tab as a space, because it has parsed its own XML. */
-static bool is_same(const char *reported, const char *path) {
+static bool is_same_path(const char *reported, const char *path) {
         while (*reported && (*reported == *path || (*reported == ' ' && *path == '\t'))) {
                 reported++;
                 path++;
@@ -96,9 +108,9 @@ static bool is_same(const char *reported, const char *path) {
         return *reported == *path;
 }
 
-static bool has(const Sockets *s, const char *path) {
+static bool sockets_have(const Sockets *s, const char *path) {
         for (size_t i = 0; i < s->n; i++)
-                if (is_same(s->paths[i], path))
+                if (is_same_path(s->paths[i], path))
                         return true;
         return false;
 }
@@ -111,5 +123,175 @@ bool channels_have(const Channels *c, const char *path) {
         char normal[SOCKET_PATH_SIZE];
 
         return path_normalize(path, strlen(path), normal) == 0 &&
-               (has(&c->binds, normal) || has(&c->connects, normal));
+               (sockets_have(&c->binds, normal) || sockets_have(&c->connects, normal));
+}
+
+static bool is_element(const xmlNode *n, const char *name) {
+        return n->type == XML_ELEMENT_NODE && !n->ns && strcmp((const char *) n->name, name) == 0;
+}
+
+/* The first such element among a node and its next siblings, or NULL. */
+static const xmlNode *find_element(const xmlNode *n, const char *name) {
+        while (n && !is_element(n, name))
+                n = n->next;
+        return n;
+}
+
+/* The value of an attribute, or NULL. n may be NULL. */
+static const char *get_attribute(const xmlNode *n, const char *name) {
+        const xmlAttr *a = xmlHasNsProp(n, (const xmlChar *) name, NULL);
+
+        return !a ? NULL : a->children ? (const char *) a->children->content : "";
+}
+
+static bool has_attribute(const xmlNode *n, const char *name, const char *value) {
+        const char *v = get_attribute(n, name);
+
+        return v && strcmp(v, value) == 0;
+}
+
+static bool keeps_owner(const xmlNode *source) {
+        for (const xmlNode *n = source ? source->children : NULL; n; n = n->next)
+                if (is_element(n, "seclabel") && has_attribute(n, "model", "dac") &&
+                        has_attribute(n, "relabel", "no"))
+                        return true;
+        return false;
+}
+
+/* Predicts filter_xml_is_clean() of the worker, which reads the port's binding. */
+static bool has_clean_filter(const xmlNode *interface) {
+        const xmlNode *filter = find_element(interface->children, "filterref");
+
+        if (!has_attribute(filter, "filter", "clean-traffic") &&
+                !has_attribute(filter, "filter", "clean-traffic-gateway"))
+                return false;
+        for (const xmlNode *n = filter->children; n; n = n->next)
+                if (is_element(n, "parameter") && has_attribute(n, "name", "IP") &&
+                        get_attribute(n, "value"))
+                        return true;
+        return false;
+}
+
+static bool is_volatile_tpm(const xmlNode *tpm) {
+        const xmlNode *backend = find_element(tpm->children, "backend");
+
+        return has_attribute(backend, "type", "emulator") &&
+               !has_attribute(backend, "persistent_state", "yes");
+}
+
+static void read_device(const xmlNode *device, char *const *bind_directories, Channels *c) {
+        const xmlNode *source = find_element(device->children, "source"), *target = NULL;
+        Port p = { .is_unix = has_attribute(device, "type", "unix"), .path_error = -ENOENT };
+
+        if (is_element(device, "controller") && has_attribute(device, "type", "virtio-serial"))
+                c->has_controller = true;
+        if (is_element(device, "vsock"))
+                c->has_vsock = true;
+        if (is_element(device, "tpm") && is_volatile_tpm(device))
+                c->has_volatile_tpm = true;
+        if (is_element(device, "interface") &&
+                (get_attribute(source, "bridge") || get_attribute(source, "network")) &&
+                has_clean_filter(device))
+                c->has_filter = true;
+        if (is_element(device, "channel"))
+                target = find_element(device->children, "target");
+        else if (!is_element(device, "serial") && !is_element(device, "console"))
+                return;
+        p.connects = has_attribute(source, "mode", "connect");
+        p.binds = !source ||
+                  has_attribute(source, "mode", "bind"); /* libvirt omits a source that has no path yet */
+        p.named = has_attribute(target, "type", "virtio") && has_attribute(target, "name", CHANNEL_NAME);
+        p.reconnects =
+                source && has_attribute(find_element(source->children, "reconnect"), "enabled", "yes");
+        p.keeps_owner = keeps_owner(source);
+        const char *path = get_attribute(source, "path");
+        if (path)
+                p.path_error = path_normalize(path, strlen(path), p.path);
+        channels_add_port(c, &p, bind_directories);
+}
+
+static bool read_uuid(const xmlNode *n, char ret[static WIRE_UUID_SIZE + 1]) {
+        xmlChar *text = xmlNodeGetContent(n);
+        bool valid = text && wire_is_uuid((const char *) text);
+
+        for (size_t i = 0; valid && i <= WIRE_UUID_SIZE; i++)
+                ret[i] = (char) tolower(text[i]);
+        xmlFree(text);
+        return valid;
+}
+
+/* Returns NULL, or an error message. */
+static const char *read_root(const xmlNode *root, char *const *bind_directories, Channels *ret) {
+        const xmlNode *domain = is_element(root, "domstatus") ? root->children : root;
+
+        domain = find_element(domain, "domain");
+        if (domain && find_element(domain->next, "domain"))
+                return "there is more than one domain";
+        for (const xmlNode *n = domain ? domain->children : NULL; n; n = n->next)
+                if (is_element(n, "uuid")) {
+                        if (ret->uuid[0])
+                                return "there is more than one UUID";
+                        if (!read_uuid(n, ret->uuid))
+                                return "the UUID is invalid";
+                } else if (is_element(n, "devices")) {
+                        if (!ret->uuid[0])
+                                return "there is no UUID before the devices";
+                        for (const xmlNode *device = n->children; device; device = device->next)
+                                read_device(device, bind_directories, ret);
+                }
+        return ret->uuid[0] ? NULL : "there is no domain with a UUID";
+}
+
+/* Stops the parser before it reads a DTD, which could define entities. */
+static void on_doctype(void *ctxt, const xmlChar *name, const xmlChar *external, const xmlChar *system) {
+        xmlStopParser(ctxt);
+}
+
+/* libvirt does not escape tabs in a path, and the XML parser would normalize them to spaces. */
+static char *escape_tabs(const char *xml, size_t size, size_t *ret_size) {
+        static const char tab[] = "&#9;";
+        char *copy, *to;
+        size_t n = 0;
+
+        for (size_t i = 0; i < size; i++)
+                n += xml[i] == '\t';
+        copy = to = malloc(size + n * strlen(tab) + 1);
+        for (size_t i = 0; copy && i < size; i++)
+                if (xml[i] == '\t')
+                        to = stpcpy(to, tab);
+                else
+                        *to++ = xml[i];
+        *ret_size = (size_t) (to - copy);
+        return copy;
+}
+
+int channels_parse(const char *xml, size_t size, char *const *bind_directories, Channels *ret,
+        const char **ret_reason) {
+        /* NOENT decodes &amp;. There are no other entities without a document type. */
+        static const int options = XML_PARSE_NONET | XML_PARSE_NOENT | XML_PARSE_IGNORE_ENC |
+                                   XML_PARSE_NOERROR | XML_PARSE_NOWARNING;
+        _cleanup_free_ char *copy = NULL;
+        const char *reason = "it is not well-formed";
+        Channels c = {};
+
+        if (size > DOMAIN_XML_MAX)
+                return -EMSGSIZE;
+        copy = escape_tabs(xml, size, &size);
+        xmlParserCtxtPtr ctxt = copy ? xmlNewParserCtxt() : NULL;
+        if (!ctxt)
+                return -ENOMEM;
+        ctxt->sax->internalSubset = on_doctype;
+        xmlDocPtr document = xmlCtxtReadMemory(ctxt, copy, (int) size, NULL, NULL, options);
+        if (ctxt->errNo == XML_ERR_USER_STOP)
+                reason = "it has a document type, which libvirt never writes";
+        else if (document)
+                reason = read_root(xmlDocGetRootElement(document), bind_directories, &c);
+        xmlFreeDoc(document);
+        xmlFreeParserCtxt(ctxt);
+        if (reason) {
+                *ret_reason = reason;
+                return -EBADMSG;
+        }
+        *ret = c;
+        return 0;
 }

@@ -32,7 +32,7 @@ typedef enum StartKind {
 StartKind status_start_kind(const Status *s);
 
 /* True under a job other than "start" that concerns only this host. Such a job can stop a guest that was running, but also a
- * QEMU that it has started itself; see job-instance.h. */
+ * QEMU that it has started itself; see job_instance_stop_kind() of the hook. */
 bool status_has_local_job(const Status *s);
 
 typedef enum StopKind {

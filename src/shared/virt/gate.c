@@ -2,16 +2,21 @@
 
 #include "gate.h"
 
+#include "file-io.h"
 #include "labels-xml.h"
 #include "log.h"
+#include "node-number.h"
 #include "policy/settings.h"
 #include "text-file.h"
 #include "wire.h"
 #include "xml.h"
 
 #include <fcntl.h>
+#include <inttypes.h>
 #include <libgen.h>
+#include <limits.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/stat.h>
 
 #define DOMAIN "(/domain|/domstatus/domain)"
@@ -119,4 +124,198 @@ GateDomain gate_match(const Gate *gate, const char *name, const char *xml, size_
                       (gate->groups && policy_is_fenceable(gate->groups, &domain)) ||
                       (gate->old_list && policy_is_fenceable(gate->old_list, &domain));
         return d;
+}
+
+/* See "Files" in docs/host-states.md. */
+enum { INVENTORY_FLAG_RUNNING = 1 << 1 };
+
+static const char *marker(const char *directory, const char *uuid, char ret[static PATH_MAX]) {
+        (void) snprintf(ret, PATH_MAX, "%s/%s", directory, uuid);
+        return ret;
+}
+
+int held_add(const char *uuid, bool once) {
+        char path[PATH_MAX];
+
+        if (!uuid[0])
+                return -EINVAL;
+        /* Without a sync, which would delay the boot. An orderly shutdown keeps the file. */
+        int r = once ? gate_marker_create(marker(GATE_HELD_ONCE_DIR, uuid, path), false) : 0;
+        return r < 0 ? r : gate_marker_create(marker(GATE_HELD_DIR, uuid, path), false);
+}
+
+void held_remove(const char *uuid) {
+        char path[PATH_MAX];
+
+        (void) unlink(marker(GATE_HELD_DIR, uuid, path));
+        (void) unlink(marker(GATE_HELD_ONCE_DIR, uuid, path));
+}
+
+bool held_is_once(const char *uuid) {
+        char path[PATH_MAX];
+
+        return access(marker(GATE_HELD_ONCE_DIR, uuid, path), F_OK) == 0;
+}
+
+bool held_exists(const char *uuid) {
+        char path[PATH_MAX];
+
+        return access(marker(GATE_HELD_DIR, uuid, path), F_OK) == 0 || held_is_once(uuid);
+}
+
+bool gate_is_overridden(void) {
+        char text[sizeof(GATE_OVERRIDDEN)];
+
+        return read_file_string(AT_FDCWD, GATE_DIR "/" GATE_OPEN, O_NOFOLLOW, text, sizeof(text)) > 0 &&
+               strcmp(text, GATE_OVERRIDDEN) == 0;
+}
+
+typedef struct RunningDomain {
+        const char *uuid, *name;
+        uint64_t node;
+} RunningDomain;
+
+/* False unless the line is that of a running domain. */
+static bool parse_running(char *line, RunningDomain *d) {
+        d->uuid = strsep(&line, " ");
+        char *numbers = strsep(&line, "\t");
+        uint64_t seen, flags;
+
+        (void) strsep(&line, "\t"); /* the labels */
+        d->name = line;
+        return line && text_take_number(&numbers, UINT64_MAX, &seen) &&
+               text_take_number(&numbers, UINT32_MAX, &flags) &&
+               text_take_number(&numbers, UINT32_MAX, &d->node) && flags & INVENTORY_FLAG_RUNNING;
+}
+
+static bool line_runs_elsewhere(char *line, const char *uuid, const char *name) {
+        RunningDomain d;
+
+        return parse_running(line, &d) && d.node != 0 && d.node != UINT32_MAX &&
+               (strcasecmp(d.uuid, uuid) == 0 || strcmp(d.name, name) == 0);
+}
+
+bool inventory_text_runs_elsewhere(const char *text, const char *uuid, const char *name) {
+        _cleanup_free_ char *copy = strdup(text);
+
+        for (char *rest = copy; rest;)
+                if (line_runs_elsewhere(strsep(&rest, "\n"), uuid, name))
+                        return true;
+        return !copy;
+}
+
+static bool read_inventory(char **ret) {
+        return text_file_read(EXEC_RUN_DIR "/inventory.pending", ret) >= 0 ||
+               text_file_read(STATE_DIR "/inventory", ret) >= 0;
+}
+
+bool held_was_seen_elsewhere(const char *uuid, const char *name) {
+        _cleanup_free_ char *text = NULL;
+
+        return read_inventory(&text) && inventory_text_runs_elsewhere(text, uuid, name);
+}
+
+int inventory_count_running(uint32_t node) {
+        _cleanup_free_ char *text = NULL;
+        char word[16];
+        int n = 0;
+
+        if (node == 0 || !read_inventory(&text))
+                return -ENODATA;
+        (void) snprintf(word, sizeof(word), " %u ", node);
+        for (char *rest = text, *line; (line = strsep(&rest, "\n"));) {
+                RunningDomain d;
+
+                if (starts_with(line, "complete ") && strstr(line, word))
+                        return n;
+                n += parse_running(line, &d) && d.node == node;
+        }
+        return -ENODATA;
+}
+
+static const char *file_of(const char *directory, const char *name, char ret[static PATH_MAX]) {
+        (void) snprintf(ret, PATH_MAX, "%s/%s" IMAGE_SUFFIX, directory, name);
+        return ret;
+}
+
+static bool may_have_file(const char *directory, const char *name) {
+        char path[PATH_MAX];
+
+        return access(file_of(directory, name, path), F_OK) == 0 || errno != ENOENT;
+}
+
+bool fence_list_read(const char *path, FenceList *ret) {
+        struct stat st;
+
+        *ret = (FenceList){};
+        if (lstat(path, &st) >= 0)
+                (void) snprintf(ret->id, sizeof(ret->id), "%" PRIu64 " %" PRIu64, (uint64_t) st.st_ino,
+                        timespec_usec(&st.st_mtim));
+        int r = text_file_read(path, &ret->text);
+        ret->all = r < 0 ? r != -ENOENT : text_has_line(ret->text, "fenced ", "all");
+        return r != -ENOENT;
+}
+
+void fence_list_done(FenceList *list) {
+        free(TAKE(list->text, NULL));
+}
+
+static bool has_booted_since(const FenceList *list, const char *name) {
+        char path[PATH_MAX], id[sizeof(list->id)];
+
+        return read_file_string(AT_FDCWD, file_of(GATE_BOOTED_DIR, name, path), 0, id, sizeof(id)) > 0 &&
+               strcmp(id, list->id) == 0;
+}
+
+bool fence_list_has(const FenceList *list, const char *name, const GateDomain *domain) {
+        const char *text = list->text ?: "";
+        char hash[16];
+
+        (void) snprintf(hash, sizeof(hash), "%u", node_number(domain->uuid));
+        /* Any hash may be that of a domain whose UUID is unknown. */
+        bool listed = (domain->fenceable && (list->all || (!domain->uuid[0] && strstr(text, "fenced ")))) ||
+                      (domain->uuid[0] && text_has_line(text, "fenced ", hash));
+        return listed && !has_booted_since(list, name);
+}
+
+bool image_may_exist(const char *name) {
+        return may_have_file(LIBVIRT_SAVE_DIR, name);
+}
+
+int image_mark_outdated(const char *name) {
+        char path[PATH_MAX];
+
+        return gate_marker_create(file_of(GATE_OUTDATED_DIR, name, path), true);
+}
+
+void image_unmark(const char *name) {
+        char path[PATH_MAX];
+
+        (void) unlink(file_of(GATE_OUTDATED_DIR, name, path));
+}
+
+bool image_is_marked(const char *name) {
+        return may_have_file(GATE_OUTDATED_DIR, name);
+}
+
+static bool is_listed(const char *path, const char *name, const GateDomain *domain) {
+        _cleanup_(fence_list_done) FenceList list = {};
+
+        return fence_list_read(path, &list) && fence_list_has(&list, name, domain);
+}
+
+/* In this order, because fenced-gate writes what comes later before it removes what comes earlier. */
+bool image_is_outdated(const char *name, const GateDomain *domain) {
+        return (domain->fenceable && gate_lifting_is_unnoticed()) ||
+               is_listed(GATE_DIR "/" GATE_PERMIT, name, domain) ||
+               is_listed(GATE_DIR "/" GATE_FENCED, name, domain) || image_is_marked(name);
+}
+
+void image_record_boot(const char *name) {
+        _cleanup_(fence_list_done) FenceList list = {};
+        char path[PATH_MAX];
+
+        if (fence_list_read(GATE_DIR "/" GATE_FENCED, &list))
+                (void) text_file_write(file_of(GATE_BOOTED_DIR, name, path), list.id, false);
+        image_unmark(name);
 }

@@ -3,7 +3,7 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "gate-held.h"
+#include "gate.h"
 #include "scratch.h"
 #include "start-lock.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "job-instance.h"
+#include "hook.h"
 #include "scratch.h"
 
 #define UUID "00000000-0000-4000-8000-000000000001"
