@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-libclient_slots = static_library('client-slots', 'client-slots.c', 'limit-record.c', dependencies: [change_dep, libvirt_admin])
+libclient_slots = static_library('client-slots', 'client-slots.c', dependencies: [change_dep, libvirt_admin])
 executable('fenced-restore-limit', 'restore-limit.c', link_with: libclient_slots, dependencies: [change_dep, libvirt_admin],
         install: true, install_dir: libexecdir)
 

@@ -133,7 +133,7 @@ static int conclude(Kill *k, const char *proof) {
         return OFF_TERMINATED;
 }
 
-/* Blocks as long as libvirt does: usually 0.2 s, and up to 0.8 s for a process that does not exit on SIGTERM (hung-qemu.h).
+/* Blocks as long as libvirt does: usually 0.2 s, and up to 0.8 s for a process that does not exit on SIGTERM (HungQemu).
  * The process often exits earlier, but only libvirt knows whether the domain was terminated or migrated away at that moment.
  * VIR_DOMAIN_DESTROY_GRACEFUL would not help: libvirt 9.0 eventually kills anyway, and later versions give up. Returns
  * -EAGAIN if the state must be checked again. */

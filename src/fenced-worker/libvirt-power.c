@@ -2,9 +2,9 @@
 
 /* Executes off, on and reboot requests, and resumes those of workers that died. */
 
+#include "change.h"
 #include "completed-request.h"
 #include "event-loop.h"
-#include "hung-qemu.h"
 #include "libvirt-backend.h"
 #include "names.h"
 #include "start-lock.h"

@@ -2,7 +2,7 @@
 
 /* A shell that catches SIGTERM and keeps running stands in for QEMU, and the test for libvirt. */
 
-#include "hung-qemu.h"
+#include "change.h"
 
 #include "scratch.h"
 
