@@ -3,7 +3,7 @@
 /* Executes fence requests through other fence agents. */
 
 #include "delegate.h"
-#include "serve-socket.h"
+#include "serve.h"
 
 #include <string.h>
 

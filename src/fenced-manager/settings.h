@@ -3,6 +3,8 @@
 
 /* Parses manager.conf: the engine's address and the logins. */
 
+#include "conf-list.h"
+#include "secret-file.h"
 #include "secret.h"
 
 /* A user of the engine. */
@@ -36,3 +38,11 @@ int settings_read(const char *directory, Settings *ret, ConfError *ret_error);
 int settings_check(const char *directory);
 
 void settings_done(Settings *a);
+
+/* The names of the executor's groups, against which Group= in manager.conf is checked. */
+
+/* Reads groups.d for a check, and otherwise the credential "groups". Returns 1, -ENOMEM, or 0 if the names are unknown. */
+int group_names_load(const SecretSource *source, ConfList *ret);
+
+/* True if `written`, which is no group, may have been meant as this group. */
+bool group_name_is_near(const char *written, const char *group);

@@ -3,8 +3,8 @@
 /* Executes off, on and reboot requests, and resumes those of workers that died. */
 
 #include "change.h"
-#include "completed-request.h"
 #include "event-loop.h"
+#include "intent-log.h"
 #include "libvirt-backend.h"
 #include "names.h"
 #include "start-lock.h"

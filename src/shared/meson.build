@@ -18,10 +18,10 @@ libauth = static_library('auth', 'protocol/auth.c', 'protocol/auth-fx2.c', 'prot
 auth_dep = declare_dependency(link_with: libauth, dependencies: [shared_dep, libcrypto])
 
 audit_dep = declare_dependency(dependencies: shared_dep, link_with: static_library('audit',
-        'audit/audit.c', 'audit/fence-request.c', 'audit/journal.c', 'worker/completed-request.c', 'worker/intent-log.c', 'worker/outcome.c', dependencies: shared_dep))
+        'audit/audit.c', 'audit/fence-request.c', 'audit/journal.c', 'worker/intent-log.c', 'worker/outcome.c', dependencies: shared_dep))
 
 job_dep = declare_dependency(dependencies: audit_dep, link_with: static_library('job',
-        'worker/fence-record.c', 'worker/job.c', 'worker/job-wait.c', 'worker/remote-operation.c', 'worker/serve.c', 'worker/serve-socket.c', dependencies: shared_dep))
+        'worker/job.c', 'worker/job-wait.c', 'worker/remote-operation.c', 'worker/serve.c', dependencies: shared_dep))
 
 if not want_host
         subdir_done()

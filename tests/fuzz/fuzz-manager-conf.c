@@ -3,7 +3,6 @@
 /* Input: manager.conf. It is complete, or refused with a printable message. Also read as the list of group names. */
 
 #include "credential.h"
-#include "group-names.h"
 #include "settings.h"
 
 static void fuzz_group_names(const uint8_t *data, size_t size) {

@@ -3,7 +3,6 @@
 /* Fuzzes the files of remote operations. Input: a fence record, then bytes that are XORed into the progress file of a completed reboot,
  * whose layout is private. The backend gets only valid requests, and a new request is not satisfied by another's progress. */
 
-#include "fence-record.h"
 #include "fuzz-file.h"
 #include "remote-operation.h"
 

@@ -3,7 +3,7 @@
 
 /* Finds what an earlier attempt of a request has done, in the reply cache and the intent log. Private to pipeline.c. */
 
-#include "completed-request.h"
+#include "intent-log.h"
 #include "request/reply.h"
 
 /* Replies and frees the request if it was answered a moment ago. */

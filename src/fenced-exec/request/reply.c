@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "request/reply.h"
-#include "completed-request.h"
+#include "intent-log.h"
 #include "outcome.h"
 #include "request/listing.h"
 

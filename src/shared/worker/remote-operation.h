@@ -7,6 +7,7 @@
  * An interrupted operation is resumed by the next process that takes the lock: the worker to which the executor gives
  * the job again, a worker with another request for that machine, or any worker that has become idle. */
 
+#include "base.h"
 #include "job.h"
 
 #define REMOTE_RESUME_USEC (300 * USEC_PER_SEC)
@@ -40,3 +41,19 @@ void remote_finish(const RemoteBackend *b, Audit *audit);
 /* For Backend.idle. If there is such an operation, disconnects from the executor, so that no job waits for this process,
  * and resumes it. *next_usec limits the rate of the search, and is initially 0. */
 void remote_idle(const RemoteBackend *b, uint64_t *next_usec);
+
+/* Records completed fences, for backends that cannot tell instances of a machine apart. A record satisfies requests
+ * that were received before the machine went down, and a request that is repeated after an executor restart. Nothing is
+ * recorded if the directory is missing. */
+
+typedef struct FenceRecord {
+        uint64_t dead_usec; /* CLOCK_BOOTTIME, when the machine was confirmed down */
+        uint8_t id[16]; /* of the request */
+        uint8_t idempotency_key[16];
+} FenceRecord;
+
+/* Records that the request's target is down. */
+void fence_record_write(const char *directory, const FenceRequest *request);
+
+/* True if the instance that the request refers to was already killed. */
+bool fence_record_find(const char *directory, const FenceRequest *request, FenceRecord *ret);

@@ -1,7 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "serve.h"
+
 #include "log.h"
+
+#include <signal.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
 
 int serve(const Backend *b, void *state, Audit *audit, int (*rejoin)(void)) {
         for (;;) {
@@ -26,4 +31,59 @@ int serve(const Backend *b, void *state, Audit *audit, int (*rejoin)(void)) {
                 if (j.granted && rejoin && rejoin() < 0)
                         return 0;
         }
+}
+
+typedef struct Served {
+        const Backend *backend;
+        void *state;
+} Served;
+
+static void mask_sigterm(int how) {
+        sigset_t stop;
+
+        (void) sigemptyset(&stop);
+        (void) sigaddset(&stop, SIGTERM);
+        (void) sigprocmask(how, &stop, NULL);
+}
+
+static void run(void *state, Job *j) {
+        Served *s = state;
+
+        mask_sigterm(SIG_BLOCK);
+        s->backend->run(s->state, j);
+}
+
+static void idle(void *state) {
+        Served *s = state;
+
+        s->backend->idle(s->state);
+        mask_sigterm(SIG_UNBLOCK);
+}
+
+int serve_socket(const Backend *b, const char *socket_unit) {
+        static const Backend served = { .run = run, .idle = idle };
+        _cleanup_(audit_freep) Audit *audit = NULL;
+        const char *credentials = getenv("CREDENTIALS_DIRECTORY");
+        Served s = { .backend = b };
+        int type, r;
+
+        if (getsockopt(WORKER_FD, SOL_SOCKET, SO_TYPE, &type, &(socklen_t){ sizeof(type) }) < 0) {
+                log_error("No socket was passed. This program must be started by %s", socket_unit);
+                return EXIT_FAILURE;
+        }
+        /* Keep the password out of core dumps: libraries do not wipe their copies. */
+        if (prctl(PR_SET_DUMPABLE, 0) < 0 || signal(SIGPIPE, SIG_IGN) == SIG_ERR) {
+                (void) log_error_errno(errno, "Cannot set up this process: %m");
+                return EXIT_FAILURE;
+        }
+        r = audit_new(NULL, NULL, &audit);
+        if (r >= 0)
+                r = b->open(credentials ? credentials : "", &s.state);
+        if (r < 0) {
+                (void) log_error_errno(r, "Cannot set up the %s: %m", b->name);
+                return EXIT_FAILURE;
+        }
+        r = serve(&served, &s, audit, NULL);
+        b->close(s.state);
+        return r < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
 }

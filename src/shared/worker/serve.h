@@ -28,3 +28,10 @@ typedef struct Backend {
 /* Runs jobs from WORKER_FD until the executor disconnects. After a granted job, the optional `rejoin` ties the process
  * to the executor's lifetime again, or fails if that has exited. Returns 0, or logs and returns a negative errno. */
 int serve(const Backend *b, void *state, Audit *audit, int (*rejoin)(void));
+
+/* Runs a socket-activated worker, one process per executor connection (Accept=yes). These hold secrets, so core dumps
+ * are disabled. */
+
+/* The whole of main(); returns the exit status. backend->open() gets the credentials directory. SIGTERM is blocked
+ * during a job. */
+int serve_socket(const Backend *b, const char *socket_unit);

@@ -5,9 +5,9 @@
 #include "golden.h"
 #include "hook-state.h"
 
-#include "fence-record.h"
 #include "intent-file.h"
 #include "migration-state.h"
+#include "remote-operation.h"
 
 TestSuite(state, .init = scratch_set_up, .fini = scratch_tear_down);
 

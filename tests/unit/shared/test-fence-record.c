@@ -3,7 +3,7 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "fence-record.h"
+#include "remote-operation.h"
 #include "scratch.h"
 
 TestSuite(fence_record, .init = scratch_set_up, .fini = scratch_tear_down);
