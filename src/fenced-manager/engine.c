@@ -172,7 +172,7 @@ int engine_fail_http(Engine *e, Job *j) {
 
 static void log_out(Engine *e, Login *l) {
         static const char *const headers[] = { "Accept: application/json", NULL };
-        char url[URL_SIZE], token[3 * sizeof(Secret)], body[sizeof(token) + 32];
+        char url[URL_SIZE], token[3 * sizeof(Secret)] = "", body[sizeof(token) + 32];
         HttpCall c = { .url = url,
                 .body = body,
                 .headers = headers,

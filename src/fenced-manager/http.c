@@ -179,23 +179,15 @@ const char *http_error(const Http *h) {
 }
 
 bool http_escape(const char *text, char *ret, size_t size) {
-        static const char digits[] = "0123456789ABCDEF";
-        size_t n = 0;
+        char *escaped = curl_easy_escape(NULL, text, 0);
 
-        for (const uint8_t *c = (const uint8_t *) text; *c; c++) {
-                bool plain = (*c >= 'a' && *c <= 'z') || (*c >= 'A' && *c <= 'Z') ||
-                             (*c >= '0' && *c <= '9') || strchr("-._~", *c);
-
-                if (n + (plain ? 1 : 3) >= size)
-                        return false;
-                if (!plain)
-                        ret[n++] = '%';
-                ret[n++] = plain ? (char) *c : digits[*c >> 4];
-                if (!plain)
-                        ret[n++] = digits[*c & 15];
-        }
-        if (n >= size)
+        if (!escaped)
                 return false;
-        ret[n] = '\0';
-        return true;
+        size_t length = strlen(escaped);
+
+        if (length < size)
+                memcpy(ret, escaped, length + 1);
+        explicit_bzero(escaped, length); /* it may be a password */
+        curl_free(escaped);
+        return length < size;
 }

@@ -118,14 +118,11 @@ static xmlDoc *parse(const char *xml, size_t size) {
 
 static int append_vm(xmlTextReader *reader, Vm **vms, size_t *n) {
         const xmlNode *node = xmlTextReaderExpand(reader);
+        Vm *more = array_grow(*vms, *n, sizeof(**vms));
 
-        if ((*n & (*n - 1)) == 0) { /* zero or a power of two */
-                Vm *more = reallocarray(*vms, *n > 0 ? 2 * *n : 1, sizeof(**vms));
-
-                if (!more)
-                        return -ENOMEM;
-                *vms = more;
-        }
+        if (!more)
+                return -ENOMEM;
+        *vms = more;
         return node && take_vm(node, &(*vms)[(*n)++]) ? 0 : -EBADMSG;
 }
 

@@ -9,15 +9,11 @@
 static bool any_value(const char *xml, const char *xpath, bool (*each)(const char *value, void *userdata),
         void *userdata) {
         _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml_parse(xml, strlen(xml));
-        _cleanup_(xmlXPathFreeContextp) xmlXPathContextPtr context = doc ? xmlXPathNewContext(doc) : NULL;
-        _cleanup_(xmlXPathFreeObjectp) xmlXPathObjectPtr found = NULL;
+        _cleanup_nodes_ xmlXPathObjectPtr found =
+                xml_select(doc ? xmlDocGetRootElement(doc) : NULL, xpath, "");
 
-        if (context)
-                found = xmlXPathEvalExpression((const xmlChar *) xpath, context);
-        if (!found || !found->nodesetval)
-                return false;
-        for (int i = 0; i < found->nodesetval->nodeNr; i++) {
-                _cleanup_(xmlFreep) xmlChar *value = xmlNodeGetContent(found->nodesetval->nodeTab[i]);
+        for (int i = 0; xml_item(found, i); i++) {
+                _cleanup_(xmlFreep) xmlChar *value = xmlNodeGetContent(xml_item(found, i));
 
                 if (value && each((const char *) value, userdata))
                         return true;

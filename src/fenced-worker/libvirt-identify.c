@@ -188,21 +188,16 @@ static bool has_port(const char *xml, const WorkerJob *what) {
         return domain_xml_any_port(xml, same_text, (void *) what->target);
 }
 
-/* The record array grows in steps of this size. */
-enum { STEP = 64 };
-
 static void add_record(Job *j, const WorkerRecord *record) {
         size_t n = j->result.n_records;
 
         if (n >= WORKER_RECORDS_MAX)
                 return;
-        if (n % STEP == 0) {
-                WorkerRecord *larger = realloc(j->records, (n + STEP) * sizeof(*larger));
+        WorkerRecord *larger = array_grow(j->records, n, sizeof(*larger));
 
-                if (!larger)
-                        return;
-                j->records = larger;
-        }
+        if (!larger)
+                return;
+        j->records = larger;
         j->records[j->result.n_records++] = *record;
 }
 

@@ -14,29 +14,11 @@ static int compare(const void *a, const void *b) {
         return r != 0 ? r : strcmp(x->name, y->name);
 }
 
-/* virDomainGetUUIDString() formats the UUID twice, which is noticeable with 5000 domains. */
-static bool get_uuid(virDomainPtr d, char ret[static WORKER_UUID_SIZE]) {
-        static const char digits[] = "0123456789abcdef";
-        unsigned char raw[VIR_UUID_BUFLEN];
-        char *p = ret;
-
-        if (virDomainGetUUID(d, raw) < 0)
-                return false;
-        for (size_t i = 0; i < sizeof(raw); i++) {
-                if (i == 4 || i == 6 || i == 8 || i == 10)
-                        *p++ = '-';
-                *p++ = digits[raw[i] >> 4];
-                *p++ = digits[raw[i] & 15];
-        }
-        *p = '\0';
-        return true;
-}
-
 /* False if the name is too long for any request. */
 static bool describe(virDomainPtr d, WorkerRecord *ret) {
         const char *name = virDomainGetName(d);
 
-        if (!name || strlen(name) >= sizeof(ret->name) || !get_uuid(d, ret->uuid))
+        if (!name || strlen(name) >= sizeof(ret->name) || virDomainGetUUIDString(d, ret->uuid) < 0)
                 return false;
         memcpy(ret->name, name, strlen(name) + 1);
         ret->state = virDomainGetID(d) == (unsigned) -1 ? VIR_DOMAIN_SHUTOFF : VIR_DOMAIN_RUNNING;

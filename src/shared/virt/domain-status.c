@@ -61,31 +61,28 @@ int status_parse(const char *xml, size_t size, Status *ret) {
         return r;
 }
 
-static bool is(const char *value, const char *wanted) {
-        return strcmp(value, wanted) == 0;
-}
-
 bool status_has_local_job(const Status *s) {
         /* Up to libvirt 11.3, only "snapshot" starts QEMU. */
-        return is(s->job, "snapshot") || is(s->job, "backup") || is(s->job, "dump") || is(s->job, "save");
+        return streq(s->job, "snapshot") || streq(s->job, "backup") || streq(s->job, "dump") ||
+               streq(s->job, "save");
 }
 
 StartKind status_start_kind(const Status *s) {
-        if (is(s->job, "start"))
+        if (streq(s->job, "start"))
                 return START_BOOT;
         if (!status_has_local_job(s))
                 return START_ARRIVAL;
         /* libvirt loads a memory image as it does an incoming migration. */
-        return is(s->state, "running") || is(s->reason, "migration") ? START_BOOT : START_UNDECIDED;
+        return streq(s->state, "running") || streq(s->reason, "migration") ? START_BOOT : START_UNDECIDED;
 }
 
 StopKind status_stop_kind(const Status *s) {
-        if (is(s->job, "migration out"))
+        if (streq(s->job, "migration out"))
                 return STOP_MIGRATED;
-        if (is(s->job, "migration in"))
+        if (streq(s->job, "migration in"))
                 return STOP_BEFORE_ARRIVAL;
         /* libvirt 9.0 also reverts under "start", and first stops the running guest. */
-        if (!s->complete || (is(s->job, "start") && !is(s->state, "running")))
+        if (!s->complete || (streq(s->job, "start") && !streq(s->state, "running")))
                 return STOP_BEFORE_START;
         return s->has_job ? STOP_HERE : STOP_UNSEEN;
 }
@@ -94,15 +91,15 @@ RestartState status_restart_state(const Status *s) {
         /* In these phases the other host has not been told to run the guest, and never will be. */
         static const char *const copying[] = { "none", "begin3", "perform2", "perform3" };
 
-        if (is(s->job, "migration in"))
-                return is(s->state, "running") ? RESTART_SETTLED : RESTART_UNSETTLED;
-        if (is(s->job, "start"))
+        if (streq(s->job, "migration in"))
+                return streq(s->state, "running") ? RESTART_SETTLED : RESTART_UNSETTLED;
+        if (streq(s->job, "start"))
                 return RESTART_SETTLED;
-        if (!is(s->job, "migration out")) /* the libvirtd that drove the migration may have died */
-                return is(s->state, "paused") && is(s->reason, "migration") ? RESTART_FROZEN
-                                                                            : RESTART_SETTLED;
+        if (!streq(s->job, "migration out")) /* the libvirtd that drove the migration may have died */
+                return streq(s->state, "paused") && streq(s->reason, "migration") ? RESTART_FROZEN
+                                                                                  : RESTART_SETTLED;
         for (size_t i = 0; i < ELEMENTSOF(copying); i++)
-                if (is(s->phase, copying[i]))
+                if (streq(s->phase, copying[i]))
                         return RESTART_SETTLED;
         return RESTART_UNSETTLED;
 }

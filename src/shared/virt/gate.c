@@ -100,23 +100,17 @@ int gate_marker_create(const char *path, bool durable) {
         return dir < 0 || fsync(fd) < 0 || fsync(dir) < 0 ? -errno : 0;
 }
 
-static char *find_text(xmlDocPtr doc, const char *xpath) {
-        _cleanup_(xmlXPathFreeContextp) xmlXPathContextPtr context = doc ? xmlXPathNewContext(doc) : NULL;
-        _cleanup_(xmlXPathFreeObjectp) xmlXPathObjectPtr found =
-                context ? xmlXPathEvalExpression((const xmlChar *) xpath, context) : NULL;
-
-        return found && found->stringval ? strdup((const char *) found->stringval) : NULL;
-}
-
 GateDomain gate_match(const Gate *gate, const char *name, const char *xml, size_t size) {
         _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml_parse(xml, size);
-        _cleanup_free_ char *uuid =
-                find_text(doc, "translate(normalize-space(" DOMAIN "/uuid), 'ABCDEF', 'abcdef')");
+        xmlNodePtr root = doc ? xmlDocGetRootElement(doc) : NULL;
+        _cleanup_nodes_ xmlXPathObjectPtr found =
+                xml_select(root, "translate(normalize-space(" DOMAIN "/uuid), 'ABCDEF', 'abcdef')", "");
+        const char *uuid = found ? (const char *) found->stringval : NULL;
         char labels[LABELS_SIZE];
         GateDomain d = {};
 
         /* Invalid XML gives no flaw: the executor may have read the labels, and told the peers that the domain is held. */
-        labels_from_domain(xml_first(doc ? xmlDocGetRootElement(doc) : NULL, DOMAIN, ""), labels);
+        labels_from_domain(xml_first(root, DOMAIN, ""), labels);
         if (uuid && wire_is_uuid(uuid))
                 memcpy(d.uuid, uuid, sizeof(d.uuid));
         const PolicyDomain domain = { name, d.uuid, labels };
