@@ -16,7 +16,7 @@
 enum { CONNECT_SEC = 60 };
 
 /* The requests that are logged. */
-static const char *const changes[_CHANGE_KIND_MAX] = {
+static const char *const logged_changes[_CHANGE_KIND_MAX] = {
         [CHANGE_KILL] = "kill",
         [CHANGE_KILL_FOR_REBOOT] = "kill for a reboot",
         [CHANGE_ABORT_MIGRATION] = "abort the migration of",
@@ -25,7 +25,7 @@ static const char *const changes[_CHANGE_KIND_MAX] = {
         [CHANGE_RESTART] = "restart",
 };
 
-static bool is_valid(const ChangeRequest *q) {
+static bool request_is_valid(const ChangeRequest *q) {
         bool has_uri =
                 q->kind == CHANGE_CONNECT || q->kind == CHANGE_FREE_SLOT || q->kind == CHANGE_OPEN_READ_ONLY;
 
@@ -43,7 +43,7 @@ static ChangeReply connect_to(const char *uri, virConnectPtr *c) {
         return *c ? (ChangeReply){} : change_libvirt_failed();
 }
 
-static ChangeReply execute(const ChangeRequest *q, IpcFraming framing, virConnectPtr *c) {
+static ChangeReply execute_request(const ChangeRequest *q, IpcFraming framing, virConnectPtr *c) {
         uint64_t budget_usec = q->budget > 0 ? (q->budget - 1U) * CHANGE_BUDGET_UNIT_USEC : KILL_BUDGET_USEC;
         DaemonUri uri = {};
 
@@ -73,33 +73,30 @@ static int send_read_only_socket(const char *path) {
 }
 
 /* Returns a negative errno if this process should exit. */
-static int answer(const ChangeRequest *q, IpcFraming framing, virConnectPtr *c) {
+static int serve_request(const ChangeRequest *q, IpcFraming framing, virConnectPtr *c) {
         if (q->kind == CHANGE_OPEN_READ_ONLY)
                 return send_read_only_socket(q->uri);
-        ChangeReply a = execute(q, framing, c);
-        if (changes[q->kind])
-                log_info("Asked to %s domain %s: %s", changes[q->kind], q->uuid,
+        ChangeReply a = execute_request(q, framing, c);
+        if (logged_changes[q->kind])
+                log_info("Asked to %s domain %s: %s", logged_changes[q->kind], q->uuid,
                         a.message[0] ? a.message : "done");
         if (a.error != 0 && *c && virConnectIsAlive(*c) != 1)
                 return -ENOTCONN; /* the worker retries with a new process and connection */
         return ipc_send(STDIN_FILENO, framing, IPC_CHANGE_REPLY, &a, sizeof(a), 0);
 }
 
-/* By default libvirt prints every error to stderr. We report errors in the reply instead. */
-static void print_nothing(void *userdata, virErrorPtr error) {}
-
 int main(void) {
         virConnectPtr c = NULL;
         ChangeRequest q;
         IpcFraming framing;
 
-        virSetErrorFunc(NULL, print_nothing);
-        if (virInitialize() < 0) {
+        if (libvirt_initialize() < 0) {
                 log_error("Cannot set up libvirt");
                 return EXIT_FAILURE;
         }
-        while (ipc_recv(STDIN_FILENO, IPC_CHANGE_REQUEST, &q, sizeof(q), 0, &framing) >= 0 && is_valid(&q))
-                if (answer(&q, framing, &c) < 0)
+        while (ipc_recv(STDIN_FILENO, IPC_CHANGE_REQUEST, &q, sizeof(q), 0, &framing) >= 0 &&
+                request_is_valid(&q))
+                if (serve_request(&q, framing, &c) < 0)
                         break;
         if (c)
                 (void) virConnectClose(c);

@@ -25,7 +25,7 @@ static int delegate_open(const char *credentials, void **ret) {
         return 0;
 }
 
-static void ping(Delegate *d, Job *j) {
+static void delegate_ping(Delegate *d, Job *j) {
         const Machine *m = d->map->machines, *end = m + d->map->n_machines;
 
         while (m < end && agent_kind(m->agent) == AGENT_UNTRUSTED)
@@ -62,14 +62,13 @@ static PowerState apply_trust(Job *j, const Machine *m, PowerState power) {
         return power == POWER_OFF && !machine_was_left_off(m) ? POWER_UNKNOWN : power;
 }
 
-static void resolve(Delegate *d, Job *j) {
+static void delegate_resolve(Delegate *d, Job *j) {
         const Machine *m = map_find(d->map, j->request.target);
 
         if (!m) {
                 /* Take as long as for a known machine, so that timing does not reveal which ones exist. */
                 (void) agent_call(d, j, d->map->agents, "status", NONEXISTENT_PLUG, half_time(j), NULL);
-                j->result.result = WORKER_NOT_FOUND;
-                job_set_message(j, "Domain is not listed in " DELEGATE_CONF);
+                job_set_result(j, WORKER_NOT_FOUND, "Domain is not listed in " DELEGATE_CONF);
                 return;
         }
         d->seen_usec = now_boottime();
@@ -101,13 +100,13 @@ static bool is_listed_off(const char *list, const char *plug) {
 }
 
 /* The names come from the map. If an agent fails, its machines are listed as running. */
-static void list(Delegate *d, Job *j) {
+static void delegate_list(Delegate *d, Job *j) {
         const Map *map = d->map;
         uint32_t n = 0;
 
         j->records = calloc(map->n_machines, sizeof(*j->records));
         if (!j->records) {
-                (void) job_fail(j, "Out of memory");
+                job_fail(j, "Out of memory");
                 return;
         }
         for (const Agent *a = map->agents; a < map->agents + map->n_agents; a++) {
@@ -128,22 +127,22 @@ static void list(Delegate *d, Job *j) {
         j->result.result = WORKER_OK;
 }
 
-static void (*const steps[_WORKER_JOB_MAX])(Delegate *d, Job *j) = {
-        [WORKER_JOB_PING] = ping,
-        [WORKER_JOB_RESOLVE] = resolve,
+static void (*const handlers[_WORKER_JOB_MAX])(Delegate *d, Job *j) = {
+        [WORKER_JOB_PING] = delegate_ping,
+        [WORKER_JOB_RESOLVE] = delegate_resolve,
         [WORKER_JOB_ACT] = delegate_act,
-        [WORKER_JOB_LIST] = list,
+        [WORKER_JOB_LIST] = delegate_list,
 };
 
 static void delegate_run(void *state, Job *j) {
         Delegate *d = state;
 
-        if (!steps[j->request.kind])
-                (void) job_fail(j, "The delegate backend cannot run jobs of type %u", j->request.kind);
+        if (!handlers[j->request.kind])
+                job_fail(j, "The delegate backend cannot run jobs of type %u", j->request.kind);
         else if (d->conf_error.path[0])
                 job_refuse(j, &d->conf_error);
         else
-                steps[j->request.kind](d, j);
+                handlers[j->request.kind](d, j);
 }
 
 /* On exit, systemd kills the remaining processes of the service. */
@@ -162,4 +161,5 @@ const Backend backend_delegate = {
         .run = delegate_run,
         .idle = delegate_rest,
         .close = delegate_close,
+        .defers_sigterm = true,
 };

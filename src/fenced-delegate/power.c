@@ -107,11 +107,9 @@ static bool change_power(PowerOperation *x, Job *j, PowerState wanted, uint64_t 
                 }
                 if (x->delegate->stuck || x->delegate->unreliable || now_monotonic() >= deadline) {
                         if (!done)
-                                (void) job_fail(
-                                        j, "%s", why[0] ? why : "Timed out before the agent was run");
+                                job_fail(j, "%s", why[0] ? why : "Timed out before the agent was run");
                         else if (power != POWER_UNKNOWN)
-                                (void) job_fail(j,
-                                        "%s reported success for \"%s\", but the machine is still %s",
+                                job_fail(j, "%s reported success for \"%s\", but the machine is still %s",
                                         x->machine->agent->name, wanted == POWER_ON ? "on" : "off",
                                         power == POWER_ON ? "on" : "off");
                         return false;
@@ -125,8 +123,7 @@ static const Machine *find_machine(const Delegate *d, Job *j) {
         const Machine *m = map_find(d->map, j->request.request.uuid);
 
         if (!m) {
-                j->result.result = WORKER_NOT_FOUND;
-                job_set_message(j, "Domain is no longer listed in " DELEGATE_CONF);
+                job_set_result(j, WORKER_NOT_FOUND, "Domain is no longer listed in " DELEGATE_CONF);
         }
         return m;
 }

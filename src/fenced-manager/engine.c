@@ -38,7 +38,7 @@ static int call(
         if (r == -ECANCELED) {
                 /* This process is about to exit. The engine expires the session. */
                 secret_cleanse(&e->login->token);
-                (void) job_fail(j, "Executor disconnected; nothing was done");
+                job_fail(j, "Executor disconnected; nothing was done");
         } else if (r < 0) {
                 job_set_message(j, "Cannot query engine %.64s: %s", e->settings.url, http_error(e->http));
                 j->result.result = j->granted ? WORKER_FAILED : WORKER_UNREACHABLE;
@@ -47,7 +47,7 @@ static int call(
 }
 
 static int refuse_user(Engine *e, Job *j, const char *why) {
-        (void) job_fail(j, "Login to the engine as %.48s failed. Check " MANAGER_CONF ". Reason: %s",
+        job_fail(j, "Login to the engine as %.48s failed. Check " MANAGER_CONF ". Reason: %s",
                 e->login->user, why);
         /* Every request needs the default login for its lookup. */
         if (!j->granted && e->login == &e->settings.login)
@@ -86,7 +86,7 @@ static int log_in(Engine *e, Job *j) {
                         "grant_type=password&scope=ovirt-app-api&username=%s&password=%s", user, password);
                 r = call(e, j, SSO, headers, body, false);
         } else
-                (void) job_fail(j, "User= in " MANAGER_CONF " is too long");
+                job_fail(j, "User= in " MANAGER_CONF " is too long");
         explicit_bzero(password, sizeof(password));
         explicit_bzero(body, sizeof(body));
         if (r < 0)
@@ -100,7 +100,7 @@ static int log_in(Engine *e, Job *j) {
 
                 r = try_legacy_api(e, j);
                 if (r >= 0 && !e->is_legacy) {
-                        (void) job_fail(j,
+                        job_fail(j,
                                 "The engine returned no token (HTTP status %ld). Check that it is running, and Url= in " MANAGER_CONF,
                                 status);
                         r = -EAGAIN;
@@ -165,9 +165,8 @@ int engine_fail_http(Engine *e, Job *j) {
         if (e->response.status == 400 && !e->settings.filter && !j->granted)
                 advice = "Filter=no needs an administrator.";
         (void) reply_is_accepted(e->response.body, e->response.size, why);
-        (void) job_fail(j, "The engine refused a call by %.48s (HTTP %ld). %s %s", e->login->user,
-                e->response.status, advice, why);
-        return -EACCES;
+        return job_fail_errno(j, -EACCES, "The engine refused a call by %.48s (HTTP %ld). %s %s",
+                e->login->user, e->response.status, advice, why);
 }
 
 static void log_out(Engine *e, Login *l) {

@@ -36,7 +36,7 @@ static int read_vms(Engine *e, Job *j, Vm **ret, size_t *ret_n) {
         int r = reply_vms(e->response.body, e->response.size, ret, ret_n);
 
         if (r < 0)
-                (void) job_fail(j, "The engine's response is not a list of VMs. Check Url= in manager.conf");
+                job_fail(j, "The engine's response is not a list of VMs. Check Url= in manager.conf");
         return r;
 }
 
@@ -56,10 +56,9 @@ int engine_get_vm(Engine *e, Job *j, const char *uuid, Vm *ret) {
                 return engine_fail_http(e, j);
         if (r < 0 || (r = read_vms(e, j, &vms, &n)) < 0)
                 return r;
-        if (n != 1 || strcasecmp(vms->id, uuid) != 0) {
-                (void) job_fail(j, "The engine returned a different VM than the requested %s", uuid);
-                return -EBADMSG;
-        }
+        if (n != 1 || strcasecmp(vms->id, uuid) != 0)
+                return job_fail_errno(
+                        j, -EBADMSG, "The engine returned a different VM than the requested %s", uuid);
         *ret = *vms;
         return 1;
 }
@@ -122,7 +121,7 @@ void engine_ping(Engine *e, Job *j) {
         int r = engine_call(e, j, "", NULL);
 
         if (r == 200 && !reply_is_api(e->response.body, e->response.size))
-                (void) job_fail(j, "The response is not from the engine's API. Check Url= in manager.conf");
+                job_fail(j, "The response is not from the engine's API. Check Url= in manager.conf");
         else if (r >= 0 && r != 200)
                 (void) engine_fail_http(e, j);
         else if (r >= 0) {
@@ -149,7 +148,7 @@ static int take_named(Job *j, const Vm *vm, void *userdata) {
         if (strcmp(vm->name, x->name) != 0)
                 return 0;
         if (x->found && strcmp(x->vm.id, vm->id) != 0) {
-                (void) job_fail(j, "Two machines have this name: %s and %s. Use the UUID", x->vm.id, vm->id);
+                job_fail(j, "Two machines have this name: %s and %s. Use the UUID", x->vm.id, vm->id);
                 j->result.result = WORKER_AMBIGUOUS;
                 return -ENOTUNIQ;
         }
@@ -174,11 +173,10 @@ void engine_resolve(Engine *e, Job *j) {
         if (r < 0)
                 return;
         if (r == 0) {
-                j->result.result = WORKER_NOT_FOUND;
-                job_set_message(j, "The engine shows no such machine. " PERMISSION_HINT);
+                job_set_result(j, WORKER_NOT_FOUND, "The engine shows no such machine. " PERMISSION_HINT);
         } else if (is_uuid && named.found && strcmp(named.vm.id, vm.id) != 0) {
-                j->result.result = WORKER_AMBIGUOUS;
-                job_set_message(j, "%s is the UUID of one machine and the name of another", target);
+                job_set_result(j, WORKER_AMBIGUOUS, "%s is the UUID of one machine and the name of another",
+                        target);
         } else {
                 j->result.result = WORKER_FOUND;
                 engine_describe(j, &vm);
@@ -190,10 +188,8 @@ static int take_record(Job *j, const Vm *vm, void *userdata) {
 
         if (!vm->name[0])
                 return 0;
-        if (j->result.n_records == WORKER_DOMAINS_MAX) {
-                (void) job_fail(j, "The engine has more than %d machines", WORKER_DOMAINS_MAX);
-                return -E2BIG;
-        }
+        if (j->result.n_records == WORKER_DOMAINS_MAX)
+                return job_fail_errno(j, -E2BIG, "The engine has more than %d machines", WORKER_DOMAINS_MAX);
         memcpy(r->name, vm->name, sizeof(r->name));
         memcpy(r->uuid, vm->id, sizeof(r->uuid));
         r->state = state_of(vm);
@@ -215,7 +211,7 @@ void engine_list(Engine *e, Job *j) {
 
         j->records = calloc(WORKER_DOMAINS_MAX, sizeof(*j->records));
         if (!j->records) {
-                (void) job_fail(j, "Out of memory");
+                job_fail(j, "Out of memory");
                 return;
         }
         if (each_vm(e, j, NULL, take_record, NULL) < 0) {

@@ -33,7 +33,7 @@ static int manager_open(const char *credentials, void **ret) {
         return 0;
 }
 
-static void (*const steps[_WORKER_JOB_MAX])(Engine *e, Job *j) = {
+static void (*const handlers[_WORKER_JOB_MAX])(Engine *e, Job *j) = {
         [WORKER_JOB_PING] = engine_ping,
         [WORKER_JOB_RESOLVE] = engine_resolve,
         [WORKER_JOB_ACT] = engine_act,
@@ -44,20 +44,20 @@ static void manager_run(void *state, Job *j) {
         Engine *e = state;
         const char *misspelt = settings_misspelt_group(&e->settings, j->request.request.group);
 
-        if (!steps[j->request.kind])
-                (void) job_fail(j, "The oVirt backend cannot run jobs of type %u", j->request.kind);
+        if (!handlers[j->request.kind])
+                job_fail(j, "The oVirt backend cannot run jobs of type %u", j->request.kind);
         else if (e->conf_error.path[0])
                 job_refuse(j, &e->conf_error);
         else if (misspelt && (j->request.kind == WORKER_JOB_ACT || j->request.kind == WORKER_JOB_RESOLVE))
-                (void) job_fail(j, "Group=%s in manager.conf names no group. Correct it to %s, or remove it",
+                job_fail(j, "Group=%s in manager.conf names no group. Correct it to %s, or remove it",
                         misspelt, j->request.request.group);
         else {
                 e->login = settings_login(&e->settings, j->request.request.group);
-                steps[j->request.kind](e, j);
+                handlers[j->request.kind](e, j);
         }
 }
 
-static void manager_rest(void *state) {
+static void manager_idle(void *state) {
         Engine *e = state;
 
         if (!e->conf_error.path[0])
@@ -68,8 +68,9 @@ static const Backend backend_manager = {
         .name = "manager",
         .open = manager_open,
         .run = manager_run,
-        .idle = manager_rest,
+        .idle = manager_idle,
         .close = manager_close,
+        .defers_sigterm = true,
 };
 
 int main(int argc, char **argv) {

@@ -79,16 +79,16 @@ static bool change_power(Engine *e, Job *j, const char *verb, VmState wanted, ui
                 if (r > 0 && vm_state(&vm) == wanted)
                         return true;
                 if (r == 0)
-                        (void) job_fail(j, "The engine no longer shows the VM; its state is unconfirmed");
+                        job_fail(j, "The engine no longer shows the VM; its state is unconfirmed");
                 if (r == 0 || submitted == SUBMIT_REJECTED)
                         return false;
                 if (now_monotonic() >= deadline + (submitted > SUBMIT_RETRY ? FINISH_USEC : 0)) {
                         if (r > 0 && vm_state(&vm) == VM_UNKNOWN)
                                 engine_describe(j, &vm);
                         else if (submitted != SUBMIT_ACCEPTED)
-                                (void) job_fail(j, "%s", why);
+                                job_fail(j, "%s", why);
                         else if (r > 0)
-                                (void) job_fail(j,
+                                job_fail(j,
                                         "The engine accepted the %s action, but the status is still \"%s\"",
                                         verb, vm.status);
                         return false;
@@ -114,8 +114,8 @@ static bool refresh_vm(Engine *e, Job *j, Vm *ret) {
         int r = engine_get_vm(e, j, j->request.request.uuid, ret);
 
         if (r == 0) {
-                j->result.result = WORKER_NOT_FOUND;
-                job_set_message(j, "The engine shows no VM %s, which does not prove that it is off",
+                job_set_result(j, WORKER_NOT_FOUND,
+                        "The engine shows no VM %s, which does not prove that it is off",
                         j->request.request.uuid);
         }
         if (r > 0)

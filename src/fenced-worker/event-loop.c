@@ -10,7 +10,7 @@
 
 typedef struct Wait {
         int readable; /* or negative errno */
-        bool late;
+        bool timed_out;
 } Wait;
 
 /* An error event alone must not be taken for a process exit. */
@@ -18,8 +18,8 @@ static void on_event(int watch, int fd, int events, void *userdata) {
         ((Wait *) userdata)->readable = events & ~VIR_EVENT_HANDLE_ERROR ? 1 : -EIO;
 }
 
-static void on_late(int timer, void *userdata) {
-        ((Wait *) userdata)->late = true;
+static void on_timeout(int timer, void *userdata) {
+        ((Wait *) userdata)->timed_out = true;
 }
 
 int loop_init(void) {
@@ -36,22 +36,26 @@ static int to_msec(uint64_t deadline_usec) {
 }
 
 int loop_wait(int fd, const bool *stop, uint64_t deadline_usec) {
-        Wait w = {};
-        int timer = virEventAddTimeout(to_msec(deadline_usec), on_late, &w, NULL), r = 0;
+        Wait wait = {};
+        int timer = virEventAddTimeout(to_msec(deadline_usec), on_timeout, &wait, NULL), r = 0;
         int watch = fd >= 0 ? virEventAddHandle(fd, VIR_EVENT_HANDLE_READABLE | VIR_EVENT_HANDLE_HANGUP,
-                                      on_event, &w, NULL)
+                                      on_event, &wait, NULL)
                             : 0;
 
         if (timer < 0 || watch < 0)
                 r = -EIO;
-        while (r == 0 && !w.readable && !w.late && !(stop && *stop))
+        while (r == 0 && !wait.readable && !wait.timed_out && !(stop && *stop))
                 if (virEventRunDefaultImpl() < 0)
                         r = -EIO;
         if (timer >= 0)
                 (void) virEventRemoveTimeout(timer);
         if (fd >= 0 && watch >= 0)
                 (void) virEventRemoveHandle(watch);
-        return r < 0 ? r : w.readable;
+        return r < 0 ? r : wait.readable;
+}
+
+void loop_sleep(uint64_t usec) {
+        (void) loop_wait(-1, NULL, now_monotonic() + usec);
 }
 
 int job_wait(int fd) {
@@ -59,10 +63,8 @@ int job_wait(int fd) {
 }
 
 bool loop_wait_for_restart(uint64_t first_try_usec) {
-        uint64_t now = now_monotonic();
-
-        if (now >= first_try_usec + RESTART_USEC)
+        if (now_monotonic() >= first_try_usec + RESTART_USEC)
                 return false;
-        (void) loop_wait(-1, NULL, now + 100 * USEC_PER_MSEC);
+        loop_sleep(100 * USEC_PER_MSEC);
         return true;
 }

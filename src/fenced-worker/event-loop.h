@@ -12,5 +12,8 @@ int loop_init(void);
  * be -1 and stop NULL. deadline_usec is CLOCK_MONOTONIC, or UINT64_MAX for none. */
 int loop_wait(int fd, const bool *stop, uint64_t deadline_usec);
 
+/* Waits for that long. */
+void loop_sleep(uint64_t usec);
+
 /* Waits briefly before a retry, as a restarting libvirtd drops new connections. False once the retry period is over. */
 bool loop_wait_for_restart(uint64_t first_try_usec);

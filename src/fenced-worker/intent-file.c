@@ -40,7 +40,7 @@ static void read_content(int dir, const char *uuid, int fd, IntentRecord *ret) {
 }
 
 /* Removes the files of domains that were terminated long ago, except those locked by another worker. */
-static void sweep(const char *directory) {
+static void remove_expired_files(const char *directory) {
         _cleanup_(closedirp) DIR *dir = opendir(directory);
         const struct dirent *e;
 
@@ -52,8 +52,9 @@ static void sweep(const char *directory) {
                 if (fd < 0 || flock(fd, LOCK_EX | LOCK_NB) < 0)
                         continue;
                 read_content(dirfd(dir), e->d_name, fd, &b);
-                if ((b.phase == INTENT_COMPLETED || b.phase == INTENT_NONE) &&
-                        !start_lock_is_held(dirfd(dir), e->d_name) &&
+                bool is_idle = b.phase == INTENT_COMPLETED || b.phase == INTENT_NONE;
+
+                if (is_idle && !start_lock_is_held(dirfd(dir), e->d_name) &&
                         b.dead_usec + REPEAT_USEC < now_boottime()) {
                         remove_marker(dirfd(dir), e->d_name, UNDELIVERED_SUFFIX);
                         remove_marker(dirfd(dir), e->d_name, START_LOCK_SUFFIX);
@@ -91,14 +92,14 @@ static char *read_xml(int fd) {
 int intent_open(const char *directory, const char *uuid, bool wait, IntentFile *ret) {
         _cleanup_close_ int dir = open_directory(directory), fd = -1;
 
-        *ret = (IntentFile){ .dir = -1, .fd = -1 };
+        *ret = INTENT_FILE_CLOSED;
         (void) snprintf(ret->uuid, sizeof(ret->uuid), "%s", uuid);
         if (dir < 0) {
                 log_debug("Cannot open the intent log directory %s: %s", directory, strerror(-dir));
                 return 0;
         }
         if (faccessat(dir, uuid, F_OK, 0) < 0)
-                sweep(directory);
+                remove_expired_files(directory);
         do {
                 safe_close(fd);
                 fd = openat(dir, uuid, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
@@ -197,11 +198,6 @@ void intent_close(IntentFile *f) {
         f->fd = safe_close(f->fd);
 }
 
-/* Call before the termination is saved, or an undelivered reply could pass for a delivered one. */
-static void mark_undelivered(IntentFile *f) {
-        f->content.undelivered = write_marker(f->dir, f->uuid, UNDELIVERED_SUFFIX) >= 0;
-}
-
 void intent_record_termination(
         IntentFile *f, const char *uri, const FenceRequest *request, const char *proof, IntentPhase next) {
         IntentRecord *b = &f->content;
@@ -216,7 +212,8 @@ void intent_record_termination(
         memcpy(b->dead_idempotency_key, request->idempotency_key, sizeof(b->dead_idempotency_key));
         (void) snprintf(b->uri, sizeof(b->uri), "%s", uri);
         (void) snprintf(b->proof, sizeof(b->proof), "%s", proof);
-        mark_undelivered(f);
+        /* Before the termination is saved, or an undelivered reply could pass for a delivered one. */
+        b->undelivered = write_marker(f->dir, f->uuid, UNDELIVERED_SUFFIX) >= 0;
         intent_save(f);
 }
 
@@ -253,9 +250,11 @@ bool intent_find_killed(const char *directory, const char *uri, const char *targ
                 if (fd < 0)
                         continue;
                 read_content(dirfd(dir), e->d_name, fd, &b);
-                if (!(intent_was_killed(&b, uri) || intent_is_unfinished(&b, uri)) ||
-                        (found && b.request.received_usec <= ret->request.received_usec) ||
-                        (!wire_is_uuid(target) && strcmp(b.request.name, target) != 0))
+                bool is_relevant = intent_was_killed(&b, uri) || intent_is_unfinished(&b, uri);
+                bool is_target = wire_is_uuid(target) || streq(b.request.name, target);
+                bool is_newest = !found || b.request.received_usec > ret->request.received_usec;
+
+                if (!is_relevant || !is_target || !is_newest)
                         continue;
                 found = true;
                 *ret = b;

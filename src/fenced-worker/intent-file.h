@@ -22,6 +22,8 @@ typedef struct IntentFile {
         char *xml;
 } IntentFile;
 
+#define INTENT_FILE_CLOSED ((IntentFile){ .dir = -1, .fd = -1 })
+
 /* Opens and locks a domain's file. If another worker holds the lock, blocks, or returns -EAGAIN without `wait`. A
  * missing directory is not an error. */
 int intent_open(const char *directory, const char *uuid, bool wait, IntentFile *ret);

@@ -28,16 +28,14 @@ static int watch_pid_files(void) {
 }
 
 /* True if this PID file belongs to another running domain. */
-static bool is_of_other(const char *file, const char *uuid) {
+static bool belongs_to_other_domain(const char *file, const char *uuid) {
+        const QemuDomain qemu = qemu_domain("", uuid);
         char path[PATH_MAX];
         pid_t pid;
 
         (void) snprintf(path, sizeof(path), QEMU_PIDS_DIR "/%s", file);
         _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
-        if (fd < 0 || process_read_pid(fd, &pid) < 0)
-                return false;
-        (void) snprintf(path, sizeof(path), PROC_DIR "/%d/cmdline", (int) pid);
-        return process_has_uuid(AT_FDCWD, path, uuid) == 0;
+        return fd >= 0 && process_read_pid(fd, &pid) >= 0 && qemu_has_uuid(&qemu, pid) == 0;
 }
 
 /* True if the domain may have started, and possibly stopped again, since the watch was set up. */
@@ -50,12 +48,13 @@ static bool may_have_started(int watch, const char *uuid) {
 
         while ((n = read(watch, &buffer, sizeof(buffer))) > 0)
                 for (const char *p = buffer.bytes; p < buffer.bytes + n;) {
-                        const struct inotify_event *e = (const void *) p;
-                        const char *end = e->len > 0 ? strrchr(e->name, '.') : NULL;
+                        const struct inotify_event *event = (const void *) p;
+                        const char *suffix = event->len > 0 ? strrchr(event->name, '.') : NULL;
 
-                        if (!end || (strcmp(end, ".pid") == 0 && !is_of_other(e->name, uuid)))
+                        if (!suffix ||
+                                (strcmp(suffix, ".pid") == 0 && !belongs_to_other_domain(event->name, uuid)))
                                 return true;
-                        p += sizeof(*e) + e->len;
+                        p += sizeof(*event) + event->len;
                 }
         return n == 0 || errno != EAGAIN;
 }
@@ -71,23 +70,23 @@ static int is_off(Libvirt *l, Job *j, virDomainPtr d) {
         r = virDomainHasManagedSaveImage(d, 0);
         if (r < 0 && libvirt_error_code() != VIR_ERR_NO_SUPPORT)
                 return libvirt_fail(l, j, "Cannot query managed save");
-        return r > 0 ? job_fail(j,
-                               "Would resume from its managed save image. Try virsh managedsave-remove, and restart libvirtd if that finds no file")
-                     : 1;
+        if (r > 0)
+                return job_fail(j,
+                        "Would resume from its managed save image. Try virsh managedsave-remove, and restart libvirtd if that finds no file");
+        return 1;
 }
 
 /* Like is_off(), but also checks the process table. libvirt removes the PID file before it drops a domain, so the name
  * of a domain unknown to libvirt is not needed. */
 static int is_absent(Libvirt *l, Job *j) {
-        QemuDomain p = { PROC_DIR, QEMU_PIDS_DIR, "", j->request.target };
+        QemuDomain p = qemu_domain("", j->request.target);
         _cleanup_domain_ virDomainPtr d = NULL;
         pid_t pid = 0;
 
         int r = libvirt_lookup(l, j, virDomainLookupByUUIDString, j->request.target, &d);
-        if (r > 0)
-                r = is_off(l, j, d);
-        else if (r == 0)
-                r = 1;
+        if (r < 0)
+                return r;
+        r = d ? is_off(l, j, d) : 1;
         if (r <= 0)
                 return r;
         if (l->proof_method != PROOF_BY_PIDFD)
@@ -115,7 +114,7 @@ static int check_twice(Libvirt *l, Job *j) {
 static int check_by_process(Libvirt *l, Job *j) {
         bool lock_start = j->request.flags & WORKER_JOB_LOCK_START;
         _cleanup_close_ int watch = watch_pid_files();
-        IntentFile f;
+        _cleanup_(intent_close) IntentFile f = INTENT_FILE_CLOSED;
 
         if (watch < 0)
                 return job_fail(j, "Cannot watch " QEMU_PIDS_DIR ": %s", strerror(-watch));
@@ -130,20 +129,20 @@ static int check_by_process(Libvirt *l, Job *j) {
                 r = job_fail(j, "The domain may have been started during the check");
         if (r <= 0 && lock_start)
                 intent_drop_start_lock(&f);
-        intent_close(&f);
+
         return r;
 }
 
 /* Without processes to watch, both checks must be too close together for the domain to have run in between. */
 static int check_by_state(Libvirt *l, Job *j) {
-        uint64_t begin = now_monotonic();
+        uint64_t began_usec = now_monotonic();
 
         if (l->proof_method == PROOF_UNAVAILABLE)
                 return job_fail(j, "Cannot prove that a domain of %s is not running", l->uri);
         int r = check_twice(l, j);
-        return r > 0 && now_monotonic() > begin + CHECK_MAX_USEC
-                       ? job_fail(j, "Checking that the domain is not running took too long")
-                       : r;
+        if (r > 0 && now_monotonic() > began_usec + CHECK_MAX_USEC)
+                return job_fail(j, "Checking that the domain is not running took too long");
+        return r;
 }
 
 int libvirt_absence(Libvirt *l, Job *j) {

@@ -20,6 +20,11 @@ typedef enum ProofMethod {
         PROOF_BY_STATE, /* the domain state, queried again after the kill */
 } ProofMethod;
 
+typedef struct DomainList {
+        virDomainPtr *domains;
+        int n; /* negative if the call failed */
+} DomainList;
+
 typedef struct Libvirt {
         const char *uri;
         virConnectPtr connection; /* NULL: not connected */
@@ -28,8 +33,8 @@ typedef struct Libvirt {
         bool is_read_only; /* changes go through fenced-change */
         int change_fd; /* a socket to fenced-change; -1: not connected */
         int opener_fd; /* to the fenced-change that opened `connection` (restricted-socket.h), or -1 */
-        virDomainPtr *listed; /* by the last job; freed after the reply is sent */
-        int n_listed;
+        DomainList
+                listed; /* by the last job; freed after the reply is sent, since that takes as long as listing them */
         uint64_t budget_end_usec; /* see KILL_BUDGET_USEC */
         TimedCall *job_query; /* unanswered, or NULL */
         bool has_stuck_call; /* so the connection is replaced after this job */
@@ -73,6 +78,11 @@ ChangeReply libvirt_change(Libvirt *l, const char *uuid, ChangeKind kind);
 int libvirt_lookup(Libvirt *l, Job *j, virDomainPtr (*lookup)(virConnectPtr, const char *), const char *text,
         virDomainPtr *ret);
 
+/* The same for the domain of an ACT job. */
+int libvirt_lookup_target(Libvirt *l, Job *j, virDomainPtr *ret);
+/* Sets l->listed, or fails like libvirt_fail(). flags: for virConnectListAllDomains(). */
+int libvirt_list_domains(Libvirt *l, Job *j, unsigned flags);
+void domain_list_done(DomainList *list);
 /* Sets name, UUID, labels, state and power of the result. POWER_OFF is unverified and applies to this host only.
  * POWER_UNKNOWN and POWER_NOT_HERE come with a message. ret_reason is optional; see virDomainGetState(). Returns 0,
  * -ENOENT with WORKER_FAILED if the domain no longer exists, or fails like libvirt_fail(). */
@@ -205,5 +215,5 @@ int libvirt_list_ports(Libvirt *l, Job *j);
 
 /* libvirt-events.c */
 
-/* Returns when the connection to libvirt or to the executor is closed. state: a Libvirt. */
-int libvirt_report_events(void *state);
+/* Returns when the connection to libvirt or to the executor is closed. */
+int libvirt_report_events(Libvirt *l);

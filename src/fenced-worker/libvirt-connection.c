@@ -70,20 +70,23 @@ static ChangeReply change_connect(Libvirt *l) {
 }
 
 /* Makes fenced-change connect to libvirt, which socket-activates the daemon. */
-static bool libvirt_activate_daemon(Libvirt *l) {
+static bool activate_daemon(Libvirt *l) {
         ChangeReply a = change_connect(l);
 
         return a.error == 0 || needs_password(&a);
 }
 
+static const char *password_hint(const ChangeReply *a) {
+        return needs_password(a) ? ". libvirt needs a password, see fenced-change(8)" : "";
+}
+
 void libvirt_check_change(Libvirt *l, Job *j) {
-        int kept = TAKE(l->change_fd, -1); /* another worker would need a new connection */
+        int kept_fd = TAKE(l->change_fd, -1); /* another worker would need a new connection */
         ChangeReply a = l->is_read_only ? change_reconnect(l) : (ChangeReply){};
 
-        safe_close(TAKE(l->change_fd, kept));
+        safe_close(TAKE(l->change_fd, kept_fd));
         if (a.error != 0)
-                job_set_message(j, "%s%s", a.message,
-                        needs_password(&a) ? ". libvirt needs a password, see fenced-change(8)" : "");
+                job_set_message(j, "%s%s", a.message, password_hint(&a));
         else if (l->proof_method == PROOF_UNAVAILABLE)
                 job_set_message(j,
                         "Termination of its domains cannot be proven. Use this host's qemu:///system, or libvirt 11.3 there");
@@ -109,9 +112,7 @@ int libvirt_begin(Libvirt *l, Job *j) {
 
         if (a.error == 0)
                 return job_begin(j);
-        (void) job_fail(j, "Nothing was done: %s%s", a.message,
-                needs_password(&a) ? ". libvirt needs a password, see fenced-change(8)" : "");
-        return -EIO;
+        return job_fail_errno(j, -EIO, "Nothing was done: %s%s", a.message, password_hint(&a));
 }
 
 /* Connects to libvirt and selects the proof method for the connection. */
@@ -139,7 +140,7 @@ bool libvirt_is_lost(Libvirt *l) {
 }
 
 int libvirt_fail(Libvirt *l, Job *j, const char *what) {
-        (void) job_fail(j, "%s: %s", what, libvirt_error());
+        job_fail(j, "%s: %s", what, libvirt_error());
         return libvirt_is_lost(l) ? -ENOTCONN : -EIO;
 }
 
@@ -170,7 +171,7 @@ static bool detect_proof_method(Libvirt *l) {
 }
 
 /* daemon_runs: fenced-change has just reached the daemon through its read-write socket. */
-static const char *advice(bool daemon_runs) {
+static const char *connect_advice(bool daemon_runs) {
         const virError *e = virGetLastError();
 
         switch (libvirt_error_code()) {
@@ -203,7 +204,7 @@ static bool open_read_only(Libvirt *l, const DaemonUri *uri) {
         daemon_uri_socket(uri, path);
         if (l->connection || access(path, F_OK) < 0)
                 return false;
-        bool activated = libvirt_activate_daemon(l);
+        bool activated = activate_daemon(l);
         l->connection = restricted_socket_open(read_only, &l->opener_fd);
         return activated;
 }
@@ -245,8 +246,8 @@ int libvirt_connect(Libvirt *l, Job *j) {
                 if (connect_once(l, &daemon_runs))
                         return 0;
         while (was_dropped() && loop_wait_for_restart(first_try));
-        j->result.result = WORKER_UNREACHABLE;
-        job_set_message(j, "Cannot connect to %s (%s): %s", l->uri, advice(daemon_runs), libvirt_error());
+        job_set_result(j, WORKER_UNREACHABLE, "Cannot connect to %s (%s): %s", l->uri,
+                connect_advice(daemon_runs), libvirt_error());
         close_connection(l);
         return -EHOSTUNREACH;
 }

@@ -12,35 +12,36 @@
 /* For a driver without events. */
 #define POLL_USEC (15 * USEC_PER_SEC)
 
-static void report(WorkerEvent *e) {
-        e->kind = WORKER_EVENT_RESULT;
-        if (ipc_send(WORKER_FD, IPC_FRAMED, IPC_WORKER_EVENT, e, sizeof(*e), 0) < 0)
+static void send_event(WorkerEvent *message) {
+        message->kind = WORKER_EVENT_RESULT;
+        if (ipc_send(WORKER_FD, IPC_FRAMED, IPC_WORKER_EVENT, message, sizeof(*message), 0) < 0)
                 _exit(EXIT_FAILURE);
 }
 
 /* Makes no call to the daemon, which could block on this domain and delay the events of others. */
-static int on_lifecycle(virConnectPtr c, virDomainPtr d, int event, int detail, void *userdata) {
-        WorkerEvent e = {};
+static int on_lifecycle(virConnectPtr connection, virDomainPtr d, int event, int detail, void *userdata) {
+        WorkerEvent message = {};
 
         if (event == VIR_DOMAIN_EVENT_STARTED)
-                e.state = WORKER_STATE_RUNNING;
+                message.state = WORKER_STATE_RUNNING;
         else if (event == VIR_DOMAIN_EVENT_STOPPED)
-                e.state = WORKER_STATE_SHUTOFF;
+                message.state = WORKER_STATE_SHUTOFF;
         else if (event != VIR_DOMAIN_EVENT_DEFINED && event != VIR_DOMAIN_EVENT_UNDEFINED)
                 return 0;
         if (event == VIR_DOMAIN_EVENT_STOPPED && detail == VIR_DOMAIN_EVENT_STOPPED_SAVED)
-                memcpy(e.proof, WORKER_SAVED, sizeof(WORKER_SAVED));
-        (void) snprintf(e.name, sizeof(e.name), "%s", virDomainGetName(d));
-        (void) virDomainGetUUIDString(d, e.uuid);
-        report(&e);
+                memcpy(message.proof, WORKER_SAVED, sizeof(WORKER_SAVED));
+        (void) snprintf(message.name, sizeof(message.name), "%s", virDomainGetName(d));
+        (void) virDomainGetUUIDString(d, message.uuid);
+        send_event(&message);
         return 0;
 }
 
-static void on_metadata(virConnectPtr c, virDomainPtr d, int type, const char *uri, void *userdata) {
-        report(&(WorkerEvent){});
+static void on_metadata(
+        virConnectPtr connection, virDomainPtr d, int type, const char *uri, void *userdata) {
+        send_event(&(WorkerEvent){});
 }
 
-static void on_close(virConnectPtr c, int reason, void *userdata) {
+static void on_close(virConnectPtr connection, int reason, void *userdata) {
         *(bool *) userdata = true;
 }
 
@@ -49,8 +50,7 @@ static int subscribe(const Libvirt *l, int id, void (*callback)(void)) {
                 l->connection, NULL, id, (virConnectDomainEventGenericCallback) callback, NULL, NULL);
 }
 
-int libvirt_report_events(void *state) {
-        Libvirt *l = state;
+int libvirt_report_events(Libvirt *l) {
         bool closed = false;
         Job j = { .fd = -1 };
         int r = 0;
@@ -62,7 +62,7 @@ int libvirt_report_events(void *state) {
                           subscribe(l, VIR_DOMAIN_EVENT_ID_LIFECYCLE, (void (*)(void)) on_lifecycle) >= 0;
         (void) subscribe(l, VIR_DOMAIN_EVENT_ID_METADATA_CHANGE, (void (*)(void)) on_metadata);
         while (r == 0 && !closed && !libvirt_is_lost(l)) {
-                report(&(WorkerEvent){});
+                send_event(&(WorkerEvent){});
                 r = loop_wait(WORKER_FD, &closed, has_events ? UINT64_MAX : now_monotonic() + POLL_USEC);
         }
         (void) virConnectUnregisterCloseCallback(l->connection, on_close);

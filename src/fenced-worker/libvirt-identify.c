@@ -16,11 +16,9 @@
 #include <string.h>
 
 /* Sets WORKER_NOT_FOUND. Returns 0. */
-static int libvirt_refuse(Job *j, const char *why) {
+static int refuse_requester(Job *j, const char *why) {
         job_reset(j);
-        j->result.result = WORKER_NOT_FOUND;
-        job_set_message(j, "%s", why);
-        return 0;
+        return job_set_result(j, WORKER_NOT_FOUND, "%s", why);
 }
 
 /* Finds the domain whose PID file names this process. QEMU can write to its own PID file, so several files may contain
@@ -55,16 +53,14 @@ static bool find_pid_file(pid_t pid, char *ret_name, size_t size) {
 
 /* Only a running domain may send requests: the destination of a migration is paused and has the same UUID. Returns 1 if
  * it is running, 0 with the result set if not, or fails like libvirt_describe(). */
-static int libvirt_check_running(Libvirt *l, Job *j, virDomainPtr d) {
+static int check_running(Libvirt *l, Job *j, virDomainPtr d) {
         int r = libvirt_describe(l, j, d, NULL);
 
-        if (r < 0 || j->result.state == VIR_DOMAIN_RUNNING)
-                return r < 0 ? r : 1;
-        return libvirt_refuse(j, "the requesting domain is not running (paused, or still migrating)");
-}
-
-static char *live_xml(virDomainPtr d) {
-        return virDomainGetXMLDesc(d, 0);
+        if (r < 0)
+                return r;
+        if (j->result.state == VIR_DOMAIN_RUNNING)
+                return 1;
+        return refuse_requester(j, "the requesting domain is not running (paused, or still migrating)");
 }
 
 /* QEMU has other sockets, too. The peer of a console or of the guest agent is not the guest. */
@@ -72,15 +68,15 @@ static void check_channel(Job *j, const char *xml) {
         _cleanup_(channels_conf_done) ChannelsConf conf = {};
         const char *reason;
         ConfError error;
-        Channels c;
+        Channels channels;
         int r = channels_conf_load(CHANNELS_PATH, &conf, &error);
 
-        if (channels_parse(xml, strlen(xml), conf.bind_directories, &c, &reason) >= 0 &&
-                channels_have(&c, j->request.target)) {
+        if (channels_parse(xml, strlen(xml), conf.bind_directories, &channels, &reason) >= 0 &&
+                channels_have(&channels, j->request.target)) {
                 j->result.result = WORKER_FOUND;
                 return;
         }
-        (void) libvirt_refuse(j, "the socket is not a fence channel of the domain");
+        refuse_requester(j, "the socket is not a fence channel of the domain");
         if (r == -EBADMSG)
                 job_set_message(j, "the socket is not a fence channel of the domain; cannot read %s: %s",
                         error.path, error.message);
@@ -93,89 +89,100 @@ int libvirt_identify_process(Libvirt *l, Job *j) {
         int r;
 
         if (l->proof_method != PROOF_BY_PIDFD)
-                return libvirt_refuse(j, "only a domain of qemu:///system can be identified by its process");
+                return refuse_requester(
+                        j, "only a domain of qemu:///system can be identified by its process");
         if (!find_pid_file(pid, name, sizeof(name)))
-                return libvirt_refuse(j, "the peer process is not a domain of qemu:///system");
+                return refuse_requester(j, "the peer process is not a domain of qemu:///system");
         r = libvirt_lookup(l, j, virDomainLookupByName, name, &d);
+        if (r < 0)
+                return r;
         if (r == 0)
-                return libvirt_refuse(j, "libvirt does not know the domain of the process");
-        if (r > 0)
-                r = libvirt_check_running(l, j, d);
+                return refuse_requester(j, "libvirt does not know the domain of the process");
+        r = check_running(l, j, d);
         if (r <= 0)
                 return r;
 
         QemuDomain p = libvirt_qemu_domain(j);
         _cleanup_close_ int pidfd = qemu_pidfd_open(&p, &holder);
         if (pidfd < 0 || holder != pid)
-                return libvirt_refuse(j, "the peer process is not the domain's QEMU");
-        _cleanup_free_ char *xml = live_xml(d);
+                return refuse_requester(j, "the peer process is not the domain's QEMU");
+        _cleanup_free_ char *xml = virDomainGetXMLDesc(d, 0);
         if (!xml)
                 return libvirt_fail(l, j, "Cannot get the domain XML");
         check_channel(j, xml);
         return 0;
 }
 
-typedef bool (*DefinitionMatch)(const char *xml, const WorkerJob *what);
+typedef bool (*DefinitionMatch)(const char *xml, const WorkerJob *input);
 
 /* Without ret_stuck, waits as long as libvirt does. */
-static bool matches(Libvirt *l, const Job *j, virDomainPtr d, DefinitionMatch is_it, bool *ret_stuck) {
-        _cleanup_free_ char *xml = ret_stuck ? libvirt_xml_unless_stuck(l, d, 0, ret_stuck) : live_xml(d);
+static bool domain_matches(
+        Libvirt *l, const Job *j, virDomainPtr d, DefinitionMatch match, bool *ret_stuck) {
+        _cleanup_free_ char *xml =
+                ret_stuck ? libvirt_xml_unless_stuck(l, d, 0, ret_stuck) : virDomainGetXMLDesc(d, 0);
 
-        return xml && is_it(xml, &j->request);
+        return xml && match(xml, &j->request);
 }
 
-static virDomainPtr take_match(Libvirt *l, const Job *j, DefinitionMatch is_it, bool *ret_stuck) {
-        for (int i = 0; i < l->n_listed; i++)
-                if (matches(l, j, l->listed[i], is_it, ret_stuck)) {
-                        virDomainPtr d = l->listed[i];
+static virDomainPtr take_match(Libvirt *l, const Job *j, DefinitionMatch match, bool *ret_stuck) {
+        for (int i = 0; i < l->listed.n; i++)
+                if (domain_matches(l, j, l->listed.domains[i], match, ret_stuck)) {
+                        virDomainPtr d = l->listed.domains[i];
 
-                        l->listed[i] = l->listed[--l->n_listed];
+                        l->listed.domains[i] = l->listed.domains[--l->listed.n];
                         return d;
                 }
         return NULL;
 }
 
-/* Finds the active domain whose live definition is_it() matches. While libvirt is killing an unresponsive QEMU, queries
+/* Finds the active domain whose live definition match() accepts. While libvirt is killing an unresponsive QEMU, queries
  * for that domain and for the domain list block, so the domain named in the job is tried first. Those with a stuck job
  * come last. Returns 1 and sets *ret, which the caller frees, 0 if there is no match, or fails like libvirt_fail(). */
-static int libvirt_find(Libvirt *l, Job *j, DefinitionMatch is_it, virDomainPtr *ret) {
-        _cleanup_domain_ virDomainPtr before = NULL;
+static int find_domain(Libvirt *l, Job *j, DefinitionMatch match, virDomainPtr *ret) {
+        _cleanup_domain_ virDomainPtr expected = NULL;
         bool stuck = false;
 
         if (j->request.domain[0])
-                before = virDomainLookupByUUIDString(l->connection, j->request.domain);
-        if (before && virDomainIsActive(before) == 1 && matches(l, j, before, is_it, &stuck)) {
-                *ret = TAKE(before, NULL);
+                expected = virDomainLookupByUUIDString(l->connection, j->request.domain);
+        if (expected && virDomainIsActive(expected) == 1 && domain_matches(l, j, expected, match, &stuck)) {
+                *ret = TAKE(expected, NULL);
                 return 1;
         }
-        l->n_listed = virConnectListAllDomains(l->connection, &l->listed, VIR_CONNECT_LIST_DOMAINS_ACTIVE);
-        if (l->n_listed < 0)
-                return libvirt_fail(l, j, "Cannot list the domains");
-        virDomainPtr d = take_match(l, j, is_it, &stuck);
+        int r = libvirt_list_domains(l, j, VIR_CONNECT_LIST_DOMAINS_ACTIVE);
+
+        if (r < 0)
+                return r;
+        virDomainPtr d = take_match(l, j, match, &stuck);
         if (!d && stuck)
-                d = take_match(l, j, is_it, NULL);
+                d = take_match(l, j, match, NULL);
         if (d)
                 *ret = d;
         return d != NULL;
 }
 
-static bool has_cid(const char *xml, const WorkerJob *what) {
-        return domain_xml_cid(xml) == what->subject;
+static bool has_cid(const char *xml, const WorkerJob *input) {
+        return domain_xml_cid(xml) == input->subject;
 }
 
-int libvirt_identify_cid(Libvirt *l, Job *j) {
+/* Returns 1 with WORKER_FOUND if a running domain matches, 0 with the result set if not, or fails like libvirt_fail(). */
+static int identify_by_definition(Libvirt *l, Job *j, DefinitionMatch match, const char *why_not) {
         _cleanup_domain_ virDomainPtr d = NULL;
+        int r = find_domain(l, j, match, &d);
 
-        if (l->proof_method != PROOF_BY_PIDFD)
-                return libvirt_refuse(j, "only a domain of qemu:///system can be identified by its CID");
-        int r = libvirt_find(l, j, has_cid, &d);
+        if (r < 0)
+                return r;
         if (r == 0)
-                return libvirt_refuse(j, "no domain has this CID");
-        if (r > 0)
-                r = libvirt_check_running(l, j, d);
+                return refuse_requester(j, why_not);
+        r = check_running(l, j, d);
         if (r > 0)
                 j->result.result = WORKER_FOUND;
         return r;
+}
+
+int libvirt_identify_cid(Libvirt *l, Job *j) {
+        if (l->proof_method != PROOF_BY_PIDFD)
+                return refuse_requester(j, "only a domain of qemu:///system can be identified by its CID");
+        return identify_by_definition(l, j, has_cid, "no domain has this CID");
 }
 
 /* Maps bridge ports to domains. */
@@ -184,8 +191,8 @@ static bool same_text(const char *value, void *userdata) {
         return strcmp(value, userdata) == 0;
 }
 
-static bool has_port(const char *xml, const WorkerJob *what) {
-        return domain_xml_any_port(xml, same_text, (void *) what->target);
+static bool has_port(const char *xml, const WorkerJob *input) {
+        return domain_xml_any_port(xml, same_text, (void *) input->target);
 }
 
 static void add_record(Job *j, const WorkerRecord *record) {
@@ -201,8 +208,8 @@ static void add_record(Job *j, const WorkerRecord *record) {
         j->records[j->result.n_records++] = *record;
 }
 
-static bool is_clean(virNWFilterBindingPtr b) {
-        _cleanup_free_ char *xml = virNWFilterBindingGetXMLDesc(b, 0);
+static bool is_clean(virNWFilterBindingPtr binding) {
+        _cleanup_free_ char *xml = virNWFilterBindingGetXMLDesc(binding, 0);
 
         return xml && filter_xml_is_clean(xml);
 }
@@ -234,61 +241,56 @@ static bool is_listed(const Job *j, size_t n, const char *port) {
 }
 
 int libvirt_identify_port(Libvirt *l, Job *j) {
-        _cleanup_domain_ virDomainPtr d = NULL;
 
         if (l->proof_method != PROOF_BY_PIDFD)
-                return libvirt_refuse(j, "only a domain of qemu:///system can be identified by its port");
-        int r = libvirt_find(l, j, has_port, &d);
-        if (r == 0)
-                return libvirt_refuse(
-                        j, "LocalGuestsOnly=yes, and no running domain has its port on the bridge");
-        if (r > 0)
-                r = libvirt_check_running(l, j, d);
+                return refuse_requester(j, "only a domain of qemu:///system can be identified by its port");
+        int r = identify_by_definition(
+                l, j, has_port, "LocalGuestsOnly=yes, and no running domain has its port on the bridge");
+
         if (r <= 0)
                 return r;
         list_clean_ports(l, j);
         if (!is_listed(j, j->result.n_records, j->request.target))
                 j->result.n_records = 0;
-        j->result.result = WORKER_FOUND;
         return 0;
 }
 
-typedef struct Listing {
+typedef struct PortListing {
         Job *job;
         virDomainPtr domain;
         size_t n_clean;
-} Listing;
+} PortListing;
 
 static bool add_port(const char *port, void *userdata) {
-        Listing *l = userdata;
-        const char *name = virDomainGetName(l->domain);
-        WorkerRecord r = { .state = is_listed(l->job, l->n_clean, port) };
+        const PortListing *listing = userdata;
+        const char *name = virDomainGetName(listing->domain);
+        WorkerRecord record = { .state = is_listed(listing->job, listing->n_clean, port) };
 
-        if (!name || strlen(name) >= sizeof(r.name) || strlen(port) >= sizeof(r.port) ||
-                virDomainGetUUIDString(l->domain, r.uuid) < 0)
+        if (!name || strlen(name) >= sizeof(record.name) || strlen(port) >= sizeof(record.port) ||
+                virDomainGetUUIDString(listing->domain, record.uuid) < 0)
                 return false;
-        (void) snprintf(r.name, sizeof(r.name), "%s", name);
-        (void) snprintf(r.port, sizeof(r.port), "%s", port);
-        add_record(l->job, &r);
+        COPY_STRING(record.name, name);
+        COPY_STRING(record.port, port);
+        add_record(listing->job, &record);
         return false;
 }
 
 /* Only this host's QEMU domains have ports on its bridges. */
 int libvirt_list_ports(Libvirt *l, Job *j) {
-        Listing listing = { .job = j };
+        PortListing listing = { .job = j };
 
         if (l->proof_method == PROOF_BY_PIDFD) {
-                l->n_listed =
-                        virConnectListAllDomains(l->connection, &l->listed, VIR_CONNECT_LIST_DOMAINS_ACTIVE);
-                if (l->n_listed < 0)
-                        return libvirt_fail(l, j, "Cannot list the domains");
+                int r = libvirt_list_domains(l, j, VIR_CONNECT_LIST_DOMAINS_ACTIVE);
+
+                if (r < 0)
+                        return r;
                 list_clean_ports(l, j);
         }
         listing.n_clean = j->result.n_records;
-        for (int i = 0; i < l->n_listed; i++) {
-                _cleanup_free_ char *xml = libvirt_xml_unless_stuck(l, l->listed[i], 0, NULL);
+        for (int i = 0; i < l->listed.n; i++) {
+                _cleanup_free_ char *xml = libvirt_xml_unless_stuck(l, l->listed.domains[i], 0, NULL);
 
-                listing.domain = l->listed[i];
+                listing.domain = l->listed.domains[i];
                 if (xml)
                         (void) domain_xml_any_port(xml, add_port, &listing);
         }

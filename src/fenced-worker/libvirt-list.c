@@ -7,7 +7,7 @@
 #include <string.h>
 #include <strings.h>
 
-static int compare(const void *a, const void *b) {
+static int compare_records(const void *a, const void *b) {
         const WorkerRecord *x = a, *y = b;
         int r = strcasecmp(x->name, y->name);
 
@@ -15,7 +15,7 @@ static int compare(const void *a, const void *b) {
 }
 
 /* False if the name is too long for any request. */
-static bool describe(virDomainPtr d, WorkerRecord *ret) {
+static bool fill_record(virDomainPtr d, WorkerRecord *ret) {
         const char *name = virDomainGetName(d);
 
         if (!name || strlen(name) >= sizeof(ret->name) || virDomainGetUUIDString(d, ret->uuid) < 0)
@@ -25,44 +25,23 @@ static bool describe(virDomainPtr d, WorkerRecord *ret) {
         return true;
 }
 
-typedef struct DomainList {
-        virDomainPtr *domains;
-        int n; /* negative if the call failed */
-} DomainList;
-
-static void domain_list_done(DomainList *list) {
-        for (int i = 0; i < list->n; i++)
-                (void) virDomainFree(list->domains[i]);
-        free(list->domains);
-}
-
 /* libvirt visits every domain for this, so it is skipped unless the inventory or the health model may need it. */
-static DomainList list_transient(const Libvirt *l, const Job *j) {
+static DomainList list_if_needed(const Libvirt *l, bool needed, unsigned flags) {
         DomainList list = {};
 
-        if (j->request.flags & (WORKER_JOB_HAS_PEERS | WORKER_JOB_CHECK_CHANGE))
-                list.n = virConnectListAllDomains(
-                        l->connection, &list.domains, VIR_CONNECT_LIST_DOMAINS_TRANSIENT);
-        return list;
-}
-
-static DomainList list_saved(const Libvirt *l, const Job *j) {
-        DomainList list = {};
-
-        if (j->request.flags & WORKER_JOB_HAS_PEERS)
-                list.n = virConnectListAllDomains(
-                        l->connection, &list.domains, VIR_CONNECT_LIST_DOMAINS_MANAGEDSAVE);
+        if (needed)
+                list.n = virConnectListAllDomains(l->connection, &list.domains, flags);
         return list;
 }
 
 /* Sets the flag at this offset in the records of these domains. records holds n sorted entries of n_each records each. */
-static void mark(
+static void set_flag(
         const DomainList *list, size_t flag_offset, WorkerRecord *records, size_t n, size_t n_each) {
         for (int i = 0; i < list->n; i++) {
                 WorkerRecord key = {}, *r = NULL;
 
-                if (n > 0 && describe(list->domains[i], &key))
-                        r = bsearch(&key, records, n, n_each * sizeof(*records), compare);
+                if (n > 0 && fill_record(list->domains[i], &key))
+                        r = bsearch(&key, records, n, n_each * sizeof(*records), compare_records);
                 if (r && strcmp(r->uuid, key.uuid) == 0)
                         ((uint8_t *) r)[flag_offset] = 1;
         }
@@ -70,38 +49,42 @@ static void mark(
 
 /* Without labels, a few round trips fetch everything: name, UUID and, for an active domain, its ID. An active domain
  * counts as running in any state, because it must not be reported as off. */
-static int list(Libvirt *l, Job *j, bool (*wanted)(Libvirt *l, virDomainPtr d)) {
+static int list_records(Libvirt *l, Job *j, bool (*wanted)(Libvirt *l, virDomainPtr d)) {
         /* one record for the domain, directly followed by one for its labels */
         size_t n_each = j->request.flags & WORKER_JOB_LABELS ? 2 : 1, n_used = 0;
+        bool needs_transient = j->request.flags & (WORKER_JOB_HAS_PEERS | WORKER_JOB_CHECK_CHANGE);
         /* Listed before and after, or a transient domain that stops in between would look undefined. */
-        _cleanup_(domain_list_done) DomainList before = list_transient(l, j), after = {}, saved = {};
-        int n = virConnectListAllDomains(l->connection, &l->listed, 0);
+        _cleanup_(domain_list_done)
+                DomainList before = list_if_needed(l, needs_transient, VIR_CONNECT_LIST_DOMAINS_TRANSIENT),
+                           after = {}, saved = {};
+        int r = libvirt_list_domains(l, j, 0), n = l->listed.n;
         WorkerRecord *records;
 
-        if (n < 0)
-                return libvirt_fail(l, j, "Cannot list the domains");
-        l->n_listed = n;
+        if (r < 0)
+                return r;
         if (n > WORKER_DOMAINS_MAX)
                 return job_fail(j, "Cannot list %d domains: the limit is %d", n, WORKER_DOMAINS_MAX);
         j->records = records = calloc((size_t) n * n_each + 1, sizeof(*records));
         if (!records)
                 return job_fail(j, "Out of memory listing %d domains", n);
         for (int i = 0; i < n; i++)
-                if ((!wanted || wanted(l, l->listed[i])) && describe(l->listed[i], records + n_used)) {
+                if ((!wanted || wanted(l, l->listed.domains[i])) &&
+                        fill_record(l->listed.domains[i], records + n_used)) {
                         if (n_each > 1) {
-                                libvirt_labels(j, l->listed[i], records[n_used + 1].name);
+                                libvirt_labels(j, l->listed.domains[i], records[n_used + 1].name);
                                 records[n_used + 1].state = WORKER_STATE_LABELS;
                         }
                         n_used += n_each;
                 }
-        qsort(records, n_used / n_each, n_each * sizeof(*records), compare);
-        after = list_transient(l, j);
-        saved = list_saved(l, j);
+        qsort(records, n_used / n_each, n_each * sizeof(*records), compare_records);
+        after = list_if_needed(l, needs_transient, VIR_CONNECT_LIST_DOMAINS_TRANSIENT);
+        saved = list_if_needed(
+                l, j->request.flags & WORKER_JOB_HAS_PEERS, VIR_CONNECT_LIST_DOMAINS_MANAGEDSAVE);
         if (saved.n < 0)
                 return libvirt_fail(l, j, "Cannot list the saved domains");
-        mark(&before, offsetof(WorkerRecord, transient), records, n_used / n_each, n_each);
-        mark(&after, offsetof(WorkerRecord, transient), records, n_used / n_each, n_each);
-        mark(&saved, offsetof(WorkerRecord, saved), records, n_used / n_each, n_each);
+        set_flag(&before, offsetof(WorkerRecord, transient), records, n_used / n_each, n_each);
+        set_flag(&after, offsetof(WorkerRecord, transient), records, n_used / n_each, n_each);
+        set_flag(&saved, offsetof(WorkerRecord, saved), records, n_used / n_each, n_each);
         for (size_t i = 0; i < n_used; i++)
                 if (records[i].name[0]) /* a domain without labels needs no record for them */
                         records[j->result.n_records++] = records[i];
@@ -110,7 +93,7 @@ static int list(Libvirt *l, Job *j, bool (*wanted)(Libvirt *l, virDomainPtr d)) 
 }
 
 int libvirt_list(Libvirt *l, Job *j) {
-        int r = list(l, j, NULL);
+        int r = list_records(l, j, NULL);
 
         if (r >= 0 && j->result.result == WORKER_OK && j->request.flags & WORKER_JOB_CHECK_CHANGE)
                 libvirt_check_change(l, j);
@@ -118,5 +101,5 @@ int libvirt_list(Libvirt *l, Job *j) {
 }
 
 int libvirt_list_shared(Libvirt *l, Job *j) {
-        return list(l, j, libvirt_is_shared);
+        return list_records(l, j, libvirt_is_shared);
 }

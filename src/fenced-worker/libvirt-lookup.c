@@ -14,12 +14,28 @@ int libvirt_lookup(Libvirt *l, Job *j, virDomainPtr (*lookup)(virConnectPtr, con
         virDomainPtr *ret) {
         virDomainPtr d = lookup(l->connection, text);
 
+        if (!d && libvirt_error_code() == VIR_ERR_NO_DOMAIN)
+                return 0;
         if (!d)
-                return libvirt_error_code() == VIR_ERR_NO_DOMAIN
-                               ? 0
-                               : libvirt_fail(l, j, "Cannot look up the domain");
+                return libvirt_fail(l, j, "Cannot look up the domain");
         *ret = d;
         return 1;
+}
+
+int libvirt_lookup_target(Libvirt *l, Job *j, virDomainPtr *ret) {
+        return libvirt_lookup(l, j, virDomainLookupByUUIDString, j->request.request.uuid, ret);
+}
+
+int libvirt_list_domains(Libvirt *l, Job *j, unsigned flags) {
+        l->listed.n = virConnectListAllDomains(l->connection, &l->listed.domains, flags);
+        return l->listed.n < 0 ? libvirt_fail(l, j, "Cannot list the domains") : 0;
+}
+
+void domain_list_done(DomainList *list) {
+        for (int i = 0; i < list->n; i++)
+                (void) virDomainFree(list->domains[i]);
+        free(list->domains);
+        *list = (DomainList){};
 }
 
 /* In every state but "shut off" a process exists, or may exist. */
@@ -57,10 +73,8 @@ int libvirt_describe(Libvirt *l, Job *j, virDomainPtr d, int *ret_reason) {
         int state, reason;
         char uuid[VIR_UUID_STRING_BUFLEN];
 
-        if (!name || strlen(name) >= sizeof(j->result.name) || virDomainGetUUIDString(d, uuid) < 0) {
-                (void) job_fail(j, "The domain's name is too long");
-                return -EIO;
-        }
+        if (!name || strlen(name) >= sizeof(j->result.name) || virDomainGetUUIDString(d, uuid) < 0)
+                return job_fail_errno(j, -EIO, "The domain's name is too long");
         if (virDomainGetState(d, &state, &reason, 0) < 0) {
                 bool gone = libvirt_error_code() == VIR_ERR_NO_DOMAIN;
                 int r = libvirt_fail(l, j, "Cannot get the domain's state");
@@ -120,5 +134,5 @@ char *libvirt_xml_unless_stuck(Libvirt *l, virDomainPtr d, unsigned flags, bool 
 }
 
 QemuDomain libvirt_qemu_domain(const Job *j) {
-        return (QemuDomain){ PROC_DIR, QEMU_PIDS_DIR, j->result.name, j->result.uuid };
+        return qemu_domain(j->result.name, j->result.uuid);
 }

@@ -146,7 +146,6 @@ static bool is_switchover(int reason) {
  * saved while paused looks the same after a restore. Only the last job's operation tells them apart, and libvirtd loses
  * that when it restarts. */
 static bool is_migration_interrupted(const Job *j, virDomainPtr d, int reason) {
-        uint64_t when;
 
         if (j->result.state != VIR_DOMAIN_PAUSED)
                 return false;
@@ -154,7 +153,7 @@ static bool is_migration_interrupted(const Job *j, virDomainPtr d, int reason) {
                 return true;
         return reason == VIR_DOMAIN_PAUSED_MIGRATION &&
                (last_job_was_migration_out(d) ||
-                       migration_state_read(&marker_paths, j->result.uuid, &when) == MIGRATION_SPLIT_BRAIN);
+                       migration_state_read(&marker_paths, j->result.uuid, NULL) == MIGRATION_SPLIT_BRAIN);
 }
 
 /* Only the status file tells this of a domain that was paused before its migration. */
@@ -166,12 +165,12 @@ static bool has_sent_memory(Libvirt *l, const Job *j) {
 const char *libvirt_migration_obstacle(Libvirt *l, const Job *j, virDomainPtr d, int reason) {
         bool paused = j->result.state == VIR_DOMAIN_PAUSED, running = j->result.state == VIR_DOMAIN_RUNNING,
              alone = !(j->request.flags & WORKER_JOB_HAS_PEERS);
-        uint64_t when;
 
         if (j->result.power != POWER_ON)
                 return NULL;
         if (alone && ((running && reason == VIR_DOMAIN_RUNNING_MIGRATION_CANCELED) ||
-                             libvirt_migration_state(l, j->result.uuid, &when) == MIGRATION_SPLIT_BRAIN))
+                             libvirt_migration_state(l, j->result.uuid, &(uint64_t){ 0 }) ==
+                                     MIGRATION_SPLIT_BRAIN))
                 return "Its migration failed after all memory was sent, so it may also run on the destination";
         if (!paused && !(running && (reason == VIR_DOMAIN_RUNNING_POSTCOPY ||
                                             reason == VIR_DOMAIN_RUNNING_POSTCOPY_FAILED)))
@@ -239,11 +238,9 @@ static int settle_outgoing(Settling *s) {
                 return SETTLED_ACTIVE;
         if (s->aborted && s->watch->state == VIR_DOMAIN_RUNNING)
                 return SETTLED_ACTIVE; /* no memory was sent, and none will be */
-        if (!abort_migration(s)) {
-                (void) job_fail(s->j,
+        if (!abort_migration(s))
+                return job_fail_errno(s->j, -EIO,
                         "Cannot abort post-copy migration: the domain already runs on the destination host. Fence it there");
-                return -EIO;
-        }
         job_set_message(s->j, "Cannot abort the outgoing migration of the domain");
         s->aborted = true;
         return s->abort_is_stuck ? settle_undecided(s) : POLL_AGAIN;
@@ -300,9 +297,8 @@ static int settle_once(Settling *s) {
         }
         if (!is_migration_interrupted(j, s->d, w->reason))
                 return SETTLED_ACTIVE;
-        (void) job_fail(j,
+        return job_fail_errno(j, -EIO,
                 "Migration failed after all memory was sent: the domain is paused here and may run on the destination. Check there and destroy one instance");
-        return -EIO;
 }
 
 /* A granted job may outlast its request, but must not kill the domain whenever a stuck migration ends. A resumed one gets a

@@ -51,8 +51,7 @@ static bool has_exited(const Kill *k, uint64_t deadline_usec) {
 /* The same for every process of the domain. On false the result is set. */
 static bool all_have_exited(const Kill *k) {
         const FenceRequest *request = &k->j->request.request;
-        const QemuDomain p = { PROC_DIR, QEMU_PIDS_DIR, k->d ? virDomainGetName(k->d) : request->name,
-                request->uuid };
+        const QemuDomain p = qemu_domain(k->d ? virDomainGetName(k->d) : request->name, request->uuid);
         uint64_t deadline = k->j->request.deadline_usec;
         pid_t pid = k->process.instance.pid;
         QemuFound found = has_exited(k, deadline)
@@ -62,8 +61,7 @@ static bool all_have_exited(const Kill *k) {
         if (found == QEMU_UNKNOWN)
                 (void) libvirt_fail_found(k->j, found, pid);
         else if (found != QEMU_NONE)
-                (void) job_fail(
-                        k->j, "QEMU process %d still exists after the domain was stopped", (int) pid);
+                job_fail(k->j, "QEMU process %d still exists after the domain was stopped", (int) pid);
         return found == QEMU_NONE;
 }
 
@@ -104,8 +102,7 @@ static int find_again(Kill *k) {
                 if (libvirt_is_lost(k->l))
                         libvirt_disconnect(k->l);
                 if (libvirt_connect(k->l, j) >= 0)
-                        r = libvirt_lookup(
-                                k->l, j, virDomainLookupByUUIDString, j->request.request.uuid, &k->d);
+                        r = libvirt_lookup_target(k->l, j, &k->d);
                 if (r >= 0) {
                         if (k->d)
                                 libvirt_watch(k->l, k->d, &k->watch);
@@ -113,7 +110,7 @@ static int find_again(Kill *k) {
                 }
                 if (now_monotonic() >= j->request.deadline_usec)
                         return -ETIME;
-                (void) loop_wait(-1, NULL, now_monotonic() + 100 * USEC_PER_MSEC);
+                loop_sleep(100 * USEC_PER_MSEC);
         }
 }
 
@@ -150,7 +147,7 @@ static int destroy(Kill *k) {
                 j->request.request.action == ACTION_REBOOT ? CHANGE_KILL_FOR_REBOOT : CHANGE_KILL);
 
         if (a.error != 0) {
-                (void) job_fail(j, "Destroy failed: %s", a.message);
+                job_fail(j, "Destroy failed: %s", a.message);
                 if (a.error == VIR_ERR_ACCESS_DENIED || a.error == VIR_ERR_OPERATION_DENIED ||
                         a.error == VIR_ERR_NO_SUPPORT)
                         return OFF_REPLIED;
@@ -175,7 +172,6 @@ static int destroy(Kill *k) {
 /* libvirt reports the domain as off after a kill; verify that. */
 static int verify_stopped(Kill *k, int reason) {
         Job *j = k->j;
-        uint64_t when;
 
         if (reason == VIR_DOMAIN_SHUTOFF_MIGRATED)
                 k->watch.migrated = true;
@@ -184,7 +180,7 @@ static int verify_stopped(Kill *k, int reason) {
         if (!all_have_exited(k))
                 return OFF_REPLIED;
         /* a restarted libvirtd no longer knows that the domain migrated away */
-        if (migration_state_read(&marker_paths, j->request.request.uuid, &when) == MIGRATION_OTHER_HOST &&
+        if (migration_state_read(&marker_paths, j->request.request.uuid, NULL) == MIGRATION_OTHER_HOST &&
                 !k->split_brain)
                 k->watch.migrated = true;
         return conclude(k, "pidfd");
@@ -265,10 +261,9 @@ static int remove_managed_save(Kill *k) {
                 a = libvirt_change(k->l, k->j->request.request.uuid, CHANGE_REMOVE_MANAGED_SAVE);
         if (has > 0 && (a.error == 0 || a.error == VIR_ERR_NO_DOMAIN || a.error == VIR_ERR_NO_SUPPORT))
                 return a.error == 0 && strcmp(a.message, CHANGE_NO_IMAGE) != 0;
-        (void) job_fail(k->j,
+        return job_fail_errno(k->j, -EIO,
                 "Shut off, but would resume from its managed save image, which cannot be removed (%s). Try virsh managedsave-remove",
                 has > 0 ? a.message : libvirt_error());
-        return -EIO;
 }
 
 /* Records that the kill is in progress, so that another worker can resume it. */
@@ -409,8 +404,8 @@ static int reply_instance_gone(Kill *k) {
         r = ensure_no_managed_save(k, OFF_ALREADY);
         if (r != OFF_ALREADY)
                 return r;
-        j->result.result = WORKER_ALREADY_OFF;
-        job_set_message(j, "The domain was off, and was started again after this request");
+        job_set_result(
+                j, WORKER_ALREADY_OFF, "The domain was off, and was started again after this request");
         set_proof(j, "no-process");
         return OFF_REPLIED;
 }
@@ -418,7 +413,7 @@ static int reply_instance_gone(Kill *k) {
 /* Resumes the kill of a worker that died. The process may still exist. */
 static int resume(Kill *k) {
         const IntentRecord *b = &k->f->content;
-        QemuDomain p = { PROC_DIR, QEMU_PIDS_DIR, b->request.name, b->request.uuid };
+        QemuDomain p = qemu_domain(b->request.name, b->request.uuid);
         DomainInstance now = {};
 
         k->was_incoming = k->may_be_saving = true; /* unknown by now, so assume it */
@@ -432,7 +427,7 @@ static int resume(Kill *k) {
 }
 
 static int off(Kill *k) {
-        uint64_t when;
+
         int r;
 
         if (k->f->content.phase == INTENT_KILL)
@@ -443,7 +438,7 @@ static int off(Kill *k) {
                 return r;
         if (r == SETTLED_INACTIVE)
                 return verify_already_off(k);
-        k->split_brain = migration_state_read(&marker_paths, k->j->request.request.uuid, &when) ==
+        k->split_brain = migration_state_read(&marker_paths, k->j->request.request.uuid, NULL) ==
                          MIGRATION_SPLIT_BRAIN;
         open_process(k);
         if (started_after_request(k))

@@ -46,7 +46,7 @@ static bool is_active(virDomainPtr d) {
 
 /* A start whose caller has died continues, unless libvirtd has died too. Then its successor kills the QEMU. */
 static bool is_starting(const Libvirt *l, const Job *j, virDomainPtr d) {
-        const QemuDomain p = { PROC_DIR, QEMU_PIDS_DIR, virDomainGetName(d), j->request.request.uuid };
+        const QemuDomain p = qemu_domain(virDomainGetName(d), j->request.request.uuid);
         int state, reason;
         pid_t pid;
 
@@ -60,7 +60,7 @@ static bool is_starting(const Libvirt *l, const Job *j, virDomainPtr d) {
 /* Checks that a domain reported as running has a QEMU process that stays alive. If libvirtd died just before spawning
  * it, there will never be one. */
 static bool survives(const Libvirt *l, Job *j, virDomainPtr d) {
-        QemuDomain p = { PROC_DIR, QEMU_PIDS_DIR, virDomainGetName(d), j->request.request.uuid };
+        QemuDomain p = qemu_domain(virDomainGetName(d), j->request.request.uuid);
         pid_t pid;
 
         if (l->proof_method != PROOF_BY_PIDFD)
@@ -163,7 +163,7 @@ static bool start_with_retries(Libvirt *l, Job *j, const IntentFile *f, bool may
                 if (r == -EINPROGRESS && now_monotonic() < j->request.deadline_usec) {
                         job_set_message(j, "its start does not end");
                         maybe_started = true;
-                        (void) loop_wait(-1, NULL, now_monotonic() + TRY_AGAIN_USEC);
+                        loop_sleep(TRY_AGAIN_USEC);
                         deadline = now_monotonic() + NO_QEMU_TIMEOUT_USEC;
                         continue;
                 }
@@ -178,7 +178,7 @@ static bool start_with_retries(Libvirt *l, Job *j, const IntentFile *f, bool may
                         return false;
                 if (is_late(j) || (r == -EAGAIN && now_monotonic() >= deadline))
                         return false;
-                (void) loop_wait(-1, NULL, now_monotonic() + TRY_AGAIN_USEC);
+                loop_sleep(TRY_AGAIN_USEC);
         }
 }
 
@@ -199,8 +199,7 @@ static bool may_start_late(Libvirt *l, Job *j) {
         _cleanup_domain_ virDomainPtr d = NULL;
 
         job_set_message(j, "too much time has passed, and it may have been started on another host");
-        if (libvirt_connect(l, j) < 0 ||
-                libvirt_lookup(l, j, virDomainLookupByUUIDString, j->request.request.uuid, &d) <= 0 ||
+        if (libvirt_connect(l, j) < 0 || libvirt_lookup_target(l, j, &d) <= 0 ||
                 libvirt_describe(l, j, d, NULL) < 0)
                 return false;
         if (j->result.power == POWER_OFF)
@@ -213,7 +212,7 @@ static void wait_for_exit_handler(const Libvirt *l, const IntentRecord *b) {
 
         if (l->proof_method == PROOF_BY_PIDFD && l->version < VERSION_EXIT_RACE_FIXED &&
                 b->dead_usec > b->request.received_usec + STUCK_USEC && now < handled)
-                (void) loop_wait(-1, NULL, now_monotonic() + handled - now);
+                loop_sleep(handled - now);
 }
 
 /* The last part of a reboot. */
@@ -224,7 +223,7 @@ static int start_again(Libvirt *l, Job *j, IntentFile *f, bool maybe_started) {
         if ((!is_late(j) || may_start_late(l, j)) && start(l, j, f, maybe_started))
                 return succeed(j, WORKER_REBOOTED);
         memcpy(why, j->result.message, sizeof(why));
-        (void) succeed(j, WORKER_OFF_START_FAILED);
+        succeed(j, WORKER_OFF_START_FAILED);
         job_set_message(j, "The domain is off, but was not restarted: %s", why);
         return 0;
 }
@@ -285,7 +284,7 @@ static int reply_already_fenced(Job *j, const IntentRecord *b) {
         char id[AUDIT_ID_SIZE];
 
         audit_id_text(b->dead_request_id, id);
-        (void) succeed(j, WORKER_ALREADY_FENCED);
+        succeed(j, WORKER_ALREADY_FENCED);
         job_set_message(j, "The domain was destroyed for request %s", id);
         memcpy(j->result.proof, b->proof, sizeof(j->result.proof));
         return 0;
@@ -300,12 +299,10 @@ static int switch_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
                 (!d && intent_was_killed(b, l->uri) &&
                         !libvirt_has_migrated_away(l, j->request.request.uuid)))
                 return reply_already_fenced(j, b);
-        if (!d) {
-                j->result.result = WORKER_NOT_FOUND;
-                job_set_message(j, "No domain has the UUID %s; this does not prove that it is not running",
+        if (!d)
+                return job_set_result(j, WORKER_NOT_FOUND,
+                        "No domain has the UUID %s; this does not prove that it is not running",
                         j->request.request.uuid);
-                return 0;
-        }
         r = libvirt_off(l, j, d, f);
         if (r <= OFF_REPLIED)
                 return r;
@@ -317,7 +314,7 @@ static int switch_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
 
 static void start_for_on(Libvirt *l, Job *j, IntentFile *f, bool maybe_started) {
         if (start(l, j, f, maybe_started))
-                (void) succeed(j, WORKER_ON);
+                succeed(j, WORKER_ON);
 }
 
 static int switch_on(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
@@ -372,7 +369,7 @@ static bool is_mine(const Job *j, const IntentRecord *b) {
 /* Continues from INTENT_KILL. libvirt may no longer know the domain. */
 static int resume_kill(Libvirt *l, Job *j, IntentFile *f) {
         _cleanup_domain_ virDomainPtr d = NULL;
-        int r = libvirt_lookup(l, j, virDomainLookupByUUIDString, j->request.request.uuid, &d);
+        int r = libvirt_lookup_target(l, j, &d);
 
         if (r >= 0)
                 r = libvirt_off(l, j, d, f);
@@ -433,7 +430,7 @@ int libvirt_finish(Libvirt *l, Job *j) {
 
 static int act(Libvirt *l, Job *j, IntentFile *f) {
         _cleanup_domain_ virDomainPtr d = NULL;
-        int r = libvirt_lookup(l, j, virDomainLookupByUUIDString, j->request.request.uuid, &d);
+        int r = libvirt_lookup_target(l, j, &d);
 
         if (r < 0)
                 return r;
@@ -441,9 +438,7 @@ static int act(Libvirt *l, Job *j, IntentFile *f) {
                 return switch_off(l, j, d, f);
         if (d)
                 return switch_on(l, j, d, f);
-        j->result.result = WORKER_NOT_FOUND;
-        job_set_message(j, "No domain has the UUID %s", j->request.request.uuid);
-        return 0;
+        return job_set_result(j, WORKER_NOT_FOUND, "No domain has the UUID %s", j->request.request.uuid);
 }
 
 static int reply_not_run_since(Job *j, const IntentRecord *other) {

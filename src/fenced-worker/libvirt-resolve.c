@@ -105,18 +105,13 @@ int libvirt_resolve(Libvirt *l, Job *j) {
         if (by_name && wire_is_uuid(target)) {
                 (void) virDomainGetUUIDString(by_name, uuid);
                 /* a domain must not get another one's requests by having its UUID as a name */
-                if (!by_uuid) {
-                        j->result.result = WORKER_NOT_FOUND;
-                        job_set_message(j,
+                if (!by_uuid)
+                        return job_set_result(j, WORKER_NOT_FOUND,
                                 "No domain has the UUID %s. Ignoring the domain that has it as its name",
                                 target);
-                        return 0;
-                }
-                if (strcasecmp(uuid, target) != 0) {
-                        j->result.result = WORKER_AMBIGUOUS;
-                        job_set_message(j, "%s is the UUID of one domain and the name of another", target);
-                        return 0;
-                }
+                if (strcasecmp(uuid, target) != 0)
+                        return job_set_result(j, WORKER_AMBIGUOUS,
+                                "%s is the UUID of one domain and the name of another", target);
         }
         virDomainPtr d = by_uuid ? by_uuid : by_name;
         r = d ? libvirt_describe(l, j, d, &reason) : -ENOENT;

@@ -18,7 +18,7 @@
 #define POLL_USEC (100 * USEC_PER_MSEC)
 
 static int open_process(const IntentRecord *b, pid_t *ret_pid) {
-        const QemuDomain p = { PROC_DIR, QEMU_PIDS_DIR, b->request.name, b->request.uuid };
+        const QemuDomain p = qemu_domain(b->request.name, b->request.uuid);
 
         return qemu_pidfd_open(&p, ret_pid);
 }
@@ -84,8 +84,7 @@ static bool has_not_run_yet(Libvirt *l, Job *j, pid_t pid) {
         _cleanup_domain_ virDomainPtr d = NULL;
         int reason = 0;
 
-        if (libvirt_lookup(l, j, virDomainLookupByUUIDString, j->request.request.uuid, &d) <= 0 ||
-                libvirt_describe(l, j, d, &reason) < 0)
+        if (libvirt_lookup_target(l, j, &d) <= 0 || libvirt_describe(l, j, d, &reason) < 0)
                 return false;
         const QemuDomain p = libvirt_qemu_domain(j);
         return j->result.state == VIR_DOMAIN_PAUSED && reason == VIR_DOMAIN_PAUSED_STARTING_UP &&
@@ -95,7 +94,7 @@ static bool has_not_run_yet(Libvirt *l, Job *j, pid_t pid) {
 /* One look at the start. Returns LOCK_TAKEN to go on waiting, and LOCK_AFTER_KILL to do so after a kill. */
 static LockResult look_at_start(Libvirt *l, Job *j, const IntentRecord *other) {
         const FenceRequest *request = &j->request.request;
-        const QemuDomain p = { PROC_DIR, QEMU_PIDS_DIR, other->request.name, other->request.uuid };
+        const QemuDomain p = qemu_domain(other->request.name, other->request.uuid);
         DomainInstance starting = {};
         pid_t pid = 0;
         _cleanup_close_ int pidfd = open_process(other, &pid);
@@ -136,10 +135,10 @@ LockResult libvirt_lock_domain(Libvirt *l, Job *j, IntentFile *ret) {
                         return step;
                 if (step == LOCK_AFTER_KILL)
                         result = step;
-                (void) loop_wait(-1, NULL, now_monotonic() + POLL_USEC);
+                loop_sleep(POLL_USEC);
         }
         if (r >= 0)
                 return result;
-        (void) job_fail(j, "Cannot lock the intent file of the domain: %s", strerror(-r));
+        job_fail(j, "Cannot lock the intent file of the domain: %s", strerror(-r));
         return LOCK_FAILED;
 }

@@ -14,50 +14,16 @@
 #include <sys/prctl.h>
 #include <sys/socket.h>
 
-/* By default libvirt prints every error to stderr. We report errors in the reply instead. */
-static void print_nothing(void *userdata, virErrorPtr error) {}
-
-/* Runs after the reply is sent: freeing 5000 domains takes libvirt as long as listing them. */
-static void free_listed(Libvirt *l) {
-        for (int i = 0; i < l->n_listed; i++)
-                (void) virDomainFree(l->listed[i]);
-        free(l->listed);
-        l->listed = NULL;
-        l->n_listed = 0;
-}
-
 static void backend_idle(void *state) {
         Libvirt *l = state;
 
-        free_listed(l);
+        domain_list_done(&l->listed);
         l->job_query = libvirt_abandon(l, l->job_query);
         if (l->has_stuck_call)
                 libvirt_disconnect(l);
 }
 
-static void backend_close(void *state) {
-        free_listed(state);
-        libvirt_disconnect(state);
-        free(state);
-}
-
-static int backend_open(const char *uri, void **ret) {
-        Libvirt *l;
-
-        virSetErrorFunc(NULL, print_nothing);
-        if (virInitialize() < 0)
-                return -EIO;
-        l = calloc(1, sizeof(*l));
-        if (!l)
-                return -ENOMEM;
-        l->uri = uri;
-        l->change_fd = -1;
-        l->opener_fd = -1;
-        *ret = l;
-        return 0;
-}
-
-static int ping(Libvirt *l, Job *j) {
+static int libvirt_ping(Libvirt *l, Job *j) {
         unsigned long version;
 
         if (virConnectGetLibVersion(l->connection, &version) < 0)
@@ -66,8 +32,8 @@ static int ping(Libvirt *l, Job *j) {
         return 0;
 }
 
-static int (*const steps[_WORKER_JOB_MAX])(Libvirt *l, Job *j) = {
-        [WORKER_JOB_PING] = ping,
+static int (*const handlers[_WORKER_JOB_MAX])(Libvirt *l, Job *j) = {
+        [WORKER_JOB_PING] = libvirt_ping,
         [WORKER_JOB_RESOLVE] = libvirt_resolve,
         [WORKER_JOB_ACT] = libvirt_act,
         [WORKER_JOB_LIST] = libvirt_list,
@@ -88,22 +54,13 @@ static void backend_run(void *state, Job *j) {
         for (int tries = 0; tries < 2; tries++) {
                 job_reset(j);
                 l->budget_end_usec = now_monotonic() + KILL_BUDGET_USEC;
-                if (libvirt_connect(l, j) < 0 || steps[j->request.kind](l, j) != -ENOTCONN)
+                if (libvirt_connect(l, j) < 0 || handlers[j->request.kind](l, j) != -ENOTCONN)
                         return;
-                free_listed(l);
+                domain_list_done(&l->listed);
                 libvirt_disconnect(l);
         }
         j->result.result = WORKER_UNREACHABLE;
 }
-
-static const Backend backend_libvirt = {
-        .name = "libvirt",
-        .open = backend_open,
-        .run = backend_run,
-        .idle = backend_idle,
-        .report_events = libvirt_report_events,
-        .close = backend_close,
-};
 
 static const char *arg_backend;
 static const char *arg_uri;
@@ -160,15 +117,26 @@ static int die_with_parent(void) {
         return 0;
 }
 
+static int set_up(Audit **ret_audit) {
+        int r = audit_new(NULL, NULL, ret_audit);
+
+        if (r < 0)
+                return r;
+        r = loop_init();
+        return r < 0 ? r : libvirt_initialize();
+}
+
 int main(int argc, char *argv[]) {
+        static const Backend backend = {
+                .name = "libvirt", .run = backend_run, .idle = backend_idle, .rejoin = die_with_parent
+        };
         _cleanup_(audit_freep) Audit *audit = NULL;
-        const Backend *b = &backend_libvirt;
-        void *state = NULL;
+
         int r;
 
         if (parse_argv(argc, argv) < 0)
                 return EXIT_FAILURE;
-        if (strcmp(arg_backend, b->name) != 0) {
+        if (strcmp(arg_backend, backend.name) != 0) {
                 log_error("Unknown backend '%s'", arg_backend);
                 return EXIT_FAILURE;
         }
@@ -179,16 +147,14 @@ int main(int argc, char *argv[]) {
                 (void) log_error_errno(errno, "Cannot ignore SIGPIPE: %m");
                 return EXIT_FAILURE;
         }
-        r = audit_new(NULL, NULL, &audit);
-        if (r >= 0)
-                r = loop_init();
-        if (r >= 0)
-                r = b->open(arg_uri, &state);
+        r = set_up(&audit);
         if (r < 0) {
                 (void) log_error_errno(r, "Cannot set up %s for %s: %m", arg_backend, arg_uri);
                 return EXIT_FAILURE;
         }
-        r = arg_events ? b->report_events(state) : serve(b, state, audit, die_with_parent);
-        b->close(state);
+        Libvirt libvirt = { .uri = arg_uri, .change_fd = -1, .opener_fd = -1 };
+
+        r = arg_events ? libvirt_report_events(&libvirt) : serve(&backend, &libvirt, audit);
+        libvirt_disconnect(&libvirt);
         return r < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
 }

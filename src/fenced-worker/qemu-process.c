@@ -26,33 +26,34 @@ int qemu_instance(const QemuDomain *d, pid_t pid, DomainInstance *ret) {
         return 0;
 }
 
-bool qemu_is_cold_boot(const QemuDomain *d, pid_t pid) {
+static int has_incoming_option(const QemuDomain *d, pid_t pid) {
         char path[PATH_MAX];
 
         (void) snprintf(path, sizeof(path), "%s/%d/cmdline", d->proc, (int) pid);
-        return process_has_uuid(AT_FDCWD, path, d->uuid) == 1 && process_is_incoming(AT_FDCWD, path) == 0;
+        return process_is_incoming(AT_FDCWD, path);
+}
+
+bool qemu_is_cold_boot(const QemuDomain *d, pid_t pid) {
+        return qemu_has_uuid(d, pid) == 1 && has_incoming_option(d, pid) == 0;
 }
 
 bool qemu_is_incoming(const QemuDomain *d, pid_t pid) {
-        char path[PATH_MAX];
-
-        (void) snprintf(path, sizeof(path), "%s/%d/cmdline", d->proc, (int) pid);
-        return process_is_incoming(AT_FDCWD, path) == 1;
+        return has_incoming_option(d, pid) == 1;
 }
 
 /* Opens the next PID file of another domain. Returns the descriptor, or -1 at the end. */
 static int next_other_pid_file(const QemuDomain *d, DIR *dir, pid_t *ret_pid) {
         char own[NAME_MAX + 1] = "";
-        const struct dirent *e;
+        const struct dirent *entry;
 
         (void) qemu_pid_file_name(d->name, own, sizeof(own));
-        while (dir && (e = readdir(dir))) {
+        while (dir && (entry = readdir(dir))) {
                 _cleanup_close_ int fd = -1;
-                size_t n = strlen(e->d_name);
+                size_t n = strlen(entry->d_name);
 
-                if (n <= 4 || strcmp(e->d_name + n - 4, ".pid") != 0 || strcmp(e->d_name, own) == 0)
+                if (n <= 4 || strcmp(entry->d_name + n - 4, ".pid") != 0 || strcmp(entry->d_name, own) == 0)
                         continue;
-                fd = openat(dirfd(dir), e->d_name, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
+                fd = openat(dirfd(dir), entry->d_name, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
                 if (fd >= 0 && process_read_pid(fd, ret_pid) == 0)
                         return TAKE(fd, -1);
         }
@@ -130,13 +131,14 @@ typedef struct Leftovers {
         size_t n_others;
 } Leftovers;
 
-static void list_other_domains(const QemuDomain *d, Leftovers *x) {
+static void list_other_domains(const QemuDomain *d, Leftovers *leftovers) {
         _cleanup_(closedirp) DIR *dir = opendir(d->pids);
         pid_t pid = 0;
 
-        for (int fd; x->n_others < OTHER_DOMAINS_MAX && (fd = next_other_pid_file(d, dir, &pid)) >= 0;) {
+        for (int fd;
+                leftovers->n_others < OTHER_DOMAINS_MAX && (fd = next_other_pid_file(d, dir, &pid)) >= 0;) {
                 if (qemu_holds_lock(fd, pid))
-                        x->others[x->n_others++] = pid;
+                        leftovers->others[leftovers->n_others++] = pid;
                 safe_close(fd);
         }
 }
@@ -152,12 +154,12 @@ static bool is_of_later_instance(const QemuDomain *d, const QemuKilled *killed, 
                stat->started_usec >= later.started_usec;
 }
 
-static QemuFound check_leftover(const QemuDomain *d, const Leftovers *x, int proc, pid_t pid) {
-        const QemuKilled *killed = x->killed;
+static QemuFound check_leftover(const QemuDomain *d, const Leftovers *leftovers, int proc, pid_t pid) {
+        const QemuKilled *killed = leftovers->killed;
         ProcessStat stat = {};
 
-        for (size_t i = 0; i < x->n_others; i++)
-                if (x->others[i] == pid)
+        for (size_t i = 0; i < leftovers->n_others; i++)
+                if (leftovers->others[i] == pid)
                         return QEMU_NONE;
         if (process_stat(proc, pid, &stat) < 0)
                 return check_process(d, proc, pid);
@@ -170,11 +172,11 @@ static QemuFound check_leftover(const QemuDomain *d, const Leftovers *x, int pro
         return found > QEMU_NONE && is_of_later_instance(d, killed, &stat) ? QEMU_NONE : found;
 }
 
-static QemuFound find(const QemuDomain *d, const QemuKilled *killed, pid_t *ret_pid) {
+static QemuFound find_process(const QemuDomain *d, const QemuKilled *killed, pid_t *ret_pid) {
         _cleanup_(closedirp) DIR *dir = opendir(d->proc);
         Leftovers leftovers = { killed };
         QemuFound found = QEMU_NONE;
-        pid_t whose = 0, pid = 0;
+        pid_t found_pid = 0, pid = 0;
         int r = 0;
 
         if (!dir)
@@ -187,28 +189,28 @@ static QemuFound find(const QemuDomain *d, const QemuKilled *killed, pid_t *ret_
         if (killed)
                 list_other_domains(d, &leftovers);
         while (found != QEMU_RUNNING && (r = process_next(dir, &pid)) > 0) {
-                QemuFound it = killed ? check_leftover(d, &leftovers, dirfd(dir), pid)
-                                      : check_process(d, dirfd(dir), pid);
-                if (it == QEMU_UNKNOWN)
-                        return it;
-                if (it != QEMU_NONE) {
-                        found = it;
-                        whose = pid;
+                QemuFound candidate = killed ? check_leftover(d, &leftovers, dirfd(dir), pid)
+                                             : check_process(d, dirfd(dir), pid);
+                if (candidate == QEMU_UNKNOWN)
+                        return candidate;
+                if (candidate != QEMU_NONE) {
+                        found = candidate;
+                        found_pid = pid;
                 }
         }
         if (r < 0)
                 return QEMU_UNKNOWN;
         if (found == QEMU_NONE && !killed) {
-                whose = find_by_pid_file(d);
-                found = whose > 0 ? QEMU_RUNNING : QEMU_NONE;
+                found_pid = find_by_pid_file(d);
+                found = found_pid > 0 ? QEMU_RUNNING : QEMU_NONE;
         }
         if (found != QEMU_NONE)
-                *ret_pid = whose;
+                *ret_pid = found_pid;
         return found;
 }
 
 QemuFound qemu_find(const QemuDomain *d, pid_t *ret_pid) {
-        return find(d, NULL, ret_pid);
+        return find_process(d, NULL, ret_pid);
 }
 
 QemuFound qemu_wait_for_exit(const QemuDomain *d, const QemuKilled *killed, uint64_t deadline_usec,
@@ -218,7 +220,7 @@ QemuFound qemu_wait_for_exit(const QemuDomain *d, const QemuKilled *killed, uint
         for (;;) {
                 _cleanup_close_ int pidfd = -1;
                 pid_t pid;
-                QemuFound found = find(d, killed, &pid);
+                QemuFound found = find_process(d, killed, &pid);
 
                 if (found == QEMU_NONE)
                         *ret_waited = waited;

@@ -148,13 +148,12 @@ int lifecycle_started(const char *name, const char *uuid) {
 
 /* Why the guest may run on another host, or NULL. */
 static const char *why_on_other_host(const char *name, const char *uuid, StopKind end) {
-        uint64_t usec;
 
         if (end == STOP_MIGRATED)
                 return "It went to another host.";
         if (end == STOP_BEFORE_ARRIVAL)
                 return "It came from another host, and did not arrive.";
-        if (migration_state_read(&marker_paths, uuid, &usec) == MIGRATION_SPLIT_BRAIN)
+        if (migration_state_read(&marker_paths, uuid, NULL) == MIGRATION_SPLIT_BRAIN)
                 return "libvirtd did not run when its migration to another host ended.";
         if (lifecycle_has_open_migration(name))
                 return "It was killed after a migration to another host had begun, which may have succeeded.";

@@ -28,14 +28,8 @@
 
 enum { GENERATIONS_MAX = 16 };
 
-/* If the PID is reused, these files describe another process. That is harmless: the signal goes through the pidfd,
+/* If the PID is reused, the files in /proc describe another process. That is harmless: the signal goes through the pidfd,
  * which was opened first and then refers to a dead one. */
-static bool has_uuid(const QemuDomain *d, pid_t pid) {
-        char path[PATH_MAX];
-
-        (void) snprintf(path, sizeof(path), "%s/%d/cmdline", d->proc, (int) pid);
-        return process_has_uuid(AT_FDCWD, path, d->uuid) == 1;
-}
 
 static int sigterm_is_pending(const QemuDomain *d, pid_t pid) {
         char path[PATH_MAX];
@@ -67,7 +61,8 @@ static void open_children(HungQemu *q) {
         while (proc && q->n_children < HUNG_QEMU_CHILDREN_MAX && process_next(proc, &pid) > 0) {
                 _cleanup_close_ int pidfd = pidfd_open(pid, 0);
 
-                if (pidfd >= 0 && is_descendant(dirfd(proc), pid, q->pid) && has_uuid(q->domain, pid))
+                if (pidfd >= 0 && is_descendant(dirfd(proc), pid, q->pid) &&
+                        qemu_has_uuid(q->domain, pid) == 1)
                         q->children[q->n_children++] = TAKE(pidfd, -1);
         }
 }
@@ -79,7 +74,7 @@ int hung_qemu_open(const QemuDomain *d, HungQemu *ret) {
         if (pidfd < 0)
                 return pidfd;
         /* The PID file is found by name, which another libvirt daemon may use for a different domain. */
-        if (!has_uuid(d, pid))
+        if (qemu_has_uuid(d, pid) != 1)
                 return -EBADMSG;
         *ret = (HungQemu){ d, pid, TAKE(pidfd, -1), .had_sigterm = sigterm_is_pending(d, pid) != 0 };
         if (!process_has_vcpu(d->proc, pid))
@@ -264,6 +259,13 @@ char *definition_for_restart(const char *live_xml) {
         return copy;
 }
 
+static void print_nothing(void *userdata, virErrorPtr error) {}
+
+int libvirt_initialize(void) {
+        virSetErrorFunc(NULL, print_nothing);
+        return virInitialize() < 0 ? -EIO : 0;
+}
+
 ChangeReply change_refuse(int error, const char *format, ...) {
         ChangeReply reply = { .error = error };
         va_list ap;
@@ -320,7 +322,7 @@ static DestroyProgress wait_for_destroy(uint64_t deadline_usec, bool ask, void *
 }
 
 static ChangeReply destroy(virDomainPtr d, const char *uuid, bool is_local) {
-        const QemuDomain qemu = { PROC_DIR, QEMU_PIDS_DIR, virDomainGetName(d), uuid };
+        const QemuDomain qemu = qemu_domain(virDomainGetName(d), uuid);
         _cleanup_(hung_qemu_close) HungQemu process = { .pidfd = -1 };
         Destroying x = { d };
 

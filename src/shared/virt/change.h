@@ -14,6 +14,9 @@ static inline void libvirt_domain_freep(virDomainPtr *d) {
 
 #define _cleanup_domain_ _cleanup_(libvirt_domain_freep)
 
+/* Sets up the library, so that it does not print its errors: we report them in replies. 0 or -EIO. */
+int libvirt_initialize(void);
+
 /* Return an error reply, with the given message or libvirt's last error. */
 ChangeReply change_refuse(int error, const char *format, ...) _printf_(2, 3);
 ChangeReply change_libvirt_failed(void);

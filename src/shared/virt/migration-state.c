@@ -72,12 +72,15 @@ static bool marker_exists(const MarkerPaths *p, const char *uuid, MigrationMarke
 }
 
 MigrationState migration_state_read(const MarkerPaths *p, const char *uuid, uint64_t *ret_usec) {
-        *ret_usec = read_stop_time(p, uuid);
+        uint64_t stopped_usec = read_stop_time(p, uuid);
+
+        if (ret_usec)
+                *ret_usec = stopped_usec;
         if (marker_exists(p, uuid, MARKER_SPLIT_BRAIN))
                 return MIGRATION_SPLIT_BRAIN;
         if (marker_exists(p, uuid, MARKER_OTHER_HOST))
                 return MIGRATION_OTHER_HOST;
-        return *ret_usec > 0 ? MIGRATION_STOPPED_HERE : MIGRATION_UNKNOWN;
+        return stopped_usec > 0 ? MIGRATION_STOPPED_HERE : MIGRATION_UNKNOWN;
 }
 
 bool migration_state_has_migrated(const MarkerPaths *p, const char *uuid) {

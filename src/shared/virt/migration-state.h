@@ -29,7 +29,7 @@ typedef enum MigrationState {
 /* Meant for domains that are not running here. For a running domain only SPLIT_BRAIN is reliable: after an incoming
  * migration the state is OTHER_HOST until it stops.
  *
- * *ret_usec: when its last instance here stopped (CLOCK_BOOTTIME), or 0 if unknown, for example after a host reboot or
+ * The optional *ret_usec: when its last instance here stopped (CLOCK_BOOTTIME), or 0 if unknown, for example after a host reboot or
  * a hook failure. Always known with STOPPED_HERE. */
 MigrationState migration_state_read(const MarkerPaths *p, const char *uuid, uint64_t *ret_usec);
 

@@ -76,14 +76,18 @@ bool qemu_holds_lock(int pid_file, pid_t pid) {
         return fcntl(pid_file, F_GETLK, &l) >= 0 && l.l_type == F_WRLCK && l.l_pid == pid;
 }
 
-static int confirm(const QemuDomain *d, int pid_file, pid_t pid) {
+int qemu_has_uuid(const QemuDomain *d, pid_t pid) {
         char path[PATH_MAX];
-        int r;
 
+        (void) snprintf(path, sizeof(path), "%s/%d/cmdline", d->proc, (int) pid);
+        return process_has_uuid(AT_FDCWD, path, d->uuid);
+}
+
+static int confirm_process(const QemuDomain *d, int pid_file, pid_t pid) {
         if (qemu_holds_lock(pid_file, pid))
                 return 0;
-        (void) snprintf(path, sizeof(path), "%s/%d/cmdline", d->proc, (int) pid);
-        r = process_has_uuid(AT_FDCWD, path, d->uuid);
+        int r = qemu_has_uuid(d, pid);
+
         if (r == -ENOENT)
                 return -ESRCH;
         if (r == 0 || r == -ENODATA)
@@ -107,7 +111,7 @@ int qemu_pidfd_open(const QemuDomain *d, pid_t *ret_pid) {
                 return after;
         if (again != pid)
                 return -ESRCH;
-        int r = confirm(d, after, pid);
+        int r = confirm_process(d, after, pid);
         if (r < 0)
                 return r;
         *ret_pid = pid;

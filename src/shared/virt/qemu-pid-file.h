@@ -24,6 +24,13 @@ typedef struct QemuDomain {
         const char *uuid;
 } QemuDomain;
 
+static inline QemuDomain qemu_domain(const char *name, const char *uuid) {
+        return (QemuDomain){ PROC_DIR, QEMU_PIDS_DIR, name, uuid };
+}
+
+/* process_has_uuid() for this process and the domain's UUID. */
+int qemu_has_uuid(const QemuDomain *d, pid_t pid);
+
 /* Opens a pidfd for the process in the domain's PID file. QEMU can write to that file, so the process must also hold
  * the lock on it or have "-uuid UUID" on its command line. The file is read again once the pidfd is open. Returns
  * -ENOENT if there is no PID file, -ESRCH if the process is gone, -EBADMSG if the file names another process or none,

@@ -15,6 +15,8 @@ typedef struct DomainInstance {
         uint64_t started_usec; /* CLOCK_BOOTTIME */
 } DomainInstance;
 
+/* off: KILL, COMPLETED. reboot: KILL, START, COMPLETED. on: START, COMPLETED. The next holder of the lock resumes an operation
+ * that it finds in KILL or START. */
 typedef enum IntentPhase {
         INTENT_NONE = 0, /* no operation yet */
         INTENT_KILL, /* `run` is being killed */

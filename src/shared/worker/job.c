@@ -21,10 +21,11 @@ static int receive_all(int fd, void *data, size_t size) {
 
         while (n < size) {
                 int r = job_wait(fd);
-                ssize_t k = r < 0 ? r : recv(fd, (char *) data + n, size - n, MSG_DONTWAIT);
 
                 if (r < 0)
                         return r;
+                ssize_t k = recv(fd, (char *) data + n, size - n, MSG_DONTWAIT);
+
                 if (k < 0 && (errno == EINTR || errno == EAGAIN))
                         continue;
                 if (k < 0)
@@ -48,10 +49,12 @@ static int receive_message(Job *j, IpcType type, void *body, size_t size) {
         if (j->framing == IPC_BARE) {
                 memcpy(body, &h, sizeof(h));
                 have = sizeof(h);
-        } else
+        } else {
                 r = ipc_check(&h, type, size);
-        if (r >= 0)
-                r = receive_all(j->fd, (char *) body + have, size - have);
+                if (r < 0)
+                        return r;
+        }
+        r = receive_all(j->fd, (char *) body + have, size - have);
         return r == 0 ? -EPIPE : r;
 }
 
@@ -67,10 +70,8 @@ int job_read(int fd, Job *ret) {
 }
 
 _printf_(2, 0) static void format_message(Job *j, const char *format, va_list ap) {
-        char *m = j->result.message;
-
-        ellipsize_v(m, sizeof(j->result.message), format, ap);
-        utf8_make_printable(m, strlen(m));
+        ellipsize_v(j->result.message, sizeof(j->result.message), format, ap);
+        utf8_make_printable(j->result.message, strlen(j->result.message));
 }
 
 void job_set_message(Job *j, const char *format, ...) {
@@ -79,6 +80,16 @@ void job_set_message(Job *j, const char *format, ...) {
         va_start(ap, format);
         format_message(j, format, ap);
         va_end(ap);
+}
+
+int job_set_result(Job *j, WorkerResult result, const char *format, ...) {
+        va_list ap;
+
+        j->result.result = (uint32_t) result;
+        va_start(ap, format);
+        format_message(j, format, ap);
+        va_end(ap);
+        return 0;
 }
 
 int job_fail(Job *j, const char *format, ...) {
@@ -91,12 +102,21 @@ int job_fail(Job *j, const char *format, ...) {
         return 0;
 }
 
-void job_refuse(Job *j, const ConfError *e) {
-        if (e->line > 0)
-                (void) job_fail(j, "%s:%u: %s", e->path, e->line, e->message);
+int job_fail_errno(Job *j, int error, const char *format, ...) {
+        va_list ap;
+
+        j->result.result = WORKER_FAILED;
+        va_start(ap, format);
+        format_message(j, format, ap);
+        va_end(ap);
+        return error;
+}
+
+void job_refuse(Job *j, const ConfError *error) {
+        if (error->line > 0)
+                job_set_result(j, WORKER_UNREACHABLE, "%s:%u: %s", error->path, error->line, error->message);
         else
-                (void) job_fail(j, "%s: %s", e->path, e->message);
-        j->result.result = WORKER_UNREACHABLE;
+                job_set_result(j, WORKER_UNREACHABLE, "%s: %s", error->path, error->message);
 }
 
 void job_succeed(Job *j, WorkerResult result, const char *proof) {
@@ -159,18 +179,18 @@ bool job_check(Job *j) {
         const WorkerJob *r = &j->request;
 
         if (r->kind < WORKER_JOB_PING || r->kind >= _WORKER_JOB_MAX)
-                (void) job_fail(j, "Malformed job: unknown kind %u", r->kind);
+                job_fail(j, "Malformed job: unknown kind %u", r->kind);
         else if (r->kind == WORKER_JOB_ACT ? !fence_request_is_valid(&r->request) : r->request.action != 0)
-                (void) job_fail(j, "Malformed job: invalid request for kind %u", r->kind);
+                job_fail(j, "Malformed job: invalid request for kind %u", r->kind);
         else if (r->subject != 0 && r->kind != WORKER_JOB_IDENTIFY_PROCESS &&
                  r->kind != WORKER_JOB_IDENTIFY_CID)
-                (void) job_fail(j, "Malformed job: unexpected subject for kind %u", r->kind);
+                job_fail(j, "Malformed job: unexpected subject for kind %u", r->kind);
         else if (r->flags & ~(uint32_t) _WORKER_JOB_FLAGS_ALL)
-                (void) job_fail(j, "Malformed job: unknown flags %#x", r->flags);
+                job_fail(j, "Malformed job: unknown flags %#x", r->flags);
         else if (!target_is_valid(r) || !domain_is_valid(r))
-                (void) job_fail(j, "Malformed job: invalid target for kind %u", r->kind);
+                job_fail(j, "Malformed job: invalid target for kind %u", r->kind);
         else if (now_monotonic() >= r->deadline_usec)
-                (void) job_fail(j, "The deadline had passed before the job began; nothing was started");
+                job_fail(j, "The deadline had passed before the job began; nothing was started");
         else
                 return true;
         return false;
@@ -191,7 +211,7 @@ static int send_all(int fd, const void *data, size_t size) {
 }
 
 /* Returns `granted` of the executor's reply, or a negative errno if the executor has exited. */
-static int exchange(Job *j, WorkerEventKind what, PowerState power) {
+static int ask_executor(Job *j, WorkerEventKind what, PowerState power) {
         WorkerEvent e = { .kind = what, .id = j->request.id, .power = power };
         WorkerGrant grant;
 
@@ -199,34 +219,25 @@ static int exchange(Job *j, WorkerEventKind what, PowerState power) {
         memcpy(e.labels, j->result.labels, sizeof(e.labels));
         int r = ipc_send(j->fd, j->framing, IPC_WORKER_EVENT, &e, sizeof(e), 0);
 
-        if (r >= 0)
-                r = receive_message(j, IPC_WORKER_GRANT, &grant, sizeof(grant));
-        if (r == 0)
-                r = -EPIPE;
-        return r < 0                                                            ? r
-               : grant.id == j->request.id && grant.granted <= RESTART_UNLOCKED ? (int) grant.granted
-                                                                                : 0;
-}
-
-static int ask(Job *j, WorkerEventKind what) {
-        int r = exchange(j, what, POWER_UNKNOWN);
-
-        return r < 0 ? r : r == 1;
+        if (r < 0)
+                return r;
+        r = receive_message(j, IPC_WORKER_GRANT, &grant, sizeof(grant));
+        if (r <= 0)
+                return r == 0 ? -EPIPE : r;
+        return grant.id == j->request.id && grant.granted <= RESTART_UNLOCKED ? (int) grant.granted : 0;
 }
 
 int job_begin(Job *j) {
         if (j->granted)
                 return 0;
-        if (now_monotonic() >= j->request.deadline_usec) {
-                (void) job_fail(j, "The deadline passed before anything was started");
-                return -ETIME;
-        }
-        int r = j->fd < 0 ? 1 : ask(j, WORKER_EVENT_READY);
-        if (r <= 0) {
-                (void) job_fail(j, "%s; nothing was started",
-                        r == 0 ? "The grant was refused" : "The executor exited");
-                return r == 0 ? -EPERM : r;
-        }
+        if (now_monotonic() >= j->request.deadline_usec)
+                return job_fail_errno(j, -ETIME, "The deadline passed before anything was started");
+        int r = j->fd < 0 ? 1 : ask_executor(j, WORKER_EVENT_READY, POWER_UNKNOWN);
+
+        if (r < 0)
+                return job_fail_errno(j, r, "The executor exited; nothing was started");
+        if (r != 1)
+                return job_fail_errno(j, -EPERM, "The grant was refused; nothing was started");
         (void) prctl(PR_SET_PDEATHSIG, 0);
         j->granted = true;
         j->request.deadline_usec = now_monotonic() + JOB_FINISH_USEC;
@@ -234,11 +245,15 @@ int job_begin(Job *j) {
 }
 
 bool job_wait_for_peers(Job *j) {
-        return ask(j, WORKER_EVENT_READY) > 0 || (job_fail(j, "The executor exited"), false);
+        if (ask_executor(j, WORKER_EVENT_READY, POWER_UNKNOWN) == 1)
+                return true;
+        job_fail(j, "The executor exited");
+        return false;
 }
 
 Restart job_ask_restart(Job *j, bool needs_lock) {
-        int r = j->fd < 0 ? -EPIPE : exchange(j, WORKER_EVENT_DEAD, needs_lock ? POWER_NOT_HERE : POWER_OFF);
+        int r = j->fd < 0 ? -EPIPE
+                          : ask_executor(j, WORKER_EVENT_DEAD, needs_lock ? POWER_NOT_HERE : POWER_OFF);
 
         return r >= 0 ? (Restart) r : needs_lock ? RESTART_UNLOCKED : RESTART_YES;
 }
@@ -261,6 +276,5 @@ int job_send_result(Job *j) {
 }
 
 void job_done(Job *j) {
-        free(j->records);
-        j->records = NULL;
+        free(TAKE(j->records, NULL));
 }

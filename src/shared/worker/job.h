@@ -57,8 +57,11 @@ void job_record(Job *j);
 /* Sets the result's message, made printable and ellipsized to fit. */
 void job_set_message(Job *j, const char *format, ...) _printf_(2, 3);
 
-/* job_set_message() and WORKER_FAILED. Always returns 0. */
+/* job_set_message() with a result, or with WORKER_FAILED. These always return 0. */
+int job_set_result(Job *j, WorkerResult result, const char *format, ...) _printf_(3, 4);
 int job_fail(Job *j, const char *format, ...) _printf_(2, 3);
+/* job_fail() that returns `error`. */
+int job_fail_errno(Job *j, int error, const char *format, ...) _printf_(3, 4);
 
 /* Reports a configuration error as WORKER_UNREACHABLE, so that the executor shows it in its status line. */
 void job_refuse(Job *j, const ConfError *e);

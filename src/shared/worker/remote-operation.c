@@ -192,10 +192,10 @@ static void resume(const RemoteBackend *b, RemoteOperation *op, Job *j, bool wan
                 return;
         j->request.deadline_usec = now_monotonic() + RETRY_USEC;
         if (now_monotonic() > request->deadline_usec + b->resume_usec)
-                (void) job_fail(j,
+                job_fail(j,
                         "The worker died, and the operation was not resumed in time. Check the machine's state");
         else if (wanted_off && request->action == ACTION_ON)
-                (void) job_fail(j, "The worker died, and another request wants the machine off");
+                job_fail(j, "The worker died, and another request wants the machine off");
         else {
                 run(b, op, j, wanted_off);
                 return;
@@ -230,7 +230,7 @@ void remote_act(const RemoteBackend *b, Job *j) {
 
         if (r < 0) {
                 errno = -r;
-                (void) job_fail(j, "Cannot lock the domain in %s: %m", b->directory);
+                job_fail(j, "Cannot lock the domain in %s: %m", b->directory);
                 return;
         }
         if (op.progress.phase != PHASE_NONE && is_same_request(request, &op.progress.request)) {

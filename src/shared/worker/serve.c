@@ -8,7 +8,17 @@
 #include <sys/prctl.h>
 #include <sys/socket.h>
 
-int serve(const Backend *b, void *state, Audit *audit, int (*rejoin)(void)) {
+static void mask_sigterm(const Backend *b, int how) {
+        sigset_t stop;
+
+        if (!b->defers_sigterm)
+                return;
+        (void) sigemptyset(&stop);
+        (void) sigaddset(&stop, SIGTERM);
+        (void) sigprocmask(how, &stop, NULL);
+}
+
+int serve(const Backend *b, void *state, Audit *audit) {
         for (;;) {
                 Job j = {};
                 int r = job_read(WORKER_FD, &j);
@@ -18,53 +28,29 @@ int serve(const Backend *b, void *state, Audit *audit, int (*rejoin)(void)) {
                 if (r == 0)
                         return 0;
                 j.audit = audit;
-                if (job_check(&j))
+                if (job_check(&j)) {
+                        mask_sigterm(b, SIG_BLOCK);
                         b->run(state, &j);
+                }
                 r = job_send_result(&j);
                 job_done(&j);
                 b->idle(state);
+                mask_sigterm(b, SIG_UNBLOCK);
                 if (r == -EPIPE || (r < 0 && j.granted))
                         return 0; /* the executor has exited; granted jobs are finished and recorded */
                 if (r < 0)
                         return log_error_errno(r, "Cannot send the result of job %llu: %m",
                                 (unsigned long long) j.request.id);
-                if (j.granted && rejoin && rejoin() < 0)
+                if (j.granted && b->rejoin && b->rejoin() < 0)
                         return 0;
         }
 }
 
-typedef struct Served {
-        const Backend *backend;
-        void *state;
-} Served;
-
-static void mask_sigterm(int how) {
-        sigset_t stop;
-
-        (void) sigemptyset(&stop);
-        (void) sigaddset(&stop, SIGTERM);
-        (void) sigprocmask(how, &stop, NULL);
-}
-
-static void run(void *state, Job *j) {
-        Served *s = state;
-
-        mask_sigterm(SIG_BLOCK);
-        s->backend->run(s->state, j);
-}
-
-static void idle(void *state) {
-        Served *s = state;
-
-        s->backend->idle(s->state);
-        mask_sigterm(SIG_UNBLOCK);
-}
-
 int serve_socket(const Backend *b, const char *socket_unit) {
-        static const Backend served = { .run = run, .idle = idle };
+
         _cleanup_(audit_freep) Audit *audit = NULL;
         const char *credentials = getenv("CREDENTIALS_DIRECTORY");
-        Served s = { .backend = b };
+        void *state = NULL;
         int type, r;
 
         if (getsockopt(WORKER_FD, SOL_SOCKET, SO_TYPE, &type, &(socklen_t){ sizeof(type) }) < 0) {
@@ -78,12 +64,12 @@ int serve_socket(const Backend *b, const char *socket_unit) {
         }
         r = audit_new(NULL, NULL, &audit);
         if (r >= 0)
-                r = b->open(credentials ? credentials : "", &s.state);
+                r = b->open(credentials ? credentials : "", &state);
         if (r < 0) {
                 (void) log_error_errno(r, "Cannot set up the %s: %m", b->name);
                 return EXIT_FAILURE;
         }
-        r = serve(&served, &s, audit, NULL);
-        b->close(s.state);
+        r = serve(b, state, audit);
+        b->close(state);
         return r < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
 }

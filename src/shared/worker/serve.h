@@ -10,8 +10,8 @@
 typedef struct Backend {
         const char *name;
 
-        /* Allocates *ret, without connecting. `uri` stays valid until close(). Returns 0 or a negative errno. */
-        int (*open)(const char *uri, void **ret);
+        /* For serve_socket(), like close(). Allocates *ret, without connecting. Returns 0 or a negative errno. */
+        int (*open)(const char *credentials_directory, void **ret);
 
         /* Runs a job that job_check() accepted, and sets its result. Success requires proof. Connects and reconnects as
          * needed, but never starts an operation twice. */
@@ -21,17 +21,14 @@ typedef struct Backend {
         void (*idle)(void *state);
 
         void (*close)(void *state);
-        /* Reports lifecycle events instead of serving jobs. May be NULL. */
-        int (*report_events)(void *state);
+        /* Optional. After a granted job, ties the process to the executor's lifetime again, or fails if that has exited. */
+        int (*rejoin)(void);
+        bool defers_sigterm; /* from run() until idle() has returned */
 } Backend;
 
-/* Runs jobs from WORKER_FD until the executor disconnects. After a granted job, the optional `rejoin` ties the process
- * to the executor's lifetime again, or fails if that has exited. Returns 0, or logs and returns a negative errno. */
-int serve(const Backend *b, void *state, Audit *audit, int (*rejoin)(void));
+/* Runs jobs from WORKER_FD until the executor disconnects. Returns 0, or logs and returns a negative errno. */
+int serve(const Backend *b, void *state, Audit *audit);
 
 /* Runs a socket-activated worker, one process per executor connection (Accept=yes). These hold secrets, so core dumps
- * are disabled. */
-
-/* The whole of main(); returns the exit status. backend->open() gets the credentials directory. SIGTERM is blocked
- * during a job. */
+ * are disabled. This is the whole of main(), and returns the exit status. */
 int serve_socket(const Backend *b, const char *socket_unit);
