@@ -21,7 +21,6 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/file.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
@@ -114,8 +113,9 @@ static int limit_records_each_abandoned(bool (*restore)(const LimitRecord *recor
         if (!dir)
                 return errno == ENOENT ? 0
                                        : log_error_errno(errno, "Failed to open " LIMIT_RECORD_DIR ": %m");
-        for (const struct dirent *e; (e = readdir(dir));) {
-                int k = starts_with(e->d_name, PREFIX) ? restore_file(dirfd(dir), e->d_name, restore) : 0;
+        for (const struct dirent *entry; (entry = readdir(dir));) {
+                int k = starts_with(entry->d_name, PREFIX) ? restore_file(dirfd(dir), entry->d_name, restore)
+                                                           : 0;
 
                 r = r < 0 ? r : k;
         }
@@ -168,57 +168,57 @@ typedef struct ClientLimits {
 } ClientLimits;
 
 static bool get_limits(virAdmServerPtr server, ClientLimits *ret) {
-        virTypedParameterPtr p = NULL;
+        virTypedParameterPtr parameters = NULL;
         int n = 0;
 
-        if (virAdmServerGetClientLimits(server, &p, &n, 0) < 0)
+        if (virAdmServerGetClientLimits(server, &parameters, &n, 0) < 0)
                 return false;
-        (void) virTypedParamsGetUInt(p, n, VIR_SERVER_CLIENTS_MAX, &ret->max);
-        (void) virTypedParamsGetUInt(p, n, VIR_SERVER_CLIENTS_CURRENT, &ret->current);
-        (void) virTypedParamsGetUInt(p, n, VIR_SERVER_CLIENTS_UNAUTH_MAX, &ret->unauth_max);
-        (void) virTypedParamsGetUInt(p, n, VIR_SERVER_CLIENTS_UNAUTH_CURRENT, &ret->unauth);
-        virTypedParamsFree(p, n);
+        (void) virTypedParamsGetUInt(parameters, n, VIR_SERVER_CLIENTS_MAX, &ret->max);
+        (void) virTypedParamsGetUInt(parameters, n, VIR_SERVER_CLIENTS_CURRENT, &ret->current);
+        (void) virTypedParamsGetUInt(parameters, n, VIR_SERVER_CLIENTS_UNAUTH_MAX, &ret->unauth_max);
+        (void) virTypedParamsGetUInt(parameters, n, VIR_SERVER_CLIENTS_UNAUTH_CURRENT, &ret->unauth);
+        virTypedParamsFree(parameters, n);
         return true;
 }
 
 static bool set_unauth_max(virAdmServerPtr server, unsigned unauth_max) {
-        virTypedParameterPtr p = NULL;
+        virTypedParameterPtr parameters = NULL;
         int n = 0, size = 0, r;
 
-        r = virTypedParamsAddUInt(&p, &n, &size, VIR_SERVER_CLIENTS_UNAUTH_MAX, unauth_max);
+        r = virTypedParamsAddUInt(&parameters, &n, &size, VIR_SERVER_CLIENTS_UNAUTH_MAX, unauth_max);
         if (r >= 0)
-                r = virAdmServerSetClientLimits(server, p, n, 0);
-        virTypedParamsFree(p, n);
+                r = virAdmServerSetClientLimits(server, parameters, n, 0);
+        virTypedParamsFree(parameters, n);
         return r >= 0;
 }
 
 /* -1: libvirt does not know, because the client has sent nothing yet. */
 static int user_of(virAdmClientPtr client) {
-        virTypedParameterPtr p = NULL;
+        virTypedParameterPtr parameters = NULL;
         int n = 0, uid = 0;
         const char *name = NULL;
 
-        if (virAdmClientGetInfo(client, &p, &n, 0) < 0)
+        if (virAdmClientGetInfo(client, &parameters, &n, 0) < 0)
                 return -1;
-        (void) virTypedParamsGetInt(p, n, VIR_CLIENT_INFO_UNIX_USER_ID, &uid);
-        (void) virTypedParamsGetString(p, n, VIR_CLIENT_INFO_UNIX_USER_NAME, &name);
+        (void) virTypedParamsGetInt(parameters, n, VIR_CLIENT_INFO_UNIX_USER_ID, &uid);
+        (void) virTypedParamsGetString(parameters, n, VIR_CLIENT_INFO_UNIX_USER_NAME, &name);
         if (name && strcmp(name, EXEC_USER) == 0)
                 uid = 0; /* our workers are exempt, like root */
-        virTypedParamsFree(p, n);
+        virTypedParamsFree(parameters, n);
         return uid;
 }
 
-typedef struct User {
+typedef struct UserConnections {
         int uid;
         unsigned n;
-} User;
+} UserConnections;
 
 /* The user with most connections. 0 if only root has any. */
 static int top_user(const int *uids, int n) {
-        User users[USERS_MAX] = {}, *most = users; /* the first is root, without connections */
+        UserConnections users[USERS_MAX] = {}, *most = users; /* the first is root, without connections */
 
         for (int i = 0; i < n; i++) {
-                User *u = users + 1;
+                UserConnections *u = users + 1;
 
                 while (u < users + USERS_MAX && u->n > 0 && u->uid != uids[i])
                         u++;
@@ -233,82 +233,83 @@ static int top_user(const int *uids, int n) {
 
 /* Closes connections that have sent nothing since the last poll; genuine clients send immediately. If `full`, also
  * closes all connections of the user who has the most. */
-static void close_clients(Admin *c, bool full) {
+static void close_clients(Admin *admin, bool full) {
         virAdmClientPtr *clients = NULL;
-        int n = virAdmServerListClients(c->server, &clients, 0), uid;
+        int n = virAdmServerListClients(admin->server, &clients, 0), uid;
         _cleanup_free_ int *uids = n > 0 ? calloc((size_t) n, sizeof(*uids)) : NULL;
 
         for (int i = 0; uids && i < n; i++)
                 uids[i] = user_of(clients[i]);
         uid = full && uids ? top_user(uids, n) : 0;
         for (int i = 0; uids && i < n; i++)
-                if (uids[i] < 0 ? virAdmClientGetID(clients[i]) <= c->newest_id : uid > 0 && uids[i] == uid)
-                        c->n_closed += virAdmClientClose(clients[i], 0) >= 0;
+                if (uids[i] < 0 ? virAdmClientGetID(clients[i]) <= admin->newest_id
+                                : uid > 0 && uids[i] == uid)
+                        admin->n_closed += virAdmClientClose(clients[i], 0) >= 0;
         for (int i = 0; i < n; i++)
                 (void) virAdmClientFree(clients[i]);
         free(clients);
 }
 
-static void record_newest_client(Admin *c) {
+static void record_newest_client(Admin *admin) {
         virAdmClientPtr *clients = NULL;
-        int n = virAdmServerListClients(c->server, &clients, 0);
+        int n = virAdmServerListClients(admin->server, &clients, 0);
 
         for (int i = 0; i < n; i++) {
                 unsigned long long id = virAdmClientGetID(clients[i]);
 
-                c->newest_id = id > c->newest_id ? id : c->newest_id;
+                admin->newest_id = id > admin->newest_id ? id : admin->newest_id;
                 (void) virAdmClientFree(clients[i]);
         }
         free(clients);
 }
 
-static void admin_disconnect(Admin *c) {
-        if (c->server)
-                (void) virAdmServerFree(TAKE(c->server, NULL));
-        if (c->connection)
-                (void) virAdmConnectClose(TAKE(c->connection, NULL));
+static void admin_disconnect(Admin *admin) {
+        if (admin->server)
+                (void) virAdmServerFree(TAKE(admin->server, NULL));
+        if (admin->connection)
+                (void) virAdmConnectClose(TAKE(admin->connection, NULL));
 }
 
 /* Reconnects if the connection was lost. libvirt may have been restarted, which resets its client IDs. */
-static bool admin_connect(Admin *c) {
-        if (c->server && virAdmConnectIsAlive(c->connection) == 1)
+static bool admin_connect(Admin *admin) {
+        if (admin->server && virAdmConnectIsAlive(admin->connection) == 1)
                 return true;
-        admin_disconnect(c);
-        c->newest_id = 0;
-        c->connection = virAdmConnectOpen(c->uri, 0);
-        c->server = c->connection ? find_server(c->connection) : NULL;
-        return c->server;
+        admin_disconnect(admin);
+        admin->newest_id = 0;
+        admin->connection = virAdmConnectOpen(admin->uri, 0);
+        admin->server = admin->connection ? find_server(admin->connection) : NULL;
+        return admin->server;
 }
 
 /* The record comes first: libvirt may execute the call after this process has died. Fencing goes on without a record, but not
  * while another process is responsible for the limit. */
-static void raise_limit(Admin *c, const ClientLimits *p) {
-        int r = c->record >= 0 ? c->record : limit_record_open(c->uri);
+static void raise_limit(Admin *admin, const ClientLimits *limits) {
+        int r = admin->record >= 0 ? admin->record : limit_record_open(admin->uri);
 
         if (r == -EWOULDBLOCK)
                 return;
-        c->limit = (LimitRecord){ .configured = p->unauth_max, .raised = p->max };
-        (void) snprintf(c->limit.uri, sizeof(c->limit.uri), "%s", c->uri);
+        admin->limit = (LimitRecord){ .configured = limits->unauth_max, .raised = limits->max };
+        (void) snprintf(admin->limit.uri, sizeof(admin->limit.uri), "%s", admin->uri);
         if (r >= 0) {
-                c->record = r;
-                r = limit_record_write(c->record, &c->limit);
+                admin->record = r;
+                r = limit_record_write(admin->record, &admin->limit);
         }
         if (r < 0)
                 log_warning_errno(r, "Failed to record libvirt's client limit in " LIMIT_RECORD_DIR
                                      ": %m. If this process is killed, restart libvirt to restore it.");
-        (void) set_unauth_max(c->server, p->max);
+        (void) set_unauth_max(admin->server, limits->max);
 }
 
 /* Returns true if a client limit was reached and action was taken. */
-static bool free_slots(Admin *c) {
-        ClientLimits p = {};
+static bool free_slots(Admin *admin) {
+        ClientLimits limits = {};
 
-        if (!admin_connect(c) || !get_limits(c->server, &p))
+        if (!admin_connect(admin) || !get_limits(admin->server, &limits))
                 return false;
-        if (p.unauth_max > 0 && p.unauth >= p.unauth_max && p.unauth_max < p.max)
-                raise_limit(c, &p);
-        else if (p.current >= p.max)
-                close_clients(c, true);
+        if (limits.unauth_max > 0 && limits.unauth >= limits.unauth_max && limits.unauth_max < limits.max)
+                raise_limit(admin, &limits);
+        else if (limits.current >= limits.max)
+                close_clients(admin, true);
         else
                 return false;
         return true;
@@ -316,24 +317,25 @@ static bool free_slots(Admin *c) {
 
 /* After admin_connect() has failed. The daemon's next start reads the limit from its configuration. */
 static bool daemon_has_exited(void) {
-        const virError *e = virGetLastError();
+        const virError *error = virGetLastError();
 
-        return e && e->code == VIR_ERR_SYSTEM_ERROR && (e->int1 == ENOENT || e->int1 == ECONNREFUSED);
+        return error && error->code == VIR_ERR_SYSTEM_ERROR &&
+               (error->int1 == ENOENT || error->int1 == ECONNREFUSED);
 }
 
 /* Closes the idle connections that the raised limit admitted, and restores the configured limit. False if it may still be
  * raised. */
-static bool restore_limit(Admin *c) {
-        ClientLimits p = {};
+static bool restore_limit(Admin *admin) {
+        ClientLimits limits = {};
 
-        if (!admin_connect(c))
+        if (!admin_connect(admin))
                 return daemon_has_exited();
-        if (!get_limits(c->server, &p))
+        if (!get_limits(admin->server, &limits))
                 return false;
-        if (p.unauth_max != c->limit.raised) /* a restart or the administrator has set it since */
+        if (limits.unauth_max != admin->limit.raised) /* a restart or the administrator has set it since */
                 return true;
-        close_clients(c, false);
-        return set_unauth_max(c->server, c->limit.configured);
+        close_clients(admin, false);
+        return set_unauth_max(admin->server, admin->limit.configured);
 }
 
 /* systemd takes death by these signals for success, and does not start fenced-restore-limit. Returns a descriptor that is
@@ -350,49 +352,49 @@ static int defer_termination(sigset_t *ret_old) {
 }
 
 void client_slots_keep_free(const DaemonUri *uri, int fd, IpcFraming framing) {
-        _cleanup_free_ char *admin = admin_uri(uri);
-        Admin c = { .uri = admin, .record = -1 };
+        _cleanup_free_ char *socket_uri = admin_uri(uri);
+        Admin admin = { .uri = socket_uri, .record = -1 };
         sigset_t old_mask;
 
-        if (!admin)
+        if (!socket_uri)
                 return;
         _cleanup_close_ int signals = defer_termination(&old_mask);
         struct pollfd end[] = { { .fd = fd, .events = POLLIN }, { .fd = signals, .events = POLLIN } };
         do {
                 (void) alarm(TIMEOUT_SEC); /* SIGALRM terminates us if libvirt hangs */
-                if (free_slots(&c))
+                if (free_slots(&admin))
                         (void) ipc_send(fd, framing, IPC_CHANGE_REPLY, &(ChangeReply){}, sizeof(ChangeReply),
                                 MSG_DONTWAIT);
-                if (c.limit.configured > 0 && c.server)
-                        record_newest_client(&c);
+                if (admin.limit.configured > 0 && admin.server)
+                        record_newest_client(&admin);
         } while (poll(end, ELEMENTSOF(end), POLL_MS) == 0);
-        if (c.limit.configured > 0 && !restore_limit(&c)) {
+        if (admin.limit.configured > 0 && !restore_limit(&admin)) {
                 log_error("Failed to restore libvirt's client limit: %s. " RESTORE_UNIT " will retry.",
                         virGetLastErrorMessage());
                 exit(EXIT_FAILURE);
         }
-        limit_record_release(c.record);
-        if (c.limit.configured > 0 || c.n_closed > 0)
-                log_warning("libvirt reached its client limit. Closed %u connections", c.n_closed);
-        admin_disconnect(&c);
+        limit_record_release(admin.record);
+        if (admin.limit.configured > 0 || admin.n_closed > 0)
+                log_warning("libvirt reached its client limit. Closed %u connections", admin.n_closed);
+        admin_disconnect(&admin);
         (void) alarm(0);
         (void) sigprocmask(SIG_SETMASK, &old_mask, NULL);
 }
 
 static bool restore_abandoned(const LimitRecord *record) {
-        _cleanup_(admin_disconnect) Admin c = { .uri = record->uri, .limit = *record, .record = -1 };
+        _cleanup_(admin_disconnect) Admin admin = { .uri = record->uri, .limit = *record, .record = -1 };
 
-        if (admin_connect(&c)) {
-                record_newest_client(&c);
+        if (admin_connect(&admin)) {
+                record_newest_client(&admin);
                 (void) poll(NULL, 0, POLL_MS);
         }
-        if (!restore_limit(&c)) {
+        if (!restore_limit(&admin)) {
                 log_error(
                         "Failed to restore the client limit of %s: %s. Restarting libvirt restores it, too.",
                         record->uri, virGetLastErrorMessage());
                 return false;
         }
-        log_notice("libvirt's client limit is no longer raised. Closed %u connections", c.n_closed);
+        log_notice("libvirt's client limit is no longer raised. Closed %u connections", admin.n_closed);
         return true;
 }
 

@@ -3,44 +3,43 @@
 #include "delegate.h"
 
 #include <stdio.h>
-#include <string.h>
-#include <strings.h>
 
 static void delegate_close(void *state) {
-        Delegate *d = state;
+        Delegate *delegate = state;
 
-        map_free(d->map);
-        free(d);
+        map_free(delegate->map);
+        free(delegate);
 }
 
 static int delegate_open(const char *credentials, void **ret) {
-        Delegate *d = calloc(1, sizeof(*d));
-        int r = d ? map_new(credentials, &d->map, &d->conf_error) : -ENOMEM;
+        Delegate *delegate = calloc(1, sizeof(*delegate));
+        int r = delegate ? map_new(credentials, &delegate->map, &delegate->conf_error) : -ENOMEM;
 
         if (r < 0 && r != -EBADMSG) {
-                free(d);
+                free(delegate);
                 return r;
         }
-        *ret = d;
+        *ret = delegate;
         return 0;
 }
 
-static void delegate_ping(Delegate *d, Job *j) {
-        const Machine *m = d->map->machines, *end = m + d->map->n_machines;
+static void delegate_ping(Delegate *delegate, Job *job) {
+        const Machine *machine = delegate->map->machines, *end = machine + delegate->map->n_machines;
 
-        while (m < end && agent_kind(m->agent) == AGENT_UNTRUSTED)
-                m++;
-        if (m == end) {
-                agent_explain_distrust(j, d->map->machines->agent);
-                j->result.result = WORKER_UNREACHABLE;
+        while (machine < end && agent_kind(machine->agent) == AGENT_UNTRUSTED)
+                machine++;
+        if (machine == end) {
+                agent_explain_distrust(job, delegate->map->machines->agent);
+                job->result.result = WORKER_UNREACHABLE;
                 return;
         }
-        for (const Agent *a = d->map->agents; a < d->map->agents + d->map->n_agents; a++)
-                if (agent_call(d, j, a, "monitor", "", half_time(j), NULL) != 0) {
-                        j->result.result = WORKER_UNREACHABLE;
+        for (const Agent *agent = delegate->map->agents;
+                agent < delegate->map->agents + delegate->map->n_agents; agent++)
+                if (agent_call(delegate, job, agent, "monitor", "", half_time(job), NULL) != 0) {
+                        job->result.result = WORKER_UNREACHABLE;
                         return;
                 }
-        j->result.result = WORKER_OK;
+        job->result.result = WORKER_OK;
 }
 
 /* A machine that may be running must not be reported as off. */
@@ -49,38 +48,39 @@ static uint8_t state_of(PowerState power) {
 }
 
 /* Tells beforehand that "off" would fail, now or once the machine has stopped. Returns the state to report. */
-static PowerState apply_trust(Job *j, const Machine *m, PowerState power) {
-        AgentKind kind = agent_kind(m->agent);
+static PowerState apply_trust(Job *job, const Machine *machine, PowerState power) {
+        AgentKind kind = agent_kind(machine->agent);
 
         if (kind == AGENT_POWER || power == POWER_UNKNOWN)
                 return power;
-        agent_explain_distrust(j, m->agent);
-        (void) snprintf(j->result.proof, sizeof(j->result.proof), "%s",
+        agent_explain_distrust(job, machine->agent);
+        (void) snprintf(job->result.proof, sizeof(job->result.proof), "%s",
                 kind == AGENT_UNTRUSTED ? WORKER_UNFENCEABLE : WORKER_OFF_UNTRUSTED);
         if (power == POWER_ON)
-                machine_set_left_off(m, false);
-        return power == POWER_OFF && !machine_was_left_off(m) ? POWER_UNKNOWN : power;
+                machine_set_left_off(machine, false);
+        return power == POWER_OFF && !machine_was_left_off(machine) ? POWER_UNKNOWN : power;
 }
 
-static void delegate_resolve(Delegate *d, Job *j) {
-        const Machine *m = map_find(d->map, j->request.target);
+static void delegate_resolve(Delegate *delegate, Job *job) {
+        const Machine *machine = map_find(delegate->map, job->input.target);
 
-        if (!m) {
+        if (!machine) {
                 /* Take as long as for a known machine, so that timing does not reveal which ones exist. */
-                (void) agent_call(d, j, d->map->agents, "status", NONEXISTENT_PLUG, half_time(j), NULL);
-                job_set_result(j, WORKER_NOT_FOUND, "Domain is not listed in " DELEGATE_CONF);
+                (void) agent_call(delegate, job, delegate->map->agents, "status", NONEXISTENT_PLUG,
+                        half_time(job), NULL);
+                job_set_result(job, WORKER_NOT_FOUND, "Domain is not listed in " DELEGATE_CONF);
                 return;
         }
-        d->seen_usec = now_boottime();
-        PowerState power = agent_get_power(d, j, m, false, half_time(j));
-        d->seen = power == POWER_UNKNOWN ? NULL : m;
-        d->seen_power = power;
-        power = apply_trust(j, m, power);
-        j->result.result = WORKER_FOUND;
-        j->result.power = (uint32_t) power;
-        j->result.state = state_of(power);
-        memcpy(j->result.name, m->name, sizeof(j->result.name));
-        memcpy(j->result.uuid, m->uuid, sizeof(j->result.uuid));
+        delegate->seen_usec = now_boottime();
+        PowerState power = agent_get_power(delegate, job, machine, false, half_time(job));
+        delegate->seen = power == POWER_UNKNOWN ? NULL : machine;
+        delegate->seen_power = power;
+        power = apply_trust(job, machine, power);
+        job->result.result = WORKER_FOUND;
+        job->result.power = (uint32_t) power;
+        job->result.state = state_of(power);
+        memcpy(job->result.name, machine->name, sizeof(job->result.name));
+        memcpy(job->result.uuid, machine->uuid, sizeof(job->result.uuid));
 }
 
 /* Lines of "list-status" look like "101,web1,off". Agents differ in the case of the state. */
@@ -100,62 +100,64 @@ static bool is_listed_off(const char *list, const char *plug) {
 }
 
 /* The names come from the map. If an agent fails, its machines are listed as running. */
-static void delegate_list(Delegate *d, Job *j) {
-        const Map *map = d->map;
+static void delegate_list(Delegate *delegate, Job *job) {
+        const Map *map = delegate->map;
         uint32_t n = 0;
 
-        j->records = calloc(map->n_machines, sizeof(*j->records));
-        if (!j->records) {
-                job_fail(j, "Out of memory");
+        job->records = calloc(map->n_machines, sizeof(*job->records));
+        if (!job->records) {
+                job_fail(job, "Out of memory");
                 return;
         }
-        for (const Agent *a = map->agents; a < map->agents + map->n_agents; a++) {
+        for (const Agent *agent = map->agents; agent < map->agents + map->n_agents; agent++) {
                 _cleanup_free_ char *output = NULL;
-                int status = agent_call(d, j, a, "list-status", "", half_time(j), &output);
+                int status = agent_call(delegate, job, agent, "list-status", "", half_time(job), &output);
 
-                for (const Machine *m = map->machines; m < map->machines + map->n_machines; m++) {
-                        if (m->agent != a)
+                for (const Machine *machine = map->machines; machine < map->machines + map->n_machines;
+                        machine++) {
+                        if (machine->agent != agent)
                                 continue;
-                        WorkerRecord *r = &j->records[n++];
-                        memcpy(r->name, m->name, sizeof(r->name));
-                        memcpy(r->uuid, m->uuid, sizeof(r->uuid));
-                        r->state = state_of(
-                                status == 0 && is_listed_off(output, m->plug) ? POWER_OFF : POWER_UNKNOWN);
+                        WorkerRecord *record = &job->records[n++];
+                        memcpy(record->name, machine->name, sizeof(record->name));
+                        memcpy(record->uuid, machine->uuid, sizeof(record->uuid));
+                        record->state = state_of(status == 0 && is_listed_off(output, machine->plug)
+                                                         ? POWER_OFF
+                                                         : POWER_UNKNOWN);
                 }
         }
-        j->result.n_records = n;
-        j->result.result = WORKER_OK;
+        job->result.n_records = n;
+        job->result.result = WORKER_OK;
 }
 
-static void (*const handlers[_WORKER_JOB_MAX])(Delegate *d, Job *j) = {
+static void (*const handlers[_WORKER_JOB_MAX])(Delegate *delegate, Job *job) = {
         [WORKER_JOB_PING] = delegate_ping,
         [WORKER_JOB_RESOLVE] = delegate_resolve,
         [WORKER_JOB_ACT] = delegate_act,
         [WORKER_JOB_LIST] = delegate_list,
 };
 
-static void delegate_run(void *state, Job *j) {
-        Delegate *d = state;
+static void delegate_run(void *state, Job *job) {
+        Delegate *delegate = state;
 
-        if (!handlers[j->request.kind])
-                job_fail(j, "The delegate backend cannot run jobs of type %u", j->request.kind);
-        else if (d->conf_error.path[0])
-                job_refuse(j, &d->conf_error);
+        if (!handlers[job->input.kind])
+                job_fail(job, "The delegate backend cannot run jobs of type %u", job->input.kind);
+        else if (delegate->conf_error.path[0])
+                job_refuse(job, &delegate->conf_error);
         else
-                handlers[j->request.kind](d, j);
+                handlers[job->input.kind](delegate, job);
 }
 
 /* On exit, systemd kills the remaining processes of the service. */
 static void delegate_rest(void *state) {
-        Delegate *d = state;
+        Delegate *delegate = state;
 
-        if (!d->stuck && !d->conf_error.path[0])
-                delegate_idle(d);
-        if (d->stuck)
+        if (!delegate->stuck && !delegate->conf_error.path[0])
+                delegate_idle(delegate);
+        if (delegate->stuck)
                 _exit(EXIT_FAILURE);
 }
 
-const Backend backend_delegate = {
+const WorkerBackend backend_delegate = {
         .name = "fence agents",
         .open = delegate_open,
         .run = delegate_run,

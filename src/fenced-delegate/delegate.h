@@ -24,7 +24,7 @@ typedef struct Delegate {
 
 /* open() takes the credentials directory and succeeds even without a valid map; each job then fails with the
  * configuration error. */
-extern const Backend backend_delegate;
+extern const WorkerBackend backend_delegate;
 
 /* No platform has a machine of this name. */
 #define NONEXISTENT_PLUG "fence-virt-asks-for-a-machine-that-does-not-exist"
@@ -34,29 +34,30 @@ extern const Backend backend_delegate;
 /* Runs an agent until it exits, the deadline passes, or the executor disconnects before the job is granted. plug may be
  * "". Returns the exit status (0: success or on, 2: off) or a negative errno, and sets the job's message unless it is
  * 0. ret_output is optional; the caller frees it. */
-int agent_call(Delegate *d, Job *j, const Agent *a, const char *action, const char *plug,
+int agent_call(Delegate *delegate, Job *job, const Agent *agent, const char *action, const char *plug,
         uint64_t deadline_usec, char **ret_output);
 
 /* Queries the power state. POWER_OFF is proof only for AGENT_POWER; POWER_UNKNOWN sets the job's message. ran: the agent has just reported
  * the machine as on. */
-PowerState agent_get_power(Delegate *d, Job *j, const Machine *m, bool ran, uint64_t deadline_usec);
+PowerState agent_get_power(
+        Delegate *delegate, Job *job, const Machine *machine, bool ran, uint64_t deadline_usec);
 
 /* What the agent's "off" proves, considering TrustOff=: AGENT_POWER, AGENT_POWER_IF_RUNNING or AGENT_UNTRUSTED. */
-AgentKind agent_kind(const Agent *a);
+AgentKind agent_kind(const Agent *agent);
 
 /* Sets the job's message to why the agent is not AGENT_POWER, and how to override that. */
-void agent_explain_distrust(Job *j, const Agent *a);
+void agent_explain_distrust(Job *job, const Agent *agent);
 
 /* A deadline halfway to the job's, for calls that must leave time for others. */
-uint64_t half_time(const Job *j);
+uint64_t half_time(const Job *job);
 
 /* power.c */
 
 /* ACT, and remote_idle() */
-void delegate_act(Delegate *d, Job *j);
-void delegate_idle(Delegate *d);
+void delegate_act(Delegate *delegate, Job *job);
+void delegate_idle(Delegate *delegate);
 
 /* Whether fence-virt has powered the machine off, and has not seen it running since. Good enough for "status", but no
  * proof: it may have been started and suspended unnoticed. */
-bool machine_was_left_off(const Machine *m);
-void machine_set_left_off(const Machine *m, bool off);
+bool machine_was_left_off(const Machine *machine);
+void machine_set_left_off(const Machine *machine, bool off);

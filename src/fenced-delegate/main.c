@@ -5,8 +5,6 @@
 #include "delegate.h"
 #include "serve.h"
 
-#include <string.h>
-
 int main(int argc, char **argv) {
         if (argc == 3 && strcmp(argv[1], "--check") == 0)
                 return map_check(argv[2]);

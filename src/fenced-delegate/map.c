@@ -11,10 +11,8 @@
 #include <ctype.h>
 #include <openssl/evp.h>
 #include <stdio.h>
-#include <string.h>
-#include <strings.h>
 
-static int refuse(const char **reason, const char *why) {
+static int refuse_line(const char **reason, const char *why) {
         *reason = why;
         return -EINVAL;
 }
@@ -23,37 +21,37 @@ static int refuse(const char **reason, const char *why) {
 static int parse_agent(const char *value, void *target, const char **reason) {
         char name[AGENT_NAME_SIZE];
         const char *why = agent_parse_name(value, name);
-        Map *m = target;
+        Map *map = target;
 
         if (why)
-                return refuse(reason, why);
-        if (m->n_agents == AGENTS_MAX)
-                return refuse(reason, "at most 32 agents are allowed");
-        (void) snprintf(m->agents[m->n_agents++].name, sizeof(m->agents->name), "%s", name);
+                return refuse_line(reason, why);
+        if (map->n_agents == AGENTS_MAX)
+                return refuse_line(reason, "at most 32 agents are allowed");
+        (void) snprintf(map->agents[map->n_agents++].name, sizeof(map->agents->name), "%s", name);
         return 0;
 }
 
-static Agent *last_agent(Map *m, const char **reason) {
+static Agent *last_agent(Map *map, const char **reason) {
         *reason = "write Agent= above this line";
-        return m->n_agents > 0 ? &m->agents[m->n_agents - 1] : NULL;
+        return map->n_agents > 0 ? &map->agents[map->n_agents - 1] : NULL;
 }
 
 static int parse_option(const char *value, void *target, const char **reason) {
-        Agent *a = last_agent(target, reason);
+        Agent *agent = last_agent(target, reason);
 
-        return a ? agent_add_option(a->options, value, reason) : -EINVAL;
+        return agent ? agent_add_option(agent->options, value, reason) : -EINVAL;
 }
 
 static int parse_only_host(const char *value, void *target, const char **reason) {
-        Agent *a = last_agent(target, reason);
+        Agent *agent = last_agent(target, reason);
 
-        return a ? conf_parse_bool(value, &a->only_host, reason) : -EINVAL;
+        return agent ? conf_parse_bool(value, &agent->only_host, reason) : -EINVAL;
 }
 
 static int parse_trust_off(const char *value, void *target, const char **reason) {
-        Agent *a = last_agent(target, reason);
+        Agent *agent = last_agent(target, reason);
 
-        return a ? conf_parse_bool(value, &a->trust_off, reason) : -EINVAL;
+        return agent ? conf_parse_bool(value, &agent->trust_off, reason) : -EINVAL;
 }
 
 /* The UUID that `uuidgen --sha1 --namespace @dns --name NAME` makes (RFC 4122, version 5). */
@@ -96,7 +94,7 @@ static bool is_quoted(const char *s) {
 }
 
 /* Parses "NAME" or "NAME UUID". Without a UUID, uses the plug if that is one, or else derives one from the name. */
-static bool take_names(Machine *x, const char *names, size_t n) {
+static bool take_names(Machine *machine, const char *names, size_t n) {
         char text[DOMAIN_NAME_SIZE + DOMAIN_UUID_SIZE + 16];
 
         if (n >= sizeof(text))
@@ -104,27 +102,27 @@ static bool take_names(Machine *x, const char *names, size_t n) {
         memcpy(text, names, n);
         text[n] = '\0';
         char *last = trim(text);
-        if (last && (wire_is_uuid(last) || conf_list_dashless_uuid(last, x->uuid))) {
-                if (!x->uuid[0])
-                        memcpy(x->uuid, last, sizeof(x->uuid));
+        if (last && (wire_is_uuid(last) || conf_list_dashless_uuid(last, machine->uuid))) {
+                if (!machine->uuid[0])
+                        memcpy(machine->uuid, last, sizeof(machine->uuid));
                 *last = '\0';
                 (void) trim(text);
-        } else if (wire_is_uuid(x->plug))
-                memcpy(x->uuid, x->plug, sizeof(x->uuid));
+        } else if (wire_is_uuid(machine->plug))
+                memcpy(machine->uuid, machine->plug, sizeof(machine->uuid));
         if (is_quoted(text))
                 (void) conf_scalar_clean(text);
-        if (strlen(text) >= sizeof(x->name))
+        if (strlen(text) >= sizeof(machine->name))
                 return false;
-        memcpy(x->name, text, strlen(text) + 1);
-        if (!x->uuid[0])
-                make_uuid(x->name, x->uuid);
-        for (char *c = x->uuid; *c; c++)
+        memcpy(machine->name, text, strlen(text) + 1);
+        if (!machine->uuid[0])
+                make_uuid(machine->name, machine->uuid);
+        for (char *c = machine->uuid; *c; c++)
                 *c = (char) tolower((unsigned char) *c);
-        return x->name[0] && !wire_is_uuid(x->name);
+        return machine->name[0] && !wire_is_uuid(machine->name);
 }
 
 /* An unquoted plug keeps what looks like a comment: cutting "Server # 2" would fence another machine. */
-static int take_plug(Machine *x, const char *plug, const char **reason) {
+static int take_plug(Machine *machine, const char *plug, const char **reason) {
         while (utf8_blank_length(plug) > 0)
                 plug += utf8_blank_length(plug);
         _cleanup_free_ char *written = strdup(plug), *clean = strdup(plug);
@@ -133,64 +131,65 @@ static int take_plug(Machine *x, const char *plug, const char **reason) {
         (void) trim(written);
         bool glued = conf_scalar_clean(clean) != NULL;
         plug = is_quoted(plug) && *clean != *plug ? clean : written;
-        if (!*plug || strlen(plug) >= sizeof(x->plug))
-                return refuse(
+        if (!*plug || strlen(plug) >= sizeof(machine->plug))
+                return refuse_line(
                         reason, "write Domain=NAME=PLUG, where PLUG is what the agent calls the machine");
         if (strpbrk(plug, ",\""))
-                return refuse(reason, "fence agents split a plug at a comma and strip quotation marks");
-        memcpy(x->plug, plug, strlen(plug) + 1);
+                return refuse_line(reason, "fence agents split a plug at a comma and strip quotation marks");
+        memcpy(machine->plug, plug, strlen(plug) + 1);
         if (strcmp(plug, clean) == 0)
                 return 0;
         *reason = "# or ; may begin a comment or be part of the plug; put the plug in quotes";
         return glued ? CONF_WARNING : CONF_OBJECTION;
 }
 
-typedef enum Key { KEY_NAME, KEY_UUID, KEY_PLUG, KEY_COUNT } Key;
+typedef enum MachineKey { KEY_NAME, KEY_UUID, KEY_PLUG, KEY_COUNT } MachineKey;
 
-static const char *key_of(const Machine *x, Key key) {
+static const char *key_of(const Machine *machine, MachineKey key) {
         if (key == KEY_PLUG)
-                return x->plug;
-        return key == KEY_NAME ? x->name : x->uuid;
+                return machine->plug;
+        return key == KEY_NAME ? machine->name : machine->uuid;
 }
 
 /* Enters the machine that follows the last one into a hash table. False if another machine has the same key. */
-static bool enter(Map *m, Key key) {
-        const Machine *x = &m->machines[m->n_machines];
-        uint16_t *slots = m->slots[key];
-        size_t i = node_number(key_of(x, key)) % ELEMENTSOF(*m->slots);
+static bool index_machine(Map *map, MachineKey key) {
+        const Machine *machine = &map->machines[map->n_machines];
+        uint16_t *slots = map->slots[key];
+        size_t i = node_number(key_of(machine, key)) % ELEMENTSOF(*map->slots);
 
-        for (; slots[i] != 0; i = (i + 1) % ELEMENTSOF(*m->slots)) {
-                const Machine *y = &m->machines[slots[i] - 1];
+        for (; slots[i] != 0; i = (i + 1) % ELEMENTSOF(*map->slots)) {
+                const Machine *other = &map->machines[slots[i] - 1];
 
-                if (strcmp(key_of(x, key), key_of(y, key)) == 0 && (key != KEY_PLUG || x->agent == y->agent))
+                if (strcmp(key_of(machine, key), key_of(other, key)) == 0 &&
+                        (key != KEY_PLUG || machine->agent == other->agent))
                         return false;
         }
-        slots[i] = (uint16_t) (m->n_machines + 1);
+        slots[i] = (uint16_t) (map->n_machines + 1);
         return true;
 }
 
 static int parse_domain(const char *value, void *target, const char **reason) {
-        Map *m = target;
-        const Agent *a = last_agent(m, reason);
+        Map *map = target;
+        const Agent *agent = last_agent(map, reason);
         size_t n_names = strcspn(value, "=");
-        Machine *x = &m->machines[m->n_machines];
+        Machine *machine = &map->machines[map->n_machines];
 
-        if (!a)
+        if (!agent)
                 return -EINVAL;
-        if (m->n_machines == MACHINES_MAX)
-                return refuse(reason, "at most 4096 domains are allowed");
-        *x = (Machine){ .agent = a };
-        int r = take_plug(x, value + n_names + (value[n_names] == '='), reason);
+        if (map->n_machines == MACHINES_MAX)
+                return refuse_line(reason, "at most 4096 domains are allowed");
+        *machine = (Machine){ .agent = agent };
+        int r = take_plug(machine, value + n_names + (value[n_names] == '='), reason);
         if (r < 0)
                 return r;
         while (utf8_blank_length(value) > 0)
                 value += utf8_blank_length(value);
-        if (!take_names(x, value, strcspn(value, "=")))
-                return refuse(reason, "write Domain=NAME=PLUG, or Domain=NAME UUID=PLUG");
-        for (Key key = 0; key < KEY_COUNT; key++)
-                if (!enter(m, key))
-                        return refuse(reason, "another line has the same name, UUID or plug");
-        m->n_machines++;
+        if (!take_names(machine, value, strcspn(value, "=")))
+                return refuse_line(reason, "write Domain=NAME=PLUG, or Domain=NAME UUID=PLUG");
+        for (MachineKey key = 0; key < KEY_COUNT; key++)
+                if (!index_machine(map, key))
+                        return refuse_line(reason, "another line has the same name, UUID or plug");
+        map->n_machines++;
         return r;
 }
 
@@ -202,14 +201,14 @@ static const ConfItem items[] = {
         { "Delegate", "TrustOff", parse_trust_off, 0, CONF_SCALAR | CONF_REPEATABLE },
 };
 
-static int check(const Map *m, const char *path, ConfError *ret_error) {
-        for (const Agent *a = m->agents; a < m->agents + m->n_agents; a++)
-                if (agent_sees_one_host(a->name) && !a->only_host)
+static int check_map(const Map *map, const char *path, ConfError *ret_error) {
+        for (const Agent *agent = map->agents; agent < map->agents + map->n_agents; agent++)
+                if (agent_sees_one_host(agent->name) && !agent->only_host)
                         return conf_refuse(ret_error, path, 0,
                                 "%s queries only one host. Set OnlyHost=yes if no other host can run these domains, or use "
                                 "another agent",
-                                a->name);
-        if (m->n_machines > 0)
+                                agent->name);
+        if (map->n_machines > 0)
                 return 0;
         return conf_refuse(ret_error, path, 0,
                 "has no domain. Write: [Delegate], Agent=fence_..., Option=NAME=VALUE for each option, and Domain=NAME=PLUG "
@@ -217,58 +216,58 @@ static int check(const Map *m, const char *path, ConfError *ret_error) {
 }
 
 static int read_source(const SecretSource *source, void *ret, ConfError *ret_error) {
-        _cleanup_(map_freep) Map *m = calloc(1, sizeof(*m));
+        _cleanup_(map_freep) Map *map = calloc(1, sizeof(*map));
 
-        if (m)
-                m->machines = calloc(MACHINES_MAX + 1, sizeof(*m->machines));
-        if (!m || !m->machines)
+        if (map)
+                map->machines = calloc(MACHINES_MAX + 1, sizeof(*map->machines));
+        if (!map || !map->machines)
                 return -ENOMEM;
-        int r = secret_source_parse(source, items, ELEMENTSOF(items), m, ret_error);
-        int k = r < 0 ? r : check(m, source->shown, ret_error);
+        int r = secret_source_parse(source, items, ELEMENTSOF(items), map, ret_error);
+        int k = r < 0 ? r : check_map(map, source->shown, ret_error);
         if (k < 0)
                 return k;
-        *(Map **) ret = TAKE(m, NULL);
+        *(Map **) ret = TAKE(map, NULL);
         return r;
 }
 
-static int verify(const void *map, ConfError *ret_error) {
+static int verify_agents(const void *map, ConfError *ret_error) {
         const Map *m = *(Map *const *) map;
 
-        for (const Agent *a = m->agents; a < m->agents + m->n_agents; a++)
-                if (agent_verify(a->name, DELEGATE_USER, "delegate.conf", ret_error) < 0)
+        for (const Agent *agent = m->agents; agent < m->agents + m->n_agents; agent++)
+                if (agent_verify(agent->name, DELEGATE_USER, "delegate.conf", ret_error) < 0)
                         return -EBADMSG;
         return 0;
 }
 
-static void done(void *map) {
+static void release_map(void *map) {
         (void) map_free(TAKE(*(Map **) map, NULL));
 }
 
-static const SecretFile file = { "delegate.conf", DELEGATE_USER, read_source, verify, done };
+static const SecretFile file = { "delegate.conf", DELEGATE_USER, read_source, verify_agents, release_map };
 
 int map_new(const char *directory, Map **ret, ConfError *ret_error) {
         return secret_file_load(&file, directory, (void *) ret, ret_error);
 }
 
 int map_check(const char *directory) {
-        Map *m = NULL;
+        Map *map = NULL;
 
-        return secret_file_check(&file, directory, (void *) &m);
+        return secret_file_check(&file, directory, (void *) &map);
 }
 
-Map *map_free(Map *m) {
-        if (m) {
-                for (size_t i = 0; i < m->n_agents; i++)
-                        explicit_bzero(&m->agents[i], sizeof(m->agents[i]));
-                free(m->machines);
+Map *map_free(Map *map) {
+        if (map) {
+                for (size_t i = 0; i < map->n_agents; i++)
+                        explicit_bzero(&map->agents[i], sizeof(map->agents[i]));
+                free(map->machines);
         }
-        free(m);
+        free(map);
         return NULL;
 }
 
-const Machine *map_find(const Map *m, const char *target) {
-        for (const Machine *x = m->machines; x < m->machines + m->n_machines; x++)
-                if (strcmp(x->name, target) == 0 || strcasecmp(x->uuid, target) == 0)
-                        return x;
+const Machine *map_find(const Map *map, const char *target) {
+        for (const Machine *machine = map->machines; machine < map->machines + map->n_machines; machine++)
+                if (strcmp(machine->name, target) == 0 || strcasecmp(machine->uuid, target) == 0)
+                        return machine;
         return NULL;
 }

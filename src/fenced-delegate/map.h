@@ -37,11 +37,11 @@ typedef struct Map {
 
 /* Reads the credential delegate.conf. Returns like secret_file_load(). map_free() wipes the options. */
 int map_new(const char *directory, Map **ret, ConfError *ret_error);
-Map *map_free(Map *m);
+Map *map_free(Map *map);
 DEFINE_CLEANUP(Map *, map_free)
 
 /* See secret_file_check(). */
 int map_check(const char *directory);
 
 /* By name or UUID. NULL if there is none. */
-const Machine *map_find(const Map *m, const char *target);
+const Machine *map_find(const Map *map, const char *target);

@@ -9,7 +9,6 @@
 #include <limits.h>
 #include <poll.h>
 #include <stdio.h>
-#include <string.h>
 
 #define PROOF "agent" /* its "status" action reports off */
 
@@ -29,88 +28,91 @@ typedef struct PowerOperation {
         bool too_slow; /* the agent has reported success, but only after FenceAgent.gives_up_sec */
 } PowerOperation;
 
-static void left_off_path(const Machine *m, char ret[static PATH_MAX]) {
-        (void) snprintf(ret, PATH_MAX, "%s/%s.off", remote_directory(DELEGATE_RUNTIME_DIR), m->uuid);
+static void left_off_path(const Machine *machine, char ret[static PATH_MAX]) {
+        (void) snprintf(ret, PATH_MAX, "%s/%s.off", remote_directory(DELEGATE_RUNTIME_DIR), machine->uuid);
 }
 
-bool machine_was_left_off(const Machine *m) {
+bool machine_was_left_off(const Machine *machine) {
         char path[PATH_MAX];
 
-        left_off_path(m, path);
+        left_off_path(machine, path);
         return access(path, F_OK) == 0;
 }
 
-void machine_set_left_off(const Machine *m, bool off) {
+void machine_set_left_off(const Machine *machine, bool off) {
         char path[PATH_MAX];
 
-        left_off_path(m, path);
+        left_off_path(machine, path);
         if (off)
                 (void) safe_close(open(path, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
         else
                 (void) unlink(path);
 }
 
-static void explain_missing_proof(const PowerOperation *x, Job *j) {
-        const Agent *a = x->machine->agent;
+static void explain_missing_proof(const PowerOperation *operation, Job *job) {
+        const Agent *agent = operation->machine->agent;
 
-        if (x->too_slow)
-                job_set_message(j,
+        if (operation->too_slow)
+                job_set_message(job,
                         "%s took %u s or more, after which it reports success even if the machine could not be killed. "
                         "Check on its host that the machine's process has exited, then use stonith_admin --confirm",
-                        a->name, fence_agent_find(a->name)->gives_up_sec);
+                        agent->name, fence_agent_find(agent->name)->gives_up_sec);
         else
-                agent_explain_distrust(j, a);
+                agent_explain_distrust(job, agent);
 }
 
 /* Returns true if the action need not be repeated. Otherwise sets the job's message. */
-static bool run_action(PowerOperation *x, Job *j, PowerState wanted, uint64_t deadline) {
-        const Agent *a = x->machine->agent;
+static bool run_action(PowerOperation *operation, Job *job, PowerState wanted, uint64_t deadline) {
+        const Agent *agent = operation->machine->agent;
         _cleanup_free_ char *output = NULL;
 
-        if (wanted == POWER_OFF && x->first_off_usec == 0)
-                x->first_off_usec = now_monotonic();
-        if (agent_call(x->delegate, j, a, wanted == POWER_ON ? "on" : "off", x->machine->plug, deadline,
-                    &output) != 0)
+        if (wanted == POWER_OFF && operation->first_off_usec == 0)
+                operation->first_off_usec = now_monotonic();
+        if (agent_call(operation->delegate, job, agent, wanted == POWER_ON ? "on" : "off",
+                    operation->machine->plug, deadline, &output) != 0)
                 return false;
-        if (wanted == POWER_ON || agent_kind(a) == AGENT_POWER)
+        if (wanted == POWER_ON || agent_kind(agent) == AGENT_POWER)
                 return true;
         /* If the machine was suspended after our query, the agent does nothing and prints "Success: Already OFF". */
         bool acted = output && strstr(output, "Success: Powered OFF");
-        uint64_t limit_usec = fence_agent_find(a->name)->gives_up_sec * USEC_PER_SEC;
+        uint64_t limit_usec = fence_agent_find(agent->name)->gives_up_sec * USEC_PER_SEC;
 
-        x->too_slow = acted && limit_usec > 0 && now_monotonic() - x->first_off_usec >= limit_usec;
-        x->switched_off = acted && !x->too_slow;
-        if (!x->switched_off)
-                explain_missing_proof(x, j);
-        return x->switched_off;
+        operation->too_slow =
+                acted && limit_usec > 0 && now_monotonic() - operation->first_off_usec >= limit_usec;
+        operation->switched_off = acted && !operation->too_slow;
+        if (!operation->switched_off)
+                explain_missing_proof(operation, job);
+        return operation->switched_off;
 }
 
 /* Runs the action, retrying until the deadline, and trusts only "status" for the outcome. On false the job's result is
  * set. */
-static bool change_power(PowerOperation *x, Job *j, PowerState wanted, uint64_t deadline) {
+static bool change_power(PowerOperation *operation, Job *job, PowerState wanted, uint64_t deadline) {
         char why[WORKER_MESSAGE_SIZE] = ""; /* the first failure; the last may be a mere timeout */
         bool done = false;
 
         for (;;) {
                 if (!done && now_monotonic() < deadline) {
-                        done = run_action(x, j, wanted, deadline);
+                        done = run_action(operation, job, wanted, deadline);
                         if (!done && !why[0])
-                                memcpy(why, j->result.message, sizeof(why));
+                                memcpy(why, job->result.message, sizeof(why));
                 }
-                PowerState power = x->delegate->stuck ? POWER_UNKNOWN
-                                                      : agent_get_power(x->delegate, j, x->machine, x->ran,
-                                                                deadline + FINISH_USEC);
+                PowerState power = operation->delegate->stuck
+                                           ? POWER_UNKNOWN
+                                           : agent_get_power(operation->delegate, job, operation->machine,
+                                                     operation->ran, deadline + FINISH_USEC);
                 if (power == wanted) {
                         if (why[0])
-                                log_warning("%s: %s", x->machine->name, why);
+                                log_warning("%s: %s", operation->machine->name, why);
                         return true;
                 }
-                if (x->delegate->stuck || x->delegate->unreliable || now_monotonic() >= deadline) {
+                if (operation->delegate->stuck || operation->delegate->unreliable ||
+                        now_monotonic() >= deadline) {
                         if (!done)
-                                job_fail(j, "%s", why[0] ? why : "Timed out before the agent was run");
+                                job_fail(job, "%s", why[0] ? why : "Timed out before the agent was run");
                         else if (power != POWER_UNKNOWN)
-                                job_fail(j, "%s reported success for \"%s\", but the machine is still %s",
-                                        x->machine->agent->name, wanted == POWER_ON ? "on" : "off",
+                                job_fail(job, "%s reported success for \"%s\", but the machine is still %s",
+                                        operation->machine->agent->name, wanted == POWER_ON ? "on" : "off",
                                         power == POWER_ON ? "on" : "off");
                         return false;
                 }
@@ -119,89 +121,90 @@ static bool change_power(PowerOperation *x, Job *j, PowerState wanted, uint64_t 
 }
 
 /* On NULL the job's result is set. */
-static const Machine *find_machine(const Delegate *d, Job *j) {
-        const Machine *m = map_find(d->map, j->request.request.uuid);
+static const Machine *find_machine(const Delegate *delegate, Job *job) {
+        const Machine *machine = map_find(delegate->map, job->input.request.uuid);
 
-        if (!m) {
-                job_set_result(j, WORKER_NOT_FOUND, "Domain is no longer listed in " DELEGATE_CONF);
-        }
-        return m;
+        if (!machine)
+                job_set_result(job, WORKER_NOT_FOUND, "Domain is no longer listed in " DELEGATE_CONF);
+        return machine;
 }
 
-static bool start_again(void *state, Job *j) {
-        PowerOperation x = { .delegate = state, .machine = find_machine(state, j), .ran = true };
+static bool start_again(void *state, Job *job) {
+        PowerOperation operation = { .delegate = state, .machine = find_machine(state, job), .ran = true };
 
-        x.delegate->seen = NULL;
-        if (!x.machine)
+        operation.delegate->seen = NULL;
+        if (!operation.machine)
                 return false;
-        machine_set_left_off(x.machine, false);
-        return change_power(&x, j, POWER_ON, now_monotonic() + START_USEC);
+        machine_set_left_off(operation.machine, false);
+        return change_power(&operation, job, POWER_ON, now_monotonic() + START_USEC);
 }
 
-static void switch_on(PowerOperation *x, Job *j, RemoteOperation *op) {
-        uint64_t deadline = j->request.deadline_usec; /* remote_begin() changes it */
+static void switch_on(PowerOperation *operation, Job *job, RemoteOperation *op) {
+        uint64_t deadline = job->input.deadline_usec; /* remote_begin() changes it */
 
-        if (agent_get_power(x->delegate, j, x->machine, false, half_time(j)) == POWER_ON) {
-                job_succeed(j, WORKER_ALREADY_ON, PROOF);
+        if (agent_get_power(operation->delegate, job, operation->machine, false, half_time(job)) ==
+                POWER_ON) {
+                job_succeed(job, WORKER_ALREADY_ON, PROOF);
                 return;
         }
-        if (x->delegate->stuck || remote_begin(op, j, false) < 0)
+        if (operation->delegate->stuck || remote_begin(op, job, false) < 0)
                 return;
-        machine_set_left_off(x->machine, false);
-        if (change_power(x, j, POWER_ON, deadline))
-                job_succeed(j, WORKER_ON, PROOF);
+        machine_set_left_off(operation->machine, false);
+        if (change_power(operation, job, POWER_ON, deadline))
+                job_succeed(job, WORKER_ON, PROOF);
 }
 
 /* power: what the agent has reported since the request was received. */
-static void switch_off(PowerOperation *x, Job *j, RemoteOperation *op, PowerState power) {
-        uint64_t deadline = j->request.deadline_usec; /* remote_begin() changes it */
+static void switch_off(PowerOperation *operation, Job *job, RemoteOperation *op, PowerState power) {
+        uint64_t deadline = job->input.deadline_usec; /* remote_begin() changes it */
 
-        x->ran = power == POWER_ON;
-        if (power != POWER_OFF && (x->delegate->stuck || remote_begin(op, j, true) < 0 ||
-                                          !change_power(x, j, POWER_OFF, deadline)))
+        operation->ran = power == POWER_ON;
+        if (power != POWER_OFF && (operation->delegate->stuck || remote_begin(op, job, true) < 0 ||
+                                          !change_power(operation, job, POWER_OFF, deadline)))
                 return;
-        if (x->switched_off)
-                machine_set_left_off(x->machine, true);
-        if (x->switched_off || agent_kind(x->machine->agent) == AGENT_POWER)
-                job_succeed(j, power == POWER_OFF ? WORKER_ALREADY_OFF : WORKER_OFF_PROVEN, PROOF);
+        if (operation->switched_off)
+                machine_set_left_off(operation->machine, true);
+        if (operation->switched_off || agent_kind(operation->machine->agent) == AGENT_POWER)
+                job_succeed(job, power == POWER_OFF ? WORKER_ALREADY_OFF : WORKER_OFF_PROVEN, PROOF);
         else
-                explain_missing_proof(x, j);
+                explain_missing_proof(operation, job);
 }
 
-static void act(void *state, Job *j, RemoteOperation *op) {
-        Delegate *d = state;
-        const Machine *m = find_machine(d, j), *seen = TAKE(d->seen, NULL);
-        PowerOperation x = { .delegate = d, .machine = m };
+static void execute_request(void *state, Job *job, RemoteOperation *op) {
+        Delegate *delegate = state;
+        const Machine *machine = find_machine(delegate, job), *seen = TAKE(delegate->seen, NULL);
+        PowerOperation operation = { .delegate = delegate, .machine = machine };
 
-        if (!m)
+        if (!machine)
                 return;
-        if (j->request.request.action == ACTION_ON)
-                switch_on(&x, j, op);
-        else if (agent_kind(m->agent) == AGENT_UNTRUSTED)
-                agent_explain_distrust(j, m->agent);
-        else if (seen == m && !j->granted && d->seen_usec > j->request.request.received_usec)
-                switch_off(&x, j, op, d->seen_power);
+        if (job->input.request.action == ACTION_ON)
+                switch_on(&operation, job, op);
+        else if (agent_kind(machine->agent) == AGENT_UNTRUSTED)
+                agent_explain_distrust(job, machine->agent);
+        else if (seen == machine && !job->granted && delegate->seen_usec > job->input.request.received_usec)
+                switch_off(&operation, job, op, delegate->seen_power);
         else
-                switch_off(&x, j, op, agent_get_power(d, j, m, false, half_time(j)));
+                switch_off(
+                        &operation, job, op, agent_get_power(delegate, job, machine, false, half_time(job)));
 }
 
-static RemoteBackend remote_backend(Delegate *d) {
+static RemoteBackend remote_backend(Delegate *delegate) {
         return (RemoteBackend){ .directory = remote_directory(DELEGATE_RUNTIME_DIR),
                 .proof = PROOF,
                 .resume_usec = REMOTE_RESUME_USEC,
-                .state = d,
-                .act = act,
+                .state = delegate,
+                .act = execute_request,
                 .start = start_again };
 }
 
-void delegate_act(Delegate *d, Job *j) {
-        const RemoteBackend b = remote_backend(d);
+void delegate_act(Delegate *delegate, Job *job) {
+        const RemoteBackend backend = remote_backend(delegate);
 
-        remote_act(&b, j);
+        remote_act(&backend, job);
 }
 
-void delegate_idle(Delegate *d) {
-        const RemoteBackend b = remote_backend(d);
+void delegate_idle(Delegate *delegate) {
+        const RemoteBackend backend = remote_backend(delegate);
 
-        remote_idle(&b, &d->search_usec);
+        remote_idle(&backend, &delegate->search_usec);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Sets aside managed save images that are older than a fence (gate-images.h). These functions log their errors. */
+/* Sets aside managed save images that are older than a fence (gate.h). These functions log their errors. */
 
 #include "gate.h"
 

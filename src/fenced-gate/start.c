@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Makes up for the starts that the hook has refused (gate-held.h). Runs apart from open.c, since a start can take minutes. */
+/* Makes up for the starts that the hook has refused (gate.h). Runs apart from open.c, since a start can take minutes. */
 
 #include "change.h"
 #include "domain-files.h"

@@ -12,7 +12,7 @@
 
 typedef struct Engine {
         ConfError conf_error; /* why the settings could not be loaded */
-        Settings settings;
+        ManagerSettings settings;
         Http *http;
         Login *login; /* the login used for the current job */
         bool is_legacy; /* RHEV-M or oVirt 3.x: API 3, no tokens */
@@ -24,29 +24,29 @@ typedef struct Engine {
 /* Sends a GET, or a POST if there is a body, and returns the HTTP status. Logs in first if necessary, and again if the
  * session has expired. Until the job is granted, the call is cancelled when the executor disconnects. -EIO: the engine
  * may have received the call; after any other error it has not. -EACCES: it rejects the user. */
-int engine_call(Engine *e, Job *j, const char *path, const char *body);
+int engine_call(Engine *engine, Job *job, const char *path, const char *body);
 
 /* A GET whose response may have up to HTTP_LIST_MAX bytes. */
-int engine_get_list(Engine *e, Job *j, const char *path);
+int engine_get_list(Engine *engine, Job *job, const char *path);
 
 /* Fails the job with the engine's last HTTP error and a hint. Returns -EACCES. */
-int engine_fail_http(Engine *e, Job *j);
+int engine_fail_http(Engine *engine, Job *job);
 
-void engine_log_out(Engine *e);
+void engine_log_out(Engine *engine);
 
 /* lookup.c */
 
 /* Fetches a VM by UUID. Returns 1, or 0 if the user cannot see it, which does not prove that it does not exist. */
-int engine_get_vm(Engine *e, Job *j, const char *uuid, Vm *ret);
+int engine_get_vm(Engine *engine, Job *job, const char *uuid, Vm *ret);
 
 /* PING, RESOLVE and LIST. */
-void engine_ping(Engine *e, Job *j);
-void engine_resolve(Engine *e, Job *j);
-void engine_list(Engine *e, Job *j);
+void engine_ping(Engine *engine, Job *job);
+void engine_resolve(Engine *engine, Job *job);
+void engine_list(Engine *engine, Job *job);
 
 /* Sets the name, UUID, power and state in the job's result. */
-void engine_describe(Job *j, const Vm *vm);
+void engine_describe(Job *job, const Vm *vm);
 
 /* power.c: ACT, and remote_idle(). */
-void engine_act(Engine *e, Job *j);
-void engine_idle(Engine *e);
+void engine_act(Engine *engine, Job *job);
+void engine_idle(Engine *engine);

@@ -4,8 +4,6 @@
 
 #include <curl/curl.h>
 #include <stdio.h>
-#include <string.h>
-#include <strings.h>
 
 struct Http {
         CURLM *multi;
@@ -82,9 +80,9 @@ static bool set_versioned_options(Http *h) {
 #endif
 }
 
-static bool prepare(Http *h, const HttpCall *c, struct curl_slist *headers) {
+static bool prepare_transfer(Http *h, const HttpCall *call, struct curl_slist *headers) {
         curl_easy_reset(h->easy);
-        return SET(CURLOPT_URL, c->url) && set_versioned_options(h) && SET(CURLOPT_PROXY, "") &&
+        return SET(CURLOPT_URL, call->url) && set_versioned_options(h) && SET(CURLOPT_PROXY, "") &&
                SET(CURLOPT_FOLLOWLOCATION, 0L) && SET(CURLOPT_SSL_VERIFYPEER, 1L) &&
                SET(CURLOPT_SSL_VERIFYHOST, 2L) &&
                /* A configured CA replaces the system's trust store. */
@@ -93,20 +91,21 @@ static bool prepare(Http *h, const HttpCall *c, struct curl_slist *headers) {
                SET(CURLOPT_WRITEFUNCTION, on_body) && SET(CURLOPT_WRITEDATA, h) &&
                SET(CURLOPT_HEADERFUNCTION, on_header) && SET(CURLOPT_HEADERDATA, h) &&
                SET(CURLOPT_NOSIGNAL, 1L) &&
-               (!c->token ||
-                       (SET(CURLOPT_HTTPAUTH, CURLAUTH_BEARER) && SET(CURLOPT_XOAUTH2_BEARER, c->token))) &&
-               (!c->user || (SET(CURLOPT_HTTPAUTH, CURLAUTH_BASIC) && SET(CURLOPT_USERNAME, c->user) &&
-                                    SET(CURLOPT_PASSWORD, c->password))) &&
+               (!call->token || (SET(CURLOPT_HTTPAUTH, CURLAUTH_BEARER) &&
+                                        SET(CURLOPT_XOAUTH2_BEARER, call->token))) &&
+               (!call->user || (SET(CURLOPT_HTTPAUTH, CURLAUTH_BASIC) && SET(CURLOPT_USERNAME, call->user) &&
+                                       SET(CURLOPT_PASSWORD, call->password))) &&
                /* On a reused connection, curl might resend the POST. */
-               (!c->body || (SET(CURLOPT_POSTFIELDS, c->body) && SET(CURLOPT_FRESH_CONNECT, 1L)));
+               (!call->body || (SET(CURLOPT_POSTFIELDS, call->body) && SET(CURLOPT_FRESH_CONNECT, 1L)));
 }
 
 /* Runs the transfer to completion. Returns 0, -ECANCELED, -ETIME or -EIO. */
-static int transfer(Http *h, const HttpCall *c) {
-        struct curl_waitfd watch = { .fd = c->watch, .events = CURL_WAIT_POLLIN };
+static int transfer(Http *h, const HttpCall *call) {
+        struct curl_waitfd watch = { .fd = call->watch, .events = CURL_WAIT_POLLIN };
 
         for (int running = 1;;) {
-                uint64_t now = now_monotonic(), left = now < c->deadline_usec ? c->deadline_usec - now : 0;
+                uint64_t now = now_monotonic(),
+                         left = now < call->deadline_usec ? call->deadline_usec - now : 0;
 
                 if (curl_multi_perform(h->multi, &running) != CURLM_OK)
                         return -EIO;
@@ -114,7 +113,7 @@ static int transfer(Http *h, const HttpCall *c) {
                         return 0;
                 if (left == 0)
                         return -ETIME;
-                if (curl_multi_poll(h->multi, &watch, c->watch >= 0, (int) (left / USEC_PER_MSEC) + 1,
+                if (curl_multi_poll(h->multi, &watch, call->watch >= 0, (int) (left / USEC_PER_MSEC) + 1,
                             NULL) != CURLM_OK)
                         return -EIO;
                 if (watch.revents)
@@ -129,11 +128,11 @@ static bool was_not_sent(CURLcode code) {
                code == CURLE_SSL_CACERT_BADFILE;
 }
 
-static int finish(Http *h, HttpResponse *ret) {
+static int finish_transfer(Http *h, HttpResponse *ret) {
         int left;
         const CURLMsg *m = curl_multi_info_read(h->multi, &left);
         CURLcode code = m ? m->data.result : CURLE_FAILED_INIT;
-        HttpResponse a = { .date = h->date, .body = h->body, .size = h->size };
+        HttpResponse response = { .date = h->date, .body = h->body, .size = h->size };
 
         if (code != CURLE_OK && !h->error[0])
                 (void) snprintf(h->error, sizeof(h->error), "%s", curl_easy_strerror(code));
@@ -142,31 +141,31 @@ static int finish(Http *h, HttpResponse *ret) {
         if (code != CURLE_OK)
                 return was_not_sent(code) ? -EHOSTUNREACH : -EIO;
         h->body[h->size] = '\0';
-        (void) curl_easy_getinfo(h->easy, CURLINFO_RESPONSE_CODE, &a.status);
-        *ret = a;
+        (void) curl_easy_getinfo(h->easy, CURLINFO_RESPONSE_CODE, &response.status);
+        *ret = response;
         return 0;
 }
 
-int http_call(Http *h, const HttpCall *c, HttpResponse *ret) {
+int http_call(Http *h, const HttpCall *call, HttpResponse *ret) {
         _cleanup_(curl_slist_free_allp) struct curl_slist *headers = NULL;
         int r = -ENOMEM;
 
         h->size = 0;
-        h->size_max = c->is_list ? HTTP_LIST_MAX : HTTP_BODY_MAX;
+        h->size_max = call->is_list ? HTTP_LIST_MAX : HTTP_BODY_MAX;
         h->too_large = false;
         h->date = -1;
         h->error[0] = '\0';
-        for (const char *const *s = c->headers; *s; s++) {
+        for (const char *const *s = call->headers; *s; s++) {
                 struct curl_slist *l = curl_slist_append(headers, *s);
 
                 if (!l)
                         return -ENOMEM;
                 headers = l;
         }
-        if (prepare(h, c, headers) && curl_multi_add_handle(h->multi, h->easy) == CURLM_OK) {
-                r = transfer(h, c);
+        if (prepare_transfer(h, call, headers) && curl_multi_add_handle(h->multi, h->easy) == CURLM_OK) {
+                r = transfer(h, call);
                 if (r == 0)
-                        r = finish(h, ret);
+                        r = finish_transfer(h, ret);
                 (void) curl_multi_remove_handle(h->multi, h->easy);
         }
         if (r == -ETIME)

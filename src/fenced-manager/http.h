@@ -34,7 +34,7 @@ DEFINE_CLEANUP(Http *, http_free)
 
 /* Returns 0 for any HTTP status, or -ECANCELED if `watch` became readable. http_error() describes the other errors:
  * -EHOSTUNREACH if the request was never sent, -EIO if the server may have received it. */
-int http_call(Http *h, const HttpCall *c, HttpResponse *ret);
+int http_call(Http *h, const HttpCall *call, HttpResponse *ret);
 const char *http_error(const Http *h);
 
 /* Percent-encodes text for a query or form. Returns false if it does not fit. */

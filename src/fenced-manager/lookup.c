@@ -6,8 +6,6 @@
 
 #include <ctype.h>
 #include <stdio.h>
-#include <string.h>
-#include <strings.h>
 
 enum {
         PAGE_SIZE = 100, /* VMs; real engines send up to 20 KB for each */
@@ -20,27 +18,27 @@ static uint8_t state_of(const Vm *vm) {
         return vm_power(vm) == POWER_OFF ? WORKER_STATE_SHUTOFF : WORKER_STATE_RUNNING;
 }
 
-void engine_describe(Job *j, const Vm *vm) {
-        memcpy(j->result.name, vm->name, sizeof(j->result.name));
-        memcpy(j->result.uuid, vm->id, sizeof(j->result.uuid));
-        j->result.power = (uint32_t) vm_power(vm);
-        j->result.state = state_of(vm);
+void engine_describe(Job *job, const Vm *vm) {
+        memcpy(job->result.name, vm->name, sizeof(job->result.name));
+        memcpy(job->result.uuid, vm->id, sizeof(job->result.uuid));
+        job->result.power = (uint32_t) vm_power(vm);
+        job->result.state = state_of(vm);
         if (vm_state(vm) == VM_UNKNOWN)
-                job_set_message(j,
+                job_set_message(job,
                         "The engine does not know the VM's state (status \"%s\"), because its host is unresponsive. "
                         "Let the engine fence the host, or confirm there that the host was rebooted",
                         vm->status);
 }
 
-static int read_vms(Engine *e, Job *j, Vm **ret, size_t *ret_n) {
-        int r = reply_vms(e->response.body, e->response.size, ret, ret_n);
+static int read_vms(Engine *engine, Job *job, Vm **ret, size_t *ret_n) {
+        int r = reply_vms(engine->response.body, engine->response.size, ret, ret_n);
 
         if (r < 0)
-                job_fail(j, "The engine's response is not a list of VMs. Check Url= in manager.conf");
+                job_fail(job, "The engine's response is not a list of VMs. Check Url= in manager.conf");
         return r;
 }
 
-int engine_get_vm(Engine *e, Job *j, const char *uuid, Vm *ret) {
+int engine_get_vm(Engine *engine, Job *job, const char *uuid, Vm *ret) {
         _cleanup_free_ Vm *vms = NULL;
         char path[64];
         size_t n;
@@ -49,16 +47,17 @@ int engine_get_vm(Engine *e, Job *j, const char *uuid, Vm *ret) {
         (void) snprintf(path, sizeof(path), "/vms/%s", uuid);
         for (char *c = path; *c; c++)
                 *c = (char) tolower(*c);
-        r = engine_call(e, j, path, NULL);
+        r = engine_call(engine, job, path, NULL);
         if (r == 404)
                 return 0;
-        if (r >= 0 && r != 200)
-                return engine_fail_http(e, j);
-        if (r < 0 || (r = read_vms(e, j, &vms, &n)) < 0)
+        if (r < 0)
+                return r;
+        r = r == 200 ? read_vms(engine, job, &vms, &n) : engine_fail_http(engine, job);
+        if (r < 0)
                 return r;
         if (n != 1 || strcasecmp(vms->id, uuid) != 0)
                 return job_fail_errno(
-                        j, -EBADMSG, "The engine returned a different VM than the requested %s", uuid);
+                        job, -EBADMSG, "The engine returned a different VM than the requested %s", uuid);
         *ret = *vms;
         return 1;
 }
@@ -74,18 +73,19 @@ static bool is_plain(const char *name) {
                strlen(name);
 }
 
-typedef int (*TakeVm)(Job *j, const Vm *vm, void *userdata);
+typedef int (*TakeVm)(Job *job, const Vm *vm, void *userdata);
 
 /* Calls `take` for each VM of one response. Returns their number, or a negative errno with the job's result set. */
-static int fetch_vms(Engine *e, Job *j, const char *path, TakeVm take, void *userdata) {
+static int fetch_vms(Engine *engine, Job *job, const char *path, TakeVm take, void *userdata) {
         _cleanup_free_ Vm *vms = NULL;
         size_t n = 0;
-        int r = engine_get_list(e, j, path);
+        int r = engine_get_list(engine, job, path);
 
-        if (r >= 0)
-                r = r == 200 ? read_vms(e, j, &vms, &n) : engine_fail_http(e, j);
+        if (r < 0)
+                return r;
+        r = r == 200 ? read_vms(engine, job, &vms, &n) : engine_fail_http(engine, job);
         for (size_t i = 0; r >= 0 && take && i < n; i++)
-                r = take(j, &vms[i], userdata);
+                r = take(job, &vms[i], userdata);
         return r < 0 ? r : (int) n;
 }
 
@@ -98,132 +98,131 @@ static int fetch_vms(Engine *e, Job *j, const char *path, TakeVm take, void *use
  *   to 4.4.6    the user's VMs are cut to "max" before the search
  *   4.4.7       a search with fewer results than "max" fails
  *   from 4.2.3  pages omit the members of pools on which the user has only an inherited role */
-static int each_vm(Engine *e, Job *j, const char *name, TakeVm take, void *userdata) {
+static int each_vm(Engine *engine, Job *job, const char *name, TakeVm take, void *userdata) {
         char path[DOMAIN_NAME_SIZE + 64];
         int r = PAGE_SIZE;
 
         /* API 3 allows only the search in the query string. A plain name needs no escaping. */
         if (name) {
                 (void) snprintf(path, sizeof(path), "/vms;case_sensitive=true?search=name%%3D%s", name);
-                return fetch_vms(e, j, path, take, userdata);
+                return fetch_vms(engine, job, path, take, userdata);
         }
-        if (e->settings.filter)
-                return fetch_vms(e, j, "/vms", take, userdata);
+        if (engine->settings.filter)
+                return fetch_vms(engine, job, "/vms", take, userdata);
         for (unsigned page = 1; r >= PAGE_SIZE; page++) {
                 (void) snprintf(path, sizeof(path), "/vms;max=%d?search=sortby%%20name%%20asc%%20page%%20%u",
                         PAGE_SIZE, page);
-                r = fetch_vms(e, j, path, take, userdata);
+                r = fetch_vms(engine, job, path, take, userdata);
         }
         return r;
 }
 
-void engine_ping(Engine *e, Job *j) {
-        int r = engine_call(e, j, "", NULL);
+void engine_ping(Engine *engine, Job *job) {
+        int r = engine_call(engine, job, "", NULL);
 
-        if (r == 200 && !reply_is_api(e->response.body, e->response.size))
-                job_fail(j, "The response is not from the engine's API. Check Url= in manager.conf");
+        if (r == 200 && !reply_is_api(engine->response.body, engine->response.size))
+                job_fail(job, "The response is not from the engine's API. Check Url= in manager.conf");
         else if (r >= 0 && r != 200)
-                (void) engine_fail_http(e, j);
+                (void) engine_fail_http(engine, job);
         else if (r >= 0) {
-                r = fetch_vms(e, j, "/vms;max=1", NULL, NULL); /* without a search, "max" is reliable */
+                /* Without a search, "max" is reliable. */
+                r = fetch_vms(engine, job, "/vms;max=1", NULL, NULL);
                 if (r == 0)
-                        job_set_message(j, "The engine shows no machine. " PERMISSION_HINT);
+                        job_set_message(job, "The engine shows no machine. " PERMISSION_HINT);
                 if (r > 0) {
-                        j->result.result = WORKER_OK;
+                        job->result.result = WORKER_OK;
                         return;
                 }
         }
-        j->result.result = WORKER_UNREACHABLE;
+        job->result.result = WORKER_UNREACHABLE;
 }
 
-typedef struct Named {
+typedef struct NameSearch {
         const char *name;
         Vm vm;
         bool found;
-} Named;
+} NameSearch;
 
-static int take_named(Job *j, const Vm *vm, void *userdata) {
-        Named *x = userdata;
+static int take_named(Job *job, const Vm *vm, void *userdata) {
+        NameSearch *named = userdata;
 
-        if (strcmp(vm->name, x->name) != 0)
+        if (strcmp(vm->name, named->name) != 0)
                 return 0;
-        if (x->found && strcmp(x->vm.id, vm->id) != 0) {
-                job_fail(j, "Two machines have this name: %s and %s. Use the UUID", x->vm.id, vm->id);
-                j->result.result = WORKER_AMBIGUOUS;
+        if (named->found && strcmp(named->vm.id, vm->id) != 0) {
+                job_set_result(job, WORKER_AMBIGUOUS, "Two machines have this name: %s and %s. Use the UUID",
+                        named->vm.id, vm->id);
                 return -ENOTUNIQ;
         }
-        x->vm = *vm;
-        x->found = true;
+        named->vm = *vm;
+        named->found = true;
         return 0;
 }
 
-void engine_resolve(Engine *e, Job *j) {
-        const char *target = j->request.target;
-        Named named = { .name = target };
+void engine_resolve(Engine *engine, Job *job) {
+        const char *target = job->input.target;
+        NameSearch named = { .name = target };
         bool is_uuid = wire_is_uuid(target);
-        Vm vm;
-        int r = each_vm(e, j, is_plain(target) ? target : NULL, take_named, &named);
+        int r = each_vm(engine, job, is_plain(target) ? target : NULL, take_named, &named);
+        Vm vm = named.vm;
 
-        if (r >= 0 && is_uuid)
-                r = engine_get_vm(e, j, target, &vm);
-        else if (r >= 0) {
-                r = named.found;
-                vm = named.vm;
-        }
         if (r < 0)
                 return;
-        if (r == 0) {
-                job_set_result(j, WORKER_NOT_FOUND, "The engine shows no such machine. " PERMISSION_HINT);
-        } else if (is_uuid && named.found && strcmp(named.vm.id, vm.id) != 0) {
-                job_set_result(j, WORKER_AMBIGUOUS, "%s is the UUID of one machine and the name of another",
-                        target);
-        } else {
-                j->result.result = WORKER_FOUND;
-                engine_describe(j, &vm);
+        r = is_uuid ? engine_get_vm(engine, job, target, &vm) : named.found;
+        if (r < 0)
+                return;
+        if (r == 0)
+                job_set_result(job, WORKER_NOT_FOUND, "The engine shows no such machine. " PERMISSION_HINT);
+        else if (is_uuid && named.found && !streq(named.vm.id, vm.id))
+                job_set_result(job, WORKER_AMBIGUOUS,
+                        "%s is the UUID of one machine and the name of another", target);
+        else {
+                job->result.result = WORKER_FOUND;
+                engine_describe(job, &vm);
         }
 }
 
-static int take_record(Job *j, const Vm *vm, void *userdata) {
-        WorkerRecord *r = j->records + j->result.n_records;
+static int take_record(Job *job, const Vm *vm, void *userdata) {
+        WorkerRecord *record = job->records + job->result.n_records;
 
         if (!vm->name[0])
                 return 0;
-        if (j->result.n_records == WORKER_DOMAINS_MAX)
-                return job_fail_errno(j, -E2BIG, "The engine has more than %d machines", WORKER_DOMAINS_MAX);
-        memcpy(r->name, vm->name, sizeof(r->name));
-        memcpy(r->uuid, vm->id, sizeof(r->uuid));
-        r->state = state_of(vm);
-        j->result.n_records++;
+        if (job->result.n_records == WORKER_DOMAINS_MAX)
+                return job_fail_errno(
+                        job, -E2BIG, "The engine has more than %d machines", WORKER_DOMAINS_MAX);
+        memcpy(record->name, vm->name, sizeof(record->name));
+        memcpy(record->uuid, vm->id, sizeof(record->uuid));
+        record->state = state_of(vm);
+        job->result.n_records++;
         return 0;
 }
 
-static int compare(const void *a, const void *b) {
-        const WorkerRecord *x = a, *y = b;
-        int r = strcasecmp(x->name, y->name);
+static int compare_records(const void *a, const void *b) {
+        const WorkerRecord *named = a, *y = b;
+        int r = strcasecmp(named->name, y->name);
 
         if (r == 0)
-                r = strcmp(x->name, y->name);
-        return r != 0 ? r : strcmp(x->uuid, y->uuid);
+                r = strcmp(named->name, y->name);
+        return r != 0 ? r : strcmp(named->uuid, y->uuid);
 }
 
-void engine_list(Engine *e, Job *j) {
+void engine_list(Engine *engine, Job *job) {
         uint32_t n = 0;
 
-        j->records = calloc(WORKER_DOMAINS_MAX, sizeof(*j->records));
-        if (!j->records) {
-                job_fail(j, "Out of memory");
+        job->records = calloc(WORKER_DOMAINS_MAX, sizeof(*job->records));
+        if (!job->records) {
+                job_fail(job, "Out of memory");
                 return;
         }
-        if (each_vm(e, j, NULL, take_record, NULL) < 0) {
-                j->result.n_records = 0;
+        if (each_vm(engine, job, NULL, take_record, NULL) < 0) {
+                job->result.n_records = 0;
                 return;
         }
-        qsort(j->records, j->result.n_records, sizeof(*j->records), compare);
-        for (uint32_t i = 0; i < j->result.n_records; i++)
-                if (n == 0 || strcmp(j->records[n - 1].uuid, j->records[i].uuid) != 0)
-                        j->records[n++] = j->records[i];
-        j->result.n_records = n;
-        j->result.result = WORKER_OK;
+        qsort(job->records, job->result.n_records, sizeof(*job->records), compare_records);
+        for (uint32_t i = 0; i < job->result.n_records; i++)
+                if (n == 0 || strcmp(job->records[n - 1].uuid, job->records[i].uuid) != 0)
+                        job->records[n++] = job->records[i];
+        job->result.n_records = n;
+        job->result.result = WORKER_OK;
         if (n == 0)
-                job_set_message(j, "The engine shows no machine. " PERMISSION_HINT);
+                job_set_message(job, "The engine shows no machine. " PERMISSION_HINT);
 }

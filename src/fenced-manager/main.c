@@ -6,65 +6,62 @@
 #include "serve.h"
 #include "settings.h"
 
-#include <stdio.h>
-#include <string.h>
-
 static void manager_close(void *state) {
-        Engine *e = state;
+        Engine *engine = state;
 
-        engine_log_out(e);
-        (void) http_free(e->http);
-        settings_done(&e->settings);
-        free(e);
+        engine_log_out(engine);
+        (void) http_free(engine->http);
+        settings_done(&engine->settings);
+        free(engine);
 }
 
 /* Succeeds even without valid settings; each job then fails with the configuration error. */
 static int manager_open(const char *credentials, void **ret) {
-        Engine *e = calloc(1, sizeof(*e));
-        int r = e ? settings_read(credentials, &e->settings, &e->conf_error) : -ENOMEM;
+        Engine *engine = calloc(1, sizeof(*engine));
+        int r = engine ? settings_read(credentials, &engine->settings, &engine->conf_error) : -ENOMEM;
 
         if (r >= 0)
-                r = http_new(e->settings.ca_file, &e->http);
+                r = http_new(engine->settings.ca_file, &engine->http);
         if (r < 0 && r != -EBADMSG) {
-                free(e);
+                free(engine);
                 return r;
         }
-        *ret = e;
+        *ret = engine;
         return 0;
 }
 
-static void (*const handlers[_WORKER_JOB_MAX])(Engine *e, Job *j) = {
+static void (*const handlers[_WORKER_JOB_MAX])(Engine *engine, Job *job) = {
         [WORKER_JOB_PING] = engine_ping,
         [WORKER_JOB_RESOLVE] = engine_resolve,
         [WORKER_JOB_ACT] = engine_act,
         [WORKER_JOB_LIST] = engine_list,
 };
 
-static void manager_run(void *state, Job *j) {
-        Engine *e = state;
-        const char *misspelt = settings_misspelt_group(&e->settings, j->request.request.group);
+static void manager_run(void *state, Job *job) {
+        Engine *engine = state;
+        const char *misspelt = settings_misspelt_group(&engine->settings, job->input.request.group);
 
-        if (!handlers[j->request.kind])
-                job_fail(j, "The oVirt backend cannot run jobs of type %u", j->request.kind);
-        else if (e->conf_error.path[0])
-                job_refuse(j, &e->conf_error);
-        else if (misspelt && (j->request.kind == WORKER_JOB_ACT || j->request.kind == WORKER_JOB_RESOLVE))
-                job_fail(j, "Group=%s in manager.conf names no group. Correct it to %s, or remove it",
-                        misspelt, j->request.request.group);
+        if (!handlers[job->input.kind])
+                job_fail(job, "The oVirt backend cannot run jobs of type %u", job->input.kind);
+        else if (engine->conf_error.path[0])
+                job_refuse(job, &engine->conf_error);
+        else if (misspelt && (job->input.kind == WORKER_JOB_ACT || job->input.kind == WORKER_JOB_RESOLVE))
+                job_fail(job, "Group=%s in manager.conf names no group. Correct it to %s, or remove it",
+                        misspelt, job->input.request.group);
         else {
-                e->login = settings_login(&e->settings, j->request.request.group);
-                handlers[j->request.kind](e, j);
+                engine->login = settings_login(&engine->settings, job->input.request.group);
+                handlers[job->input.kind](engine, job);
         }
 }
 
 static void manager_idle(void *state) {
-        Engine *e = state;
+        Engine *engine = state;
 
-        if (!e->conf_error.path[0])
-                engine_idle(e);
+        if (!engine->conf_error.path[0])
+                engine_idle(engine);
 }
 
-static const Backend backend_manager = {
+static const WorkerBackend backend_manager = {
         .name = "manager",
         .open = manager_open,
         .run = manager_run,

@@ -7,7 +7,6 @@
 #include <libxml/entities.h>
 #include <poll.h>
 #include <stdio.h>
-#include <string.h>
 
 #define PROOF "engine" /* it reports "down" */
 
@@ -32,25 +31,26 @@ typedef enum SubmitStatus {
 
 /* Submits an action. Without <async>false</async> the engine responds as soon as it has accepted the action, so the
  * response proves nothing; see change_power(). */
-static SubmitStatus submit(Engine *e, Job *j, const char *verb) {
-        const Requester *q = &j->request.request.requester;
-        xmlChar *who = xmlEncodeSpecialChars(NULL, (const xmlChar *) (q->name[0] ? q->name : q->source));
+static SubmitStatus submit_action(Engine *engine, Job *job, const char *verb) {
+        const Requester *requester = &job->input.request.requester;
+        xmlChar *who = xmlEncodeSpecialChars(
+                NULL, (const xmlChar *) (requester->name[0] ? requester->name : requester->source));
         char path[64], body[1024], why[REPLY_TEXT_SIZE];
         int r;
 
-        (void) snprintf(path, sizeof(path), "/vms/%s/%s", j->request.request.uuid, verb);
+        (void) snprintf(path, sizeof(path), "/vms/%s/%s", job->input.request.uuid, verb);
         /* Without <force>, the engine refuses to stop a VM during its backup. */
         (void) snprintf(body, sizeof(body), "<action>%s<reason>fence-virt, asked by %s</reason></action>",
                 strcmp(verb, "stop") == 0 ? "<force>true</force>" : "", who ? (const char *) who : "");
         xmlFree(who);
-        if (e->is_legacy) /* API 3 rejects unknown elements */
+        if (engine->is_legacy) /* API 3 rejects unknown elements */
                 (void) snprintf(body, sizeof(body), "<action/>");
-        r = engine_call(e, j, path, body);
+        r = engine_call(engine, job, path, body);
         if (r < 0)
                 return r == -EIO ? SUBMIT_UNKNOWN : r == -EACCES ? SUBMIT_REJECTED : SUBMIT_RETRY;
-        if (r < 300 && reply_is_accepted(e->response.body, e->response.size, why))
+        if (r < 300 && reply_is_accepted(engine->response.body, engine->response.size, why))
                 return SUBMIT_ACCEPTED;
-        (void) engine_fail_http(e, j);
+        (void) engine_fail_http(engine, job);
         if (r == 502 || r == 504) /* a proxy gave up waiting for the engine */
                 return SUBMIT_UNKNOWN;
         return r < 300 || r == 409 || r >= 500 ? SUBMIT_RETRY : SUBMIT_REJECTED;
@@ -58,37 +58,37 @@ static SubmitStatus submit(Engine *e, Job *j, const char *verb) {
 
 /* Submits the action until it is accepted or the deadline passes, and polls until the VM is in the wanted state. On
  * false the job's result is set. */
-static bool change_power(Engine *e, Job *j, const char *verb, VmState wanted, uint64_t deadline) {
+static bool change_power(Engine *engine, Job *job, const char *verb, VmState wanted, uint64_t deadline) {
         char why[WORKER_MESSAGE_SIZE] = "Timed out before the engine received the request";
         SubmitStatus submitted = SUBMIT_RETRY;
         Vm vm = {};
 
-        j->request.deadline_usec = deadline + FINISH_USEC;
+        job->input.deadline_usec = deadline + FINISH_USEC;
         for (;;) {
                 bool late = now_monotonic() >= deadline;
                 int r;
 
                 if (!late && submitted != SUBMIT_ACCEPTED) {
-                        SubmitStatus response = submit(e, j, verb);
+                        SubmitStatus response = submit_action(engine, job, verb);
 
                         if (response == SUBMIT_REJECTED || response > submitted)
                                 submitted = response;
-                        memcpy(why, j->result.message, sizeof(why));
+                        memcpy(why, job->result.message, sizeof(why));
                 }
-                r = engine_get_vm(e, j, j->request.request.uuid, &vm);
+                r = engine_get_vm(engine, job, job->input.request.uuid, &vm);
                 if (r > 0 && vm_state(&vm) == wanted)
                         return true;
                 if (r == 0)
-                        job_fail(j, "The engine no longer shows the VM; its state is unconfirmed");
+                        job_fail(job, "The engine no longer shows the VM; its state is unconfirmed");
                 if (r == 0 || submitted == SUBMIT_REJECTED)
                         return false;
                 if (now_monotonic() >= deadline + (submitted > SUBMIT_RETRY ? FINISH_USEC : 0)) {
                         if (r > 0 && vm_state(&vm) == VM_UNKNOWN)
-                                engine_describe(j, &vm);
+                                engine_describe(job, &vm);
                         else if (submitted != SUBMIT_ACCEPTED)
-                                job_fail(j, "%s", why);
+                                job_fail(job, "%s", why);
                         else if (r > 0)
-                                job_fail(j,
+                                job_fail(job,
                                         "The engine accepted the %s action, but the status is still \"%s\"",
                                         verb, vm.status);
                         return false;
@@ -98,111 +98,110 @@ static bool change_power(Engine *e, Job *j, const char *verb, VmState wanted, ui
 }
 
 /* A resumed operation may belong to another group than the job that found it. */
-static void select_login(Engine *e, const Job *j) {
-        e->login = settings_login(&e->settings, j->request.request.group);
+static void select_login(Engine *engine, const Job *job) {
+        engine->login = settings_login(&engine->settings, job->input.request.group);
 }
 
-static bool start_again(void *state, Job *j) {
-        Engine *e = state;
+static bool start_again(void *state, Job *job) {
+        Engine *engine = state;
 
-        select_login(e, j);
-        return change_power(e, j, "start", VM_RUNNING, now_monotonic() + START_USEC);
+        select_login(engine, job);
+        return change_power(engine, job, "start", VM_RUNNING, now_monotonic() + START_USEC);
 }
 
 /* On false the job's result is set. */
-static bool refresh_vm(Engine *e, Job *j, Vm *ret) {
-        int r = engine_get_vm(e, j, j->request.request.uuid, ret);
+static bool refresh_vm(Engine *engine, Job *job, Vm *ret) {
+        int r = engine_get_vm(engine, job, job->input.request.uuid, ret);
 
-        if (r == 0) {
-                job_set_result(j, WORKER_NOT_FOUND,
+        if (r == 0)
+                job_set_result(job, WORKER_NOT_FOUND,
                         "The engine shows no VM %s, which does not prove that it is off",
-                        j->request.request.uuid);
-        }
+                        job->input.request.uuid);
         if (r > 0)
-                engine_describe(j, ret);
+                engine_describe(job, ret);
         return r > 0;
 }
 
 /* True if the request applies to the VM's current instance. Otherwise sets the job's result. */
-static bool request_applies(const Engine *e, Job *j, const Vm *vm) {
+static bool request_applies(const Engine *engine, Job *job, const Vm *vm) {
         if (vm_state(vm) == VM_DOWN) {
-                job_succeed(j, WORKER_ALREADY_OFF, PROOF);
+                job_succeed(job, WORKER_ALREADY_OFF, PROOF);
                 return false;
         }
-        if (vm_power(vm) == POWER_OFF ||
-                !vm_started_after(vm, e->response.date, e->received_usec, j->request.request.received_usec))
+        if (vm_power(vm) == POWER_OFF || !vm_started_after(vm, engine->response.date, engine->received_usec,
+                                                 job->input.request.received_usec))
                 return true;
         /* Not "already fenced": it may have resumed from saved memory. */
         job_set_message(
-                j, "The VM was started after this request and was not stopped. Fence it again if needed");
-        j->result.result = WORKER_CANCELLED;
+                job, "The VM was started after this request and was not stopped. Fence it again if needed");
+        job->result.result = WORKER_CANCELLED;
         return false;
 }
 
-static void switch_off(Engine *e, Job *j, RemoteOperation *op, Vm *vm) {
-        uint64_t deadline = j->request.deadline_usec; /* remote_begin() changes it */
+static void switch_off(Engine *engine, Job *job, RemoteOperation *op, Vm *vm) {
+        uint64_t deadline = job->input.deadline_usec; /* remote_begin() changes it */
 
-        if (!request_applies(e, j, vm) || remote_begin(op, j, vm_power(vm) != POWER_OFF) < 0)
+        if (!request_applies(engine, job, vm) || remote_begin(op, job, vm_power(vm) != POWER_OFF) < 0)
                 return;
         /* Waiting for the grant may have made the status stale. */
-        if (now_boottime() > e->received_usec + STATUS_MAX_AGE_USEC &&
-                (!refresh_vm(e, j, vm) || !request_applies(e, j, vm)))
+        if (now_boottime() > engine->received_usec + STATUS_MAX_AGE_USEC &&
+                (!refresh_vm(engine, job, vm) || !request_applies(engine, job, vm)))
                 return;
         bool ran = vm_power(vm) != POWER_OFF;
-        if (change_power(e, j, "stop", VM_DOWN, deadline))
-                job_succeed(j, ran ? WORKER_OFF_PROVEN : WORKER_ALREADY_OFF, PROOF);
+        if (change_power(engine, job, "stop", VM_DOWN, deadline))
+                job_succeed(job, ran ? WORKER_OFF_PROVEN : WORKER_ALREADY_OFF, PROOF);
 }
 
-static void switch_on(Engine *e, Job *j, RemoteOperation *op, const Vm *vm) {
-        uint64_t deadline = j->request.deadline_usec; /* remote_begin() changes it */
+static void switch_on(Engine *engine, Job *job, RemoteOperation *op, const Vm *vm) {
+        uint64_t deadline = job->input.deadline_usec; /* remote_begin() changes it */
         VmState state = vm_state(vm);
 
         if (state == VM_UNKNOWN)
                 return; /* the message is set */
         if (state == VM_RUNNING) {
-                job_succeed(j, WORKER_ALREADY_ON, PROOF);
+                job_succeed(job, WORKER_ALREADY_ON, PROOF);
                 return;
         }
-        if (remote_begin(op, j, false) < 0)
+        if (remote_begin(op, job, false) < 0)
                 return;
         /* Discard the saved memory, or the VM would resume work that has failed over. */
         if ((state == VM_SUSPENDED || state == VM_SUSPENDING) &&
-                !change_power(e, j, "stop", VM_DOWN, deadline))
+                !change_power(engine, job, "stop", VM_DOWN, deadline))
                 return;
-        if (change_power(e, j, "start", VM_RUNNING, deadline))
-                job_succeed(j, WORKER_ON, PROOF);
+        if (change_power(engine, job, "start", VM_RUNNING, deadline))
+                job_succeed(job, WORKER_ON, PROOF);
 }
 
-static void act(void *state, Job *j, RemoteOperation *op) {
-        Engine *e = state;
+static void execute_request(void *state, Job *job, RemoteOperation *op) {
+        Engine *engine = state;
         Vm vm;
 
-        select_login(e, j);
-        if (!refresh_vm(e, j, &vm))
+        select_login(engine, job);
+        if (!refresh_vm(engine, job, &vm))
                 return;
-        if (j->request.request.action == ACTION_ON)
-                switch_on(e, j, op, &vm);
+        if (job->input.request.action == ACTION_ON)
+                switch_on(engine, job, op, &vm);
         else
-                switch_off(e, j, op, &vm);
+                switch_off(engine, job, op, &vm);
 }
 
-static RemoteBackend remote_backend(Engine *e) {
+static RemoteBackend remote_backend(Engine *engine) {
         return (RemoteBackend){ .directory = remote_directory(MANAGER_RUNTIME_DIR),
                 .proof = PROOF,
                 .resume_usec = REMOTE_RESUME_USEC,
-                .state = e,
-                .act = act,
+                .state = engine,
+                .act = execute_request,
                 .start = start_again };
 }
 
-void engine_act(Engine *e, Job *j) {
-        const RemoteBackend b = remote_backend(e);
+void engine_act(Engine *engine, Job *job) {
+        const RemoteBackend backend = remote_backend(engine);
 
-        remote_act(&b, j);
+        remote_act(&backend, job);
 }
 
-void engine_idle(Engine *e) {
-        const RemoteBackend b = remote_backend(e);
+void engine_idle(Engine *engine) {
+        const RemoteBackend backend = remote_backend(engine);
 
-        remote_idle(&b, &e->search_usec);
+        remote_idle(&backend, &engine->search_usec);
 }

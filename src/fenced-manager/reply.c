@@ -8,7 +8,6 @@
 #include <libxml/xmlreader.h>
 #include <limits.h>
 #include <stdio.h>
-#include <string.h>
 
 DEFINE_CLEANUP(json_object *, json_object_put)
 DEFINE_CLEANUP(json_tokener *, json_tokener_free)
@@ -110,7 +109,7 @@ static bool take_vm(const xmlNode *n, Vm *ret) {
 }
 
 /* Rejects a DOCTYPE: the engine never sends one, but a web server's error page does. */
-static xmlDoc *parse(const char *xml, size_t size) {
+static xmlDoc *parse_document(const char *xml, size_t size) {
         _cleanup_(xmlFreeDocp) xmlDoc *doc = xml_parse(xml, size);
 
         return doc && !doc->intSubset ? TAKE(doc, NULL) : NULL;
@@ -160,14 +159,14 @@ int reply_vms(const char *xml, size_t size, Vm **ret, size_t *ret_n) {
 }
 
 bool reply_is_api(const char *xml, size_t size) {
-        _cleanup_(xmlFreeDocp) xmlDoc *doc = parse(xml, size);
+        _cleanup_(xmlFreeDocp) xmlDoc *doc = parse_document(xml, size);
 
         return doc && xml_is_element(xmlDocGetRootElement(doc), "api");
 }
 
 /* API 4 has an element <major> instead of the attribute. */
 bool reply_is_legacy_api(const char *xml, size_t size) {
-        _cleanup_(xmlFreeDocp) xmlDoc *doc = parse(xml, size);
+        _cleanup_(xmlFreeDocp) xmlDoc *doc = parse_document(xml, size);
         const xmlNode *root = doc ? xmlDocGetRootElement(doc) : NULL;
         xmlNode *version = xml_child(xml_child(root, "product_info"), "version");
         _cleanup_(xmlFreep) xmlChar *major =
@@ -177,7 +176,7 @@ bool reply_is_legacy_api(const char *xml, size_t size) {
 }
 
 bool reply_is_accepted(const char *xml, size_t size, char ret[static REPLY_TEXT_SIZE]) {
-        _cleanup_(xmlFreeDocp) xmlDoc *doc = parse(xml, size);
+        _cleanup_(xmlFreeDocp) xmlDoc *doc = parse_document(xml, size);
         const xmlNode *root = doc ? xmlDocGetRootElement(doc) : NULL,
                       *fault = xml_is_element(root, "fault") ? root : xml_child(root, "fault");
         char status[32], text[4096];

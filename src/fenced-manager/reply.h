@@ -4,7 +4,6 @@
 /* Parses the responses of the engine's API, versions 3 and 4. No I/O. */
 
 #include "action.h"
-#include "base.h"
 #include "fence-request.h"
 
 enum { REPLY_TEXT_SIZE = 160 };

@@ -10,8 +10,6 @@
 
 #include <limits.h>
 #include <stdio.h>
-#include <string.h>
-#include <strings.h>
 
 static int add_name(const char *path, const char *name, void *userdata) {
         return conf_list_add(userdata, name);
@@ -33,7 +31,8 @@ int group_names_load(const SecretSource *source, ConfList *ret) {
         return r == -ENOMEM ? r : r >= 0;
 }
 
-bool group_name_is_near(const char *written, const char *group) {
+/* True if `written`, which is no group, may have been meant as this group. */
+static bool group_name_is_near(const char *written, const char *group) {
         return *group && (strcasestr(written, group) || strcasestr(group, written) ||
                                  suggestion_distance(written, group) <= 1 + (strlen(group) + 1) / 4);
 }
@@ -42,14 +41,14 @@ bool group_name_is_near(const char *written, const char *group) {
 
 enum { LOGINS_MAX = 1024 };
 
-typedef struct Reading {
-        Settings settings;
+typedef struct SettingsParser {
+        ManagerSettings settings;
         const SecretSource *source;
         ConfList groups;
         bool knows_groups;
         size_t n_logins;
         char reason[320];
-} Reading;
+} SettingsParser;
 
 /* Accepts URLs copied from a browser or from another client's configuration. */
 static int parse_url(const char *value, void *target, const char **reason) {
@@ -93,34 +92,34 @@ static const char *take_field(const char *s, char *ret) {
 }
 
 /* The name is shown only if it resembles a group: with the fields in another order, it would be the password. */
-static int check_group_exists(Reading *r, Login *l, const char **reason) {
+static int check_group_exists(SettingsParser *parser, Login *login, const char **reason) {
         const char *nearest = NULL;
 
-        for (size_t i = 0; i < r->groups.n; i++)
-                if (strcmp(r->groups.words[i], l->group) == 0)
+        for (size_t i = 0; i < parser->groups.n; i++)
+                if (strcmp(parser->groups.words[i], login->group) == 0)
                         return 0;
-        l->unmatched = true;
-        for (size_t i = 0; i < r->groups.n; i++)
-                if (group_name_is_near(l->group, r->groups.words[i]) &&
-                        (!nearest || suggestion_distance(l->group, r->groups.words[i]) <
-                                             suggestion_distance(l->group, nearest)))
-                        nearest = r->groups.words[i];
+        login->unmatched = true;
+        for (size_t i = 0; i < parser->groups.n; i++)
+                if (group_name_is_near(login->group, parser->groups.words[i]) &&
+                        (!nearest || suggestion_distance(login->group, parser->groups.words[i]) <
+                                             suggestion_distance(login->group, nearest)))
+                        nearest = parser->groups.words[i];
         *reason =
                 "the first word is not the name of a file in groups.d, without .conf; correct or remove the line";
         if (nearest) {
-                (void) snprintf(r->reason, sizeof(r->reason),
+                (void) snprintf(parser->reason, sizeof(parser->reason),
                         "there is no group %s; did you mean %.63s? Correct or remove the line Group=%s",
-                        l->group, nearest, l->group);
-                *reason = r->reason;
+                        login->group, nearest, login->group);
+                *reason = parser->reason;
         }
         /* The last valid copy may lack this line, and would then use the default login. */
-        return r->source->checking ? CONF_OBJECTION : CONF_WARNING;
+        return parser->source->checking ? CONF_OBJECTION : CONF_WARNING;
 }
 
 static int parse_group(const char *value, void *target, const char **reason) {
         _cleanup_free_ char *group = calloc(1, strlen(value) + 1), *user = calloc(1, strlen(value) + 1);
-        Reading *r = target;
-        Login *first = &r->settings.login;
+        SettingsParser *parser = target;
+        Login *first = &parser->settings.login;
 
         if (!group || !user)
                 return -ENOMEM;
@@ -131,18 +130,18 @@ static int parse_group(const char *value, void *target, const char **reason) {
                 strlen(password) >= sizeof(first->password.text))
                 return -EINVAL;
         *reason = "at most 1024 groups can have a login of their own";
-        if (r->n_logins++ == LOGINS_MAX)
+        if (parser->n_logins++ == LOGINS_MAX)
                 return -E2BIG;
-        bool again = settings_login(&r->settings, group) != first;
-        Login *l = calloc(1, sizeof(*l));
-        if (!l)
+        bool again = settings_login(&parser->settings, group) != first;
+        Login *login = calloc(1, sizeof(*login));
+        if (!login)
                 return -ENOMEM;
-        l->next = first->next;
-        first->next = l;
-        l->user = TAKE(user, NULL);
-        memcpy(l->group, group, strlen(group) + 1);
-        int k = secret_parse(password, &l->password, reason);
-        int missing = r->knows_groups ? check_group_exists(r, l, reason) : 0;
+        login->next = first->next;
+        first->next = login;
+        login->user = TAKE(user, NULL);
+        memcpy(login->group, group, strlen(group) + 1);
+        int k = secret_parse(password, &login->password, reason);
+        int missing = parser->knows_groups ? check_group_exists(parser, login, reason) : 0;
         if (!again)
                 return missing ? missing : k;
         *reason = "an earlier line names the same group; keep one of the two";
@@ -150,12 +149,13 @@ static int parse_group(const char *value, void *target, const char **reason) {
 }
 
 static const ConfItem items[] = {
-        { "Manager", "Url", parse_url, offsetof(Reading, settings.url), CONF_SCALAR | CONF_SECRET },
-        { "Manager", "User", secret_parse_text, offsetof(Reading, settings.login.user), CONF_SCALAR },
-        { "Manager", "Password", secret_parse, offsetof(Reading, settings.login.password), CONF_SECRET },
+        { "Manager", "Url", parse_url, offsetof(SettingsParser, settings.url), CONF_SCALAR | CONF_SECRET },
+        { "Manager", "User", secret_parse_text, offsetof(SettingsParser, settings.login.user), CONF_SCALAR },
+        { "Manager", "Password", secret_parse, offsetof(SettingsParser, settings.login.password),
+                CONF_SECRET },
         { "Manager", "Group", parse_group, 0, CONF_SECRET | CONF_REPEATABLE },
-        { "Manager", "CaFile", secret_parse_text, offsetof(Reading, settings.ca_file), CONF_SCALAR },
-        { "Manager", "Filter", conf_parse_bool, offsetof(Reading, settings.filter), CONF_SCALAR },
+        { "Manager", "CaFile", secret_parse_text, offsetof(SettingsParser, settings.ca_file), CONF_SCALAR },
+        { "Manager", "Filter", conf_parse_bool, offsetof(SettingsParser, settings.filter), CONF_SCALAR },
 };
 
 /* Extracts the first word of a value from one of oVirt's own files. Python's "None" counts as unset. */
@@ -206,92 +206,95 @@ static void find_url(const SecretSource *source, char **ret) {
         }
 }
 
-static int complete(const SecretSource *source, Settings *a, ConfError *ret_error) {
+static int complete_settings(const SecretSource *source, ManagerSettings *settings, ConfError *ret_error) {
         char credential[4096];
 
-        if (!a->url)
-                find_url(source, &a->url);
-        if (!a->url || !a->login.user || !a->login.password.text[0])
+        if (!settings->url)
+                find_url(source, &settings->url);
+        if (!settings->url || !settings->login.user || !settings->login.password.text[0])
                 return conf_refuse(ret_error, source->shown, 0,
                         "does not say how to reach the oVirt engine. Write: [Manager], Url=https://HOST, User=, "
                         "Password= (up to %zu bytes), each on a line; see fenced-manager(8)",
-                        sizeof(a->login.password.text) - 1);
-        if (a->ca_file || source->checking)
+                        sizeof(settings->login.password.text) - 1);
+        if (settings->ca_file || source->checking)
                 return 0;
         (void) snprintf(credential, sizeof(credential), "%s/manager-ca.pem", source->directory);
         const char *ca_path = access(credential, F_OK) < 0 ? HOST_CA_PATH : credential;
         if (access(ca_path, F_OK) < 0)
                 return 0;
-        a->ca_file = strdup(ca_path);
-        return a->ca_file ? 0 : -ENOMEM;
+        settings->ca_file = strdup(ca_path);
+        return settings->ca_file ? 0 : -ENOMEM;
 }
 
 static int read_source(const SecretSource *source, void *ret, ConfError *ret_error) {
-        Reading reading = { .settings.filter = true, .source = source };
-        Settings *a = &reading.settings;
+        SettingsParser reading = { .settings.filter = true, .source = source };
+        ManagerSettings *settings = &reading.settings;
 
         int r = group_names_load(source, &reading.groups);
         reading.knows_groups = r > 0;
         if (r >= 0)
                 r = secret_source_parse(source, items, ELEMENTSOF(items), &reading, ret_error);
         /* An objection names the line, and so is the better message. */
-        int k = r < 0 ? r : complete(source, a, r == CONF_OBJECTION ? &(ConfError){} : ret_error);
+        int k = r < 0 ? r
+                      : complete_settings(
+                                source, settings, r == CONF_OBJECTION ? &(ConfError){} : ret_error);
         if (k < 0)
-                settings_done(a);
+                settings_done(settings);
         else
-                *(Settings *) ret = *a;
-        secret_cleanse(&a->login.password);
+                *(ManagerSettings *) ret = *settings;
+        secret_cleanse(&settings->login.password);
         conf_list_done(&reading.groups);
         return k < 0 ? k : r;
 }
 
-static int verify(const void *settings, ConfError *ret_error) {
-        const Settings *a = settings;
+static int verify_settings(const void *settings, ConfError *ret_error) {
+        const ManagerSettings *a = settings;
 
         return a->ca_file ? secret_verify_ca_file(a->ca_file, ret_error) : 0;
 }
 
-static void done(void *settings) {
+static void release_settings(void *settings) {
         settings_done(settings);
 }
 
-static const SecretFile file = { "manager.conf", MANAGER_USER, read_source, verify, done };
+static const SecretFile file = { "manager.conf", MANAGER_USER, read_source, verify_settings,
+        release_settings };
 
-int settings_read(const char *directory, Settings *ret, ConfError *ret_error) {
+int settings_read(const char *directory, ManagerSettings *ret, ConfError *ret_error) {
         return secret_file_load(&file, directory, ret, ret_error);
 }
 
 int settings_check(const char *directory) {
-        return secret_file_check(&file, directory, &(Settings){});
+        return secret_file_check(&file, directory, &(ManagerSettings){});
 }
 
-const char *settings_misspelt_group(Settings *a, const char *group) {
-        if (settings_login(a, group) != &a->login)
+const char *settings_misspelt_group(ManagerSettings *settings, const char *group) {
+        if (settings_login(settings, group) != &settings->login)
                 return NULL;
-        for (const Login *l = a->login.next; l; l = l->next)
-                if (l->unmatched && group_name_is_near(l->group, group))
-                        return l->group;
+        for (const Login *login = settings->login.next; login; login = login->next)
+                if (login->unmatched && group_name_is_near(login->group, group))
+                        return login->group;
         return NULL;
 }
 
-Login *settings_login(Settings *a, const char *group) {
-        for (Login *l = a->login.next; l; l = l->next)
-                if (strcmp(l->group, group) == 0)
-                        return l;
-        return &a->login;
+Login *settings_login(ManagerSettings *settings, const char *group) {
+        for (Login *login = settings->login.next; login; login = login->next)
+                if (strcmp(login->group, group) == 0)
+                        return login;
+        return &settings->login;
 }
 
-void settings_done(Settings *a) {
+void settings_done(ManagerSettings *settings) {
         Login *next;
 
-        for (Login *l = a->login.next; l; l = next) {
-                next = l->next;
-                free(l->user);
-                explicit_bzero(l, sizeof(*l));
-                free(l);
+        for (Login *login = settings->login.next; login; login = next) {
+                next = login->next;
+                free(login->user);
+                explicit_bzero(login, sizeof(*login));
+                free(login);
         }
-        free(a->url);
-        free(a->login.user);
-        free(a->ca_file);
-        explicit_bzero(a, sizeof(*a));
+        free(settings->url);
+        free(settings->login.user);
+        free(settings->ca_file);
+        explicit_bzero(settings, sizeof(*settings));
 }

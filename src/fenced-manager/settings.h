@@ -17,32 +17,29 @@ typedef struct Login {
         Secret token; /* "": not logged in */
 } Login;
 
-typedef struct Settings {
+typedef struct ManagerSettings {
         char *url; /* "https://HOST" or "https://HOST:PORT" */
         char *ca_file; /* NULL: the system's trust store */
         bool filter; /* the engine shows only what the user was given a role for */
         Login login; /* the default login, and head of the list */
-} Settings;
+} ManagerSettings;
 
 /* Returns the group's login, or the default one. */
-Login *settings_login(Settings *a, const char *group);
+Login *settings_login(ManagerSettings *settings, const char *group);
 
 /* If the group has no login, but a Group= that names no group may have been meant for it, returns that name. Its
  * requests must then fail: the default login may have more rights. Otherwise NULL. */
-const char *settings_misspelt_group(Settings *a, const char *group);
+const char *settings_misspelt_group(ManagerSettings *settings, const char *group);
 
 /* Reads the credentials manager.conf and, if present, manager-ca.pem and groups. Returns like secret_file_load(). */
-int settings_read(const char *directory, Settings *ret, ConfError *ret_error);
+int settings_read(const char *directory, ManagerSettings *ret, ConfError *ret_error);
 
 /* See secret_file_check(). */
 int settings_check(const char *directory);
 
-void settings_done(Settings *a);
+void settings_done(ManagerSettings *settings);
 
 /* The names of the executor's groups, against which Group= in manager.conf is checked. */
 
 /* Reads groups.d for a check, and otherwise the credential "groups". Returns 1, -ENOMEM, or 0 if the names are unknown. */
 int group_names_load(const SecretSource *source, ConfList *ret);
-
-/* True if `written`, which is no group, may have been meant as this group. */
-bool group_name_is_near(const char *written, const char *group);

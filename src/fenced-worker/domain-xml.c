@@ -3,8 +3,6 @@
 #include "domain-xml.h"
 #include "xml.h"
 
-#include <string.h>
-
 /* Calls `each` with the value of every matching node, until it returns true. */
 static bool any_value(const char *xml, const char *xpath, bool (*each)(const char *value, void *userdata),
         void *userdata) {

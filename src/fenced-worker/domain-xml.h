@@ -3,7 +3,6 @@
 
 /* Extracts values from libvirt's XML for a running domain. Performs no I/O. */
 
-#include "base.h"
 #include "names.h"
 #include "worker-protocol.h"
 

@@ -8,18 +8,18 @@
 
 #define RESTART_USEC USEC_PER_SEC
 
-typedef struct Wait {
+typedef struct LoopWait {
         int readable; /* or negative errno */
         bool timed_out;
-} Wait;
+} LoopWait;
 
 /* An error event alone must not be taken for a process exit. */
 static void on_event(int watch, int fd, int events, void *userdata) {
-        ((Wait *) userdata)->readable = events & ~VIR_EVENT_HANDLE_ERROR ? 1 : -EIO;
+        ((LoopWait *) userdata)->readable = events & ~VIR_EVENT_HANDLE_ERROR ? 1 : -EIO;
 }
 
 static void on_timeout(int timer, void *userdata) {
-        ((Wait *) userdata)->timed_out = true;
+        ((LoopWait *) userdata)->timed_out = true;
 }
 
 int loop_init(void) {
@@ -36,7 +36,7 @@ static int to_msec(uint64_t deadline_usec) {
 }
 
 int loop_wait(int fd, const bool *stop, uint64_t deadline_usec) {
-        Wait wait = {};
+        LoopWait wait = {};
         int timer = virEventAddTimeout(to_msec(deadline_usec), on_timeout, &wait, NULL), r = 0;
         int watch = fd >= 0 ? virEventAddHandle(fd, VIR_EVENT_HANDLE_READABLE | VIR_EVENT_HANDLE_HANGUP,
                                       on_event, &wait, NULL)

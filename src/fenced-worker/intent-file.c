@@ -10,8 +10,6 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <stdio.h>
-#include <string.h>
-#include <strings.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 
@@ -42,24 +40,25 @@ static void read_content(int dir, const char *uuid, int fd, IntentRecord *ret) {
 /* Removes the files of domains that were terminated long ago, except those locked by another worker. */
 static void remove_expired_files(const char *directory) {
         _cleanup_(closedirp) DIR *dir = opendir(directory);
-        const struct dirent *e;
+        const struct dirent *entry;
 
-        while (dir && (e = readdir(dir))) {
-                _cleanup_close_ int fd =
-                        wire_is_uuid(e->d_name) ? openat(dirfd(dir), e->d_name, O_RDWR | O_CLOEXEC) : -1;
-                IntentRecord b;
+        while (dir && (entry = readdir(dir))) {
+                _cleanup_close_ int fd = wire_is_uuid(entry->d_name)
+                                                 ? openat(dirfd(dir), entry->d_name, O_RDWR | O_CLOEXEC)
+                                                 : -1;
+                IntentRecord record;
 
                 if (fd < 0 || flock(fd, LOCK_EX | LOCK_NB) < 0)
                         continue;
-                read_content(dirfd(dir), e->d_name, fd, &b);
-                bool is_idle = b.phase == INTENT_COMPLETED || b.phase == INTENT_NONE;
+                read_content(dirfd(dir), entry->d_name, fd, &record);
+                bool is_idle = record.phase == INTENT_COMPLETED || record.phase == INTENT_NONE;
 
-                if (is_idle && !start_lock_is_held(dirfd(dir), e->d_name) &&
-                        b.dead_usec + REPEAT_USEC < now_boottime()) {
-                        remove_marker(dirfd(dir), e->d_name, UNDELIVERED_SUFFIX);
-                        remove_marker(dirfd(dir), e->d_name, START_LOCK_SUFFIX);
-                        remove_marker(dirfd(dir), e->d_name, CANCELLED_SUFFIX);
-                        (void) unlinkat(dirfd(dir), e->d_name, 0);
+                if (is_idle && !start_lock_is_held(dirfd(dir), entry->d_name) &&
+                        record.dead_usec + REPEAT_USEC < now_boottime()) {
+                        remove_marker(dirfd(dir), entry->d_name, UNDELIVERED_SUFFIX);
+                        remove_marker(dirfd(dir), entry->d_name, START_LOCK_SUFFIX);
+                        remove_marker(dirfd(dir), entry->d_name, CANCELLED_SUFFIX);
+                        (void) unlinkat(dirfd(dir), entry->d_name, 0);
                 }
         }
 }
@@ -119,12 +118,12 @@ int intent_open(const char *directory, const char *uuid, bool wait, IntentFile *
 
 bool intent_each(const char *directory, bool (*each)(const char *uuid, void *userdata), void *userdata) {
         _cleanup_(closedirp) DIR *dir = opendir(directory);
-        const struct dirent *e;
+        const struct dirent *entry;
         bool all = true;
 
-        while (dir && (e = readdir(dir)))
-                if (wire_is_uuid(e->d_name))
-                        all = each(e->d_name, userdata) && all;
+        while (dir && (entry = readdir(dir)))
+                if (wire_is_uuid(entry->d_name))
+                        all = each(entry->d_name, userdata) && all;
         return all;
 }
 
@@ -137,12 +136,12 @@ static int write_marker(int dir, const char *uuid, const char *suffix) {
         return fd < 0 ? -errno : 0;
 }
 
-int intent_take_start_lock(const IntentFile *f) {
-        return write_marker(f->dir, f->uuid, START_LOCK_SUFFIX);
+int intent_take_start_lock(const IntentFile *intent) {
+        return write_marker(intent->dir, intent->uuid, START_LOCK_SUFFIX);
 }
 
-void intent_drop_start_lock(const IntentFile *f) {
-        remove_marker(f->dir, f->uuid, START_LOCK_SUFFIX);
+void intent_drop_start_lock(const IntentFile *intent) {
+        remove_marker(intent->dir, intent->uuid, START_LOCK_SUFFIX);
 }
 
 int intent_cancel_start(const char *directory, const char *uuid) {
@@ -151,113 +150,118 @@ int intent_cancel_start(const char *directory, const char *uuid) {
         return write_marker(dir, uuid, CANCELLED_SUFFIX);
 }
 
-bool intent_take_start_cancellation(const IntentFile *f) {
+bool intent_take_start_cancellation(const IntentFile *intent) {
         char name[MARKER_NAME_SIZE];
 
-        marker_name(f->uuid, CANCELLED_SUFFIX, name);
-        return unlinkat(f->dir, name, 0) >= 0;
+        marker_name(intent->uuid, CANCELLED_SUFFIX, name);
+        return unlinkat(intent->dir, name, 0) >= 0;
 }
 
-void intent_save(IntentFile *f) {
-        IntentRecord b = f->content;
+void intent_save(IntentFile *intent) {
+        IntentRecord record = intent->content;
 
-        memcpy(b.version, INTENT_LOG_VERSION, sizeof(INTENT_LOG_VERSION));
-        if (f->fd >= 0 && pwrite(f->fd, &b, sizeof(b), 0) != (ssize_t) sizeof(b))
+        memcpy(record.version, INTENT_LOG_VERSION, sizeof(INTENT_LOG_VERSION));
+        if (intent->fd >= 0 && pwrite(intent->fd, &record, sizeof(record), 0) != (ssize_t) sizeof(record))
                 log_warning(
                         "Cannot write the intent file of %s: if this worker dies, the operation will not be resumed.",
-                        f->uuid);
+                        intent->uuid);
 }
 
-static void drop_xml(IntentFile *f) {
-        if (f->xml)
-                explicit_bzero(f->xml, strlen(f->xml));
-        free(TAKE(f->xml, NULL));
+static void drop_xml(IntentFile *intent) {
+        if (intent->xml)
+                explicit_bzero(intent->xml, strlen(intent->xml));
+        free(TAKE(intent->xml, NULL));
 }
 
 /* The definition is stored after the record in the same file. */
-void intent_keep_xml(IntentFile *f, char *xml) {
+void intent_keep_xml(IntentFile *intent, char *xml) {
         size_t size = strlen(xml);
 
-        drop_xml(f);
-        f->xml = xml;
-        if (f->fd >= 0 && (size > XML_MAX || pwrite(f->fd, xml, size, sizeof(f->content)) != (ssize_t) size))
+        drop_xml(intent);
+        intent->xml = xml;
+        if (intent->fd >= 0 &&
+                (size > XML_MAX || pwrite(intent->fd, xml, size, sizeof(intent->content)) != (ssize_t) size))
                 log_warning(
                         "Cannot save the definition of %s: if this worker dies, the domain will not be restarted.",
-                        f->uuid);
+                        intent->uuid);
 }
 
-void intent_remove_xml(IntentFile *f) {
-        drop_xml(f);
-        if (f->fd >= 0 && ftruncate(f->fd, sizeof(f->content)) < 0)
-                log_warning_errno(errno, "Cannot remove the saved definition of %s: %m", f->uuid);
+void intent_remove_xml(IntentFile *intent) {
+        drop_xml(intent);
+        if (intent->fd >= 0 && ftruncate(intent->fd, sizeof(intent->content)) < 0)
+                log_warning_errno(errno, "Cannot remove the saved definition of %s: %m", intent->uuid);
 }
 
-void intent_close(IntentFile *f) {
-        drop_xml(f);
-        f->dir = safe_close(f->dir);
-        f->fd = safe_close(f->fd);
+void intent_close(IntentFile *intent) {
+        drop_xml(intent);
+        intent->dir = safe_close(intent->dir);
+        intent->fd = safe_close(intent->fd);
 }
 
-void intent_record_termination(
-        IntentFile *f, const char *uri, const FenceRequest *request, const char *proof, IntentPhase next) {
-        IntentRecord *b = &f->content;
+void intent_record_termination(IntentFile *intent, const char *uri, const FenceRequest *request,
+        const char *proof, IntentPhase next) {
+        IntentRecord *record = &intent->content;
 
-        b->phase = next;
-        b->dead_usec = now_boottime();
-        b->request = *request;
-        b->started = false;
+        record->phase = next;
+        record->dead_usec = now_boottime();
+        record->request = *request;
+        record->started = false;
         if (next == INTENT_START)
-                b->run = (DomainInstance){};
-        memcpy(b->dead_request_id, request->id, sizeof(b->dead_request_id));
-        memcpy(b->dead_idempotency_key, request->idempotency_key, sizeof(b->dead_idempotency_key));
-        (void) snprintf(b->uri, sizeof(b->uri), "%s", uri);
-        (void) snprintf(b->proof, sizeof(b->proof), "%s", proof);
+                record->run = (DomainInstance){};
+        memcpy(record->dead_request_id, request->id, sizeof(record->dead_request_id));
+        memcpy(record->dead_idempotency_key, request->idempotency_key, sizeof(record->dead_idempotency_key));
+        (void) snprintf(record->uri, sizeof(record->uri), "%s", uri);
+        (void) snprintf(record->proof, sizeof(record->proof), "%s", proof);
         /* Before the termination is saved, or an undelivered reply could pass for a delivered one. */
-        b->undelivered = write_marker(f->dir, f->uuid, UNDELIVERED_SUFFIX) >= 0;
-        intent_save(f);
+        record->undelivered = write_marker(intent->dir, intent->uuid, UNDELIVERED_SUFFIX) >= 0;
+        intent_save(intent);
 }
 
-static bool terminated_within(const IntentRecord *b, const char *uri, uint64_t usec) {
-        return b->dead_usec > 0 && b->dead_usec + usec >= now_boottime() && strcmp(b->uri, uri) == 0;
+static bool terminated_within(const IntentRecord *record, const char *uri, uint64_t usec) {
+        return record->dead_usec > 0 && record->dead_usec + usec >= now_boottime() &&
+               strcmp(record->uri, uri) == 0;
 }
 
-bool intent_is_repeated(const IntentRecord *b, const char *uri, const FenceRequest *request) {
-        return strcmp(b->uri, uri) == 0 &&
-               fence_request_repeats(request, b->dead_idempotency_key, b->dead_usec);
+bool intent_is_repeated(const IntentRecord *record, const char *uri, const FenceRequest *request) {
+        return strcmp(record->uri, uri) == 0 &&
+               fence_request_repeats(request, record->dead_idempotency_key, record->dead_usec);
 }
 
-bool intent_was_killed(const IntentRecord *b, const char *uri) {
-        return !b->started &&
-               ((b->only_here && terminated_within(b, uri, REPEAT_USEC)) ||
-                       (b->undelivered && terminated_within(b, uri, INTENT_UNDELIVERED_USEC)));
+bool intent_was_killed(const IntentRecord *record, const char *uri) {
+        return !record->started &&
+               ((record->only_here && terminated_within(record, uri, REPEAT_USEC)) ||
+                       (record->undelivered && terminated_within(record, uri, INTENT_UNDELIVERED_USEC)));
 }
 
-bool intent_is_unfinished(const IntentRecord *b, const char *uri) {
-        return (b->phase == INTENT_KILL || b->phase == INTENT_START) && strcmp(b->uri, uri) == 0;
+bool intent_is_unfinished(const IntentRecord *record, const char *uri) {
+        return (record->phase == INTENT_KILL || record->phase == INTENT_START) &&
+               strcmp(record->uri, uri) == 0;
 }
 
 bool intent_find_killed(const char *directory, const char *uri, const char *target, IntentRecord *ret) {
         _cleanup_(closedirp) DIR *dir = opendir(directory);
-        const struct dirent *e;
+        const struct dirent *entry;
         bool found = false;
 
-        while (dir && (e = readdir(dir))) {
-                IntentRecord b;
+        while (dir && (entry = readdir(dir))) {
+                IntentRecord record;
 
-                if (!wire_is_uuid(e->d_name) || (wire_is_uuid(target) && strcasecmp(e->d_name, target) != 0))
+                if (!wire_is_uuid(entry->d_name) ||
+                        (wire_is_uuid(target) && strcasecmp(entry->d_name, target) != 0))
                         continue;
-                _cleanup_close_ int fd = openat(dirfd(dir), e->d_name, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
+                _cleanup_close_ int fd =
+                        openat(dirfd(dir), entry->d_name, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
                 if (fd < 0)
                         continue;
-                read_content(dirfd(dir), e->d_name, fd, &b);
-                bool is_relevant = intent_was_killed(&b, uri) || intent_is_unfinished(&b, uri);
-                bool is_target = wire_is_uuid(target) || streq(b.request.name, target);
-                bool is_newest = !found || b.request.received_usec > ret->request.received_usec;
+                read_content(dirfd(dir), entry->d_name, fd, &record);
+                bool is_relevant = intent_was_killed(&record, uri) || intent_is_unfinished(&record, uri);
+                bool is_target = wire_is_uuid(target) || streq(record.request.name, target);
+                bool is_newest = !found || record.request.received_usec > ret->request.received_usec;
 
                 if (!is_relevant || !is_target || !is_newest)
                         continue;
                 found = true;
-                *ret = b;
+                *ret = record;
         }
         return found;
 }

@@ -6,7 +6,6 @@
  * keeps two workers from changing the same domain, and lets a requester that missed the reply get it again. Without the
  * directory, requests are still executed, but without these guarantees. */
 
-#include "base.h"
 #include "qemu-process.h"
 #include "worker-protocol.h"
 
@@ -27,41 +26,41 @@ typedef struct IntentFile {
 /* Opens and locks a domain's file. If another worker holds the lock, blocks, or returns -EAGAIN without `wait`. A
  * missing directory is not an error. */
 int intent_open(const char *directory, const char *uuid, bool wait, IntentFile *ret);
-void intent_close(IntentFile *f);
+void intent_close(IntentFile *intent);
 
 /* Calls `each` with every UUID that has a file. True when all calls returned true. */
 bool intent_each(const char *directory, bool (*each)(const char *uuid, void *userdata), void *userdata);
 
 /* See start-lock.h. Returns a negative errno if the lock was not taken. */
-int intent_take_start_lock(const IntentFile *f);
-void intent_drop_start_lock(const IntentFile *f);
+int intent_take_start_lock(const IntentFile *intent);
+void intent_drop_start_lock(const IntentFile *intent);
 
 /* For a worker that waits for the lock: the holder must not try to start the domain again. */
 int intent_cancel_start(const char *directory, const char *uuid);
 /* For the holder: returns and clears that request. */
-bool intent_take_start_cancellation(const IntentFile *f);
+bool intent_take_start_cancellation(const IntentFile *intent);
 
 /* Writes the content. Logs a warning if that fails. */
-void intent_save(IntentFile *f);
+void intent_save(IntentFile *intent);
 
 /* Takes ownership of `xml` and stores it until intent_remove_xml(). It is wiped, as it contains display passwords. */
-void intent_keep_xml(IntentFile *f, char *xml);
-void intent_remove_xml(IntentFile *f);
+void intent_keep_xml(IntentFile *intent, char *xml);
+void intent_remove_xml(IntentFile *intent);
 
 /* Records that this request terminated an instance of the domain. `next` is the phase that remains to be done. */
-void intent_record_termination(
-        IntentFile *f, const char *uri, const FenceRequest *request, const char *proof, IntentPhase next);
+void intent_record_termination(IntentFile *intent, const char *uri, const FenceRequest *request,
+        const char *proof, IntentPhase next);
 
 /* True if an operation on a domain of this connection is in progress. Its worker is still busy or has died. */
-bool intent_is_unfinished(const IntentRecord *b, const char *uri);
+bool intent_is_unfinished(const IntentRecord *record, const char *uri);
 
 /* True if the domain was killed for a request with the same idempotency key. The agent retries when it misses the
  * reply, for example because the executor was restarted. */
-bool intent_is_repeated(const IntentRecord *b, const char *uri, const FenceRequest *request);
+bool intent_is_repeated(const IntentRecord *record, const char *uri, const FenceRequest *request);
 
 /* True if the reply to the last kill can be repeated: the kill is recent, we have not started the domain since, and it
  * cannot have been started elsewhere. That would require both shared storage and a delivered reply. */
-bool intent_was_killed(const IntentRecord *b, const char *uri);
+bool intent_was_killed(const IntentRecord *record, const char *uri);
 
 /* Finds such a kill by name or UUID, and also a domain that is being killed or started now. */
 bool intent_find_killed(const char *directory, const char *uri, const char *target, IntentRecord *ret);

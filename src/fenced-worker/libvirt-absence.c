@@ -11,7 +11,6 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/inotify.h>
 
 /* No domain can migrate in and out again within this time. */
@@ -60,95 +59,95 @@ static bool may_have_started(int watch, const char *uuid) {
 }
 
 /* libvirt's view. Returns 1 if the domain is off, 0 with the result set if it may be running, or a negative errno. */
-static int is_off(Libvirt *l, Job *j, virDomainPtr d) {
-        int r = virDomainIsActive(d);
+static int is_off(Libvirt *libvirt, Job *job, virDomainPtr domain) {
+        int r = virDomainIsActive(domain);
 
         if (r < 0)
-                return libvirt_fail(l, j, "Cannot check whether the domain is active");
+                return libvirt_fail(libvirt, job, "Cannot check whether the domain is active");
         if (r > 0)
-                return job_fail(j, "The domain is running");
-        r = virDomainHasManagedSaveImage(d, 0);
+                return job_fail(job, "The domain is running");
+        r = virDomainHasManagedSaveImage(domain, 0);
         if (r < 0 && libvirt_error_code() != VIR_ERR_NO_SUPPORT)
-                return libvirt_fail(l, j, "Cannot query managed save");
+                return libvirt_fail(libvirt, job, "Cannot query managed save");
         if (r > 0)
-                return job_fail(j,
+                return job_fail(job,
                         "Would resume from its managed save image. Try virsh managedsave-remove, and restart libvirtd if that finds no file");
         return 1;
 }
 
 /* Like is_off(), but also checks the process table. libvirt removes the PID file before it drops a domain, so the name
  * of a domain unknown to libvirt is not needed. */
-static int is_absent(Libvirt *l, Job *j) {
-        QemuDomain p = qemu_domain("", j->request.target);
-        _cleanup_domain_ virDomainPtr d = NULL;
+static int is_absent(Libvirt *libvirt, Job *job) {
+        QemuDomain qemu = qemu_domain("", job->input.target);
+        _cleanup_domain_ virDomainPtr domain = NULL;
         pid_t pid = 0;
 
-        int r = libvirt_lookup(l, j, virDomainLookupByUUIDString, j->request.target, &d);
+        int r = libvirt_lookup(libvirt, job, virDomainLookupByUUIDString, job->input.target, &domain);
         if (r < 0)
                 return r;
-        r = d ? is_off(l, j, d) : 1;
+        r = domain ? is_off(libvirt, job, domain) : 1;
         if (r <= 0)
                 return r;
-        if (l->proof_method != PROOF_BY_PIDFD)
+        if (libvirt->proof_method != PROOF_BY_PIDFD)
                 return 1;
-        if (d)
-                p.name = virDomainGetName(d);
-        QemuFound found = qemu_find(&p, &pid);
-        return found == QEMU_NONE ? 1 : libvirt_fail_found(j, found, pid);
+        if (domain)
+                qemu.name = virDomainGetName(domain);
+        QemuFound found = qemu_find(&qemu, &pid);
+        return found == QEMU_NONE ? 1 : libvirt_fail_found(job, found, pid);
 }
 
 /* Like is_absent(), but checks both before and after the other hosts have done their first check. */
-static int check_twice(Libvirt *l, Job *j) {
-        int r = is_absent(l, j);
+static int check_twice(Libvirt *libvirt, Job *job) {
+        int r = is_absent(libvirt, job);
 
         if (r <= 0)
                 return r;
-        if (!job_wait_for_peers(j))
+        if (!job_wait_for_peers(job))
                 return 0;
-        r = is_absent(l, j);
+        r = is_absent(libvirt, job);
         /* a retry would not cover the same interval */
-        return r < 0 ? job_fail(j, "Lost the connection to libvirt during the check") : r;
+        return r < 0 ? job_fail(job, "Lost the connection to libvirt during the check") : r;
 }
 
 /* While we hold the intent file's lock, none of our operations can start the domain. */
-static int check_by_process(Libvirt *l, Job *j) {
-        bool lock_start = j->request.flags & WORKER_JOB_LOCK_START;
+static int check_by_process(Libvirt *libvirt, Job *job) {
+        bool lock_start = job->input.flags & WORKER_JOB_LOCK_START;
         _cleanup_close_ int watch = watch_pid_files();
-        _cleanup_(intent_close) IntentFile f = INTENT_FILE_CLOSED;
+        _cleanup_(intent_close) IntentFile intent = INTENT_FILE_CLOSED;
 
         if (watch < 0)
-                return job_fail(j, "Cannot watch " QEMU_PIDS_DIR ": %s", strerror(-watch));
-        int r = intent_open(INTENT_LOG_DIR, j->request.target, false, &f);
-        if (r < 0 || intent_is_unfinished(&f.content, l->uri))
-                r = job_fail(j, "The domain is being destroyed or restarted");
-        else if (lock_start && (r = intent_take_start_lock(&f)) < 0)
-                r = job_fail(j, "Cannot take the start lock: %s", strerror(-r));
+                return job_fail(job, "Cannot watch " QEMU_PIDS_DIR ": %s", strerror(-watch));
+        int r = intent_open(INTENT_LOG_DIR, job->input.target, false, &intent);
+        if (r < 0 || intent_is_unfinished(&intent.content, libvirt->uri))
+                r = job_fail(job, "The domain is being destroyed or restarted");
+        else if (lock_start && (r = intent_take_start_lock(&intent)) < 0)
+                r = job_fail(job, "Cannot take the start lock: %s", strerror(-r));
         else
-                r = check_twice(l, j);
-        if (r > 0 && may_have_started(watch, j->request.target))
-                r = job_fail(j, "The domain may have been started during the check");
+                r = check_twice(libvirt, job);
+        if (r > 0 && may_have_started(watch, job->input.target))
+                r = job_fail(job, "The domain may have been started during the check");
         if (r <= 0 && lock_start)
-                intent_drop_start_lock(&f);
-
+                intent_drop_start_lock(&intent);
         return r;
 }
 
 /* Without processes to watch, both checks must be too close together for the domain to have run in between. */
-static int check_by_state(Libvirt *l, Job *j) {
+static int check_by_state(Libvirt *libvirt, Job *job) {
         uint64_t began_usec = now_monotonic();
 
-        if (l->proof_method == PROOF_UNAVAILABLE)
-                return job_fail(j, "Cannot prove that a domain of %s is not running", l->uri);
-        int r = check_twice(l, j);
+        if (libvirt->proof_method == PROOF_UNAVAILABLE)
+                return job_fail(job, "Cannot prove that a domain of %s is not running", libvirt->uri);
+        int r = check_twice(libvirt, job);
         if (r > 0 && now_monotonic() > began_usec + CHECK_MAX_USEC)
-                return job_fail(j, "Checking that the domain is not running took too long");
+                return job_fail(job, "Checking that the domain is not running took too long");
         return r;
 }
 
-int libvirt_absence(Libvirt *l, Job *j) {
-        int r = l->proof_method == PROOF_BY_PIDFD ? check_by_process(l, j) : check_by_state(l, j);
+int libvirt_absence(Libvirt *libvirt, Job *job) {
+        int r = libvirt->proof_method == PROOF_BY_PIDFD ? check_by_process(libvirt, job)
+                                                        : check_by_state(libvirt, job);
 
         if (r > 0)
-                j->result.result = WORKER_NOT_FOUND;
+                job->result.result = WORKER_NOT_FOUND;
         return r < 0 ? r : 0;
 }

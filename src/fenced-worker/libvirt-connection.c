@@ -11,108 +11,108 @@
 
 #include <poll.h>
 #include <stdio.h>
-#include <string.h>
-#include <strings.h>
 #include <sys/socket.h>
 
 /* Client of fenced-change. Workers have read-only access to the local libvirt, like any user, so fenced-change makes
  * their changes. On a remote connection, a worker has the identity given in the URI and makes changes itself. */
 
 /* Blocks until the change is done, usually 0.2 s for a kill. Events are dispatched in the meantime. */
-static ChangeReply change_call(Libvirt *l, const ChangeRequest *q) {
-        ChangeReply a;
+static ChangeReply change_call(Libvirt *libvirt, const ChangeRequest *request) {
+        ChangeReply reply;
 
-        if (ipc_send(l->change_fd, IPC_FRAMED, IPC_CHANGE_REQUEST, q, sizeof(*q), 0) >= 0 &&
-                loop_wait(l->change_fd, NULL, UINT64_MAX) > 0 &&
-                ipc_recv(l->change_fd, IPC_CHANGE_REPLY, &a, sizeof(a), 0, NULL) >= 0) {
-                a.message[sizeof(a.message) - 1] = '\0';
-                return a;
+        if (ipc_send(libvirt->change_fd, IPC_FRAMED, IPC_CHANGE_REQUEST, request, sizeof(*request), 0) >=
+                        0 &&
+                loop_wait(libvirt->change_fd, NULL, UINT64_MAX) > 0 &&
+                ipc_recv(libvirt->change_fd, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0, NULL) >= 0) {
+                reply.message[sizeof(reply.message) - 1] = '\0';
+                return reply;
         }
-        l->change_fd = safe_close(l->change_fd);
+        libvirt->change_fd = safe_close(libvirt->change_fd);
         return change_refuse(VIR_ERR_SYSTEM_ERROR, "Lost the connection to libvirt");
 }
 
-static ChangeReply change_reconnect(Libvirt *l) {
-        ChangeRequest q = { .kind = CHANGE_CONNECT };
-        ChangeReply a;
+static ChangeReply change_reconnect(Libvirt *libvirt) {
+        ChangeRequest request = { .kind = CHANGE_CONNECT };
+        ChangeReply reply;
 
-        safe_close(l->change_fd);
-        l->change_fd = unix_connect(CHANGE_SOCKET_PATH, SOCK_SEQPACKET);
-        if (l->change_fd < 0)
+        safe_close(libvirt->change_fd);
+        libvirt->change_fd = unix_connect(CHANGE_SOCKET_PATH, SOCK_SEQPACKET);
+        if (libvirt->change_fd < 0)
                 return change_refuse(VIR_ERR_SYSTEM_ERROR,
                         "cannot reach " CHANGE_SOCKET_PATH
                         ": %s. Try systemctl start fence-virt-change.socket",
-                        strerror(-l->change_fd));
-        (void) snprintf(q.uri, sizeof(q.uri), "%s", l->uri);
-        a = change_call(l, &q);
-        if (a.error != 0)
-                l->change_fd = safe_close(l->change_fd);
-        return a;
+                        strerror(-libvirt->change_fd));
+        (void) snprintf(request.uri, sizeof(request.uri), "%s", libvirt->uri);
+        reply = change_call(libvirt, &request);
+        if (reply.error != 0)
+                libvirt->change_fd = safe_close(libvirt->change_fd);
+        return reply;
 }
 
 /* libvirt is running, but requires a password even from root. */
-static bool needs_password(const ChangeReply *a) {
-        return a->error == VIR_ERR_AUTH_FAILED || a->error == VIR_ERR_AUTH_CANCELLED ||
-               a->error == VIR_ERR_AUTH_UNAVAILABLE;
+static bool needs_password(const ChangeReply *reply) {
+        return reply->error == VIR_ERR_AUTH_FAILED || reply->error == VIR_ERR_AUTH_CANCELLED ||
+               reply->error == VIR_ERR_AUTH_UNAVAILABLE;
 }
 
 /* Connects if necessary. The socket is readable if fenced-change has exited. */
-static ChangeReply change_connect(Libvirt *l) {
+static ChangeReply change_connect(Libvirt *libvirt) {
         uint64_t first_try = now_monotonic();
-        ChangeReply a;
+        ChangeReply reply;
 
-        if (l->change_fd >= 0 && loop_wait(l->change_fd, NULL, 0) == 0)
+        if (libvirt->change_fd >= 0 && loop_wait(libvirt->change_fd, NULL, 0) == 0)
                 return (ChangeReply){};
         do
-                a = change_reconnect(l);
-        while (a.error != 0 && !needs_password(&a) && loop_wait_for_restart(first_try));
-        return a;
+                reply = change_reconnect(libvirt);
+        while (reply.error != 0 && !needs_password(&reply) && loop_wait_for_restart(first_try));
+        return reply;
 }
 
 /* Makes fenced-change connect to libvirt, which socket-activates the daemon. */
-static bool activate_daemon(Libvirt *l) {
-        ChangeReply a = change_connect(l);
+static bool activate_daemon(Libvirt *libvirt) {
+        ChangeReply reply = change_connect(libvirt);
 
-        return a.error == 0 || needs_password(&a);
+        return reply.error == 0 || needs_password(&reply);
 }
 
-static const char *password_hint(const ChangeReply *a) {
-        return needs_password(a) ? ". libvirt needs a password, see fenced-change(8)" : "";
+static const char *password_hint(const ChangeReply *reply) {
+        return needs_password(reply) ? ". libvirt needs a password, see fenced-change(8)" : "";
 }
 
-void libvirt_check_change(Libvirt *l, Job *j) {
-        int kept_fd = TAKE(l->change_fd, -1); /* another worker would need a new connection */
-        ChangeReply a = l->is_read_only ? change_reconnect(l) : (ChangeReply){};
+void libvirt_check_change(Libvirt *libvirt, Job *job) {
+        int kept_fd = TAKE(libvirt->change_fd, -1); /* another worker would need a new connection */
+        ChangeReply reply = libvirt->is_read_only ? change_reconnect(libvirt) : (ChangeReply){};
 
-        safe_close(TAKE(l->change_fd, kept_fd));
-        if (a.error != 0)
-                job_set_message(j, "%s%s", a.message, password_hint(&a));
-        else if (l->proof_method == PROOF_UNAVAILABLE)
-                job_set_message(j,
+        safe_close(TAKE(libvirt->change_fd, kept_fd));
+        if (reply.error != 0)
+                job_set_message(job, "%s%s", reply.message, password_hint(&reply));
+        else if (libvirt->proof_method == PROOF_UNAVAILABLE)
+                job_set_message(job,
                         "Termination of its domains cannot be proven. Use this host's qemu:///system, or libvirt 11.3 there");
 }
 
-ChangeReply libvirt_change(Libvirt *l, const char *uuid, ChangeKind kind) {
-        ChangeRequest q = { .kind = kind };
-        ChangeReply a;
+ChangeReply libvirt_change(Libvirt *libvirt, const char *uuid, ChangeKind kind) {
+        ChangeRequest request = { .kind = kind };
+        ChangeReply reply;
 
-        if (!l->is_read_only)
-                return change_domain(l->connection, NULL, kind, uuid, l->budget_end_usec);
-        (void) snprintf(q.uuid, sizeof(q.uuid), "%s", uuid);
-        a = change_connect(l);
-        if (a.error != 0)
-                return a;
-        uint64_t now = now_monotonic(), left = now < l->budget_end_usec ? l->budget_end_usec - now : 0;
-        q.budget = (uint8_t) (1 + left / CHANGE_BUDGET_UNIT_USEC);
-        return change_call(l, &q);
+        if (!libvirt->is_read_only)
+                return change_domain(libvirt->connection, NULL, kind, uuid, libvirt->budget_end_usec);
+        (void) snprintf(request.uuid, sizeof(request.uuid), "%s", uuid);
+        reply = change_connect(libvirt);
+        if (reply.error != 0)
+                return reply;
+        uint64_t now = now_monotonic(),
+                 left = now < libvirt->budget_end_usec ? libvirt->budget_end_usec - now : 0;
+        request.budget = (uint8_t) (1 + left / CHANGE_BUDGET_UNIT_USEC);
+        return change_call(libvirt, &request);
 }
 
-int libvirt_begin(Libvirt *l, Job *j) {
-        ChangeReply a = l->is_read_only ? change_connect(l) : (ChangeReply){};
+int libvirt_begin(Libvirt *libvirt, Job *job) {
+        ChangeReply reply = libvirt->is_read_only ? change_connect(libvirt) : (ChangeReply){};
 
-        if (a.error == 0)
-                return job_begin(j);
-        return job_fail_errno(j, -EIO, "Nothing was done: %s%s", a.message, password_hint(&a));
+        if (reply.error == 0)
+                return job_begin(job);
+        return job_fail_errno(job, -EIO, "Nothing was done: %s%s", reply.message, password_hint(&reply));
 }
 
 /* Connects to libvirt and selects the proof method for the connection. */
@@ -121,33 +121,34 @@ int libvirt_begin(Libvirt *l, Job *j) {
 #define VERSION_REPORTS_FAILED_KILL 11003000UL
 
 const char *libvirt_error(void) {
-        const virError *e = virGetLastError();
+        const virError *error = virGetLastError();
 
-        return e && e->message ? e->message : "no reason given";
+        return error && error->message ? error->message : "no reason given";
 }
 
 int libvirt_error_code(void) {
-        const virError *e = virGetLastError();
+        const virError *error = virGetLastError();
 
-        return e ? e->code : VIR_ERR_OK;
+        return error ? error->code : VIR_ERR_OK;
 }
 
-bool libvirt_is_lost(Libvirt *l) {
-        struct pollfd opener_exited = { .fd = l->opener_fd, .events = POLLIN };
+bool libvirt_is_lost(Libvirt *libvirt) {
+        struct pollfd opener_exited = { .fd = libvirt->opener_fd, .events = POLLIN };
 
         /* No round trip: libvirt has already noticed a dead socket in the call that failed. */
-        return !l->connection || virConnectIsAlive(l->connection) != 1 || poll(&opener_exited, 1, 0) > 0;
+        return !libvirt->connection || virConnectIsAlive(libvirt->connection) != 1 ||
+               poll(&opener_exited, 1, 0) > 0;
 }
 
-int libvirt_fail(Libvirt *l, Job *j, const char *what) {
-        job_fail(j, "%s: %s", what, libvirt_error());
-        return libvirt_is_lost(l) ? -ENOTCONN : -EIO;
+int libvirt_fail(Libvirt *libvirt, Job *job, const char *what) {
+        job_fail(job, "%s: %s", what, libvirt_error());
+        return libvirt_is_lost(libvirt) ? -ENOTCONN : -EIO;
 }
 
-TimedCall *libvirt_abandon(Libvirt *l, TimedCall *t) {
-        if (t && !timed_call_wait(t, 0))
-                l->has_stuck_call = true;
-        return timed_call_free(t);
+TimedCall *libvirt_abandon(Libvirt *libvirt, TimedCall *timed) {
+        if (timed && !timed_call_wait(timed, 0))
+                libvirt->has_stuck_call = true;
+        return timed_call_free(timed);
 }
 
 ProofMethod libvirt_proof_method(const char *driver, const char *uri, unsigned long version) {
@@ -159,20 +160,20 @@ ProofMethod libvirt_proof_method(const char *driver, const char *uri, unsigned l
         return version >= VERSION_REPORTS_FAILED_KILL ? PROOF_BY_STATE : PROOF_UNAVAILABLE;
 }
 
-static bool detect_proof_method(Libvirt *l) {
-        const char *driver = virConnectGetType(l->connection);
+static bool detect_proof_method(Libvirt *libvirt) {
+        const char *driver = virConnectGetType(libvirt->connection);
         _cleanup_free_ char *uri = NULL;
 
-        if (driver && virConnectGetLibVersion(l->connection, &l->version) >= 0)
-                uri = virConnectGetURI(l->connection);
+        if (driver && virConnectGetLibVersion(libvirt->connection, &libvirt->version) >= 0)
+                uri = virConnectGetURI(libvirt->connection);
         if (uri)
-                l->proof_method = libvirt_proof_method(driver, uri, l->version);
+                libvirt->proof_method = libvirt_proof_method(driver, uri, libvirt->version);
         return uri;
 }
 
 /* daemon_runs: fenced-change has just reached the daemon through its read-write socket. */
 static const char *connect_advice(bool daemon_runs) {
-        const virError *e = virGetLastError();
+        const virError *error = virGetLastError();
 
         switch (libvirt_error_code()) {
         case VIR_ERR_AUTH_FAILED:
@@ -181,7 +182,7 @@ static const char *connect_advice(bool daemon_runs) {
         case VIR_ERR_ACCESS_DENIED:
                 return "does this user have read access? See polkit's rules.d/50-fence-virt.rules";
         case VIR_ERR_SYSTEM_ERROR:
-                if (e->int1 == EACCES)
+                if (error->int1 == EACCES)
                         return "no access to its socket; see RESTRICTED SOCKETS in fenced-change(8)";
                 if (daemon_runs)
                         return "its read-only socket is needed: unmask and start libvirtd-ro.socket or virtqemud-ro.socket";
@@ -194,65 +195,66 @@ static const char *connect_advice(bool daemon_runs) {
 
 /* Read-only access is sufficient. If only libvirtd.socket was started, the read-only socket is not listening yet, so
  * fenced-change activates libvirtd first. Returns true if it has done so. */
-static bool open_read_only(Libvirt *l, const DaemonUri *uri) {
-        _cleanup_free_ char *read_only = daemon_uri_read_only(l->uri);
+static bool open_read_only(Libvirt *libvirt, const DaemonUri *uri) {
+        _cleanup_free_ char *read_only = daemon_uri_read_only(libvirt->uri);
         char path[DAEMON_SOCKET_SIZE];
 
         if (!read_only)
                 return false;
-        l->connection = restricted_socket_open(read_only, &l->opener_fd);
+        libvirt->connection = restricted_socket_open(read_only, &libvirt->opener_fd);
         daemon_uri_socket(uri, path);
-        if (l->connection || access(path, F_OK) < 0)
+        if (libvirt->connection || access(path, F_OK) < 0)
                 return false;
-        bool activated = activate_daemon(l);
-        l->connection = restricted_socket_open(read_only, &l->opener_fd);
+        bool activated = activate_daemon(libvirt);
+        libvirt->connection = restricted_socket_open(read_only, &libvirt->opener_fd);
         return activated;
 }
 
-static void close_connection(Libvirt *l) {
-        l->job_query = timed_call_free(l->job_query);
-        l->has_stuck_call = false;
-        if (l->connection)
-                (void) virConnectClose(TAKE(l->connection, NULL));
-        l->opener_fd = safe_close(l->opener_fd);
+static void close_connection(Libvirt *libvirt) {
+        libvirt->job_query = timed_call_free(libvirt->job_query);
+        libvirt->has_stuck_call = false;
+        if (libvirt->connection)
+                (void) virConnectClose(TAKE(libvirt->connection, NULL));
+        libvirt->opener_fd = safe_close(libvirt->opener_fd);
 }
 
-static bool connect_once(Libvirt *l, bool *ret_daemon_runs) {
+static bool connect_once(Libvirt *libvirt, bool *ret_daemon_runs) {
         DaemonUri uri;
 
-        close_connection(l);
-        l->is_read_only = daemon_uri_parse(l->uri, &uri);
-        if (!l->is_read_only)
-                l->connection = virConnectOpen(l->uri);
-        *ret_daemon_runs = l->is_read_only && open_read_only(l, &uri);
-        return l->connection && detect_proof_method(l);
+        close_connection(libvirt);
+        libvirt->is_read_only = daemon_uri_parse(libvirt->uri, &uri);
+        if (!libvirt->is_read_only)
+                libvirt->connection = virConnectOpen(libvirt->uri);
+        *ret_daemon_runs = libvirt->is_read_only && open_read_only(libvirt, &uri);
+        return libvirt->connection && detect_proof_method(libvirt);
 }
 
 static bool was_dropped(void) {
-        const virError *e = virGetLastError();
+        const virError *error = virGetLastError();
 
-        return e && (e->code == VIR_ERR_INTERNAL_ERROR ||
-                            (e->code == VIR_ERR_SYSTEM_ERROR &&
-                                    (e->int1 == ECONNRESET || e->int1 == EPIPE || e->int1 == EIO)));
+        return error &&
+               (error->code == VIR_ERR_INTERNAL_ERROR ||
+                       (error->code == VIR_ERR_SYSTEM_ERROR &&
+                               (error->int1 == ECONNRESET || error->int1 == EPIPE || error->int1 == EIO)));
 }
 
-int libvirt_connect(Libvirt *l, Job *j) {
+int libvirt_connect(Libvirt *libvirt, Job *job) {
         uint64_t first_try = now_monotonic();
         bool daemon_runs;
 
-        if (l->connection)
+        if (libvirt->connection)
                 return 0;
         do
-                if (connect_once(l, &daemon_runs))
+                if (connect_once(libvirt, &daemon_runs))
                         return 0;
         while (was_dropped() && loop_wait_for_restart(first_try));
-        job_set_result(j, WORKER_UNREACHABLE, "Cannot connect to %s (%s): %s", l->uri,
+        job_set_result(job, WORKER_UNREACHABLE, "Cannot connect to %s (%s): %s", libvirt->uri,
                 connect_advice(daemon_runs), libvirt_error());
-        close_connection(l);
+        close_connection(libvirt);
         return -EHOSTUNREACH;
 }
 
-void libvirt_disconnect(Libvirt *l) {
-        l->change_fd = safe_close(l->change_fd);
-        close_connection(l);
+void libvirt_disconnect(Libvirt *libvirt) {
+        libvirt->change_fd = safe_close(libvirt->change_fd);
+        close_connection(libvirt);
 }

@@ -19,7 +19,8 @@ static void send_event(WorkerEvent *message) {
 }
 
 /* Makes no call to the daemon, which could block on this domain and delay the events of others. */
-static int on_lifecycle(virConnectPtr connection, virDomainPtr d, int event, int detail, void *userdata) {
+static int on_lifecycle(
+        virConnectPtr connection, virDomainPtr domain, int event, int detail, void *userdata) {
         WorkerEvent message = {};
 
         if (event == VIR_DOMAIN_EVENT_STARTED)
@@ -30,14 +31,14 @@ static int on_lifecycle(virConnectPtr connection, virDomainPtr d, int event, int
                 return 0;
         if (event == VIR_DOMAIN_EVENT_STOPPED && detail == VIR_DOMAIN_EVENT_STOPPED_SAVED)
                 memcpy(message.proof, WORKER_SAVED, sizeof(WORKER_SAVED));
-        (void) snprintf(message.name, sizeof(message.name), "%s", virDomainGetName(d));
-        (void) virDomainGetUUIDString(d, message.uuid);
+        (void) snprintf(message.name, sizeof(message.name), "%s", virDomainGetName(domain));
+        (void) virDomainGetUUIDString(domain, message.uuid);
         send_event(&message);
         return 0;
 }
 
 static void on_metadata(
-        virConnectPtr connection, virDomainPtr d, int type, const char *uri, void *userdata) {
+        virConnectPtr connection, virDomainPtr domain, int type, const char *uri, void *userdata) {
         send_event(&(WorkerEvent){});
 }
 
@@ -45,26 +46,27 @@ static void on_close(virConnectPtr connection, int reason, void *userdata) {
         *(bool *) userdata = true;
 }
 
-static int subscribe(const Libvirt *l, int id, void (*callback)(void)) {
+static int subscribe(const Libvirt *libvirt, int id, void (*callback)(void)) {
         return virConnectDomainEventRegisterAny(
-                l->connection, NULL, id, (virConnectDomainEventGenericCallback) callback, NULL, NULL);
+                libvirt->connection, NULL, id, (virConnectDomainEventGenericCallback) callback, NULL, NULL);
 }
 
-int libvirt_report_events(Libvirt *l) {
+int libvirt_report_events(Libvirt *libvirt) {
         bool closed = false;
-        Job j = { .fd = -1 };
+        Job job = { .fd = -1 };
         int r = 0;
 
-        while (libvirt_connect(l, &j) < 0)
+        while (libvirt_connect(libvirt, &job) < 0)
                 if (loop_wait(WORKER_FD, NULL, now_monotonic() + RECONNECT_USEC) != 0)
                         return 0;
-        bool has_events = virConnectRegisterCloseCallback(l->connection, on_close, &closed, NULL) >= 0 &&
-                          subscribe(l, VIR_DOMAIN_EVENT_ID_LIFECYCLE, (void (*)(void)) on_lifecycle) >= 0;
-        (void) subscribe(l, VIR_DOMAIN_EVENT_ID_METADATA_CHANGE, (void (*)(void)) on_metadata);
-        while (r == 0 && !closed && !libvirt_is_lost(l)) {
+        bool has_events =
+                virConnectRegisterCloseCallback(libvirt->connection, on_close, &closed, NULL) >= 0 &&
+                subscribe(libvirt, VIR_DOMAIN_EVENT_ID_LIFECYCLE, (void (*)(void)) on_lifecycle) >= 0;
+        (void) subscribe(libvirt, VIR_DOMAIN_EVENT_ID_METADATA_CHANGE, (void (*)(void)) on_metadata);
+        while (r == 0 && !closed && !libvirt_is_lost(libvirt)) {
                 send_event(&(WorkerEvent){});
                 r = loop_wait(WORKER_FD, &closed, has_events ? UINT64_MAX : now_monotonic() + POLL_USEC);
         }
-        (void) virConnectUnregisterCloseCallback(l->connection, on_close);
+        (void) virConnectUnregisterCloseCallback(libvirt->connection, on_close);
         return r < 0 ? r : 0;
 }

@@ -5,9 +5,6 @@
 #include "domain-status.h"
 #include "event-loop.h"
 #include "libvirt-backend.h"
-#include "migration-state.h"
-
-#include <string.h>
 
 /* Not every step of a migration emits an event. */
 #define POLL_USEC (50 * USEC_PER_MSEC)
@@ -18,24 +15,25 @@
 /* How long to wait for the proof that a paused domain is not migrating, or for the process of one that is starting. */
 #define PATIENCE_USEC (6 * USEC_PER_SEC)
 
-static int on_lifecycle(virConnectPtr c, virDomainPtr d, int event, int detail, void *userdata) {
-        Watch *w = userdata;
+static int on_lifecycle(
+        virConnectPtr connection, virDomainPtr domain, int event, int detail, void *userdata) {
+        DomainWatch *watch = userdata;
 
-        w->got_event = true;
+        watch->got_event = true;
         switch (event) {
         case VIR_DOMAIN_EVENT_SUSPENDED:
-                w->suspended = true;
-                w->migrated = w->migrated || detail == VIR_DOMAIN_EVENT_SUSPENDED_MIGRATED ||
-                              detail == VIR_DOMAIN_EVENT_SUSPENDED_POSTCOPY ||
-                              detail == VIR_DOMAIN_EVENT_SUSPENDED_POSTCOPY_FAILED;
+                watch->suspended = true;
+                watch->migrated = watch->migrated || detail == VIR_DOMAIN_EVENT_SUSPENDED_MIGRATED ||
+                                  detail == VIR_DOMAIN_EVENT_SUSPENDED_POSTCOPY ||
+                                  detail == VIR_DOMAIN_EVENT_SUSPENDED_POSTCOPY_FAILED;
                 break;
         case VIR_DOMAIN_EVENT_RESUMED:
-                w->migrated = false;
+                watch->migrated = false;
                 break;
         case VIR_DOMAIN_EVENT_STOPPED:
-                w->migrated = w->migrated || detail == VIR_DOMAIN_EVENT_STOPPED_MIGRATED;
-                w->saved = w->saved || detail == VIR_DOMAIN_EVENT_STOPPED_SAVED;
-                w->stopped = true;
+                watch->migrated = watch->migrated || detail == VIR_DOMAIN_EVENT_STOPPED_MIGRATED;
+                watch->saved = watch->saved || detail == VIR_DOMAIN_EVENT_STOPPED_SAVED;
+                watch->stopped = true;
                 break;
         default:
                 break;
@@ -43,22 +41,25 @@ static int on_lifecycle(virConnectPtr c, virDomainPtr d, int event, int detail, 
         return 0;
 }
 
-void libvirt_watch(Libvirt *l, virDomainPtr d, Watch *ret) {
-        *ret = (Watch){};
-        ret->id = virConnectDomainEventRegisterAny(l->connection, d, VIR_DOMAIN_EVENT_ID_LIFECYCLE,
-                VIR_DOMAIN_EVENT_CALLBACK(on_lifecycle), ret, NULL);
+void libvirt_watch(Libvirt *libvirt, virDomainPtr domain, DomainWatch *ret) {
+        *ret = (DomainWatch){};
+        ret->id = virConnectDomainEventRegisterAny(libvirt->connection, domain,
+                VIR_DOMAIN_EVENT_ID_LIFECYCLE, VIR_DOMAIN_EVENT_CALLBACK(on_lifecycle), ret, NULL);
 }
 
 /* Events that libvirt has already sent are dropped, too. */
-void libvirt_watch_reset(Watch *w) {
+void libvirt_watch_reset(DomainWatch *watch) {
         (void) loop_wait(-1, NULL, 0);
-        *w = (Watch){ .id = w->id, .state = w->state, .reason = w->reason, .may_migrate = w->may_migrate };
+        *watch = (DomainWatch){ .id = watch->id,
+                .state = watch->state,
+                .reason = watch->reason,
+                .may_migrate = watch->may_migrate };
 }
 
-void libvirt_unwatch(Libvirt *l, Watch *w) {
-        if (w->id >= 0 && l->connection)
-                (void) virConnectDomainEventDeregisterAny(l->connection, w->id);
-        w->id = -1;
+void libvirt_unwatch(Libvirt *libvirt, DomainWatch *watch) {
+        if (watch->id >= 0 && libvirt->connection)
+                (void) virConnectDomainEventDeregisterAny(libvirt->connection, watch->id);
+        watch->id = -1;
 }
 
 typedef enum MigrationJob {
@@ -69,7 +70,7 @@ typedef enum MigrationJob {
         MIGRATION_JOB_ENDED, /* a migration has just ended */
 } MigrationJob;
 
-static MigrationJob job_of_answer(const Call *answer) {
+static MigrationJob job_of_answer(const LibvirtCall *answer) {
         if (answer->value >= 0)
                 return answer->value == VIR_DOMAIN_JOB_OPERATION_MIGRATION_OUT ? MIGRATION_JOB_OUT
                                                                                : MIGRATION_JOB_NONE;
@@ -87,50 +88,51 @@ static MigrationJob job_of_answer(const Call *answer) {
         }
 }
 
-static MigrationJob job_in_status_file(Libvirt *l, const Job *j) {
-        ChangeReply a = libvirt_change(l, j->result.uuid, CHANGE_READ_JOB);
+static MigrationJob job_in_status_file(Libvirt *libvirt, const Job *job) {
+        ChangeReply reply = libvirt_change(libvirt, job->result.uuid, CHANGE_READ_JOB);
 
-        if (a.error != 0)
+        if (reply.error != 0)
                 return MIGRATION_JOB_UNKNOWN;
-        if (strcmp(a.message, STATUS_JOB_MIGRATION_IN) == 0)
+        if (strcmp(reply.message, STATUS_JOB_MIGRATION_IN) == 0)
                 return MIGRATION_JOB_IN;
-        return starts_with(a.message, STATUS_JOB_MIGRATION_OUT) ? MIGRATION_JOB_OUT : MIGRATION_JOB_NONE;
+        return starts_with(reply.message, STATUS_JOB_MIGRATION_OUT) ? MIGRATION_JOB_OUT : MIGRATION_JOB_NONE;
 }
 
 /* The query blocks behind a start or a snapshot, and on a hung monitor. It is not repeated while that lasts. */
-static MigrationJob migration_job(Libvirt *l, const Job *j, virDomainPtr d) {
-        bool has_status_file = l->proof_method == PROOF_BY_PIDFD;
-        MigrationJob job = MIGRATION_JOB_UNKNOWN;
+static MigrationJob query_migration_job(Libvirt *libvirt, const Job *job, virDomainPtr domain) {
+        bool has_status_file = libvirt->proof_method == PROOF_BY_PIDFD;
+        MigrationJob migration = MIGRATION_JOB_UNKNOWN;
 
         /* A query that hangs keeps the job, and with it the definition. The proof for a running domain does not depend on it.
          * A worker that uses root's connection could not open another one for the query. */
-        if (has_status_file && (j->result.state == VIR_DOMAIN_RUNNING || l->opener_fd >= 0))
-                job = job_in_status_file(l, j);
-        if (job != MIGRATION_JOB_UNKNOWN)
-                return job;
-        if (timed_call_wait(l->job_query, 0))
-                l->job_query = timed_call_free(l->job_query); /* the answer is outdated */
-        if (!l->job_query) {
-                l->job_query = timed_call_start(
-                        call_get_job_operation, &(Call){ .domain = d, .read_only = l->is_read_only });
-                const Call *answer = timed_call_wait(l->job_query,
-                        has_status_file ? now_monotonic() + JOB_QUERY_USEC : l->budget_end_usec);
+        if (has_status_file && (job->result.state == VIR_DOMAIN_RUNNING || libvirt->opener_fd >= 0))
+                migration = job_in_status_file(libvirt, job);
+        if (migration != MIGRATION_JOB_UNKNOWN)
+                return migration;
+        if (timed_call_wait(libvirt->job_query, 0))
+                libvirt->job_query = timed_call_free(libvirt->job_query); /* the answer is outdated */
+        if (!libvirt->job_query) {
+                libvirt->job_query = timed_call_start(call_get_job_operation,
+                        &(LibvirtCall){ .domain = domain, .read_only = libvirt->is_read_only });
+                const LibvirtCall *answer = timed_call_wait(libvirt->job_query,
+                        has_status_file ? now_monotonic() + JOB_QUERY_USEC : libvirt->budget_end_usec);
                 if (answer)
-                        job = job_of_answer(answer);
+                        migration = job_of_answer(answer);
         }
-        return job == MIGRATION_JOB_UNKNOWN && has_status_file ? job_in_status_file(l, j) : job;
+        return migration == MIGRATION_JOB_UNKNOWN && has_status_file ? job_in_status_file(libvirt, job)
+                                                                     : migration;
 }
 
-bool libvirt_is_incoming(Libvirt *l, const Job *j, virDomainPtr d, int reason) {
-        return j->result.state == VIR_DOMAIN_PAUSED &&
+bool libvirt_is_incoming(Libvirt *libvirt, const Job *job, virDomainPtr domain, int reason) {
+        return job->result.state == VIR_DOMAIN_PAUSED &&
                (reason == VIR_DOMAIN_PAUSED_STARTING_UP ||
                        (reason == VIR_DOMAIN_PAUSED_MIGRATION &&
-                               migration_job(l, j, d) == MIGRATION_JOB_IN));
+                               query_migration_job(libvirt, job, domain) == MIGRATION_JOB_IN));
 }
 
 /* This query needs no job. */
-static bool last_job_was_migration_out(virDomainPtr d) {
-        Call query = { .domain = d,
+static bool last_job_was_migration_out(virDomainPtr domain) {
+        LibvirtCall query = { .domain = domain,
                 .flags = VIR_DOMAIN_JOB_STATS_COMPLETED | VIR_DOMAIN_JOB_STATS_KEEP_COMPLETED };
 
         return call_get_job_operation(&query) == VIR_DOMAIN_JOB_OPERATION_MIGRATION_OUT;
@@ -145,57 +147,66 @@ static bool is_switchover(int reason) {
 /* True if the domain is paused for a migration that is no longer in progress because its client died. A domain that was
  * saved while paused looks the same after a restore. Only the last job's operation tells them apart, and libvirtd loses
  * that when it restarts. */
-static bool is_migration_interrupted(const Job *j, virDomainPtr d, int reason) {
-
-        if (j->result.state != VIR_DOMAIN_PAUSED)
+static bool is_migration_interrupted(const Job *job, virDomainPtr domain, int reason) {
+        if (job->result.state != VIR_DOMAIN_PAUSED)
                 return false;
         if (reason == VIR_DOMAIN_PAUSED_POSTCOPY || reason == VIR_DOMAIN_PAUSED_POSTCOPY_FAILED)
                 return true;
         return reason == VIR_DOMAIN_PAUSED_MIGRATION &&
-               (last_job_was_migration_out(d) ||
-                       migration_state_read(&marker_paths, j->result.uuid, NULL) == MIGRATION_SPLIT_BRAIN);
+               (last_job_was_migration_out(domain) ||
+                       migration_state_read(&marker_paths, job->result.uuid, NULL) == MIGRATION_SPLIT_BRAIN);
 }
 
 /* Only the status file tells this of a domain that was paused before its migration. */
-static bool has_sent_memory(Libvirt *l, const Job *j) {
-        return l->proof_method == PROOF_BY_PIDFD &&
-               strcmp(libvirt_change(l, j->result.uuid, CHANGE_READ_JOB).message, CHANGE_JOB_SENT) == 0;
+static bool has_sent_memory(Libvirt *libvirt, const Job *job) {
+        return libvirt->proof_method == PROOF_BY_PIDFD &&
+               strcmp(libvirt_change(libvirt, job->result.uuid, CHANGE_READ_JOB).message, CHANGE_JOB_SENT) ==
+                       0;
 }
 
-const char *libvirt_migration_obstacle(Libvirt *l, const Job *j, virDomainPtr d, int reason) {
-        bool paused = j->result.state == VIR_DOMAIN_PAUSED, running = j->result.state == VIR_DOMAIN_RUNNING,
-             alone = !(j->request.flags & WORKER_JOB_HAS_PEERS);
+const char *libvirt_migration_obstacle(Libvirt *libvirt, const Job *job, virDomainPtr domain, int reason) {
+        bool paused = job->result.state == VIR_DOMAIN_PAUSED,
+             running = job->result.state == VIR_DOMAIN_RUNNING;
+        bool alone = !(job->input.flags & WORKER_JOB_HAS_PEERS);
+        bool was_cancelled = running && reason == VIR_DOMAIN_RUNNING_MIGRATION_CANCELED;
+        bool runs_post_copy = running && (reason == VIR_DOMAIN_RUNNING_POSTCOPY ||
+                                                 reason == VIR_DOMAIN_RUNNING_POSTCOPY_FAILED);
 
-        if (j->result.power != POWER_ON)
+        if (job->result.power != POWER_ON)
                 return NULL;
-        if (alone && ((running && reason == VIR_DOMAIN_RUNNING_MIGRATION_CANCELED) ||
-                             libvirt_migration_state(l, j->result.uuid, &(uint64_t){ 0 }) ==
-                                     MIGRATION_SPLIT_BRAIN))
+        if (alone && (was_cancelled || libvirt_migration_state(libvirt, job->result.uuid,
+                                               &(uint64_t){ 0 }) == MIGRATION_SPLIT_BRAIN))
                 return "Its migration failed after all memory was sent, so it may also run on the destination";
-        if (!paused && !(running && (reason == VIR_DOMAIN_RUNNING_POSTCOPY ||
-                                            reason == VIR_DOMAIN_RUNNING_POSTCOPY_FAILED)))
+        if (!paused && !runs_post_copy)
                 return NULL;
-        MigrationJob job = migration_job(l, j, d);
+        MigrationJob migration = query_migration_job(libvirt, job, domain);
         /* With peers, a request waits for a migration that is making progress, or follows it. */
-        bool stays = alone || reason == (paused ? VIR_DOMAIN_PAUSED_POSTCOPY_FAILED
-                                                : VIR_DOMAIN_RUNNING_POSTCOPY_FAILED);
-        if (job == MIGRATION_JOB_IN && stays)
+        bool is_obstacle = alone || reason == (paused ? VIR_DOMAIN_PAUSED_POSTCOPY_FAILED
+                                                      : VIR_DOMAIN_RUNNING_POSTCOPY_FAILED);
+        if (migration == MIGRATION_JOB_IN && is_obstacle)
                 return "It is migrating from another host";
-        if (job == MIGRATION_JOB_OUT && stays && (is_switchover(reason) || has_sent_memory(l, j)))
+        if (migration == MIGRATION_JOB_OUT && is_obstacle &&
+                (is_switchover(reason) || has_sent_memory(libvirt, job)))
                 return "It is migrating, and may already run on the destination";
-        if (job == MIGRATION_JOB_OUT && alone && paused && !timed_call_wait(l->job_query, 0))
+        if (migration == MIGRATION_JOB_OUT && alone && paused && !timed_call_wait(libvirt->job_query, 0))
                 return "It is migrating while paused, and its QEMU does not respond";
-        if (job == MIGRATION_JOB_NONE && is_migration_interrupted(j, d, reason))
+        if (migration == MIGRATION_JOB_NONE && is_migration_interrupted(job, domain, reason))
                 return "Its migration was interrupted after all memory was sent, so it may run on the destination";
         return NULL;
 }
 
-/* One call of libvirt_settle(). Its steps return a Settled value, a negative errno, or POLL_AGAIN. */
+/* One call of libvirt_settle(). Its steps return a Settled value, a negative errno, or POLL_AGAIN. Each round finds the domain:
+ *
+ *   inactive, or without a migration   settled
+ *   starting up                        settled once it is known not to be an incoming migration
+ *   migrating in                       poll until that ends
+ *   migrating out                      abort with may_stop, and poll until it runs here again
+ *   not answering about its job        see settle_undecided() */
 typedef struct Settling {
-        Libvirt *l;
-        Job *j;
-        virDomainPtr d;
-        Watch *watch;
+        Libvirt *libvirt;
+        Job *job;
+        virDomainPtr domain;
+        DomainWatch *watch;
         bool may_stop;
         bool aborted, abort_is_stuck;
         uint64_t patience_end_usec;
@@ -203,132 +214,136 @@ typedef struct Settling {
 
 enum { POLL_AGAIN = 0 };
 
-static bool has_patience(const Settling *s) {
-        return now_monotonic() < s->patience_end_usec;
+static bool has_patience(const Settling *settling) {
+        return now_monotonic() < settling->patience_end_usec;
 }
 
 /* For a domain that may be migrating out, and whose job does not respond. A running domain is paused, with an event, before
  * its migration can complete. A paused one gives no such sign. From the switchover on it is not destroyed, because the
  * destination may be running it. */
-static int settle_undecided(const Settling *s) {
-        Watch *w = s->watch;
+static int settle_undecided(const Settling *settling) {
+        DomainWatch *watch = settling->watch;
 
-        if (w->state == VIR_DOMAIN_RUNNING || !s->may_stop)
+        if (watch->state == VIR_DOMAIN_RUNNING || !settling->may_stop)
                 return SETTLED_ACTIVE;
-        if (has_patience(s) || (w->state == VIR_DOMAIN_PAUSED && is_switchover(w->reason)))
+        if (has_patience(settling) || (watch->state == VIR_DOMAIN_PAUSED && is_switchover(watch->reason)))
                 return POLL_AGAIN;
-        w->may_migrate = true;
+        watch->may_migrate = true;
         return SETTLED_ACTIVE;
 }
 
 /* True if the migration is being aborted or has just ended ("no job"). Post-copy cannot be aborted. */
-static bool abort_migration(Settling *s) {
-        if (s->abort_is_stuck)
+static bool abort_migration(Settling *settling) {
+        if (settling->abort_is_stuck)
                 return true;
         /* An abort that hangs keeps the job, too. */
-        if (!s->aborted && s->j->request.request.action == ACTION_REBOOT)
-                (void) libvirt_change(s->l, s->j->result.uuid, CHANGE_KEEP_DEFINITION);
-        int error = libvirt_change(s->l, s->j->result.uuid, CHANGE_ABORT_MIGRATION).error;
-        s->abort_is_stuck = error == VIR_ERR_OPERATION_TIMEOUT;
-        return error != VIR_ERR_OPERATION_INVALID || migration_job(s->l, s->j, s->d) != MIGRATION_JOB_OUT;
+        if (!settling->aborted && settling->job->input.request.action == ACTION_REBOOT)
+                (void) libvirt_change(settling->libvirt, settling->job->result.uuid, CHANGE_KEEP_DEFINITION);
+        int error =
+                libvirt_change(settling->libvirt, settling->job->result.uuid, CHANGE_ABORT_MIGRATION).error;
+        settling->abort_is_stuck = error == VIR_ERR_OPERATION_TIMEOUT;
+        return error != VIR_ERR_OPERATION_INVALID ||
+               query_migration_job(settling->libvirt, settling->job, settling->domain) != MIGRATION_JOB_OUT;
 }
 
-static int settle_outgoing(Settling *s) {
-        if (!s->may_stop)
+static int settle_outgoing(Settling *settling) {
+        if (!settling->may_stop)
                 return SETTLED_ACTIVE;
-        if (s->aborted && s->watch->state == VIR_DOMAIN_RUNNING)
+        if (settling->aborted && settling->watch->state == VIR_DOMAIN_RUNNING)
                 return SETTLED_ACTIVE; /* no memory was sent, and none will be */
-        if (!abort_migration(s))
-                return job_fail_errno(s->j, -EIO,
+        if (!abort_migration(settling))
+                return job_fail_errno(settling->job, -EIO,
                         "Cannot abort post-copy migration: the domain already runs on the destination host. Fence it there");
-        job_set_message(s->j, "Cannot abort the outgoing migration of the domain");
-        s->aborted = true;
-        return s->abort_is_stuck ? settle_undecided(s) : POLL_AGAIN;
+        job_set_message(settling->job, "Cannot abort the outgoing migration of the domain");
+        settling->aborted = true;
+        return settling->abort_is_stuck ? settle_undecided(settling) : POLL_AGAIN;
 }
 
 /* libvirt reports "starting up" for a cold boot, a restore and an incoming migration alike. */
-static int settle_starting(const Settling *s) {
-        QemuDomain p = libvirt_qemu_domain(s->j);
-        bool sees_processes = s->l->proof_method == PROOF_BY_PIDFD;
+static int settle_starting(const Settling *settling) {
+        QemuDomain qemu = libvirt_qemu_domain(settling->job);
+        bool sees_processes = settling->libvirt->proof_method == PROOF_BY_PIDFD;
         pid_t pid;
-        _cleanup_close_ int pidfd = sees_processes ? qemu_pidfd_open(&p, &pid) : -1;
+        _cleanup_close_ int pidfd = sees_processes ? qemu_pidfd_open(&qemu, &pid) : -1;
 
-        if (pidfd >= 0 && qemu_is_cold_boot(&p, pid))
+        if (pidfd >= 0 && qemu_is_cold_boot(&qemu, pid))
                 return SETTLED_ACTIVE;
-        job_set_message(s->j, "An incoming migration or a restore of the domain is still in progress");
-        MigrationJob job = migration_job(s->l, s->j, s->d);
-        if (job == MIGRATION_JOB_IN || job == MIGRATION_JOB_ENDED)
+        job_set_message(
+                settling->job, "An incoming migration or a restore of the domain is still in progress");
+        MigrationJob migration = query_migration_job(settling->libvirt, settling->job, settling->domain);
+        if (migration == MIGRATION_JOB_IN || migration == MIGRATION_JOB_ENDED)
                 return POLL_AGAIN;
-        if (job == MIGRATION_JOB_NONE && pidfd >= 0 && qemu_is_incoming(&p, pid))
+        if (migration == MIGRATION_JOB_NONE && pidfd >= 0 && qemu_is_incoming(&qemu, pid))
                 return SETTLED_ACTIVE;
-        if (has_patience(s))
+        if (has_patience(settling))
                 return POLL_AGAIN;
-        s->watch->may_migrate = job != MIGRATION_JOB_NONE;
+        settling->watch->may_migrate = migration != MIGRATION_JOB_NONE;
         return SETTLED_ACTIVE;
 }
 
-static int settle_once(Settling *s) {
-        Job *j = s->j;
-        Watch *w = s->watch;
-        int r = libvirt_describe(s->l, j, s->d, &w->reason);
+static int settle_once(Settling *settling) {
+        Job *job = settling->job;
+        DomainWatch *watch = settling->watch;
+        int r = libvirt_describe(settling->libvirt, job, settling->domain, &watch->reason);
 
         if (r < 0)
                 return r;
-        w->state = (int) j->result.state;
-        w->may_migrate = false;
-        if (j->result.power != POWER_ON)
+        watch->state = (int) job->result.state;
+        watch->may_migrate = false;
+        if (job->result.power != POWER_ON)
                 return SETTLED_INACTIVE;
-        if (w->state == VIR_DOMAIN_PAUSED && w->reason == VIR_DOMAIN_PAUSED_STARTING_UP)
-                return settle_starting(s);
-        switch (migration_job(s->l, j, s->d)) {
+        if (watch->state == VIR_DOMAIN_PAUSED && watch->reason == VIR_DOMAIN_PAUSED_STARTING_UP)
+                return settle_starting(settling);
+        switch (query_migration_job(settling->libvirt, job, settling->domain)) {
         case MIGRATION_JOB_UNKNOWN:
-                job_set_message(j, "libvirt does not tell whether the paused domain is migrating");
-                return settle_undecided(s);
+                job_set_message(job, "libvirt does not tell whether the paused domain is migrating");
+                return settle_undecided(settling);
         case MIGRATION_JOB_ENDED:
                 return POLL_AGAIN;
         case MIGRATION_JOB_IN:
-                job_set_message(j,
+                job_set_message(job,
                         "An incoming migration is still in progress; the domain is running on the source host");
                 return POLL_AGAIN;
         case MIGRATION_JOB_OUT:
-                return settle_outgoing(s);
+                return settle_outgoing(settling);
         case MIGRATION_JOB_NONE:
                 break;
         }
-        if (!is_migration_interrupted(j, s->d, w->reason))
+        if (!is_migration_interrupted(job, settling->domain, watch->reason))
                 return SETTLED_ACTIVE;
-        return job_fail_errno(j, -EIO,
+        return job_fail_errno(job, -EIO,
                 "Migration failed after all memory was sent: the domain is paused here and may run on the destination. Check there and destroy one instance");
 }
 
 /* A granted job may outlast its request, but must not kill the domain whenever a stuck migration ends. A resumed one gets a
  * short time of its own. */
-static uint64_t settle_deadline(const Job *j) {
-        uint64_t now = now_monotonic(), requested = j->request.request.deadline_usec;
+static uint64_t settle_deadline(const Job *job) {
+        uint64_t now = now_monotonic(), requested = job->input.request.deadline_usec;
 
-        if (!j->granted)
-                return j->request.deadline_usec;
+        if (!job->granted)
+                return job->input.deadline_usec;
         return requested > now + REPLY_MARGIN_USEC ? requested : now + 2 * PATIENCE_USEC;
 }
 
-int libvirt_settle(Libvirt *l, Job *j, virDomainPtr d, Watch *w, bool may_stop) {
-        Settling s = { l, j, d, w, may_stop, .patience_end_usec = now_monotonic() + PATIENCE_USEC };
-        uint64_t deadline = settle_deadline(j);
+int libvirt_settle(Libvirt *libvirt, Job *job, virDomainPtr domain, DomainWatch *watch, bool may_stop) {
+        Settling settling = { libvirt, job, domain, watch, may_stop,
+                .patience_end_usec = now_monotonic() + PATIENCE_USEC };
+        uint64_t deadline = settle_deadline(job);
 
         for (;;) {
                 uint64_t now = now_monotonic();
                 int r;
 
-                w->got_event = false;
-                r = settle_once(&s);
+                watch->got_event = false;
+                r = settle_once(&settling);
                 if (r != POLL_AGAIN)
                         return r == -EIO ? SETTLED_FAILED : r;
                 if (now + REPLY_MARGIN_USEC >= deadline) {
-                        j->result.result = WORKER_FAILED; /* the message is set */
+                        job->result.result = WORKER_FAILED; /* the message is set */
                         return SETTLED_FAILED;
                 }
-                (void) loop_wait(-1, &w->got_event, now + POLL_USEC);
+                (void) loop_wait(-1, &watch->got_event, now + POLL_USEC);
                 /* The wait for a migration is needed for the proof, and is not charged to the budget. */
-                l->budget_end_usec = now_monotonic() + KILL_BUDGET_USEC;
+                libvirt->budget_end_usec = now_monotonic() + KILL_BUDGET_USEC;
         }
 }

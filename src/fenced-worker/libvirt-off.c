@@ -1,15 +1,19 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Destroys a domain and proves that it has terminated. */
+/* Destroys a domain and proves that it has terminated. The steps of libvirt_off():
+ *
+ *   settle    wait for an incoming migration. If the domain is not running, verify that instead of the next three steps
+ *   begin     open the QEMU process, get the grant, and record INTENT_KILL. A resumed kill starts after this step
+ *   kill      abort an outgoing migration and destroy; repeated after a change of state or a lost connection
+ *   prove     all processes have exited, and the domain has not migrated away first
+ *   clean up  remove the managed save image; back to "begin" if the domain has been restored from it */
 
 #include "event-loop.h"
 #include "libvirt-backend.h"
-#include "migration-state.h"
 #include "names.h"
 #include "procfs.h"
 
 #include <stdio.h>
-#include <string.h>
 #include <sys/pidfd.h>
 
 #define POLL_USEC (100 * USEC_PER_MSEC)
@@ -24,11 +28,12 @@
 
 /* A kill in progress. */
 typedef struct Kill {
-        Libvirt *l;
-        Job *j;
-        IntentFile *f;
-        virDomainPtr d; /* owned */
-        Watch watch;
+        Libvirt *libvirt;
+        Job *job;
+        const FenceRequest *request; /* of the job */
+        IntentFile *intent;
+        virDomainPtr domain; /* owned */
+        DomainWatch watch;
         int pidfd; /* with PROOF_BY_PIDFD; -1: the process was gone before, or is unidentified */
         bool unidentified; /* the PID file does not name its process, so only the process table can prove the exit */
         QemuKilled process;
@@ -39,191 +44,195 @@ typedef struct Kill {
         bool split_brain; /* a second instance may be running on another host */
 } Kill;
 
-static void set_proof(Job *j, const char *proof) {
-        (void) snprintf(j->result.proof, sizeof(j->result.proof), "%s", proof);
-}
-
 /* Waits until the process and all its threads are gone. */
-static bool has_exited(const Kill *k, uint64_t deadline_usec) {
-        return k->pidfd < 0 || loop_wait(k->pidfd, NULL, deadline_usec) == 1;
+static bool has_exited(const Kill *kill, uint64_t deadline_usec) {
+        return kill->pidfd < 0 || loop_wait(kill->pidfd, NULL, deadline_usec) == 1;
 }
 
 /* The same for every process of the domain. On false the result is set. */
-static bool all_have_exited(const Kill *k) {
-        const FenceRequest *request = &k->j->request.request;
-        const QemuDomain p = qemu_domain(k->d ? virDomainGetName(k->d) : request->name, request->uuid);
-        uint64_t deadline = k->j->request.deadline_usec;
-        pid_t pid = k->process.instance.pid;
-        QemuFound found = has_exited(k, deadline)
-                                  ? qemu_wait_for_exit(&p, &k->process, deadline, &pid, &(bool){ false })
-                                  : QEMU_RUNNING;
+static bool all_have_exited(const Kill *kill) {
+        const QemuDomain qemu = qemu_domain(
+                kill->domain ? virDomainGetName(kill->domain) : kill->request->name, kill->request->uuid);
+        uint64_t deadline = kill->job->input.deadline_usec;
+        pid_t pid = kill->process.instance.pid;
+        QemuFound found = has_exited(kill, deadline) ? qemu_wait_for_exit(&qemu, &kill->process, deadline,
+                                                               &pid, &(bool){ false })
+                                                     : QEMU_RUNNING;
 
         if (found == QEMU_UNKNOWN)
-                (void) libvirt_fail_found(k->j, found, pid);
+                (void) libvirt_fail_found(kill->job, found, pid);
         else if (found != QEMU_NONE)
-                job_fail(k->j, "QEMU process %d still exists after the domain was stopped", (int) pid);
+                job_fail(kill->job, "QEMU process %d still exists after the domain was stopped", (int) pid);
         return found == QEMU_NONE;
 }
 
 /* Opens a pidfd for the QEMU process, before anything is done to the domain. */
-static void open_process(Kill *k) {
-        QemuDomain p = libvirt_qemu_domain(k->j);
+static void open_process(Kill *kill) {
+        QemuDomain qemu = libvirt_qemu_domain(kill->job);
         pid_t pid = 0;
 
-        if (k->l->proof_method != PROOF_BY_PIDFD)
+        if (kill->libvirt->proof_method != PROOF_BY_PIDFD)
                 return;
-        k->process = (QemuKilled){};
-        safe_close(k->pidfd);
-        k->pidfd = qemu_pidfd_open(&p, &pid);
-        k->unidentified = k->pidfd < 0 || qemu_instance(&p, pid, &k->process.instance) < 0;
-        if (k->unidentified)
-                k->pidfd = safe_close(k->pidfd);
+        kill->process = (QemuKilled){};
+        safe_close(kill->pidfd);
+        kill->pidfd = qemu_pidfd_open(&qemu, &pid);
+        kill->unidentified = kill->pidfd < 0 || qemu_instance(&qemu, pid, &kill->process.instance) < 0;
+        if (kill->unidentified)
+                kill->pidfd = safe_close(kill->pidfd);
         else
-                k->process.had_vcpu = process_has_vcpu(p.proc, pid);
+                kill->process.had_vcpu = process_has_vcpu(qemu.proc, pid);
 }
 
-static bool was_cold_boot(const Kill *k) {
-        QemuDomain p = libvirt_qemu_domain(k->j);
+static bool was_cold_boot(const Kill *kill) {
+        QemuDomain qemu = libvirt_qemu_domain(kill->job);
 
-        return k->pidfd >= 0 && qemu_is_cold_boot(&p, k->process.instance.pid);
+        return kill->pidfd >= 0 && qemu_is_cold_boot(&qemu, kill->process.instance.pid);
 }
 
-/* Reconnects and looks up the domain, retrying until the deadline. k->d is NULL if it no longer exists. */
-static int find_again(Kill *k) {
-        Job *j = k->j;
+/* Reconnects and looks up the domain, retrying until the deadline. kill->domain is NULL if it no longer exists. */
+static int reconnect_and_find(Kill *kill) {
+        Job *job = kill->job;
 
-        libvirt_unwatch(k->l, &k->watch);
-        k->may_be_saving = true; /* events are missed */
-        if (k->d)
-                (void) virDomainFree(TAKE(k->d, NULL));
+        libvirt_unwatch(kill->libvirt, &kill->watch);
+        kill->may_be_saving = true; /* events are missed */
+        if (kill->domain)
+                (void) virDomainFree(TAKE(kill->domain, NULL));
         for (;;) {
                 int r = -ENOTCONN;
 
-                if (libvirt_is_lost(k->l))
-                        libvirt_disconnect(k->l);
-                if (libvirt_connect(k->l, j) >= 0)
-                        r = libvirt_lookup_target(k->l, j, &k->d);
+                if (libvirt_is_lost(kill->libvirt))
+                        libvirt_disconnect(kill->libvirt);
+                if (libvirt_connect(kill->libvirt, job) >= 0)
+                        r = libvirt_lookup_target(kill->libvirt, job, &kill->domain);
                 if (r >= 0) {
-                        if (k->d)
-                                libvirt_watch(k->l, k->d, &k->watch);
+                        if (kill->domain)
+                                libvirt_watch(kill->libvirt, kill->domain, &kill->watch);
                         return 0;
                 }
-                if (now_monotonic() >= j->request.deadline_usec)
+                if (now_monotonic() >= job->input.deadline_usec)
                         return -ETIME;
                 loop_sleep(100 * USEC_PER_MSEC);
         }
 }
 
 /* The process has exited. That proves termination only if the domain was not seen to migrate away. */
-static int conclude(Kill *k, const char *proof) {
-        if (k->watch.migrated) {
-                k->j->result.power = POWER_NOT_HERE;
-                return job_fail(k->j,
+static int conclude_kill(Kill *kill, const char *proof) {
+        if (kill->watch.migrated) {
+                kill->job->result.power = POWER_NOT_HERE;
+                return job_fail(kill->job,
                         "The domain migrated to another host just before it was destroyed, and is running there");
         }
-        if (k->watch.may_migrate) {
-                k->j->result.power = POWER_NOT_HERE;
-                return job_fail(k->j,
+        if (kill->watch.may_migrate) {
+                kill->job->result.power = POWER_NOT_HERE;
+                return job_fail(kill->job,
                         "Destroyed here, but a migration of the paused domain was not ruled out. Check that it runs on no other host");
         }
-        set_proof(k->j, proof);
+        COPY_STRING(kill->job->result.proof, proof);
         return OFF_TERMINATED;
+}
+
+static void wait_for_stop_event(Kill *kill, uint64_t timeout_usec) {
+        (void) loop_wait(
+                -1, &kill->watch.stopped, now_monotonic() + (kill->watch.id >= 0 ? timeout_usec : 0));
 }
 
 /* Blocks as long as libvirt does: usually 0.2 s, and up to 0.8 s for a process that does not exit on SIGTERM (HungQemu).
  * The process often exits earlier, but only libvirt knows whether the domain was terminated or migrated away at that moment.
  * VIR_DOMAIN_DESTROY_GRACEFUL would not help: libvirt 9.0 eventually kills anyway, and later versions give up. Returns
  * -EAGAIN if the state must be checked again. */
-static int destroy(Kill *k) {
-        Job *j = k->j;
+static int destroy_domain(Kill *kill) {
+        Job *job = kill->job;
         /* if so, it was not on another host before */
-        bool is_starting =
-                k->watch.state == VIR_DOMAIN_PAUSED && k->watch.reason == VIR_DOMAIN_PAUSED_STARTING_UP;
+        bool is_starting = kill->watch.state == VIR_DOMAIN_PAUSED &&
+                           kill->watch.reason == VIR_DOMAIN_PAUSED_STARTING_UP;
 
         /* All memory was sent, but the destination never confirmed, so the domain may be running there too. */
-        if (k->watch.state == VIR_DOMAIN_RUNNING && k->watch.reason == VIR_DOMAIN_RUNNING_MIGRATION_CANCELED)
-                k->split_brain = true;
-        ChangeReply a = libvirt_change(k->l, j->request.request.uuid,
-                j->request.request.action == ACTION_REBOOT ? CHANGE_KILL_FOR_REBOOT : CHANGE_KILL);
+        if (kill->watch.state == VIR_DOMAIN_RUNNING &&
+                kill->watch.reason == VIR_DOMAIN_RUNNING_MIGRATION_CANCELED)
+                kill->split_brain = true;
+        ChangeReply reply = libvirt_change(kill->libvirt, kill->request->uuid,
+                kill->request->action == ACTION_REBOOT ? CHANGE_KILL_FOR_REBOOT : CHANGE_KILL);
 
-        if (a.error != 0) {
-                job_fail(j, "Destroy failed: %s", a.message);
-                if (a.error == VIR_ERR_ACCESS_DENIED || a.error == VIR_ERR_OPERATION_DENIED ||
-                        a.error == VIR_ERR_NO_SUPPORT)
-                        return OFF_REPLIED;
-                return -EAGAIN; /* the domain or libvirtd has exited, or the domain hangs */
+        if (reply.error != 0) {
+                job_fail(job, "Destroy failed: %s", reply.message);
+                bool is_refused = reply.error == VIR_ERR_ACCESS_DENIED ||
+                                  reply.error == VIR_ERR_OPERATION_DENIED ||
+                                  reply.error == VIR_ERR_NO_SUPPORT;
+
+                /* Otherwise the domain or libvirtd has exited, or the domain hangs. */
+                return is_refused ? OFF_REPLIED : -EAGAIN;
         }
-        if (k->l->proof_method == PROOF_BY_STATE) {
-                (void) loop_wait(
-                        -1, &k->watch.stopped, now_monotonic() + (k->watch.id >= 0 ? STOP_EVENT_USEC : 0));
+        if (kill->libvirt->proof_method == PROOF_BY_STATE) {
+                wait_for_stop_event(kill, STOP_EVENT_USEC);
                 return -EAGAIN; /* the proof is the state, which is queried next */
         }
-        if (!all_have_exited(k))
+        if (!all_have_exited(kill))
                 return OFF_REPLIED;
         /* Events are ordered: once the stop event has arrived, so have all earlier ones. */
-        uint64_t timeout = is_starting ? STOP_EVENT_BOOTING_USEC : STOP_EVENT_USEC;
-        (void) loop_wait(-1, &k->watch.stopped, now_monotonic() + (k->watch.id >= 0 ? timeout : 0));
-        if (!k->watch.stopped && k->watch.id >= 0 && !is_starting && !libvirt_is_lost(k->l))
-                return job_fail(j,
+        wait_for_stop_event(kill, is_starting ? STOP_EVENT_BOOTING_USEC : STOP_EVENT_USEC);
+        bool lacks_stop_event = !kill->watch.stopped && kill->watch.id >= 0 && !is_starting;
+
+        if (lacks_stop_event && !libvirt_is_lost(kill->libvirt))
+                return job_fail(job,
                         "QEMU exited, but libvirt did not report whether the domain had migrated away first");
-        return conclude(k, "pidfd");
+        return conclude_kill(kill, "pidfd");
 }
 
 /* libvirt reports the domain as off after a kill; verify that. */
-static int verify_stopped(Kill *k, int reason) {
-        Job *j = k->j;
-
+static int verify_stopped(Kill *kill, int reason) {
         if (reason == VIR_DOMAIN_SHUTOFF_MIGRATED)
-                k->watch.migrated = true;
-        if (k->l->proof_method == PROOF_BY_STATE)
-                return conclude(k, "state");
-        if (!all_have_exited(k))
+                kill->watch.migrated = true;
+        if (kill->libvirt->proof_method == PROOF_BY_STATE)
+                return conclude_kill(kill, "state");
+        if (!all_have_exited(kill))
                 return OFF_REPLIED;
         /* a restarted libvirtd no longer knows that the domain migrated away */
-        if (migration_state_read(&marker_paths, j->request.request.uuid, NULL) == MIGRATION_OTHER_HOST &&
-                !k->split_brain)
-                k->watch.migrated = true;
-        return conclude(k, "pidfd");
+        if (migration_state_read(&marker_paths, kill->request->uuid, NULL) == MIGRATION_OTHER_HOST &&
+                !kill->split_brain)
+                kill->watch.migrated = true;
+        return conclude_kill(kill, "pidfd");
 }
 
 /* One attempt: waits for or aborts any migration, checks that the state is unchanged, and destroys the domain. */
-static int kill_once(Kill *k) {
-        bool may_have_migrated = k->watch.may_migrate; /* during an earlier attempt */
+static int kill_once(Kill *kill) {
+        bool may_have_migrated = kill->watch.may_migrate; /* during an earlier attempt */
         int reason = 0, r;
 
-        if (!k->d)
-                return verify_stopped(k, VIR_DOMAIN_SHUTOFF_UNKNOWN);
-        r = libvirt_settle(k->l, k->j, k->d, &k->watch, true);
+        if (!kill->domain)
+                return verify_stopped(kill, VIR_DOMAIN_SHUTOFF_UNKNOWN);
+        r = libvirt_settle(kill->libvirt, kill->job, kill->domain, &kill->watch, true);
         if (r <= 0)
                 return r;
-        k->watch.may_migrate = k->watch.may_migrate || (r == SETTLED_INACTIVE && may_have_migrated);
-        k->may_be_saving = k->may_be_saving || k->watch.state != VIR_DOMAIN_RUNNING || k->watch.suspended;
-        libvirt_watch_reset(&k->watch);
-        r = libvirt_describe(k->l, k->j, k->d, &reason);
+        kill->watch.may_migrate = kill->watch.may_migrate || (r == SETTLED_INACTIVE && may_have_migrated);
+        kill->may_be_saving =
+                kill->may_be_saving || kill->watch.state != VIR_DOMAIN_RUNNING || kill->watch.suspended;
+        libvirt_watch_reset(&kill->watch);
+        r = libvirt_describe(kill->libvirt, kill->job, kill->domain, &reason);
         if (r < 0)
                 return r == -EIO ? OFF_REPLIED : r;
-        if (k->j->result.power != POWER_ON)
-                return verify_stopped(k, reason);
-        if ((int) k->j->result.state != k->watch.state || reason != k->watch.reason)
+        if (kill->job->result.power != POWER_ON)
+                return verify_stopped(kill, reason);
+        if ((int) kill->job->result.state != kill->watch.state || reason != kill->watch.reason)
                 return -EAGAIN; /* the state has changed */
         /* the target instance has exited; leave the new one alone */
-        if (k->l->proof_method == PROOF_BY_PIDFD && !k->unidentified && has_exited(k, 0))
-                return all_have_exited(k) ? conclude(k, k->pidfd < 0 ? "no-process" : "pidfd") : OFF_REPLIED;
-        return destroy(k);
+        if (kill->libvirt->proof_method == PROOF_BY_PIDFD && !kill->unidentified && has_exited(kill, 0))
+                return all_have_exited(kill) ? conclude_kill(kill, kill->pidfd < 0 ? "no-process" : "pidfd")
+                                             : OFF_REPLIED;
+        return destroy_domain(kill);
 }
 
-static int kill_it(Kill *k) {
+static int kill_with_retries(Kill *kill) {
         for (;;) {
-                int r = kill_once(k);
+                int r = kill_once(kill);
 
                 if (r >= 0)
                         return r;
                 if (r == -EAGAIN)
-                        (void) loop_wait(-1, &k->watch.got_event, now_monotonic() + POLL_USEC);
+                        (void) loop_wait(-1, &kill->watch.got_event, now_monotonic() + POLL_USEC);
                 else
-                        r = find_again(k);
-                if (r == -ETIME || now_monotonic() >= k->j->request.deadline_usec) {
-                        k->j->result.result = WORKER_FAILED; /* the message is set */
+                        r = reconnect_and_find(kill);
+                if (r == -ETIME || now_monotonic() >= kill->job->input.deadline_usec) {
+                        kill->job->result.result = WORKER_FAILED; /* the message is set */
                         return OFF_REPLIED;
                 }
         }
@@ -231,264 +240,292 @@ static int kill_it(Kill *k) {
 
 /* A save pauses the domain, and libvirt reports its image only when the job ends, which can be after a destroy has
  * returned. The file is there from the beginning. So after the kill of a paused domain, it is removed without asking. */
-static bool may_have_unreported_image(Kill *k) {
-        bool was_paused = TAKE(k->may_be_saving, false);
+static bool may_have_unreported_image(Kill *kill) {
+        bool was_paused = TAKE(kill->may_be_saving, false);
 
-        was_paused = TAKE(k->watch.suspended, false) || was_paused;
-        if (!was_paused || !k->j->granted || virDomainIsPersistent(k->d) == 0)
+        was_paused = TAKE(kill->watch.suspended, false) || was_paused;
+        if (!was_paused || !kill->job->granted || virDomainIsPersistent(kill->domain) == 0)
                 return false;
         /* If the job ends after the removal, libvirt reports an image that does not exist. */
-        if (k->watch.id >= 0)
-                (void) loop_wait(-1, &k->watch.saved, now_monotonic() + SAVE_EVENT_USEC);
+        if (kill->watch.id >= 0)
+                (void) loop_wait(-1, &kill->watch.saved, now_monotonic() + SAVE_EVENT_USEC);
         return true;
 }
 
-/* Removes the managed save image. Returns 1 if removed, 0 if there is none, or -EIO with the result set. */
-static int remove_managed_save(Kill *k) {
-        if (!k->d)
-                return 0;
-        int has = may_have_unreported_image(k) ? 1 : virDomainHasManagedSaveImage(k->d, 0),
-            code = has < 0 ? libvirt_error_code() : VIR_ERR_OK;
-        ChangeReply a = {};
+static bool means_no_image(int error) {
+        return error == VIR_ERR_NO_DOMAIN || error == VIR_ERR_NO_SUPPORT;
+}
 
-        if (has == 0 || code == VIR_ERR_NO_DOMAIN || code == VIR_ERR_NO_SUPPORT)
-                return 0;
-        if (libvirt_is_lost(k->l))
-                return find_again(k) < 0 ? -EIO : remove_managed_save(k);
-        if (has > 0 && libvirt_begin(k->l, k->j) < 0)
-                return -EIO;
-        if (has > 0)
-                a = libvirt_change(k->l, k->j->request.request.uuid, CHANGE_REMOVE_MANAGED_SAVE);
-        if (has > 0 && (a.error == 0 || a.error == VIR_ERR_NO_DOMAIN || a.error == VIR_ERR_NO_SUPPORT))
-                return a.error == 0 && strcmp(a.message, CHANGE_NO_IMAGE) != 0;
-        return job_fail_errno(k->j, -EIO,
+static int fail_image_remains(Job *job, const char *why) {
+        return job_fail_errno(job, -EIO,
                 "Shut off, but would resume from its managed save image, which cannot be removed (%s). Try virsh managedsave-remove",
-                has > 0 ? a.message : libvirt_error());
+                why);
+}
+
+/* Removes the managed save image. Returns 1 if removed, 0 if there is none, or -EIO with the result set. */
+static int remove_managed_save(Kill *kill) {
+        if (!kill->domain)
+                return 0;
+        int has_image = may_have_unreported_image(kill) ? 1 : virDomainHasManagedSaveImage(kill->domain, 0);
+
+        if (has_image == 0 || (has_image < 0 && means_no_image(libvirt_error_code())))
+                return 0;
+        if (libvirt_is_lost(kill->libvirt))
+                return reconnect_and_find(kill) < 0 ? -EIO : remove_managed_save(kill);
+        if (has_image < 0)
+                return fail_image_remains(kill->job, libvirt_error());
+        if (libvirt_begin(kill->libvirt, kill->job) < 0)
+                return -EIO;
+        ChangeReply reply = libvirt_change(kill->libvirt, kill->request->uuid, CHANGE_REMOVE_MANAGED_SAVE);
+
+        if (reply.error == 0)
+                return !streq(reply.message, CHANGE_NO_IMAGE);
+        return means_no_image(reply.error) ? 0 : fail_image_remains(kill->job, reply.message);
 }
 
 /* Records that the kill is in progress, so that another worker can resume it. */
-static void record_intent(Kill *k) {
-        IntentRecord *b = &k->f->content;
+static void record_intent(Kill *kill) {
+        IntentRecord *record = &kill->intent->content;
 
-        b->phase = INTENT_KILL;
-        b->request = k->j->request.request;
-        b->run = k->process.instance;
-        (void) snprintf(b->uri, sizeof(b->uri), "%s", k->l->uri);
-        (void) snprintf(b->labels, sizeof(b->labels), "%s", k->j->result.labels);
-        intent_save(k->f);
+        record->phase = INTENT_KILL;
+        record->request = *kill->request;
+        record->run = kill->process.instance;
+        (void) snprintf(record->uri, sizeof(record->uri), "%s", kill->libvirt->uri);
+        (void) snprintf(record->labels, sizeof(record->labels), "%s", kill->job->result.labels);
+        intent_save(kill->intent);
 }
 
 /* True if the domain was cold-booted rather than restored from the image, which is acceptable. */
-static bool is_new_boot(const Kill *k, bool removed) {
-        return k->l->proof_method == PROOF_BY_PIDFD ? was_cold_boot(k) : !removed;
+static bool is_new_boot(const Kill *kill, bool removed) {
+        return kill->libvirt->proof_method == PROOF_BY_PIDFD ? was_cold_boot(kill) : !removed;
 }
 
 /* It may have been restored and saved again since remove_managed_save() found no image. */
-static bool was_saved_meanwhile(const Kill *k) {
-        return k->watch.reason == VIR_DOMAIN_SHUTOFF_SAVED && virDomainHasManagedSaveImage(k->d, 0) > 0;
+static bool was_saved_meanwhile(const Kill *kill) {
+        return kill->watch.reason == VIR_DOMAIN_SHUTOFF_SAVED &&
+               virDomainHasManagedSaveImage(kill->domain, 0) > 0;
 }
 
 /* The domain is off. Ensures that it cannot be restored from a managed save image, and has not just been. */
-static int ensure_no_managed_save(Kill *k, int off) {
+static int ensure_no_managed_save(Kill *kill, int off_result) {
         for (bool checks_again = true;;) {
-                int removed = remove_managed_save(k), r;
+                int removed = remove_managed_save(kill), r;
 
                 if (removed < 0)
                         return OFF_REPLIED;
-                r = k->d ? libvirt_settle(k->l, k->j, k->d, &k->watch, false) : -ENOENT;
-                if (r == SETTLED_INACTIVE && removed == 0 && TAKE(checks_again, false) &&
-                        was_saved_meanwhile(k))
+                r = kill->domain
+                            ? libvirt_settle(kill->libvirt, kill->job, kill->domain, &kill->watch, false)
+                            : -ENOENT;
+                bool is_off_without_image = r == SETTLED_INACTIVE && removed == 0;
+
+                if (is_off_without_image && TAKE(checks_again, false) && was_saved_meanwhile(kill))
                         continue;
-                if (r == -ENOENT || (r == SETTLED_INACTIVE && removed == 0))
-                        return off;
-                if (r == SETTLED_FAILED || (r == -ENOTCONN && find_again(k) < 0))
+                if (r == -ENOENT || is_off_without_image)
+                        return off_result;
+                if (r == SETTLED_FAILED || (r == -ENOTCONN && reconnect_and_find(kill) < 0))
                         return OFF_REPLIED;
                 if (r != SETTLED_ACTIVE)
                         continue;
-                open_process(k);
-                if (is_new_boot(k, removed > 0))
-                        return off;
+                open_process(kill);
+                if (is_new_boot(kill, removed > 0))
+                        return off_result;
                 /* libvirt restored the domain before we removed the image: kill it again */
-                if (libvirt_begin(k->l, k->j) < 0)
+                if (libvirt_begin(kill->libvirt, kill->job) < 0)
                         return OFF_REPLIED;
-                record_intent(k);
-                off = kill_it(k);
-                if (off <= OFF_REPLIED)
-                        return off;
+                record_intent(kill);
+                off_result = kill_with_retries(kill);
+                if (off_result <= OFF_REPLIED)
+                        return off_result;
         }
 }
 
 /* libvirt reports the domain as off, but may have given up on a process that would not exit. Seeing that process exit
  * is proof even with shared storage. */
-static int verify_already_off(Kill *k) {
-        QemuDomain p = libvirt_qemu_domain(k->j);
+static int verify_already_off(Kill *kill) {
+        QemuDomain qemu = libvirt_qemu_domain(kill->job);
         QemuFound found = QEMU_NONE;
-        bool waited = false,
-             discards = k->j->request.request.action == ACTION_OFF && k->j->request.request.exclusive;
+        bool waited = false;
+        bool is_exclusive_off = kill->request->action == ACTION_OFF && kill->request->exclusive;
         pid_t pid = 0;
 
-        if (k->j->result.power == POWER_OFF && k->l->proof_method == PROOF_BY_PIDFD)
-                found = qemu_wait_for_exit(&p, NULL, k->j->request.deadline_usec, &pid, &waited);
+        if (kill->job->result.power == POWER_OFF && kill->libvirt->proof_method == PROOF_BY_PIDFD)
+                found = qemu_wait_for_exit(&qemu, NULL, kill->job->input.deadline_usec, &pid, &waited);
         if (found != QEMU_NONE)
-                return libvirt_fail_found(k->j, found, pid);
-        if (!waited && k->j->result.power == POWER_OFF && !discards)
-                libvirt_check_shut_off(k->l, k->j, k->d, false, &k->f->content);
-        if (k->j->result.power != POWER_OFF) {
-                k->j->result.result = WORKER_FAILED; /* the message is set */
+                return libvirt_fail_found(kill->job, found, pid);
+        if (!waited && kill->job->result.power == POWER_OFF && !is_exclusive_off)
+                libvirt_check_shut_off(
+                        kill->libvirt, kill->job, kill->domain, false, &kill->intent->content);
+        if (kill->job->result.power != POWER_OFF) {
+                kill->job->result.result = WORKER_FAILED; /* the message is set */
                 return OFF_REPLIED;
         }
-        set_proof(k->j, k->l->proof_method == PROOF_BY_STATE ? "state" : waited ? "pidfd" : "no-process");
-        int r = ensure_no_managed_save(k, OFF_ALREADY);
+        const char *proof = waited ? "pidfd" : "no-process";
+
+        COPY_STRING(
+                kill->job->result.proof, kill->libvirt->proof_method == PROOF_BY_STATE ? "state" : proof);
+        int r = ensure_no_managed_save(kill, OFF_ALREADY);
         if (waited && r == OFF_ALREADY)
-                intent_record_termination(k->f, k->l->uri, &k->j->request.request, "pidfd", INTENT_NONE);
+                intent_record_termination(
+                        kill->intent, kill->libvirt->uri, kill->request, "pidfd", INTENT_NONE);
         return r;
 }
 
 /* A request refers to the instance that existed when it was received. Restore and migration continue an instance. */
-static bool started_after_request(const Kill *k) {
-        return instance_is_later(&k->process.instance, &k->j->request.request, &k->f->content) &&
-               was_cold_boot(k);
+static bool started_after_request(const Kill *kill) {
+        return instance_is_later(&kill->process.instance, kill->request, &kill->intent->content) &&
+               was_cold_boot(kill);
 }
 
 /* True if this worker restarts the domain itself. Otherwise fenced-change saves the definition. */
-static bool needs_live_definition(const Kill *k) {
-        return k->j->request.request.action == ACTION_REBOOT && !k->l->is_read_only;
+static bool needs_live_definition(const Kill *kill) {
+        return kill->request->action == ACTION_REBOOT && !kill->libvirt->is_read_only;
 }
 
 /* Takes the answer to query_definition(), if there is one by the deadline. */
-static void keep_definition(Kill *k, uint64_t deadline_usec) {
-        Call *answer = timed_call_wait(k->definition, deadline_usec);
+static void keep_definition(Kill *kill, uint64_t deadline_usec) {
+        LibvirtCall *answer = timed_call_wait(kill->definition, deadline_usec);
 
-        if (!answer || !answer->xml || !needs_live_definition(k) || k->f->xml)
+        if (!answer || !answer->xml || !needs_live_definition(kill) || kill->intent->xml)
                 return;
         char *copy = strdup(answer->xml);
         if (copy)
-                intent_keep_xml(k->f, copy);
+                intent_keep_xml(kill->intent, copy);
 }
 
 /* libvirt discards the live definition when a domain stops: the hot-plugged devices, and all of a transient domain.
  * Fencing proceeds even if it cannot be saved: a node that keeps running is worse than one that does not come back. */
-static void query_definition(Kill *k) {
+static void query_definition(Kill *kill) {
         /* That of an earlier instance may have a disk that belongs to another domain by now. */
-        intent_remove_xml(k->f);
-        if (k->j->request.request.action == ACTION_REBOOT)
-                (void) libvirt_change(k->l, k->j->request.request.uuid, CHANGE_FORGET_DEFINITION);
-        k->transient = virDomainIsPersistent(k->d) == 0;
-        k->f->content.only_here = k->transient && k->j->request.flags & WORKER_JOB_ONLY_HOST;
-        if (!k->transient && !needs_live_definition(k))
+        intent_remove_xml(kill->intent);
+        if (kill->request->action == ACTION_REBOOT)
+                (void) libvirt_change(kill->libvirt, kill->request->uuid, CHANGE_FORGET_DEFINITION);
+        kill->transient = virDomainIsPersistent(kill->domain) == 0;
+        kill->intent->content.only_here = kill->transient && kill->job->input.flags & WORKER_JOB_ONLY_HOST;
+        if (!kill->transient && !needs_live_definition(kill))
                 return;
-        k->definition = timed_call_get_xml(&(Call){ .domain = k->d,
-                .read_only = k->l->is_read_only,
-                .flags = needs_live_definition(k) ? LIVE_DEFINITION_FLAGS : VIR_DOMAIN_XML_INACTIVE });
-        keep_definition(k, k->l->budget_end_usec);
+        kill->definition = timed_call_get_xml(&(LibvirtCall){ .domain = kill->domain,
+                .read_only = kill->libvirt->is_read_only,
+                .flags = needs_live_definition(kill) ? LIVE_DEFINITION_FLAGS : VIR_DOMAIN_XML_INACTIVE });
+        keep_definition(kill, kill->libvirt->budget_end_usec);
 }
 
 /* Looks at the disks only after the kill, since their storage pool may hang. */
-static void use_definition(Kill *k) {
-        const Call *answer = timed_call_wait(k->definition, 0);
+static void use_definition(Kill *kill) {
+        const LibvirtCall *answer = timed_call_wait(kill->definition, 0);
 
-        keep_definition(k, 0); /* a late answer */
-        if (answer && k->transient && !k->f->content.only_here)
-                k->f->content.only_here = !libvirt_definition_is_shared(k->l, answer->xml);
+        keep_definition(kill, 0); /* a late answer */
+        if (answer && kill->transient && !kill->intent->content.only_here)
+                kill->intent->content.only_here = !libvirt_definition_is_shared(kill->libvirt, answer->xml);
 }
 
 /* The requested instance has terminated, and the newer one is left alone. That proves that the guest was off only if no
  * other host can run the domain. */
-static int reply_instance_gone(Kill *k) {
-        Job *j = k->j;
+static int reply_instance_gone(Kill *kill) {
+        Job *job = kill->job;
         int r;
 
-        if (!(j->request.flags & WORKER_JOB_ONLY_HOST) && libvirt_is_shared(k->l, k->d))
-                return job_fail(j,
+        if (!(job->input.flags & WORKER_JOB_ONLY_HOST) && libvirt_is_shared(kill->libvirt, kill->domain))
+                return job_fail(job,
                         "Nothing was done: the domain was restarted after this request. Retry to fence the new instance");
-        r = ensure_no_managed_save(k, OFF_ALREADY);
+        r = ensure_no_managed_save(kill, OFF_ALREADY);
         if (r != OFF_ALREADY)
                 return r;
         job_set_result(
-                j, WORKER_ALREADY_OFF, "The domain was off, and was started again after this request");
-        set_proof(j, "no-process");
+                job, WORKER_ALREADY_OFF, "The domain was off, and was started again after this request");
+        COPY_STRING(job->result.proof, "no-process");
         return OFF_REPLIED;
 }
 
 /* Resumes the kill of a worker that died. The process may still exist. */
-static int resume(Kill *k) {
-        const IntentRecord *b = &k->f->content;
-        QemuDomain p = qemu_domain(b->request.name, b->request.uuid);
-        DomainInstance now = {};
+static int resume_kill(Kill *kill) {
+        const IntentRecord *record = &kill->intent->content;
+        QemuDomain qemu = qemu_domain(record->request.name, record->request.uuid);
+        DomainInstance current = {};
 
-        k->was_incoming = k->may_be_saving = true; /* unknown by now, so assume it */
-        k->process.instance = b->run;
-        k->unidentified = b->run.pid <= 0;
-        k->pidfd = b->run.pid > 0 ? pidfd_open(b->run.pid, 0) : -1;
-        if (k->pidfd >= 0 &&
-                (qemu_instance(&p, b->run.pid, &now) < 0 || now.started_usec != b->run.started_usec))
-                k->pidfd = safe_close(k->pidfd); /* the pid now belongs to another process */
-        return kill_it(k);
+        kill->was_incoming = kill->may_be_saving = true; /* unknown by now, so assume it */
+        kill->process.instance = record->run;
+        kill->unidentified = record->run.pid <= 0;
+        kill->pidfd = record->run.pid > 0 ? pidfd_open(record->run.pid, 0) : -1;
+        if (kill->pidfd >= 0 && (qemu_instance(&qemu, record->run.pid, &current) < 0 ||
+                                        current.started_usec != record->run.started_usec))
+                kill->pidfd = safe_close(kill->pidfd); /* the pid now belongs to another process */
+        return kill_with_retries(kill);
 }
 
-static int off(Kill *k) {
-
+static int ensure_terminated(Kill *kill) {
         int r;
 
-        if (k->f->content.phase == INTENT_KILL)
-                return resume(k);
-        k->f->content.only_here = false; /* query_definition() and use_definition() set it */
-        r = libvirt_settle(k->l, k->j, k->d, &k->watch, false);
+        if (kill->intent->content.phase == INTENT_KILL)
+                return resume_kill(kill);
+        kill->intent->content.only_here = false; /* query_definition() and use_definition() set it */
+        r = libvirt_settle(kill->libvirt, kill->job, kill->domain, &kill->watch, false);
         if (r <= 0)
                 return r;
         if (r == SETTLED_INACTIVE)
-                return verify_already_off(k);
-        k->split_brain = migration_state_read(&marker_paths, k->j->request.request.uuid, NULL) ==
-                         MIGRATION_SPLIT_BRAIN;
-        open_process(k);
-        if (started_after_request(k))
-                return reply_instance_gone(k);
-        k->was_incoming = k->l->proof_method == PROOF_BY_PIDFD && !was_cold_boot(k);
+                return verify_already_off(kill);
+        kill->split_brain =
+                migration_state_read(&marker_paths, kill->request->uuid, NULL) == MIGRATION_SPLIT_BRAIN;
+        open_process(kill);
+        if (started_after_request(kill))
+                return reply_instance_gone(kill);
+        kill->was_incoming = kill->libvirt->proof_method == PROOF_BY_PIDFD && !was_cold_boot(kill);
         uint64_t asked_usec = now_monotonic();
-        if (libvirt_begin(k->l, k->j) < 0)
+        if (libvirt_begin(kill->libvirt, kill->job) < 0)
                 return OFF_REPLIED;
-        k->l->budget_end_usec += now_monotonic() - asked_usec; /* the wait for the grant is needed */
-        record_intent(k); /* now: a restarted executor must see that this domain is being fenced */
-        query_definition(k);
-        record_intent(k);
-        r = kill_it(k);
-        use_definition(k);
+        /* The wait for the grant is needed. */
+        kill->libvirt->budget_end_usec += now_monotonic() - asked_usec;
+        record_intent(kill); /* now: a restarted executor must see that this domain is being fenced */
+        query_definition(kill);
+        record_intent(kill);
+        r = kill_with_retries(kill);
+        use_definition(kill);
         return r;
 }
 
-int libvirt_off(Libvirt *l, Job *j, virDomainPtr d, IntentFile *f) {
-        Kill k = { .l = l, .j = j, .f = f, .d = d, .watch = { .id = -1 }, .pidfd = -1 };
+/* Whether the terminated instance came from another host, and how long ago. */
+static uint32_t migration_of_instance(const Kill *kill) {
+        if (kill->split_brain)
+                return WORKER_MIGRATION_RECENT;
+        if (!kill->was_incoming)
+                return WORKER_MIGRATION_NONE;
+        bool is_old =
+                !kill->unidentified && kill->process.instance.started_usec + NOTICED_USEC < now_boottime();
+
+        return is_old ? WORKER_MIGRATION_OLD : WORKER_MIGRATION_RECENT;
+}
+
+int libvirt_off(Libvirt *libvirt, Job *job, virDomainPtr domain, IntentFile *intent) {
+        Kill kill = { .libvirt = libvirt,
+                .job = job,
+                .request = &job->input.request,
+                .intent = intent,
+                .domain = domain,
+                .watch = { .id = -1 },
+                .pidfd = -1 };
         int r;
 
-        if (l->proof_method == PROOF_UNAVAILABLE)
-                return job_fail(j,
+        if (libvirt->proof_method == PROOF_UNAVAILABLE)
+                return job_fail(job,
                         "Nothing was done: termination of a domain of %s cannot be proven. Use this host's qemu:///system, or libvirt 11.3 there",
-                        l->uri);
-        if (d && virDomainRef(d) < 0)
-                return libvirt_fail(l, j, "Cannot use the domain");
-        l->budget_end_usec = now_monotonic() + KILL_BUDGET_USEC;
-        if (d)
-                libvirt_watch(l, d, &k.watch);
-        r = off(&k);
-        if (r == OFF_TERMINATED && (k.was_incoming || k.split_brain))
-                j->result.migration =
-                        !k.split_brain && !k.unidentified &&
-                                        k.process.instance.started_usec + NOTICED_USEC < now_boottime()
-                                ? WORKER_MIGRATION_OLD
-                                : WORKER_MIGRATION_RECENT;
-        else
-                j->result.migration = WORKER_MIGRATION_NONE;
-        if (r == OFF_TERMINATED && !k.split_brain)
-                stale_marker_record(STALE_MARKER_DIR, &marker_paths, j->request.request.uuid);
+                        libvirt->uri);
+        if (domain && virDomainRef(domain) < 0)
+                return libvirt_fail(libvirt, job, "Cannot use the domain");
+        libvirt->budget_end_usec = now_monotonic() + KILL_BUDGET_USEC;
+        if (domain)
+                libvirt_watch(libvirt, domain, &kill.watch);
+        r = ensure_terminated(&kill);
+        job->result.migration = r == OFF_TERMINATED ? migration_of_instance(&kill) : WORKER_MIGRATION_NONE;
+        if (r == OFF_TERMINATED && !kill.split_brain)
+                stale_marker_record(STALE_MARKER_DIR, &marker_paths, job->input.request.uuid);
         if (r == OFF_TERMINATED)
-                r = ensure_no_managed_save(&k, r);
-        if (r == OFF_TERMINATED && k.split_brain)
-                r = job_fail(j,
+                r = ensure_no_managed_save(&kill, r);
+        if (r == OFF_TERMINATED && kill.split_brain)
+                r = job_fail(job,
                         "Destroyed here, but a migration had failed after all memory was sent. Check for a second instance on the destination");
-        libvirt_unwatch(l, &k.watch);
-        libvirt_abandon(l, k.definition);
-        safe_close(k.pidfd);
-        if (k.d)
-                (void) virDomainFree(k.d);
+        libvirt_unwatch(libvirt, &kill.watch);
+        libvirt_abandon(libvirt, kill.definition);
+        safe_close(kill.pidfd);
+        if (kill.domain)
+                (void) virDomainFree(kill.domain);
         return r;
 }

@@ -4,133 +4,133 @@
 
 #include "libvirt-backend.h"
 #include "names.h"
-#include "qemu-process.h"
 #include "wire.h"
 
 #include <stdio.h>
-#include <string.h>
-#include <strings.h>
 #include <sys/stat.h>
 
 /* The requester takes "off" as permission to proceed, so libvirt's state is checked against the process table. */
-static void verify_off(Libvirt *l, Job *j) {
-        QemuDomain p = libvirt_qemu_domain(j);
+static void verify_off(Libvirt *libvirt, Job *job) {
+        QemuDomain qemu = libvirt_qemu_domain(job);
         QemuFound found = QEMU_NONE;
         pid_t pid = 0;
 
-        if (j->result.power == POWER_OFF && l->proof_method == PROOF_BY_PIDFD)
-                found = qemu_find(&p, &pid);
+        if (job->result.power == POWER_OFF && libvirt->proof_method == PROOF_BY_PIDFD)
+                found = qemu_find(&qemu, &pid);
         if (found == QEMU_NONE)
                 return;
-        j->result.power = found == QEMU_RUNNING ? POWER_ON : POWER_UNKNOWN;
-        (void) libvirt_fail_found(j, found, pid);
+        job->result.power = found == QEMU_RUNNING ? POWER_ON : POWER_UNKNOWN;
+        (void) libvirt_fail_found(job, found, pid);
 }
 
 /* If libvirtd dies while it prepares a start or a migration, the domain stays "paused" for ever, without a process. */
-static void verify_paused(const Libvirt *l, Job *j) {
+static void verify_paused(const Libvirt *libvirt, Job *job) {
         enum { PREPARE_SEC = 3 };
-        const QemuDomain p = libvirt_qemu_domain(j);
+        const QemuDomain qemu = libvirt_qemu_domain(job);
         char status[sizeof(QEMU_PIDS_DIR "/.xml") + WORKER_NAME_SIZE];
         struct stat st;
         pid_t pid;
 
-        if (j->result.state != VIR_DOMAIN_PAUSED || l->proof_method != PROOF_BY_PIDFD)
+        if (job->result.state != VIR_DOMAIN_PAUSED || libvirt->proof_method != PROOF_BY_PIDFD)
                 return;
-        (void) snprintf(status, sizeof(status), QEMU_PIDS_DIR "/%s.xml", j->result.name);
+        (void) snprintf(status, sizeof(status), QEMU_PIDS_DIR "/%s.xml", job->result.name);
         if (stat(status, &st) < 0 || time(NULL) < st.st_mtime + PREPARE_SEC ||
-                qemu_find(&p, &pid) != QEMU_NONE)
+                qemu_find(&qemu, &pid) != QEMU_NONE)
                 return;
-        j->result.power = POWER_UNKNOWN;
-        job_set_message(j,
+        job->result.power = POWER_UNKNOWN;
+        job_set_message(job,
                 "libvirt says running, but the domain has no QEMU. Remove %s, and restart libvirtd", status);
 }
 
-static void check_migration(Libvirt *l, Job *j, virDomainPtr d, int reason) {
-        const char *obstacle = libvirt_migration_obstacle(l, j, d, reason);
+static void check_migration(Libvirt *libvirt, Job *job, virDomainPtr domain, int reason) {
+        const char *obstacle = libvirt_migration_obstacle(libvirt, job, domain, reason);
 
         if (!obstacle)
                 return;
-        memcpy(j->result.proof, WORKER_MIGRATING, sizeof(WORKER_MIGRATING));
-        job_set_message(j, "%s", obstacle);
+        memcpy(job->result.proof, WORKER_MIGRATING, sizeof(WORKER_MIGRATING));
+        job_set_message(job, "%s", obstacle);
 }
 
 /* "Off" implies local storage, but a host on which the domain once ran may have a copy of its disks. */
-static bool may_have_disk_copies(const Libvirt *l, const Job *j) {
-        return j->result.power == POWER_OFF && l->proof_method == PROOF_BY_PIDFD &&
-               !(j->request.flags & WORKER_JOB_ONLY_HOST) &&
-               migration_state_has_migrated(&marker_paths, j->result.uuid);
+static bool may_have_disk_copies(const Libvirt *libvirt, const Job *job) {
+        return job->result.power == POWER_OFF && libvirt->proof_method == PROOF_BY_PIDFD &&
+               !(job->input.flags & WORKER_JOB_ONLY_HOST) &&
+               migration_state_has_migrated(&marker_paths, job->result.uuid);
 }
 
 /* libvirt drops a transient domain when it stops. A request that is retried after a missed reply, or that arrives
  * during the reboot, still refers to that domain. */
-static int find_killed(const Libvirt *l, Job *j) {
-        IntentRecord b;
+static int find_killed(const Libvirt *libvirt, Job *job) {
+        IntentRecord record;
 
-        j->result.message[0] = '\0';
-        if (!intent_find_killed(INTENT_LOG_DIR, l->uri, j->request.target, &b)) {
-                j->result.result = WORKER_NOT_FOUND;
+        job->result.message[0] = '\0';
+        if (!intent_find_killed(INTENT_LOG_DIR, libvirt->uri, job->input.target, &record)) {
+                job->result.result = WORKER_NOT_FOUND;
                 return 0;
         }
-        bool dead = intent_was_killed(&b, l->uri);
-        if (dead && libvirt_has_migrated_away(l, b.request.uuid))
-                b.only_here = false; /* it was created again since */
+        bool dead = intent_was_killed(&record, libvirt->uri);
+        if (dead && libvirt_has_migrated_away(libvirt, record.request.uuid))
+                record.only_here = false; /* it was created again since */
         if (!dead)
-                job_set_message(j, "The domain is being destroyed or restarted");
-        else if (!b.only_here)
+                job_set_message(job, "The domain is being destroyed or restarted");
+        else if (!record.only_here)
                 job_set_message(
-                        j, "The domain was destroyed here, but may have been started on another host");
-        j->result.result = WORKER_FOUND;
-        j->result.power = !dead ? POWER_UNKNOWN : b.only_here ? POWER_OFF : POWER_NOT_HERE;
-        j->result.state = dead ? VIR_DOMAIN_SHUTOFF : VIR_DOMAIN_NOSTATE;
-        memcpy(j->result.name, b.request.name, sizeof(j->result.name));
-        memcpy(j->result.uuid, b.request.uuid, sizeof(j->result.uuid));
-        memcpy(j->result.labels, b.labels, sizeof(j->result.labels));
-        j->result.migration = may_have_disk_copies(l, j);
+                        job, "The domain was destroyed here, but may have been started on another host");
+        job->result.result = WORKER_FOUND;
+        job->result.power = !dead ? POWER_UNKNOWN : record.only_here ? POWER_OFF : POWER_NOT_HERE;
+        job->result.state = dead ? VIR_DOMAIN_SHUTOFF : VIR_DOMAIN_NOSTATE;
+        memcpy(job->result.name, record.request.name, sizeof(job->result.name));
+        memcpy(job->result.uuid, record.request.uuid, sizeof(job->result.uuid));
+        memcpy(job->result.labels, record.labels, sizeof(job->result.labels));
+        job->result.migration = may_have_disk_copies(libvirt, job);
         return 0;
 }
 
-int libvirt_resolve(Libvirt *l, Job *j) {
-        const char *target = j->request.target;
+int libvirt_resolve(Libvirt *libvirt, Job *job) {
+        const char *target = job->input.target;
         _cleanup_domain_ virDomainPtr by_name = NULL, by_uuid = NULL;
         char uuid[VIR_UUID_STRING_BUFLEN] = "";
         int reason = 0;
 
-        if (libvirt_resolve_slow_start(l, j))
+        if (libvirt_resolve_slow_start(libvirt, job))
                 return 0;
-        int r = libvirt_lookup(l, j, virDomainLookupByName, target, &by_name);
-        if (r >= 0 && wire_is_uuid(target))
-                r = libvirt_lookup(l, j, virDomainLookupByUUIDString, target, &by_uuid);
+        int r = libvirt_lookup(libvirt, job, virDomainLookupByName, target, &by_name);
+        if (r < 0)
+                return r;
+        if (wire_is_uuid(target))
+                r = libvirt_lookup(libvirt, job, virDomainLookupByUUIDString, target, &by_uuid);
         if (r < 0)
                 return r;
         if (by_name && wire_is_uuid(target)) {
                 (void) virDomainGetUUIDString(by_name, uuid);
                 /* a domain must not get another one's requests by having its UUID as a name */
                 if (!by_uuid)
-                        return job_set_result(j, WORKER_NOT_FOUND,
+                        return job_set_result(job, WORKER_NOT_FOUND,
                                 "No domain has the UUID %s. Ignoring the domain that has it as its name",
                                 target);
                 if (strcasecmp(uuid, target) != 0)
-                        return job_set_result(j, WORKER_AMBIGUOUS,
+                        return job_set_result(job, WORKER_AMBIGUOUS,
                                 "%s is the UUID of one domain and the name of another", target);
         }
-        virDomainPtr d = by_uuid ? by_uuid : by_name;
-        r = d ? libvirt_describe(l, j, d, &reason) : -ENOENT;
+        virDomainPtr domain = by_uuid ? by_uuid : by_name;
+        r = domain ? libvirt_describe(libvirt, job, domain, &reason) : -ENOENT;
         if (r == -ENOENT)
-                return find_killed(l, j);
+                return find_killed(libvirt, job);
         if (r < 0)
                 return r;
-        j->result.migration = j->result.power == POWER_NOT_HERE || libvirt_is_incoming(l, j, d, reason);
-        verify_off(l, j);
-        verify_paused(l, j);
-        if (j->result.power == POWER_OFF && j->request.flags & WORKER_JOB_HAS_PEERS &&
-                virDomainHasManagedSaveImage(d, 0) > 0)
-                memcpy(j->result.proof, WORKER_SAVED, sizeof(WORKER_SAVED));
-        if (j->result.power == POWER_OFF)
-                libvirt_check_shut_off(l, j, d, false, NULL);
-        if (may_have_disk_copies(l, j))
-                j->result.migration = WORKER_MIGRATION_RECENT;
-        if (j->request.flags & WORKER_JOB_CHECK_CHANGE)
-                check_migration(l, j, d, reason);
-        j->result.result = WORKER_FOUND;
+        job->result.migration =
+                job->result.power == POWER_NOT_HERE || libvirt_is_incoming(libvirt, job, domain, reason);
+        verify_off(libvirt, job);
+        verify_paused(libvirt, job);
+        if (job->result.power == POWER_OFF && job->input.flags & WORKER_JOB_HAS_PEERS &&
+                virDomainHasManagedSaveImage(domain, 0) > 0)
+                memcpy(job->result.proof, WORKER_SAVED, sizeof(WORKER_SAVED));
+        if (job->result.power == POWER_OFF)
+                libvirt_check_shut_off(libvirt, job, domain, false, NULL);
+        if (may_have_disk_copies(libvirt, job))
+                job->result.migration = WORKER_MIGRATION_RECENT;
+        if (job->input.flags & WORKER_JOB_CHECK_CHANGE)
+                check_migration(libvirt, job, domain, reason);
+        job->result.result = WORKER_FOUND;
         return 0;
 }

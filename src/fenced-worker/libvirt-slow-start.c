@@ -10,59 +10,56 @@
 #include "start-lock.h"
 #include "wire.h"
 
-#include <stdio.h>
-#include <strings.h>
-
 /* Shorter than the executor's wait for a start. */
 #define SLOW_USEC (4 * USEC_PER_SEC)
 #define POLL_USEC (100 * USEC_PER_MSEC)
 
-static int open_process(const IntentRecord *b, pid_t *ret_pid) {
-        const QemuDomain p = qemu_domain(b->request.name, b->request.uuid);
+static int open_process(const IntentRecord *record, pid_t *ret_pid) {
+        const QemuDomain qemu = qemu_domain(record->request.name, record->request.uuid);
 
-        return qemu_pidfd_open(&p, ret_pid);
+        return qemu_pidfd_open(&qemu, ret_pid);
 }
 
-void libvirt_start_begins(IntentFile *f, uint64_t lock_expiry_usec) {
-        if (f->content.run.pid != 0 || f->content.run.started_usec == 0) /* unless it is resumed */
-                f->content.run = (DomainInstance){ .started_usec = now_boottime() };
-        intent_save(f);
-        (void) intent_take_start_cancellation(f); /* of an earlier start */
-        start_lease_write(STARTING_DIR, f->uuid, lock_expiry_usec);
+void libvirt_start_begins(IntentFile *intent, uint64_t lock_expiry_usec) {
+        if (intent->content.run.pid != 0 || intent->content.run.started_usec == 0) /* unless it is resumed */
+                intent->content.run = (DomainInstance){ .started_usec = now_boottime() };
+        intent_save(intent);
+        (void) intent_take_start_cancellation(intent); /* of an earlier start */
+        start_lease_write(STARTING_DIR, intent->uuid, lock_expiry_usec);
 }
 
-void libvirt_start_has_ended(IntentFile *f) {
+void libvirt_start_has_ended(IntentFile *intent) {
         pid_t pid = -1;
 
-        safe_close(open_process(&f->content, &pid));
-        f->content.run.pid = pid;
-        start_lease_remove(STARTING_DIR, f->uuid);
+        safe_close(open_process(&intent->content, &pid));
+        intent->content.run.pid = pid;
+        start_lease_remove(STARTING_DIR, intent->uuid);
 }
 
-static bool is_being_started(const Libvirt *l, const IntentRecord *b) {
-        return b->phase == INTENT_START && b->run.pid == 0 && b->run.started_usec > 0 &&
-               strcmp(b->uri, l->uri) == 0 && l->proof_method == PROOF_BY_PIDFD;
+static bool is_being_started(const Libvirt *libvirt, const IntentRecord *record) {
+        return record->phase == INTENT_START && record->run.pid == 0 && record->run.started_usec > 0 &&
+               strcmp(record->uri, libvirt->uri) == 0 && libvirt->proof_method == PROOF_BY_PIDFD;
 }
 
-bool libvirt_resolve_slow_start(const Libvirt *l, Job *j) {
+bool libvirt_resolve_slow_start(const Libvirt *libvirt, Job *job) {
         _cleanup_(closedirp) DIR *dir = opendir(STARTING_DIR);
-        const char *target = j->request.target;
-        const struct dirent *e;
-        IntentRecord b;
+        const char *target = job->input.target;
+        const struct dirent *entry;
+        IntentRecord record;
 
-        while (dir && (e = readdir(dir))) {
-                intent_log_peek(INTENT_LOG_DIR, e->d_name, &b);
-                bool is_target = wire_is_uuid(target) ? strcasecmp(target, b.request.uuid) == 0
-                                                      : strcmp(target, b.request.name) == 0;
-                if (!is_target || !is_being_started(l, &b) ||
-                        now_boottime() < b.run.started_usec + SLOW_USEC)
+        while (dir && (entry = readdir(dir))) {
+                intent_log_peek(INTENT_LOG_DIR, entry->d_name, &record);
+                bool is_target = wire_is_uuid(target) ? strcasecmp(target, record.request.uuid) == 0
+                                                      : strcmp(target, record.request.name) == 0;
+                if (!is_target || !is_being_started(libvirt, &record) ||
+                        now_boottime() < record.run.started_usec + SLOW_USEC)
                         continue;
-                j->result.result = WORKER_FOUND;
-                j->result.power = POWER_ON;
-                j->result.state = VIR_DOMAIN_PAUSED;
-                memcpy(j->result.name, b.request.name, sizeof(j->result.name));
-                memcpy(j->result.uuid, b.request.uuid, sizeof(j->result.uuid));
-                memcpy(j->result.labels, b.labels, sizeof(j->result.labels));
+                job->result.result = WORKER_FOUND;
+                job->result.power = POWER_ON;
+                job->result.state = VIR_DOMAIN_PAUSED;
+                memcpy(job->result.name, record.request.name, sizeof(job->result.name));
+                memcpy(job->result.uuid, record.request.uuid, sizeof(job->result.uuid));
+                memcpy(job->result.labels, record.labels, sizeof(job->result.labels));
                 return true;
         }
         return false;
@@ -72,50 +69,51 @@ bool instance_is_later(
         const DomainInstance *instance, const FenceRequest *request, const IntentRecord *last) {
         const DomainInstance *start = &last->run;
         bool is_ours = last->phase == INTENT_START || (last->started && start->pid == instance->pid);
+        bool began_before_request = start->started_usec > 0 && start->started_usec < request->received_usec;
+        bool was_slow = start->started_usec + SLOW_USEC < instance->started_usec;
 
-        if (request->action == ACTION_OFF && is_ours && start->started_usec > 0 &&
-                start->started_usec < request->received_usec &&
-                start->started_usec + SLOW_USEC < instance->started_usec)
+        if (request->action == ACTION_OFF && is_ours && began_before_request && was_slow)
                 return false;
         return instance->started_usec > request->received_usec + 20 * USEC_PER_MSEC;
 }
 
-static bool has_not_run_yet(Libvirt *l, Job *j, pid_t pid) {
-        _cleanup_domain_ virDomainPtr d = NULL;
+static bool has_not_run_yet(Libvirt *libvirt, Job *job, pid_t pid) {
+        _cleanup_domain_ virDomainPtr domain = NULL;
         int reason = 0;
 
-        if (libvirt_lookup_target(l, j, &d) <= 0 || libvirt_describe(l, j, d, &reason) < 0)
+        if (libvirt_lookup_target(libvirt, job, &domain) <= 0 ||
+                libvirt_describe(libvirt, job, domain, &reason) < 0)
                 return false;
-        const QemuDomain p = libvirt_qemu_domain(j);
-        return j->result.state == VIR_DOMAIN_PAUSED && reason == VIR_DOMAIN_PAUSED_STARTING_UP &&
-               qemu_is_cold_boot(&p, pid);
+        const QemuDomain qemu = libvirt_qemu_domain(job);
+        return job->result.state == VIR_DOMAIN_PAUSED && reason == VIR_DOMAIN_PAUSED_STARTING_UP &&
+               qemu_is_cold_boot(&qemu, pid);
 }
 
 /* One look at the start. Returns LOCK_TAKEN to go on waiting, and LOCK_AFTER_KILL to do so after a kill. */
-static LockResult look_at_start(Libvirt *l, Job *j, const IntentRecord *other) {
-        const FenceRequest *request = &j->request.request;
-        const QemuDomain p = qemu_domain(other->request.name, other->request.uuid);
+static LockResult check_other_start(Libvirt *libvirt, Job *job, const IntentRecord *other) {
+        const FenceRequest *request = &job->input.request;
+        const QemuDomain qemu = qemu_domain(other->request.name, other->request.uuid);
         DomainInstance starting = {};
         pid_t pid = 0;
         _cleanup_close_ int pidfd = open_process(other, &pid);
 
-        if (pidfd == -ENOENT && request->action == ACTION_REBOOT && qemu_find(&p, &pid) == QEMU_NONE)
+        if (pidfd == -ENOENT && request->action == ACTION_REBOOT && qemu_find(&qemu, &pid) == QEMU_NONE)
                 return LOCK_NOT_NEEDED;
-        if (pidfd < 0 || qemu_instance(&p, pid, &starting) < 0 || !has_not_run_yet(l, j, pid))
+        if (pidfd < 0 || qemu_instance(&qemu, pid, &starting) < 0 || !has_not_run_yet(libvirt, job, pid))
                 return LOCK_TAKEN;
         /* Once granted, an off request also ends a second attempt of that start. */
         if (request->action == ACTION_REBOOT ||
-                (!j->granted && instance_is_later(&starting, request, other)))
+                (!job->granted && instance_is_later(&starting, request, other)))
                 return LOCK_NOT_NEEDED;
-        if (libvirt_begin(l, j) < 0)
+        if (libvirt_begin(libvirt, job) < 0)
                 return LOCK_FAILED;
         if (intent_cancel_start(INTENT_LOG_DIR, request->uuid) >= 0)
-                (void) libvirt_change(l, request->uuid, CHANGE_KILL);
+                (void) libvirt_change(libvirt, request->uuid, CHANGE_KILL);
         return LOCK_AFTER_KILL;
 }
 
-LockResult libvirt_lock_domain(Libvirt *l, Job *j, IntentFile *ret) {
-        const FenceRequest *request = &j->request.request;
+LockResult libvirt_lock_domain(Libvirt *libvirt, Job *job, IntentFile *ret) {
+        const FenceRequest *request = &job->input.request;
         LockResult result = LOCK_TAKEN;
         int r;
 
@@ -124,13 +122,16 @@ LockResult libvirt_lock_domain(Libvirt *l, Job *j, IntentFile *ret) {
                 IntentRecord *other = &ret->content;
 
                 intent_log_peek(INTENT_LOG_DIR, request->uuid, other);
-                if (other->phase == INTENT_START && other->dead_usec > request->received_usec &&
-                        strcmp(other->uri, l->uri) == 0 && request->action == ACTION_REBOOT)
+                bool died_after_request =
+                        other->dead_usec > request->received_usec && streq(other->uri, libvirt->uri);
+
+                if (request->action == ACTION_REBOOT && other->phase == INTENT_START && died_after_request)
                         return LOCK_NOT_NEEDED;
-                LockResult step = is_being_started(l, other) ? look_at_start(l, j, other) : LOCK_TAKEN;
+                LockResult step = is_being_started(libvirt, other) ? check_other_start(libvirt, job, other)
+                                                                   : LOCK_TAKEN;
                 if (step == LOCK_FAILED)
                         return step;
-                job_reset(j);
+                job_reset(job);
                 if (step == LOCK_NOT_NEEDED)
                         return step;
                 if (step == LOCK_AFTER_KILL)
@@ -139,6 +140,6 @@ LockResult libvirt_lock_domain(Libvirt *l, Job *j, IntentFile *ret) {
         }
         if (r >= 0)
                 return result;
-        job_fail(j, "Cannot lock the intent file of the domain: %s", strerror(-r));
+        job_fail(job, "Cannot lock the intent file of the domain: %s", strerror(-r));
         return LOCK_FAILED;
 }

@@ -10,29 +10,28 @@
 #include <fcntl.h>
 #include <getopt.h>
 #include <signal.h>
-#include <string.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 
 static void backend_idle(void *state) {
-        Libvirt *l = state;
+        Libvirt *libvirt = state;
 
-        domain_list_done(&l->listed);
-        l->job_query = libvirt_abandon(l, l->job_query);
-        if (l->has_stuck_call)
-                libvirt_disconnect(l);
+        domain_list_done(&libvirt->listed);
+        libvirt->job_query = libvirt_abandon(libvirt, libvirt->job_query);
+        if (libvirt->has_stuck_call)
+                libvirt_disconnect(libvirt);
 }
 
-static int libvirt_ping(Libvirt *l, Job *j) {
+static int libvirt_ping(Libvirt *libvirt, Job *job) {
         unsigned long version;
 
-        if (virConnectGetLibVersion(l->connection, &version) < 0)
-                return libvirt_fail(l, j, "Cannot get the libvirt version");
-        j->result.result = WORKER_OK;
+        if (virConnectGetLibVersion(libvirt->connection, &version) < 0)
+                return libvirt_fail(libvirt, job, "Cannot get the libvirt version");
+        job->result.result = WORKER_OK;
         return 0;
 }
 
-static int (*const handlers[_WORKER_JOB_MAX])(Libvirt *l, Job *j) = {
+static int (*const handlers[_WORKER_JOB_MAX])(Libvirt *libvirt, Job *job) = {
         [WORKER_JOB_PING] = libvirt_ping,
         [WORKER_JOB_RESOLVE] = libvirt_resolve,
         [WORKER_JOB_ACT] = libvirt_act,
@@ -48,18 +47,19 @@ static int (*const handlers[_WORKER_JOB_MAX])(Libvirt *l, Job *j) = {
 
 /* After a libvirtd restart, an idle connection is only found to be dead when it is used. So if the connection is lost
  * before anything was changed, the handler is retried on a new one. */
-static void backend_run(void *state, Job *j) {
-        Libvirt *l = state;
+static void backend_run(void *state, Job *job) {
+        Libvirt *libvirt = state;
 
         for (int tries = 0; tries < 2; tries++) {
-                job_reset(j);
-                l->budget_end_usec = now_monotonic() + KILL_BUDGET_USEC;
-                if (libvirt_connect(l, j) < 0 || handlers[j->request.kind](l, j) != -ENOTCONN)
+                job_reset(job);
+                libvirt->budget_end_usec = now_monotonic() + KILL_BUDGET_USEC;
+                if (libvirt_connect(libvirt, job) < 0 ||
+                        handlers[job->input.kind](libvirt, job) != -ENOTCONN)
                         return;
-                domain_list_done(&l->listed);
-                libvirt_disconnect(l);
+                domain_list_done(&libvirt->listed);
+                libvirt_disconnect(libvirt);
         }
-        j->result.result = WORKER_UNREACHABLE;
+        job->result.result = WORKER_UNREACHABLE;
 }
 
 static const char *arg_backend;
@@ -127,11 +127,10 @@ static int set_up(Audit **ret_audit) {
 }
 
 int main(int argc, char *argv[]) {
-        static const Backend backend = {
+        static const WorkerBackend backend = {
                 .name = "libvirt", .run = backend_run, .idle = backend_idle, .rejoin = die_with_parent
         };
         _cleanup_(audit_freep) Audit *audit = NULL;
-
         int r;
 
         if (parse_argv(argc, argv) < 0)

@@ -10,11 +10,10 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/pidfd.h>
 
-int qemu_instance(const QemuDomain *d, pid_t pid, DomainInstance *ret) {
-        _cleanup_close_ int proc = open(d->proc, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+int qemu_instance(const QemuDomain *qemu, pid_t pid, DomainInstance *ret) {
+        _cleanup_close_ int proc = open(qemu->proc, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         ProcessStat stat = {};
 
         if (proc < 0)
@@ -26,27 +25,27 @@ int qemu_instance(const QemuDomain *d, pid_t pid, DomainInstance *ret) {
         return 0;
 }
 
-static int has_incoming_option(const QemuDomain *d, pid_t pid) {
+static int has_incoming_option(const QemuDomain *qemu, pid_t pid) {
         char path[PATH_MAX];
 
-        (void) snprintf(path, sizeof(path), "%s/%d/cmdline", d->proc, (int) pid);
+        (void) snprintf(path, sizeof(path), "%s/%d/cmdline", qemu->proc, (int) pid);
         return process_is_incoming(AT_FDCWD, path);
 }
 
-bool qemu_is_cold_boot(const QemuDomain *d, pid_t pid) {
-        return qemu_has_uuid(d, pid) == 1 && has_incoming_option(d, pid) == 0;
+bool qemu_is_cold_boot(const QemuDomain *qemu, pid_t pid) {
+        return qemu_has_uuid(qemu, pid) == 1 && has_incoming_option(qemu, pid) == 0;
 }
 
-bool qemu_is_incoming(const QemuDomain *d, pid_t pid) {
-        return has_incoming_option(d, pid) == 1;
+bool qemu_is_incoming(const QemuDomain *qemu, pid_t pid) {
+        return has_incoming_option(qemu, pid) == 1;
 }
 
 /* Opens the next PID file of another domain. Returns the descriptor, or -1 at the end. */
-static int next_other_pid_file(const QemuDomain *d, DIR *dir, pid_t *ret_pid) {
+static int next_other_pid_file(const QemuDomain *qemu, DIR *dir, pid_t *ret_pid) {
         char own[NAME_MAX + 1] = "";
         const struct dirent *entry;
 
-        (void) qemu_pid_file_name(d->name, own, sizeof(own));
+        (void) qemu_pid_file_name(qemu->name, own, sizeof(own));
         while (dir && (entry = readdir(dir))) {
                 _cleanup_close_ int fd = -1;
                 size_t n = strlen(entry->d_name);
@@ -61,22 +60,22 @@ static int next_other_pid_file(const QemuDomain *d, DIR *dir, pid_t *ret_pid) {
 }
 
 /* True if another domain's PID file names this process, whose command line is already gone. */
-static bool named_by_other(const QemuDomain *d, pid_t pid) {
-        _cleanup_(closedirp) DIR *dir = opendir(d->pids);
+static bool named_by_other(const QemuDomain *qemu, pid_t pid) {
+        _cleanup_(closedirp) DIR *dir = opendir(qemu->pids);
         pid_t named = 0;
 
-        for (int fd; named != pid && (fd = next_other_pid_file(d, dir, &named)) >= 0;)
+        for (int fd; named != pid && (fd = next_other_pid_file(qemu, dir, &named)) >= 0;)
                 safe_close(fd);
         return named == pid;
 }
 
 /* After the main thread has exited, the other threads still show the command line. -ENODATA if none does. */
-static int threads_have_uuid(const QemuDomain *d, pid_t pid) {
+static int threads_have_uuid(const QemuDomain *qemu, pid_t pid) {
         _cleanup_(closedirp) DIR *dir = NULL;
         char path[PATH_MAX];
         pid_t thread = 0;
 
-        (void) snprintf(path, sizeof(path), "%s/%d/task", d->proc, (int) pid);
+        (void) snprintf(path, sizeof(path), "%s/%d/task", qemu->proc, (int) pid);
         dir = opendir(path);
         if (!dir)
                 return -errno;
@@ -84,23 +83,23 @@ static int threads_have_uuid(const QemuDomain *d, pid_t pid) {
                 char file[sizeof("/cmdline") + 16];
 
                 (void) snprintf(file, sizeof(file), "%d/cmdline", (int) thread);
-                int r = process_has_uuid(dirfd(dir), file, d->uuid);
+                int r = process_has_uuid(dirfd(dir), file, qemu->uuid);
                 if (r != -ENODATA && r != -ENOENT && r != -ESRCH)
                         return r;
         }
         return -ENODATA;
 }
 
-static QemuFound check_process(const QemuDomain *d, int proc, pid_t pid) {
+static QemuFound check_process(const QemuDomain *qemu, int proc, pid_t pid) {
         char path[sizeof("/cmdline") + 16];
         ProcessStat stat = {};
 
         (void) snprintf(path, sizeof(path), "%d/cmdline", (int) pid);
-        int r = process_has_uuid(proc, path, d->uuid);
+        int r = process_has_uuid(proc, path, qemu->uuid);
         if (r == -ENODATA) {
                 r = process_stat(proc, pid, &stat);
                 if (r == 0 && !process_is_kthread_or_zombie(&stat))
-                        r = threads_have_uuid(d, pid);
+                        r = threads_have_uuid(qemu, pid);
         }
         if (r == 1)
                 return QEMU_RUNNING;
@@ -109,15 +108,15 @@ static QemuFound check_process(const QemuDomain *d, int proc, pid_t pid) {
         if (r == -ENODATA)
                 /* Its memory is gone, but the process still exists. It may be waiting for writes
                  * that the disk never acknowledged. */
-                return process_is_qemu(&stat) && !named_by_other(d, pid) ? QEMU_EXITING : QEMU_NONE;
+                return process_is_qemu(&stat) && !named_by_other(qemu, pid) ? QEMU_EXITING : QEMU_NONE;
         errno = -r;
         return QEMU_UNKNOWN;
 }
 
 /* Finds a QEMU that libvirt has lost track of, even if the name now has a different UUID. 0 if there is none. */
-static pid_t find_by_pid_file(const QemuDomain *d) {
+static pid_t find_by_pid_file(const QemuDomain *qemu) {
         pid_t pid = 0;
-        _cleanup_close_ int fd = d->name[0] ? qemu_pid_file_open(d, &pid) : -1;
+        _cleanup_close_ int fd = qemu->name[0] ? qemu_pid_file_open(qemu, &pid) : -1;
 
         return fd >= 0 && qemu_holds_lock(fd, pid) ? pid : 0;
 }
@@ -131,12 +130,12 @@ typedef struct Leftovers {
         size_t n_others;
 } Leftovers;
 
-static void list_other_domains(const QemuDomain *d, Leftovers *leftovers) {
-        _cleanup_(closedirp) DIR *dir = opendir(d->pids);
+static void list_other_domains(const QemuDomain *qemu, Leftovers *leftovers) {
+        _cleanup_(closedirp) DIR *dir = opendir(qemu->pids);
         pid_t pid = 0;
 
-        for (int fd;
-                leftovers->n_others < OTHER_DOMAINS_MAX && (fd = next_other_pid_file(d, dir, &pid)) >= 0;) {
+        for (int fd; leftovers->n_others < OTHER_DOMAINS_MAX &&
+                     (fd = next_other_pid_file(qemu, dir, &pid)) >= 0;) {
                 if (qemu_holds_lock(fd, pid))
                         leftovers->others[leftovers->n_others++] = pid;
                 safe_close(fd);
@@ -144,17 +143,17 @@ static void list_other_domains(const QemuDomain *d, Leftovers *leftovers) {
 }
 
 /* libvirt writes the PID file before it executes the emulator, so call this after the process was found. */
-static bool is_of_later_instance(const QemuDomain *d, const QemuKilled *killed, const ProcessStat *stat) {
+static bool is_of_later_instance(const QemuDomain *qemu, const QemuKilled *killed, const ProcessStat *stat) {
         DomainInstance later = {};
         pid_t pid = 0;
-        _cleanup_close_ int pidfd = qemu_pidfd_open(d, &pid);
+        _cleanup_close_ int pidfd = qemu_pidfd_open(qemu, &pid);
 
-        return pidfd >= 0 && qemu_instance(d, pid, &later) >= 0 &&
+        return pidfd >= 0 && qemu_instance(qemu, pid, &later) >= 0 &&
                later.started_usec > killed->instance.started_usec &&
                stat->started_usec >= later.started_usec;
 }
 
-static QemuFound check_leftover(const QemuDomain *d, const Leftovers *leftovers, int proc, pid_t pid) {
+static QemuFound check_leftover(const QemuDomain *qemu, const Leftovers *leftovers, int proc, pid_t pid) {
         const QemuKilled *killed = leftovers->killed;
         ProcessStat stat = {};
 
@@ -162,18 +161,18 @@ static QemuFound check_leftover(const QemuDomain *d, const Leftovers *leftovers,
                 if (leftovers->others[i] == pid)
                         return QEMU_NONE;
         if (process_stat(proc, pid, &stat) < 0)
-                return check_process(d, proc, pid);
+                return check_process(qemu, proc, pid);
         if (killed->had_vcpu && !process_is_qemu(&stat))
                 return QEMU_NONE;
-        QemuFound found = check_process(d, proc, pid);
+        QemuFound found = check_process(qemu, proc, pid);
         bool may_be_child = !killed->had_vcpu && stat.started_usec >= killed->instance.started_usec;
         if (found == QEMU_EXITING && !may_be_child)
                 return QEMU_NONE;
-        return found > QEMU_NONE && is_of_later_instance(d, killed, &stat) ? QEMU_NONE : found;
+        return found > QEMU_NONE && is_of_later_instance(qemu, killed, &stat) ? QEMU_NONE : found;
 }
 
-static QemuFound find_process(const QemuDomain *d, const QemuKilled *killed, pid_t *ret_pid) {
-        _cleanup_(closedirp) DIR *dir = opendir(d->proc);
+static QemuFound find_process(const QemuDomain *qemu, const QemuKilled *killed, pid_t *ret_pid) {
+        _cleanup_(closedirp) DIR *dir = opendir(qemu->proc);
         Leftovers leftovers = { killed };
         QemuFound found = QEMU_NONE;
         pid_t found_pid = 0, pid = 0;
@@ -187,10 +186,10 @@ static QemuFound find_process(const QemuDomain *d, const QemuKilled *killed, pid
                 return QEMU_UNKNOWN;
         }
         if (killed)
-                list_other_domains(d, &leftovers);
+                list_other_domains(qemu, &leftovers);
         while (found != QEMU_RUNNING && (r = process_next(dir, &pid)) > 0) {
-                QemuFound candidate = killed ? check_leftover(d, &leftovers, dirfd(dir), pid)
-                                             : check_process(d, dirfd(dir), pid);
+                QemuFound candidate = killed ? check_leftover(qemu, &leftovers, dirfd(dir), pid)
+                                             : check_process(qemu, dirfd(dir), pid);
                 if (candidate == QEMU_UNKNOWN)
                         return candidate;
                 if (candidate != QEMU_NONE) {
@@ -201,7 +200,7 @@ static QemuFound find_process(const QemuDomain *d, const QemuKilled *killed, pid
         if (r < 0)
                 return QEMU_UNKNOWN;
         if (found == QEMU_NONE && !killed) {
-                found_pid = find_by_pid_file(d);
+                found_pid = find_by_pid_file(qemu);
                 found = found_pid > 0 ? QEMU_RUNNING : QEMU_NONE;
         }
         if (found != QEMU_NONE)
@@ -209,18 +208,18 @@ static QemuFound find_process(const QemuDomain *d, const QemuKilled *killed, pid
         return found;
 }
 
-QemuFound qemu_find(const QemuDomain *d, pid_t *ret_pid) {
-        return find_process(d, NULL, ret_pid);
+QemuFound qemu_find(const QemuDomain *qemu, pid_t *ret_pid) {
+        return find_process(qemu, NULL, ret_pid);
 }
 
-QemuFound qemu_wait_for_exit(const QemuDomain *d, const QemuKilled *killed, uint64_t deadline_usec,
+QemuFound qemu_wait_for_exit(const QemuDomain *qemu, const QemuKilled *killed, uint64_t deadline_usec,
         pid_t *ret_pid, bool *ret_waited) {
         bool waited = false;
 
         for (;;) {
                 _cleanup_close_ int pidfd = -1;
                 pid_t pid;
-                QemuFound found = find_process(d, killed, &pid);
+                QemuFound found = find_process(qemu, killed, &pid);
 
                 if (found == QEMU_NONE)
                         *ret_waited = waited;

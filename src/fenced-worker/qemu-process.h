@@ -8,13 +8,13 @@
 #include "qemu-pid-file.h"
 
 /* Gets the PID and start time that identify this instance. Returns a negative errno if the process does not exist. */
-int qemu_instance(const QemuDomain *d, pid_t pid, DomainInstance *ret);
+int qemu_instance(const QemuDomain *qemu, pid_t pid, DomainInstance *ret);
 
 /* True if this is a QEMU with the domain's UUID that was neither migrated in nor restored. False before the exec(). */
-bool qemu_is_cold_boot(const QemuDomain *d, pid_t pid);
+bool qemu_is_cold_boot(const QemuDomain *qemu, pid_t pid);
 
 /* True if this QEMU gets its memory from a migration or an image. */
-bool qemu_is_incoming(const QemuDomain *d, pid_t pid);
+bool qemu_is_incoming(const QemuDomain *qemu, pid_t pid);
 
 typedef enum QemuFound {
         QEMU_UNKNOWN = 0, /* errno is set, for example because processes are hidden */
@@ -25,7 +25,7 @@ typedef enum QemuFound {
 } QemuFound;
 
 /* Searches all processes for "-uuid UUID" or the lock on the domain's PID file. Sets *ret_pid only on a match. */
-QemuFound qemu_find(const QemuDomain *d, pid_t *ret_pid);
+QemuFound qemu_find(const QemuDomain *qemu, pid_t *ret_pid);
 
 /* An instance whose process in the PID file has exited. That may have been a wrapper, with QEMU as its child. */
 typedef struct QemuKilled {
@@ -38,5 +38,5 @@ typedef struct QemuKilled {
  *
  * With `killed`, ignores an instance that libvirt has started since. It then also avoids the command lines of unrelated
  * processes, because reading that of a hung one blocks. */
-QemuFound qemu_wait_for_exit(const QemuDomain *d, const QemuKilled *killed, uint64_t deadline_usec,
+QemuFound qemu_wait_for_exit(const QemuDomain *qemu, const QemuKilled *killed, uint64_t deadline_usec,
         pid_t *ret_pid, bool *ret_waited);

@@ -19,7 +19,6 @@
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -33,15 +32,16 @@ enum { POLKIT_UNUSABLE_SEC = 60 };
 static _Thread_local int *helper_fd;
 
 /* Returns the connected socket or a negative errno; -EACCES if fenced-change is unavailable. */
-static int ask_helper(const ChangeRequest *q) {
+static int ask_helper(const ChangeRequest *request) {
         _cleanup_close_ int helper = unix_connect(CHANGE_SOCKET_PATH, SOCK_SEQPACKET), fd = -1;
-        ChangeReply a;
+        ChangeReply reply;
 
-        if (helper < 0 || ipc_send(helper, IPC_FRAMED, IPC_CHANGE_REQUEST, q, sizeof(*q), 0) < 0 ||
-                ipc_recv_with_fd(helper, IPC_CHANGE_REPLY, &a, sizeof(a), &fd) < 0)
+        if (helper < 0 ||
+                ipc_send(helper, IPC_FRAMED, IPC_CHANGE_REQUEST, request, sizeof(*request), 0) < 0 ||
+                ipc_recv_with_fd(helper, IPC_CHANGE_REPLY, &reply, sizeof(reply), &fd) < 0)
                 return -EACCES;
         if (fd < 0)
-                return a.error > 0 ? -a.error : -EACCES;
+                return reply.error > 0 ? -reply.error : -EACCES;
         safe_close(*helper_fd);
         *helper_fd = TAKE(helper, -1);
         return TAKE(fd, -1);
@@ -49,12 +49,13 @@ static int ask_helper(const ChangeRequest *q) {
 
 /* Replaces fd by a connection from fenced-change. Returns 0 or a negative errno. */
 static int connect_through_helper(int fd, const struct sockaddr_un *address) {
-        ChangeRequest q = { .kind = CHANGE_OPEN_READ_ONLY };
+        ChangeRequest request = { .kind = CHANGE_OPEN_READ_ONLY };
 
-        (void) snprintf(q.uri, sizeof(q.uri), "%.*s", (int) sizeof(address->sun_path), address->sun_path);
-        if (!daemon_socket_is_read_only(q.uri))
+        (void) snprintf(request.uri, sizeof(request.uri), "%.*s", (int) sizeof(address->sun_path),
+                address->sun_path);
+        if (!daemon_socket_is_read_only(request.uri))
                 return -EACCES;
-        _cleanup_close_ int connected = ask_helper(&q);
+        _cleanup_close_ int connected = ask_helper(&request);
         if (connected < 0)
                 return connected;
         return dup3(connected, fd, O_CLOEXEC) < 0 ? -errno : 0;
@@ -76,15 +77,15 @@ static virConnectPtr open_through_helper(const char *uri, int *ret_helper_fd) {
         _cleanup_close_ int fd = -1;
 
         helper_fd = &fd;
-        virConnectPtr c = virConnectOpenReadOnly(uri);
+        virConnectPtr connection = virConnectOpenReadOnly(uri);
         helper_fd = NULL;
-        *ret_helper_fd = c ? TAKE(fd, -1) : -1;
-        return c;
+        *ret_helper_fd = connection ? TAKE(fd, -1) : -1;
+        return connection;
 }
 
-static int call_open(Call *c) {
-        c->connection = virConnectOpenReadOnly(c->uri);
-        return c->connection ? 0 : -1;
+static int call_open_read_only(LibvirtCall *call) {
+        call->connection = virConnectOpenReadOnly(call->uri);
+        return call->connection ? 0 : -1;
 }
 
 static bool polkit_was_unusable(void) {
@@ -104,8 +105,8 @@ virConnectPtr restricted_socket_open(const char *uri, int *ret_helper_fd) {
                 return open_through_helper(uri, ret_helper_fd);
 
         _cleanup_(timed_call_freep) TimedCall *own =
-                timed_call_start(call_open, &(Call){ .uri = (char *) uri });
-        Call *answer = timed_call_wait(own, now_monotonic() + POLKIT_USEC);
+                timed_call_start(call_open_read_only, &(LibvirtCall){ .uri = (char *) uri });
+        LibvirtCall *answer = timed_call_wait(own, now_monotonic() + POLKIT_USEC);
         *ret_helper_fd = -1;
         if (answer && answer->connection)
                 return TAKE(answer->connection, NULL);
@@ -113,16 +114,16 @@ virConnectPtr restricted_socket_open(const char *uri, int *ret_helper_fd) {
         if (answer && (answer->system_error == ENOENT || answer->system_error == ECONNREFUSED))
                 return virConnectOpenReadOnly(uri);
 
-        virConnectPtr c = open_through_helper(uri, ret_helper_fd);
-        if (answer || !c)
-                return c;
+        virConnectPtr connection = open_through_helper(uri, ret_helper_fd);
+        if (answer || !connection)
+                return connection;
         /* libvirtd may only have been starting. */
         answer = timed_call_wait(own, now_monotonic() + POLKIT_USEC);
         if (!answer)
                 record_polkit_unusable();
         if (!answer || !answer->connection)
-                return c;
-        (void) virConnectClose(c);
+                return connection;
+        (void) virConnectClose(connection);
         *ret_helper_fd = safe_close(*ret_helper_fd);
         return TAKE(answer->connection, NULL);
 }

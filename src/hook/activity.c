@@ -2,7 +2,6 @@
 
 #include "hook.h"
 
-#include "gate.h"
 #include "hook-state.h"
 #include "log.h"
 #include "procfs.h"
@@ -11,7 +10,6 @@
 #include <limits.h>
 #include <poll.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/inotify.h>
 #include <systemd/sd-daemon.h>
 

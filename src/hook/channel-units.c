@@ -5,7 +5,6 @@
 #include "log.h"
 
 #include <stdio.h>
-#include <string.h>
 
 int channel_units_parse(
         const ChannelsConf *conf, const char *name, const char *xml, size_t size, Channels *ret) {
@@ -25,56 +24,58 @@ int channel_units_read(const ChannelsConf *conf, const char *name, int fd, Chann
                      : channel_units_parse(conf, name, xml, size, ret);
 }
 
-static int start_or_stop(Systemd *s, const char *unit, bool wait, ChannelUnitFlags what) {
-        return what & UNITS_STOP ? systemd_stop(s, unit) : systemd_start(s, unit, wait);
+static int start_or_stop(Systemd *s, const char *unit, bool wait, ChannelUnitFlags flags) {
+        return flags & UNITS_STOP ? systemd_stop(s, unit) : systemd_start(s, unit, wait);
 }
 
 /* The path contains the domain's name. systemd 255 to 257 cannot expose a path with a quote or a tab to the listener,
  * so it gets a symlink instead. */
-static int follow_link(
-        const Channels *c, size_t i, ChannelUnitFlags what, char ret[static SOCKET_PATH_SIZE]) {
-        (void) snprintf(ret, SOCKET_PATH_SIZE, CHANNEL_DIR "/%s.%zu", c->uuid, i);
+static int update_link(
+        const Channels *channels, size_t i, ChannelUnitFlags flags, char ret[static SOCKET_PATH_SIZE]) {
+        (void) snprintf(ret, SOCKET_PATH_SIZE, CHANNEL_DIR "/%s.%zu", channels->uuid, i);
         if ((unlink(ret) < 0 && errno != ENOENT) ||
-                (!(what & UNITS_STOP) && symlink(c->binds.paths[i], ret) < 0))
-                return log_error_errno(errno, "Cannot update the link %s to %s: %m", ret, c->binds.paths[i]);
+                (!(flags & UNITS_STOP) && symlink(channels->binds.paths[i], ret) < 0))
+                return log_error_errno(
+                        errno, "Cannot update the link %s to %s: %m", ret, channels->binds.paths[i]);
         return 0;
 }
 
-static int apply_dial_unit(Systemd *s, const Channels *c, size_t i, ChannelUnitFlags what) {
+static int apply_dial_unit(Systemd *s, const Channels *channels, size_t i, ChannelUnitFlags flags) {
         char unit[UNIT_NAME_SIZE], link[SOCKET_PATH_SIZE];
-        const char *path = c->binds.paths[i];
-        int r = 0;
+        const char *path = channels->binds.paths[i];
+        int r;
 
         if (strpbrk(path, "\"'\t")) {
-                r = follow_link(c, i, what, link);
+                r = update_link(channels, i, flags, link);
+                if (r < 0)
+                        return r;
                 path = link;
         }
-        if (r >= 0)
-                r = unit_name_dial(path, unit);
-        return r < 0 ? r : start_or_stop(s, unit, false, what);
+        r = unit_name_dial(path, unit);
+        return r < 0 ? r : start_or_stop(s, unit, false, flags);
 }
 
 static int first_error(int r, int k) {
         return r < 0 ? r : k;
 }
 
-int channel_units_apply(Systemd *s, const char *name, const Channels *c, ChannelUnitFlags what) {
+int channel_units_apply(Systemd *s, const char *name, const Channels *channels, ChannelUnitFlags flags) {
         char unit[UNIT_NAME_SIZE];
         int r = 0;
 
-        if (c->own_socket && what & UNITS_SOCKET) {
-                unit_name_vm(c->uuid, ".socket", unit);
-                r = start_or_stop(s, unit, true, what);
+        if (channels->own_socket && flags & UNITS_SOCKET) {
+                unit_name_vm(channels->uuid, ".socket", unit);
+                r = start_or_stop(s, unit, true, flags);
         }
-        if (c->own_socket && what & UNITS_STOP) {
-                unit_name_vm(c->uuid, ".service", unit);
+        if (channels->own_socket && flags & UNITS_STOP) {
+                unit_name_vm(channels->uuid, ".service", unit);
                 r = first_error(r, systemd_stop(s, unit));
         }
-        for (size_t i = 0; i < c->binds.n && what & UNITS_DIAL; i++)
-                r = first_error(r, apply_dial_unit(s, c, i, what));
+        for (size_t i = 0; i < channels->binds.n && flags & UNITS_DIAL; i++)
+                r = first_error(r, apply_dial_unit(s, channels, i, flags));
         if (r < 0)
                 log_error("Domain %s: cannot %s the listeners of its fence channels", name,
-                        what & UNITS_STOP ? "stop" : "start");
+                        flags & UNITS_STOP ? "stop" : "start");
         return r;
 }
 
@@ -84,23 +85,24 @@ typedef struct StartContext {
 } StartContext;
 
 static int start_for_domain(const char *name, int fd, void *userdata) {
-        const StartContext *a = userdata;
-        Channels c = {};
-        int r = channel_units_read(a->conf, name, fd, &c);
+        const StartContext *context = userdata;
+        Channels channels = {};
+        int r = channel_units_read(context->conf, name, fd, &channels);
 
         if (r < 0)
                 return r;
-        if (c.unserved)
-                log_warning("Domain %s: a fence channel is not served: %s", name, c.unserved);
-        return channel_units_apply(a->systemd, name, &c, UNITS_SOCKET | UNITS_DIAL);
+        if (channels.unserved)
+                log_warning("Domain %s: a fence channel is not served: %s", name, channels.unserved);
+        return channel_units_apply(context->systemd, name, &channels, UNITS_SOCKET | UNITS_DIAL);
 }
 
 int channel_units_start_all(const ChannelsConf *conf, const char *directory, uint64_t deadline_usec) {
         _cleanup_(systemd_freep) Systemd *s = NULL;
         int r = systemd_connect(SYSTEMD_SOCKET, deadline_usec, &s);
 
-        if (r >= 0)
-                r = systemd_is_active(s, SERIAL_SOCKET_UNIT);
+        if (r < 0)
+                return r;
+        r = systemd_is_active(s, SERIAL_SOCKET_UNIT);
         if (r <= 0)
                 return r;
         return domain_files_each(directory, start_for_domain, &(StartContext){ .systemd = s, .conf = conf });

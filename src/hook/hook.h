@@ -3,7 +3,6 @@
 
 /* The parts of fence-virt-hook. */
 
-#include "base.h"
 #include "channel.h"
 #include "channels-conf.h"
 #include "domain-status.h"
@@ -32,7 +31,7 @@ int channel_units_parse(
         const ChannelsConf *conf, const char *name, const char *xml, size_t size, Channels *ret);
 
 /* Tries every unit, also after a failure. Returns the first error. */
-int channel_units_apply(Systemd *s, const char *name, const Channels *c, ChannelUnitFlags what);
+int channel_units_apply(Systemd *s, const char *name, const Channels *channels, ChannelUnitFlags flags);
 
 /* If SERIAL_SOCKET_UNIT is active, starts all units for each NAME.xml in the directory. A missing
  * directory is empty. Returns the first error. */
@@ -62,14 +61,14 @@ int lifecycle_migrate(const char *name, const char *uuid);
 /* A new instance. libvirt has not written its status yet, so the job is unknown. */
 int job_instance_prepare(const char *directory, const char *uuid);
 /* For START_UNDECIDED: the instance belongs to the job of this status, until that ends. */
-int job_instance_bind(const char *directory, const char *uuid, const Status *s);
+int job_instance_bind(const char *directory, const char *uuid, const DomainStatus *status);
 /* libvirtd has died during the job of this status. An instance of that job stays paused, and will stop without the job. */
-int job_instance_abandon(const char *directory, const char *uuid, const Status *s);
+int job_instance_abandon(const char *directory, const char *uuid, const DomainStatus *status);
 /* The instance runs the guest, or has stopped. */
 void job_instance_forget(const char *directory, const char *uuid);
 
 /* status_stop_kind(), but STOP_BEFORE_START for an instance that has not outlived its job. */
-StopKind job_instance_stop_kind(const char *directory, const char *uuid, const Status *s);
+StopKind job_instance_stop_kind(const char *directory, const char *uuid, const DomainStatus *status);
 
 /* start-gate.c: the hook's part of the start gate (gate.h). */
 

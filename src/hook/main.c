@@ -5,7 +5,6 @@
  * holds the domain's lock. The exit status tells the wrapper whether everything was recorded. */
 
 #include "domain-files.h"
-#include "gate.h"
 #include "hook.h"
 #include "log.h"
 #include "names.h"
@@ -13,7 +12,6 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/stat.h>
 #include <sys/time.h>
 #include <systemd/sd-journal.h>
@@ -33,14 +31,16 @@ enum {
         START_ALL_MSEC = 20000,
 };
 
-typedef struct Phase {
+/* libvirt calls the hook with migrate (if the domain arrives), prepare, started, stopped and release, in this order, and with
+ * reconnect for a running domain after its own restart. */
+typedef struct HookPhase {
         const char *operation, *suboperation;
         int (*record)(const char *name, const char *uuid); /* or NULL */
-        ChannelUnitFlags what;
+        ChannelUnitFlags units;
         unsigned msec, msec_without_socket;
-} Phase;
+} HookPhase;
 
-static const Phase phases[] = {
+static const HookPhase phases[] = {
         { "migrate", "begin", lifecycle_migrate, 0, ALONE_MSEC, ALONE_MSEC },
         { "prepare", "begin", lifecycle_prepare, UNITS_SOCKET, PREPARE_MSEC, 0 },
         { "started", "begin", lifecycle_started, UNITS_SOCKET | UNITS_DIAL, STARTED_MSEC, ALONE_MSEC },
@@ -49,7 +49,7 @@ static const Phase phases[] = {
         { "release", "end", NULL, UNITS_SOCKET | UNITS_DIAL | UNITS_STOP, ALONE_MSEC, ALONE_MSEC },
 };
 
-static const Phase *find_phase(const char *operation, const char *suboperation) {
+static const HookPhase *find_phase(const char *operation, const char *suboperation) {
         for (size_t i = 0; i < ELEMENTSOF(phases); i++)
                 if (strcmp(phases[i].operation, operation) == 0 &&
                         strcmp(phases[i].suboperation, suboperation) == 0)
@@ -105,13 +105,15 @@ static void load_conf(ChannelsConf *ret) {
                 log_error_errno(r, "Cannot read %s: %m. This file is ignored", CHANNELS_PATH);
 }
 
-static int update_units(const char *name, const Phase *phase, const Channels *c, uint64_t deadline_usec) {
+static int update_units(
+        const char *name, const HookPhase *phase, const Channels *channels, uint64_t deadline_usec) {
         _cleanup_(systemd_freep) Systemd *s = NULL;
         int r = systemd_connect(SYSTEMD_SOCKET, deadline_usec, &s);
 
-        if (r >= 0)
-                r = phase->what & UNITS_STOP ? 1 : systemd_is_active(s, SERIAL_SOCKET_UNIT);
-        return r <= 0 ? r : channel_units_apply(s, name, c, phase->what);
+        if (r < 0)
+                return r;
+        r = phase->units & UNITS_STOP ? 1 : systemd_is_active(s, SERIAL_SOCKET_UNIT);
+        return r <= 0 ? r : channel_units_apply(s, name, channels, phase->units);
 }
 
 /* Triggers `--arm`, which starts the missing units once systemd responds again. */
@@ -122,21 +124,22 @@ static void request_retry(const char *name) {
                 fd >= 0 ? " until fence-virt-arm.service has run" : ". Start fence-virt-arm.service");
 }
 
-static bool concerns(const Phase *phase, const Channels *c) {
-        return (c->own_socket && phase->what & UNITS_SOCKET) || (c->binds.n > 0 && phase->what & UNITS_DIAL);
+static bool has_units_for_phase(const HookPhase *phase, const Channels *channels) {
+        return (channels->own_socket && phase->units & UNITS_SOCKET) ||
+               (channels->binds.n > 0 && phase->units & UNITS_DIAL);
 }
 
-static int hook(const char *name, const Phase *phase) {
+static int domain_hook(const char *name, const HookPhase *phase) {
         _cleanup_(channels_conf_done) ChannelsConf conf = {};
         /* Reading the list can stall, and libvirt waits for the hook also when it destroys a domain. */
-        bool starts = strcmp(phase->operation, "prepare") == 0;
+        bool is_prepare = strcmp(phase->operation, "prepare") == 0;
         _cleanup_free_ char *xml = NULL;
-        Channels c = {};
+        Channels channels = {};
         size_t size = 0;
         int r;
 
         /* Before the time limit, whose expiry lets the domain start. */
-        if (starts) {
+        if (is_prepare) {
                 (void) domain_file_read(STDIN_FILENO, &xml, &size);
                 if (!start_gate_admits(name, xml, size))
                         return -ESHUTDOWN;
@@ -146,27 +149,27 @@ static int hook(const char *name, const Phase *phase) {
 
         limit_time(start + (phase->msec + GRACE_MSEC) * USEC_PER_MSEC, on_alarm_too_early);
         send_output_to_journal();
-        if (starts)
+        if (is_prepare)
                 start_gate_begin_start(name);
         load_conf(&conf);
-        r = xml ? channel_units_parse(&conf, name, xml, size, &c)
-                : channel_units_read(&conf, name, STDIN_FILENO, &c);
+        r = xml ? channel_units_parse(&conf, name, xml, size, &channels)
+                : channel_units_read(&conf, name, STDIN_FILENO, &channels);
         if (r < 0)
                 return r;
-        if (!starts)
-                start_gate_end_start(c.uuid);
-        r = phase->record ? phase->record(name, c.uuid) : 0;
+        if (!is_prepare)
+                start_gate_end_start(channels.uuid);
+        r = phase->record ? phase->record(name, channels.uuid) : 0;
         if (r == -EALREADY)
                 return r;
-        if (starts)
-                held_remove(c.uuid);
-        if (c.unserved && phase->what & UNITS_DIAL && !(phase->what & UNITS_STOP))
-                log_warning("Domain %s: a fence channel is not served: %s", name, c.unserved);
-        if (!concerns(phase, &c))
+        if (is_prepare)
+                held_remove(channels.uuid);
+        if (channels.unserved && phase->units & UNITS_DIAL && !(phase->units & UNITS_STOP))
+                log_warning("Domain %s: a fence channel is not served: %s", name, channels.unserved);
+        if (!has_units_for_phase(phase, &channels))
                 return r;
-        deadline = start + (c.own_socket ? phase->msec : phase->msec_without_socket) * USEC_PER_MSEC;
+        deadline = start + (channels.own_socket ? phase->msec : phase->msec_without_socket) * USEC_PER_MSEC;
         limit_time(deadline + GRACE_MSEC * USEC_PER_MSEC, r < 0 ? on_alarm_too_early : on_alarm);
-        if (update_units(name, phase, &c, deadline) < 0 && !(phase->what & UNITS_STOP))
+        if (update_units(name, phase, &channels, deadline) < 0 && !(phase->units & UNITS_STOP))
                 request_retry(name);
         return r;
 }
@@ -188,7 +191,7 @@ static int start_all_channels(void) {
 }
 
 int main(int argc, char *argv[]) {
-        const Phase *phase;
+        const HookPhase *phase;
 
         if (argc == 2 && strcmp(argv[1], "--arm") == 0)
                 return start_all_channels() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
@@ -206,8 +209,10 @@ int main(int argc, char *argv[]) {
         if (strcmp(argv[2], "start") == 0 && strcmp(argv[3], "-") == 0)
                 return daemon_hook() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
         phase = find_phase(argv[2], argv[3]);
-        int r = phase ? hook(argv[1], phase) : 0;
+        int r = phase ? domain_hook(argv[1], phase) : 0;
         if (r == -ESHUTDOWN)
                 return EXIT_GATE_CLOSED;
-        return r == -EALREADY ? EXIT_START_REFUSED : r < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+        if (r == -EALREADY)
+                return EXIT_START_REFUSED;
+        return r < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
 }

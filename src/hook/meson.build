@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-libhook = static_library('hook', 'activity.c', 'channel-units.c', 'start-gate.c',
-        'lifecycle.c',
+libhook = static_library('hook', 'activity.c', 'channel-units.c', 'lifecycle.c', 'start-gate.c',
         dependencies: [channel_dep, gate_dep, libsystemd])
 hook_dep = declare_dependency(link_with: libhook, include_directories: include_directories('.'), dependencies: [channel_dep, gate_dep, libsystemd])
 

@@ -2,10 +2,8 @@
 
 #include "hook.h"
 
-#include "base.h"
 #include "domain-files.h"
 #include "file-io.h"
-#include "gate.h"
 #include "procfs.h"
 #include "start-lock.h"
 #include "text-file.h"
@@ -14,7 +12,6 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <poll.h>
-#include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 
@@ -30,7 +27,7 @@ typedef enum StartOrigin {
 /* libvirt-guests.sh removes this file after it has tried to start every UUID in it. */
 #define LIBVIRT_GUESTS_LIST "/var/lib/libvirt/libvirt-guests"
 
-static bool has_link(const char *name, const char *suffix) {
+static bool has_autostart_link(const char *name, const char *suffix) {
         char path[PATH_MAX];
 
         (void) snprintf(path, sizeof(path), LIBVIRT_DEFINITION_DIR "/autostart/%s%s", name, suffix);
@@ -38,7 +35,7 @@ static bool has_link(const char *name, const char *suffix) {
 }
 
 static bool domain_has_autostart(const char *name) {
-        return has_link(name, ".xml");
+        return has_autostart_link(name, ".xml");
 }
 
 /* The daemon autostarts domains in its thread "daemon-init", whose last act is to admit clients. */
@@ -67,7 +64,7 @@ static bool libvirt_guests_is_starting(const char *uuid) {
 }
 
 static StartOrigin start_origin(const char *name, const char *uuid) {
-        bool once = has_link(name, ".xml.once");
+        bool once = has_autostart_link(name, ".xml.once");
 
         if ((once || domain_has_autostart(name)) && daemon_is_initializing())
                 return once ? ORIGIN_AUTOSTART_ONCE : ORIGIN_AUTOSTART;
@@ -84,7 +81,7 @@ static void touch(const char *path) {
         (void) safe_close(open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0644));
 }
 
-static void mark(const char *directory, const char *uuid, bool set) {
+static void set_marker(const char *directory, const char *uuid, bool set) {
         char path[PATH_MAX];
 
         (void) snprintf(path, sizeof(path), "%s/%s", directory, uuid);
@@ -94,7 +91,7 @@ static void mark(const char *directory, const char *uuid, bool set) {
                 (void) unlink(path);
 }
 
-static bool is_open(void) {
+static bool is_open_and_unlocked(void) {
         _cleanup_close_ int dir = open(GATE_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
         return dir >= 0 && flock(dir, LOCK_SH | LOCK_NB) >= 0 && faccessat(dir, GATE_OPEN, F_OK, 0) >= 0;
@@ -108,7 +105,7 @@ static bool wait_until_open(void) {
                 return false;
         while (now_monotonic() < deadline) {
                 (void) poll(NULL, 0, POLL_MSEC);
-                if (is_open())
+                if (is_open_and_unlocked())
                         return true;
         }
         touch(WAITED_PATH);
@@ -127,22 +124,17 @@ static bool refuse_closed(bool held) {
         return false;
 }
 
-static bool refuse(const char *why) {
+static bool refuse_start(const char *why) {
         (void) fprintf(stderr, "fence-virt: %s\n", why);
         return false;
 }
 
-static bool refuse_image(void) {
-        return refuse(
-                "the managed save image may be older than a fence of this domain, and must not be restored. Remove it with virsh managedsave-remove.");
-}
-
 void start_gate_end_start(const char *uuid) {
-        mark(GATE_STARTING_DIR, uuid, false);
+        set_marker(GATE_STARTING_DIR, uuid, false);
 }
 
 /* The stored definition stands in for XML that cannot be read. */
-static GateDomain identify(const Gate *gate, const char *name, const char *xml, size_t size) {
+static GateDomain identify_domain(const Gate *gate, const char *name, const char *xml, size_t size) {
         const GateDomain domain = gate_match(gate, name, xml ?: "", size);
         _cleanup_close_ int fd =
                 domain.uuid[0] ? -1 : domain_file_open(LIBVIRT_DEFINITION_DIR, name, ".xml");
@@ -170,15 +162,16 @@ static void excuse_libvirt_guests(void) {
 /* The hook must not delay the boot by asking the other hosts, so it leaves these starts to fenced-gate even if the gate is open. After
  * the override, that program may not run. */
 static bool admits_at_boot(const char *name, const GateDomain *domain, StartOrigin origin) {
-        bool gate_open = is_open(), outdated = is_outdated(name, domain);
+        bool gate_open = is_open_and_unlocked(), outdated = is_outdated(name, domain);
 
         if (gate_open && !outdated && gate_is_overridden())
                 return !held_was_seen_elsewhere(domain->uuid, name) ||
-                       refuse("the domain was last seen running on another host. To start it regardless, use virsh start.");
+                       refuse_start(
+                               "the domain was last seen running on another host. To start it regardless, use virsh start.");
         bool held = held_add(domain->uuid, origin != ORIGIN_AUTOSTART) >= 0;
         if (!gate_open)
                 return refuse_closed(held);
-        return refuse(
+        return refuse_start(
                 held ? "fence-virt-start.service will start the domain unless it runs on another host."
                      : "cannot check whether the domain runs on another host. Start it with virsh start.");
 }
@@ -192,17 +185,17 @@ static bool admits_member(const char *name, const GateDomain *domain, bool is_ou
         if (origin != ORIGIN_CLIENT && !is_ours)
                 return admits_at_boot(name, domain, origin);
         /* fenced-gate cannot remove the image while we wait. */
-        if (!is_open() && (is_outdated(name, domain) || !wait_until_open()))
+        if (!is_open_and_unlocked() && (is_outdated(name, domain) || !wait_until_open()))
                 return refuse_closed(domain_has_autostart(name) && held_add(domain->uuid, false) >= 0);
         return true;
 }
 
-static bool admits(const char *name, const GateDomain *domain, bool enforced) {
+static bool admits_domain(const char *name, const GateDomain *domain, bool enforced) {
         StartLease lease = start_lease_check(STARTING_DIR, domain->uuid)
                                    ?: start_lease_check(GATE_LEASE_DIR, domain->uuid);
 
         if (lease == LEASE_EXPIRED)
-                return refuse(
+                return refuse_start(
                         "the start lock on the other hosts has expired, because libvirt or another hook was slow. Use virsh start.");
         if (enforced && domain->fenceable && !admits_member(name, domain, lease == LEASE_VALID))
                 return false;
@@ -210,7 +203,8 @@ static bool admits(const char *name, const GateDomain *domain, bool enforced) {
                 return true;
         if (start_origin(name, domain->uuid) == ORIGIN_LIBVIRT_GUESTS)
                 excuse_libvirt_guests();
-        return refuse_image();
+        return refuse_start(
+                "the managed save image may be older than a fence of this domain, and must not be restored. Remove it with virsh managedsave-remove.");
 }
 
 bool start_gate_admits(const char *name, const char *xml, size_t size) {
@@ -222,13 +216,13 @@ bool start_gate_admits(const char *name, const char *xml, size_t size) {
                 gate_done(&gate);
                 gate_load_lists(&gate);
         }
-        const GateDomain domain = identify(&gate, name, xml, size);
+        const GateDomain domain = identify_domain(&gate, name, xml, size);
 
         /* Set before the gate is read, so that fenced-gate sees it if it closes the gate now. */
-        mark(GATE_STARTING_DIR, domain.uuid, enforced && domain.fenceable);
-        if (admits(name, &domain, enforced))
+        set_marker(GATE_STARTING_DIR, domain.uuid, enforced && domain.fenceable);
+        if (admits_domain(name, &domain, enforced))
                 return true;
-        mark(GATE_STARTING_DIR, domain.uuid, false);
+        set_marker(GATE_STARTING_DIR, domain.uuid, false);
         return false;
 }
 

@@ -39,8 +39,7 @@ domain_files_dep = declare_dependency(dependencies: [shared_dep, xml_dep], link_
 
 # NAME_dep -> sources, external libraries
 foreach name, library : {
-        'change': [['virt/change.c', 'virt/qemu-pid-file.c',
-                'virt/timed-call.c'], [domain_files_dep, libvirt, dependency('threads')]],
+        'change': [['virt/change.c', 'virt/qemu-pid-file.c', 'virt/timed-call.c'], [domain_files_dep, libvirt, dependency('threads')]],
         'channel': [['virt/channel.c', 'virt/channels-conf.c', 'virt/unit-name.c'], xml_dep],
         'gate': [['virt/gate.c', 'virt/systemd.c'], [libsystemd, domain_files_dep, policy_dep]],
         'ipc_server': ['ipc/ipc-server.c', libsystemd],

@@ -12,7 +12,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         const char *text = (const char *) data;
-        Status s = {};
+        DomainStatus s = {};
         int r = status_parse(text, size, &s);
 
         check(r == 0 || r == -EBADMSG);

@@ -10,12 +10,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         IpcFraming framing;
 
         log_set_max_level(-1);
-        if (size == 0 || ipc_unpack(data, size, IPC_WORKER_JOB, &j.request, sizeof(j.request), &framing) < 0)
+        if (size == 0 || ipc_unpack(data, size, IPC_WORKER_JOB, &j.input, sizeof(j.input), &framing) < 0)
                 return 0;
-        check(size == sizeof(j.request) + (framing == IPC_FRAMED ? sizeof(IpcHeader) : 0));
+        check(size == sizeof(j.input) + (framing == IPC_FRAMED ? sizeof(IpcHeader) : 0));
         if (job_check(&j))
-                check(j.request.kind < _WORKER_JOB_MAX &&
-                        memchr(j.request.target, 0, sizeof(j.request.target)));
+                check(j.input.kind < _WORKER_JOB_MAX && memchr(j.input.target, 0, sizeof(j.input.target)));
         else
                 check(j.result.message[0] && fuzz_is_printable(j.result.message, sizeof(j.result.message)));
         return 0;

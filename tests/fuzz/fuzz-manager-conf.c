@@ -19,7 +19,7 @@ static void fuzz_group_names(const uint8_t *data, size_t size) {
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         char directory[] = CREDENTIAL_TEMPLATE;
-        _cleanup_(settings_done) Settings a = {};
+        _cleanup_(settings_done) ManagerSettings a = {};
         ConfError e = {};
 
         credential_write(directory, "manager.conf", data, size);

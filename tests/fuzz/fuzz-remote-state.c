@@ -50,7 +50,7 @@ static int check_record(const struct iovec *fields, int n, void *userdata) {
 static WorkerResult run(const RemoteBackend *b, Audit *audit, const FenceRequest *request) {
         Job j = { .fd = -1,
                 .audit = audit,
-                .request = { .kind = WORKER_JOB_ACT, .deadline_usec = INT64_MAX, .request = *request } };
+                .input = { .kind = WORKER_JOB_ACT, .deadline_usec = INT64_MAX, .request = *request } };
 
         job_reset(&j);
         remote_act(b, &j);

@@ -45,7 +45,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
                 "sys/dev/block" };
         char path[PATH_MAX];
         bool has_device = false;
-        Search s;
+        StorageSearch s;
 
         /* Nothing may lead out of the temporary directory. */
         if (size == 0 || memmem(data, size, "..", 2))

@@ -29,7 +29,7 @@ typedef struct Dispatcher {
         Operations *operations;
         FenceLimit *fence_limit;
         ReplyCache reply_cache;
-        const char *completed_requests; /* the directory of completed-request.h; NULL: none */
+        const char *completed_requests; /* for completed_request_find(); NULL: none */
         LIST_HEAD(, RequestContext) list;
 } Dispatcher;
 

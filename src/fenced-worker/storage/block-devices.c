@@ -6,7 +6,6 @@
 #include "storage/search.h"
 
 #include <stdio.h>
-#include <string.h>
 
 /* A bus is recognized by a path component that consists of its name and a number. The first matching row wins, so buses
  * that may be shared come first. */
@@ -59,7 +58,7 @@ static bool is_controller(const char *name) {
         return strncmp(name, "nvme", 4) == 0 && name[4] && name[4 + strspn(name + 4, "0123456789")] == '\0';
 }
 
-static bool is_pcie(Search *s, const char *disk, const char *directory, const char *controller) {
+static bool is_pcie(StorageSearch *s, const char *disk, const char *directory, const char *controller) {
         _cleanup_free_ char *transport = NULL;
         char kind[24];
         int r = search_read(s, &transport, "sys/%s/%s/transport", directory, controller);
@@ -71,8 +70,8 @@ static bool is_pcie(Search *s, const char *disk, const char *directory, const ch
 }
 
 /* An NVMe namespace is either below its controller, or next to links to all of its controllers. */
-static bool is_nvme_local(Search *s, char *path) {
-        _cleanup_names_ Names names = {};
+static bool is_nvme_local(StorageSearch *s, char *path) {
+        _cleanup_names_ DirectoryEntries names = {};
         char *slash = strrchr(path, '/'), *parent;
         int r, n_controllers = 0;
 
@@ -94,7 +93,7 @@ static bool is_nvme_local(Search *s, char *path) {
 
 /* The path does not reveal the bus. This is the case for most RAID controllers, which may serve one host or two. The
  * message names the driver if there is one. */
-static bool is_unknown(Search *s, const char *path, const char *name) {
+static bool is_unknown(StorageSearch *s, const char *path, const char *name) {
         _cleanup_free_ char *driver = NULL;
         const char *host = strstr(path, "/host");
         int r = -ENOENT;
@@ -105,7 +104,7 @@ static bool is_unknown(Search *s, const char *path, const char *name) {
         return search_ambiguous(s, name, r == 0 ? driver : NULL);
 }
 
-static bool is_disk_local(Search *s, char *path, const Bus *bus) {
+static bool is_disk_local(StorageSearch *s, char *path, const Bus *bus) {
         const char *name = strrchr(path, '/') + 1;
         _cleanup_free_ char *model = NULL;
         int r = search_read(s, &model, "sys/%s/device/model", path);
@@ -119,9 +118,9 @@ static bool is_disk_local(Search *s, char *path, const Bus *bus) {
         return bus || is_unknown(s, path, name);
 }
 
-static bool is_device_local(Search *s, const char *name);
+static bool is_device_local(StorageSearch *s, const char *name);
 
-static bool are_all_local(Search *s, const Names *names) {
+static bool are_all_local(StorageSearch *s, const DirectoryEntries *names) {
         for (int i = 0; i < names->n; i++)
                 if (!is_device_local(s, names->list[i]->d_name))
                         return false;
@@ -129,11 +128,11 @@ static bool are_all_local(Search *s, const Names *names) {
 }
 
 /* `path`: of a whole device, below /sys. */
-static bool is_whole_local(Search *s, char *path) {
+static bool is_whole_local(StorageSearch *s, char *path) {
         const char *name = strrchr(path, '/') + 1;
         const Bus *bus = find_bus(path);
         _cleanup_free_ char *uuid = NULL, *file = NULL;
-        _cleanup_names_ Names parts = {};
+        _cleanup_names_ DirectoryEntries parts = {};
         int r;
 
         /* Checked before the underlying devices: DRBD replicates them to another host. */
@@ -155,7 +154,7 @@ static bool is_whole_local(Search *s, char *path) {
 }
 
 /* `name` is the kernel's device name. */
-static bool is_device_local(Search *s, const char *name) {
+static bool is_device_local(StorageSearch *s, const char *name) {
         static const char up[] = "../../";
         _cleanup_free_ char *partition = NULL;
         char link[PATH_MAX], *path = link + sizeof(up) - 1;
@@ -182,7 +181,7 @@ static bool is_device_local(Search *s, const char *name) {
         return local;
 }
 
-bool search_device_number(Search *s, const char *number) {
+bool search_device_number(StorageSearch *s, const char *number) {
         char link[PATH_MAX];
         const char *slash;
         int r;
@@ -195,7 +194,7 @@ bool search_device_number(Search *s, const char *number) {
 }
 
 /* Returns 1 if udev or device mapper gives the device this name in /dev, 0 if not, or a negative errno. */
-static int has_name(const Search *s, const char *device, const char *name) {
+static int has_name(const StorageSearch *s, const char *device, const char *name) {
         _cleanup_free_ char *mapped = NULL, *number = NULL, *record = NULL;
         char *rest, *line;
         int r;
@@ -218,8 +217,8 @@ static int has_name(const Search *s, const char *device, const char *name) {
         return 0;
 }
 
-bool search_device_name(Search *s, const char *name) {
-        _cleanup_names_ Names all = {};
+bool search_device_name(StorageSearch *s, const char *name) {
+        _cleanup_names_ DirectoryEntries all = {};
         char link[PATH_MAX];
         int r, n_found = 0;
 
@@ -240,9 +239,9 @@ bool search_device_name(Search *s, const char *name) {
         return n_found > 0 || search_fail_errno(s, -ENOENT);
 }
 
-bool search_btrfs(Search *s, const char *source) {
+bool search_btrfs(StorageSearch *s, const char *source) {
         const char *name = strncmp(source, "/dev/", 5) == 0 ? source + 5 : source;
-        _cleanup_names_ Names all = {};
+        _cleanup_names_ DirectoryEntries all = {};
         bool found = false;
         int r;
 
@@ -250,7 +249,7 @@ bool search_btrfs(Search *s, const char *source) {
         if (r < 0)
                 return search_fail_errno(s, r);
         for (int i = 0; i < all.n; i++) {
-                _cleanup_names_ Names devices = {};
+                _cleanup_names_ DirectoryEntries devices = {};
 
                 r = search_names(s, &devices, "sys/fs/btrfs/%s/devices", all.list[i]->d_name);
                 if (r < 0 && r != -ENOENT && r != -ENOTDIR)
@@ -268,7 +267,7 @@ bool search_btrfs(Search *s, const char *source) {
 }
 
 /* True if a ZFS pool could use the device. Partitions are covered by their disk; loop devices are ignored. */
-static bool can_hold_pool(const Search *s, const char *name) {
+static bool can_hold_pool(const StorageSearch *s, const char *name) {
         static const char *const others[] = { "fd", "loop", "sr", "zd" };
         _cleanup_free_ char *partition = NULL, *size = NULL;
 
@@ -281,8 +280,8 @@ static bool can_hold_pool(const Search *s, const char *name) {
 }
 
 /* Only the privileged ZFS tools can list a pool's devices, so every disk must be local. */
-bool search_zfs(Search *s) {
-        _cleanup_names_ Names all = {};
+bool search_zfs(StorageSearch *s) {
+        _cleanup_names_ DirectoryEntries all = {};
         int r;
 
         r = search_names(s, &all, "sys/class/block");

@@ -6,32 +6,31 @@
 #include "storage/search.h"
 
 #include <stdio.h>
-#include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 
 enum { LINKS_MAX = 40 }; /* same as the kernel */
 
-static bool on_ram(Search *s, const Mount *m) {
+static bool on_ram(StorageSearch *s, const Mount *m) {
         return true;
 }
 
-static bool on_device(Search *s, const Mount *m) {
+static bool on_device(StorageSearch *s, const Mount *m) {
         return search_device_number(s, m->device);
 }
 
-static bool on_btrfs(Search *s, const Mount *m) {
+static bool on_btrfs(StorageSearch *s, const Mount *m) {
         return search_btrfs(s, m->source);
 }
 
-static bool on_zfs(Search *s, const Mount *m) {
+static bool on_zfs(StorageSearch *s, const Mount *m) {
         return search_zfs(s);
 }
 
 /* Writes to an overlay go to its upper layer, which cannot be a network file system but can be on a shared disk or
  * FUSE. Its path is from the namespace that mounted the overlay. If it cannot be resolved, this host is a container and
  * the overlay counts as local. */
-static bool on_overlay(Search *s, const Mount *m) {
+static bool on_overlay(StorageSearch *s, const Mount *m) {
         static const char option[] = "upperdir=";
         const char *upper = strstr(m->options, option);
         _cleanup_free_ char *path = NULL;
@@ -46,12 +45,12 @@ static bool on_overlay(Search *s, const Mount *m) {
 }
 
 /* Mounting one of these on two hosts at once would corrupt it. Any other type may be remote or shared. */
-typedef struct Type {
+typedef struct FileSystemType {
         const char *name;
-        bool (*is_local)(Search *s, const Mount *m);
-} Type;
+        bool (*is_local)(StorageSearch *s, const Mount *m);
+} FileSystemType;
 
-static const Type types[] = {
+static const FileSystemType types[] = {
         { "btrfs", on_btrfs },
         { "ext2", on_device },
         { "ext3", on_device },
@@ -65,7 +64,7 @@ static const Type types[] = {
         { "zfs", on_zfs },
 };
 
-static const Type *find_type(const Mount *m) {
+static const FileSystemType *find_type(const Mount *m) {
         for (size_t i = 0; i < ELEMENTSOF(types); i++)
                 if (strcmp(types[i].name, m->type) == 0)
                         return &types[i];
@@ -108,7 +107,7 @@ static int take_name(Walk *w) {
 }
 
 /* Replaces the link at the end of `done` by its target. */
-static int take_link(const Search *s, Walk *w) {
+static int take_link(const StorageSearch *s, Walk *w) {
         char target[PATH_MAX];
         size_t n, n_rest = strlen(w->rest);
         int r;
@@ -131,7 +130,7 @@ static int take_link(const Search *s, Walk *w) {
         return 0;
 }
 
-static int walk_lstat(const Search *s, Walk *w) {
+static int walk_lstat(const StorageSearch *s, Walk *w) {
         _cleanup_free_ char *path = NULL;
 
         if (asprintf(&path, "%s%s", s->root, w->done[0] ? w->done : "/") < 0) {
@@ -147,7 +146,7 @@ static bool is_device_name(const Walk *w) {
 }
 
 /* Returns 1 with the resolved path in *w, 0 if `done` and `rest` name a device in /dev, or a negative errno. */
-static int follow(const Search *s, Walk *w) {
+static int resolve_path(const StorageSearch *s, Walk *w) {
         int r;
 
         for (;;) {
@@ -176,8 +175,8 @@ static int follow(const Search *s, Walk *w) {
         }
 }
 
-static bool is_local(Search *s, const Walk *w) {
-        const Type *type = find_type(w->mount);
+static bool is_local(StorageSearch *s, const Walk *w) {
+        const FileSystemType *type = find_type(w->mount);
         bool was_mounted = s->is_mounted, local;
         char number[32];
 
@@ -196,7 +195,7 @@ static bool is_local(Search *s, const Walk *w) {
         return local;
 }
 
-static bool is_named_local(Search *s, const Walk *w) {
+static bool is_named_local(StorageSearch *s, const Walk *w) {
         char name[PATH_MAX];
 
         if (snprintf(name, sizeof(name), "%s%s", w->done + 5, w->rest) >= (int) sizeof(name))
@@ -204,7 +203,7 @@ static bool is_named_local(Search *s, const Walk *w) {
         return search_device_name(s, name);
 }
 
-bool search_path(Search *s, const char *path) {
+bool search_path(StorageSearch *s, const char *path) {
         _cleanup_free_ Walk *w = NULL;
         bool local;
         int r;
@@ -220,7 +219,7 @@ bool search_path(Search *s, const char *path) {
                 return search_fail_errno(s, -ENOMEM);
         memcpy(w->rest, path, strlen(path));
         s->is_path_local = search_path;
-        r = follow(s, w);
+        r = resolve_path(s, w);
         if (r < 0)
                 return search_fail_errno(s, r);
         s->depth++;

@@ -3,7 +3,6 @@
 #include "storage/search.h"
 
 #include <limits.h>
-#include <string.h>
 
 static bool parse_id(const char *text, int *ret) {
         char *end;

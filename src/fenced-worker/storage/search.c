@@ -5,10 +5,9 @@
 
 #include <stdarg.h>
 #include <stdio.h>
-#include <string.h>
 
-int search_begin(const char *root, Search *ret) {
-        Search s = { .root = root };
+int search_begin(const char *root, StorageSearch *ret) {
+        StorageSearch s = { .root = root };
         _cleanup_free_ char *text = NULL;
         /* use PID 1's mounts: our sandbox has an empty /home and a private /tmp */
         int r = search_read(&s, &text, "proc/1/mountinfo");
@@ -22,11 +21,11 @@ int search_begin(const char *root, Search *ret) {
         return 0;
 }
 
-void search_end(Search *s) {
+void search_end(StorageSearch *s) {
         mounts_done(&s->mounts);
 }
 
-bool search_fail(Search *s, const char *format, ...) {
+bool search_fail(StorageSearch *s, const char *format, ...) {
         va_list ap;
 
         va_start(ap, format);
@@ -37,16 +36,16 @@ bool search_fail(Search *s, const char *format, ...) {
         return false;
 }
 
-bool search_fail_shared(Search *s, const char *what, const char *kind) {
+bool search_fail_shared(StorageSearch *s, const char *what, const char *kind) {
         return search_fail(s, "is on %.24s%s%.16s%s, which other hosts may reach", what, kind ? " (" : "",
                 kind ? kind : "", kind ? ")" : "");
 }
 
-bool search_ambiguous(Search *s, const char *what, const char *kind) {
+bool search_ambiguous(StorageSearch *s, const char *what, const char *kind) {
         return s->is_mounted || search_fail_shared(s, what, kind);
 }
 
-bool search_fail_errno(Search *s, int error) {
+bool search_fail_errno(StorageSearch *s, int error) {
         if (error == -ENOENT || error == -ENOTDIR)
                 (void) search_fail(s, "does not exist, or is hidden from fence-virt");
         else
@@ -56,7 +55,7 @@ bool search_fail_errno(Search *s, int error) {
 }
 
 _printf_(3, 0) static int host_path(
-        const Search *s, char ret[static PATH_MAX], const char *format, va_list ap) {
+        const StorageSearch *s, char ret[static PATH_MAX], const char *format, va_list ap) {
         int n = snprintf(ret, PATH_MAX, "%s/", s->root), k;
 
         if (n < 0 || n >= PATH_MAX)
@@ -65,7 +64,7 @@ _printf_(3, 0) static int host_path(
         return k < 0 || k >= PATH_MAX - n ? -ENAMETOOLONG : 0;
 }
 
-int search_read(const Search *s, char **ret, const char *format, ...) {
+int search_read(const StorageSearch *s, char **ret, const char *format, ...) {
         _cleanup_close_ int fd = -1;
         char path[PATH_MAX];
         va_list ap;
@@ -83,7 +82,7 @@ int search_read(const Search *s, char **ret, const char *format, ...) {
         return n < 0 ? (int) n : 0;
 }
 
-int search_link(const Search *s, char ret[static PATH_MAX], const char *format, ...) {
+int search_link(const StorageSearch *s, char ret[static PATH_MAX], const char *format, ...) {
         char path[PATH_MAX];
         va_list ap;
         ssize_t n;
@@ -103,13 +102,13 @@ int search_link(const Search *s, char ret[static PATH_MAX], const char *format, 
         return 0;
 }
 
-static int is_name(const struct dirent *e) {
-        return strcmp(e->d_name, ".") != 0 && strcmp(e->d_name, "..") != 0;
+static int is_name(const struct dirent *entry) {
+        return strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0;
 }
 
-int search_names(const Search *s, Names *ret, const char *format, ...) {
+int search_names(const StorageSearch *s, DirectoryEntries *ret, const char *format, ...) {
         char path[PATH_MAX];
-        Names names = {};
+        DirectoryEntries names = {};
         va_list ap;
         int r;
 
@@ -125,9 +124,9 @@ int search_names(const Search *s, Names *ret, const char *format, ...) {
         return 0;
 }
 
-void names_done(Names *n) {
+void names_done(DirectoryEntries *n) {
         for (int i = 0; i < n->n; i++)
                 free(n->list[i]);
         free(n->list);
-        *n = (Names){};
+        *n = (DirectoryEntries){};
 }

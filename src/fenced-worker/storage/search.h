@@ -43,11 +43,11 @@ enum {
         SEARCH_TEXT_MAX = 4 << 20, /* size of a procfs, sysfs or udev file */
 };
 
-typedef struct Search {
+typedef struct StorageSearch {
         const char *root; /* as in StorageHost */
         Mounts mounts;
         /* search_path(), for loop devices */
-        bool (*is_path_local)(struct Search *s, const char *path);
+        bool (*is_path_local)(struct StorageSearch *s, const char *path);
         unsigned depth;
         unsigned n_devices;
         /* The search passed through a locally mounted single-host file system, so the disks below it count as local
@@ -56,49 +56,49 @@ typedef struct Search {
         bool is_inaccessible; /* the last path could not be resolved */
         /* reason for the last failure, to follow a disk's name: "is on nfs4, which other hosts may reach" */
         char why[SEARCH_WHY_SIZE];
-} Search;
+} StorageSearch;
 
 /* Reads the mount table. 0 or negative errno. */
-int search_begin(const char *root, Search *ret);
-void search_end(Search *s);
+int search_begin(const char *root, StorageSearch *ret);
+void search_end(StorageSearch *s);
 
 /* Each sets `why` and returns false. */
-bool search_fail(Search *s, const char *format, ...) _printf_(2, 3);
-bool search_fail_shared(Search *s, const char *what, const char *kind); /* kind: may be NULL */
-bool search_fail_errno(Search *s, int error);
+bool search_fail(StorageSearch *s, const char *format, ...) _printf_(2, 3);
+bool search_fail_shared(StorageSearch *s, const char *what, const char *kind); /* kind: may be NULL */
+bool search_fail_errno(StorageSearch *s, int error);
 
 /* For a device that may be local or shared. Returns true if its file system is mounted here. */
-bool search_ambiguous(Search *s, const char *what, const char *kind);
+bool search_ambiguous(StorageSearch *s, const char *what, const char *kind);
 
 /* Access to the host's files. Paths have no leading slash. */
 
 /* Reads a whole file as a string, without the trailing newline. 0 or negative errno. */
-int search_read(const Search *s, char **ret, const char *format, ...) _printf_(3, 4);
+int search_read(const StorageSearch *s, char **ret, const char *format, ...) _printf_(3, 4);
 /* Reads a symbolic link. 0 or negative errno. */
-int search_link(const Search *s, char ret[static PATH_MAX], const char *format, ...) _printf_(3, 4);
+int search_link(const StorageSearch *s, char ret[static PATH_MAX], const char *format, ...) _printf_(3, 4);
 
-typedef struct Names {
+typedef struct DirectoryEntries {
         struct dirent **list;
         int n;
-} Names;
+} DirectoryEntries;
 
 /* Lists a directory, sorted and without "." and "..". 0 or negative errno. */
-int search_names(const Search *s, Names *ret, const char *format, ...) _printf_(3, 4);
-void names_done(Names *n);
+int search_names(const StorageSearch *s, DirectoryEntries *ret, const char *format, ...) _printf_(3, 4);
+void names_done(DirectoryEntries *n);
 
 #define _cleanup_names_ _cleanup_(names_done)
 
 /* filesystems.c */
 
-bool search_path(Search *s, const char *path);
+bool search_path(StorageSearch *s, const char *path);
 
 /* block-devices.c */
 
 /* A device by its number, "8:1". */
-bool search_device_number(Search *s, const char *number);
+bool search_device_number(StorageSearch *s, const char *number);
 /* A device by any of its names in /dev: "sda", "mapper/vg-web", "disk/by-id/...". */
-bool search_device_name(Search *s, const char *name);
+bool search_device_name(StorageSearch *s, const char *name);
 /* All devices of a btrfs, given any of them. */
-bool search_btrfs(Search *s, const char *source);
+bool search_btrfs(StorageSearch *s, const char *source);
 /* All devices that a ZFS pool may use. */
-bool search_zfs(Search *s);
+bool search_zfs(StorageSearch *s);

@@ -7,62 +7,64 @@
 #include "xml.h"
 
 #include <stdio.h>
-#include <string.h>
 
 /* Unlike xml_get(), distinguishes a missing attribute (NULL) from an empty one. The caller frees the value. */
-static xmlChar *get(const xmlNode *n, const char *attribute) {
+static xmlChar *get_attribute(const xmlNode *n, const char *attribute) {
         return n ? xmlGetProp(n, (const xmlChar *) attribute) : NULL;
 }
 
-typedef struct Domain {
+typedef struct DiskCheck {
         const StorageHost *host;
-        Search search;
+        StorageSearch search;
         char source[PATH_MAX]; /* the last source examined, for messages */
-} Domain;
+} DiskCheck;
 
-static bool is_path_local(Domain *d, const char *path) {
-        (void) snprintf(d->source, sizeof(d->source), "%s", path);
-        return search_path(&d->search, path);
+static bool is_path_local(DiskCheck *check, const char *path) {
+        (void) snprintf(check->source, sizeof(check->source), "%s", path);
+        return search_path(&check->search, path);
 }
 
-static bool is_volume_local(Domain *d, const xmlNode *source) {
-        _cleanup_(xmlFreep) xmlChar *pool = get(source, "pool"), *volume = get(source, "volume");
+static bool is_volume_local(DiskCheck *check, const xmlNode *source) {
+        _cleanup_(xmlFreep) xmlChar *pool = get_attribute(source, "pool"),
+                                    *volume = get_attribute(source, "volume");
         _cleanup_free_ char *path = NULL;
 
         if (!pool || !volume)
-                return search_path(&d->search, "");
-        (void) snprintf(d->source, sizeof(d->source), "%s in pool %s", volume, pool);
-        if (d->host->find_volume)
-                path = d->host->find_volume((const char *) pool, (const char *) volume, d->host->userdata);
+                return search_path(&check->search, "");
+        (void) snprintf(check->source, sizeof(check->source), "%s in pool %s", volume, pool);
+        if (check->host->find_volume)
+                path = check->host->find_volume(
+                        (const char *) pool, (const char *) volume, check->host->userdata);
         if (!path)
-                return search_fail(&d->search, "cannot be found: libvirt reports no path for it");
-        return search_path(&d->search, path);
+                return search_fail(&check->search, "cannot be found: libvirt reports no path for it");
+        return search_path(&check->search, path);
 }
 
 /* `owner` is a disk, data store or filesystem element with a type and a source. Backing files are ignored: they are
  * read-only, so another host can use a copy. */
-static bool is_source_local(Domain *d, const xmlNode *owner, const char *default_type) {
+static bool is_source_local(DiskCheck *check, const xmlNode *owner, const char *default_type) {
         static const struct {
                 const char *type, *attribute;
         } paths[] = { { "block", "dev" }, { "dir", "dir" }, { "file", "file" }, { "mount", "dir" } };
         const xmlNode *source = xml_child(owner, "source"), *data = xml_child(source, "dataStore");
-        _cleanup_(xmlFreep) xmlChar *given = get(owner, "type"), *protocol = get(source, "protocol"),
-                                    *group = get(source, "fdgroup"), *path = NULL;
+        _cleanup_(xmlFreep) xmlChar *given = get_attribute(owner, "type"),
+                                    *protocol = get_attribute(source, "protocol"),
+                                    *group = get_attribute(source, "fdgroup"), *path = NULL;
         const char *type = given ? (const char *) given : default_type;
 
-        if (data && !is_source_local(d, data, "file"))
+        if (data && !is_source_local(check, data, "file"))
                 return false;
-        d->source[0] = '\0';
+        check->source[0] = '\0';
         if (strcmp(type, "volume") == 0)
-                return is_volume_local(d, source);
+                return is_volume_local(check, source);
         for (size_t i = 0; i < ELEMENTSOF(paths); i++)
                 if (strcmp(type, paths[i].type) == 0) {
-                        path = get(source, paths[i].attribute);
-                        return group ? search_fail(&d->search,
+                        path = get_attribute(source, paths[i].attribute);
+                        return group ? search_fail(&check->search,
                                                "is passed as a file descriptor, so its location is unknown")
-                                     : is_path_local(d, path ? (const char *) path : "");
+                                     : is_path_local(check, path ? (const char *) path : "");
                 }
-        return search_fail_shared(&d->search, protocol ? (const char *) protocol : type, NULL);
+        return search_fail_shared(&check->search, protocol ? (const char *) protocol : type, NULL);
 }
 
 /* Writes to a transient disk are discarded, so a copy of it is equivalent. Floppy disks are ignored. */
@@ -71,25 +73,25 @@ static bool is_written(const xmlNode *disk) {
                !xml_child(disk, "readonly") && !xml_child(disk, "transient");
 }
 
-static bool is_disk_local(Domain *d, const xmlNode *disk) {
-        if (!is_source_local(d, disk, "file"))
+static bool is_disk_local(DiskCheck *check, const xmlNode *disk) {
+        if (!is_source_local(check, disk, "file"))
                 return false;
         /* <shareable/> may be the only sign that a local disk is exported to other hosts */
         if (xml_child(disk, "shareable"))
-                return search_fail(&d->search, "is shareable, so that other hosts may write to it");
-        return !xml_child(disk, "mirror") || search_fail(&d->search, "has an active block copy job");
+                return search_fail(&check->search, "is shareable, so that other hosts may write to it");
+        return !xml_child(disk, "mirror") || search_fail(&check->search, "has an active block copy job");
 }
 
 /* Formats "its disk vda (.../web1.qcow2) is on nfs4, which other hosts may reach". A long path is truncated at the
  * front, because its end is more informative. */
-static void explain(
-        const Domain *d, const xmlNode *device, const char *attribute, char ret[static STORAGE_WHY_SIZE]) {
+static void explain_device(const DiskCheck *check, const xmlNode *device, const char *attribute,
+        char ret[static STORAGE_WHY_SIZE]) {
         const char *name = xml_get(xml_child(device, "target"), attribute);
-        const char *source = d->source, *dots = "";
+        const char *source = check->source, *dots = "";
         size_t n = strlen(source), room;
         int used;
 
-        used = snprintf(ret, STORAGE_WHY_SIZE, "its %s %.16s () %s", device->name, name, d->search.why);
+        used = snprintf(ret, STORAGE_WHY_SIZE, "its %s %.16s () %s", device->name, name, check->search.why);
         room = used < STORAGE_WHY_SIZE - 1 ? (size_t) (STORAGE_WHY_SIZE - 1 - used) : 0;
         if (n > room) {
                 dots = "...";
@@ -98,24 +100,24 @@ static void explain(
                         source++;
         }
         ellipsize(ret, STORAGE_WHY_SIZE, "its %s %.16s%s%s%s%s %s", device->name, name, n > 0 ? " (" : "",
-                dots, source, n > 0 ? ")" : "", d->search.why);
+                dots, source, n > 0 ? ")" : "", check->search.why);
 }
 
 /* Checks disks, shared host directories and passed-through SCSI devices. libvirt knows nothing about disks behind other
  * passed-through devices, or about storage that the guest accesses over its network. */
 static bool is_device_local(
-        Domain *d, const xmlNode *device, unsigned *n_disks, char ret_why[static STORAGE_WHY_SIZE]) {
+        DiskCheck *check, const xmlNode *device, unsigned *n_disks, char ret_why[static STORAGE_WHY_SIZE]) {
         const char *element = (const char *) device->name;
 
         if (strcmp(element, "disk") == 0 && is_written(device)) {
                 (*n_disks)++;
-                if (is_disk_local(d, device))
+                if (is_disk_local(check, device))
                         return true;
-                explain(d, device, "dev", ret_why);
+                explain_device(check, device, "dev", ret_why);
         } else if (strcmp(element, "filesystem") == 0 && !xml_child(device, "readonly")) {
-                if (is_source_local(d, device, "mount"))
+                if (is_source_local(check, device, "mount"))
                         return true;
-                explain(d, device, "dir", ret_why);
+                explain_device(check, device, "dir", ret_why);
         } else if (strcmp(element, "hostdev") == 0 &&
                    (xml_is(device, "type", "scsi") || xml_is(device, "type", "scsi_host")) &&
                    !xml_child(device, "readonly"))
@@ -126,11 +128,12 @@ static bool is_device_local(
         return false;
 }
 
-static bool are_devices_local(Domain *d, const xmlNode *devices, char ret_why[static STORAGE_WHY_SIZE]) {
+static bool are_devices_local(
+        DiskCheck *check, const xmlNode *devices, char ret_why[static STORAGE_WHY_SIZE]) {
         unsigned n_disks = 0;
 
         for (const xmlNode *n = devices ? devices->children : NULL; n; n = n->next)
-                if (n->type == XML_ELEMENT_NODE && !is_device_local(d, n, &n_disks, ret_why))
+                if (n->type == XML_ELEMENT_NODE && !is_device_local(check, n, &n_disks, ret_why))
                         return false;
         if (n_disks == 0)
                 (void) snprintf(ret_why, STORAGE_WHY_SIZE, "it has no writable disk");
@@ -139,7 +142,7 @@ static bool are_devices_local(Domain *d, const xmlNode *devices, char ret_why[st
 
 bool storage_is_local(const char *xml, const StorageHost *host, char ret_why[static STORAGE_WHY_SIZE]) {
         _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml_parse(xml, strlen(xml));
-        Domain d = { .host = host };
+        DiskCheck check = { .host = host };
         bool local;
         int r;
 
@@ -147,14 +150,14 @@ bool storage_is_local(const char *xml, const StorageHost *host, char ret_why[sta
                 (void) snprintf(ret_why, STORAGE_WHY_SIZE, "its definition is not valid XML");
                 return false;
         }
-        r = search_begin(host->root, &d.search);
+        r = search_begin(host->root, &check.search);
         if (r < 0) {
                 (void) snprintf(ret_why, STORAGE_WHY_SIZE, "this host's mount table cannot be read: %s",
                         strerror(-r));
                 return false;
         }
-        local = are_devices_local(&d, xml_child(xmlDocGetRootElement(doc), "devices"), ret_why);
-        search_end(&d.search);
+        local = are_devices_local(&check, xml_child(xmlDocGetRootElement(doc), "devices"), ret_why);
+        search_end(&check.search);
         if (!local)
                 utf8_make_printable(ret_why, strlen(ret_why));
         return local;

@@ -16,10 +16,8 @@
 #include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/pidfd.h>
 #include <sys/stat.h>
-#include <time.h>
 
 /* The kernel has no event for a pending signal. */
 #define POLL_USEC (25 * USEC_PER_MSEC)
@@ -31,10 +29,10 @@ enum { GENERATIONS_MAX = 16 };
 /* If the PID is reused, the files in /proc describe another process. That is harmless: the signal goes through the pidfd,
  * which was opened first and then refers to a dead one. */
 
-static int sigterm_is_pending(const QemuDomain *d, pid_t pid) {
+static int sigterm_is_pending(const QemuDomain *qemu, pid_t pid) {
         char path[PATH_MAX];
 
-        (void) snprintf(path, sizeof(path), "%s/%d/status", d->proc, (int) pid);
+        (void) snprintf(path, sizeof(path), "%s/%d/status", qemu->proc, (int) pid);
         return process_has_pending(AT_FDCWD, path, SIGTERM);
 }
 
@@ -54,42 +52,42 @@ static bool is_descendant(int proc, pid_t pid, pid_t ancestor) {
 }
 
 /* They can only be told from other processes while the wrapper is alive. */
-static void open_children(HungQemu *q) {
-        _cleanup_(closedirp) DIR *proc = opendir(q->domain->proc);
+static void open_children(HungQemu *hung) {
+        _cleanup_(closedirp) DIR *proc = opendir(hung->domain->proc);
         pid_t pid = 0;
 
-        while (proc && q->n_children < HUNG_QEMU_CHILDREN_MAX && process_next(proc, &pid) > 0) {
+        while (proc && hung->n_children < HUNG_QEMU_CHILDREN_MAX && process_next(proc, &pid) > 0) {
                 _cleanup_close_ int pidfd = pidfd_open(pid, 0);
 
-                if (pidfd >= 0 && is_descendant(dirfd(proc), pid, q->pid) &&
-                        qemu_has_uuid(q->domain, pid) == 1)
-                        q->children[q->n_children++] = TAKE(pidfd, -1);
+                if (pidfd >= 0 && is_descendant(dirfd(proc), pid, hung->pid) &&
+                        qemu_has_uuid(hung->domain, pid) == 1)
+                        hung->children[hung->n_children++] = TAKE(pidfd, -1);
         }
 }
 
-int hung_qemu_open(const QemuDomain *d, HungQemu *ret) {
+int hung_qemu_open(const QemuDomain *qemu, HungQemu *ret) {
         pid_t pid = 0;
-        _cleanup_close_ int pidfd = qemu_pidfd_open(d, &pid);
+        _cleanup_close_ int pidfd = qemu_pidfd_open(qemu, &pid);
 
         if (pidfd < 0)
                 return pidfd;
         /* The PID file is found by name, which another libvirt daemon may use for a different domain. */
-        if (qemu_has_uuid(d, pid) != 1)
+        if (qemu_has_uuid(qemu, pid) != 1)
                 return -EBADMSG;
-        *ret = (HungQemu){ d, pid, TAKE(pidfd, -1), .had_sigterm = sigterm_is_pending(d, pid) != 0 };
-        if (!process_has_vcpu(d->proc, pid))
+        *ret = (HungQemu){ qemu, pid, TAKE(pidfd, -1), .had_sigterm = sigterm_is_pending(qemu, pid) != 0 };
+        if (!process_has_vcpu(qemu->proc, pid))
                 open_children(ret);
         return 0;
 }
 
-void hung_qemu_close(HungQemu *q) {
-        q->pidfd = safe_close(q->pidfd);
-        while (q->n_children > 0)
-                safe_close(q->children[--q->n_children]);
+void hung_qemu_close(HungQemu *hung) {
+        hung->pidfd = safe_close(hung->pidfd);
+        while (hung->n_children > 0)
+                safe_close(hung->children[--hung->n_children]);
 }
 
 /* Returns false if the process exits or the destroy returns first. */
-static bool wait_until_hung(const HungQemu *q, uint64_t grace_usec, DestroyWait wait, void *userdata) {
+static bool wait_until_hung(const HungQemu *hung, uint64_t grace_usec, DestroyWait wait, void *userdata) {
         uint64_t began = now_monotonic(), since = began;
         bool pending = false;
 
@@ -98,9 +96,9 @@ static bool wait_until_hung(const HungQemu *q, uint64_t grace_usec, DestroyWait 
                 DestroyProgress progress =
                         wait(now + POLL_USEC, !pending && now >= began + EXIT_USEC, userdata);
 
-                if (progress == DESTROY_RETURNED || exits_within(q->pidfd, 0))
+                if (progress == DESTROY_RETURNED || exits_within(hung->pidfd, 0))
                         return false;
-                pending = !q->had_sigterm && sigterm_is_pending(q->domain, q->pid) == 1;
+                pending = !hung->had_sigterm && sigterm_is_pending(hung->domain, hung->pid) == 1;
                 if (!pending && progress != DESTROY_LOCKED)
                         since = now_monotonic();
                 else if (now_monotonic() - since >= grace_usec)
@@ -108,32 +106,32 @@ static bool wait_until_hung(const HungQemu *q, uint64_t grace_usec, DestroyWait 
         }
 }
 
-static void kill_hung(const HungQemu *q) {
-        log_info("QEMU process %d of domain %s does not exit on SIGTERM, sending SIGKILL", (int) q->pid,
-                q->domain->uuid);
-        if (pidfd_send_signal(q->pidfd, SIGKILL, NULL, 0) < 0 && errno != ESRCH)
+static void kill_hung(const HungQemu *hung) {
+        log_info("QEMU process %d of domain %s does not exit on SIGTERM, sending SIGKILL", (int) hung->pid,
+                hung->domain->uuid);
+        if (pidfd_send_signal(hung->pidfd, SIGKILL, NULL, 0) < 0 && errno != ESRCH)
                 log_warning_errno(errno,
                         "Cannot send SIGKILL to the hung QEMU process %d of domain %s, waiting for libvirt to do so: %m",
-                        (int) q->pid, q->domain->uuid);
+                        (int) hung->pid, hung->domain->uuid);
 }
 
-void hung_qemu_watch(const HungQemu *q, uint64_t grace_usec, DestroyWait wait, void *userdata) {
-        if (wait_until_hung(q, grace_usec, wait, userdata))
-                kill_hung(q);
+void hung_qemu_watch(const HungQemu *hung, uint64_t grace_usec, DestroyWait wait, void *userdata) {
+        if (wait_until_hung(hung, grace_usec, wait, userdata))
+                kill_hung(hung);
         /* Now, because libvirt may take long to clean up, or die in the meantime. */
-        if (q->n_children > 0 && exits_within(q->pidfd, EXIT_USEC))
-                hung_qemu_kill_children(q);
+        if (hung->n_children > 0 && exits_within(hung->pidfd, EXIT_USEC))
+                hung_qemu_kill_children(hung);
 }
 
-void hung_qemu_kill_children(const HungQemu *q) {
-        for (size_t i = 0; i < q->n_children; i++) {
-                if (exits_within(q->children[i], 0))
+void hung_qemu_kill_children(const HungQemu *hung) {
+        for (size_t i = 0; i < hung->n_children; i++) {
+                if (exits_within(hung->children[i], 0))
                         continue;
                 log_info("The emulator of domain %s has left a child process behind, sending SIGKILL",
-                        q->domain->uuid);
-                if (pidfd_send_signal(q->children[i], SIGKILL, NULL, 0) < 0 && errno != ESRCH)
-                        log_warning_errno(
-                                errno, "Cannot send SIGKILL to a process of domain %s: %m", q->domain->uuid);
+                        hung->domain->uuid);
+                if (pidfd_send_signal(hung->children[i], SIGKILL, NULL, 0) < 0 && errno != ESRCH)
+                        log_warning_errno(errno, "Cannot send SIGKILL to a process of domain %s: %m",
+                                hung->domain->uuid);
         }
 }
 
@@ -148,28 +146,28 @@ static bool is_fresh(int directory, const char *name) {
                (now > st.st_mtime ? now - st.st_mtime : st.st_mtime - now) < KEEP_SEC;
 }
 
-static void make_path(const char *directory, bool persistent, char ret[static PATH_MAX]) {
+static void definitions_path(const char *directory, bool persistent, char ret[static PATH_MAX]) {
         (void) snprintf(ret, PATH_MAX, "%s%s", directory, persistent ? "/persistent" : "");
 }
 
 static int open_directory(const char *directory, bool persistent) {
         char path[PATH_MAX];
 
-        make_path(directory, persistent, path);
+        definitions_path(directory, persistent, path);
         (void) mkdir(path, 0700);
         return open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 }
 
-static void sweep(const char *directory, bool persistent) {
+static void remove_old_definitions(const char *directory, bool persistent) {
         char path[PATH_MAX];
 
-        make_path(directory, persistent, path);
+        definitions_path(directory, persistent, path);
         _cleanup_(closedirp) DIR *dir = opendir(path);
-        const struct dirent *e;
+        const struct dirent *entry;
 
-        while (dir && (e = readdir(dir)))
-                if (wire_is_uuid(e->d_name) && !is_fresh(dirfd(dir), e->d_name))
-                        (void) unlinkat(dirfd(dir), e->d_name, 0);
+        while (dir && (entry = readdir(dir)))
+                if (wire_is_uuid(entry->d_name) && !is_fresh(dirfd(dir), entry->d_name))
+                        (void) unlinkat(dirfd(dir), entry->d_name, 0);
 }
 
 void definition_forget(const char *directory, const char *uuid) {
@@ -187,7 +185,7 @@ int definition_keep(const char *directory, bool persistent, const char *uuid, co
 
         if (dir < 0)
                 return -errno;
-        sweep(directory, persistent);
+        remove_old_definitions(directory, persistent);
         definition_forget(directory, uuid);
         fd = openat(dir, uuid, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
         if (fd < 0)
@@ -220,7 +218,7 @@ char *definition_find(const char *directory, bool persistent, const char *uuid) 
         "source/@file = concat(backingStore/source/@file, '.TRANSIENT-', /domain/name)]"
 
 /* Replaces the disk's child of this name with that of its backing store. */
-static void promote(xmlNodePtr disk, xmlNodePtr store, const char *name) {
+static void promote_child(xmlNodePtr disk, xmlNodePtr store, const char *name) {
         xmlNodePtr old = xml_child(disk, name), replacement = xml_child(store, name);
 
         if (replacement) {
@@ -237,8 +235,8 @@ static void remove_overlay(xmlNodePtr disk) {
         if (driver)
                 (void) xmlSetProp(driver, (const xmlChar *) "type",
                         (const xmlChar *) xml_get(xml_child(store, "format"), "type"));
-        promote(disk, store, "source");
-        promote(disk, store, "backingStore"); /* frees the store */
+        promote_child(disk, store, "source");
+        promote_child(disk, store, "backingStore"); /* frees the store */
 }
 
 char *definition_for_restart(const char *live_xml) {
@@ -277,10 +275,11 @@ ChangeReply change_refuse(int error, const char *format, ...) {
 }
 
 ChangeReply change_libvirt_failed(void) {
-        const virError *e = virGetLastError();
+        const virError *error = virGetLastError();
 
-        return e && e->code != VIR_ERR_OK
-                       ? change_refuse(e->code, "%s", e->message ? e->message : "no reason given")
+        return error && error->code != VIR_ERR_OK
+                       ? change_refuse(
+                                 error->code, "%s", error->message ? error->message : "no reason given")
                        : change_refuse(VIR_ERR_INTERNAL_ERROR, "no reason given");
 }
 
@@ -288,17 +287,17 @@ static ChangeReply make_reply(int r) {
         return r < 0 ? change_libvirt_failed() : (ChangeReply){};
 }
 
-static ChangeReply reply_of(const Call *c) {
-        return c->value < 0 ? change_refuse(c->error, "%s", c->message) : (ChangeReply){};
+static ChangeReply reply_of(const LibvirtCall *call) {
+        return call->value < 0 ? change_refuse(call->error, "%s", call->message) : (ChangeReply){};
 }
 
-static int call_destroy(Call *c) {
-        return virDomainDestroyFlags(c->domain, 0);
+static int call_destroy(LibvirtCall *call) {
+        return virDomainDestroyFlags(call->domain, 0);
 }
 
 /* Needs the domain's lock, but not its job. */
-static int call_is_active(Call *c) {
-        return virDomainIsActive(c->domain);
+static int call_is_active(LibvirtCall *call) {
+        return virDomainIsActive(call->domain);
 }
 
 typedef struct Destroying {
@@ -307,61 +306,64 @@ typedef struct Destroying {
 } Destroying;
 
 /* The domain is locked if libvirtd accepts a connection, but does not answer a query about the domain on it. */
-static DestroyProgress wait_for_destroy(uint64_t deadline_usec, bool ask, void *userdata) {
-        Destroying *x = userdata;
+static DestroyProgress wait_for_destroy(uint64_t deadline_usec, bool probes_lock, void *userdata) {
+        Destroying *destroying = userdata;
 
-        if (timed_call_wait(x->probe, 0))
-                x->probe = timed_call_free(x->probe);
-        if (ask && !x->probe)
-                x->probe = timed_call_start(
-                        call_is_active, &(Call){ .domain = x->domain, .how = CALL_ON_NEW_CONNECTION });
-        if (timed_call_wait(x->destroy, deadline_usec))
+        if (timed_call_wait(destroying->probe, 0))
+                destroying->probe = timed_call_free(destroying->probe);
+        if (probes_lock && !destroying->probe)
+                destroying->probe = timed_call_start(call_is_active,
+                        &(LibvirtCall){ .domain = destroying->domain, .how = CALL_ON_NEW_CONNECTION });
+        if (timed_call_wait(destroying->destroy, deadline_usec))
                 return DESTROY_RETURNED;
-        return timed_call_is_connected(x->probe) && !timed_call_wait(x->probe, 0) ? DESTROY_LOCKED
-                                                                                  : DESTROY_CALLED;
+        return timed_call_is_connected(destroying->probe) && !timed_call_wait(destroying->probe, 0)
+                       ? DESTROY_LOCKED
+                       : DESTROY_CALLED;
 }
 
-static ChangeReply destroy(virDomainPtr d, const char *uuid, bool is_local) {
-        const QemuDomain qemu = qemu_domain(virDomainGetName(d), uuid);
+static ChangeReply destroy_domain(virDomainPtr domain, const char *uuid, bool is_local) {
+        const QemuDomain qemu = qemu_domain(virDomainGetName(domain), uuid);
         _cleanup_(hung_qemu_close) HungQemu process = { .pidfd = -1 };
-        Destroying x = { d };
+        Destroying destroying = { domain };
 
         if (is_local && qemu.name && hung_qemu_open(&qemu, &process) >= 0)
-                x.destroy = timed_call_start(call_destroy, &(Call){ .domain = d, .how = CALL_ALONE });
-        if (!x.destroy)
-                return make_reply(virDomainDestroyFlags(d, 0));
-        hung_qemu_watch(&process, HUNG_QEMU_GRACE_USEC, wait_for_destroy, &x);
-        ChangeReply reply = reply_of(timed_call_wait(x.destroy, UINT64_MAX));
+                destroying.destroy = timed_call_start(
+                        call_destroy, &(LibvirtCall){ .domain = domain, .how = CALL_ALONE });
+        if (!destroying.destroy)
+                return make_reply(virDomainDestroyFlags(domain, 0));
+        hung_qemu_watch(&process, HUNG_QEMU_GRACE_USEC, wait_for_destroy, &destroying);
+        ChangeReply reply = reply_of(timed_call_wait(destroying.destroy, UINT64_MAX));
         if (reply.error == 0)
                 hung_qemu_kill_children(&process);
-        timed_call_free(x.destroy);
-        timed_call_free(x.probe);
+        timed_call_free(destroying.destroy);
+        timed_call_free(destroying.probe);
         return reply;
 }
 
-static TimedCall *query_definition(virDomainPtr d) {
-        return timed_call_get_xml(&(Call){ .domain = d, .flags = LIVE_DEFINITION_FLAGS });
+static TimedCall *query_definition(virDomainPtr domain) {
+        return timed_call_get_xml(&(LibvirtCall){ .domain = domain, .flags = LIVE_DEFINITION_FLAGS });
 }
 
 /* answer: NULL if there is none yet. */
-static int keep_definition(const Call *answer, const char *directory, bool persistent, const char *uuid) {
+static int keep_definition(
+        const LibvirtCall *answer, const char *directory, bool persistent, const char *uuid) {
         return !answer       ? -ETIME
                : answer->xml ? definition_keep(directory, persistent, uuid, answer->xml)
                              : -EIO;
 }
 
 static ChangeReply keep_definition_early(
-        virDomainPtr d, const char *directory, const char *uuid, uint64_t budget_end_usec) {
-        _cleanup_(timed_call_freep) TimedCall *query = directory ? query_definition(d) : NULL;
-        int r = keep_definition(
-                timed_call_wait(query, budget_end_usec), directory, virDomainIsPersistent(d) != 0, uuid);
+        virDomainPtr domain, const char *directory, const char *uuid, uint64_t budget_end_usec) {
+        _cleanup_(timed_call_freep) TimedCall *query = directory ? query_definition(domain) : NULL;
+        int r = keep_definition(timed_call_wait(query, budget_end_usec), directory,
+                virDomainIsPersistent(domain) != 0, uuid);
 
         return r < 0 ? change_refuse(VIR_ERR_OPERATION_FAILED, "%s", strerror(-r)) : (ChangeReply){};
 }
 
 /* An external snapshot or a pivot changes the disks in both definitions. */
-static bool stored_definition_has_changed(virDomainPtr d, uint64_t since_usec) {
-        _cleanup_close_ int fd = domain_file_open(LIBVIRT_DEFINITION_DIR, virDomainGetName(d), ".xml");
+static bool stored_definition_has_changed(virDomainPtr domain, uint64_t since_usec) {
+        _cleanup_close_ int fd = domain_file_open(LIBVIRT_DEFINITION_DIR, virDomainGetName(domain), ".xml");
         struct stat st;
 
         return fd >= 0 && fstat(fd, &st) >= 0 && timespec_usec(&st.st_mtim) >= since_usec &&
@@ -371,19 +373,19 @@ static bool stored_definition_has_changed(virDomainPtr d, uint64_t since_usec) {
 /* The domain is killed even without its definition, since staying off is safer than running on. An answer that is too late
  * for the budget may still arrive during the destroy. */
 static ChangeReply destroy_for_reboot(
-        virDomainPtr d, const char *directory, const char *uuid, uint64_t budget_end_usec) {
+        virDomainPtr domain, const char *directory, const char *uuid, uint64_t budget_end_usec) {
         /* If the domain is off, this is a repeated request, and the first one has saved the live definition. */
-        if (!directory || virDomainGetID(d) == (unsigned) -1)
-                return destroy(d, uuid, directory != NULL);
+        if (!directory || virDomainGetID(domain) == (unsigned) -1)
+                return destroy_domain(domain, uuid, directory != NULL);
 
-        bool persistent = virDomainIsPersistent(d) != 0;
+        bool persistent = virDomainIsPersistent(domain) != 0;
         uint64_t asked_usec = clock_usec(CLOCK_REALTIME_COARSE); /* the clock of file times */
-        _cleanup_(timed_call_freep) TimedCall *query = query_definition(d);
+        _cleanup_(timed_call_freep) TimedCall *query = query_definition(domain);
         int r = keep_definition(timed_call_wait(query, budget_end_usec), directory, persistent, uuid);
-        ChangeReply reply = destroy(d, uuid, true);
+        ChangeReply reply = destroy_domain(domain, uuid, true);
         if (r == -ETIME)
                 r = keep_definition(timed_call_wait(query, 0), directory, persistent, uuid);
-        if (persistent && stored_definition_has_changed(d, asked_usec)) {
+        if (persistent && stored_definition_has_changed(domain, asked_usec)) {
                 log_notice(
                         "Domain %s was changed during its kill, so it will restart from its stored definition.",
                         uuid);
@@ -396,28 +398,29 @@ static ChangeReply destroy_for_reboot(
 }
 
 /* Aborts only a migration, not a backup or a dump. Returns 0 if there is none. */
-static int call_abort_migration(Call *c) {
-        int operation = call_get_job_operation(c);
+static int call_abort_migration(LibvirtCall *call) {
+        int operation = call_get_job_operation(call);
 
         if (operation != VIR_DOMAIN_JOB_OPERATION_MIGRATION_OUT)
                 return operation < 0 ? -1 : 0;
-        return virDomainAbortJob(c->domain) < 0 ? -1 : 1;
+        return virDomainAbortJob(call->domain) < 0 ? -1 : 1;
 }
 
-static ChangeReply abort_migration(virDomainPtr d, uint64_t budget_end_usec) {
+static ChangeReply abort_migration(virDomainPtr domain, uint64_t budget_end_usec) {
         _cleanup_(timed_call_freep) TimedCall *call =
-                timed_call_start(call_abort_migration, &(Call){ .domain = d });
-        const Call *c = timed_call_wait(call, budget_end_usec);
+                timed_call_start(call_abort_migration, &(LibvirtCall){ .domain = domain });
+        const LibvirtCall *answer = timed_call_wait(call, budget_end_usec);
 
-        if (!c)
+        if (!answer)
                 return change_refuse(VIR_ERR_OPERATION_TIMEOUT, "libvirt did not answer in time");
-        return c->value == 0 ? change_refuse(VIR_ERR_OPERATION_INVALID, "No outgoing migration is active")
-                             : reply_of(c);
+        return answer->value == 0
+                       ? change_refuse(VIR_ERR_OPERATION_INVALID, "No outgoing migration is active")
+                       : reply_of(answer);
 }
 
-static ChangeReply read_job(virDomainPtr d) {
-        const char *name = virDomainGetName(d);
-        Status status;
+static ChangeReply read_job(virDomainPtr domain) {
+        const char *name = virDomainGetName(domain);
+        DomainStatus status;
         int r = name ? domain_status_read(name, &status) : -ENOENT;
 
         if (r < 0)
@@ -430,98 +433,99 @@ static ChangeReply read_job(virDomainPtr d) {
 
 /* FORCE_BOOT discards the managed save image, from which the guest would resume unaware that it was fenced. Some
  * drivers reject the flag; a normal start will do if there is no image. */
-static ChangeReply start(virDomainPtr d) {
-        ChangeReply reply = make_reply(virDomainCreateWithFlags(d, VIR_DOMAIN_START_FORCE_BOOT));
+static ChangeReply start_domain(virDomainPtr domain) {
+        ChangeReply reply = make_reply(virDomainCreateWithFlags(domain, VIR_DOMAIN_START_FORCE_BOOT));
 
         if ((reply.error != VIR_ERR_INVALID_ARG && reply.error != VIR_ERR_NO_SUPPORT) ||
-                virDomainHasManagedSaveImage(d, 0) > 0)
+                virDomainHasManagedSaveImage(domain, 0) > 0)
                 return reply;
-        return make_reply(virDomainCreateWithFlags(d, 0));
+        return make_reply(virDomainCreateWithFlags(domain, 0));
 }
 
 /* libvirt unlinks the file whether or not it knows of an image. A missing one is a success: the domain may just have been
  * restored from it. */
-static ChangeReply remove_managed_save(virDomainPtr d) {
-        if (virDomainManagedSaveRemove(d, 0) >= 0)
+static ChangeReply remove_managed_save(virDomainPtr domain) {
+        if (virDomainManagedSaveRemove(domain, 0) >= 0)
                 return (ChangeReply){};
-        const virError *e = virGetLastError();
-        bool no_file = e && e->code == VIR_ERR_SYSTEM_ERROR && e->int1 == ENOENT;
+        const virError *error = virGetLastError();
+        bool no_file = error && error->code == VIR_ERR_SYSTEM_ERROR && error->int1 == ENOENT;
         ChangeReply reply = change_libvirt_failed();
 
-        return no_file || virDomainHasManagedSaveImage(d, 0) == 0 ? change_refuse(0, CHANGE_NO_IMAGE)
-                                                                  : reply;
+        return no_file || virDomainHasManagedSaveImage(domain, 0) == 0 ? change_refuse(0, CHANGE_NO_IMAGE)
+                                                                       : reply;
 }
 
-static virDomainPtr create_from(virConnectPtr c, const char *live_xml) {
+static virDomainPtr create_from(virConnectPtr connection, const char *live_xml) {
         _cleanup_free_ char *xml = definition_for_restart(live_xml);
-        virDomainPtr d = virDomainCreateXML(c, xml ? xml : live_xml, 0);
+        virDomainPtr domain = virDomainCreateXML(connection, xml ? xml : live_xml, 0);
 
         if (xml)
                 explicit_bzero(xml, strlen(xml));
-        return d;
+        return domain;
 }
 
-ChangeReply change_restart(virConnectPtr c, const char *uuid, const char *xml) {
-        _cleanup_domain_ virDomainPtr d = virDomainLookupByUUIDString(c, uuid), created = NULL;
+ChangeReply change_restart(virConnectPtr connection, const char *uuid, const char *xml) {
+        _cleanup_domain_ virDomainPtr domain = virDomainLookupByUUIDString(connection, uuid), created = NULL;
 
         /* It was started and saved since the kill. Creating it would leave the image for a later start to resume. */
-        if (d && virDomainHasManagedSaveImage(d, 0) > 0)
-                return start(d);
-        created = create_from(c, xml);
+        if (domain && virDomainHasManagedSaveImage(domain, 0) > 0)
+                return start_domain(domain);
+        created = create_from(connection, xml);
         if (created)
                 return (ChangeReply){};
         ChangeReply refused = change_libvirt_failed();
-        if (!d || virDomainIsActive(d) != 0)
+        if (!domain || virDomainIsActive(domain) != 0)
                 return refused;
         log_warning("Cannot restart domain %s from its live definition, trying the stored one: %s", uuid,
                 refused.message);
-        return start(d);
+        return start_domain(domain);
 }
 
-/* d: NULL if libvirt does not know the domain. */
-static ChangeReply restart(virConnectPtr c, virDomainPtr d, const char *directory, const char *uuid) {
-        _cleanup_free_ char *xml = directory ? definition_find(directory, d != NULL, uuid) : NULL;
+/* domain: NULL if libvirt does not know the domain. */
+static ChangeReply restart_domain(
+        virConnectPtr connection, virDomainPtr domain, const char *directory, const char *uuid) {
+        _cleanup_free_ char *xml = directory ? definition_find(directory, domain != NULL, uuid) : NULL;
 
         if (!xml)
-                return d ? start(d)
-                         : change_refuse(VIR_ERR_NO_DOMAIN,
-                                   "the domain is undefined, and no definition was saved");
-        ChangeReply reply = change_restart(c, uuid, xml);
+                return domain ? start_domain(domain)
+                              : change_refuse(VIR_ERR_NO_DOMAIN,
+                                        "the domain is undefined, and no definition was saved");
+        ChangeReply reply = change_restart(connection, uuid, xml);
         explicit_bzero(xml, strlen(xml));
         return reply;
 }
 
-ChangeReply change_domain(virConnectPtr c, const char *directory, ChangeKind kind, const char *uuid,
+ChangeReply change_domain(virConnectPtr connection, const char *directory, ChangeKind kind, const char *uuid,
         uint64_t budget_end_usec) {
         if (kind == CHANGE_FORGET_DEFINITION) {
                 if (directory)
                         definition_forget(directory, uuid);
                 return (ChangeReply){};
         }
-        _cleanup_domain_ virDomainPtr d = virDomainLookupByUUIDString(c, uuid);
-        if (!d) {
+        _cleanup_domain_ virDomainPtr domain = virDomainLookupByUUIDString(connection, uuid);
+        if (!domain) {
                 ChangeReply reply = change_libvirt_failed();
                 return (kind == CHANGE_START || kind == CHANGE_RESTART) && reply.error == VIR_ERR_NO_DOMAIN
-                               ? restart(c, NULL, directory, uuid)
+                               ? restart_domain(connection, NULL, directory, uuid)
                                : reply;
         }
         switch (kind) {
         case CHANGE_KILL_FOR_REBOOT:
-                return destroy_for_reboot(d, directory, uuid, budget_end_usec);
+                return destroy_for_reboot(domain, directory, uuid, budget_end_usec);
         case CHANGE_KILL:
-                return destroy(d, uuid, directory != NULL);
+                return destroy_domain(domain, uuid, directory != NULL);
         case CHANGE_ABORT_MIGRATION:
-                return abort_migration(d, budget_end_usec);
+                return abort_migration(domain, budget_end_usec);
         case CHANGE_KEEP_DEFINITION:
-                return keep_definition_early(d, directory, uuid, budget_end_usec);
+                return keep_definition_early(domain, directory, uuid, budget_end_usec);
         case CHANGE_READ_JOB:
-                return read_job(d);
+                return read_job(domain);
         case CHANGE_REMOVE_MANAGED_SAVE:
-                return remove_managed_save(d);
+                return remove_managed_save(domain);
         case CHANGE_START:
-                return start(d);
+                return start_domain(domain);
         case CHANGE_RESTART:
-                return restart(c, d, directory, uuid);
+                return restart_domain(connection, domain, directory, uuid);
         default:
                 return change_refuse(VIR_ERR_INVALID_ARG, "Unknown request type");
         }

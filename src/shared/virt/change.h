@@ -7,9 +7,9 @@
 #include "qemu-pid-file.h"
 #include "timed-call.h"
 
-static inline void libvirt_domain_freep(virDomainPtr *d) {
-        if (*d)
-                (void) virDomainFree(*d);
+static inline void libvirt_domain_freep(virDomainPtr *domain) {
+        if (*domain)
+                (void) virDomainFree(*domain);
 }
 
 #define _cleanup_domain_ _cleanup_(libvirt_domain_freep)
@@ -23,14 +23,14 @@ ChangeReply change_libvirt_failed(void);
 
 /* directory: where fenced-change saves live definitions during a reboot. NULL in a worker, which then does not speed up
  * the kill of a hung QEMU either (HungQemu). budget_end_usec: see KILL_BUDGET_USEC (CLOCK_MONOTONIC). */
-ChangeReply change_domain(
-        virConnectPtr c, const char *directory, ChangeKind kind, const char *uuid, uint64_t budget_end_usec);
+ChangeReply change_domain(virConnectPtr connection, const char *directory, ChangeKind kind, const char *uuid,
+        uint64_t budget_end_usec);
 
 /* The flags of timed_call_get_xml() for the definition that a domain runs with, including display passwords. */
 #define LIVE_DEFINITION_FLAGS (VIR_DOMAIN_XML_SECURE | VIR_DOMAIN_XML_MIGRATABLE)
 
 /* Boots a domain from its live definition. If libvirt refuses that, a persistent domain boots from its stored one. */
-ChangeReply change_restart(virConnectPtr c, const char *uuid, const char *xml);
+ChangeReply change_restart(virConnectPtr connection, const char *uuid, const char *xml);
 
 /* Returns a copy of a live definition without what existed only for that instance, or NULL. The
  * caller wipes and frees it. */
@@ -72,16 +72,16 @@ typedef enum DestroyProgress {
         DESTROY_RETURNED,
 } DestroyProgress;
 
-/* Waits for the destroy until the deadline. ask: find out whether the domain is locked, which costs libvirt a thread. */
-typedef DestroyProgress (*DestroyWait)(uint64_t deadline_usec, bool ask, void *userdata);
+/* Waits for the destroy until the deadline. probes_lock: find out whether the domain is locked, which costs libvirt a thread. */
+typedef DestroyProgress (*DestroyWait)(uint64_t deadline_usec, bool probes_lock, void *userdata);
 
 /* Call just before the destroy. Returns a negative errno if the QEMU was not verified; libvirt then acts alone. */
-int hung_qemu_open(const QemuDomain *d, HungQemu *ret);
-void hung_qemu_close(HungQemu *q);
+int hung_qemu_open(const QemuDomain *qemu, HungQemu *ret);
+void hung_qemu_close(HungQemu *hung);
 
 /* Kills the process once SIGTERM has been pending, or the domain locked, for grace_usec. Returns then, or when the
  * process has exited or the destroy has returned. Kills its children if it has exited. */
-void hung_qemu_watch(const HungQemu *q, uint64_t grace_usec, DestroyWait wait, void *userdata);
+void hung_qemu_watch(const HungQemu *hung, uint64_t grace_usec, DestroyWait wait, void *userdata);
 
 /* Call after a successful destroy. */
-void hung_qemu_kill_children(const HungQemu *q);
+void hung_qemu_kill_children(const HungQemu *hung);

@@ -5,16 +5,15 @@
 #include <ctype.h>
 #include <libxml/parser.h>
 #include <stdio.h>
-#include <string.h>
 
 /* A serial, console or channel device. */
-typedef struct Port {
+typedef struct ChannelPort {
         bool is_unix, connects, binds;
         bool named; /* a virtio channel named CHANNEL_NAME */
         bool reconnects, keeps_owner; /* <reconnect enabled='yes'>, and no relabelling by the DAC driver */
         char path[SOCKET_PATH_SIZE];
         int path_error; /* of path_normalize(). -ENOENT: libvirt has not chosen a path yet */
-} Port;
+} ChannelPort;
 
 /* The path relative to the directory, or NULL if it is not below it. */
 static const char *path_below(const char *path, const char *directory) {
@@ -24,79 +23,82 @@ static const char *path_below(const char *path, const char *directory) {
 }
 
 /* True if the port's name or directory assigns it to fencing. */
-static bool is_fence_port(const Port *p, char *const *bind_directories) {
+static bool is_fence_port(const ChannelPort *port, char *const *bind_directories) {
         for (char *const *d = bind_directories; d && *d; d++) {
-                const char *name = path_below(p->path, *d);
+                const char *name = path_below(port->path, *d);
 
                 if (name && !strchr(name, '/'))
                         return true;
         }
-        return p->named;
+        return port->named;
 }
 
 /* Adds each path once: the first console repeats the first serial port. */
-static void sockets_add(Channels *c, Sockets *s, const char *path) {
+static void sockets_add(Channels *channels, Sockets *s, const char *path) {
         for (size_t i = 0; i < s->n; i++)
                 if (strcmp(s->paths[i], path) == 0)
                         return;
         if (s->n >= SOCKETS_MAX)
-                c->unserved = "it has more than 16 channels";
+                channels->unserved = "it has more than 16 channels";
         else
                 (void) snprintf(s->paths[s->n++], SOCKET_PATH_SIZE, "%s", path);
 }
 
-static void add_connect_port(Channels *c, const Port *p, bool for_fencing) {
-        const char *path = p->path;
+static void add_connect_port(Channels *channels, const ChannelPort *port, bool for_fencing) {
+        const char *path = port->path;
         char own[SOCKET_PATH_SIZE];
 
-        (void) snprintf(own, sizeof(own), CHANNEL_VM_DIR "/%s.sock", c->uuid);
+        (void) snprintf(own, sizeof(own), CHANNEL_VM_DIR "/%s.sock", channels->uuid);
         if (strcmp(path, own) == 0)
-                c->own_socket = true;
+                channels->own_socket = true;
         else if (path_below(path, CHANNEL_VM_DIR)) {
-                c->unserved = "below " CHANNEL_VM_DIR " a domain may only use UUID.sock, with its own UUID "
-                              "in lower case";
+                channels->unserved =
+                        "below " CHANNEL_VM_DIR " a domain may only use UUID.sock, with its own UUID "
+                        "in lower case";
                 return;
         }
         if (!for_fencing && !path_below(path, CHANNEL_DIR))
                 return;
-        sockets_add(c, &c->connects, path);
-        if (!p->reconnects)
-                c->flaw =
+        sockets_add(channels, &channels->connects, path);
+        if (!port->reconnects)
+                channels->flaw =
                         "without <reconnect enabled='yes' timeout='1'/>, QEMU does not connect again after "
                         "the listener restarts";
-        else if (strcmp(path, CHANNEL_SHARED) == 0 && !p->keeps_owner)
-                c->flaw = "without <seclabel model='dac' relabel='no'/>, libvirt changes the owner of the "
-                          "shared socket";
+        else if (strcmp(path, CHANNEL_SHARED) == 0 && !port->keeps_owner)
+                channels->flaw =
+                        "without <seclabel model='dac' relabel='no'/>, libvirt changes the owner of the "
+                        "shared socket";
 }
 
-static void add_bind_port(Channels *c, const char *path, bool for_fencing) {
+static void add_bind_port(Channels *channels, const char *path, bool for_fencing) {
         char unit[UNIT_NAME_SIZE];
 
         if (path_below(path, CHANNEL_DIR))
-                c->unserved = "systemd creates the sockets below " CHANNEL_DIR ": change mode='bind' to "
-                              "mode='connect'";
+                channels->unserved =
+                        "systemd creates the sockets below " CHANNEL_DIR ": change mode='bind' to "
+                        "mode='connect'";
         else if (for_fencing && unit_name_dial(path, unit) < 0)
-                c->unserved = "its path is too long for a unit name";
+                channels->unserved = "its path is too long for a unit name";
         else if (for_fencing)
-                sockets_add(c, &c->binds, path);
+                sockets_add(channels, &channels->binds, path);
 }
 
-/* Adds the port if it is for fencing. c->uuid must be set. */
-static void channels_add_port(Channels *c, const Port *p, char *const *bind_directories) {
-        c->has_name = c->has_name || p->named;
-        if (!p->is_unix || (!p->connects && !p->binds))
+/* Adds the port if it is for fencing. channels->uuid must be set. */
+static void channels_add_port(Channels *channels, const ChannelPort *port, char *const *bind_directories) {
+        channels->has_name = channels->has_name || port->named;
+        if (!port->is_unix || (!port->connects && !port->binds))
                 return;
-        if (p->path_error < 0) {
-                if (p->binds && p->named && p->path_error == -ENOENT)
-                        c->unassigned = true;
-                else if (p->binds && p->named)
-                        c->unserved = "its path is not a valid socket path";
+        if (port->path_error < 0) {
+                if (port->binds && port->named && port->path_error == -ENOENT)
+                        channels->unassigned = true;
+                else if (port->binds && port->named)
+                        channels->unserved = "its path is not a valid socket path";
                 return;
         }
-        if (p->connects)
-                add_connect_port(c, p, is_fence_port(p, bind_directories));
+        if (port->connects)
+                add_connect_port(channels, port, is_fence_port(port, bind_directories));
         else
-                add_bind_port(c, p->path, is_fence_port(p, bind_directories));
+                add_bind_port(channels, port->path, is_fence_port(port, bind_directories));
 }
 
 /* A restarted libvirtd reports a tab as a space, because it has parsed its own XML. */
@@ -115,15 +117,15 @@ static bool sockets_have(const Sockets *s, const char *path) {
         return false;
 }
 
-bool channels_any(const Channels *c) {
-        return c->binds.n > 0 || c->connects.n > 0 || c->unassigned;
+bool channels_any(const Channels *channels) {
+        return channels->binds.n > 0 || channels->connects.n > 0 || channels->unassigned;
 }
 
-bool channels_have(const Channels *c, const char *path) {
+bool channels_have(const Channels *channels, const char *path) {
         char normal[SOCKET_PATH_SIZE];
 
         return path_normalize(path, strlen(path), normal) == 0 &&
-               (sockets_have(&c->binds, normal) || sockets_have(&c->connects, normal));
+               (sockets_have(&channels->binds, normal) || sockets_have(&channels->connects, normal));
 }
 
 static bool is_element(const xmlNode *n, const char *name) {
@@ -179,35 +181,35 @@ static bool is_volatile_tpm(const xmlNode *tpm) {
                !has_attribute(backend, "persistent_state", "yes");
 }
 
-static void read_device(const xmlNode *device, char *const *bind_directories, Channels *c) {
+static void read_device(const xmlNode *device, char *const *bind_directories, Channels *channels) {
         const xmlNode *source = find_element(device->children, "source"), *target = NULL;
-        Port p = { .is_unix = has_attribute(device, "type", "unix"), .path_error = -ENOENT };
+        ChannelPort port = { .is_unix = has_attribute(device, "type", "unix"), .path_error = -ENOENT };
 
         if (is_element(device, "controller") && has_attribute(device, "type", "virtio-serial"))
-                c->has_controller = true;
+                channels->has_controller = true;
         if (is_element(device, "vsock"))
-                c->has_vsock = true;
+                channels->has_vsock = true;
         if (is_element(device, "tpm") && is_volatile_tpm(device))
-                c->has_volatile_tpm = true;
+                channels->has_volatile_tpm = true;
         if (is_element(device, "interface") &&
                 (get_attribute(source, "bridge") || get_attribute(source, "network")) &&
                 has_clean_filter(device))
-                c->has_filter = true;
+                channels->has_filter = true;
         if (is_element(device, "channel"))
                 target = find_element(device->children, "target");
         else if (!is_element(device, "serial") && !is_element(device, "console"))
                 return;
-        p.connects = has_attribute(source, "mode", "connect");
-        p.binds = !source ||
-                  has_attribute(source, "mode", "bind"); /* libvirt omits a source that has no path yet */
-        p.named = has_attribute(target, "type", "virtio") && has_attribute(target, "name", CHANNEL_NAME);
-        p.reconnects =
+        port.connects = has_attribute(source, "mode", "connect");
+        port.binds = !source ||
+                     has_attribute(source, "mode", "bind"); /* libvirt omits a source that has no path yet */
+        port.named = has_attribute(target, "type", "virtio") && has_attribute(target, "name", CHANNEL_NAME);
+        port.reconnects =
                 source && has_attribute(find_element(source->children, "reconnect"), "enabled", "yes");
-        p.keeps_owner = keeps_owner(source);
+        port.keeps_owner = keeps_owner(source);
         const char *path = get_attribute(source, "path");
         if (path)
-                p.path_error = path_normalize(path, strlen(path), p.path);
-        channels_add_port(c, &p, bind_directories);
+                port.path_error = path_normalize(path, strlen(path), port.path);
+        channels_add_port(channels, &port, bind_directories);
 }
 
 static bool read_uuid(const xmlNode *n, char ret[static WIRE_UUID_SIZE + 1]) {
@@ -272,7 +274,7 @@ int channels_parse(const char *xml, size_t size, char *const *bind_directories, 
                                    XML_PARSE_NOERROR | XML_PARSE_NOWARNING;
         _cleanup_free_ char *copy = NULL;
         const char *reason = "it is not well-formed";
-        Channels c = {};
+        Channels channels = {};
 
         if (size > DOMAIN_XML_MAX)
                 return -EMSGSIZE;
@@ -285,13 +287,13 @@ int channels_parse(const char *xml, size_t size, char *const *bind_directories, 
         if (ctxt->errNo == XML_ERR_USER_STOP)
                 reason = "it has a document type, which libvirt never writes";
         else if (document)
-                reason = read_root(xmlDocGetRootElement(document), bind_directories, &c);
+                reason = read_root(xmlDocGetRootElement(document), bind_directories, &channels);
         xmlFreeDoc(document);
         xmlFreeParserCtxt(ctxt);
         if (reason) {
                 *ret_reason = reason;
                 return -EBADMSG;
         }
-        *ret = c;
+        *ret = channels;
         return 0;
 }

@@ -4,7 +4,6 @@
 /* Finds the fence channels in a domain's XML. The hook starts units for them, and workers use them to identify the
  * requester. No I/O. */
 
-#include "base.h"
 #include "unit-name.h"
 #include "wire.h"
 
@@ -52,7 +51,7 @@ int channels_parse(
         const char *xml, size_t size, char *const *bind_directories, Channels *ret, const char **ret_reason);
 
 /* True if one of the channels uses this socket. path: as reported by the kernel. */
-bool channels_have(const Channels *c, const char *path);
+bool channels_have(const Channels *channels, const char *path);
 
 /* True if the domain has a channel that is served. */
-bool channels_any(const Channels *c);
+bool channels_any(const Channels *channels);

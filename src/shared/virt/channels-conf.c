@@ -5,8 +5,6 @@
 #include "names.h"
 #include "unit-name.h"
 
-#include <string.h>
-
 enum { DIRECTORIES_MAX = 64 };
 
 static int parse_directory(const char *value, void *target, const char **reason) {

@@ -3,7 +3,6 @@
 
 /* Loads /etc/fence-virt/channels.conf; see fence-virt-channels(5). */
 
-#include "base.h"
 #include "conf.h"
 
 typedef struct ChannelsConf {

@@ -3,11 +3,10 @@
 #include "daemon-uri.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #define SOCKET_PARAMETER "socket="
 
-static bool is(const char *text, size_t n, const char *what) {
+static bool text_equals(const char *text, size_t n, const char *what) {
         return n == strlen(what) && memcmp(text, what, n) == 0;
 }
 
@@ -17,12 +16,12 @@ static bool is_libvirt_socket(const char *path, size_t n) {
         size_t k = 0;
 
         for (size_t i = 0; i < ELEMENTSOF(directories); i++)
-                if (n > strlen(directories[i]) && is(path, strlen(directories[i]), directories[i]))
+                if (n > strlen(directories[i]) && text_equals(path, strlen(directories[i]), directories[i]))
                         k = strlen(directories[i]);
         return k > 0 && !memchr(path + k, '/', n - k);
 }
 
-static bool copy(char *to, size_t size, const char *from, size_t n) {
+static bool copy_text(char *to, size_t size, const char *from, size_t n) {
         if (n == 0 || n >= size)
                 return false;
         memcpy(to, from, n);
@@ -39,7 +38,7 @@ static bool parse_parameters(const char *p, DaemonUri *u) {
                         p += strlen(SOCKET_PARAMETER);
                         n -= strlen(SOCKET_PARAMETER);
                         if (u->socket[0] || !is_libvirt_socket(p, n) ||
-                                !copy(u->socket, sizeof(u->socket), p, n))
+                                !copy_text(u->socket, sizeof(u->socket), p, n))
                                 return false;
                 } else if (strncmp(p, "mode=", strlen("mode=")) != 0)
                         return false;
@@ -54,15 +53,16 @@ bool daemon_uri_parse(const char *uri, DaemonUri *ret) {
         size_t n;
 
         if (!path || strpbrk(uri, "%#") ||
-                !copy(u.driver, sizeof(u.driver), uri, strspn(uri, "abcdefghijklmnopqrstuvwxyz")))
+                !copy_text(u.driver, sizeof(u.driver), uri, strspn(uri, "abcdefghijklmnopqrstuvwxyz")))
                 return false;
         transport = uri + strlen(u.driver);
         if (transport == authority ? strcmp(u.driver, "test") == 0
-                                   : !is(transport, (size_t) (authority - transport), "+unix"))
+                                   : !text_equals(transport, (size_t) (authority - transport), "+unix"))
                 return false;
         /* The test driver would load any other path as a file of domains. */
         n = strcspn(path, "?");
-        if ((!is(path, n, "/") && !is(path, n, "/system") && !is(path, n, "/default")) ||
+        if ((!text_equals(path, n, "/") && !text_equals(path, n, "/system") &&
+                    !text_equals(path, n, "/default")) ||
                 (path[n] && !parse_parameters(path + n + 1, &u)))
                 return false;
         *ret = u;

@@ -8,7 +8,6 @@
 #include <dirent.h>
 #include <limits.h>
 #include <stdio.h>
-#include <string.h>
 
 int domain_file_read(int fd, char **ret, size_t *ret_size) {
         _cleanup_free_ char *xml = malloc(DOMAIN_XML_MAX + 1);
@@ -30,7 +29,7 @@ int domain_file_open(const char *directory, const char *name, const char *suffix
         return open_readonly(AT_FDCWD, path, 0);
 }
 
-int domain_status_read(const char *name, Status *ret) {
+int domain_status_read(const char *name, DomainStatus *ret) {
         _cleanup_close_ int fd = domain_file_open(LIBVIRT_STATUS_DIR, name, ".xml");
         _cleanup_free_ char *xml = NULL;
         size_t size = 0;
@@ -43,7 +42,7 @@ int domain_status_read(const char *name, Status *ret) {
 
 int domain_files_each(
         const char *directory, int (*each)(const char *name, int fd, void *userdata), void *userdata) {
-        DIR *dir = opendir(directory);
+        _cleanup_(closedirp) DIR *dir = opendir(directory);
         struct dirent *entry;
         int r = 0;
 
@@ -64,6 +63,6 @@ int domain_files_each(
                            : each(name, fd, userdata);
                 r = r < 0 ? r : k;
         }
-        (void) closedir(dir);
+
         return r < 0 ? r : 0;
 }

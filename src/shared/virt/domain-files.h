@@ -3,7 +3,6 @@
 
 /* Reads libvirt's definition and status files, NAME.xml. */
 
-#include "base.h"
 #include "domain-status.h"
 #include "names.h"
 
@@ -17,7 +16,7 @@ int domain_file_read(int fd, char **ret, size_t *ret_size);
 int domain_file_open(const char *directory, const char *name, const char *suffix);
 
 /* Reads the status of a running domain, which needs root. */
-int domain_status_read(const char *name, Status *ret);
+int domain_status_read(const char *name, DomainStatus *ret);
 
 /* Calls |each| for every domain that has a file in the directory, also after an error. Returns the
  * first error. A missing directory is empty. Failures to read are logged here. */

@@ -9,16 +9,16 @@
 #define STATUS_JOB_MIGRATION_IN  "migration in"
 #define STATUS_JOB_MIGRATION_OUT "migration out"
 
-typedef struct Status {
+typedef struct DomainStatus {
         char state[16], reason[32]; /* as in virDomainGetState() */
         bool has_job;
         char job[32], phase[32]; /* the asynchronous job, such as "start" or "migration in", or "none" */
         char job_id[24]; /* when that job began; tells it from other jobs of its kind */
         bool complete; /* libvirt has queried the devices, so all guest memory is here */
-} Status;
+} DomainStatus;
 
 /* -EBADMSG for an invalid status. */
-int status_parse(const char *xml, size_t size, Status *ret);
+int status_parse(const char *xml, size_t size, DomainStatus *ret);
 
 typedef enum StartKind {
         START_ARRIVAL = 0, /* an incoming migration, or a job that is not known to be local */
@@ -29,11 +29,11 @@ typedef enum StartKind {
 } StartKind;
 
 /* For the hook's "started". */
-StartKind status_start_kind(const Status *s);
+StartKind status_start_kind(const DomainStatus *status);
 
 /* True under a job other than "start" that concerns only this host. Such a job can stop a guest that was running, but also a
  * QEMU that it has started itself; see job_instance_stop_kind() of the hook. */
-bool status_has_local_job(const Status *s);
+bool status_has_local_job(const DomainStatus *status);
 
 typedef enum StopKind {
         STOP_BEFORE_START = 0, /* the guest never ran; existing markers remain valid */
@@ -44,7 +44,7 @@ typedef enum StopKind {
 } StopKind;
 
 /* For the hook's "stopped". */
-StopKind status_stop_kind(const Status *s);
+StopKind status_stop_kind(const DomainStatus *status);
 
 /* For the status that an earlier libvirtd left behind. */
 typedef enum RestartState {
@@ -53,7 +53,7 @@ typedef enum RestartState {
         RESTART_FROZEN, /* UNSETTLED if log_has_open_migration(), else a restored guest */
 } RestartState;
 
-RestartState status_restart_state(const Status *s);
+RestartState status_restart_state(const DomainStatus *status);
 
 /* True if the last instance began an outgoing migration and did not shut down afterwards. libvirt logs "destroyed" even
  * if the guest continues on the destination. The tail of the log is sufficient. */

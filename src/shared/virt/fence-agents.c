@@ -2,8 +2,6 @@
 
 #include "fence-agents.h"
 
-#include <string.h>
-
 static const char unknown_is_off[] = "reports an unknown power state as off",
                   no_read_back[] = "does not read the power state back";
 

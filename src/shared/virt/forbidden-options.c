@@ -3,8 +3,6 @@
 #include "forbidden-options.h"
 #include "fence-agents.h"
 
-#include <string.h>
-
 typedef struct Forbidden {
         const char *name, *why;
 } Forbidden;

@@ -15,8 +15,6 @@
 #include <inttypes.h>
 #include <libgen.h>
 #include <limits.h>
-#include <string.h>
-#include <strings.h>
 #include <sys/stat.h>
 
 #define DOMAIN "(/domain|/domstatus/domain)"
@@ -40,7 +38,7 @@ static void load_stored(Gate *gate) {
                 (void) policy_parse_fenceable(old_list, &gate->old_list);
 }
 
-static void load(Gate *gate, Rules *rules) {
+static void load_lists(Gate *gate, Rules *rules) {
         load_stored(gate);
         /* The executor reports the mistakes in these files. */
         log_set_max_level(LOG_ERR);
@@ -53,7 +51,7 @@ void gate_load_lists(Gate *ret) {
         _cleanup_(rules_done) Rules rules = {};
 
         *ret = (Gate){};
-        load(ret, &rules);
+        load_lists(ret, &rules);
 }
 
 bool gate_load(Gate *ret) {
@@ -62,7 +60,7 @@ bool gate_load(Gate *ret) {
         *ret = (Gate){};
         if (!socket_is_enabled())
                 return false;
-        load(ret, &rules);
+        load_lists(ret, &rules);
         if (ret->old_list || may_exist(STATE_DIR "/" GATE_DECLARATION))
                 return true;
         /* This host is new or reinstalled, so its peers may treat it as down. Nothing would open the gate of one without peers. */
@@ -80,11 +78,13 @@ bool gate_is_open(void) {
         return access(GATE_DIR "/" GATE_OPEN, F_OK) == 0;
 }
 
-bool gate_lifting_is_unnoticed(void) {
+/* True if the socket was disabled while the gate was closed, and the executor has yet to write GATE_FENCED for that. */
+static bool gate_lifting_is_unnoticed(void) {
         return access(GATE_DIR "/" GATE_REASON, F_OK) == 0 && !gate_is_open() && !socket_is_enabled();
 }
 
-int gate_marker_create(const char *path, bool durable) {
+/* Creates an empty file, and its directory if necessary. Returns 0 or a negative errno. */
+static int gate_marker_create(const char *path, bool durable) {
         _cleanup_free_ char *copy = strdup(path);
 
         if (!copy)
@@ -123,7 +123,7 @@ GateDomain gate_match(const Gate *gate, const char *name, const char *xml, size_
 /* See "Files" in docs/host-states.md. */
 enum { INVENTORY_FLAG_RUNNING = 1 << 1 };
 
-static const char *marker(const char *directory, const char *uuid, char ret[static PATH_MAX]) {
+static const char *held_path(const char *directory, const char *uuid, char ret[static PATH_MAX]) {
         (void) snprintf(ret, PATH_MAX, "%s/%s", directory, uuid);
         return ret;
 }
@@ -134,27 +134,27 @@ int held_add(const char *uuid, bool once) {
         if (!uuid[0])
                 return -EINVAL;
         /* Without a sync, which would delay the boot. An orderly shutdown keeps the file. */
-        int r = once ? gate_marker_create(marker(GATE_HELD_ONCE_DIR, uuid, path), false) : 0;
-        return r < 0 ? r : gate_marker_create(marker(GATE_HELD_DIR, uuid, path), false);
+        int r = once ? gate_marker_create(held_path(GATE_HELD_ONCE_DIR, uuid, path), false) : 0;
+        return r < 0 ? r : gate_marker_create(held_path(GATE_HELD_DIR, uuid, path), false);
 }
 
 void held_remove(const char *uuid) {
         char path[PATH_MAX];
 
-        (void) unlink(marker(GATE_HELD_DIR, uuid, path));
-        (void) unlink(marker(GATE_HELD_ONCE_DIR, uuid, path));
+        (void) unlink(held_path(GATE_HELD_DIR, uuid, path));
+        (void) unlink(held_path(GATE_HELD_ONCE_DIR, uuid, path));
 }
 
 bool held_is_once(const char *uuid) {
         char path[PATH_MAX];
 
-        return access(marker(GATE_HELD_ONCE_DIR, uuid, path), F_OK) == 0;
+        return access(held_path(GATE_HELD_ONCE_DIR, uuid, path), F_OK) == 0;
 }
 
 bool held_exists(const char *uuid) {
         char path[PATH_MAX];
 
-        return access(marker(GATE_HELD_DIR, uuid, path), F_OK) == 0 || held_is_once(uuid);
+        return access(held_path(GATE_HELD_DIR, uuid, path), F_OK) == 0 || held_is_once(uuid);
 }
 
 bool gate_is_overridden(void) {
@@ -227,7 +227,7 @@ int inventory_count_running(uint32_t node) {
         return -ENODATA;
 }
 
-static const char *file_of(const char *directory, const char *name, char ret[static PATH_MAX]) {
+static const char *image_path(const char *directory, const char *name, char ret[static PATH_MAX]) {
         (void) snprintf(ret, PATH_MAX, "%s/%s" IMAGE_SUFFIX, directory, name);
         return ret;
 }
@@ -235,7 +235,7 @@ static const char *file_of(const char *directory, const char *name, char ret[sta
 static bool may_have_file(const char *directory, const char *name) {
         char path[PATH_MAX];
 
-        return access(file_of(directory, name, path), F_OK) == 0 || errno != ENOENT;
+        return access(image_path(directory, name, path), F_OK) == 0 || errno != ENOENT;
 }
 
 bool fence_list_read(const char *path, FenceList *ret) {
@@ -257,7 +257,7 @@ void fence_list_done(FenceList *list) {
 static bool has_booted_since(const FenceList *list, const char *name) {
         char path[PATH_MAX], id[sizeof(list->id)];
 
-        return read_file_string(AT_FDCWD, file_of(GATE_BOOTED_DIR, name, path), 0, id, sizeof(id)) > 0 &&
+        return read_file_string(AT_FDCWD, image_path(GATE_BOOTED_DIR, name, path), 0, id, sizeof(id)) > 0 &&
                strcmp(id, list->id) == 0;
 }
 
@@ -279,13 +279,13 @@ bool image_may_exist(const char *name) {
 int image_mark_outdated(const char *name) {
         char path[PATH_MAX];
 
-        return gate_marker_create(file_of(GATE_OUTDATED_DIR, name, path), true);
+        return gate_marker_create(image_path(GATE_OUTDATED_DIR, name, path), true);
 }
 
 void image_unmark(const char *name) {
         char path[PATH_MAX];
 
-        (void) unlink(file_of(GATE_OUTDATED_DIR, name, path));
+        (void) unlink(image_path(GATE_OUTDATED_DIR, name, path));
 }
 
 bool image_is_marked(const char *name) {
@@ -310,6 +310,6 @@ void image_record_boot(const char *name) {
         char path[PATH_MAX];
 
         if (fence_list_read(GATE_DIR "/" GATE_FENCED, &list))
-                (void) text_file_write(file_of(GATE_BOOTED_DIR, name, path), list.id, false);
+                (void) text_file_write(image_path(GATE_BOOTED_DIR, name, path), list.id, false);
         image_unmark(name);
 }

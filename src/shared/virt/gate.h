@@ -3,7 +3,6 @@
 
 /* The files of the start gate; see fenced-gate(8). The executor decides, fenced-gate opens, and libvirt's hook enforces. */
 
-#include "base.h"
 #include "names.h"
 #include "policy/declaration.h"
 
@@ -52,11 +51,6 @@ void gate_load_lists(Gate *ret);
 
 /* Whether GATE_OPEN exists. */
 bool gate_is_open(void);
-/* True if the socket was disabled while the gate was closed, and the executor has yet to write GATE_FENCED for that. */
-bool gate_lifting_is_unnoticed(void);
-
-/* Creates an empty file, and its directory if necessary. Returns 0 or a negative errno. */
-int gate_marker_create(const char *path, bool durable);
 
 typedef struct GateDomain {
         char uuid[37]; /* "" if the XML is invalid */

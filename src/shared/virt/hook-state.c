@@ -9,7 +9,6 @@
 #include <libgen.h>
 #include <limits.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/stat.h>
 #include <sys/xattr.h>
 
@@ -29,11 +28,11 @@ typedef struct Inode {
 } Inode;
 
 /* The record of a call. It has no version, because an upgrade replaces the script and so invalidates it. */
-typedef struct Call {
+typedef struct CallRecord {
         uint64_t pid, started_usec; /* of the daemon */
         Inode link, script;
         Inode directories[DIRECTORY_LEVELS]; /* upwards */
-} Call;
+} CallRecord;
 
 const HookPaths hook_paths = {
         .script = HOOK_SCRIPT_PATH,
@@ -146,7 +145,8 @@ static int record_path(const HookPaths *paths, const char *daemon, char ret[stat
 }
 
 /* What a call by this process would record now, and where. Returns 0 if it is not one of the daemons. */
-static int describe_call(const HookPaths *paths, pid_t pid, Call *ret, char ret_path[static PATH_MAX]) {
+static int describe_call(
+        const HookPaths *paths, pid_t pid, CallRecord *ret, char ret_path[static PATH_MAX]) {
         _cleanup_close_ int proc = open("/proc", O_PATH | O_DIRECTORY | O_CLOEXEC);
         Inode inodes[1 + DIRECTORY_LEVELS] = {};
         ProcessStat process;
@@ -162,7 +162,7 @@ static int describe_call(const HookPaths *paths, pid_t pid, Call *ret, char ret_
         if (!is_daemon)
                 return 0;
 
-        Call call = { .pid = (uint64_t) pid, .started_usec = process.started_usec };
+        CallRecord call = { .pid = (uint64_t) pid, .started_usec = process.started_usec };
         r = read_inode(paths->script, AT_SYMLINK_NOFOLLOW, &call.link);
         if (r < 0)
                 return r;
@@ -200,7 +200,7 @@ static int update_file(const char *path, const void *bytes, size_t size) {
 
 int hook_record_call(const HookPaths *paths, pid_t caller) {
         char path[PATH_MAX];
-        Call call;
+        CallRecord call;
         int r = describe_call(paths, caller, &call, path);
 
         if (r <= 0)
@@ -219,22 +219,22 @@ void hook_expire_calls(const HookPaths *paths) {
                         (void) unlink(path);
 }
 
-static bool is_same(const Inode *a, const Inode *b) {
+static bool inode_equal(const Inode *a, const Inode *b) {
         return memcmp(a, b, sizeof(*a)) == 0;
 }
 
 /* Moving a directory changes the ctime of both it and its parent. Installing another hook changes only one. */
-static bool has_stayed_in_place(const Call *then, const Call *now) {
+static bool has_stayed_in_place(const CallRecord *then, const CallRecord *now) {
         for (size_t i = 0; i + 1 < DIRECTORY_LEVELS; i++)
-                if (!is_same(&then->directories[i], &now->directories[i]) &&
-                        !is_same(&then->directories[i + 1], &now->directories[i + 1]))
+                if (!inode_equal(&then->directories[i], &now->directories[i]) &&
+                        !inode_equal(&then->directories[i + 1], &now->directories[i + 1]))
                         return false;
-        return is_same(&then->link, &now->link) && is_same(&then->script, &now->script);
+        return inode_equal(&then->link, &now->link) && inode_equal(&then->script, &now->script);
 }
 
 static bool has_called(const HookPaths *paths, pid_t daemon) {
         char path[PATH_MAX];
-        Call then, now = {};
+        CallRecord then, now = {};
 
         return describe_call(paths, daemon, &now, path) > 0 &&
                read_file(AT_FDCWD, path, O_NOFOLLOW, &then, sizeof(then)) == sizeof(then) &&

@@ -3,8 +3,6 @@
 #include "labels-xml.h"
 #include "names.h"
 
-#include <string.h>
-
 static bool has_only_text(const xmlNode *element) {
         for (const xmlNode *child = element->children; child; child = child->next)
                 if (child->type != XML_TEXT_NODE)

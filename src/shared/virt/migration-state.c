@@ -12,9 +12,7 @@
 #include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/stat.h>
-#include <time.h>
 
 enum { RECORD_SIZE = 512 }; /* of a stop marker, with its NUL */
 
@@ -25,18 +23,18 @@ const MarkerPaths marker_paths = {
         .report = HOOK_REPORT_PATH,
 };
 
-static int make_path(
-        const MarkerPaths *p, const char *uuid, MigrationMarker marker, char ret[static PATH_MAX]) {
+static int marker_path(
+        const MarkerPaths *paths, const char *uuid, MigrationMarker marker, char ret[static PATH_MAX]) {
         int n;
 
         if (!wire_is_uuid(uuid))
                 return -EINVAL;
         if (marker & MARKER_OTHER_HOST)
-                n = snprintf(ret, PATH_MAX, "%s/%s", p->state, uuid);
+                n = snprintf(ret, PATH_MAX, "%s/%s", paths->state, uuid);
         else if (marker & MARKER_MIGRATED)
-                n = snprintf(ret, PATH_MAX, "%s/moved/%s", p->state, uuid);
+                n = snprintf(ret, PATH_MAX, "%s/moved/%s", paths->state, uuid);
         else
-                n = snprintf(ret, PATH_MAX, "%s/%s/%s", p->run,
+                n = snprintf(ret, PATH_MAX, "%s/%s/%s", paths->run,
                         marker & MARKER_SPLIT_BRAIN ? "torn" : "ended", uuid);
         return n < PATH_MAX ? 0 : -ENAMETOOLONG;
 }
@@ -52,11 +50,11 @@ static bool go_up(char *path) {
 }
 
 /* Returns 0 if the stop time is unknown, or the hook has changed since. */
-static uint64_t read_stop_time(const MarkerPaths *p, const char *uuid) {
+static uint64_t read_stop_time(const MarkerPaths *paths, const char *uuid) {
         char path[PATH_MAX], record[RECORD_SIZE], want[RECORD_SIZE];
-        const HookReport hook = hook_report_read(p->report);
+        const HookReport hook = hook_report_read(paths->report);
 
-        if (hook.state != HOOK_ACTIVE || make_path(p, uuid, MARKER_STOPPED, path) < 0 ||
+        if (hook.state != HOOK_ACTIVE || marker_path(paths, uuid, MARKER_STOPPED, path) < 0 ||
                 read_file_string(AT_FDCWD, path, O_NOFOLLOW, record, sizeof(record)) <= 0)
                 return 0;
         uint64_t usec = strtoull(record, NULL, 10);
@@ -65,32 +63,33 @@ static uint64_t read_stop_time(const MarkerPaths *p, const char *uuid) {
 }
 
 /* True if in doubt, which is safe because these markers only restrict. */
-static bool marker_exists(const MarkerPaths *p, const char *uuid, MigrationMarker marker) {
+static bool marker_exists(const MarkerPaths *paths, const char *uuid, MigrationMarker marker) {
         char path[PATH_MAX];
 
-        return make_path(p, uuid, marker, path) < 0 || access(path, F_OK) == 0 || errno != ENOENT;
+        return marker_path(paths, uuid, marker, path) < 0 || access(path, F_OK) == 0 || errno != ENOENT;
 }
 
-MigrationState migration_state_read(const MarkerPaths *p, const char *uuid, uint64_t *ret_usec) {
-        uint64_t stopped_usec = read_stop_time(p, uuid);
+MigrationState migration_state_read(const MarkerPaths *paths, const char *uuid, uint64_t *ret_usec) {
+        uint64_t stopped_usec = read_stop_time(paths, uuid);
 
         if (ret_usec)
                 *ret_usec = stopped_usec;
-        if (marker_exists(p, uuid, MARKER_SPLIT_BRAIN))
+        if (marker_exists(paths, uuid, MARKER_SPLIT_BRAIN))
                 return MIGRATION_SPLIT_BRAIN;
-        if (marker_exists(p, uuid, MARKER_OTHER_HOST))
+        if (marker_exists(paths, uuid, MARKER_OTHER_HOST))
                 return MIGRATION_OTHER_HOST;
         return stopped_usec > 0 ? MIGRATION_STOPPED_HERE : MIGRATION_UNKNOWN;
 }
 
-bool migration_state_has_migrated(const MarkerPaths *p, const char *uuid) {
-        return marker_exists(p, uuid, MARKER_MIGRATED) || hook_report_read(p->report).state != HOOK_ACTIVE;
+bool migration_state_has_migrated(const MarkerPaths *paths, const char *uuid) {
+        return marker_exists(paths, uuid, MARKER_MIGRATED) ||
+               hook_report_read(paths->report).state != HOOK_ACTIVE;
 }
 
-int migration_marker_stamp(const MarkerPaths *p, const char *uuid, char ret[static MARKER_STAMP_SIZE]) {
+int migration_marker_stamp(const MarkerPaths *paths, const char *uuid, char ret[static MARKER_STAMP_SIZE]) {
         char path[PATH_MAX];
         struct stat st;
-        int r = make_path(p, uuid, MARKER_OTHER_HOST, path);
+        int r = marker_path(paths, uuid, MARKER_OTHER_HOST, path);
 
         if (r < 0)
                 return r;
@@ -114,7 +113,7 @@ static void make_directories(const char *path) {
         (void) mkdir(directory, 0755);
 }
 
-static int create(const char *path) {
+static int create_marker(const char *path) {
         static const int flags = O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW;
         int fd = open(path, flags, 0644);
 
@@ -132,47 +131,47 @@ static int sync_marker(int fd, const char *directory) {
         return fsync(fd) < 0 || dir < 0 || fsync(dir) < 0 ? -errno : 0;
 }
 
-static int write_stop_marker(const MarkerPaths *p, const char *path) {
+static int write_stop_marker(const MarkerPaths *paths, const char *path) {
         char record[RECORD_SIZE], hook[HOOK_FINGERPRINT_SIZE];
-        int r = hook_fingerprint(p->script, hook);
+        int r = hook_fingerprint(paths->script, hook);
 
         if (r < 0)
                 return r;
         int n = snprintf(record, sizeof(record), "%" PRIu64 "%s\n", now_boottime(), hook);
         if (n >= (int) sizeof(record))
                 return -ENAMETOOLONG;
-        _cleanup_close_ int fd = create(path);
+        _cleanup_close_ int fd = create_marker(path);
         if (fd < 0)
                 return fd;
         return write(fd, record, (size_t) n) < 0 ? -errno : 0; /* readers reject a partial write */
 }
 
 int migration_marker_write(
-        const MarkerPaths *p, const char *uuid, MigrationMarker marker, const char *text) {
+        const MarkerPaths *paths, const char *uuid, MigrationMarker marker, const char *text) {
         char path[PATH_MAX];
-        int r = make_path(p, uuid, marker, path);
+        int r = marker_path(paths, uuid, marker, path);
 
         if (r < 0)
                 return r;
         if (marker & MARKER_STOPPED)
-                return write_stop_marker(p, path);
-        _cleanup_close_ int fd = create(path);
+                return write_stop_marker(paths, path);
+        _cleanup_close_ int fd = create_marker(path);
         if (fd < 0)
                 return fd;
         /* Only the file's existence matters, so a full disk is not an error. */
         (void) dprintf(fd, "%s\n", text);
-        return marker & MARKER_DURABLE ? sync_marker(fd, p->state) : 0;
+        return marker & MARKER_DURABLE ? sync_marker(fd, paths->state) : 0;
 }
 
 /* MARKER_OTHER_HOST becomes MARKER_MIGRATED, disk space permitting. */
-static int remove_marker(const MarkerPaths *p, const char *uuid, MigrationMarker marker) {
+static int remove_marker(const MarkerPaths *paths, const char *uuid, MigrationMarker marker) {
         char path[PATH_MAX], moved[PATH_MAX];
-        int r = make_path(p, uuid, marker, path);
+        int r = marker_path(paths, uuid, marker, path);
 
         if (r < 0)
                 return r;
         if (marker == MARKER_OTHER_HOST && access(path, F_OK) == 0 &&
-                make_path(p, uuid, MARKER_MIGRATED, moved) >= 0) {
+                marker_path(paths, uuid, MARKER_MIGRATED, moved) >= 0) {
                 make_directories(moved);
                 if (rename(path, moved) == 0)
                         return 0;
@@ -180,12 +179,12 @@ static int remove_marker(const MarkerPaths *p, const char *uuid, MigrationMarker
         return unlink(path) < 0 ? -errno : 0;
 }
 
-int migration_marker_remove(const MarkerPaths *p, const char *uuid, MigrationMarker markers) {
+int migration_marker_remove(const MarkerPaths *paths, const char *uuid, MigrationMarker markers) {
         static const MigrationMarker each[] = { MARKER_OTHER_HOST, MARKER_SPLIT_BRAIN, MARKER_STOPPED };
         int r = 0;
 
         for (size_t i = 0; i < ELEMENTSOF(each); i++) {
-                int k = markers & each[i] ? remove_marker(p, uuid, each[i]) : -ENOENT;
+                int k = markers & each[i] ? remove_marker(paths, uuid, each[i]) : -ENOENT;
 
                 if (k < 0 && k != -ENOENT && r >= 0)
                         r = k;
@@ -193,7 +192,7 @@ int migration_marker_remove(const MarkerPaths *p, const char *uuid, MigrationMar
         return r;
 }
 
-static int open_record(const char *directory, const char *uuid, int flags) {
+static int open_stale_record(const char *directory, const char *uuid, int flags) {
         char path[PATH_MAX];
 
         if (snprintf(path, sizeof(path), "%s/%s", directory, uuid) >= (int) sizeof(path))
@@ -201,23 +200,23 @@ static int open_record(const char *directory, const char *uuid, int flags) {
         return open(path, flags | O_CLOEXEC | O_NOFOLLOW, 0600);
 }
 
-void stale_marker_record(const char *directory, const MarkerPaths *p, const char *uuid) {
+void stale_marker_record(const char *directory, const MarkerPaths *paths, const char *uuid) {
         char stamp[MARKER_STAMP_SIZE];
 
-        if (migration_marker_stamp(p, uuid, stamp) < 0)
+        if (migration_marker_stamp(paths, uuid, stamp) < 0)
                 return;
         (void) mkdir(directory, 0700);
-        _cleanup_close_ int fd = open_record(directory, uuid, O_WRONLY | O_CREAT | O_TRUNC);
+        _cleanup_close_ int fd = open_stale_record(directory, uuid, O_WRONLY | O_CREAT | O_TRUNC);
         if (fd < 0 || write_all(fd, stamp, strlen(stamp)) < 0)
                 log_warning_errno(errno,
                         "Cannot record in %s that %s was destroyed: %m. Until it is started here again, it is treated as possibly running on another host.",
                         directory, uuid);
 }
 
-bool stale_marker_is_recorded(const char *directory, const MarkerPaths *p, const char *uuid) {
+bool stale_marker_is_recorded(const char *directory, const MarkerPaths *paths, const char *uuid) {
         char stamp[MARKER_STAMP_SIZE], recorded[MARKER_STAMP_SIZE] = "";
-        _cleanup_close_ int fd = open_record(directory, uuid, O_RDONLY);
+        _cleanup_close_ int fd = open_stale_record(directory, uuid, O_RDONLY);
 
         return fd >= 0 && read_all(fd, recorded, sizeof(recorded) - 1) > 0 &&
-               migration_marker_stamp(p, uuid, stamp) == 0 && strcmp(recorded, stamp) == 0;
+               migration_marker_stamp(paths, uuid, stamp) == 0 && strcmp(recorded, stamp) == 0;
 }

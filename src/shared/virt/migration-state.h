@@ -31,15 +31,15 @@ typedef enum MigrationState {
  *
  * The optional *ret_usec: when its last instance here stopped (CLOCK_BOOTTIME), or 0 if unknown, for example after a host reboot or
  * a hook failure. Always known with STOPPED_HERE. */
-MigrationState migration_state_read(const MarkerPaths *p, const char *uuid, uint64_t *ret_usec);
+MigrationState migration_state_read(const MarkerPaths *paths, const char *uuid, uint64_t *ret_usec);
 
 /* True if the domain was ever on another host, or migrating. That host may then start it from its own copy of the
  * disks, even without shared storage. Also true unless libvirt calls the hook, which would have recorded that. */
-bool migration_state_has_migrated(const MarkerPaths *p, const char *uuid);
+bool migration_state_has_migrated(const MarkerPaths *paths, const char *uuid);
 
 /* Identifies the current MARKER_OTHER_HOST file: a later one has a different stamp. -ENOENT if there is none. */
 enum { MARKER_STAMP_SIZE = 80 };
-int migration_marker_stamp(const MarkerPaths *p, const char *uuid, char ret[static MARKER_STAMP_SIZE]);
+int migration_marker_stamp(const MarkerPaths *paths, const char *uuid, char ret[static MARKER_STAMP_SIZE]);
 
 typedef enum MigrationMarker {
         MARKER_OTHER_HOST = 1 << 0,
@@ -50,14 +50,15 @@ typedef enum MigrationMarker {
 } MigrationMarker;
 
 /* For the hook, whose umask must let others read. text: one line; not used with MARKER_STOPPED. */
-int migration_marker_write(const MarkerPaths *p, const char *uuid, MigrationMarker marker, const char *text);
-int migration_marker_remove(const MarkerPaths *p, const char *uuid, MigrationMarker markers);
+int migration_marker_write(
+        const MarkerPaths *paths, const char *uuid, MigrationMarker marker, const char *text);
+int migration_marker_remove(const MarkerPaths *paths, const char *uuid, MigrationMarker markers);
 
 /* Records that a migration marker is stale. The hook cannot tell a completed outgoing migration from a domain killed
  * during one, so it marks both as possibly running on another host. A worker with proof of termination overrides the
  * marker here. Marker and record both survive a reboot. */
 
-void stale_marker_record(const char *directory, const MarkerPaths *p, const char *uuid);
+void stale_marker_record(const char *directory, const MarkerPaths *paths, const char *uuid);
 
 /* True if the hook's current marker is the one recorded as stale. */
-bool stale_marker_is_recorded(const char *directory, const MarkerPaths *p, const char *uuid);
+bool stale_marker_is_recorded(const char *directory, const MarkerPaths *paths, const char *uuid);

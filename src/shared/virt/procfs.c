@@ -7,8 +7,6 @@
 #include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
-#include <string.h>
-#include <strings.h>
 
 /* PF_KTHREAD in include/linux/sched.h; proc(5) shows it as "flags" */
 #define PROCESS_KTHREAD 0x00200000U
@@ -16,12 +14,12 @@
 int process_next(DIR *dir, pid_t *ret) {
         for (;;) {
                 errno = 0;
-                const struct dirent *e = readdir(dir);
+                const struct dirent *entry = readdir(dir);
 
-                if (!e)
+                if (!entry)
                         return -errno;
-                if (e->d_name[0] >= '1' && e->d_name[0] <= '9') {
-                        *ret = (pid_t) strtol(e->d_name, NULL, 10);
+                if (entry->d_name[0] >= '1' && entry->d_name[0] <= '9') {
+                        *ret = (pid_t) strtol(entry->d_name, NULL, 10);
                         return 1;
                 }
         }
@@ -42,34 +40,34 @@ bool process_has_vcpu(const char *proc, pid_t pid) {
 }
 
 /* Arguments are NUL-terminated, but a read may end anywhere. Long arguments are truncated; options and UUIDs fit. */
-typedef struct Arguments {
+typedef struct CommandLine {
         char current[PROCESS_ARGUMENT_SIZE], first_uuid[PROCESS_ARGUMENT_SIZE];
         const char *wanted_uuid; /* may be NULL */
         size_t n;
         bool after_uuid, has_uuid, incoming;
-} Arguments;
+} CommandLine;
 
-static void take_argument(Arguments *a) {
-        a->current[a->n] = '\0';
-        a->has_uuid = a->has_uuid ||
-                      (a->after_uuid && a->wanted_uuid && strcasecmp(a->current, a->wanted_uuid) == 0);
-        if (a->after_uuid && !a->first_uuid[0])
-                memcpy(a->first_uuid, a->current, a->n + 1);
-        a->after_uuid = strcmp(a->current, "-uuid") == 0;
-        a->incoming = a->incoming || strcmp(a->current, "-incoming") == 0;
-        a->n = 0;
+static void take_argument(CommandLine *line) {
+        line->current[line->n] = '\0';
+        line->has_uuid = line->has_uuid || (line->after_uuid && line->wanted_uuid &&
+                                                   strcasecmp(line->current, line->wanted_uuid) == 0);
+        if (line->after_uuid && !line->first_uuid[0])
+                memcpy(line->first_uuid, line->current, line->n + 1);
+        line->after_uuid = strcmp(line->current, "-uuid") == 0;
+        line->incoming = line->incoming || strcmp(line->current, "-incoming") == 0;
+        line->n = 0;
 }
 
-static void take_bytes(Arguments *a, const char *bytes, size_t n) {
+static void take_bytes(CommandLine *line, const char *bytes, size_t n) {
         for (size_t i = 0; i < n; i++)
                 if (bytes[i] == '\0')
-                        take_argument(a);
-                else if (a->n < sizeof(a->current) - 1)
-                        a->current[a->n++] = bytes[i];
+                        take_argument(line);
+                else if (line->n < sizeof(line->current) - 1)
+                        line->current[line->n++] = bytes[i];
 }
 
 /* Stops once *done, a field of *a, is true, which saves a quarter of the time of a full process scan. NULL reads all. */
-static int read_arguments(int dir, const char *path, Arguments *a, const bool *done) {
+static int read_arguments(int dir, const char *path, CommandLine *line, const bool *done) {
         _cleanup_close_ int fd = openat(dir, path, O_RDONLY | O_CLOEXEC);
         char buffer[4096];
         bool any = false;
@@ -82,33 +80,33 @@ static int read_arguments(int dir, const char *path, Arguments *a, const bool *d
                 if (n < 0)
                         return -errno;
                 any = any || n > 0;
-                take_bytes(a, buffer, (size_t) n);
+                take_bytes(line, buffer, (size_t) n);
         } while (n == (ssize_t) sizeof(buffer) && !(done && *done));
         /* the last NUL may be missing if the process has changed its arguments */
-        take_argument(a);
+        take_argument(line);
         return any ? 0 : -ENODATA;
 }
 
 int process_has_uuid(int dir, const char *path, const char *uuid) {
-        Arguments a = { .wanted_uuid = uuid && *uuid ? uuid : NULL };
-        int r = read_arguments(dir, path, &a, &a.has_uuid);
+        CommandLine line = { .wanted_uuid = uuid && *uuid ? uuid : NULL };
+        int r = read_arguments(dir, path, &line, &line.has_uuid);
 
-        return r < 0 ? r : a.has_uuid;
+        return r < 0 ? r : line.has_uuid;
 }
 
 int process_get_uuid(int dir, const char *path, char ret[static PROCESS_ARGUMENT_SIZE]) {
-        Arguments a = {};
-        int r = read_arguments(dir, path, &a, NULL);
+        CommandLine line = {};
+        int r = read_arguments(dir, path, &line, NULL);
 
-        memcpy(ret, a.first_uuid, sizeof(a.first_uuid));
-        return r < 0 ? r : a.first_uuid[0] != '\0';
+        memcpy(ret, line.first_uuid, sizeof(line.first_uuid));
+        return r < 0 ? r : line.first_uuid[0] != '\0';
 }
 
 int process_is_incoming(int dir, const char *path) {
-        Arguments a = {};
-        int r = read_arguments(dir, path, &a, &a.incoming);
+        CommandLine line = {};
+        int r = read_arguments(dir, path, &line, &line.incoming);
 
-        return r < 0 ? r : a.incoming;
+        return r < 0 ? r : line.incoming;
 }
 
 int process_has_pending(int dir, const char *path, int signal_number) {

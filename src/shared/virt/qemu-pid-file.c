@@ -6,7 +6,6 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/pidfd.h>
 
 static const struct {
@@ -55,12 +54,12 @@ bool qemu_domain_name(char *file) {
         return true;
 }
 
-int qemu_pid_file_open(const QemuDomain *d, pid_t *ret_pid) {
+int qemu_pid_file_open(const QemuDomain *qemu, pid_t *ret_pid) {
         char path[PATH_MAX], file[NAME_MAX + 1];
         _cleanup_close_ int fd = -1;
 
-        if (qemu_pid_file_name(d->name, file, sizeof(file)) < 0 ||
-                (size_t) snprintf(path, sizeof(path), "%s/%s", d->pids, file) >= sizeof(path))
+        if (qemu_pid_file_name(qemu->name, file, sizeof(file)) < 0 ||
+                (size_t) snprintf(path, sizeof(path), "%s/%s", qemu->pids, file) >= sizeof(path))
                 return -ENAMETOOLONG;
         fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
         if (fd < 0)
@@ -76,17 +75,17 @@ bool qemu_holds_lock(int pid_file, pid_t pid) {
         return fcntl(pid_file, F_GETLK, &l) >= 0 && l.l_type == F_WRLCK && l.l_pid == pid;
 }
 
-int qemu_has_uuid(const QemuDomain *d, pid_t pid) {
+int qemu_has_uuid(const QemuDomain *qemu, pid_t pid) {
         char path[PATH_MAX];
 
-        (void) snprintf(path, sizeof(path), "%s/%d/cmdline", d->proc, (int) pid);
-        return process_has_uuid(AT_FDCWD, path, d->uuid);
+        (void) snprintf(path, sizeof(path), "%s/%d/cmdline", qemu->proc, (int) pid);
+        return process_has_uuid(AT_FDCWD, path, qemu->uuid);
 }
 
-static int confirm_process(const QemuDomain *d, int pid_file, pid_t pid) {
+static int confirm_process(const QemuDomain *qemu, int pid_file, pid_t pid) {
         if (qemu_holds_lock(pid_file, pid))
                 return 0;
-        int r = qemu_has_uuid(d, pid);
+        int r = qemu_has_uuid(qemu, pid);
 
         if (r == -ENOENT)
                 return -ESRCH;
@@ -95,9 +94,9 @@ static int confirm_process(const QemuDomain *d, int pid_file, pid_t pid) {
         return r < 0 ? r : 0;
 }
 
-int qemu_pidfd_open(const QemuDomain *d, pid_t *ret_pid) {
+int qemu_pidfd_open(const QemuDomain *qemu, pid_t *ret_pid) {
         pid_t pid = 0, again = 0;
-        _cleanup_close_ int before = qemu_pid_file_open(d, &pid), after = -1, pidfd = -1;
+        _cleanup_close_ int before = qemu_pid_file_open(qemu, &pid), after = -1, pidfd = -1;
 
         if (before < 0)
                 return before;
@@ -106,12 +105,12 @@ int qemu_pidfd_open(const QemuDomain *d, pid_t *ret_pid) {
                 return -errno;
 
         /* The PID may have been reused before pidfd_open(), so read everything again. */
-        after = qemu_pid_file_open(d, &again);
+        after = qemu_pid_file_open(qemu, &again);
         if (after < 0)
                 return after;
         if (again != pid)
                 return -ESRCH;
-        int r = confirm_process(d, after, pid);
+        int r = confirm_process(qemu, after, pid);
         if (r < 0)
                 return r;
         *ret_pid = pid;

@@ -29,16 +29,16 @@ static inline QemuDomain qemu_domain(const char *name, const char *uuid) {
 }
 
 /* process_has_uuid() for this process and the domain's UUID. */
-int qemu_has_uuid(const QemuDomain *d, pid_t pid);
+int qemu_has_uuid(const QemuDomain *qemu, pid_t pid);
 
 /* Opens a pidfd for the process in the domain's PID file. QEMU can write to that file, so the process must also hold
  * the lock on it or have "-uuid UUID" on its command line. The file is read again once the pidfd is open. Returns
  * -ENOENT if there is no PID file, -ESRCH if the process is gone, -EBADMSG if the file names another process or none,
  * or another negative errno if the check failed. */
-int qemu_pidfd_open(const QemuDomain *d, pid_t *ret_pid);
+int qemu_pidfd_open(const QemuDomain *qemu, pid_t *ret_pid);
 
 /* True if the process holds the lock on the open PID file. This comes from the kernel, so QEMU cannot fake it. */
 bool qemu_holds_lock(int pid_file, pid_t pid);
 
 /* Returns the descriptor of the PID file, or a negative errno. The PID is not verified. */
-int qemu_pid_file_open(const QemuDomain *d, pid_t *ret_pid);
+int qemu_pid_file_open(const QemuDomain *qemu, pid_t *ret_pid);

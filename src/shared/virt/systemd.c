@@ -4,7 +4,6 @@
 #include "log.h"
 
 #include <stdio.h>
-#include <string.h>
 #include <systemd/sd-bus.h>
 
 #define MANAGER_PATH      "/org/freedesktop/systemd1"
@@ -26,7 +25,7 @@ static uint64_t time_left(const Systemd *s) {
 }
 
 /* Processes a message if one has come, else waits for it. */
-static int step(Systemd *s) {
+static int process_or_wait(Systemd *s) {
         uint64_t left = time_left(s);
         int r = left > 0 ? sd_bus_process(s->bus, NULL) : -ETIMEDOUT;
 
@@ -43,27 +42,36 @@ static int on_job_removed(sd_bus_message *m, void *userdata, sd_bus_error *error
         return 0;
 }
 
+static int start_bus(Systemd *s, const char *socket_path) {
+        char address[128];
+        int r = sd_bus_new(&s->bus);
+
+        if (r < 0)
+                return r;
+        (void) snprintf(address, sizeof(address), "unix:path=%s", socket_path);
+        r = sd_bus_set_address(s->bus, address);
+        if (r < 0)
+                return r;
+        r = sd_bus_start(s->bus);
+        if (r < 0)
+                return r;
+        /* On a direct connection the match is local, and job signals need no subscription. */
+        r = sd_bus_match_signal(
+                s->bus, NULL, NULL, MANAGER_PATH, MANAGER_INTERFACE, "JobRemoved", on_job_removed, s);
+        /* The first call would wait for this without the deadline. */
+        while (r >= 0 && (r = sd_bus_is_ready(s->bus)) == 0)
+                r = process_or_wait(s);
+        return r;
+}
+
 int systemd_connect(const char *socket_path, uint64_t deadline_usec, Systemd **ret) {
         _cleanup_(systemd_freep) Systemd *s = calloc(1, sizeof(*s));
-        char address[128];
-        int r;
 
         if (!s)
                 return -ENOMEM;
         s->deadline_usec = deadline_usec;
-        (void) snprintf(address, sizeof(address), "unix:path=%s", socket_path);
-        r = sd_bus_new(&s->bus);
-        if (r >= 0)
-                r = sd_bus_set_address(s->bus, address);
-        if (r >= 0)
-                r = sd_bus_start(s->bus);
-        /* On a direct connection the match is local, and job signals need no subscription. */
-        if (r >= 0)
-                r = sd_bus_match_signal(s->bus, NULL, NULL, MANAGER_PATH, MANAGER_INTERFACE, "JobRemoved",
-                        on_job_removed, s);
-        /* The first call would wait for this without the deadline. */
-        while (r >= 0 && (r = sd_bus_is_ready(s->bus)) == 0)
-                r = step(s);
+        int r = start_bus(s, socket_path);
+
         if (r < 0)
                 return log_error_errno(r, "Cannot connect to systemd: %m");
         *ret = TAKE(s, NULL);
@@ -137,7 +145,7 @@ int systemd_start(Systemd *s, const char *unit, bool wait) {
         if (r < 0 || !wait)
                 return r < 0 ? r : 0;
         while (r >= 0 && s->job_result[0] == '\0')
-                r = step(s);
+                r = process_or_wait(s);
         if (r < 0)
                 return log_error_errno(r, "Failed to wait for %s to start: %m", unit);
         if (strcmp(s->job_result, "done") != 0)

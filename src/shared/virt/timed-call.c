@@ -5,13 +5,12 @@
 
 #include <pthread.h>
 #include <stdatomic.h>
-#include <strings.h>
 
 #define VERSION_CLIENT_IS_THREAD_SAFE 11000000UL
 
 struct TimedCall {
-        Call call;
-        int (*function)(Call *c);
+        LibvirtCall call;
+        int (*function)(LibvirtCall *call);
         pthread_t thread;
         unsigned char uuid[VIR_UUID_BUFLEN]; /* of the domain, if it is looked up on a new connection */
         bool connects;
@@ -20,18 +19,18 @@ struct TimedCall {
         atomic_bool released; /* by the thread or by the caller. The second one frees it */
 };
 
-static void destroy(TimedCall *t) {
-        Call *c = &t->call;
+static void release_call(TimedCall *timed) {
+        LibvirtCall *call = &timed->call;
 
-        if (c->xml)
-                explicit_bzero(c->xml, strlen(c->xml)); /* it may have display passwords */
-        if (c->domain)
-                (void) virDomainFree(c->domain);
-        if (c->connection)
-                (void) virConnectClose(c->connection);
-        free(c->xml);
-        free(c->uri);
-        free(t);
+        if (call->xml)
+                explicit_bzero(call->xml, strlen(call->xml)); /* it may have display passwords */
+        if (call->domain)
+                (void) virDomainFree(call->domain);
+        if (call->connection)
+                (void) virConnectClose(call->connection);
+        free(call->xml);
+        free(call->uri);
+        free(timed);
 }
 
 /* On a host managed by oVirt, libvirt requires credentials. It calls this if its own auth.conf has none. */
@@ -46,33 +45,34 @@ virConnectPtr connection_open(const char *uri, bool read_only) {
         return virConnectOpenAuth(uri, &auth, read_only ? VIR_CONNECT_RO : 0);
 }
 
-static bool find_domain(TimedCall *t) {
-        Call *c = &t->call;
+static bool find_domain(TimedCall *timed) {
+        LibvirtCall *call = &timed->call;
 
-        c->connection = connection_open(c->uri, c->read_only);
-        t->connected = c->connection != NULL;
-        c->domain = c->connection ? virDomainLookupByUUID(c->connection, t->uuid) : NULL;
-        return c->domain;
+        call->connection = connection_open(call->uri, call->read_only);
+        timed->connected = call->connection != NULL;
+        call->domain = call->connection ? virDomainLookupByUUID(call->connection, timed->uuid) : NULL;
+        return call->domain;
 }
 
-static void execute(TimedCall *t) {
-        Call *c = &t->call;
+static void execute_call(TimedCall *timed) {
+        LibvirtCall *call = &timed->call;
 
-        c->value = t->connects && !find_domain(t) ? -1 : t->function(c);
-        if (c->value >= 0)
+        call->value = timed->connects && !find_domain(timed) ? -1 : timed->function(call);
+        if (call->value >= 0)
                 return;
-        const virError *e = virGetLastError(); /* of this thread */
-        c->error = e ? e->code : VIR_ERR_INTERNAL_ERROR;
-        c->system_error = e && e->code == VIR_ERR_SYSTEM_ERROR ? e->int1 : 0;
-        ellipsize(c->message, sizeof(c->message), "%s", e && e->message ? e->message : "no reason given");
+        const virError *error = virGetLastError(); /* of this thread */
+        call->error = error ? error->code : VIR_ERR_INTERNAL_ERROR;
+        call->system_error = error && error->code == VIR_ERR_SYSTEM_ERROR ? error->int1 : 0;
+        ellipsize(call->message, sizeof(call->message), "%s",
+                error && error->message ? error->message : "no reason given");
 }
 
 static void *run_thread(void *userdata) {
-        TimedCall *t = userdata;
+        TimedCall *timed = userdata;
 
-        execute(t);
-        if (atomic_exchange(&t->released, true))
-                destroy(t);
+        execute_call(timed);
+        if (atomic_exchange(&timed->released, true))
+                release_call(timed);
         return NULL;
 }
 
@@ -84,89 +84,90 @@ static bool needs_new_connection(CallConnection how) {
                (how == CALL_BESIDE_OTHERS && version < VERSION_CLIENT_IS_THREAD_SAFE);
 }
 
-static bool take_arguments(TimedCall *t, const Call *arguments) {
-        virDomainPtr d = arguments->domain;
+static bool take_arguments(TimedCall *timed, const LibvirtCall *arguments) {
+        virDomainPtr domain = arguments->domain;
 
-        t->call = (Call){ .flags = arguments->flags, .read_only = arguments->read_only };
-        if (t->connects) {
-                t->call.uri = virConnectGetURI(virDomainGetConnect(d));
-                return t->call.uri && virDomainGetUUID(d, t->uuid) >= 0;
+        timed->call = (LibvirtCall){ .flags = arguments->flags, .read_only = arguments->read_only };
+        if (timed->connects) {
+                timed->call.uri = virConnectGetURI(virDomainGetConnect(domain));
+                return timed->call.uri && virDomainGetUUID(domain, timed->uuid) >= 0;
         }
-        if (d && virDomainRef(d) < 0)
+        if (domain && virDomainRef(domain) < 0)
                 return false;
-        t->call.domain = d;
-        t->call.uri = arguments->uri ? strdup(arguments->uri) : NULL;
-        return t->call.uri || !arguments->uri;
+        timed->call.domain = domain;
+        timed->call.uri = arguments->uri ? strdup(arguments->uri) : NULL;
+        return timed->call.uri || !arguments->uri;
 }
 
-static TimedCall *start(int (*function)(Call *c), const Call *arguments, bool may_block) {
-        TimedCall *t = calloc(1, sizeof(*t));
+static TimedCall *start_call(
+        int (*function)(LibvirtCall *call), const LibvirtCall *arguments, bool may_block) {
+        TimedCall *timed = calloc(1, sizeof(*timed));
 
-        if (!t)
+        if (!timed)
                 return NULL;
-        t->function = function;
-        t->connects = may_block && arguments->domain && needs_new_connection(arguments->how);
-        if (!take_arguments(t, arguments)) {
-                destroy(t);
+        timed->function = function;
+        timed->connects = may_block && arguments->domain && needs_new_connection(arguments->how);
+        if (!take_arguments(timed, arguments)) {
+                release_call(timed);
                 return NULL;
         }
         /* A call without a limit is better than none. */
-        t->joined = !may_block || pthread_create(&t->thread, NULL, run_thread, t) != 0;
-        if (t->joined)
-                execute(t);
-        return t;
+        timed->joined = !may_block || pthread_create(&timed->thread, NULL, run_thread, timed) != 0;
+        if (timed->joined)
+                execute_call(timed);
+        return timed;
 }
 
-TimedCall *timed_call_start(int (*function)(Call *c), const Call *arguments) {
+TimedCall *timed_call_start(int (*function)(LibvirtCall *call), const LibvirtCall *arguments) {
         const char *driver =
                 arguments->domain ? virConnectGetType(virDomainGetConnect(arguments->domain)) : NULL;
 
-        return start(function, arguments, !driver || strcasecmp(driver, "QEMU") == 0);
+        return start_call(function, arguments, !driver || strcasecmp(driver, "QEMU") == 0);
 }
 
-static int call_get_xml(Call *c) {
-        c->xml = virDomainGetXMLDesc(c->domain, c->flags);
-        return c->xml ? 0 : -1;
+static int call_get_xml(LibvirtCall *call) {
+        call->xml = virDomainGetXMLDesc(call->domain, call->flags);
+        return call->xml ? 0 : -1;
 }
 
-TimedCall *timed_call_get_xml(const Call *arguments) {
+TimedCall *timed_call_get_xml(const LibvirtCall *arguments) {
         unsigned long version = 0;
 
         (void) virConnectGetLibVersion(virDomainGetConnect(arguments->domain), &version);
-        return version < VERSION_XML_NEEDS_JOB ? start(call_get_xml, arguments, false)
+        return version < VERSION_XML_NEEDS_JOB ? start_call(call_get_xml, arguments, false)
                                                : timed_call_start(call_get_xml, arguments);
 }
 
-bool timed_call_is_connected(const TimedCall *t) {
-        return t && t->connected;
+bool timed_call_is_connected(const TimedCall *timed) {
+        return timed && timed->connected;
 }
 
-Call *timed_call_wait(TimedCall *t, uint64_t deadline_usec) {
+LibvirtCall *timed_call_wait(TimedCall *timed, uint64_t deadline_usec) {
         const struct timespec end = { (time_t) (deadline_usec / USEC_PER_SEC),
                 (long) (deadline_usec % USEC_PER_SEC * 1000) };
 
-        if (t && !t->joined)
-                t->joined = (deadline_usec == UINT64_MAX ? pthread_join(t->thread, NULL)
-                                                         : pthread_clockjoin_np(t->thread, NULL,
-                                                                   CLOCK_MONOTONIC, &end)) == 0;
-        return t && t->joined ? &t->call : NULL;
+        if (timed && !timed->joined)
+                timed->joined = (deadline_usec == UINT64_MAX ? pthread_join(timed->thread, NULL)
+                                                             : pthread_clockjoin_np(timed->thread, NULL,
+                                                                       CLOCK_MONOTONIC, &end)) == 0;
+        return timed && timed->joined ? &timed->call : NULL;
 }
 
-TimedCall *timed_call_free(TimedCall *t) {
-        if (!t)
+TimedCall *timed_call_free(TimedCall *timed) {
+        if (!timed)
                 return NULL;
-        if (!t->joined)
-                (void) pthread_detach(t->thread);
-        if (t->joined || atomic_exchange(&t->released, true))
-                destroy(t);
+        if (!timed->joined)
+                (void) pthread_detach(timed->thread);
+        if (timed->joined || atomic_exchange(&timed->released, true))
+                release_call(timed);
         return NULL;
 }
 
-int call_get_job_operation(Call *c) {
+int call_get_job_operation(LibvirtCall *call) {
         virTypedParameterPtr parameters = NULL;
         int type = VIR_DOMAIN_JOB_NONE, n = 0, operation = VIR_DOMAIN_JOB_OPERATION_UNKNOWN;
 
-        if (virDomainGetJobStats(c->domain, &type, &parameters, &n, c->flags) < 0)
+        if (virDomainGetJobStats(call->domain, &type, &parameters, &n, call->flags) < 0)
                 return -1;
         (void) virTypedParamsGetInt(parameters, n, VIR_DOMAIN_JOB_OPERATION, &operation);
         virTypedParamsFree(parameters, n);

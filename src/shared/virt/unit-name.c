@@ -3,7 +3,6 @@
 #include "unit-name.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #define DIAL_PREFIX "fence-virt-dial@"
 #define DIAL_SUFFIX ".service"

@@ -8,26 +8,26 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
-#include <string.h>
-#include <strings.h>
 #include <sys/stat.h>
 
 /* The file may be truncated, or from another version. Checks that its strings are terminated. */
-static bool is_valid(const IntentRecord *b, ssize_t size) {
-        const FenceRequest *o = &b->request;
+static bool is_valid(const IntentRecord *record, ssize_t size) {
+        const FenceRequest *request = &record->request;
 
-        return size == sizeof(*b) &&
-               memcmp(b->version, INTENT_LOG_VERSION, sizeof(INTENT_LOG_VERSION)) == 0 &&
-               b->phase <= INTENT_COMPLETED && o->action < _ACTION_MAX &&
-               memchr(b->uri, '\0', sizeof(b->uri)) && memchr(o->uuid, '\0', sizeof(o->uuid)) &&
-               memchr(o->name, '\0', sizeof(o->name)) && memchr(b->labels, '\0', sizeof(b->labels)) &&
-               memchr(b->proof, '\0', sizeof(b->proof));
+        return size == sizeof(*record) &&
+               memcmp(record->version, INTENT_LOG_VERSION, sizeof(INTENT_LOG_VERSION)) == 0 &&
+               record->phase <= INTENT_COMPLETED && request->action < _ACTION_MAX &&
+               memchr(record->uri, '\0', sizeof(record->uri)) &&
+               memchr(request->uuid, '\0', sizeof(request->uuid)) &&
+               memchr(request->name, '\0', sizeof(request->name)) &&
+               memchr(record->labels, '\0', sizeof(record->labels)) &&
+               memchr(record->proof, '\0', sizeof(record->proof));
 }
 
 void intent_log_read(int fd, IntentRecord *ret) {
-        IntentRecord b = {};
+        IntentRecord record = {};
 
-        *ret = is_valid(&b, pread(fd, &b, sizeof(b), 0)) ? b : (IntentRecord){};
+        *ret = is_valid(&record, pread(fd, &record, sizeof(record), 0)) ? record : (IntentRecord){};
 }
 
 void intent_log_peek(const char *directory, const char *uuid, IntentRecord *ret) {
@@ -39,23 +39,24 @@ void intent_log_peek(const char *directory, const char *uuid, IntentRecord *ret)
 }
 
 bool intent_log_is_killing_for(const char *directory, const char *uuid, const FenceRequest *request) {
-        IntentRecord b;
+        IntentRecord record;
 
-        intent_log_peek(directory, uuid, &b);
-        return b.phase == INTENT_KILL && memcmp(b.request.idempotency_key, request->idempotency_key,
-                                                 sizeof(request->idempotency_key)) == 0;
+        intent_log_peek(directory, uuid, &record);
+        return record.phase == INTENT_KILL &&
+               memcmp(record.request.idempotency_key, request->idempotency_key,
+                       sizeof(request->idempotency_key)) == 0;
 }
 
 RequesterState intent_log_requester_state(const char *directory, const FenceRequest *request) {
         const char *uuid = requester_uuid(&request->requester);
-        IntentRecord b;
+        IntentRecord record;
 
         if (strcasecmp(uuid, request->uuid) == 0)
                 return REQUESTER_ALIVE;
-        intent_log_peek(directory, uuid, &b);
-        return b.dead_usec > request->received_usec ? REQUESTER_FENCED
-               : b.phase == INTENT_KILL             ? REQUESTER_BEING_FENCED
-                                                    : REQUESTER_ALIVE;
+        intent_log_peek(directory, uuid, &record);
+        return record.dead_usec > request->received_usec ? REQUESTER_FENCED
+               : record.phase == INTENT_KILL             ? REQUESTER_BEING_FENCED
+                                                         : REQUESTER_ALIVE;
 }
 
 /* Change this whenever CompletedRequest changes. Files of other versions are ignored. */
@@ -73,31 +74,31 @@ static void completed_request_path(
 static void remove_expired(const char *directory) {
         _cleanup_(closedirp) DIR *dir = opendir(directory);
         uint64_t now = clock_usec(CLOCK_REALTIME);
-        const struct dirent *e;
+        const struct dirent *entry;
         struct stat st;
 
-        while (dir && (e = readdir(dir)))
-                if (fstatat(dirfd(dir), e->d_name, &st, AT_SYMLINK_NOFOLLOW) >= 0 && S_ISREG(st.st_mode) &&
-                        timespec_usec(&st.st_mtim) + 2 * REPEAT_USEC < now)
-                        (void) unlinkat(dirfd(dir), e->d_name, 0);
+        while (dir && (entry = readdir(dir)))
+                if (fstatat(dirfd(dir), entry->d_name, &st, AT_SYMLINK_NOFOLLOW) >= 0 &&
+                        S_ISREG(st.st_mode) && timespec_usec(&st.st_mtim) + 2 * REPEAT_USEC < now)
+                        (void) unlinkat(dirfd(dir), entry->d_name, 0);
 }
 
 void completed_request_write(
         const char *directory, const FenceRequest *request, const WorkerEvent *result, bool is_final) {
-        CompletedRequest c = { COMPLETED_REQUEST_VERSION, now_boottime(), .is_final = is_final,
+        CompletedRequest completed = { COMPLETED_REQUEST_VERSION, now_boottime(), .is_final = is_final,
                 .result = *result };
         char path[PATH_MAX];
 
-        memcpy(c.id, request->id, sizeof(c.id));
-        memcpy(c.backend, request->backend, sizeof(c.backend));
-        memcpy(c.result.name, request->name, sizeof(c.result.name));
-        memcpy(c.result.uuid, request->uuid, sizeof(c.result.uuid));
+        memcpy(completed.id, request->id, sizeof(completed.id));
+        memcpy(completed.backend, request->backend, sizeof(completed.backend));
+        memcpy(completed.result.name, request->name, sizeof(completed.result.name));
+        memcpy(completed.result.uuid, request->uuid, sizeof(completed.result.uuid));
         if (!directory || (mkdir(directory, 0700) < 0 && errno != EEXIST))
                 return;
         remove_expired(directory);
         completed_request_path(directory, request, path);
         _cleanup_close_ int fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
-        if (fd < 0 || write_all(fd, &c, sizeof(c)) < 0)
+        if (fd < 0 || write_all(fd, &completed, sizeof(completed)) < 0)
                 log_warning("Cannot write %s. A repetition of the request may fail, or fence %s again.",
                         path, request->name);
 }
@@ -106,26 +107,30 @@ static bool is_terminated(const char *text, size_t size) {
         return memchr(text, '\0', size);
 }
 
-static bool completed_request_is_valid(const CompletedRequest *c) {
-        const WorkerEvent *r = &c->result;
+static bool completed_request_is_valid(const CompletedRequest *completed) {
+        const WorkerEvent *event = &completed->result;
 
-        return memcmp(c->version, COMPLETED_REQUEST_VERSION, sizeof(COMPLETED_REQUEST_VERSION)) == 0 &&
-               r->migration < _WORKER_MIGRATION_MAX && is_terminated(c->backend, sizeof(c->backend)) &&
-               is_terminated(r->name, sizeof(r->name)) && is_terminated(r->uuid, sizeof(r->uuid)) &&
-               is_terminated(r->labels, sizeof(r->labels)) && is_terminated(r->proof, sizeof(r->proof));
+        return memcmp(completed->version, COMPLETED_REQUEST_VERSION, sizeof(COMPLETED_REQUEST_VERSION)) ==
+                       0 &&
+               event->migration < _WORKER_MIGRATION_MAX &&
+               is_terminated(completed->backend, sizeof(completed->backend)) &&
+               is_terminated(event->name, sizeof(event->name)) &&
+               is_terminated(event->uuid, sizeof(event->uuid)) &&
+               is_terminated(event->labels, sizeof(event->labels)) &&
+               is_terminated(event->proof, sizeof(event->proof));
 }
 
 bool completed_request_find(const char *directory, const FenceRequest *request, CompletedRequest *ret) {
         char path[PATH_MAX];
-        CompletedRequest c;
+        CompletedRequest completed;
 
         if (!directory)
                 return false;
         completed_request_path(directory, request, path);
-        if (read_file(AT_FDCWD, path, O_NOFOLLOW, &c, sizeof(c)) != sizeof(c) ||
-                !completed_request_is_valid(&c) ||
-                !fence_request_repeats(request, request->idempotency_key, c.usec))
+        if (read_file(AT_FDCWD, path, O_NOFOLLOW, &completed, sizeof(completed)) != sizeof(completed) ||
+                !completed_request_is_valid(&completed) ||
+                !fence_request_repeats(request, request->idempotency_key, completed.usec))
                 return false;
-        *ret = c;
+        *ret = completed;
         return true;
 }

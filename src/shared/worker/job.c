@@ -7,12 +7,11 @@
 
 #include <stdarg.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 
-void job_reset(Job *j) {
-        j->result = (WorkerEvent){ .kind = WORKER_EVENT_RESULT, .id = j->request.id };
+void job_reset(Job *job) {
+        job->result = (WorkerEvent){ .kind = WORKER_EVENT_RESULT, .id = job->input.id };
 }
 
 /* Returns 1, or 0 if the executor disconnected before the first byte. */
@@ -24,109 +23,110 @@ static int receive_all(int fd, void *data, size_t size) {
 
                 if (r < 0)
                         return r;
-                ssize_t k = recv(fd, (char *) data + n, size - n, MSG_DONTWAIT);
+                ssize_t n_bytes = recv(fd, (char *) data + n, size - n, MSG_DONTWAIT);
 
-                if (k < 0 && (errno == EINTR || errno == EAGAIN))
+                if (n_bytes < 0 && (errno == EINTR || errno == EAGAIN))
                         continue;
-                if (k < 0)
+                if (n_bytes < 0)
                         return -errno;
-                if (k == 0)
+                if (n_bytes == 0)
                         return n == 0 ? 0 : -EPIPE;
-                n += (size_t) k;
+                n += (size_t) n_bytes;
         }
         return 1;
 }
 
-/* The same for one message. Sets j->framing. */
-static int receive_message(Job *j, IpcType type, void *body, size_t size) {
-        IpcHeader h;
+/* The same for one message. Sets job->framing. */
+static int receive_message(Job *job, IpcType type, void *body, size_t size) {
+        IpcHeader header;
         size_t have = 0;
-        int r = receive_all(j->fd, &h, sizeof(h));
+        int r = receive_all(job->fd, &header, sizeof(header));
 
         if (r <= 0)
                 return r;
-        j->framing = h.magic == IPC_MAGIC ? IPC_FRAMED : IPC_BARE;
-        if (j->framing == IPC_BARE) {
-                memcpy(body, &h, sizeof(h));
-                have = sizeof(h);
+        job->framing = header.magic == IPC_MAGIC ? IPC_FRAMED : IPC_BARE;
+        if (job->framing == IPC_BARE) {
+                memcpy(body, &header, sizeof(header));
+                have = sizeof(header);
         } else {
-                r = ipc_check(&h, type, size);
+                r = ipc_check(&header, type, size);
                 if (r < 0)
                         return r;
         }
-        r = receive_all(j->fd, (char *) body + have, size - have);
+        r = receive_all(job->fd, (char *) body + have, size - have);
         return r == 0 ? -EPIPE : r;
 }
 
 int job_read(int fd, Job *ret) {
-        Job j = { .fd = fd };
-        int r = receive_message(&j, IPC_WORKER_JOB, &j.request, sizeof(j.request));
+        Job job = { .fd = fd };
+        int r = receive_message(&job, IPC_WORKER_JOB, &job.input, sizeof(job.input));
 
         if (r <= 0)
                 return r;
-        job_reset(&j);
-        *ret = j;
+        job_reset(&job);
+        *ret = job;
         return 1;
 }
 
-_printf_(2, 0) static void format_message(Job *j, const char *format, va_list ap) {
-        ellipsize_v(j->result.message, sizeof(j->result.message), format, ap);
-        utf8_make_printable(j->result.message, strlen(j->result.message));
+_printf_(2, 0) static void format_message(Job *job, const char *format, va_list ap) {
+        ellipsize_v(job->result.message, sizeof(job->result.message), format, ap);
+        utf8_make_printable(job->result.message, strlen(job->result.message));
 }
 
-void job_set_message(Job *j, const char *format, ...) {
+void job_set_message(Job *job, const char *format, ...) {
         va_list ap;
 
         va_start(ap, format);
-        format_message(j, format, ap);
+        format_message(job, format, ap);
         va_end(ap);
 }
 
-int job_set_result(Job *j, WorkerResult result, const char *format, ...) {
+int job_set_result(Job *job, WorkerResult result, const char *format, ...) {
         va_list ap;
 
-        j->result.result = (uint32_t) result;
+        job->result.result = (uint32_t) result;
         va_start(ap, format);
-        format_message(j, format, ap);
-        va_end(ap);
-        return 0;
-}
-
-int job_fail(Job *j, const char *format, ...) {
-        va_list ap;
-
-        j->result.result = WORKER_FAILED;
-        va_start(ap, format);
-        format_message(j, format, ap);
+        format_message(job, format, ap);
         va_end(ap);
         return 0;
 }
 
-int job_fail_errno(Job *j, int error, const char *format, ...) {
+int job_fail(Job *job, const char *format, ...) {
         va_list ap;
 
-        j->result.result = WORKER_FAILED;
+        job->result.result = WORKER_FAILED;
         va_start(ap, format);
-        format_message(j, format, ap);
+        format_message(job, format, ap);
+        va_end(ap);
+        return 0;
+}
+
+int job_fail_errno(Job *job, int error, const char *format, ...) {
+        va_list ap;
+
+        job->result.result = WORKER_FAILED;
+        va_start(ap, format);
+        format_message(job, format, ap);
         va_end(ap);
         return error;
 }
 
-void job_refuse(Job *j, const ConfError *error) {
+void job_refuse(Job *job, const ConfError *error) {
         if (error->line > 0)
-                job_set_result(j, WORKER_UNREACHABLE, "%s:%u: %s", error->path, error->line, error->message);
+                job_set_result(
+                        job, WORKER_UNREACHABLE, "%s:%u: %s", error->path, error->line, error->message);
         else
-                job_set_result(j, WORKER_UNREACHABLE, "%s: %s", error->path, error->message);
+                job_set_result(job, WORKER_UNREACHABLE, "%s: %s", error->path, error->message);
 }
 
-void job_succeed(Job *j, WorkerResult result, const char *proof) {
+void job_succeed(Job *job, WorkerResult result, const char *proof) {
         bool on = result == WORKER_ON || result == WORKER_ALREADY_ON || result == WORKER_REBOOTED;
 
-        j->result.result = (uint32_t) result;
-        j->result.power = on ? POWER_ON : POWER_OFF;
-        j->result.message[0] = '\0';
+        job->result.result = (uint32_t) result;
+        job->result.power = on ? POWER_ON : POWER_OFF;
+        job->result.message[0] = '\0';
         if (result != WORKER_ON && result != WORKER_ALREADY_ON)
-                (void) snprintf(j->result.proof, sizeof(j->result.proof), "%s", proof);
+                COPY_STRING(job->result.proof, proof);
 }
 
 static bool is_text(const char *s, size_t size) {
@@ -143,24 +143,25 @@ static bool requester_is_valid(const Requester *r) {
                IS_TEXT(r->port) && IS_TEXT(r->likely_uuid) && IS_TEXT(r->filter);
 }
 
-static bool fence_request_is_valid(const FenceRequest *f) {
-        return f->action < _ACTION_MAX && action_changes_power((Action) f->action) && IS_TEXT(f->uuid) &&
-               wire_is_uuid(f->uuid) && IS_TEXT(f->target) && IS_TEXT(f->name) && IS_TEXT(f->backend) &&
-               IS_TEXT(f->group) && requester_is_valid(&f->requester);
+static bool fence_request_is_valid(const FenceRequest *request) {
+        return request->action < _ACTION_MAX && action_changes_power((Action) request->action) &&
+               IS_TEXT(request->uuid) && wire_is_uuid(request->uuid) && IS_TEXT(request->target) &&
+               IS_TEXT(request->name) && IS_TEXT(request->backend) && IS_TEXT(request->group) &&
+               requester_is_valid(&request->requester);
 }
 
-static bool target_is_valid(const WorkerJob *r) {
-        const char *t = r->target;
+static bool target_is_valid(const WorkerJob *input) {
+        const char *t = input->target;
 
-        if (!memchr(t, '\0', sizeof(r->target)))
+        if (!memchr(t, '\0', sizeof(input->target)))
                 return false;
-        switch (r->kind) {
+        switch (input->kind) {
         case WORKER_JOB_RESOLVE:
                 return t[0] != '\0' && utf8_is_printable((const uint8_t *) t, strlen(t));
         case WORKER_JOB_ABSENCE:
                 return wire_is_uuid(t);
         case WORKER_JOB_IDENTIFY_PROCESS:
-                return t[0] == '/' && r->subject > 0 && r->subject <= INT32_MAX;
+                return t[0] == '/' && input->subject > 0 && input->subject <= INT32_MAX;
         case WORKER_JOB_IDENTIFY_PORT:
                 return t[0] != '\0' && strlen(t) < WORKER_PORT_SIZE;
         default:
@@ -168,29 +169,30 @@ static bool target_is_valid(const WorkerJob *r) {
         }
 }
 
-static bool domain_is_valid(const WorkerJob *r) {
-        if (r->kind != WORKER_JOB_IDENTIFY_PORT && r->kind != WORKER_JOB_IDENTIFY_CID)
-                return r->domain[0] == '\0';
-        return memchr(r->domain, '\0', sizeof(r->domain)) &&
-               (r->domain[0] == '\0' || wire_is_uuid(r->domain));
+static bool domain_is_valid(const WorkerJob *input) {
+        if (input->kind != WORKER_JOB_IDENTIFY_PORT && input->kind != WORKER_JOB_IDENTIFY_CID)
+                return input->domain[0] == '\0';
+        return memchr(input->domain, '\0', sizeof(input->domain)) &&
+               (input->domain[0] == '\0' || wire_is_uuid(input->domain));
 }
 
-bool job_check(Job *j) {
-        const WorkerJob *r = &j->request;
+bool job_check(Job *job) {
+        const WorkerJob *input = &job->input;
 
-        if (r->kind < WORKER_JOB_PING || r->kind >= _WORKER_JOB_MAX)
-                job_fail(j, "Malformed job: unknown kind %u", r->kind);
-        else if (r->kind == WORKER_JOB_ACT ? !fence_request_is_valid(&r->request) : r->request.action != 0)
-                job_fail(j, "Malformed job: invalid request for kind %u", r->kind);
-        else if (r->subject != 0 && r->kind != WORKER_JOB_IDENTIFY_PROCESS &&
-                 r->kind != WORKER_JOB_IDENTIFY_CID)
-                job_fail(j, "Malformed job: unexpected subject for kind %u", r->kind);
-        else if (r->flags & ~(uint32_t) _WORKER_JOB_FLAGS_ALL)
-                job_fail(j, "Malformed job: unknown flags %#x", r->flags);
-        else if (!target_is_valid(r) || !domain_is_valid(r))
-                job_fail(j, "Malformed job: invalid target for kind %u", r->kind);
-        else if (now_monotonic() >= r->deadline_usec)
-                job_fail(j, "The deadline had passed before the job began; nothing was started");
+        if (input->kind < WORKER_JOB_PING || input->kind >= _WORKER_JOB_MAX)
+                job_fail(job, "Malformed job: unknown kind %u", input->kind);
+        else if (input->kind == WORKER_JOB_ACT ? !fence_request_is_valid(&input->request)
+                                               : input->request.action != 0)
+                job_fail(job, "Malformed job: invalid request for kind %u", input->kind);
+        else if (input->subject != 0 && input->kind != WORKER_JOB_IDENTIFY_PROCESS &&
+                 input->kind != WORKER_JOB_IDENTIFY_CID)
+                job_fail(job, "Malformed job: unexpected subject for kind %u", input->kind);
+        else if (input->flags & ~(uint32_t) _WORKER_JOB_FLAGS_ALL)
+                job_fail(job, "Malformed job: unknown flags %#x", input->flags);
+        else if (!target_is_valid(input) || !domain_is_valid(input))
+                job_fail(job, "Malformed job: invalid target for kind %u", input->kind);
+        else if (now_monotonic() >= input->deadline_usec)
+                job_fail(job, "The deadline had passed before the job began; nothing was started");
         else
                 return true;
         return false;
@@ -200,81 +202,81 @@ static int send_all(int fd, const void *data, size_t size) {
         const char *p = data;
 
         while (size > 0) {
-                ssize_t k = TEMP_FAILURE_RETRY(send(fd, p, size, MSG_NOSIGNAL));
+                ssize_t n_bytes = TEMP_FAILURE_RETRY(send(fd, p, size, MSG_NOSIGNAL));
 
-                if (k < 0)
+                if (n_bytes < 0)
                         return -errno;
-                p += k;
-                size -= (size_t) k;
+                p += n_bytes;
+                size -= (size_t) n_bytes;
         }
         return 0;
 }
 
 /* Returns `granted` of the executor's reply, or a negative errno if the executor has exited. */
-static int ask_executor(Job *j, WorkerEventKind what, PowerState power) {
-        WorkerEvent e = { .kind = what, .id = j->request.id, .power = power };
+static int ask_executor(Job *job, WorkerEventKind kind, PowerState power) {
+        WorkerEvent event = { .kind = kind, .id = job->input.id, .power = power };
         WorkerGrant grant;
 
-        memcpy(e.proof, j->result.proof, sizeof(e.proof));
-        memcpy(e.labels, j->result.labels, sizeof(e.labels));
-        int r = ipc_send(j->fd, j->framing, IPC_WORKER_EVENT, &e, sizeof(e), 0);
+        memcpy(event.proof, job->result.proof, sizeof(event.proof));
+        memcpy(event.labels, job->result.labels, sizeof(event.labels));
+        int r = ipc_send(job->fd, job->framing, IPC_WORKER_EVENT, &event, sizeof(event), 0);
 
         if (r < 0)
                 return r;
-        r = receive_message(j, IPC_WORKER_GRANT, &grant, sizeof(grant));
+        r = receive_message(job, IPC_WORKER_GRANT, &grant, sizeof(grant));
         if (r <= 0)
                 return r == 0 ? -EPIPE : r;
-        return grant.id == j->request.id && grant.granted <= RESTART_UNLOCKED ? (int) grant.granted : 0;
+        return grant.id == job->input.id && grant.granted <= RESTART_UNLOCKED ? (int) grant.granted : 0;
 }
 
-int job_begin(Job *j) {
-        if (j->granted)
+int job_begin(Job *job) {
+        if (job->granted)
                 return 0;
-        if (now_monotonic() >= j->request.deadline_usec)
-                return job_fail_errno(j, -ETIME, "The deadline passed before anything was started");
-        int r = j->fd < 0 ? 1 : ask_executor(j, WORKER_EVENT_READY, POWER_UNKNOWN);
+        if (now_monotonic() >= job->input.deadline_usec)
+                return job_fail_errno(job, -ETIME, "The deadline passed before anything was started");
+        int r = job->fd < 0 ? 1 : ask_executor(job, WORKER_EVENT_READY, POWER_UNKNOWN);
 
         if (r < 0)
-                return job_fail_errno(j, r, "The executor exited; nothing was started");
+                return job_fail_errno(job, r, "The executor exited; nothing was started");
         if (r != 1)
-                return job_fail_errno(j, -EPERM, "The grant was refused; nothing was started");
+                return job_fail_errno(job, -EPERM, "The grant was refused; nothing was started");
         (void) prctl(PR_SET_PDEATHSIG, 0);
-        j->granted = true;
-        j->request.deadline_usec = now_monotonic() + JOB_FINISH_USEC;
+        job->granted = true;
+        job->input.deadline_usec = now_monotonic() + JOB_FINISH_USEC;
         return 0;
 }
 
-bool job_wait_for_peers(Job *j) {
-        if (ask_executor(j, WORKER_EVENT_READY, POWER_UNKNOWN) == 1)
+bool job_wait_for_peers(Job *job) {
+        if (ask_executor(job, WORKER_EVENT_READY, POWER_UNKNOWN) == 1)
                 return true;
-        job_fail(j, "The executor exited");
+        job_fail(job, "The executor exited");
         return false;
 }
 
-Restart job_ask_restart(Job *j, bool needs_lock) {
-        int r = j->fd < 0 ? -EPIPE
-                          : ask_executor(j, WORKER_EVENT_DEAD, needs_lock ? POWER_NOT_HERE : POWER_OFF);
+Restart job_ask_restart(Job *job, bool needs_lock) {
+        int r = job->fd < 0 ? -EPIPE
+                            : ask_executor(job, WORKER_EVENT_DEAD, needs_lock ? POWER_NOT_HERE : POWER_OFF);
 
         return r >= 0 ? (Restart) r : needs_lock ? RESTART_UNLOCKED : RESTART_YES;
 }
 
-bool job_may_start_again(Job *j) {
-        return job_ask_restart(j, false) == RESTART_YES;
+bool job_may_start_again(Job *job) {
+        return job_ask_restart(job, false) == RESTART_YES;
 }
 
-void job_record(Job *j) {
-        if (!j->granted)
+void job_record(Job *job) {
+        if (!job->granted)
                 return;
-        outcome_record(j->audit, &j->request.request, &j->result);
-        j->result.recorded = 1;
+        outcome_record(job->audit, &job->input.request, &job->result);
+        job->result.recorded = 1;
 }
 
-int job_send_result(Job *j) {
-        int r = ipc_send(j->fd, j->framing, IPC_WORKER_EVENT, &j->result, sizeof(j->result), 0);
+int job_send_result(Job *job) {
+        int r = ipc_send(job->fd, job->framing, IPC_WORKER_EVENT, &job->result, sizeof(job->result), 0);
 
-        return r < 0 ? r : send_all(j->fd, j->records, j->result.n_records * sizeof(WorkerRecord));
+        return r < 0 ? r : send_all(job->fd, job->records, job->result.n_records * sizeof(WorkerRecord));
 }
 
-void job_done(Job *j) {
-        free(TAKE(j->records, NULL));
+void job_done(Job *job) {
+        free(TAKE(job->records, NULL));
 }

@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* A worker's job. The backend reads `request` and fills in `result`, and `records` for a list. Until then, `result` is
+/* A worker's job. The backend reads `input` and fills in `result`, and `records` for a list. Until then, `result` is
  * WORKER_FAILED without a message. */
 
 #include "audit.h"
-#include "base.h"
 #include "conf.h"
 #include "worker-protocol.h"
 
@@ -15,7 +14,7 @@
 
 typedef struct Job {
         IpcFraming framing; /* of the request, and so of all replies */
-        WorkerJob request;
+        WorkerJob input;
         WorkerEvent result;
         WorkerRecord *records; /* owned; result.n_records of them */
         int fd; /* not owned; -1: there is no executor to ask, and everything is granted */
@@ -33,44 +32,44 @@ int job_wait(int fd);
 int job_read(int fd, Job *ret);
 
 /* Clears the result. */
-void job_reset(Job *j);
+void job_reset(Job *job);
 
 /* True if the job is well-formed and its deadline has not passed. Otherwise sets the result. */
-bool job_check(Job *j);
+bool job_check(Job *job);
 
 /* Requests the grant to change the domain, and waits for it. Later calls for the same job succeed immediately. From
  * then on the job has JOB_FINISH_USEC, and this process outlives the executor. On a negative errno the result is set,
  * and nothing may be changed. */
-int job_begin(Job *j);
+int job_begin(Job *job);
 
 /* Waits until the other hosts have reached the same point. On false the result is set. */
-bool job_wait_for_peers(Job *j);
+bool job_wait_for_peers(Job *job);
 
 /* Asks whether a domain that was killed for a reboot may be restarted. True if the executor has exited. */
-bool job_may_start_again(Job *j);
+bool job_may_start_again(Job *job);
 /* The same for a domain that may need the start lock, which only the executor can take. */
-Restart job_ask_restart(Job *j, bool needs_lock);
+Restart job_ask_restart(Job *job, bool needs_lock);
 
 /* Writes the audit record, if the job was granted. */
-void job_record(Job *j);
+void job_record(Job *job);
 
 /* Sets the result's message, made printable and ellipsized to fit. */
-void job_set_message(Job *j, const char *format, ...) _printf_(2, 3);
+void job_set_message(Job *job, const char *format, ...) _printf_(2, 3);
 
 /* job_set_message() with a result, or with WORKER_FAILED. These always return 0. */
-int job_set_result(Job *j, WorkerResult result, const char *format, ...) _printf_(3, 4);
-int job_fail(Job *j, const char *format, ...) _printf_(2, 3);
+int job_set_result(Job *job, WorkerResult result, const char *format, ...) _printf_(3, 4);
+int job_fail(Job *job, const char *format, ...) _printf_(2, 3);
 /* job_fail() that returns `error`. */
-int job_fail_errno(Job *j, int error, const char *format, ...) _printf_(3, 4);
+int job_fail_errno(Job *job, int error, const char *format, ...) _printf_(3, 4);
 
 /* Reports a configuration error as WORKER_UNREACHABLE, so that the executor shows it in its status line. */
-void job_refuse(Job *j, const ConfError *e);
+void job_refuse(Job *job, const ConfError *e);
 
 /* Sets a successful result without a message. proof: how termination was verified. */
-void job_succeed(Job *j, WorkerResult result, const char *proof);
+void job_succeed(Job *job, WorkerResult result, const char *proof);
 
 /* Sends the result and the records. Returns 0 or a negative errno. */
-int job_send_result(Job *j);
+int job_send_result(Job *job);
 
 /* Frees what a job owns. */
-void job_done(Job *j);
+void job_done(Job *job);

@@ -5,7 +5,6 @@
 
 #include "action.h"
 #include "audit.h"
-#include "base.h"
 #include "wire.h"
 #include "worker-protocol.h"
 

@@ -9,11 +9,10 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/file.h>
 #include <sys/socket.h>
 
-static int open_record(const char *directory, const FenceRequest *request, int flags) {
+static int open_fence_record(const char *directory, const FenceRequest *request, int flags) {
         char path[256];
 
         (void) snprintf(path, sizeof(path), "%s/%s", directory, request->uuid);
@@ -21,37 +20,37 @@ static int open_record(const char *directory, const FenceRequest *request, int f
 }
 
 void fence_record_write(const char *directory, const FenceRequest *request) {
-        _cleanup_close_ int fd = open_record(directory, request, O_WRONLY | O_CREAT);
-        FenceRecord k = { .dead_usec = now_boottime() };
+        _cleanup_close_ int fd = open_fence_record(directory, request, O_WRONLY | O_CREAT);
+        FenceRecord record = { .dead_usec = now_boottime() };
 
-        memcpy(k.id, request->id, sizeof(k.id));
-        memcpy(k.idempotency_key, request->idempotency_key, sizeof(k.idempotency_key));
-        if (fd < 0 || pwrite(fd, &k, sizeof(k), 0) != sizeof(k))
+        memcpy(record.id, request->id, sizeof(record.id));
+        memcpy(record.idempotency_key, request->idempotency_key, sizeof(record.idempotency_key));
+        if (fd < 0 || pwrite(fd, &record, sizeof(record), 0) != sizeof(record))
                 log_warning("Cannot write to %s. A repeated request would fence %s again", directory,
                         request->uuid);
 }
 
 bool fence_record_find(const char *directory, const FenceRequest *request, FenceRecord *ret) {
-        _cleanup_close_ int fd = open_record(directory, request, O_RDONLY);
-        FenceRecord k;
+        _cleanup_close_ int fd = open_fence_record(directory, request, O_RDONLY);
+        FenceRecord record;
 
-        if (fd < 0 || pread(fd, &k, sizeof(k), 0) != sizeof(k))
+        if (fd < 0 || pread(fd, &record, sizeof(record), 0) != sizeof(record))
                 return false;
-        *ret = k;
-        return k.dead_usec > request->received_usec ||
-               fence_request_repeats(request, k.idempotency_key, k.dead_usec);
+        *ret = record;
+        return record.dead_usec > request->received_usec ||
+               fence_request_repeats(request, record.idempotency_key, record.dead_usec);
 }
 
 /* fence_record_find() for a job, whose result is set to this proof on true. */
-static bool fence_record_satisfies(const char *directory, Job *j, const char *proof) {
+static bool fence_record_satisfies(const char *directory, Job *job, const char *proof) {
         char id[AUDIT_ID_SIZE];
-        FenceRecord k;
+        FenceRecord record;
 
-        if (!fence_record_find(directory, &j->request.request, &k))
+        if (!fence_record_find(directory, &job->input.request, &record))
                 return false;
-        audit_id_text(k.id, id);
-        job_succeed(j, WORKER_ALREADY_FENCED, proof);
-        job_set_message(j, "Already killed for the request %s", id);
+        audit_id_text(record.id, id);
+        job_succeed(job, WORKER_ALREADY_FENCED, proof);
+        job_set_message(job, "Already killed for the request %s", id);
         return true;
 }
 
@@ -63,17 +62,18 @@ static bool fence_record_satisfies(const char *directory, Job *j, const char *pr
 #define RETRY_USEC           (30 * USEC_PER_SEC)
 #define SEARCH_INTERVAL_USEC (10 * USEC_PER_SEC)
 
-typedef enum Phase {
+/* on and off: GRANTED, DEAD (if it has stopped a machine), RECORDED. A reboot passes through RESTARTING before RECORDED. */
+typedef enum RemotePhase {
         PHASE_NONE = 0,
         PHASE_GRANTED, /* the action may have been submitted */
         PHASE_DEAD, /* the machine was running, and is confirmed off */
         PHASE_RESTARTING, /* the start may have been submitted */
         PHASE_RECORDED,
-} Phase;
+} RemotePhase;
 
 typedef struct Progress {
         char version[16];
-        uint32_t phase; /* Phase */
+        uint32_t phase; /* RemotePhase */
         uint32_t ran;
         FenceRequest request;
         WorkerEvent result; /* PHASE_RECORDED */
@@ -97,177 +97,179 @@ static void operation_close(RemoteOperation *op) {
 /* how: for flock(). */
 static int operation_open(const char *directory, const char *uuid, int how, RemoteOperation *ret) {
         char path[PATH_MAX];
-        Progress p;
+        Progress progress;
 
         (void) snprintf(path, sizeof(path), "%s/%.36s" LOCK_SUFFIX, directory, uuid);
         _cleanup_close_ int fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
         if (fd < 0 || TEMP_FAILURE_RETRY(flock(fd, how)) < 0)
                 return -errno;
-        if (pread(fd, &p, sizeof(p), 0) != sizeof(p) ||
-                memcmp(p.version, PROGRESS_VERSION, sizeof(PROGRESS_VERSION)) != 0 ||
-                p.phase > PHASE_RECORDED)
-                p = (Progress){};
-        *ret = (RemoteOperation){ .fd = TAKE(fd, -1), .progress = p };
+        if (pread(fd, &progress, sizeof(progress), 0) != sizeof(progress) ||
+                memcmp(progress.version, PROGRESS_VERSION, sizeof(PROGRESS_VERSION)) != 0 ||
+                progress.phase > PHASE_RECORDED)
+                progress = (Progress){};
+        *ret = (RemoteOperation){ .fd = TAKE(fd, -1), .progress = progress };
         return 0;
 }
 
 /* A failure must not prevent fencing. It only loses the ability to resume. */
-static void save(RemoteOperation *op, Phase phase) {
-        Progress *p = &op->progress;
+static void save_phase(RemoteOperation *op, RemotePhase phase) {
+        Progress *progress = &op->progress;
 
-        p->phase = phase;
-        memcpy(p->version, PROGRESS_VERSION, sizeof(PROGRESS_VERSION));
-        if (pwrite(op->fd, p, sizeof(*p), 0) != sizeof(*p))
+        progress->phase = phase;
+        memcpy(progress->version, PROGRESS_VERSION, sizeof(PROGRESS_VERSION));
+        if (pwrite(op->fd, progress, sizeof(*progress), 0) != sizeof(*progress))
                 log_warning("Cannot save the progress of the operation on %s. Check the free space of /run",
-                        p->request.uuid);
+                        progress->request.uuid);
 }
 
 static bool is_unfinished(const RemoteOperation *op) {
         return op->progress.phase != PHASE_NONE && op->progress.phase != PHASE_RECORDED;
 }
 
-int remote_begin(RemoteOperation *op, Job *j, bool ran) {
-        int r = job_begin(j);
+int remote_begin(RemoteOperation *op, Job *job, bool ran) {
+        int r = job_begin(job);
 
         if (r < 0 || op->progress.phase != PHASE_NONE)
                 return r;
-        op->progress = (Progress){ .ran = ran, .request = j->request.request };
-        save(op, PHASE_GRANTED);
+        op->progress = (Progress){ .ran = ran, .request = job->input.request };
+        save_phase(op, PHASE_GRANTED);
         return 0;
 }
 
-static void change_power(const RemoteBackend *b, RemoteOperation *op, Job *j) {
+static void change_power(const RemoteBackend *backend, RemoteOperation *op, Job *job) {
         bool was_running = op->progress.ran; /* when a dead worker began */
 
-        b->act(b->state, j, op);
-        if (!j->granted || (j->result.result != WORKER_OFF_PROVEN && j->result.result != WORKER_ALREADY_OFF))
+        backend->act(backend->state, job, op);
+        if (!job->granted ||
+                (job->result.result != WORKER_OFF_PROVEN && job->result.result != WORKER_ALREADY_OFF))
                 return;
         /* Never written in a later phase, when it would also cover requests for the restarted machine. */
-        fence_record_write(b->directory, &j->request.request);
-        if (was_running || j->result.result == WORKER_OFF_PROVEN)
-                save(op, PHASE_DEAD);
+        fence_record_write(backend->directory, &job->input.request);
+        if (was_running || job->result.result == WORKER_OFF_PROVEN)
+                save_phase(op, PHASE_DEAD);
 }
 
-static void restart(const RemoteBackend *b, RemoteOperation *op, Job *j, bool wanted_off) {
+static void restart_machine(const RemoteBackend *backend, RemoteOperation *op, Job *job, bool wanted_off) {
         char why[WORKER_MESSAGE_SIZE];
 
-        if (op->progress.phase == PHASE_DEAD && (wanted_off || !job_may_start_again(j))) {
-                job_set_message(j, "Not restarted: another request wants it off");
+        if (op->progress.phase == PHASE_DEAD && (wanted_off || !job_may_start_again(job))) {
+                job_set_message(job, "Not restarted: another request wants it off");
                 return;
         }
-        save(op, PHASE_RESTARTING);
-        if (b->start(b->state, j)) {
-                job_succeed(j, WORKER_REBOOTED, b->proof);
+        save_phase(op, PHASE_RESTARTING);
+        if (backend->start(backend->state, job)) {
+                job_succeed(job, WORKER_REBOOTED, backend->proof);
                 return;
         }
-        memcpy(why, j->result.message, sizeof(why));
-        job_succeed(j, WORKER_OFF_START_FAILED, b->proof);
-        job_set_message(j, "Powered off, but failed to restart: %s", why);
+        memcpy(why, job->result.message, sizeof(why));
+        job_succeed(job, WORKER_OFF_START_FAILED, backend->proof);
+        job_set_message(job, "Powered off, but failed to restart: %s", why);
 }
 
-static void record(RemoteOperation *op, Job *j) {
-        if (!j->granted)
+static void record_result(RemoteOperation *op, Job *job) {
+        if (!job->granted)
                 return;
-        job_record(j);
-        op->progress.result = j->result;
-        save(op, PHASE_RECORDED);
+        job_record(job);
+        op->progress.result = job->result;
+        save_phase(op, PHASE_RECORDED);
 }
 
 /* Continues from the current phase. */
-static void run(const RemoteBackend *b, RemoteOperation *op, Job *j, bool wanted_off) {
+static void run_operation(const RemoteBackend *backend, RemoteOperation *op, Job *job, bool wanted_off) {
         if (op->progress.phase < PHASE_DEAD)
-                change_power(b, op, j);
+                change_power(backend, op, job);
         if (op->progress.phase >= PHASE_DEAD) {
-                job_succeed(j, WORKER_OFF_PROVEN, b->proof);
-                if (j->request.request.action == ACTION_REBOOT)
-                        restart(b, op, j, wanted_off);
+                job_succeed(job, WORKER_OFF_PROVEN, backend->proof);
+                if (job->input.request.action == ACTION_REBOOT)
+                        restart_machine(backend, op, job, wanted_off);
         }
-        record(op, j);
+        record_result(op, job);
 }
 
-static void resume(const RemoteBackend *b, RemoteOperation *op, Job *j, bool wanted_off) {
-        const FenceRequest *request = &j->request.request;
+static void resume_operation(const RemoteBackend *backend, RemoteOperation *op, Job *job, bool wanted_off) {
+        const FenceRequest *request = &job->input.request;
 
-        if (job_begin(j) < 0)
+        if (job_begin(job) < 0)
                 return;
-        j->request.deadline_usec = now_monotonic() + RETRY_USEC;
-        if (now_monotonic() > request->deadline_usec + b->resume_usec)
-                job_fail(j,
+        job->input.deadline_usec = now_monotonic() + RETRY_USEC;
+        if (now_monotonic() > request->deadline_usec + backend->resume_usec)
+                job_fail(job,
                         "The worker died, and the operation was not resumed in time. Check the machine's state");
         else if (wanted_off && request->action == ACTION_ON)
-                job_fail(j, "The worker died, and another request wants the machine off");
+                job_fail(job, "The worker died, and another request wants the machine off");
         else {
-                run(b, op, j, wanted_off);
+                run_operation(backend, op, job, wanted_off);
                 return;
         }
-        record(op, j);
+        record_result(op, job);
 }
 
 /* Resumes an operation for which no executor is waiting. */
-static void resume_abandoned(const RemoteBackend *b, RemoteOperation *op, Audit *audit, bool wanted_off) {
-        Job j = { .fd = -1,
+static void resume_abandoned(
+        const RemoteBackend *backend, RemoteOperation *op, Audit *audit, bool wanted_off) {
+        Job job = { .fd = -1,
                 .audit = audit,
-                .request = { .kind = WORKER_JOB_ACT,
+                .input = { .kind = WORKER_JOB_ACT,
                         .deadline_usec = now_monotonic() + RETRY_USEC,
                         .request = op->progress.request } };
 
-        job_reset(&j);
-        if (job_check(&j))
-                resume(b, op, &j, wanted_off);
+        job_reset(&job);
+        if (job_check(&job))
+                resume_operation(backend, op, &job, wanted_off);
         else
-                save(op, PHASE_NONE);
+                save_phase(op, PHASE_NONE);
 }
 
 static bool is_same_request(const FenceRequest *a, const FenceRequest *b) {
         return memcmp(a->id, b->id, sizeof(a->id)) == 0 && a->received_usec == b->received_usec;
 }
 
-void remote_act(const RemoteBackend *b, Job *j) {
-        const FenceRequest *request = &j->request.request;
+void remote_act(const RemoteBackend *backend, Job *job) {
+        const FenceRequest *request = &job->input.request;
         _cleanup_(operation_close) RemoteOperation op = { .fd = -1 };
         /* A request that waits here too long is no longer granted. */
-        int r = operation_open(b->directory, request->uuid, LOCK_EX, &op);
+        int r = operation_open(backend->directory, request->uuid, LOCK_EX, &op);
 
         if (r < 0) {
                 errno = -r;
-                job_fail(j, "Cannot lock the domain in %s: %m", b->directory);
+                job_fail(job, "Cannot lock the domain in %s: %m", backend->directory);
                 return;
         }
         if (op.progress.phase != PHASE_NONE && is_same_request(request, &op.progress.request)) {
                 if (is_unfinished(&op))
-                        resume(b, &op, j, false);
+                        resume_operation(backend, &op, job, false);
                 else {
-                        j->result = op.progress.result;
-                        j->result.id = j->request.id;
+                        job->result = op.progress.result;
+                        job->result.id = job->input.id;
                 }
                 return;
         }
         if (is_unfinished(&op))
-                resume_abandoned(b, &op, j->audit, request->action == ACTION_OFF);
+                resume_abandoned(backend, &op, job->audit, request->action == ACTION_OFF);
         op.progress = (Progress){};
-        if (request->action == ACTION_ON || !fence_record_satisfies(b->directory, j, b->proof))
-                run(b, &op, j, false);
+        if (request->action == ACTION_ON || !fence_record_satisfies(backend->directory, job, backend->proof))
+                run_operation(backend, &op, job, false);
 }
 
 /* Opens the next unfinished operation that no process has locked. A worker that holds a lock completes the operation. */
 static bool next_abandoned(const char *directory, DIR *dir, RemoteOperation *op) {
-        for (const struct dirent *e; dir && (e = readdir(dir));) {
+        for (const struct dirent *entry; dir && (entry = readdir(dir));) {
                 operation_close(op);
-                if (strlen(e->d_name) > WIRE_UUID_SIZE &&
-                        strcmp(e->d_name + WIRE_UUID_SIZE, LOCK_SUFFIX) == 0 &&
-                        operation_open(directory, e->d_name, LOCK_EX | LOCK_NB, op) >= 0 &&
+                if (strlen(entry->d_name) > WIRE_UUID_SIZE &&
+                        strcmp(entry->d_name + WIRE_UUID_SIZE, LOCK_SUFFIX) == 0 &&
+                        operation_open(directory, entry->d_name, LOCK_EX | LOCK_NB, op) >= 0 &&
                         is_unfinished(op))
                         return true;
         }
         return false;
 }
 
-void remote_finish(const RemoteBackend *b, Audit *audit) {
+void remote_finish(const RemoteBackend *backend, Audit *audit) {
         _cleanup_(operation_close) RemoteOperation op = { .fd = -1 };
-        _cleanup_(closedirp) DIR *dir = opendir(b->directory);
+        _cleanup_(closedirp) DIR *dir = opendir(backend->directory);
 
-        while (next_abandoned(b->directory, dir, &op))
-                resume_abandoned(b, &op, audit, false);
+        while (next_abandoned(backend->directory, dir, &op))
+                resume_abandoned(backend, &op, audit, false);
 }
 
 static bool has_abandoned(const char *directory) {
@@ -277,14 +279,14 @@ static bool has_abandoned(const char *directory) {
         return next_abandoned(directory, dir, &op);
 }
 
-void remote_idle(const RemoteBackend *b, uint64_t *next_usec) {
+void remote_idle(const RemoteBackend *backend, uint64_t *next_usec) {
         _cleanup_(audit_freep) Audit *audit = NULL;
 
         if (now_monotonic() < *next_usec)
                 return;
         *next_usec = now_monotonic() + SEARCH_INTERVAL_USEC;
-        if (!has_abandoned(b->directory) || audit_new(NULL, NULL, &audit) < 0)
+        if (!has_abandoned(backend->directory) || audit_new(NULL, NULL, &audit) < 0)
                 return;
         (void) shutdown(WORKER_FD, SHUT_RDWR);
-        remote_finish(b, audit);
+        remote_finish(backend, audit);
 }

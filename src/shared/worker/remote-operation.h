@@ -7,7 +7,6 @@
  * An interrupted operation is resumed by the next process that takes the lock: the worker to which the executor gives
  * the job again, a worker with another request for that machine, or any worker that has become idle. */
 
-#include "base.h"
 #include "job.h"
 
 #define REMOTE_RESUME_USEC (300 * USEC_PER_SEC)
@@ -21,26 +20,26 @@ typedef struct RemoteBackend {
                 resume_usec; /* this long after its deadline, an operation is recorded as failed instead of resumed */
         void *state;
         /* Powers the machine on, or off for "off" and "reboot", and sets the result. Calls remote_begin() before any change. */
-        void (*act)(void *state, Job *j, RemoteOperation *op);
+        void (*act)(void *state, Job *job, RemoteOperation *op);
         /* The start phase of a reboot; the machine may already be starting. On false the job's message is set. */
-        bool (*start)(void *state, Job *j);
+        bool (*start)(void *state, Job *job);
 } RemoteBackend;
 
 /* RuntimeDirectory= of the unit, or else the fallback. */
 const char *remote_directory(const char *fallback);
 
 /* Executes and records an ACT job. */
-void remote_act(const RemoteBackend *b, Job *j);
+void remote_act(const RemoteBackend *backend, Job *job);
 
 /* Like job_begin(), and saves the request. ran: the machine may be running. */
-int remote_begin(RemoteOperation *op, Job *j, bool ran);
+int remote_begin(RemoteOperation *op, Job *job, bool ran);
 
 /* Resumes the operations of dead workers. */
-void remote_finish(const RemoteBackend *b, Audit *audit);
+void remote_finish(const RemoteBackend *backend, Audit *audit);
 
-/* For Backend.idle. If there is such an operation, disconnects from the executor, so that no job waits for this process,
+/* For WorkerBackend.idle. If there is such an operation, disconnects from the executor, so that no job waits for this process,
  * and resumes it. *next_usec limits the rate of the search, and is initially 0. */
-void remote_idle(const RemoteBackend *b, uint64_t *next_usec);
+void remote_idle(const RemoteBackend *backend, uint64_t *next_usec);
 
 /* Records completed fences, for backends that cannot tell instances of a machine apart. A record satisfies requests
  * that were received before the machine went down, and a request that is repeated after an executor restart. Nothing is

@@ -8,46 +8,45 @@
 #include <sys/prctl.h>
 #include <sys/socket.h>
 
-static void mask_sigterm(const Backend *b, int how) {
+static void mask_sigterm(const WorkerBackend *backend, int how) {
         sigset_t stop;
 
-        if (!b->defers_sigterm)
+        if (!backend->defers_sigterm)
                 return;
         (void) sigemptyset(&stop);
         (void) sigaddset(&stop, SIGTERM);
         (void) sigprocmask(how, &stop, NULL);
 }
 
-int serve(const Backend *b, void *state, Audit *audit) {
+int serve(const WorkerBackend *backend, void *state, Audit *audit) {
         for (;;) {
-                Job j = {};
-                int r = job_read(WORKER_FD, &j);
+                Job job = {};
+                int r = job_read(WORKER_FD, &job);
 
                 if (r < 0)
                         return log_error_errno(r, "Cannot read a job: %m");
                 if (r == 0)
                         return 0;
-                j.audit = audit;
-                if (job_check(&j)) {
-                        mask_sigterm(b, SIG_BLOCK);
-                        b->run(state, &j);
+                job.audit = audit;
+                if (job_check(&job)) {
+                        mask_sigterm(backend, SIG_BLOCK);
+                        backend->run(state, &job);
                 }
-                r = job_send_result(&j);
-                job_done(&j);
-                b->idle(state);
-                mask_sigterm(b, SIG_UNBLOCK);
-                if (r == -EPIPE || (r < 0 && j.granted))
+                r = job_send_result(&job);
+                job_done(&job);
+                backend->idle(state);
+                mask_sigterm(backend, SIG_UNBLOCK);
+                if (r == -EPIPE || (r < 0 && job.granted))
                         return 0; /* the executor has exited; granted jobs are finished and recorded */
                 if (r < 0)
                         return log_error_errno(r, "Cannot send the result of job %llu: %m",
-                                (unsigned long long) j.request.id);
-                if (j.granted && b->rejoin && b->rejoin() < 0)
+                                (unsigned long long) job.input.id);
+                if (job.granted && backend->rejoin && backend->rejoin() < 0)
                         return 0;
         }
 }
 
-int serve_socket(const Backend *b, const char *socket_unit) {
-
+int serve_socket(const WorkerBackend *backend, const char *socket_unit) {
         _cleanup_(audit_freep) Audit *audit = NULL;
         const char *credentials = getenv("CREDENTIALS_DIRECTORY");
         void *state = NULL;
@@ -64,12 +63,12 @@ int serve_socket(const Backend *b, const char *socket_unit) {
         }
         r = audit_new(NULL, NULL, &audit);
         if (r >= 0)
-                r = b->open(credentials ? credentials : "", &state);
+                r = backend->open(credentials ? credentials : "", &state);
         if (r < 0) {
-                (void) log_error_errno(r, "Cannot set up the %s: %m", b->name);
+                (void) log_error_errno(r, "Cannot set up the %s: %m", backend->name);
                 return EXIT_FAILURE;
         }
-        r = serve(b, state, audit);
-        b->close(state);
+        r = serve(backend, state, audit);
+        backend->close(state);
         return r < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
 }

@@ -4,10 +4,9 @@
 /* The main loop of a worker. Backend calls may block, and need no event loop or thread: each worker is a separate
  * process with one connection, and the executor kills or disconnects it at the deadline. */
 
-#include "base.h"
 #include "job.h"
 
-typedef struct Backend {
+typedef struct WorkerBackend {
         const char *name;
 
         /* For serve_socket(), like close(). Allocates *ret, without connecting. Returns 0 or a negative errno. */
@@ -24,11 +23,11 @@ typedef struct Backend {
         /* Optional. After a granted job, ties the process to the executor's lifetime again, or fails if that has exited. */
         int (*rejoin)(void);
         bool defers_sigterm; /* from run() until idle() has returned */
-} Backend;
+} WorkerBackend;
 
 /* Runs jobs from WORKER_FD until the executor disconnects. Returns 0, or logs and returns a negative errno. */
-int serve(const Backend *b, void *state, Audit *audit);
+int serve(const WorkerBackend *backend, void *state, Audit *audit);
 
 /* Runs a socket-activated worker, one process per executor connection (Accept=yes). These hold secrets, so core dumps
  * are disabled. This is the whole of main(), and returns the exit status. */
-int serve_socket(const Backend *b, const char *socket_unit);
+int serve_socket(const WorkerBackend *backend, const char *socket_unit);

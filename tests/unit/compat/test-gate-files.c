@@ -32,7 +32,7 @@ static const char installed_paths[] =
 static bool libvirt_answers = true;
 #include "../../../src/fenced-gate/images.c" /* NOLINT(bugprone-suspicious-include) */
 #include "../../../src/fenced-gate/open.c" /* NOLINT(bugprone-suspicious-include) */
-#include "../../../src/shared/virt/gate-images.c" /* NOLINT(bugprone-suspicious-include) */
+#include "../../../src/shared/virt/gate.c" /* NOLINT(bugprone-suspicious-include) */
 
 #define XML(uuid, labels)                                                                     \
         "<domain><uuid>" uuid "</uuid><metadata><f:labels xmlns:f='" METADATA_URI "'>" labels \

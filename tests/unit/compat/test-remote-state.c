@@ -14,9 +14,9 @@ typedef struct Calls {
 
 static void act(void *state, Job *j, RemoteOperation *op) {
         ((Calls *) state)->n_stops++;
-        cr_expect_eq(j->request.request.action, ACTION_REBOOT);
-        cr_expect_str_eq(j->request.request.uuid, SAMPLE_UUID(1));
-        cr_expect_str_eq(j->request.request.requester.key_file, sample_request.requester.key_file);
+        cr_expect_eq(j->input.request.action, ACTION_REBOOT);
+        cr_expect_str_eq(j->input.request.uuid, SAMPLE_UUID(1));
+        cr_expect_str_eq(j->input.request.requester.key_file, sample_request.requester.key_file);
         job_succeed(j, WORKER_ALREADY_OFF, "test"); /* only the file says that it was running */
 }
 
@@ -53,7 +53,7 @@ Test(state, a_reboot_continues_from_its_phase) {
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
                 Job j = { .fd = -1,
                         .audit = audit,
-                        .request = { .kind = WORKER_JOB_ACT,
+                        .input = { .kind = WORKER_JOB_ACT,
                                 .deadline_usec = UINT64_MAX,
                                 .request = sample_request } };
 

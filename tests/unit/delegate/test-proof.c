@@ -95,17 +95,17 @@ static Job run(Delegate *d, WorkerJobKind kind, Action action) {
         static uint8_t n_jobs;
         _cleanup_(audit_freep) Audit *audit = NULL;
         Job j = { .fd = -1,
-                .request = { .kind = kind, .deadline_usec = now_monotonic() + 60 * USEC_PER_SEC } };
+                .input = { .kind = kind, .deadline_usec = now_monotonic() + 60 * USEC_PER_SEC } };
 
         cr_assert_eq(audit_new(discard, NULL, &audit), 0);
         n_jobs++;
         j.audit = audit;
-        j.request.request = (FenceRequest){ .id = { n_jobs },
+        j.input.request = (FenceRequest){ .id = { n_jobs },
                 .idempotency_key = { n_jobs },
                 .action = action,
                 .received_usec = now_boottime() };
-        memcpy(j.request.request.uuid, d->map->machines->uuid, DOMAIN_UUID_SIZE);
-        memcpy(j.request.target, d->map->machines->name, DOMAIN_NAME_SIZE);
+        memcpy(j.input.request.uuid, d->map->machines->uuid, DOMAIN_UUID_SIZE);
+        memcpy(j.input.target, d->map->machines->name, DOMAIN_NAME_SIZE);
         backend_delegate.run(d, &j);
         j.audit = NULL;
         return j;

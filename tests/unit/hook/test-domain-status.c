@@ -10,9 +10,9 @@
 #define JOB(more) "<job type='none' " more " flags='0x101' asyncStarted='1797494972524'></job>"
 
 /* As libvirt 9.0 writes a status, with these attributes and private elements. */
-static Status parse(const char *attributes, const char *elements) {
+static DomainStatus parse(const char *attributes, const char *elements) {
         char xml[2048];
-        Status s = {};
+        DomainStatus s = {};
 
         (void) snprintf(xml, sizeof(xml),
                 "<!--\nWARNING: THIS IS AN AUTO-GENERATED FILE.\n-->\n\n"
@@ -57,7 +57,7 @@ Test(domain_status, shows_how_a_domain_stopped) {
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
-                Status s = parse(table[i].attributes, table[i].elements);
+                DomainStatus s = parse(table[i].attributes, table[i].elements);
 
                 cr_expect_eq(status_stop_kind(&s), table[i].want, "%s", table[i].what);
         }
@@ -89,7 +89,7 @@ Test(domain_status, distinguishes_a_start_from_an_incoming_migration) {
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
-                Status s = parse(table[i].attributes, table[i].elements);
+                DomainStatus s = parse(table[i].attributes, table[i].elements);
 
                 cr_expect_eq(status_start_kind(&s), table[i].want, "%s", table[i].what);
         }
@@ -134,7 +134,7 @@ Test(domain_status, shows_whether_a_migration_was_settled) {
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
-                Status s = parse(table[i].attributes, table[i].elements);
+                DomainStatus s = parse(table[i].attributes, table[i].elements);
 
                 cr_expect_eq(status_restart_state(&s), table[i].want, "%s", table[i].what);
         }
@@ -150,7 +150,7 @@ Test(domain_status, an_invalid_status_is_rejected) {
                 "<domstatus state='running'><a/>",
                 "<domstatus state='running'><job type='none' async='start'",
         };
-        Status s = { .complete = true };
+        DomainStatus s = { .complete = true };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++)
                 cr_expect_eq(status_parse(table[i], strlen(table[i]), &s), -EBADMSG, "%s", table[i]);

@@ -10,12 +10,12 @@ TestSuite(job_instance, .init = scratch_set_up, .fini = scratch_tear_down);
 /* As at a stop: QEMU has answered SIGTERM, so the state no longer shows whether the guest was running. */
 #define STOPPING .state = "shutdown", .has_job = true, .complete = true
 
-static const Status snapshot = { STOPPING, .job = "snapshot", .job_id = "1000" };
-static const Status later_snapshot = { STOPPING, .job = "snapshot", .job_id = "2000" };
-static const Status destroy = { STOPPING, .job = "none" };
-static const Status migration = { STOPPING, .job = "migration out", .job_id = "3000" };
+static const DomainStatus snapshot = { STOPPING, .job = "snapshot", .job_id = "1000" };
+static const DomainStatus later_snapshot = { STOPPING, .job = "snapshot", .job_id = "2000" };
+static const DomainStatus destroy = { STOPPING, .job = "none" };
+static const DomainStatus migration = { STOPPING, .job = "migration out", .job_id = "3000" };
 
-static StopKind stop_kind(const Status *s) {
+static StopKind stop_kind(const DomainStatus *s) {
         return job_instance_stop_kind(scratch, UUID, s);
 }
 

@@ -13,7 +13,7 @@ TestSuite(settings, .init = scratch_set_up, .fini = scratch_tear_down);
 #define ABOUT "User=fence@internal\nPassword=se cret\n"
 
 /* Parses the text as manager.conf, and formats the error. */
-static int read_text(const char *text, Settings *ret, char why[static 600]) {
+static int read_text(const char *text, ManagerSettings *ret, char why[static 600]) {
         ConfError error = {};
 
         scratch_write_text("manager.conf", text);
@@ -28,7 +28,7 @@ Test(settings, takes_the_address_in_each_usual_form) {
 
         for (size_t i = 0; i < ELEMENTSOF(tails); i++) {
                 char text[256], why[600];
-                Settings a = {};
+                ManagerSettings a = {};
 
                 (void) snprintf(
                         text, sizeof(text), "[Manager]\nUrl=https://engine.test:8443%s\n" ABOUT, tails[i]);
@@ -59,7 +59,7 @@ Test(settings, takes_the_address_that_the_host_knows_if_the_file_names_none) {
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
                 char text[256], why[600];
-                Settings a = {};
+                ManagerSettings a = {};
 
                 scratch_write_text("hosted-engine.conf", rows[i].hosted);
                 scratch_write_text("vdsm-reg.conf", rows[i].registered);
@@ -99,7 +99,7 @@ Test(settings, says_what_is_wrong_but_never_the_password) {
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
                 char why[600];
-                Settings a = {};
+                ManagerSettings a = {};
 
                 cr_expect_eq(read_text(rows[i].text, &a, why), -EBADMSG, "%zu", i);
                 cr_expect_not_null(strstr(why, rows[i].why), "%s", why);
@@ -110,7 +110,7 @@ Test(settings, says_what_is_wrong_but_never_the_password) {
 
 Test(settings, has_a_user_for_each_group) {
         char why[600];
-        Settings a = {};
+        ManagerSettings a = {};
 
         cr_assert_eq(read_text("[Manager]\nUrl=https://engine.test\nGroup=web web@internal  a b\n"
                                "Group=db\tdb@internal c\n" ABOUT,
@@ -128,7 +128,7 @@ Test(settings, has_a_user_for_each_group) {
 Test(settings, refuses_a_password_that_does_not_fit) {
         char text[8192] = "[Manager]\nUrl=https://engine.test\nUser=fence\nPassword=", why[600];
         size_t n = strlen(text);
-        Settings a = {};
+        ManagerSettings a = {};
 
         memset(text + n, 'x', sizeof(a.login.password.text));
         cr_expect_eq(read_text(text, &a, why), -EBADMSG);
@@ -140,7 +140,7 @@ Test(settings, refuses_a_password_that_does_not_fit) {
 Test(settings, prefers_the_ca_of_the_file_then_that_of_the_credential) {
         static const char base[] = "[Manager]\nUrl=https://engine.test\n" ABOUT;
         char text[256], why[600];
-        Settings a = {};
+        ManagerSettings a = {};
 
         scratch_write_text("manager-ca.pem", "x");
         cr_assert_eq(read_text(base, &a, why), 0, "%s", why);
@@ -168,7 +168,7 @@ Test(settings, a_password_is_literal_and_the_other_values_are_not) {
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
                 char text[256], why[600];
-                Settings a = {};
+                ManagerSettings a = {};
 
                 (void) snprintf(
                         text, sizeof(text), "\ufeff[Manager]\nUrl='https://e' ; x\n%s", rows[i].lines);
@@ -189,7 +189,7 @@ Test(settings, a_misspelt_group_does_not_get_the_default_login) {
         scratch_write_text("groups", "mail\nweb\nweb2\n");
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
                 char text[256], why[600];
-                Settings a = {};
+                ManagerSettings a = {};
 
                 (void) snprintf(text, sizeof(text), "[Manager]\nUrl=https://e\nGroup=%s u p\n" ABOUT,
                         rows[i].written);
@@ -220,7 +220,7 @@ Test(settings, the_last_valid_copy_replaces_an_invalid_file_but_not_a_removed_on
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
                 char why[600];
-                Settings a = {};
+                ManagerSettings a = {};
 
                 scratch_write_text("manager.conf.accepted", rows[i].copy);
                 cr_expect_eq(

@@ -27,7 +27,7 @@ static void die_at(const Platform *p, Death moment) {
 
 static void act(void *state, Job *j, RemoteOperation *op) {
         Platform *p = state;
-        bool on = j->request.request.action == ACTION_ON;
+        bool on = j->input.request.action == ACTION_ON;
 
         die_at(p, BEFORE_GRANT);
         if (p->running == on) {
@@ -68,15 +68,15 @@ static int on_record(const struct iovec *fields, int n, void *userdata) {
 static Job new_job(Audit *audit, size_t machine, Action action, uint8_t id) {
         Job j = { .fd = -1, .audit = audit };
 
-        j.request =
+        j.input =
                 (WorkerJob){ .kind = WORKER_JOB_ACT, .deadline_usec = now_monotonic() + 60 * USEC_PER_SEC };
-        j.request.request = (FenceRequest){ .id = { id },
+        j.input.request = (FenceRequest){ .id = { id },
                 .idempotency_key = { id },
                 .action = action,
                 .received_usec = now_boottime(),
-                .deadline_usec = j.request.deadline_usec };
-        (void) snprintf(j.request.request.uuid, DOMAIN_UUID_SIZE, "00000000-0000-4000-8000-%012u",
-                (unsigned) machine);
+                .deadline_usec = j.input.deadline_usec };
+        (void) snprintf(
+                j.input.request.uuid, DOMAIN_UUID_SIZE, "00000000-0000-4000-8000-%012u", (unsigned) machine);
         job_reset(&j);
         return j;
 }
@@ -124,7 +124,7 @@ Test(remote_operation, an_interrupted_operation_is_finished_and_recorded_once) {
                 Job j = new_job(audit, i, rows[i].action, 1);
                 int status;
 
-                j.request.request.deadline_usec = now_monotonic();
+                j.input.request.deadline_usec = now_monotonic();
                 *p = (Platform){ .death = rows[i].death, .running = rows[i].action != ACTION_ON };
                 pid_t worker = fork();
                 if (worker == 0) {

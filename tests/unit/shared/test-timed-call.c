@@ -7,7 +7,7 @@
 TestSuite(timed_call, .timeout = 60);
 
 /* `flags` is a pipe, to which the test writes the result. */
-static int call_read(Call *c) {
+static int call_read(LibvirtCall *c) {
         char value;
 
         c->xml = strdup("<domain/>");
@@ -19,11 +19,11 @@ Test(timed_call, a_late_result_can_still_be_taken) {
 
         cr_assert_eq(pipe(fds), 0);
         _cleanup_(timed_call_freep) TimedCall *t =
-                timed_call_start(call_read, &(Call){ .flags = (unsigned) fds[0] });
+                timed_call_start(call_read, &(LibvirtCall){ .flags = (unsigned) fds[0] });
         cr_expect_null(timed_call_wait(t, 0));
         cr_expect_null(timed_call_wait(t, now_monotonic() + 10 * USEC_PER_MSEC));
         cr_assert_eq(write(fds[1], "\7", 1), 1);
-        const Call *c = timed_call_wait(t, UINT64_MAX);
+        const LibvirtCall *c = timed_call_wait(t, UINT64_MAX);
         cr_assert_not_null(c);
         cr_expect_eq(c->value, 7);
         cr_expect_str_eq(c->xml, "<domain/>");
@@ -35,8 +35,9 @@ static void print_nothing(void *userdata, virErrorPtr error) {}
 Test(timed_call, the_error_of_the_call_reaches_the_caller) {
         cr_assert_eq(virInitialize(), 0);
         virSetErrorFunc(NULL, print_nothing);
-        _cleanup_(timed_call_freep) TimedCall *t = timed_call_start(call_get_job_operation, &(Call){});
-        const Call *c = timed_call_wait(t, UINT64_MAX);
+        _cleanup_(timed_call_freep) TimedCall *t =
+                timed_call_start(call_get_job_operation, &(LibvirtCall){});
+        const LibvirtCall *c = timed_call_wait(t, UINT64_MAX);
 
         cr_assert_not_null(c);
         cr_expect_lt(c->value, 0);

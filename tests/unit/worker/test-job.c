@@ -49,7 +49,7 @@ Test(job, message_is_one_printable_line_that_fits) {
 
 Test(job, does_not_begin_after_the_deadline) {
         int fds[2];
-        Job j = { .request = { .deadline_usec = 1 } };
+        Job j = { .input = { .deadline_usec = 1 } };
         char c;
 
         pair(fds);
@@ -61,7 +61,7 @@ Test(job, does_not_begin_after_the_deadline) {
 
 Test(job, does_not_begin_when_nobody_listens) {
         int fds[2];
-        Job j = { .request = { .deadline_usec = UINT64_MAX } };
+        Job j = { .input = { .deadline_usec = UINT64_MAX } };
 
         pair(fds);
         j.fd = fds[0];
@@ -81,7 +81,7 @@ Test(job, begins_when_it_is_granted_and_only_then) {
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 const WorkerGrant grant = { .id = table[i].id, .granted = table[i].granted };
                 int fds[2];
-                Job j = { .request = { .id = 77, .deadline_usec = UINT64_MAX } };
+                Job j = { .input = { .id = 77, .deadline_usec = UINT64_MAX } };
                 WorkerEvent e;
 
                 pair(fds);
@@ -101,7 +101,7 @@ Test(job, begins_when_it_is_granted_and_only_then) {
 
 Test(job, finishes_a_reboot_without_its_executor) {
         int fds[2];
-        Job j = { .request = { .id = 77 }, .granted = true };
+        Job j = { .input = { .id = 77 }, .granted = true };
 
         pair(fds);
         j.fd = fds[0];
