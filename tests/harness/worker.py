@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""The executor's side of the worker protocol (src/shared/ipc/worker-protocol.h), without the header, as release 0.1.0 sends it."""
+"""The executor's side of the worker protocol (src/shared/ipc/worker-protocol.h)."""
 
 import os
 import select
@@ -9,6 +9,8 @@ import subprocess
 import sys
 import time
 
+HEADER = struct.Struct('=HHHH')   # src/shared/ipc/ipc.h
+IPC_MAGIC, IPC_VERSION = 0xf5a7, 1
 JOB = struct.Struct('=IIQQQQ256s37s3x' '16s16sQQII64s37s256s16s64s3x700x4x')
 GRANT = struct.Struct('=QII')
 EVENT = struct.Struct('=IIQIIIII256s37s128s32s256s7x')
@@ -19,6 +21,11 @@ POWER = ('unknown', 'on', 'off', 'not-here')
 KINDS = {   # job kind, and the action of its request
     'ping': (1, 0), 'resolve': (2, 0), 'list': (4, 0), 'off': (3, 1), 'reboot': (3, 2), 'on': (3, 3), 'port': (7, 0), 'ports': (8, 0)}
 READY, DEAD, RESULT = 1, 2, 3
+
+
+def header(message):
+    """What precedes a JOB, a GRANT or an EVENT. Release 0.1.0 has no headers."""
+    return HEADER.pack(IPC_MAGIC, IPC_VERSION, {JOB: 1, GRANT: 2, EVENT: 3}[message], message.size)
 
 
 def text(field):
@@ -49,16 +56,19 @@ class Worker:
         uuid, target = (target, '') if action else ('', target)
         asked = asked or time.clock_gettime_ns(time.CLOCK_BOOTTIME) // 1000
         order = (b'\xab' * 16, question or os.urandom(16), asked, until, action, 0, b'', uuid.encode(), uuid.encode(), b'manager', group.encode())
-        self.socket.sendall(JOB.pack(kind, 0, 1, until, 0, 0, target.encode(), b'', *(order if action else [b'', b'', 0, 0, 0, 0] + [b''] * 5)))
+        self.socket.sendall(header(JOB) +
+                            JOB.pack(kind, 0, 1, until, 0, 0, target.encode(), b'', *(order if action else [b'', b'', 0, 0, 0, 0] + [b''] * 5)))
 
     def event(self):
-        data = self.socket.recv(EVENT.size, socket.MSG_WAITALL)
-        if len(data) < EVENT.size:
+        data = self.socket.recv(HEADER.size + EVENT.size, socket.MSG_WAITALL)
+        if len(data) < HEADER.size + EVENT.size:
             sys.exit(f'the worker ended: {self.process.communicate()[1].decode()}')
-        return EVENT.unpack(data)
+        if not data.startswith(header(EVENT)):
+            sys.exit(f'the worker sent the header {data[:HEADER.size].hex()}')
+        return EVENT.unpack_from(data, HEADER.size)
 
     def grant(self, yes=1):
-        self.socket.sendall(GRANT.pack(1, yes, 0))
+        self.socket.sendall(header(GRANT) + GRANT.pack(1, yes, 0))
 
     def do(self, job, target='', deadline=10.0, again=1, question=None, asked=None, group=''):
         """(result, power, message, records, seconds)"""

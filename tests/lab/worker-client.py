@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """Sends jobs to a worker by hand, as the executor would (src/shared/ipc/worker-protocol.h), and prints the events.
 
-    worker-client.py [--uri URI] [--worker PATH] [--deadline SEC] [--kill] [--labels] JOB...
+    worker-client.py [--uri URI] [--worker PATH] [--deadline SEC] [--kill] [--labels] [--bare] JOB...
 
 A JOB is ping, list, resolve:TARGET, off:UUID, on:UUID, reboot:UUID, port:NAME/UUID (of who had it before); run:COMMAND runs a shell command between two jobs. All
 go to one worker, one after the other. One line for each: RESULT name=... uuid=... power=... state=... proof=... n=... ms=...
 started=... labels=... message. With --kill a worker that has not answered at the deadline is killed, which prints KILLED.
+With --bare the messages have no header, as in release 0.1.0.
 The exit status is that of the last worker when it ended by itself, 0 after a kill, 2 for a protocol error."""
 
 import argparse
@@ -17,13 +18,14 @@ import subprocess
 import sys
 import time
 
-from harness.worker import EVENT, GRANT, JOB, KINDS, POWER, RECORD, RESULT, RESULTS, text
+from harness.worker import EVENT, GRANT, JOB, KINDS, POWER, RECORD, RESULT, RESULTS, header, text
 
 
 class Worker:
     def __init__(self, args):
         ours, theirs = socket.socketpair(socket.AF_UNIX, socket.SOCK_STREAM)
         self.sock = ours
+        self.bare = args.bare
         ours.settimeout(args.deadline + 60)  # expires only if this file no longer matches the protocol
         self.process = subprocess.Popen([args.worker, "--backend=libvirt", "--uri=" + args.uri], pass_fds=(3,),
                                         preexec_fn=lambda: os.dup2(theirs.fileno(), 3))
@@ -41,7 +43,12 @@ class Worker:
             data += piece
         return bytes(data)
 
+    def send(self, message, *fields):
+        self.sock.sendall((b"" if self.bare else header(message)) + message.pack(*fields))
+
     def event(self, until):
+        if not self.bare and self.read(len(header(EVENT)), until) != header(EVENT):
+            sys.exit(2)
         e = EVENT.unpack(self.read(EVENT.size, until))
         return dict(kind=e[0], result=e[1], id=e[2], power=e[3], state=e[4], n=e[5], name=text(e[8]), uuid=text(e[9]),
                     labels=text(e[10]), proof=text(e[11]), message=text(e[12]))
@@ -55,9 +62,9 @@ def do_job(worker, job, number, args):
     target, _, before = target.partition("/")
     begin = time.monotonic()
     until = begin + args.deadline
-    worker.sock.sendall(JOB.pack(kind, flags, number, int(until * 1e6), 0, 0, target.encode(), before.encode(), os.urandom(16), os.urandom(16),
-                                 int(time.clock_gettime(time.CLOCK_BOOTTIME) * 1e6), int(until * 1e6), action, 0,
-                                 uuid.encode(), uuid.encode(), uuid.encode(), b"", b""))
+    worker.send(JOB, kind, flags, number, int(until * 1e6), 0, 0, target.encode(), before.encode(), os.urandom(16), os.urandom(16),
+                int(time.clock_gettime(time.CLOCK_BOOTTIME) * 1e6), int(until * 1e6), action, 0,
+                uuid.encode(), uuid.encode(), uuid.encode(), b"", b"")
     started = False
     try:
         while True:
@@ -67,7 +74,7 @@ def do_job(worker, job, number, args):
             if e["kind"] == RESULT:
                 break
             started = True
-            worker.sock.sendall(GRANT.pack(number, 1, 0))
+            worker.send(GRANT, number, 1, 0)
         records = worker.read(e["n"] * RECORD.size, None)
         end = time.monotonic()
     except TimeoutError:
@@ -89,6 +96,7 @@ def main():
     p.add_argument("--deadline", type=float, default=28)
     p.add_argument("--kill", action="store_true")
     p.add_argument("--labels", action="store_true")
+    p.add_argument("--bare", action="store_true")
     p.add_argument("--only-host", action="store_true")
     p.add_argument("job", nargs="+")
     args = p.parse_args()
