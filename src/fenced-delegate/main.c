@@ -3,9 +3,7 @@
 /* Executes fence requests through other fence agents. */
 
 #include "delegate.h"
-#include "serve-socket.h"
-
-#include <string.h>
+#include "serve.h"
 
 int main(int argc, char **argv) {
         if (argc == 3 && strcmp(argv[1], "--check") == 0)

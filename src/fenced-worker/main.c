@@ -10,9 +10,57 @@
 #include <fcntl.h>
 #include <getopt.h>
 #include <signal.h>
-#include <string.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
+
+static void backend_idle(void *state) {
+        Libvirt *libvirt = state;
+
+        domain_list_done(&libvirt->listed);
+        libvirt->job_query = libvirt_abandon(libvirt, libvirt->job_query);
+        if (libvirt->has_stuck_call)
+                libvirt_disconnect(libvirt);
+}
+
+static int libvirt_ping(Libvirt *libvirt, Job *job) {
+        unsigned long version;
+
+        if (virConnectGetLibVersion(libvirt->connection, &version) < 0)
+                return libvirt_fail(libvirt, job, "Cannot get the libvirt version");
+        job->result.result = WORKER_OK;
+        return 0;
+}
+
+static int (*const handlers[_WORKER_JOB_MAX])(Libvirt *libvirt, Job *job) = {
+        [WORKER_JOB_PING] = libvirt_ping,
+        [WORKER_JOB_RESOLVE] = libvirt_resolve,
+        [WORKER_JOB_ACT] = libvirt_act,
+        [WORKER_JOB_LIST] = libvirt_list,
+        [WORKER_JOB_IDENTIFY_PROCESS] = libvirt_identify_process,
+        [WORKER_JOB_IDENTIFY_CID] = libvirt_identify_cid,
+        [WORKER_JOB_IDENTIFY_PORT] = libvirt_identify_port,
+        [WORKER_JOB_LIST_PORTS] = libvirt_list_ports,
+        [WORKER_JOB_FINISH] = libvirt_finish,
+        [WORKER_JOB_LIST_SHARED] = libvirt_list_shared,
+        [WORKER_JOB_ABSENCE] = libvirt_absence,
+};
+
+/* After a libvirtd restart, an idle connection is only found to be dead when it is used. So if the connection is lost
+ * before anything was changed, the handler is retried on a new one. */
+static void backend_run(void *state, Job *job) {
+        Libvirt *libvirt = state;
+
+        for (int tries = 0; tries < 2; tries++) {
+                job_reset(job);
+                libvirt->budget_end_usec = now_monotonic() + KILL_BUDGET_USEC;
+                if (libvirt_connect(libvirt, job) < 0 ||
+                        handlers[job->input.kind](libvirt, job) != -ENOTCONN)
+                        return;
+                domain_list_done(&libvirt->listed);
+                libvirt_disconnect(libvirt);
+        }
+        job->result.result = WORKER_UNREACHABLE;
+}
 
 static const char *arg_backend;
 static const char *arg_uri;
@@ -69,15 +117,25 @@ static int die_with_parent(void) {
         return 0;
 }
 
+static int set_up(Audit **ret_audit) {
+        int r = audit_new(NULL, NULL, ret_audit);
+
+        if (r < 0)
+                return r;
+        r = loop_init();
+        return r < 0 ? r : libvirt_initialize();
+}
+
 int main(int argc, char *argv[]) {
+        static const WorkerBackend backend = {
+                .name = "libvirt", .run = backend_run, .idle = backend_idle, .rejoin = die_with_parent
+        };
         _cleanup_(audit_freep) Audit *audit = NULL;
-        const Backend *b = &backend_libvirt;
-        void *state = NULL;
         int r;
 
         if (parse_argv(argc, argv) < 0)
                 return EXIT_FAILURE;
-        if (strcmp(arg_backend, b->name) != 0) {
+        if (strcmp(arg_backend, backend.name) != 0) {
                 log_error("Unknown backend '%s'", arg_backend);
                 return EXIT_FAILURE;
         }
@@ -88,16 +146,14 @@ int main(int argc, char *argv[]) {
                 (void) log_error_errno(errno, "Cannot ignore SIGPIPE: %m");
                 return EXIT_FAILURE;
         }
-        r = audit_new(NULL, NULL, &audit);
-        if (r >= 0)
-                r = loop_init();
-        if (r >= 0)
-                r = b->open(arg_uri, &state);
+        r = set_up(&audit);
         if (r < 0) {
                 (void) log_error_errno(r, "Cannot set up %s for %s: %m", arg_backend, arg_uri);
                 return EXIT_FAILURE;
         }
-        r = arg_events ? b->report_events(state) : serve(b, state, audit, die_with_parent);
-        b->close(state);
+        Libvirt libvirt = { .uri = arg_uri, .change_fd = -1, .opener_fd = -1 };
+
+        r = arg_events ? libvirt_report_events(&libvirt) : serve(&backend, &libvirt, audit);
+        libvirt_disconnect(&libvirt);
         return r < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
 }

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "activity.h"
+#include "hook.h"
 
-#include "gate.h"
 #include "hook-state.h"
 #include "log.h"
 #include "procfs.h"
@@ -11,7 +10,6 @@
 #include <limits.h>
 #include <poll.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/inotify.h>
 #include <systemd/sd-daemon.h>
 

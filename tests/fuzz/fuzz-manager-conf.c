@@ -3,7 +3,6 @@
 /* Input: manager.conf. It is complete, or refused with a printable message. Also read as the list of group names. */
 
 #include "credential.h"
-#include "group-names.h"
 #include "settings.h"
 
 static void fuzz_group_names(const uint8_t *data, size_t size) {
@@ -20,7 +19,7 @@ static void fuzz_group_names(const uint8_t *data, size_t size) {
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         char directory[] = CREDENTIAL_TEMPLATE;
-        _cleanup_(settings_done) Settings a = {};
+        _cleanup_(settings_done) ManagerSettings a = {};
         ConfError e = {};
 
         credential_write(directory, "manager.conf", data, size);

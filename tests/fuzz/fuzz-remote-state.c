@@ -3,7 +3,6 @@
 /* Fuzzes the files of remote operations. Input: a fence record, then bytes that are XORed into the progress file of a completed reboot,
  * whose layout is private. The backend gets only valid requests, and a new request is not satisfied by another's progress. */
 
-#include "fence-record.h"
 #include "fuzz-file.h"
 #include "remote-operation.h"
 
@@ -51,7 +50,7 @@ static int check_record(const struct iovec *fields, int n, void *userdata) {
 static WorkerResult run(const RemoteBackend *b, Audit *audit, const FenceRequest *request) {
         Job j = { .fd = -1,
                 .audit = audit,
-                .request = { .kind = WORKER_JOB_ACT, .deadline_usec = INT64_MAX, .request = *request } };
+                .input = { .kind = WORKER_JOB_ACT, .deadline_usec = INT64_MAX, .request = *request } };
 
         job_reset(&j);
         remote_act(b, &j);

@@ -4,7 +4,7 @@
 
 #include "command.h"
 #include "file-io.h"
-#include "gate-held.h"
+#include "gate.h"
 #include "host-command.h"
 #include "log.h"
 #include "names.h"

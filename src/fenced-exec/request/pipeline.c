@@ -10,7 +10,6 @@
  *
  * It begins in request_start(). Every reply frees it. */
 
-#include "completed-request.h"
 #include "intent-log.h"
 #include "names.h"
 #include "outcome.h"

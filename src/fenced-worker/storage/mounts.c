@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "storage/mounts.h"
+#include "storage/search.h"
 
 #include <limits.h>
-#include <string.h>
 
 static bool parse_id(const char *text, int *ret) {
         char *end;

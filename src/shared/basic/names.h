@@ -30,11 +30,11 @@
 #define REPLAY_RUN_PATH        "/run/fence-virt-exec/replay" /* the executor's RuntimeDirectory= */
 #define INTENT_LOG_DIR         "/run/fence-virt-exec/orders" /* fenced-worker/intent-file.h */
 #define UNDELIVERED_SUFFIX     ".unheard" /* there: the result was not delivered yet */
-#define COMPLETED_REQUESTS_DIR "/run/fence-virt-exec/completed" /* completed-request.h */
+#define COMPLETED_REQUESTS_DIR "/run/fence-virt-exec/completed" /* intent-log.h */
 #define POLKIT_UNUSABLE_PATH   "/run/fence-virt-exec/polkit-unusable" /* fenced-worker/restricted-socket.h */
 #define STARTING_DIR \
         "/run/fence-virt-exec/starting" /* a lease (start-lock.h) for each UUID that a worker is starting */
-#define STALE_MARKER_DIR   STATE_DIR "/refuted" /* fenced-worker/stale-marker.h */
+#define STALE_MARKER_DIR   STATE_DIR "/refuted" /* fenced-worker/migration-state.h */
 #define REPLAY_STATE_PATH  STATE_DIR "/replay"
 #define LAST_GOOD_CONF_DIR STATE_DIR "/accepted" /* last valid copy of CONFDIR */
 #define ROOT_ACCEPTED_DIR \

@@ -20,23 +20,39 @@ typedef struct RemoteBackend {
                 resume_usec; /* this long after its deadline, an operation is recorded as failed instead of resumed */
         void *state;
         /* Powers the machine on, or off for "off" and "reboot", and sets the result. Calls remote_begin() before any change. */
-        void (*act)(void *state, Job *j, RemoteOperation *op);
+        void (*act)(void *state, Job *job, RemoteOperation *op);
         /* The start phase of a reboot; the machine may already be starting. On false the job's message is set. */
-        bool (*start)(void *state, Job *j);
+        bool (*start)(void *state, Job *job);
 } RemoteBackend;
 
 /* RuntimeDirectory= of the unit, or else the fallback. */
 const char *remote_directory(const char *fallback);
 
 /* Executes and records an ACT job. */
-void remote_act(const RemoteBackend *b, Job *j);
+void remote_act(const RemoteBackend *backend, Job *job);
 
 /* Like job_begin(), and saves the request. ran: the machine may be running. */
-int remote_begin(RemoteOperation *op, Job *j, bool ran);
+int remote_begin(RemoteOperation *op, Job *job, bool ran);
 
 /* Resumes the operations of dead workers. */
-void remote_finish(const RemoteBackend *b, Audit *audit);
+void remote_finish(const RemoteBackend *backend, Audit *audit);
 
-/* For Backend.idle. If there is such an operation, disconnects from the executor, so that no job waits for this process,
+/* For WorkerBackend.idle. If there is such an operation, disconnects from the executor, so that no job waits for this process,
  * and resumes it. *next_usec limits the rate of the search, and is initially 0. */
-void remote_idle(const RemoteBackend *b, uint64_t *next_usec);
+void remote_idle(const RemoteBackend *backend, uint64_t *next_usec);
+
+/* Records completed fences, for backends that cannot tell instances of a machine apart. A record satisfies requests
+ * that were received before the machine went down, and a request that is repeated after an executor restart. Nothing is
+ * recorded if the directory is missing. */
+
+typedef struct FenceRecord {
+        uint64_t dead_usec; /* CLOCK_BOOTTIME, when the machine was confirmed down */
+        uint8_t id[16]; /* of the request */
+        uint8_t idempotency_key[16];
+} FenceRecord;
+
+/* Records that the request's target is down. */
+void fence_record_write(const char *directory, const FenceRequest *request);
+
+/* True if the instance that the request refers to was already killed. */
+bool fence_record_find(const char *directory, const FenceRequest *request, FenceRecord *ret);
