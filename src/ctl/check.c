@@ -22,17 +22,23 @@ int check_configuration(char **ret_messages) {
 
 int verb_check(int argc, char *argv[]) {
         _cleanup_free_ char *messages = NULL;
-        bool json = argc == 2 && strcmp(argv[1], "--json") == 0;
+        bool json = false;
+        const Syntax syntax = {
+                .usage = "check [--json]",
+                .description = "Checks everything in " CONFDIR ".",
+                .options = (const Option[]){ OPTION_JSON(&json), {} },
+        };
+        char **operands;
+        size_t n_operands;
 
-        if (argc == 2 && (strcmp(argv[1], "--help") == 0 || strcmp(argv[1], "-h") == 0)) {
-                (void) puts("Usage: fence-virtctl check [--json]\n\nChecks everything in " CONFDIR ".");
-                return EXIT_SUCCESS;
-        }
-        if (argc > 1 && !json) {
+        int r = options_parse(&syntax, argc, argv, &operands, &n_operands);
+        if (r != OPTIONS_PARSED)
+                return r;
+        if (n_operands > 0) {
                 log_error("check takes no arguments. It checks everything in " CONFDIR ".");
                 return EXIT_USAGE;
         }
-        int r = check_configuration(&messages);
+        r = check_configuration(&messages);
         if (r < 0)
                 return output_error(
                         json, "failed", "Cannot run " LIBEXECDIR "/fenced-exec: %s", strerror(-r));

@@ -11,7 +11,6 @@
 #include "verbs.h"
 
 #include <arpa/inet.h>
-#include <getopt.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -40,15 +39,6 @@ typedef struct Explanation {
         PolicyDomain judged_requester, judged_target; /* as the executor compared them with the policy */
         Citations rules;
 } Explanation;
-
-static const char usage[] =
-        "Usage: fence-virtctl explain [--json] REQUESTER ACTION [DOMAIN]\n\n"
-        "Shows whether a request would be allowed, and the lines that decide it. Changes nothing.\n\n"
-        "  REQUESTER  a domain's name or UUID, key:NAME, cid:N, an address, or several as one argument\n"
-        "  ACTION     off, on, reboot, status, list or monitor\n\n"
-        "Examples:\n"
-        "  fence-virtctl explain web1 off web2\n"
-        "  fence-virtctl explain 'key:web 192.168.122.11' reboot web2";
 
 static void explanation_done(Explanation *e) {
         citations_done(&e->rules);
@@ -276,21 +266,29 @@ static int explain(const char *requester, const char *action, const char *target
 }
 
 int verb_explain(int argc, char *argv[]) {
-        static const struct option options[] = { { "help", no_argument, NULL, 'h' },
-                { "json", no_argument, NULL, 'j' }, {} };
         bool json = false;
+        const Syntax syntax = {
+                .usage = "explain [--json] REQUESTER ACTION [DOMAIN]",
+                .description =
+                        "Shows whether a request would be allowed, and the lines that decide it. Changes nothing.\n\n"
+                        "  REQUESTER  a domain's name or UUID, key:NAME, cid:N, an address, or several as one argument\n"
+                        "  ACTION     off, on, reboot, status, list or monitor",
+                .options = (const Option[]){ OPTION_JSON(&json), {} },
+                .examples = "Examples:\n"
+                            "  fence-virtctl explain web1 off web2\n"
+                            "  fence-virtctl explain 'key:web 192.168.122.11' reboot web2",
+        };
         Action action;
+        char **operands;
+        size_t n_operands;
 
-        for (int c; (c = getopt_long(argc, argv, "h", options, NULL)) >= 0; json = true) {
-                if (c == 'h')
-                        (void) puts(usage);
-                if (c != 'j')
-                        return c == 'h' ? EXIT_SUCCESS : EXIT_USAGE;
-        }
-        if (argc - optind < 2 || argc - optind > 3 || action_from_string(argv[optind + 1], &action) < 0) {
+        int r = options_parse(&syntax, argc, argv, &operands, &n_operands);
+        if (r != OPTIONS_PARSED)
+                return r;
+        if (n_operands < 2 || n_operands > 3 || action_from_string(operands[1], &action) < 0) {
                 log_error(
                         "Usage: fence-virtctl explain REQUESTER off|on|reboot|status|list|monitor [DOMAIN]");
                 return EXIT_USAGE;
         }
-        return explain(argv[optind], argv[optind + 1], argv[optind + 2], json);
+        return explain(operands[0], operands[1], operands[2], json);
 }

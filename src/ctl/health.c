@@ -283,7 +283,8 @@ void health_done(Health *h) {
         *h = (Health){};
 }
 
-int health_parse_timeout(const char *text, uint64_t *ret_usec) {
+int health_parse_timeout(const char *text, void *value) {
+        uint64_t *ret_usec = value;
         unsigned seconds = 0;
 
         if (conf_parse_unsigned(text, &seconds, &(const char *){ NULL }) < 0 || seconds == 0 ||

@@ -123,8 +123,8 @@ bool health_has_ip_listener(const Health *h);
 /* Adds "hook-inactive", for any state but HOOK_ACTIVE. */
 void health_add_hook_problem(Problems *problems, HookState state);
 
-/* For a verb's --timeout=SECONDS. Logs why a value is invalid. */
-int health_parse_timeout(const char *text, uint64_t *ret_usec);
+/* Option.parse for --timeout=SECONDS. value is a uint64_t of microseconds. */
+int health_parse_timeout(const char *text, void *value);
 
 /* Reports an error of health_load() with output_error(). */
 int health_report_error(int error, bool json);

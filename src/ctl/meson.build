@@ -55,6 +55,7 @@ ctl_sources = files(
         'import/translate-listener.c',
         'import/translation.c',
         'metrics.c',
+        'options.c',
         'output.c',
         'problem.c',
         'setup/add.c',

@@ -12,8 +12,6 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#define USAGE "Usage: fence-virtctl metrics [--output=FILE] [--timeout=SECONDS] [--json]"
-
 /* Nobody waits for the result, so slow engines and fence agents get more time than in status. */
 #define TIMEOUT_USEC (20 * USEC_PER_SEC)
 
@@ -254,28 +252,34 @@ int verb_metrics(int argc, char *argv[]) {
         _cleanup_(health_done) Health h = {};
         uint64_t timeout_usec = TIMEOUT_USEC;
         const char *path = NULL;
-        bool json = false, valid = true;
+        bool json = false;
+        const Option options[] = {
+                { "output", "FILE", "replace this file", .string = &path },
+                { "timeout", "SECONDS", "wait this long for a slow engine or fence agent. Default: 20",
+                        .parse = health_parse_timeout, .value = &timeout_usec },
+                OPTION_JSON(&json),
+                {},
+        };
+        const Syntax syntax = {
+                .usage = "metrics [--output=FILE] [--timeout=SECONDS] [--json]",
+                .description = "Prints the status as OpenMetrics text, or replaces FILE with it.",
+                .options = options,
+                .examples =
+                        "Examples:\n"
+                        "  fence-virtctl metrics --output=/var/lib/prometheus/node-exporter/fence-virt.prom\n"
+                        "  systemctl enable --now fence-virt-metrics.timer    does that every minute",
+        };
+        char **operands;
+        size_t n_operands;
 
-        for (int i = 1; i < argc; i++)
-                if (strcmp(argv[i], "--json") == 0)
-                        json = true;
-                else if (starts_with(argv[i], "--output="))
-                        path = argv[i] + strlen("--output=");
-                else if (starts_with(argv[i], "--timeout="))
-                        valid = health_parse_timeout(argv[i] + strlen("--timeout="), &timeout_usec) >= 0 &&
-                                valid;
-                else if (strcmp(argv[i], "--help") == 0 || strcmp(argv[i], "-h") == 0) {
-                        (void) puts(USAGE
-                                "\n\nPrints the status as OpenMetrics text, or replaces FILE with it.\n\n"
-                                "  fence-virtctl metrics --output=/var/lib/prometheus/node-exporter/fence-virt.prom\n"
-                                "  systemctl enable --now fence-virt-metrics.timer    does that every minute");
-                        return EXIT_SUCCESS;
-                } else
-                        valid = false;
-        if (!valid || (path && (json || !path[0]))) {
-                log_error(USAGE ". --output= and --json exclude each other.");
+        int r = options_parse(&syntax, argc, argv, &operands, &n_operands);
+        if (r != OPTIONS_PARSED)
+                return r;
+        if (n_operands > 0 || (path && (json || !path[0]))) {
+                log_error("Usage: fence-virtctl %s. --output= and --json exclude each other.", syntax.usage);
                 return EXIT_USAGE;
         }
-        int r = health_load(timeout_usec, &h);
+
+        r = health_load(timeout_usec, &h);
         return r < 0 ? health_report_error(r, json) : output(&h, path, json);
 }

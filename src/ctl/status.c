@@ -10,8 +10,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#define USAGE "Usage: fence-virtctl status [--json] [--timeout=SECONDS]"
-
 /* After the timeout of the health model. Members that were not looked up by then show no activity. */
 #define HISTORY_USEC (500 * USEC_PER_MSEC)
 
@@ -155,24 +153,30 @@ int verb_status(int argc, char *argv[]) {
         uint64_t began = now_monotonic(), timeout_usec = HEALTH_TIMEOUT_USEC;
         _cleanup_(health_done) Health h = {};
         bool json = false;
+        const Option options[] = {
+                { "timeout", "SECONDS", "wait this long for a slow engine or fence agent. Default: 3",
+                        .parse = health_parse_timeout, .value = &timeout_usec },
+                OPTION_JSON(&json),
+                {},
+        };
+        const Syntax syntax = {
+                .usage = "status [--json] [--timeout=SECONDS]",
+                .description =
+                        "Shows whether every group member could be fenced now, and exits with 1 if not.",
+                .options = options,
+        };
+        char **operands;
+        size_t n_operands;
 
-        for (int i = 1; i < argc; i++)
-                if (strcmp(argv[i], "--json") == 0)
-                        json = true;
-                else if (strncmp(argv[i], "--timeout=", strlen("--timeout=")) == 0) {
-                        if (health_parse_timeout(argv[i] + strlen("--timeout="), &timeout_usec) < 0)
-                                return EXIT_USAGE;
-                } else if (strcmp(argv[i], "--help") == 0 || strcmp(argv[i], "-h") == 0) {
-                        (void) puts(USAGE
-                                "\n\nShows whether every group member could be fenced now, and exits with 1 if not.\n\n"
-                                "  fence-virtctl status                 answers within three seconds\n"
-                                "  fence-virtctl status --timeout=30    waits for a slow engine or fence agent");
-                        return EXIT_SUCCESS;
-                } else {
-                        log_error("status takes no arguments. " USAGE);
-                        return EXIT_USAGE;
-                }
-        int r = health_load(timeout_usec, &h);
+        int r = options_parse(&syntax, argc, argv, &operands, &n_operands);
+        if (r != OPTIONS_PARSED)
+                return r;
+        if (n_operands > 0) {
+                log_error("status takes no arguments. Usage: fence-virtctl %s", syntax.usage);
+                return EXIT_USAGE;
+        }
+
+        r = health_load(timeout_usec, &h);
         if (r < 0)
                 return health_report_error(r, json);
         _cleanup_free_ MemberHistory *history = load_history(&h, began + timeout_usec + HISTORY_USEC);

@@ -7,7 +7,6 @@
 #include "test-real.h"
 #include "verbs.h"
 
-#include <getopt.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -20,48 +19,50 @@ typedef struct Arguments {
         RealTest test;
 } Arguments;
 
-static const char usage[] =
-        "Usage: fence-virtctl test GROUP [--json]\n"
-        "       fence-virtctl test GROUP --real [DOMAIN] [--yes] [--timeout SECONDS] [--json]\n\n"
-        "Checks that every member of a group could be fenced. No domain is touched.\n\n"
-        "  --real             then has you fence a member through its cluster, and watches that\n"
-        "  DOMAIN             that member. Default: the one whose last proof is oldest\n"
-        "  --yes              does not ask for confirmation\n"
-        "  --timeout SECONDS  for the request, and again for the guest's return. Default: 120\n\n"
-        "Example:\n"
-        "  fence-virtctl test web --real web2";
-
-/* Returns -1 to continue, or an exit status. */
-static int parse(int argc, char *argv[], Arguments *a) {
-        static const struct option options[] = { { "help", no_argument, NULL, 'h' },
-                { "json", no_argument, NULL, 'j' }, { "real", no_argument, NULL, 'r' },
-                { "timeout", required_argument, NULL, 't' }, { "yes", no_argument, NULL, 'y' }, {} };
+static int parse_timeout(const char *text, void *value) {
+        uint64_t *usec = value;
         const char *reason;
 
-        for (int c; (c = getopt_long(argc, argv, "h", options, NULL)) >= 0;)
-                if (c == 'h') {
-                        (void) puts(usage);
-                        return EXIT_SUCCESS;
-                } else if (c == 'j')
-                        a->test.json = true;
-                else if (c == 'r')
-                        a->real = true;
-                else if (c == 'y')
-                        a->test.confirmed = true;
-                else if (c != 't')
-                        return EXIT_USAGE;
-                else if (conf_parse_sec(optarg, &a->test.timeout_usec, &reason) < 0 ||
-                         a->test.timeout_usec < USEC_PER_SEC || a->test.timeout_usec > TIMEOUT_MAX_USEC) {
-                        log_error("Invalid --timeout \"%s\". Give 1 to 3600 seconds.", optarg);
-                        return EXIT_USAGE;
-                }
-        if (optind == argc || !*argv[optind] || argc - optind > 1 + a->real) {
+        if (conf_parse_sec(text, usec, &reason) < 0 || *usec < USEC_PER_SEC || *usec > TIMEOUT_MAX_USEC) {
+                log_error("Invalid --timeout \"%s\". Give 1 to 3600 seconds.", text);
+                return -EINVAL;
+        }
+        return 0;
+}
+
+static int parse(int argc, char *argv[], Arguments *a) {
+        const Option options[] = {
+                { "real", NULL, "then has you fence a member through its cluster, and watches that",
+                        .flag = &a->real },
+                { "yes", NULL, "does not ask for confirmation", .flag = &a->test.confirmed },
+                { "timeout", "SECONDS", "for the request, and again for the guest's return. Default: 120",
+                        .parse = parse_timeout, .value = &a->test.timeout_usec },
+                OPTION_JSON(&a->test.json),
+                {},
+        };
+        const Syntax syntax = {
+                .usage =
+                        "test GROUP [--json]\n"
+                        "       fence-virtctl test GROUP --real [DOMAIN] [--yes] [--timeout=SECONDS] [--json]",
+                .description =
+                        "Checks that every member of a group could be fenced. No domain is touched.\n"
+                        "DOMAIN is the member for a real test. Default: the one whose last proof is oldest.",
+                .options = options,
+                .examples = "Example:\n  fence-virtctl test web --real web2",
+        };
+        char **operands;
+        size_t n_operands;
+
+        int r = options_parse(&syntax, argc, argv, &operands, &n_operands);
+        if (r != OPTIONS_PARSED)
+                return r;
+        if (n_operands == 0 || !*operands[0] || n_operands > (a->real ? 2 : 1)) {
                 log_error("Usage: fence-virtctl test GROUP [--real [DOMAIN]]");
                 return EXIT_USAGE;
         }
-        a->group = argv[optind];
-        a->test.target = argv[optind + 1];
-        return -1;
+        a->group = operands[0];
+        a->test.target = operands[1];
+        return OPTIONS_PARSED;
 }
 
 static void check_member(Doctor *d, const HealthMember *m) {
@@ -96,7 +97,7 @@ int verb_test(int argc, char *argv[]) {
         size_t first = 0;
 
         int r = parse(argc, argv, &a);
-        if (r >= 0)
+        if (r != OPTIONS_PARSED)
                 return r;
         r = doctor_load(&d, a.group);
         if (r < 0)

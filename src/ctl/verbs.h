@@ -1,13 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-#include <stdbool.h>
+#include "options.h"
 
 /* The verbs of fence-virtctl. Each gets its own name as argv[0] and returns the exit status. */
-
-enum {
-        EXIT_USAGE = 2,
-};
 
 int verb_add(int argc, char *argv[]);
 int verb_check(int argc, char *argv[]);

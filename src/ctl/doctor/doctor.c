@@ -7,14 +7,8 @@
 #include "log.h"
 #include "verbs.h"
 
-#include <getopt.h>
 #include <stdio.h>
 #include <string.h>
-
-static const char usage[] =
-        "Usage: fence-virtctl doctor [--json]\n\n"
-        "Looks for every known reason why fencing would fail, and prints its cause and cure.\n"
-        "Changes nothing. Exits with 1 if a check fails.";
 
 static bool is_about_another_group(const Doctor *d, const Problem *p) {
         if (!d->group)
@@ -105,22 +99,26 @@ void doctor_print(const Problems *checks) {
 }
 
 int verb_doctor(int argc, char *argv[]) {
-        static const struct option options[] = { { "help", no_argument, NULL, 'h' },
-                { "json", no_argument, NULL, 'j' }, {} };
         _cleanup_(doctor_done) Doctor d = {};
         bool json = false;
+        const Syntax syntax = {
+                .usage = "doctor [--json]",
+                .description =
+                        "Looks for every known reason why fencing would fail, and prints its cause and cure.\n"
+                        "Changes nothing. Exits with 1 if a check fails.",
+                .options = (const Option[]){ OPTION_JSON(&json), {} },
+        };
+        char **operands;
+        size_t n_operands;
 
-        for (int c; (c = getopt_long(argc, argv, "h", options, NULL)) >= 0; json = true) {
-                if (c == 'h')
-                        (void) puts(usage);
-                if (c != 'j')
-                        return c == 'h' ? EXIT_SUCCESS : EXIT_USAGE;
-        }
-        if (optind < argc) {
+        int r = options_parse(&syntax, argc, argv, &operands, &n_operands);
+        if (r != OPTIONS_PARSED)
+                return r;
+        if (n_operands > 0) {
                 log_error("doctor takes no arguments. To check one group, run: fence-virtctl test GROUP");
                 return EXIT_USAGE;
         }
-        int r = doctor_load(&d, NULL);
+        r = doctor_load(&d, NULL);
         if (r >= 0)
                 r = doctor_refresh_power(&d);
         if (r < 0)
