@@ -142,7 +142,7 @@ Each of *metrics* has *name*, *labels* and *value*; see *fence-virt-metrics*(8).
 
 *commands*
 	Lines for *bash*(1) that repair the problem, to be run on this host in this order. Empty if the cure needs a decision,
-	stops a guest, or belongs on another machine. Read *cure* first: the correction of a name is a guess.
+	stops a guest, or belongs on another machine. Read *cure* first.
 
 ## Reported by status, doctor and test
 

@@ -143,8 +143,8 @@ and not if _$NO\_COLOR_ is set.
 	can hide another. It waits 15 seconds for the backend, and 10 more for libvirt. Unlike *test*, it also checks the
 	power devices now, for up to 45 seconds, and fails if one is disabled.
 
-	It cannot see into guests. Of firewalls, it reads the zones of firewalld and the IPv4 rules of iptables, but not other
-	nftables rules.
+	It cannot see into guests. Of firewalls, it asks firewalld about its zones. Without firewalld, it warns if the chain INPUT of
+	iptables drops or rejects anything and no rule accepts just the port. It does not read other nftables rules.
 
 *explain* _REQUESTER_ _ACTION_ [_DOMAIN_]
 	Show whether the configuration in force would allow a request, and the lines that decide it. _REQUESTER_ is a domain's

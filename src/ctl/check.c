@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "check.h"
+/* fence-virtctl check: validates the configuration as a reload does. */
+
 #include "command.h"
 #include "log.h"
 #include "names.h"
@@ -8,17 +9,6 @@
 #include "verbs.h"
 
 #include <stdio.h>
-#include <string.h>
-
-int check_configuration(char **ret_messages) {
-        _cleanup_free_ char *messages = NULL;
-        int status = command_capture(COMMAND(LIBEXECDIR "/fenced-exec", "--check"), &messages);
-
-        if (status < 0)
-                return status;
-        *ret_messages = TAKE(messages, NULL);
-        return status == 0;
-}
 
 int verb_check(int argc, char *argv[]) {
         _cleanup_free_ char *messages = NULL;
@@ -38,14 +28,14 @@ int verb_check(int argc, char *argv[]) {
                 log_error("check takes no arguments. It checks everything in " CONFDIR ".");
                 return EXIT_USAGE;
         }
-        r = check_configuration(&messages);
+        r = command_capture(COMMAND(LIBEXECDIR "/fenced-exec", "--check"), &messages);
         if (r < 0)
                 return output_error(
                         json, "failed", "Cannot run " LIBEXECDIR "/fenced-exec: %s", strerror(-r));
         if (json) {
                 json_object *document = output_document();
 
-                put_bool(document, "valid", r > 0);
+                put_bool(document, "valid", r == 0);
                 json_object *lines = put_array(document, "messages");
                 for (char *rest = messages, *line; (line = strsep(&rest, "\n"));)
                         if (*line)
@@ -54,8 +44,8 @@ int verb_check(int argc, char *argv[]) {
         } else {
                 if (*messages)
                         (void) fprintf(stderr, "%s\n", messages);
-                if (r > 0)
+                if (r == 0)
                         (void) puts("The configuration in " CONFDIR " is valid.");
         }
-        return r > 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+        return r == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -3,18 +3,16 @@
 #include "explain-rules.h"
 #include "output.h"
 
-#include <string.h>
-
-static void add(
+static void add_citation(
         Citations *all, const char *subject, const ConfWord *place, const char *key, const char *value) {
-        all->list = must(reallocarray(all->list, all->n + 1, sizeof(*all->list)));
+        all->list = must(array_grow(all->list, all->n, sizeof(*all->list)));
         all->list[all->n++] = (Citation){ must(strdup(subject)), must(strdup(place->path)),
                 text_format("%s=%s", key, value), place->line };
 }
 
 static void add_word(Citations *all, const char *subject, GroupKey key, const ConfWord *word) {
         if (word)
-                add(all, subject, word, group_key_name(key), word->text);
+                add_citation(all, subject, word, group_key_name(key), word->text);
 }
 
 void cite_domain(Citations *all, const GroupFile *g, const char *subject, const PolicyDomain *domain,
@@ -42,15 +40,12 @@ void cite_source(Citations *all, const GroupFile *g, const char *source) {
 
 void cite_actions(Citations *all, const GroupFile *g, const char *action) {
         const ConfWords *actions = &g->words[GROUP_ACTIONS];
-        _cleanup_free_ char *text = must(strdup(""));
+        _cleanup_free_ char *text = NULL;
 
-        for (size_t i = 0; i < actions->n; i++) {
-                _cleanup_free_ char *before = text;
-
-                text = text_format("%s%s%s", before, i > 0 ? " " : "", actions->list[i].text);
-        }
+        for (size_t i = 0; i < actions->n; i++)
+                text_append(&text, " ", actions->list[i].text);
         if (actions->n > 0)
-                add(all, action, actions->list, group_key_name(GROUP_ACTIONS), text);
+                add_citation(all, action, actions->list, group_key_name(GROUP_ACTIONS), text);
 }
 
 /* Userdata for never_list_find(). */
@@ -62,7 +57,7 @@ typedef struct Citing {
 static void add_never(const ConfWord *word, void *userdata) {
         const Citing *citing = userdata;
 
-        add(citing->all, citing->subject, word, "Never", word->text);
+        add_citation(citing->all, citing->subject, word, "Never", word->text);
 }
 
 void cite_never(Citations *all, const NeverList *never, const char *subject, const PolicyDomain *domain) {

@@ -11,10 +11,6 @@
 #include "verbs.h"
 
 #include <arpa/inet.h>
-#include <stdio.h>
-#include <string.h>
-#include <strings.h>
-#include <systemd/sd-bus.h>
 
 #define CALL_TIMEOUT_USEC (40 * USEC_PER_SEC)
 
@@ -55,10 +51,11 @@ static NamedDomain find_domain(const Explanation *e, const char *word) {
         if (local)
                 return (NamedDomain){ word, local->name, local->uuid };
         for (size_t i = 0; i < e->health.n_members; i++) {
-                const HealthMember *m = &e->health.members[i];
+                const HealthMember *member = &e->health.members[i];
 
-                if (*m->uuid && (is_uuid ? strcasecmp(m->uuid, word) == 0 : strcmp(m->name, word) == 0))
-                        return (NamedDomain){ word, m->name, m->uuid };
+                if (*member->uuid &&
+                        (is_uuid ? strcasecmp(member->uuid, word) == 0 : strcmp(member->name, word) == 0))
+                        return (NamedDomain){ word, member->name, member->uuid };
         }
         return is_uuid ? (NamedDomain){ word, NULL, word } : (NamedDomain){ word, word, NULL };
 }
@@ -117,7 +114,7 @@ static int call_executor(Explanation *e, const char *requester, const char *targ
 }
 
 /* Returns -1 to continue, or an exit status. */
-static int ask(Explanation *e, bool json) {
+static int ask_executor(Explanation *e, bool json) {
         _cleanup_(sd_bus_error_free) sd_bus_error error = SD_BUS_ERROR_NULL;
         _cleanup_free_ char *requester = text_format("%s %s %s", e->requester.uuid ? e->requester.uuid : "",
                 e->sources[0] ? e->sources[0] : "", e->sources[1] ? e->sources[1] : "");
@@ -169,26 +166,25 @@ static void find_rules(Explanation *e) {
                 e->judged_target = (PolicyDomain){ e->target.name ?: "", e->target.uuid ?: "", "" };
         if (group_files_load(GROUP_FILES_DIR, &groups) < 0)
                 log_notice("Cannot read " GROUP_FILES_DIR ". To see the lines, run this command as root.");
-        for (const GroupFile *g = groups.list; g && g < groups.list + groups.n; g++) {
-                if (*e->group && strcmp(g->name, e->group) != 0)
+        for (const GroupFile *file = groups.list; file && file < groups.list + groups.n; file++) {
+                if (*e->group && strcmp(file->name, e->group) != 0)
                         continue;
                 if (e->requester.shown)
-                        cite_domain(&e->rules, g, e->requester.shown, &e->judged_requester, true);
+                        cite_domain(&e->rules, file, e->requester.shown, &e->judged_requester, true);
                 for (size_t i = 0; i < e->n_sources; i++)
-                        cite_source(&e->rules, g, e->sources[i]);
+                        cite_source(&e->rules, file, e->sources[i]);
                 if (*e->group)
-                        cite_actions(&e->rules, g, e->action);
+                        cite_actions(&e->rules, file, e->action);
         }
-        for (const GroupFile *g = groups.list; g && e->target.shown && g < groups.list + groups.n; g++)
-                if (!*e->group || strcmp(g->name, e->group) == 0)
-                        cite_domain(&e->rules, g, e->target.shown, &e->judged_target, false);
+        for (const GroupFile *file = groups.list; file && e->target.shown && file < groups.list + groups.n;
+                file++)
+                if (!*e->group || strcmp(file->name, e->group) == 0)
+                        cite_domain(&e->rules, file, e->target.shown, &e->judged_target, false);
 }
 
 static bool files_are_in_force(const Health *h) {
-        for (size_t i = 0; i < h->problems.n; i++)
-                if (starts_with(h->problems.list[i]->id, "configuration-"))
-                        return false;
-        return true;
+        return !problems_find(&h->problems, "configuration-rejected", NULL) &&
+               !problems_find(&h->problems, "configuration-outdated", NULL);
 }
 
 static bool would_be_executed(const Explanation *e) {
@@ -206,12 +202,12 @@ static void print_json(const Explanation *e) {
         put_bool(document, "files_in_force", files_are_in_force(&e->health));
         json_object *rules = put_array(document, "rules");
         for (size_t i = 0; i < e->rules.n; i++) {
-                json_object *o = put_object(rules, NULL);
+                json_object *object = put_object(rules, NULL);
 
-                put_string(o, "subject", e->rules.list[i].subject);
-                put_string(o, "file", e->rules.list[i].file);
-                put_number(o, "line", e->rules.list[i].line);
-                put_string(o, "text", e->rules.list[i].text);
+                put_string(object, "subject", e->rules.list[i].subject);
+                put_string(object, "file", e->rules.list[i].file);
+                put_number(object, "line", e->rules.list[i].line);
+                put_string(object, "text", e->rules.list[i].text);
         }
         output_print(document);
 }
@@ -254,7 +250,7 @@ static int explain(const char *requester, const char *action, const char *target
                         unknown);
         if (target)
                 e.target = find_domain(&e, target);
-        int r = ask(&e, json);
+        int r = ask_executor(&e, json);
         if (r >= 0)
                 return r;
         find_rules(&e);

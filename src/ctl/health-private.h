@@ -7,8 +7,6 @@
 #include "health.h"
 
 #include <limits.h>
-#include <string.h>
-#include <systemd/sd-bus.h>
 
 /* A reply from the system bus. Both fields are empty if none arrived. */
 typedef struct BusReply {
@@ -41,7 +39,6 @@ typedef struct HealthStorage {
         size_t n_properties;
         HealthGroup *groups;
         size_t n_groups;
-        bool has_keys;
         char **texts;
         size_t n_texts;
 } HealthStorage;
@@ -50,7 +47,7 @@ typedef struct HealthStorage {
 
 void bus_reply_done(BusReply *r);
 /* Asks systemd and the executor in parallel, and fills in the replies, unit_state and status. Fails only without a bus. */
-int health_ask(HealthStorage *s, uint64_t timeout_usec);
+int health_query(HealthStorage *s, uint64_t timeout_usec);
 /* Iterates over the active sockets of fence-virt. Start with *started = false; returns NULL at the end. */
 const char *health_next_socket(HealthStorage *s, bool *started);
 
@@ -58,20 +55,11 @@ const char *health_next_socket(HealthStorage *s, bool *started);
 
 void health_add_executor_problem(Health *h, int bus_error);
 void health_add_listener_problem(Health *h);
-void health_add_finding(Health *h, const Finding *f);
-
-/* health-hosts.c */
-
-/* Call it after the findings have been added. */
-void health_add_host_problems(Health *h);
-
-/* health-members.c */
-
-/* The sentence for HealthMember.reason, from the cause and detail of GetHealth. The caller frees it. */
-char *health_member_reason(const HealthMember *m);
-void health_add_member_problems(Health *h);
-
-/* health-requesters.c */
-
+void health_add_finding(Health *h, const Finding *finding);
 /* Marks the members that no requester could fence, because none can reach a listener. */
 void health_check_requesters(Health *h);
+/* The sentence for HealthMember.reason, from the cause and detail of GetHealth. The caller frees it. */
+char *health_member_reason(const HealthMember *member);
+void health_add_member_problems(Health *h);
+/* Call it after the findings have been added. */
+void health_add_host_problems(Health *h);

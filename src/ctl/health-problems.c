@@ -1,321 +1,347 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The causes and cures of the problems of this host, its backends and its peers. */
+/* Finds the problems of the health model: in the replies of systemd and the executor, and among the members and hosts. */
 
+#include "channels-conf.h"
+#include "domain-channel.h"
+#include "domain-files.h"
+#include "file-io.h"
 #include "health-private.h"
 
-#define RELOAD "systemctl reload " EXECUTOR_UNIT
-/* A host has only one of the two daemons, and systemctl tolerates a missing unit only in a pattern. */
-#define RELOAD_LIBVIRT "systemctl try-reload-or-restart 'libvirtd*.service' 'virtqemud*.service'"
-
-static void add_not_running(Health *h) {
-        const HealthStorage *s = h->storage;
-        Problem *p;
-
-        if (starts_with(s->status, STATUS_NOT_READY)) {
-                p = problem_add(&h->problems, SEVERITY_FAIL, "executor-not-running", EXECUTOR_UNIT, "%s",
-                        s->status + strlen(STATUS_NOT_READY));
-                problem_cause(p, "the executor cannot start with this configuration");
-                problem_cure(p, "correct it, then restart the executor");
-        } else {
-                p = problem_add(&h->problems, SEVERITY_FAIL, "executor-not-running", EXECUTOR_UNIT,
-                        EXECUTOR_UNIT " is %s. For details, run: systemctl status " EXECUTOR_UNIT,
-                        s->unit_state);
-                problem_cause(p, "it was never started, was stopped, or has failed");
-                problem_cure(p, "start it");
-        }
-        problem_command(p, "systemctl restart " EXECUTOR_UNIT);
-}
+/* Members of one kind that get a problem of their own, or are named in a common one. */
+enum { NAMED_MAX = 10 };
 
 void health_add_executor_problem(Health *h, int bus_error) {
         const HealthStorage *s = h->storage;
-        const sd_bus_error *e = &s->health.error;
-        bool absent =
-                sd_bus_error_has_names(e, SD_BUS_ERROR_SERVICE_UNKNOWN, SD_BUS_ERROR_NAME_HAS_NO_OWNER);
-        Problem *p;
+        const sd_bus_error *error = &s->health.error;
+        bool is_off_bus =
+                sd_bus_error_has_names(error, SD_BUS_ERROR_SERVICE_UNKNOWN, SD_BUS_ERROR_NAME_HAS_NO_OWNER);
+        bool is_stopped = is_off_bus && !streq(s->unit_state, "active");
 
-        if (!s->units.message) {
-                p = problem_add(&h->problems, SEVERITY_FAIL, "executor-not-running", EXECUTOR_UNIT,
-                        "the state of " EXECUTOR_UNIT " is unknown, because the system bus does not answer");
-                problem_cause(p, "%s",
+        if (!s->units.message)
+                problem_add(&h->problems, "executor-not-running/no-bus", EXECUTOR_UNIT, "error",
                         bus_error < 0 ? strerror(-bus_error) : "neither systemd nor the executor replied");
-                problem_cure(p, "see systemctl status dbus.service. Fencing may still work");
-                return;
-        }
-        if (absent && !streq(s->unit_state, "active")) {
-                add_not_running(h);
-                return;
-        }
-        p = problem_add(&h->problems, SEVERITY_FAIL, "executor-not-answering", EXECUTOR_UNIT,
-                EXECUTOR_UNIT " does not answer on the system bus");
-        if (sd_bus_error_has_name(e, BUS_ERROR_BUSY)) {
-                problem_cause(p, "too many health checks are in progress");
-                problem_cure(p, "try again");
-                return;
-        }
-        problem_cause(p, "%s",
-                absent ? "it cannot own the name " MANAGER_NAME
-                : sd_bus_error_has_name(e, SD_BUS_ERROR_UNKNOWN_METHOD)
-                        ? "it was not restarted after an upgrade"
-                : e->message ? e->message
-                             : "no reply arrived in time");
-        problem_cure(p, "restart it");
-        if (absent)
-                problem_command(p, "systemctl reload dbus.service");
-        problem_command(p, "systemctl restart " EXECUTOR_UNIT);
+        else if (is_stopped && starts_with(s->status, STATUS_NOT_READY))
+                problem_add(&h->problems, "executor-not-running/rejected", EXECUTOR_UNIT, "error",
+                        s->status + strlen(STATUS_NOT_READY));
+        else if (is_stopped)
+                problem_add(&h->problems, "executor-not-running", EXECUTOR_UNIT, "state", s->unit_state);
+        else if (is_off_bus)
+                problem_add(&h->problems, "executor-not-answering/no-name", EXECUTOR_UNIT);
+        else if (sd_bus_error_has_name(error, BUS_ERROR_BUSY))
+                problem_add(&h->problems, "executor-not-answering/busy", EXECUTOR_UNIT);
+        else if (sd_bus_error_has_name(error, SD_BUS_ERROR_UNKNOWN_METHOD))
+                problem_add(&h->problems, "executor-not-answering/outdated", EXECUTOR_UNIT);
+        else
+                problem_add(&h->problems, "executor-not-answering", EXECUTOR_UNIT, "error",
+                        error->message ?: "no reply arrived in time");
 }
 
 void health_add_listener_problem(Health *h) {
-        Problem *p;
-
-        if (h->knows_transports && h->n_transports == 0) {
-                p = problem_add(&h->problems, SEVERITY_FAIL, "no-listener", "", "no listener is active");
-                problem_cause(p, "no socket unit accepts the requests of guests");
-                problem_cure(p,
-                        "enable the socket of the guests' transport: serial (for channels), vsock, tcp or multicast");
-                problem_command(p, "systemctl enable --now fence-virt-listen@serial.socket");
-        } else if (!h->knows_transports && h->executor_answered) {
-                p = problem_add(&h->problems, SEVERITY_FAIL, "no-listener", "",
-                        "the state of the listeners is unknown");
-                problem_cause(p, "systemd does not answer");
-                problem_cure(p, "see journalctl _PID=1");
-        }
+        if (h->knows_transports && h->n_transports == 0)
+                problem_add(&h->problems, "no-listener", "");
+        else if (!h->knows_transports && h->executor_answered)
+                problem_add(&h->problems, "no-listener/unknown", "");
 }
 
-/* Each of these adds the problem for one kind of finding. */
-
-static void add_rejected(Health *h, const Finding *f) {
-        Problem *p =
-                problem_add(&h->problems, SEVERITY_FAIL, f->id, "", "the old configuration is in force");
-
-        problem_cause(p, "%s", f->detail);
-        problem_cure(p, "correct the file, then reload");
-        problem_command(p, RELOAD);
+/* If the table has no such variant, the row of the ID applies. */
+static const char *finding_variant(const Health *h, const Finding *finding) {
+        if (streq(finding->id, "groups-differ"))
+                return finding->hint;
+        if (streq(finding->id, "hook-inactive"))
+                return finding->detail;
+        if (streq(finding->id, "never-unmatched") && finding->hint[0])
+                return "misspelled";
+        if (streq(finding->id, "backend-unreachable"))
+                return health_backend_is_engine(h) ? "ovirt" : h->backend;
+        if (streq(finding->id, "backend-read-only") && strstr(finding->subject, ":///") &&
+                known_message_find("change-socket", finding->detail))
+                return "socket";
+        return "";
 }
 
-static void add_outdated(Health *h, const Finding *f) {
-        Problem *p = problem_add(
-                &h->problems, SEVERITY_FAIL, f->id, "", "the files have changed since they were loaded");
+void health_add_finding(Health *h, const Finding *finding) {
+        _cleanup_free_ char *key = text_format("%s/%s", finding->id, finding_variant(h, finding));
 
-        problem_cause(p, "a file in " CONFDIR " was edited without a reload");
-        problem_cure(p, "reload");
-        problem_command(p, RELOAD);
+        problem_add(&h->problems, key, finding->subject, "id", finding->id, "detail", finding->detail,
+                "hint", finding->hint, "backend", h->backend);
 }
 
-static void add_no_groups(Health *h, const Finding *f) {
-        Problem *p = problem_add(&h->problems, SEVERITY_FAIL, f->id, "", "no group is configured");
+/* The requesters of each group need a way to a listener. This reads libvirt's status files, which cannot hang. They are readable only by
+ * root; what cannot be inspected is assumed to work. */
 
-        problem_cause(p, GROUP_FILES_DIR " has no file NAME.conf, so every request is denied");
-        problem_cure(p, "name the guests that may fence each other: fence-virtctl add GROUP DOMAIN...");
+static bool has_keys(const Health *h) {
+        return !problems_find(&h->problems, "no-keys", NULL);
 }
 
-static void add_no_domains(Health *h, const Finding *f) {
-        Problem *p = problem_add(&h->problems, SEVERITY_FAIL, f->id, "", "there is no domain to fence");
-
-        problem_cause(p, "the backend %s shows no domain that the policy covers", h->backend);
-        problem_cure(p, "define the guests, or correct Members=, Backend= or URI=");
+static bool has_network(const Health *h) {
+        return has_keys(h) && (health_has_ip_listener(h) || health_has_transport(h, "vsock"));
 }
 
-static void add_no_keys(Health *h, const Finding *f) {
-        Problem *p = problem_add(&h->problems, SEVERITY_WARN, f->id, "", "there is no key");
-
-        h->storage->has_keys = false;
-        problem_cause(p, "requests over TCP and multicast are rejected without one");
-        problem_cure(p,
-                "if guests use them, create a key and copy it to the guests: fence-virtctl key new default");
+/* Requests of a source may also arrive at another host. */
+static bool has_usable_source(const Health *h, const HealthGroup *group) {
+        return group->has_guest_sources ||
+               (group->has_network_sources && (has_network(h) || h->n_hosts > 1));
 }
 
-static void add_key_missing(Health *h, const Finding *f) {
-        Problem *p = problem_add(&h->problems, SEVERITY_FAIL, f->id, f->subject,
-                "group %s names key:%s, but there is no such key", f->detail, f->subject);
+/* Without Sources=, a request counts only if it identifies the domain: by its channel, its CID, or a bridge port that is
+ * protected against spoofing. */
+static bool can_ask(const Health *h, const HealthMember *member, char *const *bind_directories) {
+        _cleanup_free_ char *path = text_format(LIBVIRT_STATUS_DIR "/%s.xml", member->name), *xml = NULL;
+        DomainChannel channel = {};
+        const char *reason;
+        ssize_t size = streq(member->host, h->host) ? read_file_alloc(AT_FDCWD, path, DOMAIN_XML_MAX, &xml)
+                                                    : -ENOENT;
 
-        problem_cause(p, "the keys of this host are: %s", f->hint);
-        problem_cure(p,
-                "correct Sources= in " GROUP_FILES_DIR "/%s.conf, or copy the key to " CONFDIR
-                "/keys; then reload",
-                f->detail);
+        if (size < 0 || channels_parse(xml, (size_t) size, bind_directories, &channel.instance, &reason) < 0)
+                return true;
+        channel.live = channels_any(&channel.instance);
+        return (channel.live && domain_channel_link(member->name, &channel) != LINK_DISCONNECTED) ||
+               (health_has_transport(h, "vsock") && channel.instance.has_vsock) ||
+               (has_keys(h) && health_has_ip_listener(h) && channel.instance.has_filter);
 }
 
-static void add_never(Health *h, const Finding *f) {
-        Problem *p = problem_add(&h->problems, SEVERITY_WARN, f->id, f->subject,
-                "Never=%s protects nothing%s%s%s", f->subject, f->hint[0] ? ". Did you mean " : "", f->hint,
-                f->hint[0] ? "?" : "");
+static void add_no_requester(
+        Health *h, const HealthGroup *group, const HealthMember *asker, const HealthMember *mute) {
+        Problem *p = problem_add(&h->problems,
+                group->has_network_sources ? "no-requester/network" : "no-requester", group->name, "target",
+                asker ? asker->name : "its members", "member", mute->name, "obstacle",
+                has_keys(h) ? "no network listener is active" : "there is no key");
 
-        problem_cause(p, "no domain has that name, UUID or label");
-        problem_cure(p, "correct or remove the entry in " CONFDIR "/fence-virt.conf, then reload");
+        if (!group->has_network_sources)
+                problem_command_add(p, group->name, mute->name);
 }
 
-static void add_labels(Health *h, const Finding *f) {
-        Problem *p =
-                problem_add(&h->problems, SEVERITY_WARN, f->id, f->subject, "%s: %s", f->subject, f->detail);
-
-        problem_cause(p, "Members=metadata: may miss this domain, and any Never=metadata: protects it");
-        problem_cure(p, "correct its labels; see METADATA in fence-virt-groups(5)");
+static void mark_without_requester(const Health *h, HealthMember *member) {
+        if (member->fenceable != HEALTH_YES)
+                return;
+        member->fenceable = member->fenceable_if_crashed = HEALTH_NO;
+        member->fenceable_if_host_dies = h->n_hosts > 1 ? HEALTH_NO : HEALTH_UNKNOWN;
+        member->cause = "no-requester";
+        member->detail = "";
 }
 
-static void add_unreachable(Health *h, const Finding *f) {
-        Problem *p =
-                problem_add(&h->problems, SEVERITY_FAIL, f->id, f->subject, "%s: %s", f->subject, f->detail);
-        bool is_engine = streq(h->backend, "ovirt") || streq(h->backend, "rhevm");
+/* Two members that can ask suffice, because each can fence all others. A stopped member needs to fence nobody. */
+static void check_group_requesters(Health *h, const HealthGroup *group, HealthMember *members, size_t n,
+        char *const *bind_directories) {
+        const HealthMember *asker = NULL, *mute = NULL;
 
-        problem_cause(p, "%s", f->detail);
-        problem_cure(p, "%s",
-                is_engine ? "check the engine, and its address and account in " MANAGER_CONF
-                : streq(h->backend, "delegate")
-                        ? "check the platform, and the agent's options in " DELEGATE_CONF
-                        : "start or restart libvirt's daemon; fence-virtctl doctor names the unit");
-}
-
-static void add_timeout(Health *h, const Finding *f) {
-        Problem *p = problem_add(
-                &h->problems, SEVERITY_FAIL, f->id, f->subject, "%s did not answer in time", f->subject);
-
-        problem_cause(p, "it hangs or is slow, so the state of its domains is unknown");
-        problem_cure(p, "to tell which, wait longer: fence-virtctl status --timeout=30");
-}
-
-static void add_read_only(Health *h, const Finding *f) {
-        Problem *p = problem_add(
-                &h->problems, SEVERITY_FAIL, f->id, f->subject, "%s cannot stop a domain", f->subject);
-
-        problem_cause(p, "%s", f->detail);
-        problem_cure(p, "give fenced-change(8) access to libvirt on that host");
-        if (strstr(f->detail, "fence-virt-change.socket") && strstr(f->subject, ":///"))
-                problem_command(p, "systemctl restart fence-virt-change.socket");
-}
-
-/* The remedy is no command: declaring a running host down corrupts data. */
-static void add_peer_unreachable(Health *h, const Finding *f) {
-        Problem *p =
-                problem_add(&h->problems, SEVERITY_FAIL, f->id, f->subject, "%s: %s", f->subject, f->detail);
-
-        problem_cause(p,
-                "no domain that may run on %s can be confirmed off until that host answers or is down",
-                f->subject);
-        problem_cure(p, "%s", f->hint);
-}
-
-static void add_peer_down(Health *h, const Finding *f) {
-        Problem *p = problem_add(&h->problems, SEVERITY_WARN, f->id, f->subject,
-                "%s is down, and its guests count as off", f->subject);
-
-        problem_cause(p, "%s", f->detail);
-        problem_cure(p, "start the host again; it rejoins by itself");
-}
-
-static void add_peer_warning(Health *h, const Finding *f) {
-        Problem *p = problem_add(&h->problems, SEVERITY_WARN, f->id, f->subject,
-                "a failure of %s may need a manual confirmation", f->subject);
-
-        problem_cause(p, "%s", f->detail);
-        problem_cure(p, "remove that cause, or be prepared to run: fence-virtctl host NAME off");
-}
-
-static void add_groups_differ(Health *h, const Finding *f) {
-        bool additional = streq(f->hint, "additional"), harmless = additional || streq(f->hint, "unused");
-        Problem *p;
-
-        if (additional)
-                p = problem_add(&h->problems, SEVERITY_WARN, f->id, f->subject,
-                        "%s has groups that this host lacks", f->subject);
-        else
-                p = problem_add(&h->problems, harmless ? SEVERITY_WARN : SEVERITY_FAIL, f->id, f->subject,
-                        "group %s %s on %s", f->detail,
-                        streq(f->hint, "different") ? "differs" : "is missing", f->subject);
-        problem_cause(p, "the host of the requester and the host of the target must both allow a request");
-        problem_cure(p, "make " GROUP_FILES_DIR "/%s.conf the same on both hosts, then reload on both",
-                additional ? "*" : f->detail);
-}
-
-static void add_gate_closed(Health *h, const Finding *f) {
-        Problem *p = problem_add(&h->problems, SEVERITY_FAIL, f->id, f->subject,
-                "the start gate is closed, so fenced guests cannot be started here");
-
-        problem_cause(p, "%s", f->detail);
-        problem_cure(p,
-                "it opens when the other hosts answer or are down; see fence-virtctl host and fenced-gate(8)");
-}
-
-void health_add_hook_problem(Problems *problems, HookState state) {
-        Problem *p = problem_add(problems, SEVERITY_WARN, "hook-inactive", HOOK_SCRIPT_PATH,
-                "the libvirt hook is inactive: migrations are not recorded, and there is no start gate");
-
-        switch (state) {
-        case HOOK_MISSING:
-                problem_cause(p, HOOK_SCRIPT_PATH ", " HOOK_DAEMON_SCRIPT_PATH " or " HOOK_PROGRAM_PATH
-                                                  " is missing");
-                problem_cure(p, "reinstall the package");
-                break;
-        case HOOK_NOT_EXECUTABLE:
-                problem_cause(p, "a file of the hook is not executable");
-                problem_cure(p, "correct its mode, then reload libvirt. Domains keep running");
-                problem_command(
-                        p, "chmod 0755 " HOOK_SCRIPT_PATH " " HOOK_DAEMON_SCRIPT_PATH " " HOOK_PROGRAM_PATH);
-                problem_command(p, RELOAD_LIBVIRT);
-                break;
-        case HOOK_NO_POLICY:
-                problem_cause(p,
-                        "SELinux is active without the policy of fence-virt. If it is enforcing, no channel connects either");
-                problem_cure(p, "install fence-virt-selinux; see fence-virt-selinux(7)");
-                break;
-        case HOOK_NOT_LOADED:
-                problem_cause(p,
-                        "the running libvirt daemon has not called the hook since that was installed or changed");
-                problem_cure(p, "reload libvirt. Domains keep running");
-                problem_command(p, RELOAD_LIBVIRT);
-                break;
-        default:
-                problem_cause(p, HOOK_WATCH_UNIT " does not report the state of the hook");
-                problem_cure(p, "restart it. If that fails, see journalctl -u " HOOK_WATCH_UNIT);
-                problem_command(p, "systemctl unmask " HOOK_WATCH_UNIT);
-                problem_command(p, "systemctl restart " HOOK_WATCH_UNIT);
-        }
-}
-
-static void add_hook_inactive(Health *h, const Finding *f) {
-        health_add_hook_problem(&h->problems, hook_state_from_string(f->detail));
-}
-
-static void add_not_saved(Health *h, const Finding *f) {
-        Problem *p = problem_add(
-                &h->problems, SEVERITY_WARN, f->id, f->subject, "the host states cannot be written to disk");
-
-        problem_cause(p, STATE_DIR " is full, read-only or stalled; see journalctl -u " EXECUTOR_UNIT);
-        problem_cure(p, "make it writable, or repair its storage");
-}
-
-void health_add_finding(Health *h, const Finding *f) {
-        static const struct {
-                const char *id;
-                void (*add)(Health *h, const Finding *f);
-        } kinds[] = {
-                { "configuration-rejected", add_rejected },
-                { "configuration-outdated", add_outdated },
-                { "no-groups", add_no_groups },
-                { "no-domains", add_no_domains },
-                { "no-keys", add_no_keys },
-                { "key-missing", add_key_missing },
-                { "never-unmatched", add_never },
-                { "labels-invalid", add_labels },
-                { "backend-unreachable", add_unreachable },
-                { "backend-timeout", add_timeout },
-                { "backend-read-only", add_read_only },
-                { "peer-unreachable", add_peer_unreachable },
-                { "peer-down", add_peer_down },
-                { "peer-warning", add_peer_warning },
-                { "groups-differ", add_groups_differ },
-                { "gate-closed", add_gate_closed },
-                { "hook-inactive", add_hook_inactive },
-                { "states-not-saved", add_not_saved },
-        };
-
-        for (size_t i = 0; i < ELEMENTSOF(kinds); i++)
-                if (streq(f->id, kinds[i].id)) {
-                        kinds[i].add(h, f);
+        for (const HealthMember *member = members; member < members + n; member++) {
+                if (streq(member->state, "off") || streq(member->state, "absent"))
+                        continue;
+                if (!can_ask(h, member, bind_directories))
+                        mute = mute ?: member;
+                else if (TAKE(asker, member))
                         return;
-                }
-        /* from a newer executor */
-        problem_cause(
-                problem_add(&h->problems, SEVERITY_FAIL, f->id, f->subject, "%s %s", f->id, f->subject),
-                "%s", f->detail);
+        }
+        if (!mute)
+                return;
+        add_no_requester(h, group, asker, mute);
+        for (HealthMember *member = members; member < members + n; member++)
+                if (!asker || member == asker)
+                        mark_without_requester(h, member);
+}
+
+void health_check_requesters(Health *h) {
+        _cleanup_(channels_conf_done) ChannelsConf conf = {};
+        const HealthStorage *s = h->storage;
+
+        for (size_t i = 0; h->knows_transports && h->n_transports == 0 && i < h->n_members; i++)
+                mark_without_requester(h, &h->members[i]);
+        if (h->n_transports == 0 || channels_conf_load(CHANNELS_PATH, &conf, &(ConfError){}) < 0)
+                return;
+        for (size_t first = 0, n; first < h->n_members; first += n) {
+                n = health_group_size(h, first);
+                for (const HealthGroup *group = s->groups; group && group < s->groups + s->n_groups; group++)
+                        if (streq(group->name, h->members[first].group) && !has_usable_source(h, group))
+                                check_group_requesters(
+                                        h, group, h->members + first, n, conf.bind_directories);
+        }
+}
+
+/* Why a member cannot be fenced. */
+typedef struct MemberCause {
+        const char *name; /* in GetHealth */
+        const char *problem; /* NULL if another problem covers it */
+        const char *reason; /* precedes the detail */
+        bool is_common; /* one problem names all these members */
+} MemberCause;
+
+static const MemberCause member_causes[] = {
+        { "absent", "member-absent", "no such domain" },
+        { "ambiguous", "member-ambiguous", "" },
+        { "denied", "member-denied", "" },
+        { "labels", "member-labels", "" },
+        { "denied-by-peer", "member-denied-by-peer",
+                "it is in no group, or protected by Never=, on its host" },
+        { "state-unknown", "member-state-unknown/no-contact", "its state is unknown" },
+        { "off-untrusted", "member-state-unknown/off-untrusted", "" },
+        { "stray-process", "member-state-unknown/stray-process", "" },
+        { "migrating", "member-migrating", "" },
+        { "ungated", "member-ungated", "a host that is down has not declared that its start gate holds it" },
+        { "unreachable", "member-unreachable", "it may run where there is no answer", true },
+        { "shared-storage", "shared-storage", "once stopped, it may run on a host that shares its disks",
+                true },
+        { "read-only", NULL, "its backend cannot stop a domain" },
+        { "group-differs", NULL, "its group differs on its host, which may deny the request" },
+        { "no-requester", NULL, "no requester of its group can reach a listener" },
+        { "transient", NULL, "it is transient, so it cannot be confirmed off after a crash" },
+        { "host-failure", NULL, "a failure of its host may need a manual confirmation" },
+};
+
+static const MemberCause other_cause = { "", "member-state-unknown", "" };
+
+static const MemberCause *cause_of(const HealthMember *member) {
+        for (size_t i = 0; i < ELEMENTSOF(member_causes); i++)
+                if (streq(member->cause, member_causes[i].name))
+                        return &member_causes[i];
+        return &other_cause;
+}
+
+char *health_member_reason(const HealthMember *member) {
+        const char *reason = cause_of(member)->reason;
+
+        return text_format("%s%s%s%s%s%s", reason, reason[0] && member->detail[0] ? ": " : "",
+                member->detail, member->nearest[0] ? ". Did you mean " : "", member->nearest,
+                member->nearest[0] ? "?" : "");
+}
+
+/* Default=allow covers templates and other domains that no cluster fences. */
+static bool is_failure(const HealthMember *member) {
+        return member->fenceable != HEALTH_YES && member->group[0];
+}
+
+/* A domain is named once, however many groups it is in. */
+typedef struct Affected {
+        const HealthMember *named[NAMED_MAX];
+        size_t n_named, n_more;
+} Affected;
+
+static Affected find_affected(const Health *h, const MemberCause *cause, bool failures) {
+        Affected affected = {};
+
+        for (const HealthMember *member = h->members; member && member < h->members + h->n_members;
+                member++) {
+                bool wanted = member->cause[0] && cause_of(member) == cause &&
+                              is_failure(member) == failures &&
+                              (member->fenceable != HEALTH_YES || member->fenceable_if_crashed == HEALTH_NO);
+
+                for (size_t i = 0; wanted && i < affected.n_named; i++)
+                        wanted = !streq(affected.named[i]->name, member->name);
+                if (wanted && affected.n_named < NAMED_MAX)
+                        affected.named[affected.n_named++] = member;
+                else if (wanted)
+                        affected.n_more++;
+        }
+        return affected;
+}
+
+static void add_common_problem(
+        Health *h, const MemberCause *cause, Severity severity, const Affected *affected) {
+        const HealthMember *first = affected->named[0];
+        _cleanup_free_ char *names = NULL;
+
+        for (size_t i = 0; i < affected->n_named; i++)
+                text_append(&names, ", ", affected->named[i]->name);
+        if (affected->n_more > 0)
+                free(TAKE(names, text_format("%s and %zu more", names, affected->n_more)));
+
+        Problem *p = problem_add(&h->problems, cause->problem, "", "members", names, "member", first->name,
+                "reason", first->reason);
+        p->severity = severity;
+}
+
+static void add_member_problem(
+        Health *h, const MemberCause *cause, Severity severity, const HealthMember *member) {
+        _cleanup_free_ char *shown =
+                text_format("%s%s%s", member->name, member->group[0] ? " of group " : "", member->group);
+        const char *outcome = member->fenceable == HEALTH_YES ? "confirmed off after a crash" : "fenced";
+
+        Problem *p = problem_add(&h->problems, cause->problem, member->name, "member", shown, "outcome",
+                outcome, "reason", member->reason);
+        p->severity = severity;
+}
+
+static void add_problems_of_cause(Health *h, const MemberCause *cause, Severity severity) {
+        const Affected affected = find_affected(h, cause, severity == SEVERITY_FAIL);
+
+        if (affected.n_named > 0 && cause->is_common) {
+                add_common_problem(h, cause, severity, &affected);
+                return;
+        }
+        for (size_t i = 0; i < affected.n_named; i++)
+                add_member_problem(h, cause, severity, affected.named[i]);
+        if (affected.n_more > 0) {
+                Problem *p = problem_add(&h->problems, cause->problem, "");
+
+                p->severity = severity;
+                problem_amend(p, "any/more-members", "count", DECIMAL(affected.n_more));
+        }
+}
+
+void health_add_member_problems(Health *h) {
+        for (Severity severity = SEVERITY_FAIL; severity <= SEVERITY_WARN; severity++)
+                for (size_t i = 0; i < ELEMENTSOF(member_causes); i++)
+                        if (member_causes[i].problem)
+                                add_problems_of_cause(h, &member_causes[i], severity);
+        /* Whatever the cause, even one of a newer executor, such a member rules out "Ready". */
+        for (size_t i = 0; i < h->n_members; i++)
+                if (is_failure(&h->members[i]) && problems_count(&h->problems, SEVERITY_FAIL) == 0)
+                        add_member_problem(h, &other_cause, SEVERITY_FAIL, &h->members[i]);
+}
+
+/* The device of a host that is down may have been unplugged with it. */
+static void add_device_problem(Health *h, const HealthHost *host, const HealthDevice *device) {
+        const char *effect =
+                health_host_needs_person(host) ? ", so the loss of that host needs a person" : "";
+
+        if (streq(device->state, "disabled"))
+                problem_add(&h->problems, "power-device-disabled", host->name, "agent", device->agent,
+                        "effect", effect, "error", device->problem, "options",
+                        device->may_power_off ? " --may-power-off" : "");
+        else if (streq(device->state, "failing") && !health_host_is_down(host))
+                problem_add(&h->problems, "power-device-failing", host->name, "agent", device->agent,
+                        "effect", effect, "error", device->problem);
+}
+
+/* False where another problem has the cause: that of the host's device or gate, or of a host that is not up. */
+static bool deserves_warning(const Health *h, const HealthHost *host) {
+        bool has_device_problem = problems_find(&h->problems, "power-device-failing", host->name) ||
+                                  problems_find(&h->problems, "power-device-disabled", host->name);
+        size_t n_up = 0;
+
+        if (!health_host_needs_person(host) || !health_host_is_up(host) || has_device_problem)
+                return false;
+        for (size_t i = 0; i < h->n_hosts; i++)
+                n_up += health_host_is_up(&h->hosts[i]);
+        return host->needs_device
+                       ? n_up > 1
+                       : n_up == h->n_hosts && !problems_find(&h->problems, "peer-warning", host->name);
+}
+
+/* Adds one warning for this host and all with the same cause, unless an earlier one has it. */
+static void add_loss_problem(Health *h, const HealthHost *first) {
+        _cleanup_free_ char *names = text_format("%s", first->name);
+        bool alone = true;
+
+        for (const HealthHost *host = h->hosts; host < h->hosts + h->n_hosts; host++) {
+                if (host == first || !streq(host->why, first->why) || !deserves_warning(h, host))
+                        continue;
+                if (host < first)
+                        return;
+                text_append(&names, " or ", host->name);
+                alone = false;
+        }
+        problem_add(&h->problems, first->needs_device ? "loss-needs-person/no-device" : "loss-needs-person",
+                alone ? first->name : "", "hosts", names, "reason", first->why, "host",
+                alone ? first->name : "NAME", "whose", alone ? "its" : "that host's");
+}
+
+void health_add_host_problems(Health *h) {
+        for (const HealthHost *host = h->hosts; host < h->hosts + h->n_hosts; host++)
+                for (size_t i = 0; i < host->n_devices; i++)
+                        add_device_problem(h, host, &host->devices[i]);
+        for (const HealthHost *host = h->hosts; host < h->hosts + h->n_hosts; host++)
+                if (deserves_warning(h, host))
+                        add_loss_problem(h, host);
 }

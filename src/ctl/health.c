@@ -6,13 +6,8 @@
 #include "health-private.h"
 #include "log.h"
 
-/* Makes room for one more element of an array that grows from empty, and returns the array. */
-static void *grow(void *array, size_t n, size_t size) {
-        return (n & (n - 1)) == 0 ? must(reallocarray(array, 2 * n + 1, size)) : array;
-}
-
-static const char *keep(HealthStorage *s, char *text) {
-        s->texts = grow(s->texts, s->n_texts, sizeof(*s->texts));
+static const char *keep_text(HealthStorage *s, char *text) {
+        s->texts = must(array_grow(s->texts, s->n_texts, sizeof(*s->texts)));
         s->texts[s->n_texts++] = text;
         return text;
 }
@@ -41,7 +36,7 @@ static void read_transports(Health *h) {
 }
 
 /* "" if the executor has not sent the key, as an older one may not. */
-static const char *property(const Health *h, const char *prefix, const char *name) {
+static const char *find_property(const Health *h, const char *prefix, const char *name) {
         const HealthStorage *s = h->storage;
 
         for (size_t i = 0; i < s->n_properties; i++)
@@ -55,13 +50,14 @@ static void read_outlook(Health *h, size_t number) {
         _cleanup_free_ char *prefix = text_format("hosts.%zu.", number);
         HealthHost *host = &h->hosts[number];
 
-        host->if_lost = property(h, prefix, "if_lost");
-        host->why = property(h, prefix, "reason");
-        host->needs_device = streq(property(h, prefix, "needs_device"), "yes");
+        host->if_lost = find_property(h, prefix, "if_lost");
+        host->why = find_property(h, prefix, "reason");
+        host->needs_device = streq(find_property(h, prefix, "needs_device"), "yes");
         while (host->n_devices < POWER_DEVICES_MAX) {
                 _cleanup_free_ char *device = text_format("%sdevices.%zu.", prefix, host->n_devices);
-                const HealthDevice d = { property(h, device, "agent"), property(h, device, "state"),
-                        property(h, device, "reason"), streq(property(h, device, "may_power_off"), "yes") };
+                const HealthDevice d = { find_property(h, device, "agent"),
+                        find_property(h, device, "state"), find_property(h, device, "reason"),
+                        streq(find_property(h, device, "may_power_off"), "yes") };
 
                 if (!d.state[0])
                         return;
@@ -85,7 +81,7 @@ static int read_property(Health *h, sd_bus_message *m) {
                                                        : NULL;
         if (field)
                 *field = p.value;
-        s->properties = grow(s->properties, s->n_properties, sizeof(p));
+        s->properties = must(array_grow(s->properties, s->n_properties, sizeof(p)));
         s->properties[s->n_properties++] = p;
         return r;
 }
@@ -95,7 +91,7 @@ static int read_peer(Health *h, sd_bus_message *m) {
         int r = sd_bus_message_read(m, "(ss)", &host.name, &host.state);
 
         if (r > 0) {
-                h->hosts = grow(h->hosts, h->n_hosts, sizeof(host));
+                h->hosts = must(array_grow(h->hosts, h->n_hosts, sizeof(host)));
                 h->hosts[h->n_hosts++] = host;
         }
         return r;
@@ -107,7 +103,7 @@ static int read_group(Health *h, sd_bus_message *m) {
         int network, guests, r = sd_bus_message_read(m, "(sbb)", &name, &network, &guests);
 
         if (r > 0) {
-                s->groups = grow(s->groups, s->n_groups, sizeof(*s->groups));
+                s->groups = must(array_grow(s->groups, s->n_groups, sizeof(*s->groups)));
                 s->groups[s->n_groups++] = (HealthGroup){ name, network, guests };
         }
         return r;
@@ -119,19 +115,22 @@ static HealthAnswer answer_of(const char *text) {
 
 static int read_member(Health *h, sd_bus_message *m) {
         const char *now, *crashed, *host_dies;
-        HealthMember x = {};
-        int r = sd_bus_message_read(m, "(sssssssssss)", &x.group, &x.name, &x.uuid, &x.host, &x.state, &now,
-                &crashed, &host_dies, &x.cause, &x.detail, &x.nearest);
+        HealthMember member = {};
+        int r = sd_bus_message_read(m, "(sssssssssss)", &member.group, &member.name, &member.uuid,
+                &member.host, &member.state, &now, &crashed, &host_dies, &member.cause, &member.detail,
+                &member.nearest);
 
         if (r <= 0)
                 return r;
-        const GroupFile *file = group_files_find(&h->storage->files, x.group);
-        x.node = (file ? group_file_node(file, (Identity){ .name = x.name, .uuid = x.uuid }) : NULL) ?: "";
-        x.fenceable = answer_of(now);
-        x.fenceable_if_crashed = answer_of(crashed);
-        x.fenceable_if_host_dies = answer_of(host_dies);
-        h->members = grow(h->members, h->n_members, sizeof(x));
-        h->members[h->n_members++] = x;
+        const GroupFile *file = group_files_find(&h->storage->files, member.group);
+        member.node =
+                (file ? group_file_node(file, (Identity){ .name = member.name, .uuid = member.uuid }) : NULL)
+                        ?: "";
+        member.fenceable = answer_of(now);
+        member.fenceable_if_crashed = answer_of(crashed);
+        member.fenceable_if_host_dies = answer_of(host_dies);
+        h->members = must(array_grow(h->members, h->n_members, sizeof(member)));
+        h->members[h->n_members++] = member;
         return r;
 }
 
@@ -212,21 +211,21 @@ static void summarize(Health *h) {
                 h->summary = text_format("Ready. %s", status);
 }
 
-static int load(uint64_t timeout_usec, bool listeners, Health *ret) {
+static int load_model(uint64_t timeout_usec, bool listeners, Health *ret) {
         HealthStorage *s = must(calloc(1, sizeof(*s)));
         _cleanup_(health_done) Health h = { .host = s->host, .backend = "", .gate = "", .storage = s };
 
         s->unit_state = s->status = "";
-        s->has_keys = true;
         (void) gethostname(s->host, sizeof(s->host) - 1);
-        int bus_error = health_ask(s, timeout_usec);
+        int bus_error = health_query(s, timeout_usec);
         if (sd_bus_error_has_names(&s->health.error, SD_BUS_ERROR_ACCESS_DENIED,
                     SD_BUS_ERROR_INTERACTIVE_AUTHORIZATION_REQUIRED))
                 return -EACCES;
 
-        h.hosts = grow(NULL, h.n_hosts++, sizeof(*h.hosts));
+        h.hosts = must(array_grow(NULL, h.n_hosts++, sizeof(*h.hosts)));
         h.executor_answered = s->health.message;
         h.knows_transports = s->units.message;
+        h.bus = h.knows_transports ? s->bus : NULL;
         read_transports(&h);
         if (h.executor_answered) {
                 (void) group_files_load(GROUP_FILES_DIR, &s->files); /* only for the nodes */
@@ -244,7 +243,7 @@ static int load(uint64_t timeout_usec, bool listeners, Health *ret) {
                 health_check_requesters(&h);
         }
         for (size_t i = 0; i < h.n_members; i++)
-                h.members[i].reason = keep(s, health_member_reason(&h.members[i]));
+                h.members[i].reason = keep_text(s, health_member_reason(&h.members[i]));
         health_add_member_problems(&h);
         health_add_host_problems(&h);
         summarize(&h);
@@ -253,11 +252,11 @@ static int load(uint64_t timeout_usec, bool listeners, Health *ret) {
 }
 
 int health_load(uint64_t timeout_usec, Health *ret) {
-        return load(timeout_usec, true, ret);
+        return load_model(timeout_usec, true, ret);
 }
 
 int health_load_executor(uint64_t timeout_usec, Health *ret) {
-        return load(timeout_usec, false, ret);
+        return load_model(timeout_usec, false, ret);
 }
 
 void health_done(Health *h) {
@@ -281,6 +280,64 @@ void health_done(Health *h) {
         free(h->hosts);
         free(h->members);
         *h = (Health){};
+}
+
+MemberHistory *health_load_history(const Health *h, uint64_t deadline_usec) {
+        MemberHistory *all = must(calloc(h->n_members + 1, sizeof(*all)));
+        _cleanup_(history_freep) History *history = NULL;
+
+        if (h->n_members > 0)
+                (void) history_open(&history);
+        for (size_t i = 0; i < h->n_members; i++) {
+                if (now_monotonic() > deadline_usec) {
+                        log_warning(
+                                "Reading the journal takes too long; the times of %zu members are missing.",
+                                h->n_members - i);
+                        break;
+                }
+                all[i] = history_of_member(history, h->members[i].uuid);
+        }
+        return all;
+}
+
+char *health_host_outlook(const HealthHost *host) {
+        static const char *const texts[][2] = {
+                { "needs-person", "needs a person" },
+                { "read-power", "it counts as down once a power device reports off; a hang needs a person" },
+                { "power-off", "it is powered off automatically, if a power device answers" },
+                { "pacemaker", "Pacemaker fences it" },
+        };
+        const char *text = host->if_lost;
+
+        for (size_t i = 0; i < ELEMENTSOF(texts); i++)
+                if (streq(host->if_lost, texts[i][0]))
+                        text = texts[i][1];
+        return text_format("%s%s%s", text, host->why[0] ? ": " : "", host->why);
+}
+
+json_object *health_hosts_to_json(const Health *h) {
+        json_object *array = must(json_object_new_array());
+
+        for (const HealthHost *host = h->hosts; host < h->hosts + h->n_hosts; host++) {
+                json_object *object = put_object(array, NULL);
+
+                put_string(object, "name", host->name);
+                put_string(object, "state", host->state);
+                put_bool(object, "local", host->local);
+                put_string(object, "if_lost", or_null(host->if_lost));
+                put_string(object, "if_lost_reason", host->why);
+                json_object *devices = put_array(object, "power_devices");
+                for (const HealthDevice *device = host->devices; device < host->devices + host->n_devices;
+                        device++) {
+                        json_object *entry = put_object(devices, NULL);
+
+                        put_string(entry, "agent", device->agent);
+                        put_string(entry, "state", device->state);
+                        put_bool(entry, "may_power_off", device->may_power_off);
+                        put_string(entry, "reason", device->problem);
+                }
+        }
+        return array;
 }
 
 int health_parse_timeout(const char *text, void *value) {

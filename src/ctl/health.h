@@ -3,49 +3,14 @@
 
 /* The health model: whether each group member could be fenced, and what prevents it. The executor computes it by a dry
  * run of an off request for every member (GetHealth in org.fencevirt1(5)); this adds the state of the units and channels,
- * and the cause and cure of each problem. status, doctor, test and metrics are views of it.
- *
- *   problem ID              subject         meaning
- *   executor-not-running    the unit        also: the system bus does not answer
- *   executor-not-answering  the unit        it hangs, is busy, or is of an older release
- *   no-listener             ""
- *   configuration-rejected  ""              the cause is FILE:LINE: MESSAGE
- *   configuration-outdated  ""              the files have changed since they were loaded
- *   no-groups               ""
- *   no-domains              ""              Default=allow, and the backend shows no domain
- *   no-keys                 ""              a warning
- *   key-missing             the key         named in Sources=
- *   no-requester            the group       neither a member nor a source can send a request
- *   backend-unreachable     its address     the cause is its last error
- *   backend-timeout         its address     it did not answer within the timeout
- *   backend-read-only       its address     lookups work, but it cannot stop a domain
- *   member-absent           the member      as written in Members=
- *   member-ambiguous        the domain
- *   member-denied           the domain      by Never= or Actions=
- *   member-denied-by-peer   the domain      the groups of its host do not allow it
- *   member-state-unknown    the domain      the backend cannot tell whether it runs
- *   member-unreachable      ""              names the members that depend on a host that does not answer
- *   member-ungated          the domain      a host that is down has not declared it
- *   shared-storage          ""              names the domains that cannot be confirmed off; a warning while they run
- *   never-unmatched         the entry       of Never=; a warning
- *   peer-unreachable        the host
- *   peer-down               the host        a warning
- *   peer-warning            the host        the failure of that host could not be confirmed automatically
- *   loss-needs-person       the host        a warning; "" if it names several hosts
- *   power-device-failing    its host        a warning
- *   power-device-disabled   its host        a warning, which doctor makes a failure
- *   groups-differ           the host
- *   gate-closed             this host
- *   hook-inactive           the hook script
- *   states-not-saved        this host
- */
+ * and the cause and cure of each problem. status, doctor, test and metrics are views of it. */
 
-#include "base.h"
-#include "hook-state.h"
+#include "history.h"
 #include "power-protocol.h"
 #include "problem.h"
 
-#include <json-c/json.h>
+#include <stdio.h>
+#include <systemd/sd-bus.h>
 
 /* Leaves time to read the journal within three seconds. */
 #define HEALTH_TIMEOUT_USEC     (2300 * USEC_PER_MSEC)
@@ -106,6 +71,7 @@ typedef struct Health {
         HealthMember *members; /* sorted by group and name; a domain has an entry for each of its groups */
         size_t n_members;
         Problems problems;
+        sd_bus *bus; /* NULL unless systemd has answered: each further call would wait for its timeout */
         struct HealthStorage *storage; /* owns the strings */
 } Health;
 
@@ -116,12 +82,32 @@ int health_load(uint64_t timeout_usec, Health *ret);
 int health_load_executor(uint64_t timeout_usec, Health *ret);
 void health_done(Health *h);
 
-bool health_has_transport(const Health *h, const char *transport);
-/* TCP or multicast. */
-bool health_has_ip_listener(const Health *h);
+static inline bool health_has_transport(const Health *h, const char *transport) {
+        for (size_t i = 0; i < h->n_transports; i++)
+                if (streq(h->transports[i], transport))
+                        return true;
+        return false;
+}
 
-/* Adds "hook-inactive", for any state but HOOK_ACTIVE. */
-void health_add_hook_problem(Problems *problems, HookState state);
+static inline bool health_has_ip_listener(const Health *h) {
+        return health_has_transport(h, "tcp") || health_has_transport(h, "multicast");
+}
+
+static inline bool health_backend_is_engine(const Health *h) {
+        return streq(h->backend, "ovirt") || streq(h->backend, "rhevm");
+}
+
+/* The number of members, from the one at this index on, that are in the same group. */
+static inline size_t health_group_size(const Health *h, size_t first) {
+        size_t end = first;
+
+        while (end < h->n_members && streq(h->members[end].group, h->members[first].group))
+                end++;
+        return end - first;
+}
+
+/* One entry for each member, which the caller frees. Members that were not looked up by the deadline show no activity. */
+MemberHistory *health_load_history(const Health *h, uint64_t deadline_usec);
 
 /* Option.parse for --timeout=SECONDS. value is a uint64_t of microseconds. */
 int health_parse_timeout(const char *text, void *value);
@@ -129,12 +115,39 @@ int health_parse_timeout(const char *text, void *value);
 /* Reports an error of health_load() with output_error(). */
 int health_report_error(int error, bool json);
 
-bool health_host_is_up(const HealthHost *host);
-/* Or in maintenance. */
-bool health_host_is_down(const HealthHost *host);
-bool health_host_needs_person(const HealthHost *host);
+static inline bool health_host_is_up(const HealthHost *host) {
+        return streq(host->state, "up");
+}
+
+static inline bool health_host_is_down(const HealthHost *host) {
+        return streq(host->state, "down") || streq(host->state, "maintenance");
+}
+
+static inline bool health_host_needs_person(const HealthHost *host) {
+        return streq(host->if_lost, "needs-person");
+}
+
 /* if_lost and its cause, in words. The caller frees it. */
 char *health_host_outlook(const HealthHost *host);
 
 /* The "hosts" array of the JSON documents. */
 json_object *health_hosts_to_json(const Health *h);
+
+/* Writes text that is valid both as OpenMetrics and in Prometheus' text format; see fence-virt-metrics(8). */
+void metrics_write(FILE *f, const Health *h, const MemberHistory *history, uint64_t now_usec);
+
+/* The state of a systemd unit. All false if systemd does not answer. */
+typedef struct UnitState {
+        bool exists, masked, enabled, active, failed;
+        uint64_t active_since_usec; /* CLOCK_REALTIME */
+} UnitState;
+
+UnitState health_unit_state(const Health *h, const char *unit);
+
+typedef struct ListenAddress {
+        char host[64]; /* such as "[::]" or "225.0.0.12" */
+        unsigned port;
+} ListenAddress;
+
+/* The first IP address of a socket unit. False if there is none. */
+bool health_socket_address(const Health *h, const char *unit, ListenAddress *ret);

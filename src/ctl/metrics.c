@@ -2,27 +2,26 @@
 
 /* fence-virtctl metrics */
 
-#include "metrics.h"
+#include "health.h"
 #include "log.h"
 #include "utf8.h"
 #include "verbs.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
-#include <string.h>
 #include <sys/stat.h>
 
 /* Nobody waits for the result, so slow engines and fence agents get more time than in status. */
 #define TIMEOUT_USEC (20 * USEC_PER_SEC)
 
 /* Receives the samples as text or as JSON. */
-typedef struct Sink {
+typedef struct MetricSink {
         FILE *file;
         json_object *samples;
         const char *name; /* of the current metric, without the prefix */
-} Sink;
+} MetricSink;
 
-static void begin(Sink *s, const char *name, const char *help) {
+static void begin_metric(MetricSink *s, const char *name, const char *help) {
         s->name = name;
         if (s->file)
                 (void) fprintf(
@@ -38,7 +37,7 @@ static void write_label_value(FILE *f, const char *value) {
 }
 
 /* labels: names and values in turn, followed by NULL. */
-static void sample(Sink *s, uint64_t value, const char *const labels[]) {
+static void put_sample(MetricSink *s, uint64_t value, const char *const labels[]) {
         if (!s->file) {
                 _cleanup_free_ char *name = text_format("fence_virt_%s", s->name);
                 json_object *o = put_object(s->samples, NULL);
@@ -59,17 +58,17 @@ static void sample(Sink *s, uint64_t value, const char *const labels[]) {
         (void) fprintf(s->file, "%s %" PRIu64 "\n", labels[0] ? "}" : "", value);
 }
 
-static void single(Sink *s, const char *name, const char *help, uint64_t value) {
-        begin(s, name, help);
-        sample(s, value, (const char *const[]){ NULL });
+static void put_single(MetricSink *s, const char *name, const char *help, uint64_t value) {
+        begin_metric(s, name, help);
+        put_sample(s, value, (const char *const[]){ NULL });
 }
 
 static bool same_kind(const Problem *a, const Problem *b) {
         return a->severity == b->severity && strcmp(a->id, b->id) == 0;
 }
 
-static void put_problems(Sink *s, const Problems *all) {
-        begin(s, "problems", "Number of problems of this kind that fence-virtctl status shows.");
+static void put_problems(MetricSink *s, const Problems *all) {
+        begin_metric(s, "problems", "Number of problems of this kind that fence-virtctl status shows.");
         for (size_t i = 0; i < all->n; i++) {
                 const Problem *p = all->list[i];
                 size_t first = 0, n = 0;
@@ -79,43 +78,44 @@ static void put_problems(Sink *s, const Problems *all) {
                 for (size_t k = i; first == i && k < all->n; k++)
                         n += same_kind(all->list[k], p);
                 if (n > 0)
-                        sample(s, n,
+                        put_sample(s, n,
                                 (const char *const[]){ "id", p->id, "severity",
                                         p->severity == SEVERITY_FAIL ? "fail" : "warn", NULL });
         }
 }
 
-static void put_hosts(Sink *s, const Health *h) {
+static void put_hosts(MetricSink *s, const Health *h) {
         static const char *const states[] = { "up", "unresponsive", "down", "maintenance" };
 
-        begin(s, "peer_state", "1 for the state that this host sees the peer in.");
+        begin_metric(s, "peer_state", "1 for the state that this host sees the peer in.");
         for (const HealthHost *host = h->hosts; host && host < h->hosts + h->n_hosts; host++)
                 for (size_t i = 0; !host->local && i < ELEMENTSOF(states); i++)
-                        sample(s, strcmp(host->state, states[i]) == 0,
+                        put_sample(s, strcmp(host->state, states[i]) == 0,
                                 (const char *const[]){ "peer", host->name, "state", states[i], NULL });
 }
 
-static void put_outlooks(Sink *s, const Health *h) {
+static void put_outlooks(MetricSink *s, const Health *h) {
         static const char *const outcomes[] = { "needs-person", "read-power", "power-off", "pacemaker" };
 
-        begin(s, "host_if_lost", "1 for what happens if the host is lost.");
+        begin_metric(s, "host_if_lost", "1 for what happens if the host is lost.");
         for (const HealthHost *host = h->hosts; host && host < h->hosts + h->n_hosts; host++)
                 for (size_t i = 0;
                         host->if_lost[0] && !health_host_is_down(host) && i < ELEMENTSOF(outcomes); i++)
-                        sample(s, strcmp(host->if_lost, outcomes[i]) == 0,
+                        put_sample(s, strcmp(host->if_lost, outcomes[i]) == 0,
                                 (const char *const[]){ "host", host->name, "outcome", outcomes[i], NULL });
 }
 
-static void put_devices(Sink *s, const Health *h) {
+static void put_devices(MetricSink *s, const Health *h) {
         static const char *const states[] = { "unchecked", "working", "failing", "disabled" };
 
-        begin(s, "power_device_state", "1 for the state of a power device that this host has for the peer.");
+        begin_metric(s, "power_device_state",
+                "1 for the state of a power device that this host has for the peer.");
         for (const HealthHost *host = h->hosts; host && host < h->hosts + h->n_hosts; host++)
                 for (size_t k = 0; k < host->n_devices; k++) {
                         _cleanup_free_ char *number = text_format("%zu", k + 1);
 
                         for (size_t i = 0; i < ELEMENTSOF(states); i++)
-                                sample(s, strcmp(host->devices[k].state, states[i]) == 0,
+                                put_sample(s, strcmp(host->devices[k].state, states[i]) == 0,
                                         (const char *const[]){ "peer", host->name, "device", number, "agent",
                                                 host->devices[k].agent, "state", states[i], NULL });
                 }
@@ -137,16 +137,16 @@ static int64_t value_of_answer(HealthAnswer a) {
 }
 
 /* Negative: unknown, so there is no sample. */
-static int64_t value_of(MemberMetric metric, const HealthMember *m, const MemberHistory *history) {
+static int64_t value_of(MemberMetric metric, const HealthMember *member, const MemberHistory *history) {
         switch (metric) {
         case FENCEABLE:
-                return m->fenceable == HEALTH_YES;
+                return member->fenceable == HEALTH_YES;
         case IF_CRASHED:
-                return value_of_answer(m->fenceable_if_crashed);
+                return value_of_answer(member->fenceable_if_crashed);
         case IF_HOST_DIES:
-                return value_of_answer(m->fenceable_if_host_dies);
+                return value_of_answer(member->fenceable_if_host_dies);
         case RUNNING:
-                return strcmp(m->state, "unknown") == 0 ? -1 : strcmp(m->state, "on") == 0;
+                return strcmp(member->state, "unknown") == 0 ? -1 : strcmp(member->state, "on") == 0;
         default:
                 return (int64_t) ((metric == ASKED           ? history->asked_usec
                                           : metric == FENCED ? history->fenced_usec
@@ -155,7 +155,7 @@ static int64_t value_of(MemberMetric metric, const HealthMember *m, const Member
         }
 }
 
-static void put_members(Sink *s, const Health *h, const MemberHistory *history) {
+static void put_members(MetricSink *s, const Health *h, const MemberHistory *history) {
         static const char *const metrics[][2] = {
                 [FENCEABLE] = { "member_fenceable", "1 if an off request would succeed now." },
                 [IF_CRASHED] = { "member_fenceable_if_crashed",
@@ -172,25 +172,27 @@ static void put_members(Sink *s, const Health *h, const MemberHistory *history) 
         };
 
         for (MemberMetric metric = 0; metric < N_MEMBER_METRICS; metric++) {
-                begin(s, metrics[metric][0], metrics[metric][1]);
+                begin_metric(s, metrics[metric][0], metrics[metric][1]);
                 for (size_t i = 0; i < h->n_members; i++) {
-                        const HealthMember *m = &h->members[i];
-                        int64_t value = value_of(metric, m, &history[i]);
+                        const HealthMember *member = &h->members[i];
+                        int64_t value = value_of(metric, member, &history[i]);
                         /* Two domains can have one name, and node_exporter refuses repeated labels. */
-                        bool repeated = i > 0 && strcmp(m[-1].group, m->group) == 0 &&
-                                        strcmp(m[-1].name, m->name) == 0;
+                        bool repeated = i > 0 && strcmp(member[-1].group, member->group) == 0 &&
+                                        strcmp(member[-1].name, member->name) == 0;
 
                         if (value >= 0 && !repeated)
-                                sample(s, (uint64_t) value,
-                                        (const char *const[]){ "group", m->group, "domain", m->name, NULL });
+                                put_sample(s, (uint64_t) value,
+                                        (const char *const[]){
+                                                "group", member->group, "domain", member->name, NULL });
                 }
         }
 }
 
-static void put_all(Sink *s, const Health *h, const MemberHistory *history, uint64_t now_usec) {
-        single(s, "ready", "1 if fence-virtctl status would exit with 0.", h->ready);
-        single(s, "executor_up", "1 if the executor answers.", h->executor_answered);
-        single(s, "check_timestamp_seconds", "When these metrics were collected.", now_usec / USEC_PER_SEC);
+static void put_all(MetricSink *s, const Health *h, const MemberHistory *history, uint64_t now_usec) {
+        put_single(s, "ready", "1 if fence-virtctl status would exit with 0.", h->ready);
+        put_single(s, "executor_up", "1 if the executor answers.", h->executor_answered);
+        put_single(
+                s, "check_timestamp_seconds", "When these metrics were collected.", now_usec / USEC_PER_SEC);
         put_problems(s, &h->problems);
         put_hosts(s, h);
         put_outlooks(s, h);
@@ -199,7 +201,7 @@ static void put_all(Sink *s, const Health *h, const MemberHistory *history, uint
 }
 
 void metrics_write(FILE *f, const Health *h, const MemberHistory *history, uint64_t now_usec) {
-        put_all(&(Sink){ .file = f }, h, history, now_usec);
+        put_all(&(MetricSink){ .file = f }, h, history, now_usec);
         (void) fputs("# EOF\n", f);
 }
 
@@ -223,17 +225,13 @@ static int write_file(const char *path, const Health *h, const MemberHistory *hi
         return r;
 }
 
-static int output(const Health *h, const char *path, bool json) {
-        _cleanup_free_ MemberHistory *all = must(calloc(h->n_members + 1, sizeof(*all)));
-        _cleanup_(history_freep) History *history = NULL;
+static int output_metrics(const Health *h, const char *path, bool json) {
+        _cleanup_free_ MemberHistory *all = health_load_history(h, UINT64_MAX);
 
-        (void) history_open(&history);
-        for (size_t i = 0; i < h->n_members; i++)
-                all[i] = history_of_member(history, h->members[i].uuid);
         if (json) {
                 json_object *document = output_document();
 
-                put_all(&(Sink){ .samples = put_array(document, "metrics") }, h, all,
+                put_all(&(MetricSink){ .samples = put_array(document, "metrics") }, h, all,
                         clock_usec(CLOCK_REALTIME));
                 output_print(document);
                 return EXIT_SUCCESS;
@@ -281,5 +279,5 @@ int verb_metrics(int argc, char *argv[]) {
         }
 
         r = health_load(timeout_usec, &h);
-        return r < 0 ? health_report_error(r, json) : output(&h, path, json);
+        return r < 0 ? health_report_error(r, json) : output_metrics(&h, path, json);
 }

@@ -2,9 +2,8 @@
 
 #include "problem.h"
 
-#include <stdarg.h>
+#include <inttypes.h>
 #include <stdio.h>
-#include <string.h>
 
 static const struct {
         const char *name, *label;
@@ -15,46 +14,109 @@ static const struct {
         [SEVERITY_OK] = { "ok", "ok    ", COLOUR_GREEN },
 };
 
-Problem *problem_add(
-        Problems *all, Severity severity, const char *id, const char *subject, const char *format, ...) {
-        Problem *p = must(malloc(sizeof(*p)));
-        va_list arguments;
+const char *format_decimal(char buffer[static DECIMAL_SIZE], uint64_t n) {
+        (void) snprintf(buffer, DECIMAL_SIZE, "%" PRIu64, n);
+        return buffer;
+}
 
-        *p = (Problem){
-                .severity = severity, .id = must(strdup(id)), .subject = must(strdup(subject ? subject : ""))
-        };
-        va_start(arguments, format);
-        p->summary = text_vformat(format, arguments);
-        va_end(arguments);
-        all->list = must(reallocarray(all->list, all->n + 1, sizeof(*all->list)));
+static const char *find_argument(const Problem *p, const char *const arguments[], const char *name) {
+        if (streq(name, "subject"))
+                return p->subject;
+        for (size_t i = 0; arguments[i]; i += 2)
+                if (streq(arguments[i], name))
+                        return arguments[i + 1];
+        return NULL;
+}
+
+/* Fills in a text of the table. Returns NULL for a command that lacks an argument. */
+static char *expand(const Problem *p, const char *template, const char *const arguments[], bool is_command) {
+        _cleanup_free_ char *copy = must(strdup(template)), *text = NULL;
+
+        for (char *rest = copy;;) {
+                text_append(&text, "", strsep(&rest, "{"));
+                if (!rest)
+                        return TAKE(text, NULL);
+
+                char *modifier = strsep(&rest, "}");
+                const char *value = find_argument(p, arguments, strsep(&modifier, ":"));
+                if (!value && is_command)
+                        return NULL;
+
+                _cleanup_free_ char *quoted = shell_quote(value ?: "");
+                text_append(&text, "", is_command || modifier ? quoted : value ?: "");
+        }
+}
+
+static void take_command(Problem *p, char *command) {
+        p->commands = must(array_grow(p->commands, p->n_commands, sizeof(*p->commands)));
+        p->commands[p->n_commands++] = command;
+}
+
+static void clear_commands(Problem *p) {
+        while (p->n_commands > 0)
+                free(p->commands[--p->n_commands]);
+}
+
+static void apply_type(Problem *p, const ProblemType *type, const char *const arguments[]) {
+        if (type->summary)
+                free(TAKE(p->summary, expand(p, type->summary, arguments, false)));
+        if (type->cause)
+                free(TAKE(p->cause, expand(p, type->cause, arguments, false)));
+        if (type->cure)
+                free(TAKE(p->cure, expand(p, type->cure, arguments, false)));
+
+        clear_commands(p);
+        _cleanup_free_ char *lines = type->commands ? must(strdup(type->commands)) : NULL;
+        for (char *rest = lines; rest;) {
+                char *command = expand(p, strsep(&rest, "\n"), arguments, true);
+
+                if (command)
+                        take_command(p, command);
+        }
+}
+
+static Problem *problem_new(Problems *all, const char *key, const char *subject) {
+        Problem *p = must(calloc(1, sizeof(*p)));
+
+        p->id = must(strndup(key, strcspn(key, "/")));
+        p->subject = must(strdup(subject));
+        all->list = must(array_grow(all->list, all->n, sizeof(*all->list)));
         all->list[all->n++] = p;
         return p;
 }
 
-void problem_cause(Problem *p, const char *format, ...) {
-        va_list arguments;
+Problem *problem_add_full(
+        Problems *all, const char *key, const char *subject, const char *const arguments[]) {
+        /* A newer executor may send an ID or a variant that the table lacks. */
+        static const ProblemType unknown = { .severity = SEVERITY_FAIL, "{id} {subject}", "{detail}" };
+        Problem *p = problem_new(all, key, subject);
+        const ProblemType *base = problem_type_find(p->id) ?: &unknown;
+        const ProblemType *variant = problem_type_find(key) ?: base;
 
-        va_start(arguments, format);
-        free(TAKE(p->cause, text_vformat(format, arguments)));
-        va_end(arguments);
+        p->severity = variant->severity;
+        apply_type(p, base, arguments);
+        if (variant != base)
+                apply_type(p, variant, arguments);
+        return p;
 }
 
-void problem_cure(Problem *p, const char *format, ...) {
-        va_list arguments;
+Problem *problem_add_copy(Problems *all, const Problem *original) {
+        Problem *p = problem_new(all, original->id, original->subject);
 
-        va_start(arguments, format);
-        free(TAKE(p->cure, text_vformat(format, arguments)));
-        va_end(arguments);
+        p->severity = original->severity;
+        p->summary = must(strdup(original->summary));
+        p->cause = original->cause ? must(strdup(original->cause)) : NULL;
+        p->cure = original->cure ? must(strdup(original->cure)) : NULL;
+        for (size_t i = 0; i < original->n_commands; i++)
+                take_command(p, must(strdup(original->commands[i])));
+        return p;
 }
 
-void problem_command(Problem *p, const char *format, ...) {
-        va_list arguments;
+void problem_amend_full(Problem *p, const char *key, const char *const arguments[]) {
+        const ProblemType *type = problem_type_find(key);
 
-        va_start(arguments, format);
-        char *command = text_vformat(format, arguments);
-        va_end(arguments);
-        p->commands = must(reallocarray(p->commands, p->n_commands + 1, sizeof(*p->commands)));
-        p->commands[p->n_commands++] = command;
+        if (type)
+                apply_type(p, type, arguments);
 }
 
 void problem_command_add(Problem *p, const char *group, const char *member) {
@@ -62,8 +124,15 @@ void problem_command_add(Problem *p, const char *group, const char *member) {
         _cleanup_free_ char *argument = text_format("%s%s", member, strchr(member, '=') ? "=" : ""),
                             *quoted_group = shell_quote(group), *quoted = shell_quote(argument);
 
-        problem_command(p, "fence-virtctl add %s%s %s", *group == '-' || *member == '-' ? "-- " : "",
-                quoted_group, quoted);
+        take_command(p, text_format("fence-virtctl add %s%s %s",
+                                *group == '-' || *member == '-' ? "-- " : "", quoted_group, quoted));
+}
+
+const Problem *problems_find(const Problems *all, const char *id, const char *subject) {
+        for (size_t i = 0; i < all->n; i++)
+                if (streq(all->list[i]->id, id) && (!subject || streq(all->list[i]->subject, subject)))
+                        return all->list[i];
+        return NULL;
 }
 
 size_t problems_count(const Problems *all, Severity severity) {
@@ -104,8 +173,7 @@ void problems_put(json_object *parent, const char *key, const Problems *all) {
 }
 
 static void problem_free(Problem *p) {
-        for (size_t k = 0; k < p->n_commands; k++)
-                free(p->commands[k]);
+        clear_commands(p);
         free(p->commands);
         free(p->id);
         free(p->subject);
@@ -113,17 +181,6 @@ static void problem_free(Problem *p) {
         free(p->cause);
         free(p->cure);
         free(p);
-}
-
-void problems_remove(Problems *all, const Problem *p) {
-        size_t n = 0;
-
-        for (size_t i = 0; i < all->n; i++)
-                if (all->list[i] == p)
-                        problem_free(all->list[i]);
-                else
-                        all->list[n++] = all->list[i];
-        all->n = n;
 }
 
 void problems_done(Problems *all) {

@@ -3,33 +3,13 @@
 /* fence-virtctl status: shows the health model, and the recent activity of each member. */
 
 #include "health.h"
-#include "history.h"
 #include "log.h"
 #include "verbs.h"
 
 #include <stdio.h>
-#include <string.h>
 
-/* After the timeout of the health model. Members that were not looked up by then show no activity. */
+/* After the timeout of the health model. */
 #define HISTORY_USEC (500 * USEC_PER_MSEC)
-
-static MemberHistory *load_history(const Health *h, uint64_t deadline_usec) {
-        MemberHistory *all = must(calloc(h->n_members + 1, sizeof(*all)));
-        _cleanup_(history_freep) History *history = NULL;
-
-        if (h->n_members > 0)
-                (void) history_open(&history);
-        for (size_t i = 0; i < h->n_members; i++) {
-                if (now_monotonic() > deadline_usec) {
-                        log_warning(
-                                "Reading the journal takes too long; the times of %zu members are missing.",
-                                h->n_members - i);
-                        break;
-                }
-                all[i] = history_of_member(history, h->members[i].uuid);
-        }
-        return all;
-}
 
 static const char *ago(uint64_t usec, char buffer[static AGO_SIZE]) {
         if (usec == 0)
@@ -45,40 +25,40 @@ static void print_members(const Health *h, const MemberHistory *history) {
                        *const answers[] = {
                                [HEALTH_UNKNOWN] = "unknown", [HEALTH_NO] = "no", [HEALTH_YES] = "yes"
                        };
-        _cleanup_(table_done) Table t = { .n_columns = ELEMENTSOF(heading) };
+        _cleanup_(table_done) Table table = { .n_columns = ELEMENTSOF(heading) };
 
-        table_add_row(&t, heading);
+        table_add_row(&table, heading);
         for (size_t i = 0; i < h->n_members; i++) {
-                const HealthMember *m = &h->members[i];
+                const HealthMember *member = &h->members[i];
                 char asked[AGO_SIZE], fenced[AGO_SIZE], proven[AGO_SIZE];
 
-                table_add_row(
-                        &t, (const char *const[]){ or_null(m->group), m->name,
-                                    strcmp(m->state, "absent") == 0 ? "not here" : m->state,
-                                    ago(history[i].asked_usec, asked), ago(history[i].fenced_usec, fenced),
-                                    or_null(m->node), or_null(m->host), ago(history[i].proven_usec, proven),
-                                    answers[m->fenceable] });
+                table_add_row(&table,
+                        (const char *const[]){ or_null(member->group), member->name,
+                                strcmp(member->state, "absent") == 0 ? "not here" : member->state,
+                                ago(history[i].asked_usec, asked), ago(history[i].fenced_usec, fenced),
+                                or_null(member->node), or_null(member->host),
+                                ago(history[i].proven_usec, proven), answers[member->fenceable] });
         }
         (void) puts("");
-        table_print(&t);
+        table_print(&table);
 }
 
 static void print_hosts(const Health *h) {
         static const char *const heading[] = { "HOST", "STATE", "POWER DEVICES", "IF IT IS LOST" };
-        _cleanup_(table_done) Table t = { .n_columns = ELEMENTSOF(heading) };
+        _cleanup_(table_done) Table table = { .n_columns = ELEMENTSOF(heading) };
 
-        table_add_row(&t, heading);
+        table_add_row(&table, heading);
         for (const HealthHost *host = h->hosts; host < h->hosts + h->n_hosts; host++) {
                 _cleanup_free_ char *devices = text_format("%s", ""), *outlook = health_host_outlook(host);
 
                 for (size_t i = 0; i < host->n_devices; i++)
                         free(TAKE(devices, text_format("%s%s%s (%s)", devices, i > 0 ? ", " : "",
                                                    host->devices[i].agent, host->devices[i].state)));
-                table_add_row(&t, (const char *const[]){ host->name, host->state, or_null(devices),
-                                          health_host_is_down(host) ? NULL : outlook });
+                table_add_row(&table, (const char *const[]){ host->name, host->state, or_null(devices),
+                                              health_host_is_down(host) ? NULL : outlook });
         }
         (void) puts("");
-        table_print(&t);
+        table_print(&table);
 }
 
 static void print_text(const Health *h, const MemberHistory *history) {
@@ -109,19 +89,19 @@ static void put_answer(json_object *parent, const char *key, HealthAnswer answer
                 put_bool(parent, key, answer == HEALTH_YES);
 }
 
-static void put_member(json_object *o, const HealthMember *m, const MemberHistory *history) {
-        put_string(o, "name", m->name);
-        put_string(o, "uuid", or_null(m->uuid));
-        put_string(o, "node", or_null(m->node));
-        put_string(o, "host", or_null(m->host));
-        put_string(o, "state", m->state);
-        put_bool(o, "fenceable", m->fenceable == HEALTH_YES);
-        put_answer(o, "fenceable_if_crashed", m->fenceable_if_crashed);
-        put_answer(o, "fenceable_if_host_dies", m->fenceable_if_host_dies);
-        put_string(o, "reason", m->reason);
-        put_time(o, "last_asked", history->asked_usec);
-        put_time(o, "last_fenced", history->fenced_usec);
-        put_time(o, "last_proven", history->proven_usec);
+static void put_member(json_object *object, const HealthMember *member, const MemberHistory *history) {
+        put_string(object, "name", member->name);
+        put_string(object, "uuid", or_null(member->uuid));
+        put_string(object, "node", or_null(member->node));
+        put_string(object, "host", or_null(member->host));
+        put_string(object, "state", member->state);
+        put_bool(object, "fenceable", member->fenceable == HEALTH_YES);
+        put_answer(object, "fenceable_if_crashed", member->fenceable_if_crashed);
+        put_answer(object, "fenceable_if_host_dies", member->fenceable_if_host_dies);
+        put_string(object, "reason", member->reason);
+        put_time(object, "last_asked", history->asked_usec);
+        put_time(object, "last_fenced", history->fenced_usec);
+        put_time(object, "last_proven", history->proven_usec);
 }
 
 static void print_json(const Health *h, const MemberHistory *history) {
@@ -179,7 +159,7 @@ int verb_status(int argc, char *argv[]) {
         r = health_load(timeout_usec, &h);
         if (r < 0)
                 return health_report_error(r, json);
-        _cleanup_free_ MemberHistory *history = load_history(&h, began + timeout_usec + HISTORY_USEC);
+        _cleanup_free_ MemberHistory *history = health_load_history(&h, began + timeout_usec + HISTORY_USEC);
         (json ? print_json : print_text)(&h, history);
         return h.ready ? EXIT_SUCCESS : EXIT_FAILURE;
 }

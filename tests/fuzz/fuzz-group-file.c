@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* Fuzzes the reader with which fence-virtctl edits group files. Each word lies within its assignment, and that within the file.
- * Also fuzzes the readers with which "explain" finds lines, and "doctor" corrects them. */
+ * Also fuzzes the readers with which "explain" finds lines. */
 
-#include "doctor/sed-command.h"
 #include "explain-rules.h"
 #include "fuzz.h"
 
@@ -11,7 +10,6 @@ static void fuzz_lines(const GroupFile *g, const uint8_t *data, size_t size) {
         static const ConfItem item = { "Policy", "Never", never_list_parse, 0,
                 CONF_LIST | CONF_LOCATED | CONF_REPEATABLE };
         const PolicyDomain domain = { "web1", "", "infra" };
-        const ConfWords *members = &g->words[GROUP_MEMBERS];
         _cleanup_(citations_done) Citations rules = {};
         _cleanup_(never_list_done) NeverList never = {};
 
@@ -25,12 +23,6 @@ static void fuzz_lines(const GroupFile *g, const uint8_t *data, size_t size) {
         }
         for (size_t i = 0; i < rules.n; i++)
                 check(rules.list[i].line >= 1 && rules.list[i].line <= size);
-        if (members->n > 0) {
-                const ConfWord *last = &members->list[members->n - 1];
-                _cleanup_free_ char *command = sed_command(g->path, g->text, last->start, last->end, "web2");
-
-                check(!command || fuzz_is_printable(command, strlen(command) + 1));
-        }
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {

@@ -5,7 +5,7 @@
 
 #include "fuzz.h"
 #include "history-time.h"
-#include "test-verdict.h"
+#include "record-verdict.h"
 
 #include <systemd/sd-journal.h>
 
@@ -68,7 +68,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         check(history_previous(history, &record) == 1);
         check(memchr(record.id, 0, sizeof(record.id)) && memchr(record.reason, 0, sizeof(record.reason)) &&
                 memchr(record.proof, 0, sizeof(record.proof)));
-        if (test_verdict(&record, &member, &member, 1, (NOW - 60) * USEC_PER_SEC) != TEST_FENCED)
+        if (record_verdict(&record, &member, &member, 1, (NOW - 60) * USEC_PER_SEC) != TEST_FENCED)
                 return 0;
         check(memmem(data, size, "FENCE_RESULT=off-", strlen("FENCE_RESULT=off-")) ||
                 memmem(data, size, "FENCE_RESULT=rebooted", strlen("FENCE_RESULT=rebooted")));

@@ -1,18 +1,15 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Explains why the executor rejects or ignores files in CONFDIR. */
+/* Explains why the executor rejects or ignores files in CONFDIR, and finds the names that were probably meant in them. */
 
-#include "check.h"
-#include "doctor/checks.h"
-#include "doctor/misspelling.h"
-#include "doctor/sed-command.h"
+#include "command.h"
+#include "doctor/doctor.h"
 #include "file-io.h"
+#include "host-map.h"
+#include "suggestion.h"
 
-#include <ctype.h>
 #include <glob.h>
 #include <pwd.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/stat.h>
 
 typedef struct Inspection {
@@ -21,58 +18,50 @@ typedef struct Inspection {
         gid_t gid;
 } Inspection;
 
-static Problem *add(Doctor *d, const char *id, const char *path, const struct stat *st, const char *what) {
-        Problem *p = problem_add(&d->checks, SEVERITY_FAIL, id, path, "%s %s", path, what);
+/* The argument {reload} of a problem. */
+static const char *reload_verb(const Doctor *d) {
+        return problems_find(&d->health.problems, "executor-not-running", NULL) ? "restart" : "reload";
+}
 
-        problem_cause(p,
-                "it belongs to user %u and group %u, and has mode %04o. The executor runs as " EXEC_USER
-                ", and loads no change while a file is rejected",
-                (unsigned) st->st_uid, (unsigned) st->st_gid, st->st_mode & 07777);
-        return p;
+/* owner: the user who should own the file. who: the class of users that lacks access, for chmod. */
+static void add_file_problem(Doctor *d, const char *key, const char *path, const struct stat *st,
+        const char *owner, const char *who) {
+        _cleanup_free_ char *mode = text_format("%04o", st->st_mode & 07777);
+
+        problem_add(&d->checks, key, path, "uid", DECIMAL(st->st_uid), "gid", DECIMAL(st->st_gid), "mode",
+                mode, "owner", owner, "who", who, "reload", reload_verb(d));
+}
+
+static bool is_exposed(const struct stat *st) {
+        return st->st_mode & (S_IRWXG | S_IRWXO);
 }
 
 /* `bits` are those for others. */
-static bool may(const Inspection *i, const struct stat *st, mode_t bits) {
-        unsigned shift = st->st_uid == i->uid ? 6 : st->st_gid == i->gid ? 3 : 0;
+static bool executor_may(const Inspection *inspection, const struct stat *st, mode_t bits) {
+        unsigned shift = st->st_uid == inspection->uid ? 6 : st->st_gid == inspection->gid ? 3 : 0;
 
         return (st->st_mode >> shift & bits) == bits;
 }
 
 static int inspect_readable(const char *path, const char *stem, void *userdata) {
-        const Inspection *i = userdata;
-        _cleanup_free_ char *quoted = shell_quote(path);
+        const Inspection *inspection = userdata;
         struct stat st;
 
-        if (stat(path, &st) < 0 || may(i, &st, S_ISDIR(st.st_mode) ? S_IROTH | S_IXOTH : S_IROTH))
-                return 0;
-        Problem *p = add(i->doctor, "file-unreadable", path, &st, "cannot be read by the executor");
-        problem_command(p, "chgrp " EXEC_USER " %s", quoted);
-        problem_command(p, "chmod %s+rX %s", st.st_uid == i->uid ? "u" : "g", quoted);
-        problem_command(p, RELOAD_COMMAND);
+        if (stat(path, &st) == 0 &&
+                !executor_may(inspection, &st, S_ISDIR(st.st_mode) ? S_IROTH | S_IXOTH : S_IROTH))
+                add_file_problem(inspection->doctor, "file-unreadable", path, &st, NULL,
+                        st.st_uid == inspection->uid ? "u" : "g");
         return 0;
 }
 
-static void inspect_key_mode(Doctor *d, const char *path, const struct stat *st, const char *owner) {
-        _cleanup_free_ char *quoted = shell_quote(path);
-        bool exposed = st->st_mode & (S_IRWXG | S_IRWXO);
-        Problem *p = exposed ? add(d, "key-exposed", path, st, "can be accessed by other users")
-                             : add(d, "key-unreadable", path, st, "cannot be read by the executor");
-
-        if (exposed)
-                problem_cure(p,
-                        "restrict the file. If another user may have read it, also run fence-virtctl key rotate");
-        problem_command(p, "chown -h %s: %s", owner, quoted);
-        problem_command(p, "chmod 0600 %s", quoted);
-        problem_command(p, RELOAD_COMMAND);
-}
-
 static int inspect_key(const char *path, const char *stem, void *userdata) {
-        const Inspection *i = userdata;
+        const Inspection *inspection = userdata;
         struct stat st;
 
         if (lstat(path, &st) == 0 && S_ISREG(st.st_mode) &&
-                (st.st_uid != i->uid || (st.st_mode & 0477) != 0400))
-                inspect_key_mode(i->doctor, path, &st, EXEC_USER);
+                (st.st_uid != inspection->uid || (st.st_mode & 0477) != 0400))
+                add_file_problem(inspection->doctor, is_exposed(&st) ? "key-exposed" : "key-unreadable",
+                        path, &st, EXEC_USER, NULL);
         return 0;
 }
 
@@ -85,63 +74,37 @@ static void inspect_permissions(Doctor *d) {
 
         if (!user)
                 return;
-        Inspection i = { d, user->pw_uid, user->pw_gid };
-        for (size_t k = 0; k < ELEMENTSOF(paths); k++)
-                (void) inspect_readable(paths[k], NULL, &i);
-        (void) conf_each_file(CONFDIR "/fence-virt.conf.d", ".conf", inspect_readable, &i);
-        (void) conf_each_file(GROUP_FILES_DIR, ".conf", inspect_readable, &i);
-        (void) conf_each_file(CONFDIR "/keys", ".key", inspect_key, &i);
-        if (stat(LEGACY_KEY_PATH, &st) == 0 && S_ISREG(st.st_mode) && st.st_mode & (S_IRWXG | S_IRWXO))
-                inspect_key_mode(d, LEGACY_KEY_PATH, &st, "root");
-}
-
-/* Adds a command if the message is about a misspelled key or section. */
-static void correct_spelling(Problem *p, const char *path, const char *message) {
-        _cleanup_free_ char *text = NULL;
-        Misspelling m;
-
-        if (!strstr(message, MISSPELLING_MARKER) ||
-                read_file_alloc(AT_FDCWD, path, CONF_FILE_MAX, &text) < 0 ||
-                !misspelling_find(text, message, &m))
-                return;
-        _cleanup_free_ char *command = sed_command(path, text, m.start, m.end, m.right.name);
-        if (!command)
-                return;
-        problem_cure(p, "write %s instead of %.*s", m.right.name, (int) (m.end - m.start), text + m.start);
-        problem_command(p, "%s", command);
-        problem_command(p, RELOAD_COMMAND);
+        Inspection inspection = { d, user->pw_uid, user->pw_gid };
+        for (size_t i = 0; i < ELEMENTSOF(paths); i++)
+                (void) inspect_readable(paths[i], NULL, &inspection);
+        (void) conf_each_file(CONFDIR "/fence-virt.conf.d", ".conf", inspect_readable, &inspection);
+        (void) conf_each_file(GROUP_FILES_DIR, ".conf", inspect_readable, &inspection);
+        (void) conf_each_file(CONFDIR "/keys", ".key", inspect_key, &inspection);
+        if (stat(LEGACY_KEY_PATH, &st) == 0 && S_ISREG(st.st_mode) && is_exposed(&st))
+                add_file_problem(d, "key-exposed", LEGACY_KEY_PATH, &st, "root", NULL);
 }
 
 /* A bundle that includes a private key must not be made readable. */
-static void correct_ca_file(const Doctor *d, Problem *p, const char *path) {
-        _cleanup_free_ char *quoted = shell_quote(path), *text = NULL;
+static bool is_unreadable_certificate(const char *path) {
         _cleanup_close_ int fd = open_readonly(AT_FDCWD, path, 0);
+        _cleanup_free_ char *text = NULL;
         struct stat st;
 
         if (fd < 0 || fstat(fd, &st) < 0 || st.st_mode & S_IROTH ||
-                read_all_alloc(fd, CONF_FILE_MAX, &text) < 0 || !strstr(text, "BEGIN CERTIFICATE") ||
-                strstr(text, "PRIVATE KEY"))
-                return;
-        problem_cure(p, "make the certificate readable");
-        problem_command(p, "chmod a+r %s", quoted);
-        if (strcmp(d->health.backend, "amqp") == 0)
-                problem_command(p, "systemctl try-restart fence-virt-amqp.service");
-        problem_command(p, RELOAD_COMMAND);
+                read_all_alloc(fd, CONF_FILE_MAX, &text) < 0)
+                return false;
+        return strstr(text, "BEGIN CERTIFICATE") && !strstr(text, "PRIVATE KEY");
 }
 
 /* The message is "PATH: TEXT" or "PATH:LINE: TEXT". */
 static void report_error(Doctor *d, const char *message) {
         _cleanup_free_ char *path = must(strndup(message, *message == '/' ? strcspn(message, ":") : 0));
-        Problem *p = problem_add(&d->checks, SEVERITY_FAIL, "configuration-invalid", path,
-                "the configuration is invalid, so no change to it takes effect");
-        const char *rest = message + strlen(path);
+        bool is_ca_file = known_message_find("ca-file", message) && is_unreadable_certificate(path);
 
-        problem_cause(p, "%s", message);
-        problem_cure(p, "correct the file, then run " RELOAD_COMMAND);
-        if (*path && rest[0] == ':' && isdigit((unsigned char) rest[1]))
-                correct_spelling(p, path, rest + 1);
-        else if (*path && strstr(rest, "CaFile= cannot be opened"))
-                correct_ca_file(d, p, path);
+        problem_add(&d->checks, is_ca_file ? "configuration-invalid/ca-file" : "configuration-invalid", path,
+                "error", message, "service",
+                streq(d->health.backend, "amqp") ? "fence-virt-amqp.service" : NULL, "reload",
+                reload_verb(d));
 }
 
 /* A file of another name is a backup, unless there is no group at all. */
@@ -149,7 +112,8 @@ static void find_misnamed_groups(Doctor *d) {
         _cleanup_(globfree) glob_t files = {};
         char text[4096];
 
-        if (!doctor_find_problem(d, "no-groups") || glob(GROUP_FILES_DIR "/*", 0, NULL, &files) != 0)
+        if (!problems_find(&d->health.problems, "no-groups", NULL) ||
+                glob(GROUP_FILES_DIR "/*", 0, NULL, &files) != 0)
                 return;
         for (size_t i = 0; i < files.gl_pathc; i++) {
                 const char *path = files.gl_pathv[i], *name = strrchr(path, '/') + 1;
@@ -157,60 +121,39 @@ static void find_misnamed_groups(Doctor *d) {
                 if (strstr(name, ".conf") || read_file_string(AT_FDCWD, path, 0, text, sizeof(text)) < 0 ||
                         !strstr(text, "[Group]"))
                         continue;
-                _cleanup_free_ char *right = text_format(
-                                            GROUP_FILES_DIR "/%.*s.conf", (int) strcspn(name, "."), name),
-                                    *from = shell_quote(path), *to = shell_quote(right);
-                Problem *p = problem_add(
-                        &d->checks, SEVERITY_FAIL, "group-file-ignored", path, "%s is ignored", path);
-                problem_cause(p, "the name of a group file must end in .conf");
-                problem_command(p, "mv -n %s %s", from, to);
-                problem_command(p, RELOAD_COMMAND);
+                _cleanup_free_ char *new_path =
+                        text_format(GROUP_FILES_DIR "/%.*s.conf", (int) strcspn(name, "."), name);
+                problem_add(&d->checks, "group-file-ignored", path, "new_path", new_path, "reload",
+                        reload_verb(d));
         }
 }
 
 static bool is_reported(const Doctor *d, size_t first, const char *message) {
-        for (size_t i = first; i < d->checks.n; i++) {
-                const char *path = d->checks.list[i]->subject;
-
-                if (starts_with(message, path))
+        for (size_t i = first; i < d->checks.n; i++)
+                if (starts_with(message, d->checks.list[i]->subject))
                         return true;
-        }
         return false;
-}
-
-/* Missing keys and exposed passwords have checks of their own. */
-static void report_warnings(Doctor *d, char *messages) {
-        for (char *line; (line = strsep(&messages, "\n"));) {
-                if (!*line || strstr(line, "but there is no such key") ||
-                        strstr(line, "can access the passwords"))
-                        continue;
-                Problem *p = problem_add(&d->checks, SEVERITY_WARN, "configuration-warning", "",
-                        "the configuration may not mean what was intended");
-                problem_cause(p, "%s", line);
-                problem_cure(p, "correct the file, then run " RELOAD_COMMAND);
-        }
 }
 
 void doctor_check_configuration(Doctor *d) {
         _cleanup_free_ char *messages = NULL;
         size_t first = d->checks.n;
-        int r = check_configuration(&messages);
 
+        int r = command_capture(COMMAND(LIBEXECDIR "/fenced-exec", "--check"), &messages);
         if (r < 0) {
-                Problem *p = problem_add(&d->checks, SEVERITY_FAIL, "configuration-invalid", "",
-                        "the configuration cannot be checked");
-
-                problem_cause(p, "cannot run " LIBEXECDIR "/fenced-exec: %s", strerror(-r));
-                problem_cure(p, "reinstall the package");
+                problem_add(&d->checks, "configuration-invalid/unchecked", "", "error", strerror(-r));
                 return;
         }
-        if (r > 0) {
-                problem_add(&d->checks, SEVERITY_OK, "configuration", "",
-                        "the configuration in " CONFDIR " is valid");
-                report_warnings(d, messages);
+        if (r == 0) {
+                problem_add(&d->checks, "configuration", "");
+                for (char *rest = messages, *line; (line = strsep(&rest, "\n"));)
+                        if (*line && !known_message_find("has-own-problem", line))
+                                problem_add(&d->checks, "configuration-warning", "", "warning", line);
                 find_misnamed_groups(d);
                 return;
         }
+
+        d->configuration_is_invalid = true;
         /* Warnings precede the error. */
         const char *error = "";
         for (char *rest = messages, *line; (line = strsep(&rest, "\n"));)
@@ -218,7 +161,111 @@ void doctor_check_configuration(Doctor *d) {
         inspect_permissions(d);
         if (!is_reported(d, first, error))
                 report_error(d, error);
-        /* Their cure is a reload, which would fail. */
-        doctor_drop_problem(d, "configuration-rejected");
-        doctor_drop_problem(d, "configuration-outdated");
+}
+
+void doctor_check_passwords(Doctor *d) {
+        static const char *const paths[] = { MANAGER_CONF, DELEGATE_CONF, AMQP_CONF };
+        struct stat st;
+
+        for (size_t i = 0; i < ELEMENTSOF(paths); i++)
+                if (stat(paths[i], &st) == 0 && is_exposed(&st))
+                        add_file_problem(d, "password-exposed", paths[i], &st, NULL, NULL);
+}
+
+/* Keeps the closest name, and whether another is as close. */
+typedef struct Guess {
+        const char *written;
+        Suggestion best;
+        bool tied;
+} Guess;
+
+static void guess_consider(Guess *guess, const char *name) {
+        Suggestion candidate = {};
+
+        suggestion_consider(&candidate, guess->written, name);
+        if (!candidate.name[0] || !host_map_is_plain(name) ||
+                (guess->best.name[0] && candidate.distance > guess->best.distance))
+                return;
+        guess->tied = guess->best.name[0] && candidate.distance == guess->best.distance;
+        guess->best = candidate;
+}
+
+/* A member of any group is no candidate: the correction would let one cluster fence another. */
+static void consider_domain(const Doctor *d, Guess *guess, const char *name) {
+        for (size_t i = 0; i < d->health.n_members; i++)
+                if (strcmp(d->health.members[i].name, name) == 0)
+                        return;
+        if (strcmp(guess->best.name, name) != 0)
+                guess_consider(guess, name);
+}
+
+static bool has_only_local_domains(const Doctor *d) {
+        return d->domains && strcmp(d->health.backend, "libvirt") == 0;
+}
+
+static int consider_key(const char *path, const char *stem, void *userdata) {
+        if (!strstr(stem, ".next") && strcmp(stem, "amqp") != 0)
+                guess_consider(userdata, stem);
+        return 0;
+}
+
+/* "FILE:LINE" of each such word in the group files, or NULL. The caller frees it. */
+static char *find_places(const Doctor *d, GroupKey key, const char *text) {
+        char *places = NULL;
+
+        for (size_t i = 0; i < d->groups.n; i++) {
+                const GroupFile *file = &d->groups.list[i];
+
+                for (size_t k = 0; k < file->words[key].n; k++) {
+                        const ConfWord *word = &file->words[key].list[k];
+
+                        if (!streq(word->text, text))
+                                continue;
+                        _cleanup_free_ char *place = text_format("%s:%u", file->path, word->line);
+                        text_append(&places, " and ", place);
+                }
+        }
+        return places;
+}
+
+/* True for "web1 web2" if both are domains. */
+static bool is_list_of_domains(const Doctor *d, const char *member) {
+        _cleanup_free_ char *copy = must(strdup(member));
+        size_t n = 0;
+
+        for (char *save = NULL, *word = strtok_r(copy, " ", &save); word;
+                word = strtok_r(NULL, " ", &save), n++)
+                if (!host_map_is_plain(word) ||
+                        (has_only_local_domains(d) && !domain_probe_find(d->domains, word)))
+                        return false;
+        return n > 1;
+}
+
+void doctor_amend_absent_member(const Doctor *d, Problem *p) {
+        _cleanup_free_ char *places = find_places(d, GROUP_MEMBERS, p->subject);
+        const HealthMember *member = doctor_find_member(d, p->subject);
+        Guess guess = { .written = p->subject };
+
+        if (!places)
+                return;
+        if (is_list_of_domains(d, p->subject)) {
+                problem_amend(p, "member-absent/quoted", "places", places);
+                return;
+        }
+        for (size_t i = 0; has_only_local_domains(d) && i < d->domains->n; i++)
+                consider_domain(d, &guess, d->domains->list[i].name);
+        if (member)
+                consider_domain(d, &guess, member->nearest);
+        if (guess.best.name[0] && !guess.tied)
+                problem_amend(p, "member-absent/misspelled", "meant", guess.best.name, "places", places);
+}
+
+void doctor_amend_missing_key(const Doctor *d, Problem *p) {
+        _cleanup_free_ char *written = text_format("key:%s", p->subject);
+        _cleanup_free_ char *places = find_places(d, GROUP_SOURCES, written);
+        Guess guess = { .written = p->subject };
+
+        (void) conf_each_file(CONFDIR "/keys", ".key", consider_key, &guess);
+        if (places && guess.best.name[0] && !guess.tied && guess.best.distance > 0)
+                problem_amend(p, "key-missing/misspelled", "meant", guess.best.name, "places", places);
 }

@@ -3,12 +3,8 @@
 /* fence-virtctl doctor */
 
 #include "doctor/doctor.h"
-#include "doctor/checks.h"
 #include "log.h"
 #include "verbs.h"
-
-#include <stdio.h>
-#include <string.h>
 
 static bool is_about_another_group(const Doctor *d, const Problem *p) {
         if (!d->group)
@@ -23,17 +19,33 @@ static bool is_about_another_group(const Doctor *d, const Problem *p) {
         return starts_with(p->id, "member-") && *p->subject && !doctor_find_member(d, p->subject);
 }
 
-static void adopt_problems(Doctor *d) {
-        Problems *from = &d->health.problems, *to = &d->checks;
-        size_t n_left = 0;
+static bool is_superseded(const Doctor *d, const Problem *p) {
+        /* Their cure is a reload, which would fail. */
+        if (streq(p->id, "configuration-rejected") || streq(p->id, "configuration-outdated"))
+                return d->configuration_is_invalid;
+        /* Its cure would enable a transport that this host was not set up for. */
+        return streq(p->id, "no-listener") && d->has_stopped_listener;
+}
 
-        to->list = must(reallocarray(to->list, to->n + from->n + 1, sizeof(*to->list)));
-        for (size_t i = 0; i < from->n; i++)
-                if (is_about_another_group(d, from->list[i]))
-                        from->list[n_left++] = from->list[i];
-                else
-                        to->list[to->n++] = from->list[i];
-        from->n = n_left;
+void doctor_add_health_problems(Doctor *d) {
+        for (size_t i = 0; i < d->health.problems.n; i++) {
+                const Problem *original = d->health.problems.list[i];
+
+                if (is_about_another_group(d, original) || is_superseded(d, original))
+                        continue;
+
+                Problem *p = problem_add_copy(&d->checks, original);
+                if (streq(p->id, "member-absent"))
+                        doctor_amend_absent_member(d, p);
+                else if (streq(p->id, "key-missing"))
+                        doctor_amend_missing_key(d, p);
+                else if (streq(p->id, "backend-unreachable") || streq(p->id, "backend-timeout") ||
+                         streq(p->id, "peer-unreachable"))
+                        doctor_amend_unreachable(d, p);
+                /* It does not keep the members of a group from fencing each other, so test goes on. */
+                else if (streq(p->id, "power-device-disabled") && !d->group)
+                        p->severity = SEVERITY_FAIL;
+        }
 }
 
 static void count_fenceable(Doctor *d) {
@@ -41,43 +53,27 @@ static void count_fenceable(Doctor *d) {
                 const HealthMember *members = &d->health.members[i];
                 size_t n_fenceable = 0;
 
-                n = doctor_group_size(d, i);
+                n = health_group_size(&d->health, i);
                 for (size_t k = 0; k < n; k++)
                         n_fenceable += members[k].fenceable == HEALTH_YES;
                 if (n_fenceable == n && !d->group)
-                        problem_add(&d->checks, SEVERITY_OK, "fenceable", members->group,
-                                "every %s%s can be fenced (%zu)",
-                                *members->group ? "member of group " : "domain", members->group, n);
+                        problem_add(&d->checks, *members->group ? "fenceable/group" : "fenceable/all",
+                                members->group, "count", DECIMAL(n));
         }
-}
-
-/* "reload-or-restart" would join a start that is already failing. */
-static void restart_instead_of_reload(Problems *checks) {
-        for (size_t i = 0; i < checks->n; i++)
-                for (size_t k = 0; k < checks->list[i]->n_commands; k++) {
-                        char **command = &checks->list[i]->commands[k];
-
-                        if (strcmp(*command, RELOAD_COMMAND) == 0)
-                                free(TAKE(*command, must(strdup("systemctl restart fence-virt-exec"))));
-                }
 }
 
 void doctor_examine(Doctor *d) {
         /* The causes on this host come first, since the problems of the model are often their effects. */
         doctor_check_configuration(d);
-        doctor_check_libvirt(d);
+        doctor_check_backend(d);
         doctor_check_listeners(d);
         doctor_check_peers(d);
         doctor_check_power(d);
-        doctor_check_remote(d);
-        doctor_check_names(d);
+        doctor_check_passwords(d);
         doctor_check_channels(d);
-        if (doctor_find_problem(d, "executor-not-running"))
-                restart_instead_of_reload(&d->checks);
-        adopt_problems(d);
+        doctor_add_health_problems(d);
         count_fenceable(d);
-        doctor_check_firewall(d);
-        doctor_check_multicast(d);
+        doctor_check_network(d);
         doctor_check_activity(d);
 }
 

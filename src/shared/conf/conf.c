@@ -119,6 +119,22 @@ static const char *known_names(const Parser *p, const char *section, char buffer
         return buffer;
 }
 
+/* Suggests the key of the section or, without one, the section that is closest to what was written. "" if none is close. */
+static const char *did_you_mean(
+        const Parser *p, const char *section, const char *written, char buffer[static NAMES_SHOWN]) {
+        Suggestion nearest = {};
+
+        for (size_t i = 0; i < p->n_items; i++)
+                if (!section || streq(p->items[i].section, section))
+                        suggestion_consider(
+                                &nearest, written, section ? p->items[i].key : p->items[i].section);
+        if (!nearest.name[0])
+                return "";
+        (void) snprintf(
+                buffer, NAMES_SHOWN, section ? "; did you mean %s=?" : "; did you mean [%s]?", nearest.name);
+        return buffer;
+}
+
 static int parse_section(Parser *p, char *line) {
         char names[NAMES_SHOWN];
 
@@ -133,8 +149,9 @@ static int parse_section(Parser *p, char *line) {
                         p->section = p->items[i].section;
                         return 0;
                 }
-        return conf_refuse(p->error, p->path, p->line, "unknown section [%.*s]; allowed here: %s",
-                NAME_SHOWN, p->has_secrets ? "..." : line + 1, known_names(p, NULL, names));
+        return conf_refuse(p->error, p->path, p->line, "unknown section [%.*s]; allowed here: %s%s",
+                NAME_SHOWN, p->has_secrets ? "..." : line + 1, known_names(p, NULL, names),
+                did_you_mean(p, NULL, line + 1, (char[NAMES_SHOWN]){}));
 }
 
 /* Whatever precedes a '=' may be part of a password, as in "Password: c2VjcmV0==". */
@@ -149,8 +166,9 @@ static int refuse_key(const Parser *p, const char *key) {
                         known_names(p, NULL, names));
         if (!p->has_secrets)
                 return conf_refuse(p->error, p->path, p->line,
-                        "unknown key %.*s= in section [%s]; allowed here: %s", NAME_SHOWN, key, p->section,
-                        known_names(p, p->section, names));
+                        "unknown key %.*s= in section [%s]; allowed here: %s%s", NAME_SHOWN, key, p->section,
+                        known_names(p, p->section, names),
+                        did_you_mean(p, p->section, key, (char[NAMES_SHOWN]){}));
         for (size_t i = 0; i < p->n_items; i++)
                 suggestion_consider(&g, key, p->items[i].key);
         return conf_refuse(p->error, p->path, p->line,

@@ -2,9 +2,8 @@
 
 #include <criterion/criterion.h>
 
-#include "doctor/checks.h"
+#include "doctor/doctor.h"
 #include "health-private.h"
-#include "metrics.h"
 
 #define HOST(n, its_state, outcome, ...) \
         { .name = "kvm" #n, .state = (its_state), .local = (n) == 1, .if_lost = (outcome), __VA_ARGS__ }
@@ -111,8 +110,11 @@ Test(health_hosts, a_disabled_device_fails_doctor_but_not_the_test_of_a_group) {
                         .health = { .hosts = hosts, .n_hosts = ELEMENTSOF(hosts) } };
 
                 health_add_host_problems(&d.health);
+                doctor_add_health_problems(&d);
+                _cleanup_free_ char *problems = describe(&d.checks);
+                problems_done(&d.checks);
                 doctor_check_power(&d);
-                _cleanup_free_ char *problems = describe(&d.health.problems), *checks = describe(&d.checks);
+                _cleanup_free_ char *checks = describe(&d.checks);
                 cr_expect_str_eq(problems,
                         i ? "warn power-device-disabled kvm2;" : "fail power-device-disabled kvm2;");
                 cr_assert_str_eq(checks, "ok host-loss kvm1;ok power-device kvm3;ok host-loss kvm3;");

@@ -5,7 +5,6 @@
 #include <sys/un.h>
 
 #include "health-private.h"
-#include "metrics.h"
 
 Test(health, a_bus_that_never_answers_is_a_problem) {
         struct sockaddr_un sa = { .sun_family = AF_UNIX };
@@ -84,8 +83,8 @@ Test(metrics, names_stay_text_and_no_series_is_repeated) {
         _cleanup_free_ char *text = NULL;
         size_t size;
 
-        (void) problem_add(&h.problems, SEVERITY_FAIL, "member-absent", "a", "a");
-        (void) problem_add(&h.problems, SEVERITY_FAIL, "member-absent", "b", "b");
+        (void) problem_add(&h.problems, "member-absent", "a");
+        (void) problem_add(&h.problems, "member-absent", "b");
         FILE *f = open_memstream(&text, &size);
         metrics_write(f, &h, history, 7 * USEC_PER_SEC);
         cr_assert_eq(fclose(f), 0);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "history-time.h"
-#include "test-verdict.h"
+#include "record-verdict.h"
 
 #include <criterion/criterion.h>
 
@@ -91,7 +91,7 @@ Test(history, only_a_new_fence_of_the_target_by_another_guest_is_proof) {
                 HistoryRecord r = rows[i].record;
 
                 r.usec = 110;
-                cr_expect_eq(test_verdict(&r, &members[1], members, ELEMENTSOF(members), 100),
+                cr_expect_eq(record_verdict(&r, &members[1], members, ELEMENTSOF(members), 100),
                         rows[i].verdict, "row %zu", i);
         }
 }

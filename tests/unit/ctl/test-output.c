@@ -56,7 +56,7 @@ Test(output, the_add_command_keeps_a_member_from_being_an_option_or_a_node) {
                 { "web", "a =b", "fence-virtctl add web 'a =b='" },
         };
         _cleanup_(problems_done) Problems all = {};
-        Problem *p = problem_add(&all, SEVERITY_FAIL, "id", "", "summary");
+        Problem *p = problem_add(&all, "channel-missing", "web1");
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 problem_command_add(p, table[i][0], table[i][1]);
@@ -95,14 +95,13 @@ Test(output, columns_count_characters_and_hide_escapes, .init = cr_redirect_stdo
 
 Test(output, a_problem_shows_its_cause_and_cure, .init = cr_redirect_stdout) {
         _cleanup_(problems_done) Problems all = {};
-        Problem *p = problem_add(&all, SEVERITY_FAIL, "no-channel", "web2", "%s has no channel", "web\n2");
 
-        problem_cause(p, "it was never added");
-        problem_command(p, "one");
-        problem_command(p, "two");
-        problem_print(p);
+        problem_print(problem_add(&all, "corosync-stopped", "corosync", "masked", "corosync"));
+        problem_print(problem_add(&all, "fence-proven", "web\n2", "requester", "web1"));
         cr_expect_str_eq(printed(),
-                "FAIL  web?2 has no channel\n      cause  it was never added\n      cure   one\n             two\n");
+                "FAIL  corosync is not running\n      cause  it carries the messages between the hosts\n"
+                "      cure   systemctl unmask corosync\n             systemctl start corosync\n"
+                "ok    web1 can fence web?2\n");
         cr_expect_eq(problems_count(&all, SEVERITY_FAIL), 1);
         cr_expect_eq(problems_count(&all, SEVERITY_WARN), 0);
 }

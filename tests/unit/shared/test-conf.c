@@ -111,6 +111,8 @@ static const struct {
         const char *message;
 } refused[] = {
         { "[Groups]\n", 1, "unknown section [Groups]; allowed here: [Group] [Other]" },
+        { "[Gruop]\n", 1, "[Other]; did you mean [Group]?" },
+        { "[Group]\nMember=a\n", 2, "; did you mean Members=?" },
         { "[group]\n", 1, "unknown section [group]" },
         { "[Group ]\n", 1, "unknown section [Group ]" },
         { "[]\n", 1, "invalid section header" },

@@ -4,7 +4,6 @@
 /* Decides what an audit record means for "test --real". No I/O. */
 
 #include "health.h"
-#include "history.h"
 
 typedef enum TestVerdict {
         TEST_UNRELATED = 0,
@@ -17,5 +16,5 @@ typedef enum TestVerdict {
 } TestVerdict;
 
 /* members: those of the group, including the target. started_usec: requests that arrived before that do not count. */
-TestVerdict test_verdict(const HistoryRecord *r, const HealthMember *target, const HealthMember *members,
-        size_t n, uint64_t started_usec);
+TestVerdict record_verdict(const HistoryRecord *record, const HealthMember *target,
+        const HealthMember *members, size_t n, uint64_t started_usec);

@@ -1,0 +1,135 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Looks on this host for the reason why other hosts cannot be reached, and reports what happens if one of them is lost. */
+
+#include "corosync-conf.h"
+#include "doctor/doctor.h"
+#include "host-command.h"
+
+#include <sys/stat.h>
+
+#define CLUSTER_UNIT "fence-virt-cluster.socket"
+#define AMQP_UNIT    "fence-virt-amqp.socket"
+
+/* For all hosts together. */
+#define CHECK_TIMEOUT_USEC (POWER_READ_USEC + 5 * USEC_PER_SEC)
+
+/* For a defect that does not always prevent fencing: a failure if the health model has one, too. */
+static void add_unit_problem(Doctor *d, const char *key, const char *unit) {
+        Problem *p = problem_add(&d->checks, key, unit, "masked", doctor_if_masked(d, unit));
+
+        p->severity = d->health.ready ? SEVERITY_WARN : SEVERITY_FAIL;
+}
+
+/* systemd passes these files as credentials, which it reads when the service starts. */
+static void check_credential(Doctor *d, const char *path, const char *service) {
+        UnitState state = health_unit_state(&d->health, service);
+        struct stat st;
+
+        if (problems_find(&d->health.problems, "peer-unreachable", NULL) && state.active &&
+                stat(path, &st) == 0 && timespec_usec(&st.st_ctim) > state.active_since_usec)
+                problem_add(&d->checks, "restart-needed", path, "service", service);
+}
+
+/* An enabled socket is the concern of doctor_check_listeners(). */
+static void check_transport(Doctor *d, const char *unit) {
+        UnitState state = health_unit_state(&d->health, unit);
+
+        if (state.exists && !state.active && !state.enabled && !state.failed)
+                add_unit_problem(d, "peers-not-connected", unit);
+}
+
+static void check_corosync(Doctor *d) {
+        UnitState state = health_unit_state(&d->health, "corosync.service");
+
+        if (state.exists && !state.active)
+                add_unit_problem(d, "corosync-stopped", "corosync.service");
+        else if (state.active && !state.enabled)
+                problem_add(&d->checks, "corosync-not-enabled", "corosync.service");
+}
+
+/* On a host of a cluster, the cure for shared storage is not OnlyHost=yes. */
+static void check_unconnected_cluster(Doctor *d) {
+        Nodes nodes = {};
+
+        if (problems_find(&d->health.problems, "shared-storage", NULL) &&
+                health_unit_state(&d->health, "corosync.service").active &&
+                nodes_read(COROSYNC_CONF, &nodes, NULL, &(ConfError){}) >= 0 && nodes.n > 1)
+                check_transport(d, CLUSTER_UNIT);
+}
+
+void doctor_check_peers(Doctor *d) {
+        size_t n_up = 0;
+
+        if (strcmp(d->health.backend, "cluster") == 0) {
+                check_corosync(d);
+                check_transport(d, CLUSTER_UNIT);
+        } else if (strcmp(d->health.backend, "amqp") == 0) {
+                check_transport(d, AMQP_UNIT);
+                check_credential(d, AMQP_CONF, "fence-virt-amqp.service");
+                check_credential(d, AMQP_CERTIFICATE, "fence-virt-amqp.service");
+        } else if (strcmp(d->health.backend, "libvirt") == 0)
+                check_unconnected_cluster(d);
+
+        for (size_t i = 0; i < d->health.n_hosts; i++)
+                n_up += health_host_is_up(&d->health.hosts[i]);
+        if (n_up > 1 && n_up == d->health.n_hosts)
+                problem_add(&d->checks, "peers", "", "count", DECIMAL(n_up));
+}
+
+static bool can_be_checked(const HealthHost *host) {
+        return host->n_devices > 0 && health_host_is_up(host);
+}
+
+/* EIO is a result, too: the health model then has the device's problem. */
+static bool request_power_check(Doctor *d, const HealthHost *host, uint32_t flags, uint64_t deadline_usec) {
+        HostCommand command = { .verb = HOST_CHECK_POWER, .flags = flags };
+        uint64_t now = now_monotonic();
+        HostReply reply;
+
+        COPY_STRING(command.name, host->name);
+        int r = host_command(&command,
+                1 + (unsigned) ((deadline_usec > now ? deadline_usec - now : 0) / USEC_PER_SEC), &reply);
+        if (r >= 0 && (reply.error == 0 || reply.error == EIO))
+                return true;
+
+        const char *error = r < 0                   ? strerror(-r)
+                            : reply.error == EAGAIN ? "the check did not end in time"
+                                                    : reply.text;
+        problem_add(&d->checks, "power-not-checked", host->name, "error", error);
+        return false;
+}
+
+int doctor_refresh_power(Doctor *d) {
+        uint64_t deadline_usec = now_monotonic() + CHECK_TIMEOUT_USEC;
+        _cleanup_free_ bool *begun = must(calloc(d->health.n_hosts, sizeof(*begun)));
+        const HealthHost *hosts = d->health.hosts;
+        bool any = false;
+
+        for (size_t i = 0; i < d->health.n_hosts; i++)
+                begun[i] = can_be_checked(&hosts[i]) &&
+                           request_power_check(d, &hosts[i], CHECK_POWER_BEGIN, deadline_usec);
+        for (size_t i = 0; i < d->health.n_hosts; i++)
+                if (begun[i] && request_power_check(d, &hosts[i], 0, deadline_usec))
+                        any = true;
+        if (!any)
+                return 0;
+        health_done(&d->health);
+        return health_load(DOCTOR_MODEL_TIMEOUT_USEC, &d->health);
+}
+
+void doctor_check_power(Doctor *d) {
+        const Health *h = &d->health;
+
+        for (const HealthHost *host = h->hosts; host < h->hosts + h->n_hosts; host++) {
+                if (!host->if_lost[0] || !health_host_is_up(host))
+                        continue;
+                for (size_t i = 0; i < host->n_devices; i++)
+                        if (streq(host->devices[i].state, "working"))
+                                problem_add(&d->checks, "power-device", host->name, "agent",
+                                        host->devices[i].agent);
+                _cleanup_free_ char *outlook = health_host_outlook(host);
+                if (!health_host_needs_person(host))
+                        problem_add(&d->checks, "host-loss", host->name, "outlook", outlook);
+        }
+}
