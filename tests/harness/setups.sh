@@ -58,6 +58,13 @@ reports() { # ID
         holds doctor 'any(.checks[]; (.id | test("^(" + $id + ")$")) and .severity != "ok")' --arg id "$1"
 }
 
+# Unlike "not reports", this fails if doctor gives no result.
+does_not_report() { # ID
+        examine
+        # shellcheck disable=SC2016
+        holds doctor '.checks != [] and all(.checks[]; (.id | test("^(" + $id + ")$") | not) or .severity == "ok")' --arg id "$1"
+}
+
 findings() {
         jq -r '.checks[] | select(.severity != "ok") | "[\(.severity) \(.id): \(.summary) | \(.cause) | \(.commands | join("; "))]"' "$scratch/doctor"
 }
@@ -129,7 +136,7 @@ diagnose() { # NAME ID CHANGE
 }
 
 is_repaired() { # ID
-        not reports "$1" && holds doctor .ok && is_ready
+        does_not_report "$1" && holds doctor .ok && is_ready
 }
 
 repair() { # NAME ID [REPAIR]
