@@ -23,8 +23,7 @@ int manager_new(
         m->event = sd_event_ref(event);
         m->paths = *paths;
         m->view = (ExecutorView){ &m->dispatcher, &m->hosts, &m->guests.keyring, m->status, m->rejected };
-        m->disks.dispatcher = &m->dispatcher;
-        m->members.dispatcher = &m->dispatcher;
+        m->load_check.dispatcher = &m->dispatcher;
         m->guests.dispatcher = &m->dispatcher;
 
         m->guests.identities.dispatcher = &m->dispatcher;
@@ -51,8 +50,7 @@ Manager *manager_free(Manager *m) {
         while (!LIST_EMPTY(&m->guests.sessions))
                 session_free(LIST_FIRST(&m->guests.sessions));
         identities_done(&m->guests.identities);
-        storage_check_done(&m->disks);
-        member_check_done(&m->members);
+        load_check_done(&m->load_check);
         for (size_t i = 0; i < ELEMENTSOF(m->watches); i++)
                 sd_event_source_disable_unref(m->watches[i]);
         sd_event_source_disable_unref(m->accepting);
@@ -156,8 +154,7 @@ int manager_configure(Manager *m, Configuration *c) {
                 hosts_configure(m->hosts);
         warn_about_v1_keys(rules->settings, m->guests.keyring);
         port_scan_loaded(&m->guests.identities.ports);
-        storage_check_loaded(&m->disks);
-        member_check_loaded(&m->members);
+        load_check_start(&m->load_check);
         return 0;
 }
 
@@ -265,8 +262,8 @@ void manager_status(const Manager *m, char *buffer, size_t size) {
                         "Ready. Keys: %zu, groups: %zu, hypervisors: %zu. %s.%s%s%s%s%s%s", n_keys, n_groups,
                         m->dispatcher.here.n, backend, *warning ? " Warning: " : "", warning,
                         *warning ? "." : "", off,
-                        m->disks.affected[0]
+                        m->load_check.on_shared_storage[0]
                                 ? " Off cannot be confirmed (OnlyHost=) after a guest powered itself off: "
                                 : "",
-                        m->disks.affected);
+                        m->load_check.on_shared_storage);
 }

@@ -6,8 +6,7 @@
 #include "configuration.h"
 #include "guests/session.h"
 #include "management/health.h"
-#include "management/member-check.h"
-#include "management/storage-check.h"
+#include "management/load-check.h"
 #include "peers/hosts.h"
 
 typedef struct ManagerPaths {
@@ -29,8 +28,7 @@ typedef struct Manager {
         Guests guests;
         Hosts *hosts; /* NULL unless Backend=cluster or amqp */
         struct DomainEvents *events; /* likewise */
-        StorageCheck disks;
-        MemberCheck members;
+        LoadCheck load_check;
         sd_event_source *watches[MANAGER_WATCHES];
         sd_event_source *accepting; /* the accept-configuration process */
         bool accepts_again; /* the configuration changed while it was running */

@@ -15,70 +15,70 @@ typedef struct TargetLookup {
 } TargetLookup;
 
 /* What a lookup would report once the domain has stopped. */
-static void set_stopped(TargetLookup *x, size_t i, bool just_now) {
-        const Settings *settings = x->survey->dispatcher->rules.settings;
-        const SurveyPart *part = &x->survey->parts[i];
-        bool ended_here = settings->ended_here_usec > 0 && !x->survey->has_peers,
+static void set_stopped(TargetLookup *lookup, size_t i, bool just_now) {
+        const Settings *settings = lookup->survey->dispatcher->rules.settings;
+        const SurveyPart *part = &lookup->survey->parts[i];
+        bool ended_here = settings->ended_here_usec > 0 && !lookup->survey->has_peers,
              is_off = survey_is_remote(part) || (settings->only_host && !part->backend->type->is_peer) ||
-                      (part->knows_shared && !x->domains[i]->is_shared) || (ended_here && just_now);
+                      (part->knows_shared && !lookup->domains[i]->is_shared) || (ended_here && just_now);
 
-        x->lookups[i].power = is_off ? POWER_OFF : POWER_NOT_HERE;
-        x->lookups[i].migration = false;
-        x->is_guess[i] = !is_off && (!part->knows_shared || ended_here);
+        lookup->lookups[i].power = is_off ? POWER_OFF : POWER_NOT_HERE;
+        lookup->lookups[i].migration = false;
+        lookup->is_guess[i] = !is_off && (!part->knows_shared || ended_here);
 }
 
-static void apply_probe(Lookup *l, const WorkerEvent *e) {
-        l->kind = e->result == WORKER_FOUND       ? LOOKUP_FOUND
-                  : e->result == WORKER_NOT_FOUND ? LOOKUP_NOT_FOUND
-                  : e->result == WORKER_AMBIGUOUS ? LOOKUP_AMBIGUOUS
-                                                  : LOOKUP_UNREACHABLE;
-        l->power = l->kind == LOOKUP_FOUND ? (PowerState) e->power : POWER_UNKNOWN;
-        l->migration = e->migration;
-        l->saved = strcmp(e->proof, WORKER_SAVED) == 0;
+static void apply_probe(Lookup *found, const WorkerEvent *probe) {
+        found->kind = probe->result == WORKER_FOUND       ? LOOKUP_FOUND
+                      : probe->result == WORKER_NOT_FOUND ? LOOKUP_NOT_FOUND
+                      : probe->result == WORKER_AMBIGUOUS ? LOOKUP_AMBIGUOUS
+                                                          : LOOKUP_UNREACHABLE;
+        found->power = found->kind == LOOKUP_FOUND ? (PowerState) probe->power : POWER_UNKNOWN;
+        found->migration = probe->migration;
+        found->saved = strcmp(probe->proof, WORKER_SAVED) == 0;
 }
 
-static void look_up(TargetLookup *x, size_t i) {
-        const SurveyPart *part = &x->survey->parts[i];
+static void look_up(TargetLookup *lookup, size_t i) {
+        const SurveyPart *part = &lookup->survey->parts[i];
         bool ambiguous = false;
         const SurveyDomain *d =
-                part->state == SURVEY_LISTED ? survey_find(part, x->target, &ambiguous) : NULL;
-        Lookup *l = &x->lookups[i];
+                part->state == SURVEY_LISTED ? survey_find(part, lookup->target, &ambiguous) : NULL;
+        Lookup *found = &lookup->lookups[i];
 
-        x->domains[i] = d;
-        x->is_guess[i] = false;
-        *l = (Lookup){ .kind = part->state < SURVEY_DOWN ? LOOKUP_UNREACHABLE
-                               : ambiguous               ? LOOKUP_AMBIGUOUS
-                               : d                       ? LOOKUP_FOUND
-                                                         : LOOKUP_NOT_FOUND,
+        lookup->domains[i] = d;
+        lookup->is_guess[i] = false;
+        *found = (Lookup){ .kind = part->state < SURVEY_DOWN ? LOOKUP_UNREACHABLE
+                                   : ambiguous               ? LOOKUP_AMBIGUOUS
+                                   : d                       ? LOOKUP_FOUND
+                                                             : LOOKUP_NOT_FOUND,
                 .node = part->backend->node,
                 .other_host = part->backend->type->is_peer };
         if (!d || ambiguous)
                 return;
-        memcpy(l->name, d->record->name, sizeof(l->name));
-        memcpy(l->uuid, d->record->uuid, sizeof(l->uuid));
-        (void) snprintf(l->labels, sizeof(l->labels), "%.*s", WORKER_LABELS_SIZE - 1, d->labels);
+        memcpy(found->name, d->record->name, sizeof(found->name));
+        memcpy(found->uuid, d->record->uuid, sizeof(found->uuid));
+        (void) snprintf(found->labels, sizeof(found->labels), "%.*s", WORKER_LABELS_SIZE - 1, d->labels);
         if (d->probe)
-                apply_probe(l, d->probe);
+                apply_probe(found, d->probe);
         else if (part->error[0])
-                l->power = POWER_UNKNOWN;
+                found->power = POWER_UNKNOWN;
         else if (d->record->state == WORKER_STATE_RUNNING)
-                l->power = POWER_ON;
+                found->power = POWER_ON;
         else
-                set_stopped(x, i, false);
+                set_stopped(lookup, i, false);
 }
 
-static DryRun run_once(TargetLookup *x) {
-        return dry_run(
-                &x->survey->dispatcher->inventory, x->survey->policy, x->target, x->lookups, x->survey->n);
+static DryRun run_once(TargetLookup *lookup) {
+        return dry_run(&lookup->survey->dispatcher->inventory, lookup->survey->policy, lookup->target,
+                lookup->lookups, lookup->survey->n);
 }
 
 /* For a request that fails: true if it would succeed, had the disks turned out to be local. */
-static bool fails_by_guess(const TargetLookup *x) {
-        TargetLookup local = *x;
+static bool fails_by_guess(const TargetLookup *lookup) {
+        TargetLookup local = *lookup;
         bool guessed = false;
 
-        for (size_t i = 0; i < x->survey->n; i++)
-                if (x->is_guess[i]) {
+        for (size_t i = 0; i < lookup->survey->n; i++)
+                if (lookup->is_guess[i]) {
                         local.lookups[i].power = POWER_OFF;
                         guessed = true;
                 }
@@ -93,49 +93,51 @@ static Answer because(
         return answer;
 }
 
-static const char *message_of(const TargetLookup *x, size_t i) {
-        const SurveyDomain *d = x->domains[i];
+static const char *message_of(const TargetLookup *lookup, size_t i) {
+        const SurveyDomain *d = lookup->domains[i];
 
-        return d && d->probe && d->probe->message[0] ? d->probe->message : x->survey->parts[i].error;
+        return d && d->probe && d->probe->message[0] ? d->probe->message : lookup->survey->parts[i].error;
 }
 
-static Answer judge_unreachable(const TargetLookup *x, size_t i, Assessment *a) {
-        const SurveyPart *part = &x->survey->parts[i];
+static Answer judge_unreachable(const TargetLookup *lookup, size_t i, Assessment *a) {
+        const SurveyPart *part = &lookup->survey->parts[i];
         const char *address = part->backend->address;
 
         if (part->state == SURVEY_TIMED_OUT)
                 return because(a, ANSWER_UNKNOWN, "unreachable", address, "did not answer in time");
         if (part->state == SURVEY_FAILED)
                 return because(a, ANSWER_NO, "unreachable", address, part->error);
-        return because(a, x->domains[i]->probe->result == WORKER_UNFINISHED ? ANSWER_UNKNOWN : ANSWER_NO,
-                "state-unknown", address, message_of(x, i));
+        return because(a,
+                lookup->domains[i]->probe->result == WORKER_UNFINISHED ? ANSWER_UNKNOWN : ANSWER_NO,
+                "state-unknown", address, message_of(lookup, i));
 }
 
-static Answer judge_failure(const TargetLookup *x, const DryRun *run, Assessment *a) {
+static Answer judge_failure(const TargetLookup *lookup, const DryRun *run, Assessment *a) {
         const char *message = "";
 
         switch (run->prediction) {
         case PREDICT_NOT_FOUND:
-                for (size_t i = 0; i < x->survey->n; i++)
-                        if (x->domains[i])
-                                message = message_of(x, i);
+                for (size_t i = 0; i < lookup->survey->n; i++)
+                        if (lookup->domains[i])
+                                message = message_of(lookup, i);
                 return because(a, ANSWER_NO, "absent", "", message);
         case PREDICT_UNREACHABLE:
-                return judge_unreachable(x, run->index, a);
+                return judge_unreachable(lookup, run->index, a);
         case PREDICT_STATE_UNKNOWN:
-                return because(a, x->domains[run->index]->probe ? ANSWER_NO : ANSWER_UNKNOWN,
-                        "state-unknown", "", message_of(x, run->index));
+                return because(a, lookup->domains[run->index]->probe ? ANSWER_NO : ANSWER_UNKNOWN,
+                        "state-unknown", "", message_of(lookup, run->index));
         case PREDICT_UNCONFIRMED:
-                return because(a, ANSWER_NO, "shared-storage", "", message_of(x, run->index));
+                return because(a, ANSWER_NO, "shared-storage", "", message_of(lookup, run->index));
         default:
                 return because(a, ANSWER_NO, "ambiguous", "", resolve_outcome_reason(RESOLVE_AMBIGUOUS));
         }
 }
 
 /* The decision succeeds. The backends that carry it out have conditions of their own. */
-static Answer judge_execution(const TargetLookup *x, const Hosts *hosts, const DryRun *run, Assessment *a) {
-        const SurveyPart *part = &x->survey->parts[run->index];
-        const SurveyDomain *d = x->domains[run->index];
+static Answer judge_execution(
+        const TargetLookup *lookup, const Hosts *hosts, const DryRun *run, Assessment *a) {
+        const SurveyPart *part = &lookup->survey->parts[run->index];
+        const SurveyDomain *d = lookup->domains[run->index];
 
         if (run->prediction != PREDICT_RUNS_NOWHERE && part->backend->type->is_peer && d->record->ungated)
                 return because(a, ANSWER_NO, "denied-by-peer", "", part->backend->address);
@@ -152,35 +154,35 @@ static Answer judge_execution(const TargetLookup *x, const Hosts *hosts, const D
                 return ANSWER_YES;
         if (d && d->probe && strcmp(d->probe->proof, WORKER_OFF_UNTRUSTED) == 0)
                 return because(a, ANSWER_NO, "off-untrusted", "", d->probe->message);
-        for (part = x->survey->parts; hosts && part < x->survey->parts + x->survey->n; part++)
+        for (part = lookup->survey->parts; hosts && part < lookup->survey->parts + lookup->survey->n; part++)
                 if (part->state == SURVEY_DOWN &&
                         !hosts_down_covers(hosts, part->backend->node, run->domain.uuid))
                         return because(a, ANSWER_NO, "ungated", "", part->backend->address);
         return ANSWER_YES;
 }
 
-static Answer judge(const TargetLookup *x, const Hosts *hosts, const DryRun *run, Assessment *a) {
+static Answer judge(const TargetLookup *lookup, const Hosts *hosts, const DryRun *run, Assessment *a) {
         if (run->verdict != VERDICT_ALLOW)
                 return because(
                         a, ANSWER_NO, run->why.by_labels_flaw ? "labels" : "denied", "", run->why.text);
         if (prediction_is_success(run->prediction))
-                return judge_execution(x, hosts, run, a);
-        Answer answer = judge_failure(x, run, a);
-        return fails_by_guess(x) ? ANSWER_UNKNOWN : answer;
+                return judge_execution(lookup, hosts, run, a);
+        Answer answer = judge_failure(lookup, run, a);
+        return fails_by_guess(lookup) ? ANSWER_UNKNOWN : answer;
 }
 
 /* The instance on backend i has ended by itself. */
-static Answer judge_crash(TargetLookup *x, const Hosts *hosts, size_t i, Assessment *a) {
-        bool transient = x->domains[i]->record->transient;
+static Answer judge_crash(TargetLookup *lookup, const Hosts *hosts, size_t i, Assessment *a) {
+        bool transient = lookup->domains[i]->record->transient;
 
         if (transient)
-                x->lookups[i].kind = LOOKUP_NOT_FOUND;
+                lookup->lookups[i].kind = LOOKUP_NOT_FOUND;
         else
-                set_stopped(x, i, true);
-        const DryRun run = run_once(x);
+                set_stopped(lookup, i, true);
+        const DryRun run = run_once(lookup);
         if (transient && run.prediction == PREDICT_NOT_FOUND)
                 return because(a, ANSWER_NO, "transient", "", "");
-        return judge(x, hosts, &run, a);
+        return judge(lookup, hosts, &run, a);
 }
 
 /* The dead host answers for its domains once it is down. All other hosts must answer, too. */
@@ -196,31 +198,31 @@ static Answer judge_host_failure(const Survey *s, const Hosts *hosts, Assessment
         return answer == ANSWER_YES || a->cause[0] ? answer : because(a, answer, "host-failure", "", why);
 }
 
-static const Backend *find_backend(const TargetLookup *x, const DryRun *run) {
-        const Inventory *inventory = &x->survey->dispatcher->inventory;
-        const SurveyPart *parts = x->survey->parts;
+static const Backend *find_backend(const TargetLookup *lookup, const DryRun *run) {
+        const Inventory *inventory = &lookup->survey->dispatcher->inventory;
+        const SurveyPart *parts = lookup->survey->parts;
         const Backend *best = NULL;
 
-        for (size_t i = 0; i < x->survey->n; i++)
-                if (x->lookups[i].power == POWER_ON && i == run->index)
+        for (size_t i = 0; i < lookup->survey->n; i++)
+                if (lookup->lookups[i].power == POWER_ON && i == run->index)
                         return parts[i].backend;
-        for (size_t i = 0; i < x->survey->n; i++)
-                if (x->lookups[i].power == POWER_ON || x->lookups[i].listed == LISTED_RUNNING)
+        for (size_t i = 0; i < lookup->survey->n; i++)
+                if (lookup->lookups[i].power == POWER_ON || lookup->lookups[i].listed == LISTED_RUNNING)
                         return parts[i].backend;
-        if (x->domains[run->index])
+        if (lookup->domains[run->index])
                 return parts[run->index].backend;
-        for (size_t i = 0; i < x->survey->n && !best && run->domain.uuid[0]; i++)
-                if (x->domains[i] || inventory_count(inventory, parts[i].backend->node, run->domain.uuid,
-                                             DOMAIN_PRESENT) > 0)
+        for (size_t i = 0; i < lookup->survey->n && !best && run->domain.uuid[0]; i++)
+                if (lookup->domains[i] || inventory_count(inventory, parts[i].backend->node,
+                                                  run->domain.uuid, DOMAIN_PRESENT) > 0)
                         best = parts[i].backend;
         return best;
 }
 
-static const char *state_of(const TargetLookup *x, const DryRun *run) {
-        const SurveyDomain *d = x->domains[run->index];
+static const char *state_of(const TargetLookup *lookup, const DryRun *run) {
+        const SurveyDomain *d = lookup->domains[run->index];
 
-        for (size_t i = 0; i < x->survey->n; i++)
-                if (x->lookups[i].power == POWER_ON)
+        for (size_t i = 0; i < lookup->survey->n; i++)
+                if (lookup->lookups[i].power == POWER_ON)
                         return "on";
         if (run->prediction == PREDICT_NOT_FOUND)
                 return "absent";
@@ -231,24 +233,24 @@ static const char *state_of(const TargetLookup *x, const DryRun *run) {
 
 Assessment assess(const Survey *s, const Hosts *hosts, const char *target) {
         Assessment a = { .cause = "" };
-        TargetLookup x; /* large, and only s->n entries are used */
+        TargetLookup lookup; /* large, and only s->n entries are used */
 
-        x.survey = s;
-        x.target = target;
+        lookup.survey = s;
+        lookup.target = target;
         for (size_t i = 0; i < s->n; i++)
-                look_up(&x, i);
-        const DryRun run = run_once(&x);
+                look_up(&lookup, i);
+        const DryRun run = run_once(&lookup);
         if (run.prediction != PREDICT_NOT_FOUND && run.prediction != PREDICT_AMBIGUOUS) {
                 memcpy(a.name, run.domain.name, sizeof(a.name));
                 memcpy(a.uuid, run.domain.uuid, sizeof(a.uuid));
-                a.backend = find_backend(&x, &run);
+                a.backend = find_backend(&lookup, &run);
         }
-        a.state = state_of(&x, &run);
-        a.now = a.if_crashed = judge(&x, hosts, &run, &a);
+        a.state = state_of(&lookup, &run);
+        a.now = a.if_crashed = judge(&lookup, hosts, &run, &a);
         if (strcmp(a.cause, "ungated") == 0)
                 a.state = "unknown";
-        if (a.now == ANSWER_YES && x.lookups[run.index].power == POWER_ON)
-                a.if_crashed = judge_crash(&x, hosts, run.index, &a);
+        if (a.now == ANSWER_YES && lookup.lookups[run.index].power == POWER_ON)
+                a.if_crashed = judge_crash(&lookup, hosts, run.index, &a);
         if (hosts)
                 a.if_host_dies = a.now != ANSWER_YES || !a.backend ? a.now
                                  : a.backend->off                  ? ANSWER_YES

@@ -48,7 +48,7 @@ static const sd_bus_vtable manager_vtable[] = {
         SD_BUS_VTABLE_END,
 };
 
-static void drop(BusManager *b) {
+static void disconnect_bus(BusManager *b) {
         explains_clear(&b->explains);
         health_calls_clear(&b->health);
         b->bus = sd_bus_close_unref(b->bus);
@@ -57,7 +57,7 @@ static void drop(BusManager *b) {
 static void try_later(BusManager *b) {
         uint64_t now = event_now(b->dispatcher->event);
 
-        drop(b);
+        disconnect_bus(b);
         (void) sd_event_source_set_time(b->retry, now + b->pause_usec);
         (void) sd_event_source_set_enabled(b->retry, SD_EVENT_ONESHOT);
         b->pause_usec = 2 * b->pause_usec < PAUSE_MAX_USEC ? 2 * b->pause_usec : PAUSE_MAX_USEC;
@@ -137,7 +137,7 @@ int bus_manager_new(const ExecutorView *executor, BusManager **ret) {
 BusManager *bus_manager_free(BusManager *b) {
         if (!b)
                 return NULL;
-        drop(b);
+        disconnect_bus(b);
         sd_event_source_disable_unref(b->retry);
         free(b);
         return NULL;

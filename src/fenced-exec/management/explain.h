@@ -20,7 +20,7 @@ typedef struct Explains {
 } Explains;
 
 /* Drops all calls without replying. */
-void explains_clear(Explains *x);
+void explains_clear(Explains *all);
 
 /* The method handlers; userdata is the Explains. Only one call at a time queries hypervisors, so that a hung
  * hypervisor's other workers remain available for fencing. */

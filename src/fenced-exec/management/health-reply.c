@@ -1,21 +1,20 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "management/health-reply.h"
 #include "hook-state.h"
 #include "management/assessment.h"
+#include "management/health.h"
 #include "suggestion.h"
 
 #include <stdio.h>
-#include <string.h>
 
 /* Each is compared with the names of all domains. */
 enum { SUGGESTIONS_MAX = 16 };
 enum { LABELS_FINDINGS_MAX = 16 };
 
-typedef struct Target {
+typedef struct MemberTarget {
         const char *group; /* borrowed from the policy */
         char *text;
-} Target;
+} MemberTarget;
 
 struct HealthReply {
         const ExecutorView *executor;
@@ -25,7 +24,7 @@ struct HealthReply {
         char host[NODE_NAME_SIZE + 1];
         GroupSummary *groups;
         bool *never_matched;
-        Target *targets;
+        MemberTarget *targets;
         size_t n_targets, next;
         unsigned n_suggestions;
 };
@@ -98,16 +97,13 @@ static void visit_domains(HealthReply *h, DomainVisitor visit, void *userdata) {
 }
 
 static void add_target(HealthReply *h, const char *group, const char *text) {
-        /* The array is full whenever its length is 0 or a power of two. */
-        bool full = (h->n_targets & (h->n_targets - 1)) == 0;
-        Target *targets =
-                full ? reallocarray(h->targets, 2 * h->n_targets + 1, sizeof(*targets)) : h->targets;
+        MemberTarget *targets = array_grow(h->targets, h->n_targets, sizeof(*targets));
         char *copy = targets ? strdup(text) : NULL;
 
         if (targets)
                 h->targets = targets;
         if (copy)
-                targets[h->n_targets++] = (Target){ group, copy };
+                targets[h->n_targets++] = (MemberTarget){ group, copy };
         else
                 h->error = -ENOMEM;
 }
@@ -128,8 +124,8 @@ static void add_domain(HealthReply *h, const PolicyDomain *d, void *userdata) {
                 add_target(h, group, text);
 }
 
-static int compare_targets(const void *a, const void *b) {
-        const Target *x = a, *y = b;
+static int compare_targets(const void *a, const void *backend) {
+        const MemberTarget *x = a, *y = backend;
         int r = strcmp(x->group, y->group);
 
         return r != 0 ? r : strcmp(x->text, y->text);
@@ -147,20 +143,20 @@ static void find_targets(HealthReply *h) {
 
 /* Members */
 
-typedef struct Search {
+typedef struct DomainSearch {
         const char *text;
         Suggestion nearest;
         bool found;
-} Search;
+} DomainSearch;
 
 static void consider_name(HealthReply *h, const PolicyDomain *d, void *userdata) {
-        Search *s = userdata;
+        DomainSearch *s = userdata;
 
         suggestion_consider(&s->nearest, s->text, wire_is_uuid(s->text) ? d->uuid : d->name);
 }
 
 static Suggestion suggest(HealthReply *h, const char *text) {
-        Search s = { text };
+        DomainSearch s = { text };
 
         if (h->n_suggestions++ < SUGGESTIONS_MAX)
                 visit_domains(h, consider_name, &s);
@@ -168,7 +164,7 @@ static Suggestion suggest(HealthReply *h, const char *text) {
 }
 
 static void match_label(HealthReply *h, const PolicyDomain *d, void *userdata) {
-        Search *s = userdata;
+        DomainSearch *s = userdata;
 
         s->found = s->found || labels_contain(d->labels, s->text);
 }
@@ -182,24 +178,25 @@ static bool all_have_answered(const Survey *s) {
 
 /* The domains with this label are targets of their own. */
 static bool label_is_unused(HealthReply *h, const char *label) {
-        Search s = { label };
+        DomainSearch s = { label };
 
         visit_domains(h, match_label, &s);
         return !s.found && all_have_answered(h->survey);
 }
 
-static const char *host_of(const HealthReply *h, const Backend *b) {
-        if (!b || !(b->type->can & 1U << WORKER_JOB_ABSENCE))
+static const char *host_of(const HealthReply *h, const Backend *backend) {
+        if (!backend || !(backend->type->can & 1U << WORKER_JOB_ABSENCE))
                 return "";
-        return b->type->is_peer || !strstr(b->address, ":///") ? b->address : h->host;
+        return backend->type->is_peer || !strstr(backend->address, ":///") ? backend->address : h->host;
 }
 
 /* The member's host authorizes a request again, and its version of the group may exclude the requester. */
-static bool group_differs_on(const HealthReply *h, const char *group, const Backend *b) {
+static bool group_differs_on(const HealthReply *h, const char *group, const Backend *backend) {
         const Hosts *hosts = *h->executor->hosts;
         PeerHealth peer;
 
-        if (!hosts || !b || b->off || !hosts_peer_health(hosts, b->node, &peer) || !peer.groups->list)
+        if (!hosts || !backend || backend->off || !hosts_peer_health(hosts, backend->node, &peer) ||
+                !peer.groups->list)
                 return false;
         const GroupDigest *theirs = group_digests_find(peer.groups, group);
         for (size_t i = 0; i < policy_n_groups(h->survey->policy); i++)
@@ -208,7 +205,7 @@ static bool group_differs_on(const HealthReply *h, const char *group, const Back
         return false;
 }
 
-static Assessment assess_target(const HealthReply *h, const Target *t) {
+static Assessment assess_target(const HealthReply *h, const MemberTarget *t) {
         Assessment a = assess(h->survey, *h->executor->hosts, t->text);
         const char *name = strcmp(a.cause, "absent") == 0 && wire_is_uuid(t->text)
                                    ? policy_name_reading(h->survey->policy, t->group, t->text)
@@ -217,7 +214,7 @@ static Assessment assess_target(const HealthReply *h, const Target *t) {
         return name ? assess(h->survey, *h->executor->hosts, name) : a;
 }
 
-static void put_member(HealthReply *h, const Target *t) {
+static void put_member(HealthReply *h, const MemberTarget *t) {
         static const char *const answers[] = {
                 [ANSWER_UNKNOWN] = "unknown", [ANSWER_NO] = "no", [ANSWER_YES] = "yes"
         };
@@ -317,18 +314,18 @@ static void put_differences(HealthReply *h, const SurveyPart *part, const PeerHe
 }
 
 static void put_backend(HealthReply *h, const SurveyPart *part) {
-        const Backend *b = part->backend;
+        const Backend *backend = part->backend;
         PeerHealth peer;
 
         if (part->state == SURVEY_TIMED_OUT)
-                put_finding(h, "backend-timeout", b->address, "", "");
+                put_finding(h, "backend-timeout", backend->address, "", "");
         else if (part->error[0])
-                put_finding(h, b->type->is_peer ? "peer-unreachable" : "backend-unreachable", b->address,
-                        part->error, b->remedy);
+                put_finding(h, backend->type->is_peer ? "peer-unreachable" : "backend-unreachable",
+                        backend->address, part->error, backend->remedy);
         if (part->read_only[0])
-                put_finding(h, "backend-read-only", b->address, part->read_only, "");
-        if (!b->type->is_peer || !*h->executor->hosts ||
-                !hosts_peer_health(*h->executor->hosts, b->node, &peer))
+                put_finding(h, "backend-read-only", backend->address, part->read_only, "");
+        if (!backend->type->is_peer || !*h->executor->hosts ||
+                !hosts_peer_health(*h->executor->hosts, backend->node, &peer))
                 return;
         if (part->state == SURVEY_DOWN)
                 put_finding(h, "peer-down", peer.name, peer.evidence, "");
@@ -379,19 +376,20 @@ static void put_outlook(HealthReply *h, unsigned number, uint32_t node) {
                 [DEVICE_STATE_WORKING] = "working",
                 [DEVICE_STATE_FAILING] = "failing",
                 [DEVICE_STATE_DISABLED] = "disabled" };
-        const LossOutlook o = hosts_loss_outlook(*h->executor->hosts, node);
+        const LossOutlook outlook = hosts_loss_outlook(*h->executor->hosts, node);
         char prefix[64];
 
         (void) snprintf(prefix, sizeof(prefix), "hosts.%u", number);
-        put_host_property(h, prefix, "if_lost", outcomes[o.outcome]);
-        put_host_property(h, prefix, "reason", o.why);
-        put_host_property(h, prefix, "needs_device", o.needs_device ? "yes" : "no");
-        for (size_t i = 0; i < o.n_devices; i++) {
+        put_host_property(h, prefix, "if_lost", outcomes[outlook.outcome]);
+        put_host_property(h, prefix, "reason", outlook.why);
+        put_host_property(h, prefix, "needs_device", outlook.needs_device ? "yes" : "no");
+        for (size_t i = 0; i < outlook.n_devices; i++) {
                 (void) snprintf(prefix, sizeof(prefix), "hosts.%u.devices.%zu", number, i);
-                put_host_property(h, prefix, "agent", o.devices[i].agent);
-                put_host_property(h, prefix, "state", states[o.devices[i].state]);
-                put_host_property(h, prefix, "may_power_off", o.devices[i].may_power_off ? "yes" : "no");
-                put_host_property(h, prefix, "reason", o.devices[i].problem);
+                put_host_property(h, prefix, "agent", outlook.devices[i].agent);
+                put_host_property(h, prefix, "state", states[outlook.devices[i].state]);
+                put_host_property(
+                        h, prefix, "may_power_off", outlook.devices[i].may_power_off ? "yes" : "no");
+                put_host_property(h, prefix, "reason", outlook.devices[i].problem);
         }
 }
 
@@ -462,7 +460,7 @@ int health_reply_new(
 
 int health_reply_step(HealthReply *h) {
         if (h->next < h->n_targets) {
-                const Target *t = &h->targets[h->next++];
+                const MemberTarget *t = &h->targets[h->next++];
 
                 if (t == h->targets || compare_targets(t - 1, t) != 0)
                         put_member(h, t);

@@ -42,12 +42,12 @@ void health_calls_clear(HealthCalls *all) {
         }
 }
 
-static void fail(HealthCall *c, const char *name, const char *message) {
+static void call_fail(HealthCall *c, const char *name, const char *message) {
         (void) sd_bus_reply_method_errorf(c->call, name, "%s", message);
         call_free(c);
 }
 
-static void fail_errno(HealthCall *c, int error) {
+static void call_fail_errno(HealthCall *c, int error) {
         (void) sd_bus_reply_method_errno(c->call, error, NULL);
         call_free(c);
 }
@@ -62,7 +62,7 @@ static int on_step(sd_event_source *s, void *userdata) {
                         r = health_reply_step(c->reply);
                 while (r > 0 && now_monotonic() < end);
         if (r < 0)
-                fail_errno(c, r);
+                call_fail_errno(c, r);
         else if (r == 0)
                 call_free(c);
         return 0;
@@ -78,7 +78,7 @@ static void on_surveyed(void *userdata) {
         if (r >= 0)
                 r = sd_event_source_set_enabled(c->source, SD_EVENT_ON);
         if (r < 0)
-                fail_errno(c, r);
+                call_fail_errno(c, r);
 }
 
 static void on_authorized(bool allowed, void *userdata) {
@@ -89,22 +89,22 @@ static void on_authorized(bool allowed, void *userdata) {
         c->authorization = NULL;
         c->source = sd_event_source_disable_unref(c->source);
         if (!allowed) {
-                fail(c, SD_BUS_ERROR_ACCESS_DENIED, "polkit does not allow " POLKIT_ACTION_EXPLAIN);
+                call_fail(c, SD_BUS_ERROR_ACCESS_DENIED, "polkit does not allow " POLKIT_ACTION_EXPLAIN);
                 return;
         }
         if (all->n_surveys >= SURVEYS_MAX || 4 * all->n_surveys >= dispatcher->rules.settings->workers_max) {
-                fail(c, BUS_ERROR_BUSY, "Too many health checks are in progress. Try again later.");
+                call_fail(c, BUS_ERROR_BUSY, "Too many health checks are in progress. Try again later.");
                 return;
         }
         int r = survey_new(dispatcher, c->timeout_usec, on_surveyed, c, &c->survey);
         if (r < 0)
-                fail_errno(c, r);
+                call_fail_errno(c, r);
         else
                 all->n_surveys++;
 }
 
 static int on_deadline(sd_event_source *s, uint64_t usec, void *userdata) {
-        fail(userdata, SD_BUS_ERROR_TIMEOUT, "Timed out waiting for polkit");
+        call_fail(userdata, SD_BUS_ERROR_TIMEOUT, "Timed out waiting for polkit");
         return 0;
 }
 

@@ -3,21 +3,18 @@
 #include "management/survey.h"
 #include "request/listing.h"
 
-#include <stdio.h>
-#include <string.h>
-#include <strings.h>
-
 bool survey_is_remote(const SurveyPart *part) {
         return !(part->backend->type->can & 1U << WORKER_JOB_ABSENCE);
 }
 
-static int compare_names(const void *a, const void *b) {
-        return strcmp(((const SurveyDomain *) a)->record->name, ((const SurveyDomain *) b)->record->name);
+static int compare_names(const void *a, const void *backend) {
+        return strcmp(
+                ((const SurveyDomain *) a)->record->name, ((const SurveyDomain *) backend)->record->name);
 }
 
-static int compare_uuids(const void *a, const void *b) {
-        return strcasecmp(
-                (*(SurveyDomain *const *) a)->record->uuid, (*(SurveyDomain *const *) b)->record->uuid);
+static int compare_uuids(const void *a, const void *backend) {
+        return strcasecmp((*(SurveyDomain *const *) a)->record->uuid,
+                (*(SurveyDomain *const *) backend)->record->uuid);
 }
 
 static int match_name(const void *name, const void *domain) {
@@ -75,7 +72,7 @@ static int take_list(SurveyPart *part, const WorkerRecord *records, size_t n) {
 }
 
 static void set_error(SurveyPart *part, const char *error) {
-        (void) snprintf(part->error, sizeof(part->error), "%s", error[0] ? error : "does not answer");
+        COPY_STRING(part->error, error[0] ? error : "does not answer");
 }
 
 static void take_probe(SurveyPart *part, const WorkerEvent *result) {
@@ -139,7 +136,7 @@ static bool needs_shared(const SurveyPart *part) {
 static void on_done(Task *t, const WorkerEvent *result, const WorkerRecord *records, void *userdata);
 static void on_unresponsive(Task *t, void *userdata);
 
-static int submit(SurveyPart *part, SurveyPhase phase, TaskRequest request) {
+static int part_submit(SurveyPart *part, SurveyPhase phase, TaskRequest request) {
         static const TaskHandler handler = { .done = on_done, .unresponsive = on_unresponsive };
         const Survey *s = part->survey;
 
@@ -160,9 +157,9 @@ static int submit_probe(SurveyPart *part) {
         const char *group = "";
 
         (void) policy_next_group(policy, &groups, &(size_t){ 0 }, &group);
-        (void) snprintf(request.group, sizeof(request.group), "%s", group);
+        COPY_STRING(request.group, group);
         memcpy(request.uuid, r->uuid, sizeof(request.uuid));
-        return submit(part, PHASE_PROBE,
+        return part_submit(part, PHASE_PROBE,
                 (TaskRequest){ .kind = WORKER_JOB_RESOLVE,
                         .target = r->uuid,
                         .request = &request,
@@ -174,13 +171,13 @@ static bool submit_next(SurveyPart *part) {
         if (part->state != SURVEY_LISTED)
                 return false;
         if (part->phase == PHASE_LIST && survey_is_remote(part) &&
-                submit(part, PHASE_PING, (TaskRequest){ .kind = WORKER_JOB_PING }) >= 0)
+                part_submit(part, PHASE_PING, (TaskRequest){ .kind = WORKER_JOB_PING }) >= 0)
                 return true;
         part->probed = part->phase < PHASE_SHARED ? next_probe(part) : NULL;
         if (part->probed && submit_probe(part) >= 0)
                 return true;
         return part->phase < PHASE_SHARED && needs_shared(part) &&
-               submit(part, PHASE_SHARED, (TaskRequest){ .kind = WORKER_JOB_LIST_SHARED }) >= 0;
+               part_submit(part, PHASE_SHARED, (TaskRequest){ .kind = WORKER_JOB_LIST_SHARED }) >= 0;
 }
 
 static void check_finished(const Survey *s) {
@@ -200,16 +197,16 @@ static void on_done(Task *t, const WorkerEvent *result, const WorkerRecord *reco
 }
 
 /* The worker finishes a cancelled task, but no longer counts against the limit. */
-static void cancel(SurveyPart *part) {
+static void part_cancel(SurveyPart *part) {
         if (part->task)
                 task_let_wait(part->task);
         part->task = task_cancel(part->task);
 }
 
-static void fail(SurveyPart *part) {
+static void part_fail(SurveyPart *part) {
         part->state = SURVEY_FAILED;
         set_error(part, part->backend->last_error);
-        cancel(part);
+        part_cancel(part);
 }
 
 /* A peer answers pings however busy it is. Any other backend may only be slow. */
@@ -218,23 +215,23 @@ static void on_unresponsive(Task *t, void *userdata) {
 
         if (!part->backend->type->is_peer)
                 return;
-        fail(part);
+        part_fail(part);
         check_finished(part->survey);
 }
 
 /* A probe that began late has had no fair chance, so its domain is judged by the lists. */
-static void time_out(SurveyPart *part) {
+static void part_time_out(SurveyPart *part) {
         const Survey *s = part->survey;
         bool hangs = event_now(s->dispatcher->event) - part->task_usec > s->timeout_usec / 2;
 
         if (part->backend->unresponsive)
-                fail(part);
+                part_fail(part);
         else if (part->phase == PHASE_LIST || (part->phase == PHASE_PING && hangs))
                 part->state = SURVEY_TIMED_OUT;
         else if (part->phase == PHASE_PROBE && hangs)
                 take_probe(part, &(WorkerEvent){ .result = WORKER_UNFINISHED,
                                          .message = "its lookup did not finish in time" });
-        cancel(part);
+        part_cancel(part);
 }
 
 static int on_timer(sd_event_source *source, uint64_t usec, void *userdata) {
@@ -242,22 +239,22 @@ static int on_timer(sd_event_source *source, uint64_t usec, void *userdata) {
 
         for (size_t i = 0; i < s->n; i++)
                 if (s->parts[i].task)
-                        time_out(&s->parts[i]);
+                        part_time_out(&s->parts[i]);
         s->done(s->userdata);
         return 0;
 }
 
-static void begin(SurveyPart *part) {
-        const Backend *b = part->backend;
+static void part_start(SurveyPart *part) {
+        const Backend *backend = part->backend;
         const TaskRequest list = {
                 .kind = WORKER_JOB_LIST, .labels = policy_uses_labels(part->survey->policy), .survey = true
         };
 
-        if (b->type->is_peer && b->unresponsive && b->off)
+        if (backend->type->is_peer && backend->unresponsive && backend->off)
                 part->state = SURVEY_DOWN;
-        else if (b->type->is_peer && b->unresponsive)
-                fail(part);
-        else if (submit(part, PHASE_LIST, list) < 0)
+        else if (backend->type->is_peer && backend->unresponsive)
+                part_fail(part);
+        else if (part_submit(part, PHASE_LIST, list) < 0)
                 set_error(part, "too many requests are waiting");
 }
 
@@ -281,7 +278,7 @@ int survey_new(
         for (size_t i = 0; i < all->n; i++)
                 if (all->list[i]->type->can & 1U << WORKER_JOB_LIST) {
                         s->parts[s->n] = (SurveyPart){ .backend = backend_ref(all->list[i]), .survey = s };
-                        begin(&s->parts[s->n++]);
+                        part_start(&s->parts[s->n++]);
                 }
         check_finished(s);
         *ret = TAKE(s, NULL);
@@ -292,7 +289,7 @@ Survey *survey_free(Survey *s) {
         if (!s)
                 return NULL;
         for (SurveyPart *part = s->parts; part < s->parts + s->n; part++) {
-                cancel(part);
+                part_cancel(part);
                 for (size_t i = 0; i < part->n_domains; i++)
                         free(part->domains[i].probe);
                 free(part->domains);
