@@ -88,25 +88,35 @@ static int on_name(sd_bus_message *m, void *userdata, sd_bus_error *error) {
 static int connect_bus(BusManager *b) {
         const char *address = secure_getenv("DBUS_SYSTEM_BUS_ADDRESS");
         int r = sd_bus_new(&b->bus);
-
-        if (r >= 0)
-                r = sd_bus_set_address(b->bus, address ? address : "unix:path=/run/dbus/system_bus_socket");
-        if (r >= 0)
-                r = sd_bus_set_bus_client(b->bus, true);
-        if (r >= 0) /* closing an untrusted client's socket can block */
-                r = sd_bus_negotiate_fds(b->bus, false);
-        if (r >= 0)
-                r = sd_bus_set_watch_bind(b->bus, true);
-        if (r >= 0)
-                r = sd_bus_add_object_vtable(b->bus, NULL, BUS_PATH, MANAGER_INTERFACE, manager_vtable, b);
-        if (r >= 0)
-                r = sd_bus_match_signal(b->bus, NULL, NULL, "/org/freedesktop/DBus/Local",
-                        "org.freedesktop.DBus.Local", "Disconnected", on_disconnected, b);
-        if (r >= 0)
-                r = sd_bus_start(b->bus);
-        if (r >= 0)
-                r = sd_bus_request_name_async(b->bus, NULL, MANAGER_NAME, 0, on_name, b);
-        return r < 0 ? r : sd_bus_attach_event(b->bus, b->dispatcher->event, MANAGEMENT_PRIORITY);
+        if (r < 0)
+                return r;
+        r = sd_bus_set_address(b->bus, address ? address : "unix:path=/run/dbus/system_bus_socket");
+        if (r < 0)
+                return r;
+        r = sd_bus_set_bus_client(b->bus, true);
+        if (r < 0)
+                return r;
+        /* closing an untrusted client's socket can block */
+        r = sd_bus_negotiate_fds(b->bus, false);
+        if (r < 0)
+                return r;
+        r = sd_bus_set_watch_bind(b->bus, true);
+        if (r < 0)
+                return r;
+        r = sd_bus_add_object_vtable(b->bus, NULL, BUS_PATH, MANAGER_INTERFACE, manager_vtable, b);
+        if (r < 0)
+                return r;
+        r = sd_bus_match_signal(b->bus, NULL, NULL, "/org/freedesktop/DBus/Local",
+                "org.freedesktop.DBus.Local", "Disconnected", on_disconnected, b);
+        if (r < 0)
+                return r;
+        r = sd_bus_start(b->bus);
+        if (r < 0)
+                return r;
+        r = sd_bus_request_name_async(b->bus, NULL, MANAGER_NAME, 0, on_name, b);
+        if (r < 0)
+                return r;
+        return sd_bus_attach_event(b->bus, b->dispatcher->event, MANAGEMENT_PRIORITY);
 }
 
 static int on_retry(sd_event_source *s, uint64_t usec, void *userdata) {

@@ -56,11 +56,13 @@ static int ask_polkit(Authorization *a) {
         int r = sd_bus_message_new_method_call(bus, &m, "org.freedesktop.PolicyKit1",
                 "/org/freedesktop/PolicyKit1/Authority", "org.freedesktop.PolicyKit1.Authority",
                 "CheckAuthorization");
-        if (r >= 0)
-                r = sd_bus_message_append(m, "(sa{sv})sa{ss}us", "system-bus-name", 1, "name", "s",
-                        sd_bus_message_get_sender(a->call), a->action, 0, flags, "");
-        if (r >= 0)
-                r = sd_bus_call_async(bus, &a->slot, m, on_polkit, a, UINT64_MAX);
+        if (r < 0)
+                return r;
+        r = sd_bus_message_append(m, "(sa{sv})sa{ss}us", "system-bus-name", 1, "name", "s",
+                sd_bus_message_get_sender(a->call), a->action, 0, flags, "");
+        if (r < 0)
+                return r;
+        r = sd_bus_call_async(bus, &a->slot, m, on_polkit, a, UINT64_MAX);
         if (r < 0)
                 return r;
         a->waits = true;
