@@ -13,11 +13,11 @@
 #include "auth.h"
 #include "base.h"
 
-typedef enum HandshakeState {
+typedef enum GuestHandshakeState {
         HANDSHAKE_REFUSED = 0,
         HANDSHAKE_PROOF,
         HANDSHAKE_PROVED,
-} HandshakeState;
+} GuestHandshakeState;
 
 enum {
         HANDSHAKE_PROOF_SIZE = WIRE_MAC_SIZE + WIRE_CHALLENGE_SIZE,
@@ -26,15 +26,15 @@ enum {
 
 /* The latest packets of one request, each with its own nonce. The host's proof covers the packet that it received,
  * which with multicast can be any of them. */
-typedef struct Sent {
+typedef struct SentPackets {
         uint8_t packets[SENT_MAX][WIRE_PACKET_SIZE];
         size_t n, next; /* once the array is full, `next` is the oldest packet */
-} Sent;
+} SentPackets;
 
-void sent_add(Sent *s, const uint8_t packet[static WIRE_PACKET_SIZE]);
+void sent_add(SentPackets *s, const uint8_t packet[static WIRE_PACKET_SIZE]);
 
-typedef struct Handshake {
-        HandshakeState state;
+typedef struct GuestHandshake {
+        GuestHandshakeState state;
         bool fx2; /* PROVED: the reply must end with a tag over `transcript` */
         const AuthKey *key;
         HashType hash; /* for v1 challenges */
@@ -42,11 +42,12 @@ typedef struct Handshake {
         uint8_t response[WIRE_MAC_SIZE]; /* to the host's challenge; to be sent once PROVED */
         Fx2Transcript transcript;
         const char *reason; /* why REFUSED; static storage */
-} Handshake;
+} GuestHandshake;
 
-void handshake_start(
-        Handshake *c, const AuthKey *key, HashType hash, const uint8_t random[static WIRE_FX2_RANDOM_SIZE]);
+void handshake_start(GuestHandshake *handshake, const AuthKey *key, HashType hash,
+        const uint8_t random[static WIRE_FX2_RANDOM_SIZE]);
 
 /* `proof` is the host's response to our challenge, followed by its own challenge. Returns true if the host has
  * authenticated (in FX2, over one of the sent packets). */
-bool handshake_prove(Handshake *c, const Sent *sent, const uint8_t proof[static HANDSHAKE_PROOF_SIZE]);
+bool handshake_prove(GuestHandshake *handshake, const SentPackets *sent,
+        const uint8_t proof[static HANDSHAKE_PROOF_SIZE]);

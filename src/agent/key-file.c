@@ -1,15 +1,14 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "key-file.h"
-#include "address.h"
 #include "file-io.h"
+#include "io.h"
 #include "log.h"
 #include "names.h"
 #include "transport-stream.h"
 #include "transport.h"
 
 #include <stdio.h>
-#include <string.h>
 #include <sys/stat.h>
 
 KeySearchPath key_search_path(void) {
@@ -50,9 +49,7 @@ int key_file_find(const KeySearchPath *search, char **ret) {
 
 /* systemd sets the mode of credentials, and the user cannot change it. */
 static bool is_credential(const char *path) {
-        static const char directory[] = "/run/credentials/";
-
-        return strncmp(path, directory, strlen(directory)) == 0;
+        return starts_with(path, "/run/credentials/");
 }
 
 /* vsock identifies the peer machine, but not the user: any user on the host can bind an unprivileged port. */

@@ -3,17 +3,16 @@
 /* The fence agent, installed as fence_virt and fence_xvm. */
 
 #include "auth.h"
-#include "discover.h"
 #include "io.h"
 #include "key-file.h"
 #include "log.h"
 #include "options.h"
 #include "retry.h"
+#include "transport.h"
 #include "version.h"
 
 #include <signal.h>
 #include <stdio.h>
-#include <string.h>
 
 enum { EXIT_OFF = 2, EXIT_DENIED = 3, EXIT_NO_REPLY = 255, INPUT_MAX = 64 * 1024 };
 
@@ -33,23 +32,25 @@ static char *read_input(void) {
         return TAKE(text, NULL);
 }
 
-static bool is_target(const Record *r, const char *target) {
-        return strcmp(r->name, target) == 0 || strcasecmp(r->uuid, target) == 0;
+static bool is_target(const Record *record, const char *target) {
+        return streq(record->name, target) || uuid_equal(record->uuid, target);
 }
 
 /* Without pcmk_host_list, Pacemaker uses a device for every node that it lists. One with a fixed domain would then
  * fence that domain in place of another node. fence_virtd ignores the case of names. */
 static void print_records(const Options *o, const ReplyParser *rp) {
         for (size_t i = 0; i < rp->n_records; i++) {
-                const Record *r = &rp->records[i];
+                const Record *record = &rp->records[i];
 
-                if (!o->list_target_only || is_target(r, o->target) || strcasecmp(r->name, o->target) == 0)
-                        printf("%-32s %s %s\n", r->name, r->uuid, r->state == 1 ? "on" : "off");
+                if (!o->list_target_only || is_target(record, o->target) ||
+                        strcasecmp(record->name, o->target) == 0)
+                        printf("%-32s %s %s\n", record->name, record->uuid,
+                                record->state == 1 ? "on" : "off");
         }
 }
 
 /* Prints the result and returns the exit status. */
-static int report(const Options *o, const ReplyParser *rp) {
+static int print_result(const Options *o, const ReplyParser *rp) {
         static const struct {
                 int status;
                 const char *error;
@@ -79,12 +80,12 @@ static void log_visible_domains(const Transport *t, const RequestSpec *spec) {
 
         request_follow_up(t, spec, ACTION_LIST, &list);
         for (size_t i = 0; i < list.n_records; i++) {
-                const Record *r = &list.records[i];
+                const Record *record = &list.records[i];
 
-                if (is_target(r, spec->options->target))
+                if (is_target(record, spec->options->target))
                         return;
                 if (n < sizeof(names))
-                        n += (size_t) snprintf(names + n, sizeof(names) - n, " %s", r->name);
+                        n += (size_t) snprintf(names + n, sizeof(names) - n, " %s", record->name);
         }
         if (n > 0)
                 log_error("This guest has access to these domains only:%s%s", names,
@@ -103,7 +104,7 @@ static void log_hint(const Transport *t, const RequestSpec *spec) {
 }
 
 /* The default key may be absent (a device can be configured before its guests). Any other key must be valid. */
-static int validate(const Options *o) {
+static int validate_key(const Options *o) {
         _cleanup_(auth_key_freep) AuthKey *key = NULL;
         const Transport *t = transport_choose(o);
 
@@ -152,9 +153,10 @@ static int run_request(Options *o) {
                 .action = o->action,
                 .deadline = deadline + now_monotonic() - delay_began };
         request_with_retry(t, &spec, &parser);
-        int status = report(o, &parser);
-        if ((parser.verdict == VERDICT_FAILED || parser.verdict == VERDICT_DENIED) && !parser.reason[0] &&
-                spec.action != ACTION_NULL)
+        int status = print_result(o, &parser);
+        bool host_refused =
+                (parser.verdict == VERDICT_FAILED || parser.verdict == VERDICT_DENIED) && !parser.reason[0];
+        if (host_refused && spec.action != ACTION_NULL)
                 log_hint(t, &spec);
         return status;
 }
@@ -182,11 +184,11 @@ static int run(Options *o) {
         }
         if (find_key(o, &key_file) < 0)
                 return EXIT_FAILURE;
-        return o->task == TASK_VALIDATE ? validate(o) : run_request(o);
+        return o->task == TASK_VALIDATE ? validate_key(o) : run_request(o);
 }
 
 /* Fails if the output could not be written, for instance to a closed pipe. */
-static int finish(int status) {
+static int flush_output(int status) {
         if (fflush(stdout) == 0 && !ferror(stdout))
                 return status;
         log_error_errno(errno, "Cannot write to standard output: %m");
@@ -215,11 +217,11 @@ int main(int argc, char *argv[]) {
                 log_set_max_level(LOG_DEBUG);
         if (o.help) {
                 options_print_usage(program, stdout);
-                return finish(EXIT_SUCCESS);
+                return flush_output(EXIT_SUCCESS);
         }
         if (o.version) {
                 printf("%s " BUILD_VERSION "\n", program->name);
-                return finish(EXIT_SUCCESS);
+                return flush_output(EXIT_SUCCESS);
         }
         n_errors += options_check(&o);
         if (n_errors > 0) {
@@ -227,5 +229,5 @@ int main(int argc, char *argv[]) {
                         (from_input ? options_print_input_usage : options_print_usage)(program, stderr);
                 return EXIT_FAILURE;
         }
-        return finish(run(&o));
+        return flush_output(run(&o));
 }

@@ -9,9 +9,8 @@ static_agent_arg = '-DSTATIC_AGENT=@0@'.format(static_agent.to_int())
 libcrypto_agent = static_agent ? libcrypto_static : libcrypto
 
 # everything but main(): the tests link it as well
-libagent = static_library('agent', 'address.c', 'reply-parser.c', 'retry.c', 'callback.c', 'handshake.c', 'datagram.c', 'discover.c', 'io.c',
-        'key-file.c', 'cancel-on-exit.c', 'options.c', 'options-input.c', 'options-table.c', 'options-value.c', 'request.c', 'serial-device.c', 'serial-settings.c', 'serial-reader.c', 'transport.c',
-        'transport-multicast.c', 'transport-serial.c', 'transport-stream.c', 'usage.c',
+libagent = static_library('agent', 'handshake.c', 'io.c', 'key-file.c', 'options.c', 'reply-parser.c', 'request.c', 'retry.c',
+        'serial-device.c', 'transport.c', 'transport-multicast.c', 'transport-serial.c', 'transport-stream.c',
         objects: libauth.extract_all_objects(recursive: false),
         include_directories: shared_inc)
 agent_dep = declare_dependency(link_with: libagent, dependencies: [shared_dep, libcrypto_agent],

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The agent's options. Parsing, help and metadata are all driven by the table in options-table.c. */
+/* The agent's options. Parsing, help and metadata are all driven by one table. */
 
 #include "action.h"
 #include "base.h"
@@ -9,11 +9,11 @@
 
 #include <stdio.h>
 
-typedef enum Task {
+typedef enum AgentTask {
         TASK_REQUEST, /* send Options.action to a host */
         TASK_METADATA,
         TASK_VALIDATE,
-} Task;
+} AgentTask;
 
 typedef struct Program {
         const char *name;
@@ -27,7 +27,7 @@ typedef struct Options {
         const Program *program;
         bool help, version;
         unsigned debug;
-        Task task;
+        AgentTask task;
         Action action;
         const char *target; /* NULL when none was given */
         bool list_target_only; /* a device for one domain must not offer Pacemaker the others */
@@ -71,3 +71,36 @@ void options_print_usage(const Program *p, FILE *f);
 void options_print_input_usage(const Program *p, FILE *f);
 
 void options_print_metadata(const Program *p, FILE *f);
+
+/* The option table, for options.c and its tests. */
+
+/* Unused rows are zero. */
+enum { OPTIONS_MAX = 24 };
+
+typedef struct OptionRow OptionRow;
+
+/* Sets an option, or logs an error and returns a negative errno. `value` may be NULL if it takes no argument. */
+typedef int OptionParser(const OptionRow *row, const char *value, Options *o);
+
+struct OptionRow {
+        char letter; /* 0: standard input only */
+        const char *name; /* on standard input; NULL: command line only */
+        const char *alias; /* an older name on standard input */
+        const char *argument; /* as help shows it; NULL: none */
+        const char *type; /* for the metadata; NULL: "string" */
+        const char *fallback; /* the default, for the metadata; NULL: none */
+        const char *text;
+        const char *obsoletes; /* the name of the option that this one replaces */
+        bool required, deprecated; /* the help does not show deprecated options */
+        OptionParser *parse;
+        size_t offset; /* of the value in Options */
+        unsigned minimum, maximum; /* of a number */
+        const char *noun; /* for "Invalid %s" */
+};
+
+extern const OptionRow option_rows[OPTIONS_MAX];
+
+/* Look up a program's option by letter, or case-insensitively by name or alias. */
+const OptionRow *option_by_letter(const Program *p, int letter);
+
+OptionParser parse_action;

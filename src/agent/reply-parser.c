@@ -4,7 +4,6 @@
 
 #include <stdarg.h>
 #include <stdio.h>
-#include <string.h>
 
 void reply_parser_start(ReplyParser *rp, Action action) {
         *rp = (ReplyParser){ .state = PARSER_CODE, .action = action };
@@ -18,11 +17,11 @@ void reply_parser_expect_tag(ReplyParser *rp, const AuthKey *key, const Fx2Trans
 void reply_parser_done(ReplyParser *rp) {
         free(rp->records);
         rp->records = NULL;
-        rp->n_records = rp->n_allocated = 0;
+        rp->n_records = 0;
         fx2_tag_done(&rp->tag);
 }
 
-void reply_parser_fail(ReplyParser *rp, Verdict verdict, const char *format, ...) {
+void reply_parser_fail(ReplyParser *rp, ReplyVerdict verdict, const char *format, ...) {
         va_list ap;
 
         va_start(ap, format);
@@ -59,7 +58,7 @@ RetryClass retry_class_from_errno(int error) {
         return RETRY_NEVER;
 }
 
-static void complete(ReplyParser *rp, Verdict verdict) {
+static void set_verdict(ReplyParser *rp, ReplyVerdict verdict) {
         rp->verdict = verdict;
         rp->state = PARSER_COMPLETE;
 }
@@ -70,19 +69,19 @@ static bool list_is_good(const ReplyParser *rp) {
 }
 
 /* Called once the reply is complete and its tag, if any, is verified. */
-static void evaluate(ReplyParser *rp) {
+static void evaluate_reply(ReplyParser *rp) {
         bool list = rp->action == ACTION_LIST;
 
         if (rp->listed == list && (list ? list_is_good(rp) : rp->reply == REPLY_SUCCESS))
-                complete(rp, VERDICT_SUCCESS);
+                set_verdict(rp, VERDICT_SUCCESS);
         else if (rp->listed)
                 reply_parser_fail(rp, VERDICT_FAILED, "The host's list ended with an error (%u)", rp->reply);
         else if (rp->reply == REPLY_FAILURE)
-                complete(rp, VERDICT_FAILED);
+                set_verdict(rp, VERDICT_FAILED);
         else if (rp->reply == REPLY_DENIED)
-                complete(rp, VERDICT_DENIED);
+                set_verdict(rp, VERDICT_DENIED);
         else if (rp->reply == REPLY_OFF && rp->action == ACTION_STATUS)
-                complete(rp, VERDICT_OFF);
+                set_verdict(rp, VERDICT_OFF);
         else
                 reply_parser_fail(rp, VERDICT_FAILED,
                         "The host's reply (%u) is not valid for the action (%s)", rp->reply,
@@ -99,39 +98,33 @@ static void take_reply(ReplyParser *rp, uint8_t reply) {
         if (rp->tagged)
                 rp->state = PARSER_TAG;
         else
-                evaluate(rp);
+                evaluate_reply(rp);
 }
 
-static bool grow_records(ReplyParser *rp) {
-        size_t n = rp->n_allocated ? rp->n_allocated * 2 : 16;
-        Record *p;
+static bool append_record(ReplyParser *rp, const Record *record) {
+        Record *records = array_grow(rp->records, rp->n_records, sizeof(*records));
 
-        if (rp->n_records < rp->n_allocated)
-                return true;
-        p = reallocarray(rp->records, n, sizeof(*p));
-        if (p) {
-                rp->records = p;
-                rp->n_allocated = n;
-        }
-        return p;
+        if (!records)
+                return false;
+        rp->records = records;
+        rp->records[rp->n_records++] = *record;
+        return true;
 }
 
 static void take_record(ReplyParser *rp, const uint8_t bytes[static WIRE_RECORD_SIZE]) {
-        Record r;
-        int k = wire_decode_record(bytes, &r);
+        Record record;
+        int r = wire_decode_record(bytes, &record);
 
-        if (k == 0)
+        if (r == 0)
                 rp->state = PARSER_LIST_END;
-        else if (k < 0)
+        else if (r < 0)
                 reply_parser_fail(
                         rp, VERDICT_FAILED, "Entry %zu of the host's list is malformed", rp->n_records + 1);
         else if (rp->n_records >= REPLY_RECORDS_MAX)
                 reply_parser_fail(
                         rp, VERDICT_FAILED, "The host's list has more than %d entries", REPLY_RECORDS_MAX);
-        else if (!grow_records(rp))
+        else if (!append_record(rp, &record))
                 reply_parser_fail(rp, VERDICT_FAILED, "Out of memory for the host's list");
-        else
-                rp->records[rp->n_records++] = r;
 }
 
 void reply_parser_feed(ReplyParser *rp, const uint8_t *bytes) {
@@ -147,7 +140,7 @@ void reply_parser_feed(ReplyParser *rp, const uint8_t *bytes) {
                 return;
         case PARSER_TAG:
                 if (fx2_tag_verify(&rp->tag, bytes))
-                        evaluate(rp);
+                        evaluate_reply(rp);
                 else
                         reply_parser_fail(rp, VERDICT_FAILED,
                                 "The reply failed authentication: it was forged or truncated");
@@ -155,5 +148,42 @@ void reply_parser_feed(ReplyParser *rp, const uint8_t *bytes) {
         case PARSER_FAILED:
         case PARSER_COMPLETE:
                 return;
+        }
+}
+
+/* --- serial framing --- */
+
+/* The byte that follows a false magic which overlaps the real one: "abbabba". */
+enum { SECOND_OF_MAGIC = 0x62 };
+
+void serial_reader_start(SerialReader *reader, ReplyParser *parser) {
+        *reader = (SerialReader){ .parser = parser };
+}
+
+/* Uses a sliding window of five bytes, so that preceding noise cannot hide the magic. */
+static void feed_frame(SerialReader *reader, uint8_t byte) {
+        uint8_t reply;
+
+        if (reader->n == WIRE_SERIAL_REPLY_SIZE)
+                memmove(reader->bytes, reader->bytes + 1, --reader->n);
+        reader->bytes[reader->n++] = byte;
+        if (reader->n < WIRE_SERIAL_REPLY_SIZE || wire_decode_serial_reply(reader->bytes, &reply) < 0 ||
+                reply == SECOND_OF_MAGIC)
+                return;
+        reader->n = 0;
+        reply_parser_feed(reader->parser, &reply);
+}
+
+void serial_reader_feed(SerialReader *reader, uint8_t byte) {
+        if (reply_parser_want(reader->parser) == 1) {
+                feed_frame(reader, byte);
+                return;
+        }
+        if (reply_parser_want(reader->parser) != WIRE_RECORD_SIZE)
+                return;
+        reader->bytes[reader->n++] = byte;
+        if (reader->n == WIRE_RECORD_SIZE) {
+                reader->n = 0;
+                reply_parser_feed(reader->parser, reader->bytes);
         }
 }

@@ -17,14 +17,14 @@
 enum { REPLY_RECORDS_MAX = 65536 };
 
 /* Determines the agent's output and exit status. Zero is a failure. */
-typedef enum Verdict {
+typedef enum ReplyVerdict {
         VERDICT_FAILED = 0, /* reported by the host, or the host was unreachable or not authenticated */
         VERDICT_NO_REPLY, /* the host may have the request, but did not reply */
         VERDICT_DENIED,
         VERDICT_SUCCESS, /* for "status": the domain is on */
         VERDICT_OFF, /* for "status" only */
         _VERDICT_MAX,
-} Verdict;
+} ReplyVerdict;
 
 typedef enum ReplyParserState {
         PARSER_FAILED = 0,
@@ -46,10 +46,10 @@ typedef enum RetryClass {
 typedef struct ReplyParser {
         ReplyParserState state;
         Action action;
-        Verdict verdict; /* from the host when COMPLETE; otherwise FAILED, or set by the transport */
+        ReplyVerdict verdict; /* from the host when COMPLETE; otherwise FAILED, or set by the transport */
         RetryClass retry;
         Record *records; /* owned */
-        size_t n_records, n_allocated;
+        size_t n_records;
         char reason[256]; /* error message, or "" */
         bool tagged; /* FX2 */
         Fx2Tag tag; /* over the bytes read so far */
@@ -69,10 +69,23 @@ size_t reply_parser_want(const ReplyParser *rp);
 void reply_parser_feed(ReplyParser *rp, const uint8_t *bytes);
 
 /* Sets verdict and reason, and drops what was read so far. */
-void reply_parser_fail(ReplyParser *rp, Verdict verdict, const char *format, ...) _printf_(3, 4);
+void reply_parser_fail(ReplyParser *rp, ReplyVerdict verdict, const char *format, ...) _printf_(3, 4);
 
 /* Classifies the negative errno of a failed connect(): transient errors are RETRY_UNREACHABLE. */
 RetryClass retry_class_from_errno(int error);
 
 /* Frees the records. */
 void reply_parser_done(ReplyParser *rp);
+
+/* Extracts the reply from a serial byte stream, skipping noise before the magic. List records are unframed. No I/O. */
+
+typedef struct SerialReader {
+        ReplyParser *parser;
+        uint8_t bytes[WIRE_RECORD_SIZE];
+        size_t n;
+} SerialReader;
+
+/* The caller has called reply_parser_start(). */
+void serial_reader_start(SerialReader *reader, ReplyParser *parser);
+
+void serial_reader_feed(SerialReader *reader, uint8_t byte);

@@ -16,9 +16,9 @@ typedef struct RequestSpec {
 } RequestSpec;
 
 /* Encodes a packet and, unless WIRE_UNSIGNED, signs it with a new nonce. WIRE_MULTICAST includes the callback address
- * and port from *r. */
-int request_build_packet(
-        const RequestSpec *spec, const Request *r, WireKind kind, uint8_t ret[static WIRE_PACKET_SIZE]);
+ * and port from *request. */
+int request_build_packet(const RequestSpec *spec, const Request *request, WireKind kind,
+        uint8_t ret[static WIRE_PACKET_SIZE]);
 
 /* Fills in the transport-independent fields. With a key, offers FX2; an FX2-only key overrides the hash option. */
 int request_build(const RequestSpec *spec, Request *ret);

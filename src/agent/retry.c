@@ -4,8 +4,6 @@
 #include "io.h"
 #include "log.h"
 
-#include <string.h>
-
 /* Follow-up requests are optional, so their timeout is short. */
 #define FOLLOW_UP_USEC_MAX (5 * USEC_PER_SEC)
 
@@ -33,30 +31,32 @@ static uint64_t retry_timeout(Action action, RetryClass retry) {
 }
 
 /* Called after each attempt, which started at `began`. */
-static bool should_retry(Backoff *t, const RequestSpec *spec, const ReplyParser *rp, uint64_t began) {
+static bool should_retry(Backoff *backoff, const RequestSpec *spec, const ReplyParser *rp, uint64_t began) {
         uint64_t now = now_monotonic();
         bool worked = (rp->retry == RETRY_DISCONNECTED || rp->retry == RETRY_IN_DOUBT) &&
                       now >= began + REJECT_USEC;
 
         if (rp->retry == RETRY_NEVER || (rp->retry == RETRY_IN_DOUBT && spec->action == ACTION_REBOOT))
                 return false;
-        if (worked || rp->retry != t->retry)
-                *t = (Backoff){ .retry = rp->retry, .since = worked ? now : began, .logged = t->logged };
-        t->pause = t->pause == 0 ? PAUSE_USEC_MIN : min_usec(2 * t->pause, PAUSE_USEC_MAX);
-        now += t->pause;
-        return now < spec->deadline && now - t->since < retry_timeout(spec->action, rp->retry);
+        if (worked || rp->retry != backoff->retry)
+                *backoff = (Backoff){
+                        .retry = rp->retry, .since = worked ? now : began, .logged = backoff->logged
+                };
+        backoff->pause = backoff->pause == 0 ? PAUSE_USEC_MIN : min_usec(2 * backoff->pause, PAUSE_USEC_MAX);
+        now += backoff->pause;
+        return now < spec->deadline && now - backoff->since < retry_timeout(spec->action, rp->retry);
 }
 
-static void wait_for_next(Backoff *t, const RequestSpec *spec, const ReplyParser *rp) {
+static void wait_for_next(Backoff *backoff, const RequestSpec *spec, const ReplyParser *rp) {
         uint64_t now = now_monotonic();
 
-        if (t->pause == PAUSE_USEC_MAX && !t->logged && rp->retry == RETRY_UNREACHABLE) {
+        if (backoff->pause == PAUSE_USEC_MAX && !backoff->logged && rp->retry == RETRY_UNREACHABLE) {
                 log_info("%s. Trying again for up to %u s", rp->reason,
                         (unsigned) ((spec->deadline - now) / USEC_PER_SEC));
-                t->logged = true;
+                backoff->logged = true;
         } else
                 log_debug("%s. Trying again", rp->reason);
-        (void) io_poll(NULL, 0, now + t->pause);
+        (void) io_poll(NULL, 0, now + backoff->pause);
 }
 
 static void retry_loop(const Transport *t, const RequestSpec *spec, ReplyParser *ret) {
@@ -89,7 +89,7 @@ void request_follow_up(const Transport *t, const RequestSpec *spec, Action actio
         RequestSpec more = *spec;
 
         more.action = action;
-        more.deadline = min_usec(spec->deadline, now_monotonic() + FOLLOW_UP_USEC_MAX);
+        more.deadline = deadline_within(spec->deadline, FOLLOW_UP_USEC_MAX);
         reply_parser_start(ret, action);
         t->run_request(&more, ret);
 }

@@ -1,14 +1,237 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "transport-multicast.h"
-#include "callback.h"
-#include "datagram.h"
-#include "io.h"
 #include "log.h"
 #include "transport-stream.h"
 
 #include <arpa/inet.h>
-#include <string.h>
+#include <ifaddrs.h>
+#include <net/if.h>
+
+/* --- datagrams --- */
+
+bool datagram_source_is_usable(const Address *a, int family) {
+        if (a->any.sa_family != family)
+                return false;
+        if (family == AF_INET)
+                return a->v4.sin_addr.s_addr != htonl(INADDR_ANY);
+        return family == AF_INET6 && !IN6_IS_ADDR_LINKLOCAL(&a->v6.sin6_addr) &&
+               !IN6_IS_ADDR_LOOPBACK(&a->v6.sin6_addr) && !IN6_IS_ADDR_UNSPECIFIED(&a->v6.sin6_addr);
+}
+
+int datagram_sources(int family, Address ret[static SOURCES_MAX], unsigned ret_ifindex[static SOURCES_MAX]) {
+        struct ifaddrs *list;
+        const char *previous = "";
+        int n = 0;
+
+        if (getifaddrs(&list) < 0)
+                return -errno;
+        for (struct ifaddrs *i = list; i && n < SOURCES_MAX; i = i->ifa_next) {
+                Address a = {};
+
+                if (!i->ifa_addr || !(i->ifa_flags & IFF_UP) || i->ifa_addr->sa_family != family)
+                        continue;
+                memcpy(&a, i->ifa_addr, family == AF_INET ? sizeof(a.v4) : sizeof(a.v6));
+                if (!datagram_source_is_usable(&a, family))
+                        continue;
+                ret[n] = a;
+                ret_ifindex[n] = n > 0 && strcmp(previous, i->ifa_name) == 0 ? ret_ifindex[n - 1]
+                                                                             : if_nametoindex(i->ifa_name);
+                previous = i->ifa_name;
+                n++;
+        }
+        freeifaddrs(list);
+        return n;
+}
+
+static int open_sender(const Address *source, unsigned ifindex) {
+        static const int ttl = MULTICAST_TTL;
+        struct ip_mreqn interface = { .imr_address = source->v4.sin_addr, .imr_ifindex = (int) ifindex };
+        _cleanup_close_ int fd = -1;
+        Address from = *source;
+        bool ready;
+
+        fd = socket(source->any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+        if (fd < 0)
+                return -errno;
+        if (source->any.sa_family == AF_INET) {
+                from.v4.sin_port = 0;
+                ready = setsockopt(fd, IPPROTO_IP, IP_MULTICAST_IF, &interface, sizeof(interface)) >= 0 &&
+                        setsockopt(fd, IPPROTO_IP, IP_MULTICAST_TTL, &ttl, sizeof(ttl)) >= 0;
+        } else {
+                from.v6.sin6_port = 0;
+                ready = setsockopt(fd, IPPROTO_IPV6, IPV6_MULTICAST_IF, &ifindex, sizeof(ifindex)) >= 0 &&
+                        setsockopt(fd, IPPROTO_IPV6, IPV6_MULTICAST_HOPS, &ttl, sizeof(ttl)) >= 0;
+        }
+        /* fence-virt hosts require the source address to match the callback address in the packet. */
+        if (!ready || bind(fd, &from.any, address_size(&from)) < 0)
+                return -errno;
+        return TAKE(fd, -1);
+}
+
+int datagram_send(const RequestSpec *spec, const Request *request, const Address *group,
+        const Address *source, unsigned ifindex, SentPackets *sent) {
+        uint8_t packet[WIRE_PACKET_SIZE];
+        _cleanup_close_ int fd = -1;
+        Request addressed = *request;
+        int r;
+
+        addressed.family = source->any.sa_family;
+        addressed.port = (uint16_t) spec->options->port;
+        if (addressed.family == AF_INET)
+                memcpy(addressed.address, &source->v4.sin_addr, sizeof(source->v4.sin_addr));
+        else
+                memcpy(addressed.address, &source->v6.sin6_addr, sizeof(source->v6.sin6_addr));
+        r = request_build_packet(spec, &addressed, WIRE_MULTICAST, packet);
+        if (r < 0)
+                return r;
+        fd = open_sender(source, ifindex);
+        if (fd < 0)
+                return fd;
+        sent_add(sent, packet);
+        if (sendto(fd, packet, sizeof(packet), MSG_NOSIGNAL, &group->any, address_size(group)) < 0)
+                return -errno;
+        return 0;
+}
+
+static SourceRank rank_of(const unsigned *ifindexes, int i) {
+        for (int r = 0; r < i; r++)
+                if (ifindexes[r] == ifindexes[i])
+                        return SOURCES_SECONDARY;
+        return SOURCES_PRIMARY;
+}
+
+/* Sends from these local addresses. 0 if at least one datagram was sent, -EADDRNOTAVAIL if there is no such address, otherwise the
+ * last error. */
+static int datagram_send_all(const RequestSpec *spec, const Request *request, const Address *group,
+        SourceRank rank, SentPackets *sent) {
+        unsigned ifindexes[SOURCES_MAX] = {};
+        Address sources[SOURCES_MAX] = {};
+        int n, n_sent = 0, r = -EADDRNOTAVAIL;
+
+        n = datagram_sources(group->any.sa_family, sources, ifindexes);
+        if (n < 0)
+                return n;
+        for (int i = 0; i < n; i++) {
+                if (rank_of(ifindexes, i) != rank)
+                        continue;
+                r = datagram_send(spec, request, group, sources + i, ifindexes[i], sent);
+                if (r < 0)
+                        log_debug("Cannot send from address %d of %d: %s", i + 1, n, strerror(-r));
+                else
+                        n_sent++;
+        }
+        if (n_sent > 0)
+                log_debug("Sent the request from %d of %d addresses", n_sent, n);
+        return n_sent > 0 ? 0 : r;
+}
+
+/* --- callbacks --- */
+
+void callbacks_init(Callbacks *callbacks) {
+        *callbacks = (Callbacks){ .listener = -1 };
+        for (size_t i = 0; i < CALLBACKS_MAX; i++)
+                callbacks->slots[i].fd = -1;
+}
+
+void callbacks_done(Callbacks *callbacks) {
+        callbacks->listener = safe_close(callbacks->listener);
+        for (size_t i = 0; i < CALLBACKS_MAX; i++)
+                callbacks->slots[i].fd = safe_close(callbacks->slots[i].fd);
+}
+
+int callbacks_listen(Callbacks *callbacks, int family, uint16_t port) {
+        static const int on = 1;
+        _cleanup_close_ int fd = -1;
+        Address any = {};
+
+        fd = socket(family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+        if (fd < 0)
+                return -errno;
+        if (family == AF_INET)
+                any.v4 = (struct sockaddr_in){ .sin_family = AF_INET, .sin_port = htons(port) };
+        else
+                any.v6 = (struct sockaddr_in6){ .sin6_family = AF_INET6, .sin6_port = htons(port) };
+        if (setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on)) < 0)
+                return -errno;
+        if (family == AF_INET6 && setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &on, sizeof(on)) < 0)
+                return -errno;
+        io_keep_alive(fd); /* accepted sockets inherit this */
+        if (bind(fd, &any.any, address_size(&any)) < 0 || listen(fd, CALLBACKS_MAX) < 0)
+                return -errno;
+        callbacks->listener = TAKE(fd, -1);
+        return 0;
+}
+
+static void drop_callback(Callbacks *callbacks, Callback *callback, const char *reason) {
+        log_debug("Callback dropped: %s", reason);
+        callbacks->n_refused++;
+        callbacks->reason = reason;
+        callback->fd = safe_close(callback->fd);
+}
+
+static void accept_callback(Callbacks *callbacks, const RequestSpec *spec) {
+        Callback *callback = callbacks->slots + callbacks->next;
+        int fd = accept4(callbacks->listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
+
+        if (fd < 0)
+                return; /* aborted connection or no resources: poll() reports the next one */
+        if (callback->fd >= 0)
+                drop_callback(callbacks, callback, "too many connections");
+        *callback = (Callback){ .fd = fd };
+        callbacks->next = (callbacks->next + 1) % CALLBACKS_MAX;
+        if (stream_start(spec, &callback->handshake) < 0 ||
+                send(fd, callback->handshake.challenge, sizeof(callback->handshake.challenge),
+                        MSG_NOSIGNAL) != sizeof(callback->handshake.challenge))
+                drop_callback(callbacks, callback, "failed to send the challenge");
+}
+
+/* Returns true once the peer has authenticated. */
+static bool read_proof(Callbacks *callbacks, Callback *callback, const SentPackets *sent) {
+        ssize_t n = read(callback->fd, callback->proof + callback->n, sizeof(callback->proof) - callback->n);
+
+        if (n < 0 && (errno == EAGAIN || errno == EINTR))
+                return false;
+        if (n <= 0) {
+                drop_callback(callbacks, callback, "connection closed");
+                return false;
+        }
+        callback->n += (size_t) n;
+        if (callback->n < sizeof(callback->proof))
+                return false;
+        if (handshake_prove(&callback->handshake, sent, callback->proof))
+                return true;
+        drop_callback(callbacks, callback, callback->handshake.reason);
+        return false;
+}
+
+bool callbacks_wait(Callbacks *callbacks, const RequestSpec *spec, const SentPackets *sent, uint64_t until,
+        int *ret_fd, GuestHandshake *ret_handshake) {
+        /* Check the time in each iteration, so that a connection flood cannot prevent retransmission. */
+        while (now_monotonic() < until) {
+                struct pollfd fds[1 + CALLBACKS_MAX] = { { .fd = callbacks->listener, .events = POLLIN } };
+
+                for (size_t i = 0; i < CALLBACKS_MAX; i++)
+                        fds[1 + i] = (struct pollfd){ .fd = callbacks->slots[i].fd, .events = POLLIN };
+                if (io_poll(fds, ELEMENTSOF(fds), until) <= 0)
+                        return false;
+                for (size_t i = 0; i < CALLBACKS_MAX; i++) {
+                        Callback *callback = callbacks->slots + i;
+
+                        if (!fds[1 + i].revents || !read_proof(callbacks, callback, sent))
+                                continue;
+                        *ret_handshake = callback->handshake;
+                        *ret_fd = TAKE(callback->fd, -1);
+                        callbacks_done(callbacks);
+                        return true;
+                }
+                if (fds[0].revents)
+                        accept_callback(callbacks, spec);
+        }
+        return false;
+}
+
+/* --- the request --- */
 
 #define GROUP_V4 "225.0.0.12"
 #define GROUP_V6 "ff05::3:1"
@@ -37,34 +260,34 @@ static void group_address(const Options *o, Address *ret) {
 }
 
 /* Waits while another agent uses the port. The guest's firewall may block any other port. */
-static int listen_when_free(Callbacks *c, const RequestSpec *spec, int family) {
+static int listen_when_free(Callbacks *callbacks, const RequestSpec *spec, int family) {
         int r;
 
-        while ((r = callbacks_listen(c, family, (uint16_t) spec->options->port)) == -EADDRINUSE &&
+        while ((r = callbacks_listen(callbacks, family, (uint16_t) spec->options->port)) == -EADDRINUSE &&
                 io_pause(spec->deadline))
                 log_debug("Port %u was in use; trying again", spec->options->port);
         return r;
 }
 
-static void fail_unanswered(const Callbacks *c, int send_error, ReplyParser *ret) {
+static void fail_unanswered(const Callbacks *callbacks, int send_error, ReplyParser *ret) {
         if (send_error < 0)
                 reply_parser_fail(
                         ret, VERDICT_FAILED, "Could not send the request: %s", strerror(-send_error));
-        else if (c->n_refused > 0)
+        else if (callbacks->n_refused > 0)
                 reply_parser_fail(ret, VERDICT_FAILED,
-                        "Timed out waiting for response (%u called back; the last: %s)", c->n_refused,
-                        c->reason);
+                        "Timed out waiting for response (%u called back; the last: %s)",
+                        callbacks->n_refused, callbacks->reason);
         else
                 reply_parser_fail(ret, VERDICT_FAILED, "Timed out waiting for response");
 }
 
 /* Retransmits until a host has authenticated, then reads its reply. Returns false, with the error in *ret, if none
  * did. */
-static bool wait_for_host(const RequestSpec *spec, const Request *request, const Address *group, Sent *sent,
-        ReplyParser *ret) {
+static bool retransmit_until_answered(const RequestSpec *spec, const Request *request, const Address *group,
+        SentPackets *sent, ReplyParser *ret) {
         _cleanup_(callbacks_done) Callbacks callbacks;
         _cleanup_close_ int fd = -1;
-        Handshake client;
+        GuestHandshake handshake;
         int r;
 
         callbacks_init(&callbacks);
@@ -81,15 +304,15 @@ static bool wait_for_host(const RequestSpec *spec, const Request *request, const
                 r = datagram_send_all(spec, request, group, SOURCES_PRIMARY, sent);
                 if (!stream_derive_keys(spec, ret))
                         return false;
-                bool answered = callbacks_wait(
-                        &callbacks, spec, sent, min_usec(until, now + SECONDARY_DELAY_USEC), &fd, &client);
+                bool answered = callbacks_wait(&callbacks, spec, sent,
+                        min_usec(until, now + SECONDARY_DELAY_USEC), &fd, &handshake);
                 if (!answered) {
                         if (datagram_send_all(spec, request, group, SOURCES_SECONDARY, sent) >= 0)
                                 r = 0;
-                        answered = callbacks_wait(&callbacks, spec, sent, until, &fd, &client);
+                        answered = callbacks_wait(&callbacks, spec, sent, until, &fd, &handshake);
                 }
                 if (answered) {
-                        stream_finish(fd, spec, &client, ret);
+                        stream_finish(fd, spec, &handshake, ret);
                         return true;
                 }
         } while (now_monotonic() < spec->deadline);
@@ -98,17 +321,18 @@ static bool wait_for_host(const RequestSpec *spec, const Request *request, const
 }
 
 /* After a delayed failure, the domain may still be running on a host that is restarting its services. */
-static bool may_be_elsewhere(const RequestSpec *spec, const ReplyParser *a, uint64_t began) {
+static bool may_be_elsewhere(const RequestSpec *spec, const ReplyParser *reply, uint64_t began) {
         uint64_t now = now_monotonic();
 
-        return action_changes_power(spec->action) && a->state == PARSER_COMPLETE &&
-               a->verdict == VERDICT_FAILED && now >= began + REPLY_DELAY_USEC && now < began + OTHERS_USEC;
+        return action_changes_power(spec->action) && reply->state == PARSER_COMPLETE &&
+               reply->verdict == VERDICT_FAILED && now >= began + REPLY_DELAY_USEC &&
+               now < began + OTHERS_USEC;
 }
 
 void multicast_request(const RequestSpec *spec, ReplyParser *ret) {
         uint64_t began = now_monotonic();
         ReplyParser refused = {};
-        Sent sent = {};
+        SentPackets sent = {};
         Request request;
         Address group;
         int r;
@@ -119,7 +343,8 @@ void multicast_request(const RequestSpec *spec, ReplyParser *ret) {
                 reply_parser_fail(ret, VERDICT_FAILED, "Failed to build the request: %s", strerror(-r));
                 return;
         }
-        while (wait_for_host(spec, &request, &group, &sent, ret) && may_be_elsewhere(spec, ret, began)) {
+        while (retransmit_until_answered(spec, &request, &group, &sent, ret) &&
+                may_be_elsewhere(spec, ret, began)) {
                 if (refused.state != PARSER_COMPLETE)
                         log_info(
                                 "The host that replied does not have %s or failed to act on it. Trying other hosts",

@@ -1,14 +1,73 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "transport-serial.h"
-#include "address.h"
-#include "cancel-on-exit.h"
 #include "io.h"
 #include "log.h"
+#include "reply-parser.h"
 #include "serial-device.h"
-#include "serial-reader.h"
 
-#include <string.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <sys/wait.h>
+
+/* --- cancelling on exit --- */
+
+/* Also closes stdout and stderr: their reader must not have to wait for the child. */
+static void close_all_but(int a, int b) {
+        unsigned low = (unsigned) (a < b ? a : b), high = (unsigned) (a < b ? b : a);
+
+        if (low > 0)
+                (void) close_range(0, low - 1, 0);
+        if (high - low > 1)
+                (void) close_range(low + 1, high - 1, 0);
+        (void) close_range(high + 1, ~0U, 0);
+}
+
+static _Noreturn void wait_for_parent(const CancelOnExit *helper, int parent, int fd) {
+        static const int signals[] = { SIGHUP, SIGINT, SIGTERM };
+        char unneeded;
+
+        for (size_t i = 0; i < ELEMENTSOF(signals); i++)
+                (void) signal(signals[i], SIG_IGN);
+        close_all_but(parent, fd);
+        if (read(parent, &unneeded, 1) != 1)
+                helper->cancel(helper->userdata);
+        _exit(0);
+}
+
+void cancel_on_exit_setup(CancelOnExit *helper, int fd, void (*cancel)(void *userdata), void *userdata) {
+        int pipes[2];
+
+        *helper = (CancelOnExit){ .cancel = cancel, .userdata = userdata, .child = -1, .fd = -1 };
+        if (pipe2(pipes, O_CLOEXEC) < 0) {
+                log_full_errno(
+                        LOG_DEBUG, errno, "Failed to create a pipe for the cancel-on-exit helper: %m");
+                return;
+        }
+        helper->child = fork();
+        if (helper->child == 0) {
+                (void) setpgid(0, 0);
+                wait_for_parent(helper, pipes[0], fd);
+        }
+        if (helper->child < 0)
+                log_full_errno(LOG_DEBUG, errno, "Failed to fork the cancel-on-exit helper: %m");
+        else
+                (void) setpgid(helper->child, 0); /* the child does the same: either may be first */
+        (void) close(pipes[0]);
+        helper->fd = pipes[1];
+}
+
+void cancel_on_exit_finish(CancelOnExit *helper, bool needed) {
+        if (helper->child < 0 && needed)
+                helper->cancel(helper->userdata);
+        if (helper->child >= 0 && !needed)
+                (void) !write(helper->fd, "", 1);
+        helper->fd = safe_close(helper->fd);
+        if (helper->child >= 0)
+                (void) waitpid(helper->child, NULL, 0);
+}
+
+/* --- sessions --- */
 
 /* The line is considered idle after this time without input. */
 #define QUIET_USEC (50 * USEC_PER_MSEC)
@@ -51,14 +110,14 @@ static int wait_for_host(SerialSession *s, int error) {
 }
 
 /* Discards input until the line is idle. */
-static int drain(SerialSession *s) {
+static int drain_input(SerialSession *s) {
         uint8_t buffer[512];
         ssize_t n;
 
         do {
                 do
-                        n = io_read_some(s->fd, buffer, sizeof(buffer),
-                                min_usec(s->deadline, now_monotonic() + QUIET_USEC));
+                        n = io_read_some(
+                                s->fd, buffer, sizeof(buffer), deadline_within(s->deadline, QUIET_USEC));
                 while (n > 0 && now_monotonic() < s->deadline);
                 if (n == -ETIMEDOUT || n > 0)
                         return 0;
@@ -91,7 +150,7 @@ static void feed_byte(const SerialSession *s, SerialReader *reader, uint8_t byte
 
 /* Returns -ETIMEDOUT when it is time to retransmit. */
 static int read_reply(SerialSession *s, SerialReader *reader) {
-        uint64_t until = min_usec(s->deadline, now_monotonic() + s->retransmit_usec);
+        uint64_t until = deadline_within(s->deadline, s->retransmit_usec);
 
         while (reply_parser_want(reader->parser) > 0) {
                 uint8_t buffer[512];
@@ -102,14 +161,14 @@ static int read_reply(SerialSession *s, SerialReader *reader) {
                 for (ssize_t i = 0; i < n; i++)
                         feed_byte(s, reader, buffer[i]);
                 if (reader->parser->state != PARSER_CODE) /* a list is arriving */
-                        until = min_usec(s->deadline, now_monotonic() + s->retransmit_usec);
+                        until = deadline_within(s->deadline, s->retransmit_usec);
         }
         s->got_reply = true;
         return 0;
 }
 
 /* Sends a request and reads the reply. Retransmits after a reconnect or a timeout. */
-static int exchange(SerialSession *s, const RequestSpec *spec, ReplyParser *ret) {
+static int exchange_request(SerialSession *s, const RequestSpec *spec, ReplyParser *ret) {
         uint8_t frame[WIRE_SERIAL_SIZE];
         SerialReader reader;
         int r = make_frame(spec, frame);
@@ -143,7 +202,7 @@ static int send_null(SerialSession *s, const RequestSpec *spec) {
 
         reply_parser_start(&parser, ACTION_NULL);
         s->synchronising = true;
-        r = exchange(s, &null, &parser);
+        r = exchange_request(s, &null, &parser);
         s->synchronising = false;
         return r;
 }
@@ -152,12 +211,12 @@ static int send_null(SerialSession *s, const RequestSpec *spec) {
  * Hosts reply in order and "null" fails at once, so it serves as a barrier. It is sent twice because the first failure
  * may itself be stale, and one at a time because a new request may supersede a pending one. */
 static int synchronise(SerialSession *s, const RequestSpec *spec) {
-        int r = drain(s);
+        int r = drain_input(s);
 
         for (unsigned i = 0; i < N_NULL && r >= 0 && action_has_target(spec->action); i++) {
                 r = send_null(s, spec);
                 if (r >= 0)
-                        r = drain(s);
+                        r = drain_input(s);
         }
         return r;
 }
@@ -186,24 +245,26 @@ typedef struct Cancellation {
 /* Hosts serve only the newest request on a line, so "null" cancels the previous one. Its reply confirms delivery, and
  * must not be left for the next agent. */
 static void cancel_request(void *userdata) {
-        const Cancellation *w = userdata;
-        SerialSession s = { .fd = w->line->fd,
-                .deadline = now_monotonic() + w->limit_usec,
-                .retransmit_usec = w->limit_usec };
+        const Cancellation *cancellation = userdata;
+        SerialSession s = { .fd = cancellation->line->fd,
+                .deadline = now_monotonic() + cancellation->limit_usec,
+                .retransmit_usec = cancellation->limit_usec };
 
-        (void) send_null(&s, w->spec);
+        (void) send_null(&s, cancellation->spec);
 }
 
 /* The host cannot see the agent exit. Unless cancelled, it could act long after the agent has reported failure. */
 static int exchange_or_cancel(SerialSession *s, const RequestSpec *spec, ReplyParser *ret) {
-        uint64_t now = now_monotonic(), left = s->deadline > now ? s->deadline - now : 0;
-        Cancellation w = { .line = s, .spec = spec, .limit_usec = min_usec(left / 8, CANCEL_USEC_MAX) };
+        uint64_t left = usec_until(s->deadline);
+        Cancellation cancellation = {
+                .line = s, .spec = spec, .limit_usec = min_usec(left / 8, CANCEL_USEC_MAX)
+        };
         CancelOnExit helper;
         int r;
 
-        s->deadline -= w.limit_usec;
-        cancel_on_exit_setup(&helper, s->fd, cancel_request, &w);
-        r = exchange(s, spec, ret);
+        s->deadline -= cancellation.limit_usec;
+        cancel_on_exit_setup(&helper, s->fd, cancel_request, &cancellation);
+        r = exchange_request(s, spec, ret);
         cancel_on_exit_finish(&helper, r < 0);
         return r;
 }
@@ -215,7 +276,7 @@ static void run_session(SerialSession *s, const RequestSpec *spec, ReplyParser *
         if (r >= 0) {
                 retry = RETRY_IN_DOUBT; /* fence_virtd would not detect a duplicate */
                 r = action_changes_power(spec->action) ? exchange_or_cancel(s, spec, ret)
-                                                       : exchange(s, spec, ret);
+                                                       : exchange_request(s, spec, ret);
         }
         if (r < 0)
                 fail_session(s, spec, r, ret);
@@ -270,8 +331,7 @@ void channel_request(const RequestSpec *spec, ReplyParser *ret) {
         SerialSession s;
 
         if (fd > 0)
-                fd = address_connect(
-                        addresses, min_usec(spec->deadline, now_monotonic() + CONNECT_USEC_MAX));
+                fd = address_connect(addresses, deadline_within(spec->deadline, CONNECT_USEC_MAX));
         if (fd < 0) {
                 reply_parser_fail(ret, VERDICT_NO_REPLY, "Failed to connect to %s:%u: %s",
                         o->channel_address, o->port, strerror(-fd));

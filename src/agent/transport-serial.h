@@ -4,8 +4,29 @@
 /* Serial transport: a tty, a virtio port, or a TCP connection that terminates in the hypervisor (VM channel). It is not
  * authenticated, because the hypervisor controls what is at the other end. */
 
+#include "base.h"
 #include "reply-parser.h"
 #include "request.h"
+
+#include <sys/types.h>
+
+/* Cancels a pending request from a child process, even if the agent is killed while it waits for the reply. Pacemaker
+ * sends SIGKILL to the process group of an agent that times out, so the child has its own group. */
+
+typedef struct CancelOnExit {
+        void (*cancel)(void *userdata);
+        void *userdata;
+        pid_t child; /* negative: no child, so this process has to call cancel() */
+        int fd; /* pipe to the child, which sees EOF when this process exits */
+} CancelOnExit;
+
+/* cancel() runs at most once, in this process or the child. It must return soon and use no descriptor but `fd`. */
+void cancel_on_exit_setup(CancelOnExit *helper, int fd, void (*cancel)(void *userdata), void *userdata);
+
+/* If `needed`, waits until cancel() has run. Otherwise returns at once. */
+void cancel_on_exit_finish(CancelOnExit *helper, bool needed);
+
+/* --- sessions --- */
 
 void device_request(const RequestSpec *spec, ReplyParser *ret);
 void channel_request(const RequestSpec *spec, ReplyParser *ret);

@@ -1,22 +1,20 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "transport-stream.h"
-#include "address.h"
 #include "io.h"
 #include "log.h"
-
-#include <string.h>
 
 /* Long enough for three SYNs: the kernel retransmits after 1 s and 3 s. */
 #define CONNECT_USEC_MAX (4 * USEC_PER_SEC)
 
-int stream_start(const RequestSpec *spec, Handshake *ret) {
+int stream_start(const RequestSpec *spec, GuestHandshake *ret) {
         uint8_t random[WIRE_FX2_RANDOM_SIZE];
         int r = random_bytes(random, sizeof(random));
 
-        if (r >= 0)
-                handshake_start(ret, spec->key, spec->options->auth, random);
-        return r;
+        if (r < 0)
+                return r;
+        handshake_start(ret, spec->key, spec->options->auth, random);
+        return 0;
 }
 
 bool stream_derive_keys(const RequestSpec *spec, ReplyParser *rp) {
@@ -31,7 +29,9 @@ static int make_packet(const RequestSpec *spec, WireKind kind, uint8_t ret[stati
         Request request;
         int r = request_build(spec, &request);
 
-        return r < 0 ? r : request_build_packet(spec, &request, kind, ret);
+        if (r < 0)
+                return r;
+        return request_build_packet(spec, &request, kind, ret);
 }
 
 static void fail_no_reply(ReplyParser *rp, int error) {
@@ -71,19 +71,19 @@ static int read_reply(int fd, uint64_t deadline, ReplyParser *ret) {
         return 0;
 }
 
-void stream_finish(int fd, const RequestSpec *spec, const Handshake *c, ReplyParser *ret) {
+void stream_finish(int fd, const RequestSpec *spec, const GuestHandshake *handshake, ReplyParser *ret) {
         int r;
 
-        log_debug(c->fx2 ? "Host authenticated (FX2: the reply is authenticated too)"
-                         : "Host authenticated (v1: a man in the middle can forge the reply)");
-        if (c->fx2)
-                reply_parser_expect_tag(ret, c->key, &c->transcript);
-        r = io_write(fd, c->response, sizeof(c->response), spec->deadline);
+        log_debug(handshake->fx2 ? "Host authenticated (FX2: the reply is authenticated too)"
+                                 : "Host authenticated (v1: a man in the middle can forge the reply)");
+        if (handshake->fx2)
+                reply_parser_expect_tag(ret, handshake->key, &handshake->transcript);
+        r = io_write(fd, handshake->response, sizeof(handshake->response), spec->deadline);
         if (r >= 0)
                 r = read_reply(fd, spec->deadline, ret);
         if (r < 0) {
                 fail_no_reply(ret, r);
-                ret->retry = c->fx2 ? RETRY_DISCONNECTED : RETRY_IN_DOUBT;
+                ret->retry = handshake->fx2 ? RETRY_DISCONNECTED : RETRY_IN_DOUBT;
         }
 }
 
@@ -126,17 +126,17 @@ static void fail_handshake(ReplyParser *rp, int error) {
 void stream_session(int fd, const RequestSpec *spec, ReplyParser *ret) {
         uint8_t hello[WIRE_PACKET_SIZE + WIRE_CHALLENGE_SIZE], proof[HANDSHAKE_PROOF_SIZE];
         int r = make_packet(spec, WIRE_STREAM, hello);
-        Sent sent = {};
-        Handshake client;
+        SentPackets sent = {};
+        GuestHandshake handshake;
 
         if (r >= 0)
-                r = stream_start(spec, &client);
+                r = stream_start(spec, &handshake);
         if (r < 0) {
                 reply_parser_fail(ret, VERDICT_FAILED, "Failed to build the request: %s", strerror(-r));
                 return;
         }
         sent_add(&sent, hello);
-        memcpy(hello + WIRE_PACKET_SIZE, client.challenge, sizeof(client.challenge));
+        memcpy(hello + WIRE_PACKET_SIZE, handshake.challenge, sizeof(handshake.challenge));
         r = io_write(fd, hello, sizeof(hello), spec->deadline);
         if (!stream_derive_keys(spec, ret))
                 return;
@@ -146,11 +146,12 @@ void stream_session(int fd, const RequestSpec *spec, ReplyParser *ret) {
                 fail_handshake(ret, r);
                 return;
         }
-        if (!handshake_prove(&client, &sent, proof)) {
-                reply_parser_fail(ret, VERDICT_FAILED, "Invalid response to challenge: %s", client.reason);
+        if (!handshake_prove(&handshake, &sent, proof)) {
+                reply_parser_fail(
+                        ret, VERDICT_FAILED, "Invalid response to challenge: %s", handshake.reason);
                 return;
         }
-        stream_finish(fd, spec, &client, ret);
+        stream_finish(fd, spec, &handshake, ret);
 }
 
 /* Tries the addresses in order, giving each an equal share of the remaining time. */
@@ -158,10 +159,9 @@ static int connect_any(const Address *addresses, int n, uint64_t deadline) {
         int r = -EHOSTUNREACH;
 
         for (int i = 0; i < n; i++) {
-                uint64_t now = now_monotonic(),
-                         left = deadline > now ? (deadline - now) / (uint64_t) (n - i) : 0;
+                uint64_t share = usec_until(deadline) / (uint64_t) (n - i);
 
-                r = address_connect(addresses + i, now + min_usec(left, CONNECT_USEC_MAX));
+                r = address_connect(addresses + i, now_monotonic() + min_usec(share, CONNECT_USEC_MAX));
                 if (r >= 0)
                         return r;
                 log_debug("Address %d of %d: %s", i + 1, n, strerror(-r));

@@ -14,7 +14,7 @@ void vsock_request(const RequestSpec *spec, ReplyParser *ret);
 unsigned vsock_port(const Options *o, bool has_key);
 
 /* Starts a handshake with a new nonce. */
-int stream_start(const RequestSpec *spec, Handshake *ret);
+int stream_start(const RequestSpec *spec, GuestHandshake *ret);
 
 /* Call it after sending the packet, so that it runs while the host works. Returns false after failing *rp. */
 bool stream_derive_keys(const RequestSpec *spec, ReplyParser *rp);
@@ -26,4 +26,4 @@ void stream_session(int fd, const RequestSpec *spec, ReplyParser *ret);
 void stream_session_unsigned(int fd, const RequestSpec *spec, ReplyParser *ret);
 
 /* Sends our challenge response to an authenticated host, and reads the reply. */
-void stream_finish(int fd, const RequestSpec *spec, const Handshake *c, ReplyParser *ret);
+void stream_finish(int fd, const RequestSpec *spec, const GuestHandshake *handshake, ReplyParser *ret);

@@ -3,6 +3,7 @@
 
 /* The interface of the transports, and the selection of one by the options. */
 
+#include "options.h"
 #include "reply-parser.h"
 #include "request.h"
 
@@ -20,5 +21,29 @@ typedef struct Transport {
         void (*run_request)(const RequestSpec *spec, ReplyParser *ret);
 } Transport;
 
-/* Returns NULL if no option selects a transport; see discover.h. */
+/* Returns NULL if no option selects a transport; see discover(). */
 const Transport *transport_choose(const Options *o);
+
+/* Detects the transport if no option selects one. */
+
+#define DISCOVER_PORT   "org.fencevirt.0"
+#define DISCOVER_DEVICE "/dev/ttyS1"
+
+typedef struct TransportProbe {
+        const char *name;
+        const char *missing; /* for the error message; NULL if an earlier probe covers it */
+        /* Sets the options that select the transport, or returns false if it is unavailable. */
+        bool (*detect)(Options *o, uint64_t deadline);
+} TransportProbe;
+
+/* In the documented order: virtio port, serial device, vsock, multicast, then the serial device with a longer
+ * timeout. */
+extern const TransportProbe discover_probes[];
+extern const size_t discover_n_probes;
+
+/* Returns the first probe that succeeds, or NULL with *o unchanged. */
+const TransportProbe *discover(const TransportProbe *probes, size_t n, Options *o, uint64_t deadline);
+
+/* The legacy fence_xvm ignores ipaddr=, so devices may have a stale one. Selects TCP only if that host accepts a
+ * connection within a second. */
+void discover_optional_host(Options *o, uint64_t deadline);

@@ -3,7 +3,7 @@
 /* Fuzzes the parameters on standard input. Accepted values must be within their limits. */
 
 #include "log.h"
-#include "options-table.h"
+#include "options.h"
 #include "transport.h"
 
 #include <string.h>

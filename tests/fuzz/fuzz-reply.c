@@ -3,7 +3,7 @@
 /* Fuzzes the reply parser with tagged, untagged and serial input. The first byte selects the action. */
 
 #include "handshake.h"
-#include "serial-reader.h"
+#include "reply-parser.h"
 
 #include <string.h>
 
@@ -100,8 +100,8 @@ static void fuzz_serial(Action action, const uint8_t *data, size_t size) {
 /* A proof taken from the input never verifies. */
 static void fuzz_proof(const AuthKey *k, const uint8_t proof[static HANDSHAKE_PROOF_SIZE]) {
         static const uint8_t random[WIRE_FX2_RANDOM_SIZE] = { 0xff }, packet[WIRE_PACKET_SIZE] = { 1 };
-        Sent sent = {};
-        Handshake c;
+        SentPackets sent = {};
+        GuestHandshake c;
 
         sent_add(&sent, packet);
         handshake_start(&c, k, HASH_SHA256, random);

@@ -4,7 +4,6 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "address.h"
 #include "io.h"
 
 static uint64_t soon(void) {

@@ -5,9 +5,9 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "callback.h"
 #include "host.h"
 #include "io.h"
+#include "transport-multicast.h"
 #include "transport-stream.h"
 
 static const uint8_t yes = 0;
@@ -16,7 +16,7 @@ static Callbacks callbacks;
 static Address at;
 static Options options;
 static RequestSpec question;
-static Sent sent;
+static SentPackets sent;
 
 static void listen_again(void) {
         socklen_t size = sizeof(at);
@@ -73,7 +73,7 @@ static int impostor(size_t n) {
         return fd;
 }
 
-static Verdict finish(int fd, const Handshake *c) {
+static ReplyVerdict finish(int fd, const GuestHandshake *c) {
         ReplyParser a;
 
         reply_parser_start(&a, ACTION_OFF);
@@ -84,7 +84,7 @@ static Verdict finish(int fd, const Handshake *c) {
 Test(callback, accepts_a_host) {
         _cleanup_close_ int fd = -1;
         int pid = host(key);
-        Handshake c;
+        GuestHandshake c;
 
         cr_assert(callbacks_wait(&callbacks, &question, &sent, question.deadline, &fd, &c));
         cr_expect_eq(finish(fd, &c), VERDICT_SUCCESS);
@@ -96,7 +96,7 @@ Test(callback, unauthenticated_peers_do_not_block_the_host) {
                 impostor(HANDSHAKE_PROOF_SIZE) };
         int bad_host = host(other_key), pid = host(key);
         _cleanup_close_ int fd = -1;
-        Handshake c;
+        GuestHandshake c;
 
         cr_assert(callbacks_wait(&callbacks, &question, &sent, question.deadline, &fd, &c));
         cr_expect_eq(finish(fd, &c), VERDICT_SUCCESS);
@@ -114,11 +114,11 @@ Test(callback, fx2_proof_may_cover_any_sent_packet) {
                         FAKE_HOST(.key = key, .fx2 = true, .packet = packet, .answer = &yes, .n_answer = 1);
                 _cleanup_close_ int fd = -1;
                 int pid;
-                Handshake c;
+                GuestHandshake c;
 
                 if (i > 0)
                         listen_again();
-                sent = (Sent){};
+                sent = (SentPackets){};
                 for (uint8_t j = 0; j < 3; j++)
                         sent_add(&sent, (const uint8_t[WIRE_PACKET_SIZE]){ ACTION_OFF, j });
                 pid = start(&h);
@@ -138,7 +138,7 @@ Test(callback, fx2_proof_may_cover_any_sent_packet) {
 Test(callback, full_slots_do_not_block_the_host) {
         int fds[3 * CALLBACKS_MAX], pid;
         _cleanup_close_ int fd = -1;
-        Handshake c;
+        GuestHandshake c;
 
         for (size_t i = 0; i < ELEMENTSOF(fds); i++) {
                 fds[i] = impostor(0);
@@ -157,7 +157,7 @@ Test(callback, closes_other_connections_after_authentication) {
         int waiting = impostor(0), pid = host(key);
         uint8_t buffer[2 * WIRE_CHALLENGE_SIZE];
         _cleanup_close_ int fd = -1;
-        Handshake c;
+        GuestHandshake c;
 
         cr_assert(callbacks_wait(&callbacks, &question, &sent, question.deadline, &fd, &c));
         cr_expect_eq(callbacks.listener, -1);
@@ -169,7 +169,7 @@ Test(callback, closes_other_connections_after_authentication) {
 
 Test(callback, fails_at_the_deadline) {
         int fd = -1, pid = host(other_key);
-        Handshake c;
+        GuestHandshake c;
 
         cr_expect_not(callbacks_wait(
                 &callbacks, &question, &sent, now_monotonic() + 200 * USEC_PER_MSEC, &fd, &c));

@@ -6,7 +6,7 @@
 #include <sys/socket.h>
 #include <sys/wait.h>
 
-#include "cancel-on-exit.h"
+#include "transport-serial.h"
 
 /* Sends a message, and returns when the other end hangs up. */
 static void cancel(void *userdata) {

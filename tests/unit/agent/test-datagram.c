@@ -4,8 +4,8 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "datagram.h"
 #include "host.h"
+#include "transport-multicast.h"
 
 static Address address(const char *text) {
         Address a = {};
@@ -60,7 +60,7 @@ Test(datagram, comes_from_the_address_that_it_names_and_is_signed_afresh) {
         uint8_t packets[2][WIRE_PACKET_SIZE];
         socklen_t size = sizeof(here.v4);
         Request request, r[2];
-        Sent sent = {};
+        SentPackets sent = {};
         Options o;
         RequestSpec q;
 

@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "discover.h"
 #include "io.h"
 #include "transport.h"
 

@@ -11,7 +11,7 @@
 
 static const uint8_t random_bytes_[WIRE_FX2_RANDOM_SIZE] = { 9, 8, 7 };
 static AuthKey *raw, *only;
-static Sent sent;
+static SentPackets sent;
 
 static void set_up(void) {
         uint8_t packet[WIRE_PACKET_SIZE] = { ACTION_OFF };
@@ -30,8 +30,8 @@ static void tear_down(void) {
 
 TestSuite(handshake_fx2, .init = set_up, .fini = tear_down);
 
-static bool prove(
-        Handshake *c, const AuthKey *k, const FakeHost *h, const Sent *s, const uint8_t *packet, int flip) {
+static bool prove(GuestHandshake *c, const AuthKey *k, const FakeHost *h, const SentPackets *s,
+        const uint8_t *packet, int flip) {
         uint8_t proof[HANDSHAKE_PROOF_SIZE];
 
         handshake_start(c, k, HASH_SHA256, random_bytes_);
@@ -41,7 +41,7 @@ static bool prove(
         return handshake_prove(c, s, proof);
 }
 
-static void expect_refused(const Handshake *c, const char *reason) {
+static void expect_refused(const GuestHandshake *c, const char *reason) {
         static const uint8_t nothing[WIRE_MAC_SIZE];
 
         cr_expect_eq(c->state, HANDSHAKE_REFUSED);
@@ -74,8 +74,8 @@ Test(handshake_fx2, matches_the_vectors) {
         table[1].key = k_only;
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 uint8_t proof[HANDSHAKE_PROOF_SIZE];
-                Sent s = {};
-                Handshake c;
+                SentPackets s = {};
+                GuestHandshake c;
 
                 sent_add(&s, table[i].packet);
                 handshake_start(&c, table[i].key, HASH_SHA256, vector_fx2.guest_challenge + 8);
@@ -106,7 +106,7 @@ Test(handshake_fx2, accepts_only_what_the_rules_allow) {
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 const FakeHost h = FAKE_HOST(.key = table[i].theirs, .fx2 = table[i].fx2);
-                Handshake c;
+                GuestHandshake c;
 
                 cr_expect_eq(prove(&c, table[i].ours, &h, &sent, sent.packets[0], -1), !table[i].refused,
                         "row %zu", i);
@@ -124,7 +124,7 @@ Test(handshake_fx2, refuses_every_bit_that_flips_in_proof_and_challenge) {
                 const FakeHost h = FAKE_HOST(.key = keys[i], .fx2 = true);
 
                 for (int bit = 0; bit < HANDSHAKE_PROOF_SIZE * 8; bit++) {
-                        Handshake c;
+                        GuestHandshake c;
 
                         cr_assert_not(prove(&c, keys[i], &h, &sent, sent.packets[0], bit), "bit %d", bit);
                         cr_assert_eq(c.state, HANDSHAKE_REFUSED);
@@ -136,7 +136,7 @@ Test(handshake_fx2, refuses_every_bit_that_flips_in_proof_and_challenge) {
 Test(handshake_fx2, refuses_a_proof_over_a_different_transcript) {
         const FakeHost h = FAKE_HOST(.key = raw, .fx2 = true);
         uint8_t packet[WIRE_PACKET_SIZE], proof[HANDSHAKE_PROOF_SIZE];
-        Handshake c;
+        GuestHandshake c;
 
         for (size_t bit = 0; bit < sizeof(packet) * 8; bit++) {
                 memcpy(packet, sent.packets[0], sizeof(packet));
@@ -155,7 +155,7 @@ Test(handshake_fx2, refuses_a_proof_over_a_different_transcript) {
  * our FX2 flag. */
 Test(handshake_fx2, detects_a_downgrade_to_v1) {
         uint8_t proof[HANDSHAKE_PROOF_SIZE];
-        Handshake c;
+        GuestHandshake c;
 
         handshake_start(&c, raw, HASH_SHA256, random_bytes_);
         fake_v1_response(raw, HASH_SHA256, c.challenge, proof);
@@ -174,7 +174,7 @@ Test(handshake_fx2, answers_neither_its_own_challenge_nor_that_of_another_guest)
         const AuthKey *const keys[] = { raw, only };
         uint8_t proof[HANDSHAKE_PROOF_SIZE];
         Fx2Transcript t;
-        Handshake c;
+        GuestHandshake c;
 
         for (size_t i = 0; i < ELEMENTSOF(keys); i++) {
                 handshake_start(&c, keys[i], HASH_SHA256, random_bytes_);
@@ -191,7 +191,7 @@ Test(handshake_fx2, answers_neither_its_own_challenge_nor_that_of_another_guest)
         expect_refused(&c, "cannot be answered");
 }
 
-static void fill(Sent *s, unsigned n) {
+static void fill(SentPackets *s, unsigned n) {
         for (unsigned i = 0; i < n; i++) {
                 uint8_t packet[WIRE_PACKET_SIZE] = { ACTION_OFF, (uint8_t) i, (uint8_t) (i >> 8) };
 
@@ -203,14 +203,14 @@ Test(handshake_fx2, finds_the_packet_among_those_that_it_sent) {
         const FakeHost h = FAKE_HOST(.key = only, .fx2 = true);
 
         for (unsigned n = 0; n <= 3 * SENT_MAX; n += 1 + n / 3) {
-                Sent s = {};
+                SentPackets s = {};
 
                 fill(&s, n);
                 cr_assert_leq(s.n, SENT_MAX);
                 for (unsigned i = 0; i < n + 2; i++) {
                         uint8_t packet[WIRE_PACKET_SIZE] = { ACTION_OFF, (uint8_t) i, (uint8_t) (i >> 8) };
                         bool is_there = i < n && i + SENT_MAX >= n;
-                        Handshake c;
+                        GuestHandshake c;
 
                         cr_assert_eq(prove(&c, only, &h, &s, packet, -1), is_there, "%u of %u", i, n);
                         if (is_there)
@@ -222,7 +222,7 @@ Test(handshake_fx2, finds_the_packet_among_those_that_it_sent) {
 Test(handshake_fx2, accepts_one_proof_and_only_after_start) {
         const FakeHost h = FAKE_HOST(.key = only, .fx2 = true);
         uint8_t proof[HANDSHAKE_PROOF_SIZE];
-        Handshake c = {};
+        GuestHandshake c = {};
 
         fake_proof(&h, sent.packets[0], c.challenge, proof);
         cr_expect_not(handshake_prove(&c, &sent, proof), "a zeroed handshake accepts a proof");

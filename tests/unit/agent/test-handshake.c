@@ -8,7 +8,7 @@
 #include "vectors.h"
 
 /* A guest that has not sent a packet, so no FX2 proof can be right. */
-static const Sent nothing_sent;
+static const SentPackets nothing_sent;
 
 static AuthKey *vector_key(const char *name) {
         AuthKey *k = NULL;
@@ -20,7 +20,7 @@ static AuthKey *vector_key(const char *name) {
         return k;
 }
 
-static void start(const struct VectorHandshake *v, const AuthKey *k, Handshake *c,
+static void start(const struct VectorHandshake *v, const AuthKey *k, GuestHandshake *c,
         uint8_t proof[HANDSHAKE_PROOF_SIZE]) {
         HashType h;
 
@@ -36,7 +36,7 @@ Test(handshake, answers_every_captured_host_as_fence_virt_did) {
                 const struct VectorHandshake *v = vector_handshakes + i;
                 _cleanup_(auth_key_freep) AuthKey *k = vector_key(v->key);
                 uint8_t proof[HANDSHAKE_PROOF_SIZE];
-                Handshake c;
+                GuestHandshake c;
 
                 start(v, k, &c, proof);
                 cr_expect_arr_eq(c.challenge, v->guest_challenge, sizeof(c.challenge));
@@ -55,7 +55,7 @@ Test(handshake, refuses_every_bit_that_flips_in_the_hosts_response) {
 
                 for (size_t bit = 0; bit < WIRE_MAC_SIZE * 8; bit++) {
                         uint8_t proof[HANDSHAKE_PROOF_SIZE];
-                        Handshake c;
+                        GuestHandshake c;
 
                         start(vector_handshakes + i, k, &c, proof);
                         proof[bit / 8] ^= (uint8_t) (1U << bit % 8);
@@ -73,7 +73,7 @@ Test(handshake, every_bit_of_the_hosts_challenge_is_in_the_answer) {
 
         for (size_t bit = 0; bit < WIRE_CHALLENGE_SIZE * 8; bit++) {
                 uint8_t proof[HANDSHAKE_PROOF_SIZE];
-                Handshake c;
+                GuestHandshake c;
 
                 start(v, k, &c, proof);
                 proof[WIRE_MAC_SIZE + bit / 8] ^= (uint8_t) (1U << bit % 8);
@@ -89,7 +89,7 @@ Test(handshake, refuses_every_bit_that_flips_in_its_own_challenge) {
 
         for (size_t bit = 0; bit < WIRE_CHALLENGE_SIZE * 8; bit++) {
                 uint8_t proof[HANDSHAKE_PROOF_SIZE];
-                Handshake c;
+                GuestHandshake c;
 
                 start(v, k, &c, proof);
                 c.challenge[bit / 8] ^= (uint8_t) (1U << bit % 8);
@@ -100,7 +100,7 @@ Test(handshake, refuses_every_bit_that_flips_in_its_own_challenge) {
 Test(handshake, does_not_answer_its_own_challenge) {
         _cleanup_(auth_key_freep) AuthKey *k = vector_key(vector_handshakes[0].key);
         uint8_t proof[HANDSHAKE_PROOF_SIZE];
-        Handshake c;
+        GuestHandshake c;
 
         start(vector_handshakes, k, &c, proof);
         memcpy(proof + WIRE_MAC_SIZE, c.challenge, sizeof(c.challenge));
@@ -113,7 +113,7 @@ Test(handshake, does_not_sign_the_beginning_of_a_packet) {
 
         for (size_t i = 0; i < ELEMENTSOF(vector_packets); i++) {
                 uint8_t proof[HANDSHAKE_PROOF_SIZE];
-                Handshake c;
+                GuestHandshake c;
 
                 start(vector_handshakes, k, &c, proof);
                 cr_assert_eq(auth_respond(k, c.hash, c.challenge, proof), 0);
@@ -128,7 +128,7 @@ Test(handshake, refuses_a_different_key_or_hash) {
         const struct VectorHandshake *v = vector_handshakes;
         _cleanup_(auth_key_freep) AuthKey *k = vector_key(v->key), *other = NULL;
         uint8_t proof[HANDSHAKE_PROOF_SIZE];
-        Handshake c;
+        GuestHandshake c;
 
         cr_assert_eq(auth_key_new("0123456789abcdef", 16, &other, NULL), 0);
         start(v, other, &c, proof);
@@ -144,12 +144,12 @@ Test(handshake, refuses_a_different_key_or_hash) {
 Test(handshake, accepts_only_one_proof) {
         _cleanup_(auth_key_freep) AuthKey *k = vector_key(vector_handshakes[0].key);
         uint8_t proof[HANDSHAKE_PROOF_SIZE];
-        Handshake c;
+        GuestHandshake c;
 
         start(vector_handshakes, k, &c, proof);
         cr_assert(handshake_prove(&c, &nothing_sent, proof));
         cr_expect_not(handshake_prove(&c, &nothing_sent, proof));
         cr_expect_eq(c.state, HANDSHAKE_REFUSED);
-        c = (Handshake){};
+        c = (GuestHandshake){};
         cr_expect_not(handshake_prove(&c, &nothing_sent, proof), "a zeroed handshake accepts a proof");
 }

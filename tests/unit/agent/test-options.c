@@ -4,7 +4,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "options-table.h"
+#include "options.h"
 #include "transport.h"
 
 enum { ARGUMENTS_MAX = 40 };
@@ -110,7 +110,7 @@ Test(options, every_letter_is_taken) {
 Test(options, every_action_in_the_help_is_taken) {
         static const struct {
                 const char *name;
-                Task task;
+                AgentTask task;
                 Action action;
         } table[] = {
                 { "null", TASK_REQUEST, ACTION_NULL },

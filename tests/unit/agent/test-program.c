@@ -8,8 +8,8 @@
 #include <string.h>
 #include <sys/wait.h>
 
-#include "address.h"
 #include "host.h"
+#include "io.h"
 #include "version.h"
 
 enum { ARGUMENTS_MAX = 16, OUTPUT_MAX = 32768 };

@@ -18,7 +18,7 @@ static size_t feed(ReplyParser *a, const uint8_t *bytes, size_t size) {
 }
 
 Test(reply_parser, accepts_only_codes_valid_for_the_action) {
-        static const Verdict verdicts[UINT8_MAX] = {
+        static const ReplyVerdict verdicts[UINT8_MAX] = {
                 ['s'] = VERDICT_SUCCESS,
                 ['f'] = VERDICT_FAILED,
                 ['o'] = VERDICT_OFF,
@@ -171,7 +171,7 @@ typedef struct Tagged {
         Action action;
         uint8_t bytes[LIST_MAX + WIRE_MAC_SIZE]; /* answer and tag */
         size_t size;
-        Verdict verdict;
+        ReplyVerdict verdict;
         size_t n_records;
 } Tagged;
 
@@ -199,7 +199,7 @@ static void add_tag(Tagged *t) {
         t->size += WIRE_MAC_SIZE;
 }
 
-static Tagged one_byte(Action action, uint8_t reply, Verdict verdict) {
+static Tagged one_byte(Action action, uint8_t reply, ReplyVerdict verdict) {
         Tagged t = { .action = action, .bytes = { reply }, .size = 1, .verdict = verdict };
 
         add_tag(&t);

@@ -8,7 +8,7 @@
 #include "retry.h"
 
 /* The host's replies to "off" and to the "status" request that may follow. */
-static Verdict verdicts[2];
+static ReplyVerdict verdicts[2];
 static unsigned n_asked;
 static uint64_t deadlines[2];
 static bool tagged; /* FX2 */
@@ -25,7 +25,7 @@ static void fake_request(const RequestSpec *q, ReplyParser *ret) {
 
 static const Transport fake = { "fake", KEY_REQUIRED, fake_request };
 
-static Verdict run_request(Action action, Verdict first, Verdict second) {
+static ReplyVerdict run_request(Action action, ReplyVerdict first, ReplyVerdict second) {
         RequestSpec q;
         Options o;
         ReplyParser a;
@@ -45,7 +45,8 @@ Test(retry, an_off_whose_domain_is_still_on_has_failed) {
 }
 
 Test(retry, only_status_on_fails_an_off) {
-        static const Verdict others[] = { VERDICT_OFF, VERDICT_FAILED, VERDICT_NO_REPLY, VERDICT_DENIED };
+        static const ReplyVerdict others[] = { VERDICT_OFF, VERDICT_FAILED, VERDICT_NO_REPLY,
+                VERDICT_DENIED };
 
         for (size_t i = 0; i < ELEMENTSOF(others); i++) {
                 cr_expect_eq(run_request(ACTION_OFF, VERDICT_SUCCESS, others[i]), VERDICT_SUCCESS);
@@ -54,7 +55,7 @@ Test(retry, only_status_on_fails_an_off) {
 }
 
 Test(retry, checks_status_only_after_a_successful_off) {
-        for (Verdict v = 0; v < _VERDICT_MAX; v++)
+        for (ReplyVerdict v = 0; v < _VERDICT_MAX; v++)
                 for (Action a = 0; a < _ACTION_MAX; a++) {
                         if (a == ACTION_OFF && v == VERDICT_SUCCESS)
                                 continue;
@@ -103,8 +104,8 @@ static void lose(const RequestSpec *q, ReplyParser *ret) {
 static const Transport faulty = { "troubled", KEY_REQUIRED, lose };
 
 /* Returns the duration in milliseconds. */
-static unsigned ask_lost(
-        Action action, RetryClass first, RetryClass second, RetryClass then, unsigned msec, Verdict *ret) {
+static unsigned ask_lost(Action action, RetryClass first, RetryClass second, RetryClass then, unsigned msec,
+        ReplyVerdict *ret) {
         uint64_t begin = now_monotonic();
         RequestSpec q;
         Options o;
@@ -144,7 +145,7 @@ static bool same_number(size_t a, size_t b) {
 
 Test(retry, repeats_the_same_request_after_a_disconnect) {
         static const Action actions[] = { ACTION_OFF, ACTION_REBOOT, ACTION_ON, ACTION_STATUS, ACTION_LIST };
-        Verdict v;
+        ReplyVerdict v;
 
         for (size_t i = 0; i < ELEMENTSOF(actions); i++) {
                 (void) ask_lost(actions[i], RETRY_UNREACHABLE, RETRY_DISCONNECTED, RETRY_NEVER, 60000, &v);
@@ -155,14 +156,14 @@ Test(retry, repeats_the_same_request_after_a_disconnect) {
 }
 
 Test(retry, an_answer_is_final) {
-        Verdict v;
+        ReplyVerdict v;
 
         (void) ask_lost(ACTION_OFF, RETRY_NEVER, RETRY_NEVER, RETRY_NEVER, 60000, &v);
         cr_expect_eq(fault.n_asked, 1);
 }
 
 Test(retry, does_not_repeat_a_reboot_in_doubt) {
-        Verdict v;
+        ReplyVerdict v;
 
         (void) ask_lost(ACTION_REBOOT, RETRY_UNREACHABLE, RETRY_IN_DOUBT, RETRY_NEVER, 60000, &v);
         cr_expect_eq(v, VERDICT_NO_REPLY);
@@ -177,7 +178,7 @@ Test(retry, does_not_repeat_a_reboot_in_doubt) {
 
 Test(retry, gives_up_after_repeated_disconnects) {
         unsigned msec;
-        Verdict v;
+        ReplyVerdict v;
 
         msec = ask_lost(
                 ACTION_STATUS, RETRY_DISCONNECTED, RETRY_DISCONNECTED, RETRY_DISCONNECTED, 60000, &v);
@@ -188,7 +189,7 @@ Test(retry, gives_up_after_repeated_disconnects) {
 
 Test(retry, waits_for_an_unreachable_host_only_with_a_target) {
         unsigned msec;
-        Verdict v;
+        ReplyVerdict v;
 
         msec = ask_lost(ACTION_MONITOR, RETRY_UNREACHABLE, RETRY_UNREACHABLE, RETRY_UNREACHABLE, 60000, &v);
         cr_expect(v == VERDICT_FAILED && msec >= 700 && msec < 5000, "%u ms", msec);
@@ -197,7 +198,7 @@ Test(retry, waits_for_an_unreachable_host_only_with_a_target) {
 }
 
 Test(retry, a_delivered_request_may_have_been_executed) {
-        Verdict v;
+        ReplyVerdict v;
 
         (void) ask_lost(ACTION_OFF, RETRY_IN_DOUBT, RETRY_UNREACHABLE, RETRY_UNREACHABLE, 500, &v);
         cr_expect_eq(v, VERDICT_NO_REPLY);

@@ -3,7 +3,7 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "serial-reader.h"
+#include "reply-parser.h"
 #include "vectors.h"
 
 static void feed(ReplyParser *a, Action action, const void *bytes, size_t size) {

@@ -54,7 +54,7 @@ static _Noreturn void play(int fd, const Script *s) {
         _exit(0);
 }
 
-static Verdict run_request(const Script *s, ReplyParser *ret) {
+static ReplyVerdict run_request(const Script *s, ReplyParser *ret) {
         struct termios raw = { .c_cflag = CS8 | CREAD }; /* no echo to the host */
         char name[128];
         int host, line;
@@ -86,7 +86,7 @@ static Verdict run_request(const Script *s, ReplyParser *ret) {
 
 Test(transport_serial, sends_null_before_the_request) {
         static const Reply replies[] = { REPLY_SUCCESS, REPLY_FAILURE, REPLY_DENIED };
-        static const Verdict verdicts[] = { VERDICT_SUCCESS, VERDICT_FAILED, VERDICT_DENIED };
+        static const ReplyVerdict verdicts[] = { VERDICT_SUCCESS, VERDICT_FAILED, VERDICT_DENIED };
 
         for (size_t i = 0; i < ELEMENTSOF(replies); i++) {
                 Script s = { .replies = { REPLY_FAILURE, REPLY_FAILURE, replies[i] }, .n = 3 };
@@ -234,7 +234,7 @@ static void say_nulls(int fd) {
         say(fd, REPLY_FAILURE);
 }
 
-static Verdict ask_over(Action action, void (*host)(const char *name, int fd), uint64_t retransmit_usec,
+static ReplyVerdict ask_over(Action action, void (*host)(const char *name, int fd), uint64_t retransmit_usec,
         uint64_t timeout_usec, ReplyParser *ret) {
         struct termios raw = { .c_cflag = CS8 | CREAD, .c_cc[VMIN] = 1 };
         int line, other, status;

@@ -4,13 +4,12 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "address.h"
 #include "host.h"
 #include "io.h"
 #include "transport-stream.h"
 
 /* Runs one session with this host, and returns the verdict. */
-static Verdict run_session(const AuthKey *key, Action action, const FakeHost *h, ReplyParser *ret) {
+static ReplyVerdict run_session(const AuthKey *key, Action action, const FakeHost *h, ReplyParser *ret) {
         int fds[2], pid;
         Options o;
         RequestSpec q;
@@ -31,7 +30,7 @@ Test(transport_stream, accepts_a_host_with_the_key) {
         static const struct {
                 Action action;
                 uint8_t reply;
-                Verdict verdict;
+                ReplyVerdict verdict;
         } table[] = {
                 { ACTION_OFF, 0, VERDICT_SUCCESS },
                 { ACTION_OFF, 1, VERDICT_FAILED },
@@ -238,7 +237,7 @@ Test(transport_stream, vsock_has_another_port_without_a_key) {
 }
 
 /* Runs one session without a key. The host sends these bytes and disconnects. */
-static Verdict run_session_unsigned(Action action, const uint8_t *answer, size_t n, ReplyParser *ret) {
+static ReplyVerdict run_session_unsigned(Action action, const uint8_t *answer, size_t n, ReplyParser *ret) {
         uint64_t deadline = now_monotonic() + 60 * USEC_PER_SEC;
         uint8_t packet[WIRE_PACKET_SIZE], extra;
         Request request;
@@ -275,7 +274,7 @@ Test(transport_stream, without_a_key_the_answer_follows_the_packet) {
         static const struct {
                 Action action;
                 uint8_t reply;
-                Verdict verdict;
+                ReplyVerdict verdict;
         } table[] = {
                 { ACTION_OFF, 0, VERDICT_SUCCESS },
                 { ACTION_OFF, 1, VERDICT_FAILED },

@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "options-table.h"
+#include "options.h"
 
 static char *printed(void (*print)(const Program *p, FILE *f), const char *program) {
         char *text = NULL;
