@@ -219,7 +219,6 @@ static int step_call(Connection *p) {
                 return 0;
         switch (phase(p)) {
         case PHASE_OPEN:
-                o.prove = session_challenge_is_next(&p->session);
                 return exec_client_open(exec, &o, p->udp_fd >= 0 ? p->udp_fd : p->fd,
                         p->udp_fd >= 0 ? in : NULL, on_answer, p, &p->call);
         case PHASE_PROVE:
@@ -290,10 +289,6 @@ static void on_answer(const ExecAnswer *answer, void *userdata) {
         switch (phase(p)) {
         case PHASE_OPEN:
                 p->exec_session = answer->session;
-                if (answer->response && session_challenge_is_next(&p->session)) {
-                        session_proved(&p->session, answer->response, answer->challenge, now);
-                        break;
-                }
                 session_advance(&p->session, now);
                 if (phase(p) == PHASE_CONNECT)
                         r = await_socket(p, answer->call_fd);

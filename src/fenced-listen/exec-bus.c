@@ -63,8 +63,6 @@ int exec_bus_append_origin(sd_bus_message *m, const ExecOrigin *origin) {
 
         if (r >= 0)
                 r = sd_bus_message_append(m, "{sv}", ORIGIN_TRANSPORT, "s", origin->transport);
-        if (r >= 0 && origin->prove)
-                r = sd_bus_message_append(m, "{sv}", ORIGIN_PROVE, "b", 1);
         if (r >= 0 && origin->source)
                 r = sd_bus_message_append(m, "{sv}", ORIGIN_IFINDEX, "u", origin->ifindex);
         if (r >= 0 && origin->source)
@@ -77,8 +75,7 @@ int exec_bus_read_open(sd_bus_message *m, ExecAnswer *ret) {
 
         if (r < 0 || sd_bus_message_at_end(m, true) != 0)
                 return r;
-        return sd_bus_message_has_signature(m, "th") ? sd_bus_message_read(m, "h", &ret->call_fd)
-                                                     : exec_bus_read_prove(m, ret);
+        return sd_bus_message_read(m, "h", &ret->call_fd);
 }
 
 int exec_bus_read_prove(sd_bus_message *m, ExecAnswer *ret) {

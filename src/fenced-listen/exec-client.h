@@ -29,14 +29,13 @@ typedef struct ExecOrigin {
         const char *transport;
         const Address *source; /* of a datagram, else NULL */
         uint32_t ifindex; /* of a datagram */
-        bool prove; /* Open may also read the guest's challenge, and answer as Prove does */
 } ExecOrigin;
 
 /* Each call sets its own fields. They are valid until the handler returns. */
 typedef struct ExecAnswer {
         ExecSession session; /* Open */
         int call_fd; /* Open with a datagram: borrowed, for callback_take(). Else -1 */
-        /* Prove, and Open if it has answered the challenge; otherwise NULL */
+        /* Prove */
         const uint8_t *response; /* WIRE_MAC_SIZE bytes */
         const uint8_t *challenge; /* WIRE_CHALLENGE_SIZE bytes */
         const void *reply; /* Commit */

@@ -126,16 +126,11 @@ void session_sent(Session *c, size_t n, uint64_t now_usec) {
                 session_advance(c, now_usec);
 }
 
-bool session_challenge_is_next(const Session *c) {
-        return c->flow[0] == PHASE_OPEN && c->flow[1] == PHASE_CHALLENGE;
-}
-
 void session_proved(Session *c, const uint8_t response[static WIRE_MAC_SIZE],
         const uint8_t challenge[static WIRE_CHALLENGE_SIZE], uint64_t now_usec) {
         memcpy(c->answer, response, WIRE_MAC_SIZE);
         memcpy(c->answer + WIRE_MAC_SIZE, challenge, WIRE_CHALLENGE_SIZE);
-        while (*c->flow != PHASE_ANSWER && *c->flow != PHASE_END)
-                session_advance(c, now_usec);
+        session_advance(c, now_usec);
 }
 
 int session_committed(Session *c, const void *reply, size_t size, uint64_t now_usec) {

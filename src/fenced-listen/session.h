@@ -10,8 +10,6 @@
  *   vsock      as tcp; for a packet without hash: PACKET -> OPEN -> COMMIT -> ... as tcp
  *   refused    REPORT -> END
  *
- * If the challenge arrives with the packet, OPEN does the work of CHALLENGE and PROVE.
- *
  * A flow is an array of phases that ends with PHASE_END (transport.c). */
 
 #include "base.h"
@@ -84,9 +82,6 @@ void session_refuse(Session *c, uint64_t now_usec);
 
 /* Ends a phase in which the guest sends and receives nothing. */
 void session_advance(Session *c, uint64_t now_usec);
-
-/* True in a PHASE_OPEN that session_proved() may end. */
-bool session_challenge_is_next(const Session *c);
 
 /* The executor's answers in PHASE_PROVE and PHASE_COMMIT. */
 void session_proved(Session *c, const uint8_t response[static WIRE_MAC_SIZE],

@@ -80,9 +80,8 @@ static int error_reply(int r, sd_bus_error *error) {
         }
 }
 
-/* fd: the guest's connection, or -1 for a datagram. */
 static int open_session(
-        BusPeer *p, sd_bus_message *m, Origin *origin, const uint8_t *bytes, int fd, sd_bus_error *error) {
+        BusPeer *p, sd_bus_message *m, Origin *origin, const uint8_t *bytes, sd_bus_error *error) {
         Session *c;
 
         if (!bus_process_open(p->process))
@@ -93,8 +92,6 @@ static int open_session(
                 return error_reply(r, error);
         }
         attach_session(p, c);
-        if (origin->prove && fd >= 0)
-                session_read_challenge(c, fd);
         const char *reason = session_identify(c, m);
         if (reason)
                 session_refuse(c, reason);
@@ -118,7 +115,7 @@ static int method_open(sd_bus_message *m, void *userdata, sd_bus_error *error) {
                 session_report(p->guests, &origin, "there is no request on the guest's connection");
                 return error_reply(-EACCES, error);
         }
-        return open_session(p, m, &origin, bytes, fd, error);
+        return open_session(p, m, &origin, bytes, error);
 }
 
 static int method_open_datagram(sd_bus_message *m, void *userdata, sd_bus_error *error) {
@@ -135,7 +132,7 @@ static int method_open_datagram(sd_bus_message *m, void *userdata, sd_bus_error 
                 return -EINVAL;
         if (size != WIRE_PACKET_SIZE)
                 return -EMSGSIZE;
-        return open_session(userdata, m, &origin, bytes, -1, error);
+        return open_session(userdata, m, &origin, bytes, error);
 }
 
 static int method_prove(sd_bus_message *m, void *userdata, sd_bus_error *error) {
@@ -178,6 +175,13 @@ static int method_commit(sd_bus_message *m, void *userdata, sd_bus_error *error)
         return 1;
 }
 
+/* A call that wants no reply makes sd-bus return 0, which would mean that the method is unknown. */
+static int reply_empty(sd_bus_message *m) {
+        int r = sd_bus_reply_method_return(m, "");
+
+        return r < 0 ? r : 1;
+}
+
 static int method_abort(sd_bus_message *m, void *userdata, sd_bus_error *error) {
         uint64_t id;
         int r = sd_bus_message_read(m, "t", &id);
@@ -187,7 +191,7 @@ static int method_abort(sd_bus_message *m, void *userdata, sd_bus_error *error) 
         Session *c = find(userdata, id);
         if (c)
                 session_abort(c, "the guest hung up");
-        return sd_bus_reply_method_return(m, "");
+        return reply_empty(m);
 }
 
 static int method_report(sd_bus_message *m, void *userdata, sd_bus_error *error) {
@@ -203,32 +207,21 @@ static int method_report(sd_bus_message *m, void *userdata, sd_bus_error *error)
         if (reason >= _REFUSAL_REASON_MAX || !refusal_reasons[reason])
                 return -EINVAL;
         session_report(p->guests, &origin, refusal_reasons[reason]);
-        return sd_bus_reply_method_return(m, "");
-}
-
-/* Not a vtable, which would allow Open only one type of reply. The filter has checked the signature of the call. */
-static int on_call(sd_bus_message *m, void *userdata, sd_bus_error *error) {
-        static const struct {
-                const char *member;
-                sd_bus_message_handler_t handler;
-        } methods[] = {
-                { "Open", method_open },
-                { "OpenDatagram", method_open_datagram },
-                { "Prove", method_prove },
-                { "Commit", method_commit },
-                { "Abort", method_abort },
-                { "Report", method_report },
-        };
-
-        for (size_t i = 0; i < ELEMENTSOF(methods); i++)
-                if (sd_bus_message_is_method_call(m, BUS_INTERFACE, methods[i].member) > 0) {
-                        int r = methods[i].handler(m, userdata, error);
-
-                        return r < 0 ? r : 1;
-                }
-        return 0;
+        return reply_empty(m);
 }
 
 int bus_session_serve(BusPeer *p) {
-        return sd_bus_add_object(p->bus, NULL, BUS_PATH, on_call, p);
+        static const sd_bus_vtable vtable[] = {
+                SD_BUS_VTABLE_START(0),
+                SD_BUS_METHOD("Open", "ha{sv}", "t", method_open, SD_BUS_VTABLE_UNPRIVILEGED),
+                SD_BUS_METHOD(
+                        "OpenDatagram", "ayha{sv}", "th", method_open_datagram, SD_BUS_VTABLE_UNPRIVILEGED),
+                SD_BUS_METHOD("Prove", "tay", "ayay", method_prove, SD_BUS_VTABLE_UNPRIVILEGED),
+                SD_BUS_METHOD("Commit", "th", "ay", method_commit, SD_BUS_VTABLE_UNPRIVILEGED),
+                SD_BUS_METHOD("Abort", "t", "", method_abort, SD_BUS_VTABLE_UNPRIVILEGED),
+                SD_BUS_METHOD("Report", "yha{sv}", "", method_report, SD_BUS_VTABLE_UNPRIVILEGED),
+                SD_BUS_VTABLE_END,
+        };
+
+        return sd_bus_add_object_vtable(p->bus, NULL, BUS_PATH, BUS_INTERFACE, vtable, p);
 }

@@ -79,38 +79,10 @@ static int on_expired(sd_event_source *s, uint64_t usec, void *userdata) {
 
 /* --- Open and Prove --- */
 
-/* Answers the pending call with our response and challenge. Returns NULL, or the reason to refuse the session. */
-static const char *answer_challenge(Session *c, const uint8_t guest_challenge[static WIRE_CHALLENGE_SIZE]) {
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
-        uint8_t random[32], response[WIRE_MAC_SIZE], challenge[WIRE_CHALLENGE_SIZE];
-        const char *reason = "cannot get random bytes for a challenge";
-
-        if (random_bytes(random, sizeof(random)) < 0 ||
-                !handshake_prove(
-                        &c->handshake, c->keyring, guest_challenge, random, response, challenge, &reason))
-                return reason;
-        int r = sd_bus_message_new_method_return(c->call, &m);
-        if (r >= 0 && c->phase == PHASE_IDENTIFYING) /* the call is Open */
-                r = sd_bus_message_append(m, "t", c->id);
-        if (r >= 0)
-                r = sd_bus_message_append_array(m, 'y', response, sizeof(response));
-        if (r >= 0)
-                r = sd_bus_message_append_array(m, 'y', challenge, sizeof(challenge));
-        if (r >= 0)
-                r = sd_bus_send(NULL, m, NULL);
-        if (r < 0)
-                return "cannot send our challenge to the listener";
-        c->phase = PHASE_PROVED;
-        c->call = sd_bus_message_unref(c->call);
-        return NULL;
-}
-
 /* Returns NULL, or the reason to refuse the session. */
 static const char *answer_open(Session *c) {
         _cleanup_close_ int call = -1;
 
-        if (c->has_challenge)
-                return answer_challenge(c, c->guest_challenge);
         if (c->format == FORMAT_MULTICAST && callback_ask(c->guests->callback, &c->request.requester,
                                                      c->handshake.request.port, &call) < 0)
                 return "cannot connect back to the guest: restart fence-virt-callback.socket";
@@ -282,14 +254,6 @@ int session_open(Guests *all, Origin *origin, const uint8_t *bytes, Session **re
         return 0;
 }
 
-void session_read_challenge(Session *c, int fd) {
-        const ssize_t size = sizeof(c->guest_challenge);
-
-        c->has_challenge = !c->keyless &&
-                           recv(fd, c->guest_challenge, size, MSG_DONTWAIT | MSG_PEEK) == size &&
-                           recv(fd, c->guest_challenge, size, MSG_DONTWAIT) == size;
-}
-
 static bool may_reach_other_hosts(const Session *c) {
         return c->format == FORMAT_MULTICAST && !identify_is_local_only(&c->guests->identities, c->format) &&
                !c->guests->dispatcher->rules.settings->only_host;
@@ -329,8 +293,24 @@ const char *session_identify(Session *c, sd_bus_message *call) {
 
 const char *session_prove(
         Session *c, const uint8_t guest_challenge[static WIRE_CHALLENGE_SIZE], sd_bus_message *call) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
+        uint8_t random[32], response[WIRE_MAC_SIZE], challenge[WIRE_CHALLENGE_SIZE];
+        const char *reason = NULL;
+
         c->call = sd_bus_message_ref(call);
-        return answer_challenge(c, guest_challenge);
+        if (random_bytes(random, sizeof(random)) < 0)
+                return "cannot get random bytes for a challenge";
+        if (!handshake_prove(
+                    &c->handshake, c->keyring, guest_challenge, random, response, challenge, &reason))
+                return reason;
+        if (sd_bus_message_new_method_return(call, &m) < 0 ||
+                sd_bus_message_append_array(m, 'y', response, sizeof(response)) < 0 ||
+                sd_bus_message_append_array(m, 'y', challenge, sizeof(challenge)) < 0 ||
+                sd_bus_send(NULL, m, NULL) < 0)
+                return "cannot send our challenge to the listener";
+        c->phase = PHASE_PROVED;
+        c->call = sd_bus_message_unref(c->call);
+        return NULL;
 }
 
 /* --- Commit --- */

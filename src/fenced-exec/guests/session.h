@@ -38,7 +38,7 @@ typedef struct Guests {
 typedef enum Phase {
         PHASE_IDENTIFYING, /* none: Open is pending */
         PHASE_OPENED, /* Prove */
-        PHASE_PROVED, /* Commit; follows Open directly if the request is unsigned, or came with its challenge */
+        PHASE_PROVED, /* Commit; follows Open directly if the request is unsigned */
         PHASE_COMMITTED, /* none: Commit is pending */
         PHASE_DETACHED, /* none: the guest or listener is gone, but the operation continues */
 } Phase;
@@ -54,8 +54,6 @@ struct Session {
         RequestFormat format;
         bool keyless; /* unsigned: the requester's domain must be identified */
         Handshake handshake; /* if keyless, only .request is valid */
-        bool has_challenge; /* Open also does the work of Prove */
-        uint8_t guest_challenge[WIRE_CHALLENGE_SIZE];
         Keyring *keyring; /* as of Open */
         Policy *policy; /* as of Open */
         Identify identify;
@@ -77,10 +75,6 @@ struct Session {
 /* Runs the synchronous checks of Open. Takes the pidfd out of *origin. -EACCES: refused and audited. -EALREADY: another
  * session has this request. -EBUSY, -ENOMEM. */
 int session_open(Guests *all, Origin *origin, const uint8_t *bytes, Session **ret);
-
-/* Optional, before session_identify(). Reads the guest's challenge from its connection, if the request needs one and all of
- * it has arrived. */
-void session_read_challenge(Session *c, int fd);
 
 /* The steps of a session. Each returns NULL, or the reason to refuse the session. */
 

@@ -29,7 +29,6 @@ typedef struct ListenerInput {
         const void *source;
         size_t source_size;
         uint32_t interface;
-        int prove;
 } ListenerInput;
 
 static int read_listener_input(sd_bus_message *m, ListenerInput *c) {
@@ -44,8 +43,6 @@ static int read_listener_input(sd_bus_message *m, ListenerInput *c) {
                         r = sd_bus_message_read(m, "v", "s", &c->transport);
                 else if (strcmp(key, ORIGIN_IFINDEX) == 0)
                         r = sd_bus_message_read(m, "v", "u", &c->interface);
-                else if (strcmp(key, ORIGIN_PROVE) == 0)
-                        r = sd_bus_message_read(m, "v", "b", &c->prove);
                 else if (strcmp(key, ORIGIN_SOURCE) == 0) {
                         r = sd_bus_message_enter_container(m, 'v', "ay");
                         if (r >= 0)
@@ -95,7 +92,6 @@ int origin_read(sd_bus_message *m, int fd, Origin *ret) {
                         family != transports[i].family)
                         continue;
                 o.format = transports[i].format;
-                o.prove = input.prove;
                 (void) snprintf(o.requester.transport, sizeof(o.requester.transport), "%s", input.transport);
                 r = ask_kernel(fd, &input, &o);
                 if (r >= 0)

@@ -22,7 +22,6 @@ typedef struct Origin {
         RequestFormat format;
         Requester requester; /* transport, family, address and source are set */
         PeerProcess process; /* FORMAT_FRAME; pidfd -1 otherwise */
-        bool prove; /* the listener accepts the results of Prove in the reply to Open */
 } Origin;
 
 /* Reads "a{sv}" and queries the socket. Call origin_clear() afterwards. -EINVAL for anything that our listeners do not

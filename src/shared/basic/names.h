@@ -70,8 +70,7 @@
  *          peer: the accepted connection, with the request still unread: 176 bytes, 74 for serial.
  *          origin: "transport" (s: "tcp", "serial", "vsock"). vsock also accepts packets without a hash, authenticated
  *          by the CID alone. For serial and vsock, returns once the executor has identified the requester's domain.
- *          With "prove" (b) in origin, the executor also reads the guest's challenge if all of it has arrived. It then
- *          appends the results of Prove to its reply, and Commit is next. Older executors ignore "prove".
+ *          Unknown keys of origin are ignored, such as "prove", which the listeners of 0.2.0 send.
  *   OpenDatagram (ay packet, h socket, a{sv} origin) -> (t session, h call)
  *          The same for "multicast". packet: 176 bytes. socket: the UDP socket. origin: also "source" (ay: 4 or 16
  *          address bytes) and "ifindex" (u). call: delivers the connection to the guest (callback-protocol.h).
@@ -110,7 +109,6 @@
 #define ORIGIN_TRANSPORT "transport"
 #define ORIGIN_SOURCE    "source"
 #define ORIGIN_IFINDEX   "ifindex"
-#define ORIGIN_PROVE     "prove"
 
 /* Why a listener rejected a request before authentication. The values are sent over the bus; bus-session.c in
  * fenced-exec has a message for each. */

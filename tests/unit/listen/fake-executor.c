@@ -26,7 +26,6 @@ typedef struct Session {
         char target[WIRE_TARGET_MAX + 1];
         size_t size; /* of the request */
         bool keyless;
-        bool proved; /* by Open */
         uint8_t frame[WIRE_SERIAL_SIZE];
         CallbackRequest callback; /* by multicast */
 } Session;
@@ -81,13 +80,11 @@ static int ask_for_call(const CallbackRequest *request) {
         return fd;
 }
 
-/* id: the new session for Open, 0 for Prove. */
-static int reply_with_proof(sd_bus_message *m, uint64_t id, size_t response_size) {
+static int reply_with_proof(sd_bus_message *m, size_t response_size) {
         const struct VectorHandshake *v = fake_handshake();
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
 
         must(sd_bus_message_new_method_return(m, &reply) >= 0 &&
-                        (id == 0 || sd_bus_message_append(reply, "t", id) >= 0) &&
                         sd_bus_message_append_array(reply, 'y', v->host_response, response_size) >= 0 &&
                         sd_bus_message_append_array(reply, 'y', v->host_challenge, 64) >= 0,
                 "reply");
@@ -100,21 +97,10 @@ static int open_session(Client *c, sd_bus_message *m, const Session *session) {
 
         must(id < SESSIONS_MAX, "sessions");
         c->sessions[id] = *session;
-        if (session->proved)
-                return reply_with_proof(m, (uint64_t) id + 1, 64);
         if (session->callback.family == 0)
                 return sd_bus_reply_method_return(m, "t", (uint64_t) id + 1);
         call = ask_for_call(&session->callback);
         return sd_bus_reply_method_return(m, "th", (uint64_t) id + 1, call);
-}
-
-/* Reads the origin. */
-static bool may_prove(sd_bus_message *m) {
-        const char *transport, *key;
-        int value;
-
-        return sd_bus_message_read(m, "a{sv}", 2, &key, "s", &transport, &key, "b", &value) > 0 &&
-               strcmp(key, ORIGIN_PROVE) == 0 && value;
 }
 
 /* Reads the request from the guest's connection or from the datagram. */
@@ -145,11 +131,6 @@ static Session read_request(sd_bus_message *m) {
                 memcpy(s.callback.address, r.address, sizeof(r.address));
         }
         memcpy(s.target, bytes + (s.size == WIRE_SERIAL_SIZE ? 6 : 4), sizeof(s.target));
-        s.proved = strcmp(s.target, "open-proves") == 0 && may_prove(m);
-        if (s.proved)
-                must(recv(fd, bytes, 64, MSG_DONTWAIT) == 64 &&
-                                memcmp(bytes, fake_handshake()->guest_challenge, 64) == 0,
-                        "challenge of the guest");
         return s;
 }
 
@@ -207,7 +188,7 @@ static int method_prove(sd_bus_message *m, void *userdata, sd_bus_error *error) 
         if (!session)
                 return -EINVAL;
         read_bytes(c, m, fake_handshake()->guest_challenge, 64);
-        return reply_with_proof(m, 0, strcmp(session->target, "short-proof") == 0 ? 63 : 64) < 0 ? -EIO : 1;
+        return reply_with_proof(m, strcmp(session->target, "short-proof") == 0 ? 63 : 64) < 0 ? -EIO : 1;
 }
 
 static size_t make_reply(const Session *s, uint8_t *ret) {

@@ -7,7 +7,6 @@
  *   refuse, duplicate  Open is refused with this error
  *   mute-open          Open is not answered
  *   slow-open          Open is answered when another Open comes
- *   open-proves        Open reads the challenge and answers it, if the listener allows that
  *   short-proof        Prove answers with one byte too few
  *   empty-reply        Commit answers without a byte
  *   hang               Commit is not answered

@@ -28,14 +28,14 @@ Test(listener, carries_the_captured_exchange_byte_by_byte_and_closes_at_once) {
         teardown(&f);
 }
 
-Test(listener, does_not_call_prove_if_open_has_answered_the_challenge) {
+Test(listener, takes_a_challenge_that_arrives_with_the_packet) {
         const struct VectorHandshake *v = fake_handshake();
         uint8_t hello[WIRE_PACKET_SIZE + 64];
         Fixture f;
         int fd;
 
         setup(&f);
-        fake_packet("open-proves", WIRE_STREAM, NULL, 0, hello);
+        fake_packet("vm1", WIRE_STREAM, NULL, 0, hello);
         memcpy(hello + WIRE_PACKET_SIZE, v->guest_challenge, 64);
         fd = guest_connect(&f.address);
         guest_send(fd, hello, sizeof(hello));
@@ -44,7 +44,7 @@ Test(listener, does_not_call_prove_if_open_has_answered_the_challenge) {
         guest_send(fd, v->guest_response, 64);
         guest_expect(fd, "", 1);
         guest_expect_end(fd);
-        expect_events(&f, "cOC");
+        expect_events(&f, "cOPC");
         fake_executor_expect_nothing(&f.executor);
         teardown(&f);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Open with "prove": the executor answers a challenge that arrived with the packet. */
+/* Open with "prove", as the listeners of 0.2.0 call it: they continue with Prove if the reply is only the session. */
 
 #include <sys/ioctl.h>
 
@@ -22,7 +22,7 @@ static void open_with(Fixture *f, const AuthKey *key, bool with_prove, size_t n,
         memcpy(bytes + WIRE_PACKET_SIZE, guest_challenge, n);
         cr_assert_eq(send(f->guest, bytes, WIRE_PACKET_SIZE + n, 0), (ssize_t) (WIRE_PACKET_SIZE + n));
         cr_assert_geq(sd_bus_message_append(m, "ha{sv}", f->host, with_prove ? 2 : 1, ORIGIN_TRANSPORT, "s",
-                              "tcp", ORIGIN_PROVE, "b", 1),
+                              "tcp", "prove", "b", 1),
                 0);
         send_call(f->bus, m, c);
         loop_until(f->event, c->done);
@@ -43,14 +43,17 @@ static void expect_fenced(Fixture *f, uint64_t id, const Call *proof) {
         free(c.bytes);
 }
 
-Test(bus_prove, a_challenge_that_came_with_the_packet_is_answered_by_open) {
+Test(bus_prove, a_challenge_that_came_with_the_packet_is_answered_by_prove) {
+        uint8_t challenge[WIRE_CHALLENGE_SIZE];
         Fixture *f = fixture();
-        Call c;
+        Call c, proof;
 
         open_with(f, f->key, true, WIRE_CHALLENGE_SIZE, &c);
         cr_assert_str_empty(c.error);
+        cr_assert_eq(recv(f->host, challenge, sizeof(challenge), MSG_DONTWAIT), WIRE_CHALLENGE_SIZE);
         cr_expect_eq(n_unread(f), 0);
-        expect_fenced(f, c.id, &c);
+        prove(f, c.id, challenge, &proof);
+        expect_fenced(f, c.id, &proof);
         fixture_end(f);
 }
 
@@ -91,10 +94,11 @@ Test(bus_prove, a_packet_with_a_wrong_key_gets_no_proof) {
 
 Test(bus_prove, the_guest_must_still_answer_our_challenge) {
         Fixture *f = fixture();
-        Call opened, c;
+        Call opened, proof, c;
 
-        open_with(f, f->key, true, WIRE_CHALLENGE_SIZE, &opened);
-        commit(f, opened.id, opened.first, f->host, &c);
+        open_with(f, f->key, true, 0, &opened);
+        prove(f, opened.id, guest_challenge, &proof);
+        commit(f, opened.id, proof.first, f->host, &c);
         loop_until(f->event, c.done);
         cr_expect_str_eq(c.error, BUS_ERROR_REFUSED);
         cr_expect(audited(f, "FENCE_DECISION=refuse\n"));
