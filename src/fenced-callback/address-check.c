@@ -3,36 +3,35 @@
 #include "address-check.h"
 
 #include <linux/rtnetlink.h>
-#include <string.h>
 #include <sys/socket.h>
 
 enum { FIRST_UNPRIVILEGED_PORT = 1024 };
 
-static bool may_be_ipv4(const CallbackRequest *r, bool local) {
+static bool may_be_ipv4(const CallbackRequest *request, bool local) {
         static const uint8_t zero[12];
-        uint8_t first = r->address[0];
+        uint8_t first = request->address[0];
 
-        return r->ifindex == 0 && memcmp(r->address + 4, zero, 12) == 0 && first > 0 && first < 224 &&
-               (first != 127 || local);
+        return request->ifindex == 0 && memcmp(request->address + 4, zero, 12) == 0 && first > 0 &&
+               first < 224 && (first != 127 || local);
 }
 
 /* Only a link-local address has an interface. Addresses that begin with a zero byte are IPv4-mapped, IPv4-compatible or
  * reserved, except for ::1. */
-static bool may_be_ipv6(const CallbackRequest *r, bool local) {
+static bool may_be_ipv6(const CallbackRequest *request, bool local) {
         static const uint8_t loopback[16] = { [15] = 1 };
-        bool link_local = r->address[0] == 0xfe && (r->address[1] & 0xc0) == 0x80;
+        bool link_local = request->address[0] == 0xfe && (request->address[1] & 0xc0) == 0x80;
 
-        if (r->address[0] == 0)
-                return local && r->ifindex == 0 && memcmp(r->address, loopback, 16) == 0;
-        return r->address[0] != 0xff && link_local == (r->ifindex != 0);
+        if (request->address[0] == 0)
+                return local && request->ifindex == 0 && memcmp(request->address, loopback, 16) == 0;
+        return request->address[0] != 0xff && link_local == (request->ifindex != 0);
 }
 
-bool address_check_request(const CallbackRequest *r, bool local) {
-        if (r->port < FIRST_UNPRIVILEGED_PORT)
+bool address_check_request(const CallbackRequest *request, bool local) {
+        if (request->port < FIRST_UNPRIVILEGED_PORT)
                 return false;
-        if (r->family == AF_INET)
-                return may_be_ipv4(r, local);
-        return r->family == AF_INET6 && may_be_ipv6(r, local);
+        if (request->family == AF_INET)
+                return may_be_ipv4(request, local);
+        return request->family == AF_INET6 && may_be_ipv6(request, local);
 }
 
 bool address_check_route(unsigned route_type, bool local) {

@@ -10,7 +10,6 @@
 #include <fcntl.h>
 #include <netinet/in.h>
 #include <poll.h>
-#include <string.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -36,74 +35,59 @@ typedef struct Server {
         Bucket calls;
 } Server;
 
-static int refuse(const CallbackRequest *r) {
+static int log_refusal(const CallbackRequest *request) {
         char text[INET6_ADDRSTRLEN] = "?";
 
-        (void) inet_ntop(r->family, r->address, text, sizeof(text));
-        log_warning(
-                "Refusing callback to %s port %u. For local addresses, use --allow-local", text, r->port);
+        (void) inet_ntop(request->family, request->address, text, sizeof(text));
+        log_warning("Refusing callback to %s port %u. For local addresses, use --allow-local", text,
+                request->port);
         return EPERM;
 }
 
 /* Returns 0 and a connecting socket, or a positive errno. */
-static int call(Server *s, const CallbackRequest *r, int *ret_fd) {
+static int connect_to_guest(Server *s, const CallbackRequest *request, int *ret_fd) {
         SocketAddress sa = {};
         _cleanup_close_ int fd = -1;
         unsigned type;
-        int e;
+        int r;
 
         if (!bucket_take(&s->calls, CALL_LIMIT, now_monotonic()))
                 return EBUSY;
-        if (!address_check_request(r, s->allow_local))
-                return refuse(r);
-        e = rtnetlink_route_type(s->netlink_fd, r->family, r->address, r->ifindex, &type);
-        if (e < 0)
-                return -e;
+        if (!address_check_request(request, s->allow_local))
+                return log_refusal(request);
+        r = rtnetlink_route_type(s->netlink_fd, request->family, request->address, request->ifindex, &type);
+        if (r < 0)
+                return -r;
         if (!address_check_route(type, s->allow_local))
-                return refuse(r);
-        if (r->family == AF_INET) {
-                sa.in = (struct sockaddr_in){ .sin_family = AF_INET, .sin_port = htons(r->port) };
-                memcpy(&sa.in.sin_addr, r->address, 4);
+                return log_refusal(request);
+        if (request->family == AF_INET) {
+                sa.in = (struct sockaddr_in){ .sin_family = AF_INET, .sin_port = htons(request->port) };
+                memcpy(&sa.in.sin_addr, request->address, 4);
         } else {
-                sa.in6 = (struct sockaddr_in6){
-                        .sin6_family = AF_INET6, .sin6_port = htons(r->port), .sin6_scope_id = r->ifindex
-                };
-                memcpy(&sa.in6.sin6_addr, r->address, 16);
+                sa.in6 = (struct sockaddr_in6){ .sin6_family = AF_INET6,
+                        .sin6_port = htons(request->port),
+                        .sin6_scope_id = request->ifindex };
+                memcpy(&sa.in6.sin6_addr, request->address, 16);
         }
-        fd = socket(r->family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-        if (fd < 0 || (connect(fd, &sa.sa, r->family == AF_INET ? sizeof(sa.in) : sizeof(sa.in6)) < 0 &&
-                              errno != EINPROGRESS))
+        fd = socket(request->family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+        if (fd < 0 ||
+                (connect(fd, &sa.sa, request->family == AF_INET ? sizeof(sa.in) : sizeof(sa.in6)) < 0 &&
+                        errno != EINPROGRESS))
                 return errno;
         *ret_fd = TAKE(fd, -1);
         return 0;
 }
 
 /* Answers one request. If sending would block, the client is not waiting for the reply. */
-static void serve(Server *s, int fd) {
-        union {
-                struct cmsghdr h;
-                uint8_t space[CMSG_SPACE(sizeof(int))];
-        } control = {
-                .h = { .cmsg_len = CMSG_LEN(sizeof(int)), .cmsg_level = SOL_SOCKET, .cmsg_type = SCM_RIGHTS }
-        };
+static void serve_request(Server *s, int fd) {
+        _cleanup_close_ int guest_fd = -1;
         CallbackRequest request;
-        CallbackReply answer = {};
-        IpcHeader header = ipc_header(IPC_CALLBACK_REPLY, sizeof(answer));
         IpcFraming framing;
-        struct iovec parts[] = { { &header, sizeof(header) }, { &answer, sizeof(answer) } };
-        struct msghdr m = { .msg_iov = parts, .msg_iovlen = ELEMENTSOF(parts), .msg_control = &control };
-        _cleanup_close_ int called = -1;
 
         if (ipc_recv(fd, IPC_CALLBACK_REQUEST, &request, sizeof(request), MSG_DONTWAIT, &framing) < 0)
                 return;
-        if (framing == IPC_BARE)
-                parts[0].iov_len = 0;
-        answer.error = call(s, &request, &called);
-        if (answer.error == 0) {
-                memcpy(CMSG_DATA(&control.h), &called, sizeof(int));
-                m.msg_controllen = sizeof(control);
-        }
-        (void) sendmsg(fd, &m, MSG_DONTWAIT | MSG_NOSIGNAL);
+        const CallbackReply reply = { .error = connect_to_guest(s, &request, &guest_fd) };
+        (void) ipc_send_full(fd, framing, IPC_CALLBACK_REPLY, &reply, sizeof(reply), MSG_DONTWAIT, guest_fd);
 }
 
 static void close_connection(Server *s, nfds_t i) {
@@ -143,7 +127,7 @@ static int run(Server *s) {
                         if (s->fds[i].revents != 0) {
                                 /* With POLLHUP, the client has abandoned the callback. */
                                 if (s->fds[i].revents == POLLIN)
-                                        serve(s, s->fds[i].fd);
+                                        serve_request(s, s->fds[i].fd);
                                 close_connection(s, i);
                         }
                 r = s->fds[0].revents != 0 ? accept_connection(s) : 0;

@@ -6,7 +6,6 @@
 #include "datagram.h"
 #include "log.h"
 #include "rtnetlink.h"
-#include "unix-socket.h"
 
 #include <string.h>
 #include <sys/epoll.h>
@@ -51,7 +50,7 @@ static bool can_accept_channel(Listener *l, const Address *process) {
 }
 
 static void take_channel(Listener *l, int fd) {
-        Address process = unix_socket_peer(fd);
+        Address process = address_of_peer_process(fd);
 
         if (can_accept_channel(l, &process))
                 (void) channel_new(l, fd, NULL, NULL, NULL);

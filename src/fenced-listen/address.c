@@ -35,6 +35,18 @@ int address_of_socket(int fd, Address *ret) {
         return 0;
 }
 
+Address address_of_peer_process(int fd) {
+        Address a = { .family = AF_UNSPEC };
+        struct ucred cred;
+        socklen_t length = sizeof(cred);
+
+        if (getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &cred, &length) >= 0) {
+                a.family = AF_UNIX;
+                memcpy(a.bytes, &cred.pid, sizeof(cred.pid));
+        }
+        return a;
+}
+
 size_t address_size(const Address *a) {
         return a->family == AF_INET ? 4 : a->family == AF_INET6 ? 16 : 0;
 }

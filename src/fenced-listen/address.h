@@ -31,6 +31,9 @@ Address address_from_sockaddr(const SocketAddress *sa);
 /* The address that a socket is bound to. */
 int address_of_socket(int fd, Address *ret);
 
+/* The process at the other end of a Unix socket: equal for all its connections, or AF_UNSPEC. */
+Address address_of_peer_process(int fd);
+
 /* 4 for IPv4, 16 for IPv6, else 0. */
 size_t address_size(const Address *a);
 

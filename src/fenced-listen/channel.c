@@ -2,9 +2,10 @@
 
 #include "channel.h"
 #include "channel-state.h"
-#include "unix-socket.h"
 
+#include <linux/sockios.h>
 #include <sys/epoll.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 
 #define DEADLINE_ACCURACY_USEC (10 * USEC_PER_MSEC)
@@ -139,13 +140,15 @@ static int step_send(Channel *l) {
 }
 
 static int step_check_consumed(Channel *l, bool more) {
-        int unread = unix_socket_unread(l->fd);
+        int unread;
 
+        if (ioctl(l->fd, SIOCOUTQ, &unread) < 0)
+                return -errno;
         if (unread == 0)
                 channel_state_consumed(&l->state);
-        else if (unread > 0)
+        else
                 channel_state_not_consumed(&l->state, more, listener_now(l->listener));
-        return unread < 0 ? unread : unread == 0;
+        return unread == 0;
 }
 
 static void fail(Channel *l) {
@@ -321,7 +324,7 @@ int channel_new(Listener *l, int fd, ChannelCloseHandler on_close, void *userdat
         }
         channel->slot.destroy = channel_close;
         channel->slot.priority = priorities[CHANNEL_IDLE];
-        channel->slot.address = unix_socket_peer(fd);
+        channel->slot.address = address_of_peer_process(fd);
         channel->listener = l;
         channel->fd = fd;
         channel->on_close = on_close;

@@ -3,7 +3,7 @@
 #include "dial.h"
 #include "channel.h"
 #include "log.h"
-#include "unix-socket.h"
+#include "unix-connect.h"
 
 #include <string.h>
 #include <sys/stat.h>
@@ -58,10 +58,9 @@ static bool is_removed(const char *path) {
 }
 
 static int attempt(Dial *d) {
-        int fd, r = unix_socket_connect(d->path, &fd);
+        int fd = unix_connect(d->path, SOCK_STREAM | SOCK_NONBLOCK);
+        int r = fd < 0 ? fd : channel_new(d->listener, fd, on_channel_close, d, &d->channel);
 
-        if (r >= 0)
-                r = channel_new(d->listener, fd, on_channel_close, d, &d->channel);
         if (r < 0 && is_removed(d->path))
                 return sd_event_exit(d->listener->event, 0);
         if (r < 0) {

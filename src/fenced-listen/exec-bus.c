@@ -1,35 +1,38 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "exec-bus.h"
-#include "unix-socket.h"
+#include "unix-connect.h"
 
 #define INTERFACE_LOCAL "org.freedesktop.DBus.Local" /* sd-bus itself */
 
 int exec_bus_open(
         sd_event *event, const char *path, sd_bus_message_handler_t handler, void *userdata, sd_bus **ret) {
         _cleanup_(sd_bus_close_unrefp) sd_bus *bus = NULL;
-        _cleanup_close_ int fd = -1;
-        int r = unix_socket_connect(path, &fd);
+        _cleanup_close_ int fd = unix_connect(path, SOCK_STREAM | SOCK_NONBLOCK);
 
-        if (r >= 0)
-                r = sd_bus_new(&bus);
-        if (r >= 0)
-                r = sd_bus_set_fd(bus, fd, fd);
-        if (r >= 0)
-                fd = -1; /* the bus closes it */
-        if (r >= 0)
-                r = sd_bus_negotiate_fds(bus, true);
-        if (r >= 0)
-                r = sd_bus_set_connected_signal(bus, true);
-        if (r >= 0)
-                r = sd_bus_add_filter(bus, NULL, handler, userdata);
-        if (r >= 0)
-                r = sd_bus_start(bus);
-        if (r >= 0)
-                r = sd_bus_attach_event(bus, event, SD_EVENT_PRIORITY_NORMAL);
-        if (r >= 0)
-                *ret = TAKE(bus, NULL);
-        return r;
+        if (fd < 0)
+                return fd;
+        int r = sd_bus_new(&bus);
+        if (r < 0)
+                return r;
+        r = sd_bus_set_fd(bus, fd, fd);
+        if (r < 0)
+                return r;
+        fd = -1; /* the bus closes it */
+        r = sd_bus_set_connected_signal(bus, true);
+        if (r < 0)
+                return r;
+        r = sd_bus_add_filter(bus, NULL, handler, userdata);
+        if (r < 0)
+                return r;
+        r = sd_bus_start(bus);
+        if (r < 0)
+                return r;
+        r = sd_bus_attach_event(bus, event, SD_EVENT_PRIORITY_NORMAL);
+        if (r < 0)
+                return r;
+        *ret = TAKE(bus, NULL);
+        return 0;
 }
 
 bool exec_bus_is_connected(sd_bus_message *m) {

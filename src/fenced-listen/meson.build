@@ -2,7 +2,7 @@
 # Everything but main() is a library, for the tests. It links neither libcrypto nor libvirt: see shared_dep.
 listen_inc = include_directories('.')
 liblisten = static_library('listen', 'address.c', 'callback-client.c', 'seccomp-filter.c', 'session.c', 'connection-table.c', 'datagram.c', 'dial.c',
-        'accept.c', 'exec-bus.c', 'exec-client.c', 'channel-state.c', 'frame-scanner.c', 'channel.c', 'listener.c', 'unix-socket.c',
+        'accept.c', 'exec-bus.c', 'exec-client.c', 'channel-state.c', 'frame-scanner.c', 'channel.c', 'listener.c',
         'multicast-groups.c', 'netlink.c', 'connection.c', 'callback-backoff.c', 'transport.c',
         include_directories: listen_inc, dependencies: [shared_dep, libseccomp, libsystemd])
 listen_dep = declare_dependency(link_with: liblisten, include_directories: listen_inc,

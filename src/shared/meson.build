@@ -8,7 +8,7 @@ shared_dep = declare_dependency(include_directories: shared_inc, link_with: stat
         'basic/file-io.c', 'basic/log.c', 'basic/rtnetlink.c', 'basic/subprocess.c', 'basic/text-file.c', 'basic/token-bucket.c', 'basic/unix-connect.c', 'basic/utf8.c',
         'conf/conf.c', 'conf/conf-file.c', 'conf/conf-list.c', 'conf/conf-value.c',
         'conf/corosync-conf.c', 'conf/labels.c', 'conf/secret.c', 'conf/secret-file.c', 'conf/suggestion.c', 'conf/system-uuid.c',
-        'ipc/host-command.c', 'ipc/ipc.c', 'ipc/node-number.c',
+        'ipc/host-command.c', 'ipc/ipc.c',
         'protocol/action.c', 'protocol/wire.c',
         'virt/agent-run.c', 'virt/forbidden-options.c', 'virt/power-conf.c',
         'virt/daemon-uri.c', 'virt/fence-agents.c', 'virt/hook-state.c', 'virt/migration-state.c', 'virt/procfs.c', 'virt/start-lock.c',

@@ -2,6 +2,7 @@
 
 #include "guests/bus-filter.h"
 #include "guests/bus-header.h"
+#include "ipc.h"
 
 #include <fcntl.h>
 #include <string.h>
@@ -43,34 +44,20 @@ static Step refuse(const char **ret_reason, const char *reason) {
         return STEP_REFUSED;
 }
 
-/* The control data of a message with one descriptor. */
-typedef union Control {
-        struct cmsghdr header;
-        uint8_t space[CMSG_SPACE(sizeof(int))];
-} Control;
-
 /* Receives at most `size` more bytes. Must not read into the next message, because a descriptor belongs to the message
  * whose bytes it arrived with. */
 static Step receive(BusFilter *g, size_t size, const char **ret_reason) {
-        Control control = {};
-        struct iovec iov = { .iov_base = g->buffer + g->size, .iov_len = size };
-        struct msghdr m = { .msg_iov = &iov,
-                .msg_iovlen = 1,
-                .msg_control = &control,
-                .msg_controllen = CMSG_LEN(sizeof(int)) }; /* CMSG_SPACE() has room for two */
-        int fd = -1;
+        IpcAttached attached = { .fd = -1 };
 
-        ssize_t n = recvmsg(g->outer, &m, MSG_DONTWAIT | MSG_CMSG_CLOEXEC);
+        ssize_t n = ipc_recv_bytes(g->outer, g->buffer + g->size, size, MSG_DONTWAIT, &attached);
         if (n < 0)
-                return errno == EAGAIN || errno == EINTR ? STEP_NOTHING : STEP_END;
-        if (m.msg_controllen > 0 && control.header.cmsg_type == SCM_RIGHTS)
-                memcpy(&fd, CMSG_DATA(&control.header), sizeof(fd));
-        if (m.msg_flags & MSG_CTRUNC || (fd >= 0 && g->fd >= 0)) {
-                safe_close(fd);
+                return n == -EAGAIN ? STEP_NOTHING : STEP_END;
+        if (attached.truncated || (attached.fd >= 0 && g->fd >= 0)) {
+                safe_close(attached.fd);
                 return refuse(ret_reason, "a message with several descriptors");
         }
-        if (fd >= 0)
-                g->fd = fd;
+        if (attached.fd >= 0)
+                g->fd = attached.fd;
         if (n == 0)
                 return STEP_END;
         g->size += (size_t) n;
@@ -118,20 +105,11 @@ static Step read_message(BusFilter *g, const char **ret_reason) {
 }
 
 static Step forward(BusFilter *g, const char **ret_reason) {
-        Control control = { .header = { CMSG_LEN(sizeof(int)), SOL_SOCKET, SCM_RIGHTS } };
-        struct iovec iov = { .iov_base = g->buffer + g->sent, .iov_len = g->size - g->sent };
-        struct msghdr m = { .msg_iov = &iov, .msg_iovlen = 1 };
+        const struct iovec unsent = { .iov_base = g->buffer + g->sent, .iov_len = g->size - g->sent };
 
-        if (g->fd >= 0) {
-                memcpy(CMSG_DATA(&control.header), &g->fd, sizeof(g->fd));
-                m.msg_control = &control;
-                m.msg_controllen = sizeof(control);
-        }
-        ssize_t n = sendmsg(g->inner, &m, MSG_NOSIGNAL | MSG_DONTWAIT);
+        ssize_t n = ipc_send_bytes(g->inner, &unsent, 1, MSG_DONTWAIT, g->fd);
         if (n < 0)
-                return errno == EAGAIN || errno == EINTR
-                               ? STEP_BUSY
-                               : refuse(ret_reason, "cannot forward its message to sd-bus");
+                return n == -EAGAIN ? STEP_BUSY : refuse(ret_reason, "cannot forward its message to sd-bus");
         g->fd = safe_close(g->fd); /* sent with the first byte */
         g->sent += (size_t) n;
         if (g->sent < g->size)

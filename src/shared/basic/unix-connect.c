@@ -13,7 +13,9 @@ int unix_connect(const char *path, int type) {
 
         if (snprintf(sa.sun_path, sizeof(sa.sun_path), "%s", path) >= (int) sizeof(sa.sun_path))
                 return -ENAMETOOLONG;
-        if (fd < 0 || connect(fd, (const void *) &sa, sizeof(sa)) < 0)
+        /* The length covers exactly the path, without a NUL: the listeners' seccomp filter relies on that. */
+        socklen_t length = (socklen_t) (offsetof(struct sockaddr_un, sun_path) + strlen(path));
+        if (fd < 0 || connect(fd, (const void *) &sa, length) < 0)
                 return -errno;
         return TAKE(fd, -1);
 }

@@ -4,7 +4,6 @@
 #include "config.h"
 #include "log.h"
 
-#include <string.h>
 #include <sys/socket.h>
 
 enum { PACKET_MAX = 17 * 1024 };
@@ -29,14 +28,11 @@ int ipc_check(const IpcHeader *h, IpcType type, size_t size) {
         return h->type == type && h->size == size ? 0 : -EBADMSG;
 }
 
-static int send_message(
-        int fd, IpcFraming framing, IpcType type, const void *body, size_t size, int flags, int attached) {
+ssize_t ipc_send_bytes(int fd, const struct iovec *parts, size_t n_parts, int flags, int attached) {
         Control control = { .header = { .cmsg_len = CMSG_LEN(sizeof(int)),
                                     .cmsg_level = SOL_SOCKET,
                                     .cmsg_type = SCM_RIGHTS } };
-        IpcHeader h = ipc_header(type, size);
-        struct iovec parts[] = { { &h, framing == IPC_BARE ? 0 : sizeof(h) }, { (void *) body, size } };
-        struct msghdr m = { .msg_iov = parts, .msg_iovlen = ELEMENTSOF(parts) };
+        struct msghdr m = { .msg_iov = (struct iovec *) parts, .msg_iovlen = n_parts };
 
         if (attached >= 0) {
                 m.msg_control = &control;
@@ -44,17 +40,44 @@ static int send_message(
                 memcpy(control.bytes + CMSG_LEN(0), &attached, sizeof(attached));
         }
         ssize_t n = TEMP_FAILURE_RETRY(sendmsg(fd, &m, flags | MSG_NOSIGNAL));
+        return n < 0 ? -errno : n;
+}
+
+ssize_t ipc_recv_bytes(int fd, void *buffer, size_t size, int flags, IpcAttached *ret) {
+        struct iovec part = { buffer, size };
+        Control control = {};
+        /* Without padding, which has room for a second descriptor. The kernel closes those that do not fit. */
+        struct msghdr m = { .msg_iov = &part,
+                .msg_iovlen = 1,
+                .msg_control = &control,
+                .msg_controllen = CMSG_LEN(sizeof(int)) };
+
+        ssize_t n = TEMP_FAILURE_RETRY(recvmsg(fd, &m, flags | MSG_CMSG_CLOEXEC));
         if (n < 0)
                 return -errno;
+        *ret = (IpcAttached){ .fd = -1, .truncated = m.msg_flags & MSG_CTRUNC };
+        if (control.header.cmsg_level == SOL_SOCKET && control.header.cmsg_type == SCM_RIGHTS)
+                memcpy(&ret->fd, control.bytes + CMSG_LEN(0), sizeof(ret->fd));
+        return n;
+}
+
+int ipc_send_full(
+        int fd, IpcFraming framing, IpcType type, const void *body, size_t size, int flags, int attached) {
+        IpcHeader h = ipc_header(type, size);
+        struct iovec parts[] = { { &h, framing == IPC_BARE ? 0 : sizeof(h) }, { (void *) body, size } };
+
+        ssize_t n = ipc_send_bytes(fd, parts, ELEMENTSOF(parts), flags, attached);
+        if (n < 0)
+                return (int) n;
         return (size_t) n == parts[0].iov_len + size ? 0 : -EIO;
 }
 
 int ipc_send(int fd, IpcFraming framing, IpcType type, const void *body, size_t size, int flags) {
-        return send_message(fd, framing, type, body, size, flags, -1);
+        return ipc_send_full(fd, framing, type, body, size, flags, -1);
 }
 
 int ipc_send_with_fd(int fd, IpcType type, const void *body, size_t size, int attached) {
-        return send_message(fd, IPC_FRAMED, type, body, size, 0, attached);
+        return ipc_send_full(fd, IPC_FRAMED, type, body, size, 0, attached);
 }
 
 int ipc_unpack(const void *packet, size_t n, IpcType type, void *ret, size_t size, IpcFraming *ret_framing) {
@@ -84,24 +107,23 @@ int ipc_recv(int fd, IpcType type, void *ret, size_t size, int flags, IpcFraming
         return ipc_unpack(packet, (size_t) n, type, ret, size, ret_framing);
 }
 
-int ipc_recv_with_fd(int fd, IpcType type, void *ret, size_t size, int *ret_attached) {
+int ipc_recv_full(int fd, IpcType type, void *ret, size_t size, int flags, IpcFraming *ret_framing,
+        int *ret_attached) {
         uint8_t packet[PACKET_MAX];
-        struct iovec part = { packet, sizeof(packet) };
-        Control control = {};
-        /* Without padding, which has room for a second descriptor. The kernel closes those that do not fit. */
-        struct msghdr m = { .msg_iov = &part,
-                .msg_iovlen = 1,
-                .msg_control = &control,
-                .msg_controllen = CMSG_LEN(sizeof(int)) };
-        _cleanup_close_ int attached = -1;
+        IpcAttached attached = { .fd = -1 };
 
-        ssize_t n = TEMP_FAILURE_RETRY(recvmsg(fd, &m, MSG_CMSG_CLOEXEC));
+        ssize_t n = ipc_recv_bytes(fd, packet, sizeof(packet), flags, &attached);
         if (n < 0)
-                return -errno;
-        if (control.header.cmsg_level == SOL_SOCKET && control.header.cmsg_type == SCM_RIGHTS)
-                memcpy(&attached, control.bytes + CMSG_LEN(0), sizeof(attached));
-        int r = n == 0 ? -ECONNRESET : ipc_unpack(packet, (size_t) n, type, ret, size, NULL);
-        if (r >= 0)
-                *ret_attached = TAKE(attached, -1);
-        return r;
+                return (int) n;
+        int r = n == 0 ? -ECONNRESET : ipc_unpack(packet, (size_t) n, type, ret, size, ret_framing);
+        if (r < 0) {
+                (void) safe_close(attached.fd);
+                return r;
+        }
+        *ret_attached = attached.fd;
+        return 0;
+}
+
+int ipc_recv_with_fd(int fd, IpcType type, void *ret, size_t size, int *ret_attached) {
+        return ipc_recv_full(fd, type, ret, size, 0, NULL, ret_attached);
 }

@@ -7,6 +7,7 @@
 #include "base.h"
 
 #include <assert.h>
+#include <sys/uio.h>
 
 /* Increment the version when the layout or the meaning of any message changes. */
 enum { IPC_MAGIC = 0xf5a7, IPC_VERSION = 1 };
@@ -58,3 +59,18 @@ int ipc_recv(int fd, IpcType type, void *ret, size_t size, int flags, IpcFraming
 /* ipc_send() and ipc_recv() for a framed SOCK_SEQPACKET message with a descriptor attached; -1 for none. */
 int ipc_send_with_fd(int fd, IpcType type, const void *body, size_t size, int attached);
 int ipc_recv_with_fd(int fd, IpcType type, void *ret, size_t size, int *ret_attached);
+
+/* The same with any framing and flags. */
+int ipc_send_full(
+        int fd, IpcFraming framing, IpcType type, const void *body, size_t size, int flags, int attached);
+int ipc_recv_full(
+        int fd, IpcType type, void *ret, size_t size, int flags, IpcFraming *ret_framing, int *ret_attached);
+
+typedef struct IpcAttached {
+        int fd; /* owned; -1: none */
+        bool truncated; /* there were more descriptors, which the kernel has closed */
+} IpcAttached;
+
+/* Transfer any bytes with at most one descriptor. Return the number of bytes, or a negative errno. */
+ssize_t ipc_send_bytes(int fd, const struct iovec *parts, size_t n_parts, int flags, int attached);
+ssize_t ipc_recv_bytes(int fd, void *buffer, size_t size, int flags, IpcAttached *ret);

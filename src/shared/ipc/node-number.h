@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-#include "base.h"
+#include "hash.h"
 
 /* Derives LinkHeader.node for a host that has only a name. The same on every host, and never 0. */
-uint32_t node_number(const char *name);
+static inline uint32_t node_number(const char *name) {
+        return hash32_add(HASH32_INIT, name) ?: 1;
+}

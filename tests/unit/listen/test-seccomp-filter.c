@@ -18,7 +18,7 @@
 
 #include "address.h"
 #include "seccomp-filter.h"
-#include "unix-socket.h"
+#include "unix-connect.h"
 
 static int listen_at(const char *path) {
         struct sockaddr_un sa = { .sun_family = AF_UNIX };
@@ -33,7 +33,7 @@ static int listen_at(const char *path) {
 Test(seccomp_filter, allows_the_executor_and_no_network_address) {
         const SocketAddress to = { .in = { .sin_family = AF_INET, .sin_port = htons(1) } };
         const struct linger linger = { 1, 3600 };
-        int fd, tcp;
+        int tcp;
 
         cr_assert_eq(geteuid(), 0, "this test needs a /run of its own: run it as root");
         cr_assert_eq(unshare(CLONE_NEWNS), 0, "%s", strerror(errno));
@@ -45,8 +45,9 @@ Test(seccomp_filter, allows_the_executor_and_no_network_address) {
         cr_assert_eq(seccomp_filter_install(false), 0);
 
         for (int i = 0; i < 2; i++)
-                cr_expect_eq(unix_socket_connect(EXEC_SOCKET_NAME, &fd), 0, "reconnecting must work");
-        cr_expect_eq(unix_socket_connect(EXEC_SOCKET_PATH, &fd), -EPERM);
+                cr_expect_geq(unix_connect(EXEC_SOCKET_NAME, SOCK_STREAM | SOCK_NONBLOCK), 0,
+                        "reconnecting must work");
+        cr_expect_eq(unix_connect(EXEC_SOCKET_PATH, SOCK_STREAM | SOCK_NONBLOCK), -EPERM);
         for (socklen_t size = 0; size <= sizeof(to); size++) {
                 cr_expect_eq(connect(tcp, &to.sa, size), -1);
                 cr_expect_eq(errno, size == EXEC_ADDRESS_SIZE ? EINVAL : EPERM, "%u", size);
