@@ -7,12 +7,11 @@
 #include "log.h"
 #include "rtnetlink.h"
 
-#include <string.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
 
 /* Checks the connection limits, and evicts another connection if necessary. */
-static bool admit(Listener *l, const Address *address, bool idle) {
+static bool make_room(Listener *l, const Address *address, bool idle) {
         Slot *victim = NULL;
 
         if (!connection_table_admits(&l->table, &l->options.limits, address, idle, &victim))
@@ -36,7 +35,7 @@ static bool is_connection_error(int error) {
 
 /* An idle channel still belongs to a guest, so channels are never evicted for one another. */
 static bool can_accept_channel(Listener *l, const Address *process) {
-        const Limits *limits = &l->options.limits;
+        const ListenerLimits *limits = &l->options.limits;
 
         if (connection_table_count(&l->table, process) >= limits->channels_per_process)
                 return false;
@@ -61,7 +60,7 @@ static void take_channel(Listener *l, int fd) {
 static void take_connection(Listener *l, int fd, const Address *address) {
         bool refused = address_is_vsock_host(address) && !l->options.filter.local;
 
-        if (!refused && admit(l, address, true))
+        if (!refused && make_room(l, address, true))
                 connection_accept(l, fd, address);
         else
                 (void) safe_close(fd);
@@ -94,7 +93,7 @@ static int on_connection(sd_event_source *s, int listen_fd, uint32_t revents, vo
 }
 
 /* Returns 0, or the reason not to call back the source of this datagram. */
-static RefusalReason check(Listener *l, const Datagram *d, const Address *group) {
+static RefusalReason check_datagram(Listener *l, const Datagram *d, const Address *group) {
         RefusalReason reason = datagram_check(d, group, multicast_groups_serves(l->multicast, d->ifindex));
         unsigned type;
 
@@ -113,10 +112,10 @@ static void serve_datagram(Listener *l, int fd, const Datagram *d, const Address
 
         if (callback_backoff_active(&l->backoff, &d->source, listener_now(l)))
                 return;
-        reason = check(l, d, group);
+        reason = check_datagram(l, d, group);
         if (reason != 0)
                 (void) exec_client_report(l->exec, reason, &origin, fd, NULL, NULL, &call);
-        else if (admit(l, &d->source, false))
+        else if (make_room(l, &d->source, false))
                 connection_call_back(l, fd, d);
 }
 
@@ -148,23 +147,29 @@ static int on_datagram(sd_event_source *s, int fd, uint32_t revents, void *userd
 
 static int add_socket(Listener *l, size_t i) {
         bool datagrams = l->options.transport->type == SOCK_DGRAM;
-        int fd = l->options.fds[i], r = address_of_socket(fd, l->groups + i);
+        int fd = l->options.fds[i], r = datagrams ? datagram_prepare(fd) : 0;
 
-        if (r >= 0 && datagrams)
-                r = datagram_prepare(fd);
-        if (r >= 0)
-                r = sd_event_add_io(
-                        l->event, l->sockets + i, fd, EPOLLIN, datagrams ? on_datagram : on_connection, l);
-        return r < 0 ? r : sd_event_source_set_exit_on_failure(l->sockets[i], true);
+        if (r < 0)
+                return r;
+        r = address_of_socket(fd, l->groups + i);
+        if (r < 0)
+                return r;
+        r = sd_event_add_io(
+                l->event, l->sockets + i, fd, EPOLLIN, datagrams ? on_datagram : on_connection, l);
+        if (r < 0)
+                return r;
+        return sd_event_source_set_exit_on_failure(l->sockets[i], true);
 }
 
 int accept_start(Listener *l) {
         const ListenerOptions *o = &l->options;
-        int r = 0;
 
-        for (size_t i = 0; i < o->n_fds && r >= 0; i++)
-                r = add_socket(l, i);
-        if (r >= 0 && o->transport->joins)
-                r = multicast_groups_new(l->event, &o->netlink, o->fds, o->n_fds, &o->filter, &l->multicast);
-        return r;
+        for (size_t i = 0; i < o->n_fds; i++) {
+                int r = add_socket(l, i);
+                if (r < 0)
+                        return r;
+        }
+        if (!o->transport->joins)
+                return 0;
+        return multicast_groups_new(l->event, &o->netlink, o->fds, o->n_fds, &o->filter, &l->multicast);
 }

@@ -2,8 +2,6 @@
 
 #include "address.h"
 
-#include <string.h>
-
 Address address_from_sockaddr(const SocketAddress *sa) {
         Address a = { .family = AF_UNSPEC };
 

@@ -5,7 +5,7 @@
 
 #include "address.h"
 #include "base.h"
-#include "limits.h"
+#include "listener-limits.h"
 
 #include <sys/queue.h>
 
@@ -32,14 +32,35 @@ typedef struct ConnectionTable {
 
 /* True if a new connection from this address may take a slot. If *ret_victim is set, destroy it first. idle: the
  * connection has not sent a packet. Enforces limits->idle_per_address and limits->connections. */
-bool connection_table_admits(const ConnectionTable *c, const Limits *limits, const Address *address,
-        bool idle, Slot **ret_victim);
+bool connection_table_admits(const ConnectionTable *table, const ListenerLimits *limits,
+        const Address *address, bool idle, Slot **ret_victim);
 
-unsigned connection_table_count(const ConnectionTable *c, const Address *address);
+unsigned connection_table_count(const ConnectionTable *table, const Address *address);
 
 /* The oldest slot of this priority, or NULL. */
-Slot *connection_table_oldest(const ConnectionTable *c, EvictionPriority priority);
+Slot *connection_table_oldest(const ConnectionTable *table, EvictionPriority priority);
 
 /* Adds a slot without checking limits. The caller fills in the other fields. */
-void connection_table_add(ConnectionTable *c, Slot *s);
-void connection_table_remove(ConnectionTable *c, Slot *s);
+void connection_table_add(ConnectionTable *table, Slot *s);
+void connection_table_remove(ConnectionTable *table, Slot *s);
+
+/* Delays callbacks to addresses whose last callback failed. No I/O; the caller passes CLOCK_MONOTONIC in usec. */
+
+enum { CALLBACK_BACKOFF_MAX = 256 }; /* a new entry replaces the oldest failure */
+
+#define CALLBACK_BACKOFF_USEC (2 * USEC_PER_SEC) /* from a failed callback to the next attempt */
+
+typedef struct BackoffEntry {
+        Address address;
+        uint64_t failed_until_usec;
+} BackoffEntry;
+
+typedef struct CallbackBackoff {
+        BackoffEntry table[CALLBACK_BACKOFF_MAX]; /* zeroed is empty */
+} CallbackBackoff;
+
+/* True when this address must not be called back yet. */
+bool callback_backoff_active(const CallbackBackoff *backoff, const Address *address, uint64_t now_usec);
+
+/* Records a failed callback. */
+void callback_backoff_add(CallbackBackoff *backoff, const Address *address, uint64_t now_usec);

@@ -4,7 +4,6 @@
 
 #include <linux/rtnetlink.h>
 #include <netinet/in.h>
-#include <string.h>
 
 enum { FIRST_UNPRIVILEGED_PORT = 1024 };
 
@@ -74,7 +73,7 @@ int datagram_receive(int fd, Datagram *ret) {
 }
 
 RefusalReason datagram_check(const Datagram *d, const Address *group, bool served) {
-        Request r;
+        Request request;
 
         if (!address_equal(&d->destination, group))
                 return REFUSED_NOT_TO_GROUP;
@@ -82,12 +81,12 @@ RefusalReason datagram_check(const Datagram *d, const Address *group, bool serve
                 return REFUSED_INTERFACE;
         if (d->size != WIRE_PACKET_SIZE)
                 return REFUSED_SIZE;
-        if (wire_decode_packet(d->bytes, WIRE_MULTICAST, &r) < 0)
+        if (wire_decode_packet(d->bytes, WIRE_MULTICAST, &request) < 0)
                 return REFUSED_SYNTAX;
-        if (r.family != d->source.family ||
-                memcmp(r.address, d->source.bytes, address_size(&d->source)) != 0)
+        if (request.family != d->source.family ||
+                memcmp(request.address, d->source.bytes, address_size(&d->source)) != 0)
                 return REFUSED_CALLBACK_ADDRESS;
-        if (r.port < FIRST_UNPRIVILEGED_PORT)
+        if (request.port < FIRST_UNPRIVILEGED_PORT)
                 return REFUSED_CALLBACK_PORT;
         return 0;
 }

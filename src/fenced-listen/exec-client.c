@@ -1,12 +1,114 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "exec-client.h"
-#include "exec-bus.h"
 #include "log.h"
+#include "unix-connect.h"
 
-#include <string.h>
 #include <sys/queue.h>
 #include <systemd/sd-bus.h>
+
+#define INTERFACE_LOCAL "org.freedesktop.DBus.Local" /* sd-bus itself */
+
+/* Connects without blocking and attaches to the event loop. `handler` sees every message. The first one is Connected:
+ * from then on, sending descriptors does not block. The last one is Disconnected: the handlers of all sent calls have
+ * run. Fails with -EAGAIN if the executor's backlog is full. */
+static int open_bus(
+        sd_event *event, const char *path, sd_bus_message_handler_t handler, void *userdata, sd_bus **ret) {
+        _cleanup_(sd_bus_close_unrefp) sd_bus *bus = NULL;
+        _cleanup_close_ int fd = unix_connect(path, SOCK_STREAM | SOCK_NONBLOCK);
+
+        if (fd < 0)
+                return fd;
+        int r = sd_bus_new(&bus);
+        if (r < 0)
+                return r;
+        r = sd_bus_set_fd(bus, fd, fd);
+        if (r < 0)
+                return r;
+        fd = -1; /* the bus closes it */
+        r = sd_bus_set_connected_signal(bus, true);
+        if (r < 0)
+                return r;
+        r = sd_bus_add_filter(bus, NULL, handler, userdata);
+        if (r < 0)
+                return r;
+        r = sd_bus_start(bus);
+        if (r < 0)
+                return r;
+        r = sd_bus_attach_event(bus, event, SD_EVENT_PRIORITY_NORMAL);
+        if (r < 0)
+                return r;
+        *ret = TAKE(bus, NULL);
+        return 0;
+}
+
+static int append_source(sd_bus_message *m, const Address *source) {
+        int r = sd_bus_message_open_container(m, 'e', "sv");
+
+        if (r < 0)
+                return r;
+        r = sd_bus_message_append(m, "s", ORIGIN_SOURCE);
+        if (r < 0)
+                return r;
+        r = sd_bus_message_open_container(m, 'v', "ay");
+        if (r < 0)
+                return r;
+        r = sd_bus_message_append_array(m, 'y', source->bytes, address_size(source));
+        if (r < 0)
+                return r;
+        r = sd_bus_message_close_container(m);
+        if (r < 0)
+                return r;
+        return sd_bus_message_close_container(m);
+}
+
+static int append_origin(sd_bus_message *m, const ExecOrigin *origin) {
+        if (!origin->source)
+                return sd_bus_message_append(m, "a{sv}", 1, ORIGIN_TRANSPORT, "s", origin->transport);
+
+        int r = sd_bus_message_open_container(m, 'a', "{sv}");
+        if (r < 0)
+                return r;
+        r = sd_bus_message_append(m, "{sv}{sv}", ORIGIN_TRANSPORT, "s", origin->transport, ORIGIN_IFINDEX,
+                "u", origin->ifindex);
+        if (r < 0)
+                return r;
+        r = append_source(m, origin->source);
+        if (r < 0)
+                return r;
+        return sd_bus_message_close_container(m);
+}
+
+/* These parse a reply. *ret points into the message. */
+
+static int parse_open(sd_bus_message *m, ExecAnswer *ret) {
+        int r = sd_bus_message_read(m, "t", &ret->session.id);
+
+        if (r < 0 || sd_bus_message_at_end(m, true) != 0)
+                return r;
+        return sd_bus_message_read(m, "h", &ret->call_fd);
+}
+
+static int parse_prove(sd_bus_message *m, ExecAnswer *ret) {
+        const void *response, *challenge;
+        size_t n_response = 0, n_challenge = 0;
+        int r = sd_bus_message_read_array(m, 'y', &response, &n_response);
+
+        if (r < 0)
+                return r;
+        r = sd_bus_message_read_array(m, 'y', &challenge, &n_challenge);
+        if (r < 0)
+                return r;
+        if (n_response != WIRE_MAC_SIZE || n_challenge != WIRE_CHALLENGE_SIZE)
+                return -EBADMSG;
+        ret->response = response;
+        ret->challenge = challenge;
+        return 0;
+}
+
+static int parse_commit(sd_bus_message *m, ExecAnswer *ret) {
+        return sd_bus_message_read_array(m, 'y', &ret->reply, &ret->reply_size);
+}
 
 /* A broken connection is kept until sd-bus has failed its calls, while its successor is already in use. */
 typedef struct ExecConnection {
@@ -28,15 +130,15 @@ struct ExecClient {
         bool warned; /* a failure was logged; reset by an answer */
 };
 
-typedef struct Method {
+typedef struct ExecMethod {
         uint64_t timeout_usec; /* also ends cancelled calls that a hung executor never answers */
-        int (*parse)(sd_bus_message *m, ExecAnswer *ret);
-} Method;
+        int (*parse)(sd_bus_message *m, ExecAnswer *ret); /* NULL: the reply is empty */
+} ExecMethod;
 
 struct ExecCall {
         ExecConnection *connection;
         TAILQ_ENTRY(ExecCall) calls;
-        const Method *method;
+        const ExecMethod *method;
         sd_bus_message *unsent; /* until the connection is ready */
         sd_bus_slot *slot;
         ExecHandler handler; /* NULL: the answer is ignored */
@@ -45,10 +147,10 @@ struct ExecCall {
 
 #define SHORT_CALL_USEC (30 * USEC_PER_SEC)
 
-static const Method method_open = { SHORT_CALL_USEC, exec_bus_read_open };
-static const Method method_prove = { SHORT_CALL_USEC, exec_bus_read_prove };
-static const Method method_commit = { UINT64_MAX, exec_bus_read_commit };
-static const Method method_report = { SHORT_CALL_USEC, exec_bus_read_report };
+static const ExecMethod method_open = { SHORT_CALL_USEC, parse_open };
+static const ExecMethod method_prove = { SHORT_CALL_USEC, parse_prove };
+static const ExecMethod method_commit = { UINT64_MAX, parse_commit };
+static const ExecMethod method_report = { SHORT_CALL_USEC };
 
 static void call_free(ExecCall *call) {
         ExecClient *c = call->connection->client;
@@ -108,14 +210,15 @@ static void call_finish(ExecCall *call, const ExecAnswer *answer) {
 static int on_reply(sd_bus_message *m, void *userdata, sd_bus_error *ret_error) {
         ExecCall *call = userdata;
         ExecClient *c = call->connection->client;
-        const sd_bus_error *e = sd_bus_message_get_error(m);
+        const sd_bus_error *error = sd_bus_message_get_error(m);
         ExecAnswer answer = { .session.connection = call->connection->id, .call_fd = -1 };
-        bool understood = !e && call->method->parse(m, &answer) >= 0;
+        bool understood = !error && (!call->method->parse || call->method->parse(m, &answer) >= 0);
+        bool refused = error && sd_bus_error_has_names(error, BUS_ERROR_REFUSED, BUS_ERROR_DUPLICATE);
 
-        if (understood || (e && exec_bus_is_refusal(e)))
+        if (understood || refused)
                 c->warned = false;
         else
-                log_failure(c, e && e->message ? e->message : "malformed");
+                log_failure(c, error && error->message ? error->message : "malformed");
         call_finish(call, understood ? &answer : NULL);
         return 1;
 }
@@ -161,9 +264,9 @@ static void connection_lost(ExecConnection *connection) {
 static int on_message(sd_bus_message *m, void *userdata, sd_bus_error *ret_error) {
         ExecConnection *connection = userdata;
 
-        if (exec_bus_is_connected(m))
+        if (sd_bus_message_is_signal(m, INTERFACE_LOCAL, "Connected") > 0)
                 connection_ready(connection);
-        else if (exec_bus_is_lost(m))
+        else if (sd_bus_message_is_signal(m, INTERFACE_LOCAL, "Disconnected") > 0)
                 connection_lost(connection);
         return 0;
 }
@@ -178,10 +281,11 @@ static int connect_anew(ExecClient *c) {
         connection->id = ++c->last_id;
         TAILQ_INIT(&connection->calls);
         TAILQ_INSERT_TAIL(&c->connections, connection, connections);
-        r = exec_bus_open(c->event, c->path, on_message, connection, &connection->bus);
-        if (r >= 0)
-                c->current = TAKE(connection, NULL);
-        return r;
+        r = open_bus(c->event, c->path, on_message, connection, &connection->bus);
+        if (r < 0)
+                return r;
+        c->current = TAKE(connection, NULL);
+        return 0;
 }
 
 static bool is_connected(const ExecClient *c) {
@@ -206,28 +310,26 @@ static int begin_call(ExecClient *c, const char *method, sd_bus_message **ret) {
         }
         if (sd_bus_get_n_queued_write(c->current->bus, &queued) >= 0 && queued >= EXEC_QUEUE_MAX)
                 return -ENOBUFS;
-        return exec_bus_new_call(c->current->bus, method, ret);
+        return sd_bus_message_new_method_call(c->current->bus, ret, NULL, BUS_PATH, BUS_INTERFACE, method);
 }
 
 static bool is_alive(const ExecClient *c, const ExecSession *session) {
         return is_connected(c) && c->current->id == session->connection;
 }
 
-/* Begins a call whose first argument is the session. */
+/* Begins a call whose first argument is the session. The caller frees *m, also on failure. */
 static int begin_session_call(
-        const ExecClient *c, const ExecSession *session, const char *method, sd_bus_message **ret) {
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
-        int r = is_alive(c, session) ? exec_bus_new_call(c->current->bus, method, &m) : -ESTALE;
-
-        if (r >= 0)
-                r = sd_bus_message_append(m, "t", session->id);
-        if (r >= 0)
-                *ret = TAKE(m, NULL);
-        return r;
+        const ExecClient *c, const ExecSession *session, const char *method, sd_bus_message **m) {
+        if (!is_alive(c, session))
+                return -ESTALE;
+        int r = sd_bus_message_new_method_call(c->current->bus, m, NULL, BUS_PATH, BUS_INTERFACE, method);
+        if (r < 0)
+                return r;
+        return sd_bus_message_append(*m, "t", session->id);
 }
 
 /* Sends the message on the current connection, or keeps it until the connection is ready. */
-static int call_new(ExecClient *c, const Method *method, sd_bus_message *m, ExecHandler handler,
+static int call_new(ExecClient *c, const ExecMethod *method, sd_bus_message *m, ExecHandler handler,
         void *userdata, ExecCall **ret) {
         ExecCall *call = malloc(sizeof(*call));
         int r = 0;
@@ -257,13 +359,19 @@ int exec_client_open(ExecClient *c, const ExecOrigin *origin, int evidence_fd, c
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
         int r = begin_call(c, datagram ? "OpenDatagram" : "Open", &m);
 
-        if (r >= 0 && datagram)
+        if (r < 0)
+                return r;
+        if (datagram)
                 r = sd_bus_message_append_array(m, 'y', datagram, WIRE_PACKET_SIZE);
-        if (r >= 0)
-                r = sd_bus_message_append(m, "h", evidence_fd);
-        if (r >= 0)
-                r = exec_bus_append_origin(m, origin);
-        return r < 0 ? r : call_new(c, &method_open, m, handler, userdata, ret_call);
+        if (r < 0)
+                return r;
+        r = sd_bus_message_append(m, "h", evidence_fd);
+        if (r < 0)
+                return r;
+        r = append_origin(m, origin);
+        if (r < 0)
+                return r;
+        return call_new(c, &method_open, m, handler, userdata, ret_call);
 }
 
 int exec_client_prove(ExecClient *c, const ExecSession *session,
@@ -272,9 +380,12 @@ int exec_client_prove(ExecClient *c, const ExecSession *session,
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
         int r = begin_session_call(c, session, "Prove", &m);
 
-        if (r >= 0)
-                r = sd_bus_message_append_array(m, 'y', guest_challenge, WIRE_CHALLENGE_SIZE);
-        return r < 0 ? r : call_new(c, &method_prove, m, handler, userdata, ret_call);
+        if (r < 0)
+                return r;
+        r = sd_bus_message_append_array(m, 'y', guest_challenge, WIRE_CHALLENGE_SIZE);
+        if (r < 0)
+                return r;
+        return call_new(c, &method_prove, m, handler, userdata, ret_call);
 }
 
 int exec_client_commit(ExecClient *c, const ExecSession *session, int peer_fd, ExecHandler handler,
@@ -282,9 +393,12 @@ int exec_client_commit(ExecClient *c, const ExecSession *session, int peer_fd, E
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
         int r = begin_session_call(c, session, "Commit", &m);
 
-        if (r >= 0)
-                r = sd_bus_message_append(m, "h", peer_fd);
-        return r < 0 ? r : call_new(c, &method_commit, m, handler, userdata, ret_call);
+        if (r < 0)
+                return r;
+        r = sd_bus_message_append(m, "h", peer_fd);
+        if (r < 0)
+                return r;
+        return call_new(c, &method_commit, m, handler, userdata, ret_call);
 }
 
 int exec_client_report(ExecClient *c, RefusalReason reason, const ExecOrigin *origin, int evidence_fd,
@@ -292,11 +406,15 @@ int exec_client_report(ExecClient *c, RefusalReason reason, const ExecOrigin *or
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
         int r = c->n_reports < EXEC_REPORTS_MAX ? begin_call(c, "Report", &m) : -EBUSY;
 
-        if (r >= 0)
-                r = sd_bus_message_append(m, "yh", (uint8_t) reason, evidence_fd);
-        if (r >= 0)
-                r = exec_bus_append_origin(m, origin);
-        return r < 0 ? r : call_new(c, &method_report, m, handler, userdata, ret_call);
+        if (r < 0)
+                return r;
+        r = sd_bus_message_append(m, "yh", (uint8_t) reason, evidence_fd);
+        if (r < 0)
+                return r;
+        r = append_origin(m, origin);
+        if (r < 0)
+                return r;
+        return call_new(c, &method_report, m, handler, userdata, ret_call);
 }
 
 void exec_call_cancel(ExecCall *call) {

@@ -88,8 +88,9 @@ static int add_timers(Listener *l) {
         int r = sd_event_add_time(
                 l->event, &l->pause, CLOCK_MONOTONIC, 0, TIMER_ACCURACY_USEC, on_pause_over, l);
 
-        if (r >= 0)
-                r = sd_event_source_set_enabled(l->pause, SD_EVENT_OFF);
+        if (r < 0)
+                return r;
+        r = sd_event_source_set_enabled(l->pause, SD_EVENT_OFF);
         if (r < 0 || l->options.idle_usec == 0)
                 return r;
         r = sd_event_add_time_relative(
@@ -107,8 +108,9 @@ int listener_new(sd_event *event, const ListenerOptions *options, Listener **ret
         l->event = sd_event_ref(event);
         TAILQ_INIT(&l->table.slots);
         r = exec_client_new(event, options->exec_path, &l->exec);
-        if (r >= 0)
-                r = add_timers(l);
+        if (r < 0)
+                return r;
+        r = add_timers(l);
         if (r < 0)
                 return r;
         l->released_usec = listener_now(l);

@@ -3,7 +3,6 @@
 
 /* The state of a listener: the sockets from systemd, their connections, and the idle and pause timers. */
 
-#include "callback-backoff.h"
 #include "connection-table.h"
 #include "exec-client.h"
 #include "multicast-groups.h"
@@ -11,15 +10,17 @@
 
 #include <systemd/sd-event.h>
 
+#define DEADLINE_ACCURACY_USEC (10 * USEC_PER_MSEC)
+
 typedef struct ListenerOptions {
-        const Transport *transport;
+        const ListenerTransport *transport;
         int fds[SOCKETS_MAX]; /* non-blocking, and owned by the caller */
         size_t n_fds;
         NetlinkSockets netlink; /* multicast only */
         InterfaceFilter filter;
         uint64_t idle_usec; /* exit after this time without a connection. 0: never */
         const char *exec_path;
-        Limits limits;
+        ListenerLimits limits;
 } ListenerOptions;
 
 typedef struct Listener {

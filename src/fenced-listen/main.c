@@ -3,8 +3,8 @@
 /* fenced-listen: receives requests from guests over one transport and relays them to the executor. */
 
 #include "accept.h"
+#include "channel.h"
 #include "conf.h"
-#include "dial.h"
 #include "log.h"
 #include "names.h"
 #include "seccomp-filter.h"
@@ -48,7 +48,7 @@ static int add_pattern(InterfaceFilter *filter, const char *pattern) {
 /* An option that would have no effect is an error. */
 static int settle_options(Arguments *a) {
         ListenerOptions *o = &a->listener;
-        const Transport *t = o->transport;
+        const ListenerTransport *t = o->transport;
         const char *misplaced;
 
         if (!t)
@@ -67,20 +67,6 @@ static int settle_options(Arguments *a) {
         return 0;
 }
 
-static int set_transport(ListenerOptions *o, const char *name) {
-        o->transport = transport_find(name);
-        if (o->transport)
-                return 0;
-        return log_error_errno(EINVAL, "--transport=%s: unknown transport", name);
-}
-
-static int set_connect(Arguments *a, const char *path) {
-        a->connect = path;
-        if (dial_path_is_valid(path))
-                return 0;
-        return log_error_errno(EINVAL, "--connect=%s: not the absolute path of a socket", path);
-}
-
 static int parse_argv(int argc, char *argv[], Arguments *a) {
         static const struct option options[] = {
                 { "transport", required_argument, NULL, 't' },
@@ -96,7 +82,9 @@ static int parse_argv(int argc, char *argv[], Arguments *a) {
         while (r >= 0 && (c = getopt_long(argc, argv, "", options, NULL)) >= 0)
                 switch (c) {
                 case 't':
-                        r = set_transport(o, optarg);
+                        o->transport = transport_find(optarg);
+                        if (!o->transport)
+                                return log_error_errno(EINVAL, "--transport=%s: unknown transport", optarg);
                         break;
                 case 'i':
                         r = add_pattern(&o->filter, optarg);
@@ -108,7 +96,10 @@ static int parse_argv(int argc, char *argv[], Arguments *a) {
                         r = parse_idle(a, optarg);
                         break;
                 case 'c':
-                        r = set_connect(a, optarg);
+                        if (!dial_path_is_valid(optarg))
+                                return log_error_errno(
+                                        EINVAL, "--connect=%s: not the absolute path of a socket", optarg);
+                        a->connect = optarg;
                         break;
                 default:
                         r = -EINVAL; /* getopt has logged the error */
@@ -120,7 +111,7 @@ static int parse_argv(int argc, char *argv[], Arguments *a) {
 
 /* A connection needs two descriptors: its socket, and a copy in a message to the executor. If LimitNOFILE= is low,
  * allow fewer connections, so that each can complete. */
-static int fit_descriptors(Limits *limits) {
+static int fit_descriptors(ListenerLimits *limits) {
         rlim_t needed = 2 * limits->connections + DESCRIPTORS_SPARE;
         struct rlimit limit;
 
@@ -162,9 +153,12 @@ static int run(int argc, char *argv[]) {
         ListenerOptions *o = &arguments.listener;
         int r = parse_argv(argc, argv, &arguments);
 
-        if (r >= 0)
-                r = fit_descriptors(&o->limits);
-        if (r >= 0 && !arguments.connect)
+        if (r < 0)
+                return r;
+        r = fit_descriptors(&o->limits);
+        if (r < 0)
+                return r;
+        if (!arguments.connect)
                 r = transport_take_sockets(o->transport, &o->netlink, o->fds, &o->n_fds);
         if (r < 0)
                 return r;

@@ -22,14 +22,14 @@
 /* The range of system call numbers. It does not start at 0 on MIPS and x32. */
 enum { SYSCALL_FIRST = SCMP_SYS(read) & ~0xff, SYSCALL_COUNT = 1024 };
 
-typedef struct Rule {
+typedef struct SyscallRule {
         int syscall;
         unsigned n_args;
         struct scmp_arg_cmp args[2];
-} Rule;
+} SyscallRule;
 
 /* The owner of a file descriptor receives signals from it, even where kill() is denied. */
-static const Rule denied[] = {
+static const SyscallRule denied[] = {
         { SCMP_SYS(fcntl), 1, { { INT_IS(1, F_SETOWN) } } },
         { SCMP_SYS(fcntl), 1, { { INT_IS(1, F_SETOWN_EX) } } },
         { SCMP_SYS(ioctl), 1, { { INT_IS(1, FIOSETOWN) } } },
@@ -38,7 +38,7 @@ static const Rule denied[] = {
 
 /* These system calls are denied with any other arguments. */
 enum { N_CONNECT_RULES = 4 };
-static const Rule allowed[] = {
+static const SyscallRule allowed[] = {
         /* The first N_CONNECT_RULES. MSG_FASTOPEN connects implicitly. */
         { SCMP_SYS(connect), 1, { { INT_IS(2, EXEC_ADDRESS_SIZE) } } },
         { SCMP_SYS(sendmsg), 1, { { LACKS(2, MSG_FASTOPEN) } } },
@@ -65,7 +65,7 @@ static const Rule allowed[] = {
 /* libseccomp has no masked "not equal", so an allow list needs DENY as the default and a rule for every other system
  * call. That includes socketcall() where it exists: libc may use it, and its arguments cannot be inspected, so it
  * bypasses this filter just as it bypasses RestrictAddressFamilies=. libseccomp inserts faster in descending order. */
-static int allow_others(scmp_filter_ctx ctx, const Rule *rules, size_t n) {
+static int allow_others(scmp_filter_ctx ctx, const SyscallRule *rules, size_t n) {
         int r = 0;
 
         for (int nr = SYSCALL_FIRST + SYSCALL_COUNT - 1; nr >= SYSCALL_FIRST && r >= 0; nr--) {
@@ -79,7 +79,7 @@ static int allow_others(scmp_filter_ctx ctx, const Rule *rules, size_t n) {
         return r;
 }
 
-static int load(uint32_t action, const Rule *rules, size_t n) {
+static int load_filter(uint32_t action, const SyscallRule *rules, size_t n) {
         scmp_filter_ctx ctx = seccomp_init(action == DENY ? SCMP_ACT_ALLOW : DENY);
         int r = ctx ? seccomp_attr_set(ctx, SCMP_FLTATR_ACT_BADARCH, DENY) : -ENOMEM;
 
@@ -106,6 +106,6 @@ int seccomp_filter_install(bool keep_connect) {
                 return -errno;
         /* The units set NoNewPrivileges= and deny prctl(). seccomp_load() would treat that failure as fatal. */
         (void) prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
-        r = load(DENY, denied, ELEMENTSOF(denied));
-        return r < 0 ? r : load(SCMP_ACT_ALLOW, allowed + skip, ELEMENTSOF(allowed) - skip);
+        r = load_filter(DENY, denied, ELEMENTSOF(denied));
+        return r < 0 ? r : load_filter(SCMP_ACT_ALLOW, allowed + skip, ELEMENTSOF(allowed) - skip);
 }

@@ -2,8 +2,6 @@
 
 #include "session.h"
 
-#include <string.h>
-
 /* PACKET and HANDSHAKE count from the start of the session, the others from the start of the phase. */
 typedef enum Until {
         UNTIL_NEVER = 0,
@@ -33,9 +31,9 @@ static const struct {
         [PHASE_REPORT] = { STEP_REPORT, UNTIL_DRAIN },
 };
 
-void session_init(
-        Session *c, const Phase *flow, const Phase *unsigned_flow, WireKind kind, uint64_t now_usec) {
-        *c = (Session){
+void session_init(ListenerSession *session, const ListenerPhase *flow, const ListenerPhase *unsigned_flow,
+        WireKind kind, uint64_t now_usec) {
+        *session = (ListenerSession){
                 .flow = flow,
                 .unsigned_flow = unsigned_flow,
                 .kind = kind,
@@ -44,103 +42,99 @@ void session_init(
         };
 }
 
-void session_clear(Session *c) {
-        static const Phase end = PHASE_END;
+void session_clear(ListenerSession *session) {
+        static const ListenerPhase end = PHASE_END;
 
-        free(c->reply);
-        *c = (Session){ .flow = &end };
+        free(session->reply);
+        *session = (ListenerSession){ .flow = &end };
 }
 
-Phase session_phase(const Session *c) {
-        return *c->flow;
+ListenerPhase session_phase(const ListenerSession *session) {
+        return *session->flow;
 }
 
-SessionStep session_step(const Session *c) {
-        return phases[*c->flow].step;
+SessionStep session_step(const ListenerSession *session) {
+        return phases[*session->flow].step;
 }
 
-static uint64_t earlier(uint64_t a, uint64_t b) {
-        return a < b ? a : b;
-}
+uint64_t session_deadline(const ListenerSession *session, const ListenerLimits *limits) {
+        uint64_t handshake = session->started_usec + limits->handshake_usec;
 
-uint64_t session_deadline(const Session *c, const Limits *limits) {
-        uint64_t handshake = c->started_usec + limits->handshake_usec;
-
-        switch (phases[*c->flow].until) {
+        switch (phases[*session->flow].until) {
         case UNTIL_PACKET:
-                return earlier(c->started_usec + limits->packet_usec, handshake);
+                return earlier(session->started_usec + limits->packet_usec, handshake);
         case UNTIL_HANDSHAKE:
                 return handshake;
         case UNTIL_CONNECT:
-                return earlier(c->entered_usec + limits->connect_usec, handshake);
+                return earlier(session->entered_usec + limits->connect_usec, handshake);
         case UNTIL_WRITE:
-                return c->entered_usec + limits->write_usec;
+                return session->entered_usec + limits->write_usec;
         case UNTIL_DRAIN:
-                return c->entered_usec + limits->drain_usec;
+                return session->entered_usec + limits->drain_usec;
         case UNTIL_NEVER:
                 break;
         }
         return UINT64_MAX;
 }
 
-void session_advance(Session *c, uint64_t now_usec) {
-        if (*c->flow != PHASE_END)
-                c->flow++;
-        c->entered_usec = now_usec;
-        c->done = 0;
+void session_advance(ListenerSession *session, uint64_t now_usec) {
+        if (*session->flow != PHASE_END)
+                session->flow++;
+        session->entered_usec = now_usec;
+        session->done = 0;
 }
 
-void session_refuse(Session *c, uint64_t now_usec) {
-        static const Phase flow[] = { PHASE_REPORT, PHASE_END };
+void session_refuse(ListenerSession *session, uint64_t now_usec) {
+        static const ListenerPhase flow[] = { PHASE_REPORT, PHASE_END };
 
-        c->flow = flow;
-        c->entered_usec = now_usec;
-        c->done = 0;
+        session->flow = flow;
+        session->entered_usec = now_usec;
+        session->done = 0;
 }
 
-size_t session_size(const Session *c) {
-        return *c->flow == PHASE_REPLY ? c->reply_size : phases[*c->flow].size;
+size_t session_size(const ListenerSession *session) {
+        return *session->flow == PHASE_REPLY ? session->reply_size : phases[*session->flow].size;
 }
 
-RefusalReason session_received(Session *c, uint64_t now_usec) {
-        Request r;
+RefusalReason session_received(ListenerSession *session, uint64_t now_usec) {
+        Request request;
 
-        if (*c->flow == PHASE_PACKET && c->unsigned_flow && wire_is_unsigned(c->in)) {
-                c->flow = c->unsigned_flow;
-                c->kind = WIRE_UNSIGNED;
+        if (*session->flow == PHASE_PACKET && session->unsigned_flow && wire_is_unsigned(session->in)) {
+                session->flow = session->unsigned_flow;
+                session->kind = WIRE_UNSIGNED;
         }
-        if (*c->flow == PHASE_PACKET && wire_decode_packet(c->in, c->kind, &r) < 0)
+        if (*session->flow == PHASE_PACKET && wire_decode_packet(session->in, session->kind, &request) < 0)
                 return REFUSED_SYNTAX;
-        session_advance(c, now_usec);
+        session_advance(session, now_usec);
         return 0;
 }
 
-const uint8_t *session_pending(const Session *c, size_t *ret_size) {
-        *ret_size = session_size(c) - c->done;
-        return (*c->flow == PHASE_REPLY ? c->reply : c->answer) + c->done;
+const uint8_t *session_pending(const ListenerSession *session, size_t *ret_size) {
+        *ret_size = session_size(session) - session->done;
+        return (*session->flow == PHASE_REPLY ? session->reply : session->answer) + session->done;
 }
 
-void session_sent(Session *c, size_t n, uint64_t now_usec) {
-        c->done += n;
-        if (c->done == session_size(c))
-                session_advance(c, now_usec);
+void session_sent(ListenerSession *session, size_t n, uint64_t now_usec) {
+        session->done += n;
+        if (session->done == session_size(session))
+                session_advance(session, now_usec);
 }
 
-void session_proved(Session *c, const uint8_t response[static WIRE_MAC_SIZE],
+void session_proved(ListenerSession *session, const uint8_t response[static WIRE_MAC_SIZE],
         const uint8_t challenge[static WIRE_CHALLENGE_SIZE], uint64_t now_usec) {
-        memcpy(c->answer, response, WIRE_MAC_SIZE);
-        memcpy(c->answer + WIRE_MAC_SIZE, challenge, WIRE_CHALLENGE_SIZE);
-        session_advance(c, now_usec);
+        memcpy(session->answer, response, WIRE_MAC_SIZE);
+        memcpy(session->answer + WIRE_MAC_SIZE, challenge, WIRE_CHALLENGE_SIZE);
+        session_advance(session, now_usec);
 }
 
-int session_committed(Session *c, const void *reply, size_t size, uint64_t now_usec) {
+int session_committed(ListenerSession *session, const void *reply, size_t size, uint64_t now_usec) {
         if (size == 0 || size > REPLY_MAX)
                 return -EMSGSIZE;
-        c->reply = malloc(size);
-        if (!c->reply)
+        session->reply = malloc(size);
+        if (!session->reply)
                 return -ENOMEM;
-        memcpy(c->reply, reply, size);
-        c->reply_size = size;
-        session_advance(c, now_usec);
+        memcpy(session->reply, reply, size);
+        session->reply_size = size;
+        session_advance(session, now_usec);
         return 0;
 }

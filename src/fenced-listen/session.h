@@ -13,11 +13,11 @@
  * A flow is an array of phases that ends with PHASE_END (transport.c). */
 
 #include "base.h"
-#include "limits.h"
+#include "listener-limits.h"
 #include "names.h"
 #include "wire.h"
 
-typedef enum Phase {
+typedef enum ListenerPhase {
         PHASE_END = 0, /* close */
         PHASE_PACKET, /* the guest's request */
         PHASE_OPEN, /* the executor authenticates the packet */
@@ -31,7 +31,7 @@ typedef enum Phase {
         PHASE_DRAIN, /* until the guest closes: a reset caused by our close could discard the result */
         PHASE_REPORT, /* the executor logs the refusal and the remote address */
         _PHASE_MAX,
-} Phase;
+} ListenerPhase;
 
 /* The kind of I/O that a phase needs. */
 typedef enum SessionStep {
@@ -45,8 +45,8 @@ typedef enum SessionStep {
         STEP_REPORT, /* call the executor, even if the guest has hung up */
 } SessionStep;
 
-typedef struct Session {
-        const Phase *flow, *unsigned_flow;
+typedef struct ListenerSession {
+        const ListenerPhase *flow, *unsigned_flow;
         WireKind kind;
         uint64_t started_usec, entered_usec; /* start of the session and of its phase */
         uint8_t in[WIRE_PACKET_SIZE];
@@ -54,37 +54,37 @@ typedef struct Session {
         uint8_t *reply; /* owned */
         size_t reply_size;
         size_t done; /* bytes sent in this phase */
-} Session;
+} ListenerSession;
 
-/* The flows must outlive *c. unsigned_flow: see Transport. It begins with PHASE_PACKET. */
-void session_init(
-        Session *c, const Phase *flow, const Phase *unsigned_flow, WireKind kind, uint64_t now_usec);
-void session_clear(Session *c);
+/* The flows must outlive *session. unsigned_flow: see ListenerTransport. It begins with PHASE_PACKET. */
+void session_init(ListenerSession *session, const ListenerPhase *flow, const ListenerPhase *unsigned_flow,
+        WireKind kind, uint64_t now_usec);
+void session_clear(ListenerSession *session);
 
-Phase session_phase(const Session *c);
-SessionStep session_step(const Session *c);
+ListenerPhase session_phase(const ListenerSession *session);
+SessionStep session_step(const ListenerSession *session);
 
 /* The deadline of this phase, UINT64_MAX during COMMIT. A guest cannot extend it. */
-uint64_t session_deadline(const Session *c, const Limits *limits);
+uint64_t session_deadline(const ListenerSession *session, const ListenerLimits *limits);
 
 /* How many bytes the guest sends or receives in this phase. */
-size_t session_size(const Session *c);
+size_t session_size(const ListenerSession *session);
 
-/* STEP_READ, STEP_AWAIT: c->in is complete. REFUSED_SYNTAX for a packet that is not canonical. */
-RefusalReason session_received(Session *c, uint64_t now_usec);
+/* STEP_READ, STEP_AWAIT: session->in is complete. REFUSED_SYNTAX for a packet that is not canonical. */
+RefusalReason session_received(ListenerSession *session, uint64_t now_usec);
 
 /* STEP_WRITE: the next bytes to send, never 0. */
-const uint8_t *session_pending(const Session *c, size_t *ret_size);
-void session_sent(Session *c, size_t n, uint64_t now_usec);
+const uint8_t *session_pending(const ListenerSession *session, size_t *ret_size);
+void session_sent(ListenerSession *session, size_t n, uint64_t now_usec);
 
 /* Jumps to PHASE_REPORT from any phase. */
-void session_refuse(Session *c, uint64_t now_usec);
+void session_refuse(ListenerSession *session, uint64_t now_usec);
 
 /* Ends a phase in which the guest sends and receives nothing. */
-void session_advance(Session *c, uint64_t now_usec);
+void session_advance(ListenerSession *session, uint64_t now_usec);
 
 /* The executor's answers in PHASE_PROVE and PHASE_COMMIT. */
-void session_proved(Session *c, const uint8_t response[static WIRE_MAC_SIZE],
+void session_proved(ListenerSession *session, const uint8_t response[static WIRE_MAC_SIZE],
         const uint8_t challenge[static WIRE_CHALLENGE_SIZE], uint64_t now_usec);
 /* Copies 1..REPLY_MAX bytes; -EMSGSIZE for another size, -ENOMEM. */
-int session_committed(Session *c, const void *reply, size_t size, uint64_t now_usec);
+int session_committed(ListenerSession *session, const void *reply, size_t size, uint64_t now_usec);

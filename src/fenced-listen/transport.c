@@ -5,18 +5,17 @@
 #include "log.h"
 
 #include <fcntl.h>
-#include <string.h>
 #include <sys/socket.h>
 #include <systemd/sd-daemon.h>
 
-static const Phase stream_flow[] = { PHASE_PACKET, PHASE_OPEN, PHASE_CHALLENGE, PHASE_PROVE, PHASE_ANSWER,
-        PHASE_RESPONSE, PHASE_COMMIT, PHASE_REPLY, PHASE_DRAIN, PHASE_END };
+static const ListenerPhase stream_flow[] = { PHASE_PACKET, PHASE_OPEN, PHASE_CHALLENGE, PHASE_PROVE,
+        PHASE_ANSWER, PHASE_RESPONSE, PHASE_COMMIT, PHASE_REPLY, PHASE_DRAIN, PHASE_END };
 
-static const Phase unsigned_stream_flow[] = { PHASE_PACKET, PHASE_OPEN, PHASE_COMMIT, PHASE_REPLY,
+static const ListenerPhase unsigned_stream_flow[] = { PHASE_PACKET, PHASE_OPEN, PHASE_COMMIT, PHASE_REPLY,
         PHASE_DRAIN, PHASE_END };
 
-static const Phase callback_flow[] = { PHASE_OPEN, PHASE_CONNECT, PHASE_CHALLENGE, PHASE_PROVE, PHASE_ANSWER,
-        PHASE_RESPONSE, PHASE_COMMIT, PHASE_REPLY, PHASE_DRAIN, PHASE_END };
+static const ListenerPhase callback_flow[] = { PHASE_OPEN, PHASE_CONNECT, PHASE_CHALLENGE, PHASE_PROVE,
+        PHASE_ANSWER, PHASE_RESPONSE, PHASE_COMMIT, PHASE_REPLY, PHASE_DRAIN, PHASE_END };
 
 static bool is_tcp_listener(int fd) {
         return sd_is_socket_inet(fd, AF_UNSPEC, SOCK_STREAM, 1, 0) > 0;
@@ -37,7 +36,7 @@ static bool is_vsock_listener(int fd) {
         return sd_is_socket(fd, AF_VSOCK, SOCK_STREAM, 1) > 0;
 }
 
-static const Transport transports[] = {
+static const ListenerTransport transports[] = {
         { .name = "tcp",
                 .type = SOCK_STREAM,
                 .kind = WIRE_STREAM,
@@ -70,14 +69,14 @@ static const Transport transports[] = {
                 .check = is_vsock_listener },
 };
 
-const Transport *transport_find(const char *name) {
+const ListenerTransport *transport_find(const char *name) {
         for (size_t i = 0; i < ELEMENTSOF(transports); i++)
                 if (strcmp(transports[i].name, name) == 0)
                         return transports + i;
         return NULL;
 }
 
-bool transport_owns(const Transport *t, const char *fd_name) {
+bool transport_owns(const ListenerTransport *t, const char *fd_name) {
         const char *instance = strchr(fd_name, '@');
         size_t n = strlen(t->name);
 
@@ -87,7 +86,7 @@ bool transport_owns(const Transport *t, const char *fd_name) {
                strcmp(instance + 1 + n, ".socket") == 0;
 }
 
-static int take(const Transport *t, int fd, const char *name) {
+static int take_socket(const ListenerTransport *t, int fd, const char *name) {
         int flags;
 
         if (!transport_owns(t, name))
@@ -108,8 +107,8 @@ static void free_names(char ***names) {
         free(*names);
 }
 
-int transport_take_sockets(
-        const Transport *t, NetlinkSockets *netlink, int ret_fds[static SOCKETS_MAX], size_t *ret_n) {
+int transport_take_sockets(const ListenerTransport *t, NetlinkSockets *netlink,
+        int ret_fds[static SOCKETS_MAX], size_t *ret_n) {
         _cleanup_(free_names) char **names = NULL;
         size_t taken = 0;
         int n;
@@ -128,7 +127,7 @@ int transport_take_sockets(
 
                 if (t->joins && netlink_take(netlink, fd))
                         continue;
-                r = take(t, fd, names[i]);
+                r = take_socket(t, fd, names[i]);
                 if (r < 0)
                         return r;
                 ret_fds[taken++] = fd;

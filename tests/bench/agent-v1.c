@@ -8,10 +8,10 @@
 
 int __real_request_build(const RequestSpec *spec, Request *ret);
 int __wrap_request_build(const RequestSpec *spec, Request *ret);
-void __real_handshake_start(
-        Handshake *c, const AuthKey *key, HashType hash, const uint8_t random[static WIRE_FX2_RANDOM_SIZE]);
-void __wrap_handshake_start(
-        Handshake *c, const AuthKey *key, HashType hash, const uint8_t random[static WIRE_FX2_RANDOM_SIZE]);
+void __real_handshake_start(GuestHandshake *c, const AuthKey *key, HashType hash,
+        const uint8_t random[static WIRE_FX2_RANDOM_SIZE]);
+void __wrap_handshake_start(GuestHandshake *c, const AuthKey *key, HashType hash,
+        const uint8_t random[static WIRE_FX2_RANDOM_SIZE]);
 bool __wrap_auth_is_host_challenge(const AuthKey *k, const uint8_t challenge[static WIRE_CHALLENGE_SIZE]);
 
 int __wrap_request_build(const RequestSpec *spec, Request *ret) {
@@ -22,8 +22,8 @@ int __wrap_request_build(const RequestSpec *spec, Request *ret) {
         return r;
 }
 
-void __wrap_handshake_start(
-        Handshake *c, const AuthKey *key, HashType hash, const uint8_t random[static WIRE_FX2_RANDOM_SIZE]) {
+void __wrap_handshake_start(GuestHandshake *c, const AuthKey *key, HashType hash,
+        const uint8_t random[static WIRE_FX2_RANDOM_SIZE]) {
         __real_handshake_start(c, key, hash, random);
         c->challenge[0] ^= 0xff; /* neither the FX2 sentinel nor the start of a packet */
 }

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "frame-scanner.h"
+#include "channel-state.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())
 

@@ -2,7 +2,7 @@
 
 #include <criterion/criterion.h>
 
-#include "callback-backoff.h"
+#include "connection-table.h"
 
 enum { NOW = 5000000 };
 

@@ -8,7 +8,7 @@
 
 enum { NOW = 1000000 };
 
-static const Limits limits = { .write_usec = 10000,
+static const ListenerLimits limits = { .write_usec = 10000,
         .frame_usec = 1000,
         .unanswered_usec = 100,
         .repeat_usec = 1000,

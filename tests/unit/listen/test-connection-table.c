@@ -4,7 +4,7 @@
 
 #include "connection-table.h"
 
-static const Limits limits = { .connections = 6, .idle_per_address = 2 };
+static const ListenerLimits limits = { .connections = 6, .idle_per_address = 2 };
 
 static Address number(uint8_t n) {
         return (Address){ .family = AF_INET, .bytes = { 192, 0, 2, n } };

@@ -12,7 +12,7 @@
 #include <sys/un.h>
 #include <sys/wait.h>
 
-#include "dial.h"
+#include "channel.h"
 #include "fake-executor.h"
 #include "vectors.h"
 

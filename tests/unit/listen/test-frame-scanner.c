@@ -3,7 +3,7 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "frame-scanner.h"
+#include "channel-state.h"
 #include "vectors.h"
 
 enum { NOW = 1000000, SECOND = 1000000 };

@@ -74,7 +74,7 @@ Test(listener, takes_single_bytes_as_well) {
 /* The vsock transport, on sockets that every host has. */
 Test(listener, does_without_challenges_for_packets_without_hash) {
         Request r = { .action = ACTION_STATUS, .hash = HASH_NONE, .target = "vm" };
-        Transport vsock = *transport_find("vsock");
+        ListenerTransport vsock = *transport_find("vsock");
         ListenerOptions o = { .transport = &vsock, .limits = LIMITS_DEFAULT };
         uint8_t packet[WIRE_PACKET_SIZE];
         Fixture f;

@@ -5,7 +5,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "netlink.h"
+#include "multicast-groups.h"
 
 static int rtnetlink_socket(uint32_t groups) {
         struct sockaddr_nl sa = { .nl_family = AF_NETLINK, .nl_groups = groups };

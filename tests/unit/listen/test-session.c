@@ -9,7 +9,7 @@
 
 enum { START = 1000000 };
 
-static const Limits limits = { .packet_usec = 3000,
+static const ListenerLimits limits = { .packet_usec = 3000,
         .handshake_usec = 10000,
         .connect_usec = 300,
         .write_usec = 7000,
@@ -23,19 +23,19 @@ static const uint8_t *packet_of(const char *name) {
         abort();
 }
 
-static void start(Session *c, const char *transport) {
-        const Transport *t = transport_find(transport);
+static void start(ListenerSession *c, const char *transport) {
+        const ListenerTransport *t = transport_find(transport);
 
         session_init(c, t->flow, t->unsigned_flow, t->kind, START);
 }
 
-static RefusalReason feed(Session *c, const uint8_t *bytes, size_t n) {
+static RefusalReason feed(ListenerSession *c, const uint8_t *bytes, size_t n) {
         cr_assert_eq(session_size(c), n);
         memcpy(c->in, bytes, n);
         return session_received(c, START);
 }
 
-static void expect_written(Session *c, const uint8_t *bytes, size_t n, size_t chunk, uint64_t now) {
+static void expect_written(ListenerSession *c, const uint8_t *bytes, size_t n, size_t chunk, uint64_t now) {
         while (n > 0) {
                 size_t size;
                 const uint8_t *pending = session_pending(c, &size);
@@ -51,7 +51,7 @@ static void expect_written(Session *c, const uint8_t *bytes, size_t n, size_t ch
 }
 
 /* From the guest's challenge on. */
-static void run_handshake(Session *c, size_t chunk) {
+static void run_handshake(ListenerSession *c, size_t chunk) {
         static const uint8_t reply[3] = { 1, 2, 3 };
         const struct VectorHandshake *v = vector_handshakes;
         uint8_t answer[128];
@@ -84,7 +84,7 @@ Test(session, completes_with_any_partial_writes) {
         static const size_t chunks[] = { 1, 3, 63, 64, 127, 1000 };
 
         for (size_t i = 0; i < ELEMENTSOF(chunks); i++) {
-                Session c;
+                ListenerSession c;
 
                 start(&c, "tcp");
                 cr_assert_eq(session_step(&c), STEP_AWAIT);
@@ -97,7 +97,7 @@ Test(session, completes_with_any_partial_writes) {
 }
 
 Test(session, of_a_datagram_is_opened_before_the_guest_is_called) {
-        Session c;
+        ListenerSession c;
 
         start(&c, "multicast");
         cr_assert_eq(session_phase(&c), PHASE_OPEN);
@@ -116,7 +116,7 @@ static void make_unsigned(uint8_t packet[static WIRE_PACKET_SIZE]) {
 
 Test(session, of_a_packet_without_hash_has_no_challenges_and_is_for_vsock_only) {
         uint8_t packet[WIRE_PACKET_SIZE];
-        Session c;
+        ListenerSession c;
 
         make_unsigned(packet);
         start(&c, "vsock");
@@ -141,7 +141,7 @@ Test(session, of_a_packet_without_hash_has_no_challenges_and_is_for_vsock_only) 
 }
 
 Test(session, of_a_signed_packet_is_the_same_over_vsock) {
-        Session c;
+        ListenerSession c;
 
         start(&c, "vsock");
         cr_assert_eq(feed(&c, packet_of("exchange-vsock-off #0"), WIRE_PACKET_SIZE), 0);
@@ -153,7 +153,7 @@ Test(session, of_a_signed_packet_is_the_same_over_vsock) {
 
 Test(session, refuses_a_packet_that_is_not_canonical) {
         uint8_t packet[WIRE_PACKET_SIZE];
-        Session c;
+        ListenerSession c;
 
         memcpy(packet, packet_of("exchange-tcp-status #0"), sizeof(packet));
         packet[0] = 0xff;
@@ -172,7 +172,7 @@ Test(session, refuses_a_packet_that_is_not_canonical) {
 
 Test(session, has_fixed_deadlines) {
         static const struct {
-                Phase phase;
+                ListenerPhase phase;
                 uint64_t entered, deadline;
         } rows[] = {
                 { PHASE_PACKET, START, START + 3000 },
@@ -190,8 +190,8 @@ Test(session, has_fixed_deadlines) {
         };
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
-                const Phase flow[] = { PHASE_END, rows[i].phase, PHASE_END };
-                Session c;
+                const ListenerPhase flow[] = { PHASE_END, rows[i].phase, PHASE_END };
+                ListenerSession c;
 
                 session_init(&c, flow + 1, NULL, WIRE_STREAM, START);
                 c.entered_usec = rows[i].entered;
@@ -201,9 +201,9 @@ Test(session, has_fixed_deadlines) {
 }
 
 Test(session, rejects_an_empty_or_oversized_reply) {
-        static const Phase flow[] = { PHASE_COMMIT, PHASE_REPLY, PHASE_END };
+        static const ListenerPhase flow[] = { PHASE_COMMIT, PHASE_REPLY, PHASE_END };
         _cleanup_free_ uint8_t *bytes = calloc(1, REPLY_MAX + 1);
-        Session c;
+        ListenerSession c;
 
         session_init(&c, flow, NULL, WIRE_STREAM, START);
         cr_expect_eq(session_committed(&c, bytes, 0, START), -EMSGSIZE);

@@ -34,7 +34,7 @@ Test(transport, has_a_flow_that_ends_and_asks_the_executor_before_it_acts) {
         static const char *const names[] = { "tcp", "multicast", "vsock" };
 
         for (size_t i = 0; i < ELEMENTSOF(names); i++) {
-                const Phase *p = transport_find(names[i])->flow;
+                const ListenerPhase *p = transport_find(names[i])->flow;
                 bool opened = false, proved = false, committed = false;
 
                 for (; *p != PHASE_END; p++) {

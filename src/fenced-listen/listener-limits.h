@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Resource limits and timeouts for unauthenticated clients. Tests use smaller Limits to run faster. */
+/* Resource limits and timeouts for unauthenticated clients. Tests use smaller limits to run faster. */
 
 #include "base.h"
 
@@ -15,7 +15,7 @@ enum {
         REPLIES_MAX = 64 * 1024 * 1024, /* bytes of all unread replies, see listener_hold_reply() */
 };
 
-typedef struct Limits {
+typedef struct ListenerLimits {
         unsigned connections; /* connections, or channels */
         unsigned idle_per_address; /* connections of one address without a complete packet */
         uint64_t packet_usec; /* from accept to the last byte of the packet */
@@ -32,10 +32,10 @@ typedef struct Limits {
         uint64_t repeat_usec; /* an identical request this soon after the reply is a retransmission */
         uint64_t consumed_poll_usec; /* interval for checking whether the guest has read the reply */
         uint64_t report_usec; /* between two reports about a channel */
-} Limits;
+} ListenerLimits;
 
 #define LIMITS_DEFAULT                                    \
-        ((Limits){                                        \
+        ((ListenerLimits){                                \
                 .connections = 512,                       \
                 .idle_per_address = 128,                  \
                 .packet_usec = 3 * USEC_PER_SEC,          \
@@ -51,3 +51,7 @@ typedef struct Limits {
                 .consumed_poll_usec = 10 * USEC_PER_MSEC, \
                 .report_usec = 10 * USEC_PER_SEC,         \
         })
+
+static inline uint64_t earlier(uint64_t a_usec, uint64_t b_usec) {
+        return a_usec < b_usec ? a_usec : b_usec;
+}
