@@ -7,7 +7,6 @@
 #include <sys/socket.h>
 
 #include "guests/bus-filter.h"
-#include "guests/bus-header.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())
 

@@ -2,74 +2,152 @@
 
 #include "guests/session.h"
 #include "auth.h"
-#include "guests/callback.h"
-#include "guests/delivery-check.h"
+#include "callback-protocol.h"
 #include "guests/reply.h"
 #include "log.h"
 #include "names.h"
+#include "policy/requester.h"
+#include "request/authorization.h"
+#include "unix-connect.h"
+#include "wire.h"
 
+#include <linux/sockios.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/epoll.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+
+/* After this time, a reply counts as lost. */
+#define DELIVERY_TIMEOUT_USEC (30 * USEC_PER_SEC)
+
+typedef struct Delivery {
+        const char *directory;
+        char uuid[37];
+        sd_event_source *hangup, *deadline; /* the event loop owns both; `hangup` owns this struct */
+} Delivery;
+
+void reply_delivery_record(const char *directory, const char *uuid) {
+        char path[256];
+
+        (void) snprintf(path, sizeof(path), "%s/%s" UNDELIVERED_SUFFIX, directory, uuid);
+        if (wire_is_uuid(uuid) && unlink(path) < 0 && errno != ENOENT)
+                log_warning_errno(errno, "Cannot remove %s: %m", path);
+}
+
+static int delivery_end(const Delivery *d) {
+        (void) sd_event_source_set_floating(d->deadline, false); /* frees the deadline */
+        (void) sd_event_source_set_floating(d->hangup, false); /* frees the connection and *d */
+        return 0;
+}
+
+static int on_delivery_deadline(sd_event_source *s, uint64_t usec, void *userdata) {
+        return delivery_end(userdata);
+}
+
+/* A guest that read the reply closes the connection; one that was killed resets it. If the listener gave up earlier,
+ * part of the reply is still unsent. */
+static int on_delivery_hangup(sd_event_source *s, int fd, uint32_t revents, void *userdata) {
+        const Delivery *d = userdata;
+        int unsent = 0;
+
+        if (ioctl(fd, SIOCOUTQ, &unsent) < 0)
+                unsent = 0; /* vsock, before Linux 6.11 */
+        if (!(revents & EPOLLERR) && unsent == 0)
+                reply_delivery_record(d->directory, d->uuid);
+        return delivery_end(d);
+}
+
+static void give_to_loop(sd_event_source *s) {
+        (void) sd_event_source_set_floating(s, true);
+        sd_event_source_unref(s);
+}
+
+void reply_delivery_await(sd_event *event, const char *directory, const char *uuid, int fd) {
+        _cleanup_free_ Delivery *d = calloc(1, sizeof(*d));
+        _cleanup_close_ int connection = fd;
+
+        if (!d || sd_event_add_io(event, &d->hangup, fd, EPOLLRDHUP, on_delivery_hangup, d) < 0)
+                return;
+        if (sd_event_add_time_relative(event, &d->deadline, CLOCK_MONOTONIC, DELIVERY_TIMEOUT_USEC,
+                    USEC_PER_SEC, on_delivery_deadline, d) < 0) {
+                sd_event_source_disable_unref(d->hangup);
+                return;
+        }
+        d->directory = directory;
+        COPY_STRING(d->uuid, uuid);
+        (void) sd_event_source_set_io_fd_own(d->hangup, true);
+        connection = -1;
+        (void) sd_event_source_set_destroy_callback(d->hangup, free);
+        give_to_loop(d->deadline);
+        give_to_loop(TAKE(d, NULL)->hangup);
+}
+
+/* --- sessions --- */
+
+/* See MulticastDelay. */
+#define KNOWN_USEC   USEC_PER_SEC
+#define UNKNOWN_USEC (2 * USEC_PER_SEC)
 
 _Static_assert(
         (int) _FORMAT_MAX <= (int) LIMITS_CLASSES_MAX, "each request format needs its own limit class");
 
-static uint64_t now_of(const Session *c) {
-        return event_now(c->guests->dispatcher->event);
+static uint64_t now_of(const Session *session) {
+        return event_now(session->guests->dispatcher->event);
+}
+
+static void multicast_delay_done(MulticastDelay *delay) {
+        delay->query = query_free(delay->query);
+        delay->timer = sd_event_source_disable_unref(delay->timer);
 }
 
 /* A pending call is refused. */
-static void leave_listener(Session *c) {
-        if (c->call)
-                (void) sd_bus_reply_method_errorf(c->call, BUS_ERROR_REFUSED, "Refused");
-        c->call = sd_bus_message_unref(c->call);
-        if (c->gone)
-                c->gone(c, c->gone_userdata);
-        c->gone = NULL;
+static void leave_listener(Session *session) {
+        if (session->call)
+                (void) sd_bus_reply_method_errorf(session->call, BUS_ERROR_REFUSED, "Refused");
+        session->call = sd_bus_message_unref(session->call);
+        if (session->gone)
+                session->gone(session, session->gone_userdata);
+        session->gone = NULL;
 }
 
-Session *session_free(Session *c) {
-        if (!c)
+Session *session_free(Session *session) {
+        if (!session)
                 return NULL;
-        leave_listener(c);
-        LIST_REMOVE(c, entry);
-        c->guests->n--;
-        request_free(c->context);
-        multicast_delay_done(&c->delay);
-        identify_done(&c->identify);
-        sd_event_source_disable_unref(c->expiry);
-        sd_event_source_disable_unref(c->hangup);
-        limits_release(&c->hold);
-        keyring_unref(c->keyring);
-        policy_unref(c->policy);
-        safe_close(c->fd);
-        free(c);
+        leave_listener(session);
+        LIST_REMOVE(session, entry);
+        session->guests->n--;
+        request_free(session->context);
+        multicast_delay_done(&session->delay);
+        identify_done(&session->identify);
+        sd_event_source_disable_unref(session->expiry);
+        sd_event_source_disable_unref(session->hangup);
+        limits_release(&session->hold);
+        keyring_unref(session->keyring);
+        policy_unref(session->policy);
+        safe_close(session->fd);
+        free(session);
         return NULL;
 }
 
-static void record(
-        Session *c, AuditKind kind, const char *decision, const char *reason, const char *result) {
-        fence_request_audit(c->guests->dispatcher->audit, &c->request, kind, decision, reason, result, NULL);
+void session_refuse(Session *session, const char *reason) {
+        fence_request_audit(session->guests->dispatcher->audit, &session->request, AUDIT_REFUSED, "refuse",
+                reason, NULL, NULL);
+        session_free(session);
 }
 
-void session_refuse(Session *c, const char *reason) {
-        record(c, AUDIT_REFUSED, "refuse", reason, NULL);
-        session_free(c);
-}
-
-static int refuse(Session *c, const char *reason) {
-        session_refuse(c, reason);
+static int refuse_open(Session *session, const char *reason) {
+        session_refuse(session, reason);
         return -EACCES;
 }
 
-void session_report(Guests *all, const Origin *origin, const char *reason) {
-        FenceRequest o = {
+void session_report(Guests *guests, const Origin *origin, const char *reason) {
+        FenceRequest request = {
                 .received_usec = now_boottime(), .action = _ACTION_MAX, .requester = origin->requester
         };
 
-        if (random_bytes(o.id, sizeof(o.id)) >= 0)
-                fence_request_audit(all->dispatcher->audit, &o, AUDIT_REFUSED, "refuse", reason, NULL, NULL);
+        if (random_bytes(request.id, sizeof(request.id)) >= 0)
+                fence_request_audit(
+                        guests->dispatcher->audit, &request, AUDIT_REFUSED, "refuse", reason, NULL, NULL);
 }
 
 static int on_expired(sd_event_source *s, uint64_t usec, void *userdata) {
@@ -79,211 +157,278 @@ static int on_expired(sd_event_source *s, uint64_t usec, void *userdata) {
 
 /* --- Open and Prove --- */
 
-/* Returns NULL, or the reason to refuse the session. */
-static const char *answer_open(Session *c) {
-        _cleanup_close_ int call = -1;
+/* Asks fenced-callback to connect to the guest (callback-protocol.h). The executor does this rather than the listener, so
+ * that only guests with a signed and admitted request are connected to. Does not block. Returns the descriptor over which
+ * fenced-callback sends the guest's connection, or a negative errno if it does not listen. */
+static int request_callback(const Session *session) {
+        const Requester *guest = &session->request.requester;
+        CallbackRequest request = { .family = (uint16_t) guest->family,
+                .port = session->handshake.request.port,
+                .ifindex = requester_is_link_local(guest) ? guest->interface : 0 };
 
-        if (c->format == FORMAT_MULTICAST && callback_ask(c->guests->callback, &c->request.requester,
-                                                     c->handshake.request.port, &call) < 0)
+        memcpy(request.address, guest->address, sizeof(request.address));
+        _cleanup_close_ int fd = unix_connect(session->guests->callback, SOCK_SEQPACKET | SOCK_NONBLOCK);
+        if (fd < 0)
+                return fd;
+        int r = ipc_send(fd, IPC_FRAMED, IPC_CALLBACK_REQUEST, &request, sizeof(request), 0);
+        return r < 0 ? r : TAKE(fd, -1);
+}
+
+/* Returns NULL, or the reason to refuse the session. */
+static const char *answer_open(Session *session) {
+        bool calls_back = session->format == FORMAT_MULTICAST;
+        _cleanup_close_ int call = calls_back ? request_callback(session) : -1;
+
+        if (calls_back && call < 0)
                 return "cannot connect back to the guest: restart fence-virt-callback.socket";
-        c->phase = c->keyless ? PHASE_PROVED : PHASE_OPENED;
-        (void) (call < 0 ? sd_bus_reply_method_return(c->call, "t", c->id)
-                         : sd_bus_reply_method_return(c->call, "th", c->id, call));
-        c->call = sd_bus_message_unref(c->call);
+        session->phase = session->keyless ? PHASE_PROVED : PHASE_OPENED;
+        (void) (call < 0 ? sd_bus_reply_method_return(session->call, "t", session->id)
+                         : sd_bus_reply_method_return(session->call, "th", session->id, call));
+        session->call = sd_bus_message_unref(session->call);
         return NULL;
 }
 
-static void on_delay_elapsed(void *userdata) {
-        Session *c = userdata;
-        const char *reason = answer_open(c);
+static int on_delay_elapsed(sd_event_source *s, uint64_t usec, void *userdata) {
+        Session *session = userdata;
 
+        multicast_delay_done(&session->delay);
+        const char *reason = answer_open(session);
         if (reason)
-                session_refuse(c, reason);
+                session_refuse(session, reason);
+        return 0;
+}
+
+static void on_target_resolved(const QueryResult *result, void *userdata) {
+        Session *session = userdata;
+        const FenceRequest *request = &session->request;
+        MulticastDelay *delay = &session->delay;
+        const LookupResult found = lookup_result_of(result, request->target, &delay->where->locations);
+        Reason why;
+
+        delay->query = NULL;
+        if (result->outcome != RESOLVE_FOUND ||
+                authorize_target(session->policy, &request->requester, (Action) request->action, &found,
+                        &why) != VERDICT_ALLOW)
+                return;
+        delay->yields = result->domain->power != POWER_ON;
+        (void) sd_event_source_set_time(
+                delay->timer, session->opened_usec + (delay->yields ? KNOWN_USEC : 0));
+}
+
+static int multicast_delay_start(Session *session) {
+        Dispatcher *dispatcher = session->guests->dispatcher;
+        const Settings *settings = dispatcher->rules.settings;
+        MulticastDelay *delay = &session->delay;
+        const TaskRequest lookup = { .kind = WORKER_JOB_RESOLVE,
+                .target = session->request.target,
+                .labels = policy_uses_labels(session->policy),
+                .deadline_usec = session->opened_usec + UNKNOWN_USEC };
+        bool has_peers = backends_have_peers(&dispatcher->backends);
+        /* only the guest's own host replies, and it can reach the domains of the other hosts */
+        bool is_alone =
+                (has_peers || backend_kind_is_remote(settings->backend)) && settings->multicast_local_only;
+
+        delay->where = has_peers ? &dispatcher->here : &dispatcher->backends;
+        delay->yields = !is_alone;
+        int r = sd_event_add_time(dispatcher->event, &delay->timer, CLOCK_MONOTONIC,
+                is_alone ? session->opened_usec : lookup.deadline_usec, 1, on_delay_elapsed, session);
+        if (r < 0 || is_alone)
+                return r;
+        return query_new(delay->where, &lookup, false, on_target_resolved, session, &delay->query);
 }
 
 /* An agent that retries uses the same sequence number. Without a key, the requester's domain tells two agents apart. */
-static void make_idempotency_key(Session *c) {
-        const Request *q = &c->handshake.request;
-        const Requester *who = &c->request.requester;
-        bool by_domain = c->format == FORMAT_FRAME || c->format == FORMAT_VSOCK;
-        char text[sizeof(who->key) + sizeof(who->uuid) + sizeof(q->target) + 32];
+static void make_idempotency_key(Session *session) {
+        const Request *wire = &session->handshake.request;
+        const Requester *requester = &session->request.requester;
+        bool by_domain = session->format == FORMAT_FRAME || session->format == FORMAT_VSOCK;
+        char text[sizeof(requester->key) + sizeof(requester->uuid) + sizeof(wire->target) + 32];
         uint8_t digest[32];
         uint32_t seqno;
         int n;
 
-        memcpy(&seqno, q->seqno, sizeof(seqno));
-        n = snprintf(text, sizeof(text), "%u\n%x\n%s\n%s\n%s", (unsigned) q->action, seqno, who->key,
-                by_domain ? who->uuid : "", q->target);
+        memcpy(&seqno, wire->seqno, sizeof(seqno));
+        n = snprintf(text, sizeof(text), "%u\n%x\n%s\n%s\n%s", (unsigned) wire->action, seqno,
+                requester->key, by_domain ? requester->uuid : "", wire->target);
         auth_sha256(text, (size_t) n, digest);
-        memcpy(c->request.idempotency_key, digest, sizeof(c->request.idempotency_key));
+        memcpy(session->request.idempotency_key, digest, sizeof(session->request.idempotency_key));
 }
 
-static const char *act(Session *c);
+static bool on_answer(const RequestResult *result, void *userdata);
+
+static const char *submit_request(Session *session) {
+        return request_new(session->guests->dispatcher, &session->request, session->policy, on_answer,
+                       session, &session->context) < 0
+                       ? "out of memory"
+                       : NULL;
+}
 
 static void on_identified(const char *reason, void *userdata) {
-        Session *c = userdata;
+        Session *session = userdata;
 
-        make_idempotency_key(c);
+        make_idempotency_key(session);
         if (!reason)
-                reason = c->phase == PHASE_COMMITTED ? act(c) : answer_open(c);
+                reason = session->phase == PHASE_COMMITTED ? submit_request(session) : answer_open(session);
         if (reason)
-                session_refuse(c, reason);
+                session_refuse(session, reason);
 }
 
-static int session_new(Guests *all, Origin *origin, Session **ret) {
-        const Rules *rules = &all->dispatcher->rules;
+static int session_new(Guests *guests, Origin *origin, Session **ret) {
+        const Rules *rules = &guests->dispatcher->rules;
 
-        if (all->n >= SESSIONS_MAX)
+        if (guests->n >= SESSIONS_MAX)
                 return -EBUSY;
-        Session *c = calloc(1, sizeof(*c));
-        if (!c)
+        _cleanup_(session_freep) Session *session = calloc(1, sizeof(*session));
+        if (!session)
                 return -ENOMEM;
-        c->guests = all;
-        c->fd = -1;
-        c->format = origin->format;
-        c->keyring = keyring_ref(all->keyring);
-        c->policy = policy_ref(rules->policy);
-        c->request = (FenceRequest){ .received_usec = now_boottime(), .requester = origin->requester };
-        c->identify = (Identify){ .all = &all->identities,
-                .format = c->format,
+        session->guests = guests;
+        session->fd = -1;
+        session->format = origin->format;
+        session->keyring = keyring_ref(guests->keyring);
+        session->policy = policy_ref(rules->policy);
+        session->request = (FenceRequest){ .received_usec = now_boottime(), .requester = origin->requester };
+        session->identify = (Identify){ .all = &guests->identities,
+                .format = session->format,
                 .process = origin->process,
-                .requester = &c->request.requester,
+                .requester = &session->request.requester,
                 .done = on_identified,
-                .userdata = c };
+                .userdata = session };
         origin->process.pidfd = -1;
-        c->delay = (MulticastDelay){ .dispatcher = all->dispatcher,
-                .request = &c->request,
-                .policy = c->policy,
-                .done = on_delay_elapsed,
-                .userdata = c,
-                .began_usec = event_now(all->dispatcher->event) };
-        LIST_INSERT_HEAD(&all->sessions, c, entry);
-        all->n++;
+        session->opened_usec = now_of(session);
+        LIST_INSERT_HEAD(&guests->sessions, session, entry);
+        guests->n++;
 
-        int r = random_bytes(c->request.id, sizeof(c->request.id));
-        if (r >= 0)
-                r = random_bytes(&c->id, sizeof(c->id));
-        if (r >= 0)
-                r = sd_event_add_time(all->dispatcher->event, &c->expiry, CLOCK_MONOTONIC,
-                        c->delay.began_usec + SESSION_USEC, USEC_PER_SEC, on_expired, c);
-        if (r < 0) {
-                session_free(c);
+        int r = random_bytes(session->request.id, sizeof(session->request.id));
+        if (r < 0)
                 return r;
-        }
-        *ret = c;
+        r = random_bytes(&session->id, sizeof(session->id));
+        if (r < 0)
+                return r;
+        r = sd_event_add_time(guests->dispatcher->event, &session->expiry, CLOCK_MONOTONIC,
+                session->opened_usec + SESSION_USEC, USEC_PER_SEC, on_expired, session);
+        if (r < 0)
+                return r;
+        *ret = TAKE(session, NULL);
         return 0;
 }
 
 /* Decodes the request and finds the key that signed it. Keeps whatever could be decoded for the audit record. */
-static bool decode(Session *c, const uint8_t *bytes, const char **ret_reason) {
-        const Settings *s = c->guests->dispatcher->rules.settings;
-        Handshake *x = &c->handshake;
-        Requester *who = &c->request.requester;
-        WireKind kind = c->format == FORMAT_MULTICAST ? WIRE_MULTICAST : WIRE_STREAM;
-        HashType challenge_hash = kind == WIRE_MULTICAST ? s->multicast_challenge : HASH_SHA256;
+static bool decode_request(Session *session, const uint8_t *bytes, const char **ret_reason) {
+        const Settings *settings = session->guests->dispatcher->rules.settings;
+        Handshake *handshake = &session->handshake;
+        Requester *requester = &session->request.requester;
+        WireKind kind = session->format == FORMAT_MULTICAST ? WIRE_MULTICAST : WIRE_STREAM;
+        HashType challenge_hash = kind == WIRE_MULTICAST ? settings->multicast_challenge : HASH_SHA256;
         bool valid;
 
-        c->keyless = c->format == FORMAT_FRAME || (c->format == FORMAT_VSOCK && wire_is_unsigned(bytes));
-        c->identify.domain_required = c->keyless;
+        session->keyless = session->format == FORMAT_FRAME ||
+                           (session->format == FORMAT_VSOCK && wire_is_unsigned(bytes));
+        session->identify.domain_required = session->keyless;
         *ret_reason = "malformed request";
-        if (!c->keyless)
-                valid = handshake_open(
-                        x, kind, bytes, c->keyring, s->minimum_hash, challenge_hash, ret_reason);
-        else if (c->format == FORMAT_FRAME)
-                valid = wire_decode_serial(bytes, &x->request) >= 0;
+        if (!session->keyless)
+                valid = handshake_open(handshake, kind, bytes, session->keyring, settings->minimum_hash,
+                        challenge_hash, ret_reason);
+        else if (session->format == FORMAT_FRAME)
+                valid = wire_decode_serial(bytes, &handshake->request) >= 0;
         else
-                valid = wire_decode_packet(bytes, WIRE_UNSIGNED, &x->request) >= 0;
-        c->request.action = x->request.action;
-        memcpy(c->request.target, x->request.target, sizeof(c->request.target));
-        if (valid && !c->keyless) {
-                memcpy(who->key, x->key->name, sizeof(who->key));
-                memcpy(who->key_file, x->key->file, sizeof(x->key->file));
-                memcpy(who->protocol, x->fx2 ? "fx2" : "v1", x->fx2 ? 4 : 3);
+                valid = wire_decode_packet(bytes, WIRE_UNSIGNED, &handshake->request) >= 0;
+        session->request.action = handshake->request.action;
+        memcpy(session->request.target, handshake->request.target, sizeof(session->request.target));
+        if (valid && !session->keyless) {
+                memcpy(requester->key, handshake->key->name, sizeof(requester->key));
+                memcpy(requester->key_file, handshake->key->file, sizeof(handshake->key->file));
+                COPY_STRING(requester->protocol, handshake->fx2 ? "fx2" : "v1");
         }
-        make_idempotency_key(c);
+        make_idempotency_key(session);
         return valid;
 }
 
-static bool calls_back_elsewhere(const Session *c) {
-        const Request *q = &c->handshake.request;
+static bool calls_back_elsewhere(const Session *session) {
+        const Request *wire = &session->handshake.request;
         Requester named = {};
 
-        return requester_from_address(q->address, q->family == AF_INET ? 4 : 16, &named) < 0 ||
-               !requester_same_address(&named, &c->request.requester);
+        return requester_from_address(wire->address, wire->family == AF_INET ? 4 : 16, &named) < 0 ||
+               !requester_same_address(&named, &session->request.requester);
 }
 
 /* A guest repeats its multicast request every two seconds, from each of its addresses. Only one of them may be
  * reachable, so each address gets a callback, but only one at a time. */
-static bool is_duplicate(const Session *c) {
-        const Session *o;
+static bool is_duplicate(const Session *session) {
+        const FenceRequest *request = &session->request;
+        const Session *other;
 
-        if (operation_is_awaited(c->guests->dispatcher->operations, &c->request))
+        if (operation_is_awaited(session->guests->dispatcher->operations, request))
                 return true;
-        LIST_FOREACH(o, &c->guests->sessions, entry)
-                if (o != c &&
-                        memcmp(o->request.idempotency_key, c->request.idempotency_key,
-                                sizeof(o->request.idempotency_key)) == 0 &&
-                        (o->phase == PHASE_COMMITTED ||
-                                requester_same_address(&o->request.requester, &c->request.requester)))
+        LIST_FOREACH(other, &session->guests->sessions, entry) {
+                bool same_request = memcmp(other->request.idempotency_key, request->idempotency_key,
+                                            sizeof(request->idempotency_key)) == 0;
+                bool same_address = requester_same_address(&other->request.requester, &request->requester);
+
+                if (other != session && same_request && (other->phase == PHASE_COMMITTED || same_address))
                         return true;
+        }
         return false;
 }
 
-int session_open(Guests *all, Origin *origin, const uint8_t *bytes, Session **ret) {
+int session_open(Guests *guests, Origin *origin, const uint8_t *bytes, Session **ret) {
         const char *reason;
-        Session *c;
+        Session *session;
 
-        int r = session_new(all, origin, &c);
+        int r = session_new(guests, origin, &session);
         if (r < 0)
                 return r;
-        if (!decode(c, bytes, &reason))
-                return refuse(c, reason);
-        if (c->format == FORMAT_MULTICAST && calls_back_elsewhere(c))
-                return refuse(c, "the callback address differs from the source address of the packet");
-        if (!c->keyless && !replay_is_fresh(all->replay, bytes))
-                return refuse(c, "replayed packet");
-        reason = limits_admit(all->limits, &all->dispatcher->rules.settings->limits, &c->request.requester,
-                c->format, c->handshake.request.action, now_of(c), &c->hold);
+        if (!decode_request(session, bytes, &reason))
+                return refuse_open(session, reason);
+        if (session->format == FORMAT_MULTICAST && calls_back_elsewhere(session))
+                return refuse_open(
+                        session, "the callback address differs from the source address of the packet");
+        if (!session->keyless && !replay_is_fresh(guests->replay, bytes))
+                return refuse_open(session, "replayed packet");
+        reason = limits_admit(guests->limits, &guests->dispatcher->rules.settings->limits,
+                &session->request.requester, session->format, session->handshake.request.action,
+                now_of(session), &session->hold);
         if (reason)
-                return refuse(c, reason);
-        if (c->format == FORMAT_MULTICAST && is_duplicate(c)) {
-                session_free(c);
+                return refuse_open(session, reason);
+        if (session->format == FORMAT_MULTICAST && is_duplicate(session)) {
+                session_free(session);
                 return -EALREADY;
         }
-        *ret = c;
+        *ret = session;
         return 0;
 }
 
-static bool may_reach_other_hosts(const Session *c) {
-        return c->format == FORMAT_MULTICAST && !identify_is_local_only(&c->guests->identities, c->format) &&
-               !c->guests->dispatcher->rules.settings->only_host;
+static bool may_reach_other_hosts(const Session *session) {
+        return session->format == FORMAT_MULTICAST &&
+               !identify_is_local_only(&session->guests->identities, session->format) &&
+               !session->guests->dispatcher->rules.settings->only_host;
 }
 
-static bool needs_delay(const Session *c) {
-        return action_has_target(c->handshake.request.action) && may_reach_other_hosts(c);
+static bool needs_delay(const Session *session) {
+        return action_has_target(session->handshake.request.action) && may_reach_other_hosts(session);
 }
 
 /* Another host may have this guest's group, and the guest uses the first reply. */
-static bool leaves_monitor_to_others(const Session *c) {
-        return c->handshake.request.action == ACTION_MONITOR && may_reach_other_hosts(c) &&
-               policy_check_requester(c->policy, &c->request.requester, ACTION_MONITOR, NULL) !=
+static bool leaves_monitor_to_others(const Session *session) {
+        return session->handshake.request.action == ACTION_MONITOR && may_reach_other_hosts(session) &&
+               policy_check_requester(session->policy, &session->request.requester, ACTION_MONITOR, NULL) !=
                        VERDICT_ALLOW;
 }
 
-const char *session_identify(Session *c, sd_bus_message *call) {
-        uint64_t deadline = now_of(c) + c->guests->dispatcher->rules.settings->operation_timeout_usec;
+const char *session_identify(Session *session, sd_bus_message *call) {
+        uint64_t deadline =
+                now_of(session) + session->guests->dispatcher->rules.settings->operation_timeout_usec;
         const char *reason = NULL;
 
-        c->call = sd_bus_message_ref(call);
-        if (leaves_monitor_to_others(c))
+        session->call = sd_bus_message_ref(call);
+        if (leaves_monitor_to_others(session))
                 return "the requester may fence no domain here; another host may answer";
-        if (needs_delay(c))
-                return multicast_delay_start(&c->delay) < 0
+        if (needs_delay(session))
+                return multicast_delay_start(session) < 0
                                ? "too many requests are waiting for the hypervisors"
                                : NULL;
-        switch (identify(&c->identify, policy_uses_labels(c->policy), deadline, &reason)) {
+        switch (identify(&session->identify, policy_uses_labels(session->policy), deadline, &reason)) {
         case IDENTIFY_OK:
-                return answer_open(c);
+                return answer_open(session);
         case IDENTIFY_PENDING:
                 return NULL;
         default:
@@ -292,24 +437,24 @@ const char *session_identify(Session *c, sd_bus_message *call) {
 }
 
 const char *session_prove(
-        Session *c, const uint8_t guest_challenge[static WIRE_CHALLENGE_SIZE], sd_bus_message *call) {
+        Session *session, const uint8_t guest_challenge[static WIRE_CHALLENGE_SIZE], sd_bus_message *call) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
         uint8_t random[32], response[WIRE_MAC_SIZE], challenge[WIRE_CHALLENGE_SIZE];
         const char *reason = NULL;
 
-        c->call = sd_bus_message_ref(call);
+        session->call = sd_bus_message_ref(call);
         if (random_bytes(random, sizeof(random)) < 0)
                 return "cannot get random bytes for a challenge";
-        if (!handshake_prove(
-                    &c->handshake, c->keyring, guest_challenge, random, response, challenge, &reason))
+        if (!handshake_prove(&session->handshake, session->keyring, guest_challenge, random, response,
+                    challenge, &reason))
                 return reason;
         if (sd_bus_message_new_method_return(call, &m) < 0 ||
                 sd_bus_message_append_array(m, 'y', response, sizeof(response)) < 0 ||
                 sd_bus_message_append_array(m, 'y', challenge, sizeof(challenge)) < 0 ||
                 sd_bus_send(NULL, m, NULL) < 0)
                 return "cannot send our challenge to the listener";
-        c->phase = PHASE_PROVED;
-        c->call = sd_bus_message_unref(c->call);
+        session->phase = PHASE_PROVED;
+        session->call = sd_bus_message_unref(session->call);
         return NULL;
 }
 
@@ -322,38 +467,40 @@ static int on_hangup(sd_event_source *s, int fd, uint32_t revents, void *userdat
 
 /* Returns NULL, or the reason to refuse. Reads the response to our challenge from the guest's connection, because a
  * compromised listener could relay another guest's response. */
-static const char *verify_commit(Session *c) {
+static const char *verify_commit(Session *session) {
         uint8_t response[WIRE_MAC_SIZE];
         const char *reason = NULL;
 
-        if (!identify_is_same_peer(&c->identify, c->fd))
+        if (!identify_is_same_peer(&session->identify, session->fd))
                 return "the guest's connection does not match the origin of its request";
-        if (!c->keyless && recv(c->fd, response, sizeof(response), MSG_DONTWAIT) != sizeof(response))
+        if (!session->keyless &&
+                recv(session->fd, response, sizeof(response), MSG_DONTWAIT) != sizeof(response))
                 return "there is no answer to our challenge on the guest's connection";
-        if (!c->keyless && !handshake_commit(&c->handshake, response, &reason))
+        if (!session->keyless && !handshake_commit(&session->handshake, response, &reason))
                 return reason;
-        return identify_check_port(&c->identify, c->fd);
+        return identify_check_port(&session->identify, session->fd);
 }
 
-const char *session_commit(Session *c, int fd, sd_bus_message *call) {
-        const Dispatcher *e = c->guests->dispatcher;
+const char *session_commit(Session *session, int fd, sd_bus_message *call) {
+        const Dispatcher *dispatcher = session->guests->dispatcher;
         const char *reason;
 
-        c->phase = PHASE_COMMITTED;
-        c->call = sd_bus_message_ref(call);
-        c->fd = fd;
-        c->expiry = sd_event_source_disable_unref(c->expiry);
-        c->request.deadline_usec = now_of(c) + e->rules.settings->operation_timeout_usec;
-        reason = verify_commit(c);
+        session->phase = PHASE_COMMITTED;
+        session->call = sd_bus_message_ref(call);
+        session->fd = fd;
+        session->expiry = sd_event_source_disable_unref(session->expiry);
+        session->request.deadline_usec =
+                now_of(session) + dispatcher->rules.settings->operation_timeout_usec;
+        reason = verify_commit(session);
         if (reason)
                 return reason;
-        if (sd_event_add_io(e->event, &c->hangup, fd, EPOLLRDHUP, on_hangup, c) < 0)
+        if (sd_event_add_io(dispatcher->event, &session->hangup, fd, EPOLLRDHUP, on_hangup, session) < 0)
                 return "cannot watch the guest's connection";
-        switch (identify_late(&c->identify,
-                policy_uses_labels(c->policy) || policy_uses_labels(e->rules.policy),
-                c->request.deadline_usec, &reason)) {
+        switch (identify_late(&session->identify,
+                policy_uses_labels(session->policy) || policy_uses_labels(dispatcher->rules.policy),
+                session->request.deadline_usec, &reason)) {
         case IDENTIFY_OK:
-                return act(c);
+                return submit_request(session);
         case IDENTIFY_PENDING:
                 return NULL;
         default:
@@ -364,15 +511,15 @@ const char *session_commit(Session *c, int fd, sd_bus_message *call) {
 /* --- reply --- */
 
 /* FX2 adds a tag. */
-static bool deliver(Session *c, const uint8_t *bytes, size_t size) {
+static bool deliver_reply(Session *session, const uint8_t *bytes, size_t size) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
         uint8_t tag[WIRE_MAC_SIZE];
         struct iovec parts[] = { { (void *) bytes, size }, { tag, sizeof(tag) } };
-        unsigned n_parts = handshake_sign_reply(&c->handshake, bytes, size, tag) ? 2 : 1;
+        unsigned n_parts = handshake_sign_reply(&session->handshake, bytes, size, tag) ? 2 : 1;
 
-        if (!c->call)
+        if (!session->call)
                 return false;
-        int r = sd_bus_message_new_method_return(c->call, &m);
+        int r = sd_bus_message_new_method_return(session->call, &m);
         if (r >= 0)
                 r = sd_bus_message_append_array_iovec(m, 'y', parts, n_parts);
         if (r >= 0)
@@ -381,81 +528,78 @@ static bool deliver(Session *c, const uint8_t *bytes, size_t size) {
                 log_error_errno(r, "Cannot send a reply to the listener: %m");
                 return false;
         }
-        c->call = sd_bus_message_unref(c->call);
-        c->answer_size = size;
+        session->call = sd_bus_message_unref(session->call);
+        session->answer_size = size;
         return true;
 }
 
 /* A channel stays open after the reply, so delivery cannot be inferred from a hang-up. */
-static void await_delivery(Session *c, const char *uuid) {
-        c->hangup = sd_event_source_disable_unref(c->hangup);
-        if (c->format == FORMAT_FRAME)
+static void await_delivery(Session *session, const char *uuid) {
+        session->hangup = sd_event_source_disable_unref(session->hangup);
+        if (session->format == FORMAT_FRAME)
                 reply_delivery_record(INTENT_LOG_DIR, uuid);
         else
-                reply_delivery_await(c->guests->dispatcher->event, INTENT_LOG_DIR, uuid, TAKE(c->fd, -1));
+                reply_delivery_await(
+                        session->guests->dispatcher->event, INTENT_LOG_DIR, uuid, TAKE(session->fd, -1));
 }
 
 /* If no reply can be built, the connection is closed, which the guest treats as a failure. */
 static bool on_answer(const RequestResult *result, void *userdata) {
-        Session *c = userdata;
-        ReplyFraming framing = c->format == FORMAT_FRAME ? REPLY_SERIAL : REPLY_STREAM;
-        bool changes = action_changes_power(c->handshake.request.action);
+        Session *session = userdata;
+        ReplyFraming framing = session->format == FORMAT_FRAME ? REPLY_SERIAL : REPLY_STREAM;
+        bool changes = action_changes_power(session->handshake.request.action);
         _cleanup_free_ uint8_t *bytes = NULL;
         size_t size = 0;
 
-        c->context = NULL;
+        session->context = NULL;
         int r = result->reply == REPLY_LIST
                         ? reply_list(framing, result->records, result->n_records, &bytes, &size)
                         : reply_status(framing, result->reply, &bytes, &size);
-        bool delivered = r >= 0 && deliver(c, bytes, size);
+        bool delivered = r >= 0 && deliver_reply(session, bytes, size);
         if (delivered && changes && result->reply == REPLY_SUCCESS && result->request->uuid[0])
-                await_delivery(c, result->request->uuid);
-        if (c->format == FORMAT_MULTICAST && !changes && result->reply != REPLY_DENIED)
-                reply_cache_add(&c->guests->dispatcher->reply_cache, result->request, result->reply,
-                        delivered, now_of(c));
-        session_free(c);
+                await_delivery(session, result->request->uuid);
+        if (session->format == FORMAT_MULTICAST && !changes && result->reply != REPLY_DENIED)
+                reply_cache_add(&session->guests->dispatcher->reply_cache, result->request, result->reply,
+                        delivered, now_of(session));
+        session_free(session);
         return delivered;
-}
-
-static const char *act(Session *c) {
-        return request_new(c->guests->dispatcher, &c->request, c->policy, on_answer, c, &c->context) < 0
-                       ? "out of memory"
-                       : NULL;
 }
 
 /* --- abort --- */
 
 /* The guest sent the request more than once, and already has its reply. */
-static bool was_answered(const Session *c) {
-        const ReplyCacheEntry *e =
-                reply_cache_find(&c->guests->dispatcher->reply_cache, &c->request, now_of(c));
+static bool was_answered(const Session *session) {
+        const ReplyCacheEntry *cached = reply_cache_find(
+                &session->guests->dispatcher->reply_cache, &session->request, now_of(session));
 
-        return c->format == FORMAT_MULTICAST && c->phase == PHASE_OPENED && e && e->delivered;
+        return session->format == FORMAT_MULTICAST && session->phase == PHASE_OPENED && cached &&
+               cached->delivered;
 }
 
-void session_abort(Session *c, const char *reason) {
+void session_abort(Session *session, const char *reason) {
         static const char *const before[_HANDSHAKE_STATE_MAX] = {
                 [HANDSHAKE_OPENED] = "the guest sent no challenge (multicast: the callback failed or was "
                                      "rate limited; is 1229/tcp open on the guest?)",
                 [HANDSHAKE_PROVED] = "the guest did not answer our challenge (different key or -C hash?)",
         };
 
-        c->hangup = sd_event_source_disable_unref(c->hangup);
-        if (c->context && request_has_started(c->context)) {
-                request_revoke(c->context);
-                c->phase = PHASE_DETACHED;
-                leave_listener(c);
+        session->hangup = sd_event_source_disable_unref(session->hangup);
+        if (session->context && request_has_started(session->context)) {
+                request_revoke(session->context);
+                session->phase = PHASE_DETACHED;
+                leave_listener(session);
                 return;
         }
-        if (c->delay.yields && c->handshake.state == HANDSHAKE_OPENED)
+        if (session->delay.yields && session->handshake.state == HANDSHAKE_OPENED)
                 reason =
                         "the domain is not running here, and the guest did not wait: another host has answered it, "
                         "or it is gone";
-        else if (!c->keyless && before[c->handshake.state])
-                reason = before[c->handshake.state];
-        if (c->context)
-                c->context = request_cancel(c->context, reason);
-        else if (!was_answered(c))
-                record(c, AUDIT_CANCELLED, NULL, reason, "cancelled");
-        session_free(c);
+        else if (!session->keyless && before[session->handshake.state])
+                reason = before[session->handshake.state];
+        if (session->context)
+                session->context = request_cancel(session->context, reason);
+        else if (!was_answered(session))
+                fence_request_audit(session->guests->dispatcher->audit, &session->request, AUDIT_CANCELLED,
+                        NULL, reason, "cancelled", NULL);
+        session_free(session);
 }

@@ -9,12 +9,26 @@
  * A guest that hangs up before the domain may have changed cancels its request. After that point the session continues,
  * so that the outcome is audited: a guest may well fence itself. */
 
-#include "guests/multicast-delay.h"
+#include "base.h"
 #include "identity/handshake.h"
 #include "identity/identify.h"
 #include "identity/replay.h"
+#include "request/pipeline.h"
 
 #include <systemd/sd-bus.h>
+#include <systemd/sd-event.h>
+
+/* Tracks whether a guest received the reply that a domain is off. A guest that did not may retry and gets the same
+ * reply, wherever the disks are (fenced-worker/intent-file.h). Later requests need a new proof, since another host may
+ * have started the domain. */
+
+/* The reply is being sent through fd; the guest closes the connection after reading it. Consumes fd. */
+void reply_delivery_await(sd_event *event, const char *directory, const char *uuid, int fd);
+
+/* Records that the reply was delivered. */
+void reply_delivery_record(const char *directory, const char *uuid);
+
+/* --- sessions --- */
 
 enum { SESSIONS_MAX = 4096 }; /* across all listeners */
 
@@ -34,19 +48,30 @@ typedef struct Guests {
         size_t n;
 } Guests;
 
+/* Delays the reply to a multicast request. Every host receives the request, and the guest uses the first host that
+ * connects back. So the host that runs the target answers Open at once, a host where it is only defined waits one
+ * second, and all others wait two, including a host that would deny the request. */
+typedef struct MulticastDelay {
+        const Backends *where; /* to look up the target */
+        sd_event_source *timer;
+        Query *query;
+        bool yields; /* to a host where the target runs */
+} MulticastDelay;
+
 /* The call expected next. A listener that makes any other call is dropped. */
-typedef enum Phase {
+typedef enum SessionPhase {
         PHASE_IDENTIFYING, /* none: Open is pending */
         PHASE_OPENED, /* Prove */
         PHASE_PROVED, /* Commit; follows Open directly if the request is unsigned */
         PHASE_COMMITTED, /* none: Commit is pending */
         PHASE_DETACHED, /* none: the guest or listener is gone, but the operation continues */
-} Phase;
+} SessionPhase;
 
 struct Session {
         Guests *guests;
         uint64_t id;
-        Phase phase;
+        SessionPhase phase;
+        uint64_t opened_usec; /* CLOCK_MONOTONIC */
         FenceRequest request;
         LIST_ENTRY(Session) entry;
 
@@ -68,35 +93,36 @@ struct Session {
         int fd; /* the guest's connection, from Commit on */
         sd_event_source *hangup;
         size_t answer_size; /* sent to the listener */
-        void (*gone)(Session *c, void *userdata); /* notifies the BusPeer */
+        void (*gone)(Session *session, void *userdata); /* notifies the BusPeer */
         void *gone_userdata;
 };
 
 /* Runs the synchronous checks of Open. Takes the pidfd out of *origin. -EACCES: refused and audited. -EALREADY: another
  * session has this request. -EBUSY, -ENOMEM. */
-int session_open(Guests *all, Origin *origin, const uint8_t *bytes, Session **ret);
+int session_open(Guests *guests, Origin *origin, const uint8_t *bytes, Session **ret);
 
 /* The steps of a session. Each returns NULL, or the reason to refuse the session. */
 
 /* Identifies the requester and applies the multicast delay. Answers `call` (Open) now or later. */
-const char *session_identify(Session *c, sd_bus_message *call);
+const char *session_identify(Session *session, sd_bus_message *call);
 
 /* PHASE_OPENED. Answers `call` (Prove). */
 const char *session_prove(
-        Session *c, const uint8_t guest_challenge[static WIRE_CHALLENGE_SIZE], sd_bus_message *call);
+        Session *session, const uint8_t guest_challenge[static WIRE_CHALLENGE_SIZE], sd_bus_message *call);
 
 /* PHASE_PROVED. Takes the guest's connection, on which its response to our challenge is queued. Answers `call` (Commit)
  * later. */
-const char *session_commit(Session *c, int fd, sd_bus_message *call);
+const char *session_commit(Session *session, int fd, sd_bus_message *call);
 
 /* Audits the refusal and frees the session. A pending call gets BUS_ERROR_REFUSED. */
-void session_refuse(Session *c, const char *reason);
+void session_refuse(Session *session, const char *reason);
 
 /* The guest or the listener is gone. If the operation has not started, the request is audited as cancelled. */
-void session_abort(Session *c, const char *reason);
+void session_abort(Session *session, const char *reason);
 
 /* Writes no audit record. */
-Session *session_free(Session *c);
+Session *session_free(Session *session);
+DEFINE_CLEANUP(Session *, session_free)
 
 /* Audits a request that a listener refused as invalid. */
-void session_report(Guests *all, const Origin *origin, const char *reason);
+void session_report(Guests *guests, const Origin *origin, const char *reason);

@@ -110,7 +110,7 @@
 #define ORIGIN_SOURCE    "source"
 #define ORIGIN_IFINDEX   "ifindex"
 
-/* Why a listener rejected a request before authentication. The values are sent over the bus; bus-session.c in
+/* Why a listener rejected a request before authentication. The values are sent over the bus; bus-server.c in
  * fenced-exec has a message for each. */
 typedef enum RefusalReason {
         REFUSED_SIZE = 1, /* not exactly one packet */

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "bus-fixture.h"
-#include "guests/bus-header.h"
+#include "guests/bus-filter.h"
 
 /* A message as libsystemd writes it. */
 typedef struct Message {

@@ -5,7 +5,7 @@
 #include "bus-fixture.h"
 
 #include "guests/bus-filter.h"
-#include "guests/bus-process.h"
+#include "guests/bus-server.h"
 #include "log.h"
 
 static Fixture *limited(const char *limits) {

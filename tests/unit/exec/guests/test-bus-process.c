@@ -2,7 +2,7 @@
 
 #include <criterion/criterion.h>
 
-#include "guests/bus-process.h"
+#include "guests/bus-server.h"
 
 Test(bus_process, limits_apply_per_process) {
         BusProcesses all = {};

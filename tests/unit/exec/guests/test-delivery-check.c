@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "guests/delivery-check.h"
+#include "guests/session.h"
 #include "loop.h"
 #include "names.h"
 
